@@ -87,6 +87,7 @@ async function answers(peer: Endpoint, options: DialOptions): Promise<boolean> {
   const fd = socketFor(peer);
   try {
     setIntOption(fd, ipOptions[family].level, ipOptions[family].errors, 1, "ask for ICMP errors");
+    prepare(fd, peer.address, options);
     await connect(fd, peer, options);
     return true;
   } catch (error) {

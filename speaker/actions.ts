@@ -44,6 +44,7 @@ const handlers: {
   answer: toDataPlane,
   "back-up": toDataPlane,
   "announce-again": toDataPlane,
+  "set-isolation": toDataPlane,
   "set-backups": toDataPlane,
   "set-ring": toDataPlane,
   "set-gone": toDataPlane,

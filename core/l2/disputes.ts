@@ -8,6 +8,7 @@ export interface Rival {
   readonly mac: Mac;
   /** True for a unicast answer to this node. */
   readonly isAnswer?: boolean;
+  readonly isProbe?: boolean;
 }
 
 /** Two speakers learn of a planned move within this time of each other, also on busy machines. */

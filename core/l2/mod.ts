@@ -21,6 +21,7 @@ export {
 export { Disputes, type Rival } from "./disputes.ts";
 export { etherTypeArp, etherTypeIpv4, etherTypeIpv6, sameMacBytes } from "./ethernet.ts";
 export { GatewaySchedule, gatewayRequest, linksToAskOn } from "./gateway_requests.ts";
+export { GivingWay, type Isolation } from "./giving_way.ts";
 export {
   defaultGratuitousTiming,
   GratuitousSchedule,

@@ -60,7 +60,7 @@ export class Probing<Address> {
     );
   }
 
-  /** No interface can send the probe: wait for the next {@link start}. */
+  /** No interface can send the probe, or the address is left to another speaker: wait for the next {@link start}. */
   hold(address: Address): void {
     this.stop(address);
     this.#held.add(address);

@@ -3,7 +3,7 @@
 import type { DiscardReason, SessionState } from "#core/bfd/mod.ts";
 import type { SpeakerFacts } from "#core/cluster/mod.ts";
 import type { CheckRequest, StandInRequest, Tally } from "#core/delivery/mod.ts";
-import type { UnusableReason } from "#core/l2/mod.ts";
+import type { Isolation, UnusableReason } from "#core/l2/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
 import type { Family, Mac } from "#core/net/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
@@ -91,6 +91,8 @@ export type DataPlaneAction =
   /** All speakers that memberlist reports dead or left. */
   | { do: "set-gone"; nodes: string[] }
   | { do: "set-takeover-delay"; delayMs: number }
+  /** Undefined: this node reaches another again. */
+  | { do: "set-isolation"; isolation: Isolation | undefined }
   /** The speaker has answered an `ask-member`. */
   | { do: "answered"; node: string }
   /** All sessions. A session stays up if only its intervals change. */

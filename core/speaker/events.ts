@@ -85,6 +85,7 @@ export interface TcpTarget {
   readonly address: string;
   readonly port: number;
   readonly isPod?: boolean;
+  readonly ttl?: number;
 }
 
 export interface BgpView {

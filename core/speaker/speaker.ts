@@ -16,6 +16,7 @@ import { History } from "./history.ts";
 import { WantedKernel } from "./kernel.ts";
 import { KnownAddresses } from "./layer2/addresses.ts";
 import { Layer2Announcer } from "./layer2/announcer.ts";
+import { IsolationPart } from "./layer2/isolation.ts";
 import { LocalNode } from "./local_node.ts";
 import { Absences } from "./members/absences.ts";
 import { DeadNodes } from "./members/dead_nodes.ts";
@@ -55,6 +56,7 @@ function partsOf(settings: SpeakerSettings) {
     counters: new Traffic(settings),
     takeover: new Takeover(settings),
     layer2: new Layer2Announcer(settings, addresses),
+    isolation: new IsolationPart(),
     bgp: new BgpAnnouncer(settings),
     bfd: new BfdPeers(),
     delivery: new Delivery(settings),

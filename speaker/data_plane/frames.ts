@@ -1,5 +1,13 @@
 import type { TimeSource } from "#clock/mod.ts";
-import { defendIntervalMs, isCheckRequest, type Owned, type OwnedTable, type Rival } from "#core/l2/mod.ts";
+import {
+  checkRequest,
+  defendIntervalMs,
+  isCheckRequest,
+  type Owned,
+  type OwnedTable,
+  type Rival,
+} from "#core/l2/mod.ts";
+import { addressFromBytes, type IpAddress, macToBytes } from "#core/net/mod.ts";
 import { RateLimit } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { errnoName, MemoryBlock } from "#io/mod.ts";
@@ -93,6 +101,21 @@ export class Frames {
     return isDue;
   }
 
+  /** Neighbours may have this node's MAC for an address that it leaves to a rival. */
+  announceRival(port: Port, { entry, mac }: Rival, now: SteadyMs): void {
+    const ofRival: Owned = { ...entry, macs: new Map([[port.name, macToBytes(mac)]]) };
+    for (const write of port.protocol.announcement) {
+      write(port, ofRival, this.#sent.bytes);
+      this.#sendWritten(port, port.protocol.frameBytes, "announce", now);
+    }
+  }
+
+  /** Asks for the address as a client does. */
+  ask(port: Port, { bytes }: Owned, now: SteadyMs): void {
+    const request = checkRequest(port.macText, port.ownAddress, addressFromBytes(bytes) as IpAddress);
+    this.send(port, request, "ask for an address", now);
+  }
+
   send(port: Port, frame: Uint8Array, what: string, now: SteadyMs): boolean {
     this.#sent.bytes.set(frame);
     return this.#sendWritten(port, frame.length, what, now);
@@ -121,10 +144,12 @@ export class Frames {
     if (outcome === "invalid") return;
     port.listener?.(frame, now);
     if (outcome !== "unanswered") this.#answer(port, outcome, now);
-    let rival = protocol.claim(frame, port, this.owned, ownMacs);
-    if (!rival && isProbing && outcome === "unanswered")
-      rival = protocol.rivalProbe(frame, port, this.owned, ownMacs);
+    const rival = protocol.claim(frame, port, this.owned, ownMacs);
     if (rival) this.user.conflict(rival, port, now);
+    else if (isProbing && outcome === "unanswered") {
+      const prober = protocol.rivalProbe(frame, port, this.owned, ownMacs);
+      if (prober) this.user.conflict({ ...prober, isProbe: true }, port, now);
+    }
   }
 
   #sendWritten(port: Port, length: number, what: string, now: SteadyMs): boolean {

@@ -2,8 +2,10 @@ import type { TimeSource } from "#clock/mod.ts";
 import {
   announcedMac,
   Disputes,
+  GivingWay,
   type GratuitousTiming,
   Handover,
+  type Isolation,
   type Link,
   type Messenger,
   type Owned,
@@ -63,6 +65,14 @@ export class Layer2 implements Timed {
   readonly #handover: Handover;
   readonly ports: Ports;
   readonly #gateways: Gateways;
+  /** An address that is left to a rival is held in {@link #probing}. */
+  readonly #givingWay = new GivingWay<Owned>({
+    ask: (entry, now) => {
+      for (const port of this.ports.all) if (port.carries(entry)) this.#frames.ask(port, entry, now);
+    },
+    probe: (entry, now) => this.#startProbing(entry, now),
+    announce: (entry, now) => this.#takeOver(entry, now),
+  });
   readonly #backup = new Map<string, BackupAddress>();
   /** Taken over before the main thread decided so, with the number of the loss. */
   readonly #taken = new Map<Owned, number>();
@@ -90,7 +100,9 @@ export class Layer2 implements Timed {
       closed: (port) => this.#reports.forgetInterface(port.index, port.protocol.family),
       changed: portsChanged,
     });
-    this.#gateways = new Gateways(this.ports, this.#frames, (entry, port) => this.#macForGateway(entry, port));
+    this.#gateways = new Gateways(this.ports, this.#frames, (entry, port) =>
+      this.#macForGateway(entry, port),
+    );
   }
 
   /** True if no address is answered. */
@@ -126,6 +138,13 @@ export class Layer2 implements Timed {
 
   setBackups(nodes: readonly string[]): void {
     this.#handover.setBackups(nodes);
+  }
+
+  setIsolation(isolation: Isolation | undefined, now: SteadyMs): void {
+    if (this.#isLeaving) return;
+    this.#givingWay.set(isolation, now);
+    for (const entry of this.owned.values()) if (entry.isAnswered) this.#givingWay.answers(entry);
+    this.speakersChanged(now);
   }
 
   speakersChanged(now: SteadyMs): void {
@@ -186,6 +205,7 @@ export class Layer2 implements Timed {
   /** Keeps answering until other nodes do, and takes over nothing. */
   leave(now: SteadyMs): void {
     this.#isLeaving = true;
+    this.#givingWay.set(undefined, now);
     for (const port of this.ports.all) for (const entry of this.owned.values()) port.schedule.stop(entry);
     for (const entry of this.owned.values()) this.#probing.stop(entry);
     this.#handover.leave(now);
@@ -203,6 +223,7 @@ export class Layer2 implements Timed {
       this.#probing.nextDeadline(),
       this.#handover.nextDeadline(),
       this.#disputes.nextDeadline(),
+      this.#givingWay.nextDeadline(),
       this.#gateways.schedule.nextDeadline(),
       this.#reports.nextDeadline(),
     );
@@ -216,6 +237,7 @@ export class Layer2 implements Timed {
     for (const entry of passed) this.#begin(entry, now);
     this.#handover.tick(now);
     this.#settleDisputes(now);
+    this.#givingWay.tick(now);
     this.#gateways.tick(now);
     this.#reports.tick(this.owned, now);
   }
@@ -273,6 +295,7 @@ export class Layer2 implements Timed {
     this.#unused.delete(entry);
     this.#probing.stop(entry);
     this.#handover.forget(entry);
+    this.#givingWay.forget(entry);
     this.#gateways.schedule.stop(entry);
     this.#reports.forget(entry);
     this.ports.exclude(entry);
@@ -300,11 +323,8 @@ export class Layer2 implements Timed {
 
   #offered(entry: Owned, from: string, now: SteadyMs): void {
     this.#reports.offered(entry, from);
-    if (this.#probing.has(entry)) {
-      // The host that answered the probe is the node that hands the address over.
-      this.#probing.stop(entry);
-      this.#takeOver(entry, now);
-    }
+    // The host that answered the probe is the node that hands the address over.
+    if (this.#probing.has(entry)) this.#takeOver(entry, now);
     // Neighbours may have cached the MAC of the node that gives the address up: after a short partition, or because that
     // node learned of the move late and announced once more.
     const wasClaimed = this.#disputes.has(entry);
@@ -328,6 +348,7 @@ export class Layer2 implements Timed {
 
   #begin(entry: Owned, now: SteadyMs): void {
     entry.isAnswered = true;
+    this.#givingWay.answers(entry);
     this.#announce(entry, now, this.#unused.delete(entry));
   }
 
@@ -350,6 +371,7 @@ export class Layer2 implements Timed {
 
   #takeOver(entry: Owned, now: SteadyMs): void {
     entry.takenAt = now;
+    this.#probing.stop(entry);
     this.#unused.delete(entry);
     this.#begin(entry, now);
   }
@@ -365,11 +387,13 @@ export class Layer2 implements Timed {
 
   /** A stand-in moves nothing. After a pause, another node may have the address until the probes say otherwise. */
   #macForGateway(entry: Owned, port: Port): Mac | undefined {
+    if (!entry.isAnswered) return this.#givingWay.rivalOf(entry);
     return this.#isDisputed(entry) && !entry.macs && !this.#probing.has(entry) ? port.macText : undefined;
   }
 
   #release(entry: Owned, to: string, why: "claimed" | "limit"): void {
     entry.isAnswered = false;
+    this.#givingWay.forget(entry);
     this.#probing.stop(entry);
     for (const port of this.ports.all) port.schedule.stop(entry);
     this.#reports.forget(entry);
@@ -388,7 +412,7 @@ export class Layer2 implements Timed {
 
   #conflict(rival: Rival, port: Port, now: SteadyMs): void {
     const { entry, mac } = rival;
-    if (isAbsentNode(rival, port)) return;
+    if (isAbsentNode(rival, port) || this.#givesWay(rival, port, now)) return;
     if (this.#probing.has(entry)) {
       if (entry.isAnswered) this.#probeAgain(entry, now);
       const conflicts = this.#probing.conflict(entry, now, this.options.random());
@@ -396,6 +420,18 @@ export class Layer2 implements Timed {
       if (conflicts > unknownConflictsMax || !this.#mayCountAsFailed(now))
         this.#reports.conflict(entry, mac, port, "probe", now);
     } else if (this.#isDisputed(entry)) this.#disputes.add(rival, port, now);
+  }
+
+  #givesWay(rival: Rival, port: Port, now: SteadyMs): boolean {
+    const { entry, mac, isProbe = false } = rival;
+    if (this.#isDisputed(entry)) {
+      if (!this.#givingWay.contested(entry, mac, port.macText, now)) return false;
+      this.#probeAgain(entry, now);
+      this.#frames.announceRival(port, rival, now);
+      this.#gateways.schedule.start(entry);
+    } else if (!this.#probing.has(entry) || !this.#givingWay.occupied(entry, mac, isProbe, now)) return false;
+    this.#probing.hold(entry);
+    return true;
   }
 
   /** Whether another host may be using the address. */

@@ -6,7 +6,14 @@ import {
   type Owned,
   type OwnedTable,
 } from "#core/l2/mod.ts";
-import { addressToBytes, type Mac, macToBytes, type Prefix, parseAddress } from "#core/net/mod.ts";
+import {
+  addressToBytes,
+  type IpAddress,
+  type Mac,
+  macToBytes,
+  type Prefix,
+  parseAddress,
+} from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { Ipv6Groups, PacketSocket, SystemError } from "#io/mod.ts";
 import type { Source } from "./loop.ts";
@@ -73,6 +80,18 @@ export class Port implements Source, PortLink {
 
   get connected(): readonly Prefix[] {
     return this.#link.connected;
+  }
+
+  /** The sender of its requests; unspecified if the interface has no address. */
+  get ownAddress(): IpAddress {
+    const { family } = this.protocol;
+    const { linkLocal = "", addresses } = this.#link;
+    return (
+      [linkLocal, ...addresses].map(parseAddress).find((each) => each?.family === family) ?? {
+        family,
+        value: 0n,
+      }
+    );
   }
 
   get linkLocal(): Uint8Array {

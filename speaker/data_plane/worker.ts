@@ -133,6 +133,7 @@ const handlers: {
   answer: (piece, now) => layer2.answer(piece, now),
   "back-up": ({ addresses, unwanted }) => layer2.backUp(addresses, unwanted),
   "announce-again": ({ addresses }, now) => layer2.announceAgain(addresses, now),
+  "set-isolation": ({ isolation }, now) => layer2.setIsolation(isolation, now),
   "set-backups"({ nodes }, now) {
     layer2.setBackups(nodes);
     ring.setBackups(nodes, now);

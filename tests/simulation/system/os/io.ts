@@ -21,6 +21,12 @@ export const preferShortSlices = (): void => {};
 export const linkRoutes: typeof real.linkRoutes = () => new Map();
 export const defaultGateways: typeof real.defaultGateways = () => [gatewayAddress];
 export const defaultRoutes: typeof real.defaultRoutes = () => [{ gateway: gatewayAddress, device: "eth0" }];
+export const neighbourMacs: typeof real.neighbourMacs = () =>
+  new Map(
+    currentProcess()
+      .host.lan.hosts.values()
+      .map(({ address, mac }) => [address, mac]),
+  );
 export const groupsOf: typeof real.groupsOf = () => new Set(currentProcess().host.groups.keys());
 
 export const createLogger: typeof real.createLogger = (options) => {

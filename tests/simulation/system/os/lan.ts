@@ -48,6 +48,8 @@ export class Host {
   isDelivering = true;
   /** It receives no broadcast and no multicast. */
   isDeaf = false;
+  /** Its kernel sends no IP packet to the LAN. Packet sockets work. */
+  isMisrouted = false;
   /** Of a router: the next hop of a flow. */
   route: ((address: string, sourcePort: number) => Host | undefined) | undefined;
   /** The packets of the delivery check that it has answered, which its rules count. */
@@ -134,7 +136,7 @@ export class Lan {
 
   sendUdp(packet: UdpPacket, address: string, port: number): void {
     const to = this.hosts.get(address);
-    if (!to) return;
+    if (!to || packet.from.isMisrouted) return;
     for (const { udpPort, isCut } of this.firewalls) if (udpPort === port && isCut(packet.from, to)) return;
     this.#send(packet.from, to, () => to.udpPorts.get(port)?.(packet));
   }
@@ -166,9 +168,10 @@ export class Lan {
   }
 
   /** Whether the node passes a SYN on to a Pod. */
-  delivers({ name, isDelivering }: Host, address: string, port: number): boolean {
+  delivers({ name, isDelivering, isMisrouted }: Host, address: string, port: number): boolean {
     return (
       isDelivering &&
+      !isMisrouted &&
       this.filters.values().every(({ isAbout, nodes }) => !isAbout(address, port) || nodes.includes(name))
     );
   }

@@ -27,6 +27,8 @@ interface Parameters {
   firewall: { nodes: string[]; direction: "in" | "out" | "both" };
   /** What these nodes pass to those is dropped. */
   "source-guard": { from: string[]; to: string[] };
+  /** A VPN takes the route to the LAN. ARP and NDP still work. */
+  "vpn-route": OfNode;
   unplug: OfNode;
   freeze: OfNode;
   /** Only the speaker's worker thread stops. */
@@ -67,6 +69,8 @@ type Last = (...disturbed: Aspect[]) => Promise<void>;
 
 const everything: readonly Aspect[] = ["members", "sessions", "copies"];
 
+/** Then Kubernetes counts a silent node's Pods as not ready. */
+const nodeGraceMs = 40_000;
 const ringPort = 7947;
 /** The ring finds its members dead, and then has 3 s to hear those that refute it in memberlist. */
 const ringGivesUpMs = 2_000;
@@ -138,6 +142,17 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
     host.isDelivering = false;
     await last("members", "delivery");
     host.isDelivering = true;
+  },
+  async "vpn-route"({ nodes, pods }, { node }, last) {
+    const host = nodes.find(({ name }) => name === node);
+    if (!host) return;
+    host.isMisrouted = true;
+    const speaker = pods.find((pod) => pod.host === host && pod.component === "speaker");
+    const notReady = setTimeout(() => speaker?.setReady(false), nodeGraceMs);
+    await last(...everything, "leader", "links", "delivery");
+    host.isMisrouted = false;
+    clearTimeout(notReady);
+    await speaker?.setReady(true);
   },
   async deaf({ nodes }, { node }, last) {
     const host = nodes.find(({ name }) => name === node);

@@ -1,0 +1,162 @@
+/*
+ * A node that reaches no other node elects itself for every address. But ARP and NDP may still work, as when a VPN's route
+ * hides the LAN, and then two nodes answer. So it gives way where the MAC of a lost speaker answers for an address.
+ *
+ * That speaker may be alone too, and the two cannot talk. So each waits, asks for the address, and gives way only if the other
+ * still answers. The more patient one keeps the address: a node that reaches its gateway, or else the one with the higher MAC.
+ *
+ * Afterwards the node asks each rival for one address at a time. If the rival falls silent, it probes for all of them.
+ */
+import type { Mac } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+
+export interface Isolation {
+  /** Of the speakers that this node has lost. */
+  readonly macs: readonly Mac[];
+  readonly reachesGateway: boolean;
+}
+
+export interface GivingWayUser<Address> {
+  /** Sends an ordinary request. A probe would disturb the probes of other nodes. */
+  ask(address: Address, now: SteadyMs): void;
+  probe(address: Address, now: SteadyMs): void;
+  announce(address: Address, now: SteadyMs): void;
+}
+
+/** The other node may need memberlist's verdicts before it knows that it is alone. */
+const patienceMs = { reachesGateway: 10_000, higherMac: 500 } as const;
+const answerWithinMs = 1_000;
+/** A node that is back is in the ring before this, and gets its addresses by a handover. */
+const contestAfterMs = 5_000;
+const turnMs = 50;
+const requestsPerTurn = 64;
+const watchEveryMs = 250;
+const unansweredMax = 3;
+
+/** The addresses that are left to one MAC. The first is asked for. */
+interface Watch<Address> {
+  readonly addresses: Set<Address>;
+  readonly since: SteadyMs;
+  askAt: SteadyMs;
+  unanswered: number;
+}
+
+export class GivingWay<Address> {
+  #macs: ReadonlySet<Mac> = new Set();
+  #reachesGateway = false;
+  readonly #unasked = new Set<Address>();
+  /** Both nodes answer. `dueAt` ends the patience, and then the wait for an answer. */
+  readonly #contested = new Map<Address, { dueAt: SteadyMs; isAsked: boolean }>();
+  readonly #watches = new Map<Mac, Watch<Address>>();
+  /** This node has given way to them, and does not contest their addresses again. */
+  readonly #winners = new Set<Mac>();
+  #turnAt: SteadyMs = -Infinity;
+
+  constructor(private readonly user: GivingWayUser<Address>) {}
+
+  /** Undefined: the node is not alone. */
+  set(isolation: Isolation | undefined, now: SteadyMs): void {
+    this.#macs = new Set(isolation?.macs);
+    this.#reachesGateway = isolation?.reachesGateway ?? false;
+    this.#contested.clear();
+    if (isolation) return;
+    this.#unasked.clear();
+    this.#winners.clear();
+    for (const mac of this.#watches.keys()) this.#endWatch(mac, "probe", now);
+  }
+
+  /** This node answers for the address. If it is alone, it looks whether another does. */
+  answers(address: Address): void {
+    if (this.#macs.size === 0) return;
+    this.forget(address);
+    this.#unasked.add(address);
+  }
+
+  /** Another host has claimed an address that this node answers for. True if this node gives way now. */
+  contested(address: Address, mac: Mac, ownMac: Mac, now: SteadyMs): boolean {
+    if (!this.#macs.has(mac)) return false;
+    const waitMs =
+      (this.#reachesGateway ? patienceMs.reachesGateway : 0) + (ownMac > mac ? patienceMs.higherMac : 0);
+    if (!this.#contested.getOrInsert(address, { dueAt: now + waitMs, isAsked: false }).isAsked) return false;
+    this.#winners.add(mac);
+    this.#watch(address, mac, now);
+    return true;
+  }
+
+  /** Another host has claimed an address, or probed for it, while this node is silent. True if it is left to that host. */
+  occupied(address: Address, mac: Mac, isProbe: boolean, now: SteadyMs): boolean {
+    if (!this.#macs.has(mac) || (isProbe && this.#reachesGateway)) return false;
+    if (isProbe) this.#winners.add(mac);
+    this.#watch(address, mac, now);
+    return true;
+  }
+
+  /** The MAC that the address is left to. */
+  rivalOf(address: Address): Mac | undefined {
+    for (const [mac, { addresses }] of this.#watches) if (addresses.has(address)) return mac;
+    return undefined;
+  }
+
+  forget(address: Address): void {
+    this.#unasked.delete(address);
+    this.#contested.delete(address);
+    for (const { addresses } of this.#watches.values()) addresses.delete(address);
+  }
+
+  nextDeadline(): SteadyMs {
+    return this.#unasked.size + this.#contested.size + this.#watches.size > 0 ? this.#turnAt : Infinity;
+  }
+
+  tick(now: SteadyMs): void {
+    if (this.nextDeadline() > now) return;
+    this.#turnAt = now + turnMs;
+    for (const address of this.#dueRequests(now).take(requestsPerTurn)) this.user.ask(address, now);
+    for (const [mac, watch] of this.#watches) if (watch.askAt <= now) this.#check(mac, watch, now);
+  }
+
+  *#dueRequests(now: SteadyMs): Generator<Address> {
+    for (const [address, { dueAt, isAsked }] of this.#contested) {
+      if (dueAt > now) continue;
+      if (isAsked) {
+        // The rival has given way, or the request was lost.
+        this.answers(address);
+        continue;
+      }
+      this.#contested.set(address, { dueAt: now + answerWithinMs, isAsked: true });
+      yield address;
+    }
+    for (const address of this.#unasked) {
+      this.#unasked.delete(address);
+      yield address;
+    }
+  }
+
+  #watch(address: Address, mac: Mac, now: SteadyMs): void {
+    const watch = this.#watches.getOrInsertComputed(mac, () => ({
+      addresses: new Set(),
+      since: now,
+      askAt: now + watchEveryMs,
+      unanswered: 0,
+    }));
+    const [asked] = watch.addresses;
+    if (asked === address) watch.unanswered = 0;
+    this.forget(address);
+    watch.addresses.add(address);
+  }
+
+  #check(mac: Mac, watch: Watch<Address>, now: SteadyMs): void {
+    const [first] = watch.addresses;
+    // After a restart or a pause, the working node finds that the other one has its addresses.
+    const mayContest = this.#reachesGateway && !this.#winners.has(mac) && now >= watch.since + contestAfterMs;
+    watch.askAt = now + watchEveryMs;
+    if (first === undefined || watch.unanswered++ >= unansweredMax) this.#endWatch(mac, "probe", now);
+    else if (mayContest) this.#endWatch(mac, "announce", now);
+    else this.user.ask(first, now);
+  }
+
+  #endWatch(mac: Mac, next: "probe" | "announce", now: SteadyMs): void {
+    const addresses = this.#watches.get(mac)?.addresses ?? [];
+    this.#watches.delete(mac);
+    for (const address of addresses) this.user[next](address, now);
+  }
+}

@@ -1,0 +1,74 @@
+import { expect, test } from "bun:test";
+import { GivingWay } from "./giving_way.ts";
+
+const macs = { low: "02:00:00:00:00:01", rival: "02:00:00:00:00:02", high: "02:00:00:00:00:03" };
+
+/** A node that is alone, and answers for some addresses. `answering` answers its requests at once. */
+function alone({ count = 1, reachesGateway = false, ownMac = macs.low, answering = macs.rival } = {}) {
+  const asked: number[] = [];
+  const answered = new Set(Array.from({ length: count }, (_, index) => index));
+  const take = (address: number) => void answered.add(address);
+  const node = new GivingWay<number>({ ask: (address) => asked.push(address), probe: take, announce: take });
+  node.set({ macs: [macs.rival], reachesGateway }, 0);
+  for (const address of answered) node.answers(address);
+  let now = 0;
+  /** Returns the number of requests. */
+  const runUntil = (endMs: number, isAnswering = true) => {
+    let requests = 0;
+    for (; now < endMs; now += 10) {
+      node.tick(now);
+      requests += asked.length;
+      for (const address of asked.splice(0).filter(() => isAnswering))
+        if (!answered.has(address)) node.occupied(address, answering, false, now);
+        else if (node.contested(address, answering, ownMac, now)) answered.delete(address);
+    }
+    return requests;
+  };
+  return { node, answered, runUntil };
+}
+
+test.each([
+  [false, macs.low, 0],
+  [false, macs.high, 500],
+  [true, macs.low, 10_000],
+  [true, macs.high, 10_500],
+])(
+  "with a gateway (%p) and the MAC %s, a node gives way after %d ms, for good",
+  (reachesGateway, ownMac, afterMs) => {
+    const { answered, runUntil } = alone({ reachesGateway, ownMac });
+    runUntil(afterMs);
+    expect(answered.size).toBe(1);
+    runUntil(afterMs + 100);
+    expect(answered.size).toBe(0);
+    runUntil(60_000);
+    expect(answered.size).toBe(0);
+  },
+);
+
+test("a node does not give way to a host that is no speaker, nor to a rival that has given way itself", () => {
+  for (const isStranger of [true, false]) {
+    const { node, answered, runUntil } = alone({
+      reachesGateway: true,
+      answering: isStranger ? macs.high : macs.rival,
+    });
+    runUntil(1_000);
+    runUntil(20_000, isStranger);
+    expect([answered.size, node.nextDeadline()]).toEqual([1, Infinity]);
+  }
+});
+
+test("5,000 addresses are watched with four requests a second, and return a second after their rival's end", () => {
+  const { answered, runUntil } = alone({ count: 5_000 });
+  runUntil(10_000);
+  expect([runUntil(20_000), answered.size]).toEqual([40, 0]);
+  runUntil(21_010, false);
+  expect(answered.size).toBe(5_000);
+});
+
+test("when the node is no longer alone, it probes for the addresses that it still has", () => {
+  const { node, answered, runUntil } = alone({ count: 2 });
+  runUntil(1_000);
+  node.forget(0);
+  node.set(undefined, 1_000);
+  expect([[...answered], node.nextDeadline()]).toEqual([[1], Infinity]);
+});

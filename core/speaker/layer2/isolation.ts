@@ -1,0 +1,96 @@
+/*
+ * Tells the data plane that this node reaches no other, so that it gives way (core/l2/giving_way.ts). Of two such nodes the
+ * working one should stay. ARP cannot tell which that is, because it needs no route, so the gateway is asked by TCP.
+ */
+import { isEqual } from "#core/equal/mod.ts";
+import type { Isolation } from "#core/l2/mod.ts";
+import { isLinkLocal, parseAddress } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+import { log } from "../events.ts";
+import type { Handlers, Part, View, Yields } from "../part.ts";
+
+/** No node can have this name. */
+const gatewayName = "default gateway";
+/** A refusal is an answer too. A firewall that drops closed ports mostly has one of these open to its LAN. */
+const gatewayPorts = [53, 443];
+const askEveryMs = 5_000;
+const answerWithinMs = 500;
+
+export class IsolationPart implements Part {
+  #gateways: readonly string[] = [];
+  /** Undefined while the node is not alone. */
+  #askedAt: SteadyMs | undefined;
+  #hasAnswer = false;
+  #dueAt: SteadyMs = Infinity;
+  #isolation: Isolation | undefined;
+
+  readonly handles: Handlers = {
+    gateways: ({ gateways }, { settings }) => {
+      const family = parseAddress(settings.memberlistAddress)?.family;
+      // A link-local address is reached whatever the routes say.
+      this.#gateways = gateways.filter((text) => {
+        const address = parseAddress(text);
+        return address && address.family === family && !isLinkLocal(address);
+      });
+    },
+    "node-answered": ({ node }) => {
+      if (node !== gatewayName) return;
+      this.#hasAnswer = true;
+      this.#dueAt = -Infinity;
+    },
+  };
+
+  nextDeadline(): SteadyMs {
+    return this.#dueAt;
+  }
+
+  *decide(view: View): Yields {
+    const now = view.now.steadyMs;
+    if (!isAlone(view)) {
+      this.#askedAt = undefined;
+      this.#dueAt = Infinity;
+      return yield* this.#tell(undefined);
+    }
+    if (this.#askedAt === undefined || now >= this.#askedAt + askEveryMs) {
+      this.#askedAt = now;
+      this.#hasAnswer = false;
+      // With a TTL of 1 no tunnel leads there.
+      const targets = this.#gateways.flatMap((address) =>
+        gatewayPorts.map((port) => ({ address, port, ttl: 1 })),
+      );
+      if (targets.length > 0) yield { do: "ask-node", node: gatewayName, targets };
+    }
+    const isKnown = this.#hasAnswer || now >= this.#askedAt + answerWithinMs;
+    this.#dueAt = this.#askedAt + (isKnown ? askEveryMs : answerWithinMs);
+    if (isKnown) yield* this.#tell(this.#find(view));
+  }
+
+  #find({ members, deadNodes, reported, tables }: View): Isolation | undefined {
+    const lost = members.list().filter(({ state }) => state === "dead");
+    const isGatewaySilent = this.#gateways.length > 0 && !this.#hasAnswer;
+    // The network works, and only speakers are gone. With IPVS their nodes' kernels may answer ARP.
+    if (!isGatewaySilent && !lost.every(({ node }) => deadNodes.has(node))) return undefined;
+    // A speaker that has started during the fault has no facts of the others.
+    const neighbours = tables.neighbourMacs();
+    const macs = lost.flatMap(
+      ({ node, address }) => reported.last(node)?.macs ?? neighbours.get(address) ?? [],
+    );
+    return macs.length > 0 ? { macs, reachesGateway: this.#hasAnswer } : undefined;
+  }
+
+  *#tell(isolation: Isolation | undefined): Yields {
+    if (isEqual(isolation, this.#isolation)) return;
+    this.#isolation = isolation;
+    yield { do: "set-isolation", isolation };
+    if (isolation)
+      yield log("warn", "no other speaker is reached; this node gives way where one answers", {
+        reachesGateway: isolation.reachesGateway,
+      });
+  }
+}
+
+function isAlone({ members, config }: View): boolean {
+  if (config.l2Advertisements.length === 0) return false;
+  const others = members.list();
+  return others.some(({ state }) => state === "dead") && !others.some(({ node }) => members.isAlive(node));
+}
