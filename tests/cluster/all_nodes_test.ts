@@ -1,7 +1,7 @@
 // @lane cluster
 /** docs/all_nodes.md: every node serves. faults_test.ts has drains, restarts and power cuts. */
 import { beforeEach, expect, test } from "bun:test";
-import { inTurn, isAll } from "../run_all/runs.ts";
+import { isAll } from "../run_all/runs.ts";
 import {
   type Answer,
   ask,
@@ -14,7 +14,7 @@ import {
   untilRoutedTo,
   untilSaid,
 } from "./harness/client.ts";
-import { proxyModes } from "./harness/configuration.ts";
+import { modesOfRun } from "./harness/configuration.ts";
 import {
   allNodes,
   everyFeature,
@@ -41,7 +41,7 @@ function untilSharedEvenly(address: string): Promise<Answer[]> {
   });
 }
 
-for (const proxyMode of inTurn(proxyModes, 1))
+for (const proxyMode of modesOfRun.toReversed())
   onCluster("the nodes' shares", { ...everyFeature, proxyMode }, () => {
     test("under Local each Pod gets its share, with the client's address", async () => {
       await cluster.kubectl("scale", "deployment/node2", "--replicas=2");

@@ -17,7 +17,7 @@ import {
   untilSaid,
 } from "./harness/client.ts";
 import { patienceMs } from "./harness/cluster.ts";
-import { configureRouter, proxyModes } from "./harness/configuration.ts";
+import { configureRouter, modesOfRun } from "./harness/configuration.ts";
 import { apply, dualStackService, metallb, routerPeers, web } from "./harness/objects.ts";
 import { addressesOf, macOf, nodes, podCidrsOf } from "./harness/plan.ts";
 import { untilRolledOut } from "./harness/product.ts";
@@ -199,7 +199,7 @@ async function untilHealthy(): Promise<void> {
   await untilOnVictim();
 }
 
-for (const mode of inTurn(proxyModes, 0).reverse())
+for (const mode of modesOfRun)
   onCluster("the delivery check", { rights: "default", objects, proxyMode: mode }, () => {
     beforeEach(untilHealthy);
 

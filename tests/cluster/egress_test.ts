@@ -4,7 +4,7 @@ import { beforeEach, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { must } from "../e2e/support/run.ts";
-import { inTurn, isAll } from "../run_all/runs.ts";
+import { isAll } from "../run_all/runs.ts";
 import {
   call,
   expectCallsSurvive,
@@ -21,7 +21,7 @@ import {
 } from "./harness/calls.ts";
 import { ask, neighbourFor, until, untilAnswered, untilRoutedTo } from "./harness/client.ts";
 import { projectRoot } from "./harness/cluster.ts";
-import { proxyModes } from "./harness/configuration.ts";
+import { modesOfRun } from "./harness/configuration.ts";
 import { documented } from "./harness/docs.ts";
 import { shellImage } from "./harness/images.ts";
 import { allBut, apply, dualStackService, metallb, routerPeers, web } from "./harness/objects.ts";
@@ -125,7 +125,7 @@ async function untilServerSeesNodes(): Promise<void> {
   await untilSources(pods, ordinary);
 }
 
-for (const proxyMode of inTurn(proxyModes, 0).reverse())
+for (const proxyMode of modesOfRun)
   onCluster("egress", { rights: "NET_ADMIN", objects, proxyMode }, () => {
     test("Pods, Services and nodes see the same source as without it", async () => {
       await startServer("node2");

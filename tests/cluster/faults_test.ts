@@ -21,7 +21,7 @@ import {
   untilRoutedTo,
   untilSaid,
 } from "./harness/client.ts";
-import { proxyModes } from "./harness/configuration.ts";
+import { modesOfRun } from "./harness/configuration.ts";
 import { type Fault, faults, healSwitch, stallLimitMs } from "./harness/drill.ts";
 import {
   addressesIn,
@@ -85,7 +85,7 @@ function isAdmitted(from: Machine): Promise<boolean> {
   );
 }
 
-for (const proxyMode of inTurn(proxyModes, 1))
+for (const proxyMode of modesOfRun.toReversed())
   onCluster("faults with NET_ADMIN", { ...everyFeature, proxyMode }, () => {
     beforeEach(async () => {
       await masquerade();

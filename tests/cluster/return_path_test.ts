@@ -3,10 +3,10 @@
 import { beforeEach, expect, test } from "bun:test";
 import { existsSync } from "node:fs";
 import { whileHolding } from "../e2e/support/held_connections.ts";
-import { inTurn, isAll } from "../run_all/runs.ts";
+import { isAll } from "../run_all/runs.ts";
 import { call, from, masquerade, podWith, sourcesOf, startServer } from "./harness/calls.ts";
 import { until, untilSaid } from "./harness/client.ts";
-import { proxyModes } from "./harness/configuration.ts";
+import { modesOfRun } from "./harness/configuration.ts";
 import { webImage } from "./harness/images.ts";
 import { allBut, apply, drain, metallb, web } from "./harness/objects.ts";
 import { nodes } from "./harness/plan.ts";
@@ -169,7 +169,7 @@ async function addNetworkAndFirewalls(): Promise<void> {
   for (const name of ["router", "edge"] as const) await setFirewall(name, true);
 }
 
-for (const proxyMode of inTurn(proxyModes, 0).reverse())
+for (const proxyMode of modesOfRun)
   onCluster("nodes with two networks", { ...setup, proxyMode }, () => {
     beforeEach(addNetworkAndFirewalls);
 

@@ -1,6 +1,6 @@
 // @lane cluster
 import { beforeEach, expect, test } from "bun:test";
-import { inTurn, isAll } from "../run_all/runs.ts";
+import { isAll } from "../run_all/runs.ts";
 import {
   addressesOfService,
   ask,
@@ -11,7 +11,7 @@ import {
   untilAnswered,
   untilSaid,
 } from "./harness/client.ts";
-import { proxyModes } from "./harness/configuration.ts";
+import { modesOfRun } from "./harness/configuration.ts";
 import { apply, dualStackService, metallb, routerPeers, web } from "./harness/objects.ts";
 import { addressesOf, type NodeName, nodes } from "./harness/plan.ts";
 import { onCluster } from "./harness/setup.ts";
@@ -63,7 +63,7 @@ async function expectServedByPolicy(): Promise<void> {
     }
 }
 
-for (const proxyMode of inTurn(proxyModes, 0).reverse())
+for (const proxyMode of modesOfRun)
   onCluster("traffic on real nodes", { rights: "default", objects, proxyMode }, () => {
     test("layer 2 and BGP serve both families as each traffic policy says", expectServedByPolicy);
   });

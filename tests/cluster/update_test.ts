@@ -70,7 +70,10 @@ async function changeVersion(script: string, version: string): Promise<void> {
   }
 }
 
-onCluster(`an update from ${previous.slice(0, 8)}`, { lacking: missingHistory() }, () => {
+/** The last file of the default run, and its only one in this mode. */
+const setup = { proxyMode: "nftables", lacking: missingHistory() } as const;
+
+onCluster(`an update from ${previous.slice(0, 8)}`, setup, () => {
   let oldVersion: string;
   afterAll(() => tree && rmSync(tree, { recursive: true }));
 

@@ -37,7 +37,7 @@ export class Installed {
     objects = firstObjects,
     addresses = firstAddresses,
   ): Promise<Installed> {
-    const cluster = await Cluster.create({ keep: false });
+    const cluster = await Cluster.create({ keep: false, proxyMode: "nftables" });
     for (const node of nodes) await cluster.exec(node, "ctr", "-n", "k8s.io", "images", "import", images);
     // Every controller runs on the same node.
     await cluster.kubectl("cordon", "node1", "node2");

@@ -7,7 +7,13 @@ import { eventually, HelperFailed } from "../../e2e/support/eventually.ts";
 import { must } from "../../e2e/support/run.ts";
 import { temporaryDirectory } from "../../integration/harness/temporary.ts";
 import { condaProgram } from "../../packages/conda.ts";
-import { configureNode, configureProxy, configureRouter, type ProxyMode } from "./configuration.ts";
+import {
+  configureNode,
+  configureProxy,
+  configureRouter,
+  type ProxyMode,
+  usualMode,
+} from "./configuration.ts";
 import { type ControlPlaneLayout, commandOf, missingPrograms, writeFiles } from "./control_plane.ts";
 import { writeBaseImages } from "./images.ts";
 import { addressesOf, isNode, type Machine, machines, type NodeName, nodes, plugIn } from "./plan.ts";
@@ -75,7 +81,13 @@ export class Cluster {
   }
 
   /** A new cluster. Unless it is kept, it ends with this process, however that ends. */
-  static async create({ keep }: { keep: boolean }): Promise<Cluster> {
+  static async create({
+    keep,
+    proxyMode = usualMode,
+  }: {
+    keep: boolean;
+    proxyMode?: ProxyMode;
+  }): Promise<Cluster> {
     // The docs' commands build the image on the client, which cannot download anything.
     for (const platform of parsePlatforms()) await debianPrograms(platform);
     if (keep) rmSync(keptState, { recursive: true, force: true });
@@ -85,7 +97,7 @@ export class Cluster {
       writeBaseImages(join(state, "images")),
     ]);
     for (const node of nodes) configureNode(state, node);
-    configureProxy(state, "nftables");
+    configureProxy(state, proxyMode);
     await cluster.startAll();
     return cluster;
   }

@@ -1,11 +1,16 @@
 /** The configuration files of the nodes' programs and of the router. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { inTurn } from "../../run_all/runs.ts";
 import { pauseImage } from "./images.ts";
 import { addressesOf, type NodeName, podCidrsOf, registryHost } from "./plan.ts";
 
-export const proxyModes = ["nftables", "iptables"] as const;
+export const proxyModes = ["iptables", "nftables"] as const;
 export type ProxyMode = (typeof proxyModes)[number];
+/** Most clusters have iptables mode, so the default run has it. */
+export const modesOfRun: ProxyMode[] = inTurn(proxyModes, 0);
+/** For a test that names none. So the default run and `all` together play it in both. */
+export const usualMode: ProxyMode = modesOfRun.at(-1);
 
 function write(path: string, content: string | object): void {
   mkdirSync(dirname(path), { recursive: true });

@@ -2,7 +2,7 @@
 import { afterEach, beforeAll, beforeEach, describe, setDefaultTimeout } from "bun:test";
 import { until } from "./client.ts";
 import { Cluster, patienceMs } from "./cluster.ts";
-import type { ProxyMode } from "./configuration.ts";
+import { type ProxyMode, usualMode } from "./configuration.ts";
 import { listOf } from "./objects.ts";
 import { provideProduct, type Rights, removeProduct, replaceSpeakers } from "./product.ts";
 import { audit, cluster, joinCluster, undoChanges } from "./shared.ts";
@@ -29,7 +29,7 @@ export function onCluster(title: string, setup: Setup, body: () => void): void {
   });
 }
 
-async function provide({ rights, objects = [], proxyMode = "nftables" }: Setup): Promise<void> {
+async function provide({ rights, objects = [], proxyMode = usualMode }: Setup): Promise<void> {
   await cluster.startAll();
   // An API server that starts refuses requests, and earlier files have judged their own.
   await audit.read();
