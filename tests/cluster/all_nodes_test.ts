@@ -170,7 +170,7 @@ onCluster("every node serves", { ...everyFeature, proxyMode: "iptables" }, () =>
         for (const address of lan) await ask(address, 60);
       });
       expect(lan.map((address) => results[address].failed)).toEqual([0, 0]);
-      await terminal().run("kubectl apply -k k8s/manifests/with-net-admin");
+      await terminal().run("kubectl apply -k k8s/manifests/recommended");
       await untilRolledOut();
       for (const node of others) await cluster.kubectl("scale", `deployment/${node}`, "--replicas=1");
       await untilServedBy(...nodes);

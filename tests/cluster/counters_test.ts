@@ -61,7 +61,7 @@ async function captured(file: string, address: string): Promise<Record<string, n
   return sums;
 }
 
-onCluster("traffic figures", { rights: "NET_ADMIN", objects }, () => {
+onCluster("traffic figures", { rights: "profile", objects }, () => {
   beforeEach(async () => {
     await untilRoutedTo(3, [routed]);
     for (const address of [announced, routed])

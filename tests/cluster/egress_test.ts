@@ -126,7 +126,7 @@ async function untilServerSeesNodes(): Promise<void> {
 }
 
 for (const proxyMode of modesOfRun)
-  onCluster("egress", { rights: "NET_ADMIN", objects, proxyMode }, () => {
+  onCluster("egress", { rights: "profile", objects, proxyMode }, () => {
     test("Pods, Services and nodes see the same source as without it", async () => {
       await startServer("node2");
       await untilServerSeesNodes();
@@ -151,7 +151,7 @@ for (const proxyMode of modesOfRun)
     });
   });
 
-onCluster("egress", { rights: "NET_ADMIN", objects }, () => {
+onCluster("egress", { rights: "profile", objects }, () => {
   beforeEach(untilServerSeesNodes);
 
   if (isAll)

@@ -1,5 +1,5 @@
 // @lane cluster
-/** With NET_ADMIN, each fault meets the clients of docs/connections.md, all_nodes.md, dead_nodes.md and egress.md at once. */
+/** With the profile, each fault meets the clients of docs/connections.md, all_nodes.md, dead_nodes.md and egress.md at once. */
 import { beforeEach, expect, test } from "bun:test";
 import { holdConnections } from "../e2e/support/held_connections.ts";
 import { inTurn, isAll } from "../run_all/runs.ts";
@@ -86,7 +86,7 @@ function isAdmitted(from: Machine): Promise<boolean> {
 }
 
 for (const proxyMode of modesOfRun.toReversed())
-  onCluster("faults with NET_ADMIN", { ...everyFeature, proxyMode }, () => {
+  onCluster("faults with the profile", { ...everyFeature, proxyMode }, () => {
     beforeEach(async () => {
       await masquerade();
       await startServer("client");
@@ -96,12 +96,13 @@ for (const proxyMode of modesOfRun.toReversed())
       await forgetConnections("--dport 80");
     });
 
-    test("two drains, a changed advertisement and their ends cut nothing", () =>
+    test("a cordon, a drain, a changed advertisement and their ends cut nothing", () =>
       expectAllSurvive("drain", pods, async () => {
         const advertise = (nodeSelectors: object[]) =>
           apply(metallb("L2Advertisement", "single", { ipAddressPools: ["single"], nodeSelectors }));
         const { length: own } = await servedOn("node1");
-        await drain("node1");
+        afterTest(() => cluster.kubectl("uncordon", "node1"));
+        await cluster.kubectl("cordon", "node1");
         await untilServedBy("node2", "node3");
         await expectSources(pods, egressSource);
         await using later = await holdConnections(cluster, kept, 10);
@@ -113,7 +114,7 @@ for (const proxyMode of modesOfRun.toReversed())
         await advertise([]);
         await endDrain("node2");
         await untilServedBy("node2", "node3");
-        await endDrain("node1");
+        await cluster.kubectl("uncordon", "node1");
         await untilServedBy(...nodes);
         expectNoCut("opened during the drain", await later.end());
       }));
@@ -131,6 +132,7 @@ for (const proxyMode of modesOfRun.toReversed())
     test.each(drilled)("the drill cuts nothing: $name", async (fault) => {
       cluster.setNote("fault", fault.name);
       afterTest(() => healSwitch(cluster));
+      await untilSaid("status", "Failover without a delay");
       await fault.prepare?.(cluster);
       const work = async () => {
         await using held = await holdConnections(cluster, everyAddress, drilledConnections, stallLimitMs);
@@ -228,7 +230,7 @@ onCluster("speakers with NET_ADMIN", { ...everyFeature, proxyMode: "iptables" },
     await drain("node1");
     await untilServedBy("node2", "node3");
     expect(await tablesOf("node2")).toContain("table ip6 metallb");
-    await uninstall(terminal(), "kubectl delete --wait=false -k k8s/manifests/with-net-admin");
+    await uninstall(terminal(), "kubectl delete --wait=false -k k8s/manifests/recommended");
     await untilNoTable("metallb");
   });
 });

@@ -146,7 +146,7 @@ async function changeToFrr(): Promise<void> {
 }
 
 const setup: Setup = {
-  rights: "NET_ADMIN",
+  rights: "profile",
   objects: [
     ...Object.entries(pools).map(([name, starts]) =>
       metallb("IPAddressPool", name, { addresses: starts.map((start) => `${start}0-${start}9`) }),
@@ -352,7 +352,7 @@ if (isAll)
       await returnVia("second", gateways);
       await until("the rules are there", async () => (await installed()).includes("metallb_return"));
       expect(await installed()).toMatch(/172\.30\.0\.0\/24 .*proto 109/);
-      await uninstall(terminal(), "kubectl delete -k k8s/manifests/with-net-admin");
+      await uninstall(terminal(), "kubectl delete -k k8s/manifests/recommended");
       await untilNothingInstalled();
     });
   });

@@ -25,7 +25,7 @@ const firstFiles = [
   // The nodes must pull the release, so they must not have its layers from another test.
   "release",
   ...["first_address", "traffic", "delivery", "api_address", "incidents"],
-  // With NET_ADMIN.
+  // With the recommended profile.
   ...["counters", "egress", "return_path", "all_nodes", "faults"],
 ].map((name) => `tests/cluster/${name}_test.ts`);
 

@@ -81,7 +81,7 @@ export const sharedLocal = addressesIn(["shared", "shared-bgp"], "local");
 export const withAnyPod = addressesIn(["single", "shared", "bgp"], "any");
 
 export const everyFeature: Setup = {
-  rights: "NET_ADMIN",
+  rights: "profile",
   objects: [
     ...[...new Set(Object.values(services).map(({ pool }) => pool))].map((pool) =>
       metallb(

@@ -6,7 +6,7 @@ import { nodes } from "./plan.ts";
 import { afterTest, audit, cluster, step, system, terminal } from "./shared.ts";
 import type { Terminal } from "./terminal.ts";
 
-export type Rights = "default" | "NET_ADMIN" | "marks";
+export type Rights = "default" | "profile" | "marks";
 
 /** The commands under "Install it" in a checkout's README. */
 export function readmeSteps(tree = "."): { loadImage: string; install: string } {
@@ -24,18 +24,19 @@ export async function provideImage(): Promise<void> {
 
 const installations: Record<Rights, () => string> = {
   default: () => step("kubectl", "k8s/manifests"),
-  NET_ADMIN: () => documented("docs/connections.md", "Give the speakers NET_ADMIN"),
+  profile: () => "kubectl apply -k k8s/manifests/recommended",
   marks: () => documented("docs/dead_nodes.md", "Mark its Pods"),
 };
 
-/** By the commands of the manual. A single controller runs on node2. */
+/** A single controller runs on node2, and those of the profile not on node1. */
 export async function provideProduct(rights: Rights): Promise<void> {
   const installed = cluster.note("rights");
   if (installed === rights) return;
   forgetInstallation();
   if (installed !== "default" || rights === "marks") await removeProduct();
   await provideImage();
-  if (rights !== "marks") await cluster.kubectl("cordon", "node1", "node3");
+  if (rights !== "marks")
+    await cluster.kubectl("cordon", "node1", ...(rights === "default" ? ["node3"] : []));
   try {
     await terminal().run(installations[rights]());
     await (installed === "default" ? replaceSpeakers() : untilRolledOut());
