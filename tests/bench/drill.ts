@@ -1,6 +1,8 @@
 /** Each fault of tests/cluster/harness/drill.ts, counted at the client. Every program has a real cluster of its own. */
 import { Command, InvalidArgumentError, Option } from "commander";
 import { type Fault, faults, stallLimitMs } from "../cluster/harness/drill.ts";
+import { flowObjects, flowServices, holdFlows } from "../cluster/harness/flows.ts";
+import { type FlowKind, type Flows, flowKinds } from "../cluster/harness/flows_child.ts";
 import { appClusterIp, installIngress } from "../cluster/harness/ingress.ts";
 import { metallb, web } from "../cluster/harness/objects.ts";
 import { type NodeName, nodes } from "../cluster/harness/plan.ts";
@@ -12,6 +14,7 @@ import { besideOption, ownPrograms, type Program } from "./kubernetes/programs.t
 import { median, table } from "./measure.ts";
 
 const connections = 20;
+const flowsOfKind = 5;
 /** Between two requests on a connection. More traffic would use up two cores, and overload is a fault of its own. */
 const pauseMs = 400;
 /** An address may still move after every Pod is ready. */
@@ -38,6 +41,7 @@ const throughIngress = [
   },
 ] as const;
 const objects = [
+  ...flowObjects,
   metallb("IPAddressPool", "drill", { addresses: [...addresses, ingress].map((address) => `${address}/32`) }),
   metallb("L2Advertisement", "all", {}),
   ...nodes.map((node) => web(node)),
@@ -57,6 +61,12 @@ const objects = [
 interface Loss {
   readonly cut: number;
   readonly lost: number;
+}
+
+interface Result {
+  /** By Service. */
+  readonly losses: Loss[];
+  readonly flows: Flows[];
 }
 
 const variants = ["recommended", "net-admin", "default", "takeover-delay"];
@@ -81,8 +91,8 @@ const programs = [...options.ours.map((name) => own[name]), ...options.beside];
 const all = await Promise.all(programs.map((program) => Installed.start(program, objects, addresses)));
 const more = options.ingress ? throughIngress : [];
 if (options.ingress) await Promise.all(all.map(({ cluster }) => installIngress(cluster, ingress)));
-/** By fault, run, program and Service. */
-const results = new Map<Fault, Loss[][][]>(options.faults.map((name) => [faults[name], []]));
+/** By fault, run and program. */
+const results = new Map<Fault, Result[][]>(options.faults.map((name) => [faults[name], []]));
 /** Flap damping begins with a node's third failure, so our speakers are replaced after two. MetalLB's keep running. */
 let failures = 0;
 for (let run = 0; run < options.runs; run++)
@@ -94,15 +104,16 @@ for (let run = 0; run < options.runs; run++)
     failures += fault === faults.repeated ? 3 : 1;
     await Promise.all(all.map(({ cluster }) => fault.prepare?.(cluster)));
     const drills = await Promise.all(all.map(connectClients));
-    const losses = await Promise.all(
+    const ended = await Promise.all(
       drills.map((drill, at) => Bun.sleep(at * turnMs).then(() => drill(fault))),
     );
-    runs.push(losses);
-    const cells = losses.map((each) => each.map(({ cut, lost }) => `${cut}; ${lost}`).join(", "));
+    runs.push(ended);
+    const cells = ended.map(({ losses }) => losses.map(({ cut, lost }) => `${cut}; ${lost}`).join(", "));
     console.error(`${fault.name}: ${cells.join(" | ")}`);
   }
 for (const [at, { title }] of [...services, ...more].entries()) print(title, [at]);
 print("all three Services", [...services.keys()]);
+printFlows();
 for (const { cluster } of all) await cluster.remove();
 process.exit(0);
 
@@ -112,24 +123,53 @@ function runCount(text: string): number {
 }
 
 /** Returns the function that counts one fault. No client starts during a fault, because that takes CPU time. */
-async function connectClients(installed: Installed): Promise<(fault: Fault) => Promise<Loss[]>> {
+async function connectClients(installed: Installed): Promise<(fault: Fault) => Promise<Result>> {
   const { cluster } = installed;
   // After a fault, the client may still use a node that no longer announces, and would not notice the next one.
   await cluster.exec("client", "ip", "neighbour", "flush", "all");
   const callers = await callersOf(cluster, [{ addresses }, ...more]);
   const holding = options.ingress ? [...addresses, ingress] : addresses;
   const held = await holdConnections(cluster, holding, connections, stallLimitMs, pauseMs);
+  const flowing = await holdFlows(
+    cluster,
+    flowsOfKind,
+    flowServices.map(({ addresses: [ipv4] }) => ipv4),
+  );
   return async (fault) => {
     await callers.begin();
     await Bun.sleep(1_000);
     await fault.run(cluster);
     await Bun.sleep(afterRecoveryMs);
     if (await installed.recover()) await Bun.sleep(afterRecoveryMs);
-    const [lost, ended] = await Promise.all([callers.end(), held.end()]);
-    if (fault.isHarmless && holding.some((address) => ended[address].cut > 0))
+    const [lost, ended, flowed] = await Promise.all([callers.end(), held.end(), flowing.end()]);
+    const flows = Object.values(flowed);
+    const isFlowLost = flows.some(({ udp, ...tcp }) =>
+      Object.values(tcp)
+        .flat()
+        .some((each) => each !== "kept"),
+    );
+    if (fault.isHarmless && (isFlowLost || holding.some((address) => ended[address].cut > 0)))
       await installed.saveLogs(fault.name);
-    return lost.map(({ length }, at) => ({ cut: ended[holding[at]]?.cut ?? 0, lost: length }));
+    const losses = lost.map(({ length }, at) => ({ cut: ended[holding[at]]?.cut ?? 0, lost: length }));
+    return { losses, flows };
   };
+}
+
+function printFlows(): void {
+  const cell = (flows: Flows[], kind: FlowKind): string => {
+    const outcomes = flows.flatMap((each) => each[kind]);
+    const { cut = [], hangs } = Object.groupBy(outcomes, (outcome) => outcome);
+    return `${cut.length}${hangs ? ` + ${hangs.length}` : ""} of ${outcomes.length}`;
+  };
+  for (const [at, program] of programs.entries())
+    table(
+      `${program.name}: flows that were cut + that hang, in all runs. A UDP flow is cut if its Pod changes`,
+      ["node1", ...flowKinds],
+      Array.from(results, ([{ name }, runs]) => {
+        const flows = runs.flatMap((run) => run[at].flows);
+        return [name, ...flowKinds.map((kind) => cell(flows, kind))];
+      }),
+    );
 }
 
 function print(title: string, chosen: readonly number[]): void {
@@ -145,7 +185,7 @@ function print(title: string, chosen: readonly number[]): void {
     Array.from(results, ([{ name }, runs]) => [
       name,
       ...programs
-        .map((_, at) => runs.map((run) => run[at]))
+        .map((_, at) => runs.map((run) => run[at].losses))
         .map((own) => `${cell(own, "cut")}; ${cell(own, "lost")}`),
     ]),
   );

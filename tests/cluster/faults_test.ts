@@ -14,6 +14,7 @@ import {
 } from "./harness/calls.ts";
 import {
   ask,
+  expectFlowsKept,
   expectNoCut,
   forgetConnections,
   holding,
@@ -35,6 +36,7 @@ import {
   untilServedBy,
   withAnyPod,
 } from "./harness/every_feature.ts";
+import { flowObjects, flowPort, holdFlows } from "./harness/flows.ts";
 import { allBut, apply, drain, endDrain, metallb } from "./harness/objects.ts";
 import { type Machine, type NodeName, nodes } from "./harness/plan.ts";
 import { uninstall } from "./harness/product.ts";
@@ -53,8 +55,12 @@ const drilledConnections = 20;
 const drilled = Object.values<Fault>(faults).filter((fault) =>
   isAll ? fault.isHarmless : fault === faults["silent-4"],
 );
+const setup = { ...everyFeature, objects: [...everyFeature.objects, ...flowObjects] };
 let pods: Pod[];
 
+/** A drained node would count them. */
+const forgetFlows = () =>
+  Promise.all(["tcp", "udp"].map((each) => forgetConnections(`--dport ${flowPort}`, each)));
 const tablesOf = (node: NodeName) => cluster.exec(node, "nft", "list", "tables");
 const untilNoTable = (name: string) =>
   until(
@@ -86,7 +92,7 @@ function isAdmitted(from: Machine): Promise<boolean> {
 }
 
 for (const proxyMode of modesOfRun.toReversed())
-  onCluster("faults with the profile", { ...everyFeature, proxyMode }, () => {
+  onCluster("faults with the profile", { ...setup, proxyMode }, () => {
     beforeEach(async () => {
       await masquerade();
       await startServer("client");
@@ -132,10 +138,12 @@ for (const proxyMode of modesOfRun.toReversed())
     test.each(drilled)("the drill cuts nothing: $name", async (fault) => {
       cluster.setNote("fault", fault.name);
       afterTest(() => healSwitch(cluster));
+      afterTest(forgetFlows);
       await untilSaid("status", "Failover without a delay");
       await fault.prepare?.(cluster);
       const work = async () => {
         await using held = await holdConnections(cluster, everyAddress, drilledConnections, stallLimitMs);
+        await using flows = await holdFlows(cluster, 3);
         const running = fault.run(cluster);
         afterTest(() => running);
         // By now other nodes have taken over from a silent one.
@@ -145,9 +153,10 @@ for (const proxyMode of modesOfRun.toReversed())
         await untilRoutedTo(3, routed);
         await untilPodsAnswer([...sharedLocal, ...withAnyPod], ...nodes);
         await untilSources(pods, egressSource);
-        const [before, during] = await Promise.all([held.end(), later.end()]);
+        const [before, during, flowed] = await Promise.all([held.end(), later.end(), flows.end()]);
         expectNoCut("opened before", before);
         expectNoCut("opened meanwhile", during);
+        expectFlowsKept(flowed);
       };
       await expectCallsSurvive(fault.prepare ? pods.slice(1) : pods, 10, work, stallLimitMs);
     });
@@ -200,7 +209,7 @@ for (const proxyMode of modesOfRun.toReversed())
     );
   });
 
-onCluster("speakers with NET_ADMIN", { ...everyFeature, proxyMode: "iptables" }, () => {
+onCluster("speakers with NET_ADMIN", { ...setup, proxyMode: "iptables" }, () => {
   beforeEach(untilHealthy);
 
   if (isAll)

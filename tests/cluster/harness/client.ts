@@ -5,6 +5,7 @@ import { type Held, whileHolding } from "../../e2e/support/held_connections.ts";
 import { whilePinging } from "../../e2e/support/http_pinger.ts";
 import type { Pinged } from "../../e2e/support/http_pinger_child.ts";
 import { patienceMs } from "./cluster.ts";
+import type { Flows } from "./flows_child.ts";
 import { addressesOf, macOf, type NodeName, nodes } from "./plan.ts";
 import { cluster, terminal } from "./shared.ts";
 
@@ -117,9 +118,9 @@ export function forgetUnanswered(): Promise<void> {
   return forgetConnections("--state SYN_SENT");
 }
 
-/** Deletes these TCP entries of conntrack on all nodes. A flush would also break the speakers' connections to the API server. */
-export async function forgetConnections(filter: string): Promise<void> {
-  const script = `for family in ipv4 ipv6; do conntrack -D -f $family -p tcp ${filter} >/dev/null || true; done`;
+/** Deletes these entries of conntrack on all nodes. A flush would also break the speakers' connections to the API server. */
+export async function forgetConnections(filter: string, protocol = "tcp"): Promise<void> {
+  const script = `for family in ipv4 ipv6; do conntrack -D -f $family -p ${protocol} ${filter} >/dev/null || true; done`;
   // A node may be stopped.
   await Promise.allSettled(nodes.map((node) => cluster.exec(node, "sh", "-c", script)));
 }
@@ -132,6 +133,16 @@ export async function holding(
 ): Promise<Record<string, Held>> {
   await forgetUnanswered();
   return await whileHolding(cluster, addresses, count, work);
+}
+
+/** A UDP flow that entered through a missing node may choose another Pod. */
+export function expectFlowsKept(results: Record<string, Flows>): void {
+  for (const [address, { udp, ...tcp }] of Object.entries(results)) {
+    console.log(`${address}: UDP flows ${udp.join(", ")}`);
+    expect(udp, address).not.toContain("hangs");
+    for (const [kind, outcomes] of Object.entries(tcp))
+      expect([...new Set(outcomes)], `${kind} to ${address}: ${outcomes}`).toEqual(["kept"]);
+  }
 }
 
 export function expectNoCut(what: string, results: Record<string, Held>): void {

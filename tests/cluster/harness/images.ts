@@ -34,7 +34,7 @@ export async function writeBaseImages(directory: string): Promise<void> {
     [webImage]: [nginx, "-c", "/nginx.conf"],
     [shellImage]: ["sh"],
   };
-  await writeImages(join(directory, "base.tar"), commands, [sleep, nginx]);
+  await writeImages(join(directory, "base.tar"), commands, [sleep, nginx], [process.execPath]);
 }
 
 /** In the format of `docker save`. The images share one layer: the programs, their libraries, and what `FILE.work/root` has. */
@@ -42,10 +42,12 @@ export async function writeImages(
   archive: string,
   commands: Record<string, string[]>,
   programs: string[],
+  /** Programs that a Pod mounts from its node. The layer has only their libraries. */
+  mounted: string[] = [],
 ): Promise<void> {
   const work = `${archive}.work`;
   const root = join(work, "root");
-  const libraries = (await run(["ldd", ...programs])).stdout.match(/\/\S+\.so\S*/g) ?? [];
+  const libraries = (await run(["ldd", ...programs, ...mounted])).stdout.match(/\/\S+\.so\S*/g) ?? [];
   for (const file of new Set([...programs, ...libraries]))
     cpSync(file, join(root, file), { dereference: true });
   await must(["tar", "-cf", join(work, "layer.tar"), "-C", root, "."]);

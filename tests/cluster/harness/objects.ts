@@ -54,6 +54,28 @@ export function web(node: NodeName, labels: object = {}): object {
   };
 }
 
+/** Like {@link web}, but `kubectl drain` takes the Pod away until the cordon ends. It serves until every proxy has given it up. */
+export function drainable(node: NodeName, app = "web", container: object = {}, spec: object = {}): object {
+  const labels = { app, on: node };
+  const lifecycle = { preStop: { sleep: { seconds: 5 } } };
+  return {
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: `${node}-${app}` },
+    spec: {
+      selector: { matchLabels: labels },
+      template: {
+        metadata: { labels },
+        spec: {
+          nodeSelector: { "kubernetes.io/hostname": node },
+          containers: [{ name: app, image: webImage, lifecycle, ...container }],
+          ...spec,
+        },
+      },
+    },
+  };
+}
+
 /** Port 80, in both families. */
 export function dualStackService(
   name: string,
