@@ -4,7 +4,7 @@ import { type Fault, faults, stallLimitMs } from "../cluster/harness/drill.ts";
 import { flowObjects, flowServices, holdFlows } from "../cluster/harness/flows.ts";
 import { type FlowKind, type Flows, flowKinds } from "../cluster/harness/flows_child.ts";
 import { appClusterIp, installIngress } from "../cluster/harness/ingress.ts";
-import { metallb, web } from "../cluster/harness/objects.ts";
+import { drainable, metallb } from "../cluster/harness/objects.ts";
 import { type NodeName, nodes } from "../cluster/harness/plan.ts";
 import { electionOrder } from "../e2e/support/election_order.ts";
 import { holdConnections } from "../e2e/support/held_connections.ts";
@@ -44,7 +44,7 @@ const objects = [
   ...flowObjects,
   metallb("IPAddressPool", "drill", { addresses: [...addresses, ingress].map((address) => `${address}/32`) }),
   metallb("L2Advertisement", "all", {}),
-  ...nodes.map((node) => web(node)),
+  ...nodes.map((node) => drainable(node)),
   ...services.map(({ policy, address }, at) => ({
     apiVersion: "v1",
     kind: "Service",

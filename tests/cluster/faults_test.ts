@@ -51,9 +51,9 @@ const [ipv4, ipv6] = services["single-any"].addresses;
 const egressSource = () => ({ ipv4, ipv6 });
 const everyAddress = addressesIn(["single", "shared", "shared-bgp", "bgp"]);
 const drilledConnections = 20;
-/** Four seconds are long enough for the router's BFD. */
+/** Four seconds are long enough for the router's BFD. reboots_test.ts has the planned reboot. */
 const drilled = Object.values<Fault>(faults).filter((fault) =>
-  isAll ? fault.isHarmless : fault === faults["silent-4"],
+  isAll ? fault.isHarmless && fault !== faults["drain-reboot"] : fault === faults["silent-4"],
 );
 const setup = { ...everyFeature, objects: [...everyFeature.objects, ...flowObjects] };
 let pods: Pod[];

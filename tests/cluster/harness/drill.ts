@@ -1,9 +1,11 @@
 /** The faults of node1, for `bun run bench drill` and the tests. They need nothing that MetalLB lacks. */
-import type { Cluster } from "./cluster.ts";
+import { eventually } from "../../e2e/support/eventually.ts";
+import { type Cluster, patienceMs } from "./cluster.ts";
+import type { NodeName } from "./plan.ts";
 
 export interface Fault {
   readonly name: string;
-  /** With NET_ADMIN it cuts no connection. */
+  /** With the recommended profile it cuts no connection. */
   readonly isHarmless: boolean;
   /** Before the clients connect. */
   prepare?(cluster: Cluster): Promise<unknown>;
@@ -44,6 +46,36 @@ function powerCut(name: string, seconds: number): Fault {
       await cluster.stop(victim);
       await Bun.sleep(seconds * 1_000);
       await cluster.start(victim);
+    },
+  };
+}
+
+/** What kured and the upgrade tools do. It needs Pods that are `drainable`. */
+export function plannedReboot(node: NodeName): Required<Fault> {
+  const speaker = ["-n=metallb-system", "-l=component=speaker", `--field-selector=spec.nodeName=${node}`];
+  const healthChecks = [10248, 10256].map((port) => `http://127.0.0.1:${port}/healthz`);
+  return {
+    name: "kubectl drain, then a reboot",
+    isHarmless: true,
+    prepare: (cluster) => cluster.kubectl("drain", node, "--ignore-daemonsets", "--delete-emptydir-data"),
+    async run(cluster) {
+      const id = await cluster.kubectl(
+        "get",
+        "pods",
+        ...speaker,
+        "-o=jsonpath={..containerStatuses[0].containerID}",
+      );
+      // A shutdown sends SIGTERM to what is left.
+      await cluster.exec(node, "ctr", "-n", "k8s.io", "tasks", "kill", id.replace("containerd://", ""));
+      await Bun.sleep(1_000);
+      await cluster.stop(node);
+      await Bun.sleep(10_000);
+      await cluster.start(node);
+      // After so short a time the Node has never stopped being ready.
+      const isUp = (): Promise<string> =>
+        cluster.exec(node, "curl", "-fsS", "--fail-early", "--noproxy", "*", ...healthChecks);
+      await eventually(`kubelet and kube-proxy run on ${node}`, isUp, patienceMs, 500);
+      await cluster.kubectl("uncordon", node);
     },
   };
 }
@@ -114,6 +146,7 @@ export const faults = {
       await cluster.kubectl("label", "node", victim, `${excludeLabel}-`);
     },
   },
+  "drain-reboot": plannedReboot(victim),
   update: {
     name: "an update of the speakers",
     isHarmless: true,

@@ -12,7 +12,7 @@ const free = Map.groupBy(
   (host) => `${electionOrder(`192.168.1.${host}`, nodes)}`,
 );
 /** Addresses for which the nodes are elected in this order. */
-function onLan(order: readonly NodeName[] = nodes): string[] {
+export function onLan(order: readonly NodeName[] = nodes): string[] {
   const host = free.get(`${order}`).shift();
   return [`192.168.1.${host}`, `fd00:1::${host}`];
 }
