@@ -80,7 +80,11 @@ const options = new Command("bun run bench drill")
       .choices(Object.keys(faults))
       .default(Object.keys(faults), "all"),
   )
-  .addOption(new Option("--ours <names...>", "our installations").choices(variants).default(variants, "all"))
+  .addOption(
+    new Option("--ours <names...>", "our installations")
+      .choices([...variants, "without-dup"])
+      .default(variants),
+  )
   .option("--ingress", "also through Traefik, and to a cluster IP")
   .option("--runs <count>", "of each fault", runCount, 3)
   .parse()
@@ -102,6 +106,7 @@ for (let run = 0; run < options.runs; run++)
       failures = 0;
     }
     failures += fault === faults.repeated ? 3 : 1;
+    for (const each of all) if (await each.isOurs()) console.error(`${each.name}: ${await each.takeover()}`);
     await Promise.all(all.map(({ cluster }) => fault.prepare?.(cluster)));
     const drills = await Promise.all(all.map(connectClients));
     const ended = await Promise.all(

@@ -18,6 +18,7 @@ import {
   expectNoCut,
   forgetConnections,
   holding,
+  neighbourFor,
   until,
   untilRoutedTo,
   untilSaid,
@@ -36,10 +37,11 @@ import {
   untilServedBy,
   withAnyPod,
 } from "./harness/every_feature.ts";
-import { flowObjects, flowPort, holdFlows } from "./harness/flows.ts";
+import { flowObjects, flowPort, flowServices, holdFlows } from "./harness/flows.ts";
+import { removeDup } from "./harness/kernel.ts";
 import { allBut, apply, drain, endDrain, metallb } from "./harness/objects.ts";
 import { type Machine, type NodeName, nodes } from "./harness/plan.ts";
-import { uninstall } from "./harness/product.ts";
+import { replaceSpeakers, uninstall } from "./harness/product.ts";
 import { onCluster } from "./harness/setup.ts";
 import { afterTest, audit, cluster, terminal } from "./harness/shared.ts";
 
@@ -208,6 +210,29 @@ for (const proxyMode of modesOfRun.toReversed())
       },
     );
   });
+
+if (isAll)
+  onCluster(
+    "a kernel without dup",
+    { rights: "profile", objects: flowObjects, proxyMode: "iptables" },
+    () => {
+      test("the takeover waits, so 2 s of silence cut no connection", async () => {
+        afterTest(removeDup(cluster));
+        afterTest(() => cluster.setNote("fault", "the kernel lacked dup"));
+        afterTest(() => healSwitch(cluster));
+        afterTest(forgetFlows);
+        await replaceSpeakers();
+        await untilSaid("status", /answering: 3.*Failover .* lacks NFT_DUP_IPV4.*Nothing needs attention/s);
+        await using flows = await holdFlows(cluster, 5);
+        for (const { addresses, announcer } of flowServices)
+          expect(await neighbourFor(addresses[0])).toBe(announcer);
+        await faults["silent-2"].run(cluster);
+        // An address that had moved would return in this time.
+        await Bun.sleep(15_000);
+        expectFlowsKept(await flows.end());
+      });
+    },
+  );
 
 onCluster("speakers with NET_ADMIN", { ...setup, proxyMode: "iptables" }, () => {
   beforeEach(untilHealthy);

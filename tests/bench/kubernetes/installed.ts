@@ -1,8 +1,10 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { Cluster, patienceMs, projectRoot } from "../../cluster/harness/cluster.ts";
+import { removeDup } from "../../cluster/harness/kernel.ts";
 import { metallb, web } from "../../cluster/harness/objects.ts";
 import { nodes } from "../../cluster/harness/plan.ts";
+import { Terminal } from "../../cluster/harness/terminal.ts";
 import { eventually } from "../../e2e/support/eventually.ts";
 import { LineProcess } from "../../integration/harness/line_process.ts";
 import { type Usage, usageOf } from "../cost/usage.ts";
@@ -33,12 +35,13 @@ export class Installed {
   ) {}
 
   static async start(
-    { name, manifest, images, variable }: Program,
+    { name, manifest, images, variable, lacksDup }: Program,
     objects = firstObjects,
     addresses = firstAddresses,
   ): Promise<Installed> {
     const cluster = await Cluster.create({ keep: false, proxyMode: "nftables" });
     for (const node of nodes) await cluster.exec(node, "ctr", "-n", "k8s.io", "images", "import", images);
+    if (lacksDup) removeDup(cluster);
     // Every controller runs on the same node.
     await cluster.kubectl("cordon", "node1", "node2");
     await cluster.kubectl("apply", statSync(manifest).isDirectory() ? "-k" : "-f", manifest);
@@ -137,6 +140,17 @@ export class Installed {
     return (
       await this.cluster.kubectl("-n", "metallb-system", "get", "daemonset/speaker", "-o=jsonpath={..image}")
     ).includes("metallb-ts");
+  }
+
+  /** What `metallb status` says about the takeover delay, once new speakers have chosen it. */
+  async takeover(): Promise<string> {
+    using terminal = new Terminal(this.cluster);
+    const chosen = async (): Promise<string | false> => {
+      const { stdout } = await terminal.tryRun("metallb status");
+      const [line] = /Failover .*/.exec(stdout) ?? ["status names no takeover delay"];
+      return !line.includes("no probe has shown") && line;
+    };
+    return await eventually(`${this.name} has chosen its takeover delay`, chosen, patienceMs, 1_000);
   }
 
   async saveLogs(title: string): Promise<void> {

@@ -14,6 +14,8 @@ export interface Program {
   readonly images: string;
   /** Of the speakers, as `NAME=value`. */
   readonly variable?: string;
+  /** The nodes' kernel cannot pass packets on. */
+  readonly lacksDup?: boolean;
 }
 
 export const besideOption: Option = new Option(
@@ -38,13 +40,11 @@ export async function ownPrograms(): Promise<Record<string, Program>> {
   const images = join(directory, "metallb-ts.tar");
   await must([join(projectRoot, "run"), "image", images], { timeoutMs: patienceMs });
   const manifest = join(projectRoot, "k8s/manifests/rendered/metallb-native.yaml");
+  const profile = join(projectRoot, "k8s/manifests/recommended");
   return {
     default: { name: "metallb-ts", manifest, images },
-    recommended: {
-      name: "with NET_ADMIN and marks",
-      manifest: join(projectRoot, "k8s/manifests/recommended"),
-      images,
-    },
+    recommended: { name: "the profile", manifest: profile, images },
+    "without-dup": { name: "the profile without dup", manifest: profile, images, lacksDup: true },
     marks: { name: "with marks", manifest: join(projectRoot, "k8s/manifests/with-marked-pods"), images },
     "net-admin": {
       name: "with NET_ADMIN",
