@@ -86,9 +86,17 @@ const options = new Command("bun run bench drill")
       .default(variants),
   )
   .option("--ingress", "also through Traefik, and to a cluster IP")
+  .option("--keep-speakers", "do not replace our speakers after every two faults, so flap damping applies")
   .option("--runs <count>", "of each fault", runCount, 3)
   .parse()
-  .opts<{ beside: Program[]; faults: string[]; ours: string[]; runs: number; ingress?: true }>();
+  .opts<{
+    beside: Program[];
+    faults: string[];
+    ours: string[];
+    runs: number;
+    ingress?: true;
+    keepSpeakers?: true;
+  }>();
 
 const own = await ownPrograms();
 const programs = [...options.ours.map((name) => own[name]), ...options.beside];
@@ -101,7 +109,7 @@ const results = new Map<Fault, Result[][]>(options.faults.map((name) => [faults[
 let failures = 0;
 for (let run = 0; run < options.runs; run++)
   for (const [fault, runs] of results) {
-    if (failures >= 2 || fault === faults.repeated) {
+    if (!options.keepSpeakers && (failures >= 2 || fault === faults.repeated)) {
       await Promise.all(all.map(async (each) => (await each.isOurs()) && each.replaceSpeakers()));
       failures = 0;
     }
