@@ -57,6 +57,7 @@ export function web(node: NodeName, labels: object = {}): object {
 /** Like {@link web}, but `kubectl drain` takes the Pod away until the cordon ends. It serves until every proxy has given it up. */
 export function drainable(node: NodeName, app = "web", container: object = {}, spec: object = {}): object {
   const labels = { app, on: node };
+  const startupProbe = { tcpSocket: { port: 80 }, periodSeconds: 1, failureThreshold: 100 };
   const lifecycle = { preStop: { sleep: { seconds: 5 } } };
   return {
     apiVersion: "apps/v1",
@@ -68,7 +69,7 @@ export function drainable(node: NodeName, app = "web", container: object = {}, s
         metadata: { labels },
         spec: {
           nodeSelector: { "kubernetes.io/hostname": node },
-          containers: [{ name: app, image: webImage, lifecycle, ...container }],
+          containers: [{ name: app, image: webImage, lifecycle, startupProbe, ...container }],
           ...spec,
         },
       },
