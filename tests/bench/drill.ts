@@ -163,6 +163,10 @@ async function connectClients(installed: Installed): Promise<(fault: Fault) => P
     );
     if (fault.isHarmless && (isFlowLost || holding.some((address) => ended[address].cut > 0)))
       await installed.saveLogs(fault.name);
+    for (const times of lost.filter(({ length }) => length > 0)) {
+      const [first, last] = [times[0], times.at(-1)].map((atMs) => new Date(atMs).toISOString());
+      console.error(`${installed.name}: ${times.length} lost from ${first} to ${last}`);
+    }
     const losses = lost.map(({ length }, at) => ({ cut: ended[holding[at]]?.cut ?? 0, lost: length }));
     return { losses, flows };
   };
