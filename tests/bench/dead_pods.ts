@@ -37,7 +37,12 @@ for (const count of [1, 1_000]) {
   await nft(proxyRules(count));
   const part = new DeadPods();
   const announcements = { services: () => keys, addressesOf: (key) => [`10.88.${octets(key)}`] };
-  const lone = new LonePart(part, { netAdmin, announcements, areDeadNodesKnown: true });
+  const lone = new LonePart(part, {
+    netAdmin,
+    config: { pools: [] },
+    announcements,
+    areDeadNodesKnown: true,
+  });
   for (const service of keys) {
     const pods = [1, 2, 3].map((node) => `10.${node}.${octets(service)} node${node}`).join();
     lone.play({

@@ -35,7 +35,7 @@ export function watchRequests(world: World, addresses: Addresses, client: Client
     if (dead.length === 0) poweredAtMs = nowMs;
     if (!nodes.every((node) => lan.reaches(routers[0].host, node))) missedAtMs = nowMs;
     for (const { name, tables } of nowMs > missedAtMs + rulesEndMs ? nodes : [])
-      if (tables.list("ip metallb_dead_pods", performance.now()).chains.size > 0)
+      if (avoidsPods(tables.list("ip metallb_dead_pods", performance.now())))
         scheduler.fail("requests-answered", `${name} avoids Pods, although no node is dead`);
     for (const [service, [address]] of nowMs > poweredAtMs + answeredAfterMs ? addresses.held : []) {
       const { isLocal, pool } = operator.wanted.service.get(service);
@@ -53,4 +53,11 @@ export function watchRequests(world: World, addresses: Addresses, client: Client
     }
   }, everyMs);
   return () => clearInterval(timer);
+}
+
+/** A speaker that starts tries these rules once, with an address that no host has. */
+function avoidsPods({ chains, sets }): boolean {
+  const steered = [...(sets.get("steered")?.elements?.keys() ?? [])];
+  const isTrial = steered.length > 0 && steered.every((key) => key.startsWith("192.0.0.8 "));
+  return chains.size > 0 && !isTrial;
 }
