@@ -34,6 +34,8 @@ export interface ResetRules {
   readonly ranges: readonly AddressRange[];
   /** Until then no stray segment gets a reset. */
   readonly settlingUntilMs: SteadyMs;
+  /** In place of the first second, if the speaker may need longer to fill `settling`. 10 s at most, or `recent` could fill. */
+  readonly firstDelayMs?: number;
   /** The first that has the address applies. */
   readonly rounds: readonly StrayRound[];
 }
@@ -63,7 +65,7 @@ export function resetTables(rules: ResetRules): KernelState {
   return familyTables("metallb_resets", (family) => tableOf(family, rules));
 }
 
-function tableOf(family: Family, { ranges, settlingUntilMs, rounds }: ResetRules): NftTable {
+function tableOf(family: Family, { ranges, settlingUntilMs, firstDelayMs, rounds }: ResetRules): NftTable {
   const { ip, type, ttl } = words[family];
   const pools = ranges.filter(({ first }) => first.family === family).map(interval);
   if (pools.length === 0) return noTable;
@@ -85,6 +87,7 @@ function tableOf(family: Family, { ranges, settlingUntilMs, rounds }: ResetRules
   };
   const flow = `${ip} saddr . tcp sport . ${ip} daddr`;
   const reply = `${ip} daddr . tcp dport . ${ip} saddr`;
+  const addRecent = `add @recent { tcp sequence${firstDelayMs ? ` timeout ${firstDelayMs}ms` : ""} }`;
   const toNextNode = ({ subnet, gateway, nodes }: StrayRound): string[] => {
     const begin = `${ttl} set ${roundEndTtl + nodes}`;
     return [
@@ -136,8 +139,8 @@ function tableOf(family: Family, { ranges, settlingUntilMs, rounds }: ResetRules
     },
     remember: {
       rules: [
-        `${remembered.long} add @recent { tcp sequence } add @seen { tcp sequence } update @strays { ${reply} } drop`,
-        `${remembered.briefly} add @recent { tcp sequence } add @seen { tcp sequence ${briefly} } add @strays { ${reply} ${briefly} }`,
+        `${remembered.long} ${addRecent} add @seen { tcp sequence } update @strays { ${reply} } drop`,
+        `${remembered.briefly} ${addRecent} add @seen { tcp sequence ${briefly} } add @strays { ${reply} ${briefly} }`,
         "drop",
       ],
     },

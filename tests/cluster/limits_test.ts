@@ -36,6 +36,7 @@ const rounds: (keyof typeof faults)[][] = [
   ["silent-1", "carrier", "paused", "switch-5"],
   ["apart", "loss", "return"],
   ["update", "repeated"],
+  ["silent-2", "reboot"],
 ];
 const settleMs = 8_000;
 const limitMs = 25 * 60_000;

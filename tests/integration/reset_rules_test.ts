@@ -61,6 +61,7 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
     async function setRules({
       round = "",
       settlingUntilMs = 0,
+      firstDelayMs,
       leaseEndsAt,
       moved = {},
       counted = [address],
@@ -69,7 +70,7 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
       for (const node of nodes) {
         const next = round.includes(node) && round[(round.indexOf(node) + 1) % round.length];
         const rounds = next ? [{ gateway: addressOf(next), nodes: round.length }] : [];
-        const resets = resetTables({ ranges, settlingUntilMs, rounds });
+        const resets = resetTables({ ranges, settlingUntilMs, firstDelayMs, rounds });
         const counters = trafficTables({ counted, open: [], moved: moved[node] ?? [] }, true);
         const { parts } = await drivers.get(node).want({ resets, counters }, [], leaseEndsAt);
         expect(parts).toEqual({ resets: "done", counters: "done" });
@@ -94,6 +95,15 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
       await on("B", "nft", `flush set ${ip} metallb_resets recent`);
       const before = await resetsOf("B");
       await eventually("and another", async () => (await resetsOf("B")) > before);
+      sendTo("A");
+      expect(await answer).toBe("A");
+    });
+
+    test("gets no reset after the first second either, if its speaker is throttled", async () => {
+      await setRules({ firstDelayMs: 10_000 });
+      const answer = send();
+      // TCP doubles its wait, so the fifth segment comes over a second after the first.
+      await eventually("the Pod has sent five resets", async () => (await resetsOf("B")) >= 5);
       sendTo("A");
       expect(await answer).toBe("A");
     });

@@ -5,6 +5,9 @@ import { type ResetRules, resetTables, roundNodesMax, type StrayRound } from "#c
 import type { Part, View } from "../part.ts";
 import { rulesLimitMs } from "./times.ts";
 
+/** Below a whole core a failover is throttled. At 100m with 200 addresses, the rules came 2 s late, and 8 s after a return. */
+const throttled = { belowMillicores: 1_000, lateMs: 10_000 } as const;
+
 /** Delays the resets of connections that this node does not know, and looks for these connections on the other nodes. */
 export class Resets implements Part {
   /** It stays while the speaker restarts, because the other nodes' rounds lead through this one. */
@@ -18,9 +21,11 @@ export class Resets implements Part {
     if (!settings || !view.passingNodes) return;
     const isOn = settings.resetDelayMs > 0 && !view.netAdmin?.ebpfProxy;
     this.delaysStartMs = isOn && !view.applied.has(this) ? rulesLimitMs : undefined;
+    const isThrottled = (view.settings.cpuLimitMillicores ?? Infinity) < throttled.belowMillicores;
     const rules: ResetRules = {
       ranges: isOn ? mergeRanges(view.config.pools.flatMap(({ ranges }) => ranges)) : [],
-      settlingUntilMs: view.settlingUntilMs,
+      settlingUntilMs: view.settlingUntilMs + (isThrottled ? throttled.lateMs : 0),
+      firstDelayMs: isThrottled ? throttled.lateMs : undefined,
       rounds: isOn && settings.keepConnectionsMs > 0 ? this.#rounds(view) : [],
     };
     if (isEqual(rules, this.#rules)) return;
