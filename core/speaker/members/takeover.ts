@@ -58,7 +58,11 @@ export class Takeover implements Part {
     const state = takeoverOf(view.settings, verdict);
     if (isEqual(state, this.#state)) return;
     this.#state = state;
-    yield log("info", "takeover delay", { delayMs: state.delayMs, why: state.why.code, ...state.why.params });
+    yield log("info", "takeover delay", {
+      delayMs: state.delayMs,
+      why: state.why.code,
+      member: state.why.params.node,
+    });
     yield* [{ do: "set-takeover-delay", delayMs: state.delayMs }, { do: "publish" }];
   }
 

@@ -45,6 +45,8 @@ export const probesPerTurn = 16;
 export const turnMs = 1_000;
 /** While no path is in use, only blocked ones have a turn, or all with `--takeover-delay=auto`. */
 export const idleTurnMs = 10_000;
+/** A proxy in eBPF lets the probes of the first Service pass until it has that Service. */
+const proxyLagMs = 1_500;
 /** So many results in a row change a verdict. A probe counts as lost after 250 ms. */
 export const resultsToChange = 8;
 const resultsToTryAll = 3;
@@ -88,6 +90,8 @@ export class Paths implements Part, ProvedPaths {
   #sent: readonly ProbedPath[] = [];
   #turnAt: SteadyMs = -Infinity;
   #nextInTurn = 0;
+  /** Set until the results of a turn at this time have come. */
+  #provesAt: SteadyMs | undefined;
 
   constructor(private readonly settings: Pick<SpeakerSettings, "nodeName" | "takeoverDelayMs">) {}
 
@@ -147,6 +151,8 @@ export class Paths implements Part, ProvedPaths {
     const isAnew = !isEqual(subnets, this.#subnets) || targeted.some((service) => changed.has(service));
     if (isAnew) this.#targets.clear();
     for (const service of isAnew ? view.announcements.services() : changed) this.#offer(service, view);
+    if (this.#probesAll && view.phase === "running" && targets.length === 0 && this.#targets.size > 0)
+      this.#provesAt = view.now.steadyMs + proxyLagMs;
     if (areNodesNew || !isEqual(targets, [...this.#targets.values()])) yield* this.#findPaths();
     const used = new Set(view.wishes.values().flatMap(({ gateways }) => gateways ?? []));
     this.#makeDue(used.difference(this.#used));
@@ -158,6 +164,8 @@ export class Paths implements Part, ProvedPaths {
     if (this.#rules !== "done" || this.#sent.length > 0) return Infinity;
     if (this.#due.size > 0) return -Infinity;
     if (this.#used.size > 0) return this.#turnAt + turnMs;
+    if (this.#provesAt !== undefined && this.#turnAt < this.#provesAt)
+      return Math.max(this.#provesAt, this.#turnAt + turnMs);
     const hasTurns = this.#blocked.length > 0 || (this.#probesAll && this.#paths.size > 0);
     return hasTurns ? this.#turnAt + idleTurnMs : Infinity;
   }
@@ -175,7 +183,7 @@ export class Paths implements Part, ProvedPaths {
       .filter(({ isProbed }) => isProbed)
       .map(({ isProved }) => isProved);
     if (results.includes(false)) return "blocked";
-    return results.length > 0 && !results.includes(undefined) ? "proved" : undefined;
+    return results.length > 0 && this.#due.size === 0 && this.#provesAt === undefined ? "proved" : undefined;
   }
 
   *#probe(now: SteadyMs): Yields {
@@ -192,6 +200,7 @@ export class Paths implements Part, ProvedPaths {
     this.#sent = [];
     // A firewall may have removed this node's own rules.
     if (this.#rules !== "done" || (isCutOff && returned.length === 0)) return;
+    if (this.#turnAt >= (this.#provesAt ?? Infinity)) this.#provesAt = undefined;
     const { revision } = this;
     for (const path of sent)
       if (path.isProbed) yield* this.#count(path, returned.includes(path.probe.gateway));

@@ -20,7 +20,8 @@ const node = (at: number, facts = {}, more = {}) => ({
 });
 
 class Node1 {
-  readonly paths = new Paths({ nodeName: "node1" });
+  readonly settings = { nodeName: "node1" };
+  readonly paths = new Paths(this.settings);
   readonly part = new LonePart(this.paths, {
     config: {},
     settings: { netAdmin },
@@ -37,7 +38,8 @@ class Node1 {
   blocked: string[] = [];
   drops = (_gateway: string) => false;
 
-  constructor(count: number) {
+  constructor(count: number, settings = {}) {
+    Object.assign(this.settings, settings);
     this.nodes = Array.from({ length: count }, (_, at) => node(at + 1));
     this.tick({ nodeFacts: this.nodes });
     this.part.play({ type: "kernel", parts: { probes: "done" }, lacking: [] });
@@ -175,4 +177,24 @@ test("a node that is cut off closes no path", () => {
   own.drops = () => true;
   own.part.play({ type: "cut-off", isCutOff: true });
   expect([own.wait(20_000).length > 0, own.open]).toEqual([true, 2]);
+});
+
+test("with an automatic takeover delay, a path that breaks at rest is found", () => {
+  const one = new Node1(3, { takeoverDelayMs: "auto" });
+  one.wait(2_000);
+  expect(one.paths.results().pathProof).toBe("proved");
+  one.drops = () => true;
+  one.wait(idleTurnMs + 3_000);
+  expect(one.paths.results().pathProof).toBe("blocked");
+});
+
+test("probes that return before the proxy has the first Service prove nothing", () => {
+  const one = new Node1(3, { takeoverDelayMs: "auto" });
+  one.drops = () => one.nowMs > 500;
+  const proofs = new Set();
+  while (one.nowMs < 5_000) {
+    one.wait(100);
+    proofs.add(one.paths.results().pathProof);
+  }
+  expect([...proofs]).toEqual([undefined, "blocked"]);
 });
