@@ -34,7 +34,7 @@ export interface ResetRules {
   readonly ranges: readonly AddressRange[];
   /** Until then no stray segment gets a reset. */
   readonly settlingUntilMs: SteadyMs;
-  /** In place of the first second, if the speaker may need longer to fill `settling`. 10 s at most, or `recent` could fill. */
+  /** In place of the first second, if the speaker may need longer to fill `settling`. 15 s at most, or `recent` could fill. */
   readonly firstDelayMs?: number;
   /** The first that has the address applies. */
   readonly rounds: readonly StrayRound[];

@@ -5,8 +5,8 @@ import { type ResetRules, resetTables, roundNodesMax, type StrayRound } from "#c
 import type { Part, View } from "../part.ts";
 import { rulesLimitMs } from "./times.ts";
 
-/** Below a whole core a failover is throttled. At 100m with 200 addresses, the rules came 2 s late, and 8 s after a return. */
-const throttled = { belowMillicores: 1_000, lateMs: 10_000 } as const;
+/** Below a whole core a failover is throttled. At 100m with 200 addresses, the rules came 2 s late, and 14 s after a return. */
+const throttled = { belowMillicores: 1_000, lateMs: 15_000 } as const;
 
 /** Delays the resets of connections that this node does not know, and looks for these connections on the other nodes. */
 export class Resets implements Part {
