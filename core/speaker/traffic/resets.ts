@@ -15,6 +15,8 @@ export class Resets implements Part {
   /** After a boot this node may not know which one has had its addresses, and would reset that one's connections. */
   delaysStartMs: number | undefined;
   #rules: ResetRules | undefined;
+  /** While a throttled speaker is cut off. Its return needs the same rounds at once, and it would be late with them. */
+  #keepsRounds = false;
 
   decide(view: View): void {
     const settings = view.settings.netAdmin;
@@ -22,11 +24,13 @@ export class Resets implements Part {
     const isOn = settings.resetDelayMs > 0 && !view.netAdmin?.ebpfProxy;
     this.delaysStartMs = isOn && !view.applied.has(this) ? rulesLimitMs : undefined;
     const isThrottled = (view.settings.cpuLimitMillicores ?? Infinity) < throttled.belowMillicores;
+    this.#keepsRounds = isThrottled && !view.isSettled && (this.#keepsRounds || view.isCutOff);
+    const kept = this.#keepsRounds ? this.#rules?.rounds : undefined;
     const rules: ResetRules = {
       ranges: isOn ? mergeRanges(view.config.pools.flatMap(({ ranges }) => ranges)) : [],
       settlingUntilMs: view.settlingUntilMs + (isThrottled ? throttled.lateMs : 0),
       firstDelayMs: isThrottled ? throttled.lateMs : undefined,
-      rounds: isOn && settings.keepConnectionsMs > 0 ? this.#rounds(view) : [],
+      rounds: isOn && settings.keepConnectionsMs > 0 ? (kept ?? this.#rounds(view)) : [],
     };
     if (isEqual(rules, this.#rules)) return;
     this.#rules = rules;
