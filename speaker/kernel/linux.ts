@@ -199,7 +199,20 @@ export class LinuxKernel {
   async forgetFlows(selections: readonly FlowSelection[]): Promise<void> {
     const lines: string[] = [];
     const flows: Flow[] = [];
-    for (const { lackingSource, ...fields } of selections) {
+    // Each selection costs a walk through the whole table. A dead node has one for each address and Pod, so those share a walk.
+    const { toPods = [], others = [] } = Object.groupBy(
+      selections,
+      ({ protocol, destination, replySource, ...rest }) =>
+        protocol === "udp" && destination && replySource && Object.keys(rest).length === 0
+          ? "toPods"
+          : "others",
+    );
+    const pairs = new Set(toPods.map(({ destination, replySource }) => `${destination} ${replySource}`));
+    for (const family of new Set(pairs.values().map(familyOf)))
+      await eachFlow(["--family", family, "--proto", "udp"], (flow) => {
+        if (pairs.has(`${flow.original.destination} ${flow.reply.source}`)) flows.push(flow);
+      });
+    for (const { lackingSource, ...fields } of others) {
       const filter = Object.entries(fields).flatMap(([name, value]) =>
         value ? [flowFlags[name as keyof typeof fields], value] : [],
       );
