@@ -43,6 +43,8 @@ export interface StandInRequest {
   readonly limitMs: number;
   /** Absent while a speaker is of a release that has no such test. */
   readonly test?: AnswerTest;
+  /** The speakers have a small CPU limit, so each message may take some hundred milliseconds. It is not sent. */
+  readonly isThrottled?: boolean;
 }
 
 /** As in the ring, so that a node that goes down is given up as fast as after a crash. */
@@ -183,12 +185,13 @@ export class StandIn {
 
 const askEveryMs = 100;
 const askMs = 600;
+const throttledAskMs = 2_000;
 /** For the stand-in's facts to reach all speakers before the goodbye does, also if a datagram is lost. */
 const spreadMs = 400;
 
-/** A stopping speaker's search for a stand-in. It puts the goodbye off by a second at most. */
+/** A stopping speaker's search for a stand-in. It puts the goodbye off by a second at most, unless it is throttled. */
 export class StandInSearch {
-  static readonly limitMs: number = askMs + spreadMs;
+  static readonly limitMs: number = throttledAskMs + spreadMs;
   #askAt: SteadyMs;
   #endsAt: SteadyMs;
 
@@ -197,7 +200,7 @@ export class StandInSearch {
     now: SteadyMs,
   ) {
     this.#askAt = now;
-    this.#endsAt = now + askMs;
+    this.#endsAt = now + (request.isThrottled ? throttledAskMs : askMs);
   }
 
   accepted(now: SteadyMs): void {

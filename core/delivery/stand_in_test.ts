@@ -143,3 +143,8 @@ test("a stand-in tries only the first target that replies, and all again after a
     standIn.result({ answered: 1, refused: 0, elsewhere: 0 }, 1, target);
   expect([standIn.takeTargets(), standIn.takeTargets()]).toEqual([[targets[1]], targets]);
 });
+
+test("a throttled speaker looks longer for its stand-in", () => {
+  const afterASecond = (isThrottled) => new StandInSearch({ isThrottled }, 0).tick(1_000);
+  expect([false, true].map(afterASecond)).toEqual(["over", "ask"]);
+});

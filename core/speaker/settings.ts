@@ -47,3 +47,8 @@ export interface NetAdminSettings {
   readonly routeProtocol: number;
   readonly returnNumbers: ReturnNumbers;
 }
+
+/** Below a whole core, the kernel pauses a busy speaker for a part of every 100 ms. */
+export function isThrottled({ cpuLimitMillicores = Infinity }: SpeakerSettings): boolean {
+  return cpuLimitMillicores < 1_000;
+}

@@ -4,6 +4,7 @@ import { isEqual } from "#core/equal/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { log } from "../events.ts";
 import type { Part, View, Yields } from "../part.ts";
+import { isThrottled } from "../settings.ts";
 import { checkingNodes, checkOf } from "./check_paths.ts";
 import { chooseStandIn } from "./stand_in_choice.ts";
 
@@ -67,6 +68,6 @@ export class StandIns implements Part {
     // A speaker that was killed cannot say whether the test answers arrive.
     const observers = areAllNew ? (watchers ? others : [own]) : undefined;
     const chosen = chooseStandIn({ own, candidates, observers, targetsFrom }, layer2.values());
-    return chosen && { ...chosen, limitMs };
+    return chosen && { ...chosen, limitMs, isThrottled: isThrottled(settings) || undefined };
   }
 }

@@ -3,10 +3,11 @@ import type { KernelState } from "#core/kernel/mod.ts";
 import { mergeRanges } from "#core/net/mod.ts";
 import { type ResetRules, resetTables, roundNodesMax, type StrayRound } from "#core/traffic/mod.ts";
 import type { Part, View } from "../part.ts";
+import { isThrottled } from "../settings.ts";
 import { rulesLimitMs } from "./times.ts";
 
-/** Below a whole core a failover is throttled. At 100m with 200 addresses, the rules came 2 s late, and 14 s after a return. */
-const throttled = { belowMillicores: 1_000, lateMs: 15_000 } as const;
+/** At 100m with 200 addresses, the rules came 2 s late, and 14 s after a return. */
+const throttledLateMs = 15_000;
 
 /** Delays the resets of connections that this node does not know, and looks for these connections on the other nodes. */
 export class Resets implements Part {
@@ -23,13 +24,13 @@ export class Resets implements Part {
     if (!settings || !view.passingNodes) return;
     const isOn = settings.resetDelayMs > 0 && !view.netAdmin?.ebpfProxy;
     this.delaysStartMs = isOn && !view.applied.has(this) ? rulesLimitMs : undefined;
-    const isThrottled = (view.settings.cpuLimitMillicores ?? Infinity) < throttled.belowMillicores;
-    this.#keepsRounds = isThrottled && !view.isSettled && (this.#keepsRounds || view.isCutOff);
+    const isLate = isThrottled(view.settings);
+    this.#keepsRounds = isLate && !view.isSettled && (this.#keepsRounds || view.isCutOff);
     const kept = this.#keepsRounds ? this.#rules?.rounds : undefined;
     const rules: ResetRules = {
       ranges: isOn ? mergeRanges(view.config.pools.flatMap(({ ranges }) => ranges)) : [],
-      settlingUntilMs: view.settlingUntilMs + (isThrottled ? throttled.lateMs : 0),
-      firstDelayMs: isThrottled ? throttled.lateMs : undefined,
+      settlingUntilMs: view.settlingUntilMs + (isLate ? throttledLateMs : 0),
+      firstDelayMs: isLate ? throttledLateMs : undefined,
       rounds: isOn && settings.keepConnectionsMs > 0 ? (kept ?? this.#rounds(view)) : [],
     };
     if (isEqual(rules, this.#rules)) return;

@@ -7,7 +7,8 @@ import type { Port } from "../port.ts";
 import type { Ports } from "../ports.ts";
 import type { Problems } from "../problems.ts";
 
-const listenMs = 500;
+/** A throttled stand-in may need over a second to send its answer. */
+const listenMs = 2_000;
 /** Bounds what other speakers can make this one wait for. */
 const awaitedMax = 64;
 
