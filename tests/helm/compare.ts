@@ -30,9 +30,11 @@ function translate(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(translate);
   if (typeof value !== "object" || value === null) return value;
   // An overlay cannot add to a list of arguments, so it sets the flag's variable.
-  if (value.args?.includes("--net-admin")) {
-    const env = [...value.env, { name: "METALLB_NET_ADMIN", value: "true" }];
-    return translate({ ...value, env, args: value.args.filter((arg) => arg !== "--net-admin") });
+  const variables = { "--net-admin": "METALLB_NET_ADMIN", "--drain-on-cordon": "METALLB_DRAIN_ON_CORDON" };
+  const flag = value.args?.find((arg) => arg in variables);
+  if (flag) {
+    const env = [...value.env, { name: variables[flag], value: "true" }];
+    return translate({ ...value, env, args: value.args.filter((arg) => arg !== flag) });
   }
   if ("app.kubernetes.io/name" in value) {
     const { "app.kubernetes.io/component": component } = value as Labels;
