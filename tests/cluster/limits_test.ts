@@ -75,7 +75,16 @@ async function largest(part: string, pattern: string, files: string): Promise<nu
 
 /** The kernel may also kill only a program that the speaker has started. */
 async function expectNoKill({ name }: Fault): Promise<void> {
-  expect(await system("get", "pods", "-o=jsonpath={..restartCount}"), name).toMatch(/^[0 ]+$/);
+  for (const node of nodes) {
+    const restarts = await system(
+      "get",
+      "pods",
+      `--field-selector=spec.nodeName=${node}`,
+      "-o=jsonpath={..restartCount}",
+    );
+    // A boot starts each container once more.
+    expect(restarts, name).toMatch(name === faults.reboot.name && node === "node1" ? /^[01 ]+$/ : /^[0 ]+$/);
+  }
   for (const part of ["speaker", "controller"]) {
     const peak = await largest(part, ".+", "memory/memory.max_usage_in_bytes memory.peak");
     console.log(`${name}: a ${part} has had ${Math.ceil(peak / 2 ** 20)} MiB`);
