@@ -8,6 +8,8 @@ export const recoveryMs = {
   members: 4_000,
   /** The LAN had no clear parts: it lost or delayed packets, or carried them one way. */
   links: 4_000,
+  /** Passed packets were dropped. The takeover delay changes back when the probes have returned for 10 s. */
+  takeover: 11_000,
   /** Nodes disagreed about the time, and so about the end of flap damping or of a failback delay. */
   clocks: 4_000,
   /** BGP sessions may have ended. An attempt to connect and the pause after it take up to 10 s each. */

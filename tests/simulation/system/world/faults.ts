@@ -108,7 +108,7 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
   async "source-guard"({ lan }, { from, to }, last) {
     const drops: Cut = (a, b) => from.includes(a.name) && to.includes(b.name);
     lan.guards.add(drops);
-    await last("links");
+    await last("links", "takeover");
     lan.guards.delete(drops);
   },
   unplug: onPods(async (pods, last) => {
