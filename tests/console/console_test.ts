@@ -198,8 +198,8 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     await open("/bgp");
     await page.keyboard.press("/");
     await page.keyboard.type("node31", { delay: 20 });
-    // The results for "node3" have node31 too, but not first.
-    await page.locator("#found li:first-child a", { hasText: "node31" }).waitFor();
+    // The results for "node3" have node31 too, but not first. The text of their first link is "node3192.168.1.13".
+    await page.locator('#found li:first-child a[href="/speakers/node31"]').waitFor();
     await page.keyboard.press("ArrowDown");
     await page.keyboard.press("Enter");
     await page.locator("h1:focus", { hasText: "node31" }).waitFor();
