@@ -69,7 +69,8 @@ describe.skipIf(lacking !== undefined)(`paths between nodes${lacking ? ` (needs 
   });
   afterAll(() => env?.stop());
 
-  test("behind a switch's source guard the announcer serves alone, and status says why", async () => {
+  test("behind a switch's source guard the announcer serves alone, a takeover waits, and status says why", async () => {
+    await untilStatusHas("Failover without a delay");
     const chains = env.lan.stations.flatMap(({ role, name, port, address: own }) =>
       role === "node"
         ? `chain ${name} { type filter hook ingress device ${port} priority 0
@@ -82,8 +83,17 @@ describe.skipIf(lacking !== undefined)(`paths between nodes${lacking ? ` (needs 
     await untilStatusHas("node1 and node2 pass no packets to each other (such pairs: 3)");
     expect(await metallb("explain", "default/web")).not.toMatch(/serves \d\d %/);
 
+    await untilStatusHas("Failover waits");
+    const held = await whileHolding(env.lan, [address], 20, async () => {
+      await env.cluster.control({ verb: "cut", station: announcer, cut: "bridge" });
+      await Bun.sleep(2_000);
+      await env.cluster.control({ verb: "heal", station: announcer });
+    });
+    expect(held[address]).toMatchObject({ cut: 0 });
+
     await env.lan.nft("delete table netdev guard");
     await untilServedBy(address, nodes);
+    await untilStatusHas("Failover without a delay");
     await untilStatusHas("Nothing needs attention");
   });
 
