@@ -302,7 +302,17 @@ export class Announcements {
   }
 
   setProxyCheck(service: string, result: ProxyCheckResult): void {
-    if (this.#proofs.checked(service, result)) this.#markGroup(service);
+    const waits = result === "serves" && this.addressesOf(service).length > 1 && this.#hasOlderNode(service);
+    if (this.#proofs.checked(service, waits ? "serves-one-family" : result)) this.#markGroup(service);
+  }
+
+  /** Whether another node has served the Service for a while, and goes on. Then clients lose nothing while this one waits. */
+  #hasOlderNode(key: string): boolean {
+    const since = this.#history.of(key);
+    const oldAtMs = (since?.get(this.#options.node) ?? Infinity) - routeOverlapMs;
+    return readyNodes(this.#known.of(key).endpoints)
+      .values()
+      .some((node) => node !== this.#options.node && (since?.get(node) ?? -Infinity) <= oldAtMs);
   }
 
   get hasUndecided(): boolean {

@@ -266,6 +266,26 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
   });
 
   test.each([
+    ["while the old Pod is ready, it waits for the other family", [ready(third)], 2_700],
+    ["without another Pod, it does not wait", [], 1_200],
+    ["beside another new Pod, it does not wait", [ready(second)], 1_200],
+  ])("dual stack: %s", (_, others, takesAtMs) => {
+    const { at, endpoints } = start();
+    const [pool] = config.pools;
+    const ranges = [...pool.ranges, { first: address("fd00::1"), last: address("fd00::1") }];
+    at(first).setConfig({ ...config, pools: [{ ...pool, ranges }] });
+    at(first).setService("default/web", { ...view("web", "Local"), ingress: [vip, "fd00::1"] });
+    endpoints(...others, ready(first));
+    at(first).decide(momentOf(1_000));
+    const takenAtMs = [1_200, 2_699, 2_700].find((nowMs) => {
+      at(first).setProxyCheck("default/web", "serves");
+      at(first).decide(momentOf(nowMs));
+      return placeAt(at(first))[0] === "first";
+    });
+    expect(takenAtMs).toBe(takesAtMs);
+  });
+
+  test.each([
     ["not-yet", 8_000],
     ["unknown", 2_000],
   ] as const)("without a proof it takes the address all the same: %s, after %p ms", (result, limitMs) => {

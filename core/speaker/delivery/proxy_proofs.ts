@@ -4,14 +4,21 @@ import type { SteadyMs } from "#core/time/mod.ts";
 export type ProxyCheckResult =
   /** It sends traffic to an endpoint on this node. */
   | "serves"
+  /** The same, but kube-proxy programs each family on its own, and only one of them has the health check port. */
+  | "serves-one-family"
   /** It has not programmed the endpoint yet. */
   | "not-yet"
   /** Nothing answers the check: the cluster uses another proxy, without health check ports. */
   | "unknown";
 
 /** Less than the 10 s for which the old announcer keeps answering. */
-const notYetMaxMs = 8_000;
-const unknownMaxMs = 2_000;
+const waitsMs: Record<ProxyCheckResult, number> = {
+  serves: 0,
+  // From that answer on. kube-proxy pauses for 1 s between two changes of a family's rules.
+  "serves-one-family": 1_500,
+  "not-yet": 8_000,
+  unknown: 2_000,
+};
 
 interface Proof {
   /** Undefined until the next decision, which knows the time. */
@@ -48,7 +55,9 @@ export class ProxyProofs {
   checked(service: string, result: ProxyCheckResult): boolean {
     const proof = this.#pending.get(service);
     if (!proof || proof.result === result) return false;
+    if (proof.result === "serves-one-family" && result !== "serves") return false;
     proof.result = result;
+    if (result === "serves-one-family") proof.sinceMs = undefined;
     if (result === "serves") this.#pending.delete(service);
     return true;
   }
@@ -74,5 +83,5 @@ export class ProxyProofs {
 }
 
 function endOf({ sinceMs = Number.POSITIVE_INFINITY, result }: Proof): SteadyMs {
-  return sinceMs + (result === "unknown" ? unknownMaxMs : notYetMaxMs);
+  return sinceMs + waitsMs[result];
 }
