@@ -76,7 +76,7 @@ export class DeadPodMarks {
     if (ended.size > 0)
       loop.send({
         type: "livingNodes",
-        nodes: loop.state.livingNodes.filter((each) => this.#deaths.nodes.has(each)),
+        nodes: (loop.state.latest("livingNodes")?.nodes ?? []).filter((each) => this.#deaths.nodes.has(each)),
       });
   }
 
@@ -90,7 +90,7 @@ export class DeadPodMarks {
     if (signal.aborted || (await this.#answers(node)) || signal.aborted) return;
     log.warn("a node that looks dead has a living kubelet; its Pods are not marked again", { node });
     this.#deaths.distrust(node, clock.steady());
-    loop.send({ type: "livingNodes", nodes: [...loop.state.livingNodes, node] });
+    loop.send({ type: "livingNodes", nodes: [...(loop.state.latest("livingNodes")?.nodes ?? []), node] });
   }
 
   /** True if the kubelet lives. */

@@ -2,7 +2,7 @@ import type { Clock } from "#clock/mod.ts";
 import type { ClusterEvent, ClusterState, ValidatedConfiguration } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { Decision, ServiceBook } from "#core/ipam/mod.ts";
-import { healthOf, isAnnouncedElsewhere, issuesOf, speakerRows } from "#core/report/mod.ts";
+import { isAnnouncedElsewhere, issuesOf, serviceVerdicts, speakerRows } from "#core/report/mod.ts";
 import { ComponentMetrics } from "#server/controller/mod.ts";
 import type { EventLoop } from "./event_loop.ts";
 
@@ -172,10 +172,8 @@ export class ControllerMetrics extends ComponentMetrics {
       "1 for each Service with an address: it answers, is announced and not checked, or is down",
       ["service", "health"],
       (gauge) => {
-        for (const service of state.services.keys()) {
-          const health = healthOf(state, service);
+        for (const [service, { health }] of serviceVerdicts(state))
           if (health) gauge.set({ service, health }, 1);
-        }
       },
     );
     this.live("metallb_controller_services_pending", "Services that wait for an address", [], (gauge) =>

@@ -18,7 +18,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   core: [],
 };
 
-/** Inside core: bytes and net at the bottom, then protocols without configuration, decisions on top. All may use time and equal. */
+/** Inside core: bytes and net at the bottom, then protocols without configuration, decisions on top. All may use time, equal and table. */
 const coreArrows: Readonly<Record<string, readonly string[]>> = {
   bytes: [],
   duration: [],
@@ -163,7 +163,7 @@ describe("architecture", () => {
           .filter(
             ({ target, to }) =>
               target.startsWith("core/") &&
-              ![from, "time", "equal", ...(coreArrows[from] ?? [])].includes(to),
+              ![from, "time", "equal", "table", ...(coreArrows[from] ?? [])].includes(to),
           )
           .map(({ target }) => `${source.path} imports ${target}`);
       });

@@ -1,7 +1,7 @@
 import type { Move, StateChanges } from "#core/cluster/mod.ts";
-import { cachedByRevision } from "#core/cluster/mod.ts";
+import { computedFor } from "#core/cluster/mod.ts";
 import { availabilityOf, incidentsOf, wasCutOff } from "#core/incidents/mod.ts";
-import type { PeerRoutes, PoolSummary, Topic } from "#core/report/mod.ts";
+import type { PoolSummary, Topic } from "#core/report/mod.ts";
 import * as report from "#core/report/mod.ts";
 import type { ConsolePort } from "#server/ports.ts";
 import type { HistoryRecorder } from "../history/mod.ts";
@@ -14,7 +14,10 @@ const ofSpeakers: readonly Topic[] = ["speakers", "layer2", "bgp"];
 const everything: readonly Topic[] = [...ofServices, "speakers", "bgp"];
 
 /** By BGPPeer. With 10,000 routes a list takes longer than a page may. */
-const knownRoutes = cachedByRevision(() => new Map<string, PeerRoutes>());
+const peerRoutes = computedFor(
+  (_, peer: string) => peer,
+  ({ speakers }, peer) => report.peerRoutes(speakers.measured.read(speakers.announcers.states()), peer),
+);
 
 /** The report of the controller's state, together with what only this process has: history, events and the Lease. */
 export function consolePort(context: ServerContext, history: HistoryRecorder): ConsolePort {
@@ -83,12 +86,7 @@ export function consolePort(context: ServerContext, history: HistoryRecorder): C
     layer2: (query) => report.layer2Page(state, query),
     moves: (limit) => state.speakers.moves.list(limit).filter(isFact),
     sessions: () => report.sessionRows(state),
-    peerRoutes(peer) {
-      const routes =
-        knownRoutes(state).get(peer) ?? report.peerRoutes(state.speakers.announcers.states(), peer);
-      if (routes.rows.length > 0) knownRoutes(state).set(peer, routes);
-      return routes;
-    },
+    peerRoutes: (peer) => peerRoutes(state, peer),
     acceptedRoutes: (peer) => report.acceptedRoutes(state, peer),
     speakers: () => report.speakerRows(state),
     speaker(node) {

@@ -7,14 +7,12 @@ import type { Context } from "../context.ts";
 import type { Leadership } from "../leader/leadership.ts";
 import { decode, encode, readStored, writeStored } from "./stored.ts";
 
-/** Between two looks while the cluster changes. A look reads the problems of all Services. */
-const lookGapMs = { least: 1_000, perService: 0.4, most: 4_000 };
+/** Between two looks while the cluster changes. */
+const lookGapMs = 1_000;
 /** Between two writes, and after RBAC has refused one. */
 const syncGapMs = { usual: 10_000, refused: 600_000 };
 /** A leader that dies may not have written what it saw in its last seconds. */
 const unwrittenMs = 15_000;
-/** A Service that becomes ours later than this after its creation had another type or class. */
-const newServiceMs = 60_000;
 
 /** Every replica observes the cluster, so that a standby misses nothing when the leader dies. The leader stores the record. */
 export class IncidentKeeper {
@@ -24,9 +22,8 @@ export class IncidentKeeper {
   readonly #looking: Deadline;
   readonly #syncing: Deadline;
   readonly #listeners: (() => void)[] = [];
-  readonly #ours = new WeakSet<object>();
   #shown = emptyRecord;
-  #isChanged = true;
+  #revision = 0;
   /** While most speakers are silent: whether the API server has answered since. */
   #doubt: { isAnswered: boolean } | undefined;
   #written: { record: IncidentRecord; text?: string } = { record: emptyRecord };
@@ -66,30 +63,10 @@ export class IncidentKeeper {
     if (this.isStoring && this.leadership.leads && !this.storeError) await this.#synchronise();
   }
 
-  #changed({ event, services }: StateChanges): void {
-    const { state } = this.context.loop;
-    let isOurs = !("service" in event);
-    for (const key of services) {
-      const record = state.services.get(key);
-      if (!record?.status) {
-        isOurs ||= record ? this.#ours.delete(record) : event.type === "service";
-        continue;
-      }
-      isOurs = true;
-      if (this.#ours.has(record)) continue;
-      this.#ours.add(record);
-      const now = Math.round(state.now.wallMs);
-      if (now - (state.book.view(key)?.creationTimestampMs ?? now) > newServiceMs)
-        this.#observer.adopt(key, now);
-    }
-    this.#isChanged ||= isOurs;
-    if (isOurs) this.#looking.within(this.#lookGapMs());
-  }
-
-  #lookGapMs(): number {
-    const { announced, unannounced } = this.context.loop.state.byStatus;
-    const { least, perService, most } = lookGapMs;
-    return Math.min(most, Math.max(least, (announced.size + unannounced.size) * perService));
+  #changed({ event }: StateChanges): void {
+    const { revision } = this.context.loop.state.ownServices;
+    if (!("service" in event) || revision !== this.#revision) this.#looking.within(lookGapMs);
+    this.#revision = revision;
   }
 
   #look(): void {
@@ -100,10 +77,8 @@ export class IncidentKeeper {
     const isNewDoubt = !this.#doubt && sightOf(loop.state) === "doubtful";
     if (isNewDoubt) void this.#askApiServer();
     else if (!this.seesCluster) observer.loseSight(now);
-    else if (this.#isChanged || observer.isWaiting) observer.observe(loop.state, now);
-    else observer.rest(now);
-    this.#isChanged = isNewDoubt;
-    this.#looking.within(isNewDoubt || observer.isWaiting ? this.#lookGapMs() : lookEveryMs);
+    else observer.observe(loop.state, now);
+    this.#looking.within(isNewDoubt || observer.isWaiting ? lookGapMs : lookEveryMs);
     this.#publish();
   }
 

@@ -69,7 +69,12 @@ export class ApiServerEndpoints {
   }
 
   get #hasWork(): boolean {
-    return this.#asking.size + this.#written.size + this.context.loop.state.apiAddressFindings.length > 0;
+    return (
+      this.#asking.size +
+        this.#written.size +
+        (this.context.loop.state.latest("apiAddress")?.findings ?? []).length >
+      0
+    );
   }
 
   async #run(): Promise<void> {
@@ -104,7 +109,8 @@ export class ApiServerEndpoints {
       })),
     );
     if (signal.aborted) return;
-    if (!isEqual(findings, loop.state.apiAddressFindings)) loop.send({ type: "apiAddress", findings });
+    if (!isEqual(findings, loop.state.latest("apiAddress")?.findings ?? []))
+      loop.send({ type: "apiAddress", findings });
     // While Kubernetes lists none, the last ones are better than none.
     if (servers.length > 0 || !views.some(isAllowed))
       await this.#write(new Map(views.filter(isAllowed).flatMap((view) => this.#slicesOf(view, servers))));

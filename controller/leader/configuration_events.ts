@@ -60,9 +60,8 @@ export class ConfigurationEvents {
     this.#recorder = recorder;
     const { loop, clock, signal } = context;
     this.#settling = new Deadline(clock, signal, () => this.#update());
-    loop.subscribe(({ areFactsChanged }) => {
-      const { revisions, book } = loop.state;
-      const isSettled = revisions.settled === revisions.any && book.phase !== "adopting";
+    loop.subscribe(({ areFactsChanged, isSettled: hasCaughtUp }) => {
+      const isSettled = hasCaughtUp && loop.state.book.phase !== "adopting";
       // A standby searches too, so that no page has to wait for it.
       const findings = isSettled ? lintFindings(loop.state) : this.#findings;
       if (recorder) this.#findings = findings;

@@ -9,6 +9,7 @@ import * as v from "valibot";
 import {
   type AddressProof,
   type AddressRecord,
+  byService,
   type ClusterEvent,
   type ClusterState,
   dampedUntilMs,
@@ -22,8 +23,10 @@ import {
   clusterOf,
   cutOffSpeakers,
   deadNodes,
+  droppedBy,
   isWaitingInVain,
   proofOfAddress,
+  reportedProofs,
   settledEgress,
   sharedMacs,
   silentSpeakers,
@@ -102,23 +105,20 @@ export function publishedReports(state: ClusterState, by: string): string {
     return silent.has(node) && !isMetallb ? [[pod.name, { silent: speaker.silent }]] : [];
   });
   all.sort(([a, one], [b, other]) => Number(!one.silent) - Number(!other.silent) || (a < b ? -1 : 1));
-  const otherWriters = [...state.otherWriters].slice(0, servicesMax);
   const young = state.endpointHistory.young().slice(-servicesMax);
   const overdue = [...state.byStatus.unannounced, ...state.byStatus.partial]
     .filter(({ key, isOverdue }) => isOverdue && isWaitingInVain(state, key))
-    .slice(0, servicesMax)
     .map(({ key }) => key);
   const own = {
     by,
     denials: [...state.contact.denials],
-    otherWriters: otherWriters.length > 0 ? otherWriters : undefined,
-    apiAddress:
-      state.apiAddressFindings.length > 0 ? state.apiAddressFindings.slice(0, servicesMax) : undefined,
-    overdue: overdue.length > 0 ? overdue : undefined,
-    livingNodes: state.livingNodes.length > 0 ? [...state.livingNodes] : undefined,
-    fullController: state.fullController,
+    otherWriters: listed([...state.otherWriters]),
+    apiAddress: listed(state.latest("apiAddress")?.findings),
+    overdue: listed(overdue),
+    livingNodes: listed(state.latest("livingNodes")?.nodes),
+    fullController: state.latest("fullController")?.name,
     hasMoreProofs: proofs.isCut || undefined,
-    youngEndpoints: young.length > 0 ? young : undefined,
+    youngEndpoints: listed(young),
   };
   for (let count = all.length; ; count = Math.floor(count * 0.75)) {
     const speakers = Object.fromEntries(all.slice(0, count));
@@ -127,33 +127,50 @@ export function publishedReports(state: ClusterState, by: string): string {
   }
 }
 
+function listed<Item>(all: readonly Item[] = []): Item[] | undefined {
+  return all.length > 0 ? all.slice(0, servicesMax) : undefined;
+}
+
 /**
  * By node. Over BGP all nodes try an address, and one proof is enough, unless a router drops it or a user has asked. If
  * there are too many, those of users' requests come first, and then those that name a fault.
  */
 function chosenProofs(state: ClusterState): { byNode: Map<string, AddressProof[]>; isCut: boolean } {
-  const states = state.speakers.announcers.states().filter(({ proofs }) => proofs);
-  const isDropped = ({ routers }: AddressProof): boolean =>
-    routers?.some(({ result }) => result === "drops") ?? false;
-  const all = states
-    .sort((a, b) => (a.node < b.node ? -1 : 1))
-    .flatMap(({ node, proofs = [] }) => proofs.map((proof) => ({ node, proof })));
-  const chosen = [...Map.groupBy(all, ({ proof }) => `${proof.service} ${proof.address}`)]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .flatMap(([, same]) => {
-      const { service = "", address = "" } = same[0]?.proof ?? {};
+  const { announcers } = state.speakers;
+  const nodes = announcers
+    .states()
+    .flatMap(({ node, proofs }) => (proofs ? node : []))
+    .sort();
+  const byNode = new Map(nodes.map((node): [string, AddressProof[]] => [node, []]));
+  const asked = askedServices(state);
+  const services = new Set([
+    ...[...asked].sort((a, b) => b[1] - a[1]).map(([service]) => service),
+    ...nodes.flatMap((node) => droppedBy(state, node).map(({ service }) => service)),
+    ...[...state.ownServices.keys()].sort().slice(0, 2 * proofsMax),
+  ]);
+  let count = 0;
+  for (const service of services)
+    for (const address of state.groups.addressesOf(service)) {
       const proving = proofOfAddress(state, service, address)?.node;
-      const others = same.filter(({ node }) => node !== proving);
-      const isAsked = serviceAnnotations.probe.text(state.book.view(service) ?? {});
-      const telling = others.filter(({ proof }) => proving === undefined || isAsked || isDropped(proof));
-      return [...same.filter(({ node }) => node === proving), ...telling.slice(0, recordsMax)];
-    });
-  const rank = ({ proof }: { proof: AddressProof }): number => proof.probe?.at ?? Number(isDropped(proof));
-  const byNode = new Map(states.map(({ node }): [string, AddressProof[]] => [node, []]));
-  for (const { node, proof } of chosen.sort((a, b) => rank(b) - rank(a)).slice(0, proofsMax))
-    byNode.get(node)?.push({ ...proof, at: undefined, after: undefined });
-  return { byNode, isCut: chosen.length > proofsMax };
+      let others = 0;
+      for (const node of nodes) {
+        const rows = announcers.rowsOf(node);
+        const proof = rows?.proofsOf(service)?.find((each) => each.address === address);
+        const isTelling = proof && (!proving || asked.has(service) || rows?.dropped.has(proof));
+        if (!proof || !(node === proving || (isTelling && others++ < recordsMax))) continue;
+        if (count++ === proofsMax) return { byNode, isCut: true };
+        byNode.get(node)?.push({ ...proof, at: undefined, after: undefined });
+      }
+    }
+  return { byNode, isCut: services.size < state.ownServices.size };
 }
+
+/** The Services with `metallb.io/probe`, and when that was last served. */
+const askedServices = byService((state, { key }) =>
+  serviceAnnotations.probe.text(state.book.view(key) ?? {})
+    ? Math.max(0, ...reportedProofs(state, key).map(({ probe }) => probe?.at ?? 0))
+    : undefined,
+);
 
 /** JSON. If that is too long, as it is with a few hundred speakers, its gzip in base64. */
 function encoded(published: PublishedReports): string {

@@ -1,39 +1,19 @@
 import { isEqual } from "#core/equal/mod.ts";
-import { type Reason, reason } from "#core/reason/mod.ts";
+import { Index, Table } from "#core/table/mod.ts";
+import { newsIn } from "./news.ts";
 import { compareText } from "./order.ts";
-import type { AddressConflict, AddressRecord, SpeakerState } from "./shapes/mod.ts";
+import { addChangedKeys, type Missing, type ReportedChanges, ReportedRows } from "./reported_rows.ts";
+import type { AddressConflict, SpeakerState } from "./shapes/mod.ts";
 
 type Announcement = SpeakerState["announcements"][number];
-type Session = SpeakerState["sessions"][number];
-
-/** A node that should announce a Service but does not, or not to this peer. */
-interface Missing {
-  node: string;
-  protocol: "layer2" | "bgp";
-  peer?: string;
-  why: Reason;
-}
-
-/** What one speaker reports, by address and by Service. */
-interface NodeIndex {
-  readonly state: SpeakerState;
-  readonly layer2: ReadonlyMap<string, Announcement>;
-  /** Services whose route was sent to a router. */
-  readonly routed: ReadonlySet<string>;
-  readonly missing: ReadonlyMap<string, readonly Missing[]>;
-}
-
-/** The addresses and Services that a report has changed. */
-export interface ReportedChanges {
-  readonly addresses: ReadonlySet<string>;
-  readonly services: ReadonlySet<string>;
-}
 
 const none: readonly never[] = [];
 
 /** Who announces what, merged from the states of all speakers that answer. */
 export class AnnouncerIndex {
-  readonly #nodes = new Map<string, NodeIndex>();
+  readonly #nodes = new Map<string, ReportedRows>();
+  readonly #reports = new Table<SpeakerState>((a, b) => isEqual(newsIn(a), newsIn(b)));
+  readonly #index = new Index();
   /** The nodes that report an address, that sent a route for a Service, and that miss something for a Service. */
   readonly #layer2 = new Map<string, readonly string[]>();
   readonly #routed = new Map<string, readonly string[]>();
@@ -42,25 +22,21 @@ export class AnnouncerIndex {
 
   /** Replaces the node's state; undefined: its speaker does not answer. */
   set(node: string, state: SpeakerState | undefined): ReportedChanges {
-    const before = this.#nodes.get(node);
-    const after = state && indexOf(state);
-    if (after) this.#nodes.set(node, after);
-    else this.#nodes.delete(node);
-    const addresses = changedKeys(before?.layer2, after?.layer2, isSameAnnouncement);
-    const missing = changedKeys(before?.missing, after?.missing, isEqual);
-    const routed = (before?.routed ?? new Set<string>()).symmetricDifference(
-      after?.routed ?? new Set<string>(),
-    );
-    list(this.#layer2, addresses, node, after?.layer2);
-    list(this.#missing, missing, node, after?.missing);
-    list(this.#routed, routed, node, after?.routed);
-    if (before?.state.conflicts?.length || state?.conflicts?.length)
-      for (const address of this.#indexConflicts()) addresses.add(address);
-    return { addresses, services: missing.union(routed) };
+    const before = this.#reports.get(node);
+    const rows = this.#nodes.getOrInsertComputed(node, () => new ReportedRows());
+    const { addresses, services } = rows.set(state);
+    this.#reports.put(node, state);
+    if (!state) this.#nodes.delete(node);
+    list(this.#layer2, addresses, node, rows.layer2);
+    list(this.#missing, services, node, rows.missing);
+    list(this.#routed, services, node, rows.routed);
+    if (before?.conflicts?.length || state?.conflicts?.length) this.#indexConflicts(addresses);
+    if (addresses.size + services.size > 0 || before?.routes !== state?.routes) this.#index.changed();
+    return { addresses, services };
   }
 
-  /** Returns the addresses whose conflicts have started, changed or ended. */
-  #indexConflicts(): Set<string> {
+  /** Adds the addresses whose conflicts have started, changed or ended. */
+  #indexConflicts(changed: Set<string>): void {
     const before = this.#conflicts;
     const all = this.states().flatMap(({ node, conflicts = [] }) =>
       conflicts.map((one) => ({ ...one, node })),
@@ -69,35 +45,46 @@ export class AnnouncerIndex {
       all.sort((a, b) => a.since - b.since),
       ({ address }) => address,
     );
-    return changedKeys(before, this.#conflicts, isSameConflicts);
+    addChangedKeys(changed, before, this.#conflicts, isSameConflicts);
   }
 
+  /** Counters and the long lists are current, but derived tables do not follow them here. */
   states(): SpeakerState[] {
-    return Array.from(this.#nodes.values(), ({ state }) => state);
+    return [...this.#reports.values()];
   }
 
   stateOf(node: string): SpeakerState | undefined {
-    return this.#nodes.get(node)?.state;
+    return this.#reports.get(node);
+  }
+
+  rowsOf(node: string): Omit<ReportedRows, "set"> | undefined {
+    return this.#index.read(this.#nodes).get(node);
+  }
+
+  hasRouteTo(peer: string): boolean {
+    return this.#index
+      .read(this.states())
+      .some(({ routes }) => routes.some(({ peers }) => peers.includes(peer)));
   }
 
   /** Other hosts that use an address of ours, as the nodes report them. */
   conflicts(): (AddressConflict & { node: string })[] {
-    return [...this.#conflicts.values()].flat();
+    return [...this.#index.read(this.#conflicts).values()].flat();
   }
 
   /** Oldest first. */
   conflictsOf(address: string): readonly (AddressConflict & { node: string })[] {
-    return this.#conflicts.get(address) ?? none;
+    return this.#index.read(this.#conflicts).get(address) ?? none;
   }
 
   /** Addresses that at least one speaker answers for, probes for or hands over. */
   layer2Addresses(): IterableIterator<string> {
-    return this.#layer2.keys();
+    return this.#index.read(this.#layer2).keys();
   }
 
   /** Every node that reports the address, the latest first. */
   layer2Of(address: string): (readonly [node: string, Announcement])[] {
-    return (this.#layer2.get(address) ?? none)
+    return (this.#index.read(this.#layer2).get(address) ?? none)
       .map((node) => [node, this.#nodes.get(node)?.layer2.get(address) as Announcement] as const)
       .sort(([, a], [, b]) => b.since - a.since);
   }
@@ -107,14 +94,14 @@ export class AnnouncerIndex {
    * answers for another node, also until that one is back.
    */
   answeringFor(address: string): string[] {
-    const reporting = this.#layer2.get(address) ?? none;
+    const reporting = this.#index.read(this.#layer2).get(address) ?? none;
     const only = reporting.length === 1 && this.#nodes.get(reporting[0] as string)?.layer2.get(address);
     // The map asks for every address, and nearly all have one plain announcer.
     if (only && only.interfaces.length > 0 && (only.yieldingTo ?? only.standsInFor) === undefined)
       return [...reporting];
     if (reporting.length === 0) return [];
     const nodes = this.layer2Of(address)
-      .filter(([node, { interfaces }]) => interfaces.length > 0 || this.stateOf(node)?.recordOnly)
+      .filter(([node, { interfaces }]) => interfaces.length > 0 || this.#nodes.get(node)?.isRecordOnly)
       .filter(([, { yieldingTo, standsInFor }]) => yieldingTo === undefined || yieldingTo === standsInFor)
       .map(([node, { standsInFor }]) => standsInFor ?? node);
     return nodes.length > 1 ? [...new Set(nodes)] : nodes;
@@ -122,72 +109,16 @@ export class AnnouncerIndex {
 
   /** The nodes that sent a route for the Service to a router, sorted. */
   bgpOf(service: string): readonly string[] {
-    return this.#routed.get(service) ?? none;
+    return this.#index.read(this.#routed).get(service) ?? none;
   }
 
   /** Where the Service should be announced and is not. */
   missingOf(service: string): Missing[] {
     // A node without a router is configured that way. If no node has one, the report finds that by itself.
-    return (this.#missing.get(service) ?? none)
+    return (this.#index.read(this.#missing).get(service) ?? none)
       .flatMap((node) => this.#nodes.get(node)?.missing.get(service) ?? none)
       .filter(({ why }) => why.code !== "state.no-peer");
   }
-}
-
-/** Older speakers, and states read from status objects, also list the peers whose session is down with a route. */
-function indexOf(state: SpeakerState): NodeIndex {
-  const { node, announcements, addresses = [], routes, sessions } = state;
-  const routed = new Set<string>();
-  const missing = new Map<string, Missing[]>();
-  const miss = (services: readonly string[], found: readonly Missing[]): void => {
-    if (found.length > 0)
-      for (const service of services) missing.set(service, [...(missing.get(service) ?? none), ...found]);
-  };
-  for (const record of addresses) miss(record.services, missingOfRecord(node, record));
-  // A Service's problem names the first, whatever the order of the report.
-  const down = sessions.filter(isDown).sort((a, b) => (a.peer < b.peer ? -1 : 1));
-  for (const { services, peers } of routes) {
-    const lacking = down.filter(({ peer }) => peers.includes(peer));
-    miss(
-      services,
-      lacking.map((session) => ({ node, protocol: "bgp", peer: session.peer, why: whyDown(session) })),
-    );
-    if (peers.length === 0 || lacking.length < peers.length)
-      for (const service of services) routed.add(service);
-  }
-  return { state, routed, missing, layer2: new Map(announcements.map((one) => [one.address, one])) };
-}
-
-function missingOfRecord(
-  node: string,
-  { protocol, state, why, missingPeers }: AddressRecord,
-): readonly Missing[] {
-  if (state === "withdrawn") return none;
-  if (state === "probing") return why.code === "state.node-answers" ? [{ node, protocol, why }] : none;
-  if (missingPeers?.length) return missingPeers.map((missing) => ({ node, protocol, ...missing }));
-  return state === "pending" || state === "blocked" ? [{ node, protocol, why }] : none;
-}
-
-function isDown({ state }: Session): boolean {
-  return state !== "Established";
-}
-
-export function whyDown({ peer, lastError }: Session): Reason {
-  return lastError
-    ? reason("bgp.session-failing", { peer, error: lastError.text })
-    : reason("bgp.session-down", { peer });
-}
-
-/** Counters do not count. */
-function isSameAnnouncement(a: Announcement, b: Announcement): boolean {
-  const isSameOutput = a.interfaces.length > 0 === b.interfaces.length > 0;
-  return (
-    isSameOutput &&
-    a.since === b.since &&
-    a.phase === b.phase &&
-    a.yieldingTo === b.yieldingTo &&
-    a.standsInFor === b.standsInFor
-  );
 }
 
 /** The time of a host's last frame does not count. */
@@ -196,29 +127,17 @@ function isSameConflicts(a: readonly AddressConflict[], b: readonly AddressConfl
   return isEqual(a.map(timeless), b.map(timeless));
 }
 
-function changedKeys<Value>(
-  before: ReadonlyMap<string, Value> = new Map(),
-  after: ReadonlyMap<string, Value> = new Map(),
-  isSame: (a: Value, b: Value) => boolean,
-): Set<string> {
-  const changed = new Set(before.keys().filter((key) => !after.has(key)));
-  for (const [key, value] of after) {
-    const known = before.get(key);
-    if (known === undefined || !isSame(known, value)) changed.add(key);
-  }
-  return changed;
-}
-
 /** Adds the node to the sorted list of each key that `reported` has, and removes it from the others. */
 function list(
   lists: Map<string, readonly string[]>,
   keys: Iterable<string>,
   node: string,
-  reported: { has(key: string): boolean } | undefined,
+  reported: { has(key: string): boolean },
 ): void {
   for (const key of keys) {
+    if (reported.has(key) === (lists.get(key)?.includes(node) ?? false)) continue;
     const nodes = lists.get(key)?.filter((other) => other !== node) ?? [];
-    if (reported?.has(key)) lists.set(key, nodes.concat(node).sort(compareText));
+    if (reported.has(key)) lists.set(key, nodes.concat(node).sort(compareText));
     else if (nodes.length > 0) lists.set(key, nodes);
     else lists.delete(key);
   }

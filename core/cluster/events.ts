@@ -75,6 +75,8 @@ export interface StateChanges {
   readonly services: ReadonlySet<string>;
   /** Nodes, the configuration, or what speakers say about their nodes changed: that may concern every Service. */
   readonly areFactsChanged: boolean;
+  /** `ClusterState.settledServices` has caught up. */
+  readonly isSettled: boolean;
   /** The event's Service was as decided, and somebody has changed its status or removed our annotation. */
   readonly isOverwritten: boolean;
 }

@@ -1,10 +1,9 @@
 /** What is known about the cluster: its objects, what each speaker reports, and the facts about nodes. */
 
 export { AllocatedAddresses } from "./allocated_addresses.ts";
-export { whyDown } from "./announcers.ts";
-export { cachedByRecord, cachedByRevision, cachedByService } from "./cache.ts";
 export { withoutCommonEnds } from "./common_ends.ts";
 export { configurationAfter, type ValidatedConfiguration, validateConfiguration } from "./configuration.ts";
+export { byService, computed, computedFor, computedTable, type OfState } from "./derived.ts";
 export { egressFault, egressFaultKey, unansweredFlowsMin } from "./egress_faults.ts";
 export { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 export type { ApiStatus, ClusterEvent, StateChanges } from "./events.ts";
@@ -17,6 +16,7 @@ export {
   areExtrasInForce,
   dampedUntilMs,
   drainAnnotation,
+  electionMoments,
   failsFor,
   failureChange,
   hasInterface,
@@ -38,6 +38,7 @@ export { compareNames, compareText } from "./order.ts";
 export type { OwnContainer, OwnPod, PodRefusal } from "./own_pods.ts";
 export { anyPort, portKey } from "./ports.ts";
 export { ReportedFacts } from "./reported_facts.ts";
+export { whyDown } from "./reported_rows.ts";
 export { type ComponentName, effectOfMissingRight, otherConfigResources } from "./rights.ts";
 export {
   announcedServiceOf,

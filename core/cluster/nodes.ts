@@ -1,4 +1,10 @@
-import { type BgpPeer, matchesAnySelector, nodeAnnotations, overridePeers } from "#core/config/mod.ts";
+import {
+  type BgpPeer,
+  type L2Advertisement,
+  matchesAnySelector,
+  nodeAnnotations,
+  overridePeers,
+} from "#core/config/mod.ts";
 import type { NodeView } from "#core/ipam/mod.ts";
 import { type IpAddress, matchesInterface, prefixContains } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
@@ -198,6 +204,26 @@ export function dampedUntilMs({ flaps, stableSince }: SpeakerFacts): WallMs | un
 /** When a node has been stable for as long as a failback policy requires. */
 export function stableAtMs({ stableSince }: SpeakerFacts, failbackAfterMs: number): WallMs {
   return stableSince * 1000 + failbackAfterMs;
+}
+
+/**
+ * When time alone improves a node's place: its damping ends, or it has been stable for as long as a failback policy
+ * requires. Both count from a time that the node reports, so they are on the wall clock.
+ */
+export function electionMoments(
+  nodes: readonly NodeFacts[],
+  advertisements: readonly L2Advertisement[],
+): { atMs: WallMs; node: NodeFacts }[] {
+  const waits = [...new Set(advertisements.flatMap(({ policy }) => policy?.failbackAfterMs || []))].filter(
+    Number.isFinite,
+  );
+  return nodes.flatMap((node) => {
+    const { facts } = node;
+    if (!facts || !node.hasSpeaker) return [];
+    return [...waits.map((ms) => stableAtMs(facts, ms)), dampedUntilMs(facts) ?? []]
+      .flat()
+      .map((atMs) => ({ atMs, node }));
+  });
 }
 
 /** The interfaces on which the speaker can answer, among those that an advertisement names (none: all). */

@@ -1,9 +1,12 @@
 import { isEqual } from "#core/equal/mod.ts";
+import { Cell, Index, Table } from "#core/table/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { AnnouncerIndex, type ReportedChanges } from "./announcers.ts";
+import { AnnouncerIndex } from "./announcers.ts";
 import { egressFaultsSince } from "./egress_faults.ts";
 import { MoveHistory } from "./move_history.ts";
+import { newsIn } from "./news.ts";
 import type { OwnPod } from "./own_pods.ts";
+import type { ReportedChanges } from "./reported_rows.ts";
 import type { Instant, SpeakerState } from "./shapes/mod.ts";
 import { TrafficHistory } from "./traffic_history.ts";
 
@@ -43,10 +46,20 @@ const unchanged: ReportedChanges = { addresses: new Set(), services: new Set() }
 /** The speakers' Pods, and what each speaker reports. */
 export class SpeakerReports {
   readonly announcers = new AnnouncerIndex();
-  readonly moves = new MoveHistory();
-  readonly traffic = new TrafficHistory();
-  readonly #speakers = new Map<string, ReportingSpeaker>();
-  #deletedAt: WallMs = Number.NEGATIVE_INFINITY;
+  readonly #moves = new MoveHistory();
+  readonly #traffic = new TrafficHistory();
+  /** Changes with every report. */
+  readonly measured = new Index();
+  readonly #speakers = new Table<ReportingSpeaker>((a, b) => isEqual(newsOf(a), newsOf(b)));
+  readonly #deletedAt = new Cell<WallMs>(-Infinity);
+
+  get moves(): MoveHistory {
+    return this.measured.read(this.#moves);
+  }
+
+  get traffic(): TrafficHistory {
+    return this.measured.read(this.#traffic);
+  }
 
   all(): ReportingSpeaker[] {
     return [...this.#speakers.values()];
@@ -58,15 +71,15 @@ export class SpeakerReports {
 
   /** When the Pod of a speaker that had reported its interfaces was last deleted. */
   get deletedAt(): Instant {
-    return this.#deletedAt;
+    return this.#deletedAt.get();
   }
 
   apply(event: ReportEvent, now: Instant): ReportedChanges & { areFactsChanged: boolean } {
     const before = this.#speakers.get(event.pod);
     const after = speakerAfter(before, event, now);
-    if (after) this.#speakers.set(event.pod, after);
-    else this.#speakers.delete(event.pod);
-    if (before?.state?.facts && !after?.state) this.#deletedAt = now;
+    this.#speakers.put(event.pod, after);
+    this.measured.changed();
+    if (before?.state?.facts && !after?.state) this.#deletedAt.set(now);
     const [previous, current] = [reportOf(before), reportOf(after)];
     const areFactsChanged = !isEqual(factsOf(before), factsOf(after));
     if (current && current !== previous) {
@@ -78,6 +91,10 @@ export class SpeakerReports {
     const isOver = previous && !current && this.announcers.stateOf(previous.node) === previous;
     return { ...(isOver ? this.announcers.set(previous.node, undefined) : unchanged), areFactsChanged };
   }
+}
+
+function newsOf(speaker: ReportingSpeaker): object {
+  return { ...speaker, lastSeen: undefined, state: speaker.state && newsIn(speaker.state) };
 }
 
 function speakerAfter(

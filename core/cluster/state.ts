@@ -1,8 +1,8 @@
 /*
  * Everything that a process knows about the cluster: the parsed objects, the allocations, and what each speaker reports.
  *
- * It changes only in `apply`, one event at a time, and each event gets the next revision. Whatever is derived from the
- * state (core/report) is a pure function of it, and may be cached by one of the revisions: nothing is invalidated by hand.
+ * It changes only in `apply`, one event at a time. Its facts are in tables, and what is derived from them (core/report) follows
+ * their changes. The row of a Service stands for all that the book and the indexes have about it.
  * `after` applies events to a copy, which is how changes are predicted.
  */
 
@@ -17,11 +17,13 @@ import {
   type ServiceView,
 } from "#core/ipam/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
-import type { Moment, SteadyMs } from "#core/time/mod.ts";
+import { Cell, Index, Table } from "#core/table/mod.ts";
+import type { Moment, SteadyMs, WallMs } from "#core/time/mod.ts";
 import type { ValidatedConfiguration } from "./configuration.ts";
 import { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 import type { ApiStatus, ClusterEvent, StateChanges } from "./events.ts";
 import { AddressGroups } from "./groups.ts";
+import { Moments } from "./moments.ts";
 import type { OwnPod } from "./own_pods.ts";
 import type { Instant } from "./shapes/mod.ts";
 import { SpeakerReports } from "./speaker_reports.ts";
@@ -44,9 +46,19 @@ export interface ServiceRecord {
   isOverdue?: boolean;
   /** Since when it has its present addresses. */
   addressesSince?: Instant;
-  /** Of the last change to it, or to a Service that shares an address with it. */
-  revision: number;
+  /** Since when it has a status. */
+  ownSince?: Instant;
+  /** Orders the Services by when they got their status. */
+  order: number;
 }
+
+/** Both lists have the same order. */
+interface SettledServices {
+  readonly decisions: readonly Decision[];
+  readonly views: readonly ServiceView[];
+}
+
+type LatestType = "apiAddress" | "livingNodes" | "ownPods" | "fullController" | "contact";
 
 export interface StateOptions {
   /** `--lb-class`; empty: Services without a class. */
@@ -81,7 +93,7 @@ export const graceMs = {
 const restoreMs = 60_000;
 /** Services that share an address have this long to change together. GitOps tools pause between their steps. */
 const sharingGraceMs = 30_000;
-/** The delay of `revisions.settled`. The objects of one `kubectl apply` arrive within the shorter one. */
+/** The delay of `settledServices`. The objects of one `kubectl apply` arrive within the shorter one. */
 const settleMs = { facts: 500, others: 2_000 };
 /** Grace periods that end within this time share one tick. */
 const tickStepMs = 500;
@@ -99,48 +111,37 @@ export class ClusterState {
   readonly options: StateOptions;
   /** The real state, if this one is a prediction. */
   readonly basis: ClusterState | undefined;
-  readonly book: ServiceBook;
   readonly speakers: SpeakerReports;
   /** A prediction shares that of the real state, and takes its own new endpoints for old ones. */
   readonly endpointHistory: EndpointHistory;
-  readonly groups = new AddressGroups();
-  readonly services = new Map<string, ServiceRecord>();
-  /** In the order in which they got their status. Every page counts them, and looks for those with a problem. */
-  readonly byStatus: Readonly<Record<ServiceStatus, Set<ServiceRecord>>> = {
+  /** The Services that have a status. */
+  readonly ownServices = new Table<ServiceRecord>(Object.is);
+  readonly nodes = new Table<NodeView>();
+  readonly namespaces = new Table<Readonly<Record<string, string>>>();
+  /** By pool. */
+  readonly storedFindings = new Table<readonly ConfigFinding[]>();
+  /** By Service. */
+  readonly otherWriters = new Table<Reason>();
+  /** Since when several nodes answer for an address. */
+  readonly contested = new Table<Instant>();
+  readonly failedNodes = new Set<string>();
+  readonly #book: ServiceBook;
+  readonly #groups = new AddressGroups();
+  readonly #services = new Map<string, ServiceRecord>();
+  readonly #byStatus: Record<ServiceStatus, Set<ServiceRecord>> = {
     pending: new Set(),
     unannounced: new Set(),
     partial: new Set(),
     announced: new Set(),
   };
-  readonly nodes = new Map<string, NodeView>();
-  readonly namespaces = new Map<string, Readonly<Record<string, string>>>();
-  /** By pool. */
-  readonly storedFindings = new Map<string, readonly ConfigFinding[]>();
-  /** By Service. */
-  readonly otherWriters = new Map<string, Reason>();
-  /** Services that are deleted, and wait for their finalizers. */
-  readonly deleting = new Set<string>();
-  apiAddressFindings: Extract<ClusterEvent, { type: "apiAddress" }>["findings"] = [];
-  /** See the events. */
-  ownPods: Omit<Extract<ClusterEvent, { type: "ownPods" }>, "type"> = { controllers: [], refusals: [] };
-  fullController: string | undefined;
-  livingNodes: readonly string[] = [];
-  /** Since when several nodes answer for an address. */
-  readonly contested = new Map<string, Instant>();
-  readonly failedNodes = new Set<string>();
-  /** The numbers of the last events that changed something. */
-  readonly revisions = {
-    any: 0,
-    /** What may concern every Service: see `StateChanges.areFactsChanged`. */
-    facts: 0,
-    /** Follows any change with a delay, so that what checks every Service runs once for many changes. */
-    settled: 0,
-    /** Which Services and addresses there are. */
-    addresses: 0,
-  };
-  /** Undefined until every kind is listed. */
-  configuration: ValidatedConfiguration | undefined;
-  contact: ApiStatus;
+  /** For the four above. */
+  readonly #index = new Index();
+  readonly #configuration = new Cell<ValidatedConfiguration | undefined>(undefined, Object.is);
+  /** By type: the last of the events that replace the one before. */
+  readonly #latest = new Table<ClusterEvent>();
+  readonly #settled = new Cell<Partial<SettledServices>>({}, Object.is);
+  readonly #moments: Moments;
+  #statusChanges = 0;
   /** The time of the last event. */
   now: Moment;
   /** When grace periods end. */
@@ -151,14 +152,58 @@ export class ClusterState {
     this.options = options;
     this.basis = basis;
     this.now = now;
-    this.contact = { api: { connected: true, since: now.wallMs }, denials: [] };
+    this.#moments = new Moments(now.wallMs);
+    this.#latest.put("contact", {
+      type: "contact",
+      contact: { api: { connected: true, since: now.wallMs }, denials: [] },
+    });
     this.speakers = basis?.speakers ?? new SpeakerReports();
     this.endpointHistory = basis?.endpointHistory ?? new EndpointHistory();
     const loadBalancerClass = options.loadBalancerClass || undefined;
     // A prediction shows how things end.
-    this.book = new ServiceBook(
+    this.#book = new ServiceBook(
       basis ? { loadBalancerClass } : { loadBalancerClass, restoreMs, sharingGraceMs },
     );
+  }
+
+  get book(): ServiceBook {
+    return this.#index.read(this.#book);
+  }
+
+  get groups(): AddressGroups {
+    return this.#index.read(this.#groups);
+  }
+
+  /** Also those of other types and classes, whose changes no derived table follows. */
+  get services(): ReadonlyMap<string, ServiceRecord> {
+    return this.#index.read(this.#services);
+  }
+
+  /** In the order in which they got their status. */
+  get byStatus(): Readonly<Record<ServiceStatus, ReadonlySet<ServiceRecord>>> {
+    return this.#index.read(this.#byStatus);
+  }
+
+  /** All Services. They follow changes with a delay, so that what checks them all runs once for many changes. */
+  get settledServices(): SettledServices {
+    const settled = this.#settled.get();
+    const decisions = settled.decisions ?? [...this.#book.decisions()];
+    const views = settled.views ?? decisions.map(({ service }) => this.#book.view(service) as ServiceView);
+    return Object.assign(settled, { decisions, views });
+  }
+
+  /** The last event of a type that replaces the one before. */
+  latest<Type extends LatestType>(type: Type): Extract<ClusterEvent, { type: Type }> | undefined {
+    return this.#latest.get(type) as Extract<ClusterEvent, { type: Type }> | undefined;
+  }
+
+  get contact(): ApiStatus {
+    return this.latest("contact")?.contact as ApiStatus;
+  }
+
+  /** Undefined until every kind is listed. */
+  get configuration(): ValidatedConfiguration | undefined {
+    return this.#configuration.get();
   }
 
   get config(): Config {
@@ -166,7 +211,12 @@ export class ClusterState {
   }
 
   hasLasted(since: Instant, durationMs: number): boolean {
-    return this.options.isSnapshot === true || this.now.wallMs - since >= durationMs;
+    return this.options.isSnapshot === true || this.isPast(since + durationMs);
+  }
+
+  /** A derived table must read the time in this way, so that it is recomputed when the answer changes. */
+  isPast(at: WallMs): boolean {
+    return this.#moments.isPast(at);
   }
 
   /** When to apply a `tick`. */
@@ -178,7 +228,8 @@ export class ClusterState {
 
   apply(event: ClusterEvent, now: Moment): StateChanges {
     this.now = now;
-    const revision = ++this.revisions.any;
+    this.#moments.advance(now.wallMs);
+    if (this.book.nextDeadline() <= now.steadyMs) this.#index.changed();
     for (const at of this.#ticks) if (at <= now.steadyMs) this.#ticks.delete(at);
     const due = this.book.tick(now.steadyMs);
     const {
@@ -187,12 +238,11 @@ export class ClusterState {
       areFactsChanged = false,
       isOverwritten = false,
     } = this.#store(event);
-    if (areFactsChanged) this.revisions.facts = revision;
     const decided = due.length === 0 ? decisions : [...due, ...decisions];
-    if (event.type === "role" || this.#settleAt <= now.steadyMs) {
-      this.revisions.settled = revision;
-      this.#settleAt = Infinity;
-    } else if (
+    const isSettled = event.type === "role" || this.#settleAt <= now.steadyMs;
+    if (isSettled || areFactsChanged) this.#settled.set({});
+    if (isSettled) this.#settleAt = Infinity;
+    else if (
       areFactsChanged ||
       decided.length > 0 ||
       (event.type !== "endpoints" && event.type !== "speakerState")
@@ -203,7 +253,7 @@ export class ClusterState {
     const changed = new Set<string>();
     for (const service of [...services, ...this.#agedEndpoints()]) this.#update(service, changed);
     for (const { service } of decided) this.#update(service, changed);
-    return { event, decisions: decided, services: changed, areFactsChanged, isOverwritten };
+    return { event, decisions: decided, services: changed, areFactsChanged, isOverwritten, isSettled };
   }
 
   /** A copy in which a leader has started and the events have happened. This state is not changed. */
@@ -249,46 +299,37 @@ export class ClusterState {
       case "endpointAges":
         this.endpointHistory.restore(event.ages, this.now);
         return { areFactsChanged: true };
-      case "node": {
-        const areFactsChanged = !isEqual(this.nodes.get(event.name), event.view);
-        put(this.nodes, event.name, event.view);
-        return { areFactsChanged };
-      }
+      case "node":
+        return { areFactsChanged: this.nodes.put(event.name, event.view) };
       case "namespace":
-        put(this.namespaces, event.name, event.labels);
+        this.namespaces.put(event.name, event.labels);
         return { decisions: book.setNamespace(event.name, event.labels) };
       case "configuration": {
         const { config, heldPools, lostPools } = event.configuration;
-        this.configuration = event.configuration;
+        this.#configuration.set(event.configuration);
+        this.#index.changed();
         if (!this.basis) this.endpointHistory.setDelays(endpointDelays(config));
         return { decisions: book.setPools(config.pools, heldPools, lostPools), areFactsChanged: true };
       }
       case "storedFindings":
-        put(this.storedFindings, event.pool, event.findings.length > 0 ? event.findings : undefined);
+        this.storedFindings.put(event.pool, event.findings.length > 0 ? event.findings : undefined);
         return {};
       case "role":
-        this.otherWriters.clear();
-        this.apiAddressFindings = [];
+        this.otherWriters.replace(new Map());
+        this.#latest.put("apiAddress", undefined);
+        this.#index.changed();
         return { decisions: event.role === "leader" ? book.startAllocating() : book.becomeStandby() };
       case "apiAddress":
-        this.apiAddressFindings = event.findings;
-        return {};
       case "livingNodes":
-        this.livingNodes = event.nodes;
-        return {};
       case "ownPods":
-        this.ownPods = event;
-        for (const pod of event.controllers) this.#tickAfterKill(pod);
-        return {};
       case "fullController":
-        this.fullController = event.name;
+      case "contact":
+        this.#latest.put(event.type, event);
+        for (const pod of event.type === "ownPods" ? event.controllers : none) this.#tickAfterKill(pod);
         return {};
       case "otherWriter":
-        put(this.otherWriters, event.service, event.why);
+        this.otherWriters.put(event.service, event.why);
         return { services: [event.service] };
-      case "contact":
-        this.contact = event.contact;
-        return {};
       case "nodeFailure":
         this.failedNodes.add(event.node);
         for (const record of this.services.values())
@@ -315,16 +356,16 @@ export class ClusterState {
   #storeService(service: string, view: ServiceView | undefined): Stored {
     const { book } = this;
     const services = [service];
-    if (view?.deletedAtMs === undefined) this.deleting.delete(service);
-    else if (!this.deleting.has(service)) {
-      this.deleting.add(service);
+    const previous = book.view(service);
+    if (view?.deletedAtMs !== undefined && previous?.deletedAtMs === undefined)
       this.#tickAfter(graceMs.deletion);
-    }
+    // The addresses of any Service count as used in their pool.
+    const usedBy = (each: ServiceView | undefined): unknown => [each?.ingress ?? none, each?.externalIPs];
+    if (!isEqual(usedBy(view), usedBy(previous))) this.#index.changed();
     if (!view) {
-      this.otherWriters.delete(service);
+      this.otherWriters.put(service, undefined);
       return { services, decisions: book.remove(service) };
     }
-    const previous = book.view(service);
     const wasAsDecided = book.decision(service)?.needsWrite === false;
     const decisions = book.upsert(view, service);
     // When the type changes, the API server itself clears the status.
@@ -350,11 +391,10 @@ export class ClusterState {
     if (!known?.silent && speakers.get(event.pod)?.silent) this.#tickAfter(graceMs.staleReadiness);
     for (const since of speakers.get(event.pod)?.egressFaults?.values() ?? none)
       if (since === now.wallMs) this.#tickAfter(graceMs.egress);
-    if (addresses.size > 0) this.revisions.addresses = this.revisions.any;
     for (const address of addresses) {
-      if (speakers.announcers.answeringFor(address).length < 2) contested.delete(address);
+      if (speakers.announcers.answeringFor(address).length < 2) contested.put(address, undefined);
       else if (!contested.has(address)) {
-        contested.set(address, now.wallMs);
+        contested.put(address, now.wallMs);
         this.#tickAfter(graceMs.twoAnnouncers);
       }
     }
@@ -364,30 +404,37 @@ export class ClusterState {
 
   /** Brings the Service's record up to date, and adds all Services that this concerns to `changed`. */
   #update(key: string, changed: Set<string>): void {
-    const { revisions, groups } = this;
+    const { groups } = this;
     const record = this.#record(key);
     const decision = this.book.announced(key);
     const status = decision && this.#statusOf(decision);
     const addresses = (status && decision?.addresses) ?? none;
     const held = groups.addressesOf(key);
     const areAddressesChanged = !isEqual(held, addresses);
-    if (!status !== !record.status || areAddressesChanged) revisions.addresses = revisions.any;
     if (areAddressesChanged && !this.basis) {
       record.addressesSince = this.now.wallMs;
       for (const address of held) if (!addresses.includes(address)) this.speakers.traffic.release(address);
     }
+    if (status || record.status) this.#index.changed();
     if (status !== record.status) {
-      if (record.status) this.byStatus[record.status].delete(record);
-      if (status) this.byStatus[status].add(record);
-      Object.assign(record, { status, since: this.now.wallMs, isOverdue: false });
+      this.ownServices.put(key, status && record);
+      if (record.status) this.#byStatus[record.status].delete(record);
+      else record.ownSince = this.now.wallMs;
+      if (status) this.#byStatus[status].add(record);
+      Object.assign(record, {
+        status,
+        since: this.now.wallMs,
+        isOverdue: false,
+        order: ++this.#statusChanges,
+      });
       if (status === "unannounced" || status === "partial")
         for (const delayMs of [graceMs.unannounced, graceMs.passing]) this.#tickAfter(delayMs);
     }
     for (const service of groups.set(key, addresses)) {
-      this.#record(service).revision = revisions.any;
+      if (this.ownServices.has(service)) this.ownServices.touch(service);
       changed.add(service);
     }
-    if (!this.book.view(key) && record.endpoints.length === 0) this.services.delete(key);
+    if (!this.book.view(key) && record.endpoints.length === 0) this.#services.delete(key);
   }
 
   #statusOf({ service, addresses, external }: Decision): ServiceStatus | undefined {
@@ -407,8 +454,8 @@ export class ClusterState {
   #record(key: string): ServiceRecord {
     let record = this.services.get(key);
     if (!record) {
-      record = { key, endpoints: none, endpointsReady: 0, status: undefined, since: 0, revision: 0 };
-      this.services.set(key, record);
+      record = { key, endpoints: none, endpointsReady: 0, status: undefined, since: 0, order: 0 };
+      this.#services.set(key, record);
     }
     return record;
   }
@@ -425,8 +472,3 @@ export class ClusterState {
 
 /** What storing an event has changed at first hand. */
 type Stored = Partial<Omit<StateChanges, "services"> & { services: readonly string[] }>;
-
-function put<Value>(map: Map<string, Value>, key: string, value: Value | undefined): void {
-  if (value === undefined) map.delete(key);
-  else map.set(key, value);
-}

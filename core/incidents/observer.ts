@@ -1,7 +1,7 @@
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import { failingNodes, isReachable } from "#core/report/mod.ts";
+import { failingNodes, type Harm, isReachable, serviceVerdicts } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { type NodeFaults, nodeFaults, reportedMs, withMoves } from "./node_faults.ts";
 import {
@@ -14,7 +14,7 @@ import {
   type Outage,
   trimmed,
 } from "./record.ts";
-import { causeOf, isGuess, type ServiceVerdict, timeOf, verdictsOf } from "./verdicts.ts";
+import { causeOf, isGuess, timeOf } from "./verdicts.ts";
 
 /** At rest. A process that has missed two looks was paused, and has seen nothing. */
 export const lookEveryMs = 5_000;
@@ -29,15 +29,17 @@ const confirmMs = 3_000;
 /** For so long after a node's fault, endpoints still show which Pods it had, and it can be the cause of a new outage. */
 const recentMs = 90_000;
 const heartbeatMs = 1_000;
+/** A Service that becomes ours later than this after its creation had another type or class. */
+const newServiceMs = 60_000;
 
 interface Suffering {
-  verdict: ServiceVerdict;
+  verdict: Harm;
   readonly seenAt: WallMs;
   /** Undefined until it has lasted. */
   outage?: Outage;
 }
 
-/** Fills the record. Call `observe` after changes of the state and while `isWaiting`, and otherwise `rest`. */
+/** Fills the record. Call `observe` soon after changes of the state and while `isWaiting`, and otherwise after {@link lookEveryMs}. */
 export class Observer {
   /** The same object while nothing has happened. */
   record: IncidentRecord = emptyRecord;
@@ -47,8 +49,9 @@ export class Observer {
   #lasting = emptyRecord;
   readonly #suffering = new Map<string, Suffering>();
   #ofNodes: NodeFaults = { faults: [], silences: [] };
-  /** Services of other types that became ours, with the time. */
-  readonly #adopted: IncidentRecord["unknownUntil"] = [];
+  /** The harm of each Service that has one, as of this revision of the verdicts. */
+  readonly #harms = new Map<string, Harm>();
+  #revision = -1;
   #seesFrom: WallMs = Infinity;
   #lookedAt: WallMs = Infinity;
   #guessesFrom: WallMs = Infinity;
@@ -57,16 +60,6 @@ export class Observer {
   learn(record: Partial<IncidentRecord>, now: WallMs): void {
     this.#past = trimmed(merged(this.#past, record), now);
     this.record = merged(this.#past, this.#lasting);
-  }
-
-  adopt(service: string, now: WallMs): void {
-    if (now >= this.#seesFrom) this.#adopted.push([service, now]);
-  }
-
-  /** The state is as at the last look. */
-  rest(now: WallMs): void {
-    if (now - this.#lookedAt > 3 * lookEveryMs) this.loseSight(this.#lookedAt);
-    this.#lookedAt = now;
   }
 
   loseSight(now: WallMs): void {
@@ -83,7 +76,9 @@ export class Observer {
   }
 
   observe(state: ClusterState, now: WallMs): void {
-    this.rest(now);
+    const lookedAt = this.#lookedAt;
+    if (now - lookedAt > 3 * lookEveryMs) this.loseSight(lookedAt);
+    this.#lookedAt = now;
     if (this.#seesFrom === Infinity) this.#seesFrom = now + sightMs;
     if (now < this.#seesFrom) return;
     if (this.#lasting === emptyRecord) this.#seesFrom = now;
@@ -97,7 +92,8 @@ export class Observer {
       faults.push(withMoves({ kind, nodes: [node], startedAt, endedAt: Infinity }, reports));
     }
     this.#ofNodes = { faults, silences };
-    const all = verdictsOf(state);
+    const adopted = this.#followChanges(state, Math.max(lookedAt, this.#seesFrom));
+    const all = this.#harms;
     const guesses = new Set([...new Set(all.values())].filter((verdict) => isGuess(state, verdict)));
     const verdicts = new Map(all.entries().filter(([, verdict]) => !guesses.has(verdict)));
     this.#guessesFrom = guesses.size > 0 ? Math.min(this.#guessesFrom, now) : Infinity;
@@ -113,7 +109,7 @@ export class Observer {
         ...this.#followVerdicts(state, verdicts, now),
         ...newIn(silences, before.silences).flatMap((silence) => this.#stranded(state, silence, now)),
       ],
-      unknownUntil: this.#adopted.splice(0),
+      unknownUntil: adopted,
     };
     const lasting = {
       observed: isGap ? [] : [observed[0] ?? { startedAt: now, endedAt: Infinity }],
@@ -132,6 +128,24 @@ export class Observer {
     this.learn(ended, now);
   }
 
+  /** Returns the Services of other types that became ours since that time. */
+  #followChanges(state: ClusterState, since: WallMs): IncidentRecord["unknownUntil"] {
+    const verdicts = serviceVerdicts(state);
+    const changed = verdicts.changedSince(this.#revision) ?? [...this.#harms.keys(), ...verdicts.keys()];
+    this.#revision = verdicts.revision;
+    const adopted: IncidentRecord["unknownUntil"] = [];
+    for (const service of changed) {
+      const harm = verdicts.get(service)?.harm;
+      if (harm) this.#harms.set(service, harm);
+      else this.#harms.delete(service);
+      const { ownSince = -Infinity } = state.ownServices.get(service) ?? {};
+      const createdAt = state.book.view(service)?.creationTimestampMs ?? ownSince;
+      if (ownSince >= since && ownSince - createdAt > newServiceMs)
+        adopted.push([service, Math.round(ownSince)]);
+    }
+    return adopted;
+  }
+
   /** The faults that nobody reports as lasting any more. The speakers have the end of an absence, unless they have restarted. */
   #vanished(now: WallMs): Fault[] {
     const keyOf = (fault: Fault): string => `${nodeOf(fault)} ${fault.startedAt}`;
@@ -142,7 +156,7 @@ export class Observer {
   }
 
   /** Returns the outages that have ended. */
-  #followVerdicts(state: ClusterState, verdicts: ReadonlyMap<string, ServiceVerdict>, now: WallMs): Outage[] {
+  #followVerdicts(state: ClusterState, verdicts: ReadonlyMap<string, Harm>, now: WallMs): Outage[] {
     const ended: Outage[] = [];
     for (const [service, { verdict, outage }] of this.#suffering) {
       const next = verdicts.get(service);

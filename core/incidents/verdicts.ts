@@ -1,13 +1,7 @@
 /** What the live pages say, as the observer needs it. */
-import { type ClusterState, cachedByRevision } from "#core/cluster/mod.ts";
-import { problemTable, type Subject } from "#core/problem/mod.ts";
-import {
-  type Detected,
-  explainedProblems,
-  reportedProofs,
-  serviceRow,
-  unansweringNodes,
-} from "#core/report/mod.ts";
+import type { ClusterState } from "#core/cluster/mod.ts";
+import type { Subject } from "#core/problem/mod.ts";
+import { type Detected, type Harm, reportedProofs, serviceRow, unansweringNodes } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Outage } from "./record.ts";
 
@@ -23,35 +17,8 @@ export function sightOf(state: ClusterState): "clear" | "doubtful" | "blind" {
   return unansweringNodes(state).size * 2 > all.length ? "blind" : "doubtful";
 }
 
-export interface ServiceVerdict {
-  readonly isPartial: true | undefined;
-  /** The Service's own problem, and the one that explains it. */
-  readonly effect: Detected;
-  readonly cause: Detected;
-}
-
-/** By Service, for those whose clients suffer. They do not if only one of several routes is missing. */
-export const verdictsOf: (state: ClusterState) => ReadonlyMap<string, ServiceVerdict> = cachedByRevision(
-  (state) => {
-    const found = new Map<string, ServiceVerdict>();
-    for (const all of explainedProblems(state))
-      for (const effect of all) {
-        const harm = problemTable[effect.code].effect;
-        if (harm === "none" || harm === "partial") continue;
-        const verdict: ServiceVerdict = {
-          isPartial: harm === "some-requests" || undefined,
-          effect,
-          cause: all[0],
-        };
-        for (const service of effect.services ?? [])
-          if (!verdict.isPartial || !found.has(service)) found.set(service, verdict);
-      }
-    return found;
-  },
-);
-
 /** Only the controller has lost the announcer, as behind a firewall. The other speakers hear it, so clients may too. */
-export function isGuess({ speakers }: ClusterState, { cause: { code, subject } }: ServiceVerdict): boolean {
+export function isGuess({ speakers }: ClusterState, { cause: { code, subject } }: Harm): boolean {
   if (code !== "speaker.silent") return false;
   const views = speakers.announcers
     .states()
@@ -63,12 +30,11 @@ export function isGuess({ speakers }: ClusterState, { cause: { code, subject } }
 export function causeOf(
   state: ClusterState,
   service: string,
-  { effect, cause }: ServiceVerdict,
+  { cause }: Harm,
   faulty: ReadonlySet<string>,
 ): Pick<Outage, "code" | "why" | "about" | "causes" | "node"> {
   const own: Subject = { kind: "Service", name: service };
-  // One problem stands for all Services with that reason, and has the words of the first.
-  const about = cause === effect && cause.subject.kind === "Service" ? own : cause.subject;
+  const about = cause.subject.kind === "Service" && cause.subject.name === "" ? own : cause.subject;
   const { problem, pending } = serviceRow(state, service) ?? {};
   const subjects = [about, ...(cause.causes ?? [])];
   const nodes = [
@@ -120,11 +86,11 @@ const trialMs = 2_000;
 export function timeOf(
   state: ClusterState,
   service: string,
-  { effect, isPartial }: ServiceVerdict,
+  { effect, isPartial }: Harm,
   seenAt: WallMs,
 ): { at: WallMs; withinMs: number } {
-  const isTried = effect.code.startsWith("delivery.");
-  if (!isTried && effect.code !== "bgp.not-forwarded") return { at: seenAt, withinMs: lagMs.reports };
+  const isTried = effect.startsWith("delivery.");
+  if (!isTried && effect !== "bgp.not-forwarded") return { at: seenAt, withinMs: lagMs.reports };
   const proofs = isTried && !isPartial ? reportedProofs(state, service) : [];
   const { since = 0, after } = proofs.toSorted((a, b) => b.since - a.since)[0] ?? {};
   if (after === undefined || seenAt - since > lagMs.tries) return { at: seenAt, withinMs: lagMs.tries };

@@ -2,7 +2,7 @@
  * Addresses of Services at layer 2 that a node has on an interface, where another program put them. Its kernel answers
  * for them, and to a probe that looks like the answer of a speaker.
  */
-import { type ClusterState, cachedByRevision, compareNames } from "#core/cluster/mod.ts";
+import { type ClusterState, compareNames, computed, type OfState } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { isAdvertised } from "./expected.ts";
 import { namedNodes } from "./speakers.ts";
@@ -18,27 +18,25 @@ interface Place {
 }
 
 /** The addresses on loopbacks and dummies of one name have one reason, because they have one cause. */
-export const addressesOnNodes: (state: ClusterState) => ReadonlyMap<string, Reason> = cachedByRevision(
-  (state) => {
-    const found = new Map<string, Reason>();
-    const places = placesOf(state);
-    for (const [name, same] of Map.groupBy(
-      places.filter(({ isUsable }) => !isUsable),
-      ({ name }) => name,
-    )) {
-      const params = { nodes: namedNodes([...new Set(same.map(({ node }) => node))]), interface: name };
-      const isIpvs = name === ipvsInterface;
-      const addresses = isIpvs ? ipv4Addresses(state) : same.map(({ address }) => address);
-      const why = isIpvs
-        ? reason("conflict.strict-arp", params)
-        : reason("conflict.arp-ignore", { ...params, address: addresses[0] ?? "" });
-      for (const address of addresses) found.set(address, why);
-    }
-    for (const { node, name, isUsable, address } of places)
-      if (isUsable) found.set(address, reason("conflict.on-node", { address, node, interface: name }));
-    return found;
-  },
-);
+export const addressesOnNodes: OfState<ReadonlyMap<string, Reason>> = computed((state) => {
+  const found = new Map<string, Reason>();
+  const places = placesOf(state);
+  for (const [name, same] of Map.groupBy(
+    places.filter(({ isUsable }) => !isUsable),
+    ({ name }) => name,
+  )) {
+    const params = { nodes: namedNodes([...new Set(same.map(({ node }) => node))]), interface: name };
+    const isIpvs = name === ipvsInterface;
+    const addresses = isIpvs ? ipv4Addresses(state) : same.map(({ address }) => address);
+    const why = isIpvs
+      ? reason("conflict.strict-arp", params)
+      : reason("conflict.arp-ignore", { ...params, address: addresses[0] ?? "" });
+    for (const address of addresses) found.set(address, why);
+  }
+  for (const { node, name, isUsable, address } of places)
+    if (isUsable) found.set(address, reason("conflict.on-node", { address, node, interface: name }));
+  return found;
+});
 
 /** A node that reports the address on an interface says more than a MAC. */
 export function withAnsweringInterface(state: ClusterState, why: Reason): Reason {

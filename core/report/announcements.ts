@@ -5,7 +5,6 @@
 import {
   type AnnouncedService,
   type ClusterState,
-  cachedByService,
   compareNames,
   graceMs,
   matchingAdvertisements,
@@ -160,14 +159,13 @@ interface Awaited {
   readonly address?: string;
 }
 
-/** Cached, because thousands of Services may be unannounced. */
-const causeOf = cachedByService((state, service): Reason | Awaited => {
+function causeOf(state: ClusterState, service: string): Reason | Awaited {
   for (const address of state.groups.addressesOf(service)) {
     const why = whyProbing(state, address);
     if (why) return why;
   }
   return missingOf(state, service)[0]?.why ?? expectedCause(state, service);
-});
+}
 
 function expectedCause(state: ClusterState, key: string): Reason | Awaited {
   const service = announcedService(state, key);

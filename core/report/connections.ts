@@ -1,5 +1,5 @@
 /** What happens to open connections when an address moves (docs/connections.md). */
-import { type ClusterState, cachedByRevision, type NodeFacts, type SpeakerState } from "#core/cluster/mod.ts";
+import { type ClusterState, computedFor, type NodeFacts, type SpeakerState } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { gatewayTo, isBlocked, pathTo, returnsProbes } from "#core/traffic/mod.ts";
 import { clusterOf } from "./nodes.ts";
@@ -39,18 +39,17 @@ function whyUnproved(own: NodeFacts, others: readonly NodeFacts[], address: stri
 }
 
 /** With `metallb.io/serve-from`, for a change of the nodes that serve or announce. */
-export function connectionsAmong(state: ClusterState, address: string): ConnectionEffect {
-  return effectsByLink(state).getOrInsertComputed(linkIn(state, address), () => {
+export const connectionsAmong: (state: ClusterState, address: string) => ConnectionEffect = computedFor(
+  linkIn,
+  (state, address) => {
     const living = clusterOf(state).nodes.filter(({ hasSpeaker }) => hasSpeaker);
     const why = living
       .values()
       .map((own) => whyUnproved(own, living, address))
       .find(Boolean);
     return { areKept: !why, why: why ?? reason("connections.all-nodes") };
-  });
-}
-
-const effectsByLink = cachedByRevision(() => new Map<string, ConnectionEffect>(), ["facts"]);
+  },
+);
 
 /** For a planned move of an address at layer 2. */
 export function connectionsAfterMove(

@@ -2,7 +2,7 @@
  * Kubernetes lists a dead node's Pods as ready until it gives the node up. Under externalTrafficPolicy Cluster, kube-proxy
  * on every other node goes on choosing them, unless that node's speaker avoids them.
  */
-import { type ClusterState, cachedByRevision, type SpeakerState } from "#core/cluster/mod.ts";
+import { type ClusterState, computed, type OfState, type SpeakerState } from "#core/cluster/mod.ts";
 import type { EndpointView } from "#core/ipam/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { answeringFor, routingNodes } from "./announcements.ts";
@@ -10,13 +10,10 @@ import { sharesOf } from "./shares.ts";
 import { namedNodes } from "./speakers.ts";
 
 /** A speaker that is cut off finds all others dead, so a node whose speaker answers the controller is not. */
-export const unansweringNodes: (state: ClusterState) => ReadonlySet<string> = cachedByRevision(
-  ({ speakers: { announcers } }) => {
-    const dead = announcers.states().flatMap(({ members }) => members.filter(({ isNodeDead }) => isNodeDead));
-    return new Set(dead.flatMap(({ node }) => (announcers.stateOf(node) ? [] : node)));
-  },
-  ["facts"],
-);
+export const unansweringNodes: OfState<ReadonlySet<string>> = computed(({ speakers: { announcers } }) => {
+  const dead = announcers.states().flatMap(({ members }) => members.filter(({ isNodeDead }) => isNodeDead));
+  return new Set(dead.flatMap(({ node }) => (announcers.stateOf(node) ? [] : node)));
+});
 
 export function avoidsDeadNodes({ netAdmin }: SpeakerState): boolean {
   const { avoidsDeadNodes: isOn = false, problem, ebpfProxy, deadPodsError } = netAdmin ?? {};

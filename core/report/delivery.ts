@@ -44,7 +44,7 @@ export function unansweredServices(state: ClusterState): OfService[] {
         return failure ? { ...each, cause: each.cause ?? "cannot-move" } : each;
       return failure || proofOfAddress(state, service, address) ? [] : each;
     });
-  return byService(state, listOf).map(({ first, nodes }) => {
+  return eachService(state, listOf).map(({ first, nodes }) => {
     const { service, address, port, nodePort, cause = "unanswered" } = first;
     const params = { address, port, nodes: namedNodes(nodes) };
     const why =
@@ -57,7 +57,7 @@ export function unansweredServices(state: ClusterState): OfService[] {
 
 /** Services that keep losing a share of their connections. */
 export function lossyServices(state: ClusterState): OfService[] {
-  return byService(state, ({ partly }) => partly).map(
+  return eachService(state, ({ partly }) => partly).map(
     ({ first: { service, address, port, percent, apart }, nodes }) => {
       if (apart === undefined)
         return {
@@ -72,7 +72,7 @@ export function lossyServices(state: ClusterState): OfService[] {
 
 /** Services that answer through some nodes, and not through others that work. */
 export function servicesFailingAlone(state: ClusterState): OfService[] {
-  return byService(state, withoutWholeNodes).map(
+  return eachService(state, withoutWholeNodes).map(
     ({ first: { service, address, port, reference }, nodes }) => {
       const code = port === neighbourPort ? "delivery.deaf" : "delivery.service-failed";
       return { service, why: reason(code, { address, port, reference, nodes: namedNodes(nodes) }), nodes };
@@ -82,7 +82,7 @@ export function servicesFailingAlone(state: ClusterState): OfService[] {
 
 /** Services with Pods on different nodes answer only through those nodes. */
 export function podNetworkFault(state: ClusterState): { why: Reason; services: Set<string> } | undefined {
-  const found = byService(state, ({ failedServices }) => failedServices).filter(({ first, nodes }) => {
+  const found = eachService(state, ({ failedServices }) => failedServices).filter(({ first, nodes }) => {
     const serving = servingNodes(announcedService(state, first.service)?.endpoints ?? []);
     return (
       first.port !== neighbourPort && serving.has(first.reference) && !nodes.some((node) => serving.has(node))
@@ -101,7 +101,7 @@ function withoutWholeNodes({ failure, failedServices }: Found): Found["failedSer
 }
 
 /** One of the speakers' lists, with each Service once. */
-function byService<Item extends { service: string }>(
+function eachService<Item extends { service: string }>(
   { speakers }: ClusterState,
   listOf: (found: Found, node: string) => readonly Item[] | undefined,
 ): { first: Item; nodes: string[] }[] {

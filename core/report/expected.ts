@@ -9,13 +9,15 @@ import {
   type AnnouncedService,
   announcedServiceOf,
   type ClusterState,
-  cachedByRevision,
+  computed,
+  electionMoments,
   hasInterface,
   type NodeFacts,
   selectsPool,
 } from "#core/cluster/mod.ts";
 import { ElectionGroup, elect, type Layer2Election, planSpread } from "#core/l2/election/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import { expectedSessions } from "./expected_sessions.ts";
 import { clusterOf } from "./nodes.ts";
 
@@ -50,7 +52,12 @@ export function electionOf(state: ClusterState, address: string): Layer2Election
   const group = holder === undefined ? undefined : state.groups.groupOf(holder);
   if (!group) return undefined;
   const spread = spreadPlaces(state).get(group.firstAddress);
-  const elections = elect(electionGroup(state, group), clusterOf(state).electorate, state.now.wallMs, spread);
+  const elections = elect(
+    electionGroup(state, group),
+    clusterOf(state).electorate,
+    electionTime(state),
+    spread,
+  );
   return elections.find(({ addresses }) => addresses.includes(address));
 }
 
@@ -64,14 +71,26 @@ function electionGroup(state: ClusterState, group: AddressGroup): ElectionGroup 
   return new ElectionGroup({ ...group, services, incumbent, isPassingKnown }, state.config.l2Advertisements);
 }
 
-const spreadPlaces = cachedByRevision((state) => {
+/** Elections read the clock. Their results change only when one of these moments passes, or an endpoint has aged. */
+const passedMoments = computed((state) =>
+  electionMoments(clusterOf(state).nodes, state.config.l2Advertisements).map(({ atMs }) =>
+    state.isPast(atMs),
+  ),
+);
+
+function electionTime(state: ClusterState): WallMs {
+  passedMoments(state);
+  return state.now.wallMs;
+}
+
+const spreadPlaces = computed((state) => {
   const groups = new Map<string, ElectionGroup>();
   const isSpread = state.config.l2Advertisements.some(({ policy }) => policy?.isSpread);
   for (const service of isSpread ? state.groups.services() : []) {
     const group = state.groups.groupOf(service);
     if (group && !groups.has(group.firstAddress)) groups.set(group.firstAddress, electionGroup(state, group));
   }
-  return planSpread([...groups.values()], clusterOf(state).electorate, state.now.wallMs);
+  return planSpread([...groups.values()], clusterOf(state).electorate, electionTime(state));
 });
 
 /** The node that should answer for an address and its interfaces (none: all), or why no node does. */

@@ -1,4 +1,4 @@
-import { type ClusterState, cachedByRevision, peersOf, whyDown } from "#core/cluster/mod.ts";
+import { type ClusterState, computed, type OfState, peersOf, whyDown } from "#core/cluster/mod.ts";
 import type { BgpPeer } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { Family } from "#core/net/mod.ts";
@@ -16,8 +16,8 @@ export interface ExpectedSession {
 }
 
 /** By node, for the nodes with a live speaker. */
-export const expectedSessions: (state: ClusterState) => ReadonlyMap<string, readonly ExpectedSession[]> =
-  cachedByRevision((state) => {
+export const expectedSessions: OfState<ReadonlyMap<string, readonly ExpectedSession[]>> = computed(
+  (state) => {
     const { living } = clusterOf(state);
     const real = state.basis ?? state;
     const nodes = [...state.nodes.values()].filter(({ name }) => living.has(name));
@@ -31,7 +31,8 @@ export const expectedSessions: (state: ClusterState) => ReadonlyMap<string, read
         return [node.name, sessions];
       }),
     );
-  });
+  },
+);
 
 /** The speaker's report tells how the router treats the `current` settings, and nothing about others. */
 function expectedSession(

@@ -155,7 +155,9 @@ function conflictSteps(state: ClusterState, { service, addresses }: Decision): T
     const why = addressesOnNodes(state).get(subject);
     if (why) steps.push(step("announcer", subject, "blocked", why));
   }
-  for (const { why } of state.apiAddressFindings.filter((each) => each.service === service))
+  for (const { why } of (state.latest("apiAddress")?.findings ?? []).filter(
+    (each) => each.service === service,
+  ))
     steps.push(step("service", service, "noted", why));
   const why = otherWriters.get(service);
   return why ? [...steps, step("service", service, "blocked", why)] : steps;

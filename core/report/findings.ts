@@ -1,4 +1,4 @@
-import { type ClusterState, cachedByRevision, graceMs } from "#core/cluster/mod.ts";
+import { type ClusterState, computed, graceMs } from "#core/cluster/mod.ts";
 import {
   type ConfigFinding,
   type ConfigIssue,
@@ -10,6 +10,7 @@ import {
   type NodeNetwork,
   serviceAnnotations,
 } from "#core/config/mod.ts";
+import type { ServiceView } from "#core/ipam/mod.ts";
 import { rowOf } from "#core/problem/mod.ts";
 import { clusterOf, parseFacts } from "./nodes.ts";
 import { namedNodes } from "./speakers.ts";
@@ -53,10 +54,7 @@ export function silencedFindings(state: ClusterState): readonly ConfigFinding[] 
 }
 
 const none: readonly never[] = [];
-const linted = cachedByRevision(
-  (state) => lintWithSilenced(state.config, lintFacts(state)),
-  ["facts", "settled"],
-);
+const linted = computed((state) => lintWithSilenced(state.config, lintFacts(state)));
 
 /** Those that need the speakers' reports. They do not depend on Services, of which there may be many. */
 export function networkFindings(state: ClusterState): ConfigFinding[] {
@@ -70,7 +68,7 @@ export function findingsOf(state: ClusterState): ConfigFinding[] {
       const path = why.code === "service.annotation-removed" ? "metadata.annotations" : "status.loadBalancer";
       return finding("Service", service, path, why);
     }),
-    ...state.apiAddressFindings.map(({ service, why }) =>
+    ...(state.latest("apiAddress")?.findings ?? []).map(({ service, why }) =>
       finding("Service", service, serviceAnnotations.endpointsFrom.path, why),
     ),
   ];
@@ -79,14 +77,12 @@ export function findingsOf(state: ClusterState): ConfigFinding[] {
 }
 
 function lintFacts(state: ClusterState): LintFacts {
-  const { book } = state;
-  const services: NonNullable<LintFacts["services"]>[number][] = [];
-  for (const { service, addresses, pool } of book.decisions()) {
-    const view = book.view(service);
-    if (!view) continue;
+  const { decisions, views } = state.settledServices;
+  const services = decisions.map(({ service, addresses, pool }, index) => {
+    const view = views[index] as ServiceView;
     const { clusterIPs, labels, annotations, externalTrafficPolicy, selector } = view;
     const hasSelector = Object.keys(selector).length > 0;
-    services.push({
+    return {
       service,
       addresses,
       pool,
@@ -95,15 +91,16 @@ function lintFacts(state: ClusterState): LintFacts {
       annotations,
       externalTrafficPolicy,
       hasSelector,
-      foreign: book.isForeign(view)
-        ? { loadBalancerClass: view.loadBalancerClass ?? "", ingress: view.ingress }
-        : undefined,
-    });
-  }
+      foreign:
+        view.type === "LoadBalancer" && (view.loadBalancerClass ?? "") !== state.options.loadBalancerClass
+          ? { loadBalancerClass: view.loadBalancerClass ?? "", ingress: view.ingress }
+          : undefined,
+    };
+  });
   return { ...nodeLintFacts(state), services };
 }
 
-function nodeLintFacts(state: ClusterState): LintFacts {
+const nodeLintFacts = computed((state): LintFacts => {
   const { namespaces, speakers } = state;
   const networks = networksOf(state);
   return {
@@ -115,12 +112,12 @@ function nodeLintFacts(state: ClusterState): LintFacts {
     gateways: [...new Set(speakers.announcers.states().flatMap(({ gateways = [] }) => gateways))],
     nodes: [...state.nodes.values()],
   };
-}
+});
 
 /** The last report of each node's interfaces; undefined while one is still to come. */
 export function networksOf(state: ClusterState): Map<string, NodeNetwork> | undefined {
-  const { speakers, now } = state;
-  if (now.wallMs - speakers.deletedAt < graceMs.speakerStart) return undefined;
+  const { speakers } = state;
+  if (!state.isPast(speakers.deletedAt + graceMs.speakerStart)) return undefined;
   const networks = new Map<string, NodeNetwork>();
   for (const { node, state: last, addedAt } of speakers.all()) {
     if (last?.facts)
@@ -129,7 +126,7 @@ export function networksOf(state: ClusterState): Map<string, NodeNetwork> | unde
         hasNetAdmin: !!last.netAdmin,
         returnPath: last.returnPath,
       });
-    else if (now.wallMs - addedAt < graceMs.firstReport || clusterOf(state).living.has(node))
+    else if (!state.isPast(addedAt + graceMs.firstReport) || clusterOf(state).living.has(node))
       return undefined;
   }
   return networks.size > 0 ? networks : undefined;

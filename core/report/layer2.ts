@@ -1,4 +1,4 @@
-import { type ClusterState, cachedByRevision } from "#core/cluster/mod.ts";
+import { byService, type ClusterState, computed } from "#core/cluster/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import { compareAddress, parseAddress } from "#core/net/mod.ts";
 import { electionOf, isAdvertised } from "./expected.ts";
@@ -6,23 +6,22 @@ import { pageOf } from "./pages.ts";
 import type { Page } from "./shapes/common.ts";
 import type { Layer2Leader, Layer2Row } from "./shapes/layer2.ts";
 
-/** The addresses that are or should be announced on layer 2, in order. */
-const layer2Addresses = cachedByRevision(
-  (state): readonly string[] => {
-    const texts = new Set(state.speakers.announcers.layer2Addresses());
-    for (const service of state.groups.services())
-      if (isAdvertised(state, service, "l2Advertisements"))
-        for (const address of state.groups.addressesOf(service)) texts.add(address);
-    return [...texts]
-      .flatMap((text) => {
-        const address = parseAddress(text);
-        return address ? { text, address } : [];
-      })
-      .sort((a, b) => compareAddress(a.address, b.address))
-      .map(({ text }) => text);
-  },
-  ["addresses", "facts"],
+const advertised = byService((state, { key }) =>
+  isAdvertised(state, key, "l2Advertisements") ? state.groups.addressesOf(key) : undefined,
 );
+
+/** The addresses that are or should be announced on layer 2, in order. */
+const layer2Addresses = computed((state): readonly string[] => {
+  const texts = new Set(state.speakers.announcers.layer2Addresses());
+  for (const addresses of advertised(state).values()) for (const address of addresses) texts.add(address);
+  return [...texts]
+    .flatMap((text) => {
+      const address = parseAddress(text);
+      return address ? { text, address } : [];
+    })
+    .sort((a, b) => compareAddress(a.address, b.address))
+    .map(({ text }) => text);
+});
 
 export function layer2Page(
   state: ClusterState,

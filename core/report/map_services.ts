@@ -1,9 +1,10 @@
-/* The Services as the map needs them. It looks at all of them after every change, so each is only derived when it changes. */
-import { type ClusterState, cachedByRecord, podsByNode, type ServiceRecord } from "#core/cluster/mod.ts";
+/* The Services as the map needs them. */
+import { byService, type ClusterState, computedTable, type OfState, podsByNode } from "#core/cluster/mod.ts";
+import type { Rows } from "#core/table/mod.ts";
 import { answeringFor, routingNodes } from "./announcements.ts";
 import type { Thing } from "./map_boxes.ts";
-import { isAnnouncedElsewhere, isReachable, unreachableServices } from "./problems/reach.ts";
-import { proofsOf } from "./proofs.ts";
+import { isReachable } from "./problems/reach.ts";
+import { healthOf } from "./service_verdicts.ts";
 
 /** The nodes that announce a Service. */
 export interface Announcers {
@@ -29,7 +30,7 @@ export interface MapService extends Thing {
 /** A move is marked for this long. */
 const movedMs = 60_000;
 const sharedMax = 4_096;
-const states = { pending: "waiting", unannounced: "down", partial: "partial", announced: "good" } as const;
+const states = { down: "down", announced: "unchecked", answers: "good" } as const;
 
 const shared = new Map<string, Announcers>();
 
@@ -39,70 +40,42 @@ function sharedAnnouncers(announcers: Announcers): Announcers {
   return shared.getOrInsert(key, announcers);
 }
 
-const reported = cachedByRecord((state, { key, status = "pending", endpoints }): MapService => {
+export const mapServices: OfState<Rows<MapService>> = byService((state, { key, status, endpoints }) => {
+  const health = healthOf(state, key);
+  const move = recentMoves(state).get(key);
   const addresses = state.groups.addressesOf(key);
   const layer2 = addresses.flatMap((address) => answeringFor(state, address));
   return {
     name: key,
     group: (addresses.length > 0 && state.book.announced(key)?.pool) || "",
-    state: states[status],
+    state: !health ? "waiting" : status === "partial" && health !== "down" ? "partial" : states[health],
+    movedFrom: move && layer2.includes(move.to) ? move.from : undefined,
     address: addresses[0],
     announcers: sharedAnnouncers({ layer2, bgp: routingNodes(state, key) }),
     pods: [...podsByNode(endpoints)],
   };
 });
 
-export function mapServices(
-  state: ClusterState,
-  records: readonly Iterable<ServiceRecord>[],
-  predicted?: Predicted,
-): MapService[] {
-  const unreachable = unreachableServices(state);
-  const moves = predicted ? new Map<string, never>() : recentMoves(state);
-  const all: MapService[] = [];
-  for (const some of records)
-    for (const record of some) {
-      let service = predicted ? afterChange(state, record, predicted) : reported(state, record);
-      const isChanged = predicted?.changed.has(record.key);
-      if (!isChanged && unreachable.size > 0 && unreachable.has(record.key))
-        service = { ...service, state: "down" };
-      if (record.status === "unannounced" && isAnnouncedElsewhere(state, record.key))
-        service = { ...service, state: "good" };
-      if (service.state === "good" && (isChanged || !proofsOf(state, record.key)))
-        service = { ...service, state: "unchecked" };
-      const move = moves.size > 0 ? moves.get(record.key) : undefined;
-      all.push(
-        move && service.announcers.layer2.includes(move.to) ? { ...service, movedFrom: move.from } : service,
-      );
-    }
-  return all;
-}
-
 /** The last one of each Service. */
-function recentMoves({ speakers, groups, now }: ClusterState): Map<string, { from: string; to: string }> {
+const recentMoves = computedTable((state) => {
   const moves = new Map<string, { from: string; to: string }>();
-  for (const { at, address, from, to } of speakers.moves.list(Number.POSITIVE_INFINITY).reverse())
-    if (from && to && from !== to && now.wallMs - at < movedMs)
-      for (const service of groups.holdersOf(address)) moves.set(service, { from, to });
+  for (const { at, address, from, to } of state.speakers.moves.list(Number.POSITIVE_INFINITY).reverse())
+    if (from && to && from !== to && !state.isPast(at + movedMs))
+      for (const service of state.groups.holdersOf(address)) moves.set(service, { from, to });
   return moves;
-}
+});
 
-function afterChange(
-  state: ClusterState,
-  record: ServiceRecord,
-  { state: after, changed }: Predicted,
-): MapService {
-  const current = {
-    ...reported(state, record),
-    pods: [...podsByNode(after.services.get(record.key)?.endpoints ?? [])],
-  };
-  const next = changed.get(record.key);
-  if (!next) return current;
-  const [from, to] = [current.announcers.layer2[0], next.layer2[0]];
+export function afterChange(current: MapService, { state: after, changed }: Predicted): MapService {
+  const pods = [...podsByNode(after.services.get(current.name)?.endpoints ?? [])];
+  const next = changed.get(current.name);
+  if (!next) return { ...current, pods, movedFrom: undefined };
+  const [from] = current.announcers.layer2;
+  const [to = from] = next.layer2;
   return {
     ...current,
-    state: isReachable(after, record.key) ? "good" : "down",
+    pods,
+    state: isReachable(after, current.name) ? "unchecked" : "down",
     announcers: sharedAnnouncers(next),
-    movedFrom: to !== undefined && from !== to ? from : undefined,
+    movedFrom: from === to ? undefined : from,
   };
 }

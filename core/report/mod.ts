@@ -45,9 +45,10 @@ export type { Detected } from "./problems/detected.ts";
 export { explainedProblems } from "./problems/explained.ts";
 export { isAnnouncedElsewhere, isReachable } from "./problems/reach.ts";
 export { needsAttention } from "./problems/views.ts";
-export { isProbed, proofOfAddress, reportedProofs } from "./proofs.ts";
+export { droppedBy, isProbed, proofOfAddress, reportedProofs } from "./proofs.ts";
 export { acceptedRoutes } from "./routing.ts";
-export { healthOf, serviceDetail, servicePage, serviceRow } from "./services.ts";
+export { type Harm, serviceVerdicts } from "./service_verdicts.ts";
+export { serviceDetail, servicePage, serviceRow } from "./services.ts";
 export {
   historyKinds,
   kindsIn,

@@ -1,12 +1,12 @@
 /* The way of the traffic as four columns: routers and LANs, nodes, Services, and the nodes of their Pods. */
 
-import { type ClusterState, cachedByRevision, compareNames, trafficStepMs } from "#core/cluster/mod.ts";
+import { type ClusterState, compareNames, computed, type OfState, trafficStepMs } from "#core/cluster/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import { missingOf } from "./announcements.ts";
 import { failingNodes } from "./delivery.ts";
 import { isAdvertised } from "./expected.ts";
 import { type Filled, intoBoxes, singlesMax, type Thing } from "./map_boxes.ts";
-import { type MapService, mapServices, type Predicted } from "./map_services.ts";
+import { afterChange, type MapService, mapServices, type Predicted } from "./map_services.ts";
 import { clusterOf, subnetsOf, zoneOf } from "./nodes.ts";
 import type { MapBox, MapLine, NetworkMap, TrafficSeries } from "./shapes/map.ts";
 import type { Share } from "./shapes/services.ts";
@@ -14,13 +14,16 @@ import { sharesOf } from "./shares.ts";
 import { deadNodes, sessionRows, silentSpeakers } from "./speakers.ts";
 
 /** The whole cluster. */
-export const networkMap: (state: ClusterState) => NetworkMap = cachedByRevision((state) =>
-  predictedMap(state),
-);
+export const networkMap: OfState<NetworkMap> = computed((state) => predictedMap(state));
 
 /** The same with a predicted change. All that the change leaves alone is as the speakers report it. */
 export function predictedMap(state: ClusterState, predicted?: Predicted): NetworkMap {
-  return draw(state, mapServices(state, Object.values(state.byStatus), predicted), predicted?.state ?? state);
+  const all = [...mapServices(state).values()];
+  return draw(
+    state,
+    predicted ? all.map((each) => afterChange(each, predicted)) : all,
+    predicted?.state ?? state,
+  );
 }
 
 /** One Service's part, from the routers to its Pods; undefined if there is no such Service. */
@@ -30,7 +33,7 @@ export function serviceMap(
   namespaces?: readonly string[],
 ): NetworkMap | undefined {
   const record = state.services.get(key);
-  const [service] = record?.status ? mapServices(state, [[record]]) : [];
+  const service = mapServices(state).get(key);
   if (!service) return undefined;
   const shares = sharesOf(state, key);
   const nodes = new Set([
@@ -168,13 +171,18 @@ function connectService(
   if (box.is === "one") Object.assign(box, { address: things[0]?.address, movedFrom: things[0]?.movedFrom });
 }
 
+const hasTraffic = computed(({ speakers }) =>
+  speakers.all().some(({ node }) => speakers.traffic.ratesOf(node)?.size),
+);
+
 function addTraffic(
-  { speakers, groups }: ClusterState,
+  state: ClusterState,
   services: readonly Filled<MapService>[],
   nodeBoxes: ReadonlyMap<string, MapBox>,
   lines: Lines,
 ): void {
-  if (![...nodeBoxes.keys()].some((node) => speakers.traffic.ratesOf(node)?.size)) return;
+  if (!hasTraffic(state)) return;
+  const { speakers, groups } = state;
   const boxes = boxesByName(services);
   for (const [node, from] of nodeBoxes) {
     const rates = speakers.announcers.stateOf(node) && speakers.traffic.ratesOf(node);

@@ -1,9 +1,9 @@
 import {
   type Cluster,
-  type ClusterState,
-  cachedByRevision,
+  computed,
   NodeAddresses,
   nodeFacts,
+  type OfState,
   reportOf,
   type SpeakerFacts,
   type SpeakerFactsState,
@@ -20,57 +20,52 @@ interface ReportedCluster extends Cluster {
 }
 
 /** The nodes as the speakers see them in their own elections. */
-export const clusterOf: (state: ClusterState) => ReportedCluster = cachedByRevision(
-  ({ speakers, nodes: views, failedNodes }) => {
-    const states = speakers.announcers.states();
-    // Every speaker has the same list of members.
-    const members = states[0]?.members.filter((member) => member.state === "alive") ?? [];
-    const living = new Set([...members, ...states].map(({ node }) => node)).difference(failedNodes);
-    const nodes = nodeFacts(views.values(), (name) => {
-      const hasSpeaker = living.has(name);
-      const state = hasSpeaker ? speakers.announcers.stateOf(name) : undefined;
-      // Facts reach the other speakers over the ring.
-      const facts = state?.ring?.isBlocked ? undefined : state?.facts;
-      return { hasSpeaker, facts: facts && parseFacts(facts) };
-    });
-    const ignoreExcludeLabel = speakers
-      .all()
-      .some((speaker) => reportOf(speaker)?.flags?.ignoreExcludeLabel ?? speaker.pod.ignoresExcludeLabel);
-    const cluster = { nodes, ignoreExcludeLabel };
-    return {
-      ...cluster,
-      living,
-      electorate: new Electorate(cluster),
-      nodeAddresses: new NodeAddresses(nodes),
-    };
-  },
-  ["facts"],
-);
+export const clusterOf: OfState<ReportedCluster> = computed(({ speakers, nodes: views, failedNodes }) => {
+  const states = speakers.announcers.states();
+  // Every speaker has the same list of members.
+  const members = states[0]?.members.filter((member) => member.state === "alive") ?? [];
+  const living = new Set([...members, ...states].map(({ node }) => node)).difference(failedNodes);
+  const nodes = nodeFacts(views.values(), (name) => {
+    const hasSpeaker = living.has(name);
+    const state = hasSpeaker ? speakers.announcers.stateOf(name) : undefined;
+    // Facts reach the other speakers over the ring.
+    const facts = state?.ring?.isBlocked ? undefined : state?.facts;
+    return { hasSpeaker, facts: facts && parseFacts(facts) };
+  });
+  const ignoreExcludeLabel = speakers
+    .all()
+    .some((speaker) => reportOf(speaker)?.flags?.ignoreExcludeLabel ?? speaker.pod.ignoresExcludeLabel);
+  const cluster = { nodes, ignoreExcludeLabel };
+  return {
+    ...cluster,
+    living,
+    electorate: new Electorate(cluster),
+    nodeAddresses: new NodeAddresses(nodes),
+  };
+});
 
 export function zoneOf(node: NodeView | undefined): string | undefined {
   return node?.labels["topology.kubernetes.io/zone"];
 }
 
 /** The nodes' subnets that hold addresses of a pool. */
-export const subnetsOf: (state: ClusterState) => { prefix: string; nodes: string[]; pools: string[] }[] =
-  cachedByRevision(
-    (state) => {
-      const connected = clusterOf(state).nodes.flatMap(({ name: node, facts }) =>
-        (facts?.interfaces ?? []).flatMap((each) => each.connected.map((subnet) => ({ node, subnet }))),
-      );
-      return Array.from(
-        Map.groupBy(connected, ({ subnet }) => formatPrefix(subnet)),
-        ([prefix, all]) => {
-          const ranges = all.slice(0, 1).map(({ subnet }) => prefixToRange(subnet));
-          const pools = state.config.pools.filter((pool) =>
-            pool.ranges.some((one) => ranges.some((other) => rangesOverlap(one, other))),
-          );
-          return { prefix, nodes: all.map(({ node }) => node), pools: pools.map(({ name }) => name) };
-        },
-      ).filter(({ pools }) => pools.length > 0);
-    },
-    ["facts"],
-  );
+export const subnetsOf: OfState<{ prefix: string; nodes: string[]; pools: string[] }[]> = computed(
+  (state) => {
+    const connected = clusterOf(state).nodes.flatMap(({ name: node, facts }) =>
+      (facts?.interfaces ?? []).flatMap((each) => each.connected.map((subnet) => ({ node, subnet }))),
+    );
+    return Array.from(
+      Map.groupBy(connected, ({ subnet }) => formatPrefix(subnet)),
+      ([prefix, all]) => {
+        const ranges = all.slice(0, 1).map(({ subnet }) => prefixToRange(subnet));
+        const pools = state.config.pools.filter((pool) =>
+          pool.ranges.some((one) => ranges.some((other) => rangesOverlap(one, other))),
+        );
+        return { prefix, nodes: all.map(({ node }) => node), pools: pools.map(({ name }) => name) };
+      },
+    ).filter(({ pools }) => pools.length > 0);
+  },
+);
 
 /** A route that cannot be parsed is left out. */
 export function parseFacts({ interfaces, stableSince, ...rest }: SpeakerFactsState): SpeakerFacts {

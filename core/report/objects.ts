@@ -1,15 +1,12 @@
 /** The objects that problems are about. */
-import { type ClusterState, cachedByRevision } from "#core/cluster/mod.ts";
+import { type ClusterState, computed } from "#core/cluster/mod.ts";
 import { isIgnored, listOfKind, type Resource } from "#core/config/mod.ts";
 import { type ProblemCode, problemTable, type Subject } from "#core/problem/mod.ts";
 
-const byName = cachedByRevision(
-  ({ configuration }) => {
-    const objects = Object.values(listOfKind).flatMap((list) => configuration?.resources[list] ?? []);
-    return new Map(objects.map((object) => [`${object.kind} ${object.metadata.name}`, object]));
-  },
-  ["facts"],
-);
+const byName = computed(({ configuration }) => {
+  const objects = Object.values(listOfKind).flatMap((list) => configuration?.resources[list] ?? []);
+  return new Map(objects.map((object) => [`${object.kind} ${object.metadata.name}`, object]));
+});
 
 /** An object of the configuration as it is stored, accepted or not. */
 export function storedObject(state: ClusterState, { kind, name }: Subject): Resource | undefined {

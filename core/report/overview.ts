@@ -1,21 +1,19 @@
-import { type ClusterState, cachedByRevision } from "#core/cluster/mod.ts";
+import type { ClusterState } from "#core/cluster/mod.ts";
 import { findingsOf, issuesOf } from "./findings.ts";
 import { poolRows } from "./pools.ts";
-import { isAnnouncedElsewhere, unreachableServices } from "./problems/reach.ts";
 import { attention, problems } from "./problems/views.ts";
-import { healthCounts } from "./services.ts";
+import { serviceVerdicts } from "./service_verdicts.ts";
 import type { Contact, Overview } from "./shapes/overview.ts";
 import { sessionRows, speakerRows } from "./speakers.ts";
 
 const movesShown = 20;
 
 /** The whole cluster at a glance: the console's first page, and `metallb status`. */
-export const overview: (state: ClusterState) => Overview = cachedByRevision((state) => {
+export function overview(state: ClusterState): Overview {
   const speakers = speakerRows(state);
   const { pending, unannounced, partial, announced } = state.byStatus;
   const assigned = unannounced.size + partial.size + announced.size;
-  const elsewhere = [...unannounced].filter(({ key }) => isAnnouncedElsewhere(state, key));
-  const reachable = partial.size + announced.size + elsewhere.length - unreachableServices(state).size;
+  const verdicts = serviceVerdicts(state);
   return {
     problems: problems(state),
     attention: attention(state),
@@ -30,14 +28,14 @@ export const overview: (state: ClusterState) => Overview = cachedByRevision((sta
       total: assigned + pending.size,
       assigned,
       pending: pending.size,
-      reachable,
-      answering: healthCounts(state).answers,
+      reachable: assigned - verdicts.count("down"),
+      answering: verdicts.count("answers"),
     },
     issues: issuesOf(state),
     findings: findingsOf(state),
     ...contactOf(state),
   };
-});
+}
 
 export function contactOf({ contact: { api, cachedSince, hangsSince } }: ClusterState): Contact {
   return { api, cachedSince: cachedSince ?? hangsSince };

@@ -1,32 +1,21 @@
 /** Whether a packet came back from a Service, on a way that its clients take. */
-import { type AddressProof, type ClusterState, cachedByRevision } from "#core/cluster/mod.ts";
+import { type AddressProof, type ClusterState, compareNames, computedTable } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { Proof, ServiceTry } from "./shapes/services.ts";
 
 /** Over BGP every node tries. */
 const triesShownMax = 12;
 
-const indexes = new WeakMap<readonly AddressProof[], ReadonlyMap<string, readonly AddressProof[]>>();
-
-/** Undefined if the node's speaker reports no proofs at all. */
-function reportedBy(state: ClusterState, node: string, service: string): readonly AddressProof[] | undefined {
-  const all = state.speakers.announcers.stateOf(node)?.proofs;
-  if (!all) return undefined;
-  const index = indexes.getOrInsertComputed(all, () => Map.groupBy(all, (proof) => proof.service));
-  return index.get(service) ?? [];
-}
-
-type NotForwarded = Record<"peer" | "service" | "address", string>;
-
-const dropped = new WeakMap<readonly AddressProof[], readonly NotForwarded[]>();
-
-/** Of one speaker's proofs. */
-export function droppedIn(proofs: readonly AddressProof[]): readonly NotForwarded[] {
-  return dropped.getOrInsertComputed(proofs, () =>
-    proofs.flatMap(({ service, address, routers = [] }) =>
+/** The addresses that a router drops, by one speaker's proofs. */
+export function droppedBy(
+  state: ClusterState,
+  node: string,
+): Record<"peer" | "service" | "address", string>[] {
+  return [...(state.speakers.announcers.rowsOf(node)?.dropped ?? [])]
+    .sort((a, b) => compareNames(a.address, b.address))
+    .flatMap(({ service, address, routers = [] }) =>
       routers.flatMap(({ peer, result }) => (result === "drops" ? { peer, service, address } : [])),
-    ),
-  );
+    );
 }
 
 /** A node that announces an address, and what it has found. */
@@ -41,7 +30,7 @@ function* waysTo(state: ClusterState, service: string, address: string): Generat
   const { announcers } = state.speakers;
   for (const protocol of ["layer2", "bgp"] as const)
     for (const node of protocol === "bgp" ? announcers.bgpOf(service) : announcers.answeringFor(address)) {
-      const all = reportedBy(state, node, service);
+      const all = announcers.rowsOf(node)?.proofsOf(service);
       const found = all ? (all.find((proof) => proof.address === address) ?? "waiting") : "unreported";
       yield { address, node, protocol, found };
     }
@@ -73,15 +62,16 @@ export function proofsOf(state: ClusterState, service: string): Proof[] | undefi
 }
 
 function losingWay(state: ClusterState, service: string, address: string): Way | undefined {
-  if (!isAnyLosing(state)) return undefined;
+  if (!losingServices(state).has(service)) return undefined;
   return waysTo(state, service, address).find(
     ({ found }) => typeof found !== "string" && found.result === "partly",
   );
 }
 
-const isAnyLosing = cachedByRevision(({ speakers }) =>
-  speakers.announcers.states().some(({ delivery }) => delivery?.partly?.length),
-);
+const losingServices = computedTable(({ speakers }) => {
+  const all = speakers.announcers.states().flatMap(({ delivery }) => delivery?.partly ?? []);
+  return new Map(all.map(({ service }) => [service, true]));
+});
 
 export function proofOfAddress(state: ClusterState, service: string, address: string): Proof | undefined {
   for (const way of waysTo(state, service, address)) {

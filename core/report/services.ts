@@ -1,7 +1,8 @@
 import {
+  byService,
   type ClusterState,
-  cachedByRevision,
   compareNames,
+  computed,
   type ServiceRecord,
   type ServiceStatus,
 } from "#core/cluster/mod.ts";
@@ -18,8 +19,8 @@ import { poolRefusals } from "./pool_refusals.ts";
 import { problemsByService } from "./problems/explained.ts";
 import { isReachable, obstacleOf, unreachableServices } from "./problems/reach.ts";
 import { proofsOf, triesOf, whyUnchecked } from "./proofs.ts";
+import { healthOf } from "./service_verdicts.ts";
 import type {
-  Health,
   ServiceCounts,
   ServiceDetail,
   ServicePage,
@@ -28,28 +29,8 @@ import type {
 } from "./shapes/services.ts";
 import { sharedService, sharesOf } from "./shares.ts";
 
-/** The Services of this load balancer, by name. */
-export const listedServices: (state: ClusterState) => readonly ServiceRecord[] = cachedByRevision(
-  (state) =>
-    [...state.services.values()].filter(({ status }) => status).sort((a, b) => compareNames(a.key, b.key)),
-  ["addresses"],
-);
-
-/** Undefined while it waits for an address. */
-export function healthOf(state: ClusterState, service: string): Health | undefined {
-  if ((state.services.get(service)?.status ?? "pending") === "pending") return undefined;
-  if (!isReachable(state, service)) return "down";
-  return proofsOf(state, service) ? "answers" : "announced";
-}
-
-export const healthCounts: (state: ClusterState) => Record<Health, number> = cachedByRevision((state) => {
-  const counts = { answers: 0, announced: 0, down: 0 };
-  for (const { key } of listedServices(state)) {
-    const health = healthOf(state, key);
-    if (health) counts[health]++;
-  }
-  return counts;
-});
+const firstAddresses = byService(({ groups }, { key }) => groups.addressesOf(key)[0] ?? "");
+const byName = computed((state) => [...firstAddresses(state).keys()].sort(compareNames));
 
 function countByStatus(records: Iterable<ServiceRecord>): Record<ServiceStatus, number> {
   const counts = { pending: 0, unannounced: 0, partial: 0, announced: 0 };
@@ -60,9 +41,9 @@ function countByStatus(records: Iterable<ServiceRecord>): Record<ServiceStatus, 
 export function servicePage(state: ClusterState, query: ServiceQuery): ServicePage {
   const { namespaces, descending } = query;
   const matches = searchFor(state, query.search.trim().toLowerCase());
-  const found = listedServices(state).filter(
-    ({ key }) => (namespaces?.includes(key.slice(0, key.indexOf("/"))) ?? true) && matches(key),
-  );
+  const found = byName(state)
+    .filter((key) => (namespaces?.includes(key.slice(0, key.indexOf("/"))) ?? true) && matches(key))
+    .map((key) => state.services.get(key) as ServiceRecord);
   const { pending, unannounced, partial } = countByStatus(found);
   const {
     answers = [],
@@ -92,11 +73,6 @@ export function servicePage(state: ClusterState, query: ServiceQuery): ServicePa
   return { ...pageOf(wanted, query, ({ key }) => serviceRow(state, key) as ServiceRow), counts };
 }
 
-/** It has an address that clients do not reach. */
-function isDown(state: ClusterState, { key, status }: ServiceRecord): boolean {
-  return status !== "pending" && !isReachable(state, key);
-}
-
 /** Names, addresses and pools are lower case already. */
 function searchFor(state: ClusterState, text: string): (service: string) => boolean {
   const { book, groups, speakers } = state;
@@ -120,22 +96,17 @@ type Order = (a: ServiceRecord, b: ServiceRecord) => number;
 /** Those that are down have rank 1. */
 const statusRank: Record<ServiceStatus, number> = { pending: 0, partial: 2, unannounced: 3, announced: 4 };
 
+const parsedAddresses = byService((state, { key }) => parseAddress(firstAddresses(state).get(key) ?? ""));
+
 /** Services without an address come last. */
-const byAddress = cachedByRevision(
-  (state): Order => {
-    const parsed = new Map(
-      listedServices(state).map((record) => [
-        record,
-        parseAddress(state.groups.addressesOf(record.key)[0] ?? ""),
-      ]),
-    );
-    return (one, other) => {
-      const [a, b] = [parsed.get(one), parsed.get(other)];
-      return a && b ? compareAddress(a, b) : a ? -1 : b ? 1 : 0;
-    };
-  },
-  ["addresses"],
-);
+function byAddress(state: ClusterState): Order {
+  const parsed = parsedAddresses(state);
+  return (one, other) => {
+    const a = parsed.get(one.key);
+    const b = parsed.get(other.key);
+    return a && b ? compareAddress(a, b) : a ? -1 : b ? 1 : 0;
+  };
+}
 
 const orders: Record<ServiceQuery["sort"], ((state: ClusterState) => Order) | undefined> = {
   name: undefined,
@@ -151,9 +122,9 @@ const orders: Record<ServiceQuery["sort"], ((state: ClusterState) => Order) | un
   },
   state: (state) => {
     const rank = (record: ServiceRecord): number =>
-      isDown(state, record)
+      healthOf(state, record.key) === "down"
         ? 1
-        : statusRank[record.status ?? "pending"] + (proofsOf(state, record.key) ? 0.5 : 0);
+        : statusRank[record.status ?? "pending"] + (healthOf(state, record.key) === "answers" ? 0.5 : 0);
     return (a, b) => rank(a) - rank(b);
   },
 };

@@ -2,8 +2,9 @@
 import {
   type AnnouncedService,
   type ClusterState,
-  cachedByRevision,
   compareNames,
+  computed,
+  computedFor,
   isServedFromAll,
   type NodeFacts,
 } from "#core/cluster/mod.ts";
@@ -88,31 +89,24 @@ interface Group {
   readonly of: readonly string[];
 }
 
-function groupsFor(state: ClusterState, address: string): readonly Group[] {
+const groupsFor = computedFor(linkIn, (state, address): readonly Group[] => {
   const living = clusterOf(state).nodes.filter(({ hasSpeaker }) => hasSpeaker);
   const namesOf = (nodes: readonly NodeFacts[]): string[] => nodes.map(({ name }) => name);
   const passes = ({ facts }: NodeFacts): boolean => facts?.passesOn === true;
   const reachedFrom = (own: NodeFacts): NodeFacts[] =>
     living.filter((node) => node === own || (passes(own) && passes(node) && gatewayTo(node, own, address)));
-  return groupsByLink(state).getOrInsertComputed(linkIn(state, address), () =>
-    grouped(living, (own) => namesOf(reachedFrom(own)).join()).map((same) => ({
-      nodes: reachedFrom(same[0]),
-      of: namesOf(same),
-    })),
-  );
-}
+  return grouped(living, (own) => namesOf(reachedFrom(own)).join()).map((same) => ({
+    nodes: reachedFrom(same[0]),
+    of: namesOf(same),
+  }));
+});
 
 /** Addresses with the same result have the same paths between all nodes. */
 export function linkIn(state: ClusterState, address: string): string {
   return linkOf(allSubnets(state), address);
 }
 
-const groupsByLink = cachedByRevision(() => new Map<string, readonly Group[]>(), ["facts"]);
-
-const allSubnets = cachedByRevision(
-  (state) => {
-    const all = clusterOf(state).nodes.flatMap(({ facts }) => subnetsIn(facts));
-    return [...new Map(all.map((subnet) => [formatPrefix(subnet), subnet])).values()];
-  },
-  ["facts"],
-);
+const allSubnets = computed((state) => {
+  const all = clusterOf(state).nodes.flatMap(({ facts }) => subnetsIn(facts));
+  return [...new Map(all.map((subnet) => [formatPrefix(subnet), subnet])).values()];
+});

@@ -2,7 +2,6 @@ import {
   type AddressTraffic,
   type BgpSessionRow,
   type ClusterState,
-  cachedByRevision,
   compareNames,
   graceMs,
   isDraining,
@@ -132,13 +131,13 @@ export function nodesWithReadyPod(state: ClusterState): Set<string> {
   const { living } = clusterOf(state);
   const ready = state.speakers
     .all()
-    .filter(({ silent }) => silent && state.now.wallMs - silent.at >= graceMs.staleReadiness)
+    .filter(({ silent }) => silent && state.isPast(silent.at + graceMs.staleReadiness))
     .filter(({ pod, node, state: last }) => pod.ready && (last || !living.has(node)));
   return new Set(ready.map(({ node }) => node)).difference(state.failedNodes);
 }
 
 /** The sessions of every node. If a speaker does not answer, each of its configured sessions counts as down. */
-export const sessionRows: (state: ClusterState) => BgpSessionRow[] = cachedByRevision((state) => {
+export function sessionRows(state: ClusterState): BgpSessionRow[] {
   const rows = state.speakers.all().flatMap((speaker) => lostSessions(state, speaker));
   for (const { node, sessions, bfd = [], returnPath } of state.speakers.announcers.states())
     for (const session of sessions)
@@ -150,7 +149,7 @@ export const sessionRows: (state: ClusterState) => BgpSessionRow[] = cachedByRev
           ?.pools,
       });
   return rows.sort((a, b) => compareNames(a.node, b.node) || compareNames(a.peer, b.peer));
-});
+}
 
 function lostSessions(state: ClusterState, { node, silent, state: last }: ReportingSpeaker): BgpSessionRow[] {
   if (!silent || state.speakers.announcers.stateOf(node)) return [];

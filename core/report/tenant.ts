@@ -1,8 +1,7 @@
 /** What a user sees of the report who may list Services in some namespaces only. */
-import { type ClusterState, cachedByRevision } from "#core/cluster/mod.ts";
+import { type ClusterState, computedFor } from "#core/cluster/mod.ts";
 import { servesNamespace } from "#core/ipam/mod.ts";
 import { hiddenValue, type ParameterKind, parameterKind, type Reason, reason } from "#core/reason/mod.ts";
-import { listedServices } from "./services.ts";
 import type { Effects } from "./shapes/prediction.ts";
 
 export interface Tenant {
@@ -12,23 +11,22 @@ export interface Tenant {
   readonly otherNamespaces: ReadonlySet<string>;
 }
 
-const knownTenants = cachedByRevision(() => new Map<string, Tenant>());
+export const tenantOf: (state: ClusterState, namespaces: readonly string[]) => Tenant = computedFor(
+  (_, namespaces) => namespaces.join(),
+  findTenant,
+);
 
-export function tenantOf(state: ClusterState, namespaces: readonly string[]): Tenant {
-  const known = knownTenants(state).get(namespaces.join());
-  if (known) return known;
+function findTenant(state: ClusterState, namespaces: readonly string[]): Tenant {
   const eligible = state.config.pools.filter((pool) =>
     namespaces.some((name) => servesNamespace(pool, name, state.namespaces.get(name))),
   );
   const pools = new Set(eligible.map(({ name }) => name));
-  for (const { key } of listedServices(state)) {
+  for (const key of state.ownServices.keys()) {
     const decision = namespaces.includes(namespaceOf(key)) ? state.book.announced(key) : undefined;
     if (decision?.pool !== undefined && decision.addresses.length > 0) pools.add(decision.pool);
   }
   const otherNamespaces = new Set(state.namespaces.keys().filter((name) => !namespaces.includes(name)));
-  const tenant = { namespaces, pools, otherNamespaces };
-  knownTenants(state).set(namespaces.join(), tenant);
-  return tenant;
+  return { namespaces, pools, otherNamespaces };
 }
 
 /**

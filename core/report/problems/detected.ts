@@ -1,6 +1,8 @@
 import type { ClusterState, Instant } from "#core/cluster/mod.ts";
+import { compareNames } from "#core/cluster/mod.ts";
 import type { ProblemCode, Subject } from "#core/problem/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
+import type { Rows } from "#core/table/mod.ts";
 
 /** A problem as its detector finds it. Everything else about it is in its row of `core/problem/table.ts`. */
 export interface Detected {
@@ -29,4 +31,14 @@ export function problemOf(code: ProblemCode, subject: Subject, params: Reason["p
 /** The items that have the same key, each group with its first item. */
 export function grouped<Item>(items: Iterable<Item>, keyOf: (item: Item) => unknown): [Item, ...Item[]][] {
   return [...Map.groupBy(items, keyOf).values()] as [Item, ...Item[]][];
+}
+
+/** By name, so that every reader of the cluster shows the same. */
+export function inOrder<Row>(table: Rows<Row>): Row[] {
+  return [...table].sort(([a], [b]) => compareNames(a, b)).map(([, row]) => row);
+}
+
+/** Equal for the copies of one problem in the rows of several Services. */
+export function problemKey({ code, subject, why }: Detected): string {
+  return JSON.stringify([code, subject, why]);
 }

@@ -2,10 +2,11 @@
  * One problem for each cause. A wrong AS number takes down a session on each node and every Service behind it, and each of
  * these is detected. A problem whose row explains another one takes its place, and its Services.
  */
-import { type ClusterState, cachedByRevision } from "#core/cluster/mod.ts";
+import { type ClusterState, compareNames, computed, type OfState } from "#core/cluster/mod.ts";
 import { problemTable, type Subject } from "#core/problem/mod.ts";
 import { isSilenced } from "../objects.ts";
 import type { Detected, Detector } from "./detected.ts";
+import { grouped, inOrder, problemKey } from "./detected.ts";
 import { configurationDetectors } from "./of_configuration.ts";
 import { stuckDeletions } from "./of_deletions.ts";
 import { egressProblems } from "./of_egress.ts";
@@ -22,29 +23,37 @@ const detectors: readonly Detector[] = [
   ...peerDetectors,
   unreachableProblems,
   ...configurationDetectors,
-  (state) => [...stuckDeletions(state).values()],
+  (state: ClusterState) => inOrder(stuckDeletions(state)),
   serviceProblems,
   egressProblems,
-];
+].map(computed);
 
 /** A problem that no other explains, with those that it explains. */
 export type Explained = readonly [cause: Detected, ...effects: Detected[]];
 
-/** Everything that is found and not silenced. */
-export const detectedProblems: (state: ClusterState) => readonly Detected[] = cachedByRevision((state) => {
-  // A finding is made anew for each Service, but keeps its reason.
-  const blocked = Map.groupBy(unreachableServices(state), ([, { why }]) => why);
-  return detectors
-    .flatMap((detect) => detect(state))
-    .filter((problem) => !isSilenced(state, problem))
-    .map((problem) => {
-      const services = !problem.services && blocked.get(problem.why)?.map(([service]) => service);
-      return services ? { ...problem, services } : problem;
-    });
+const blockedServices = computed((state) => {
+  const all = grouped(unreachableServices(state), ([, problem]) => problemKey(problem));
+  return new Map(
+    all.map((same) => [problemKey(same[0][1]), same.map(([service]) => service).sort(compareNames)]),
+  );
 });
 
-export const explainedProblems: (state: ClusterState) => readonly Explained[] = cachedByRevision((state) => {
-  const all = detectedProblems(state);
+/** Everything that is found and not silenced. */
+export const detectedProblems: OfState<readonly Detected[]> = computed((state) =>
+  detectors
+    .flatMap((detect) => detect(state))
+    .filter((problem) => !isSilenced(state, problem))
+    .map((problem) => ({
+      ...problem,
+      services: problem.services ?? blockedServices(state).get(problemKey(problem)),
+    })),
+);
+
+export const explainedProblems: OfState<readonly Explained[]> = computed((state) =>
+  withEffects(detectedProblems(state)),
+);
+
+export function withEffects(all: readonly Detected[]): Explained[] {
   const bySubject = new Map<string, Detected[]>();
   for (const problem of all.filter(({ code }) => problemTable[code].explains.length > 0))
     for (const key of new Set([keyOf(problem.subject), keyOf({ ...problem.subject, name: "" })]))
@@ -63,17 +72,15 @@ export const explainedProblems: (state: ClusterState) => readonly Explained[] = 
     cause,
     ...same.filter((each) => each !== cause),
   ]);
-});
+}
 
 /** For each Service that suffers: the problem that is shown for it. */
-export const problemsByService: (state: ClusterState) => ReadonlyMap<string, Detected> = cachedByRevision(
-  (state) => {
-    const found = new Map<string, Detected>();
-    for (const all of explainedProblems(state))
-      for (const { services = [] } of all) for (const service of services) found.set(service, all[0]);
-    return found;
-  },
-);
+export const problemsByService: OfState<ReadonlyMap<string, Detected>> = computed((state) => {
+  const found = new Map<string, Detected>();
+  for (const all of explainedProblems(state))
+    for (const { services = [] } of all) for (const service of services) found.set(service, all[0]);
+  return found;
+});
 
 function keyOf({ kind, name }: Subject): string {
   return `${kind} ${name}`;

@@ -1,5 +1,6 @@
 /** Problems of pools and of the other objects. */
 import type { ClusterState } from "#core/cluster/mod.ts";
+import { byService } from "#core/cluster/mod.ts";
 import type { ConfigFinding } from "#core/config/mod.ts";
 import type { ProblemCode, SubjectKind } from "#core/problem/mod.ts";
 import { findingsOf, issuesOf } from "../findings.ts";
@@ -16,10 +17,12 @@ export const configurationDetectors: readonly Detector[] = [
 
 const nearlyFullPercent = 90;
 
+const fullPoolsOf = byService(({ book }, { key, status }) =>
+  status === "pending" ? fullPools(book.decision(key)?.trace ?? []) : undefined,
+);
+
 function withoutRoom(state: ClusterState): Detected[] {
-  const awaited = new Set<string>();
-  for (const { key } of state.byStatus.pending)
-    for (const pool of fullPools(state.book.decision(key)?.trace ?? [])) awaited.add(pool);
+  const awaited = new Set([...fullPoolsOf(state).values()].flat());
   return poolRows(state).flatMap(({ name: pool, ipv4, ipv6 }) => {
     const subject = { kind: "IPAddressPool", name: pool } as const;
     const percent = Math.max(takenPercent(ipv4), takenPercent(ipv6));

@@ -1,27 +1,24 @@
 /** Pods that should call out from their Service's address, and do not. */
 
-import { type ClusterState, cachedByRecord, compareNames } from "#core/cluster/mod.ts";
-import { asksForEgress } from "#core/config/mod.ts";
+import { byService, type ClusterState, compareNames } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { isProblemCode, problemTable, type Subject } from "#core/problem/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import { egressOf, isNewFault } from "../egress.ts";
 import { namedNodes } from "../speakers.ts";
-import { type Detected, grouped } from "./detected.ts";
+import { type Detected, grouped, inOrder } from "./detected.ts";
 
-const isAsking = cachedByRecord(({ book }, { key }) => asksForEgress(book.view(key) ?? {}));
+const egressFaults = byService((state, { key: service }) => {
+  const { why, nodes } = egressOf(state, service) ?? {};
+  if (why) return detected(service, why);
+  return nodes?.flatMap(({ node, address, why }) =>
+    why && !isNewFault(state, node, address, why) ? detected(service, why, node) : [],
+  );
+});
 
 /** What may be intended is one problem for each Service. The rest has its cause on the nodes, and is one for all. */
 export function egressProblems(state: ClusterState): Detected[] {
-  const asking: string[] = [];
-  for (const record of state.services.values()) if (isAsking(state, record)) asking.push(record.key);
-  const found = asking.sort(compareNames).flatMap((service) => {
-    const { why, nodes = [] } = egressOf(state, service) ?? {};
-    if (why) return detected(service, why);
-    return nodes.flatMap(({ node, address, why }) =>
-      why && !isNewFault(state, node, address, why) ? detected(service, why, node) : [],
-    );
-  });
+  const found = inOrder(egressFaults(state)).flat();
   const causeOf = ({ code, subject }: Detected): string =>
     problemTable[code].mayBeIntended ? `${code} ${subject.name}` : code;
   return grouped(found, causeOf).map(joined);

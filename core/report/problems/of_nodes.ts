@@ -1,6 +1,7 @@
 /** Problems of the controller, the speakers, their nodes and the addresses there. */
 
 import {
+  byService,
   type ClusterState,
   type ComponentName,
   compareNames,
@@ -10,11 +11,11 @@ import {
   servingNodes,
 } from "#core/cluster/mod.ts";
 import { isProblemCode, type Subject } from "#core/problem/mod.ts";
-import { type Reason, reason } from "#core/reason/mod.ts";
+import { reason } from "#core/reason/mod.ts";
 import { addressesOnNodes } from "../addresses_on_nodes.ts";
 import { announcersOf } from "../announcements.ts";
 import { blockedPaths, whyRulesFail } from "../connections.ts";
-import { lossOf, unansweringNodes, whyLost } from "../dead_pods.ts";
+import { lossOf, whyLost } from "../dead_pods.ts";
 import { failingNodes, lossyServices, podNetworkFault, servicesFailingAlone } from "../delivery.ts";
 import { announcedService, whyConflict } from "../expected.ts";
 import { clusterOf } from "../nodes.ts";
@@ -28,7 +29,7 @@ import {
   nodesWithReadyPod,
   silentSpeakers,
 } from "../speakers.ts";
-import { type Detected, type Detector, grouped, problemOf } from "./detected.ts";
+import { type Detected, type Detector, grouped, inOrder, problemOf } from "./detected.ts";
 import { unreachableServices } from "./reach.ts";
 
 export const nodeDetectors: readonly Detector[] = [
@@ -88,7 +89,8 @@ function ofSpeakers(state: ClusterState): Detected[] {
   const ready = nodesWithReadyPod(state);
   // At the first start, all speakers wait for the controller to create their Secret.
   const mayWait =
-    !state.speakers.all().some(({ pod }) => pod.ready) && !state.ownPods.controllers.some((pod) => pod.ready);
+    !state.speakers.all().some(({ pod }) => pod.ready) &&
+    !(state.latest("ownPods")?.controllers ?? []).some((pod) => pod.ready);
   const awaited: Subject[] = mayWait ? [{ kind: "Cluster", name: "controller" }] : [];
   const keys = otherKeys(state);
   const withKeyFault = new Set(keys.flatMap(({ node, others }) => [node, ...others]));
@@ -106,7 +108,9 @@ function ofSpeakers(state: ClusterState): Detected[] {
       };
     }),
     ...membership(state).ringBlocked.map((blocked) => problemOf("ring.blocked", node(blocked.node), blocked)),
-    ...state.livingNodes.map((name) => problemOf("node.isolated", node(name), { node: name })),
+    ...(state.latest("livingNodes")?.nodes ?? []).map((name) =>
+      problemOf("node.isolated", node(name), { node: name }),
+    ),
     ...cutOffSpeakers(state).map((name) => problemOf("ring.cut-off", node(name), { node: name })),
   ];
   return [
@@ -144,13 +148,14 @@ function droppingPaths(state: ClusterState): Detected[] {
   return first ? [problemOf("connections.path-blocked", node(first.from), { ...first, count })] : [];
 }
 
+const losses = byService((state, { key: service }) => {
+  const loss = lossOf(state, service);
+  return loss?.percent && !unreachableServices(state).has(service) ? { service, ...loss } : undefined;
+});
+
 /** One problem for all Services, because the cause is on the nodes. */
 function deadPods(state: ClusterState): Detected[] {
-  if (unansweringNodes(state).size === 0) return [];
-  const losing = [...state.groups.services()].sort(compareNames).flatMap((service) => {
-    const loss = unreachableServices(state).has(service) ? undefined : lossOf(state, service);
-    return loss?.percent ? { service, ...loss } : [];
-  });
+  const losing = inOrder(losses(state));
   const [first] = [...new Set(losing.flatMap(({ deadNodes }) => deadNodes))].sort(compareNames);
   if (first === undefined) return [];
   const services = losing.map(({ service }) => service);
@@ -180,7 +185,7 @@ function notDelivering(state: ClusterState): Detected[] {
 /** One problem for each pair of nodes, or else for each Service. The Pods on a dead node have their own. */
 function lossy(state: ClusterState): Detected[] {
   const all = lossyServices(state).filter(
-    ({ service }) => !unreachableServices(state).has(service) && !lossOf(state, service)?.percent,
+    ({ service }) => !unreachableServices(state).has(service) && !losses(state).has(service),
   );
   all.sort((a, b) => compareNames(a.service, b.service));
   return grouped(all, ({ service, nodes }) => nodes?.join() ?? service).map((same): Detected => {
@@ -265,15 +270,12 @@ function failingRules({ speakers }: ClusterState): Detected[] {
   });
 }
 
+const withoutPassing = byService((state, { key: name }) => {
+  const why = whyNotPassing(state, name);
+  return why && problemOf("connections.no-passing", { kind: "Service", name }, why.params);
+});
+
 /** One problem for all Services, because the cause is on the nodes. */
 function notPassing(state: ClusterState): Detected[] {
-  let first: { name: string; params: Reason["params"] } | undefined;
-  // The first by name, so that every reader of the cluster names the same one.
-  for (const name of state.groups.services()) {
-    const why = first && first.name < name ? undefined : whyNotPassing(state, name);
-    if (why) first = { name, params: why.params };
-  }
-  return first
-    ? [problemOf("connections.no-passing", { kind: "Service", name: first.name }, first.params)]
-    : [];
+  return inOrder(withoutPassing(state)).slice(0, 1);
 }

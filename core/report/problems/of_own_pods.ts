@@ -19,7 +19,10 @@ const illegalInstruction = 132;
 const raise = 1.5;
 
 export function ownPodProblems(state: ClusterState): Detected[] {
-  const pods = [...state.ownPods.controllers, ...state.speakers.all().map(({ pod }) => pod)];
+  const pods = [
+    ...(state.latest("ownPods")?.controllers ?? []),
+    ...state.speakers.all().map(({ pod }) => pod),
+  ];
   const found = pods
     .sort((a, b) => compareNames(a.nodeName ?? "", b.nodeName ?? ""))
     .flatMap((pod) => ofPod(state, pod) ?? []);
@@ -35,7 +38,9 @@ export function ownPodProblems(state: ClusterState): Detected[] {
 }
 
 function refusals(state: ClusterState): Detected[] {
-  const open = state.ownPods.refusals.filter((refusal) => isOpen(state, refusal)).sort((a, b) => b.at - a.at);
+  const open = (state.latest("ownPods")?.refusals ?? [])
+    .filter((refusal) => isOpen(state, refusal))
+    .sort((a, b) => b.at - a.at);
   return grouped(open, ({ part }) => part).map(([{ part: name, namespace, workload, message }]) => {
     const subject: Subject = { kind: "Cluster", name };
     return message.includes("violates PodSecurity")
@@ -45,8 +50,10 @@ function refusals(state: ClusterState): Detected[] {
 }
 
 /** A Pod is missing, and none was created since. */
-function isOpen({ ownPods, speakers, nodes }: ClusterState, { part, at }: PodRefusal): boolean {
-  const pods = part === "speaker" ? speakers.all().map(({ pod }) => pod) : ownPods.controllers;
+function isOpen(state: ClusterState, { part, at }: PodRefusal): boolean {
+  const { speakers, nodes } = state;
+  const pods =
+    part === "speaker" ? speakers.all().map(({ pod }) => pod) : (state.latest("ownPods")?.controllers ?? []);
   const created = pods.flatMap(({ container }) => container?.createdAt ?? []);
   return pods.length < Math.max(1, part === "speaker" ? nodes.size : 0) && created.every((each) => each < at);
 }
@@ -71,10 +78,10 @@ function ofPod(
   const ofMemory = (code: ProblemCode, wantedMi = Math.max(leastMi, Math.ceil(raise * limitMi))): Detected =>
     problemOf(code, subject, { pod, part, limit: memoryLimit ?? "–", wanted: `${wantedMi}Mi` });
   if (failure) return ofMemory(failure);
-  if (lastEnd?.reason === "OOMKilled" && state.now.wallMs < lastEnd.at + graceMs.killed)
+  if (lastEnd?.reason === "OOMKilled" && !state.isPast(lastEnd.at + graceMs.killed))
     return { ...ofMemory("pod.was-out-of-memory"), since: lastEnd.at };
   if (limitMi === 0) return undefined;
-  if (reportOf(speaker)?.isMemoryFull || state.fullController === pod)
+  if (reportOf(speaker)?.isMemoryFull || state.latest("fullController")?.name === pod)
     return ofMemory("pod.memory-nearly-full");
   return limitMi < leastMi ? ofMemory("pod.memory-limit-low", leastMi) : undefined;
 }

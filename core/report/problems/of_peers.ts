@@ -60,10 +60,8 @@ function whyOtherAs({ lastError, address, peer, peerASN: asked }: BgpSessionRow)
 function withoutGracefulRestart(state: ClusterState): Detected[] {
   const up = sessionRows(state).filter((session) => session.state === "Established");
   const refused = up.filter(({ lacksGracefulRestart }) => lacksGracefulRestart);
-  const reports = state.speakers.announcers.states();
   const isUsed = (name: string): boolean =>
-    up.some((session) => session.peer === name) &&
-    reports.some(({ routes }) => routes.some(({ peers }) => peers.includes(name)));
+    up.some((session) => session.peer === name) && state.speakers.announcers.hasRouteTo(name);
   return [
     ...grouped(refused, (session) => session.peer).map((all) =>
       problemOf("bgp.no-graceful-restart", peer(all[0].peer), {

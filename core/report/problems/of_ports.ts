@@ -1,5 +1,6 @@
 /** Ports that no EndpointSlice has, so that the proxy refuses them: by a `targetPort` that names no port of a Pod, or by a slip in a written slice. */
-import { anyPort, type ClusterState, cachedByRecord, cachedByRevision, portKey } from "#core/cluster/mod.ts";
+import { anyPort, byService, type OfState, portKey } from "#core/cluster/mod.ts";
+import type { Rows } from "#core/table/mod.ts";
 import { isSilenced } from "../objects.ts";
 import { type Detected, problemOf } from "./detected.ts";
 
@@ -8,19 +9,7 @@ const codes = {
   written: { all: "service.no-port-listed", some: "service.port-unlisted" },
 } as const;
 
-/** By Service. */
-export const unservedPorts: (state: ClusterState) => ReadonlyMap<string, Detected> = cachedByRevision(
-  (state) => {
-    const found = new Map<string, Detected>();
-    for (const record of state.services.values()) {
-      const problem = record.status && problemOfPorts(state, record);
-      if (problem) found.set(record.key, problem);
-    }
-    return found;
-  },
-);
-
-const problemOfPorts = cachedByRecord(
+export const unservedPorts: OfState<Rows<Detected>> = byService(
   (state, { key, endpoints, endpointsReady, ports: served }): Detected | undefined => {
     const view = state.book.view(key);
     if (!view || !served || endpointsReady === 0 || served.includes(anyPort)) return undefined;

@@ -1,17 +1,12 @@
 /** Services that wait, or are not announced. Ten thousand may have the same reason, so they are taken in groups. */
-import {
-  type ClusterState,
-  cachedByRecord,
-  graceMs,
-  type ServiceRecord,
-  selectsPool,
-} from "#core/cluster/mod.ts";
+import { byService, type ClusterState, graceMs, type ServiceRecord, selectsPool } from "#core/cluster/mod.ts";
 import { type ProblemCode, problemTable, type Subject } from "#core/problem/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import { withAnsweringInterface } from "../addresses_on_nodes.ts";
 import { endsByItself, isJustCreated, missingOf, whyUnannounced } from "../announcements.ts";
 import { fullPools } from "../pool_refusals.ts";
 import type { Detected } from "./detected.ts";
+import { grouped } from "./detected.ts";
 import { stuckDeletions } from "./of_deletions.ts";
 import { isAnnouncedElsewhere, unreachableServices } from "./reach.ts";
 
@@ -30,28 +25,34 @@ const explainable: ReadonlySet<string> = new Set(
   Object.values(problemTable).flatMap(({ explains }) => explains),
 );
 
-const whyPartial = cachedByRecord((state, { key }) => missingOf(state, key)[0]?.why);
-const poolOf = cachedByRecord(({ book }, { key }) => book.announced(key)?.pool);
+const statusOrder: readonly unknown[] = ["unannounced", "announced", "partial", "pending"];
+
+const affectedServices = byService((state, record) => {
+  const { key, status, order } = record;
+  const affected =
+    (status !== "announced" || unreachableServices(state).has(key)) && affectedOf(state, record);
+  if (!affected || endsByItself(affected.why)) return undefined;
+  const since = status === "pending" ? state.book.view(key)?.creationTimestampMs : record.since;
+  return { ...affected, key, since, order, rank: statusOrder.indexOf(status) };
+});
 
 /** In the order in which the Services got their status. */
 export function serviceProblems(state: ClusterState): Detected[] {
-  const groups = new Map<string, ServiceRecord[]>();
-  const { unannounced, partial, pending } = state.byStatus;
-  const inVain = Array.from(
-    unreachableServices(state).keys(),
-    (key) => state.services.get(key) as ServiceRecord,
-  ).filter(({ status }) => status === "announced");
-  for (const records of [unannounced, inVain, partial, pending])
-    for (const record of records) {
-      const affected = affectedOf(state, record);
-      if (!affected || endsByItself(affected.why)) continue;
-      const { code, why, pool } = affected;
-      const key = `${code} ${why?.code} ${pool} ${blamedBy(why)?.name}`;
-      groups.getOrInsert(key, []).push(record);
-    }
-  return [...groups.values()]
-    .flatMap((group) => (group.length > listedMax ? [group] : group.map((record) => [record])))
-    .map((group) => detected(state, group));
+  const all = [...affectedServices(state).values()].sort((a, b) => a.rank - b.rank || a.order - b.order);
+  return grouped(all, ({ code, why, pool }) => `${code} ${why?.code} ${pool} ${blamedBy(why)?.name}`)
+    .flatMap((group) => (group.length > listedMax ? [group] : grouped(group, ({ key }) => key)))
+    .map((group) => {
+      const [{ code, key: name, why, since }] = group;
+      const services = group.map(({ key }) => key);
+      return {
+        code,
+        subject: { kind: "Service", name },
+        why,
+        since,
+        causes: causesOf(state, group[0]),
+        services,
+      };
+    });
 }
 
 function affectedOf(state: ClusterState, record: ServiceRecord): Affected | undefined {
@@ -63,7 +64,7 @@ function affectedOf(state: ClusterState, record: ServiceRecord): Affected | unde
   }
   if (!state.hasLasted(since, graceMs.unannounced) || (state.options.isSnapshot && isJustCreated(state, key)))
     return undefined;
-  const pool = poolOf(state, record);
+  const pool = state.book.announced(key)?.pool;
   const obstacle = unreachableServices(state).get(key);
   // Problems with the effect "unreachable" list their Services themselves.
   if (obstacle)
@@ -71,26 +72,12 @@ function affectedOf(state: ClusterState, record: ServiceRecord): Affected | unde
       ? undefined
       : { code: obstacle.code, why: obstacle.why, pool };
   if (status === "partial") {
-    const why = whyPartial(state, record);
+    const why = missingOf(state, key)[0]?.why;
     return { code: "service.partial", why: why && withAnsweringInterface(state, why), pool };
   }
   if (isAnnouncedElsewhere(state, key)) return undefined;
   const why = whyUnannounced(state, key);
   return { code: why.code === "announce.no-endpoints" ? why.code : "service.unannounced", why, pool };
-}
-
-function detected(state: ClusterState, group: readonly ServiceRecord[]): Detected {
-  const first = group[0] as ServiceRecord;
-  const affected = affectedOf(state, first) as Affected;
-  const { code, why } = affected;
-  return {
-    code,
-    subject: { kind: "Service", name: first.key },
-    why,
-    since: code === "service.pending" ? state.book.view(first.key)?.creationTimestampMs : first.since,
-    causes: causesOf(state, affected),
-    services: group.map(({ key }) => key),
-  };
 }
 
 /** The object that a reason names, if a problem of that object can explain it. */

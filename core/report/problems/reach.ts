@@ -3,25 +3,29 @@
  * concerns it. Every surface asks here, for the real state and for a predicted one.
  */
 import {
+  byService,
   type ClusterState,
-  cachedByRevision,
   compareNames,
+  computed,
+  computedTable,
   hasCaller,
+  type OfState,
   unroutedAddress,
 } from "#core/cluster/mod.ts";
 import { type ConfigFinding, concernsService } from "#core/config/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import { isProblemCode, problemTable, rowOf } from "#core/problem/mod.ts";
+import type { Rows } from "#core/table/mod.ts";
 import { answeringFor, routingNodes, whyUnrouted } from "../announcements.ts";
-import { nodesWithAllPods, unansweringNodes } from "../dead_pods.ts";
+import { nodesWithAllPods } from "../dead_pods.ts";
 import { unansweredServices } from "../delivery.ts";
 import { announcedService, expectedRoutes, isAdvertised } from "../expected.ts";
 import { lintFindings, silencedFindings } from "../findings.ts";
 import { clusterOf } from "../nodes.ts";
 import { isSilenced } from "../objects.ts";
-import { droppedIn, proofsOf } from "../proofs.ts";
+import { droppedBy, proofsOf } from "../proofs.ts";
 import { deadNodes, namedNodes } from "../speakers.ts";
-import { type Detected, grouped, problemOf } from "./detected.ts";
+import { type Detected, grouped, inOrder, problemOf } from "./detected.ts";
 import { ofFinding } from "./of_configuration.ts";
 import { unservedPorts } from "./of_ports.ts";
 
@@ -45,8 +49,8 @@ export function obstacleOf(state: ClusterState, service: string): Detected | und
     ({ nodes }) => !nodes || announcingNodes(state, service).every((node) => nodes.includes(node)),
   );
   if (finding) return ofFinding(finding);
+  if (withoutLivingPod(state).has(service)) return allOnDeadNodes(state);
   return (
-    withoutLivingPod(state).get(service) ??
     withoutPort(state, service) ??
     outsideSubnet(state, service) ??
     unanswered(state).get(service) ??
@@ -56,38 +60,18 @@ export function obstacleOf(state: ClusterState, service: string): Detected | und
 }
 
 /** Announced Services that clients do not reach. */
-export const unreachableServices: (state: ClusterState) => ReadonlyMap<string, Detected> = cachedByRevision(
-  (state) => {
-    const found = new Map<string, Detected>();
-    const { l2Advertisements, bgpAdvertisements } = state.config;
-    const hasBoth = l2Advertisements.length > 0 && bgpAdvertisements.length > 0;
-    const mayBeAny =
-      hasBoth ||
-      l2Advertisements.some(({ policy }) => policy?.requiresConnectedRoute) ||
-      withoutLivingPod(state).size +
-        unservedPorts(state).size +
-        blockingByPool(state).size +
-        discardingRouters(state).length +
-        unanswered(state).size >
-        0;
-    for (const { key: service, status, endpointsReady } of state.services.values()) {
-      if (!mayBeAny && endpointsReady > 0) continue;
-      const obstacle = (status === "announced" || status === "partial") && obstacleOf(state, service);
-      if (obstacle) found.set(service, obstacle);
-    }
-    return found;
-  },
+export const unreachableServices: OfState<Rows<Detected>> = byService((state, { key, status }) =>
+  status === "announced" || status === "partial" ? obstacleOf(state, key) : undefined,
 );
 
 /** Those of the problems with the effect "unreachable" that are no findings, and single ports that are not served. */
 export function unreachableProblems(state: ClusterState): Detected[] {
-  const obstacles = new Set(unreachableServices(state).values());
-  const ofDeadNodes = obstacles.intersection(new Set(withoutLivingPod(state).values()));
+  const obstacles = inOrder(unreachableServices(state));
   return [
-    ...ofDeadNodes,
-    ...obstacles.values().filter(({ code }) => code === "service.outside-subnet"),
-    ...unservedPorts(state).values(),
-    ...unanswered(state).values(),
+    ...obstacles.filter(({ code }) => code === "pods.all-on-dead-node").slice(0, 1),
+    ...obstacles.filter(({ code }) => code === "service.outside-subnet"),
+    ...inOrder(unservedPorts(state)),
+    ...inOrder(unanswered(state)),
     ...discardingRouters(state).map(({ problem }) => problem),
   ];
 }
@@ -109,14 +93,8 @@ function byPool(findings: readonly ConfigFinding[], effect: "unannounced" | "unr
   );
 }
 
-const blockingByPool = cachedByRevision(
-  (state) => byPool(lintFindings(state), "unreachable"),
-  ["facts", "settled"],
-);
-const silencedByPool = cachedByRevision(
-  (state) => byPool(silencedFindings(state), "unannounced"),
-  ["facts", "settled"],
-);
+const blockingByPool = computed((state) => byPool(lintFindings(state), "unreachable"));
+const silencedByPool = computed((state) => byPool(silencedFindings(state), "unannounced"));
 
 function findingsOn(state: ClusterState, findings: ByPool, service: string): ConfigFinding[] {
   const pool = findings.size > 0 ? state.book.announced(service)?.pool : undefined;
@@ -125,16 +103,18 @@ function findingsOn(state: ClusterState, findings: ByPool, service: string): Con
   return (findings.get(pool) ?? []).filter((finding) => concernsService(finding, subject, state.config));
 }
 
-/** By Service. All have the same problem. */
-const withoutLivingPod = cachedByRevision((state): ReadonlyMap<string, Detected> => {
-  const found = (unansweringNodes(state).size > 0 ? [...state.groups.services()] : []).flatMap((service) => {
-    const nodes = nodesWithAllPods(state, service);
-    return nodes ? { service, nodes } : [];
-  });
-  const dead = [...new Set(found.flatMap(({ nodes }) => nodes))].sort(compareNames);
-  const subject = { kind: "Node", name: dead[0] ?? "" } as const;
-  const problem = problemOf("pods.all-on-dead-node", subject, { nodes: namedNodes(dead) });
-  return new Map(found.map(({ service }) => [service, problem]));
+const withoutLivingPod = byService((state, { key, status }) =>
+  status === "pending" ? undefined : nodesWithAllPods(state, key),
+);
+
+/** All those Services have the same problem. */
+const allOnDeadNodes = computed((state) => {
+  const dead = [...new Set([...withoutLivingPod(state).values()].flat())].sort(compareNames);
+  return problemOf(
+    "pods.all-on-dead-node",
+    { kind: "Node", name: dead[0] ?? "" },
+    { nodes: namedNodes(dead) },
+  );
 });
 
 function withoutPort(state: ClusterState, service: string): Detected | undefined {
@@ -142,7 +122,7 @@ function withoutPort(state: ClusterState, service: string): Detected | undefined
   return problem && problemTable[problem.code].effect === "unreachable" ? problem : undefined;
 }
 
-const unanswered = cachedByRevision((state) => {
+const unanswered = computedTable((state) => {
   const unexplained = unansweredServices(state).filter(
     ({ service }) => !withoutLivingPod(state).has(service) && !withoutPort(state, service),
   );
@@ -164,11 +144,11 @@ interface DiscardingRouter {
   readonly services: ReadonlySet<string> | undefined;
 }
 
-const discardingRouters = cachedByRevision((state): DiscardingRouter[] => {
-  const reported = state.speakers.announcers.states().flatMap(({ node, delivery, proofs = [] }) =>
+const discardingRouters = computed((state): DiscardingRouter[] => {
+  const reported = state.speakers.announcers.states().flatMap(({ node, delivery }) =>
     [
       ...(delivery?.notForwarded ?? []).map((each) => ({ ...each, isOfPool: true })),
-      ...droppedIn(proofs).map((each) => ({ ...each, isOfPool: false })),
+      ...droppedBy(state, node).map((each) => ({ ...each, isOfPool: false })),
     ].map((each) => {
       return {
         ...each,

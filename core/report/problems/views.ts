@@ -6,7 +6,7 @@ import { type ProblemEffect, problemTable, type Subject } from "#core/problem/mo
 import { poolRefusals } from "../pool_refusals.ts";
 import type { AttentionItem, Problem } from "../shapes/overview.ts";
 import { type Detected, grouped } from "./detected.ts";
-import { detectedProblems, type Explained, explainedProblems } from "./explained.ts";
+import { detectedProblems, type Explained, explainedProblems, withEffects } from "./explained.ts";
 import { listedMax } from "./of_services.ts";
 import { remedyFor } from "./remedies.ts";
 
@@ -37,7 +37,7 @@ export function needsAttention({ code, effect }: Problem): boolean {
 
 /** The older view: every problem, also if another explains it, and each session on its own. */
 export function attention(state: ClusterState): AttentionItem[] {
-  const explained = new Map(explainedProblems(state).map((all) => [all[0], all]));
+  const explained = new Map(withEffects(detectedProblems(state)).map((all) => [all[0], all]));
   const lines = detectedProblems(state)
     .filter(({ code }) => problemTable[code].severity !== "info" && code !== "service.partial")
     .flatMap((problem) => {

@@ -1,5 +1,5 @@
 import type { AddressGroup, AddressGroups, AnnouncedService, NodeFacts } from "#core/cluster/mod.ts";
-import { dampedUntilMs, sameEach, sharedLinks, stableAtMs } from "#core/cluster/mod.ts";
+import { electionMoments, sameEach, sharedLinks } from "#core/cluster/mod.ts";
 import type { L2Advertisement } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type {
@@ -452,28 +452,12 @@ function dependenciesOf(place: Place): readonly string[] {
   return place.place === "later" ? place.rivals : [];
 }
 
-/**
- * When time alone improves a node's place: its damping ends, or it has been stable for as long as a failback policy
- * requires. Both count from a time that the node reports, so they are on the wall clock.
- */
+/** The {@link electionMoments} that are still to come. */
 class NodeDeadlines {
   #moments: { atMs: WallMs; node: NodeFacts }[] = [];
 
   set(nodes: readonly NodeFacts[], advertisements: readonly L2Advertisement[], nowMs: WallMs): void {
-    const waits = new Set(
-      advertisements.flatMap(({ policy }) => {
-        const ms = policy?.failbackAfterMs ?? 0;
-        return ms > 0 && Number.isFinite(ms) ? [ms] : [];
-      }),
-    );
-    this.#moments = nodes.flatMap((node) => {
-      const { facts } = node;
-      if (!facts || !node.hasSpeaker) return [];
-      const damped = dampedUntilMs(facts);
-      const moments = [...waits].map((ms) => stableAtMs(facts, ms));
-      if (damped !== undefined) moments.push(damped);
-      return moments.filter((atMs) => atMs > nowMs).map((atMs) => ({ atMs, node }));
-    });
+    this.#moments = electionMoments(nodes, advertisements).filter(({ atMs }) => atMs > nowMs);
     this.#moments.sort((a, b) => a.atMs - b.atMs);
   }
 

@@ -1,0 +1,32 @@
+import type { AddressProof, SpeakerState } from "./shapes/mod.ts";
+
+/** The lists of a speaker's report that grow with the Services. They are sent and indexed row by row. */
+export const reportLists = ["addresses", "announcements", "routes", "history", "moves", "proofs"] as const;
+export type ReportList = (typeof reportLists)[number];
+
+const ignored = Object.fromEntries(
+  [...reportLists, "version", "traffic", "trafficAt", "memberlist"].map((name) => [name, undefined]),
+);
+
+/** A report without those lists, and without what changes at rest, such as counters and round trips. */
+export function newsIn(report: Partial<SpeakerState>): object {
+  const { members, ring, sessions, bfd } = report;
+  return {
+    ...report,
+    ...ignored,
+    members: members?.map(({ lastHeardAt: _, roundTripMs: __, ...rest }) => rest),
+    ring: ring && { ...ring, verdicts: undefined },
+    bfd: bfd?.map(({ peers, state, remoteState, problem }) => [peers, state, remoteState, problem]),
+    sessions: sessions?.map(
+      ({ peer, address, peerASN, state, since, downSince, lastError, lacksGracefulRestart, families }) => [
+        [peer, address, peerASN, state, since, downSince, lastError, lacksGracefulRestart],
+        families?.map(({ family }) => family),
+      ],
+    ),
+  };
+}
+
+/** A new time, or the first answer by ARP, is no news. */
+export function newsInProof(proof: AddressProof): AddressProof {
+  return { ...proof, at: 0, isResolved: true };
+}

@@ -1,0 +1,197 @@
+import { isEqual } from "#core/equal/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
+import { newsInProof } from "./news.ts";
+import type { AddressRecord } from "./shapes/address_record.ts";
+import type { AddressProof } from "./shapes/proofs.ts";
+import type { SpeakerState } from "./shapes/speaker_state.ts";
+
+type Announcement = SpeakerState["announcements"][number];
+type Session = SpeakerState["sessions"][number];
+type Route = SpeakerState["routes"][number];
+
+/** A node that should announce a Service but does not, or not to this peer. */
+export interface Missing {
+  node: string;
+  protocol: "layer2" | "bgp";
+  peer?: string;
+  why: Reason;
+}
+
+/** The addresses and Services that a report has changed. */
+export interface ReportedChanges {
+  readonly addresses: Set<string>;
+  readonly services: Set<string>;
+}
+
+const none: readonly never[] = [];
+
+/** What one speaker reports, by address and by Service. A new report costs the rows that differ. */
+export class ReportedRows {
+  readonly layer2 = new Map<string, Announcement>();
+  /** By Service: how many of its routes were sent to a router. */
+  readonly routed = new Map<string, number>();
+  missing: ReadonlyMap<string, readonly Missing[]> = new Map();
+  /** The proofs in which a router drops the address. */
+  readonly dropped = new Set<AddressProof>();
+  /** By Service. Most have one, which needs no list. */
+  readonly #proofs = new Map<string, AddressProof | AddressProof[]>();
+  #report: SpeakerState | undefined;
+  #down: readonly Missing[] = none;
+
+  get isRecordOnly(): boolean {
+    return this.#report?.recordOnly === true;
+  }
+
+  /** Undefined if the speaker reports no proofs at all. */
+  proofsOf(service: string): readonly AddressProof[] | undefined {
+    return this.#report?.proofs && this.#listed(service);
+  }
+
+  set(after: SpeakerState | undefined): ReportedChanges {
+    const before = this.#report;
+    const changes: ReportedChanges = { addresses: new Set(), services: new Set() };
+    this.#report = after;
+    this.#setAnnouncements(difference(before?.announcements, after?.announcements), changes);
+    this.#setProofs(difference(before?.proofs, after?.proofs), changes);
+    this.#setRoutes(before, after, changes);
+    return changes;
+  }
+
+  #setAnnouncements({ gone, added }: Difference<Announcement>, { addresses }: ReportedChanges): void {
+    const byAddress = (rows: readonly Announcement[]) => new Map(rows.map((row) => [row.address, row]));
+    addChangedKeys(addresses, byAddress(gone), byAddress(added), isSameAnnouncement);
+    for (const { address } of gone) this.layer2.delete(address);
+    for (const row of added) this.layer2.set(row.address, row);
+  }
+
+  #setProofs({ gone, added }: Difference<AddressProof>, { services }: ReportedChanges): void {
+    const before = Map.groupBy(gone, ({ service }) => service);
+    const after = Map.groupBy(added, ({ service }) => service);
+    addChangedKeys(services, before, after, (a, b) => isEqual(a.map(newsInProof), b.map(newsInProof)));
+    for (const service of new Set(before.keys()).union(after)) {
+      const kept = this.#listed(service).filter((proof) => !before.get(service)?.includes(proof));
+      const [first, ...others] = [...kept, ...(after.get(service) ?? none)];
+      if (first) this.#proofs.set(service, others.length > 0 ? [first, ...others] : first);
+      else this.#proofs.delete(service);
+    }
+    for (const proof of gone) this.dropped.delete(proof);
+    for (const proof of added)
+      if (proof.routers?.some(({ result }) => result === "drops")) this.dropped.add(proof);
+  }
+
+  #listed(service: string): readonly AddressProof[] {
+    const found = this.#proofs.get(service) ?? [];
+    return Array.isArray(found) ? found : [found];
+  }
+
+  /** Older speakers, and states read from status objects, also list the peers whose session is down with a route. */
+  #setRoutes(
+    before: SpeakerState | undefined,
+    after: SpeakerState | undefined,
+    { services }: ReportedChanges,
+  ): void {
+    const wasDown = this.#down;
+    const down = after ? sessionsDown(after) : none;
+    this.#down = down;
+    const { gone, added } = isEqual(wasDown, down)
+      ? difference(before?.routes, after?.routes)
+      : { gone: before?.routes ?? none, added: after?.routes ?? none };
+    const count = (route: Route, sessions: readonly Missing[], step: number): void => {
+      if (route.peers.length > 0 && lackedBy(route, sessions).length >= route.peers.length) return;
+      for (const service of route.services) {
+        const routes = (this.routed.get(service) ?? 0) + step;
+        if (routes > 0) this.routed.set(service, routes);
+        else this.routed.delete(service);
+        if (routes === 0 || routes === step) services.add(service);
+      }
+    };
+    for (const route of added) count(route, down, 1);
+    for (const route of gone) count(route, wasDown, -1);
+    const records = difference(before?.addresses, after?.addresses);
+    const isMissingChanged =
+      (wasDown.length + down.length > 0 && gone.length + added.length > 0) ||
+      [...records.gone, ...records.added].some((record) => missingOfRecord("", record).length > 0);
+    if (!isMissingChanged) return;
+    const missing = after ? missingIn(after, down) : new Map();
+    addChangedKeys(services, this.missing, missing, isEqual);
+    this.missing = missing;
+  }
+}
+
+type Difference<Row> = Readonly<Record<"gone" | "added", readonly Row[]>>;
+
+/** A report lists its changed rows first. The others are the objects of the report before, in their order. */
+function difference<Row>(before: readonly Row[] = none, after: readonly Row[] = none): Difference<Row> {
+  if (before === after) return { gone: none, added: none };
+  const gone: Row[] = [];
+  let end = after.length;
+  for (let at = before.length - 1; at >= 0; at--) {
+    if (before[at] === after[end - 1]) end--;
+    else gone.push(before[at] as Row);
+  }
+  return { gone: gone.reverse(), added: after.slice(0, end) };
+}
+
+/** A Service's problem names the first, whatever the order of the report. */
+function sessionsDown({ node, sessions }: SpeakerState): Missing[] {
+  return sessions
+    .filter(({ state }) => state !== "Established")
+    .sort((a, b) => (a.peer < b.peer ? -1 : 1))
+    .map((session) => ({ node, protocol: "bgp", peer: session.peer, why: whyDown(session) }));
+}
+
+function lackedBy({ peers }: Route, down: readonly Missing[]): Missing[] {
+  return down.filter(({ peer = "" }) => peers.includes(peer));
+}
+
+function missingIn(
+  { node, addresses = [], routes }: SpeakerState,
+  down: readonly Missing[],
+): Map<string, Missing[]> {
+  const missing = new Map<string, Missing[]>();
+  const add = (services: readonly string[], found: readonly Missing[]): void => {
+    for (const service of found.length > 0 ? services : none) missing.getOrInsert(service, []).push(...found);
+  };
+  for (const record of addresses) add(record.services, missingOfRecord(node, record));
+  for (const route of down.length > 0 ? routes : none) add(route.services, lackedBy(route, down));
+  return missing;
+}
+
+function missingOfRecord(
+  node: string,
+  { protocol, state, why, missingPeers }: AddressRecord,
+): readonly Missing[] {
+  if (state === "withdrawn") return none;
+  if (state === "probing") return why.code === "state.node-answers" ? [{ node, protocol, why }] : none;
+  if (missingPeers?.length) return missingPeers.map((missing) => ({ node, protocol, ...missing }));
+  return state === "pending" || state === "blocked" ? [{ node, protocol, why }] : none;
+}
+
+export function whyDown({ peer, lastError }: Session): Reason {
+  return lastError
+    ? reason("bgp.session-failing", { peer, error: lastError.text })
+    : reason("bgp.session-down", { peer });
+}
+
+/** Counters do not count. */
+function isSameAnnouncement(a: Announcement, b: Announcement): boolean {
+  const isSameOutput = a.interfaces.length > 0 === b.interfaces.length > 0;
+  return (
+    isSameOutput &&
+    a.since === b.since &&
+    a.phase === b.phase &&
+    a.yieldingTo === b.yieldingTo &&
+    a.standsInFor === b.standsInFor
+  );
+}
+
+export function addChangedKeys<Value>(
+  changed: Set<string>,
+  before: ReadonlyMap<string, Value>,
+  after: ReadonlyMap<string, Value>,
+  isSame: (a: Value, b: Value) => boolean,
+): void {
+  for (const key of before.keys()) if (!after.has(key)) changed.add(key);
+  for (const [key, value] of after)
+    if (!before.has(key) || !isSame(before.get(key) as Value, value)) changed.add(key);
+}

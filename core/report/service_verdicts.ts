@@ -1,0 +1,69 @@
+/** The one verdict about each Service. Pages, metrics and the map show it, and an outage is a change of it. */
+import { byService, type ClusterState, computedTable, type OfState } from "#core/cluster/mod.ts";
+import { type ProblemCode, problemTable } from "#core/problem/mod.ts";
+import type { DerivedTable } from "#core/table/mod.ts";
+import type { Detected } from "./problems/detected.ts";
+import { explainedProblems } from "./problems/explained.ts";
+import { isReachable } from "./problems/reach.ts";
+import { proofsOf } from "./proofs.ts";
+import type { Health } from "./shapes/services.ts";
+
+export interface ServiceVerdict {
+  /** Undefined while it waits for an address. */
+  readonly health?: Health;
+  /** Set while its clients suffer. They do not if only one of several routes is missing. */
+  readonly harm?: Harm;
+}
+
+export interface Harm {
+  readonly isPartial: true | undefined;
+  /** The Service's own problem. */
+  readonly effect: ProblemCode;
+  /** The problem that explains it, or the same. A Service without a name is this one. */
+  readonly cause: Pick<Detected, "code" | "subject" | "causes">;
+}
+
+/** Nearly all Services share one of these. */
+const harmless = {
+  answers: { health: "answers" },
+  announced: { health: "announced" },
+  down: { health: "down" },
+} as const;
+
+/** It counts its rows by health. */
+export const serviceVerdicts: OfState<DerivedTable<ServiceVerdict>> = byService<ServiceVerdict>(
+  (state, { key, status }) => {
+    const harm = harms(state).get(key);
+    if (status === "pending") return { harm };
+    const health = !isReachable(state, key) ? "down" : proofsOf(state, key) ? "answers" : "announced";
+    return harm ? { health, harm } : harmless[health];
+  },
+  ({ health }) => health,
+);
+
+export function healthOf(state: ClusterState, service: string): Health | undefined {
+  if (!state.basis) return serviceVerdicts(state).get(service)?.health;
+  // A prediction is asked about few Services, and has no proofs.
+  if (state.groups.addressesOf(service).length === 0) return undefined;
+  return isReachable(state, service) ? "announced" : "down";
+}
+
+const harms = computedTable((state) => {
+  const found = new Map<string, Harm>();
+  for (const all of explainedProblems(state))
+    for (const problem of all) {
+      const { effect } = problemTable[problem.code];
+      if (effect === "none" || effect === "partial") continue;
+      const [{ code, subject, causes }] = all;
+      // One problem stands for all Services with that reason, and has the name of the first.
+      const isOwn = problem === all[0] && subject.kind === "Service";
+      const harm: Harm = {
+        isPartial: effect === "some-requests" || undefined,
+        effect: problem.code,
+        cause: { code, subject: isOwn ? { kind: "Service", name: "" } : subject, causes },
+      };
+      for (const service of problem.services ?? [])
+        if (!harm.isPartial || !found.has(service)) found.set(service, harm);
+    }
+  return found;
+});

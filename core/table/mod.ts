@@ -1,0 +1,14 @@
+/**
+ * The way to follow a change: tables of rows by key, whose readers ask what has changed since they last looked. A derived table
+ * notes what each of its rows has read, and recomputes only the rows that a change affects.
+ *
+ * ```ts
+ * const pods = new Table<number>();
+ * const down = new DerivedTable(pods, (service) => pods.get(service) === 0 || undefined);
+ * const { revision } = down;
+ * pods.put("shop/web", 0);
+ * down.changedSince(revision); // Set { "shop/web" }
+ * ```
+ */
+export { ComputedTable, DerivedTable } from "./derived.ts";
+export { Cell, Index, Reader, type Rows, Table } from "./table.ts";
