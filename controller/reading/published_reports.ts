@@ -13,6 +13,8 @@ import {
   type ClusterEvent,
   type ClusterState,
   dampedUntilMs,
+  isDead,
+  type SpeakerMember,
   type SpeakerState,
 } from "#core/cluster/mod.ts";
 import { reasonSchema } from "#core/cluster/shapes/mod.ts";
@@ -21,8 +23,6 @@ import {
   addressesOnNodes,
   avoidsDeadNodes,
   clusterOf,
-  cutOffSpeakers,
-  deadNodes,
   droppedBy,
   isWaitingInVain,
   proofOfAddress,
@@ -30,7 +30,6 @@ import {
   settledEgress,
   sharedMacs,
   silentSpeakers,
-  unansweringNodes,
 } from "#core/report/mod.ts";
 import { parseSpeakerState } from "#server/controller/mod.ts";
 
@@ -81,23 +80,13 @@ type PublishedSpeaker = PublishedReports["speakers"][string];
 /** The annotation's value. If there are too many speakers, those that fit are listed, and the silent ones first. */
 export function publishedReports(state: ClusterState, by: string): string {
   const silent = new Set(silentSpeakers(state).map(({ node }) => node));
-  const untold = deadNodes(state);
-  const unproven = new Set(unansweringNodes(state));
-  const cutOff = new Set(cutOffSpeakers(state));
   const macs = sharedMacs(state);
   const proofs = chosenProofs(state);
   const all = state.speakers.all().flatMap((speaker): [string, PublishedSpeaker][] => {
     const { pod, node, state: last } = speaker;
     if (!speaker.silent) {
       if (!last) return [];
-      // One report is enough for each node that is down. But a speaker avoids only the nodes that it finds dead itself.
-      const members = last.members.filter((member) => {
-        // A speaker that is cut off is recognised by the reports of both sides.
-        const isCutOff = cutOff.has(node) || cutOff.has(member.node);
-        const isReported =
-          (member.state === "dead" && (untold.delete(member.node) || isCutOff)) || member.hasOtherKey;
-        return (member.isNodeDead && (unproven.delete(member.node) || avoidsDeadNodes(last))) || isReported;
-      });
+      const members = last.members.flatMap((member) => publishedMember(state, last, member) ?? []);
       return [[pod.name, summaryOf(state, { ...last, members, proofs: proofs.byNode.get(node) }, macs)]];
     }
     // MetalLB's speakers never answer, but they write status objects.
@@ -125,6 +114,22 @@ export function publishedReports(state: ClusterState, by: string): string {
     const text = encoded({ ...own, speakers });
     if (text.length <= bytesMax || count === 0) return text;
   }
+}
+
+/** As much as leads the reader to the same verdicts. And a speaker avoids only the nodes that it finds dead itself. */
+function publishedMember(
+  { nodeVerdicts }: ClusterState,
+  report: SpeakerState,
+  member: SpeakerMember,
+): SpeakerMember | undefined {
+  const verdict = nodeVerdicts.get(member.node);
+  const isCutOff = verdict?.state === "cut-off" || nodeVerdicts.get(report.node)?.state === "cut-off";
+  const isNodeDead = isDead(verdict) ? member.isNodeDead : undefined;
+  const isNeeded =
+    verdict?.witnesses.slice(0, verdict.state === "failed" ? 2 : 1).includes(report.node) ||
+    (isCutOff && member.state === "dead") ||
+    (isNodeDead && avoidsDeadNodes(report));
+  return isNeeded || member.hasOtherKey ? { ...member, isNodeDead } : undefined;
 }
 
 function listed<Item>(all: readonly Item[] = []): Item[] | undefined {

@@ -27,7 +27,7 @@ test("the evidence of a death is published once, and for each speaker that acts 
     .silence("node9");
   const { speakers } = parsePublishedReports(publishedReports(cluster.state, "controller-1"));
   const published = [1, 2, 3, 4].map((number) => speakers[`speaker-node${number}`].state.members);
-  expect(published).toEqual([[lost], members, [], members]);
+  expect(published).toEqual([[], members, [], members]);
 });
 
 test("of egress, counts that change at rest and new faults are not published", () => {

@@ -11,6 +11,7 @@ export { allowedExternalIps, withExternalIps } from "./external_ips.ts";
 export { type AddressGroup, AddressGroups } from "./groups.ts";
 export { KnownServices } from "./known_services.ts";
 export { amountOf, memoryMinimumMi } from "./memory.ts";
+export { isDead, witnessesAgainst } from "./node_verdicts.ts";
 export {
   allSpeakersHave,
   areExtrasInForce,

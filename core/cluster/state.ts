@@ -24,6 +24,7 @@ import { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 import type { ApiStatus, ClusterEvent, StateChanges } from "./events.ts";
 import { AddressGroups } from "./groups.ts";
 import { Moments } from "./moments.ts";
+import { judgeNodes, type NodeVerdict } from "./node_verdicts.ts";
 import type { OwnPod } from "./own_pods.ts";
 import type { Instant } from "./shapes/mod.ts";
 import { SpeakerReports } from "./speaker_reports.ts";
@@ -124,6 +125,8 @@ export class ClusterState {
   readonly otherWriters = new Table<Reason>();
   /** Since when several nodes answer for an address. */
   readonly contested = new Table<Instant>();
+  /** A prediction shares those of the real state. */
+  readonly nodeVerdicts: Table<NodeVerdict>;
   readonly failedNodes = new Set<string>();
   readonly #book: ServiceBook;
   readonly #groups = new AddressGroups();
@@ -158,6 +161,7 @@ export class ClusterState {
       contact: { api: { connected: true, since: now.wallMs }, denials: [] },
     });
     this.speakers = basis?.speakers ?? new SpeakerReports();
+    this.nodeVerdicts = basis?.nodeVerdicts ?? new Table();
     this.endpointHistory = basis?.endpointHistory ?? new EndpointHistory();
     const loadBalancerClass = options.loadBalancerClass || undefined;
     // A prediction shows how things end.
@@ -385,6 +389,7 @@ export class ClusterState {
     const { speakers, contested, now } = this;
     const known = speakers.get(event.pod);
     const { addresses, services, areFactsChanged } = speakers.apply(event, now.wallMs);
+    if (areFactsChanged) this.#judgeNodes();
     if (!speakers.get(event.pod)?.state) this.#tickAfter(graceMs.speakerStart);
     if (event.type === "speakerPod") this.#tickAfterKill(event.view);
     if (!known) this.#tickAfter(graceMs.firstReport);
@@ -400,6 +405,14 @@ export class ClusterState {
     }
     const holders = [...addresses].flatMap((address) => [...this.groups.holdersOf(address)]);
     return { services: [...services, ...holders], areFactsChanged };
+  }
+
+  /** The order in which a snapshot reads the reports says nothing about the past. */
+  #judgeNodes(): void {
+    const { speakers, nodeVerdicts, options, now } = this;
+    const withPod = new Set(speakers.all().map(({ node }) => node));
+    const before = options.isSnapshot ? new Table<NodeVerdict>() : nodeVerdicts;
+    nodeVerdicts.replace(judgeNodes(before, speakers.announcers.states(), withPod, now.wallMs));
   }
 
   /** Brings the Service's record up to date, and adds all Services that this concerns to `changed`. */

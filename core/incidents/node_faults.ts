@@ -1,8 +1,9 @@
 /*
- * Each speaker reports when other nodes were gone. A node that was cut off says the same of all others. So where two
- * nodes have lost each other, the fault is that of the one which most speakers have lost, or else that of the network.
+ * The past of the nodes. Each speaker reports when other nodes were gone, also for a time that no controller saw. These claims are
+ * weighed as those about the present are (core/cluster/node_verdicts.ts). Nodes that accuse each other without a verdict were split.
  */
 import type { Absence, SpeakerState } from "#core/cluster/mod.ts";
+import { witnessesAgainst } from "#core/cluster/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { type Fault, type IncidentRecord, limits } from "./record.ts";
 import { type Chain, chainsBy, covers, type Span, spanOf } from "./spans.ts";
@@ -22,7 +23,7 @@ interface Claim extends Pick<Absence, "node" | "isNodeDead">, Span {
 interface Episode extends Span {
   readonly node: string;
   readonly claims: Chain<Claim>;
-  readonly hasMajority: boolean;
+  readonly accusers: readonly string[];
 }
 
 export interface NodeFaults {
@@ -54,7 +55,7 @@ export function nodeFaults(
       ...spanOf(chain),
       node: chain[0].node,
       claims: chain,
-      hasMajority: new Set(chain.map(({ witness }) => witness)).size * 2 > reports.length,
+      accusers: [...new Set(chain.map(({ witness }) => witness))],
     }),
   );
   const byNode = Map.groupBy(episodes, ({ node }) => node);
@@ -65,33 +66,42 @@ export function nodeFaults(
       .get(claim.witness)
       ?.find((each) => began(each, claim.startedAt) || each.claims.some(isMutual));
   };
-  const isTrue = (episode: Episode | undefined): boolean =>
-    episode?.hasMajority
-      ? episode.claims.some((claim) => !against(claim)?.hasMajority)
-      : episode !== undefined && !episode.claims.some(against) && isConfirmed(episode, reports);
+  const convicted = new Set<Episode | undefined>(
+    episodes.filter((episode) => {
+      const { node, claims, accusers, startedAt, endedAt } = episode;
+      const accusersOf = (witness: string): readonly string[] => {
+        const claim = claims.find((each) => each.witness === witness) ?? {
+          node,
+          witness,
+          startedAt,
+          endedAt,
+        };
+        return witness === node ? accusers : (against(claim)?.accusers ?? []);
+      };
+      const observers = reports.flatMap((each) =>
+        each.absences && each.startedAt < endedAt ? each.node : [],
+      );
+      const needsTwo = endedAt === Infinity && observers.includes(node);
+      return witnessesAgainst(node, { accusersOf, observers, needsTwo }).length > 0;
+    }),
+  );
   const found: NodeFaults = { faults: [], silences: [] };
   for (const episode of episodes.filter(({ startedAt }) => now - startedAt >= reportedMs)) {
     const { node, startedAt, endedAt } = episode;
-    if (isTrue(episode)) {
+    if (convicted.has(episode)) {
       found.faults.push(faultOf(episode, reports));
       const silent = chainsBy(
         episode.claims.filter(({ isNodeDead }) => isNodeDead),
         () => node,
       );
       found.silences.push(...silent.map((chain) => ({ ...spanOf(chain), node })));
-    } else if (episode.claims.some(against) && !episode.claims.every((claim) => isTrue(against(claim))))
+    } else if (
+      episode.claims.some(against) &&
+      !episode.claims.every((claim) => convicted.has(against(claim)))
+    )
       found.faults.push({ kind: "split", nodes: [node], startedAt, endedAt });
   }
   return found;
-}
-
-/** A controller that is cut off hears only its own node's speaker, and holds the last reports of the others for a while. */
-function isConfirmed({ node, claims, endedAt }: Episode, reports: readonly SpeakerState[]): boolean {
-  const possible = reports.filter(
-    (report) =>
-      (report.node !== node || endedAt === Infinity) && report.absences && report.startedAt < endedAt,
-  );
-  return new Set(claims.map(({ witness }) => witness)).size >= Math.min(2, possible.length);
 }
 
 function began(fault: Span, claimedAt: WallMs): boolean {

@@ -1,7 +1,7 @@
 /** What the live pages say, as the observer needs it. */
 import type { ClusterState } from "#core/cluster/mod.ts";
 import type { Subject } from "#core/problem/mod.ts";
-import { type Detected, type Harm, reportedProofs, serviceRow, unansweringNodes } from "#core/report/mod.ts";
+import { type Detected, deadNodes, type Harm, reportedProofs, serviceRow } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Outage } from "./record.ts";
 
@@ -14,16 +14,12 @@ export function sightOf(state: ClusterState): "clear" | "doubtful" | "blind" {
   const silent = all.filter((speaker) => speaker.silent).length;
   if (!state.configuration || state.book.phase === "adopting") return "blind";
   if (silent === 0 || silent * 2 < all.length) return "clear";
-  return unansweringNodes(state).size * 2 > all.length ? "blind" : "doubtful";
+  return deadNodes(state).size * 2 > all.length ? "blind" : "doubtful";
 }
 
 /** Only the controller has lost the announcer, as behind a firewall. The other speakers hear it, so clients may too. */
-export function isGuess({ speakers }: ClusterState, { cause: { code, subject } }: Harm): boolean {
-  if (code !== "speaker.silent") return false;
-  const views = speakers.announcers
-    .states()
-    .flatMap(({ members }) => members.find(({ node }) => node === subject.name) ?? []);
-  return views.length > 0 && views.every(({ state }) => state === "alive");
+export function isGuess({ nodeVerdicts }: ClusterState, { cause: { code, subject } }: Harm): boolean {
+  return code === "speaker.silent" && nodeVerdicts.get(subject.name)?.state === "unreported";
 }
 
 /** `faulty`: the nodes that have just had a fault. */

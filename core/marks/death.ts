@@ -1,6 +1,5 @@
 import type { ClusterState } from "#core/cluster/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { isBack } from "./evidence.ts";
 import type { ChosenPod, NodePod } from "./pods.ts";
 
 /** Between two looks at the Pods and the Lease. */
@@ -66,7 +65,9 @@ export class Death<Pod extends NodePod> {
   }
 
   toUndo(state: ClusterState, now: SteadyMs): Mark<Pod>[] {
-    return this.#marks.size > 0 && now < this.undoUntil && isBack(state, this.node) ? [...this.#marks] : [];
+    // Its speaker must be heard: a node that boots answers before its kubelet has said that the old Pods are gone.
+    const verdict = state.nodeVerdicts.get(this.node)?.state;
+    return now < this.undoUntil && (verdict === "alive" || verdict === "unreported") ? [...this.#marks] : [];
   }
 
   forget(mark: Mark<Pod>): void {

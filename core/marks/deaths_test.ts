@@ -13,9 +13,9 @@ const choices = [
 /** What the speakers a and b say of c. */
 function said(byA: object, byB = byA, more = {}) {
   return new TestCluster()
+    .speaker("c", { members: [{ node: "c", ...alive }], ...more })
     .speaker("a", { members: [{ node: "c", ...byA }], ...more })
-    .speaker("b", { members: [{ node: "c", ...byB }], ...more })
-    .speaker("c", { members: [{ node: "c", ...alive }], ...more }).state;
+    .speaker("b", { members: [{ node: "c", ...byB }], ...more }).state;
 }
 const deathAt = (now: number, more = {}) => new Deaths().follow(said(dead, dead, more), now).begun[0];
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { TestCluster } from "#core/cluster/testing/mod.ts";
-import { isSpared, nodeEvidence, podsToMark } from "./mod.ts";
+import { isSpared, nodesToMark, podsToMark } from "./mod.ts";
 
 /** Each word is a speaker, and then the nodes that it finds dead. */
 test.each([
@@ -14,9 +14,10 @@ test.each([
   ["three of five", "a:cde b:cde c: d: e:", { dead: new Set(), isNetworkFault: true }],
 ])("the evidence: %s", (_, reports, expected) => {
   const cluster = new TestCluster();
+  for (const [name] of reports.split(" ")) cluster.speaker(name);
   for (const [name, , ...dead] of reports.split(" "))
     cluster.speaker(name, { members: dead.map((node) => ({ node, state: "dead", isNodeDead: true })) });
-  const evidence = nodeEvidence(cluster.state);
+  const evidence = nodesToMark(cluster.state);
   expect(evidence).toEqual({ ...evidence, ...expected });
 });
 

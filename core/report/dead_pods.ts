@@ -2,18 +2,16 @@
  * Kubernetes lists a dead node's Pods as ready until it gives the node up. Under externalTrafficPolicy Cluster, kube-proxy
  * on every other node goes on choosing them, unless that node's speaker avoids them.
  */
-import { type ClusterState, computed, type OfState, type SpeakerState } from "#core/cluster/mod.ts";
+import { type ClusterState, computed, isDead, type OfState, type SpeakerState } from "#core/cluster/mod.ts";
 import type { EndpointView } from "#core/ipam/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { answeringFor, routingNodes } from "./announcements.ts";
 import { sharesOf } from "./shares.ts";
 import { namedNodes } from "./speakers.ts";
 
-/** A speaker that is cut off finds all others dead, so a node whose speaker answers the controller is not. */
-export const unansweringNodes: OfState<ReadonlySet<string>> = computed(({ speakers: { announcers } }) => {
-  const dead = announcers.states().flatMap(({ members }) => members.filter(({ isNodeDead }) => isNodeDead));
-  return new Set(dead.flatMap(({ node }) => (announcers.stateOf(node) ? [] : node)));
-});
+export const deadNodes: OfState<ReadonlySet<string>> = computed(
+  ({ nodeVerdicts }) => new Set(nodeVerdicts.keys().filter((node) => isDead(nodeVerdicts.get(node)))),
+);
 
 export function avoidsDeadNodes({ netAdmin }: SpeakerState): boolean {
   const { avoidsDeadNodes: isOn = false, problem, ebpfProxy, deadPodsError } = netAdmin ?? {};
@@ -30,7 +28,7 @@ interface Pods {
 /** After a predicted failure the Pods are those of the real state: Kubernetes has not removed them yet. */
 function podsOf(state: ClusterState, service: string): Pods | undefined {
   const { failedNodes, basis, book } = state;
-  const known = unansweringNodes(state);
+  const known = deadNodes(state);
   if (known.size + failedNodes.size === 0 || book.view(service)?.externalTrafficPolicy === "Local")
     return undefined;
   const { endpoints = [] } = (basis && failedNodes.size > 0 ? basis : state).services.get(service) ?? {};

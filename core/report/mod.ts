@@ -13,7 +13,7 @@
 
 export { addressesOnNodes } from "./addresses_on_nodes.ts";
 export { isJustCreated, isWaitingInVain, remainingSenders, servicesBehind } from "./announcements.ts";
-export { avoidsDeadNodes, unansweringNodes } from "./dead_pods.ts";
+export { avoidsDeadNodes, deadNodes } from "./dead_pods.ts";
 export { failingNodes } from "./delivery.ts";
 export { settledEgress } from "./egress.ts";
 export {
@@ -58,8 +58,6 @@ export type * from "./shapes/prediction.ts";
 export { nodeEvents } from "./shapes/prediction.ts";
 export { sharedMacs } from "./shared_macs.ts";
 export {
-  cutOffSpeakers,
-  deadNodes,
   membership,
   sessionRows,
   silentSpeakers,

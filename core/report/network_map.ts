@@ -11,7 +11,7 @@ import { clusterOf, subnetsOf, zoneOf } from "./nodes.ts";
 import type { MapBox, MapLine, NetworkMap, TrafficSeries } from "./shapes/map.ts";
 import type { Share } from "./shapes/services.ts";
 import { sharesOf } from "./shares.ts";
-import { deadNodes, sessionRows, silentSpeakers } from "./speakers.ts";
+import { downNodes, sessionRows, silentSpeakers } from "./speakers.ts";
 
 /** The whole cluster. */
 export const networkMap: OfState<NetworkMap> = computed((state) => predictedMap(state));
@@ -140,7 +140,7 @@ function nodesOf(state: ClusterState, shown: ClusterState): Thing[] {
   const failing = new Set(failingNodes(state).map(({ node }) => node));
   const silent = new Set(silentSpeakers(state).map(({ node }) => node));
   const { living } = clusterOf(state);
-  const dead = deadNodes(state);
+  const dead = downNodes(state);
   return Array.from(new Set(state.speakers.all().map(({ node }) => node)).union(living), (name) => {
     const view = shown.nodes.get(name);
     const states = {

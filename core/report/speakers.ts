@@ -13,6 +13,7 @@ import {
 import { formatAddress } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
+import { deadNodes } from "./dead_pods.ts";
 import { clusterOf, zoneOf } from "./nodes.ts";
 import type { MembershipSummary, SpeakerDetail, SpeakerRow } from "./shapes/speakers.ts";
 
@@ -100,27 +101,12 @@ export function silentSpeakers(state: ClusterState): { node: string; problem: st
     );
 }
 
-/** Nodes that neither the controller nor the other speakers reach. */
-export function deadNodes(state: ClusterState): Set<string> {
-  const silent = new Set(silentSpeakers(state).map(({ node }) => node));
-  const states = silent.size === 0 ? [] : state.speakers.announcers.states();
-  const lost = states.flatMap(({ members }) => members.filter((member) => member.state === "dead"));
-  return silent.intersection(new Set(lost.map(({ node }) => node)));
-}
-
-/**
- * Speakers that answer, but have lost most others that answer, and were lost by them. Both sides must say so: the last
- * report of a node that has just failed names no failure.
- */
-export function cutOffSpeakers({ speakers }: ClusterState): string[] {
-  const lost = new Map(
-    speakers.announcers.states().map(({ node, members }): [string, Set<string>] => {
-      return [node, new Set(members.flatMap((member) => (member.state === "dead" ? member.node : [])))];
-    }),
+/** Dead nodes, and those whose speaker is lost and has no stand-in. */
+export function downNodes(state: ClusterState): Set<string> {
+  const lost = silentSpeakers(state).filter(
+    ({ node }) => state.nodeVerdicts.get(node)?.state === "speaker-lost",
   );
-  const isCutOff = (node: string, others: Set<string>): boolean =>
-    [...others].filter((other) => lost.get(other)?.has(node)).length * 2 > lost.size - 1;
-  return [...lost].flatMap(([node, others]) => (isCutOff(node, others) ? node : [])).sort(compareNames);
+  return new Set(lost.map(({ node }) => node)).union(deadNodes(state));
 }
 
 /**

@@ -21,14 +21,7 @@ import { announcedService, whyConflict } from "../expected.ts";
 import { clusterOf } from "../nodes.ts";
 import { sharedMacs } from "../shared_macs.ts";
 import { whyNotPassing } from "../shares.ts";
-import {
-  cutOffSpeakers,
-  deadNodes,
-  membership,
-  namedNodes,
-  nodesWithReadyPod,
-  silentSpeakers,
-} from "../speakers.ts";
+import { downNodes, membership, namedNodes, nodesWithReadyPod, silentSpeakers } from "../speakers.ts";
 import { type Detected, type Detector, grouped, inOrder, problemOf } from "./detected.ts";
 import { unreachableServices } from "./reach.ts";
 
@@ -85,7 +78,7 @@ function missingRights({ contact, speakers }: ClusterState): Detected[] {
 }
 
 function ofSpeakers(state: ClusterState): Detected[] {
-  const dead = deadNodes(state);
+  const dead = downNodes(state);
   const ready = nodesWithReadyPod(state);
   // At the first start, all speakers wait for the controller to create their Secret.
   const mayWait =
@@ -111,7 +104,10 @@ function ofSpeakers(state: ClusterState): Detected[] {
     ...(state.latest("livingNodes")?.nodes ?? []).map((name) =>
       problemOf("node.isolated", node(name), { node: name }),
     ),
-    ...cutOffSpeakers(state).map((name) => problemOf("ring.cut-off", node(name), { node: name })),
+    ...[...state.nodeVerdicts.keys()]
+      .filter((name) => state.nodeVerdicts.get(name)?.state === "cut-off")
+      .sort(compareNames)
+      .map((name) => problemOf("ring.cut-off", node(name), { node: name })),
   ];
   return [
     ...keys

@@ -24,7 +24,7 @@ import { lintFindings, silencedFindings } from "../findings.ts";
 import { clusterOf } from "../nodes.ts";
 import { isSilenced } from "../objects.ts";
 import { droppedBy, proofsOf } from "../proofs.ts";
-import { deadNodes, namedNodes } from "../speakers.ts";
+import { downNodes, namedNodes } from "../speakers.ts";
 import { type Detected, grouped, inOrder, problemOf } from "./detected.ts";
 import { ofFinding } from "./of_configuration.ts";
 import { unservedPorts } from "./of_ports.ts";
@@ -167,7 +167,7 @@ const discardingRouters = computed((state): DiscardingRouter[] => {
     const problem = {
       ...problemOf("bgp.not-forwarded", { kind: "BGPPeer", name: peer }, { peer, address, nodes }),
       // Without BFD the router sends to a dead node until the hold time ends.
-      causes: Array.from(deadNodes(state), (name) => ({ kind: "Node", name }) as const),
+      causes: Array.from(downNodes(state), (name) => ({ kind: "Node", name }) as const),
     };
     return isSilenced(state, problem) ? [] : { problem, pool, isIpv6, services };
   });
