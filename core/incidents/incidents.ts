@@ -112,7 +112,7 @@ function incidentOf({ observed }: IncidentRecord, unsorted: readonly Outage[], f
   return {
     id: `${Math.floor(startedAt / 1_000)}-${name}`,
     ...shown({ startedAt, endedAt, isOpen }),
-    fault: fault && shown({ ...fault, isSeen: undefined }),
+    fault: fault && shown({ ...fault, isSeen: undefined, isPartial: undefined }),
     isUnobserved:
       (fault &&
         (isBlinding(fault) ||

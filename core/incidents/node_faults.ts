@@ -85,6 +85,11 @@ export function nodeFaults(
       return witnessesAgainst(node, { accusersOf, observers, needsTwo }).length > 0;
     }),
   );
+  const hasBystander = ({ startedAt }: Episode): boolean => {
+    const during = episodes.filter((each) => covers(each, startedAt, reportedMs));
+    const involved = new Set(during.flatMap(({ node, accusers }) => [node, ...accusers]));
+    return reports.some((each) => each.absences && each.startedAt < startedAt && !involved.has(each.node));
+  };
   const found: NodeFaults = { faults: [], silences: [] };
   for (const episode of episodes.filter(({ startedAt }) => now - startedAt >= reportedMs)) {
     const { node, startedAt, endedAt } = episode;
@@ -99,7 +104,13 @@ export function nodeFaults(
       episode.claims.some(against) &&
       !episode.claims.every((claim) => convicted.has(against(claim)))
     )
-      found.faults.push({ kind: "split", nodes: [node], startedAt, endedAt });
+      found.faults.push({
+        kind: "split",
+        nodes: [node],
+        startedAt,
+        endedAt,
+        isPartial: hasBystander(episode) || undefined,
+      });
   }
   return found;
 }

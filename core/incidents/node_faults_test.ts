@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { speakerState } from "#core/cluster/testing/mod.ts";
+import { availabilityOf } from "./availability.ts";
 import { nodeFaults, wasCutOff } from "./node_faults.ts";
 import { emptyRecord, merged } from "./record.ts";
 
@@ -63,4 +64,17 @@ test("a report that arrives late turns a split into the fault of one node", () =
   expect(brief(merged(early, recordOf(reportsOf({ a: "bc", b: "a", c: "a" }), early.faults)))).toEqual([
     "cut-off a",
   ]);
+});
+
+test.each([
+  [
+    "two of ten lose each other",
+    { ...Object.fromEntries([..."cdefghij"].map((node) => [node, ""])), a: "b", b: "a" },
+    0,
+  ],
+  ["two halves do", { a: "cd", b: "cd", c: "ab", d: "ab" }, 40_000],
+])("the time that is not observed if %s", (_, lost, unknownMs) => {
+  const record = merged(recordOf(reportsOf(lost)), { observed: [{ startedAt: 0, endedAt: Infinity }] });
+  expect(record.faults).toMatchObject([{ kind: "split" }]);
+  expect(availabilityOf(record, { since: 0 }, 150_000)).toMatchObject({ unknownMs });
 });

@@ -25,6 +25,8 @@ export const recordSchema = v.object({
       endedAt: instant,
       /** A controller knew of it while it lasted. */
       isSeen: v.optional(v.boolean()),
+      /** Of a split: some node still reached all others. */
+      isPartial: v.optional(v.boolean()),
     }),
   ),
   outages: v.array(
@@ -77,8 +79,8 @@ export function nodeOf({ kind, nodes: [node = ""] }: Fault): string {
 }
 
 /** Nothing is known of its time. A controller that learns of a fault only afterwards was cut off with the node. */
-export function isBlinding({ kind, isSeen, startedAt, endedAt }: Fault): boolean {
-  return kind === "split" || (!isSeen && endedAt - startedAt > noticedMs);
+export function isBlinding({ kind, isSeen, isPartial, startedAt, endedAt }: Fault): boolean {
+  return kind === "split" ? !isPartial : !isSeen && endedAt - startedAt > noticedMs;
 }
 
 /** One node that was cut off looks like a split until most speakers have reported. */
@@ -111,6 +113,7 @@ function oneFault(chain: Chain<Fault>): Fault {
     nodes: [...new Set(chain.flatMap(({ nodes }) => nodes))].sort(),
     ...spanOf(chain, lagMs),
     isSeen: chain.some(({ isSeen }) => isSeen) || undefined,
+    isPartial: chain.every(({ isPartial }) => isPartial) || undefined,
     moved: most("moved"),
     movedMs: most("movedMs"),
   };
