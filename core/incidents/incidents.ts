@@ -58,13 +58,17 @@ const allIncidents = cachedBySelection((record, outages, { namespaces }): Incide
   const during = (node: string, { startedAt, startWithinMs = 0 }: Outage): Fault | undefined =>
     faults.get(node)?.findLast((fault) => covers(fault, startedAt, startWithinMs, aftermathMs));
   // While a node boots its Pods are in no EndpointSlice, so an outage may have the node only from the Service's previous one.
-  const nodes = new Map<string, string>();
+  const previous = new Map<string, { node: string; endedAt: WallMs }>();
   const byFault = Map.groupBy(
     outages.toSorted((a, b) => a.startedAt - b.startedAt),
     (outage) => {
-      const { service, causes, node = nodes.get(service) ?? "" } = outage;
-      nodes.set(service, node);
-      return causes ? undefined : (during(node, outage) ?? during("", outage));
+      const { service, causes, startedAt, endedAt } = outage;
+      const last = previous.get(service);
+      const node = outage.node ?? (last && startedAt - last.endedAt <= aftermathMs ? last.node : "");
+      previous.set(service, { node, endedAt });
+      const fault = causes ? undefined : (during(node, outage) ?? during("", outage));
+      // Two nodes may stay apart for days.
+      return fault?.isPartial && startedAt - fault.startedAt > flappingMs ? undefined : fault;
     },
   );
   return [

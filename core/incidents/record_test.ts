@@ -128,3 +128,12 @@ test("a Service's next outage belongs to the same reboot, and a later one does n
     [1, 2],
   );
 });
+
+test("a bad deploy is not filed under a node that died an hour before", () => {
+  const faults = [span(10, Infinity, { kind: "silent", nodes: ["node1"] })];
+  const outages = [outage("a/db", 10, 350, { node: "node1" }), outage("a/db", 3_600, 3_700)];
+  expect(incidentsOf(recordOf({ faults, outages }), { since: 0 })).toMatchObject([
+    { fault: { kind: "silent" }, outages: [{ startedAt: 10_000 }] },
+    { fault: undefined, outages: [{ startedAt: 3_600_000 }] },
+  ]);
+});
