@@ -124,10 +124,8 @@ function faultOf({ node, claims, startedAt, endedAt }: Episode, reports: readonl
   const isSameRun = own !== undefined && own.startedAt < startedAt;
   const hasLostOthers =
     isSameRun && own.absences?.some((each) => began({ startedAt, endedAt }, each.startedAt));
-  const hasRestarted = own !== undefined && covers({ startedAt, endedAt }, own.startedAt, 0, 120_000);
   const isDead = claims.some(({ isNodeDead }) => isNodeDead);
-  const ofDead = isSameRun ? "cut-off" : hasRestarted ? "restarted" : "silent";
-  const kind = isDead ? ofDead : hasLostOthers ? "cut-off" : "speaker";
+  const kind = isSameRun && (isDead || hasLostOthers) ? "cut-off" : isDead ? "silent" : "speaker";
   return withMoves({ kind, nodes: [node], startedAt, endedAt }, reports);
 }
 

@@ -78,3 +78,18 @@ test.each([
   expect(record.faults).toMatchObject([{ kind: "split" }]);
   expect(availabilityOf(record, { since: 0 }, 150_000)).toMatchObject({ unknownMs });
 });
+
+test.each([
+  ["the same boot ID", "first", "silent c"],
+  ["another boot ID", "second", "restarted c"],
+])("a new speaker just after a fault, with %s", (_, id, expected) => {
+  const record = recordOf([
+    ...reportsOf({ a: "c", b: "c" }),
+    speakerState({ node: "c", startedAt: 142_000, absences: [] }),
+  ]);
+  const boots = [
+    { node: "c", id: "first", seenAt: 0 },
+    { node: "c", id, seenAt: 145_000 },
+  ];
+  expect(brief(merged(record, { boots }))).toEqual([expected]);
+});

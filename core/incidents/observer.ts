@@ -5,6 +5,7 @@ import { failingNodes, type Harm, isReachable, serviceVerdicts } from "#core/rep
 import type { WallMs } from "#core/time/mod.ts";
 import { type NodeFaults, nodeFaults, reportedMs, withMoves } from "./node_faults.ts";
 import {
+  type Boot,
   emptyRecord,
   endedAt,
   type Fault,
@@ -110,6 +111,7 @@ export class Observer {
         ...newIn(silences, before.silences).flatMap((silence) => this.#stranded(state, silence, now)),
       ],
       unknownUntil: adopted,
+      boots: this.#newBoots(state, now),
     };
     const lasting = {
       observed: isGap ? [] : [observed[0] ?? { startedAt: now, endedAt: Infinity }],
@@ -144,6 +146,13 @@ export class Observer {
         adopted.push([service, Math.round(ownSince)]);
     }
     return adopted;
+  }
+
+  #newBoots({ nodes }: ClusterState, seenAt: WallMs): Boot[] {
+    const known = new Set(this.record.boots?.map(({ node, id }) => `${node} ${id}`));
+    return [...nodes.values()].flatMap(({ name: node, bootId: id }) =>
+      id && !known.has(`${node} ${id}`) ? { node, id, seenAt } : [],
+    );
   }
 
   /** The faults that nobody reports as lasting any more. The speakers have the end of an absence, unless they have restarted. */

@@ -5,9 +5,10 @@
 import * as v from "valibot";
 import { instant, text } from "#core/cluster/shapes/mod.ts";
 import { inTurns, namespaceOf } from "#core/delivery/mod.ts";
+import { grouped } from "#core/report/mod.ts";
 import { faultKinds, faultSchema, outageSchema } from "#core/report/shapes/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { type Chain, chains, chainsBy, lastOf, type Span, spanOf } from "./spans.ts";
+import { type Chain, chains, chainsBy, covers, lastOf, type Span, spanOf } from "./spans.ts";
 
 export const limits = { ageMs: 30 * 86_400_000, outages: 10_000, ofService: 100, others: 1_000 } as const;
 /** What one controller saw last, and the next one saw first, is one outage if so little time lies between. */
@@ -15,6 +16,8 @@ const handoverMs = 30_000;
 const noticedMs = 6_000;
 const sameStartMs = 2_000;
 const lagMs = 10_000;
+/** From the first answer of a node that boots until a controller has seen its new boot ID. */
+const bootMs = 120_000;
 
 /** Format 1. A later release may add optional fields. */
 export const recordSchema = v.object({
@@ -43,16 +46,19 @@ export const recordSchema = v.object({
   ),
   /** Until then nothing is known of a Service or a namespace: its outages did not fit, or it was not ours. */
   unknownUntil: v.array(v.tuple([text, instant])),
+  /** Each node's last two boot IDs. `seenAt`: when a controller first saw it. */
+  boots: v.optional(v.array(v.object({ node: text, id: text, seenAt: instant }))),
 });
 export type IncidentRecord = Readonly<v.InferOutput<typeof recordSchema>>;
 export type Outage = IncidentRecord["outages"][number];
 export type Fault = IncidentRecord["faults"][number];
+export type Boot = NonNullable<IncidentRecord["boots"]>[number];
 
 export const emptyRecord: IncidentRecord = { observed: [], faults: [], outages: [], unknownUntil: [] };
 
 export function merged(
   record: IncidentRecord,
-  { observed = [], faults = [], outages = [], unknownUntil = [] }: Partial<IncidentRecord>,
+  { observed = [], faults = [], outages = [], unknownUntil = [], boots = [] }: Partial<IncidentRecord>,
 ): IncidentRecord {
   const keyOf = ({ service, isPartial }: Outage): string => `${service} ${isPartial}`;
   const concerned = new Set(outages.map(({ service }) => service));
@@ -61,16 +67,35 @@ export function merged(
   );
   // An open copy of an outage that has ended must not reach the next outage, so gaps are closed in a second step.
   const distinct = chainsBy([...same, ...outages], keyOf).map(oneOutage);
+  const lastBoots = lastTwoOf([...(record.boots ?? []), ...boots]);
   return {
+    boots: lastBoots.length > 0 ? lastBoots : undefined,
     observed: chains([...record.observed, ...observed]).map((chain) => spanOf(chain)),
     faults: chainsBy([...record.faults, ...faults], nodeOf)
       .map(oneFault)
-      .filter((fault, _, all) => !isExplained(fault, all)),
+      .filter((fault, _, all) => !isExplained(fault, all))
+      .map((fault, _, all) => (hasRebooted(fault, all, lastBoots) ? { ...fault, kind: "restarted" } : fault)),
     outages: others.concat(
       chainsBy(distinct, keyOf, ({ isOpen }) => (isOpen ? handoverMs : 0)).map(oneOutage),
     ),
     unknownUntil: latest([...record.unknownUntil, ...unknownUntil]),
   };
+}
+
+/** The oldest first. */
+function lastTwoOf(boots: readonly Boot[]): Boot[] {
+  const inOrder = boots.toSorted((a, b) => a.seenAt - b.seenAt);
+  const first = grouped(inOrder, ({ node, id }) => `${node} ${id}`).map(([boot]) => boot);
+  return grouped(first, ({ node }) => node)
+    .flatMap((own) => own.slice(-2))
+    .sort((a, b) => a.seenAt - b.seenAt);
+}
+
+/** A new speaker proves no reboot, because it may have been killed. Only the node's last fault before a new boot ID is one. */
+function hasRebooted(fault: Fault, all: readonly Fault[], boots: readonly Boot[]): boolean {
+  const [, boot] = fault.kind === "silent" ? boots.filter(({ node }) => node === nodeOf(fault)) : [];
+  if (!boot || !covers(fault, boot.seenAt, 0, bootMs)) return false;
+  return fault === all.findLast((each) => nodeOf(each) === boot.node && each.startedAt < boot.seenAt);
 }
 
 /** Empty for a fault of the network. */
@@ -146,6 +171,7 @@ export function trimmed(
   ]);
   const tenantOf = (name: string): string => namespaceOf(`${name}/`);
   return {
+    boots: record.boots?.slice(-2 * limits.others),
     observed: newest(record.observed).slice(0, limits.others),
     faults: inTurns(newest(record.faults), nodeOf).slice(0, limits.others),
     outages,

@@ -41,7 +41,7 @@ export { peerRoutes } from "./peer_routes.ts";
 export { tryService } from "./playground.ts";
 export { poolDetail, poolRows } from "./pools.ts";
 export { eventOfNode, isSameOutcome, Prediction } from "./prediction.ts";
-export type { Detected } from "./problems/detected.ts";
+export { type Detected, grouped } from "./problems/detected.ts";
 export { explainedProblems } from "./problems/explained.ts";
 export { isAnnouncedElsewhere, isReachable } from "./problems/reach.ts";
 export { needsAttention } from "./problems/views.ts";

@@ -196,6 +196,7 @@ const nodeSchema = v.object({
     v.object({
       addresses: v.nullish(v.array(v.object({ type: v.string(), address: v.string() })), []),
       conditions: v.nullish(v.array(v.object({ type: v.string(), status: v.string(), message: text })), []),
+      nodeInfo: v.nullish(v.object({ bootID: text })),
     }),
     {},
   ),
@@ -219,6 +220,7 @@ export function nodeView(object: KubeObject): NodeView {
     spec.taints.some(({ key }) => shutdownTaints.includes(key));
   return {
     ...(isShuttingDown && { isShuttingDown }),
+    ...(status.nodeInfo?.bootID && { bootId: status.nodeInfo.bootID }),
     ...(spec.unschedulable && { isCordoned: true }),
     name: metadata.name,
     labels: metadata.labels,

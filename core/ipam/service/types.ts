@@ -94,6 +94,8 @@ export interface NodeView {
   readonly isShuttingDown?: true;
   /** `spec.unschedulable`. */
   readonly isCordoned?: true;
+  /** Another one after each boot. */
+  readonly bootId?: string;
   readonly internalIPs: readonly string[];
   /** Annotations with the prefix `metallb.io/`; absent if there are none. */
   readonly annotations?: Readonly<Record<string, string>>;

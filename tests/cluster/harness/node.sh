@@ -58,11 +58,12 @@ mount_sys() {
   fi
 }
 
-# The kubelet sets these for the whole machine, unless it reads the values that it wants.
+# The kubelet sets these for the whole machine, unless it reads the values that it wants. Each boot has its own ID.
 hide_sysctls() {
   local setting
   for setting in vm/overcommit_memory=1 vm/panic_on_oom=0 kernel/panic=10 kernel/panic_on_oops=1 \
-    kernel/keys/root_maxkeys=1000000 kernel/keys/root_maxbytes=25000000; do
+    kernel/keys/root_maxkeys=1000000 kernel/keys/root_maxbytes=25000000 \
+    "kernel/random/boot_id=$(cat /proc/sys/kernel/random/uuid)"; do
     echo "${setting#*=}" >"/run/${setting//\//.}"
     mount --bind "/run/${setting//\//.}" "/proc/sys/${setting%=*}"
   done
