@@ -72,7 +72,19 @@ function outageSentence(
 }
 
 /** `count`: the Services that the sentence is about. */
-export function whyText({ code, why }: OutageRow, words: Words, count = 1): string {
+export function whyText(outage: OutageRow, words: Words, count = 1): string {
+  return (outage.later ?? []).reduce(
+    (first, next) =>
+      words.t("incident.then", {
+        first,
+        length: roundedLength(next.at - outage.startedAt, words),
+        next: causeText(next, words, count),
+      }),
+    causeText(outage, words, count),
+  );
+}
+
+function causeText({ code, why }: Pick<OutageRow, "code" | "why">, words: Words, count: number): string {
   if (code === "pods.all-on-dead-node") return words.t("incident.onlyPods", { count });
   if (code === "pods.on-dead-node") return words.t("incident.somePods");
   return why ? words.cause(why) : code;
@@ -88,15 +100,14 @@ function named(names: readonly string[], { t }: Words): string {
 /** What would have prevented it: one text for each kind of cause. */
 export function preventions({ fault, outages, isUnobserved }: Incident, words: Words): string[] {
   const { t } = words;
-  const ofOutages = [...new Map(outages.map((outage) => [outage.code, outage])).values()].map(
-    ({ code, why }) => {
-      if (code === "pods.all-on-dead-node" || code === "announce.no-endpoints")
-        return t("incident.prevent.pods");
-      if (code === "pods.on-dead-node") return t("incident.prevent.avoid");
-      if (code === "delivery.unanswered" || code === "delivery.refused") return t("incident.prevent.probe");
-      return why && isProblemCode(code) && words.remedy({ code, why });
-    },
-  );
+  const causes = outages.flatMap((outage) => [outage, ...(outage.later ?? [])]);
+  const ofOutages = [...new Map(causes.map((cause) => [cause.code, cause])).values()].map(({ code, why }) => {
+    if (code === "pods.all-on-dead-node" || code === "announce.no-endpoints")
+      return t("incident.prevent.pods");
+    if (code === "pods.on-dead-node") return t("incident.prevent.avoid");
+    if (code === "delivery.unanswered" || code === "delivery.refused") return t("incident.prevent.probe");
+    return why && isProblemCode(code) && words.remedy({ code, why });
+  });
   const ofFault =
     fault?.kind === "split" ? t("incident.prevent.split") : isUnobserved && t("incident.prevent.unobserved");
   return [...new Set([...ofOutages, ofFault].flatMap((text) => text || []))];

@@ -208,3 +208,14 @@ test("a new Service that is announced costs no write", async () => {
   await pass(60);
   expect(link.writes).toBe(0);
 });
+
+test("an outage names the cause that followed its first", async () => {
+  const { setUp, cluster, keeper } = await start();
+  setUp(false);
+  await pass(12);
+  cluster.configure(configOf("IPAddressPool", "lan", { addresses: ["192.0.2.1-192.0.2.2"] })).service("web");
+  await pass(45);
+  expect(keeper.record.outages).toMatchObject([
+    { code: "announce.no-endpoints", later: [{ code: "lint.pool-unadvertised" }] },
+  ]);
+});

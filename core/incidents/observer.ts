@@ -10,6 +10,7 @@ import {
   endedAt,
   type Fault,
   type IncidentRecord,
+  limits,
   merged,
   nodeOf,
   type Outage,
@@ -36,6 +37,8 @@ const newServiceMs = 60_000;
 interface Suffering {
   verdict: Harm;
   readonly seenAt: WallMs;
+  /** Since when it has another cause than its outage names. */
+  otherCauseAt?: WallMs;
   /** Undefined until it has lasted. */
   outage?: Outage;
 }
@@ -186,7 +189,10 @@ export class Observer {
         verdict,
         seenAt: this.#seenAt(state, service, now),
       };
+      if (verdict.cause.code !== suffering.verdict.cause.code) suffering.otherCauseAt = now;
       this.#suffering.set(service, Object.assign(suffering, { verdict }));
+      if (now - (suffering.otherCauseAt ?? now) >= confirmMs)
+        addCause(suffering, causeOf(state, service, verdict, faulty));
       if (suffering.outage || now - suffering.seenAt < confirmMs) continue;
       const { at, withinMs } = timeOf(state, service, verdict, suffering.seenAt);
       suffering.outage = {
@@ -233,6 +239,17 @@ export class Observer {
       return { service, ...times, code: why.code, why, about: `Node/${node}`, node };
     });
   }
+}
+
+function addCause(suffering: Suffering, { code, why, causes }: ReturnType<typeof causeOf>): void {
+  const { outage, otherCauseAt: at = 0 } = suffering;
+  suffering.otherCauseAt = undefined;
+  // A dead node's Pods are first unreachable, and then not ready. That is one cause.
+  if (!outage || code === (outage.later?.at(-1) ?? outage).code || (outage.node && !causes)) return;
+  suffering.outage = {
+    ...outage,
+    later: [...(outage.later ?? []), { at, code, why }].slice(-limits.laterCauses),
+  };
 }
 
 function newIn<Item>(all: readonly Item[], before: readonly Item[]): Item[] {

@@ -10,7 +10,13 @@ import { faultKinds, faultSchema, outageSchema } from "#core/report/shapes/mod.t
 import type { WallMs } from "#core/time/mod.ts";
 import { type Chain, chains, chainsBy, covers, lastOf, type Span, spanOf } from "./spans.ts";
 
-export const limits = { ageMs: 30 * 86_400_000, outages: 10_000, ofService: 100, others: 1_000 } as const;
+export const limits = {
+  ageMs: 30 * 86_400_000,
+  outages: 10_000,
+  ofService: 100,
+  others: 1_000,
+  laterCauses: 3,
+} as const;
 /** What one controller saw last, and the next one saw first, is one outage if so little time lies between. */
 const handoverMs = 30_000;
 const noticedMs = 6_000;
@@ -127,7 +133,11 @@ function oneOutage(chain: Chain<Outage>): Outage {
     chain.toSorted((a, b) => (b.endWithinMs ?? 0) - (a.endWithinMs ?? 0)),
     lagMs,
   );
-  return { ...chain[0], endedAt, isOpen, endWithinMs };
+  const causes = chain.flatMap(({ later = [] }) => later).sort((a, b) => a.at - b.at);
+  const later = causes
+    .filter(({ code }, index) => code !== causes[index - 1]?.code)
+    .slice(-limits.laterCauses);
+  return { ...chain[0], endedAt, isOpen, endWithinMs, later: later.length > 0 ? later : undefined };
 }
 
 function oneFault(chain: Chain<Fault>): Fault {

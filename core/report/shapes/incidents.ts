@@ -33,6 +33,12 @@ export const outageSchema = about(
     endWithinMs: v.optional(about("How exact the end is", durationMs)),
     code: about("The problem that caused it; see docs/problems.md", text),
     why: v.optional(reasonSchema),
+    later: v.optional(
+      about(
+        "The last three causes that followed while it lasted",
+        v.array(v.object({ at: instant, code: text, why: v.optional(reasonSchema) })),
+      ),
+    ),
   }),
 );
 export type OutageRow = v.InferOutput<typeof outageSchema>;

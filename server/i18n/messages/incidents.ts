@@ -22,6 +22,7 @@ export const en = {
   "incident.down": "{services} was down for {length}: {why}.|{services} were down for {length}: {why}.",
   "incident.partly":
     "{services} was partly down for {length}: {why}.|{services} were partly down for {length}: {why}.",
+  "incident.then": "{first}. After {length}: {next}",
   "incident.times": "There were {count} outages in all.",
   "incident.onlyPods": "all its Pods ran on that node|all their Pods ran on that node",
   "incident.somePods": "some requests still went to Pods on that node",
@@ -76,6 +77,7 @@ export const ko: Record<keyof typeof en, string> = {
   "incident.movedIn": "주소 {count}개가 {length} 만에 이동했습니다.",
   "incident.down": "{services} 서비스가 {length} 동안 중단되었습니다. {why}.",
   "incident.partly": "{services} 서비스가 {length} 동안 일부 중단되었습니다. {why}.",
+  "incident.then": "{first}. {length} 뒤부터: {next}",
   "incident.times": "중단은 모두 {count}번이었습니다.",
   "incident.onlyPods": "파드가 모두 그 노드에 있었습니다",
   "incident.somePods": "일부 요청이 계속 그 노드의 파드로 갔습니다",
