@@ -110,7 +110,6 @@ const handlers: {
   "count-ring-verdicts": ({ count }, { metrics }) => metrics.ringVerdicts.inc(count),
   "forget-address": ({ address }, { metrics }) => metrics.forget(address),
   log: ({ level, message, fields }, { log }) => log[level](message, fields),
-  publish: (_, { version }) => version.bump(),
   "publish-measurements": ({ services }, { version }) => version.refresh(services),
 };
 

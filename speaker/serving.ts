@@ -1,4 +1,4 @@
-import type { SpeakerState } from "#core/cluster/mod.ts";
+import type { ReportTables, SpeakerState } from "#core/cluster/mod.ts";
 import { selfSignedSource } from "#k8s/certificates/mod.ts";
 import { PathAccess, TokenReviewer } from "#k8s/mod.ts";
 import { serveSecureMetrics } from "#server/secure_metrics/mod.ts";
@@ -9,6 +9,7 @@ import type { Prober } from "./layer2/mod.ts";
 /** What the endpoints answer with. */
 interface Endpoints {
   state(): SpeakerState;
+  readonly tables: ReportTables;
   /** Undefined if announcements are only recorded. */
   readonly prober: Prober | undefined;
   /** The address that a Pod on this node calls out from. */
@@ -22,12 +23,13 @@ interface Endpoints {
 /** Serves state, metrics and health checks. */
 export async function serveSpeaker(
   { options, client, namespace, metrics, version, log, clock }: Connection,
-  { state, prober, sourceOf, beforeScrape, waitingFor }: Endpoints,
+  { state, tables, prober, sourceOf, beforeScrape, waitingFor }: Endpoints,
 ): Promise<{ port: number; stop(): Promise<void> }> {
   const { contentType, render } = registryMetrics(metrics.registry);
   const scraped = { contentType, render: (accept: string) => beforeScrape().then(() => render(accept)) };
   const app = createSpeakerServer({
     state,
+    tables,
     sourceOf,
     version: () => version.number,
     waitingFor,

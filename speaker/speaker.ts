@@ -73,7 +73,13 @@ async function start(
   metrics.watch(speaker, outputs.bgp);
   if (outputs.counters) metrics.watchTraffic(outputs.counters, speaker);
   void outputs.counters?.run();
-  const loop = runLoop(speaker, inbox, clock, (action) => carryOut(action, outputs));
+  const loop = runLoop(
+    speaker,
+    inbox,
+    clock,
+    (action) => carryOut(action, outputs),
+    () => connection.version.bump(),
+  );
   // Not awaited, so that metrics and state are served even if the API server is unavailable.
   void sendClusterEvents(cluster, outputs.l2Statuses, configuration, send);
   const changedAddress = watchOwnAddress(options.nodeName, options.memberlistAddress);
@@ -103,6 +109,7 @@ async function start(
       isMemoryFull,
       issues: [...configuration.issues],
     }),
+    tables: speaker.tables,
     sourceOf: (pod) => parts.egress.sourceOf(pod),
     beforeScrape: async () => outputs.counters?.beforeScrape(),
     waitingFor,
@@ -184,7 +191,7 @@ function stateOf(
     ignoreExcludeLabel,
     loadBalancerClass,
   } = options;
-  const { netAdmin, ...state } = speaker.state();
+  const { netAdmin, ...state } = speaker.summary();
   return {
     ...state,
     version: version.number,

@@ -9,8 +9,8 @@ export { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 export type { ApiStatus, ClusterEvent, StateChanges } from "./events.ts";
 export { allowedExternalIps, withExternalIps } from "./external_ips.ts";
 export { type AddressGroup, AddressGroups } from "./groups.ts";
-export { KnownServices } from "./known_services.ts";
 export { amountOf, memoryMinimumMi } from "./memory.ts";
+export { newsIn, newsInProof } from "./news.ts";
 export { isDead, witnessesAgainst } from "./node_verdicts.ts";
 export {
   allSpeakersHave,
@@ -38,6 +38,15 @@ export {
 export { compareNames, compareText } from "./order.ts";
 export type { OwnContainer, OwnPod, PodRefusal } from "./own_pods.ts";
 export { anyPort, portKey } from "./ports.ts";
+export {
+  listsIn,
+  type ReportList,
+  type ReportLists,
+  type ReportRow,
+  type ReportTables,
+  reportLists,
+  rowKeys,
+} from "./report_lists.ts";
 export { ReportedFacts } from "./reported_facts.ts";
 export { whyDown } from "./reported_rows.ts";
 export { type ComponentName, effectOfMissingRight, otherConfigResources } from "./rights.ts";

@@ -1,14 +1,11 @@
+import { reportLists } from "./report_lists.ts";
 import type { AddressProof, SpeakerState } from "./shapes/mod.ts";
-
-/** The lists of a speaker's report that grow with the Services. They are sent and indexed row by row. */
-export const reportLists = ["addresses", "announcements", "routes", "history", "moves", "proofs"] as const;
-export type ReportList = (typeof reportLists)[number];
 
 const ignored = Object.fromEntries(
   [...reportLists, "version", "traffic", "trafficAt", "memberlist"].map((name) => [name, undefined]),
 );
 
-/** A report without those lists, and without what changes at rest, such as counters and round trips. */
+/** A report without its long lists, and without what changes at rest, such as counters and round trips. */
 export function newsIn(report: Partial<SpeakerState>): object {
   const { members, ring, sessions, bfd } = report;
   return {

@@ -61,6 +61,8 @@ export class CheckTable {
   /** This node's index among all speakers, and their number. */
   place = { index: 0, count: 1 };
   readonly rows = new Set<CheckRow>();
+  /** Those in the sample, and those that do not simply answer. Verdicts need no others. */
+  readonly notable = new Set<CheckRow>();
   readonly #byService = new Map<string, readonly CheckRow[]>();
   readonly #running = new Map<CheckRow, Running>();
   readonly round = new Round();
@@ -98,10 +100,12 @@ export class CheckTable {
       if (isRoleNew) this.#promptAt = Math.min(this.#promptAt, row.dueAt);
       if (known && isRoleNew && row.role === "leading") row.askedAt = now;
       this.rows.add(row);
+      this.#classify(row);
       return row;
     });
     for (const row of before.filter((each) => !rows.includes(each))) {
       this.rows.delete(row);
+      this.notable.delete(row);
       this.#running.delete(row);
     }
     if (rows.length > 0) this.#byService.set(service, rows);
@@ -142,7 +146,7 @@ export class CheckTable {
       this.#continue(row, running, now);
     };
     for (const [row, running] of this.#running) this.#continue(row, running, now);
-    const sample = this.#isAlarmed ? [...this.rows].filter((row) => row.tenant && isPassing(row)) : [];
+    const sample = this.#isAlarmed ? [...this.notable].filter((row) => row.tenant && isPassing(row)) : [];
     for (const row of sample)
       if (row.role === "cluster-ip" || this.#affordable(now) > 0)
         begin(row, row.state === "answers" ? "alarm" : "burst");
@@ -278,6 +282,7 @@ export class CheckTable {
     const { state: before } = row;
     const wasPassing = isPassing(row);
     advance(row, found, now);
+    this.#classify(row);
     if (isPassing(row)) row.graceEndsAt = -Infinity;
     this.tried.add(row.service);
     row.dueAt = Math.max(
@@ -302,6 +307,12 @@ export class CheckTable {
         other.peer === row.peer
       )
         this.#tryAgain(other, now);
+  }
+
+  #classify(row: CheckRow): void {
+    const isUsual = (row.state === "answers" || row.state === "new") && row.role !== "standby";
+    if (row.tenant || row.hold || !isUsual) this.notable.add(row);
+    else this.notable.delete(row);
   }
 
   #tryAgain(row: CheckRow, now: SteadyMs): void {

@@ -12,7 +12,6 @@ import {
   isReadyOn,
   isServedOn,
   isTerminatingOn,
-  KnownServices,
   NodeAddresses,
   nodeChange,
   readyNodes,
@@ -23,10 +22,12 @@ import type { BgpAdvertisement, Config, L2Advertisement, Pool } from "#core/conf
 import type { EndpointView, ExternalAddresses, ServiceView } from "#core/ipam/mod.ts";
 import { Electorate, type Layer2Change, type Layer2Entry } from "#core/l2/election/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import { neverSame, type Rows, Table } from "#core/table/mod.ts";
 import { type Moment, momentAt, type SteadyMs } from "#core/time/mod.ts";
 import { type ProxyCheckResult, ProxyProofs } from "./delivery/proxy_proofs.ts";
 import { KnownAddresses } from "./layer2/addresses.ts";
 import { Layer2Places } from "./layer2/places.ts";
+import { type KnownService, unknownService } from "./state.ts";
 
 /**
  * Time for a node with a new endpoint to announce its route, and for the routers to use it, before the node with the
@@ -38,8 +39,15 @@ export interface AnnouncementsOptions {
   /** This node. */
   readonly node: string;
   readonly ignoreExcludeLabel: boolean;
+  readonly loadBalancerClass?: string;
   /** The caller runs {@link Announcements.proxyChecks}; otherwise a new endpoint counts as served at once. */
   readonly checksProxy?: boolean;
+}
+
+interface Sources {
+  readonly services?: Rows<KnownService>;
+  readonly config?: Config;
+  readonly nodeFacts?: readonly NodeFacts[];
 }
 
 export interface AnnouncementChanges {
@@ -71,7 +79,7 @@ interface Succession {
 }
 
 /**
- * The announcements of one node, updated as facts change. Each setter marks the affected Services; {@link decide}
+ * The announcements of one node, updated as facts change. {@link follow} finds the affected Services; {@link decide}
  * decides these and returns the changes. A change of one Service costs its address group. A node that fails or returns
  * costs the groups in which this node is first, second or next. A change of the configuration, or of this node, costs
  * one pass over all Services.
@@ -80,10 +88,15 @@ export class Announcements {
   /** Grows with each configuration and decision. */
   revision = 0;
   readonly #options: AnnouncementsOptions;
-  readonly #known = new KnownServices();
+  /** The Services with addresses. A row changes with the decision that follows a change of its Service. */
+  readonly decided = new Table<true>(neverSame);
+  /** The rows of the source as last read. They are the same objects, unless the status has other addresses than are announced. */
+  readonly #known = new Map<string, KnownService & { readonly stored?: ServiceView }>();
+  #source: Rows<KnownService> = new Table();
+  #sourceRevision = 0;
+  #changed = new Set<string>();
+  #config: Config | undefined;
   readonly #allocated = new AllocatedAddresses();
-  /** Services whose announced addresses depend on the pools and are not those of the status, as they are stored. */
-  readonly #stored = new Map<string, ServiceView>();
   #allowedExternalIps: ReadonlyMap<string, ExternalAddresses> = new Map();
   readonly #history = new EndpointHistory();
   /** When nodes with only terminating endpoints got a ready one. They announce their route again only then. */
@@ -120,20 +133,35 @@ export class Announcements {
     this.#layer2 = new Layer2Places(options.node, services, this.addresses);
   }
 
-  setConfig(config: Config): void {
+  /** Reads what has changed in the sources that are given. Call it after each change of a Service, because their order matters. */
+  follow({ services = this.#source, config, nodeFacts }: Sources): void {
+    this.#source = services;
+    const changed = services.changedSince(this.#sourceRevision) ?? [
+      ...this.#known.keys(),
+      ...services.keys(),
+    ];
+    this.#sourceRevision = services.revision;
+    for (const key of changed) this.#readService(key, services.get(key) ?? unknownService);
+    if (config && config !== this.#config) this.#readConfig(config);
+    if (nodeFacts && nodeFacts !== this.#nodes) this.#readNodes(nodeFacts);
+  }
+
+  #readConfig(config: Config): void {
+    this.#config = config;
     this.revision++;
     this.#history.setDelays(endpointDelays(config));
     this.#pools = config.pools;
     this.#allocated.setPools(config.pools);
     this.#allowedExternalIps = allowedExternalIps(config.pools);
-    for (const [key, view] of this.#stored) this.setService(key, view);
+    for (const [key, row] of this.#source)
+      if (row.view?.externalIPs || row !== this.#known.get(key)) this.#readService(key, row, true);
     this.#bgpAdvertisements = config.bgpAdvertisements;
     this.#l2Advertisements = config.l2Advertisements;
     this.#layer2.setAdvertisements(config.l2Advertisements);
     this.#markAll();
   }
 
-  setNodes(nodes: readonly NodeFacts[]): void {
+  #readNodes(nodes: readonly NodeFacts[]): void {
     const { node, ignoreExcludeLabel } = this.#options;
     const change = nodeChange(this.#nodes, nodes);
     const failures = failureChange(this.#nodes, nodes);
@@ -151,15 +179,31 @@ export class Announcements {
     if (isEverything || change === "any" || change.some(({ name }) => name === node)) this.#markAll();
   }
 
-  /** Sets a Service; undefined if it was deleted or belongs to another load balancer. */
-  setService(key: string, stored: ServiceView | undefined): void {
-    const allocated = this.#allocated.filter(key, stored, this.#known.of(key).view);
-    if (stored && (stored.externalIPs || allocated !== stored)) this.#stored.set(key, stored);
-    else this.#stored.delete(key);
-    const view = allocated?.externalIPs
-      ? withExternalIps(allocated, this.#allowedExternalIps.get(key))
-      : allocated;
-    const before = this.#known.setView(key, view);
+  #readService(key: string, row: KnownService, arePoolsNew = false): void {
+    const before = this.known(key);
+    const isViewNew = arePoolsNew || row.view !== (this.#known.get(key)?.stored ?? before.view);
+    const view = isViewNew ? this.#announcedView(key, row.view, before.view) : before.view;
+    if (row === unknownService) this.#known.delete(key);
+    else this.#known.set(key, view === row.view ? row : { ...row, view, stored: row.view });
+    if (isViewNew) this.#viewChanged(key, before.view, view);
+    if (row.endpoints !== before.endpoints) this.#endpointsChanged(key, before.endpoints, row.endpoints);
+    if (row.incumbent === before.incumbent) this.#changed.add(key);
+    else if (this.#layer2.dependsOnIncumbents) this.#markGroup(key);
+  }
+
+  /** With the addresses that the controller gave out. Other types have no class; a pool may allow their external IPs. */
+  #announcedView(
+    key: string,
+    stored: ServiceView | undefined,
+    before: ServiceView | undefined,
+  ): ServiceView | undefined {
+    const { loadBalancerClass = "" } = this.#options;
+    const isOurs = stored?.type !== "LoadBalancer" || (stored.loadBalancerClass ?? "") === loadBalancerClass;
+    const view = this.#allocated.filter(key, isOurs ? stored : undefined, before);
+    return view?.externalIPs ? withExternalIps(view, this.#allowedExternalIps.get(key)) : view;
+  }
+
+  #viewChanged(key: string, before: ServiceView | undefined, view: ServiceView | undefined): void {
     for (const address of before?.ingress ?? []) this.#leftAddresses.add(address);
     // Endpoints that arrived before the Service started a check, which only the policy Local needs.
     if (!before && view?.externalTrafficPolicy === "Cluster") this.#proofs.drop(key);
@@ -168,22 +212,27 @@ export class Announcements {
     for (const touched of this.#groups.set(key, addresses)) this.#marked.add(touched);
   }
 
-  setEndpoints(key: string, endpoints: readonly EndpointView[]): void {
-    const before = this.#known.setEndpoints(key, endpoints);
-    this.#history.changed(key, before, endpoints);
-    if (before.some(({ isTerminating }) => isTerminating)) this.#readyAgain.changed(key, before, endpoints);
-    this.#updateProof(key, before, endpoints);
+  #endpointsChanged(key: string, before: readonly EndpointView[], after: readonly EndpointView[]): void {
+    this.#history.changed(key, before, after);
+    if (before.some(({ isTerminating }) => isTerminating)) this.#readyAgain.changed(key, before, after);
+    this.#updateProof(key, before, after);
     this.#markGroup(key);
   }
 
-  /** Sets the last announcer of the Service's addresses, from its ServiceL2Status. */
-  setIncumbent(key: string, node: string | undefined): void {
-    if (this.#known.setIncumbent(key, node) !== node && this.#layer2.dependsOnIncumbents)
-      this.#markGroup(key);
+  get hasChanged(): boolean {
+    return this.#changed.size > 0;
+  }
+
+  /** The Services whose object or endpoints have changed since the last call. */
+  takeChanged(): ReadonlySet<string> {
+    const changed = this.#changed;
+    this.#changed = new Set();
+    for (const key of changed) this.decided.put(key, this.addressesOf(key).length > 0 || undefined);
+    return changed;
   }
 
   /** A node has announced these addresses of the Service, or all of them, so the next one need not probe. */
-  setAnnounced(key: string, addresses?: readonly string[]): void {
+  wasAnnounced(key: string, addresses?: readonly string[]): void {
     for (const address of this.#groups.addressesOf(key)) {
       if (addresses && !addresses.includes(address)) continue;
       const known = this.addresses.of(address);
@@ -215,21 +264,18 @@ export class Announcements {
   }
 
   /** Also a Service that is not announced. */
-  known(key: string): {
-    readonly view: ServiceView | undefined;
-    readonly endpoints: readonly EndpointView[];
-  } {
-    return this.#known.of(key);
+  known(key: string): KnownService {
+    return this.#known.get(key) ?? unknownService;
   }
 
   incumbentOf(key: string): string | undefined {
-    return this.#known.of(key).incumbent;
+    return this.known(key).incumbent;
   }
 
   /** Whether the node has somewhere to send new connections to the address. */
   isServedBy(address: string, node: string): boolean {
     return [...this.#groups.holdersOf(address)].every(
-      (key) => !this.#mayBeLocal(key) || isServedOn(this.#known.of(key).endpoints, node),
+      (key) => !this.#mayBeLocal(key) || isServedOn(this.known(key).endpoints, node),
     );
   }
 
@@ -290,10 +336,10 @@ export class Announcements {
     return (this.#layer2.electionOf(key)?.placeOf(name).place ?? "none") !== "none";
   }
 
-  /** The checks to repeat on this node until {@link setProxyCheck} or a limit ends them. */
+  /** The checks to repeat on this node until {@link proxyChecked} or a limit ends them. */
   proxyChecks(): ProxyCheck[] {
     return [...this.#proofs.services()].flatMap((service) => {
-      const { healthCheckNodePort, ingress = [], ports = [] } = this.#known.of(service).view ?? {};
+      const { healthCheckNodePort, ingress = [], ports = [] } = this.known(service).view ?? {};
       const [address] = ingress;
       if (address === undefined || !this.#isUnproven(service)) return [];
       const port = ports.find(({ protocol }) => protocol === "TCP")?.port;
@@ -301,7 +347,7 @@ export class Announcements {
     });
   }
 
-  setProxyCheck(service: string, result: ProxyCheckResult): void {
+  proxyChecked(service: string, result: ProxyCheckResult): void {
     const waits = result === "serves" && this.addressesOf(service).length > 1 && this.#hasOlderNode(service);
     if (this.#proofs.checked(service, waits ? "serves-one-family" : result)) this.#markGroup(service);
   }
@@ -310,7 +356,7 @@ export class Announcements {
   #hasOlderNode(key: string): boolean {
     const since = this.#history.of(key);
     const oldAtMs = (since?.get(this.#options.node) ?? Infinity) - routeOverlapMs;
-    return readyNodes(this.#known.of(key).endpoints)
+    return readyNodes(this.known(key).endpoints)
       .values()
       .some((node) => node !== this.#options.node && (since?.get(node) ?? -Infinity) <= oldAtMs);
   }
@@ -401,14 +447,14 @@ export class Announcements {
   /** Whether a Service has the address, and an L2Advertisement its pool. */
   isOfLayer2(address: string): boolean {
     const [holder] = this.#l2Advertisements.length > 0 ? this.#groups.holdersOf(address) : [];
-    const view = holder === undefined ? undefined : this.#known.of(holder).view;
+    const view = holder === undefined ? undefined : this.known(holder).view;
     const pool = view && this.#allocated.poolOf(view);
     return pool !== undefined && this.#l2Advertisements.some((each) => selectsPool(each, pool));
   }
 
   /** The Service with its pool; undefined if it has no address. */
   announced(key: string): AnnouncedService | undefined {
-    const { view, endpoints } = this.#known.of(key);
+    const { view, endpoints } = this.known(key);
     if (view?.type !== "LoadBalancer" || view.ingress.length === 0) return undefined;
     const pool = this.#allocated.poolOf(view);
     if (pool === undefined) return undefined;
@@ -430,11 +476,10 @@ export class Announcements {
   }
 
   /** Endpoints may arrive before their Service. */
-  readonly #mayBeLocal = (key: string): boolean =>
-    this.#known.of(key).view?.externalTrafficPolicy !== "Cluster";
+  readonly #mayBeLocal = (key: string): boolean => this.known(key).view?.externalTrafficPolicy !== "Cluster";
 
   #isUnproven(key: string): boolean {
-    return this.#proofs.isPending(key) && this.#known.of(key).view?.externalTrafficPolicy === "Local";
+    return this.#proofs.isPending(key) && this.known(key).view?.externalTrafficPolicy === "Local";
   }
 
   #markGroup(key: string): void {

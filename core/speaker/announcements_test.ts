@@ -9,7 +9,7 @@ import { electOne } from "#core/l2/election/testing/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { momentOf } from "#core/time/testing/mod.ts";
-import { Announcements } from "./announcements.ts";
+import { LoneAnnouncements } from "./testing/mod.ts";
 
 const address = (text: string) => parseAddress(text) ?? { family: "ipv4" as const, value: 0n };
 const config: Config = {
@@ -74,15 +74,15 @@ const on = (...names: string[]): EndpointView[] =>
   names.map((nodeName) => ({ addresses: ["10.244.0.2"], nodeName, canServe: true }));
 const names = ["node1", "node2", "node3"];
 const start = (node = "node1") => {
-  const announcements = new Announcements({ node, ignoreExcludeLabel: false });
+  const announcements = new LoneAnnouncements({ node, ignoreExcludeLabel: false });
   announcements.setConfig(config);
   announcements.setNodes(nodes(...names));
   return announcements;
 };
 /** The decisions of every node, all with the same facts. */
-const everywhere = (names: readonly string[], change: (at: Announcements) => void) => {
+const everywhere = (names: readonly string[], change: (at: LoneAnnouncements) => void) => {
   const speakers = new Map(names.map((name) => [name, start(name)]));
-  const apply = (next: (at: Announcements) => void) =>
+  const apply = (next: (at: LoneAnnouncements) => void) =>
     new Map(
       [...speakers].map(([name, at]) => {
         next(at);
@@ -268,7 +268,7 @@ describe("Announcements", () => {
         const whole = new RouteTable();
         for (const change of atOnce.decide(momentOf(0)).routes) whole.apply(change);
         // The new announcer of a lost address, and whether it is probed, appear in one change only.
-        const byAddress = (entries: Announcements) =>
+        const byAddress = (entries: LoneAnnouncements) =>
           [...entries.layer2()]
             .map(({ winner, blocked, isProbed: _, ...entry }) => ({
               ...entry,
@@ -349,7 +349,7 @@ describe("with metallb.io/endpoint-delay", () => {
   /** Speakers with the same clock; returns the announcers according to their own decisions. */
   const ring = (members: NodeFacts[] = capable) => {
     const speakers = new Map(names.map((name) => [name, start(name)]));
-    const all = (change: (at: Announcements) => void) => speakers.forEach(change);
+    const all = (change: (at: LoneAnnouncements) => void) => speakers.forEach(change);
     all((at) => {
       at.setConfig(delayed);
       at.setNodes(members);
@@ -442,12 +442,12 @@ describe("with metallb.io/endpoint-delay", () => {
 
 describe("what a decision reports", () => {
   const [own, other] = ["192.168.1.240", "192.168.1.241"];
-  function add(at: Announcements, name: string, ...ingress: string[]) {
+  function add(at: LoneAnnouncements, name: string, ...ingress: string[]) {
     at.setService(name, view(name, ingress));
     at.setEndpoints(name, on(...names));
     return at.decide(momentOf(0));
   }
-  function alone(): Announcements {
+  function alone(): LoneAnnouncements {
     const at = start();
     at.setNodes(nodes("node1"));
     return at;
@@ -515,7 +515,7 @@ describe("what a decision reports", () => {
     const at = alone();
     at.setService("web", view("web", [own]));
     at.setIncumbent("web", "node2");
-    at.setAnnounced(service, addresses);
+    at.wasAnnounced(service, addresses);
     expect(add(at, "web", own).layer2.map(({ after }) => after?.isProbed)).toEqual([isProbed]);
   });
 
@@ -537,7 +537,7 @@ describe("what a decision reports", () => {
     for (const at of names.map((name) => start(name))) {
       const isBackup = add(at, "web", own).layer2[0]?.after?.place === "second";
       if (isBackup) expect([...at.layer2()]).toMatchObject([{ isProbed: true }]);
-      at.setAnnounced("web", [own]);
+      at.wasAnnounced("web", [own]);
       expect(at.hasUndecided).toBe(isBackup);
       expect(at.decide(momentOf(0)).layer2.map(({ after }) => after?.isProbed)).toEqual(
         isBackup ? [undefined] : [],
@@ -551,7 +551,7 @@ describe("what a decision reports", () => {
     at.setEndpoints("web", []);
     at.decide(momentOf(0));
     expect(add(at, "web", own).layer2).toMatchObject([{ after: { isProbed: true } }]);
-    at.setAnnounced("web", [own]);
+    at.wasAnnounced("web", [own]);
     at.setEndpoints("web", []);
     at.decide(momentOf(0));
     expect(add(at, "web", own).layer2.map(({ after }) => after?.isProbed)).toEqual([undefined]);

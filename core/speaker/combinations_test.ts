@@ -12,7 +12,7 @@ import { electDhcpNode, nodesOfPool } from "#core/l2/election/pool_nodes.ts";
 import { electOne } from "#core/l2/election/testing/mod.ts";
 import { formatPrefix, parseAddress } from "#core/net/mod.ts";
 import { momentOf, testEpochMs } from "#core/time/testing/mod.ts";
-import { Announcements } from "./announcements.ts";
+import { LoneAnnouncements } from "./testing/mod.ts";
 
 const address = "10.0.0.1";
 const facts = { interfaces: [], isTruncated: true, stableSince: 0, flaps: 0, isAnswering: true };
@@ -50,8 +50,8 @@ function configOf(...ads: Ad[]): Config {
   return config;
 }
 
-function speaker(name: string, config: Config, ...services: AnnouncedService[]): Announcements {
-  const own = new Announcements({ node: name, ignoreExcludeLabel: false });
+function speaker(name: string, config: Config, ...services: AnnouncedService[]): LoneAnnouncements {
+  const own = new LoneAnnouncements({ node: name, ignoreExcludeLabel: false });
   own.setConfig(config);
   own.setNodes(nodes);
   for (const each of services) {

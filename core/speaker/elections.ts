@@ -16,7 +16,6 @@ export class Elections implements Part {
   readonly #announcements: Announcements;
   /** They say which addresses were announced, which is known only with the configuration. */
   readonly #earlyStatuses: EventOf<"l2-status">[] = [];
-  #changed = new Set<string>();
   #decision: Results["decision"] = { revision: 0, services: new Set(), layer2: [], routes: [] };
   #isElecting = false;
   #pausedUntil: SteadyMs = -Infinity;
@@ -24,38 +23,24 @@ export class Elections implements Part {
   #backups = "";
 
   constructor(
-    { nodeName: node, ignoreExcludeLabel, recordOnly }: SpeakerSettings,
+    { nodeName: node, ignoreExcludeLabel, loadBalancerClass, recordOnly }: SpeakerSettings,
     addresses: KnownAddresses,
   ) {
     this.#announcements = new Announcements(
-      { node, ignoreExcludeLabel, checksProxy: !recordOnly },
+      { node, ignoreExcludeLabel, loadBalancerClass, checksProxy: !recordOnly },
       addresses,
     );
   }
 
   readonly handles: Handlers = {
-    service: ({ service, view }, { settings }) => {
-      // Other types have no class; their external IPs are announced if a pool allows it.
-      const isOurs =
-        view?.type !== "LoadBalancer" || (view.loadBalancerClass ?? "") === settings.loadBalancerClass;
-      this.#announcements.setService(service, isOurs ? view : undefined);
-      this.#changed.add(service);
-    },
-    endpoints: ({ service, endpoints }) => {
-      this.#announcements.setEndpoints(service, endpoints);
-      this.#changed.add(service);
-    },
-    incumbent: ({ service, node }, { nodeFacts }) => {
-      // The status objects of a speaker are deleted with its Pod, perhaps before its stand-in has written its own.
-      const last = this.#announcements.incumbentOf(service);
-      if (node !== undefined || !nodeFacts.some(({ name, standIn }) => standIn && name === last))
-        this.#announcements.setIncumbent(service, node);
-    },
+    service: (_, { services }) => this.#announcements.follow({ services }),
+    endpoints: (_, { services }) => this.#announcements.follow({ services }),
+    incumbent: (_, { services }) => this.#announcements.follow({ services }),
     "l2-status": (event, { phase }) => {
       if (phase === "waiting") this.#earlyStatuses.push(event);
-      this.#announcements.setAnnounced(event.service, event.addresses);
+      this.#announcements.wasAnnounced(event.service, event.addresses);
     },
-    "proxy-check": ({ service, result }) => this.#announcements.setProxyCheck(service, result),
+    "proxy-check": ({ service, result }) => this.#announcements.proxyChecked(service, result),
   };
 
   results(): Partial<Results> {
@@ -63,7 +48,7 @@ export class Elections implements Part {
   }
 
   nextDeadline(): SteadyMs {
-    const hasWork = this.#changed.size > 0 || (this.#isElecting && this.#announcements.hasUndecided);
+    const hasWork = this.#announcements.hasChanged || (this.#isElecting && this.#announcements.hasUndecided);
     return Math.min(this.#decideAt, hasWork ? this.#pausedUntil : Infinity);
   }
 
@@ -72,13 +57,16 @@ export class Elections implements Part {
     const announcements = this.#announcements;
     const isConfigNew = view.changed("config");
     const areNodesNew = view.changed("nodeFacts");
-    if (isConfigNew) announcements.setConfig(config);
-    if (areNodesNew) announcements.setNodes(nodeFacts);
+    announcements.follow({ config, nodeFacts });
     if (this.#decision.revision === 0) this.#findAnnounced(view);
     this.#isElecting = phase === "starting" || phase === "running";
     const { layer2 = [], routes = [], areBackupsChanged } = this.#isElecting ? announcements.decide(now) : {};
-    this.#decision = { revision: this.#decision.revision + 1, services: this.#changed, layer2, routes };
-    this.#changed = new Set();
+    this.#decision = {
+      revision: this.#decision.revision + 1,
+      services: announcements.takeChanged(),
+      layer2,
+      routes,
+    };
     if (!this.#isElecting) return;
 
     if (areBackupsChanged) yield* this.#sendBackups();
@@ -93,15 +81,14 @@ export class Elections implements Part {
       (pool) => electDhcpNode(pool, l2Advertisements, nodeFacts) === settings.nodeName,
     );
     if (!settings.recordOnly) yield { do: "run-dhcp", own, pools };
-    yield { do: "publish" };
   }
 
   /** What was announced before this speaker started. MetalLB's speakers never probe, and old ones write no status. */
   #findAnnounced({ members }: View): void {
     const statuses = this.#earlyStatuses.splice(0);
-    for (const { service, addresses } of statuses) this.#announcements.setAnnounced(service, addresses);
+    for (const { service, addresses } of statuses) this.#announcements.wasAnnounced(service, addresses);
     if (statuses.length > 0 || !members.list().some(({ gossip, isCapable }) => gossip && !isCapable)) return;
-    for (const service of this.#announcements.services()) this.#announcements.setAnnounced(service);
+    for (const service of this.#announcements.services()) this.#announcements.wasAnnounced(service);
   }
 
   /** A member that finds this node dead informs its backups first. */

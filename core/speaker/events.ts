@@ -166,9 +166,7 @@ export type SpeakerAction =
   | { do: "count-ring-verdicts"; count: number }
   | { do: "forget-address"; address: string }
   | { do: "log"; level: "info" | "warn"; message: string; fields?: Record<string, unknown> }
-  /** The state that the API serves changed. */
-  | { do: "publish" }
-  /** Only its counters and round trips did. Reading it costs more, the more Services there are. */
+  /** Counters and round trips have changed. Reading them costs more, the more Services there are. */
   | { do: "publish-measurements"; services: number };
 
 export function log(

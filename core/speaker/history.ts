@@ -1,4 +1,6 @@
-import type { AddressChange, HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
+import type { AddressChange, HistoryEntry } from "#core/cluster/mod.ts";
+import { type Move, type ReportTables, rowKeys } from "#core/cluster/mod.ts";
+import { ComputedTable, Index, type Rows } from "#core/table/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 
 /** Changes within this time after the last one join its entry. */
@@ -28,6 +30,11 @@ export class History {
   readonly #entries: Entry[] = [];
   #nextId = 1;
   #addresses = 0;
+  readonly #index = new Index();
+  readonly tables: ReportTables = [
+    ["history", this.#tableOf(() => this.list(), rowKeys.history)],
+    ["moves", this.#tableOf(() => this.#moves(), rowKeys.moves)],
+  ];
 
   add(change: AddressChange): void {
     let entry = this.#entries.find((each) => belongsTo(each, change));
@@ -50,13 +57,17 @@ export class History {
     entry.tookMs = tookMs === undefined ? undefined : Math.max(tookMs, change.tookMs ?? 0);
     this.#addresses++;
     this.#trim();
+    this.#index.changed();
   }
 
-  report(): Pick<SpeakerState, "history" | "moves"> {
-    const moves = this.changes(movesMax).flatMap(({ kind, protocol, ...move }) =>
+  #moves(): Move[] {
+    return this.changes(movesMax).flatMap(({ kind, protocol, ...move }) =>
       protocol === "layer2" && kind !== "conflict" ? move : [],
     );
-    return { history: this.list(), moves };
+  }
+
+  #tableOf<Row>(rowsOf: () => Row[], keyOf: (row: Row) => string): Rows<Row> {
+    return new ComputedTable(() => new Map(this.#index.read(rowsOf()).map((row) => [keyOf(row), row])));
   }
 
   list(): HistoryEntry[] {

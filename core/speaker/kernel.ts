@@ -5,7 +5,6 @@ import { type Clients, clientsOf, withClients } from "#core/traffic/mod.ts";
 import { type EventOf, type FoundAreas, type KernelArea, log } from "./events.ts";
 import type { Handlers, Part, Results, View, Wishes, Yields } from "./part.ts";
 import type { SpeakerSettings } from "./settings.ts";
-import { RevisedMap } from "./state.ts";
 import { restartLimitMs } from "./traffic/times.ts";
 
 const renewEveryMs = 20_000;
@@ -20,7 +19,9 @@ export class WantedKernel implements Part {
   #revision = 0;
   /** By revision, from the last one that the kernel was given. */
   readonly #ordered = new Map<number, Shares>();
-  readonly #applied = new RevisedMap<Wishes, { share: KernelState | undefined; error?: string }>();
+  readonly #applied = Object.assign(new Map<Wishes, { share: KernelState | undefined; error?: string }>(), {
+    revision: 0,
+  });
   #areas: readonly KernelArea[] = [];
   #found: FoundAreas = {};
   #clients: Clients | undefined;
@@ -80,7 +81,8 @@ export class WantedKernel implements Part {
       const error = typeof parts[name] === "object" ? parts[name].error : undefined;
       if (error !== undefined && error !== before?.error)
         yield log("warn", "cannot change the kernel", { part: name, error });
-      if (share !== before?.share || error !== before?.error) this.#applied.put(part, { share, error });
+      if (share !== before?.share || error !== before?.error)
+        this.#applied.set(part, { share, error }).revision++;
     }
   }
 

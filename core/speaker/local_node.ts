@@ -13,13 +13,11 @@ export class LocalNode implements Part {
   #gateways: string[] = [];
 
   readonly handles: Handlers = {
-    interfaces: () => [{ do: "publish" }],
     gateways: ({ gateways }) => {
       this.#gateways = gateways;
     },
     "kernel-answers": ({ interfaces }) => {
       this.#kernelAnswers = interfaces;
-      return [{ do: "publish" }];
     },
     "self-check": ({ faults }) =>
       faults.length > 0 ? [log("warn", "the self-check fails", { faults })] : [],

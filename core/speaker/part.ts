@@ -3,7 +3,13 @@
  * The view notes what `decide` reads, and the part decides again when one of those values has changed.
  */
 import type { BgpRecords, RouteChange } from "#core/bgp/routes/mod.ts";
-import type { NetAdminState, NodeFacts, ReportedFacts, SpeakerState } from "#core/cluster/mod.ts";
+import type {
+  NetAdminState,
+  NodeFacts,
+  ReportedFacts,
+  ReportTables,
+  SpeakerState,
+} from "#core/cluster/mod.ts";
 import type { BgpPeer, Config } from "#core/config/mod.ts";
 import type { ReadyPods } from "#core/ipam/mod.ts";
 import type { KernelState } from "#core/kernel/mod.ts";
@@ -30,8 +36,11 @@ export interface Part extends Wishes {
   nextDeadline?(): SteadyMs;
   /** What other parts may read. A value that is changed in place needs a `revision`. */
   results?(): Partial<Results>;
-  /** Its fields of `GET /api/v1/state`. The lists of several parts are joined. */
+  /** Its fields of `GET /api/v1/state`, and its rows of the long lists there. */
   report?(view: View): Partial<SpeakerState>;
+  readonly tables?: ReportTables;
+  /** Readers are woken when this changes, as they are for the `newsIn` its report. */
+  news?(view: View): unknown;
 }
 
 /** What any part may ask of the kernel, the probes and the start. */
@@ -78,13 +87,18 @@ export interface Results {
   /** See settling.ts. */
   readonly isSettled: boolean;
   readonly settlingUntilMs: SteadyMs;
-  readonly announcements: Omit<Announcements, `set${string}` | "decide">;
-  readonly decision: ServiceBatch & {
+  readonly announcements: Omit<
+    Announcements,
+    "follow" | "wasAnnounced" | "proxyChecked" | "takeChanged" | "decide"
+  >;
+  /** What changed since the last one. Only later parts without a pause see every decision. */
+  readonly decision: {
+    readonly revision: number;
+    readonly services: ReadonlySet<string>;
     readonly layer2: readonly Layer2Change[];
     readonly routes: readonly RouteChange[];
   };
-  readonly layer2: Pick<Layer2Records, "get" | "values">;
-  readonly layer2Statuses: ServiceBatch;
+  readonly layer2: Pick<Layer2Records, "get" | "values" | "ofService">;
   readonly routes: Pick<BgpRecords, "isAnnounced" | "isSent">;
   readonly peers: readonly BgpPeer[];
   /** The addresses of the sample by which a stand-in could check this node. */
@@ -109,12 +123,6 @@ export interface Results {
   readonly found: FoundAreas;
   /** By part: the last share that the kernel was given, and why it is not in place. */
   readonly applied: ReadonlyMap<Wishes, { readonly share: KernelState | undefined; readonly error?: string }>;
-}
-
-/** The Services that changed since the last batch. Only later parts without a pause see every batch. */
-export interface ServiceBatch {
-  readonly revision: number;
-  readonly services: ReadonlySet<string>;
 }
 
 export interface ProvedPaths {

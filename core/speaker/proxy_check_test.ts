@@ -8,7 +8,7 @@ import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
 import { electOne } from "#core/l2/election/testing/mod.ts";
 import { formatPrefix, parseAddress } from "#core/net/mod.ts";
 import { momentOf } from "#core/time/testing/mod.ts";
-import { Announcements } from "./announcements.ts";
+import { LoneAnnouncements } from "./testing/mod.ts";
 
 const address = (text: string) => parseAddress(text) ?? { family: "ipv4" as const, value: 0n };
 const vip = "192.168.1.240";
@@ -145,7 +145,7 @@ test("a terminating endpoint keeps its route where the node with the ready one c
 });
 
 test("BGP: the old route stays for 2 s beside the new one", () => {
-  const speaker = new Announcements({ node: "node1", ignoreExcludeLabel: false });
+  const speaker = new LoneAnnouncements({ node: "node1", ignoreExcludeLabel: false });
   speaker.setConfig(config);
   speaker.setNodes(nodes());
   speaker.setService("default/web", view("web"));
@@ -167,7 +167,7 @@ test("BGP: the old route stays for 2 s beside the new one", () => {
 });
 
 test("BGP: the old route also stays if the new Pod's node still has a terminating one", () => {
-  const speaker = new Announcements({ node: "node1", ignoreExcludeLabel: false });
+  const speaker = new LoneAnnouncements({ node: "node1", ignoreExcludeLabel: false });
   speaker.setConfig(config);
   speaker.setNodes(nodes());
   speaker.setService("default/web", view("web"));
@@ -180,7 +180,7 @@ test("BGP: the old route also stays if the new Pod's node still has a terminatin
 });
 
 test("BGP: a Pod that moves on brings no route back to the node that it left first", () => {
-  const speaker = new Announcements({ node: "node1", ignoreExcludeLabel: false });
+  const speaker = new LoneAnnouncements({ node: "node1", ignoreExcludeLabel: false });
   speaker.setConfig(config);
   speaker.setNodes(nodes());
   speaker.setService("default/web", view("web"));
@@ -212,9 +212,12 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
   /** Speakers on all nodes; the Pod is on the last node of the order when they start. */
   const start = (policy: "Cluster" | "Local" = "Local") => {
     const speakers = new Map(
-      names.map((node) => [node, new Announcements({ node, ignoreExcludeLabel: false, checksProxy: true })]),
+      names.map((node) => [
+        node,
+        new LoneAnnouncements({ node, ignoreExcludeLabel: false, checksProxy: true }),
+      ]),
     );
-    const at = (node: string) => speakers.get(node) as Announcements;
+    const at = (node: string) => speakers.get(node) as LoneAnnouncements;
     const endpoints = (...list: EndpointView[]) => {
       for (const speaker of speakers.values()) speaker.setEndpoints("default/web", list);
     };
@@ -227,13 +230,13 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     for (const speaker of speakers.values()) speaker.decide(momentOf(0));
     return { at, endpoints };
   };
-  const placeAt = (speaker: Announcements) =>
+  const placeAt = (speaker: LoneAnnouncements) =>
     [...speaker.layer2()].map(({ place, winner }) => [place, winner])[0];
 
   test("until then the old announcer sees the new one as the winner, and the new one takes no part", () => {
     const { at, endpoints } = start();
     expect(placeAt(at(third))).toEqual(["first", third]);
-    at(first).setAnnounced("default/web", [vip]);
+    at(first).wasAnnounced("default/web", [vip]);
     endpoints(ready(third), ready(first));
     expect(at(third).decide(momentOf(1_000)).layer2[0]?.after).toMatchObject({
       place: "second",
@@ -250,10 +253,10 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
       { service: "default/web", address: vip, healthCheckNodePort: 30_001, port: 80 },
     ]);
 
-    at(first).setProxyCheck("default/web", "not-yet");
+    at(first).proxyChecked("default/web", "not-yet");
     expect(at(first).hasUndecided).toBeFalse();
     expect(at(first).decide(momentOf(1_100))).toMatchObject({ layer2: [], routes: [] });
-    at(first).setProxyCheck("default/web", "serves");
+    at(first).proxyChecked("default/web", "serves");
     expect(at(first).hasUndecided).toBeTrue();
     const proven = at(first).decide(momentOf(1_200));
     expect(proven.layer2[0]).toMatchObject({
@@ -278,7 +281,7 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     endpoints(...others, ready(first));
     at(first).decide(momentOf(1_000));
     const takenAtMs = [1_200, 2_699, 2_700].find((nowMs) => {
-      at(first).setProxyCheck("default/web", "serves");
+      at(first).proxyChecked("default/web", "serves");
       at(first).decide(momentOf(nowMs));
       return placeAt(at(first))[0] === "first";
     });
@@ -292,7 +295,7 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     const { at, endpoints } = start();
     endpoints(ready(third), ready(first));
     at(first).decide(momentOf(1_000));
-    at(first).setProxyCheck("default/web", result);
+    at(first).proxyChecked("default/web", result);
     expect(at(first).hasUndecided).toBe(result === "unknown");
     expect(at(first).nextDeadline()).toBe(1_000 + limitMs);
     at(first).decide(momentOf(999 + limitMs));
@@ -308,7 +311,7 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     at(first).decide(momentOf(1_000));
     endpoints(ready(first));
     expect(at(first).decide(momentOf(2_000)).layer2[0]?.after?.blocked?.code).toBe("announce.no-candidate");
-    at(first).setProxyCheck("default/web", "serves");
+    at(first).proxyChecked("default/web", "serves");
     expect(at(first).decide(momentOf(2_050)).layer2[0]?.after).toMatchObject({
       place: "first",
       isProbed: true,
@@ -334,7 +337,7 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     endpoints(ready(third));
     at(first).decide(momentOf(1_100));
     expect([at(first).proxyChecks(), at(first).nextDeadline()]).toEqual([[], Infinity]);
-    at(first).setProxyCheck("default/web", "serves");
+    at(first).proxyChecked("default/web", "serves");
     expect(at(first).hasUndecided).toBeFalse();
   });
 
@@ -347,10 +350,10 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     endpoints(ready(third), ready(first));
     speaker.setEndpoints("default/api", [ready(third), ready(first)]);
     speaker.decide(momentOf(1_000));
-    speaker.setProxyCheck("default/web", "serves");
+    speaker.proxyChecked("default/web", "serves");
     speaker.decide(momentOf(1_050));
     expect(placeAt(speaker)).toEqual(["none", third]);
-    speaker.setProxyCheck("default/api", "serves");
+    speaker.proxyChecked("default/api", "serves");
     speaker.decide(momentOf(1_100));
     expect(placeAt(speaker)).toEqual(["first", first]);
   });

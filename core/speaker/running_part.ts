@@ -1,3 +1,4 @@
+import { newsIn } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { SpeakerEvent } from "./events.ts";
@@ -8,10 +9,14 @@ type Name = keyof View;
 /** These may change hundreds of times a second. */
 const frequent = new Set<Name>(["services", "readyPods", "localPods", "announcements", "bgp"]);
 
+interface ViewReader {
+  wake(name: Name): void;
+}
+
 /** A value of the view that some part has read. */
 interface Watched {
   readonly name: Name;
-  readonly readers: Set<RunningPart>;
+  readonly readers: Set<ViewReader>;
   version: unknown;
 }
 
@@ -21,7 +26,20 @@ export class Changes {
 
   constructor(readonly view: View & { readonly wishes: { revision: number } }) {}
 
-  watch(name: Name, reader: RunningPart): void {
+  /** The view for one reader, which is woken when a value that it has read changes. */
+  viewFor(reader: ViewReader, changed?: View["changed"]): View {
+    const read = new Set<Name>(["now"]);
+    return new Proxy(this.view, {
+      get: (view, name: Name) => {
+        if (name === "changed") return changed;
+        if (!read.has(name)) this.#watch(name, reader);
+        read.add(name);
+        return view[name];
+      },
+    });
+  }
+
+  #watch(name: Name, reader: ViewReader): void {
     const known = this.#watched.find((each) => each.name === name);
     if (known) known.readers.add(reader);
     else this.#watched.push({ name, readers: new Set([reader]), version: versionOf(this.view[name]) });
@@ -40,7 +58,6 @@ export class Changes {
 
 /** Calls one part, and knows from what it has read when it must decide again. */
 export class RunningPart {
-  readonly #read = new Set<Name>(["now"]);
   /** The versions at its last call of `changed`. */
   readonly #asked = new Map<Name, unknown>();
   readonly #noting: View;
@@ -50,20 +67,20 @@ export class RunningPart {
   #deadline: SteadyMs = Infinity;
   #hasRun = true;
   #wishes: Wishes = {};
+  readonly #reporting: View;
+  #news: unknown;
+  #mayHaveNews = true;
 
   constructor(
     readonly part: Part,
     private readonly changes: Changes,
   ) {
-    const { view } = changes;
     this.#phases = new Set(part.decide && phases.slice(phases.indexOf(part.from ?? "checking")));
     const changed = (...names: Name[]): boolean => names.filter((name) => this.#isNew(name)).length > 0;
-    this.#noting = new Proxy(view, {
-      get: (_, name: Name) => {
-        if (name === "changed") return changed;
-        if (!this.#read.has(name)) changes.watch(name, this);
-        this.#read.add(name);
-        return view[name];
+    this.#noting = changes.viewFor(this, changed);
+    this.#reporting = changes.viewFor({
+      wake: () => {
+        this.#mayHaveNews = true;
       },
     });
   }
@@ -101,6 +118,7 @@ export class RunningPart {
   publish(): boolean {
     if (!this.#hasRun) return false;
     this.#hasRun = false;
+    this.#mayHaveNews = true;
     const { part } = this;
     const { view } = this.changes;
     const changed = Object.entries(part.results?.() ?? {}).filter(
@@ -114,6 +132,16 @@ export class RunningPart {
     this.#wishes = wishes;
     this.#deadline = part.nextDeadline?.() ?? Infinity;
     return areWishesNew || changed.length > 0;
+  }
+
+  /** Whether its report has changed since the last call. */
+  hasNews(): boolean {
+    const { part } = this;
+    if (!this.#mayHaveNews || !(part.report || part.news)) return false;
+    this.#mayHaveNews = false;
+    const before = this.#news;
+    this.#news = [part.report && newsIn(part.report(this.#reporting)), part.news?.(this.#reporting)];
+    return !isEqual(before, this.#news);
   }
 
   #isNew(name: Name): boolean {

@@ -13,7 +13,7 @@ import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
 import { ElectionGroup, Electorate, elect, type Layer2Election, planSpread } from "#core/l2/election/mod.ts";
 import { type Prefix, parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
-import { Announcements } from "./announcements.ts";
+import { LoneAnnouncements } from "./testing/mod.ts";
 
 const names = ["iris1", "iris2", "iris3", "iris4", "iris5"];
 const addresses = Array.from({ length: 8 }, (_, index) => `192.168.1.${240 + index}`);
@@ -150,7 +150,7 @@ class Ring {
   readonly #arrived: [service: string, node: string][] = [];
   #decidedMs: number | undefined;
   readonly groups = new AddressGroups();
-  readonly speakers: ReadonlyMap<string, Announcements>;
+  readonly speakers: ReadonlyMap<string, LoneAnnouncements>;
   nodes: NodeFacts[];
   ads: readonly L2Advertisement[] = [];
   nowMs = 1_000_000;
@@ -159,7 +159,7 @@ class Ring {
   constructor(nodes: NodeFacts[], ad: Partial<L2Advertisement> = {}) {
     this.nodes = nodes;
     const options = (node: string) => ({ node, ignoreExcludeLabel: false });
-    this.speakers = new Map(nodes.map(({ name }) => [name, new Announcements(options(name))]));
+    this.speakers = new Map(nodes.map(({ name }) => [name, new LoneAnnouncements(options(name))]));
     this.setAds([
       {
         name: "x",
@@ -322,7 +322,7 @@ class Ring {
     return { view, pool: "first-pool", endpoints, ...(since && { endpointsSince: since }) };
   }
 
-  #toAll(change: (speaker: Announcements) => void): void {
+  #toAll(change: (speaker: LoneAnnouncements) => void): void {
     for (const speaker of this.speakers.values()) change(speaker);
   }
 }

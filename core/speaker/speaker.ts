@@ -3,7 +3,9 @@
  * and send "tick" at `nextDeadline`. Parts decide in a tick, so the changes of one turn of the event loop are decided together.
  */
 
+import { assert } from "#core/bytes/mod.ts";
 import type { SpeakerState } from "#core/cluster/mod.ts";
+import { listsIn, type ReportTables } from "#core/cluster/mod.ts";
 import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import { AcceptedRoutesPart } from "./bgp/accepted_routes.ts";
 import { BgpAnnouncer } from "./bgp/announcer.ts";
@@ -27,7 +29,7 @@ import type { Part, View, Yields } from "./part.ts";
 import { Changes, RunningPart } from "./running_part.ts";
 import type { KernelTables, SpeakerSettings } from "./settings.ts";
 import { Startup } from "./startup.ts";
-import { applyEvent, KnownState, RevisedMap } from "./state.ts";
+import { applyEvent, KnownState } from "./state.ts";
 import { BucketTables } from "./traffic/bucket_tables.ts";
 import { DeadPods } from "./traffic/dead_pods.ts";
 import { Egress } from "./traffic/egress.ts";
@@ -71,32 +73,33 @@ function partsOf(settings: SpeakerSettings) {
 
 /** "kernel-found" cannot wait for a tick: the driver would restore a route whose link has gone. */
 const decidingEvents = new Set<SpeakerEvent["type"]>(["tick", "synced", "settled", "kernel-found"]);
-/** A part that reads a later one's result needs another pass. What is left after these waits for the next tick. */
-const passesMax = 8;
+/** A part that reads a later one's result needs another pass. The start needs most, because it goes through all phases. */
+const passesMax = 32;
 
 export class Speaker {
   /** For the driver to read. */
   readonly parts: ReturnType<typeof partsOf>;
   readonly view: View;
   readonly history = new History();
-  readonly #state = new KnownState();
+  readonly tables: ReportTables;
   readonly #changes: Changes;
   readonly #running: readonly RunningPart[];
 
   constructor(settings: SpeakerSettings, tables: KernelTables) {
     this.parts = partsOf(settings);
-    const wishes = new RevisedMap<string, Part>(Object.entries(this.parts));
+    const wishes = Object.assign(new Map<string, Part>(Object.entries(this.parts)), { revision: 0 });
     // The parts add their results to it.
-    const view = Object.assign(this.#state as View, { settings, tables, wishes });
+    const view = Object.assign(new KnownState() as View, { settings, tables, wishes });
     this.view = view;
     this.#changes = new Changes(view);
     this.#running = Array.from(wishes.values(), (part) => new RunningPart(part, this.#changes));
+    this.tables = [...wishes.values(), this.history].flatMap((each) => each.tables ?? []);
     this.#publish();
   }
 
   apply(event: SpeakerEvent, now: Moment): SpeakerAction[] {
     Object.assign(this.view, { now });
-    applyEvent(this.#state, event);
+    applyEvent(this.view, event);
     const actions = [...this.#turn(event, now.steadyMs)];
     for (const action of actions) if (action.do === "record-change") this.history.add(action.change);
     return actions;
@@ -108,21 +111,27 @@ export class Speaker {
     return Math.max(steadyMs, Math.min(...this.#running.map((each) => each.dueAt(true))));
   }
 
-  /** Its part of `GET /api/v1/state`. */
-  state(): SpeakerState {
+  /** Whether readers of its state should be woken. Call it after {@link nextDeadline}. */
+  hasNews(): boolean {
+    return this.#running.filter((each) => each.hasNews()).length > 0;
+  }
+
+  /** Its part of `GET /api/v1/state`, without the lists in {@link tables}. */
+  summary(): SpeakerState {
     this.#publish();
-    const state: Partial<SpeakerState> & Record<string, unknown> = this.history.report();
-    for (const { part } of this.#running)
-      for (const [name, value] of Object.entries(part.report?.(this.view) ?? {}))
-        state[name] = Array.isArray(state[name]) ? state[name].concat(value) : value;
-    return state as Partial<SpeakerState> as SpeakerState;
+    return Object.assign({}, ...this.#running.map(({ part }) => part.report?.(this.view)));
+  }
+
+  state(): SpeakerState {
+    return { ...this.summary(), ...listsIn(this.tables) };
   }
 
   *#turn(event: SpeakerEvent, now: SteadyMs): Yields {
     for (const each of this.#running) if (each.part.handles?.[event.type]) yield* each.handle(event);
     if (!decidingEvents.has(event.type)) return;
     this.#publish();
-    for (let pass = 0, isDone = false; pass < passesMax && !isDone; pass++) {
+    for (let pass = 0, isDone = false; !isDone; pass++) {
+      assert(pass < passesMax, "the parts stop changing each other's results");
       isDone = true;
       for (const each of this.#running) {
         if (each.dueAt(pass === 0) > now) continue;

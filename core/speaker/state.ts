@@ -1,33 +1,42 @@
 /** What the cluster, the data plane and the BGP sessions have told this speaker. Only {@link applyEvent} changes it. */
+
+import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { Config } from "#core/config/mod.ts";
-import type { LocalPod, NodeView, ReadyPods, ServiceView } from "#core/ipam/mod.ts";
+import type { EndpointView, LocalPod, NodeView, ReadyPods, ServiceView } from "#core/ipam/mod.ts";
 import type { NextHop } from "#core/kernel/mod.ts";
+import { neverSame, Table } from "#core/table/mod.ts";
 import type { InterfaceState, SelfCheckFault } from "./data_plane.ts";
 import type { BgpView, SpeakerEvent } from "./events.ts";
 
-/** Too large to copy for each change, so readers follow its revision. */
-export class RevisedMap<Key, Value> extends Map<Key, Value> {
-  revision = 0;
+/** What three watches say about a Service, in any order. */
+export interface KnownService {
+  readonly view: ServiceView | undefined;
+  readonly endpoints: readonly EndpointView[];
+  /** Its last announcer, from the ServiceL2Status. */
+  readonly incumbent: string | undefined;
+}
 
-  /** Undefined deletes the entry. */
-  put(key: Key, value: Value | undefined): void {
-    if (value === this.get(key)) return;
-    if (value === undefined) this.delete(key);
-    else this.set(key, value);
-    this.revision++;
-  }
+export const unknownService: KnownService = { view: undefined, endpoints: [], incumbent: undefined };
+
+export function updateService(
+  services: Table<KnownService>,
+  key: string,
+  change: Partial<KnownService>,
+): void {
+  const row = { ...(services.get(key) ?? unknownService), ...change };
+  services.put(key, row.view || row.endpoints.length > 0 || row.incumbent !== undefined ? row : undefined);
 }
 
 export class KnownState {
   config: Config | undefined;
-  readonly nodes = new RevisedMap<string, NodeView>();
+  readonly nodes = new Table<NodeView>();
   /** Also those of other load balancers. */
-  readonly services = new RevisedMap<string, ServiceView>();
+  readonly services = new Table<KnownService>(neverSame);
   /** The `clusterIpBlocks` of the Services that are not kept. */
-  readonly otherBlocks = new RevisedMap<string, true>();
+  readonly otherBlocks = new Table<true>();
   /** By Service, with NET_ADMIN: its ready Pods, and all its Pods on this node. */
-  readonly readyPods = new RevisedMap<string, readonly ReadyPods[]>();
-  readonly localPods = new RevisedMap<string, readonly LocalPod[]>();
+  readonly readyPods = new Table<readonly ReadyPods[]>();
+  readonly localPods = new Table<readonly LocalPod[]>();
   /** All that are not excluded by name; undefined until they are listed. */
   interfaces: readonly InterfaceState[] | undefined;
   faults: readonly SelfCheckFault[] = [];
@@ -48,16 +57,26 @@ export function clusterIpBlocksOf({
   otherBlocks,
 }: Pick<KnownState, "services" | "otherBlocks">): string[] {
   return [
-    ...new Set(services.values().flatMap(({ clusterIpBlocks = [] }) => clusterIpBlocks)).union(otherBlocks),
+    ...new Set(services.values().flatMap(({ view }) => view?.clusterIpBlocks ?? [])).union(otherBlocks),
   ];
 }
 
-export function applyEvent(state: KnownState, event: SpeakerEvent): void {
+export function applyEvent(
+  state: KnownState & { readonly nodeFacts: readonly NodeFacts[] },
+  event: SpeakerEvent,
+): void {
   if (event.type === "config") state.config = event.config;
   else if (event.type === "node") state.nodes.put(event.name, event.view);
-  else if (event.type === "service") state.services.put(event.service, event.view);
-  else if (event.type === "cluster-ip-block") state.otherBlocks.put(event.block, true);
+  else if (event.type === "service") updateService(state.services, event.service, { view: event.view });
+  else if (event.type === "incumbent") {
+    // The status objects of a speaker are deleted with its Pod, perhaps before its stand-in has written its own.
+    const last = state.services.get(event.service)?.incumbent;
+    if (event.node === last) return;
+    if (event.node !== undefined || !state.nodeFacts.some(({ name, standIn }) => standIn && name === last))
+      updateService(state.services, event.service, { incumbent: event.node });
+  } else if (event.type === "cluster-ip-block") state.otherBlocks.put(event.block, true);
   else if (event.type === "endpoints") {
+    updateService(state.services, event.service, { endpoints: event.endpoints });
     state.readyPods.put(event.service, event.pods?.length ? event.pods : undefined);
     state.localPods.put(event.service, event.local?.length ? event.local : undefined);
   } else if (event.type === "interfaces") state.interfaces = event.interfaces;

@@ -14,6 +14,11 @@ let changeCount = 0;
 /** Whose reads are being noted. */
 let reading: { readonly reader: Reader; readonly key: string } | undefined;
 
+/** For a table whose rows stand for more than they hold, so that each `put` is a change. */
+export function neverSame(): boolean {
+  return false;
+}
+
 export type Rows<Row> = Omit<Table<Row>, "put" | "touch" | "replace">;
 
 export class Table<Row> {
@@ -31,7 +36,7 @@ export class Table<Row> {
   /** Undefined deletes the row. True if that was a change. */
   put(key: string, row: Row | undefined): boolean {
     const before = this.rows.get(key);
-    const isSame = before === row || (before !== undefined && row !== undefined && this.isSame(before, row));
+    const isSame = before === undefined || row === undefined ? before === row : this.isSame(before, row);
     if (row === undefined) this.rows.delete(key);
     else if (!isSame || this.isSame !== isEqual) this.rows.set(key, row);
     if (!isSame) this.touch(key);
@@ -217,11 +222,11 @@ export class Reader {
   }
 }
 
-function untracked(read: () => void): void {
+export function untracked<Result>(read: () => Result): Result {
   const outer = reading;
   reading = undefined;
   try {
-    read();
+    return read();
   } finally {
     reading = outer;
   }

@@ -1,6 +1,6 @@
 import { Hono } from "hono";
 import * as v from "valibot";
-import type { SpeakerState } from "#core/cluster/mod.ts";
+import type { ReportTables, SpeakerState } from "#core/cluster/mod.ts";
 import { formatAddress, parseAddress } from "#core/net/mod.ts";
 import { checkBearer, refuseJson } from "../access/bearer_guard.ts";
 import { TokenCheck } from "../access/token_check.ts";
@@ -14,6 +14,8 @@ export interface SpeakerServerOptions {
   version(): number;
   /** Called only for a response that holds the state. */
   state(): SpeakerState;
+  /** They have the long lists of the state. Without them every answer is the whole state. */
+  readonly tables?: ReportTables;
   /** Resolves when the version is above `after`, after `timeoutMs`, or when the client disconnects. */
   waitForChange(after: number, timeoutMs: number, signal: AbortSignal): Promise<void>;
   waitingFor?: Readiness;
@@ -46,7 +48,7 @@ const query = v.object({
 export function createSpeakerServer(options: SpeakerServerOptions): Hono {
   const app = new Hono();
   const tokens = new TokenCheck(options.auth);
-  const snapshots = new StateSnapshots();
+  const snapshots = options.tables && new StateSnapshots(options.tables);
   app.route("/", createHealth(options.waitingFor ?? (() => [])));
   app.get("/metrics", serveMetrics(options.metrics));
   app.get("/egress/:pod", (c) => {
@@ -77,8 +79,7 @@ export function createSpeakerServer(options: SpeakerServerOptions): Hono {
     c.header("Cache-Control", "no-store");
     // The state of a node with thousands of routes is large, so an unchanged one is not sent again.
     if (c.req.header("If-None-Match") === `"${options.version()}"`) return c.body(null, 304);
-    const base = c.req.header(baseHeader);
-    return c.json(base === undefined ? options.state() : snapshots.answer(options.state(), base));
+    return c.json(snapshots?.answer(options.state(), c.req.header(baseHeader)) ?? options.state());
   });
   const { probe } = options;
   if (probe) {

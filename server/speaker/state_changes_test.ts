@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import type { SpeakerState } from "#core/cluster/mod.ts";
+import { reportLists, rowKeys, type SpeakerState } from "#core/cluster/mod.ts";
+import { Table } from "#core/table/mod.ts";
 import { parseSpeakerState } from "../speaker_state.ts";
 import { type ReceivedState, receiveState, StateSnapshots } from "./state_changes.ts";
 
@@ -37,7 +38,20 @@ function stateOf(times: readonly (number | null)[]): SpeakerState {
   };
 }
 
-function read(speaker: StateSnapshots, state: SpeakerState, before?: ReceivedState): ReceivedState {
+/** Its tables get the rows of each state. */
+function newSpeaker() {
+  const tables = reportLists.filter((list) => list !== "proofs").map((list) => [list, new Table()]);
+  const snapshots = new StateSnapshots(tables);
+  return {
+    answer(state: SpeakerState, base: string) {
+      for (const [list, table] of tables)
+        table.replace(new Map(state[list].map((row) => [rowKeys[list](row), row])));
+      return snapshots.answer(state, base);
+    },
+  };
+}
+
+function read(speaker, state: SpeakerState, before?: ReceivedState): ReceivedState {
   const json: unknown = JSON.parse(JSON.stringify(speaker.answer(state, before?.snapshot ?? "none")));
   return receiveState(json, parseSpeakerState(json), before);
 }
@@ -59,10 +73,10 @@ test("each of six readers has the speaker's state, also after lost answers and r
   });
   fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 30 }), (steps) => {
-      let speaker = new StateSnapshots();
+      let speaker = newSpeaker();
       const readers: ReceivedState[] = [];
       for (const { times, reader, fault } of steps) {
-        if (fault === "restart") speaker = new StateSnapshots();
+        if (fault === "restart") speaker = newSpeaker();
         const received = read(speaker, stateOf(times), readers[reader]);
         expect(unordered(received.state)).toEqual(unordered(stateOf(times)));
         if (fault !== "lost") readers[reader] = received;
@@ -73,14 +87,14 @@ test("each of six readers has the speaker's state, also after lost answers and r
 });
 
 test("one change among 200 addresses sends one row of each list", () => {
-  const speaker = new StateSnapshots();
+  const speaker = newSpeaker();
   const times = new Array<number>(200).fill(1);
   const { snapshot = "" } = read(speaker, stateOf(times));
   expect(speaker.answer(stateOf(times.with(0, 2)), snapshot)).toMatchObject(stateOf([2]));
 });
 
 test("the whole state of an older speaker replaces what the reader has", () => {
-  const before = read(new StateSnapshots(), stateOf([1, 1]));
+  const before = read(newSpeaker(), stateOf([1, 1]));
   expect(receiveState(stateOf([2]), stateOf([2]), before)).toEqual({
     state: stateOf([2]),
     snapshot: undefined,

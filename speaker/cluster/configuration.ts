@@ -72,6 +72,7 @@ export class SpeakerConfiguration {
     metrics.configStale.set(issues.length > 0 ? 1 : 0);
     if (issues.length > 0) metrics.updateErrors.inc();
     if (isNews) {
+      this.connection.version.bump();
       for (const issue of issues) log.warn("configuration object rejected", { ...issue });
       if (issues.length === 0) log.info("every configuration object is in force");
     }

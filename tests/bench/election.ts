@@ -6,7 +6,7 @@
 import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { Config } from "#core/config/mod.ts";
 import { ElectionGroup, Electorate, planSpread } from "#core/l2/election/mod.ts";
-import { Announcements } from "#core/speaker/mod.ts";
+import { LoneAnnouncements } from "#core/speaker/testing/mod.ts";
 import { momentOf } from "#core/time/testing/mod.ts";
 import { nthAddress, pool, view } from "./examples.ts";
 import { costOf, heapBytes, table } from "./measure.ts";
@@ -82,7 +82,7 @@ function measure(count: number): number[] {
       return { name, labels: {}, networkUnavailable: false, hasSpeaker: name !== dead };
     });
   const before = heapBytes();
-  const announcements = new Announcements({ node: "node1", ignoreExcludeLabel: false });
+  const announcements = new LoneAnnouncements({ node: "node1", ignoreExcludeLabel: false });
   announcements.setConfig(config);
   announcements.setNodes(nodes());
   for (let index = 0; index < services; index++) {

@@ -4,7 +4,7 @@ import type { NodeFacts } from "#core/cluster/mod.ts";
 import { parseConfig } from "#core/config/mod.ts";
 import { annotated, none, pools } from "#core/config/testing/fixtures.ts";
 import { asks, view } from "#core/ipam/testing/services.ts";
-import { Announcements } from "#core/speaker/mod.ts";
+import { LoneAnnouncements } from "#core/speaker/testing/mod.ts";
 import { momentOf } from "#core/time/testing/mod.ts";
 import { ElectionGroup, Electorate, elect } from "./mod.ts";
 
@@ -22,7 +22,7 @@ function cluster(nodeCount: number, ingress: string[], policy: Record<string, st
   const service = view("web", { ingress, ...asks({ addresses, "ip-allocated-from-pool": "v4" }) });
   const speakers = Array.from({ length: nodeCount }, (_, index) => {
     const name = `node${index}`;
-    const election = new Announcements({ node: name, ignoreExcludeLabel: false });
+    const election = new LoneAnnouncements({ node: name, ignoreExcludeLabel: false });
     election.setConfig(config);
     election.setService("default/web", service);
     election.setEndpoints("default/web", endpoints);

@@ -95,7 +95,6 @@ export class AcceptedRoutesPart implements Part {
           { do: "report-routes-refused", peer, why },
         ];
     this.#states = states;
-    yield { do: "publish" };
   }
 }
 

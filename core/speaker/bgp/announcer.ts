@@ -1,6 +1,5 @@
 import { BgpRecords } from "#core/bgp/routes/mod.ts";
-import type { SpeakerState } from "#core/cluster/mod.ts";
-import { isDraining, peersOf } from "#core/cluster/mod.ts";
+import { isDraining, peersOf, type ReportTables } from "#core/cluster/mod.ts";
 import type { BgpPeer } from "#core/config/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { roundNodesMax } from "#core/traffic/mod.ts";
@@ -25,7 +24,7 @@ export class BgpAnnouncer implements Part {
     "routes-progressed": (event, view) => this.#progressed(event, view),
     "bgp-sessions": ({ sessions }) => {
       const isRouting = sessions.some(({ state }) => state === "Established") || undefined;
-      return [{ do: "set-facts", facts: { isRouting } }, { do: "publish" }];
+      return [{ do: "set-facts", facts: { isRouting } }];
     },
   };
 
@@ -33,12 +32,13 @@ export class BgpAnnouncer implements Part {
     return { routes: this.records, peers: this.#peers };
   }
 
-  report(): Partial<SpeakerState> {
-    const addresses = this.records.list();
-    const routes = addresses.flatMap(({ address: prefix, state, services, peers = [], since }) =>
-      state === "announced" ? { prefix, services: [...services], peers: [...peers], since } : [],
-    );
-    return { addresses, routes };
+  get tables(): ReportTables {
+    return this.records.tables;
+  }
+
+  /** The driver reports the sessions. */
+  news({ bgp }: View): unknown {
+    return [this.records.revision, bgp?.sessions];
   }
 
   nextDeadline(): SteadyMs {
@@ -58,7 +58,7 @@ export class BgpAnnouncer implements Part {
       yield { do: "set-peers", peers: this.#peers, isDraining: this.#isDraining };
     }
     if (changed("decision") && decision.routes.length > 0)
-      yield* [{ do: "change-routes", changes: decision.routes }, { do: "publish" }];
+      yield { do: "change-routes", changes: decision.routes };
   }
 
   *#progressed({ services }: EventOf<"routes-progressed">, { now, phase }: View): Yields {
@@ -76,6 +76,5 @@ export class BgpAnnouncer implements Part {
         yield { do: "report-assigned", service, protocol: "bgp" };
       }
     }
-    yield { do: "publish" };
   }
 }

@@ -45,7 +45,7 @@ export class BfdPeers implements Part {
       if (previous && clientState(previous) === state) continue;
       const why = state === "up" ? undefined : (status.diagnostic ?? status.remoteDiagnostic);
       const fields = { peer: peers.join(", "), address: peerText(settings), state: status.state, why };
-      yield* [log("info", "BFD session", fields), stateForBgp(settings, state), { do: "publish" }];
+      yield* [log("info", "BFD session", fields), stateForBgp(settings, state)];
     }
   }
 
@@ -76,7 +76,7 @@ export class BfdPeers implements Part {
     }
     const sessions = wanted.map(({ settings }) => settings);
     if (JSON.stringify(sessions) !== JSON.stringify(previous.map(({ settings }) => settings)))
-      yield* [{ do: "set-bfd-sessions", sessions }, { do: "publish" }];
+      yield { do: "set-bfd-sessions", sessions };
   }
 }
 

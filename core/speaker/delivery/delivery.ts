@@ -2,6 +2,9 @@ import {
   type AddressProof,
   failureChange,
   type NodeFacts,
+  newsInProof,
+  type ReportTables,
+  rowKeys,
   type SpeakerState,
   unroutedAddress,
 } from "#core/cluster/mod.ts";
@@ -18,13 +21,14 @@ import {
 import { isEqual } from "#core/equal/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import { Cell, Reader, Table } from "#core/table/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import { log } from "../events.ts";
 import type { Handlers, Part, Results, View, Yields } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
 import { checkingNodes, whyUncheckable } from "./check_paths.ts";
 import { listsOf, proofOf } from "./proofs.ts";
-import { routersOf } from "./router_paths.ts";
+import { type Router, routersOf } from "./router_paths.ts";
 import { DeliverySample, sampleMax } from "./sample.ts";
 import { planOf, type RowSources, wantedRows } from "./wanted_rows.ts";
 
@@ -44,12 +48,24 @@ export class Delivery implements Part {
   delaysStartMs: number | undefined;
   readonly #isOn: boolean;
   readonly #clusterIps: readonly string[];
-  readonly #proofs = new Map<string, readonly AddressProof[]>();
+  readonly #proofs = new Table<readonly AddressProof[]>((a, b) =>
+    isEqual(a.map(newsInProof), b.map(newsInProof)),
+  );
+  /** The same as rows of the report, where a new time is a change. */
+  readonly #proofRows = new Table<AddressProof>();
+  readonly tables: ReportTables;
   /** By Service: the last value of `metallb.io/probe`. */
   readonly #requests = new Map<string, string>();
-  /** The Services whose rows may be others now. */
-  readonly #outdated = new Set<string>();
-  #sources: RowSources = { sample: new DeliverySample(), routers: [], failing: new Set(), nodes: undefined };
+  /** Finds the Services whose rows may be others now. */
+  #wanted: Reader | undefined;
+  readonly #sources: RowSources = {
+    sample: new DeliverySample(),
+    routers: new Cell<readonly Router[]>([], Object.is),
+    routingBefore: new Cell<readonly NodeFacts[] | undefined>(undefined),
+    failing: new Table(),
+    nodes: undefined,
+  };
+  #lists = listsOf([], () => undefined);
   #nodeFacts: readonly NodeFacts[] = [];
   #standInChecks: Results["standInChecks"] = [];
   #answeredChecks = 0;
@@ -63,34 +79,37 @@ export class Delivery implements Part {
   constructor(private readonly settings: SpeakerSettings) {
     this.table = new CheckTable(settings.cpuLimitMillicores);
     this.#isOn = settings.hasDataPlane && settings.checksDelivery === true;
+    this.tables = this.#isOn ? [["proofs", this.#proofRows]] : [];
     this.#clusterIps = clusterIpServices(settings.namespace);
   }
 
   readonly handles: Handlers = {
     tried: ({ id, tallies }, { now }) => this.table.result(id, tallies, now.steadyMs),
-    "routes-progressed": ({ services }) => this.#outdate(services.keys()),
   };
 
   results(): Partial<Results> {
     return { standInChecks: this.#standInChecks, answeredChecks: this.#answeredChecks };
   }
 
-  report({ announcements, nodeFacts }: View): Partial<SpeakerState> {
+  report({ nodeFacts }: View): Partial<SpeakerState> {
     const { failure } = this.failures.node;
     const lists = {
       failingNodes: nodeFacts.flatMap(({ name, hasSpeaker, facts }) =>
         name !== this.settings.nodeName && hasSpeaker && facts?.failsCheck ? name : [],
       ),
       failedServices: this.failures.reported.map(({ serviceAddress: _, ...shown }) => shown),
-      ...listsOf([...this.table.rows], (service) => announcements.announced(service)?.pool),
+      ...this.#lists,
     };
     const isEmpty = !failure && Object.values(lists).every(({ length }) => length === 0);
     return {
       delivery: isEmpty
         ? undefined
         : { failure: failure && { why: this.#why(failure), since: this.#failingSince }, ...lists },
-      proofs: this.#isOn ? [...this.#proofs.values()].flat() : undefined,
     };
+  }
+
+  news(): unknown {
+    return this.#proofs.revision;
   }
 
   nextDeadline(): SteadyMs {
@@ -108,10 +127,19 @@ export class Delivery implements Part {
       const requests = table.tick(now, (row) => planOf(row, this.#sources, view));
       if (requests.length > 0) yield { do: "send-tries", requests };
     }
-    const areProofsNew = [...table.tried].filter((service) => this.#prove(service, view)).length > 0;
+    for (const service of table.tried) this.#prove(service, view);
+    if (table.tried.size > 0) {
+      // A router drops a pool only if none of its addresses passes.
+      const isAnyDropped = table.notable
+        .values()
+        .some(({ path, state }) => path === "router" && state === "down");
+      this.#lists = listsOf(
+        [...(isAnyDropped ? table.rows : table.notable)],
+        (service) => view.announcements.announced(service)?.pool,
+      );
+    }
     table.tried.clear();
     if (table.revision !== this.#judged || this.#judgeAt <= now) yield* this.#judge(view);
-    else if (areProofsNew) yield { do: "publish" };
     this.delaysStartMs = view.phase === "checking" && this.#isChecking() ? firstCheckMaxMs : undefined;
   }
 
@@ -127,15 +155,17 @@ export class Delivery implements Part {
     const { announcements, changed } = view;
     const now = view.now.steadyMs;
     const areNodesNew = changed("nodeFacts", "config", "interfaces");
-    const services = changed("decision") ? view.decision.services : [];
+    const services = changed("decision") ? view.decision.services : new Set<string>();
     let isSampleOld = areNodesNew;
     if (areNodesNew) this.#followNodes(view);
-    if (changed("layer2Statuses")) this.#outdate(view.layer2Statuses.services);
-    if (changed("bgp")) {
-      const routers = routersOf(view, this.#sources.routers);
-      if (routers !== this.#sources.routers) this.#outdate(this.#proofs.keys());
-      this.#sources = { ...this.#sources, routers };
-    }
+    this.#wanted ??= new Reader(announcements.decided, () =>
+      this.table.rows.values().map(({ service }) => service),
+    );
+    // Their tables say which rows are affected. Asking makes this part decide after their changes.
+    changed("layer2", "routes");
+    const { routers, failing } = this.#sources;
+    if (changed("bgp")) routers.set(routersOf(view, routers.get()));
+    if (areNodesNew || services.size > 0) failing.replace(failingByService(view));
     for (const service of services) {
       const rows = this.table.of(service);
       if (
@@ -145,7 +175,6 @@ export class Delivery implements Part {
         continue;
       isSampleOld = true;
       this.table.hurry(service, "changed", now);
-      this.#outdated.add(service);
       // Other nodes know failures by address. Another Service may get this one, or begin to share it, at once.
       if (rows.some(({ hold }) => hold?.failure)) this.#setRows(service, view);
       if (this.failures.services.length > 0) this.#judgeAt = now;
@@ -158,12 +187,9 @@ export class Delivery implements Part {
     const { nodeFacts, announcements, now } = view;
     const before = this.#sources.nodes;
     const nodes = checkingNodes(view);
-    const failing = new Set(nodeFacts.flatMap(({ failingAddresses = [] }) => [...failingAddresses]));
     const doubted = failureChange(this.#nodeFacts, nodeFacts).flatMap((each) => [
       ...announcements.holdersOf(each),
     ]);
-    this.#outdate(doubted);
-    if (!isEqual(before?.routingBefore, nodes?.routingBefore)) this.#outdate(this.#proofs.keys());
     // A node that is back may have the Pods of a Service that is down.
     const isNodeBack = (nodes?.all.length ?? 0) > (before?.all.length ?? 0);
     for (const { service, state, last, unknowns } of this.table.rows)
@@ -173,16 +199,13 @@ export class Delivery implements Part {
     const others = nodes?.all ?? [];
     const index = others.filter(({ name }) => name < this.settings.nodeName).length;
     this.table.place = { index, count: others.length + 1 };
-    this.#sources = { ...this.#sources, nodes, failing };
+    this.#sources.nodes = nodes;
+    this.#sources.routingBefore.set(nodes?.routingBefore);
     this.#nodeFacts = nodeFacts;
   }
 
-  #outdate(services: Iterable<string>): void {
-    for (const service of services) this.#outdated.add(service);
-  }
-
   #updateAt(): SteadyMs {
-    return Math.max(this.#updatedAt + update.gapMs, this.#outdated.size > 0 ? -Infinity : this.#sampleAt);
+    return Math.max(this.#updatedAt + update.gapMs, this.#wanted?.stale().size ? -Infinity : this.#sampleAt);
   }
 
   #update(view: View): void {
@@ -192,7 +215,7 @@ export class Delivery implements Part {
     if (this.#sampleAt <= now) {
       const before = sample.tenants;
       sample.choose(view, (service) => this.table.of(service)[0]?.state === "unproven");
-      const standby = [...this.table.rows].flatMap(({ service, role }) =>
+      const standby = [...this.table.notable].flatMap(({ service, role }) =>
         role === "standby" ? service : [],
       );
       for (const service of new Set([
@@ -205,16 +228,17 @@ export class Delivery implements Part {
       this.#sampledAt = now;
       this.#sampleAt = view.announcements.serviceCount > sampleMax ? now + sampleGapMs.atRest : Infinity;
     }
-    for (const service of this.#outdated.values().take(update.servicesMax)) this.#setRows(service, view);
+    for (const service of this.#wanted?.stale().values().take(update.servicesMax) ?? [])
+      this.#setRows(service, view);
   }
 
   #setRows(service: string, view: View): void {
     const { table } = this;
-    const wanted = wantedRows(service, table.of(service), this.#sources, view);
+    const wanted =
+      this.#wanted?.read(service, () => wantedRows(service, table.of(service), this.#sources, view)) ?? [];
     // Without the check, only a stand-in needs rows.
     table.set(service, this.#isOn ? wanted : wanted.filter(({ tenant }) => tenant), view.now.steadyMs);
     table.tried.add(service);
-    this.#outdated.delete(service);
     const request = serviceAnnotations.probe
       .text(view.announcements.known(service).view ?? {})
       ?.slice(0, requestLengthMax);
@@ -223,8 +247,7 @@ export class Delivery implements Part {
     else this.#requests.delete(service);
   }
 
-  /** True if a verdict has changed. A new time, or the first answer by ARP, reaches readers with the next change. */
-  #prove(service: string, { now }: View): boolean {
+  #prove(service: string, { now }: View): void {
     const earlier = this.#proofs.get(service) ?? [];
     const { facts } = this.#sources.nodes?.own ?? {};
     const rows = this.table.of(service).filter(({ role }) => role !== "cluster-ip");
@@ -244,10 +267,12 @@ export class Delivery implements Part {
       const before = earlier.find((each) => each.address === address);
       return proofOf(own, { before, isOnLink, request: this.#requests.get(service), now }) ?? [];
     });
-    if (announced.size > 0) this.#proofs.set(service, proofs);
-    else this.#proofs.delete(service);
-    const timeless = (proof: AddressProof): AddressProof => ({ ...proof, at: 0, isResolved: true });
-    return !isEqual(proofs.map(timeless), earlier.map(timeless));
+    this.#proofs.put(service, proofs.length > 0 ? proofs : undefined);
+    for (const proof of [...earlier, ...proofs])
+      this.#proofRows.put(
+        rowKeys.proofs(proof),
+        proofs.find(({ address }) => address === proof.address),
+      );
   }
 
   *#judge(view: View): Yields {
@@ -258,13 +283,12 @@ export class Delivery implements Part {
       ({ failsCheck: failures.node.failure && true, failingAddresses: failures.addresses }) as const;
     const before = factsOf();
     const known = new Set(failures.services.map(({ service }) => service));
-    failures.update(table.rows, sharersOf, now.steadyMs);
+    failures.update(table.notable, sharersOf, now.steadyMs);
     const { failure } = failures.node;
     this.#judged = table.revision;
     this.#judgeAt = failure || failures.services.length > 0 ? now.steadyMs + checkIntervalMs : Infinity;
     this.#standInChecks = failure ? [] : this.#answeringSample(view);
     if (!isEqual(factsOf(), before)) yield { do: "set-facts", facts: factsOf() };
-    yield { do: "publish" };
     for (const each of failure ? [] : failures.services) {
       if (known.has(each.service)) continue;
       known.add(each.service);
@@ -303,6 +327,14 @@ export class Delivery implements Part {
       return reason("delivery.deaf", { nodes: this.settings.nodeName, address, reference });
     return reason("delivery.failed", { node: this.settings.nodeName, service, address, port, by, reference });
   }
+}
+
+function failingByService({ nodeFacts, announcements }: View): Map<string, string[]> {
+  const failing = new Map<string, string[]>();
+  for (const { failingAddresses = [] } of nodeFacts)
+    for (const address of failingAddresses)
+      for (const service of announcements.holdersOf(address)) failing.getOrInsert(service, []).push(address);
+  return failing;
 }
 
 function* reportOf(message: string, failure: DeliveryFailure, why: Reason): Yields {

@@ -30,7 +30,7 @@ export class StandIns implements Part {
     )
       yield { do: "end-stand-in" };
     const isUrgent = view.changed("watchers", "standInChecks") || areNodesNew;
-    const isNews = view.changed("layer2Statuses", "announcements") || isUrgent;
+    const isNews = view.changed("layer2", "announcements") || isUrgent;
     const gapMs = Math.max(
       choiceGapMs.least,
       isUrgent ? 0 : view.announcements.serviceCount * choiceGapMs.perService,

@@ -1,4 +1,6 @@
 /** Which rows this node has for a Service, and how each is tried. */
+
+import type { NodeFacts } from "#core/cluster/mod.ts";
 import {
   type CheckPlan,
   type CheckRow,
@@ -7,6 +9,7 @@ import {
   type WantedRow,
 } from "#core/delivery/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
+import type { Cell, Table } from "#core/table/mod.ts";
 import type { View } from "../part.ts";
 import { type CheckingNodes, checkOf, linkCheckOf, whyUncheckable } from "./check_paths.ts";
 import { type Router, routerTarget } from "./router_paths.ts";
@@ -14,10 +17,11 @@ import type { DeliverySample } from "./sample.ts";
 
 export interface RowSources {
   readonly sample: DeliverySample;
-  readonly routers: readonly Router[];
-  /** The addresses that fail on some node. */
-  readonly failing: ReadonlySet<string>;
-  readonly nodes: CheckingNodes | undefined;
+  readonly routers: Cell<readonly Router[]>;
+  readonly routingBefore: Cell<readonly NodeFacts[] | undefined>;
+  /** By Service: each of its addresses that fails, once for each such node. */
+  readonly failing: Table<readonly string[]>;
+  nodes: CheckingNodes | undefined;
 }
 
 export function wantedRows(
@@ -27,7 +31,7 @@ export function wantedRows(
   view: View,
 ): WantedRow[] {
   const { announcements, layer2, routes, settings, now } = view;
-  const { sample, routers, failing, nodes } = sources;
+  const { sample, routers, failing, routingBefore } = sources;
   if (clusterIpServices(settings.namespace).includes(service))
     return (announcements.known(service).view?.clusterIPs ?? [])
       .filter((text) => parseAddress(text) && sample.families.has(text.includes(":")))
@@ -35,7 +39,10 @@ export function wantedRows(
   const addresses = announcements.addressesOf(service);
   const isRouted = routes.isAnnounced(service);
   const routing = () =>
-    nodes?.routingBefore.values().filter((node) => announcements.isRoutedBy(service, node));
+    routingBefore
+      .get()
+      ?.values()
+      .filter((node) => announcements.isRoutedBy(service, node));
   const isLeading =
     isRouted &&
     routing()
@@ -44,7 +51,7 @@ export function wantedRows(
   return addresses.flatMap((address): WantedRow[] => {
     const isIpv6 = address.includes(":");
     const isFirst = address === addresses.find((each) => each.includes(":") === isIpv6);
-    const record = layer2.get(address);
+    const record = layer2.ofService(service).find((each) => each.address === address);
     const isAnswered = record?.state === "announced" && !record.standIn;
     const role = isAnswered || isLeading ? "leading" : isRouted ? "following" : "standby";
     const own = {
@@ -56,14 +63,17 @@ export function wantedRows(
     const hasFailed = (path: WantedRow["path"]): boolean =>
       present.some((row) => row.address === address && row.path === path && row.hold?.isRecent(now.steadyMs));
     // An address that leaves another node may come to this one.
-    const mayCome = (failing.has(address) || hasFailed("node")) && announcements.isCandidate(service);
+    const mayCome =
+      (failing.get(service)?.includes(address) || hasFailed("node")) && announcements.isCandidate(service);
     const link = {
       address,
       path: "link",
       role: isAnswered ? "leading" : "standby",
       tenant: undefined,
     } as const;
-    const peers = routers.filter(({ peer, mac }) => isRouted && mac && routes.isSent(service, peer, isIpv6));
+    const peers = (isRouted ? routers.get() : []).filter(
+      ({ peer, mac }) => mac && routes.isSent(service, peer, isIpv6),
+    );
     return [
       ...(role !== "standby" || own.tenant || mayCome ? [own] : []),
       ...(isAnswered || hasFailed("link") ? [link] : []),
@@ -81,7 +91,7 @@ export function planOf(row: CheckRow, { nodes, routers }: RowSources, speaker: V
   if (row.path === "link" && why !== "off") return linkCheckOf(row.address, nodes, isUsed) ?? "no-sender";
   const check = why ?? checkOf({ view, endpoints }, row.address, nodes) ?? "no-sender";
   if (row.path === "node" || typeof check === "string") return check;
-  const router = routers.find(({ peer }) => peer === row.peer);
+  const router = routers.get().find(({ peer }) => peer === row.peer);
   const toNode = router && routerTarget(router, row.address, nodes, speaker.settings.memberlistPort);
   const [asker] = check.askers;
   return toNode && asker ? { toNode, asker } : "no-sender";

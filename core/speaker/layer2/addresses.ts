@@ -1,8 +1,6 @@
-import type { AddressRecord, SpeakerState } from "#core/cluster/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import type { Layer2Entry } from "#core/l2/election/mod.ts";
 import type { Moment, SteadyMs } from "#core/time/mod.ts";
-import type { AddressCounters, OwnedAddress } from "../data_plane.ts";
 
 /** All that a speaker knows about one address at layer 2. */
 export interface KnownAddress {
@@ -16,16 +14,7 @@ export interface KnownAddress {
   /** Since when it has no announcer, epoch ms, and the last one. */
   lost: { readonly from?: string; readonly at: Moment } | undefined;
   /** Set while this node announces it, should do so, or recently did. */
-  local: LocalAddress | undefined;
-}
-
-export interface LocalAddress {
-  readonly record: Layer2Address;
-  counters: AddressCounters | undefined;
-  /** Made from the record when they are first read, so that an address that did not change keeps its objects. */
-  order: OwnedAddress | undefined;
-  row: AddressRecord | undefined;
-  announcement: SpeakerState["announcements"][number] | undefined;
+  record: Layer2Address | undefined;
 }
 
 /** The record of each address of the cluster's Services. */
@@ -46,7 +35,7 @@ export class KnownAddresses {
         wasAnnounced: false,
         givenUpAtMs: undefined,
         lost: undefined,
-        local: undefined,
+        record: undefined,
       };
       this.#known.set(address, known);
     }
@@ -59,6 +48,6 @@ export class KnownAddresses {
 
   /** Drops the record if the address concerns neither a Service nor this node. */
   prune(known: KnownAddress): void {
-    if (!known.entry && !known.wasAnnounced && !known.local) this.#known.delete(known.address);
+    if (!known.entry && !known.wasAnnounced && !known.record) this.#known.delete(known.address);
   }
 }

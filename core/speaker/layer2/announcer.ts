@@ -1,4 +1,4 @@
-import type { AddressChange, SpeakerState } from "#core/cluster/mod.ts";
+import type { AddressChange, ReportTables, SpeakerState } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
 import {
   electionEvent,
@@ -41,8 +41,8 @@ export class Layer2Announcer implements Part {
   readonly #absentNodes = new Set<string>();
   /** The last orders. */
   #orders: OwnedAddress[] = [];
-  #statuses: Results["layer2Statuses"] = { revision: 0, services: new Set() };
-  #written = new Set<string>();
+  /** Changes that went to the history. */
+  #recorded = 0;
   /** Handovers end one by one, even thousands at once; the data plane gets one order for all of them. */
   #areOrdersChanged = false;
   /** Services for which a `nodeAssigned` event was written. */
@@ -98,20 +98,23 @@ export class Layer2Announcer implements Part {
   };
 
   results(): Partial<Results> {
-    return { layer2: this.records, layer2Statuses: this.#statuses };
+    return { layer2: this.records };
   }
 
   report(): Partial<SpeakerState> {
-    const { records } = this;
-    return {
-      addresses: records.list(),
-      announcements: records.announcements(),
-      conflicts: records.conflicts(),
-    };
+    return { conflicts: this.records.conflicts() };
+  }
+
+  get tables(): ReportTables {
+    return this.records.tables;
+  }
+
+  news(): unknown {
+    return [this.records.revision, this.#recorded];
   }
 
   nextDeadline(): SteadyMs {
-    const hasWork = this.#areOrdersChanged || this.#lostNodes.size + this.#written.size > 0;
+    const hasWork = this.#areOrdersChanged || this.#lostNodes.size > 0;
     return hasWork ? -Infinity : Math.min(this.records.nextDeadline(), this.#reassignAt);
   }
 
@@ -127,9 +130,6 @@ export class Layer2Announcer implements Part {
     yield* this.#backUp(changes);
     // After a partition both sides may have announced, so the remaining announcer sends its frames again.
     if (view.changed("reunions") && view.reunions > 0) yield* this.#announceAgain();
-    if (this.#written.size === 0) return;
-    this.#statuses = { revision: this.#statuses.revision + 1, services: this.#written };
-    this.#written = new Set();
   }
 
   *#decided(changes: readonly Layer2Change[], view: View): Yields {
@@ -197,7 +197,6 @@ export class Layer2Announcer implements Part {
 
   /** Updates the ServiceL2Status and writes MetalLB's event. */
   *#writeStatus(service: string, view: View): Yields {
-    this.#written.add(service);
     const addresses = this.records.ofService(service);
     if (!addresses.some(({ state, standIn }) => state === "announced" && !standIn))
       for (const services of [this.#assigned, this.#displaced, this.#regained]) services.delete(service);
@@ -216,14 +215,14 @@ export class Layer2Announcer implements Part {
     const known = this.addresses.get(address);
     if (known && !after) known.lost = undefined;
     // Most addresses belong to other nodes.
-    if (!known || (!known.local && after?.winner !== this.#node && !after?.blocked && !after?.standIn))
+    if (!known || (!known.record && after?.winner !== this.#node && !after?.blocked && !after?.standIn))
       return [];
     const incumbentOf = (service: string) => view.announcements.incumbentOf(service);
     const event = electionEvent(change, {
       node: this.#node,
       now,
       isStarting: view.phase === "starting",
-      record: known.local?.record,
+      record: known.record,
       lost: known.lost,
       incumbentOf,
       member: (name) => view.members.get(name),
@@ -237,9 +236,9 @@ export class Layer2Announcer implements Part {
 
   #confirmation(event: EventOf<"taken" | "announced" | "released">): Layer2Event {
     if (event.type === "announced") return { type: "sent", on: event.interfaces, at: event.at };
-    const { entry, local } = this.addresses.get(event.address) ?? {};
+    const { entry, record } = this.addresses.get(event.address) ?? {};
     // The handover may have got another target while the event was under way; no second event would follow.
-    if (event.type === "released") return { type: "released", to: local?.record.to ?? event.to };
+    if (event.type === "released") return { type: "released", to: record?.to ?? event.to };
     const {
       services = [],
       interfaces: allowed = [],
@@ -282,11 +281,10 @@ export class Layer2Announcer implements Part {
       .every(({ node, state, isCapable }) => state !== "alive" || !isCapable || this.#node < node);
     for (const address of view.announcements.orphansOf(from)) {
       const known = this.addresses.get(address);
-      if (!known || known.lost || known.local) continue;
+      if (!known || known.lost || known.record) continue;
       known.lost = { from, at: momentAt(at, now) };
       if (!isFirst) continue;
       yield* this.#addToHistory({ kind: "lost", protocol: "layer2", at, address, from, why }, now);
-      yield { do: "publish" };
     }
   }
 
@@ -320,17 +318,17 @@ export class Layer2Announcer implements Part {
     }
     for (const change of changes) yield* this.#addToHistory(change, view.now);
     for (const service of services) yield* this.#writeStatus(service, view);
-    if (updates.length > 0) yield { do: "publish" };
   }
 
   *#addToHistory(change: AddressChange, now: Moment): Yields {
+    this.#recorded++;
     yield { do: "record-change", change };
     const { kind, address, why, from, tookMs = 0 } = change;
     if (kind === "conflict") return;
     const known = this.addresses.get(address);
     if (known) known.lost = kind === "lost" ? { from, at: momentAt(change.at, now) } : undefined;
     if (why.code !== "move.node-lost" || from === undefined) return;
-    yield { do: "report-takeover", services: known?.local?.record.services ?? [], address, from, tookMs };
+    yield { do: "report-takeover", services: known?.record?.services ?? [], address, from, tookMs };
   }
 }
 

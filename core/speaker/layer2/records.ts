@@ -1,10 +1,17 @@
-import type { AddressChange, AddressRecord, Conflict, SpeakerState } from "#core/cluster/mod.ts";
+import type {
+  AddressChange,
+  AddressRecord,
+  Conflict,
+  ReportTables,
+  SpeakerState,
+} from "#core/cluster/mod.ts";
 import type { Layer2Address, Layer2Event, NodeInterface } from "#core/l2/announcement/mod.ts";
 import { isAnswered, nextDeadline, shownConflict, transition } from "#core/l2/announcement/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
+import { DerivedTable, neverSame, type Rows, Table } from "#core/table/mod.ts";
 import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import type { AddressCounters, OwnedAddress } from "../data_plane.ts";
-import { type KnownAddress, KnownAddresses, type LocalAddress } from "./addresses.ts";
+import { type KnownAddress, KnownAddresses } from "./addresses.ts";
 
 type Announcement = SpeakerState["announcements"][number];
 
@@ -31,10 +38,26 @@ export class Layer2Records {
   readonly #node: string;
   readonly #isRecordOnly: boolean;
   readonly #addresses: KnownAddresses;
-  /** Those with {@link KnownAddress.local}, the newest last. */
-  readonly #local = new Set<KnownAddress>();
-  /** Their addresses by Service. */
-  readonly #byService = new Map<string, readonly string[]>();
+  /** By address, the newest last. */
+  readonly #records = new Table<Layer2Address>(Object.is);
+  readonly #counters = new Table<AddressCounters>(neverSame);
+  /** Their addresses by Service. A row also changes with the state of one of these. */
+  readonly #byService = new Table<readonly string[]>(neverSame);
+  readonly #rows = this.#derive(rowOf);
+  readonly #announcements = this.#derive((record) =>
+    announcementOf(record, this.#counters.get(record.address)),
+  );
+  readonly #orders = this.#derive(orderOf);
+  readonly #conflicts = this.#derive(({ conflicts }) =>
+    conflicts.length > 0 ? conflicts.map(shownConflict) : undefined,
+  );
+  readonly #moving = this.#derive((record) =>
+    record.takenFor !== undefined || record.state === "handing-over" ? record : undefined,
+  );
+  readonly tables: ReportTables = [
+    ["addresses", this.#rows],
+    ["announcements", this.#announcements],
+  ];
   /** At or before the earliest deadline; stored because it is read after each event. */
   #nextDeadline: SteadyMs = Infinity;
   #interfaces: readonly NodeInterface[] | undefined;
@@ -46,12 +69,16 @@ export class Layer2Records {
     this.#addresses = addresses;
   }
 
+  get revision(): number {
+    return this.#byService.revision;
+  }
+
   get(address: string): Layer2Address | undefined {
-    return this.#addresses.get(address)?.local?.record;
+    return this.#addresses.get(address)?.record;
   }
 
   values(): Layer2Address[] {
-    return this.#collect(({ record }) => record);
+    return [...this.#records.values()];
   }
 
   /** The Service's addresses that concern this node. */
@@ -116,13 +143,14 @@ export class Layer2Records {
   /** Stores counters that changed. */
   count(counters: readonly AddressCounters[]): void {
     for (const each of counters) {
-      const local = this.#addresses.get(each.address)?.local;
-      if (!local || local.record.state === "withdrawn") continue;
-      const { address } = local.record;
+      const { address, state } = this.get(each.address) ?? {};
+      if (address === undefined || state === "withdrawn") continue;
       // Replacing thousands of old objects each minute would cost a full garbage collection.
-      if (local.counters) Object.assign(local.counters, each, { address, gratuitousAt: each.gratuitousAt });
-      else local.counters = { ...each, address };
-      local.announcement = undefined;
+      const kept = Object.assign(this.#counters.get(address) ?? {}, each, {
+        address,
+        gratuitousAt: each.gratuitousAt,
+      });
+      this.#counters.put(address, kept);
     }
   }
 
@@ -143,81 +171,57 @@ export class Layer2Records {
 
   /** All addresses that the data plane should answer for. */
   orders(): OwnedAddress[] {
-    return this.#collect((local) => {
-      local.order ??= orderOf(local.record);
-      return local.order;
-    });
+    return [...this.#orders.values()];
   }
 
   /** Addresses that are being handed over, or were taken over before the election decided so. */
   moving(): Layer2Address[] {
-    return this.#collect(({ record }) =>
-      record.takenFor !== undefined || record.state === "handing-over" ? record : undefined,
-    );
+    return [...this.#moving.values()];
   }
 
   list(): AddressRecord[] {
-    return this.#collect((local) => {
-      local.row ??= rowOf(local.record);
-      return local.row;
-    });
+    return [...this.#rows.values()];
   }
 
   /** The addresses that are answered or probed for. */
   announcements(): Announcement[] {
-    return this.#collect((local) => {
-      local.announcement ??= announcementOf(local);
-      return local.announcement;
-    });
+    return [...this.#announcements.values()];
   }
 
   conflicts(): Conflict[] {
-    return this.#collect(({ record: { conflicts } }) =>
-      conflicts.length > 0 ? conflicts : undefined,
-    ).flatMap((conflicts) => conflicts.map(shownConflict));
+    return [...this.#conflicts.values()].flat();
   }
 
   counters(): AddressCounters[] {
-    return this.#collect(({ counters }) => counters);
+    return [...this.#counters.values()];
   }
 
-  #collect<Item>(itemOf: (local: LocalAddress) => Item | undefined): Item[] {
-    const items: Item[] = [];
-    for (const { local } of this.#local) {
-      const item = local && itemOf(local);
-      if (item !== undefined) items.push(item);
-    }
-    return items;
+  #derive<Row>(of: (record: Layer2Address) => Row | undefined): Rows<Row> {
+    return new DerivedTable(this.#records, (address) => of(this.get(address) as Layer2Address));
   }
 
   #recheck(isAffected: (record: Layer2Address) => boolean, now: Moment): Layer2Outcome {
-    const events = this.#collect(({ record }) =>
-      isAffected(record) ? ([record.address, { type: "recheck" }] as const) : undefined,
+    return this.apply(
+      this.values()
+        .filter(isAffected)
+        .map(({ address }) => [address, { type: "recheck" }]),
+      now,
     );
-    return this.apply(events, now);
   }
 
   #set(known: KnownAddress, after: Layer2Address | undefined): void {
-    const { address, local } = known;
-    const before = local?.record;
-    if (after) {
-      const counters = after.state === "withdrawn" ? undefined : local?.counters;
-      known.local = { record: after, counters, order: undefined, row: undefined, announcement: undefined };
-      this.#local.add(known);
-      this.#nextDeadline = Math.min(this.#nextDeadline, nextDeadline(after));
-    } else {
-      known.local = undefined;
-      this.#local.delete(known);
-      this.#addresses.prune(known);
+    const { address, record: before } = known;
+    known.record = after;
+    this.#records.put(address, after);
+    if (!after || after.state === "withdrawn") this.#counters.put(address, undefined);
+    if (after) this.#nextDeadline = Math.min(this.#nextDeadline, nextDeadline(after));
+    else this.#addresses.prune(known);
+    if (!isNews(before, after)) return;
+    for (const service of new Set([...(before?.services ?? []), ...(after?.services ?? [])])) {
+      const addresses = new Set(this.#byService.get(service)).add(address);
+      if (!after?.services.includes(service)) addresses.delete(address);
+      this.#byService.put(service, addresses.size > 0 ? [...addresses] : undefined);
     }
-    if (before?.services === after?.services) return;
-    for (const service of before?.services ?? []) {
-      const others = this.#byService.get(service)?.filter((each) => each !== address) ?? [];
-      if (others.length > 0) this.#byService.set(service, others);
-      else this.#byService.delete(service);
-    }
-    for (const service of after?.services ?? [])
-      this.#byService.set(service, [...(this.#byService.get(service) ?? []), address]);
   }
 }
 
@@ -243,7 +247,10 @@ function rowOf(record: Layer2Address): AddressRecord {
   return { address, protocol: "layer2", services, state, why, since: since.wallMs, interfaces, to };
 }
 
-function announcementOf({ record, counters }: LocalAddress): Announcement | undefined {
+function announcementOf(
+  record: Layer2Address,
+  counters: AddressCounters | undefined,
+): Announcement | undefined {
   const { address, services, state, since, sentOn, sentAt, conflicts, to, standIn } = record;
   const isProbing = state === "probing" || conflicts.some(({ phase }) => phase === "probe");
   if (!isAnswered(record) && !isProbing) return undefined;

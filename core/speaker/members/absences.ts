@@ -1,6 +1,6 @@
 import type { Absence, SpeakerState } from "#core/cluster/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import type { Part, View, Yields } from "../part.ts";
+import type { Part, View } from "../part.ts";
 
 const absencesMax = 64;
 /** The last heartbeat, the verdict on the speaker and that on its node belong to one fault if they are this close.
@@ -19,8 +19,8 @@ export class Absences implements Part {
     return { absences: [...this.#ended, ...this.#open.values()].slice(-absencesMax) };
   }
 
-  *decide({ members, deadNodes, isCutOff, now: { wallMs: now } }: View): Yields {
-    for (const node of this.#open.keys()) if (!members.get(node)) yield* this.#end(node, now);
+  decide({ members, deadNodes, isCutOff, now: { wallMs: now } }: View): void {
+    for (const node of this.#open.keys()) if (!members.get(node)) this.#end(node, now);
     for (const { node, state, by, lastHeardAt = 0 } of members.list()) {
       const open = this.#open.get(node);
       const isNodeDead = (state !== "alive" && deadNodes.has(node)) || undefined;
@@ -30,18 +30,16 @@ export class Absences implements Part {
       if (isGone && open && open.isNodeDead === isNodeDead) continue;
       const earliest = open?.startedAt ?? lastHeardAt;
       const isSameFault = now - earliest < (isCutOff ? sameFaultMs.cutOff : sameFaultMs.usual);
-      if (!isGone || !isSameFault) yield* this.#end(node, now);
+      if (!isGone || !isSameFault) this.#end(node, now);
       if (!isGone) continue;
       this.#open.set(node, { node, startedAt: Math.round(isSameFault ? earliest : now), isNodeDead });
-      yield { do: "publish" };
     }
   }
 
-  *#end(node: string, now: WallMs): Yields {
+  #end(node: string, now: WallMs): void {
     const open = this.#open.get(node);
     if (!open) return;
     this.#open.delete(node);
     this.#ended = [...this.#ended, { ...open, endedAt: Math.round(now) }].slice(-absencesMax);
-    yield { do: "publish" };
   }
 }

@@ -46,7 +46,7 @@ export class DeadNodes implements Part {
       // A node that boots answers before its kubelet has said that the old Pods are gone.
       if (!asked.isDead || (!target.isPod && podOn(node, view))) return;
       asked.isDead = false;
-      return [log("info", "node answers again", { member: node }), { do: "publish" }];
+      return [log("info", "node answers again", { member: node })];
     },
   };
 
@@ -88,7 +88,7 @@ export class DeadNodes implements Part {
     const { absence, questions, silentSince, hasAnswered, isDead } = asked;
     const neededMs = absence === "failed" && !hasAnswered ? silenceMs.afterHeartbeats : silenceMs.alone;
     if (!absence || questions < questionsMin || now < silentSince + neededMs) return;
-    if (!isDead) yield* [log("warn", "node answers nothing", { member: node }), { do: "publish" }];
+    if (!isDead) yield log("warn", "node answers nothing", { member: node });
     asked.isDead = true;
   }
 

@@ -48,14 +48,13 @@ export class Membership implements Part {
     },
     member: (event, view) => this.#fromRing(event, view),
     gossip: (event, view) => this.#fromMemberlist(event, view),
-    "other-key": ({ address }) => (this.#members.noteOtherKey(address) ? [{ do: "publish" }] : []),
+    "other-key": ({ address }) => void this.#members.noteOtherKey(address),
     "ask-member": ({ node }) => [{ do: "ask-member", node }],
     facts: ({ node, facts: bytes }) => {
       const facts = decodeSpeakerFacts(bytes);
       if (typeof facts === "string")
         return [log("warn", "cannot read the facts of a speaker", { member: node, fault: facts })];
       this.#reported.receive(node, facts);
-      return [{ do: "publish" }];
     },
     ring: (event, view) => this.#ringReported(event, view),
   };
@@ -130,9 +129,7 @@ export class Membership implements Part {
     );
     this.ring = ring;
     yield* [{ do: "count-ring-verdicts", count: fresh.length }, this.#probeRate()];
-    yield isRefresh
-      ? { do: "publish-measurements", services: announcements.serviceCount }
-      : { do: "publish" };
+    if (isRefresh) yield { do: "publish-measurements", services: announcements.serviceCount };
   }
 
   *#review({ now }: View, outsideRing: readonly string[] = []): Yields {
@@ -140,7 +137,7 @@ export class Membership implements Part {
       this.#reunions++;
       yield log("warn", "speaker is alive, but its heartbeats do not arrive", { member });
     }
-    yield* [this.#probeRate(), { do: "publish" }];
+    yield this.#probeRate();
   }
 
   /** A ring that misses heartbeats may need memberlist's verdict. */

@@ -63,7 +63,7 @@ export class Takeover implements Part {
       why: state.why.code,
       member: state.why.params.node,
     });
-    yield* [{ do: "set-takeover-delay", delayMs: state.delayMs }, { do: "publish" }];
+    yield { do: "set-takeover-delay", delayMs: state.delayMs };
   }
 
   *#judge(evidence: Verdict | undefined, now: SteadyMs): Yields {

@@ -1,9 +1,13 @@
+import type { NodeFacts } from "#core/cluster/mod.ts";
+import type { Config } from "#core/config/mod.ts";
+import { neverSame, Table } from "#core/table/mod.ts";
+import { Announcements } from "../announcements.ts";
 import type { SpeakerAction, SpeakerEvent } from "../events.ts";
 import type { Part, View } from "../part.ts";
 import { Changes, RunningPart } from "../running_part.ts";
 import type { KernelTables, NetAdminSettings, SpeakerSettings } from "../settings.ts";
 import { Speaker } from "../speaker.ts";
-import { applyEvent, RevisedMap } from "../state.ts";
+import { applyEvent, type KnownService, updateService } from "../state.ts";
 
 /** The defaults of the flags. */
 export const netAdmin: NetAdminSettings = {
@@ -47,7 +51,7 @@ export class LonePart {
     const fixed = {
       phase: "running" as const,
       now: { wallMs: 0, steadyMs: 0 },
-      wishes: new RevisedMap<string, Part>(),
+      wishes: Object.assign(new Map<string, Part>(), { revision: 0 }),
     };
     const view = Object.assign({ ...testSpeaker().view, ...fixed }, given);
     this.view = view;
@@ -67,5 +71,35 @@ export class LonePart {
     this.#running.publish();
     this.#changes.find();
     if (this.#running.dueAt(true) <= this.view.now.steadyMs) this.actions.push(...this.#running.decide());
+  }
+}
+
+/** The announcements by themselves. The test writes to their sources. */
+export class LoneAnnouncements extends Announcements {
+  readonly #services = new Table<KnownService>(neverSame);
+
+  setConfig(config: Config): void {
+    this.follow({ config });
+  }
+
+  setNodes(nodeFacts: readonly NodeFacts[]): void {
+    this.follow({ nodeFacts: [...nodeFacts] });
+  }
+
+  setService(key: string, view: KnownService["view"]): void {
+    this.#update(key, { view });
+  }
+
+  setEndpoints(key: string, endpoints: KnownService["endpoints"]): void {
+    this.#update(key, { endpoints });
+  }
+
+  setIncumbent(key: string, incumbent: string | undefined): void {
+    this.#update(key, { incumbent });
+  }
+
+  #update(key: string, change: Partial<KnownService>): void {
+    updateService(this.#services, key, change);
+    this.follow({ services: this.#services });
   }
 }

@@ -58,7 +58,7 @@ export class DeadPods implements Part {
     this.#dead = isOn && deadNodes.size > 0 ? this.#findDead(view) : [];
     const ports = [...Map.groupBy(this.#dead, ({ service }) => service)].flatMap(([key, dead]) => {
       const slices = [...(view.readyPods.get(key) ?? []), ...dead.map(({ slice }) => slice)];
-      const service = view.services.get(key);
+      const service = view.services.get(key)?.view;
       return service ? steeredPorts(service, view.announcements.addressesOf(key), slices, deadNodes) : [];
     });
     const mayReturn = ports.length > 0 && !isSettled;

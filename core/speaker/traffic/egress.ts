@@ -63,9 +63,7 @@ export class Egress implements Part {
       else this.#asking.delete(service);
     },
     "flows-counted": ({ counts }) => {
-      const isNews = !isEqual(counts, this.#counts);
       this.#counts = counts;
-      return isNews ? [{ do: "publish" }] : [];
     },
   };
 
@@ -98,7 +96,6 @@ export class Egress implements Part {
       replies: all.map((source) => this.#replyRule(source, view)),
       inside: plan.sources.length > 0 ? insideOf(view, [...plan.pods.keys()]) : [],
     };
-    if (!isEqual(plan.states, this.#states)) yield { do: "publish" };
     this.#states = plan.states;
     if (!isEqual(rules, this.#rules)) {
       this.#rules = rules;

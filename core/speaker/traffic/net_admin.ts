@@ -1,5 +1,4 @@
 import type { NetAdminState } from "#core/cluster/mod.ts";
-import { isEqual } from "#core/equal/mod.ts";
 import type { Handlers, Part, Results, View, Yields } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
 import { Bypass } from "./bypass.ts";
@@ -47,7 +46,6 @@ export class NetAdmin implements Part {
     const state = { ...this.#state, ...change };
     const passesOn = this.#hadBuckets && !(state.problem ?? state.ebpfProxy ?? state.lacksDup);
     if (passesOn !== this.#passesOn) yield { do: "set-facts", facts: { passesOn: passesOn || undefined } };
-    if (!isEqual(state, this.#state)) yield { do: "publish" };
     this.#passesOn = passesOn;
     this.#state = state;
   }

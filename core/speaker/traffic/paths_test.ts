@@ -70,7 +70,7 @@ class Node1 {
   }
 
   use(gateways): void {
-    this.part.view.wishes.put("moves", { gateways });
+    this.part.view.wishes.set("moves", { gateways }).revision++;
     this.tick();
   }
 

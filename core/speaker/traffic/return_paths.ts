@@ -61,7 +61,6 @@ export class ReturnPaths implements Part {
       ...(isInUse && this.#plan(view, view.now.steadyMs)),
     };
     const state = Object.values(all).some((value) => value !== undefined) ? all : undefined;
-    if (!isEqual(state, this.#state)) yield { do: "publish" };
     this.#state = state;
     yield* this.#check(state?.gateways ?? [], view.now.steadyMs);
   }
@@ -76,7 +75,7 @@ export class ReturnPaths implements Part {
       labels: view.nodes.get(view.settings.nodeName)?.labels ?? {},
       interfaces: links.subnets,
       sessions: view.bgp?.sessions ?? [],
-      services: () => view.services.values(),
+      services: () => [...view.services.values()].flatMap((each) => each.view ?? []),
     });
     const judged = gateways.map(
       (each): ReturnGateway =>

@@ -1,0 +1,38 @@
+/** The lists of a speaker's report that grow with the Services. They are tables in the speaker, and are sent row by row. */
+import type { Rows } from "#core/table/mod.ts";
+import type { SpeakerState } from "./shapes/mod.ts";
+
+export const reportLists = ["addresses", "announcements", "routes", "history", "moves", "proofs"] as const;
+export type ReportList = (typeof reportLists)[number];
+export type ReportRow<Name extends ReportList> = NonNullable<SpeakerState[Name]>[number];
+export type ReportLists = { [Name in ReportList]?: ReportRow<Name>[] };
+/** Several tables may feed one list. */
+export type ReportTables = readonly {
+  [Name in ReportList]: readonly [Name, Rows<ReportRow<Name>>];
+}[ReportList][];
+
+export const rowKeys: { readonly [Name in ReportList]: (row: ReportRow<Name>) => string } = {
+  addresses: ({ address }) => address,
+  announcements: ({ address }) => address,
+  routes: ({ prefix }) => prefix,
+  history: ({ id }) => String(id),
+  moves: ({ at, address, from, to }) => `${at} ${address} ${from} ${to}`,
+  proofs: ({ service, address }) => `${service} ${address}`,
+};
+
+/** All rows, or for each table those with the given keys. */
+export function listsIn(
+  tables: ReportTables,
+  keys: readonly (Iterable<string> | undefined)[] = [],
+): ReportLists {
+  const rows: Record<string, object[]> = {};
+  for (const [index, [list, table]] of tables.entries())
+    rows[list] = [
+      ...(rows[list] ?? []),
+      ...[...(keys[index] ?? table.keys())].flatMap<object>((key) => table.get(key) ?? []),
+    ];
+  const lists: ReportLists = rows;
+  lists.history?.sort((a, b) => b.id - a.id);
+  lists.moves?.sort((a, b) => b.at - a.at);
+  return lists;
+}
