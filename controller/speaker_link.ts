@@ -1,5 +1,6 @@
 import { connect } from "node:net";
 import type { SpeakerState } from "#core/cluster/mod.ts";
+import { ReportTimes } from "#core/cluster/mod.ts";
 import { backoffMs, type Clock, ConnectionPool, sharedKey, sharedValue, sleep } from "#k8s/mod.ts";
 import { parseSpeakerState } from "#server/controller/mod.ts";
 import { baseHeader, idleWaitSeconds, type ReceivedState, receiveState } from "#server/speaker/mod.ts";
@@ -67,6 +68,7 @@ const retryMaxMs = 2_000;
 export async function pollSpeaker(options: LinkOptions): Promise<void> {
   const { clock, signal, answered, silent } = options;
   let received: ReceivedState | undefined;
+  const times = new ReportTimes();
   let failures = 0;
   let doubt = options.doubt();
   while (!signal.aborted) {
@@ -74,10 +76,12 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
     if (waitSeconds === 0) doubt = options.doubt();
     const until = waitSeconds === 0 ? [signal] : [signal, doubt];
     try {
+      const askedAt = clock.now();
       const next = await poll(options, received, waitSeconds, until);
       if (signal.aborted) return;
       // A smaller version means that the speaker restarted.
-      if (next.state.version !== received?.state.version) answered(next.state);
+      if (next.state.version !== received?.state.version)
+        answered(times.convert(next.state, askedAt, clock.now()));
       const changedRows = next === received ? 0 : next.changedRows;
       const before = received;
       received = next;

@@ -1,3 +1,4 @@
+import { momentOf } from "#clock/mod.ts";
 import type { SpeakerState } from "#core/cluster/mod.ts";
 import { Speaker } from "#core/speaker/mod.ts";
 import { createLogger, watchMemoryLimit } from "#io/mod.ts";
@@ -100,12 +101,14 @@ async function start(
     isMemoryFull = isFull || undefined;
     connection.version.bump();
   });
-  const startedAt = clock.now();
+  const started = momentOf(clock);
   const served = await serveSpeaker(connection, {
     state: () => ({
-      ...stateOf(options, speaker, outputs),
+      ...stateOf(options, speaker.summary(momentOf(clock)), outputs),
       ...contactState(contact),
-      startedAt,
+      startedAt: started.wallMs,
+      startedMsAgo: Math.round(clock.steady() - started.steadyMs),
+      reportedAt: clock.now(),
       isMemoryFull,
       issues: [...configuration.issues],
     }),
@@ -180,7 +183,7 @@ async function connectCluster(
 
 function stateOf(
   options: SpeakerOptions,
-  speaker: Speaker,
+  { netAdmin, ...state }: SpeakerState,
   { bgp, dhcp, gossip, counters, version }: Outputs,
 ): Omit<SpeakerState, "startedAt" | "issues"> {
   const {
@@ -191,7 +194,6 @@ function stateOf(
     ignoreExcludeLabel,
     loadBalancerClass,
   } = options;
-  const { netAdmin, ...state } = speaker.summary();
   return {
     ...state,
     version: version.number,

@@ -47,6 +47,7 @@ export {
   reportLists,
   rowKeys,
 } from "./report_lists.ts";
+export { ReportTimes } from "./report_times.ts";
 export { ReportedFacts } from "./reported_facts.ts";
 export { whyDown } from "./reported_rows.ts";
 export { type ComponentName, effectOfMissingRight, otherConfigResources } from "./rights.ts";

@@ -131,10 +131,10 @@ function faultOf({ node, claims, startedAt, endedAt }: Episode, reports: readonl
 
 export function withMoves(fault: Fault, reports: readonly SpeakerState[]): Fault {
   const [node] = fault.nodes;
-  const moves = reports.flatMap(({ node: by, history = [] }) =>
+  const moves = reports.flatMap(({ node: by, history = [], clockOffsetMs = 0 }) =>
     history.filter(
       ({ kind, from, to, startedAt }) =>
-        kind === "moved" && from === node && to === by && covers(fault, startedAt, spreadMs),
+        kind === "moved" && from === node && to === by && covers(fault, startedAt + clockOffsetMs, spreadMs),
     ),
   );
   const moved = moves.reduce((sum, { count }) => sum + count, 0);
@@ -148,9 +148,10 @@ export function withMoves(fault: Fault, reports: readonly SpeakerState[]): Fault
 export function wasCutOff(
   { faults }: IncidentRecord,
   report: SpeakerState | undefined,
-  at: WallMs,
+  reportedAt: WallMs,
   from?: string,
 ): boolean {
+  const at = reportedAt + (report?.clockOffsetMs ?? 0);
   return (report?.absences ?? []).some(
     ({ node, startedAt, endedAt = Infinity }) =>
       covers({ startedAt, endedAt }, at, 0, from === report?.node ? reportedMs : 0) &&

@@ -14,8 +14,8 @@ type Found = NonNullable<SpeakerState["delivery"]>;
  */
 export function failingNodes({ speakers }: ClusterState): { node: string; why: Reason; since?: Instant }[] {
   const states = speakers.announcers.states();
-  const own = states.flatMap(({ node, delivery }) =>
-    delivery?.failure ? { node, ...delivery.failure } : [],
+  const own = states.flatMap(({ node, delivery: { failure } = {}, clockOffsetMs = 0 }) =>
+    failure ? { node, why: failure.why, since: failure.since + clockOffsetMs } : [],
   );
   const told = new Set(states.flatMap(({ delivery }) => delivery?.failingNodes ?? []));
   for (const { node } of own) told.delete(node);

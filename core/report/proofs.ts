@@ -36,10 +36,18 @@ function* waysTo(state: ClusterState, service: string, address: string): Generat
     }
 }
 
-/** What the announcers of a Service have found, whatever the result. */
+/** What the announcers of a Service have found, whatever the result. `since` and `after` are on this process's clock. */
 export function reportedProofs(state: ClusterState, service: string): AddressProof[] {
   const ways = state.groups.addressesOf(service).flatMap((address) => [...waysTo(state, service, address)]);
-  return ways.flatMap(({ found }) => (typeof found === "string" ? [] : found));
+  return ways.flatMap(({ node, found }) => {
+    if (typeof found === "string") return [];
+    const { clockOffsetMs = 0 } = state.speakers.announcers.stateOf(node) ?? {};
+    return {
+      ...found,
+      since: found.since + clockOffsetMs,
+      after: found.after && found.after + clockOffsetMs,
+    };
+  });
 }
 
 function proofBy({ address, node, protocol, found }: Way): Proof | undefined {

@@ -117,7 +117,8 @@ export class Speaker {
   }
 
   /** Its part of `GET /api/v1/state`, without the lists in {@link tables}. */
-  summary(): SpeakerState {
+  summary(now: Moment = this.view.now): SpeakerState {
+    Object.assign(this.view, { now });
     this.#publish();
     return Object.assign({}, ...this.#running.map(({ part }) => part.report?.(this.view)));
   }

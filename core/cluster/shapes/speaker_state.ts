@@ -77,6 +77,9 @@ const absenceSchema = v.object({
   node: text,
   startedAt: instant,
   endedAt: v.optional(instant),
+  /** The ages of both by the steady clock, when the report was made. */
+  startedMsAgo: v.optional(durationMs),
+  endedMsAgo: v.optional(durationMs),
   isNodeDead: memberSchema.entries.isNodeDead,
 });
 export type Absence = v.InferOutput<typeof absenceSchema>;
@@ -256,6 +259,9 @@ export const speakerStateSchema = v.object({
   pod: text,
   build: text,
   startedAt: instant,
+  startedMsAgo: v.optional(durationMs),
+  /** By the speaker's clock, like all times in the report. */
+  reportedAt: v.optional(instant),
   recordOnly: flag,
   /** The flags that change what it announces. */
   flags: v.optional(v.object({ ignoreExcludeLabel: flag, loadBalancerClass: text })),
@@ -310,6 +316,8 @@ export const speakerStateSchema = v.object({
 });
 
 export interface SpeakerState extends v.InferOutput<typeof speakerStateSchema> {
+  /** The controller adds it: by how much its own clock is ahead. */
+  clockOffsetMs?: number;
   /** For whoever asks the speaker; the controller does not read it. */
   memberlist?: MemberlistState;
 }

@@ -1,5 +1,5 @@
 import type { Absence, SpeakerState } from "#core/cluster/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
+import { type Moment, momentAt } from "#core/time/mod.ts";
 import type { Part, View } from "../part.ts";
 
 const absencesMax = 64;
@@ -7,19 +7,33 @@ const absencesMax = 64;
  * A node that hears nobody takes longer for its verdicts. */
 const sameFaultMs = { usual: 5_000, cutOff: 15_000 };
 
+interface KnownAbsence extends Pick<Absence, "node" | "isNodeDead"> {
+  readonly started: Moment;
+  readonly ended?: Moment;
+}
+
 /** Remembers when other nodes were gone. The controller makes incidents of it, also if it was gone itself. */
 export class Absences implements Part {
   readonly from = "joining";
-  #ended: readonly Absence[] = [];
-  readonly #open = new Map<string, Absence>();
+  #ended: readonly KnownAbsence[] = [];
+  readonly #open = new Map<string, KnownAbsence>();
   /** A node that boots answers before its speaker does. That is no second fault. */
   readonly #booting = new Set<string>();
 
-  report(): Partial<SpeakerState> {
-    return { absences: [...this.#ended, ...this.#open.values()].slice(-absencesMax) };
+  report({ now }: View): Partial<SpeakerState> {
+    const ageOf = ({ steadyMs }: Moment): number => Math.max(0, Math.round(now.steadyMs - steadyMs));
+    const all = [...this.#ended, ...this.#open.values()].slice(-absencesMax);
+    return {
+      absences: all.map(({ started, ended, ...rest }) => ({
+        ...rest,
+        startedAt: Math.round(started.wallMs),
+        startedMsAgo: ageOf(started),
+        ...(ended && { endedAt: Math.round(ended.wallMs), endedMsAgo: ageOf(ended) }),
+      })),
+    };
   }
 
-  decide({ members, deadNodes, isCutOff, now: { wallMs: now } }: View): void {
+  decide({ members, deadNodes, isCutOff, now }: View): void {
     for (const node of this.#open.keys()) if (!members.get(node)) this.#end(node, now);
     for (const { node, state, by, lastHeardAt = 0 } of members.list()) {
       const open = this.#open.get(node);
@@ -28,18 +42,19 @@ export class Absences implements Part {
       if (state === "alive") this.#booting.delete(node);
       const isGone = isNodeDead || (state === "dead" && by !== "pod" && !this.#booting.has(node));
       if (isGone && open && open.isNodeDead === isNodeDead) continue;
-      const earliest = open?.startedAt ?? lastHeardAt;
-      const isSameFault = now - earliest < (isCutOff ? sameFaultMs.cutOff : sameFaultMs.usual);
+      const earliest = open?.started ?? momentAt(lastHeardAt, now);
+      const isSameFault =
+        now.steadyMs - earliest.steadyMs < (isCutOff ? sameFaultMs.cutOff : sameFaultMs.usual);
       if (!isGone || !isSameFault) this.#end(node, now);
       if (!isGone) continue;
-      this.#open.set(node, { node, startedAt: Math.round(isSameFault ? earliest : now), isNodeDead });
+      this.#open.set(node, { node, started: isSameFault ? earliest : now, isNodeDead });
     }
   }
 
-  #end(node: string, now: WallMs): void {
+  #end(node: string, now: Moment): void {
     const open = this.#open.get(node);
     if (!open) return;
     this.#open.delete(node);
-    this.#ended = [...this.#ended, { ...open, endedAt: Math.round(now) }].slice(-absencesMax);
+    this.#ended = [...this.#ended, { ...open, ended: now }].slice(-absencesMax);
   }
 }
