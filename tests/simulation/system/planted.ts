@@ -151,7 +151,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     seed: 1,
     hasFlows: true,
     file: "core/speaker/traffic/paths.ts",
-    find: "!isProved || this.#used.has(probe.gateway)",
+    find: "!isProved || this.#probesAll || this.#used.has(probe.gateway)",
     replace: "!isProved",
   },
   /** The next announcer does not wait for its rules. */
@@ -177,8 +177,8 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     breaks: "on-time",
     seed: 716,
     file: "core/speaker/elections.ts",
-    find: "this.#announcements.setEndpoints(",
-    replace: `if (this.#isElecting) Bun.sleepSync(2_000); $&`,
+    find: "endpoints: (_, { services }) =>",
+    replace: "$& (this.#isElecting && Bun.sleepSync(2_000)) ||",
   },
 };
 

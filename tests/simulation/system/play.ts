@@ -1,10 +1,13 @@
 import { watchFlows } from "./invariants/flows.ts";
+import { watchMarks } from "./invariants/marks.ts";
 import { Invariants } from "./invariants/mod.ts";
 import { checkProblems, checkReach } from "./invariants/problems.ts";
 import { watchProofs } from "./invariants/proofs.ts";
 import { watchRequests } from "./invariants/requests.ts";
+import { checkTables } from "./invariants/tables.ts";
 import { watchTenants } from "./invariants/tenants.ts";
 import { Lan } from "./os/lan.ts";
+import { runningControllers } from "./os/loader.ts";
 import { type Failure, Scheduler } from "./os/scheduler.ts";
 import type { Action, Scenario } from "./scenario.ts";
 import type { Annotating } from "./world/annotations.ts";
@@ -25,6 +28,7 @@ const restoreMs = 60_000;
 /** Until speakers, status objects and reports have followed a change; after an annotation also the grace for sharing. */
 const settledMs = 20_000;
 const annotatedMs = 40_000;
+const tablesEveryMs = 4_700;
 
 /** Plays a scenario up to its end or its first failure. `trace` gets the logs and all that happens. */
 export function play(scenario: Scenario, trace?: (line: string) => void): Outcome {
@@ -35,7 +39,11 @@ export function play(scenario: Scenario, trace?: (line: string) => void): Outcom
     await direct(lan, scenario).catch((error) => scheduler.crash(error));
     isOver = true;
   });
-  while (!isOver && !scheduler.failure) scheduler.pass(100);
+  runningControllers.clear();
+  while (!isOver && !scheduler.failure) {
+    scheduler.pass(100);
+    if (scheduler.nowMs % tablesEveryMs === 0) checkTables(scheduler.fail);
+  }
   return { failure: scheduler.failure, steps: scheduler.step, virtualMs: scheduler.nowMs };
 }
 
@@ -44,6 +52,8 @@ async function direct(lan: Lan, scenario: Scenario): Promise<void> {
   for (const node of world.nodes) node.hasNetAdmin = scenario.hasFlows === true;
   for (const node of world.nodes) node.takeoverDelayMs = scenario.takeoverDelayMs;
   await world.install(scenario.clusterIps, scenario.hasNodeAddresses ?? scenario.isPreviewed);
+  for (const pod of world.pods) pod.marksDeadPods = scenario.marksPods;
+  if (scenario.marksPods) await watchMarks(world);
   const invariants = new Invariants(world);
   for (const change of scenario.setup) await world.operator.apply(change);
   invariants.addresses.changed();
@@ -82,6 +92,7 @@ async function direct(lan: Lan, scenario: Scenario): Promise<void> {
   // The other invariants have a model of the configuration, which knows few annotations.
   world.scheduler.only = new Set([
     "no-crash",
+    "true-tables",
     "one-owner",
     "true-preview",
     "same-problems",

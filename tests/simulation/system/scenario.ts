@@ -22,6 +22,8 @@ export interface Scenario {
   /** Nodes have an InternalIP, so they can try addresses through the routers. Also with flows and previews. */
   readonly hasNodeAddresses?: boolean;
   readonly takeoverDelayMs?: number;
+  /** The controllers mark the Pods of the Service `web`. */
+  readonly marksPods?: boolean;
   /** No episode may move an address. */
   readonly isSteady?: boolean;
   /** Applied before the product starts. */

@@ -12,6 +12,7 @@ const schema = v.strictObject({
   hasFlows: v.optional(v.boolean()),
   hasNodeAddresses: v.optional(v.boolean()),
   takeoverDelayMs: v.optional(v.number()),
+  marksPods: v.optional(v.boolean()),
   isSteady: v.optional(v.boolean()),
   isPreviewed: v.optional(v.boolean()),
   annotatings: v.optional(v.array(v.object({ kind: v.string(), annotation: v.string(), value: v.string() }))),

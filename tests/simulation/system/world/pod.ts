@@ -22,6 +22,7 @@ export class Pod {
   /** Changes when the Pod is replaced. */
   name = "";
   process: Process | undefined;
+  marksDeadPods: boolean | undefined;
   #running: Promise<{ stop(): Promise<void> }> | undefined;
   #generation = 0;
   #exists = false;
@@ -96,7 +97,12 @@ export class Pod {
       logLevel: lan.scheduler.isTracing ? "info" : "error",
     } as const;
     if (this.component === "controller")
-      return runController({ ...common, hostname: address, leaderElection: { leaseMs: defaultLeaseMs } });
+      return runController({
+        ...common,
+        hostname: address,
+        marksDeadPods: this.marksDeadPods,
+        leaderElection: { leaseMs: defaultLeaseMs },
+      });
     return runSpeaker(
       {
         ...{ ...common, nodeName, host: address, ignoreExcludeLabel: false, recordOnly: false },

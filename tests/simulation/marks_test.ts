@@ -1,0 +1,65 @@
+// @lane background
+/** docs/dead_nodes.md: which Pods two controllers mark, and their brakes. */
+import { expect, setDefaultTimeout, test } from "bun:test";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { limitMs, simCommand } from "./sim_command.ts";
+import { formatScenario } from "./system/scenario_file.ts";
+
+setDefaultTimeout(limitMs);
+const { sim, folder } = simCommand();
+const nodes = ["node1", "node2", "node3", "node4", "node5"];
+const apart = (forMs: number, ...some: string[]) => ({
+  atMs: 0,
+  fault: "partition",
+  nodes: some,
+  keepsUplinks: false,
+  forMs,
+});
+
+test.each([
+  [
+    "a node that is away for 4 s is marked until it is back",
+    [apart(4_000, "node5")],
+    ["node5 is marked 0", "node5 is ready 4"],
+  ],
+  [
+    "the other controller marks the leader's node",
+    [{ atMs: 0, fault: "reboot", node: "node1", forMs: 30_000 }],
+    ["node1 is marked 0"],
+  ],
+  [
+    "a speaker's crash marks nothing",
+    [{ atMs: 0, fault: "crash", node: "node5", component: "speaker", forMs: 8_000 }],
+    [],
+  ],
+  ["a silent switch marks nothing", nodes.map((node) => apart(8_000, node)), []],
+])("%s", async (_, actions, expected) => {
+  const file = join(folder, "marks.yaml");
+  const setup = [
+    { set: "pool", name: "lan", to: { first: 1, last: 1 } },
+    { set: "l2", name: "l2", to: { pools: ["lan"] } },
+    { set: "endpoints", name: "web", to: { nodes } },
+    { set: "service", name: "web", to: { families: ["IPv4"], port: 80 } },
+  ];
+  writeFileSync(
+    file,
+    formatScenario({
+      seed: 1,
+      nodes: 5,
+      controllers: 2,
+      restMs: 0,
+      marksPods: true,
+      setup,
+      episodes: [actions],
+    }),
+  );
+  const { output } = await sim("--trace", "--no-shrink", "--replay", file);
+  expect(output).toContain("1 played, 0 failed");
+  const during = output.slice(output.search(/^.* operator \{"atMs"/m));
+  const evenSecondOf = (line: string) =>
+    2 * Math.floor((Number.parseFloat(line) - Number.parseFloat(during)) / 2);
+  expect(
+    Array.from(during.matchAll(/^ *[\d.]+ pod (.*)/gm), ([line, what]) => `${what} ${evenSecondOf(line)}`),
+  ).toEqual(expected);
+});
