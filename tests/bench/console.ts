@@ -8,8 +8,9 @@ import { resources } from "#k8s/mod.ts";
 import { fillCluster, openRealConsole, realToken } from "../console/real_console.ts";
 import { median, table } from "./measure.ts";
 
-const size = { services: 10_000, nodes: 30, hasBgp: true };
+const size = { services: 10_000, nodes: 30, hasBgp: true, hasProofs: true };
 const rounds = 15;
+/** Arguments choose some of them. */
 const pages = [
   "/",
   "/strip",
@@ -26,8 +27,9 @@ const pages = [
   "/history",
   "/incidents",
   "/search?q=s123",
-];
+].filter((page) => Bun.argv.length < 3 || Bun.argv.includes(page));
 
+let changeCount = 0;
 const api = await fillCluster(size);
 const rows: (string | number)[][] = [];
 const unwatched: (string | number)[][] = [];
@@ -75,12 +77,16 @@ async function measure(announced: number): Promise<void> {
   stop();
 }
 
-/**
- * A Service gets another label, as in a deployment, so everything derived from Services is computed again.
- */
+/** A Service's Pod moves to another node, as in a deployment. That changes the map too. */
 async function change(round: number): Promise<void> {
-  const patch = { metadata: { labels: { version: crypto.randomUUID() } } };
-  await api.client.patch(resources.services, { name: `s${round}`, namespace: "default" }, "merge", patch);
+  const nodeName = `node${1 + (changeCount++ % (size.nodes - 1))}`;
+  const patch = { endpoints: [{ addresses: ["10.244.0.9"], nodeName, conditions: { ready: true } }] };
+  await api.client.patch(
+    resources.endpointSlices,
+    { name: `s${round}`, namespace: "default" },
+    "merge",
+    patch,
+  );
   await Bun.sleep(20);
 }
 

@@ -25,6 +25,8 @@ export interface ClusterSize {
   nodes: number;
   /** Adds a router with which every node has a session, and an advertisement for it. */
   hasBgp?: boolean;
+  /** Each speaker reports a proof for each address that it announces. */
+  hasProofs?: boolean;
 }
 
 const addressOf = (index: number) => `10.0.${(index + 1) >> 8}.${(index + 1) & 255}`;
@@ -167,7 +169,7 @@ export async function openRealConsole(
   return { app, loop, stop: () => ended.abort() };
 }
 
-function stateOf(index: number, { nodes, hasBgp }: ClusterSize, announced: number): SpeakerState {
+function stateOf(index: number, { nodes, hasBgp, hasProofs }: ClusterSize, announced: number): SpeakerState {
   const own = Array.from({ length: announced }, (_, each) => each).filter((each) => each % nodes === index);
   return {
     ...{
@@ -189,6 +191,12 @@ function stateOf(index: number, { nodes, hasBgp }: ClusterSize, announced: numbe
       prefix: `${addressOf(each)}/32`,
       ...{ services: [`default/s${each}`], peers: ["router"], since: 1 },
     })),
+    proofs: hasProofs
+      ? (hasBgp ? [...Array(announced).keys()] : own).map((each) => ({
+          ...{ service: `default/s${each}`, address: addressOf(each), result: "answers", port: 80 },
+          ...{ by: "node0", isOnLink: true, since: 1, at: 1 },
+        }))
+      : undefined,
     sessions: hasBgp ? [sessionOf(announced)] : [],
     ...{ members: [], moves: [], issues: [] },
   };

@@ -5,6 +5,7 @@ import { annotated, none, pools } from "#core/config/testing/fixtures.ts";
 import type { NodeView, ServiceView } from "#core/ipam/mod.ts";
 import { view } from "#core/ipam/testing/services.ts";
 import { parsePrefix } from "#core/net/mod.ts";
+import { countWork } from "#core/table/testing/mod.ts";
 import type { SpeakerAction, SpeakerEvent } from "../events.ts";
 import { testSpeaker } from "../testing/mod.ts";
 
@@ -535,3 +536,41 @@ describe("a stand-in", () => {
     expect(last("answer").addresses).toHaveLength(1);
   });
 });
+
+test("a changed Service costs as many rows among 10,000 as among 100; a foreign one costs none, and rest only the sample", () => {
+  const costsAmong = (count: number) => {
+    const { speaker, service, start, play, wait } = cluster();
+    const pool = annotated("IPAddressPool", {}, { addresses: ["10.0.0.0/16"] });
+    const preferredNodeSelectors = [{ weight: 1, preference: { matchLabels: { name: "node1" } } }];
+    const l2Advertisements = [annotated("L2Advertisement", {}, { preferredNodeSelectors })];
+    const addresses = Array.from({ length: count }, (_, at) => `10.0.${at >> 8}.${at & 255}`);
+    const interfaces = [{ name: "eth1", mac: macOf("node1") }];
+    const costOf = (change: () => void): number =>
+      countWork(() => {
+        change();
+        speaker.state();
+      }).rows;
+    costOf(() => {
+      start(
+        { type: "config", config: parseConfig({ ...none, pools: [pool], l2Advertisements }).config },
+        ...addresses.flatMap((address, at) => service(at, { ingress: [address] })),
+      );
+      play(...addresses.map((address) => ({ type: "announced", address, interfaces, at: 0 })));
+      // Some tables catch up only when a change needs them.
+      play(...service(49, {}, []));
+      wait(12_000);
+    });
+    const costs = {
+      foreign: costOf(() => play(...service(-1, { type: "ClusterIP", ingress: [] }))),
+      noPods: costOf(() => play(...service(50, {}, []))),
+      rest: costOf(() => wait(60_000)),
+    };
+    expect(speaker.state().announcements).toHaveLength(count - 2);
+    return costs;
+  };
+  const few = costsAmong(100);
+  expect(few.foreign).toBe(0);
+  expect(few.noPods).toBeWithin(1, 40);
+  expect(few.rest).toBeLessThan(40);
+  expect(costsAmong(10_000)).toEqual(few);
+}, 120_000);
