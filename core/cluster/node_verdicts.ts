@@ -12,7 +12,7 @@ import type { Rows } from "#core/table/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { SpeakerState } from "./shapes/speaker_state.ts";
 
-export type NodeState =
+export type VerdictState =
   | "alive"
   /** Only the controller has lost its speaker, as behind a firewall. */
   | "unreported"
@@ -40,7 +40,7 @@ const usual = {
   gone: "dead",
 } as const;
 
-const transitions: Readonly<Record<NodeState, Readonly<Record<Evidence, NodeState>>>> = {
+const transitions: Readonly<Record<VerdictState, Readonly<Record<Evidence, VerdictState>>>> = {
   alive: usual,
   unreported: usual,
   suspect: usual,
@@ -52,7 +52,7 @@ const transitions: Readonly<Record<NodeState, Readonly<Record<Evidence, NodeStat
 };
 
 export interface NodeVerdict {
-  readonly state: NodeState;
+  readonly state: VerdictState;
   /** The speakers that say that it answers nothing, and the speakers on whose word the state rests. */
   readonly accusers: readonly string[];
   readonly witnesses: readonly string[];

@@ -5,13 +5,13 @@ import { failingNodes, type Harm, isReachable, serviceVerdicts } from "#core/rep
 import type { WallMs } from "#core/time/mod.ts";
 import { type NodeFaults, nodeFaults, reportedMs, withMoves } from "./node_faults.ts";
 import {
-  type Boot,
   emptyRecord,
   endedAt,
   type Fault,
   type IncidentRecord,
   limits,
   merged,
+  type NodeBoot,
   nodeOf,
   type Outage,
   trimmed,
@@ -151,7 +151,7 @@ export class Observer {
     return adopted;
   }
 
-  #newBoots({ nodes }: ClusterState, seenAt: WallMs): Boot[] {
+  #newBoots({ nodes }: ClusterState, seenAt: WallMs): NodeBoot[] {
     const known = new Set(this.record.boots?.map(({ node, id }) => `${node} ${id}`));
     return [...nodes.values()].flatMap(({ name: node, bootId: id }) =>
       id && !known.has(`${node} ${id}`) ? { node, id, seenAt } : [],

@@ -58,7 +58,7 @@ export const recordSchema = v.object({
 export type IncidentRecord = Readonly<v.InferOutput<typeof recordSchema>>;
 export type Outage = IncidentRecord["outages"][number];
 export type Fault = IncidentRecord["faults"][number];
-export type Boot = NonNullable<IncidentRecord["boots"]>[number];
+export type NodeBoot = NonNullable<IncidentRecord["boots"]>[number];
 
 export const emptyRecord: IncidentRecord = { observed: [], faults: [], outages: [], unknownUntil: [] };
 
@@ -89,7 +89,7 @@ export function merged(
 }
 
 /** The oldest first. */
-function lastTwoOf(boots: readonly Boot[]): Boot[] {
+function lastTwoOf(boots: readonly NodeBoot[]): NodeBoot[] {
   const inOrder = boots.toSorted((a, b) => a.seenAt - b.seenAt);
   const first = grouped(inOrder, ({ node, id }) => `${node} ${id}`).map(([boot]) => boot);
   return grouped(first, ({ node }) => node)
@@ -98,7 +98,7 @@ function lastTwoOf(boots: readonly Boot[]): Boot[] {
 }
 
 /** A new speaker proves no reboot, because it may have been killed. Only the node's last fault before a new boot ID is one. */
-function hasRebooted(fault: Fault, all: readonly Fault[], boots: readonly Boot[]): boolean {
+function hasRebooted(fault: Fault, all: readonly Fault[], boots: readonly NodeBoot[]): boolean {
   const [, boot] = fault.kind === "silent" ? boots.filter(({ node }) => node === nodeOf(fault)) : [];
   if (!boot || !covers(fault, boot.seenAt, 0, bootMs)) return false;
   return fault === all.findLast((each) => nodeOf(each) === boot.node && each.startedAt < boot.seenAt);

@@ -25,9 +25,9 @@ import { type Reason, reason } from "#core/reason/mod.ts";
 import { neverSame, type Rows, Table } from "#core/table/mod.ts";
 import { type Moment, momentAt, type SteadyMs } from "#core/time/mod.ts";
 import { type ProxyCheckResult, ProxyProofs } from "./delivery/proxy_proofs.ts";
+import { type KnownService, unknownService } from "./known_service.ts";
 import { KnownAddresses } from "./layer2/addresses.ts";
 import { Layer2Places } from "./layer2/places.ts";
-import { type KnownService, unknownService } from "./state.ts";
 
 /**
  * Time for a node with a new endpoint to announce its route, and for the routers to use it, before the node with the

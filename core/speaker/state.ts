@@ -2,30 +2,12 @@
 
 import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { Config } from "#core/config/mod.ts";
-import type { EndpointView, LocalPod, NodeView, ReadyPods, ServiceView } from "#core/ipam/mod.ts";
+import type { LocalPod, NodeView, ReadyPods } from "#core/ipam/mod.ts";
 import type { NextHop } from "#core/kernel/mod.ts";
 import { neverSame, Table } from "#core/table/mod.ts";
 import type { InterfaceState, SelfCheckFault } from "./data_plane.ts";
 import type { BgpView, SpeakerEvent } from "./events.ts";
-
-/** What three watches say about a Service, in any order. */
-export interface KnownService {
-  readonly view: ServiceView | undefined;
-  readonly endpoints: readonly EndpointView[];
-  /** Its last announcer, from the ServiceL2Status. */
-  readonly incumbent: string | undefined;
-}
-
-export const unknownService: KnownService = { view: undefined, endpoints: [], incumbent: undefined };
-
-export function updateService(
-  services: Table<KnownService>,
-  key: string,
-  change: Partial<KnownService>,
-): void {
-  const row = { ...(services.get(key) ?? unknownService), ...change };
-  services.put(key, row.view || row.endpoints.length > 0 || row.incumbent !== undefined ? row : undefined);
-}
+import { type KnownService, updateService } from "./known_service.ts";
 
 export class KnownState {
   config: Config | undefined;

@@ -1,10 +1,10 @@
 /** Tables that are functions of other tables. They compute when they are read, so they cost nothing while nobody looks. */
-import { Reader, type Rows, Table } from "./table.ts";
+import { RowReader, type Rows, Table } from "./table.ts";
 
 /** A row for each key of `source` for which `rowOf` has one. */
 export class DerivedTable<Row> extends Table<Row> {
   protected override readonly isDerived = true;
-  readonly #reader: Reader;
+  readonly #reader: RowReader;
   readonly #counts = new Map<unknown, number>();
 
   constructor(
@@ -13,7 +13,7 @@ export class DerivedTable<Row> extends Table<Row> {
     private readonly countedBy?: (row: Row) => unknown,
   ) {
     super();
-    this.#reader = new Reader(source, () => this.rows.keys());
+    this.#reader = new RowReader(source, () => this.rows.keys());
   }
 
   override refresh(): void {
@@ -43,7 +43,7 @@ export class DerivedTable<Row> extends Table<Row> {
 /** All rows come from one function. Its readers still see only the rows that differ. */
 export class ComputedTable<Row> extends Table<Row> {
   protected override readonly isDerived = true;
-  readonly #reader = new Reader();
+  readonly #reader = new RowReader();
 
   constructor(readonly rowsOf: () => ReadonlyMap<string, Row>) {
     super();

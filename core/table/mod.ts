@@ -11,4 +11,4 @@
  * ```
  */
 export { ComputedTable, DerivedTable } from "./derived.ts";
-export { Cell, Index, neverSame, Reader, type Rows, Table, untracked } from "./table.ts";
+export { Cell, Index, neverSame, RowReader, type Rows, Table, untracked } from "./table.ts";

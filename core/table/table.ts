@@ -12,7 +12,7 @@ const notedRowsMax = 256;
 /** Grows with each change of a table that is not derived. */
 let changeCount = 0;
 /** Whose reads are being noted. */
-let reading: { readonly reader: Reader; readonly key: string } | undefined;
+let reading: { readonly reader: RowReader; readonly key: string } | undefined;
 
 /** For a table whose rows stand for more than they hold, so that each `put` is a change. */
 export function neverSame(): boolean {
@@ -155,7 +155,7 @@ interface Notes {
 }
 
 /** Notes what is read for each key of a table, and finds the keys to read again. Without a table its only key is "". */
-export class Reader {
+export class RowReader {
   readonly #notes = new Map<Rows<unknown>, Notes>();
   readonly #stale = new Set<string>();
   #lookedAt = -1;

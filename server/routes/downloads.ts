@@ -72,7 +72,7 @@ function list<Row>(
 ): List {
   const columns = declared.map((column): CsvColumn<Row> => {
     const [name, cellOf] =
-      typeof column === "string" ? [column, (row: Row) => row[column] as shapes.Cell] : column;
+      typeof column === "string" ? [column, (row: Row) => row[column] as shapes.CsvCell] : column;
     const isTime = typeof column === "string" && isInstant(schema.entries[name]);
     return { name, value: (row) => written(cellOf(row), isTime) };
   });
@@ -87,7 +87,7 @@ function isInstant(schema: unknown): boolean {
 }
 
 /** Times as RFC 3339, reasons as their English sentence. */
-function written(cell: shapes.Cell, isTime: boolean): ReturnType<CsvColumn<unknown>["value"]> {
+function written(cell: shapes.CsvCell, isTime: boolean): ReturnType<CsvColumn<unknown>["value"]> {
   if (isTime && typeof cell === "number") return new Date(cell).toISOString();
   return typeof cell === "object" && "code" in cell ? reason(cell) : cell;
 }

@@ -24,15 +24,15 @@ export interface Page<Row> extends v.InferOutput<typeof paging> {
   rows: Row[];
 }
 
-export type Cell = string | number | boolean | readonly string[] | Reason | undefined;
+export type CsvCell = string | number | boolean | readonly string[] | Reason | undefined;
 
 /**
  * A column of a list's download: the name of a field, or a title with the value for a row. Scripts count columns, so a
  * new one goes last.
  */
 export type Column<Row> =
-  | { [Name in keyof Row & string]: Row[Name] extends Cell ? Name : never }[keyof Row & string]
-  | readonly [title: string, value: (row: Row) => Cell];
+  | { [Name in keyof Row & string]: Row[Name] extends CsvCell ? Name : never }[keyof Row & string]
+  | readonly [title: string, value: (row: Row) => CsvCell];
 
 export const problemCodeSchema = about("Its entry in docs/problems.md", v.picklist(problemCodes));
 

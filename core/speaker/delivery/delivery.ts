@@ -21,7 +21,7 @@ import {
 import { isEqual } from "#core/equal/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import { Cell, Reader, Table } from "#core/table/mod.ts";
+import { Cell, RowReader, Table } from "#core/table/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import { log } from "../events.ts";
 import type { Handlers, Part, Results, View, Yields } from "../part.ts";
@@ -57,7 +57,7 @@ export class Delivery implements Part {
   /** By Service: the last value of `metallb.io/probe`. */
   readonly #requests = new Map<string, string>();
   /** Finds the Services whose rows may be others now. */
-  #wanted: Reader | undefined;
+  #wanted: RowReader | undefined;
   readonly #sources: RowSources = {
     sample: new DeliverySample(),
     routers: new Cell<readonly Router[]>([], Object.is),
@@ -158,7 +158,7 @@ export class Delivery implements Part {
     const services = changed("decision") ? view.decision.services : new Set<string>();
     let isSampleOld = areNodesNew;
     if (areNodesNew) this.#followNodes(view);
-    this.#wanted ??= new Reader(announcements.decided, () =>
+    this.#wanted ??= new RowReader(announcements.decided, () =>
       this.table.rows.values().map(({ service }) => service),
     );
     // Their tables say which rows are affected. Asking makes this part decide after their changes.

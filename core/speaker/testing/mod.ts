@@ -3,11 +3,12 @@ import type { Config } from "#core/config/mod.ts";
 import { neverSame, Table } from "#core/table/mod.ts";
 import { Announcements } from "../announcements.ts";
 import type { SpeakerAction, SpeakerEvent } from "../events.ts";
+import { type KnownService, updateService } from "../known_service.ts";
 import type { Part, View } from "../part.ts";
 import { Changes, RunningPart } from "../running_part.ts";
 import type { KernelTables, NetAdminSettings, SpeakerSettings } from "../settings.ts";
 import { Speaker } from "../speaker.ts";
-import { applyEvent, type KnownService, updateService } from "../state.ts";
+import { applyEvent } from "../state.ts";
 
 /** The defaults of the flags. */
 export const netAdmin: NetAdminSettings = {

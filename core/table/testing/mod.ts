@@ -1,19 +1,23 @@
 import { isEqual } from "#core/equal/mod.ts";
 import { ComputedTable, DerivedTable } from "../derived.ts";
-import { Reader } from "../table.ts";
+import { RowReader } from "../table.ts";
 
 /** How many rows, and how many whole values, were computed during the work. */
 export function countWork(work: () => void): { rows: number; values: number } {
   const counts = { rows: 0, values: 0 };
-  const { read } = Reader.prototype;
-  Reader.prototype.read = function <Result>(this: Reader, key: string, compute: (key: string) => Result) {
+  const { read } = RowReader.prototype;
+  RowReader.prototype.read = function <Result>(
+    this: RowReader,
+    key: string,
+    compute: (key: string) => Result,
+  ) {
     counts[this.keys ? "rows" : "values"]++;
     return read.call(this, key, compute) as Result;
   };
   try {
     work();
   } finally {
-    Reader.prototype.read = read;
+    RowReader.prototype.read = read;
   }
   return counts;
 }
