@@ -24,8 +24,8 @@ export function incidentsCommand(version: string): Command {
     .option("--namespace <name>", "namespace of the configuration", "metallb-system")
     .option("--json", "print JSON", false)
     .action(async (name: string | undefined, { kubeconfig, namespace, since, json }: Flags) => {
-      const { readIncidents } = await import("#controller/mod.ts");
-      const { availabilityOf, incidentsOf } = await import("#core/incidents/mod.ts");
+      const { readCluster, readIncidents } = await import("#controller/mod.ts");
+      const { availabilityOf, incidentsOf, withPreventable } = await import("#core/incidents/mod.ts");
       const { connectKubernetes, resources } = await import("#k8s/mod.ts");
       const { words } = await import("#server/mod.ts");
       const { incidentsText } = await import("./inspect/incidents_text.ts");
@@ -41,14 +41,15 @@ export function incidentsCommand(version: string): Command {
         }));
       const createdAt = object ? Date.parse(object.metadata.creationTimestamp ?? "") : undefined;
       const query = { service, since: now - since };
-      console.log(
-        json
-          ? jsonText({
-              incidents: incidentsOf(record, query),
-              availability: availabilityOf(record, query, now, createdAt),
-            })
-          : incidentsText(record, query, now, words(languageOf(process.env)), createdAt),
-      );
+      const found = incidentsOf(record, query);
+      // Only the advice needs the present, so the right to read the record is enough.
+      const options = { kubeconfig, namespace, version, loadBalancerClass: "", limitMs: 5_000 };
+      const reading = found.length > 0 ? await readCluster(options).catch(() => undefined) : undefined;
+      const past = {
+        incidents: found.map((incident) => withPreventable(incident, reading?.state)),
+        availability: availabilityOf(record, query, now, createdAt),
+      };
+      console.log(json ? jsonText(past) : incidentsText(past, since, now, words(languageOf(process.env))));
       process.exit();
     });
 }

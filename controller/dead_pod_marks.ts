@@ -52,6 +52,7 @@ export class DeadPodMarks {
     private readonly context: Context,
     private readonly dependencies: MarksDependencies,
   ) {
+    context.loop.send({ type: "marking" });
     context.loop.subscribe(({ areFactsChanged }) => areFactsChanged && this.#follow(), context.signal);
   }
 

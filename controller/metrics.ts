@@ -2,7 +2,13 @@ import type { Clock } from "#clock/mod.ts";
 import type { ClusterEvent, ClusterState, ValidatedConfiguration } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { Decision, ServiceBook } from "#core/ipam/mod.ts";
-import { isAnnouncedElsewhere, issuesOf, serviceVerdicts, speakerRows } from "#core/report/mod.ts";
+import {
+  forecastOf,
+  isAnnouncedElsewhere,
+  issuesOf,
+  serviceVerdicts,
+  speakerRows,
+} from "#core/report/mod.ts";
 import { ComponentMetrics } from "#server/controller/mod.ts";
 import type { EventLoop } from "./event_loop.ts";
 
@@ -174,6 +180,16 @@ export class ControllerMetrics extends ComponentMetrics {
       (gauge) => {
         for (const [service, { health }] of serviceVerdicts(state))
           if (health) gauge.set({ service, health }, 1);
+      },
+    );
+    this.live(
+      "metallb_controller_node_failure_seconds",
+      "Forecast: for how long the node's failure would be felt, by cause; +Inf: until it is back",
+      ["node", "cause"],
+      (gauge) => {
+        for (const { node, costs } of forecastOf(state).nodes)
+          for (const { cause, seconds = Infinity, isAccepted } of costs.toReversed())
+            if (!isAccepted) gauge.set({ node, cause }, seconds);
       },
     );
     this.live("metallb_controller_services_pending", "Services that wait for an address", [], (gauge) =>

@@ -1,11 +1,17 @@
 import type { ClusterEvent } from "#core/cluster/mod.ts";
+import { readyNodes } from "#core/cluster/mod.ts";
+import { apiService, clusterIpServices } from "#core/delivery/mod.ts";
 import { serviceKey } from "#core/ipam/mod.ts";
 import { EndpointIndex, type Informer } from "#k8s/mod.ts";
 import type { Context } from "./context.ts";
 import { storedFindings } from "./leader/pool_status.ts";
 
 /** Sends each change of an object to the loop. The configuration's objects are validated together: see `Configuration`. */
-export function watchObjects({ caches, loop }: Pick<Context, "caches" | "loop">): void {
+export function watchObjects({
+  caches,
+  loop,
+  namespace,
+}: Pick<Context, "caches" | "loop" | "namespace">): void {
   /** `view` is undefined if the object was deleted. */
   const forward = <View>(
     cache: Informer<View>,
@@ -27,7 +33,11 @@ export function watchObjects({ caches, loop }: Pick<Context, "caches" | "loop">)
   forward(caches.pools, ({ metadata }, view) => {
     return { type: "storedFindings", pool: metadata.name, findings: view ? storedFindings(view) : [] };
   });
-  new EndpointIndex(caches.slices, (service, endpoints, index) =>
+  const [webhookService] = clusterIpServices(namespace);
+  new EndpointIndex(caches.slices, (service, endpoints, index) => {
+    if (service === apiService)
+      loop.send({ type: "apiServers", addresses: [...index.servingAddresses(service)] });
+    if (service === webhookService) loop.send({ type: "controllers", nodes: [...readyNodes(endpoints)] });
     loop.send({
       type: "endpoints",
       service,
@@ -35,6 +45,6 @@ export function watchObjects({ caches, loop }: Pick<Context, "caches" | "loop">)
       ready: index.servingCount(service),
       pods: index.servingPods(service),
       ports: index.servedPorts(service),
-    }),
-  );
+    });
+  });
 }

@@ -56,11 +56,15 @@ export class EndpointIndex {
 
   /** The number of endpoints that can serve; one that is in two slices counts once. */
   servingCount(service: string): number {
+    return this.servingAddresses(service).size;
+  }
+
+  servingAddresses(service: string): Set<string> {
     return new Set(
       this.#of(service).flatMap(({ servingAddresses }) =>
         servingAddresses ? servingAddresses.split(",") : [],
       ),
-    ).size;
+    );
   }
 
   #of(service: string): readonly EndpointSliceView[] {

@@ -1,4 +1,6 @@
 /** A cluster has a few Services of ours among thousands of others, whose endpoints change all day. */
+
+import { dnsServices } from "#core/cluster/mod.ts";
 import { apiService } from "#core/delivery/mod.ts";
 import { type ServiceView, serviceKey } from "#core/ipam/mod.ts";
 import { createInformer, type InformerOptions } from "./informer.ts";
@@ -54,7 +56,7 @@ export function watchOwnSlices(
   });
   services.subscribe({
     changed(view, _, key) {
-      if (isNeeded(view, ownNamespace)) needed.add(key);
+      if (isNeeded(view, ownNamespace) || dnsServices.includes(key)) needed.add(key);
       else needed.delete(key);
       if (!needed.has(key) || !selected || selected.has(key)) return;
       selected = needed.size <= selectedMax ? new Set(needed) : undefined;

@@ -32,6 +32,7 @@ export function explanationOf(service: ServiceDetail, words: Words): ServiceExpl
     missing,
     shares,
     egress: service.egress,
+    forecast: service.forecast,
     refusals,
     trace,
   };

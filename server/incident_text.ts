@@ -1,8 +1,9 @@
 /** The words of an incident, for the console and for `metallb incidents`. */
-import { lengthOf } from "#core/incidents/mod.ts";
+import { isForecastCode, lengthOf } from "#core/incidents/mod.ts";
 import { isProblemCode } from "#core/problem/mod.ts";
 import type { Availability, Incident, OutageRow } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
+import { forecastRemedy } from "./forecast_text.ts";
 import type { Words } from "./i18n/mod.ts";
 
 const namedMax = 3;
@@ -98,19 +99,22 @@ function named(names: readonly string[], { t }: Words): string {
 }
 
 /** What would have prevented it: one text for each kind of cause. */
-export function preventions({ fault, outages, isUnobserved }: Incident, words: Words): string[] {
+export function preventions({ fault, outages, preventable = [] }: Incident, words: Words): string[] {
   const { t } = words;
   const causes = outages.flatMap((outage) => [outage, ...(outage.later ?? [])]);
   const ofOutages = [...new Map(causes.map((cause) => [cause.code, cause])).values()].map(({ code, why }) => {
-    if (code === "pods.all-on-dead-node" || code === "announce.no-endpoints")
-      return t("incident.prevent.pods");
-    if (code === "pods.on-dead-node") return t("incident.prevent.avoid");
+    if (isForecastCode(code)) return undefined;
     if (code === "delivery.unanswered" || code === "delivery.refused") return t("incident.prevent.probe");
     return why && isProblemCode(code) && words.remedy({ code, why });
   });
-  const ofFault =
-    fault?.kind === "split" ? t("incident.prevent.split") : isUnobserved && t("incident.prevent.unobserved");
-  return [...new Set([...ofOutages, ofFault].flatMap((text) => text || []))];
+  const ofForecast = preventable.map((cause) => forecastRemedy(cause, words));
+  return [
+    ...new Set(
+      [...ofForecast, ...ofOutages, fault?.kind === "split" && t("incident.prevent.split")].flatMap(
+        (text) => text || [],
+      ),
+    ),
+  ];
 }
 
 /** Of the observed time. It is rounded down, so that any outage shows. */

@@ -3,13 +3,14 @@ import { problemLink } from "#core/problem/mod.ts";
 import type { ServiceExplanation } from "#core/report/mod.ts";
 import { egressText, remedyAfter, type Words } from "#server/mod.ts";
 import { printable, table } from "../layout.ts";
+import { forecastLines } from "./forecast_lines.ts";
 import type { Translate } from "./texts.ts";
 
 const marks = { chosen: "✓", skipped: "–", blocked: "✗", noted: "·", passed: "✓", failed: "✗" } as const;
 
 /** The result in a sentence, then every step with its reason, in order. */
 export function explainText(
-  { summary, problem, trace, tries = [], egress }: ServiceExplanation,
+  { summary, problem, trace, tries = [], egress, forecast }: ServiceExplanation,
   { notes, isFresh }: { notes: readonly string[]; isFresh?: boolean },
   words: Words,
   translate: Translate,
@@ -25,6 +26,7 @@ export function explainText(
   const remedy = remedyAfter(summary, problem, words);
   const advice = remedy ? [printable(`${words.t("problems.remedy")}: ${remedy}`)] : [];
   const link = problem ? [problemLink(problem.code, words.language)] : [];
+  const costs = forecastLines(forecast, words);
   return [
     printable(summary),
     ...advice,
@@ -33,6 +35,7 @@ export function explainText(
     ...details,
     ...check,
     ...egressLines(egress, words),
+    ...(costs.length > 0 ? ["", ...costs] : []),
   ].join("\n");
 }
 

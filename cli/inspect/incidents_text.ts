@@ -1,19 +1,17 @@
-import { availabilityOf, type IncidentRecord, incidentsOf } from "#core/incidents/mod.ts";
-import type { PastQuery } from "#core/report/mod.ts";
+import type { Availability, Incident } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { availabilityText, incidentSentences, preventions, utcText, type Words } from "#server/mod.ts";
 import { printable } from "../layout.ts";
 
 /** The latest last, where a terminal shows it. */
 export function incidentsText(
-  record: IncidentRecord,
-  query: PastQuery,
+  { incidents, availability }: { incidents: readonly Incident[]; availability: Availability },
+  periodMs: number,
   now: WallMs,
   words: Words,
-  createdAt?: WallMs,
 ): string {
   const { t } = words;
-  const entries = incidentsOf(record, query)
+  const entries = incidents
     .toReversed()
     .flatMap((incident) => [
       utcText(incident.startedAt),
@@ -21,8 +19,6 @@ export function incidentsText(
       ...preventions(incident, words).map((text) => `  ${t("incident.prevention")}: ${text}`),
       "",
     ]);
-  const period = t("history.last", { duration: words.duration(now - query.since) });
-  return [...entries, `${period}: ${availabilityText(availabilityOf(record, query, now, createdAt), words)}`]
-    .map(printable)
-    .join("\n");
+  const period = t("history.last", { duration: words.duration(periodMs) });
+  return [...entries, `${period}: ${availabilityText(availability, words)}`].map(printable).join("\n");
 }

@@ -4,6 +4,7 @@ import type { ConfigIssue } from "#core/config/mod.ts";
 import type { Decision } from "#core/ipam/mod.ts";
 import { problemLink, rowOf } from "#core/problem/mod.ts";
 import {
+  forecastOf,
   isJustCreated,
   membership,
   needsAttention,
@@ -19,6 +20,7 @@ import {
 import { effectTexts, problemTitle, type Words } from "#server/mod.ts";
 import { printable, table } from "../layout.ts";
 import { type AnnounceFailures, lastFailureOf, readAnnounceFailures } from "./announce_failures.ts";
+import { forecastLines } from "./forecast_lines.ts";
 import type { TextKey, Translate } from "./texts.ts";
 
 /** Longer lists are truncated, so their problems come first. */
@@ -77,6 +79,7 @@ export async function statusText(
     ],
     [...speakerLines(reading, translate), ...takeoverLines(state, words)],
     sessions.length === 0 ? [] : [sessionsHead(sessions, translate), ...sessionLines(sessions, translate)],
+    services.reachable > 0 ? forecastLines(forecastOf(state), words) : [],
     titled(
       "rejected",
       issues.map((issue) => issueLine(issue, words)),
@@ -106,6 +109,7 @@ export function statusData(reading: ClusterReading): object {
   const unwritten = unwrittenDecisions(state).map(({ service, addresses }) => ({ service, addresses }));
   return {
     ...overview(state),
+    forecast: forecastOf(state),
     takeover: membership(state).takeover,
     rejectedBySpeakers,
     unwritten,

@@ -1,6 +1,6 @@
 import type { Move, StateChanges } from "#core/cluster/mod.ts";
 import { computedFor } from "#core/cluster/mod.ts";
-import { availabilityOf, incidentsOf, wasCutOff } from "#core/incidents/mod.ts";
+import { availabilityOf, incidentsOf, wasCutOff, withPreventable } from "#core/incidents/mod.ts";
 import type { PoolSummary, Topic } from "#core/report/mod.ts";
 import * as report from "#core/report/mod.ts";
 import type { ConsolePort } from "#server/ports.ts";
@@ -62,6 +62,7 @@ export function consolePort(context: ServerContext, history: HistoryRecorder): C
       };
     },
     map: () => report.networkMap(state),
+    forecast: (namespaces) => report.forecastOf(state, namespaces),
     pools: () => report.poolRows(state).map(withForecast),
     pool(name) {
       const pool = report.poolDetail(state, name);
@@ -98,7 +99,7 @@ export function consolePort(context: ServerContext, history: HistoryRecorder): C
     findings: () => report.findingsOf(state),
     history: (query) => history.query(query),
     incidents: (query) => ({
-      ...report.pageOf(incidentsOf(incidents.record, query), query, (row) => row),
+      ...report.pageOf(incidentsOf(incidents.record, query), query, (row) => withPreventable(row, state)),
       storeError: incidents.storeError,
     }),
     availability(query) {

@@ -61,6 +61,7 @@ const publishedSchema = v.object({
   overdue: v.optional(v.array(v.string())),
   livingNodes: v.optional(v.array(v.string())),
   fullController: v.optional(v.string()),
+  isMarking: v.optional(v.boolean()),
   hasMoreProofs: v.optional(v.boolean()),
   /** By Pod. */
   speakers: v.record(
@@ -106,6 +107,7 @@ export function publishedReports(state: ClusterState, by: string): string {
     overdue: listed(overdue),
     livingNodes: listed(state.latest("livingNodes")?.nodes),
     fullController: state.latest("fullController")?.name,
+    isMarking: state.latest("marking") && true,
     hasMoreProofs: proofs.isCut || undefined,
     youngEndpoints: listed(young),
   };

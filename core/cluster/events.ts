@@ -47,6 +47,11 @@ export type ClusterEvent =
     }
   /** The controller's Pod, while it has nearly reached its memory limit. */
   | { readonly type: "fullController"; readonly name: string | undefined }
+  /** Where these are ready, by their EndpointSlices. */
+  | { readonly type: "apiServers"; readonly addresses: readonly string[] }
+  | { readonly type: "controllers"; readonly nodes: readonly string[] }
+  /** The controllers run with `--mark-dead-pods`. */
+  | { readonly type: "marking" }
   | { readonly type: "contact"; readonly contact: ApiStatus }
   /** Only in predictions: the node's speaker and Pods are gone. */
   | { readonly type: "nodeFailure"; readonly node: string }

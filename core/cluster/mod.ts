@@ -53,6 +53,7 @@ export { whyDown } from "./reported_rows.ts";
 export { type ComponentName, effectOfMissingRight, otherConfigResources } from "./rights.ts";
 export {
   announcedServiceOf,
+  dnsServices,
   hasCaller,
   hasEndpoint,
   isReadyOn,

@@ -18,8 +18,19 @@ export function newsIn(report: Partial<SpeakerState>): object {
     ring: ring && { ...ring, verdicts: undefined },
     bfd: bfd?.map(({ peers, state, remoteState, problem }) => [peers, state, remoteState, problem]),
     sessions: sessions?.map(
-      ({ peer, address, peerASN, state, since, downSince, lastError, lacksGracefulRestart, families }) => [
-        [peer, address, peerASN, state, since, downSince, lastError, lacksGracefulRestart],
+      ({
+        peer,
+        address,
+        peerASN,
+        state,
+        since,
+        downSince,
+        lastError,
+        lacksGracefulRestart,
+        families,
+        bfd,
+      }) => [
+        [peer, address, peerASN, state, since, downSince, lastError, lacksGracefulRestart, bfd],
         families?.map(({ family }) => family),
       ],
     ),

@@ -126,3 +126,11 @@ export function selectsPool(
   if (ipAddressPools) return ipAddressPools.includes(pool);
   return ipAddressPoolSelectors === undefined;
 }
+
+/** The cluster's DNS, as kubeadm, K3s and Talos, Kubespray, RKE2 and OpenShift name it. */
+export const dnsServices: readonly string[] = [
+  "kube-system/kube-dns",
+  "kube-system/coredns",
+  "kube-system/rke2-coredns-rke2-coredns",
+  "openshift-dns/dns-default",
+];

@@ -26,6 +26,7 @@ import { AddressGroups } from "./groups.ts";
 import { Moments } from "./moments.ts";
 import { judgeNodes, type NodeVerdict } from "./node_verdicts.ts";
 import type { OwnPod } from "./own_pods.ts";
+import { dnsServices } from "./services.ts";
 import type { Instant } from "./shapes/mod.ts";
 import { SpeakerReports } from "./speaker_reports.ts";
 
@@ -59,7 +60,15 @@ interface SettledServices {
   readonly views: readonly ServiceView[];
 }
 
-type LatestType = "apiAddress" | "livingNodes" | "ownPods" | "fullController" | "contact";
+type LatestType =
+  | "apiAddress"
+  | "livingNodes"
+  | "ownPods"
+  | "fullController"
+  | "contact"
+  | "apiServers"
+  | "controllers"
+  | "marking";
 
 export interface StateOptions {
   /** `--lb-class`; empty: Services without a class. */
@@ -327,6 +336,9 @@ export class ClusterState {
       case "livingNodes":
       case "ownPods":
       case "fullController":
+      case "apiServers":
+      case "controllers":
+      case "marking":
       case "contact":
         this.#latest.put(event.type, event);
         for (const pod of event.type === "ownPods" ? event.controllers : none) this.#tickAfterKill(pod);
@@ -428,7 +440,7 @@ export class ClusterState {
       record.addressesSince = this.now.wallMs;
       for (const address of held) if (!addresses.includes(address)) this.speakers.traffic.release(address);
     }
-    if (status || record.status) this.#index.changed();
+    if (status || record.status || dnsServices.includes(key)) this.#index.changed();
     if (status !== record.status) {
       this.ownServices.put(key, status && record);
       if (record.status) this.#byStatus[record.status].delete(record);

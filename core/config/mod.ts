@@ -35,6 +35,7 @@ export {
 export { formatGateway, type Gateway, parseGateway } from "./annotations/return_via.ts";
 export { formatFilters, matchesFilter } from "./annotations/route_filters.ts";
 export * from "./annotations/table.ts";
+export { serviceAnnotations } from "./annotations/table.ts";
 export { listOfKind } from "./kinds.ts";
 export type { L2Policy } from "./l2_policy.ts";
 export { limits } from "./limits.ts";

@@ -11,6 +11,7 @@ export { availabilityOf } from "./availability.ts";
 export { incidentsOf, lengthOf } from "./incidents.ts";
 export { wasCutOff } from "./node_faults.ts";
 export { lookEveryMs, Observer } from "./observer.ts";
+export { isForecastCode, withPreventable } from "./prevention.ts";
 export {
   emptyRecord,
   endedAt,

@@ -7,6 +7,7 @@
  * ```
  */
 export * from "./address.ts";
+export { parseAddress } from "./address.ts";
 export * from "./host_port.ts";
 export * from "./interface_pattern.ts";
 export * from "./mac.ts";

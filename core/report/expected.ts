@@ -62,7 +62,7 @@ export function electionOf(state: ClusterState, address: string): Layer2Election
 }
 
 /** Speakers read the incumbent from the ServiceL2Status. Except for short delays it is the node that they report. */
-function electionGroup(state: ClusterState, group: AddressGroup): ElectionGroup {
+export function electionGroup(state: ClusterState, group: AddressGroup): ElectionGroup {
   const incumbent = group.addresses
     .flatMap((address) => state.speakers.announcers.answeringFor(address))
     .find((node) => !state.failedNodes.has(node));

@@ -13,6 +13,7 @@ import type { Reason } from "#core/reason/mod.ts";
 import { announcersOf, missingOf, whyUnannounced } from "./announcements.ts";
 import { egressOf } from "./egress.ts";
 import { explain } from "./explain.ts";
+import { serviceForecast } from "./forecast/forecast.ts";
 import { ownerOfService } from "./owner.ts";
 import { pageOf } from "./pages.ts";
 import { poolRefusals } from "./pool_refusals.ts";
@@ -192,6 +193,7 @@ export function serviceDetail(state: ClusterState, service: string): ServiceDeta
       owner: view && ownerOfService(view),
       shares: shares.length > 0 ? shares : undefined,
       egress: egressOf(state, service),
+      forecast: serviceForecast(state, service),
       trace: explain(state, service),
       tries: triesOf(state, service),
       events: [],

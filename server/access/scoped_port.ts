@@ -44,6 +44,7 @@ function ownPort({ namespaces }: Tenant, port: ConsolePort): ConsolePort {
     speakers: () => [],
     issues: () => [],
     ...(port.history && { history: (query) => port.history?.({ ...query, namespaces }) ?? nothing }),
+    forecast: () => port.forecast(namespaces),
     incidents: (query) => port.incidents({ ...query, namespaces }),
     availability: (query) => port.availability({ ...query, namespaces }),
     subscribe: (listener) => port.subscribe(listener),

@@ -2,7 +2,7 @@
 
 const pages =
   /^\/((services|incidents)(\/.*)?|history|playground|strip|cached|events|preview|apply|search|problems)?$/;
-const api = /^\/api\/v1\/((services|history|incidents|outages|availability)([./]|$)|openapi\.json$)/;
+const api = /^\/api\/v1\/((services|history|incidents|outages|availability|forecast)([./]|$)|openapi\.json$)/;
 
 /** The other paths show the whole cluster. */
 export function isTenantPath(path: string): boolean {

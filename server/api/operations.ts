@@ -201,6 +201,12 @@ export const operations: readonly Operation[] = [
     missing: ({ node }) => `there is no speaker on node "${node}", or this server predicts nothing`,
   }),
   operation({
+    path: "/forecast",
+    summary: "What each node's failure would cost",
+    answer: shapes.forecastSchema,
+    read: ({ port }) => port.forecast(),
+  }),
+  operation({
     path: "/membership",
     summary: "How the speakers watch each other",
     answer: shapes.membershipSchema,

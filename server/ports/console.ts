@@ -4,6 +4,7 @@ import type {
   AcceptedRoutes,
   Availability,
   Contact,
+  Forecast,
   HistoryPage,
   HistoryQuery,
   IncidentPage,
@@ -53,6 +54,7 @@ export interface ConsolePort {
   findings?(): ConfigFinding[];
   /** The history, newest first. */
   history?(query: HistoryQuery): HistoryPage;
+  forecast(namespaces?: readonly string[]): Forecast;
   incidents(query: IncidentQuery): IncidentPage;
   availability(query: PastQuery): Availability;
   /** A user is about to write an object: the history adds the username when the change arrives. */

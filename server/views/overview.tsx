@@ -2,9 +2,10 @@
 
 import type { Child } from "hono/jsx";
 import type { Instant } from "#core/cluster/mod.ts";
-import type { HistoryRow, NetworkMap, Overview } from "#core/report/mod.ts";
+import type { Forecast, HistoryRow, NetworkMap, Overview } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import { topics } from "../topics.ts";
+import { ForecastCard, ForecastSection } from "./forecast.tsx";
 import { largeRegionThrottleMs, region } from "./hx.ts";
 import { type Past, PastSection } from "./incidents.tsx";
 import { LeadershipLine } from "./leadership.tsx";
@@ -29,6 +30,7 @@ interface OverviewProps {
   /** Recent announcements and moves. */
   moves: readonly HistoryRow[];
   past: Past;
+  forecast: Forecast | undefined;
   now: Instant;
   words: Words;
 }
@@ -57,12 +59,13 @@ export function OverviewRegion(props: OverviewProps) {
       )}
       {isNew ? null : <PastSection {...props} isUnchecked={services.answering === 0} />}
       {isNew ? null : <Network {...props} />}
+      {isNew || whatIf ? null : <ForecastSection {...props} />}
       {isNew ? null : <Glances {...props} />}
     </div>
   );
 }
 
-function Network({ overview, map, canPredict, whatIf, words }: OverviewProps) {
+function Network({ overview, map, canPredict, whatIf, forecast, words }: OverviewProps) {
   const shown = whatIf?.result.map ?? map;
   if (!shown) return null;
   const nodes = overview.speakers.filter(({ answers }) => answers).map(({ node }) => node);
@@ -76,6 +79,7 @@ function Network({ overview, map, canPredict, whatIf, words }: OverviewProps) {
       </div>
       <NetworkMapView map={shown} words={words} />
       <div role="status">{whatIf && <WhatIfResult whatIf={whatIf} words={words} />}</div>
+      {whatIf?.event === "fails" && <ForecastCard forecast={forecast} node={whatIf.node} words={words} />}
     </section>
   );
 }

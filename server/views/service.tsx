@@ -8,6 +8,7 @@ import { remedyAfter } from "../problem_text.ts";
 import { serviceMark, serviceState } from "../service_state.ts";
 import { ServiceActions } from "./actions/service_actions.tsx";
 import { TrafficCharts } from "./chart/traffic_chart.tsx";
+import { ForecastSection } from "./forecast.tsx";
 import { region } from "./hx.ts";
 import { type Past, PastSection } from "./incidents.tsx";
 import { NetworkMapView } from "./network/network_map.tsx";
@@ -78,6 +79,7 @@ export function ServiceRegion({ service, pools, history, past, now, words }: Ser
       {past && (
         <PastSection past={past} isUnchecked={service.health === "announced"} now={now} words={words} />
       )}
+      <ForecastSection forecast={service.forecast} words={words} />
       <ServiceCheck service={service} now={now} words={words} />
       <ServiceEgress egress={service.egress} words={words} />
       <TrafficCharts series={service.throughput} words={words} />

@@ -2,11 +2,12 @@
 
 import type { Instant } from "#core/cluster/mod.ts";
 import { nodeAnnotations } from "#core/config/mod.ts";
-import type { HistoryRow, SpeakerDetail } from "#core/report/mod.ts";
+import type { Forecast, HistoryRow, SpeakerDetail } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import { annotate } from "../ports.ts";
 import { ChangeButton } from "./actions/change_button.tsx";
 import { TrafficCharts } from "./chart/traffic_chart.tsx";
+import { ForecastSection } from "./forecast.tsx";
 import { region } from "./hx.ts";
 import { Empty } from "./parts/empty.tsx";
 import { Fact } from "./parts/fact.tsx";
@@ -24,6 +25,7 @@ const regionId = "speaker";
 
 interface SpeakerProps {
   speaker: SpeakerDetail;
+  forecast?: Forecast;
   /** Changes are possible. */
   canAct?: boolean;
   /** The node can be used for network questions. */
@@ -64,6 +66,7 @@ export function SpeakerRegion(props: SpeakerProps) {
           </li>
         </ul>
       )}
+      <ForecastSection forecast={props.forecast} node={speaker.node} words={words} />
       {speaker.conflicts.length === 0 ? null : (
         <section aria-labelledby="conflicts-title">
           <h2 id="conflicts-title">{t("speaker.conflicts")}</h2>

@@ -1,5 +1,5 @@
 import { HistoryStore } from "#controller/history/mod.ts";
-import { availabilityOf, incidentsOf } from "#core/incidents/mod.ts";
+import { availabilityOf, incidentsOf, withPreventable } from "#core/incidents/mod.ts";
 import type {
   Contact,
   HistoryPage,
@@ -164,8 +164,17 @@ export class FixturePort implements ConsolePort {
     return this.#history.query(query);
   }
 
+  forecast() {
+    return {
+      isSingleNode: false,
+      nodes: this.world.speakers.map(({ node }) => ({ node, length: "nothing", costs: [] })),
+    };
+  }
+
   incidents(query) {
-    return report.pageOf(incidentsOf(madeUpIncidents(this.world), query), query, (row) => row);
+    return report.pageOf(incidentsOf(madeUpIncidents(this.world), query), query, (row) =>
+      withPreventable(row),
+    );
   }
 
   availability(query) {

@@ -38,6 +38,7 @@ const sources = {
   helm4: helm("4.2.0"),
   "oauth2-proxy": { pin: "oauth2-proxy=7.15.1", right: oauth2Proxy },
   traefik: { pin: "traefik=3.7.1", right: version("3.x", "version") },
+  coredns: { pin: "coredns=1.8.4", right: version("1.x", "-version") },
   actionlint: { pin: "actionlint=1.7.12", right: version("^1.7", "--version") },
 } satisfies Record<string, Source>;
 

@@ -106,6 +106,14 @@ export const serviceAnnotations = {
       ko: "서비스를 삭제해도 네임스페이스와 이름이 같은 서비스를 위해 주소를 예약",
     },
   }),
+  acceptOutage: annotation("accept-outage", {
+    value: flag("annotation.flag"),
+    default: "false",
+    help: {
+      en: "the Service may be down while a node is, so the forecast gives no remedy for it",
+      ko: "노드 장애 동안 서비스가 중단되어도 괜찮음. 예측에서 해결 방법을 제시하지 않음",
+    },
+  }),
   ignoreLoadBalancerIp: annotation("ignore-load-balancer-ip", {
     value: flag("annotation.flag"),
     help: {

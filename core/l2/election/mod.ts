@@ -12,7 +12,7 @@
 
 export { elect, type Layer2Election } from "./elect.ts";
 export { Electorate } from "./electorate.ts";
-export { ElectionGroup } from "./group.ts";
+export { ElectionGroup, interfacesOn } from "./group.ts";
 export { electDhcpNode, nodesOfPool } from "./pool_nodes.ts";
 export { planSpread } from "./spread.ts";
 export type { Layer2Change, Layer2Entry, Place, SpreadPlace, StandingIn } from "./types.ts";

@@ -11,6 +11,7 @@ import {
   texts,
 } from "#core/cluster/shapes/mod.ts";
 import { type Column, pageOf } from "./common.ts";
+import { forecastCauseSchema } from "./forecast.ts";
 
 /** Of two findings about one fault, the later kind is the more exact one. */
 export const faultKinds = ["not-delivering", "speaker", "silent", "restarted", "cut-off", "split"] as const;
@@ -74,6 +75,9 @@ export const incidentSchema = about(
     fault: v.optional(about("Absent if no node was the cause", faultSchema)),
     isUnobserved: v.optional(about("No controller observed all of it, so outages may be missing", flag)),
     outages: v.array(outageSchema),
+    preventable: v.optional(
+      about("Those of its causes that the forecast still has", v.array(forecastCauseSchema)),
+    ),
   }),
 );
 export type Incident = v.InferOutput<typeof incidentSchema>;

@@ -3,6 +3,7 @@
  * OpenAPI. The columns of a list's download stand beside its schema.
  */
 export * from "./common.ts";
+export * from "./forecast.ts";
 export * from "./history.ts";
 export * from "./incidents.ts";
 export * from "./layer2.ts";

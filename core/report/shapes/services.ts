@@ -17,6 +17,7 @@ import {
   serviceName,
   traceStepSchema,
 } from "./common.ts";
+import { forecastSchema } from "./forecast.ts";
 import { networkMapSchema, trafficSchema } from "./map.ts";
 
 export const refusalSchema = about(
@@ -199,6 +200,7 @@ export const serviceDetailSchema = v.object({
     ),
   ),
   egress: v.optional(serviceEgressSchema),
+  forecast: v.optional(forecastSchema),
   trace: about("Every step of the decision, in order", v.array(traceStepSchema)),
   tries: v.optional(about("The steps of the last delivery check", v.array(trySchema))),
   events: v.array(eventSchema),
@@ -226,6 +228,7 @@ export const explanationSchema = v.object({
     "missing",
     "shares",
     "egress",
+    "forecast",
     "refusals",
     "trace",
   ]).entries,

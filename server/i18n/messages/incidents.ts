@@ -28,14 +28,9 @@ export const en = {
   "incident.somePods": "some requests still went to Pods on that node",
   "incident.unobserved": "No controller saw all of it, so outages may be missing.",
   "incident.prevention": "To prevent it",
-  "incident.prevent.pods": "Run at least two Pods, on different nodes.",
-  "incident.prevent.avoid":
-    "Give the speakers NET_ADMIN, or set controller.markDeadPods. Requests then avoid a dead node's Pods.",
   "incident.prevent.probe":
     "Give the Pods a readiness probe on the Service's targetPort, and run at least two.",
   "incident.prevent.split": "Connect each node to two switches, for example by a bond.",
-  "incident.prevent.unobserved":
-    "Run two controllers on different nodes. One then records what happens to the other's node.",
   "incident.outages": "Outages",
   "incident.timeline": "Timeline",
   "incident.start": "Start",
@@ -83,14 +78,9 @@ export const ko: Record<keyof typeof en, string> = {
   "incident.somePods": "일부 요청이 계속 그 노드의 파드로 갔습니다",
   "incident.unobserved": "컨트롤러가 관찰하지 못한 시간이 있어 빠진 중단이 있을 수 있습니다.",
   "incident.prevention": "예방 방법",
-  "incident.prevent.pods": "파드를 둘 이상, 서로 다른 노드에서 실행하세요.",
-  "incident.prevent.avoid":
-    "스피커에 NET_ADMIN을 주거나 controller.markDeadPods를 설정하세요. 그러면 요청이 죽은 노드의 파드를 피합니다.",
   "incident.prevent.probe":
     "서비스의 targetPort를 확인하는 readiness 프로브를 파드에 추가하고, 파드를 둘 이상 실행하세요.",
   "incident.prevent.split": "본딩 등으로 각 노드를 스위치 두 대에 연결하세요.",
-  "incident.prevent.unobserved":
-    "컨트롤러 두 개를 서로 다른 노드에서 실행하세요. 한 노드가 고장 나도 다른 컨트롤러가 기록합니다.",
   "incident.outages": "중단",
   "incident.timeline": "경과",
   "incident.start": "시작",

@@ -3,6 +3,7 @@
 import * as access from "./access.ts";
 import * as changes from "./changes.ts";
 import * as diagnostics from "./diagnostics.ts";
+import * as forecast from "./forecast.ts";
 import * as frame from "./frame.ts";
 import * as history from "./history.ts";
 import * as incidents from "./incidents.ts";
@@ -18,6 +19,7 @@ export const messagesEn = {
   ...diagnostics.en,
   ...frame.en,
   ...history.en,
+  ...forecast.en,
   ...incidents.en,
   ...network.en,
   ...overview.en,
@@ -32,6 +34,7 @@ export const messagesKo: Readonly<Record<keyof typeof messagesEn, string>> = {
   ...diagnostics.ko,
   ...frame.ko,
   ...history.ko,
+  ...forecast.ko,
   ...incidents.ko,
   ...network.ko,
   ...overview.ko,

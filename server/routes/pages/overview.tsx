@@ -28,6 +28,7 @@ export function overviewPages(actions: ActionPort | undefined): Hono<ConsoleEnv>
       canPredict: actions !== undefined,
       map: port.map?.(),
       overview: port.overview(),
+      forecast: port.forecast(),
       past: pastOf(port, [1]),
       moves: announcementsOf(port, movesOnOverview),
       now: port.now(),

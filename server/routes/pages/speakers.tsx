@@ -45,7 +45,15 @@ export function speakerPages(): Hono<ConsoleEnv> {
     if (!speaker) return showRegion(c, <SpeakerGone node={node} words={words} />, { ...view, status: 404 });
     const { canAct, hasDiagnostics } = c.var.features;
     const history = historyOf(port, { is: "node", name: node });
-    const props = { speaker, now: port.now(), words, canAct, hasDiagnostics, history };
+    const props = {
+      speaker,
+      now: port.now(),
+      words,
+      canAct,
+      hasDiagnostics,
+      history,
+      forecast: port.forecast(),
+    };
     return showRegion(c, <SpeakerRegion {...props} />, view);
   });
   return app;

@@ -11,17 +11,21 @@ export interface Calls {
   readonly isKeptAlive?: boolean;
   /** From Traefik's Pod on that node, and not from the client. A web server's Pod could not reach itself. */
   readonly from?: NodeName;
+  /** From that node itself. */
+  readonly on?: NodeName;
+  readonly isDns?: boolean;
+  readonly everyMs?: number;
 }
 
 /** Starts the processes. `end` gives, for each address in order, the times at which the lost requests began. */
 export async function callersOf(cluster: Cluster, all: readonly Calls[]) {
   const children: LineProcess[] = [];
-  for (const { from } of all) {
-    const place = from ? (await podWith("app=traefik", cluster, from)).command() : cluster.command("client");
+  for (const { from, on = "client" } of all) {
+    const place = from ? (await podWith("app=traefik", cluster, from)).command() : cluster.command(on);
     children.push(new LineProcess(place, `${import.meta.dir}/requests_child.ts`));
   }
   return {
-    begin: () => Promise.all(children.map((child, at) => child.ask({ ...all[at], ...requests }))),
+    begin: () => Promise.all(children.map((child, at) => child.ask({ ...requests, ...all[at] }))),
     end: async (): Promise<number[][]> =>
       (await Promise.all(children.map((child) => child.ask({}).finally(() => child.end())))).flat(),
   };

@@ -1,8 +1,9 @@
 /**
  * See `LineProcess`. The first line starts requests to its addresses: each over a new connection, or with `isKeptAlive` as a POST over
- * an open one. The second ends them, and gets for each address the times at which the lost ones began.
+ * an open one, or with `isDns` as a query. The second ends them, and gets for each address the times at which the lost ones began.
  * The rate holds on a busy machine too: a late request is made up for.
  */
+import { Resolver } from "node:dns/promises";
 import { fetchFrom } from "../../e2e/support/http_pinger_child.ts";
 
 let isEnding = false;
@@ -10,11 +11,11 @@ let lost: Promise<number[][]> | undefined;
 
 for await (const line of console) {
   if (!line) continue;
-  const { addresses, everyMs, patienceMs, isKeptAlive } = JSON.parse(line);
+  const { addresses, everyMs, patienceMs, isKeptAlive, isDns } = JSON.parse(line);
   isEnding = lost !== undefined;
   lost ??= Promise.all(
     addresses.map((address: string) =>
-      findLost(() => (isKeptAlive ? post : fetchFrom)(address, patienceMs), everyMs),
+      findLost(() => (isDns ? lookUp : isKeptAlive ? post : fetchFrom)(address, patienceMs), everyMs),
     ),
   );
   console.log(JSON.stringify(isEnding ? await lost : "started"));
@@ -40,4 +41,13 @@ function post(address: string, patienceMs: number): Promise<string> {
   })
     .then(async (response) => ((await response.text()) && response.ok ? "answered" : "failed"))
     .catch(() => "failed");
+}
+
+function lookUp(server: string, patienceMs: number): Promise<string> {
+  const resolver = new Resolver({ timeout: patienceMs, tries: 1 });
+  resolver.setServers([server]);
+  return resolver.resolve4("kubernetes.default.svc.cluster.local").then(
+    () => "answered",
+    () => "failed",
+  );
 }

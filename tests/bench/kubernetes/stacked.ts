@@ -17,14 +17,18 @@ export function startManager(cluster: Cluster, on: Machine): Promise<void> {
   return cluster.startDaemon(`${manager}-${on}`, on, [...commandOf(manager, cluster.layout), ...flags]);
 }
 
-/** node1 then leads etcd, and node2 the controller manager. */
-export async function stackControlPlane(cluster: Cluster): Promise<void> {
+/** node1 then leads etcd, and node2 the controller manager. With one server, that node has both. */
+export async function stackControlPlane(
+  cluster: Cluster,
+  servers: readonly NodeName[] = nodes,
+): Promise<void> {
+  const [first, leading = first, last = first] = servers;
   const snapshot = join(cluster.state, "snapshot");
   await cluster.stop("kube-apiserver");
   await etcdctl(cluster, "control", "snapshot", "save", snapshot);
   await cluster.stop("etcd");
-  const members = `--initial-cluster=${nodes.map((node) => `${node}=${peerOf(node)}`)}`;
-  for (const node of nodes) {
+  const members = `--initial-cluster=${servers.map((node) => `${node}=${peerOf(node)}`)}`;
+  for (const node of servers) {
     const layout = { ...cluster.layout, address: addressesOf(node).ipv4 };
     const own = [
       `--name=${node}`,
@@ -42,9 +46,9 @@ export async function stackControlPlane(cluster: Cluster): Promise<void> {
     await cluster.startDaemon(`api-${node}`, node, commandOf("kube-apiserver", layout));
   }
   for (const [from, to] of [
-    ["client", "node3"],
-    ["control", "node3"],
-    ...nodes.map((node) => [node, node]),
+    ["client", last],
+    ["control", last],
+    ...nodes.map((node) => [node, servers.includes(node) ? node : last]),
   ]) {
     const rule = `ip daddr ${cluster.layout.address} tcp dport 6443 dnat to ${addressesOf(to).ipv4}`;
     await cluster.exec(
@@ -56,14 +60,14 @@ export async function stackControlPlane(cluster: Cluster): Promise<void> {
   const until = (what: string, probe: () => Promise<unknown>) => eventually(what, probe, patienceMs, 2_000);
   const listed = () => cluster.kubectl("get", "endpointslice", "kubernetes", "-o=jsonpath={..addresses[0]}");
   await until(
-    "three API servers are listed",
-    async () => (await listed()) === nodes.map((node) => addressesOf(node).ipv4).join(" "),
+    "the API servers are listed",
+    async () => (await listed()) === servers.map((node) => addressesOf(node).ipv4).join(" "),
   );
-  await startManager(cluster, "node2");
+  await startManager(cluster, leading);
   await until("it leads", () => cluster.kubectl("-n", "kube-system", "get", "lease", manager));
-  for (const node of ["node1", "node3"] as const) await startManager(cluster, node);
+  for (const node of servers.filter((each) => each !== leading)) await startManager(cluster, node);
   const statusOf = async (node: NodeName) => (await etcdctl(cluster, node, "endpoint", "status")).split(", ");
-  const [, id] = await statusOf("node1");
-  for (const node of nodes.slice(1))
+  const [, id] = await statusOf(first);
+  for (const node of servers.slice(1))
     if ((await statusOf(node))[4] === "true") await etcdctl(cluster, node, "move-leader", id);
 }

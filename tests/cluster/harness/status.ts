@@ -16,7 +16,10 @@ Speakers
   node1 POD ready 0 0
   node2 POD ready 0 0
   node3 POD ready 1 0
-  Failover without a delay: WHY`;
+  Failover without a delay: WHY
+
+If a node fails
+FORECAST`;
 
 const healthy = `MetalLB in namespace metallb-system
 
@@ -97,7 +100,10 @@ function untilStatus(admin: Terminal, exitCode: number, text: string): Promise<t
         .replaceAll(/\S*speaker-\w{5}\b/g, "POD")
         .replace(/(?<=\/11 )\S+/, "ADVERTISEMENT")
         // It depends on the rights.
-        .replace(/(?<=without a delay: )(the nodes pass packets|a short fault cuts).*/, "WHY");
+        .replace(/(?<=without a delay: )(the nodes pass packets|a short fault cuts).*/, "WHY")
+        // It depends on where the Pods run.
+        .replace(/(?<=If a node fails\n)(.+\n)+/, "FORECAST\n");
+      expect(stdout).toMatch(/default\/metallb-demo is down for about 6 min: all its Pods run there/);
       expect(said).toBe(text);
       expect(code).toBe(exitCode);
       return true;

@@ -1,4 +1,5 @@
 import { watchFlows } from "./invariants/flows.ts";
+import { watchForecast } from "./invariants/forecast.ts";
 import { watchMarks } from "./invariants/marks.ts";
 import { Invariants } from "./invariants/mod.ts";
 import { checkProblems, checkReach } from "./invariants/problems.ts";
@@ -78,10 +79,12 @@ async function direct(lan: Lan, scenario: Scenario): Promise<void> {
     const checkPreview = isPreviewed ? await invariants.previews.before(first) : undefined;
     const endWatch = watchTenants(world, invariants.addresses, invariants.announcers, actions);
     const endProofs = watchProofs(world, invariants.announcers.client, actions);
+    const endForecast = watchForecast(world, invariants.addresses, invariants.announcers.client, actions);
     await Promise.all(actions.map((action) => act(world, invariants, action)));
     await invariants.recover();
     endWatch();
     endProofs();
+    endForecast();
     if (scenario.isPreviewed || scenario.restMs > 0 || actions !== scenario.episodes.at(-1))
       await invariants.rest(scenario.restMs);
     if (!invariants.isDamping) checkPreview?.();

@@ -18,17 +18,6 @@ export function watchRequests(world: World, addresses: Addresses, client: Client
   let poweredAtMs = scheduler.nowMs;
   let missedAtMs = -Infinity;
 
-  /** The nodes of the Pods that a request may get at that node. */
-  const choices = ({ tables }: Host, service: string, address: string): string[] => {
-    const listed = operator.wanted.endpoints.get(service).nodes;
-    const front = `${address} . tcp . ${operator.wanted.service.get(service).port}`;
-    const lookUp = (set: string, key: string) =>
-      tables.lookUp("ip metallb_dead_pods", set, key, performance.now());
-    if (!lookUp("lease", "0") || !lookUp("choices", front)) return listed;
-    const pods = listed.flatMap((_, at) => lookUp("living", `${front} . ${at}`)?.value ?? []);
-    return pods.map((pod) => listed[Number(/(\d+) \./.exec(pod)[1]) - 1]);
-  };
-
   const timer = setInterval(() => {
     const dead = nodes.filter(({ hasPower }) => !hasPower).map(({ name }) => name);
     const { nowMs } = scheduler;
@@ -45,7 +34,7 @@ export function watchRequests(world: World, addresses: Addresses, client: Client
       const living = entries.filter(({ hasPower }) => hasPower);
       if (living.length === 0) scheduler.fail("requests-answered", `no node gets the requests to ${address}`);
       for (const entry of living)
-        if (choices(entry, service, address).some((node) => dead.includes(node)))
+        if (podChoices(world, entry, service, address).some((node) => dead.includes(node)))
           scheduler.fail(
             "requests-answered",
             `${entry.name} sends requests for ${address} to a Pod on ${dead}`,
@@ -60,4 +49,20 @@ function avoidsPods({ chains, sets }): boolean {
   const steered = [...(sets.get("steered")?.elements?.keys() ?? [])];
   const isTrial = steered.length > 0 && steered.every((key) => key.startsWith("192.0.0.8 "));
   return chains.size > 0 && !isTrial;
+}
+
+/** The nodes of the Pods that a request may get at that node. */
+export function podChoices(
+  { operator }: World,
+  { tables }: Host,
+  service: string,
+  address: string,
+): string[] {
+  const listed = operator.wanted.endpoints.get(service).nodes;
+  const front = `${address} . tcp . ${operator.wanted.service.get(service).port}`;
+  const lookUp = (set: string, key: string) =>
+    tables.lookUp("ip metallb_dead_pods", set, key, performance.now());
+  if (!lookUp("lease", "0") || !lookUp("choices", front)) return listed;
+  const pods = listed.flatMap((_, at) => lookUp("living", `${front} . ${at}`)?.value ?? []);
+  return pods.map((pod) => listed[Number(/(\d+) \./.exec(pod)[1]) - 1]);
 }

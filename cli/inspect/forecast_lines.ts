@@ -1,0 +1,27 @@
+import type { Forecast } from "#core/report/mod.ts";
+import { forecastText, type Words } from "#server/mod.ts";
+import { printable, table } from "../layout.ts";
+
+/** Each is several lines long, and `explain` has that of any Service. */
+const commandsMax = 3;
+
+export function forecastLines(forecast: Forecast | undefined, words: Words): string[] {
+  const { t } = words;
+  if (!forecast?.nodes.some(({ costs }) => costs.length > 0)) return [];
+  if (forecast.isSingleNode) return [`${t("forecast.title")}: ${t("forecast.single")}`];
+  const { nodes, hidden, remedies } = forecastText(forecast, words);
+  return [
+    t("forecast.title"),
+    table(
+      nodes.flatMap(({ node, lines }) => lines.map(({ text }, index) => ["", index === 0 ? node : "", text])),
+    ),
+    ...(hidden > 0 ? [`  ${t("attention.more", { count: hidden })}`] : []),
+    ...remedies
+      .flatMap(({ text, commands }) => [
+        `  ${t("problems.remedy")}: ${text}`,
+        ...commands.slice(0, commandsMax).map((each) => `    ${each}`),
+      ])
+      .map(printable),
+    `  ${t("forecast.unknown")}`,
+  ];
+}

@@ -1,0 +1,139 @@
+import { expect, test } from "bun:test";
+import { announcement, configOf, facts, session, TestCluster } from "#core/cluster/testing/mod.ts";
+import { withPreventable } from "#core/incidents/mod.ts";
+import { countWork } from "#core/table/testing/mod.ts";
+import { overview } from "../overview.ts";
+import { forecastOf } from "./forecast.ts";
+
+const pool = configOf("IPAddressPool", "lan", { addresses: ["192.0.2.1-192.0.2.9"] });
+const profile = { netAdmin: { keepConnectionsMs: 1, avoidsDeadNodes: true } };
+const apiOn = (...addresses: string[]) => ({ type: "apiServers", addresses });
+const marks = [{ type: "marking" }, { type: "controllers", nodes: ["b", "c"] }];
+const local = { externalTrafficPolicy: "Local" };
+const podNamed = (name: string, service = "default/web") => ({
+  type: "endpoints",
+  service,
+  endpoints: [{ addresses: ["x"], nodeName: "b", canServe: true }],
+  ready: 1,
+  pods: [`${name} b`],
+});
+const bgp = (bfd?: string) => ({
+  objects: [
+    configOf("BGPAdvertisement", "all", {}),
+    configOf("BFDProfile", "fast", {}),
+    configOf("BGPPeer", "tor", {
+      myASN: 1,
+      peerASN: 2,
+      peerAddress: "10.0.0.1",
+      holdTime: "45s",
+      bfdProfile: "fast",
+    }),
+  ],
+  report: {
+    ...profile,
+    announcements: [],
+    sessions: [session({ bfd })],
+    routes: [{ prefix: "192.0.2.1/32", services: ["default/web"], peers: ["tor"] }],
+  },
+});
+
+/** The nodes a, b and c, of which a announces `web`. */
+function clusterWith({
+  pods = "bc",
+  report = profile,
+  service = {},
+  ad = {},
+  objects = undefined,
+  events = [],
+  labels = {},
+}) {
+  const cluster = new TestCluster();
+  for (const name of "abc") cluster.node(name, { labels: { name, ...labels }, internalIPs: [name] });
+  cluster.configure(pool, ...(objects ?? [configOf("L2Advertisement", "all", ad)])).lead();
+  cluster.service("web", { selector: { app: "web" }, ...service }, [...pods]);
+  for (const name of "abc") {
+    const own = { ...facts(), interfaces: [{ name: `eth-${name}`, connected: ["192.0.2.0/24"] }] };
+    cluster.speaker(name, {
+      facts: own,
+      announcements: name === "a" ? [announcement("192.0.2.1")] : [],
+      ...report,
+    });
+  }
+  for (const event of events) cluster.send(event);
+  return cluster;
+}
+
+const brief = ({ costs }) =>
+  costs.map(({ cause, seconds = "∞", isDns }) => `${isDns ? "DNS " : ""}${cause} ${seconds}`).join(", ");
+
+// biome-ignore format: a table
+test.each([
+  ["the profile", {}, "failover 1", "failover 1"],
+  ["no Pod and no address", { pods: "ac" }, "failover 1", ""],
+  ["the default rights", { report: {} }, "failover 1", "dead-pods 55"],
+  ["the same with Local", { report: {}, pods: "ab", service: local }, "failover 1", ""],
+  ["marks", { report: {}, events: marks }, "failover 1", "failover 3"],
+  ["marks by one controller", { report: {}, events: [marks[0], { type: "controllers", nodes: ["b"] }] }, "failover 1", "only-controller 355, dead-pods 55"],
+  ["a takeover delay", { report: { ...profile, takeover: { delayMs: 5_000, why: {} } } }, "takeover-waits 6", "takeover-waits 6"],
+  ["one Pod", { pods: "b" }, "failover 1", "only-pods 355"],
+  ["one Pod with Local", { pods: "a", service: local }, "only-pods 355", ""],
+  ["a StatefulSet's Pod", { events: [podNamed("web-0")] }, "failover 1", "only-pods ∞"],
+  ["a node selector", { ad: { nodeSelectors: [{ matchLabels: { name: "a" } }] } }, "only-announcer ∞", "failover 1"],
+  ["an interface of one node", { ad: { interfaces: ["eth-a"] } }, "only-announcer ∞", "failover 1"],
+  ["BFD", bgp("up"), "failover 1", "failover 1"],
+  ["BFD that the router does not speak", bgp(), "no-bfd 45", "no-bfd 45"],
+  ["one DNS Pod", { events: [podNamed("coredns-5d78c9869d-x2x4z", "kube-system/kube-dns")] }, "failover 1", "DNS only-pods 355, failover 1"],
+  ["one API server", { pods: "b", events: [apiOn("b")] }, "failover 1", "only-pods ∞, only-api-server ∞"],
+  ["two", { events: [apiOn("a", "b")] }, "one-of-two ∞, failover 1", "one-of-two ∞, failover 1"],
+  ["three", { events: [...marks, apiOn("a", "b", "c")] }, "api-server 30, failover 1", "api-server 30, failover 1"],
+])("%s", (_, setup, ofA, ofB) => {
+  expect(forecastOf(clusterWith(setup).state).nodes.slice(0, 2).map(brief)).toEqual([ofA, ofB]);
+});
+
+test("it is no problem, and an accepted Service gets no remedy", () => {
+  const events = [podNamed("web-5d78c9869d-x2x4z")];
+  const { state } = clusterWith({ events });
+  expect(overview(state).problems).toEqual([]);
+  expect(forecastOf(state).nodes[1].costs[0].commands[0]).toMatch(
+    /^kubectl -n default patch deployment web .*"replicas":2.*"app":"web"/,
+  );
+  const accepted = clusterWith({ events, service: { annotations: { "metallb.io/accept-outage": "true" } } });
+  const [, row] = forecastOf(accepted.state).nodes;
+  expect([row.length, row.costs[0].isAccepted, row.costs[0].commands]).toEqual(["nothing", true, undefined]);
+});
+
+test.each([
+  ["traefik", "HelmChartConfig"],
+  ["coredns", "scale deployment coredns"],
+])("K3s has its own way for %s", (name, text) => {
+  const events = [podNamed(`${name}-5d78c9869d-x2x4z`, "kube-system/web")];
+  const labels = { "node.kubernetes.io/instance-type": "k3s" };
+  const { state } = clusterWith({ events, labels, service: { namespace: "kube-system" } });
+  expect(forecastOf(state).nodes[1].costs[0].commands[0]).toContain(text);
+});
+
+test("a tenant sees only its own Services", () => {
+  const { state } = clusterWith({ events: [apiOn("b")] });
+  expect(forecastOf(state, ["other"]).nodes).toEqual([]);
+  expect(forecastOf(state, ["default"]).nodes.map(brief)).toEqual(Array(3).fill("failover 1"));
+});
+
+test("it follows the DNS without recomputing a Service", () => {
+  const cluster = clusterWith({});
+  forecastOf(cluster.state);
+  cluster.send(podNamed("coredns-0", "kube-system/kube-dns"));
+  expect(countWork(() => expect(forecastOf(cluster.state).nodes[1].length).toBe("until-back")).rows).toBe(0);
+});
+
+test("an incident advises only what is still missing", () => {
+  const incident = {
+    isUnobserved: true,
+    outages: [{ service: "default/web", code: "pods.all-on-dead-node" }],
+  };
+  const advice = (setup) => withPreventable(incident, clusterWith(setup).state).preventable;
+  expect(advice({ pods: "b", events: [{ type: "controllers", nodes: ["b"] }] })).toEqual([
+    "only-pods",
+    "only-controller",
+  ]);
+  expect(advice({ events: marks })).toEqual([]);
+});

@@ -1,0 +1,224 @@
+/*
+ * What the death of a node would cost one Service, or the cluster. A request needs a node that gets the address, and a Pod that
+ * runs. Each risk is one way to lose either, with the nodes that have it. No election is repeated for a node that has none.
+ */
+import {
+  type AddressGroup,
+  type ClusterState,
+  compareNames,
+  computed,
+  failsFor,
+  hasInterface,
+  matchingAdvertisements,
+  type NodeFacts,
+  type OfState,
+  type ServiceRecord,
+  unroutedAddress,
+} from "#core/cluster/mod.ts";
+import { isSentTo } from "#core/config/mod.ts";
+import { interfacesOn } from "#core/l2/election/mod.ts";
+import { parseAddress } from "#core/net/mod.ts";
+import { answeringFor, routingNodes } from "../announcements.ts";
+import { avoidsDeadNodes, deadNodes } from "../dead_pods.ts";
+import { announcedService, electionGroup, electionOf } from "../expected.ts";
+import { clusterOf } from "../nodes.ts";
+import { grouped } from "../problems/detected.ts";
+import type { ForecastCause } from "../shapes/forecast.ts";
+import { sharedService } from "../shares.ts";
+import { membership } from "../speakers.ts";
+import { deploymentOf } from "./second_pod.ts";
+
+export interface Risk {
+  readonly nodes: readonly string[];
+  readonly cause: ForecastCause;
+  /** Infinity: until the node is back. */
+  readonly seconds: number;
+  readonly isPartial?: true;
+}
+
+/** With the defaults of Kubernetes, and by our own measurements. */
+const secondsUntil = {
+  ringVerdict: 1,
+  memberlistVerdict: 14,
+  /** After the verdict. */
+  marked: 2,
+  /** The node may have led the controller manager. */
+  nextManager: 30,
+  notReady: 55,
+  /** The same, and a Pod's toleration of 300 s. */
+  replaced: 355,
+  holdTimeEnds: 90,
+} as const;
+
+/** The living nodes, and what the cluster's own parts need of them. */
+export const hostsOf: OfState<{
+  nodes: string[];
+  apiServers: string[];
+  apiServerCount: number;
+  controllers: readonly string[];
+  verdictSeconds: number;
+}> = computed((state) => {
+  const nodes = [...state.nodes.keys()].filter((node) => !deadNodes(state).has(node)).sort(compareNames);
+  const addresses = state.latest("apiServers")?.addresses ?? [];
+  const { takeover, extras } = membership(state);
+  const ringSeconds = secondsUntil.ringVerdict + Math.ceil((takeover?.delayMs ?? 0) / 1_000);
+  return {
+    nodes,
+    apiServers: nodes.filter((node) =>
+      state.nodes.get(node)?.internalIPs.some((each) => addresses.includes(each)),
+    ),
+    apiServerCount: addresses.length,
+    controllers: state.latest("controllers")?.nodes.filter((node) => nodes.includes(node)) ?? [],
+    verdictSeconds: Math.max(ringSeconds, extras.inForce ? 0 : secondsUntil.memberlistVerdict),
+  };
+});
+
+/** By how much the node's death delays whatever Kubernetes has to do. Of two members, etcd needs both. */
+function controlPlaneSeconds(state: ClusterState, node: string): number {
+  const { apiServers, apiServerCount } = hostsOf(state);
+  if (!apiServers.includes(node)) return 0;
+  return apiServerCount < 3 ? Infinity : secondsUntil.nextManager;
+}
+
+/** Until every proxy has given up the node's Pods. */
+function unreadySeconds(state: ClusterState, node: string): number {
+  const { controllers, verdictSeconds } = hostsOf(state);
+  const isMarked =
+    state.latest("marking") && clusterOf(state).living.has(node) && controllers.some((each) => each !== node);
+  const delay = controlPlaneSeconds(state, node);
+  return isMarked ? Math.max(delay, verdictSeconds + secondsUntil.marked) : delay + secondsUntil.notReady;
+}
+
+export function clusterRisks(state: ClusterState): Risk[] {
+  const { apiServers, apiServerCount, controllers } = hostsOf(state);
+  const cause = apiServerCount === 1 ? "only-api-server" : apiServerCount === 2 ? "one-of-two" : "api-server";
+  return [
+    ...apiServers.map(
+      (node): Risk => ({ nodes: [node], cause, seconds: unreadySeconds(state, node), isPartial: true }),
+    ),
+    ...(controllers.length === 1 ? controllers : []).map(
+      (node): Risk => ({
+        nodes: [node],
+        cause: "only-controller",
+        seconds: controlPlaneSeconds(state, node) + secondsUntil.replaced,
+      }),
+    ),
+  ];
+}
+
+/** `receivers`: the nodes that get its requests. Without them it is called by its cluster IP. */
+export function podRisks(state: ClusterState, record: ServiceRecord, receivers?: readonly string[]): Risk[] {
+  const ready = record.endpoints.filter(({ canServe, isTerminating }) => canServe && !isTerminating);
+  const places = [...new Set(ready.map(({ nodeName = "" }) => nodeName)).difference(deadNodes(state))];
+  const isLocal = receivers && state.book.view(record.key)?.externalTrafficPolicy === "Local";
+  return places.filter(Boolean).flatMap((node): Risk | [] => {
+    if (places.length === 1) {
+      // Only a Deployment replaces a Pod whose node does not answer.
+      const replaced = !record.pods?.length || deploymentOf(record) ? secondsUntil.replaced : Infinity;
+      return { nodes: [node], cause: "only-pods", seconds: controlPlaneSeconds(state, node) + replaced };
+    }
+    if (isLocal)
+      return receivers.includes(node) || !sharedService(state, record.key) ? [] : failover(state, node, true);
+    if (receivers && areDeadPodsAvoided(state) && clusterOf(state).living.has(node))
+      return failover(state, node, true);
+    const seconds = unreadySeconds(state, node);
+    return {
+      nodes: [node],
+      cause: seconds < secondsUntil.nextManager ? "failover" : "dead-pods",
+      seconds,
+      isPartial: true,
+    };
+  });
+}
+
+const areDeadPodsAvoided = computed(({ speakers }) => speakers.announcers.states().every(avoidsDeadNodes));
+
+function failover(state: ClusterState, node: string, isPartial?: true): Risk {
+  const { verdictSeconds: seconds } = hostsOf(state);
+  return {
+    nodes: [node],
+    cause: seconds > secondsUntil.ringVerdict ? "takeover-waits" : "failover",
+    seconds,
+    isPartial,
+  };
+}
+
+export function serviceRisks(state: ClusterState, record: ServiceRecord): Risk[] {
+  const { key } = record;
+  const announcers = new Map(
+    state.groups
+      .addressesOf(key)
+      .flatMap((address) => answeringFor(state, address).map((node) => [node, address] as const)),
+  );
+  const routing = routingNodes(state, key);
+  const ofPods = podRisks(state, record, [...announcers.keys(), ...routing]);
+  // Under `Local` the address follows the new Pod.
+  if (ofPods[0]?.cause === "only-pods" && state.book.view(key)?.externalTrafficPolicy === "Local")
+    return ofPods;
+  const alone = (node: string): Risk => ({ nodes: [node], cause: "only-announcer", seconds: Infinity });
+  return [
+    ...ofPods,
+    ...Array.from(announcers, ([node, address]) =>
+      hasBackup(state, key, address, node) ? failover(state, node) : alone(node),
+    ),
+    ...(routing.length === 1 ? routing.map(alone) : routeRisks(state, key, routing)),
+  ];
+}
+
+/** The election always has a last resort, but clients may not find that node. */
+function hasBackup(state: ClusterState, service: string, address: string, announcer: string): boolean {
+  const { electorate } = clusterOf(state);
+  const group = electionGroup(state, state.groups.groupOf(service) as AddressGroup);
+  const parsed = [parseAddress(address) ?? []].flat();
+  const isOnLink = (node: NodeFacts | undefined): boolean =>
+    !node?.facts || !unroutedAddress(node.facts, interfacesOn(node, group.ads), parsed);
+  const needsLink = isOnLink(electorate.node(announcer));
+  const others = electorate.nodes.filter(
+    ({ name }) => name !== announcer && !electorate.whyIneligible(name, group),
+  );
+  const able = others.filter(
+    (node) =>
+      (!node.facts || hasInterface(node.facts, interfacesOn(node, group.ads))) &&
+      (!needsLink || isOnLink(node)) &&
+      !node.failsCheck &&
+      !failsFor(node, [address]),
+  );
+  if (able.length === 0 || able.length === others.length) return able.length > 0;
+  const backup = electionOf(state, address)?.winnerWithout(announcer);
+  return able.some(({ name }) => name === backup);
+}
+
+/** By node: when each of its routers notices its death. */
+const routerVerdicts = computed(
+  ({ speakers, config }) =>
+    new Map(
+      speakers.announcers.states().map(({ node, sessions }) => [
+        node,
+        sessions
+          .filter(({ state }) => state === "Established")
+          .map(({ peer, bfd }) => {
+            const { bfdProfile, holdTimeMs = secondsUntil.holdTimeEnds * 1_000 } =
+              config.peers.find(({ name }) => name === peer) ?? {};
+            const profile =
+              bfd === "up" ? config.bfdProfiles.find(({ name }) => name === bfdProfile) : undefined;
+            const ms = profile
+              ? profile.detectMultiplier * profile.transmitIntervalMs
+              : holdTimeMs || Infinity;
+            return { peer, cause: profile ? "failover" : "no-bfd", seconds: Math.ceil(ms / 1_000) } as const;
+          })
+          .sort((a, b) => b.seconds - a.seconds),
+      ]),
+    ),
+);
+
+function routeRisks(state: ClusterState, key: string, routing: readonly string[]): Risk[] {
+  const service = routing.length > 0 && announcedService(state, key);
+  if (!service) return [];
+  const advertisements = matchingAdvertisements(service, state.config.bgpAdvertisements);
+  const verdicts = routerVerdicts(state);
+  const slowestOf = (node: string) => verdicts.get(node)?.find(({ peer }) => isSentTo(advertisements, peer));
+  return grouped(routing, (node) => slowestOf(node)?.seconds).map((nodes) => {
+    const { cause = "no-bfd", seconds = secondsUntil.holdTimeEnds } = slowestOf(nodes[0]) ?? {};
+    return { nodes, cause, seconds, isPartial: true };
+  });
+}

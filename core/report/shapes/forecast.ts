@@ -1,0 +1,48 @@
+import * as v from "valibot";
+import { about, count, flag, text, texts } from "#core/cluster/shapes/mod.ts";
+
+export const forecastLengths = ["nothing", "second", "seconds", "minute", "minutes", "until-back"] as const;
+export type ForecastLength = (typeof forecastLengths)[number];
+
+export const forecastCauseSchema = about(
+  "See docs/forecast.md",
+  v.picklist([
+    "failover",
+    "takeover-waits",
+    "no-bfd",
+    "dead-pods",
+    "only-pods",
+    "only-announcer",
+    "only-controller",
+    "api-server",
+    "one-of-two",
+    "only-api-server",
+  ]),
+);
+export type ForecastCause = v.InferOutput<typeof forecastCauseSchema>;
+
+const costSchema = v.object({
+  cause: forecastCauseSchema,
+  length: v.picklist(forecastLengths),
+  seconds: v.optional(about("An estimate. Absent: until the node is back", count)),
+  isPartial: v.optional(about("Only a share of the requests fails", flag)),
+  isDns: v.optional(about("The Service is the cluster's DNS", flag)),
+  isAccepted: v.optional(about("The Services have `metallb.io/accept-outage`", flag)),
+  count: about("Of the Services. 0 for a cost of the whole cluster", count),
+  services: about("The first three", texts),
+  commands: v.optional(about("They give each of these a Pod on a second node", texts)),
+});
+export type FailureCost = v.InferOutput<typeof costSchema>;
+
+const nodeForecastSchema = v.object({
+  node: text,
+  length: about("The longest of the costs that are not accepted", v.picklist(forecastLengths)),
+  costs: about("The longest first. Each Service has only its longest", v.array(costSchema)),
+});
+export type NodeForecast = v.InferOutput<typeof nodeForecastSchema>;
+
+export const forecastSchema = about(
+  "What each node's failure would cost. Volumes, tolerations and the applications behind an ingress are not known",
+  v.object({ isSingleNode: flag, nodes: v.array(nodeForecastSchema) }),
+);
+export type Forecast = v.InferOutput<typeof forecastSchema>;

@@ -1,0 +1,68 @@
+/** @jsxImportSource hono/jsx */
+
+import type { Forecast } from "#core/report/mod.ts";
+import { forecastText } from "../forecast_text.ts";
+import type { Words } from "../i18n/mod.ts";
+import { SpeakerLink } from "./parts/speaker_link.tsx";
+
+interface ForecastProps {
+  forecast: Forecast | undefined;
+  /** Only this node's row. */
+  node?: string;
+  words: Words;
+}
+
+export function ForecastSection(props: ForecastProps) {
+  const { forecast, node, words } = props;
+  if (!forecast?.nodes.some((row) => (node ?? row.node) === row.node)) return null;
+  return (
+    <section id="forecast" aria-labelledby="forecast-title">
+      <h2 id="forecast-title">{words.t(node ? "forecast.titleOfNode" : "forecast.title")}</h2>
+      <ForecastCard {...props} />
+    </section>
+  );
+}
+
+/** It has no red and no yellow, because nothing is wrong yet. */
+export function ForecastCard({ forecast, node: only, words }: ForecastProps) {
+  const { t } = words;
+  if (!forecast) return null;
+  if (forecast.isSingleNode) return <p class="muted">{t("forecast.single")}</p>;
+  const rows = forecast.nodes.filter(({ node }) => (only ?? node) === node);
+  const { nodes, hidden, remedies } = forecastText({ ...forecast, nodes: rows }, words);
+  return (
+    <div class="forecast">
+      <dl>
+        {nodes.map(({ node, lines }) => (
+          <div>
+            <dt>
+              <SpeakerLink node={node} />
+            </dt>
+            {lines.map(({ text, cost }) => (
+              <dd class={!cost || cost.isAccepted || cost.cause === "failover" ? "muted" : undefined}>
+                {text}
+              </dd>
+            ))}
+          </div>
+        ))}
+      </dl>
+      {hidden > 0 && <p class="muted">{t("attention.more", { count: hidden })}</p>}
+      {remedies.length > 0 && (
+        <details id="forecast-remedies">
+          <summary>{t("forecast.remedies")}</summary>
+          {remedies.map(({ text, commands }) => (
+            <>
+              <p>{text}</p>
+              {commands.map((command) => (
+                <pre>
+                  <code>{command}</code>
+                </pre>
+              ))}
+            </>
+          ))}
+        </details>
+      )}
+      <p class="muted">{t("forecast.unknown")}</p>
+    </div>
+  );
+}
