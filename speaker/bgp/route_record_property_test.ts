@@ -68,7 +68,7 @@ class Node {
   recorded(): Holdings {
     const { addresses = [], routes } = this.speaker.state();
     const announced = addresses.filter(({ state }) => state === "announced");
-    expect(routes.map(({ prefix }) => prefix)).toEqual(announced.map(({ address: prefix }) => prefix));
+    expect(routes.map(({ prefix }) => prefix).sort()).toEqual(announced.map(({ address }) => address).sort());
     for (const { peers: sent } of routes) expect(sent).not.toBeEmpty();
     return this.held().map(([name]) => {
       const sent = routes.filter((each) => each.peers.includes(name));
