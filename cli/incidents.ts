@@ -39,7 +39,7 @@ export function incidentsCommand(version: string): Command {
         (await connection.client.get(resources.services, own, inside).catch((error: unknown) => {
           if (!record.outages.some((outage) => outage.service === service)) throw error;
         }));
-      const createdAt = object ? Date.parse(object.metadata.creationTimestamp ?? "") : undefined;
+      const createdAt = object ? Date.parse(object.metadata.creationTimestamp ?? "") : service ? Infinity : 0;
       const query = { service, since: now - since };
       const found = incidentsOf(record, query);
       // Only the advice needs the present, so the right to read the record is enough.
@@ -49,7 +49,7 @@ export function incidentsCommand(version: string): Command {
         incidents: found.map((incident) => withPreventable(incident, reading?.state)),
         availability: availabilityOf(record, query, now, createdAt),
       };
-      console.log(json ? jsonText(past) : incidentsText(past, since, now, words(languageOf(process.env))));
+      console.log(json ? jsonText(past) : incidentsText(past, now, words(languageOf(process.env))));
       process.exit();
     });
 }

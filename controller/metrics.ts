@@ -175,11 +175,11 @@ export class ControllerMetrics extends ComponentMetrics {
     );
     this.live(
       "metallb_controller_service_health",
-      "1 for each Service with an address: it answers, is announced and not checked, or is down",
+      "1 for each Service with an address: it answers, is announced and not checked, is down, starting or paused",
       ["service", "health"],
       (gauge) => {
-        for (const [service, { health }] of serviceVerdicts(state))
-          if (health) gauge.set({ service, health }, 1);
+        for (const [service, { health, phase }] of serviceVerdicts(state))
+          if (health) gauge.set({ service, health: phase ?? health }, 1);
       },
     );
     this.live(

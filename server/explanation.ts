@@ -25,6 +25,7 @@ export function explanationOf(service: ServiceDetail, words: Words): ServiceExpl
     pool,
     isReachable,
     health: service.health,
+    phase: service.phase,
     proofs: service.proofs,
     unchecked: service.unchecked,
     tries: service.tries,
@@ -51,6 +52,7 @@ export function summaryOf(service: ServiceDetail, words: Words): string {
   const summary = joined(
     [
       outcome(service, words),
+      ...(service.phase ? [words.t(`summary.${service.phase}`)] : []),
       ...partialText(service, words),
       ...problemText(service, words),
       ...checkText(service, words),

@@ -1,4 +1,6 @@
 /** The words of an incident, for the console and for `metallb incidents`. */
+
+import { servicePhases } from "#core/cluster/mod.ts";
 import { isForecastCode, lengthOf } from "#core/incidents/mod.ts";
 import { isProblemCode } from "#core/problem/mod.ts";
 import type { Availability, Incident, OutageRow } from "#core/report/mod.ts";
@@ -123,12 +125,25 @@ export function upShare({ upMs, partlyMs, downMs }: Availability): string {
   return observedMs === 0 ? "–" : `${Math.floor((10_000 * upMs) / observedMs) / 100}%`;
 }
 
+/** It is shorter than what was asked for if the installation is younger. */
+export function periodText({ periods }: Availability, words: Words): string {
+  const { t } = words;
+  const ms = 1_000 * Math.round(((periods.at(-1)?.to ?? 0) - (periods[0]?.from ?? 0)) / 1_000);
+  const count = ms / 86_400_000;
+  if (!Number.isInteger(count) || count === 0)
+    return t("history.last", { duration: roundedLength(ms, words) });
+  return count === 1 ? t("past.day") : t("past.days", { count });
+}
+
 /** Such as "down for 85 s, not observed for 2 h". */
 export function availabilityText(availability: Availability, words: Words): string {
-  const parts = (["down", "partly", "unknown"] as const).flatMap((state) => {
-    const ms = availability[`${state}Ms`];
+  const parts = (["down", "partly", ...servicePhases, "unknown"] as const).flatMap((state) => {
+    const ms = availability.periods.reduce(
+      (sum, each) => sum + ((each.phase ?? each.state) === state ? each.to - each.from : 0),
+      0,
+    );
     return ms > 0 ? words.t(`past.${state}`, { duration: roundedLength(ms, words) }) : [];
   });
   const isCalm = availability.upMs > 0 && availability.downMs + availability.partlyMs === 0;
-  return [...(isCalm ? [words.t("past.calm")] : []), ...parts].join(", ");
+  return [...(isCalm ? [words.t("past.calm")] : []), ...parts].join(", ") || "–";
 }

@@ -12,7 +12,7 @@ export { type ConsoleOptions, createConsole } from "./console.ts";
 export { egressText, explanationOf } from "./explanation.ts";
 export { forecastText } from "./forecast_text.ts";
 export { utcText, type Words, words } from "./i18n/mod.ts";
-export { availabilityText, incidentSentences, preventions } from "./incident_text.ts";
+export { availabilityText, incidentSentences, periodText, preventions } from "./incident_text.ts";
 export type * from "./ports.ts";
 export { effectTexts, problemTitle, remedyAfter } from "./problem_text.ts";
 export { type Served, type ServeOptions, serve } from "./serve.ts";

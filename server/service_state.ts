@@ -7,7 +7,8 @@ export type ServiceState = "pending" | "unannounced" | "partial" | "announced";
 /** Whether the Service waits for an address, has one that no node announces, or is announced completely or in part. */
 export function serviceState(service: ServiceRow): { key: ServiceState; tone: Tone } {
   if (service.addresses.length === 0) return { key: "pending", tone: "warning" };
-  if (service.announcers.length === 0) return { key: "unannounced", tone: "critical" };
+  if (service.announcers.length === 0)
+    return { key: "unannounced", tone: service.phase ? "info" : "critical" };
   if (service.missing) return { key: "partial", tone: "warning" };
   return { key: "announced", tone: service.health === "answers" ? "good" : "idle" };
 }
@@ -15,6 +16,7 @@ export function serviceState(service: ServiceRow): { key: ServiceState; tone: To
 /** The state as a mark, unless it says nothing about whether clients reach the Service. */
 export function serviceMark(service: ServiceRow, { t }: Words): { tone: Tone; word: string } {
   const { key, tone } = serviceState(service);
+  if (service.phase) return { tone: "info", word: t(`services.state.${service.phase}`) };
   if (key === "unannounced" && service.isReachable) return { tone: "idle", word: t("service.elsewhere") };
   if (service.announcers.length > 0 && !service.isReachable)
     return { tone: "critical", word: t("service.unreachable") };

@@ -1,12 +1,18 @@
 import type { Availability, Incident } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { availabilityText, incidentSentences, preventions, utcText, type Words } from "#server/mod.ts";
+import {
+  availabilityText,
+  incidentSentences,
+  periodText,
+  preventions,
+  utcText,
+  type Words,
+} from "#server/mod.ts";
 import { printable } from "../layout.ts";
 
 /** The latest last, where a terminal shows it. */
 export function incidentsText(
   { incidents, availability }: { incidents: readonly Incident[]; availability: Availability },
-  periodMs: number,
   now: WallMs,
   words: Words,
 ): string {
@@ -19,6 +25,7 @@ export function incidentsText(
       ...preventions(incident, words).map((text) => `  ${t("incident.prevention")}: ${text}`),
       "",
     ]);
-  const period = t("history.last", { duration: words.duration(periodMs) });
-  return [...entries, `${period}: ${availabilityText(availability, words)}`].map(printable).join("\n");
+  return [...entries, `${periodText(availability, words)}: ${availabilityText(availability, words)}`]
+    .map(printable)
+    .join("\n");
 }

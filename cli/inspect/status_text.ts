@@ -1,5 +1,6 @@
 import { type ClusterReading, writtenAddresses } from "#controller/mod.ts";
 import type { BgpSessionRow, ClusterState } from "#core/cluster/mod.ts";
+import { servicePhases } from "#core/cluster/mod.ts";
 import type { ConfigIssue } from "#core/config/mod.ts";
 import type { Decision } from "#core/ipam/mod.ts";
 import { problemLink, rowOf } from "#core/problem/mod.ts";
@@ -17,6 +18,7 @@ import {
   servicePage,
   speakerRows,
 } from "#core/report/mod.ts";
+import { downCount } from "#core/report/shapes/mod.ts";
 import { effectTexts, problemTitle, type Words } from "#server/mod.ts";
 import { printable, table } from "../layout.ts";
 import { type AnnounceFailures, lastFailureOf, readAnnounceFailures } from "./announce_failures.ts";
@@ -196,13 +198,11 @@ export function unknownLines(
   ];
 }
 
-function servicesHead(
-  { total, assigned, pending, reachable }: Overview["services"],
-  translate: Translate,
-): string {
+function servicesHead(services: Overview["services"], translate: Translate): string {
+  const { total, pending, reachable } = services;
   return total === 0
     ? translate("noServices")
-    : translate("services", { total, reachable, down: assigned - reachable, pending });
+    : translate("services", { total, reachable, down: downCount(services), pending });
 }
 
 /** Of the reachable Services. Those that are not checked are no alarm, so there is one line for each reason. */
@@ -217,6 +217,14 @@ function checkLines({ state, hasMoreProofs }: ClusterReading, words: Words, tran
   return [
     ...(counts?.answers ? [`  ✓ ${translate("answering", { count: counts.answers })}`] : []),
     ...(total > 0 ? [`  – ${translate("unchecked", { count: total })}`, ...reasons] : []),
+    ...servicePhases.flatMap((phase) => {
+      const { rows, total: count } = servicePage(state, { ...query, state: phase, pageSize: 3 });
+      const names = [
+        ...rows.map(({ namespace, name }) => `${namespace}/${name}`),
+        ...(count > rows.length ? ["…"] : []),
+      ];
+      return count > 0 ? printable(`  – ${translate(phase, { count, names: names.join(", ") })}`) : [];
+    }),
     ...(hasMoreProofs ? [`  ${translate("moreProofs")}`] : []),
   ];
 }

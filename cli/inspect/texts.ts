@@ -5,6 +5,8 @@ const english = {
   of: "MetalLB in namespace {namespace}",
   services: "Services of type LoadBalancer: {total}, reachable {reachable}, down {down}, waiting {pending}",
   answering: "answering: {count}",
+  starting: "starting, without a ready Pod so far: {count} ({names})",
+  paused: "paused: {count} ({names})",
   unchecked: "announced, not checked: {count}",
   moreProofs:
     "There are too many addresses to publish all results. The console has them, and explain --probe shows one.",
@@ -84,6 +86,8 @@ const korean: Readonly<Record<TextKey, string>> = {
   of: "{namespace} 네임스페이스의 MetalLB",
   services: "LoadBalancer 타입 서비스: {total}, 연결 가능 {reachable}, 중단 {down}, 대기 {pending}",
   answering: "응답함: {count}",
+  starting: "시작 중, 아직 준비된 파드 없음: {count} ({names})",
+  paused: "일시 중지: {count} ({names})",
   unchecked: "광고 중, 점검 안 됨: {count}",
   moreProofs:
     "주소가 많아 결과를 모두 게시하지 못했습니다. 전체 결과는 콘솔에서, 하나는 explain --probe로 볼 수 있습니다.",

@@ -106,7 +106,7 @@ test("after a crash the Lease tells until when the cluster was observed", async 
   await pass(1_000);
   const next = await start("b");
   await pass(80);
-  expect(next.periods().join()).toMatch(/^unknown 10,up 20,down 80,up 9[789]0,unknown 2010,up 2100$/);
+  expect(next.periods().join()).toMatch(/^up 20,down 80,up 9[789]0,unknown 2010,up 2100$/);
 });
 
 test("a standby misses nothing when the leader dies during an outage", async () => {
@@ -119,7 +119,7 @@ test("a standby misses nothing when the leader dies during an outage", async () 
   leader.crash();
   await outage(10, standby);
   await pass(80);
-  expect(standby.periods()).toEqual(["unknown 10", "up 20", "down 40", "up 80", "down 110", "up 200"]);
+  expect(standby.periods()).toEqual(["up 20", "down 40", "up 80", "down 110", "up 200"]);
   expect(decode((await readStored(api.client, namespace)).text).outages).toHaveLength(2);
 });
 
@@ -133,13 +133,13 @@ test.each([
     link.error = error;
     for (const node of ["node1", "node2", "node3"]) cluster.silence(node);
     await pass(60);
-    expect(periods()).toEqual(["unknown 10", error ? "up 10" : "up 20", `${state} 80`]);
+    expect(periods()).toEqual([error ? "up 10" : "up 20", `${state} 80`]);
   },
 );
 
 test.each([
-  [60, ["unknown 10", "up 50", "unknown 120", "up 180"]],
-  [8, ["unknown 10", "up 130"]],
+  [60, ["up 50", "unknown 120", "up 180"]],
+  [8, ["up 130"]],
 ])("an announcer that only the controller has lost for %d s is no outage", async (seconds, expected) => {
   const { cluster, periods } = await start();
   const members = ["node1", "node2", "node3"].map((node) => ({ node, state: "alive" }));

@@ -30,7 +30,11 @@ export interface Stored {
 
 export function encode(record: IncidentRecord, at: WallMs, by: string | undefined): string {
   const ended = endedAt(record, at);
-  for (let most = Math.min(limits.outages, record.outages.length); ; most = Math.floor(most * 0.7)) {
+  for (
+    let most = Math.min(limits.outages, record.outages.length + (record.planned?.length ?? 0));
+    ;
+    most = Math.floor(most * 0.7)
+  ) {
     const json = Buffer.from(JSON.stringify({ at, by, ...trimmed(ended, at, most) }));
     const bytes = gzipSync(json);
     if (most === 0 || (bytes.length <= storedBytesMax && json.length <= jsonBytesMax))

@@ -14,6 +14,7 @@ import {
   type ClusterState,
   dampedUntilMs,
   isDead,
+  phaseOf,
   type SpeakerMember,
   type SpeakerState,
 } from "#core/cluster/mod.ts";
@@ -59,6 +60,8 @@ const publishedSchema = v.object({
   youngEndpoints: v.optional(v.array(v.tuple([v.string(), v.string(), v.number()]))),
   /** Services that have waited too long for an announcement. */
   overdue: v.optional(v.array(v.string())),
+  /** Since when these wait for their first ready Pod. */
+  starting: v.optional(v.array(v.tuple([v.string(), v.number()]))),
   livingNodes: v.optional(v.array(v.string())),
   fullController: v.optional(v.string()),
   isMarking: v.optional(v.boolean()),
@@ -105,6 +108,7 @@ export function publishedReports(state: ClusterState, by: string): string {
     otherWriters: listed([...state.otherWriters]),
     apiAddress: listed(state.latest("apiAddress")?.findings),
     overdue: listed(overdue),
+    starting: listed([...startingServices(state)]),
     livingNodes: listed(state.latest("livingNodes")?.nodes),
     fullController: state.latest("fullController")?.name,
     isMarking: state.latest("marking") && true,
@@ -171,6 +175,10 @@ function chosenProofs(state: ClusterState): { byNode: Map<string, AddressProof[]
     }
   return { byNode, isCut: services.size < state.ownServices.size };
 }
+
+const startingServices = byService((state, record) =>
+  phaseOf(state, record) === "starting" ? record.startsAt : undefined,
+);
 
 /** The Services with `metallb.io/probe`, and when that was last served. */
 const askedServices = byService((state, { key }) =>

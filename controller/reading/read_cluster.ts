@@ -157,6 +157,7 @@ async function loadSpeakers(context: Context): Promise<Loaded> {
   loop.send({ type: "fullController", name: published?.fullController });
   if (published?.isMarking) loop.send({ type: "marking" });
   loop.send({ type: "overdue", services: published?.overdue ?? [] });
+  loop.send({ type: "starting", services: published?.starting ?? [] });
   for (const event of leaderFindings(loop.state, published)) loop.send(event);
   return {
     isControllerDown,

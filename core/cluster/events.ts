@@ -24,6 +24,8 @@ export type ClusterEvent =
   /** For a process that reads the cluster once: what the leader has seen. */
   | { readonly type: "endpointAges"; readonly ages: readonly EndpointAge[] }
   | { readonly type: "overdue"; readonly services: readonly string[] }
+  /** For a snapshot: since when these wait for their first ready Pod. */
+  | { readonly type: "starting"; readonly services: readonly (readonly [string, number])[] }
   | { readonly type: "node"; readonly name: string; readonly view?: NodeView }
   | { readonly type: "namespace"; readonly name: string; readonly labels?: Readonly<Record<string, string>> }
   | { readonly type: "configuration"; readonly configuration: ValidatedConfiguration }

@@ -37,6 +37,7 @@ export {
 } from "./nodes.ts";
 export { compareNames, compareText } from "./order.ts";
 export type { OwnContainer, OwnPod, PodRefusal } from "./own_pods.ts";
+export { phaseOf, type ServicePhase, servicePhases } from "./phases.ts";
 export { anyPort, portKey } from "./ports.ts";
 export {
   listsIn,

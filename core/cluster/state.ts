@@ -26,6 +26,7 @@ import { AddressGroups } from "./groups.ts";
 import { Moments } from "./moments.ts";
 import { judgeNodes, type NodeVerdict } from "./node_verdicts.ts";
 import type { OwnPod } from "./own_pods.ts";
+import { nextStart, startMaxMs } from "./phases.ts";
 import { dnsServices } from "./services.ts";
 import type { Instant } from "./shapes/mod.ts";
 import { SpeakerReports } from "./speaker_reports.ts";
@@ -50,6 +51,8 @@ export interface ServiceRecord {
   addressesSince?: Instant;
   /** Since when it has a status. */
   ownSince?: Instant;
+  /** See phases.ts. */
+  startsAt?: WallMs;
   /** Orders the Services by when they got their status. */
   order: number;
 }
@@ -351,6 +354,9 @@ export class ClusterState {
         for (const record of this.services.values())
           record.endpoints = record.endpoints.filter(({ nodeName }) => nodeName !== event.node);
         return { areFactsChanged: true };
+      case "starting":
+        for (const [service, at] of event.services) this.#record(service).startsAt ??= at;
+        return { services: event.services.map(([service]) => service) };
       case "overdue":
         return this.#storeOverdue(event.services.flatMap((service) => this.services.get(service) ?? []));
       case "tick": {
@@ -441,6 +447,7 @@ export class ClusterState {
       for (const address of held) if (!addresses.includes(address)) this.speakers.traffic.release(address);
     }
     if (status || record.status || dnsServices.includes(key)) this.#index.changed();
+    if (status) this.#followStart(record);
     if (status !== record.status) {
       this.ownServices.put(key, status && record);
       if (record.status) this.#byStatus[record.status].delete(record);
@@ -460,6 +467,23 @@ export class ClusterState {
       changed.add(service);
     }
     if (!this.book.view(key) && record.endpoints.length === 0) this.#services.delete(key);
+  }
+
+  #followStart(record: ServiceRecord): void {
+    const { book, options, now } = this;
+    const before = record.startsAt;
+    // The first lists come in any order, so a Service without endpoints may not have paused.
+    const isListed = book.phase === "adopting" || (options.isSnapshot === true && before === Infinity);
+    const at = nextStart(
+      record,
+      book.view(record.key) as ServiceView,
+      isListed || !record.status,
+      now.wallMs,
+    );
+    // Only a controller knows whether a Pod was ready before.
+    record.startsAt = options.isSnapshot && at !== Infinity && at !== before ? undefined : at;
+    const leftMs = (record.startsAt ?? Infinity) + startMaxMs - now.wallMs;
+    if (at !== before && leftMs > 0 && leftMs < Infinity) this.#tickAfter(leftMs);
   }
 
   #statusOf({ service, addresses, external }: Decision): ServiceStatus | undefined {

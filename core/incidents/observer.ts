@@ -1,9 +1,10 @@
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import { failingNodes, type Harm, isReachable, serviceVerdicts } from "#core/report/mod.ts";
+import { failingNodes, type Harm, serviceVerdicts } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { type NodeFaults, nodeFaults, reportedMs, withMoves } from "./node_faults.ts";
+import { PlannedSpans } from "./planned.ts";
 import {
   emptyRecord,
   endedAt,
@@ -56,6 +57,7 @@ export class Observer {
   /** The harm of each Service that has one, as of this revision of the verdicts. */
   readonly #harms = new Map<string, Harm>();
   #revision = -1;
+  #phases = new PlannedSpans();
   #seesFrom: WallMs = Infinity;
   #lookedAt: WallMs = Infinity;
   #guessesFrom: WallMs = Infinity;
@@ -73,6 +75,8 @@ export class Observer {
     if (lasting === emptyRecord) return;
     this.#lasting = emptyRecord;
     this.#suffering.clear();
+    this.#phases = new PlannedSpans();
+    this.#revision = -1;
     this.#ofNodes = { faults: [], silences: [] };
     const lostAt = now - unnoticedMs;
     const outages = lasting.outages.filter(({ startedAt }) => startedAt < lostAt);
@@ -96,7 +100,7 @@ export class Observer {
       faults.push(withMoves({ kind, nodes: [node], startedAt, endedAt: Infinity }, reports));
     }
     this.#ofNodes = { faults, silences };
-    const adopted = this.#followChanges(state, Math.max(lookedAt, this.#seesFrom));
+    const adopted = this.#followChanges(state, Math.max(lookedAt, this.#seesFrom), now);
     const all = this.#harms;
     const guesses = new Set([...new Set(all.values())].filter((verdict) => isGuess(state, verdict)));
     const verdicts = new Map(all.entries().filter(([, verdict]) => !guesses.has(verdict)));
@@ -114,6 +118,7 @@ export class Observer {
         ...newIn(silences, before.silences).flatMap((silence) => this.#stranded(state, silence, now)),
       ],
       unknownUntil: adopted,
+      planned: this.#phases.takeEnded(),
       boots: this.#newBoots(state, now),
     };
     const lasting = {
@@ -123,6 +128,7 @@ export class Observer {
         .map((fault) => ({ ...fault, isSeen: true })),
       outages: [...this.#suffering.values()].flatMap(({ outage }) => outage ?? []),
       unknownUntil: [],
+      planned: this.#phases.lasting(now),
     };
     this.isWaiting =
       (guesses.size > 0 && !isGap) ||
@@ -134,13 +140,18 @@ export class Observer {
   }
 
   /** Returns the Services of other types that became ours since that time. */
-  #followChanges(state: ClusterState, since: WallMs): IncidentRecord["unknownUntil"] {
+  #followChanges(state: ClusterState, since: WallMs, now: WallMs): IncidentRecord["unknownUntil"] {
     const verdicts = serviceVerdicts(state);
-    const changed = verdicts.changedSince(this.#revision) ?? [...this.#harms.keys(), ...verdicts.keys()];
+    const changed = verdicts.changedSince(this.#revision) ?? [
+      ...this.#harms.keys(),
+      ...this.#phases.names(),
+      ...verdicts.keys(),
+    ];
     this.#revision = verdicts.revision;
     const adopted: IncidentRecord["unknownUntil"] = [];
     for (const service of changed) {
-      const harm = verdicts.get(service)?.harm;
+      const { harm, phase } = verdicts.get(service) ?? {};
+      this.#phases.set(service, phase, now);
       if (harm) this.#harms.set(service, harm);
       else this.#harms.delete(service);
       const { ownSince = -Infinity } = state.ownServices.get(service) ?? {};
@@ -173,7 +184,8 @@ export class Observer {
     for (const [service, { verdict, outage }] of this.#suffering) {
       const next = verdicts.get(service);
       // Between two causes the next problem may still be in its grace period.
-      const isDown = outage && state.services.get(service)?.status && !isReachable(state, service);
+      const { health = "down", phase } = serviceVerdicts(state).get(service) ?? {};
+      const isDown = outage && state.ownServices.has(service) && health === "down" && !phase;
       if (next ? next.isPartial === verdict.isPartial : isDown && !verdict.isPartial) continue;
       this.#suffering.delete(service);
       if (!outage) continue;

@@ -14,6 +14,7 @@ export const limits = {
   ageMs: 30 * 86_400_000,
   outages: 10_000,
   ofService: 100,
+  planned: 2_000,
   others: 1_000,
   laterCauses: 3,
 } as const;
@@ -52,19 +53,39 @@ export const recordSchema = v.object({
   ),
   /** Until then nothing is known of a Service or a namespace: its outages did not fit, or it was not ours. */
   unknownUntil: v.array(v.tuple([text, instant])),
+  /** A Service's phase, or a node's drain. */
+  planned: v.optional(
+    v.array(
+      v.object({
+        kind: text,
+        name: text,
+        startedAt: instant,
+        endedAt: instant,
+        isOpen: v.optional(v.boolean()),
+      }),
+    ),
+  ),
   /** Each node's last two boot IDs. `seenAt`: when a controller first saw it. */
   boots: v.optional(v.array(v.object({ node: text, id: text, seenAt: instant }))),
 });
 export type IncidentRecord = Readonly<v.InferOutput<typeof recordSchema>>;
 export type Outage = IncidentRecord["outages"][number];
 export type Fault = IncidentRecord["faults"][number];
+export type PlannedSpan = NonNullable<IncidentRecord["planned"]>[number];
 export type NodeBoot = NonNullable<IncidentRecord["boots"]>[number];
 
 export const emptyRecord: IncidentRecord = { observed: [], faults: [], outages: [], unknownUntil: [] };
 
 export function merged(
   record: IncidentRecord,
-  { observed = [], faults = [], outages = [], unknownUntil = [], boots = [] }: Partial<IncidentRecord>,
+  {
+    observed = [],
+    faults = [],
+    outages = [],
+    unknownUntil = [],
+    boots = [],
+    planned = [],
+  }: Partial<IncidentRecord>,
 ): IncidentRecord {
   const keyOf = ({ service, isPartial }: Outage): string => `${service} ${isPartial}`;
   const concerned = new Set(outages.map(({ service }) => service));
@@ -76,6 +97,10 @@ export function merged(
   const lastBoots = lastTwoOf([...(record.boots ?? []), ...boots]);
   return {
     boots: lastBoots.length > 0 ? lastBoots : undefined,
+    planned:
+      planned.length === 0
+        ? record.planned
+        : joined(joined([...(record.planned ?? []), ...planned], 0), handoverMs),
     observed: chains([...record.observed, ...observed]).map((chain) => spanOf(chain)),
     faults: chainsBy([...record.faults, ...faults], nodeOf)
       .map(oneFault)
@@ -86,6 +111,14 @@ export function merged(
     ),
     unknownUntil: latest([...record.unknownUntil, ...unknownUntil]),
   };
+}
+
+function joined(all: readonly PlannedSpan[], openMs: number): PlannedSpan[] {
+  return chainsBy(
+    all,
+    ({ kind, name }) => `${kind} ${name}`,
+    ({ isOpen }) => (isOpen ? openMs : 0),
+  ).map((chain) => ({ ...chain[0], ...spanOf(chain) }));
 }
 
 /** The oldest first. */
@@ -175,12 +208,22 @@ export function trimmed(
       ({ service }) => namespaceOf(service),
     );
   const dropped = [...byService.flatMap((own) => own[limits.ofService] ?? []), ...outages.splice(outagesMax)];
+  const tenantOf = (name: string): string => namespaceOf(`${name}/`);
+  const planned =
+    record.planned &&
+    inTurns(
+      inTurns(newest(record.planned), ({ name }) => name),
+      ({ name }) => tenantOf(name),
+    );
+  const unplanned =
+    planned?.splice(Math.min(outagesMax, limits.planned)).filter(({ name }) => name.includes("/")) ?? [];
   const marks = latest([
+    ...unplanned.map(({ name, endedAt }): [string, WallMs] => [name, endedAt]),
     ...record.unknownUntil.filter(([, at]) => at >= since),
     ...dropped.map(({ service, endedAt }): [string, WallMs] => [service, endedAt]),
   ]);
-  const tenantOf = (name: string): string => namespaceOf(`${name}/`);
   return {
+    planned,
     boots: record.boots?.slice(-2 * limits.others),
     observed: newest(record.observed).slice(0, limits.others),
     faults: inTurns(newest(record.faults), nodeOf).slice(0, limits.others),
@@ -210,5 +253,11 @@ function withEnds(record: IncidentRecord, from: WallMs, to: WallMs): IncidentRec
       ? { ...item, endedAt: Math.max(item.startedAt, to), isOpen: to < Infinity || undefined }
       : item;
   const { observed, faults, outages } = record;
-  return { ...record, observed: observed.map(move), faults: faults.map(move), outages: outages.map(move) };
+  return {
+    ...record,
+    observed: observed.map(move),
+    faults: faults.map(move),
+    outages: outages.map(move),
+    planned: record.planned?.map(move),
+  };
 }

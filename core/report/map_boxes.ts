@@ -27,6 +27,8 @@ const order: readonly MapBox["state"][] = [
   "waiting",
   "partial",
   "drained",
+  "starting",
+  "paused",
   "unchecked",
   "good",
 ];

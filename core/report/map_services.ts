@@ -4,7 +4,7 @@ import type { Rows } from "#core/table/mod.ts";
 import { answeringFor, routingNodes } from "./announcements.ts";
 import type { Thing } from "./map_boxes.ts";
 import { isReachable } from "./problems/reach.ts";
-import { healthOf } from "./service_verdicts.ts";
+import { healthOf, shownPhase } from "./service_verdicts.ts";
 
 /** The nodes that announce a Service. */
 export interface Announcers {
@@ -48,7 +48,9 @@ export const mapServices: OfState<Rows<MapService>> = byService((state, { key, s
   return {
     name: key,
     group: (addresses.length > 0 && state.book.announced(key)?.pool) || "",
-    state: !health ? "waiting" : status === "partial" && health !== "down" ? "partial" : states[health],
+    state:
+      shownPhase(state, key) ??
+      (!health ? "waiting" : status === "partial" && health !== "down" ? "partial" : states[health]),
     movedFrom: move && layer2.includes(move.to) ? move.from : undefined,
     address: addresses[0],
     announcers: sharedAnnouncers({ layer2, bgp: routingNodes(state, key) }),

@@ -14,6 +14,11 @@ export function overview(state: ClusterState): Overview {
   const { pending, unannounced, partial, announced } = state.byStatus;
   const assigned = unannounced.size + partial.size + announced.size;
   const verdicts = serviceVerdicts(state);
+  const [down, starting, paused] = [
+    verdicts.count("down"),
+    verdicts.count("starting"),
+    verdicts.count("paused"),
+  ];
   return {
     problems: problems(state),
     attention: attention(state),
@@ -28,7 +33,9 @@ export function overview(state: ClusterState): Overview {
       total: assigned + pending.size,
       assigned,
       pending: pending.size,
-      reachable: assigned - verdicts.count("down"),
+      reachable: assigned - down - starting - paused,
+      starting: starting || undefined,
+      paused: paused || undefined,
       answering: verdicts.count("answers"),
     },
     issues: issuesOf(state),

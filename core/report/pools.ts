@@ -1,4 +1,4 @@
-import { type ClusterState, compareNames } from "#core/cluster/mod.ts";
+import { type ClusterState, compareNames, phaseOf, type ServiceRecord } from "#core/cluster/mod.ts";
 import { type PoolUse, splitServiceKey } from "#core/ipam/mod.ts";
 import { compareAddress, type Family, formatAddress, formatRange, type IpAddress } from "#core/net/mod.ts";
 import { announcersOf } from "./announcements.ts";
@@ -26,7 +26,8 @@ export function poolDetail(state: ClusterState, name: string): PoolDetail | unde
   if (!use) return undefined;
   const { cells, cellSize } = allocator.cells(name, cellsMax);
   const held = allocator.heldIn(name);
-  const isDown = (service: string): boolean => !isReachable(state, service);
+  const isDown = (service: string): boolean =>
+    !isReachable(state, service) && !phaseOf(state, state.services.get(service) as ServiceRecord);
   const down = countByCell(
     cells,
     held.filter(({ services }) => services.every(isDown)).map(({ address }) => address),

@@ -226,7 +226,8 @@ describe("servicePage()", () => {
       pending: 1,
       answers: 0,
       unchecked: 2,
-      down: 1,
+      down: 0,
+      starting: 1,
       unannounced: 1,
       partial: 0,
     });

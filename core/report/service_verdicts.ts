@@ -1,5 +1,12 @@
 /** The one verdict about each Service. Pages, metrics and the map show it, and an outage is a change of it. */
-import { byService, type ClusterState, computedTable, type OfState } from "#core/cluster/mod.ts";
+import {
+  byService,
+  type ClusterState,
+  computedTable,
+  type OfState,
+  phaseOf,
+  type ServicePhase,
+} from "#core/cluster/mod.ts";
 import { type ProblemCode, problemTable } from "#core/problem/mod.ts";
 import type { DerivedTable } from "#core/table/mod.ts";
 import type { Detected } from "./problems/detected.ts";
@@ -11,6 +18,8 @@ import type { Health } from "./shapes/services.ts";
 export interface ServiceVerdict {
   /** Undefined while it waits for an address. */
   readonly health?: Health;
+  /** Set if it is down only because it has no Pod, and that is planned. */
+  readonly phase?: ServicePhase;
   /** Set while its clients suffer. They do not if only one of several routes is missing. */
   readonly harm?: Harm;
 }
@@ -30,15 +39,17 @@ const harmless = {
   down: { health: "down" },
 } as const;
 
-/** It counts its rows by health. */
+/** It counts its rows by phase, or else by health. */
 export const serviceVerdicts: OfState<DerivedTable<ServiceVerdict>> = byService<ServiceVerdict>(
-  (state, { key, status }) => {
+  (state, record) => {
+    const { key, status } = record;
     const harm = harms(state).get(key);
     if (status === "pending") return { harm };
     const health = !isReachable(state, key) ? "down" : proofsOf(state, key) ? "answers" : "announced";
-    return harm ? { health, harm } : harmless[health];
+    const phase = health === "down" && phaseOf(state, record);
+    return harm ? { health, harm } : phase ? { health, phase } : harmless[health];
   },
-  ({ health }) => health,
+  ({ phase, health }) => phase ?? health,
 );
 
 export function healthOf(state: ClusterState, service: string): Health | undefined {
@@ -46,6 +57,10 @@ export function healthOf(state: ClusterState, service: string): Health | undefin
   // A prediction is asked about few Services, and has no proofs.
   if (state.groups.addressesOf(service).length === 0) return undefined;
   return isReachable(state, service) ? "announced" : "down";
+}
+
+export function shownPhase(state: ClusterState, service: string): ServicePhase | undefined {
+  return state.basis ? undefined : serviceVerdicts(state).get(service)?.phase;
 }
 
 const harms = computedTable((state) => {

@@ -20,7 +20,7 @@ import { poolRefusals } from "./pool_refusals.ts";
 import { problemsByService } from "./problems/explained.ts";
 import { isReachable, obstacleOf, unreachableServices } from "./problems/reach.ts";
 import { proofsOf, triesOf, whyUnchecked } from "./proofs.ts";
-import { healthOf } from "./service_verdicts.ts";
+import { healthOf, shownPhase } from "./service_verdicts.ts";
 import type {
   ServiceCounts,
   ServiceDetail,
@@ -50,8 +50,16 @@ export function servicePage(state: ClusterState, query: ServiceQuery): ServicePa
     answers = [],
     announced: unchecked = [],
     down = [],
-  } = Object.groupBy(found, ({ key }) => healthOf(state, key) ?? "pending");
-  const byHealth: Partial<Record<ServiceQuery["state"], ServiceRecord[]>> = { answers, unchecked, down };
+    starting = [],
+    paused = [],
+  } = Object.groupBy(found, ({ key }) => shownPhase(state, key) ?? healthOf(state, key) ?? "pending");
+  const byHealth: Partial<Record<ServiceQuery["state"], ServiceRecord[]>> = {
+    answers,
+    unchecked,
+    down,
+    starting,
+    paused,
+  };
   const counts: ServiceCounts = {
     all: found.length,
     assigned: found.length - pending,
@@ -61,6 +69,8 @@ export function servicePage(state: ClusterState, query: ServiceQuery): ServicePa
     down: down.length,
     unannounced,
     partial,
+    starting: starting.length || undefined,
+    paused: paused.length || undefined,
   };
   const wanted =
     byHealth[query.state] ??
@@ -123,7 +133,7 @@ const orders: Record<ServiceQuery["sort"], ((state: ClusterState) => Order) | un
   },
   state: (state) => {
     const rank = (record: ServiceRecord): number =>
-      healthOf(state, record.key) === "down"
+      healthOf(state, record.key) === "down" && !shownPhase(state, record.key)
         ? 1
         : statusRank[record.status ?? "pending"] + (healthOf(state, record.key) === "answers" ? 0.5 : 0);
     return (a, b) => rank(a) - rank(b);
@@ -157,6 +167,7 @@ export function serviceRow(state: ClusterState, service: string): ServiceRow | u
     createdAt: view.creationTimestampMs,
     isReachable: isReachable(state, service),
     health,
+    phase: shownPhase(state, service),
     proofs: health === "answers" ? proofsOf(state, service) : undefined,
     unchecked: health === "announced" ? whyUnchecked(state, service) : undefined,
     problem: shownProblem(state, service),

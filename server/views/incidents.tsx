@@ -7,6 +7,7 @@ import {
   availabilityText,
   incidentSentences,
   lengthText,
+  periodText,
   preventions,
   roundedLength,
   upShare,
@@ -30,7 +31,7 @@ const outagesShownMax = 100;
 export interface Past {
   /** Absent: of all Services that the user may see. */
   service?: string;
-  bars: readonly { days: number; availability: Availability }[];
+  bars: readonly Availability[];
   incidents: IncidentPage;
 }
 
@@ -79,10 +80,10 @@ function PastCard({ past: { service, bars, incidents }, isUnchecked, now, words 
   const { t } = words;
   return (
     <div class="incidents">
-      {bars.map(({ days, availability }) => (
+      {bars.map((availability) => (
         <figure>
           <figcaption>
-            <span>{days === 1 ? t("past.day") : t("past.days", { count: days })}</span>
+            <span>{periodText(availability, words)}</span>
             {service && (
               <strong class="number">
                 {t(isUnchecked ? "past.announced" : "past.answered", { share: upShare(availability) })}

@@ -2,7 +2,9 @@
 
 import type { Child } from "hono/jsx";
 import type { Instant } from "#core/cluster/mod.ts";
+import { servicePhases } from "#core/cluster/mod.ts";
 import type { Forecast, HistoryRow, NetworkMap, Overview } from "#core/report/mod.ts";
+import { downCount } from "#core/report/shapes/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import { topics } from "../topics.ts";
 import { ForecastCard, ForecastSection } from "./forecast.tsx";
@@ -113,7 +115,7 @@ function Figures({
   words: Words;
 }) {
   const { t } = words;
-  const down = services.assigned - services.reachable;
+  const down = downCount(services);
   const unchecked = services.reachable - services.answering;
   const up = sessions.filter((session) => session.state === "Established").length;
   const working = speakers.filter(({ answers, failsCheck }) => answers && !failsCheck).length;
@@ -136,6 +138,13 @@ function Figures({
           <a class="muted" href={servicesPath({ state: "unchecked" })}>
             {t("figures.unchecked", { count: unchecked })}
           </a>
+        )}
+        {servicePhases.map((state) =>
+          services[state] ? (
+            <a class="muted" href={servicesPath({ state })}>
+              {t(`figures.${state}`, { count: services[state] })}
+            </a>
+          ) : null,
         )}
         {services.pending > 0 && (
           <a href={servicesPath({ state: "pending" })}>{t("figures.pending", { count: services.pending })}</a>

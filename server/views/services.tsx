@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Instant } from "#core/cluster/mod.ts";
+import { servicePhases } from "#core/cluster/mod.ts";
 import type { Availability, ServicePage, ServiceQuery, ServiceRow, ServiceSort } from "#core/report/mod.ts";
 import { whyPending } from "../explanation.ts";
 import type { MessageKey, Words } from "../i18n/mod.ts";
@@ -27,6 +28,7 @@ export const serviceStates = [
   "down",
   "unannounced",
   "partial",
+  ...servicePhases,
 ] as const;
 
 interface ServicesProps {
@@ -79,15 +81,17 @@ interface StateFilterProps {
 function StateFilter({ query, counts, words }: StateFilterProps) {
   return (
     <nav class="switch" aria-label={words.t("services.filter")}>
-      {serviceStates.map((state) => (
-        <a
-          aria-current={state === query.state ? "true" : undefined}
-          {...regionLink(servicesPath({ ...query, ...orderFor(state, query), state, page: 1 }), regionId)}
-        >
-          {words.t(`services.state.${state}`)}
-          {counts === undefined ? null : <span class="number">{words.number(counts[state])}</span>}
-        </a>
-      ))}
+      {serviceStates
+        .filter((state) => !counts || counts[state] !== undefined || state === query.state)
+        .map((state) => (
+          <a
+            aria-current={state === query.state ? "true" : undefined}
+            {...regionLink(servicesPath({ ...query, ...orderFor(state, query), state, page: 1 }), regionId)}
+          >
+            {words.t(`services.state.${state}`)}
+            {counts === undefined ? null : <span class="number">{words.number(counts[state] ?? 0)}</span>}
+          </a>
+        ))}
     </nav>
   );
 }

@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Overview } from "#core/report/mod.ts";
+import { downCount } from "#core/report/shapes/mod.ts";
 import type { Words } from "../i18n/mod.ts";
 import { topics } from "../topics.ts";
 import { region } from "./hx.ts";
@@ -20,7 +21,7 @@ export function Strip({ overview, words }: { overview: Overview; words: Words })
         <Mark tone={tone} word={alarm} />
       </a>
       <a href="/services" class="number">
-        {words.t("strip.services", { down: services.assigned - services.reachable, total: services.total })}
+        {words.t("strip.services", { down: downCount(services), total: services.total })}
       </a>
       {leadership === undefined ? null : <LeadershipMark leadership={leadership} words={words} />}
       <span

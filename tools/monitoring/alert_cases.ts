@@ -109,7 +109,12 @@ export const alertCases: readonly AlertCase[] = [
     firing: { [holds("web")]: "1x20", [announced("n1", "default/other")]: "1x20" },
     labels: { namespace: "default", service: "default/web" },
     // The same name in another namespace announces nothing for it; this one does.
-    quiet: { [holds("web")]: "1x20", [announced("n1", "default/web")]: "1x20" },
+    quiet: {
+      [holds("web")]: "1x20",
+      [announced("n1", "default/web")]: "1x20",
+      [holds("game")]: "1x20",
+      [health("paused").replace("web", "game")]: "1x20",
+    },
   },
   {
     alert: "MetalLBServiceDown",

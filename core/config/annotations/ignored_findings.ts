@@ -9,7 +9,12 @@ export const ignoreFindingsAnnotation = ignoreFindings.name;
 
 type Annotations = Readonly<Record<string, string>> | undefined;
 
-const findingCodes: readonly string[] = problemCodes.filter((code) => isFinding({ code }));
+/** On a Service it allows a time without any Pod. Pods that exist and fail are still a problem. */
+export const pausingCode = "announce.no-endpoints";
+
+const findingCodes: readonly string[] = problemCodes.filter(
+  (code) => code === pausingCode || isFinding({ code }),
+);
 
 function ignoredCodes(annotations: Annotations): string[] {
   return ignoreFindings.read({ annotations }) ?? [];
@@ -26,7 +31,7 @@ export function isFinding(why: { readonly code: string }): boolean {
 
 /** The first entry of the annotation that is no code of a finding. */
 export function wrongCode(annotations: Annotations): { name: string; why: Reason }[] {
-  const text = ignoredCodes(annotations).find((code) => !isFinding({ code }));
+  const text = ignoredCodes(annotations).find((code) => !findingCodes.includes(code));
   if (text === undefined) return [];
   const example =
     findingCodes.find((code) => code.endsWith(`.${text}`)) ??

@@ -71,8 +71,8 @@ export const serviceRows = {
     isRepeated: true,
     text: { en: "the Service has no endpoint that is ready", ko: "서비스에 준비된 엔드포인트가 없습니다" },
     remedy: {
-      en: "Check its spec.selector, and that its Pods are ready",
-      ko: "서비스의 spec.selector와 파드의 준비 상태를 확인하세요",
+      en: "Check its spec.selector, and that its Pods are ready. If it may be scaled to zero, annotate it with metallb.io/ignore-findings=announce.no-endpoints",
+      ko: "서비스의 spec.selector와 파드의 준비 상태를 확인하세요. 파드가 0개여도 된다면 metallb.io/ignore-findings=announce.no-endpoints 애너테이션을 붙이세요",
     },
   },
   "service.partial": {

@@ -108,7 +108,7 @@ describe("attention()", () => {
 
   test("two announcers count after two seconds, no endpoints after five, and an announcement that does not come after 15", () => {
     const announcements = [announcement("192.0.2.1")];
-    const cluster = calm().service("both").service("idle", {}, []).service("lost");
+    const cluster = calm().service("both").service("idle").service("idle", {}, []).service("lost");
     cluster.speaker("node1", { announcements }).speaker("node2", { announcements });
     expect(kinds(cluster.pass(1_999))).toEqual([]);
     expect(kinds(cluster.pass(1))).toEqual(["critical address-conflict"]);

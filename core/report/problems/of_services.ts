@@ -1,5 +1,12 @@
 /** Services that wait, or are not announced. Ten thousand may have the same reason, so they are taken in groups. */
-import { byService, type ClusterState, graceMs, type ServiceRecord, selectsPool } from "#core/cluster/mod.ts";
+import {
+  byService,
+  type ClusterState,
+  graceMs,
+  phaseOf,
+  type ServiceRecord,
+  selectsPool,
+} from "#core/cluster/mod.ts";
 import { type ProblemCode, problemTable, type Subject } from "#core/problem/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import { withAnsweringInterface } from "../addresses_on_nodes.ts";
@@ -32,6 +39,7 @@ const affectedServices = byService((state, record) => {
   const affected =
     (status !== "announced" || unreachableServices(state).has(key)) && affectedOf(state, record);
   if (!affected || endsByItself(affected.why)) return undefined;
+  if (affected.code === "announce.no-endpoints" && phaseOf(state, record)) return undefined;
   const since = status === "pending" ? state.book.view(key)?.creationTimestampMs : record.since;
   return { ...affected, key, since, order, rank: statusOrder.indexOf(status) };
 });

@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { servicePhases } from "#core/cluster/mod.ts";
 import {
   about,
   count,
@@ -101,7 +102,17 @@ export const availabilitySchema = about(
   "When a Service was up. Without a Service: `down` means that at least one was",
   v.object({
     periods: v.array(
-      v.object({ from: instant, to: instant, state: v.picklist(["up", "partly", "down", "unknown"]) }),
+      v.object({
+        from: instant,
+        to: instant,
+        state: v.picklist(["up", "partly", "down", "unknown"]),
+        phase: v.optional(
+          about(
+            "Why the time does not count. `absent`: before the Service was last created",
+            v.picklist([...servicePhases, "absent"]),
+          ),
+        ),
+      }),
     ),
     upMs: durationMs,
     partlyMs: durationMs,

@@ -110,6 +110,8 @@ export const overviewSchema = v.object({
     pending: count,
     reachable: about("Announced, and nothing is known that keeps clients from them", count),
     answering: about("Those of the reachable ones from which a packet came back", count),
+    starting: v.optional(count),
+    paused: v.optional(count),
   }),
   issues: v.array(issueSchema),
   findings: v.optional(v.array(findingSchema)),
@@ -117,3 +119,7 @@ export const overviewSchema = v.object({
   leadership: v.optional(leadershipSchema),
 });
 export type Overview = v.InferOutput<typeof overviewSchema>;
+
+export function downCount({ assigned, reachable, starting = 0, paused = 0 }: Overview["services"]): number {
+  return assigned - reachable - starting - paused;
+}

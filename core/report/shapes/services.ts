@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { type ServicePhase, servicePhases } from "#core/cluster/mod.ts";
 import {
   about,
   count,
@@ -75,6 +76,12 @@ export const serviceSchema = v.object({
       v.picklist(healths),
     ),
   ),
+  phase: v.optional(
+    about(
+      "It is `down` as planned: its first Pod is not ready yet, or it may have none",
+      v.picklist(servicePhases),
+    ),
+  ),
   proofs: v.optional(about("While it answers: one for each address", v.array(proofSchema))),
   /** Why it is only announced. */
   unchecked: v.optional(reasonSchema),
@@ -117,7 +124,16 @@ export interface ServiceQuery {
   sort: ServiceSort;
   descending: boolean;
   /** "partial": announced, but not by every node or to every peer. "assigned" includes these, and "down" all that clients do not reach. */
-  state: "all" | "assigned" | "pending" | "answers" | "unchecked" | "down" | "unannounced" | "partial";
+  state:
+    | "all"
+    | "assigned"
+    | "pending"
+    | "answers"
+    | "unchecked"
+    | "down"
+    | "unannounced"
+    | "partial"
+    | ServicePhase;
   /** Only Services of these namespaces; absent: of all. */
   namespaces?: readonly string[];
   /** From 1. */
@@ -136,6 +152,8 @@ const countsSchema = about(
     down: count,
     unannounced: count,
     partial: count,
+    starting: v.optional(count),
+    paused: v.optional(count),
   }),
 );
 export type ServiceCounts = v.InferOutput<typeof countsSchema>;
@@ -221,6 +239,7 @@ export const explanationSchema = v.object({
     "pool",
     "isReachable",
     "health",
+    "phase",
     "proofs",
     "unchecked",
     "tries",

@@ -3076,6 +3076,7 @@ spec:
         summary: No node announces the address of {{ $labels.service }}
       expr: label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total)
         > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced
+        unless on (service) metallb_controller_service_health{health=~"starting|paused"}
       for: 5m
       labels:
         severity: warning

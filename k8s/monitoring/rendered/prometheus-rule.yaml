@@ -91,7 +91,7 @@ spec:
     - name: metallb.announcement
       rules:
         - alert: MetalLBServiceNotAnnounced
-          expr: label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total) > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced
+          expr: label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total) > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced unless on (service) metallb_controller_service_health{health=~"starting|paused"}
           for: 5m
           labels:
             severity: warning

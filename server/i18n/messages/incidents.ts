@@ -46,6 +46,8 @@ export const en = {
   "past.up": "up for {duration}",
   "past.down": "down for {duration}",
   "past.partly": "partly down for {duration}",
+  "past.starting": "starting for {duration}",
+  "past.paused": "paused for {duration}",
   "past.unknown": "not observed for {duration}",
 } as const;
 
@@ -96,5 +98,7 @@ export const ko: Record<keyof typeof en, string> = {
   "past.up": "{duration} 정상",
   "past.down": "{duration} 중단",
   "past.partly": "{duration} 일부 중단",
+  "past.starting": "{duration} 시작 중",
+  "past.paused": "{duration} 일시 중지",
   "past.unknown": "{duration} 관찰 안 됨",
 };

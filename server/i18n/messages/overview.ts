@@ -44,6 +44,8 @@ export const en = {
 
   "problems.down": "{count} Service is down|{count} Services are down",
   "problems.waiting": "{count} Service waits|{count} Services wait",
+  "problems.starting": "{count} Service is starting|{count} Services are starting",
+  "problems.paused": "{count} Service is paused|{count} Services are paused",
   "problems.unchecked": "{count} Service is not checked|{count} Services are not checked",
   "problems.partial": "{count} Service lacks a path|{count} Services lack a path",
   "problems.losing": "{count} Service loses requests|{count} Services lose requests",
@@ -65,6 +67,8 @@ export const en = {
   "help.action": "Its card has the button “{label}”.",
 
   "figures.answering": "{count} answering",
+  "figures.starting": "{count} starting",
+  "figures.paused": "{count} paused",
   "figures.unchecked": "{count} not checked",
   "figures.down": "Services down",
   "figures.pending": "{count} waiting",
@@ -96,6 +100,8 @@ export const en = {
   "network.otherPools": "Other pools",
   "network.noAddress": "No address",
   "network.service.down": "down",
+  "network.service.starting": "starting",
+  "network.service.paused": "paused",
   "network.service.unchecked": "not checked",
   "network.service.waiting": "waits for an address",
   "network.service.partial": "lacks a path",
@@ -193,6 +199,8 @@ export const ko: Record<keyof typeof en, string> = {
 
   "problems.down": "서비스 {count}개 중단",
   "problems.waiting": "서비스 {count}개 대기",
+  "problems.starting": "서비스 {count}개 시작 중",
+  "problems.paused": "서비스 {count}개 일시 중지",
   "problems.unchecked": "서비스 {count}개 점검 안 됨",
   "problems.partial": "서비스 {count}개 일부 경로 없음",
   "problems.losing": "서비스 {count}개 일부 요청 실패",
@@ -214,6 +222,8 @@ export const ko: Record<keyof typeof en, string> = {
   "help.action": "카드에 “{label}” 버튼이 있습니다.",
 
   "figures.answering": "{count}개 응답",
+  "figures.starting": "{count}개 시작 중",
+  "figures.paused": "{count}개 일시 중지",
   "figures.unchecked": "{count}개 점검 안 됨",
   "figures.down": "중단된 서비스",
   "figures.pending": "{count}개 대기",
@@ -245,6 +255,8 @@ export const ko: Record<keyof typeof en, string> = {
   "network.otherPools": "그 밖의 풀",
   "network.noAddress": "주소 없음",
   "network.service.down": "중단",
+  "network.service.starting": "시작 중",
+  "network.service.paused": "일시 중지",
   "network.service.unchecked": "점검 안 됨",
   "network.service.waiting": "주소 할당 대기",
   "network.service.partial": "일부 경로 없음",

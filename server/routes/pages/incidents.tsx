@@ -22,10 +22,10 @@ export function pastOf(
   const { service } = query;
   return {
     service,
-    bars: periods.map((days) => ({
-      days,
-      availability: port.availability({ service, since: port.now() - days * dayMs }),
-    })),
+    // In a young installation they all begin at its start.
+    bars: periods
+      .map((days) => port.availability({ service, since: port.now() - days * dayMs }))
+      .filter(({ periods: [first] }, index, all) => first?.from !== all[index - 1]?.periods[0]?.from),
     incidents: port.incidents({ since: port.now() - 30 * dayMs, page: 1, pageSize: 3, ...query }),
   };
 }

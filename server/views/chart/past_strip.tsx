@@ -12,6 +12,8 @@ const percentMin = { wide: 0.6, small: 3 };
 /** The states differ in position and height, not only in colour. They are drawn in this order, so nothing covers an outage. */
 const shapes = {
   unknown: { y: 11, height: 2 },
+  starting: { y: 10, height: 3 },
+  paused: { y: 10, height: 3 },
   up: { y: 10, height: 4 },
   partly: { y: 5, height: 9 },
   down: { y: 0, height: 14 },
@@ -29,7 +31,9 @@ export function SessionStrip({ past, words }: { past: SessionPast; words: Words 
       periods={periods}
       label={words.t("peer.pastLabel", { period, duration: words.duration(downMs), count })}
       wordOf={(state, ms) =>
-        words.t(`peer.${state === "partly" ? "down" : state}`, { duration: words.duration(ms) })
+        words.t(`peer.${state === "up" || state === "unknown" ? state : "down"}`, {
+          duration: words.duration(ms),
+        })
       }
     />
   );
@@ -61,7 +65,7 @@ interface StripProps {
   periods: readonly Period[];
   label: string;
   /** For the tooltips of the periods. A small strip has one for all. */
-  wordOf?(state: Period["state"], ms: number): string;
+  wordOf?(state: keyof typeof shapes, ms: number): string;
   isUnchecked?: boolean;
 }
 
@@ -69,12 +73,9 @@ function Strip({ periods, label, wordOf, isUnchecked }: StripProps) {
   const [from = 0, to = 0] = [periods[0]?.from, periods.at(-1)?.to];
   const least = percentMin[wordOf ? "wide" : "small"];
   const percentMs = (to - from) / 100;
-  const spans = periods.map(({ from: startedAt, to: endedAt, state, why }) => ({
-    startedAt,
-    endedAt,
-    state,
-    why,
-  }));
+  const spans = periods.flatMap(({ from: startedAt, to: endedAt, state, phase, why }) =>
+    phase === "absent" ? [] : { startedAt, endedAt, state: phase ?? state, why },
+  );
   // Periods that would touch on the screen are one shape, which bounds their number.
   const drawn = states.flatMap((state) =>
     chains(

@@ -20,6 +20,8 @@ const tones: Record<MapBox["state"], Tone> = {
   waiting: "warning",
   partial: "warning",
   drained: "info",
+  starting: "info",
+  paused: "info",
   unchecked: "idle",
   good: "good",
 };
@@ -45,6 +47,8 @@ const serviceFilters = {
   waiting: "pending",
   partial: "partial",
   unchecked: "unchecked",
+  starting: "starting",
+  paused: "paused",
 } as const;
 
 const texts: Record<MapBox["kind"], Texts> = {
@@ -78,10 +82,7 @@ const texts: Record<MapBox["kind"], Texts> = {
       ? nodeTexts(box, words, [words.t("network.pods", { count: box.amount ?? 0 })])
       : { name: box.podNames.join(", "), details: [box.name], href: speakerPath(box.name) },
   service: ({ is, name, count, state, address, movedFrom }, { t }) => {
-    const fault =
-      state === "down" || state === "waiting" || state === "partial" || state === "unchecked"
-        ? state
-        : undefined;
+    const fault = state in serviceFilters ? (state as keyof typeof serviceFilters) : undefined;
     if (is === "one") {
       const { namespace, name: own } = splitServiceKey(name);
       const moved = movedFrom !== undefined && t("network.movedFrom", { node: movedFrom });
