@@ -27,7 +27,7 @@ export function roundedLength(ms: number, words: Words): string {
 
 /** The cause first, and then what followed. */
 export function incidentSentences(
-  { fault, outages, isUnobserved }: Incident,
+  { fault, outages, isUnobserved, drainedNode, isMaintenance }: Incident,
   now: WallMs,
   words: Words,
 ): string[] {
@@ -37,6 +37,7 @@ export function incidentSentences(
   );
   const { moved = 0, movedMs } = fault ?? {};
   return [
+    drainedNode && t(isMaintenance ? "incident.maintained" : "incident.drained", { node: drainedNode }),
     fault &&
       t(`incident.fault.${fault.kind}`, {
         nodes: named(fault.nodes, words),

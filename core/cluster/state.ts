@@ -27,7 +27,7 @@ import { Moments } from "./moments.ts";
 import { judgeNodes, type NodeVerdict } from "./node_verdicts.ts";
 import type { OwnPod } from "./own_pods.ts";
 import { nextStart, startMaxMs } from "./phases.ts";
-import { dnsServices } from "./services.ts";
+import { dnsServices, servingNodes } from "./services.ts";
 import type { Instant } from "./shapes/mod.ts";
 import { SpeakerReports } from "./speaker_reports.ts";
 
@@ -51,6 +51,8 @@ export interface ServiceRecord {
   addressesSince?: Instant;
   /** Since when it has a status. */
   ownSince?: Instant;
+  /** While it has no ready Pod: the nodes of the last ones. */
+  lastNodes?: readonly string[];
   /** See phases.ts. */
   startsAt?: WallMs;
   /** Orders the Services by when they got their status. */
@@ -309,6 +311,8 @@ export class ClusterState {
         const record = this.#record(service);
         if (!this.basis && book.phase !== "adopting")
           this.endpointHistory.changed(service, record.endpoints, endpoints);
+        if (ready === 0 && record.endpointsReady > 0) record.lastNodes = [...servingNodes(record.endpoints)];
+        else if (ready > 0 && record.lastNodes) record.lastNodes = undefined;
         Object.assign(record, { endpoints, endpointsReady: ready, pods, ports });
         return { services: [service] };
       }

@@ -65,6 +65,17 @@ class Site {
     return this;
   }
 
+  reboot(node: string) {
+    const absence = { node, isNodeDead: true, startedAt: this.now };
+    for (const step of [0, 1]) {
+      for (const other of nodes.filter((each) => each !== node))
+        this.reports[other].absences = [{ ...absence, endedAt: step ? this.now : undefined }];
+      if (step) this.node(node, { bootId: String(this.now) }).reports[node].startedAt = this.now;
+      this.pass(20);
+    }
+    return this;
+  }
+
   incidents() {
     return incidentsOf(this.observer.record, { since: 0 });
   }
@@ -119,4 +130,28 @@ test("a Service is not up while it does not exist", () => {
   const site = new Site().pods("web", nodes).pass(20).pods("web", []).pass(20).pods("web", nodes).pass(20);
   site.cluster.send({ type: "service", service: "default/web" });
   expect(site.pass(30).pods("web", nodes).pass(20).periods("web")).toBe("absent,down,absent,up");
+});
+
+test("a drain that takes the last Pods is one incident, also with the reboot that follows", () => {
+  const site = new Site()
+    .pods("ledger", ["node2"])
+    .pods("queue", ["node2"])
+    .pods("other", ["node3"])
+    .pass(20);
+  site
+    .node("node2", { isCordoned: true })
+    .pods("ledger", [])
+    .pass(10)
+    .pods("queue", [])
+    .pods("other", [])
+    .pass(20);
+  const [other, drain] = site.incidents();
+  expect([other.drainedNode, drain.drainedNode, drain.outages.length]).toEqual([undefined, "node2", 2]);
+  expect(site.reboot("node2").incidents()).toMatchObject([other, { ...drain, fault: { kind: "restarted" } }]);
+});
+
+test("a reboot is maintenance only after a drain", () => {
+  const site = new Site().pods("web", nodes).node("node2", { isCordoned: true }).pass(20).reboot("node2");
+  site.node("node2", { isCordoned: undefined }).pass(200).reboot("node2");
+  expect(site.incidents().map(({ isMaintenance }) => isMaintenance)).toEqual([undefined, true]);
 });

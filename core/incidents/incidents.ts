@@ -2,7 +2,14 @@
 import { namespaceOf } from "#core/delivery/mod.ts";
 import type { Incident, OutageRow, PastQuery } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { type Fault, type IncidentRecord, isBlinding, nodeOf, type Outage } from "./record.ts";
+import {
+  type Fault,
+  type IncidentRecord,
+  isBlinding,
+  nodeOf,
+  type Outage,
+  type PlannedSpan,
+} from "./record.ts";
 import { chainsBy, covers, lastOf, type Span } from "./spans.ts";
 
 /** An outage can begin so long after a node is back, while its Pods and its proxy start. */
@@ -57,6 +64,10 @@ const allIncidents = cachedBySelection((record, outages, { namespaces }): Incide
   const faults = Map.groupBy(record.faults, nodeOf);
   const during = (node: string, { startedAt, startWithinMs = 0 }: Outage): Fault | undefined =>
     faults.get(node)?.findLast((fault) => covers(fault, startedAt, startWithinMs, aftermathMs));
+  const drains = record.planned?.filter(({ kind }) => kind === "drained") ?? [];
+  // A drain that begins after the fault is the admin's answer to it.
+  const drainOf = (node: string | undefined, at: WallMs, withinMs = 0): PlannedSpan | undefined =>
+    drains.find((drain) => drain.name === node && covers(drain, at, withinMs));
   // While a node boots its Pods are in no EndpointSlice, so an outage may have the node only from the Service's previous one.
   const previous = new Map<string, { node: string; endedAt: WallMs }>();
   const byFault = Map.groupBy(
@@ -67,6 +78,8 @@ const allIncidents = cachedBySelection((record, outages, { namespaces }): Incide
       const node = outage.node ?? (last && startedAt - last.endedAt <= aftermathMs ? last.node : "");
       previous.set(service, { node, endedAt });
       const fault = causes ? undefined : (during(node, outage) ?? during("", outage));
+      const drain = fault ? undefined : drainOf(outage.node, startedAt, outage.startWithinMs);
+      if (drain) return faults.get(node)?.find((each) => covers(drain, each.startedAt)) ?? drain;
       // Two nodes may stay apart for days.
       return fault?.isPartial && startedAt - fault.startedAt > flappingMs ? undefined : fault;
     },
@@ -74,10 +87,15 @@ const allIncidents = cachedBySelection((record, outages, { namespaces }): Incide
   return [
     ...record.faults.flatMap((fault) => {
       const own = byFault.get(fault) ?? [];
-      if (!namespaces) return incidentOf(record, own, fault);
+      const drain = drainOf(nodeOf(fault), fault.startedAt);
+      if (!namespaces) return incidentOf(record, own, fault, drain);
       return own.length > 0
-        ? incidentOf(record, own, { ...fault, moved: undefined, movedMs: undefined })
+        ? incidentOf(record, own, { ...fault, moved: undefined, movedMs: undefined }, drain)
         : [];
+    }),
+    ...drains.flatMap((drain) => {
+      const own = byFault.get(drain);
+      return own ? incidentOf(record, own, undefined, drain) : [];
     }),
     ...byCause(byFault.get(undefined) ?? []).map((same) => incidentOf(record, same)),
   ].sort(
@@ -107,16 +125,23 @@ function byCause(outages: readonly Outage[]): Outage[][] {
   ];
 }
 
-function incidentOf({ observed }: IncidentRecord, unsorted: readonly Outage[], fault?: Fault): Incident {
+function incidentOf(
+  { observed }: IncidentRecord,
+  unsorted: readonly Outage[],
+  fault?: Fault,
+  drain?: PlannedSpan,
+): Incident {
   const outages = unsorted.toSorted((a, b) => a.startedAt - b.startedAt || (a.service < b.service ? -1 : 1));
   const all: Span[] = fault ? [fault, ...outages] : outages;
-  const { startedAt } = all[0] as Span;
+  const startedAt = Math.min(...all.slice(0, drain ? 2 : 1).map((each) => each.startedAt));
   const { endedAt, isOpen } = lastOf(all);
-  const name = fault ? nodeOf(fault) || "network" : outages[0]?.service.replace("/", ".");
+  const name = fault ? nodeOf(fault) || "network" : (drain?.name ?? outages[0]?.service.replace("/", "."));
   return {
     id: `${Math.floor(startedAt / 1_000)}-${name}`,
     ...shown({ startedAt, endedAt, isOpen }),
     fault: fault && shown({ ...fault, isSeen: undefined, isPartial: undefined }),
+    drainedNode: drain?.name,
+    isMaintenance: (drain && outages.length === 0 && !fault?.movedMs) || undefined,
     isUnobserved:
       (fault &&
         (isBlinding(fault) ||

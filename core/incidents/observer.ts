@@ -1,4 +1,5 @@
 import type { ClusterState } from "#core/cluster/mod.ts";
+import { isDraining } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { failingNodes, type Harm, serviceVerdicts } from "#core/report/mod.ts";
@@ -31,6 +32,8 @@ const guessMs = 2 * sightMs;
 const confirmMs = 3_000;
 /** For so long after a node's fault, endpoints still show which Pods it had, and it can be the cause of a new outage. */
 const recentMs = 90_000;
+/** A node may stay cordoned for weeks. A drain evicts its Pods within this time. */
+const evictedMs = 1_800_000;
 const heartbeatMs = 1_000;
 /** A Service that becomes ours later than this after its creation had another type or class. */
 const newServiceMs = 60_000;
@@ -58,6 +61,7 @@ export class Observer {
   readonly #harms = new Map<string, Harm>();
   #revision = -1;
   #phases = new PlannedSpans();
+  #drains = new PlannedSpans();
   #seesFrom: WallMs = Infinity;
   #lookedAt: WallMs = Infinity;
   #guessesFrom: WallMs = Infinity;
@@ -76,6 +80,7 @@ export class Observer {
     this.#lasting = emptyRecord;
     this.#suffering.clear();
     this.#phases = new PlannedSpans();
+    this.#drains = new PlannedSpans();
     this.#revision = -1;
     this.#ofNodes = { faults: [], silences: [] };
     const lostAt = now - unnoticedMs;
@@ -100,6 +105,7 @@ export class Observer {
       faults.push(withMoves({ kind, nodes: [node], startedAt, endedAt: Infinity }, reports));
     }
     this.#ofNodes = { faults, silences };
+    this.#followDrains(state, now);
     const adopted = this.#followChanges(state, Math.max(lookedAt, this.#seesFrom), now);
     const all = this.#harms;
     const guesses = new Set([...new Set(all.values())].filter((verdict) => isGuess(state, verdict)));
@@ -118,7 +124,7 @@ export class Observer {
         ...newIn(silences, before.silences).flatMap((silence) => this.#stranded(state, silence, now)),
       ],
       unknownUntil: adopted,
-      planned: this.#phases.takeEnded(),
+      planned: [...this.#phases.takeEnded(), ...this.#drains.takeEnded()],
       boots: this.#newBoots(state, now),
     };
     const lasting = {
@@ -128,7 +134,7 @@ export class Observer {
         .map((fault) => ({ ...fault, isSeen: true })),
       outages: [...this.#suffering.values()].flatMap(({ outage }) => outage ?? []),
       unknownUntil: [],
-      planned: this.#phases.lasting(now),
+      planned: [...this.#phases.lasting(now), ...this.#drains.lasting(now)],
     };
     this.isWaiting =
       (guesses.size > 0 && !isGap) ||
@@ -160,6 +166,13 @@ export class Observer {
         adopted.push([service, Math.round(ownSince)]);
     }
     return adopted;
+  }
+
+  #followDrains({ nodes }: ClusterState, now: WallMs): void {
+    for (const name of [...this.#drains.names(), ...nodes.keys()]) {
+      const view = nodes.get(name);
+      this.#drains.set(name, view && (view.isCordoned || isDraining(view)) ? "drained" : undefined, now);
+    }
   }
 
   #newBoots({ nodes }: ClusterState, seenAt: WallMs): NodeBoot[] {
@@ -195,7 +208,8 @@ export class Observer {
     const recent = this.#ofNodes.faults.filter(
       ({ startedAt, endedAt }) => now - (endedAt < Infinity ? endedAt : startedAt) < recentMs,
     );
-    const faulty = new Set(recent.map(nodeOf));
+    const drains = this.#drains.lasting(Infinity).filter(({ startedAt }) => now - startedAt < evictedMs);
+    const nodes = { faulty: new Set(recent.map(nodeOf)), drained: new Set(drains.map(({ name }) => name)) };
     for (const [service, verdict] of verdicts) {
       const suffering = this.#suffering.get(service) ?? {
         verdict,
@@ -204,7 +218,7 @@ export class Observer {
       if (verdict.cause.code !== suffering.verdict.cause.code) suffering.otherCauseAt = now;
       this.#suffering.set(service, Object.assign(suffering, { verdict }));
       if (now - (suffering.otherCauseAt ?? now) >= confirmMs)
-        addCause(suffering, causeOf(state, service, verdict, faulty));
+        addCause(suffering, causeOf(state, service, verdict, nodes));
       if (suffering.outage || now - suffering.seenAt < confirmMs) continue;
       const { at, withinMs } = timeOf(state, service, verdict, suffering.seenAt);
       suffering.outage = {
@@ -213,7 +227,7 @@ export class Observer {
         startedAt: at,
         startWithinMs: at === this.#seesFrom ? undefined : withinMs,
         endedAt: Infinity,
-        ...causeOf(state, service, verdict, faulty),
+        ...causeOf(state, service, verdict, nodes),
       };
     }
     return ended;

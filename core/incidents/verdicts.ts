@@ -22,12 +22,12 @@ export function isGuess({ nodeVerdicts }: ClusterState, { cause: { code, subject
   return code === "speaker.silent" && nodeVerdicts.get(subject.name)?.state === "unreported";
 }
 
-/** `faulty`: the nodes that have just had a fault. */
+/** `faulty`: the nodes that have just had a fault. `drained`: those that are being drained. */
 export function causeOf(
   state: ClusterState,
   service: string,
   { cause }: Harm,
-  faulty: ReadonlySet<string>,
+  { faulty, drained }: Record<"faulty" | "drained", ReadonlySet<string>>,
 ): Pick<Outage, "code" | "why" | "about" | "causes" | "node"> {
   const own: Subject = { kind: "Service", name: service };
   const about = cause.subject.kind === "Service" && cause.subject.name === "" ? own : cause.subject;
@@ -37,7 +37,11 @@ export function causeOf(
     ...subjects.flatMap(({ kind, name }) => (kind === "Node" ? name : [])),
     ...(state.services.get(service)?.endpoints ?? []).flatMap(({ nodeName }) => nodeName ?? []),
   ];
-  const node = about.kind === "Node" ? about.name : nodes.find((each) => faulty.has(each));
+  const evicting =
+    cause.code === "announce.no-endpoints"
+      ? state.services.get(service)?.lastNodes?.find((each) => drained.has(each))
+      : undefined;
+  const node = about.kind === "Node" ? about.name : (nodes.find((each) => faulty.has(each)) ?? evicting);
   const isOfPods = cause.code === "announce.no-endpoints" || /^(delivery|pods)\./.test(cause.code);
   // A deleted object is no cause in the report, because it is not there.
   const deleted = (missingKinds[cause.code] ?? []).map((kind) => ({ kind, name: "" }));

@@ -74,6 +74,8 @@ export const incidentSchema = about(
     id: text,
     ...times,
     fault: v.optional(about("Absent if no node was the cause", faultSchema)),
+    drainedNode: v.optional(about("It began while this node was cordoned or drained", text)),
+    isMaintenance: v.optional(about("A drained node was away, and that cost nothing", flag)),
     isUnobserved: v.optional(about("No controller observed all of it, so outages may be missing", flag)),
     outages: v.array(outageSchema),
     preventable: v.optional(
@@ -83,12 +85,17 @@ export const incidentSchema = about(
 );
 export type Incident = v.InferOutput<typeof incidentSchema>;
 
+/** A kind of fault, or a problem's code. */
+export function incidentCause({ isMaintenance, drainedNode, fault, outages }: Incident): string {
+  return isMaintenance ? "maintenance" : drainedNode ? "drain" : (fault?.kind ?? outages[0]?.code ?? "");
+}
+
 export const incidentColumns: readonly Column<Incident>[] = [
   "id",
   "startedAt",
   "endedAt",
-  ["cause", ({ fault, outages }) => fault?.kind ?? outages[0]?.code],
-  ["nodes", ({ fault }) => fault?.nodes],
+  ["cause", incidentCause],
+  ["nodes", ({ fault, drainedNode }) => fault?.nodes ?? drainedNode],
   ["services", ({ outages }) => [...new Set(outages.map(({ service }) => service))]],
 ];
 
