@@ -90,6 +90,7 @@ export function whyText(outage: OutageRow, words: Words, count = 1): string {
 
 function causeText({ code, why }: Pick<OutageRow, "code" | "why">, words: Words, count: number): string {
   if (code === "pods.all-on-dead-node") return words.t("incident.onlyPods", { count });
+  if (code === "all-off") return words.t("incident.noNode");
   if (code === "pods.on-dead-node") return words.t("incident.somePods");
   return why ? words.cause(why) : code;
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { announcement, configOf, TestCluster } from "#core/cluster/testing/mod.ts";
 import { overview, serviceRow } from "#core/report/mod.ts";
-import { availabilityOf, incidentsOf, Observer } from "./mod.ts";
+import { availabilityOf, endedAt, incidentsOf, Observer } from "./mod.ts";
 
 const nodes = ["node1", "node2", "node3"];
 const mayPause = { annotations: { "metallb.io/ignore-findings": "announce.no-endpoints" } };
@@ -154,4 +154,27 @@ test("a reboot is maintenance only after a drain", () => {
   const site = new Site().pods("web", nodes).node("node2", { isCordoned: true }).pass(20).reboot("node2");
   site.node("node2", { isCordoned: undefined }).pass(200).reboot("node2");
   expect(site.incidents().map(({ isMaintenance }) => isMaintenance)).toEqual([undefined, true]);
+});
+
+test.each([
+  ["a power cut", 60, nodes, nodes, ["all-off"], "down"],
+  ["a short one", 10, nodes, nodes, ["all-off"], "down"],
+  ["a restart of all our Pods", 60, nodes, [], ["all-speakers"], "unknown"],
+  ["an update", 10, nodes, [], [], "unknown"],
+  ["a reboot of two nodes", 60, nodes.slice(1), nodes.slice(1), [], "unknown"],
+])("after %s the next controller knows what it has missed", (_, seconds, restarted, booted, kinds, state) => {
+  const site = new Site().pods("web", nodes).pass(60);
+  const stored = endedAt(site.observer.record, site.now);
+  site.cluster.pass(seconds * 1_000);
+  for (const node of restarted) site.reports[node].startedAt = site.now;
+  for (const node of booted) site.node(node, { bootId: "second" });
+  site.observer = new Observer();
+  site.pass(10).observer.learn(stored, site.now);
+  expect(
+    site
+      .pass(20)
+      .incidents()
+      .map(({ fault }) => fault.kind),
+  ).toEqual(kinds);
+  expect(site.periods("web")).toBe(`absent,up,${state},up`);
 });

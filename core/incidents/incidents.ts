@@ -139,11 +139,20 @@ function incidentOf(
   return {
     id: `${Math.floor(startedAt / 1_000)}-${name}`,
     ...shown({ startedAt, endedAt, isOpen }),
-    fault: fault && shown({ ...fault, isSeen: undefined, isPartial: undefined }),
+    fault:
+      fault &&
+      shown({
+        ...fault,
+        kind: fault.blackout ?? fault.kind,
+        blackout: undefined,
+        isSeen: undefined,
+        isPartial: undefined,
+      }),
     drainedNode: drain?.name,
     isMaintenance: (drain && outages.length === 0 && !fault?.movedMs) || undefined,
     isUnobserved:
       (fault &&
+        fault.blackout !== "all-off" &&
         (isBlinding(fault) ||
           !observed.some((span) => covers(span, startedAt) && covers(span, fault.endedAt)))) ||
       undefined,

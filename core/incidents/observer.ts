@@ -4,6 +4,7 @@ import { isEqual } from "#core/equal/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { failingNodes, type Harm, serviceVerdicts } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
+import { BlackoutWatch } from "./blackout.ts";
 import { type NodeFaults, nodeFaults, reportedMs, withMoves } from "./node_faults.ts";
 import { PlannedSpans } from "./planned.ts";
 import {
@@ -60,6 +61,7 @@ export class Observer {
   /** The harm of each Service that has one, as of this revision of the verdicts. */
   readonly #harms = new Map<string, Harm>();
   #revision = -1;
+  #blackout: BlackoutWatch | undefined;
   #phases = new PlannedSpans();
   #drains = new PlannedSpans();
   #seesFrom: WallMs = Infinity;
@@ -94,7 +96,14 @@ export class Observer {
     this.#lookedAt = now;
     if (this.#seesFrom === Infinity) this.#seesFrom = now + sightMs;
     if (now < this.#seesFrom) return;
-    if (this.#lasting === emptyRecord) this.#seesFrom = now;
+    if (this.#lasting === emptyRecord) {
+      this.#seesFrom = now;
+      this.#blackout = new BlackoutWatch(now);
+    }
+    const boots = this.#newBoots(state, now);
+    if (boots.length > 0) this.learn({ boots }, now);
+    const blackout = this.#blackout?.look(state, this.record, now);
+    if (blackout) this.learn(blackout, now);
     const reports = state.speakers.announcers.states();
     const before = this.#ofNodes;
     const { faults, silences } = nodeFaults(reports, this.record.faults, now);
@@ -125,7 +134,6 @@ export class Observer {
       ],
       unknownUntil: adopted,
       planned: [...this.#phases.takeEnded(), ...this.#drains.takeEnded()],
-      boots: this.#newBoots(state, now),
     };
     const lasting = {
       observed: isGap ? [] : [observed[0] ?? { startedAt: now, endedAt: Infinity }],

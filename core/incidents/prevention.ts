@@ -19,7 +19,13 @@ export function withPreventable(incident: Incident, state?: ClusterState): Incid
       .flatMap((each) => causesByCode[each] ?? [])
       .filter((cause) => !state || isStillExposed(state, cause, service)),
   );
-  if (isUnobserved && fault?.kind !== "split" && state && isStillExposed(state, "only-controller"))
+  if (
+    isUnobserved &&
+    fault?.kind !== "all-speakers" &&
+    fault?.kind !== "split" &&
+    state &&
+    isStillExposed(state, "only-controller")
+  )
     causes.push("only-controller");
   return { ...incident, preventable: [...new Set(causes)] };
 }

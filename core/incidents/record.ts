@@ -6,7 +6,7 @@ import * as v from "valibot";
 import { instant, text } from "#core/cluster/shapes/mod.ts";
 import { inTurns, namespaceOf } from "#core/delivery/mod.ts";
 import { grouped } from "#core/report/mod.ts";
-import { faultKinds, faultSchema, outageSchema } from "#core/report/shapes/mod.ts";
+import { blackoutKinds, faultKinds, faultSchema, outageSchema } from "#core/report/shapes/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { type Chain, chains, chainsBy, covers, lastOf, type Span, spanOf } from "./spans.ts";
 
@@ -32,9 +32,12 @@ export const recordSchema = v.object({
   faults: v.array(
     v.object({
       ...faultSchema.entries,
+      kind: v.picklist(faultKinds),
       endedAt: instant,
       /** A controller knew of it while it lasted. */
       isSeen: v.optional(v.boolean()),
+      /** It is stored as a split, because 0.5.0 refuses a record with another kind. */
+      blackout: v.optional(v.picklist(blackoutKinds)),
       /** Of a split: some node still reached all others. */
       isPartial: v.optional(v.boolean()),
     }),
@@ -180,6 +183,7 @@ function oneFault(chain: Chain<Fault>): Fault {
     kind: faultKinds.findLast((kind) => chain.some((each) => each.kind === kind)) ?? "silent",
     nodes: [...new Set(chain.flatMap(({ nodes }) => nodes))].sort(),
     ...spanOf(chain, lagMs),
+    blackout: blackoutKinds.findLast((kind) => chain.some((each) => each.blackout === kind)),
     isSeen: chain.some(({ isSeen }) => isSeen) || undefined,
     isPartial: chain.every(({ isPartial }) => isPartial) || undefined,
     moved: most("moved"),

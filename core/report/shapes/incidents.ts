@@ -16,6 +16,7 @@ import { forecastCauseSchema } from "./forecast.ts";
 
 /** Of two findings about one fault, the later kind is the more exact one. */
 export const faultKinds = ["not-delivering", "speaker", "silent", "restarted", "cut-off", "split"] as const;
+export const blackoutKinds = ["all-speakers", "all-off"] as const;
 
 const times = {
   startedAt: instant,
@@ -33,7 +34,7 @@ export const outageSchema = about(
       about("How exact the start is. Absent: it began while nobody observed", durationMs),
     ),
     endWithinMs: v.optional(about("How exact the end is", durationMs)),
-    code: about("The problem that caused it; see docs/problems.md", text),
+    code: about("The problem that caused it; see docs/problems.md. Or `all-off`", text),
     why: v.optional(reasonSchema),
     later: v.optional(
       about(
@@ -59,8 +60,8 @@ export const outageColumns: readonly Column<OutageRow>[] = [
 
 export const faultSchema = v.object({
   kind: about(
-    "`speaker`: only the speaker was gone; `silent`: the node answered nothing; `split`: these nodes lost each other",
-    v.picklist(faultKinds),
+    "`speaker`: only the speaker was gone; `silent`: the node answered nothing; `split`: these nodes lost each other; `all-off`: all nodes have booted; `all-speakers`: all speakers have restarted",
+    v.picklist([...faultKinds, ...blackoutKinds]),
   ),
   nodes: texts,
   ...times,
