@@ -41,7 +41,7 @@ export { interfaceIndex, tcpEnds, tcpUnacknowledged } from "./socket.ts";
 export { dialTcp, mayAnswerTcp } from "./tcp.ts";
 export { listenTcp, requireTtl } from "./tcp_listen.ts";
 export { setTcpMd5 } from "./tcp_md5.ts";
-export { sourcePortFilter, TcpProbePorts, tcpReplyFilter } from "./tcp_probe.ts";
+export { LocalTcpReplies, sourcePortFilter, TcpProbePorts, tcpReplyFilter } from "./tcp_probe.ts";
 export { type UdpDestination, UdpSocket, udpDestination } from "./udp.ts";
 export { udpFilter, udpSampleRate } from "./udp_filter.ts";
 export { udpPortFilter } from "./udp_port_filter.ts";

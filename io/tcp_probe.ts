@@ -2,6 +2,7 @@
 import { ethernetBytes, tcpFlag } from "#core/delivery/mod.ts";
 import { etherTypeIpv4, etherTypeIpv6 } from "#core/l2/mod.ts";
 import type { Family, IpAddress } from "#core/net/mod.ts";
+import { attachFilter } from "./attach_filter.ts";
 import { assemble, type BpfStep } from "./bpf.ts";
 import { ofThisInterface, wholePacket } from "./bpf_parts.ts";
 import { libc, SOCK_RAW } from "./libc.ts";
@@ -54,6 +55,43 @@ export class TcpProbePorts {
 
   close(): void {
     for (const fd of this.#fds.splice(0)) libc().close(fd);
+  }
+}
+
+/**
+ * The SYN-ACKs and resets that this host receives, after NAT has given them back their ports. While it is open, the kernel
+ * shows it every segment for this host.
+ */
+export class LocalTcpReplies {
+  readonly fd: number;
+  /** Only with IPv4 a raw socket gets the IP header. */
+  readonly #tcpAt: number;
+
+  /** Throws a SystemError. */
+  constructor(family: Family) {
+    this.#tcpAt = family === "ipv4" ? 20 : 0;
+    const filter = assemble([
+      { load: 1, at: this.#tcpAt + 13 },
+      { ifEqual: tcpFlag.syn | tcpFlag.ack, matched: "keep" },
+      { ifEqual: tcpFlag.reset | tcpFlag.ack, otherwise: "drop" },
+      { label: "keep" },
+      { keep: headersBytes },
+      { label: "drop" },
+      { keep: 0 },
+    ]);
+    this.fd = openSocket(ipOptions[family].domain, SOCK_RAW, tcp, "open a raw socket", (fd) =>
+      attachFilter(fd, filter),
+    );
+  }
+
+  /** The next segment, from its TCP header on. */
+  receive(into: Region): Uint8Array | undefined {
+    const length = libc().recv(this.fd, into.pointer, into.bytes.length, 0);
+    return length > 0 ? into.bytes.subarray(this.#tcpAt, length) : undefined;
+  }
+
+  close(): void {
+    libc().close(this.fd);
   }
 }
 

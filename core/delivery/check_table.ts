@@ -177,7 +177,9 @@ export class CheckTable {
     this.#intervalAt = now + checkIntervalMs;
     this.#intervals++;
     this.#broadcasts = 0;
-    const passing = [...this.rows].filter((row) => row.path === "node" && row.state === "answers");
+    const passing = [...this.rows].filter(
+      (row) => row.path === "node" && row.state === "answers" && !row.last?.isOwn,
+    );
     const sample = passing.filter(({ tenant }) => tenant);
     for (const family of Map.groupBy(sample, isIpv6).values()) {
       const clusterIps = family.filter(({ role }) => role === "cluster-ip");

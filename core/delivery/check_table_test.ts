@@ -751,3 +751,17 @@ test.each([
   const tookMs = node.run(60_000, () => node.failures.reported.length > 0);
   expect([node.hasFailed.has("web"), tookMs < 60_000]).toEqual([true, isReported]);
 });
+
+const own = { address: "192.0.2.1", port: 80, from: "own", macs: [], isOwn: true };
+
+test.each([
+  ["elsewhere", "answers"],
+  ["refused", "down"],
+  [undefined, "unproven"],
+])("the only node tries by itself: the reply %p means %s", (reply, state) => {
+  const node = new Node([checkOf("web", { own, askers: [], references: [] })]);
+  node.network = () => reply;
+  node.run(30_000);
+  expect(node.table.of("web")).toMatchObject([{ state }]);
+  expect(node.hasFailed).toBeEmpty();
+});

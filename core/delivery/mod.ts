@@ -22,6 +22,7 @@ export {
 export type { CheckRequest } from "./round.ts";
 export { type CheckRow, checkIntervalMs, isIpv6, isPassing, unknownsMax, type WantedRow } from "./row.ts";
 export {
+  decodeLocal,
   decodeSegment,
   decodeTunnelled,
   encodeSegment,

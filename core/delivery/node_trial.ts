@@ -11,7 +11,7 @@
  */
 import type { RoundPart, Trial } from "./round.ts";
 import { sourcePortCount } from "./sender.ts";
-import type { Path, ServiceCheck, Tally, TrialResult } from "./types.ts";
+import type { Path, ServiceCheck, Tally, Target, TrialResult } from "./types.ts";
 
 const roundsMax = 8;
 /** Of a later round. A Service that answers through no node never gets a full one. */
@@ -58,7 +58,9 @@ export function* nodeTrial(check: ServiceCheck, start: TrialStart): Trial {
   for (const port of ports) {
     const from = silent.length > 0 ? ({ ...start, depth: "known-silent" } as const) : start;
     const usesNodePort = last?.usesNodePort === true;
-    let found = yield* tryPort(check, { ...port, usesNodePort }, from);
+    let found = yield* check.askers.length > 0
+      ? tryPort(check, { ...port, usesNodePort }, from)
+      : tryAlone(check, port.port);
     // A node without the proxy's rules refuses its node port; one with direct server return does not.
     if (!found && !usesNodePort && check.askers.some(({ nodePort }) => nodePort))
       found = yield* tryPort(check, { ...port, usesNodePort: true }, from);
@@ -93,6 +95,22 @@ function* measure(
     return { result: lost >= lostMin ? "lossy" : "answers", port: port.port, by: asker.node, loss };
   }
   return undefined;
+}
+
+/** A network policy never keeps a node from its own Pods, so a reset is the Pod's. */
+function* tryAlone({ own }: ServiceCheck, port: number): Trial<TrialResult | undefined> {
+  let found: TrialResult | undefined;
+  for (const syns of [1, fewSyns]) {
+    const [tally] = yield [ownPart(own, port, syns)];
+    if (!tally?.sent) return undefined;
+    if (tally.answered + tally.elsewhere > 0) return { result: "answers", port, isOwn: true };
+    found = { result: "silent", port, isOwn: true, refusal: tally.refused > 0 ? "closed" : undefined };
+  }
+  return found;
+}
+
+function ownPart(own: Target | undefined, port: number, syns: number): RoundPart | undefined {
+  return own && { by: undefined, target: { ...own, port }, syns, acks: 0 };
 }
 
 /** Undefined if replies take another way, so that the node port must be tried. */

@@ -129,6 +129,8 @@ export function newRow(service: string, wanted: WantedRow, graceEndsAt: SteadyMs
 
 /** Applies a trial's finding. */
 export function advance(row: CheckRow, found: TrialResult, now: SteadyMs): void {
+  // A policy may admit the node itself, and not the one that has joined.
+  if (row.last?.isOwn && !found.isOwn) row.passedAt = -Infinity;
   const result = resultOf(row, found, now);
   row.unknowns = result === "unknown" ? row.unknowns + 1 : 0;
   if (result !== "answers") row.misses++;

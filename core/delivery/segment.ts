@@ -67,11 +67,30 @@ export function decodeSegment(frame: Uint8Array): Segment | undefined {
     hops: fixed[isIpv4 ? 8 : 7],
     source: reader.bytes(addressBytes),
     destination: reader.bytes(addressBytes),
+    ...tcpFields(reader),
+  };
+}
+
+function tcpFields(reader: Reader) {
+  return {
     sourcePort: reader.u16(),
     destinationPort: reader.u16(),
     sequence: reader.u32(),
     acknowledgment: reader.u32(),
     flags: reader.u16() & 0xff,
+  };
+}
+
+/** The same for a TCP header alone. */
+export function decodeLocal(header: Uint8Array): Segment | undefined {
+  if (header.length < headerBytes.tcp) return undefined;
+  const none = new Uint8Array(0);
+  return {
+    sourceMac: noMac,
+    destinationMac: noMac,
+    source: none,
+    destination: none,
+    ...tcpFields(new Reader(header)),
   };
 }
 

@@ -13,6 +13,8 @@ export interface Target {
   readonly from: string;
   /** The MAC is a router's, which may send the SYN back. Only for a node's own tries: messages leave it out. */
   readonly isRouter?: true;
+  /** A Service's address without MACs: the SYN passes the sender's own proxy. Messages leave this out too. */
+  readonly isOwn?: true;
 }
 
 export interface Tries {
@@ -80,7 +82,9 @@ export interface ServiceCheck {
   readonly pods: "all-here" | "all-on-asker" | "shared" | "other";
   /** Other nodes to whose Pods this one sends. */
   readonly podNodes: readonly string[];
-  /** From the nodes that check this one; at least one. */
+  /** From this node itself. */
+  readonly own?: Target;
+  /** From the nodes that check this one. None if it is the only node. */
   readonly askers: readonly Path[];
   /** To the nodes that this one is compared with. */
   readonly references: readonly Path[];
@@ -121,6 +125,8 @@ export interface TrialResult {
   /** The node whose SYN was answered. */
   readonly by?: string;
   readonly usesNodePort?: boolean;
+  /** The node has tried by itself, which says nothing about the network. */
+  readonly isOwn?: true;
   /** Set if this node port answers, so that only the address does not. */
   readonly nodePort?: number;
   /** Resets came back. "closed": for every port of the Service, and from its Pods. */

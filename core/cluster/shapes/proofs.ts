@@ -9,6 +9,7 @@ const results = [
   "closed",
   "rejected",
   "node-port",
+  "own",
   "no-sender",
   "no-tcp",
   "no-endpoint",

@@ -58,6 +58,8 @@ export const announcementsTexts = {
   "proof.node-port":
     "the node port of {node} answers. The address cannot be tried: the other nodes are in another subnet, or replies take another way",
   "proof.no-sender": "no other speaker can send a SYN to {node}",
+  "proof.own":
+    "{node} is the only node. Its own SYN was answered, so the proxy and a Pod work. That does not prove that clients reach the node",
   "proof.no-tcp": "the Service has no TCP port",
   "proof.no-endpoint": "{node} has no ready endpoint to send a SYN to",
   "proof.source-ranges": "loadBalancerSourceRanges may keep the nodes out",

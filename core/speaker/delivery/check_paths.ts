@@ -24,6 +24,7 @@ export interface CheckingNodes {
   /** Also those of a bond's members, which some modes send from. */
   readonly ownMacs: readonly Mac[];
   readonly all: readonly NodeFacts[];
+  readonly isOnlyNode?: boolean;
   /** The first of them. */
   readonly others: readonly NodeFacts[];
   /** Those with a BGP session whose names come before this node's. */
@@ -43,6 +44,7 @@ export function checkingNodes({ nodeFacts, interfaces = [], settings }: View): C
     own,
     ownMacs: interfaces.map(({ mac }) => mac).filter((mac) => mac !== ""),
     all,
+    isOnlyNode: nodeFacts.length === 1,
     others: all.slice(0, searchedNodesMax),
     routingBefore: all.filter(({ name, facts }) => name < own.name && facts?.isRouting),
   };
@@ -79,11 +81,11 @@ export function whyUncheckable({ view, endpoints }: CheckedService, node: string
   return view.hasSessionAffinity && choices > 1 ? "affinity" : undefined;
 }
 
-/** Undefined if no other node can send to this one. */
+/** Undefined if there are other nodes, and none can send to this one. */
 export function checkOf(
   { view, endpoints }: CheckedService,
   address: string,
-  { own, ownMacs, others }: CheckingNodes,
+  { own, ownMacs, others, isOnlyNode }: CheckingNodes,
 ): ServiceCheck | undefined {
   const tcp = view.ports.filter(({ protocol }) => protocol === "TCP").slice(0, portsMax);
   const serving = endpoints.filter(({ canServe }) => canServe);
@@ -108,7 +110,8 @@ export function checkOf(
         ? []
         : targetsOf(front, own, other, other.facts?.macs ?? []),
   );
-  if (askers.length === 0) return undefined;
+  const from = addressOf(own, address.includes(":") ? "ipv6" : "ipv4");
+  if (askers.length === 0 && !(isOnlyNode && from)) return undefined;
   const hasOwnPods = isLocal || view.prefersEndpoints === true;
   const isShared = !hasOwnPods && serving.some(({ nodeName }) => nodeName !== undefined);
   const isHere = !isLocal && serving.every(({ nodeName }) => nodeName === own.name);
@@ -121,6 +124,7 @@ export function checkOf(
     isLocal,
     hasOwnPods,
     pods,
+    own: from && isOnlyNode ? { address, port: front.port, from, macs: [], isOwn: true } : undefined,
     askers,
     references,
   };

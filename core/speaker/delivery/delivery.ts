@@ -253,7 +253,8 @@ export class Delivery implements Part {
     const rows = this.table.of(service).filter(({ role }) => role !== "cluster-ip");
     if (
       rows.some(
-        ({ path, passedAt, last }) => path === "node" && passedAt === now.steadyMs && !last?.usesNodePort,
+        ({ path, passedAt, last }) =>
+          path === "node" && passedAt === now.steadyMs && !last?.usesNodePort && !last?.isOwn,
       )
     )
       this.#answeredChecks++;

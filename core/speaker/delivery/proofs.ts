@@ -75,8 +75,11 @@ function isInDoubt({ state, path, unknowns }: CheckRow): boolean {
 
 function resultOf(row: CheckRow): AddressProof["result"] {
   if (row.unknowns >= unknownsMax) return "no-sender";
+  // An eBPF proxy does not translate a node's own SYNs.
+  if (row.last?.isOwn && row.state === "unproven" && !row.last.refusal) return "no-sender";
   if (!isPassing(row)) return row.last?.why ?? row.last?.refusal ?? "silent";
   if (row.lostPercent !== undefined) return "partly";
+  if (row.last?.isOwn) return "own";
   return row.last?.usesNodePort ? "node-port" : "answers";
 }
 
@@ -115,7 +118,9 @@ export function listsOf(rows: readonly CheckRow[], poolOf: (service: string) => 
       percent: row.lostPercent ?? 0,
       apart: row.last?.loss?.apart[0],
     })),
-    unchecked: listed(({ state, last }) => state === "unproven" && last?.port !== undefined).map(named),
+    unchecked: listed(
+      ({ state, last }) => state === "unproven" && last?.port !== undefined && !last.isOwn,
+    ).map(named),
     notForwarded: [...pools.values()]
       .flatMap((same) => (same.some(isPassing) ? [] : same.slice(0, 1)))
       .map(({ peer = "", service, address }) => ({ peer, service, address })),

@@ -84,7 +84,7 @@ export function wantedRows(
 
 export function planOf(row: CheckRow, { nodes, routers }: RowSources, speaker: View): CheckPlan {
   const { view, endpoints } = speaker.announcements.known(row.service);
-  if (!view || !nodes) return "no-sender";
+  if (!view || !nodes || (nodes.isOnlyNode && row.role !== "leading")) return "no-sender";
   const why = whyUncheckable({ view, endpoints }, nodes.own.name);
   const isUsed = (name: string): boolean =>
     row.role !== "leading" || !!speaker.layer2.get(row.address)?.sentOn.some((on) => on.name === name);

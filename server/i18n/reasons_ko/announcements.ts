@@ -61,6 +61,8 @@ export const announcementsKo = {
   "proof.node-port":
     "{node} 노드의 노드 포트는 응답합니다. 다른 노드가 다른 서브넷에 있거나 응답이 다른 길로 와서 주소는 점검할 수 없습니다",
   "proof.no-sender": "{node} 노드로 SYN을 보낼 수 있는 다른 스피커가 없습니다",
+  "proof.own":
+    "{node} 노드가 유일한 노드입니다. 직접 보낸 SYN에 응답이 있으므로 프록시와 파드는 동작합니다. 클라이언트가 노드에 도달하는지는 알 수 없습니다",
   "proof.no-tcp": "서비스에 TCP 포트가 없습니다",
   "proof.no-endpoint": "{node} 노드에 SYN을 받을 준비된 엔드포인트가 없습니다",
   "proof.source-ranges": "loadBalancerSourceRanges가 노드를 막을 수 있습니다",

@@ -50,13 +50,15 @@ export class DeliveryDriver implements Timed {
   }
 
   nextDeadline(): SteadyMs {
-    return this.sender.nextDeadline();
+    const at = this.sender.nextDeadline();
+    return at === Infinity && !this.sockets.isResting ? 0 : at;
   }
 
   tick(now: SteadyMs): void {
     // If this thread was held up, its own delay would count against the node that it checks.
     if (this.sender.nextDeadline() <= now) this.sockets.readBacklog(now);
     this.sender.tick(now);
+    if (this.sender.nextDeadline() === Infinity) this.sockets.rest();
   }
 
   send(requests: readonly CheckRequest[], now: SteadyMs): void {

@@ -1,4 +1,5 @@
 import {
+  decodeLocal,
   decodeSegment,
   decodeTunnelled,
   encodeSegment,
@@ -22,6 +23,7 @@ import {
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
   everyEtherType,
+  LocalTcpReplies,
   loopbackIndex,
   MemoryBlock,
   PacketSocket,
@@ -51,6 +53,12 @@ interface Observer {
   readonly isTunnel: boolean;
 }
 
+interface Replies {
+  readonly fd: number;
+  next(): Uint8Array | undefined;
+  decode(bytes: Uint8Array): Segment | undefined;
+}
+
 /**
  * The sockets of the delivery check. They are opened at the first try, on every usable interface and every tunnel: a
  * routed reply may come on any.
@@ -61,6 +69,8 @@ export class DeliverySockets implements SenderLinks {
   #earlierPorts: TcpProbePorts[] = [];
   /** By the interface's name. */
   readonly #sockets = new Map<string, Observer>();
+  /** Only while the node tries a Service itself. */
+  readonly #local = new Map<Family, LocalTcpReplies>();
   readonly #block = new MemoryBlock(2 * frameBytesMax);
   readonly #received = this.#block.carve(frameBytesMax);
   readonly #sent = this.#block.carve(frameBytesMax);
@@ -74,15 +84,15 @@ export class DeliverySockets implements SenderLinks {
   ) {}
 
   sources(): Source[] {
-    return Array.from(this.#sockets.values(), (observer) => ({
-      fd: observer.socket.fd,
+    return this.#observers().map((observer) => ({
+      fd: observer.fd,
       serve: (now: SteadyMs) => this.#serve(observer, turnBudget, now),
     }));
   }
 
   /** Also what has arrived since the loop's poll, and what a turn's budget has left. */
   readBacklog(now: SteadyMs): void {
-    for (const observer of this.#sockets.values()) this.#serve(observer, backlogMax, now);
+    for (const observer of this.#observers()) this.#serve(observer, backlogMax, now);
   }
 
   setLinks(usable: readonly UsableLink[], all: readonly Link[]): void {
@@ -99,11 +109,11 @@ export class DeliverySockets implements SenderLinks {
     }
   }
 
-  sourceFor({ from, macs }: Target, destination: IpAddress): SegmentSource | undefined {
+  sourceFor({ from, macs, isOwn }: Target, destination: IpAddress): SegmentSource | undefined {
     const link = macs.length > 0 ? this.#links.find(({ name }) => name === from) : undefined;
     const address = link ? sourceOn(link, destination) : parseAddress(from);
     if (address?.family !== destination.family) return undefined;
-    const ports = this.#open(address.family)?.ports;
+    const ports = this.#open(address.family, isOwn)?.ports;
     return ports && { address: addressToBytes(address), ports, link };
   }
 
@@ -125,13 +135,30 @@ export class DeliverySockets implements SenderLinks {
     return this.now();
   }
 
+  get isResting(): boolean {
+    return this.#local.size === 0;
+  }
+
+  /** No try is under way. */
+  rest(): void {
+    if (this.isResting) return;
+    for (const socket of this.#local.values()) socket.close();
+    this.#local.clear();
+    this.user.changed();
+  }
+
   close(): void {
+    this.rest();
     this.setLinks([], []);
     for (const ports of this.#allPorts()) ports.close();
   }
 
-  #open(family: Family): TcpProbePorts | undefined {
+  #open(family: Family, isOwn = false): TcpProbePorts | undefined {
     try {
+      if (isOwn && !this.#local.has(family)) {
+        this.#local.set(family, new LocalTcpReplies(family));
+        this.user.changed();
+      }
       if (!this.#ports.has(family)) {
         this.#ports.set(family, new TcpProbePorts(family, sourcePortCount));
         for (const { socket, index, isTunnel } of this.#sockets.values())
@@ -161,11 +188,27 @@ export class DeliverySockets implements SenderLinks {
     return tcpReplyFilter(index, ports, isTunnel);
   }
 
-  #serve({ socket, isTunnel }: Observer, budget: number, now: SteadyMs): void {
+  #observers(): Replies[] {
+    const into = this.#received;
+    return [
+      ...Array.from(this.#sockets.values(), ({ socket, isTunnel }) => ({
+        fd: socket.fd,
+        next: () => into.bytes.subarray(0, Math.max(0, socket.receive(into))),
+        decode: isTunnel ? decodeTunnelled : decodeSegment,
+      })),
+      ...Array.from(this.#local.values(), (socket) => ({
+        fd: socket.fd,
+        next: () => socket.receive(into),
+        decode: decodeLocal,
+      })),
+    ];
+  }
+
+  #serve({ next, decode }: Replies, budget: number, now: SteadyMs): void {
     for (let count = 0; count < budget; count++) {
-      const length = socket.receive(this.#received);
-      if (length <= 0) return;
-      const segment = (isTunnel ? decodeTunnelled : decodeSegment)(this.#received.bytes.subarray(0, length));
+      const bytes = next();
+      if (!bytes?.length) return;
+      const segment = decode(bytes);
       if (segment) this.user.receive(segment, now);
     }
   }

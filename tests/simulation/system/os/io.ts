@@ -82,6 +82,11 @@ export class PacketSocket extends Readable<Uint8Array> implements Like<real.Pack
   }
 }
 
+/** It gets nothing, because nothing is routed. */
+export class LocalTcpReplies extends Readable<never> {
+  receive(): undefined {}
+}
+
 /** All nodes share a link, so nothing is routed. */
 export class TcpProbePorts implements Like<real.TcpProbePorts> {
   readonly ports: number[];
