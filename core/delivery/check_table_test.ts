@@ -765,3 +765,13 @@ test.each([
   expect(node.table.of("web")).toMatchObject([{ state }]);
   expect(node.hasFailed).toBeEmpty();
 });
+
+test.each([
+  ["a policy drops only the SYNs of other nodes", false],
+  ["a Pod drops all", true],
+])("a third is lost because %s: reported %p", (_, isReal) => {
+  const node = working([checkOf("web", { own })]);
+  const isThatPod = chance(1 / 3);
+  node.network = ({ target }) => (isThatPod() && (isReal || !target.isOwn) ? undefined : "answered");
+  expect(node.run(300_000, () => node.table.of("web")[0].state === "partly") < 300_000).toBe(isReal);
+});

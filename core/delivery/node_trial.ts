@@ -76,7 +76,7 @@ export function* nodeTrial(check: ServiceCheck, start: TrialStart): Trial {
 
 /** How many SYNs of a burst are lost; undefined if all are. An empty try shows whether a node with Pods hears this one. */
 function* measure(
-  { ports, askers, podNodes }: ServiceCheck,
+  { ports, askers, podNodes, own: self }: ServiceCheck,
   { last, turn }: TrialStart,
 ): Trial<TrialResult | undefined> {
   const port = ports.find((each) => each.port === last?.port);
@@ -88,7 +88,11 @@ function* measure(
     if (!own?.sent) continue;
     if (own.answered === 0) break;
     // With direct server return or a tunnel, the asker misses replies that a client gets.
-    const lost = own.elsewhere > 0 || side?.elsewhere ? 0 : own.sent - own.answered;
+    let lost = own.elsewhere > 0 || side?.elsewhere ? 0 : own.sent - own.answered;
+    // A policy of this node's Pods sees the asker's address, and may drop only that. It admits the node itself.
+    const again = lost >= lostMin && ownPart(self, port.port, sourcePortCount);
+    const [second] = again ? yield [again] : [];
+    if (second && second.answered + second.elsewhere === sourcePortCount) lost = 0;
     const apart = podNodes.filter((node, at) => !heard[at] && (last?.loss?.apart.includes(node) ?? true));
     const before = last?.loss ?? { lost: 0, sent: 0 };
     const loss = { lost: fading * before.lost + lost, sent: fading * before.sent + own.sent, apart };

@@ -82,7 +82,7 @@ export interface ServiceCheck {
   readonly pods: "all-here" | "all-on-asker" | "shared" | "other";
   /** Other nodes to whose Pods this one sends. */
   readonly podNodes: readonly string[];
-  /** From this node itself. */
+  /** From this node itself, if it is the only node, or has some of the Pods. */
   readonly own?: Target;
   /** From the nodes that check this one. None if it is the only node. */
   readonly askers: readonly Path[];

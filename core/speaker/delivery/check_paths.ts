@@ -124,7 +124,10 @@ export function checkOf(
     isLocal,
     hasOwnPods,
     pods,
-    own: from && isOnlyNode ? { address, port: front.port, from, macs: [], isOwn: true } : undefined,
+    own:
+      from && (isOnlyNode || (podNodes.length > 0 && isReadyOn(endpoints, own.name)))
+        ? { address, port: front.port, from, macs: [], isOwn: true }
+        : undefined,
     askers,
     references,
   };
