@@ -40,7 +40,7 @@ export function incidentSentences(
     drainedNode && t(isMaintenance ? "incident.maintained" : "incident.drained", { node: drainedNode }),
     fault &&
       t(`incident.fault.${fault.kind}`, {
-        nodes: named(fault.nodes, words),
+        nodes: firstNames(fault.nodes, words),
         length: lengthText(fault, now, words),
       }),
     moved > 0 &&
@@ -51,6 +51,16 @@ export function incidentSentences(
     outageSentence("partly", partly, now, words),
     isUnobserved && t("incident.unobserved"),
   ].flatMap((sentence) => sentence || []);
+}
+
+export function incidentCauseText(incident: Incident, now: WallMs, words: Words): string {
+  const [first] = incident.outages;
+  const ofNode = incidentSentences(
+    { ...incident, outages: [], isUnobserved: false, isMaintenance: false },
+    now,
+    words,
+  ).join(" ");
+  return ofNode || (first ? whyText(first, words) : "");
 }
 
 function outageSentence(
@@ -68,7 +78,7 @@ function outageSentence(
   const length = lengthText(longest, now, words);
   const sentence = t(`incident.${grade}`, {
     count,
-    services: named(services, words),
+    services: firstNames(services, words),
     length: areAlike || longest.isOpen ? length : t("incident.upTo", { length }),
     why: whyText(longest, words, count),
   });
@@ -95,7 +105,7 @@ function causeText({ code, why }: Pick<OutageRow, "code" | "why">, words: Words,
   return why ? words.cause(why) : code;
 }
 
-function named(names: readonly string[], { t }: Words): string {
+export function firstNames(names: readonly string[], { t }: Words): string {
   const first = names.slice(0, namedMax).join(", ");
   return names.length > namedMax
     ? `${first} ${t("attention.more", { count: names.length - namedMax })}`

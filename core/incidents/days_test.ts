@@ -178,3 +178,10 @@ test.each([
   ).toEqual(kinds);
   expect(site.periods("web")).toBe(`absent,up,${state},up`);
 });
+
+test("the worst come first, and maintenance last", () => {
+  const site = new Site().pods("web", nodes).pass(20).pods("web", []).pass(60).pods("web", nodes).pass(60);
+  site.reboot("node3").node("node2", { isCordoned: true }).pass(20).reboot("node2");
+  const worst = incidentsOf(site.observer.record, { since: 0, isWorstFirst: true });
+  expect(worst.map(({ id }) => id.split("-")[1])).toEqual(["default.web", "node3", "node2"]);
+});

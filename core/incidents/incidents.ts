@@ -1,6 +1,7 @@
 /** Incidents are not stored. The evidence about a node may come after its outages, and a tenant's have only the tenant's outages. */
 import { namespaceOf } from "#core/delivery/mod.ts";
-import type { Incident, OutageRow, PastQuery } from "#core/report/mod.ts";
+import type { Incident, IncidentQuery, OutageRow, PastQuery } from "#core/report/mod.ts";
+import { incidentCause } from "#core/report/shapes/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import {
   type Fault,
@@ -47,17 +48,47 @@ export function cachedBySelection<Value>(
   };
 }
 
-/** Those that last, and then the latest. */
-export function incidentsOf(record: IncidentRecord, query: PastQuery & { id?: string }): Incident[] {
-  const { service, since, id } = query;
-  const all = allIncidents(record, { ...query, service: undefined }).filter(
-    (each) => (each.endedAt ?? Infinity) >= since && (id ?? each.id) === each.id,
-  );
-  if (service === undefined) return all;
-  return all.flatMap((incident) => {
-    const outages = incident.outages.filter((outage) => outage.service === service);
-    return outages.length > 0 ? { ...incident, outages } : [];
-  });
+/** Those that last, and then the latest or the worst. */
+export function incidentsOf(record: IncidentRecord, query: PastQuery & Partial<IncidentQuery>): Incident[] {
+  const { service, since, id, kind = "all", search } = query;
+  const found = allIncidents(record, { ...query, service: undefined })
+    .filter((each) => (each.endedAt ?? Infinity) >= since && (id ?? each.id) === each.id)
+    .filter(
+      (each) =>
+        (kind === "all" || kind === kindOf(each)) && (!search || mentions(each, search.toLowerCase())),
+    )
+    .flatMap((incident) => {
+      if (service === undefined) return incident;
+      const outages = incident.outages.filter((outage) => outage.service === service);
+      return outages.length > 0 ? { ...incident, outages } : [];
+    });
+  if (!query.isWorstFirst) return found;
+  return found
+    .map((each) => [each, harmOf(each)] as const)
+    .sort((a, b) => b[1] - a[1] || 0)
+    .map(([each]) => each);
+}
+
+function kindOf({ isMaintenance, outages }: Incident): IncidentQuery["kind"] {
+  return isMaintenance ? "maintenance" : outages.length > 0 ? "outages" : "faults";
+}
+
+function mentions(incident: Incident, text: string): boolean {
+  const { fault, drainedNode, outages } = incident;
+  const names = [
+    incidentCause(incident),
+    drainedNode,
+    ...(fault?.nodes ?? []),
+    ...outages.map(({ service }) => service),
+  ];
+  return names.some((name) => name?.includes(text));
+}
+
+/** The time that all Services have lost. A partial outage counts half. */
+function harmOf({ isMaintenance, endedAt, outages }: Incident): number {
+  if (isMaintenance) return -1;
+  if (endedAt === undefined) return Infinity;
+  return outages.reduce((sum, each) => sum + lengthOf(each, endedAt) / (each.isPartial ? 2 : 1), 0);
 }
 
 const allIncidents = cachedBySelection((record, outages, { namespaces }): Incident[] => {

@@ -29,3 +29,20 @@ test("the API and the downloads have the same, and refuse invalid queries", asyn
   expect(await text("availability?service=web")).toContain("allowed: namespace/name");
   expect((await client.get("/incidents/1-gone")).status).toBe(404);
 });
+
+test("an incident that has ended is not red", async () => {
+  const [section] = /<section id="past".*?<\/section>/s.exec((await page("/")).html);
+  expect(seen(section).match(/Ended/g)).toHaveLength(2);
+  expect(section).not.toMatch(/critical|class="past-down"/);
+});
+
+test.each([
+  ["", 2, true],
+  ["hours=4", 1, false],
+  ["search=NODE2", 1, true],
+  ["kind=maintenance", 0, false],
+])("the list and the lanes follow the filter %p", async (query, rows, hasNode) => {
+  const { html } = await page(`/incidents?${query}`);
+  expect(html.match(/class="linked"/g) ?? []).toHaveLength(rows);
+  expect(html.includes("<span>node2</span>")).toBe(hasNode);
+});

@@ -11,6 +11,7 @@ import {
   type Page,
   type ServiceQuery,
 } from "#core/report/mod.ts";
+import { incidentKinds } from "#core/report/shapes/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import {
   type ListQuery,
@@ -118,12 +119,16 @@ export const availabilitySchema = v.object({
 
 export const incidentSchema = v.object({
   ...availabilitySchema.entries,
-  ...v.pick(historySchema, ["page", "size"]).entries,
+  ...v.pick(historySchema, ["search", "page", "size"]).entries,
+  kind: v.exactOptional(oneOf(incidentKinds), "all"),
 });
 
-export function parseIncidentQuery(query: Record<string, string>, now: WallMs): IncidentQuery {
-  const { service, hours, page, size } = parse(incidentSchema, query);
-  return { service: service || undefined, since: now - hours * hourMs, page, pageSize: size };
+export function parseIncidentQuery(
+  query: Record<string, string>,
+  now: WallMs,
+): IncidentQuery & { hours: number } {
+  const { service, size, ...rest } = parse(incidentSchema, query);
+  return { service: service || undefined, since: now - rest.hours * hourMs, ...rest, pageSize: size };
 }
 
 function parse<Schema extends v.GenericSchema>(

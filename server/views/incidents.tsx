@@ -18,14 +18,11 @@ import { region } from "./hx.ts";
 import { HistoryList } from "./parts/history_list.tsx";
 import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark } from "./parts/mark.tsx";
-import { Pager } from "./parts/pager.tsx";
-import { Quoted } from "./parts/quoted.tsx";
 import { ServiceLink } from "./parts/service_link.tsx";
 import { Clock } from "./parts/time.tsx";
 import { TitleLink } from "./parts/title_link.tsx";
 import { incidentPath, incidentsPath } from "./paths.ts";
 
-const regionId = "incidents";
 const outagesShownMax = 100;
 
 export interface Past {
@@ -58,24 +55,6 @@ export function PastSection(props: PastProps) {
   );
 }
 
-export function IncidentsRegion(props: PastProps) {
-  const {
-    past: { service, incidents },
-    words,
-  } = props;
-  const urlOf = (page: number): string => incidentsPath({ service, page });
-  return (
-    <div {...region(regionId, urlOf(incidents.page), ["history"])} class="stack">
-      <PastCard {...props} />
-      <Pager {...incidents} regionId={regionId} urlOf={urlOf} words={words} />
-      <p class="muted">
-        {words.t(incidents.storeError ? "incidents.notKept" : "incidents.kept")}{" "}
-        {incidents.storeError && <Quoted text={incidents.storeError} />}
-      </p>
-    </div>
-  );
-}
-
 function PastCard({ past: { service, bars, incidents }, isUnchecked, now, words }: PastProps) {
   const { t } = words;
   return (
@@ -100,7 +79,7 @@ function PastCard({ past: { service, bars, incidents }, isUnchecked, now, words 
             <a class="number" href={incidentPath(incident.id)} data-utc="">
               {utcText(incident.startedAt)}
             </a>
-            <Grade outages={incident.outages} isLasting={incident.endedAt === undefined} words={words} />
+            <Grade incident={incident} words={words} />
             <p>{incidentSentences(incident, now, words).join(" ")}</p>
           </li>
         ))}
@@ -109,19 +88,23 @@ function PastCard({ past: { service, bars, incidents }, isUnchecked, now, words 
   );
 }
 
-function Grade({
-  outages,
-  isLasting,
+/** Red is only for what is down now. */
+export function Grade({
+  incident: { outages, endedAt, isMaintenance },
   words: { t },
 }: {
-  outages: readonly OutageRow[];
-  isLasting?: boolean;
+  incident: Omit<Incident, "id">;
   words: Words;
 }) {
-  const grade = outages.some(({ isPartial }) => !isPartial) ? "down" : "partly-down";
-  const tone = outages.length === 0 ? "info" : grade === "down" ? "critical" : "warning";
-  const word = t(outages.length === 0 ? "incident.faultOnly" : `history.kind.${grade}`);
-  return <Mark tone={tone} word={isLasting ? t("incident.lasting") : word} />;
+  if (isMaintenance) return <Mark tone="info" word={t("incidents.kind.maintenance")} />;
+  if (endedAt !== undefined) return <Mark tone="idle" word={t("incident.ended")} />;
+  const isDown = outages.some((each) => !each.isPartial && each.endedAt === undefined);
+  return (
+    <Mark
+      tone={isDown ? "critical" : "warning"}
+      word={t(isDown ? "history.kind.down" : "incident.lasting")}
+    />
+  );
 }
 
 interface IncidentProps {
@@ -178,7 +161,9 @@ function Outages({ outages, now, words }: { outages: readonly OutageRow[]; now: 
         caption={t("incident.outages")}
         rows={outages.slice(0, outagesShownMax)}
         columns={[
-          column.state(t("column.state"), 9, (row) => <Grade outages={[row]} words={words} />),
+          column.state(t("column.state"), 9, (row) => (
+            <Grade incident={{ ...row, outages: [row] }} words={words} />
+          )),
           column.custom(t("column.service"), 15, ({ service }) => {
             const [namespace = "", name = ""] = service.split("/");
             return (
@@ -187,10 +172,14 @@ function Outages({ outages, now, words }: { outages: readonly OutageRow[]; now: 
               </th>
             );
           }),
-          column.text(t("incident.start"), 10, (row) => time("start", row.startedAt, row.startWithinMs)),
-          column.text(t("incident.end"), 10, (row) => time("end", row.endedAt, row.endWithinMs)),
+          column.text(t("incident.start"), 14, (row) => time("start", row.startedAt, row.startWithinMs)),
+          column.text(t("incident.end"), 14, (row) => time("end", row.endedAt, row.endWithinMs)),
           column.text(t("history.length"), 8, (row) => lengthText(row, now, words)),
-          column.long(t("column.why"), "rest", (row) => whyText(row, words)),
+          column.long(
+            t("column.why"),
+            "rest",
+            (row) => `${row.isPartial ? `${t("history.kind.partly-down")}: ` : ""}${whyText(row, words)}`,
+          ),
         ]}
       />
       {outages.length > outagesShownMax && (

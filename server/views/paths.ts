@@ -1,6 +1,6 @@
 /** All paths of the console, with names escaped for the URL. */
 
-import type { NodeEvent, ServiceQuery } from "#core/report/mod.ts";
+import type { IncidentQuery, NodeEvent, ServiceQuery } from "#core/report/mod.ts";
 import type { ObjectName } from "../ports.ts";
 
 export function servicePath(namespace: string, name: string): string {
@@ -102,8 +102,16 @@ export function listPath(path: string, { search, page }: Partial<ListQuery>): st
   return withQuery(path, { search, page }, { page: 1 });
 }
 
-export function incidentsPath({ service, page }: { service?: string; page?: number }): string {
-  return withQuery("/incidents", { service, page }, { page: 1 });
+export interface IncidentFilter extends Partial<IncidentQuery> {
+  hours?: number;
+}
+
+export function incidentsPath({ service, hours, kind, search, page }: IncidentFilter): string {
+  return withQuery(
+    "/incidents",
+    { service, hours, kind, search, page },
+    { page: 1, hours: 720, kind: "all" },
+  );
 }
 
 export function incidentPath(id: string): string {

@@ -138,8 +138,14 @@ export interface PastQuery {
   namespaces?: readonly string[];
 }
 
+export const incidentKinds = ["all", "outages", "faults", "maintenance"] as const;
+
 export interface IncidentQuery extends PastQuery {
   id?: string;
+  /** Part of a node's or a Service's name, or of the cause's code. */
+  search?: string;
+  kind?: (typeof incidentKinds)[number];
+  isWorstFirst?: boolean;
   page: number;
   pageSize: number;
 }

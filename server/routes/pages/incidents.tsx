@@ -1,8 +1,11 @@
 /** @jsxImportSource hono/jsx */
 import { Hono } from "hono";
+import { compareNames } from "#core/cluster/mod.ts";
 import type { HistoryRow, Incident, IncidentQuery } from "#core/report/mod.ts";
 import type { ConsolePort } from "../../ports.ts";
-import { IncidentRegion, IncidentsRegion, type Past } from "../../views/incidents.tsx";
+import type { Lanes } from "../../views/chart/incident_lanes.tsx";
+import { IncidentsRegion } from "../../views/incident_list.tsx";
+import { IncidentRegion, type Past } from "../../views/incidents.tsx";
 import { incidentPath, incidentsPath } from "../../views/paths.ts";
 import type { ConsoleEnv } from "../context.ts";
 import { parseIncidentQuery } from "../query.ts";
@@ -11,9 +14,10 @@ import { showMessage, showRegion } from "../show.tsx";
 export const dayMs = 86_400_000;
 /** An edit may come so long before its outage, and an address so long after the node. */
 const aroundMs = { edits: 120_000, before: 2_000, after: 15_000 };
+const lanesMax = { incidents: 500, ofKind: 12 };
 const timelineMax = { read: 500, shown: 100 };
 
-/** A bar for each of these numbers of days, and the latest incidents. */
+/** A bar for each of these numbers of days, and the week's worst incidents. */
 export function pastOf(
   port: ConsolePort,
   periods: readonly number[],
@@ -26,7 +30,13 @@ export function pastOf(
     bars: periods
       .map((days) => port.availability({ service, since: port.now() - days * dayMs }))
       .filter(({ periods: [first] }, index, all) => first?.from !== all[index - 1]?.periods[0]?.from),
-    incidents: port.incidents({ since: port.now() - 30 * dayMs, page: 1, pageSize: 3, ...query }),
+    incidents: port.incidents({
+      since: port.now() - 7 * dayMs,
+      page: 1,
+      pageSize: 3,
+      isWorstFirst: true,
+      ...query,
+    }),
   };
 }
 
@@ -35,9 +45,15 @@ export function incidentPages(): Hono<ConsoleEnv> {
   app.get("/incidents", (c) => {
     const { words, port } = c.var;
     const query = parseIncidentQuery(c.req.query(), port.now());
-    // A Service's bars are on its own page.
-    const past = pastOf(port, query.service ? [] : [1, 7, 30], query);
-    const props = { past, isUnchecked: port.overview().services.answering === 0, now: port.now(), words };
+    const isUnchecked = port.overview().services.answering === 0;
+    const props = {
+      query,
+      incidents: port.incidents(query),
+      lanes: lanesOf(port, query),
+      isUnchecked,
+      now: port.now(),
+      words,
+    };
     return showRegion(c, <IncidentsRegion {...props} />, {
       title: words.t("nav.incidents"),
       heading: query.service ? `${words.t("nav.incidents")}: ${query.service}` : undefined,
@@ -64,6 +80,33 @@ export function incidentPages(): Hono<ConsoleEnv> {
     });
   });
   return app;
+}
+
+/** All Services together, and then the nodes and Services of the worst incidents. */
+function lanesOf(port: ConsolePort, query: IncidentQuery): Lanes {
+  const { since, service } = query;
+  const { rows } = port.incidents({ ...query, isWorstFirst: true, page: 1, pageSize: lanesMax.incidents });
+  const ofNodes = rows.flatMap((incident) =>
+    (incident.fault?.nodes ?? [incident.drainedNode ?? []].flat()).map((node) => ({ node, incident })),
+  );
+  const byNode = Map.groupBy(ofNodes, ({ node }) => node);
+  const services = new Set(
+    service ? [] : rows.flatMap(({ outages }) => outages.map((outage) => outage.service)),
+  );
+  const first = (names: Iterable<string>): string[] =>
+    [...names].slice(0, lanesMax.ofKind).sort(compareNames);
+  return {
+    all: port.availability({ since, service }),
+    nodes: first(byNode.keys()).map((name) => ({
+      name,
+      incidents: byNode.get(name)?.map(({ incident }) => incident) ?? [],
+    })),
+    services: first(services).map((name) => ({
+      name,
+      availability: port.availability({ since, service: name }),
+    })),
+    hidden: Math.max(0, byNode.size - lanesMax.ofKind) + Math.max(0, services.size - lanesMax.ofKind),
+  };
 }
 
 /** The history's entries about its nodes, Services and peers, and the edits that caused it. */

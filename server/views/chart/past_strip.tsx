@@ -7,7 +7,7 @@ import { availabilityText, roundedLength } from "../../incident_text.ts";
 
 const height = 14;
 /** Makes a short outage visible in a long period. */
-const percentMin = { wide: 0.6, small: 3 };
+export const percentMin = { wide: 0.6, small: 3 };
 
 /** The states differ in position and height, not only in colour. They are drawn in this order, so nothing covers an outage. */
 const shapes = {
@@ -104,7 +104,7 @@ function Strip({ periods, label, wordOf, isUnchecked }: StripProps) {
         );
         return (
           <rect
-            class={`past-${state}`}
+            class={state === "down" && endedAt < to ? "past-down past-ended" : `past-${state}`}
             x={`${x.toFixed(2)}%`}
             width={`${percent.toFixed(2)}%`}
             y={String(shapes[state].y)}

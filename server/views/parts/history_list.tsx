@@ -12,13 +12,14 @@ import { ServiceLink } from "./service_link.tsx";
 import { Age, Clock } from "./time.tsx";
 import { TitleLink } from "./title_link.tsx";
 
+/** Red is for what is down now. */
 const tones: Partial<Record<HistoryRow["kind"], Tone>> = {
-  down: "critical",
+  down: "warning",
   "partly-down": "warning",
-  lost: "critical",
-  conflict: "critical",
-  "session-down": "critical",
-  "speaker-silent": "critical",
+  lost: "warning",
+  conflict: "warning",
+  "session-down": "warning",
+  "speaker-silent": "warning",
   allocated: "good",
   started: "good",
   returned: "good",
@@ -195,7 +196,7 @@ function Outages({ row: { outages }, words }: { row: HistoryRow; words: Words })
       <ul>
         {outages.map(({ kind, at, count, subjects, why, text }) => (
           <li>
-            <Clock at={at} /> <Mark tone="critical" word={words.t(`history.kind.${kind}`)} />{" "}
+            <Clock at={at} /> <Mark tone="warning" word={words.t(`history.kind.${kind}`)} />{" "}
             {words.t(kind === "session-down" ? "history.sessions" : "history.services", { count })}{" "}
             <SubjectLinks subjects={subjects} />
             {why === undefined ? null : <p class="muted">{words.cause(why)}</p>}

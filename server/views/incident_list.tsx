@@ -1,0 +1,96 @@
+/** @jsxImportSource hono/jsx */
+
+import type { Instant } from "#core/cluster/mod.ts";
+import type { Incident, IncidentPage } from "#core/report/mod.ts";
+import { incidentKinds } from "#core/report/shapes/mod.ts";
+import { utcText } from "../i18n/format.ts";
+import type { Words } from "../i18n/words.ts";
+import { firstNames, incidentCauseText, lengthText } from "../incident_text.ts";
+import { IncidentLanes, type Lanes } from "./chart/incident_lanes.tsx";
+import { region, regionLink } from "./hx.ts";
+import { Grade } from "./incidents.tsx";
+import { column, ListTable } from "./parts/list_table.tsx";
+import { Pager } from "./parts/pager.tsx";
+import { Quoted } from "./parts/quoted.tsx";
+import { SearchForm } from "./parts/search_form.tsx";
+import { type IncidentFilter, incidentPath, incidentsPath } from "./paths.ts";
+
+const regionId = "incidents";
+const hourChoices = [1, 6, 24, 168, 720];
+
+interface ListProps {
+  query: IncidentFilter;
+  incidents: IncidentPage;
+  lanes: Lanes;
+  isUnchecked: boolean;
+  now: Instant;
+  words: Words;
+}
+
+export function IncidentsRegion(props: ListProps) {
+  const { query, incidents, words } = props;
+  const { t } = words;
+  const urlOf = (change: IncidentFilter): string => incidentsPath({ ...query, page: 1, ...change });
+  const choice = (change: IncidentFilter, label: string) => (
+    <a
+      aria-current={urlOf(change) === urlOf({}) ? "true" : undefined}
+      {...regionLink(urlOf(change), regionId)}
+    >
+      {label}
+    </a>
+  );
+  const keep = Object.fromEntries(new URL(urlOf({ search: "" }), "http://console").searchParams);
+  return (
+    <div {...region(regionId, incidentsPath(query), ["history"])} class="stack">
+      <div class="toolbar">
+        <SearchForm
+          path="/incidents"
+          regionId={regionId}
+          search={query.search ?? ""}
+          placeholder={t("incidents.search")}
+          keep={keep}
+          words={words}
+        />
+        <nav class="switch" aria-label={t("incidents.period")}>
+          {hourChoices.map((hours) => choice({ hours }, words.duration(hours * 3_600_000)))}
+        </nav>
+        <nav class="switch" aria-label={t("incidents.kind")}>
+          {incidentKinds.map((kind) => choice({ kind }, t(`incidents.kind.${kind}`)))}
+        </nav>
+        <Pager {...incidents} regionId={regionId} urlOf={(page) => urlOf({ page })} words={words} />
+      </div>
+      <IncidentLanes {...props} title={query.service ?? t("incidents.allServices")} />
+      {incidents.total === 0 ? <p class="calm muted">{t("incidents.none")}</p> : <IncidentTable {...props} />}
+      <p class="muted">
+        {t(incidents.storeError ? "incidents.notKept" : "incidents.kept")}{" "}
+        {incidents.storeError && <Quoted text={incidents.storeError} />}
+      </p>
+    </div>
+  );
+}
+
+function IncidentTable({ incidents, now, words }: ListProps) {
+  const { t } = words;
+  return (
+    <ListTable<Incident>
+      caption={t("nav.incidents")}
+      rows={incidents.rows}
+      rowAttributes={() => ({ class: "linked" })}
+      columns={[
+        column.state(t("column.state"), 10, (incident) => <Grade incident={incident} words={words} />),
+        column.header(t("incident.start"), 15, ({ id, startedAt }) => (
+          <a href={incidentPath(id)} data-utc="">
+            {utcText(startedAt)}
+          </a>
+        )),
+        column.text(t("history.length"), 10, (incident) => lengthText(incident, now, words)),
+        column.long(t("incidents.cause"), "rest", (incident) => incidentCauseText(incident, now, words)),
+        column.long(
+          t("nav.services"),
+          "rest",
+          ({ outages }) => firstNames([...new Set(outages.map(({ service }) => service))], words) || "–",
+        ),
+      ]}
+    />
+  );
+}
