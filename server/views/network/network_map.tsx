@@ -15,10 +15,10 @@ interface MapProps {
 
 /** In per cent of the width. */
 const usualColumns = [
-  { name: "networks", left: 0, right: 18 },
-  { name: "nodes", left: 26, right: 45 },
-  { name: "services", left: 55, right: 78 },
-  { name: "pods", left: 86, right: 99.6 },
+  { name: "networks", left: 0, right: 17 },
+  { name: "nodes", left: 23, right: 42 },
+  { name: "services", left: 51, right: 80 },
+  { name: "pods", left: 88, right: 99.6 },
 ] as const;
 const withPodNames = [
   { name: "networks", left: 0, right: 17 },
@@ -27,14 +27,15 @@ const withPodNames = [
   { name: "pods", left: 79, right: 99.6 },
 ] as const;
 /** In pixels. */
-const pitch = 54;
 const top = 24;
+const sizes = { narrowestMap: 900, line: 17, boxAround: 20, boxBeside: 36, nameLetter: 8, detailLetter: 6.6 };
 
 interface Place {
   box: MapBox;
   left: number;
   right: number;
   middle: number;
+  pitch: number;
 }
 
 /** Pods with names get a box each. */
@@ -51,19 +52,51 @@ function withPodBoxes(map: NetworkMap): NetworkMap {
   return { ...map, pods: [...boxes.values()].flat(), lines };
 }
 
-export function NetworkMapView({ map: reported, words }: MapProps) {
-  const map = withPodBoxes(reported);
-  const rows = Math.max(1, ...usualColumns.map(({ name }) => map[name].length));
-  const height = top + rows * pitch;
-  const columns = map.pods.some(({ podNames }) => podNames) ? withPodNames : usualColumns;
-  const places = new Map(
-    columns.flatMap(({ name, left, right }) =>
-      map[name].map((box, row, all) => {
-        const middle = top + (row + 0.5 + (rows - all.length) / 2) * pitch;
-        return [box.id, { box, left, right, middle }] as const;
-      }),
-    ),
+/** Each Service beside its announcer, so that those lines do not cross. Those that nobody announces come first. */
+function byAnnouncer(map: NetworkMap): NetworkMap {
+  const rowOf = ({ id }: MapBox): number => {
+    const { layer2, bgp = [] } = Object.groupBy(
+      map.lines.filter(({ to }) => to === id),
+      ({ kind }) => kind,
+    );
+    const rows = (layer2 ?? bgp).map(({ from }) => map.nodes.findIndex((node) => node.id === from));
+    // The lines from several nodes cross whatever they pass, so they stay together at the end.
+    return rows.length > 1 ? map.nodes.length : (rows[0] ?? -1);
+  };
+  return { ...map, services: map.services.toSorted((a, b) => rowOf(a) - rowOf(b)) };
+}
+
+/** High enough for its whole text on the narrowest screen that shows the picture. */
+function pitchOf(box: MapBox, percent: number, words: Words): number {
+  const { name, details } = boxText(box, words);
+  const room = (sizes.narrowestMap * percent) / 100 - sizes.boxBeside;
+  const lines = (text: string, letter: number): number =>
+    Math.max(1, Math.ceil((Bun.stringWidth(text) * letter) / room));
+  return (
+    sizes.boxAround +
+    sizes.line * (lines(name, sizes.nameLetter) + lines(details.join(" · "), sizes.detailLetter))
   );
+}
+
+export function NetworkMapView({ map: reported, words }: MapProps) {
+  const map = byAnnouncer(withPodBoxes(reported));
+  const columns = (map.pods.some(({ podNames }) => podNames) ? withPodNames : usualColumns).map((column) => {
+    const boxes = map[column.name].map((box) => ({
+      box,
+      pitch: pitchOf(box, column.right - column.left, words),
+    }));
+    return { ...column, boxes, used: boxes.reduce((sum, { pitch }) => sum + pitch, 0) };
+  });
+  const height = top + Math.max(...columns.map(({ used }) => used));
+  const places = new Map<string, Place>();
+  for (const { boxes, used, left, right } of columns) {
+    const gap = (height - top - used) / boxes.length;
+    let y = top;
+    for (const { box, pitch } of boxes) {
+      places.set(box.id, { box, left, right, pitch, middle: Math.round(y + (gap + pitch) / 2) });
+      y += gap + pitch;
+    }
+  }
   // A line is drawn with the box that lights it up: a router, a LAN or a Service.
   const linesOf = Map.groupBy(map.lines, ({ kind, from, to }) =>
     kind === "layer2" || kind === "bgp" || kind === "share" ? to : from,
@@ -84,7 +117,7 @@ export function NetworkMapView({ map: reported, words }: MapProps) {
             {words.t(`network.column.${name}`)}
           </text>
         ))}
-        {Array.from(places.values(), ({ box, left, right, middle }) => (
+        {Array.from(places.values(), ({ box, left, right, middle, pitch }) => (
           <g id={`map:${box.id}`}>
             <svg aria-hidden="true" viewBox={`0 0 100 ${height}`} preserveAspectRatio="none">
               {linesOf.get(box.id)?.map((line, _, all) => (
@@ -97,7 +130,9 @@ export function NetworkMapView({ map: reported, words }: MapProps) {
               width={`${(right - left).toFixed(1)}%`}
               height={String(pitch)}
             >
-              <Box box={box} words={words} />
+              <div class="box-place">
+                <Box box={box} words={words} />
+              </div>
             </foreignObject>
           </g>
         ))}
@@ -115,8 +150,8 @@ function Box({ box, words }: { box: MapBox; words: Words }) {
   const { name, details, tone, href } = boxText(box, words);
   return (
     <a class="box" href={href} data-tone={tone} data-is={box.is} title={[name, ...details].join(" · ")}>
-      <Mark tone={tone} word={<bdi class="clip">{name}</bdi>} />{" "}
-      <span class="clip">
+      <Mark tone={tone} word={<bdi>{name}</bdi>} />{" "}
+      <span class="details">
         {details.map((text, index) => (
           <>
             {index > 0 && " · "}
