@@ -1,6 +1,6 @@
 import type { Move, StateChanges } from "#core/cluster/mod.ts";
 import { computedFor } from "#core/cluster/mod.ts";
-import { availabilityOf, incidentsOf, wasCutOff, withPreventable } from "#core/incidents/mod.ts";
+import { availabilityOf, incidentsOf, upSharesOf, wasCutOff, withPreventable } from "#core/incidents/mod.ts";
 import type { PoolSummary, Topic } from "#core/report/mod.ts";
 import * as report from "#core/report/mod.ts";
 import type { ConsolePort } from "#server/ports.ts";
@@ -68,7 +68,12 @@ export function consolePort(context: ServerContext, history: HistoryRecorder): C
       const pool = report.poolDetail(state, name);
       return pool && withForecast(pool);
     },
-    services: (query) => report.servicePage(state, query),
+    services: (query) =>
+      report.servicePage(
+        state,
+        query,
+        query.sort === "availability" ? upSharesOf(incidents.record, state, clock.now()) : undefined,
+      ),
     async loadEvents(namespace, name) {
       if (state.services.get(`${namespace}/${name}`)?.status) await events.load(`${namespace}/${name}`);
     },

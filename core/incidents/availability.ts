@@ -1,4 +1,4 @@
-import { servicePhases } from "#core/cluster/mod.ts";
+import { type ClusterState, servicePhases } from "#core/cluster/mod.ts";
 import { namespaceOf } from "#core/delivery/mod.ts";
 import type { Availability, PastQuery } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
@@ -89,4 +89,23 @@ export function availabilityOf(
     add(Math.max(from, createdAt), to, state);
   }
   return found;
+}
+
+/** In the last day, of the Services that had an outage. */
+export function upSharesOf(record: IncidentRecord, { book }: ClusterState, now: WallMs): Map<string, number> {
+  const since = now - 86_400_000;
+  const services = new Set(
+    record.outages.flatMap(({ service, endedAt }) => (endedAt > since ? service : [])),
+  );
+  return new Map(
+    services.values().map((service) => {
+      const { upMs, partlyMs, downMs } = availabilityOf(
+        record,
+        { service, since },
+        now,
+        book.view(service)?.creationTimestampMs,
+      );
+      return [service, upMs / (upMs + partlyMs + downMs || 1)];
+    }),
+  );
 }

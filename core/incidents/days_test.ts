@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { announcement, configOf, TestCluster } from "#core/cluster/testing/mod.ts";
-import { overview, serviceRow } from "#core/report/mod.ts";
-import { availabilityOf, endedAt, incidentsOf, Observer } from "./mod.ts";
+import { overview, servicePage, serviceRow } from "#core/report/mod.ts";
+import { availabilityOf, endedAt, incidentsOf, Observer, upSharesOf } from "./mod.ts";
 
 const nodes = ["node1", "node2", "node3"];
 const mayPause = { annotations: { "metallb.io/ignore-findings": "announce.no-endpoints" } };
@@ -184,4 +184,19 @@ test("the worst come first, and maintenance last", () => {
   site.reboot("node3").node("node2", { isCordoned: true }).pass(20).reboot("node2");
   const worst = incidentsOf(site.observer.record, { since: 0, isWorstFirst: true });
   expect(worst.map(({ id }) => id.split("-")[1])).toEqual(["default.web", "node3", "node2"]);
+});
+
+test("Services are sorted by their availability", () => {
+  const site = new Site()
+    .pods("a", nodes)
+    .pods("b", nodes)
+    .pods("c", nodes)
+    .pass(20)
+    .pods("c", [])
+    .pass(20)
+    .pods("b", [])
+    .pass(20);
+  const query = { search: "", sort: "availability", state: "all", page: 1, pageSize: 9 };
+  const { rows } = servicePage(site.state, query, upSharesOf(site.observer.record, site.state, site.now));
+  expect(rows.map(({ name }) => name)).toEqual(["c", "b", "a"]);
 });

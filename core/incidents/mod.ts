@@ -7,7 +7,7 @@
  * incidentsOf(observer.record, { since: now - 86_400_000 });
  * ```
  */
-export { availabilityOf } from "./availability.ts";
+export { availabilityOf, upSharesOf } from "./availability.ts";
 export { incidentsOf, lengthOf } from "./incidents.ts";
 export { wasCutOff } from "./node_faults.ts";
 export { lookEveryMs, Observer } from "./observer.ts";

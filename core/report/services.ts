@@ -39,7 +39,12 @@ function countByStatus(records: Iterable<ServiceRecord>): Record<ServiceStatus, 
   return counts;
 }
 
-export function servicePage(state: ClusterState, query: ServiceQuery): ServicePage {
+/** `upShares`: for the order by availability, of the Services that had an outage. */
+export function servicePage(
+  state: ClusterState,
+  query: ServiceQuery,
+  upShares?: ReadonlyMap<string, number>,
+): ServicePage {
   const { namespaces, descending } = query;
   const matches = searchFor(state, query.search.trim().toLowerCase());
   const found = byName(state)
@@ -79,7 +84,7 @@ export function servicePage(state: ClusterState, query: ServiceQuery): ServicePa
     );
   if (descending) wanted.reverse();
   // Equal entries stay in the order of their names.
-  const order = orders[query.sort]?.(state);
+  const order = orders[query.sort]?.(state, upShares);
   if (order) wanted.sort((a, b) => (descending ? -1 : 1) * order(a, b));
   return { ...pageOf(wanted, query, ({ key }) => serviceRow(state, key) as ServiceRow), counts };
 }
@@ -119,9 +124,13 @@ function byAddress(state: ClusterState): Order {
   };
 }
 
-const orders: Record<ServiceQuery["sort"], ((state: ClusterState) => Order) | undefined> = {
+const orders: Record<
+  ServiceQuery["sort"],
+  ((state: ClusterState, upShares?: ReadonlyMap<string, number>) => Order) | undefined
+> = {
   name: undefined,
   address: byAddress,
+  availability: (_, upShares) => (a, b) => (upShares?.get(a.key) ?? 1) - (upShares?.get(b.key) ?? 1),
   pool: ({ book }) => {
     const poolOf = ({ key }: ServiceRecord): string => book.announced(key)?.pool ?? "\uffff";
     return (a, b) => compareNames(poolOf(a), poolOf(b));

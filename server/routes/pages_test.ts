@@ -77,11 +77,11 @@ describe("pages that cannot be shown have an explanation", () => {
     ["/services?page=0", "page", "1–100000"],
     ["/services?page=two", "page", "1–100000"],
     ["/services?size=501", "size", "1–500"],
-    ["/services?sort=colour", "sort", "name, address, pool, age, state"],
+    ["/services?sort=colour", "sort", "name, address, pool, age, state, availability"],
     [
       "/services?state=lost",
       "state",
-      "all, assigned, pending, answers, unchecked, down, unannounced, partial",
+      "all, assigned, pending, answers, unchecked, down, unannounced, partial, starting, paused",
     ],
     ["/services?order=up", "order", "ascending, descending"],
     [`/services?search=${"x".repeat(201)}`, "search", "≤ 200"],

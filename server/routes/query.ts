@@ -60,7 +60,10 @@ export const listSchema = v.object({
 
 export const serviceSchema = v.object({
   search: v.exactOptional(search, ""),
-  sort: v.exactOptional(oneOf(["name", "address", "pool", "age", "state"]), serviceQueryDefault.sort),
+  sort: v.exactOptional(
+    oneOf(["name", "address", "pool", "age", "state", "availability"]),
+    serviceQueryDefault.sort,
+  ),
   order: v.exactOptional(oneOf(["ascending", "descending"]), "ascending"),
   state: v.exactOptional(oneOf(serviceStates), serviceQueryDefault.state),
   page: v.exactOptional(upTo(pageMax), "1"),

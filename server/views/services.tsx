@@ -5,6 +5,7 @@ import { servicePhases } from "#core/cluster/mod.ts";
 import type { Availability, ServicePage, ServiceQuery, ServiceRow, ServiceSort } from "#core/report/mod.ts";
 import { whyPending } from "../explanation.ts";
 import type { MessageKey, Words } from "../i18n/mod.ts";
+import { upShare } from "../incident_text.ts";
 import { serviceMark, serviceState } from "../service_state.ts";
 import { AvailabilityStrip } from "./chart/past_strip.tsx";
 import { region, regionLink } from "./hx.ts";
@@ -137,12 +138,12 @@ const columns: readonly ServiceColumn[] = [
   { label: "column.state", sort: "state", width: 11 },
   { label: "column.service", sort: "name" },
   { label: "column.address", sort: "address", width: 11 },
-  { label: "column.pool", sort: "pool", width: 9 },
-  { label: "column.announcer", width: 14 },
+  { label: "column.pool", sort: "pool", width: 8 },
+  { label: "column.announcer", width: 12 },
   { label: "column.ports", width: 8 },
   { label: "column.endpoints", width: 5, isNumber: true },
-  { label: "column.policy", width: 6 },
-  { label: "column.past", width: 6 },
+  { label: "column.policy", width: 8 },
+  { label: "column.past", sort: "availability", width: 9 },
   { label: "column.age", sort: "age", width: 7, isNumber: true },
 ];
 
@@ -208,7 +209,7 @@ function Row({
           <td data-label={t("column.policy")}>{service.externalTrafficPolicy}</td>
         </>
       )}
-      <td data-label={t("column.past")}>
+      <td class="day" data-label={t("column.past")}>
         {day && (
           <AvailabilityStrip
             availability={day}
@@ -217,6 +218,7 @@ function Row({
             words={words}
           />
         )}
+        {day && <span class="muted">{upShare(day)}</span>}
       </td>
       <td class="number" data-label={t("column.age")}>
         <Age at={service.createdAt} now={now} words={words} />

@@ -116,7 +116,7 @@ export const serviceColumns: readonly Column<ServiceRow>[] = [
   "health",
 ];
 
-export type ServiceSort = "name" | "address" | "pool" | "age" | "state";
+export type ServiceSort = "name" | "address" | "pool" | "age" | "state" | "availability";
 
 export interface ServiceQuery {
   /** Matches namespace/name, address, pool and announcer, ignoring case. */
