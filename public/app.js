@@ -20,8 +20,12 @@ const dayAndClock = new Intl.DateTimeFormat(document.documentElement.lang, {
 });
 const day = new Intl.DateTimeFormat(document.documentElement.lang, {
   dateStyle: "medium",
-  timeStyle: "medium",
+  timeStyle: "long",
 });
+
+const zone = new Intl.DateTimeFormat(document.documentElement.lang, { timeZoneName: "short" });
+/** As an option of the format, the zone would make Korean spell out the units. */
+const withZone = (format, at) => `${format.format(at)} ${zone.formatToParts(at).at(-1).value}`;
 
 /** The difference between the server's clock and the browser's. */
 const skewMs = Number(document.body.dataset.now) - Date.now();
@@ -49,14 +53,14 @@ function showTimes() {
     time.title = day.format(Number(time.dataset.age));
   }
   for (const time of document.querySelectorAll("time[data-clock]")) {
-    setText(time, clock.format(Number(time.dataset.clock)));
+    setText(time, withZone(clock, Number(time.dataset.clock)));
     time.title = day.format(Number(time.dataset.clock));
   }
   for (const element of document.querySelectorAll("[data-utc], svg title"))
     setText(
       element,
       element.textContent.replace(/(\d{4}-\d\d-\d\d) ([\d:]{8}) UTC/g, (_, date, time) =>
-        dayAndClock.format(new Date(`${date}T${time}Z`)),
+        withZone(dayAndClock, new Date(`${date}T${time}Z`)),
       ),
     );
 }

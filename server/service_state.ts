@@ -21,5 +21,5 @@ export function serviceMark(service: ServiceRow, { t }: Words): { tone: Tone; wo
   if (service.announcers.length > 0 && !service.isReachable)
     return { tone: "critical", word: t("service.unreachable") };
   if (tone === "good") return { tone, word: t("service.answers") };
-  return { tone, word: t(`service.${key}`) };
+  return { tone, word: t(key === "announced" ? "services.state.unchecked" : `service.${key}`) };
 }

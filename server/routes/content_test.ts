@@ -8,7 +8,7 @@ const small = () => makeWorld(smallSize);
 describe("the overview", () => {
   test("begins with the Services that answer, then what needs attention: severity as a word, and a sentence", async () => {
     const text = seen((await page("/")).html);
-    expect(text).toMatch(/Service waits for an address 40 s Warning: billing\/queue-3/);
+    expect(text).toMatch(/Service waits for an address 40 s ago Warning: billing\/queue-3/);
     expect(text).toContain('pool "first-pool" has no free IPv4 address: 11 of 11 are in use');
     expect(text).toMatch(/Services down 1 \/ 5 3 answering 1 waiting .* Needs attention/);
   });
@@ -16,7 +16,7 @@ describe("the overview", () => {
   test("shows that a speaker does not answer", async () => {
     const world = makeWorld({ ...smallSize, nodes: 5 });
     const text = seen((await page("/", {}, world)).html);
-    expect(text).toContain("Speaker does not answer 42 s Critical: node2 connect ECONNREFUSED");
+    expect(text).toContain("Speaker does not answer 42 s ago Critical: node2 connect ECONNREFUSED");
   });
 
   test("of an empty cluster has the next steps", async () => {

@@ -11,7 +11,7 @@ import { Mark } from "./parts/mark.tsx";
 import { Quoted } from "./parts/quoted.tsx";
 import { ReasonList } from "./parts/reason_list.tsx";
 import { ServiceLink } from "./parts/service_link.tsx";
-import { Age } from "./parts/time.tsx";
+import { Ago } from "./parts/time.tsx";
 import { editPath, innerPath } from "./paths.ts";
 
 interface ProblemsProps {
@@ -61,7 +61,7 @@ function Card({ problem, now, words }: { problem: Problem; now: Instant; words: 
       <p class="card-head">
         <Mark tone={severity} word={effects.join(" · ") || title} />
         <span class="number muted">
-          {since === undefined ? null : <Age at={since} now={now} words={words} />}
+          {since === undefined ? null : <Ago at={since} now={now} words={words} />}
         </span>
       </p>
       <h3>

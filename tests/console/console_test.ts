@@ -95,7 +95,7 @@ describe.skipIf(noBrowser !== undefined)(`the console in Chromium${reason}`, () 
     large.port.poke("services");
 
     await row.getByText("10.43.7.7").waitFor();
-    expect(await row.textContent()).toContain("Announced");
+    expect(await row.textContent()).toContain("Not checked");
     expect(await row.textContent()).toContain("node31");
     const { x: after } = (await row.locator("td").last().boundingBox()) ?? {};
     expect(after).toBe(before ?? 0);

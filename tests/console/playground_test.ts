@@ -68,7 +68,7 @@ describe("predictions in the console", () => {
     const text = await attempt({ text: service("new") });
     expect(text).toContain(t("playground.outcome", { service: "default/new" }));
     expect(text).toMatch(
-      /State Announced Address 10\.0\.0\.7 Pool first Announced by node\d L2 3 nodes BGP backup: node\d/,
+      /State Not checked Address 10\.0\.0\.7 Pool first Announced by node\d L2 3 nodes BGP backup: node\d/,
     );
     expect(text).toMatch(/10\.0\.0\.7\/32 node0, node1, node2 router everywhere 64512:7/);
   });

@@ -20,7 +20,6 @@ export const en = {
   "services.noneHint": "To get an address for a workload:",
 
   "service.answers": "Answers",
-  "service.announced": "Announced",
   "service.unannounced": "Not announced",
   "service.elsewhere": "Announced elsewhere",
   "service.unreachable": "Not reachable",
@@ -120,7 +119,6 @@ export const ko: Record<keyof typeof en, string> = {
   "services.noneHint": "워크로드에 주소를 할당하려면:",
 
   "service.answers": "응답함",
-  "service.announced": "광고 중",
   "service.unannounced": "광고 안 됨",
   "service.elsewhere": "외부에서 광고",
   "service.unreachable": "연결 불가",

@@ -81,7 +81,7 @@ function Stroke({ move, at, lanes, words }: { move: Move; at: number; lanes: str
   const isLoss = move.why?.code === "move.node-lost";
   return (
     <g class={isLoss ? "stroke-loss" : "stroke-planned"}>
-      <title>{`${move.what}: ${move.from ?? "–"} → ${move.to ?? "–"}. ${move.why ? words.reason(move.why) : ""}`}</title>
+      <title>{`${move.what}: ${[...new Set([move.from ?? "–", move.to ?? "–"])].join(" → ")}. ${move.why ? words.reason(move.why) : ""}`}</title>
       {from >= 0 && to >= 0 ? <line x1={x} x2={x} y1={String(middle(from))} y2={String(middle(to))} /> : null}
       {from >= 0 ? <circle class="left" cx={x} cy={String(middle(from))} r="3" /> : null}
       {to >= 0 ? (

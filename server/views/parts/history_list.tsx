@@ -9,7 +9,7 @@ import { EditDetails } from "./history_edit.tsx";
 import { Mark, type Tone } from "./mark.tsx";
 import { Quoted } from "./quoted.tsx";
 import { ServiceLink } from "./service_link.tsx";
-import { Age, Clock } from "./time.tsx";
+import { Ago, Clock } from "./time.tsx";
 import { TitleLink } from "./title_link.tsx";
 
 /** Red is for what is down now. */
@@ -55,7 +55,7 @@ export function HistoryList({ rows, hasHeadings, now, words }: HistoryListProps)
           <span class="when number">
             <Clock at={row.at} />
             <span class="muted">
-              <Age at={row.at} now={now} words={words} />
+              <Ago at={row.at} now={now} words={words} />
             </span>
           </span>
           <Mark tone={tones[row.kind] ?? "idle"} word={words.t(`history.kind.${row.kind}`)} />
@@ -138,8 +138,8 @@ function Subjects({ row, words }: { row: HistoryRow; words: Words }) {
 
 function FromTo({ row: { from, to }, words }: { row: HistoryRow; words: Words }) {
   const nobody = words.t("announcer.nobody");
-  // The first announcement has no previous node.
-  if (from === undefined) return <span class="muted">{to?.join(", ")}</span>;
+  // The first announcement has no previous node, and one that returns has the same.
+  if (from === undefined || from === to?.join()) return <span class="muted">{to?.join(", ")}</span>;
   return (
     <span class="muted">
       {from} <span aria-hidden="true">→</span>
