@@ -2,6 +2,8 @@
 
 /** A cell that begins with one of these would run as a formula (OWASP, "CSV Injection"). */
 const formula = /^[=+\-@\t\r]/;
+/** A terminal would act on them, or show the text in another order. */
+const controls = /(?![\t\n])[\p{Cc}\p{Bidi_Control}]/gu;
 
 type Value = string | number | boolean | undefined | null;
 
@@ -22,7 +24,7 @@ export function toCsv<Row>(rows: readonly Row[], columns: readonly CsvColumn<Row
 function cell(value: Value | readonly Value[]): string {
   if (typeof value === "number") return String(value);
   const text = Array.isArray(value) ? value.join(" ") : String(value ?? "");
-  return formula.test(text) ? `'${text}` : text;
+  return (formula.test(text) ? `'${text}` : text).replaceAll(controls, "\ufffd");
 }
 
 function quoted(text: string): string {

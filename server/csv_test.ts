@@ -22,3 +22,8 @@ test("texts that a spreadsheet would run as formulas are escaped; numbers are no
 test("commas, quotes and lines are quoted; lists are joined", () => {
   expect(csv('say "a", b', ["x", "y"])).toEqual(['"say ""a"", b"', "x y"]);
 });
+
+test("no control character reaches the file", () => {
+  const text = toCsv(["a\u001b[2J\u0000\u009b\u202e가"], [{ name: "why", value: (row) => row }]);
+  expect(text).toBe("\ufeffwhy\r\na\ufffd[2J\ufffd\ufffd\ufffd가\r\n");
+});
