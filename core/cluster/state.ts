@@ -457,20 +457,20 @@ export class ClusterState {
       if (record.status) this.#byStatus[record.status].delete(record);
       else record.ownSince = this.now.wallMs;
       if (status) this.#byStatus[status].add(record);
-      Object.assign(record, {
-        status,
-        since: this.now.wallMs,
-        isOverdue: false,
-        order: ++this.#statusChanges,
-      });
-      if (status === "unannounced" || status === "partial")
-        for (const delayMs of [graceMs.unannounced, graceMs.passing]) this.#tickAfter(delayMs);
+      Object.assign(record, { status, order: ++this.#statusChanges });
+      this.#beginGrace(record);
     }
     for (const service of groups.set(key, addresses)) {
       if (this.ownServices.has(service)) this.ownServices.touch(service);
       changed.add(service);
     }
     if (!this.book.view(key) && record.endpoints.length === 0) this.#services.delete(key);
+  }
+
+  #beginGrace(record: ServiceRecord): void {
+    Object.assign(record, { since: this.now.wallMs, isOverdue: false });
+    if (record.status === "unannounced" || record.status === "partial")
+      for (const delayMs of [graceMs.unannounced, graceMs.passing]) this.#tickAfter(delayMs);
   }
 
   #followStart(record: ServiceRecord): void {
@@ -486,6 +486,8 @@ export class ClusterState {
     );
     // Only a controller knows whether a Pod was ready before.
     record.startsAt = options.isSnapshot && at !== Infinity && at !== before ? undefined : at;
+    // Its announcement is due only now.
+    if (before !== undefined && at === undefined) this.#beginGrace(record);
     const leftMs = (record.startsAt ?? Infinity) + startMaxMs - now.wallMs;
     if (at !== before && leftMs > 0 && leftMs < Infinity) this.#tickAfter(leftMs);
   }

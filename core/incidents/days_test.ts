@@ -106,7 +106,9 @@ class Site {
 test("a first start is no outage, but a loss of the Pods just after it is", () => {
   const site = new Site().pods("blog", []).pass(20);
   expect(site.said("blog")).toBe("starting");
-  expect(site.pods("blog", nodes).pass(20).incidents()).toEqual([]);
+  // The speaker first probes the address.
+  site.observer.observe(site.pods("blog", nodes).state, site.now);
+  expect(site.pass(20).incidents()).toEqual([]);
   expect(site.pods("blog", []).pass(20).said("blog")).toBe("down,announce.no-endpoints");
   expect(site.periods("blog")).toBe("absent,starting,up,down");
 });
