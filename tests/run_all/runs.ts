@@ -37,7 +37,10 @@ export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
   ["tests/cluster/api/*", "all"],
 
   // Other ways to build, install and update, and faults with another installation.
-  ["tests/cluster/{release,install,marks,limits,own_pods,reboots,forecast}_test.ts", "all"],
+  [
+    "tests/cluster/{release,install,marks,limits,own_pods,reboots,forecast,ordinary_day,policy}_test.ts",
+    "all",
+  ],
   ["tests/integration/{release,arm64,image,image_program,npm_package,migration_kubectl}_test.ts", "all"],
   ["tests/released/rolling_update_test.ts", "all"],
 
