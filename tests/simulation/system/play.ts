@@ -52,7 +52,10 @@ async function direct(lan: Lan, scenario: Scenario): Promise<void> {
   const world = new World(lan, scenario);
   for (const node of world.nodes) node.hasNetAdmin = scenario.hasFlows === true;
   for (const node of world.nodes) node.takeoverDelayMs = scenario.takeoverDelayMs;
-  await world.install(scenario.clusterIps, scenario.hasNodeAddresses ?? scenario.isPreviewed);
+  // Without them, no node can try an address outside the LAN's subnet.
+  const needsAddresses =
+    scenario.isPreviewed || scenario.episodes.flat().some(({ fault }) => fault === "answers-through");
+  await world.install(scenario.clusterIps, scenario.hasNodeAddresses ?? needsAddresses);
   for (const pod of world.pods) pod.marksDeadPods = scenario.marksPods;
   if (scenario.marksPods) await watchMarks(world);
   const invariants = new Invariants(world);
