@@ -81,7 +81,8 @@ export function nodeFaults(
       const observers = reports.flatMap((each) =>
         each.absences && each.startedAt < endedAt ? each.node : [],
       );
-      const needsTwo = endedAt === Infinity && observers.includes(node);
+      // A controller that is cut off hears only its own node's speaker, and holds the last reports of the others for a while.
+      const needsTwo = endedAt === Infinity && observers.length > 1;
       return witnessesAgainst(node, { accusersOf, observers, needsTwo }).length > 0;
     }),
   );

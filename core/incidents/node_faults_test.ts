@@ -56,6 +56,9 @@ test("one speaker alone cannot blame a node whose report the controller still ho
   const own = speakerState({ node: "a", absences: [{ node: "c", startedAt: 100_000, isNodeDead: true }] });
   expect(brief(recordOf([own, speakerState({ node: "c", absences: [] })]))).toEqual([]);
   expect(brief(recordOf([own]))).toEqual(["silent c"]);
+  // The controller is cut off with it, and has so far given up only c.
+  own.absences.push({ node: "b", startedAt: 100_000 });
+  expect(brief(recordOf([own, speakerState({ node: "b", absences: [] })]))).toEqual([]);
 });
 
 test("a report that arrives late turns a split into the fault of one node", () => {

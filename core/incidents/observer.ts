@@ -19,6 +19,7 @@ import {
   type Outage,
   trimmed,
 } from "./record.ts";
+import type { Span } from "./spans.ts";
 import { causeOf, isGuess, timeOf } from "./verdicts.ts";
 
 /** At rest. A process that has missed two looks was paused, and has seen nothing. */
@@ -86,8 +87,9 @@ export class Observer {
     this.#revision = -1;
     this.#ofNodes = { faults: [], silences: [] };
     const lostAt = now - unnoticedMs;
-    const outages = lasting.outages.filter(({ startedAt }) => startedAt < lostAt);
-    this.learn(endedAt({ ...lasting, outages }, lostAt), now);
+    const isEarlier = ({ startedAt }: Span): boolean => startedAt < lostAt;
+    const seen = { outages: lasting.outages.filter(isEarlier), faults: lasting.faults.filter(isEarlier) };
+    this.learn(endedAt({ ...lasting, ...seen }, lostAt), now);
   }
 
   observe(state: ClusterState, now: WallMs): void {
