@@ -1,6 +1,7 @@
 import type { Absence, SpeakerState } from "#core/cluster/mod.ts";
 import { type Moment, momentAt } from "#core/time/mod.ts";
 import type { Part, View } from "../part.ts";
+import { takeoverOf } from "./takeover.ts";
 
 const absencesMax = 64;
 /** The last heartbeat, the verdict on the speaker and that on its node belong to one fault if they are this close.
@@ -33,7 +34,7 @@ export class Absences implements Part {
     };
   }
 
-  decide({ members, deadNodes, isCutOff, now }: View): void {
+  decide({ members, deadNodes, isCutOff, settings, now }: View): void {
     for (const node of this.#open.keys()) if (!members.get(node)) this.#end(node, now);
     for (const { node, state, by, lastHeardAt = 0 } of members.list()) {
       const open = this.#open.get(node);
@@ -43,8 +44,9 @@ export class Absences implements Part {
       const isGone = isNodeDead || (state === "dead" && by !== "pod" && !this.#booting.has(node));
       if (isGone && open && open.isNodeDead === isNodeDead) continue;
       const earliest = open?.started ?? momentAt(lastHeardAt, now);
+      const waitedMs = open ? 0 : takeoverOf(settings, undefined).delayMs;
       const isSameFault =
-        now.steadyMs - earliest.steadyMs < (isCutOff ? sameFaultMs.cutOff : sameFaultMs.usual);
+        now.steadyMs - earliest.steadyMs - waitedMs < (isCutOff ? sameFaultMs.cutOff : sameFaultMs.usual);
       if (!isGone || !isSameFault) this.#end(node, now);
       if (!isGone) continue;
       this.#open.set(node, { node, started: isSameFault ? earliest : now, isNodeDead });
