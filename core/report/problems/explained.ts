@@ -53,7 +53,7 @@ export const explainedProblems: OfState<readonly Explained[]> = computed((state)
   withEffects(detectedProblems(state)),
 );
 
-export function withEffects(all: readonly Detected[]): Explained[] {
+function withEffects(all: readonly Detected[]): Explained[] {
   const bySubject = new Map<string, Detected[]>();
   for (const problem of all.filter(({ code }) => problemTable[code].explains.length > 0))
     for (const key of new Set([keyOf(problem.subject), keyOf({ ...problem.subject, name: "" })]))

@@ -1,22 +1,23 @@
 /** The problems as `/api/v1`, the console and `status` show them. */
 
-import { type ClusterState, compareNames } from "#core/cluster/mod.ts";
+import { type ClusterState, compareNames, computed, type OfState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { type ProblemEffect, problemTable, type Subject } from "#core/problem/mod.ts";
 import { poolRefusals } from "../pool_refusals.ts";
 import type { AttentionItem, Problem } from "../shapes/overview.ts";
 import { type Detected, grouped } from "./detected.ts";
-import { detectedProblems, type Explained, explainedProblems, withEffects } from "./explained.ts";
+import { detectedProblems, type Explained, explainedProblems } from "./explained.ts";
 import { listedMax } from "./of_services.ts";
 import { remedyFor } from "./remedies.ts";
 
 /** More problems than this with one code and reason become one, with a count. */
 const foldAbove = 3;
 const namedMax = 3;
+const fullHarms: readonly ProblemEffect[] = ["unannounced", "unreachable", "waiting"];
 const ranks = { critical: 0, warning: 1, info: 2 } as const;
 
 /** One for each cause, most harmful first. */
-export function problems(state: ClusterState): Problem[] {
+export const problems: OfState<Problem[]> = computed((state) => {
   return grouped(explainedProblems(state), (all) => `${severityOf(all)} ${all[0].code} ${all[0].why?.code}`)
     .flatMap((alike) => {
       const causes = alike.map(([cause]) => cause);
@@ -28,7 +29,7 @@ export function problems(state: ClusterState): Problem[] {
       return problemOf(state, [first, ...alike.flat().slice(1)], count);
     })
     .sort((a, b) => bySeverity(a, b) || harmOf(b) - harmOf(a));
-}
+});
 
 /** Whether `status` ends with 1 because of it. */
 export function needsAttention({ code, effect }: Problem): boolean {
@@ -36,8 +37,8 @@ export function needsAttention({ code, effect }: Problem): boolean {
 }
 
 /** The older view: every problem, also if another explains it, and each session on its own. */
-export function attention(state: ClusterState): AttentionItem[] {
-  const explained = new Map(withEffects(detectedProblems(state)).map((all) => [all[0], all]));
+export const attention: OfState<AttentionItem[]> = computed((state) => {
+  const explained = new Map(explainedProblems(state).map((all) => [all[0], all]));
   const lines = detectedProblems(state)
     .filter(({ code }) => problemTable[code].severity !== "info" && code !== "service.partial")
     .flatMap((problem) => {
@@ -59,7 +60,7 @@ export function attention(state: ClusterState): AttentionItem[] {
       });
     })
     .sort(bySeverity);
-}
+});
 
 function lastErrorOf({ speakers }: ClusterState, node: string, peer: string): string | undefined {
   return speakers.announcers.stateOf(node)?.sessions.find((each) => each.peer === peer)?.lastError?.text;
@@ -83,7 +84,9 @@ function countOf(all: readonly Detected[]): number {
 
 function severityOf(all: Explained): Problem["severity"] {
   const { severity, mayBeIntended } = problemTable[all[0].code];
-  return mayBeIntended && harmOf({ effect: effectOf(all) }) > 0 ? "critical" : severity;
+  const isHarmful = ({ code, services = [] }: Detected): boolean =>
+    services.length > 0 && fullHarms.includes(problemTable[code].effect);
+  return mayBeIntended && all.some(isHarmful) ? "critical" : severity;
 }
 
 function effectOf(all: Explained): Problem["effect"] {
