@@ -102,7 +102,7 @@ async function addService({ client }: ApiServer, index: number): Promise<void> {
     metadata: { name, namespace: "default", labels: { "kubernetes.io/service-name": name } },
     addressType: "IPv4",
     endpoints: [{ addresses: ["10.244.0.9"], nodeName: "node0", conditions: { ready: true } }],
-    ports: [],
+    ports: [{ name: "http", port: 8080, protocol: "TCP" }],
   });
 }
 
