@@ -1,6 +1,7 @@
 /* The Services as the map needs them. */
 import { byService, type ClusterState, computedTable, type OfState, podsByNode } from "#core/cluster/mod.ts";
 import type { Rows } from "#core/table/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import { answeringFor, routingNodes } from "./announcements.ts";
 import type { Thing } from "./map_boxes.ts";
 import { isReachable } from "./problems/reach.ts";
@@ -29,6 +30,7 @@ export interface MapService extends Thing {
 
 /** A move is marked for this long. */
 const movedMs = 60_000;
+const returnMs = 4_000;
 const sharedMax = 4_096;
 const states = { down: "down", announced: "unchecked", answers: "good" } as const;
 
@@ -61,11 +63,26 @@ export const mapServices: OfState<Rows<MapService>> = byService((state, { key, s
 /** The last one of each Service. */
 const recentMoves = computedTable((state) => {
   const moves = new Map<string, { from: string; to: string }>();
-  for (const { at, address, from, to } of state.speakers.moves.list(Number.POSITIVE_INFINITY).reverse())
-    if (from && to && from !== to && !state.isPast(at + movedMs))
+  for (const { at, address, from, to, tookMs } of state.speakers.moves
+    .list(Number.POSITIVE_INFINITY)
+    .reverse())
+    if (
+      from &&
+      to &&
+      from !== to &&
+      !state.isPast(at + movedMs) &&
+      (tookMs !== undefined || !hasJustReturned(state, from, at))
+    )
       for (const service of state.groups.holdersOf(address)) moves.set(service, { from, to });
   return moves;
 });
+
+/** A node that was cut off gives back addresses that it never had. */
+function hasJustReturned({ nodeVerdicts, speakers }: ClusterState, node: string, at: WallMs): boolean {
+  const verdict = nodeVerdicts.get(node);
+  const { absences = [] } = speakers.announcers.stateOf(node) ?? {};
+  return absences.length > 0 && verdict?.state === "alive" && Math.abs(at - verdict.since) < returnMs;
+}
 
 export function afterChange(current: MapService, { state: after, changed }: Predicted): MapService {
   const pods = [...podsByNode(after.services.get(current.name)?.endpoints ?? [])];

@@ -45,3 +45,19 @@ test("the map of a Service names its Pods, unless a name is missing", () => {
   ]);
   expect(networkMap(cluster.state).pods[0].podNames).toBeUndefined();
 });
+
+test.each([
+  [0, undefined],
+  [30_000, "node1"],
+])("a handover %d ms after a cut-off node's return shows as a move from %p", (ms, shown) => {
+  const absences = [{ node: "node2", startedAt: 0, endedAt: 10_000 }];
+  const cluster = servedByAll();
+  cluster
+    .speaker("node3", { members: [{ node: "node1", state: "alive" }] })
+    .silence("node1")
+    .pass(10_000)
+    .speaker("node1", { absences })
+    .pass(ms);
+  const moves = [{ at: 10_000 + ms, address: "192.0.2.1", from: "node1", to: "node2" }];
+  expect(networkMap(cluster.speaker("node1", { absences, moves }).state).services[0].movedFrom).toBe(shown);
+});
