@@ -1,7 +1,7 @@
 import type { Absence, SpeakerState } from "#core/cluster/mod.ts";
 import { type Moment, momentAt } from "#core/time/mod.ts";
 import type { Part, View } from "../part.ts";
-import { takeoverOf } from "./takeover.ts";
+import { waitingDelayMs } from "../settings.ts";
 
 const absencesMax = 64;
 /** The last heartbeat, the verdict on the speaker and that on its node belong to one fault if they are this close.
@@ -35,6 +35,7 @@ export class Absences implements Part {
   }
 
   decide({ members, deadNodes, isCutOff, settings, now }: View): void {
+    const delayMs = settings.takeoverDelayMs === "auto" ? waitingDelayMs : (settings.takeoverDelayMs ?? 0);
     for (const node of this.#open.keys()) if (!members.get(node)) this.#end(node, now);
     for (const { node, state, by, lastHeardAt = 0 } of members.list()) {
       const open = this.#open.get(node);
@@ -44,7 +45,7 @@ export class Absences implements Part {
       const isGone = isNodeDead || (state === "dead" && by !== "pod" && !this.#booting.has(node));
       if (isGone && open && open.isNodeDead === isNodeDead) continue;
       const earliest = open?.started ?? momentAt(lastHeardAt, now);
-      const waitedMs = open ? 0 : takeoverOf(settings, undefined).delayMs;
+      const waitedMs = open ? 0 : delayMs;
       const isSameFault =
         now.steadyMs - earliest.steadyMs - waitedMs < (isCutOff ? sameFaultMs.cutOff : sameFaultMs.usual);
       if (!isGone || !isSameFault) this.#end(node, now);
