@@ -546,8 +546,8 @@ export const commonAnnotations = {
     value: lists.findingCodes,
     example: "lint.outside-subnets",
     help: {
-      en: "silences these [warnings](configuration.md#warnings) about the object",
-      ko: "이 오브젝트에 대한 해당 [경고](configuration.ko.md#경고)를 끔",
+      en: "silences these [warnings](configuration.md#warnings) about the object. `announce.no-endpoints` lets a Service [pause](incidents.md#what-is-planned)",
+      ko: "이 오브젝트에 대한 해당 [경고](configuration.ko.md#경고)를 끔. `announce.no-endpoints`는 서비스의 [일시 중지](incidents.ko.md#계획된-일)를 허용",
     },
   }),
   rejectedChange: state("rejected-change", {
