@@ -158,9 +158,16 @@ describe.skipIf(lacking !== undefined)(`diagnostics${lacking ? ` (needs ${lackin
       return { status: answer.status(), body: await answer.json() };
     };
     expect((await get("/openapi.json")).body.openapi).toBe("3.1.0");
-    await cluster.kubectl("create", "service", "loadbalancer", "without-pods", "--tcp=80");
+    await cluster.kubectl(
+      "expose",
+      "deployment/metallb-demo",
+      "--name=nowhere",
+      "--type=LoadBalancer",
+      "--port=80",
+      "--load-balancer-ip=198.51.100.77",
+    );
     const { id } = await eventually("an incident", async () => (await get("/incidents")).body.rows[0]);
-    await cluster.kubectl("delete", "service", "without-pods");
+    await cluster.kubectl("delete", "service", "nowhere");
     for (const { path, answer } of operations) {
       if (path === "/shadow") continue;
       const full = path
