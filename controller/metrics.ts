@@ -175,11 +175,20 @@ export class ControllerMetrics extends ComponentMetrics {
     );
     this.live(
       "metallb_controller_service_health",
-      "1 for each Service with an address: it answers, is announced and not checked, is down, starting or paused",
+      "1 for each Service with an address: it answers, is announced and not checked, or is down",
       ["service", "health"],
       (gauge) => {
-        for (const [service, { health, phase }] of serviceVerdicts(state))
-          if (health) gauge.set({ service, health: phase ?? health }, 1);
+        for (const [service, { health }] of serviceVerdicts(state))
+          if (health) gauge.set({ service, health }, 1);
+      },
+    );
+    this.live(
+      "metallb_controller_service_phase",
+      "1 for each Service that is down as planned: starting or paused",
+      ["service", "phase"],
+      (gauge) => {
+        for (const [service, { phase }] of serviceVerdicts(state))
+          if (phase) gauge.set({ service, phase }, 1);
       },
     );
     this.live(

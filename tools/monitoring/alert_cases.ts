@@ -113,7 +113,7 @@ export const alertCases: readonly AlertCase[] = [
       [holds("web")]: "1x20",
       [announced("n1", "default/web")]: "1x20",
       [holds("game")]: "1x20",
-      [health("paused").replace("web", "game")]: "1x20",
+      'metallb_controller_service_phase{service="default/game",phase="paused"}': "1x20",
     },
   },
   {

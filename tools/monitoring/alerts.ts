@@ -95,7 +95,7 @@ const announcement: readonly Alert[] = [
   {
     name: "MetalLBServiceNotAnnounced",
     severity: "warning",
-    expr: 'label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total) > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced unless on (service) metallb_controller_service_health{health=~"starting|paused"}',
+    expr: 'label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total) > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase',
     for: "5m",
     summary: "No node announces the address of {{ $labels.service }}",
     description:
@@ -104,7 +104,7 @@ const announcement: readonly Alert[] = [
   {
     name: "MetalLBServiceDown",
     severity: "warning",
-    expr: 'max by (service) (metallb_controller_service_health{health="down"}) and on (service) metallb_speaker_announced',
+    expr: 'max by (service) (metallb_controller_service_health{health="down"}) and on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase',
     for: "5m",
     summary: "{{ $labels.service }} is announced, but clients do not reach it",
     description: "metallb explain --probe tries it step by step, and names the cause.",

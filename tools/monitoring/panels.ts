@@ -26,7 +26,8 @@ const badAbove = (limit: number) =>
     { from: null, color: "green" },
     { from: limit, color: "red" },
   ] as const;
-const having = (health: string) => `max by (service) (metallb_controller_service_health{health="${health}"})`;
+const having = (health: string) =>
+  `max by (service) (metallb_controller_service_health{health="${health}"} unless on (service) metallb_controller_service_phase)`;
 const servicesThat = (health: string) => ({
   expr: `count(${having(health)}) or vector(0)`,
 });
@@ -181,7 +182,7 @@ export const panelRows: Readonly<Record<string, readonly Panel[]>> = {
       description: "Services without a ready endpoint, an advertisement or an eligible node.",
       queries: [
         {
-          expr: 'label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total) > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced',
+          expr: 'label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total) > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase',
         },
       ],
       columns: { service: "Service", Value: "Addresses" },

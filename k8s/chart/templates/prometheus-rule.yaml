@@ -118,7 +118,7 @@ spec:
         {{- if and .moreAlerts.enabled (not (has "MetalLBServiceNotAnnounced" .moreAlerts.except)) }}
         - alert: MetalLBServiceNotAnnounced
           expr: >-
-            label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total) > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced unless on (service) metallb_controller_service_health{health=~"starting|paused"}
+            label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total) > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase
           for: 5m
           labels:
             severity: warning
@@ -129,7 +129,7 @@ spec:
         {{- if and .moreAlerts.enabled (not (has "MetalLBServiceDown" .moreAlerts.except)) }}
         - alert: MetalLBServiceDown
           expr: >-
-            max by (service) (metallb_controller_service_health{health="down"}) and on (service) metallb_speaker_announced
+            max by (service) (metallb_controller_service_health{health="down"}) and on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase
           for: 5m
           labels:
             severity: warning

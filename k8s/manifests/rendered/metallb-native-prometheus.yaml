@@ -3045,7 +3045,7 @@ spec:
         summary: No node announces the address of {{ $labels.service }}
       expr: label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total)
         > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced
-        unless on (service) metallb_controller_service_health{health=~"starting|paused"}
+        unless on (service) metallb_controller_service_phase
       for: 5m
       labels:
         severity: warning
@@ -3055,7 +3055,7 @@ spec:
           cause.
         summary: '{{ $labels.service }} is announced, but clients do not reach it'
       expr: max by (service) (metallb_controller_service_health{health="down"}) and
-        on (service) metallb_speaker_announced
+        on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase
       for: 5m
       labels:
         severity: warning

@@ -83,7 +83,7 @@ groups:
   - name: metallb.announcement
     rules:
       - alert: MetalLBServiceNotAnnounced
-        expr: label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total) > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced unless on (service) metallb_controller_service_health{health=~"starting|paused"}
+        expr: label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total) > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase
         for: 5m
         labels:
           severity: warning
@@ -91,7 +91,7 @@ groups:
           summary: "{{ $labels.service }}: 주소를 광고하는 노드가 없습니다"
           description: 준비된 엔드포인트, 광고 설정, 광고할 수 있는 노드 중 하나가 없습니다. metallb explain으로 확인하세요.
       - alert: MetalLBServiceDown
-        expr: max by (service) (metallb_controller_service_health{health="down"}) and on (service) metallb_speaker_announced
+        expr: max by (service) (metallb_controller_service_health{health="down"}) and on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase
         for: 5m
         labels:
           severity: warning

@@ -91,7 +91,7 @@ spec:
     - name: metallb.announcement
       rules:
         - alert: MetalLBServiceNotAnnounced
-          expr: label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total) > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced unless on (service) metallb_controller_service_health{health=~"starting|paused"}
+          expr: label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total) > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase
           for: 5m
           labels:
             severity: warning
@@ -99,7 +99,7 @@ spec:
             summary: No node announces the address of {{ $labels.service }}
             description: "It has no ready endpoint, no advertisement or no eligible node: metallb explain shows which."
         - alert: MetalLBServiceDown
-          expr: max by (service) (metallb_controller_service_health{health="down"}) and on (service) metallb_speaker_announced
+          expr: max by (service) (metallb_controller_service_health{health="down"}) and on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase
           for: 5m
           labels:
             severity: warning
