@@ -1,3 +1,4 @@
+import type { ServicePhase } from "#core/cluster/mod.ts";
 import type { ServiceRow } from "#core/report/mod.ts";
 import type { Words } from "./i18n/mod.ts";
 import type { Tone } from "./views/parts/mark.tsx";
@@ -22,4 +23,11 @@ export function serviceMark(service: ServiceRow, { t }: Words): { tone: Tone; wo
     return { tone: "critical", word: t("service.unreachable") };
   if (tone === "good") return { tone, word: t("service.answers") };
   return { tone, word: t(key === "announced" ? "services.state.unchecked" : `service.${key}`) };
+}
+
+/** For an address without an announcer. */
+export function nobodyMark(phase: ServicePhase | undefined, { t }: Words): { tone: Tone; word: string } {
+  return phase
+    ? { tone: "info", word: t(`services.state.${phase}`) }
+    : { tone: "critical", word: t("announcer.nobody") };
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { announcement, configOf, TestCluster } from "#core/cluster/testing/mod.ts";
-import { overview, servicePage, serviceRow } from "#core/report/mod.ts";
+import { layer2Page, overview, poolDetail, servicePage, serviceRow } from "#core/report/mod.ts";
 import { availabilityOf, endedAt, incidentsOf, Observer, upSharesOf } from "./mod.ts";
 
 const nodes = ["node1", "node2", "node3"];
@@ -122,6 +122,11 @@ test("a start that lasts becomes a problem", () => {
 test("a marked Service pauses and starts again, but its Pods may not fail", () => {
   const site = new Site().pods("game", nodes, mayPause).pass(20);
   expect(site.pods("game", []).pass(400).said("game")).toBe("paused");
+  const { rows } = layer2Page(site.state, { search: "", page: 1, pageSize: 1 });
+  expect([...rows, ...poolDetail(site.state, "lan").holders].map(({ phase }) => phase)).toEqual([
+    "paused",
+    "paused",
+  ]);
   expect(site.unready("game").pass(20).said("game")).toBe("starting");
   expect(site.pods("game", nodes).pass(20).incidents()).toEqual([]);
   expect(site.unready("game").pass(20).said("game")).toBe("down,announce.no-endpoints");

@@ -8,6 +8,9 @@ import {
   compareNames,
   graceMs,
   matchingAdvertisements,
+  phaseOf,
+  type ServicePhase,
+  type ServiceRecord,
 } from "#core/cluster/mod.ts";
 import { isSentTo } from "#core/config/mod.ts";
 import { type Reason, type ReasonCode, reason } from "#core/reason/mod.ts";
@@ -195,4 +198,12 @@ function bgpCause(state: ClusterState, service: AnnouncedService): Reason | Awai
     first ??= blocked;
   }
   return first ?? reason("announce.no-candidate");
+}
+
+/** Of the first Service, if all that have the address are without Pods as planned. */
+export function addressPhase(state: ClusterState, address: string): ServicePhase | undefined {
+  const phases = Array.from(state.groups.holdersOf(address), (service) =>
+    phaseOf(state, state.services.get(service) as ServiceRecord),
+  );
+  return phases.includes(undefined) ? undefined : phases[0];
 }

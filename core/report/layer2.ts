@@ -1,6 +1,7 @@
 import { byService, type ClusterState, computed } from "#core/cluster/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import { compareAddress, parseAddress } from "#core/net/mod.ts";
+import { addressPhase } from "./announcements.ts";
 import { electionOf, isAdvertised } from "./expected.ts";
 import { pageOf } from "./pages.ts";
 import type { Page } from "./shapes/common.ts";
@@ -61,6 +62,7 @@ function layer2Row(state: ClusterState, address: string): Layer2Row {
         yieldingTo,
       };
     }),
+    phase: addressPhase(state, address),
     candidates: [...(election?.ranking ?? [])],
     conflicts: conflicts.length > 0 ? [...conflicts] : undefined,
     // The note needs the winner, and finding it hashes every node again.

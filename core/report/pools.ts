@@ -1,7 +1,7 @@
-import { type ClusterState, compareNames, phaseOf, type ServiceRecord } from "#core/cluster/mod.ts";
+import { type ClusterState, compareNames } from "#core/cluster/mod.ts";
 import { type PoolUse, splitServiceKey } from "#core/ipam/mod.ts";
 import { compareAddress, type Family, formatAddress, formatRange, type IpAddress } from "#core/net/mod.ts";
-import { announcersOf } from "./announcements.ts";
+import { addressPhase, announcersOf } from "./announcements.ts";
 import { poolAllocation, poolPolicies } from "./pool_policies.ts";
 import { isReachable } from "./problems/reach.ts";
 import { gatewaysInUse } from "./return_paths.ts";
@@ -26,11 +26,14 @@ export function poolDetail(state: ClusterState, name: string): PoolDetail | unde
   if (!use) return undefined;
   const { cells, cellSize } = allocator.cells(name, cellsMax);
   const held = allocator.heldIn(name);
-  const isDown = (service: string): boolean =>
-    !isReachable(state, service) && !phaseOf(state, state.services.get(service) as ServiceRecord);
+  const isDown = (service: string): boolean => !isReachable(state, service);
   const down = countByCell(
     cells,
-    held.filter(({ services }) => services.every(isDown)).map(({ address }) => address),
+    held
+      .filter(
+        ({ address, services }) => services.every(isDown) && !addressPhase(state, formatAddress(address)),
+      )
+      .map(({ address }) => address),
   );
   return {
     ...summary(state, use),
@@ -57,6 +60,7 @@ export function poolDetail(state: ClusterState, name: string): PoolDetail | unde
         pool,
         services: services.map((service) => ({ ...splitServiceKey(service), ports: portsOf(service) })),
         announcers: announcersOf(state, [text], services),
+        phase: addressPhase(state, text),
         kept,
       };
     }),

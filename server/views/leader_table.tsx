@@ -3,6 +3,7 @@
 import type { Instant } from "#core/cluster/mod.ts";
 import type { Layer2Leader, Layer2Row } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
+import { nobodyMark } from "../service_state.ts";
 import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { SpeakerLink } from "./parts/speaker_link.tsx";
@@ -79,7 +80,7 @@ function Leaders({ row, now, words }: RowProps) {
   const answering = leaders.filter(isAnswering);
   return (
     <>
-      {leaders.length === 0 ? <Mark tone="critical" word={t("announcer.nobody")} /> : null}
+      {leaders.length === 0 ? <Mark {...nobodyMark(row.phase, words)} /> : null}
       {answering.length > 1 ? (
         <Mark tone="critical" word={t("layer2.conflict", { count: answering.length })} />
       ) : null}

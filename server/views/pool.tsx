@@ -3,6 +3,7 @@
 import type { Instant } from "#core/cluster/mod.ts";
 import type { AddressHolder, MapCell, PoolDetail } from "#core/report/mod.ts";
 import type { Words } from "../i18n/mod.ts";
+import { nobodyMark } from "../service_state.ts";
 import { May } from "./actions/may.tsx";
 import { ObjectActions } from "./actions/object_list.tsx";
 import { ReserveForm } from "./actions/reserve_form.tsx";
@@ -210,7 +211,7 @@ function HolderRow({ holder, owners = [], words }: HolderProps) {
       </td>
       <td data-label={t("column.announcer")}>
         {holder.announcers.length === 0 ? (
-          <Mark tone="critical" word={t("announcer.nobody")} />
+          <Mark {...nobodyMark(holder.phase, words)} />
         ) : (
           <AnnouncerList announcers={holder.announcers} words={words} />
         )}

@@ -70,7 +70,7 @@ export function ServiceRegion({ service, pools, history, past, now, words }: Ser
         <details
           id="steps"
           class="steps"
-          open={serviceState(service).key !== "announced" || !service.isReachable}
+          open={!service.phase && (serviceState(service).key !== "announced" || !service.isReachable)}
         >
           <summary>{words.t("playground.why")}</summary>
           <PathView trace={service.trace} words={words} />

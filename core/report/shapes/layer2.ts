@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { servicePhases } from "#core/cluster/mod.ts";
 import {
   about,
   announcementSchema,
@@ -37,6 +38,7 @@ export const layer2Schema = v.object({
   address: text,
   services: v.array(v.object(serviceName)),
   leaders: about("The announcers. Two are a conflict; with none nobody answers.", v.array(leaderSchema)),
+  phase: v.optional(about("Of its Services", v.picklist(servicePhases))),
   candidates: v.array(candidateSchema),
   conflicts: v.optional(
     about(

@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { servicePhases } from "#core/cluster/mod.ts";
 import {
   about,
   count,
@@ -129,6 +130,7 @@ const holderSchema = about(
     pool: text,
     services: v.array(v.object({ ...serviceName, ports: texts })),
     announcers: v.array(announcerSchema),
+    phase: v.optional(about("Of its Services", v.picklist(servicePhases))),
     kept: v.optional(
       about("The pool excludes the address, or no longer contains it", v.picklist(["excluded", "outside"])),
     ),
