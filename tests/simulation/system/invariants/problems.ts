@@ -38,12 +38,12 @@ export async function checkProblems(world: World): Promise<void> {
       explanations.map(serviceLine),
       rows.map(serviceLine),
     );
-    const { total, reachable } = overview.services;
+    const { total, reachable, starting = 0, paused = 0 } = overview.services;
     const suffering = overview.problems.reduce(
       (sum, { effect }) => sum + (effect ? effect.down + effect.waiting : 0),
       0,
     );
-    const counted = [rows.filter((row) => row.isReachable).length, total - suffering];
+    const counted = [rows.filter((row) => row.isReachable).length, total - suffering - starting - paused];
     compare(`of ${name}, the list and the problems`, counted.map(String), [`${reachable}`, `${reachable}`]);
     const login = await fetch(`${url}/login?token=${adminToken}`);
     const page = await (
@@ -134,7 +134,7 @@ function overviewLines({ problems, attention, services }): string[] {
       effect?.partial,
     ].join(" ");
   return [
-    `${services.reachable} reachable, ${services.answering} answering`,
+    `${services.reachable} reachable, ${services.answering} answering, ${services.starting} starting, ${services.paused} paused`,
     ...problems.map(lineOf),
     ...attention.map((item) => `attention ${lineOf(item)}`),
   ];
