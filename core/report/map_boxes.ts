@@ -1,5 +1,5 @@
 import { compareNames } from "#core/cluster/mod.ts";
-import type { MapBox } from "./shapes/map.ts";
+import { boxStates, type MapBox } from "./shapes/map.ts";
 
 /** What a column of the map shows. */
 export interface Thing {
@@ -20,18 +20,6 @@ export const singlesMax = 16;
 export const boxesMax = 9;
 /** What is not well gets at most this many of them, unless there is nothing else. */
 const troubledMax = 5;
-const order: readonly MapBox["state"][] = [
-  "down",
-  "silent",
-  "failing",
-  "waiting",
-  "partial",
-  "drained",
-  "starting",
-  "paused",
-  "unchecked",
-  "good",
-];
 
 /**
  * Puts any number of things into a few boxes, what is broken first. Things in different states never share a box. Each has
@@ -39,7 +27,7 @@ const order: readonly MapBox["state"][] = [
  */
 export function intoBoxes<One extends Thing>(kind: MapBox["kind"], things: readonly One[]): Filled<One>[] {
   const byState = Map.groupBy(things, ({ state }) => state);
-  const classes = order.flatMap((state) => (byState.has(state) ? [byState.get(state) as One[]] : []));
+  const classes = boxStates.flatMap((state) => (byState.has(state) ? [byState.get(state) as One[]] : []));
   if (things.length <= singlesMax) return classes.flatMap((all) => fill(kind, all, singlesMax));
   const good = byState.get("good")?.length ?? 0;
   const troubled = classes.filter((all) => all[0]?.state !== "good");

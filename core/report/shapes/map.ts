@@ -1,6 +1,20 @@
 import * as v from "valibot";
 import { about, count, durationMs, flag, instant, text } from "#core/cluster/shapes/mod.ts";
 
+/** The worst first. */
+export const boxStates = [
+  "down",
+  "silent",
+  "failing",
+  "waiting",
+  "partial",
+  "drained",
+  "starting",
+  "paused",
+  "unchecked",
+  "good",
+] as const;
+
 const boxSchema = about(
   "One thing on the map, or several of one kind and state",
   v.object({
@@ -12,18 +26,7 @@ const boxSchema = about(
     ),
     name: about("Of the BGPPeer, subnet, node or Service, or of the group; may be empty", text),
     count: about("How many it stands for", count),
-    state: v.picklist([
-      "down",
-      "silent",
-      "failing",
-      "waiting",
-      "partial",
-      "drained",
-      "starting",
-      "paused",
-      "unchecked",
-      "good",
-    ]),
+    state: v.picklist(boxStates),
     address: v.optional(about("Of a single router or Service", text)),
     amount: v.optional(
       about("Of routers: sessions. Of nodes: Services that they announce. Of Pods: their endpoints", count),
