@@ -1,4 +1,5 @@
 import type { Context } from "hono";
+import type { WallMs } from "#core/time/mod.ts";
 import type { Session } from "../access/sessions.ts";
 import type { Words } from "../i18n/mod.ts";
 import type { ConsolePort } from "../ports.ts";
@@ -20,6 +21,7 @@ export interface ConsoleEnv {
     features: Features;
     words: Words;
     theme: Theme;
+    renderedAt: WallMs;
     session: Session | undefined;
     /** The port, limited to what this user may see. */
     port: ConsolePort;

@@ -7,6 +7,7 @@ import type { WallMs } from "#core/time/mod.ts";
 import type { ConsolePort, DiagnosticsPort, ProbeOutcome, ProbeQuestion } from "../ports.ts";
 import { keepOpen } from "../serve.ts";
 import { DiagnosticsPage } from "../views/diagnostics.tsx";
+import { t } from "../views/reader.ts";
 import { type ConsoleEnv, tokenOf, userOf } from "./context.ts";
 import { show, showMessage } from "./show.tsx";
 
@@ -35,7 +36,7 @@ export function diagnosticsRoutes(port: ConsolePort, diagnostics: DiagnosticsPor
       ...form,
       ...(tcpPort !== "" && tcpPort !== undefined && { port: tcpPort }),
     });
-    if (!read.success) return await refuse(c, 422, c.var.words.t("refused.form"));
+    if (!read.success) return await refuse(c, 422, t("refused.form"));
     const waitMs = probes.take(userOf(c), port.now());
     if (waitMs > 0) return await limited(c, waitMs);
     return await showPage(c, read.output, await diagnostics.probe(tokenOf(c), read.output));
@@ -67,17 +68,14 @@ export function diagnosticsRoutes(port: ConsolePort, diagnostics: DiagnosticsPor
     question: Partial<ProbeQuestion>,
     outcome?: ProbeOutcome,
   ): Promise<Response> {
-    const { words } = c.var;
     const props = {
       overview: port.overview(),
       otherComponents: await diagnostics.otherComponents(tokenOf(c)),
       question,
       outcome,
-      now: port.now(),
-      words,
     };
     return await show(c, {
-      title: words.t("nav.diagnostics"),
+      title: t("nav.diagnostics"),
       section: "diagnostics",
       status: outcome?.ok === false && outcome.why === "forbidden" ? 403 : 200,
       page: () => <DiagnosticsPage {...props} />,
@@ -87,11 +85,11 @@ export function diagnosticsRoutes(port: ConsolePort, diagnostics: DiagnosticsPor
   async function limited(c: Context<ConsoleEnv>, waitMs: number): Promise<Response> {
     const seconds = Math.ceil(waitMs / 1_000);
     c.header("Retry-After", String(seconds));
-    return await refuse(c, 429, c.var.words.t("probe.limited", { seconds }));
+    return await refuse(c, 429, t("probe.limited", { seconds }));
   }
 
   async function refuse(c: Context<ConsoleEnv>, status: 422 | 429, sentence: string): Promise<Response> {
-    const title = c.var.words.t("nav.diagnostics");
+    const title = t("nav.diagnostics");
     return await showMessage(c, { status, title, sentences: [sentence], section: "diagnostics" });
   }
   return app;

@@ -1,10 +1,12 @@
 /** @jsxImportSource hono/jsx */
+
 import { type Context, Hono } from "hono";
 import { clientOf, nameBrowser } from "../access/client.ts";
 import { forgetSession, type Logins } from "../access/logins.ts";
 import type { TokenCheck, TokenResult } from "../access/token_check.ts";
 import { type Installation, LoginPage, ProxyLogoutPage } from "../views/login.tsx";
 import { innerPath } from "../views/paths.ts";
+import { t } from "../views/reader.ts";
 import type { ConsoleEnv } from "./context.ts";
 import { show } from "./show.tsx";
 
@@ -25,7 +27,7 @@ export function loginRoutes(
     const proxied = await logins.checkProxied(c);
     if (proxied?.ok !== false) return await showLogin(c, next);
     const failed = failure(c, proxied);
-    const error = proxied.why === "refused" ? c.var.words.t("login.proxyRefused") : failed.error;
+    const error = proxied.why === "refused" ? t("login.proxyRefused") : failed.error;
     // Not 401, which makes some proxies start their own login again.
     return await showLogin(c, next, { status: failed.status === 401 ? 403 : failed.status, error });
   });
@@ -33,8 +35,7 @@ export function loginRoutes(
     const form = await c.req.parseBody();
     const token = typeof form.token === "string" ? form.token.trim() : "";
     const next = innerPath(typeof form.next === "string" ? form.next : "/");
-    if (token === "")
-      return await showLogin(c, next, { status: 422, error: c.var.words.t("login.required") });
+    if (token === "") return await showLogin(c, next, { status: 422, error: t("login.required") });
     return await logIn(c, token, next, "form");
   });
   app.post("/logout", (c) => {
@@ -55,7 +56,7 @@ export function loginRoutes(
     if (!result.ok && result.why === "refused" && by === "link") {
       // The link was opened again in a browser that is already logged in: no error needed.
       if (c.var.session) return c.redirect(next, 303);
-      return await showLogin(c, next, { status: 401, error: c.var.words.t("login.linkUsed") });
+      return await showLogin(c, next, { status: 401, error: t("login.linkUsed") });
     }
     if (!result.ok) return await showLogin(c, next, failure(c, result));
     c.header("Cache-Control", "no-store");
@@ -70,11 +71,10 @@ export function loginRoutes(
   }
 
   function showLogin(c: Context<ConsoleEnv>, next: string, failed?: Failure) {
-    const { words } = c.var;
     return show(c, {
-      title: words.t("login.title"),
+      title: t("login.title"),
       status: failed?.status ?? 200,
-      page: () => <LoginPage words={words} installation={installation} next={next} error={failed?.error} />,
+      page: () => <LoginPage installation={installation} next={next} error={failed?.error} />,
     });
   }
 
@@ -83,11 +83,10 @@ export function loginRoutes(
 
 /** Only the proxy can end its login. A redirect would not do: the policy lets forms lead to this site only. */
 function showProxyLogout(c: Context<ConsoleEnv>, logoutUrl: string | undefined) {
-  const { words } = c.var;
   if (logoutUrl !== undefined) c.header("Refresh", `0; url=${logoutUrl}`);
   return show(c, {
-    title: words.t("logout"),
-    page: () => <ProxyLogoutPage words={words} logoutUrl={logoutUrl} />,
+    title: t("logout"),
+    page: () => <ProxyLogoutPage logoutUrl={logoutUrl} />,
   });
 }
 
@@ -97,13 +96,12 @@ interface Failure {
 }
 
 function failure(c: Context<ConsoleEnv>, result: Exclude<TokenResult, { ok: true }>): Failure {
-  const { words } = c.var;
-  if (result.why === "away") return { status: 503, error: words.t("login.away") };
-  if (result.why === "refused") return { status: 401, error: words.t("login.refused") };
+  if (result.why === "away") return { status: 503, error: t("login.away") };
+  if (result.why === "refused") return { status: 401, error: t("login.refused") };
   if (result.why === "forbidden") {
-    return { status: 403, error: words.t("login.forbidden", { username: result.username }) };
+    return { status: 403, error: t("login.forbidden", { username: result.username }) };
   }
   const seconds = Math.ceil(result.retryAfterMs / 1_000);
   c.header("Retry-After", String(seconds));
-  return { status: 429, error: words.t("login.limited", { seconds }) };
+  return { status: 429, error: t("login.limited", { seconds }) };
 }

@@ -1,8 +1,10 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Context } from "hono";
 import { reason } from "#core/reason/mod.ts";
 import type { ActionPort, Refusal } from "../ports.ts";
 import { Playground, PlaygroundPage } from "../views/actions/playground.tsx";
+import { t } from "../views/reader.ts";
 import type { PlaygroundRequest } from "./change.ts";
 import type { ConsoleEnv } from "./context.ts";
 import { show } from "./show.tsx";
@@ -16,15 +18,15 @@ export async function showPlayground(
 ): Promise<Response> {
   const podNodes = [...new Set(nodes.split(/[\s,]+/).filter(Boolean))];
   const outcome = await actions.tryService(text, podNodes);
-  const { words, session } = c.var;
+  const { session } = c.var;
   const namespaces = session?.identity.namespaces;
   const isForeign = outcome.ok && namespaces?.includes(outcome.value.service.namespace) === false;
   const tried = outcome.ok && !isForeign ? outcome.value : undefined;
   const refusal = isForeign ? foreign(namespaces) : outcome.ok ? refused : outcome.refusal;
   const objects = (tried?.pools ?? []).map((name) => ({ kind: "IPAddressPool", name }) as const);
-  const props = { text, podNodes, tried, objects, words, refusal };
+  const props = { text, podNodes, tried, objects, refusal };
   return await show(c, {
-    title: words.t("playground.title"),
+    title: t("playground.title"),
     section: "services",
     hasInput: true,
     page: () => <PlaygroundPage {...props} />,

@@ -1,12 +1,13 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Context } from "hono";
 import type { Child } from "hono/jsx";
 import type { JSX } from "hono/jsx/jsx-runtime";
 import { withTenantLinks } from "../access/tenant_paths.ts";
-import { RightsContext } from "../views/actions/may.tsx";
 import type { ConsoleSection } from "../views/frame.ts";
 import { type Done, Heading, Layout } from "../views/layout.tsx";
 import { MessagePage } from "../views/message.tsx";
+import { t } from "../views/reader.ts";
 import type { ConsoleEnv } from "./context.ts";
 
 type Element = JSX.Element;
@@ -37,7 +38,7 @@ interface View {
 
 /** One URL, two forms: a fragment for htmx, the whole document otherwise. */
 export function show(c: Context<ConsoleEnv>, view: View): Response | Promise<Response> {
-  const { words, theme, session, port, features } = c.var;
+  const { theme, session, port, features } = c.var;
   // Without script, Back must bring the form as it was opened, because the browser puts the input into it again.
   c.header("Cache-Control", view.hasInput ? "private, no-cache" : "no-store");
   c.header("Vary", "HX-Request-Type");
@@ -46,10 +47,8 @@ export function show(c: Context<ConsoleEnv>, view: View): Response | Promise<Res
   if (isFragment(c)) return c.html(render(c, view.fragment ?? view.page));
   const document = () => (
     <Layout
-      words={words}
       theme={theme}
       features={features}
-      now={port.now()}
       title={view.title}
       section={view.section}
       apiPath={view.apiPath}
@@ -84,7 +83,7 @@ export function showRegion(
   const page = () => (
     <>
       {crumbs && (
-        <nav class="crumbs" aria-label={c.var.words.t("crumbs.label")}>
+        <nav class="crumbs" aria-label={t("crumbs.label")}>
           {crumbs}
         </nav>
       )}
@@ -98,10 +97,9 @@ export function showRegion(
 /** Renders with the user's rights: a second time if a control asked about rights that had to be fetched. */
 export async function render(c: Context<ConsoleEnv>, element: () => Element): Promise<string> {
   const { rights, session } = c.var;
-  const html = (): string =>
-    `${rights ? <RightsContext value={rights.may}>{element()}</RightsContext> : element()}`;
-  const first = html();
-  const final = (await rights?.learn()) ? html() : first;
+  c.set("renderedAt", c.var.port.now());
+  const first = String(element());
+  const final = (await rights?.learn()) ? String(element()) : first;
   return session?.identity.namespaces ? withTenantLinks(final) : final;
 }
 
@@ -110,10 +108,9 @@ export function showMessage(
   c: Context<ConsoleEnv>,
   message: { status: Status; title: string; sentences: string[]; section?: ConsoleSection },
 ): Response | Promise<Response> {
-  const { words } = c.var;
   return show(c, {
     ...message,
-    page: () => <MessagePage title={message.title} sentences={message.sentences} words={words} />,
+    page: () => <MessagePage title={message.title} sentences={message.sentences} />,
   });
 }
 

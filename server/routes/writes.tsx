@@ -1,4 +1,5 @@
 /** @jsxImportSource hono/jsx */
+
 import { type Context, Hono } from "hono";
 import { compareNames } from "#core/cluster/mod.ts";
 import { isSameOutcome } from "#core/report/mod.ts";
@@ -20,6 +21,7 @@ import { PreviewPage } from "../views/actions/preview.tsx";
 import { RefusalPage } from "../views/actions/refusal.tsx";
 import type { ConsoleSection } from "../views/frame.ts";
 import { editPath, objectPath } from "../views/paths.ts";
+import { t } from "../views/reader.ts";
 import {
   type AddressRequest,
   parseAddressRequest,
@@ -73,7 +75,7 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
     const draft = parseDraft(form);
     if (!draft) return await notUnderstood(c);
     const Half = form.source === "fields" ? EditorText : EditorFields;
-    return c.html(render(c, () => <Half {...draft} objects={actions.objects()} words={c.var.words} />));
+    return c.html(render(c, () => <Half {...draft} objects={actions.objects()} />));
   });
 
   app.on("POST", ["/preview", "/reserve"], async (c) => {
@@ -140,9 +142,7 @@ async function showPreview(
     title: `${target.kind} ${target.name}`,
     section: sectionOf(target),
     status: isOutdated ? statuses.conflict : undefined,
-    page: () => (
-      <PreviewPage preview={preview} isOutdated={isOutdated} input={inputOf(form)} words={c.var.words} />
-    ),
+    page: () => <PreviewPage preview={preview} isOutdated={isOutdated} input={inputOf(form)} />,
   });
 }
 
@@ -182,7 +182,7 @@ async function showEditor(
     section: "configuration",
     status: refusal && statuses[refusal.code],
     hasInput: true,
-    page: () => <EditorPage {...draft} refusal={refusal} objects={actions.objects()} words={c.var.words} />,
+    page: () => <EditorPage {...draft} refusal={refusal} objects={actions.objects()} />,
   });
 }
 
@@ -201,16 +201,15 @@ async function showAddressForm(
     title: name,
     section: sectionOf(target),
     status: refusal && statuses[refusal.code],
-    page: () => <AddressFormPage request={request} pools={pools} refusal={refusal} words={c.var.words} />,
+    page: () => <AddressFormPage request={request} pools={pools} refusal={refusal} />,
   });
 }
 
 async function showRefusal(c: C, refusal: ShownRefusal, change?: Change): Promise<Response> {
-  const { words } = c.var;
   return await show(c, {
-    title: words.t("refused.title"),
+    title: t("refused.title"),
     status: statuses[refusal.code],
-    page: () => <RefusalPage refusal={refusal} change={change} words={words} />,
+    page: () => <RefusalPage refusal={refusal} change={change} />,
   });
 }
 

@@ -1,21 +1,15 @@
 /** @jsxImportSource hono/jsx */
+
 import type { AcceptedRoutes } from "#core/report/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark } from "./parts/mark.tsx";
+import { t, words } from "./reader.ts";
 
 const nodesShownMax = 3;
 
 /** The routes that nodes take from a peer, and those that they refuse. */
-export function AcceptedRouteList({
-  accepted,
-  words,
-}: {
-  accepted: AcceptedRoutes | undefined;
-  words: Words;
-}) {
+export function AcceptedRouteList({ accepted }: { accepted: AcceptedRoutes | undefined }) {
   if (!accepted) return null;
-  const { t } = words;
   const { filter, limit, installed, problems, rows } = accepted;
   return (
     <section aria-labelledby="accepted-title">

@@ -1,7 +1,7 @@
 /** @jsxImportSource hono/jsx */
 import { expect, test } from "bun:test";
 import type { BfdSessionRow, BgpSessionRow } from "#core/cluster/mod.ts";
-import { words } from "../i18n/mod.ts";
+import { rendered } from "../../tests/console/rendered.ts";
 import { Bfd } from "./bfd.tsx";
 
 const bfdSession: BfdSessionRow = {
@@ -37,7 +37,7 @@ const session: BgpSessionRow = {
 };
 
 const render = (change: Partial<BgpSessionRow>, language: "en" | "ko" = "en") =>
-  String(<Bfd session={{ ...session, ...change }} now={61_000} words={words(language)} />);
+  rendered(<Bfd session={{ ...session, ...change }} />, language, 61_000);
 
 test("Bfd shows the session and its last failure, in the reader's language", () => {
   const english = render({ bfd: "up", bfdSession });

@@ -1,7 +1,6 @@
 /** @jsxImportSource hono/jsx */
 
-import type { BgpSessionRow, Instant } from "#core/cluster/mod.ts";
-import type { Words } from "../i18n/mod.ts";
+import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import { region } from "./hx.ts";
 import { ListToolbar } from "./parts/list_toolbar.tsx";
 import { Mark } from "./parts/mark.tsx";
@@ -9,6 +8,7 @@ import { NoSessions } from "./parts/no_sessions.tsx";
 import { sessionTone, stateSince } from "./parts/session_state.ts";
 import { Age } from "./parts/time.tsx";
 import { type ListQuery, listPath, peerPath } from "./paths.ts";
+import { t } from "./reader.ts";
 import { SessionTable } from "./sessions.tsx";
 
 export interface BgpProps {
@@ -17,21 +17,19 @@ export interface BgpProps {
   peers: { name: string; address: string }[];
   sessions: readonly BgpSessionRow[];
   query: ListQuery;
-  now: Instant;
-  words: Words;
 }
 
 export function BgpRegion(props: BgpProps) {
-  const { nodes, sessions, query, now, words } = props;
+  const { nodes, sessions, query } = props;
   return (
     <div {...region("bgp", listPath("/bgp", query), ["bgp"])} class="stack">
-      <ListToolbar list="bgp" search={query.search} shown={nodes} words={words} />
+      <ListToolbar list="bgp" search={query.search} shown={nodes} />
       {sessions.length === 0 ? (
-        <NoSessions search={query.search} words={words} />
+        <NoSessions search={query.search} />
       ) : (
         <>
           {props.peers.length > 1 ? <Matrix {...props} /> : null}
-          <SessionTable sessions={sessions} now={now} words={words} />
+          <SessionTable sessions={sessions} />
         </>
       )}
     </div>
@@ -39,15 +37,15 @@ export function BgpRegion(props: BgpProps) {
 }
 
 /** One row per node, one column per peer; an empty cell means that the node has no session with the peer. */
-function Matrix({ nodes, peers, sessions, now, words }: BgpProps) {
+function Matrix({ nodes, peers, sessions }: BgpProps) {
   const byCell = new Map(sessions.map((session) => [cellKey(session.node, session.peer), session]));
   return (
-    <section class="scroll" aria-label={words.t("bgp.matrix")} tabindex={0}>
+    <section class="scroll" aria-label={t("bgp.matrix")} tabindex={0}>
       <table class="matrix">
-        <caption class="visually-hidden">{words.t("bgp.matrix")}</caption>
+        <caption class="visually-hidden">{t("bgp.matrix")}</caption>
         <thead>
           <tr>
-            <th scope="col">{words.t("column.node")}</th>
+            <th scope="col">{t("column.node")}</th>
             {peers.map((peer) => (
               <th scope="col">
                 <a class="clip" title={peer.name} href={peerPath(peer.name)}>
@@ -67,7 +65,7 @@ function Matrix({ nodes, peers, sessions, now, words }: BgpProps) {
                 <a href={listPath("/bgp", { search: node })}>{node}</a>
               </th>
               {peers.map((peer) => (
-                <MatrixCell session={byCell.get(cellKey(node, peer.name))} now={now} words={words} />
+                <MatrixCell session={byCell.get(cellKey(node, peer.name))} />
               ))}
             </tr>
           ))}
@@ -81,23 +79,15 @@ function cellKey(node: string, peer: string): string {
   return JSON.stringify([node, peer]);
 }
 
-function MatrixCell({
-  session,
-  now,
-  words,
-}: {
-  session: BgpSessionRow | undefined;
-  now: Instant;
-  words: Words;
-}) {
+function MatrixCell({ session }: { session: BgpSessionRow | undefined }) {
   if (!session) return <td class="muted">–</td>;
   const isUp = session.state === "Established";
   return (
     <td data-state={session.state}>
       <Mark tone={sessionTone(session.state)} word={session.state} />
       <span class="number muted">
-        <Age at={stateSince(session)} now={now} words={words} />
-        {isUp ? ` · ${words.t("bgp.prefixesShort", { count: session.prefixesSent })}` : null}
+        <Age at={stateSince(session)} />
+        {isUp ? ` · ${t("bgp.prefixesShort", { count: session.prefixesSent })}` : null}
       </span>
     </td>
   );

@@ -1,8 +1,8 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Child } from "hono/jsx";
 import { isProblemCode } from "#core/problem/mod.ts";
 import type { Overview } from "#core/report/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import type { ConsolePort, ObjectName } from "../ports.ts";
 import { ObjectList } from "./actions/object_list.tsx";
 import { region } from "./hx.ts";
@@ -13,13 +13,13 @@ import { ServiceLink } from "./parts/service_link.tsx";
 import { Table } from "./parts/table.tsx";
 import { poolPath } from "./paths.ts";
 import { ProblemCodeLink } from "./problems.tsx";
+import { t, words } from "./reader.ts";
 
 interface ConfigurationProps {
   issues: Overview["issues"];
   findings: ReturnType<NonNullable<ConsolePort["findings"]>>;
   /** Absent: the console is read-only. */
   objects?: readonly ObjectName[];
-  words: Words;
 }
 
 /** An issue or a finding about one field of an object. */
@@ -32,8 +32,7 @@ interface Remark {
 }
 
 /** The rejected objects with field and reason; everything else is in force, but some of it deserves a look. */
-export function ConfigurationRegion({ issues, findings, objects, words }: ConfigurationProps) {
-  const { t } = words;
+export function ConfigurationRegion({ issues, findings, objects }: ConfigurationProps) {
   const rejected = issues.map(
     ({ message, why, ...rest }): Remark => ({
       ...rest,
@@ -66,7 +65,6 @@ export function ConfigurationRegion({ issues, findings, objects, words }: Config
             column={t("configuration.message")}
             remarks={rejected}
             stateOf={() => ({ tone: "critical", word: t("configuration.rejected") })}
-            words={words}
           />
         </section>
       )}
@@ -79,11 +77,10 @@ export function ConfigurationRegion({ issues, findings, objects, words }: Config
             column={t("configuration.finding")}
             remarks={found}
             stateOf={({ severity }) => ({ tone: severity, word: t(`severity.${severity}`) })}
-            words={words}
           />
         </section>
       )}
-      {objects === undefined ? null : <ObjectList objects={objects} words={words} />}
+      {objects === undefined ? null : <ObjectList objects={objects} />}
     </div>
   );
 }
@@ -99,12 +96,10 @@ interface ObjectsProps<Item extends Remark> {
   remarks: readonly Item[];
   /** The object's state, from its first remark. */
   stateOf(first: Item): { tone: Tone; word: string };
-  words: Words;
 }
 
 /** A row for each object with all its remarks. */
-function Objects<Item extends Remark>({ caption, column, remarks, stateOf, words }: ObjectsProps<Item>) {
-  const { t } = words;
+function Objects<Item extends Remark>({ caption, column, remarks, stateOf }: ObjectsProps<Item>) {
   const objects = [...Map.groupBy(remarks, ({ kind, name }) => `${kind}/${name}`)];
   return (
     <Table

@@ -1,15 +1,13 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Instant } from "#core/cluster/mod.ts";
 import type { Overview } from "#core/report/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import type { OtherComponents, ProbeOutcome, ProbeQuestion, ProbeResult } from "../ports.ts";
-import { may } from "./actions/may.tsx";
 import { Heading } from "./layout.tsx";
 import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";
 import { Quoted } from "./parts/quoted.tsx";
 import { Clock } from "./parts/time.tsx";
+import { may, now, t } from "./reader.ts";
 
 interface DiagnosticsProps {
   overview: Overview;
@@ -17,13 +15,10 @@ interface DiagnosticsProps {
   /** The values of the form. */
   question: Partial<ProbeQuestion>;
   outcome?: ProbeOutcome;
-  now: Instant;
-  words: Words;
 }
 
 /** Problems in the cluster, a question to the network from one node, and the support bundle. */
 export function DiagnosticsPage(props: DiagnosticsProps) {
-  const { t } = props.words;
   const mayAsk = may("create", { kind: "pods/proxy" }) || may("create", { kind: "IPAddressPool" });
   return (
     <>
@@ -43,8 +38,7 @@ export function DiagnosticsPage(props: DiagnosticsProps) {
   );
 }
 
-function Probe({ overview, question, outcome, words }: DiagnosticsProps) {
-  const { t } = words;
+function Probe({ overview, question, outcome }: DiagnosticsProps) {
   const nodes = overview.speakers.filter(({ answers }) => answers);
   return (
     <section aria-labelledby="probe-title">
@@ -71,7 +65,7 @@ function Probe({ overview, question, outcome, words }: DiagnosticsProps) {
         </p>
         <button type="submit">{t("probe.ask")}</button>
       </form>
-      {outcome === undefined ? null : <ProbeAnswer {...{ question, outcome, words }} />}
+      {outcome === undefined ? null : <ProbeAnswer {...{ question, outcome }} />}
     </section>
   );
 }
@@ -86,17 +80,15 @@ export interface Finding {
 interface ProbeAnswerProps {
   question: Partial<ProbeQuestion>;
   outcome: ProbeOutcome;
-  words: Words;
 }
 
 function ProbeAnswer(props: ProbeAnswerProps) {
-  const { words } = props;
   return (
     <div role="status">
       <ul class="calm verdicts">
         {explain(props).map(({ tone, word, quoted }) => (
           <li>
-            <Mark tone={tone} word={`${wordOf(tone, words)}:`} /> {word}{" "}
+            <Mark tone={tone} word={`${wordOf(tone)}:`} /> {word}{" "}
             {quoted === undefined ? null : <Quoted text={quoted} />}
           </li>
         ))}
@@ -106,14 +98,14 @@ function ProbeAnswer(props: ProbeAnswerProps) {
 }
 
 /** Explains the answer in sentences. */
-function explain({ question, outcome, words: { t } }: ProbeAnswerProps): Finding[] {
+function explain({ question, outcome }: ProbeAnswerProps): Finding[] {
   const { node = "", address = "", port = 0 } = question;
   if (!outcome.ok) {
     const word = t(`probe.${outcome.why}`, { node, address });
     return [{ tone: "warning", word, quoted: outcome.message }];
   }
   const { result } = outcome;
-  if (result.kind === "neighbours") return explainNeighbours(node, address, result, t);
+  if (result.kind === "neighbours") return explainNeighbours(node, address, result);
   const { isOpen, tookMs: ms, why: quoted } = result;
   const values = { node, address, port: String(port), ms };
   return isOpen
@@ -125,7 +117,6 @@ function explainNeighbours(
   node: string,
   address: string,
   { answers, announcers, problems }: Extract<ProbeResult, { kind: "neighbours" }>,
-  t: Words["t"],
 ): Finding[] {
   const found = answers.map(({ mac, node = "", interface: on, tookMs: ms }): Finding => {
     const values = { mac, node, interface: on, ms };
@@ -135,14 +126,14 @@ function explainNeighbours(
       : { tone: "warning", word: t("probe.otherNode", values) };
   });
   if (found.length > 1) found.unshift({ tone: "critical", word: t("probe.several", { address }) });
-  if (found.length === 0) found.push(explainSilence(node, address, announcers, t));
+  if (found.length === 0) found.push(explainSilence(node, address, announcers));
   return [
     ...found,
     ...problems.map((quoted): Finding => ({ tone: "warning", word: t("probe.problem"), quoted })),
   ];
 }
 
-function explainSilence(node: string, address: string, announcers: string[], t: Words["t"]): Finding {
+function explainSilence(node: string, address: string, announcers: string[]): Finding {
   if (announcers.includes(node)) return { tone: "info", word: t("probe.itself", { node, address }) };
   return announcers.length === 0
     ? { tone: "info", word: t("probe.nobody", { address }) }
@@ -156,8 +147,7 @@ interface Check {
 }
 
 /** What other components must do for MetalLB to work. Problems of our own are on the overview. */
-function Preflight({ overview, otherComponents, now, words }: DiagnosticsProps) {
-  const { t } = words;
+function Preflight({ overview, otherComponents }: DiagnosticsProps) {
   const { kubeProxy, hasOldConfig } = otherComponents;
   const checks: Check[] = [
     { tone: proxyTones[kubeProxy], title: "kube-proxy", found: t(`check.proxy.${kubeProxy}`) },
@@ -168,13 +158,13 @@ function Preflight({ overview, otherComponents, now, words }: DiagnosticsProps) 
     <section aria-labelledby="check-title">
       <h2 id="check-title">{t("check.title")}</h2>
       <p class="muted lead">
-        {t("check.at")} <Clock at={now} /> · <a href="/diagnostics">{t("check.again")}</a>
+        {t("check.at")} <Clock at={now()} /> · <a href="/diagnostics">{t("check.again")}</a>
       </p>
       <ListTable<Check>
         caption={t("check.title")}
         rows={checks}
         columns={[
-          column.text(t("column.state"), 8, ({ tone }) => <Mark tone={tone} word={wordOf(tone, words)} />),
+          column.text(t("column.state"), 8, ({ tone }) => <Mark tone={tone} word={wordOf(tone)} />),
           column.header(t("check.what"), 14, ({ title }) => title),
           column.long(t("check.found"), "rest", ({ found }) => found),
         ]}
@@ -190,6 +180,6 @@ const proxyTones: Record<OtherComponents["kubeProxy"], Tone> = {
   unread: "info",
 };
 
-function wordOf(tone: Tone, { t }: Words): string {
+function wordOf(tone: Tone): string {
   return tone === "good" || tone === "idle" ? t("membership.well") : t(`severity.${tone}`);
 }

@@ -1,11 +1,12 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Found } from "../find.ts";
-import type { Words } from "../i18n/mod.ts";
 import { Heading } from "./layout.tsx";
+import { t } from "./reader.ts";
 
 /** The search field on every page, with results while one types. Without script it leads to the search page. */
-export function Finder({ words }: { words: Words }) {
-  const label = words.t("find.label");
+export function Finder() {
+  const label = t("find.label");
   return (
     <search class="finder">
       <form action="/search" method="get">
@@ -14,7 +15,7 @@ export function Finder({ words }: { words: Words }) {
           type="search"
           role="combobox"
           name="q"
-          placeholder={words.t("find.placeholder")}
+          placeholder={t("find.placeholder")}
           aria-label={label}
           aria-controls="found"
           aria-expanded="false"
@@ -38,11 +39,10 @@ export function Finder({ words }: { words: Words }) {
 interface FoundProps {
   found: readonly Found[];
   text: string;
-  words: Words;
 }
 
 /** The results, below the field or on the search page. */
-export function FoundList({ found, text, words }: FoundProps) {
+export function FoundList({ found, text }: FoundProps) {
   return (
     <div id="found" class="found" data-count={String(found.length)}>
       {text === "" ? null : (
@@ -50,7 +50,7 @@ export function FoundList({ found, text, words }: FoundProps) {
           {found.map(({ kind, name, more, href }) => (
             <li>
               <a href={href}>
-                <span class="muted">{words.t(`find.${kind}`)}</span>
+                <span class="muted">{t(`find.${kind}`)}</span>
                 <bdi>{name}</bdi>
                 {more === undefined ? null : <bdi class="muted address">{more}</bdi>}
               </a>
@@ -62,14 +62,14 @@ export function FoundList({ found, text, words }: FoundProps) {
   );
 }
 
-export function SearchPage({ found, text, words }: FoundProps) {
+export function SearchPage({ found, text }: FoundProps) {
   return (
     <div class="search-page">
-      <Heading title={words.t("find.title", { text })} />
+      <Heading title={t("find.title", { text })} />
       <ul class="calm lines">
         {found.map(({ kind, name, more, href }) => (
           <li>
-            <span class="muted">{words.t(`find.${kind}`)}</span>
+            <span class="muted">{t(`find.${kind}`)}</span>
             <a href={href}>
               <bdi>{name}</bdi>
             </a>

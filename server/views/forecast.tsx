@@ -2,30 +2,28 @@
 
 import type { Forecast } from "#core/report/mod.ts";
 import { forecastText } from "../forecast_text.ts";
-import type { Words } from "../i18n/mod.ts";
 import { SpeakerLink } from "./parts/speaker_link.tsx";
+import { t, words } from "./reader.ts";
 
 interface ForecastProps {
   forecast: Forecast | undefined;
   /** Only this node's row. */
   node?: string;
-  words: Words;
 }
 
 export function ForecastSection(props: ForecastProps) {
-  const { forecast, node, words } = props;
+  const { forecast, node } = props;
   if (!forecast?.nodes.some((row) => (node ?? row.node) === row.node)) return null;
   return (
     <section id="forecast" aria-labelledby="forecast-title">
-      <h2 id="forecast-title">{words.t(node ? "forecast.titleOfNode" : "forecast.title")}</h2>
+      <h2 id="forecast-title">{t(node ? "forecast.titleOfNode" : "forecast.title")}</h2>
       <ForecastCard {...props} />
     </section>
   );
 }
 
 /** It has no red and no yellow, because nothing is wrong yet. */
-export function ForecastCard({ forecast, node: only, words }: ForecastProps) {
-  const { t } = words;
+export function ForecastCard({ forecast, node: only }: ForecastProps) {
   if (!forecast) return null;
   if (forecast.isSingleNode) return <p class="muted">{t("forecast.single")}</p>;
   const rows = forecast.nodes.filter(({ node }) => (only ?? node) === node);

@@ -1,13 +1,15 @@
 /** @jsxImportSource hono/jsx */
+
 import { foreignText } from "../i18n/foreign_text.ts";
-import { languages, type Words } from "../i18n/mod.ts";
+import { languages } from "../i18n/mod.ts";
 import { Finder } from "./finder.tsx";
 import { sectionPath, sections, type Theme, themes } from "./frame.ts";
 import type { LayoutProps } from "./layout.tsx";
+import { t, words } from "./reader.ts";
 import { Strip } from "./strip.tsx";
 
 export function Header(props: LayoutProps) {
-  const { words, theme, user, overview, section, features, isNamespaced, apiPath } = props;
+  const { theme, user, overview, section, features, isNamespaced, apiPath } = props;
   const shown = isNamespaced
     ? (["services", "incidents", "history"] as const)
     : sections.filter((one) => one !== "diagnostics" || features.hasDiagnostics);
@@ -19,37 +21,37 @@ export function Header(props: LayoutProps) {
       </a>
       {user === undefined ? null : (
         <>
-          <nav class="sections" aria-label={words.t("nav.label")}>
+          <nav class="sections" aria-label={t("nav.label")}>
             {shown.map((one) => (
               <a href={sectionPath(one)} aria-current={one === section ? "page" : undefined}>
-                {words.t(`nav.${one}`)}
+                {t(`nav.${one}`)}
               </a>
             ))}
             {features.isShadow && !isNamespaced ? (
               <a href="/shadow" aria-current={apiPath === "/api/v1/shadow" ? "page" : undefined}>
-                {words.t("nav.shadow")}
+                {t("nav.shadow")}
               </a>
             ) : null}
           </nav>
-          <Finder words={words} />
-          {overview && <Strip overview={overview} words={words} />}
+          <Finder />
+          {overview && <Strip overview={overview} />}
         </>
       )}
       {user === undefined ? (
         <div class="preferences">
-          <LanguageSwitch words={words} />
-          <ThemeSwitch words={words} theme={theme} />
+          <LanguageSwitch />
+          <ThemeSwitch theme={theme} />
         </div>
       ) : (
         <details class="menu">
-          <summary aria-label={words.t("menu.label")} title={words.t("menu.label")}>
+          <summary aria-label={t("menu.label")} title={t("menu.label")}>
             <MenuIcon />
           </summary>
           <div class="preferences">
             <bdi class="muted">{foreignText(user)}</bdi>
-            <LanguageSwitch words={words} />
-            <ThemeSwitch words={words} theme={theme} />
-            <Logout words={words} />
+            <LanguageSwitch />
+            <ThemeSwitch theme={theme} />
+            <Logout />
           </div>
         </details>
       )}
@@ -78,11 +80,11 @@ function Logo() {
 }
 
 /** Both switches reload the page, because `<html>` itself changes. */
-function LanguageSwitch({ words }: { words: Words }) {
+function LanguageSwitch() {
   return (
     <form method="post" action="/preferences" hx-boost="false">
       <fieldset class="switch">
-        <legend class="visually-hidden">{words.t("language.label")}</legend>
+        <legend class="visually-hidden">{t("language.label")}</legend>
         {languages.map(({ code, ownName }) => (
           <button
             type="submit"
@@ -99,18 +101,18 @@ function LanguageSwitch({ words }: { words: Words }) {
   );
 }
 
-function ThemeSwitch({ words, theme }: { words: Words; theme: Theme }) {
+function ThemeSwitch({ theme }: { theme: Theme }) {
   return (
     <form method="post" action="/preferences" hx-boost="false">
       <fieldset class="switch">
-        <legend class="visually-hidden">{words.t("theme.label")}</legend>
+        <legend class="visually-hidden">{t("theme.label")}</legend>
         {themes.map((one) => (
           <button
             type="submit"
             name="theme"
             value={one}
-            title={words.t(`theme.${one}`)}
-            aria-label={words.t(`theme.${one}`)}
+            title={t(`theme.${one}`)}
+            aria-label={t(`theme.${one}`)}
             aria-pressed={one === theme ? "true" : "false"}
           >
             <ThemeIcon theme={one} />
@@ -156,10 +158,10 @@ function MenuIcon() {
   );
 }
 
-function Logout({ words }: { words: Words }) {
+function Logout() {
   return (
     <form method="post" action="/logout" hx-boost="false">
-      <button type="submit">{words.t("logout")}</button>
+      <button type="submit">{t("logout")}</button>
     </form>
   );
 }

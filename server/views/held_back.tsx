@@ -1,19 +1,13 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Child } from "hono/jsx";
-import type { Instant } from "#core/cluster/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import type { PoolDetail } from "#core/report/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { CellGlyph } from "./chart/cell_shape.tsx";
 import { column, ListTable } from "./parts/list_table.tsx";
 import { ServiceLink } from "./parts/service_link.tsx";
 import { Clock } from "./parts/time.tsx";
-
-interface HeldBackProps {
-  pool: PoolDetail;
-  now: Instant;
-  words: Words;
-}
+import { now, t, words } from "./reader.ts";
 
 interface Line {
   address: string;
@@ -27,8 +21,7 @@ const shownMax = 100;
  * Addresses that are not in use but not free for every Service either: the map's shapes in words. In a large pool,
  * cooling addresses are only counted because its map has no single addresses.
  */
-export function HeldBack(props: HeldBackProps) {
-  const { t } = props.words;
+export function HeldBack(props: { pool: PoolDetail }) {
   const lines = [...reservedLines(props), ...coolingLines(props)];
   if (lines.length === 0) return null;
   const hidden = lines.length - shownMax;
@@ -66,7 +59,7 @@ export function ownersOf({ policies }: PoolDetail): Map<string, string[]> {
   return owners;
 }
 
-function reservedLines({ pool, words }: HeldBackProps): Line[] {
+function reservedLines({ pool }: { pool: PoolDetail }): Line[] {
   const held = new Set(pool.holders.map((holder) => holder.address));
   const unused = [...ownersOf(pool)].filter(([address]) => !held.has(address));
   return unused.map(([address, services]) => ({
@@ -74,7 +67,7 @@ function reservedLines({ pool, words }: HeldBackProps): Line[] {
     state: "reserved",
     why: (
       <>
-        {words.t("heldBack.reserved")}{" "}
+        {t("heldBack.reserved")}{" "}
         {services.map((service, index) => (
           <>
             {index === 0 ? null : ", "}
@@ -86,13 +79,12 @@ function reservedLines({ pool, words }: HeldBackProps): Line[] {
   }));
 }
 
-function coolingLines({ pool, now, words }: HeldBackProps): Line[] {
+function coolingLines({ pool }: { pool: PoolDetail }): Line[] {
   return pool.cells.flatMap(({ first, state, coolsUntil }) => {
     if (state !== "cooling" || coolsUntil === undefined) return [];
     const why = (
       <>
-        {words.t("heldBack.cooling", { duration: words.duration(coolsUntil - now) })}{" "}
-        <Clock at={coolsUntil} />
+        {t("heldBack.cooling", { duration: words.duration(coolsUntil - now()) })} <Clock at={coolsUntil} />
       </>
     );
     return [{ address: first, state, why }];

@@ -1,13 +1,12 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Instant } from "#core/cluster/mod.ts";
 import { type HistoryPage as Found, type HistoryGroup, historyKinds } from "#core/report/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { region } from "./hx.ts";
 import { HistoryList } from "./parts/history_list.tsx";
 import { Pager } from "./parts/pager.tsx";
 import { SearchForm } from "./parts/search_form.tsx";
 import { type HistoryFilter, historyPath } from "./paths.ts";
+import { t, words } from "./reader.ts";
 
 const regionId = "history";
 const dayMs = 86_400_000;
@@ -20,12 +19,9 @@ export interface HistoryProps {
   query: HistoryFilter;
   /** Names to choose from. */
   nodes: readonly string[];
-  now: Instant;
-  words: Words;
 }
 
-export function HistoryRegion({ history, query, nodes, now, words }: HistoryProps) {
-  const { t } = words;
+export function HistoryRegion({ history, query, nodes }: HistoryProps) {
   const { entriesMax, ageMaxMs, isLasting } = history.kept;
   return (
     <div {...region(regionId, historyPath(query), ["history"])} class="stack">
@@ -35,18 +31,12 @@ export function HistoryRegion({ history, query, nodes, now, words }: HistoryProp
           regionId={regionId}
           search={query.search ?? ""}
           placeholder={t("history.search")}
-          words={words}
         >
-          <Filters query={query} nodes={nodes} words={words} />
+          <Filters query={query} nodes={nodes} />
         </SearchForm>
-        <Pager
-          {...history}
-          regionId={regionId}
-          urlOf={(page) => historyPath({ ...query, page })}
-          words={words}
-        />
+        <Pager {...history} regionId={regionId} urlOf={(page) => historyPath({ ...query, page })} />
       </div>
-      <HistoryList hasHeadings rows={history.rows} now={now} words={words} />
+      <HistoryList hasHeadings rows={history.rows} />
       <p class="muted">
         {t(isLasting ? "history.lasting" : "history.memory", {
           count: entriesMax,
@@ -58,8 +48,7 @@ export function HistoryRegion({ history, query, nodes, now, words }: HistoryProp
 }
 
 /** Filters by kind, node and time; each choice takes effect at once. */
-function Filters({ query, nodes, words }: Pick<HistoryProps, "query" | "nodes" | "words">) {
-  const { t } = words;
+function Filters({ query, nodes }: Pick<HistoryProps, "query" | "nodes">) {
   const { group = "all", node = "", hours = 0, day = "" } = query;
   return (
     <>

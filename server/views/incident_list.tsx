@@ -1,10 +1,8 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Instant } from "#core/cluster/mod.ts";
 import type { Incident, IncidentPage } from "#core/report/mod.ts";
 import { incidentKinds } from "#core/report/shapes/mod.ts";
 import { utcText } from "../i18n/format.ts";
-import type { Words } from "../i18n/words.ts";
 import { firstNames, incidentCauseText, lengthText } from "../incident_text.ts";
 import { IncidentLanes, type Lanes } from "./chart/incident_lanes.tsx";
 import { region, regionLink } from "./hx.ts";
@@ -14,6 +12,7 @@ import { Pager } from "./parts/pager.tsx";
 import { Quoted } from "./parts/quoted.tsx";
 import { SearchForm } from "./parts/search_form.tsx";
 import { type IncidentFilter, incidentPath, incidentsPath } from "./paths.ts";
+import { now, t, words } from "./reader.ts";
 
 const regionId = "incidents";
 const hourChoices = [1, 6, 24, 168, 720];
@@ -23,13 +22,10 @@ interface ListProps {
   incidents: IncidentPage;
   lanes: Lanes;
   isUnchecked: boolean;
-  now: Instant;
-  words: Words;
 }
 
 export function IncidentsRegion(props: ListProps) {
-  const { query, incidents, words } = props;
-  const { t } = words;
+  const { query, incidents } = props;
   const urlOf = (change: IncidentFilter): string => incidentsPath({ ...query, page: 1, ...change });
   const choice = (change: IncidentFilter, label: string) => (
     <a
@@ -49,7 +45,6 @@ export function IncidentsRegion(props: ListProps) {
           search={query.search ?? ""}
           placeholder={t("incidents.search")}
           keep={keep}
-          words={words}
         />
         <nav class="switch" aria-label={t("incidents.period")}>
           {hourChoices.map((hours) => choice({ hours }, words.duration(hours * 3_600_000)))}
@@ -57,7 +52,7 @@ export function IncidentsRegion(props: ListProps) {
         <nav class="switch" aria-label={t("incidents.kind")}>
           {incidentKinds.map((kind) => choice({ kind }, t(`incidents.kind.${kind}`)))}
         </nav>
-        <Pager {...incidents} regionId={regionId} urlOf={(page) => urlOf({ page })} words={words} />
+        <Pager {...incidents} regionId={regionId} urlOf={(page) => urlOf({ page })} />
       </div>
       <IncidentLanes {...props} title={query.service ?? t("incidents.allServices")} />
       {incidents.total === 0 ? <p class="calm muted">{t("incidents.none")}</p> : <IncidentTable {...props} />}
@@ -69,22 +64,21 @@ export function IncidentsRegion(props: ListProps) {
   );
 }
 
-function IncidentTable({ incidents, now, words }: ListProps) {
-  const { t } = words;
+function IncidentTable({ incidents }: ListProps) {
   return (
     <ListTable<Incident>
       caption={t("nav.incidents")}
       rows={incidents.rows}
       rowAttributes={() => ({ class: "linked" })}
       columns={[
-        column.state(t("column.state"), 10, (incident) => <Grade incident={incident} words={words} />),
+        column.state(t("column.state"), 10, (incident) => <Grade incident={incident} />),
         column.header(t("incident.start"), 15, ({ id, startedAt }) => (
           <a href={incidentPath(id)} data-utc="">
             {utcText(startedAt)}
           </a>
         )),
-        column.text(t("history.length"), 10, (incident) => lengthText(incident, now, words)),
-        column.long(t("incidents.cause"), "rest", (incident) => incidentCauseText(incident, now, words)),
+        column.text(t("history.length"), 10, (incident) => lengthText(incident, now(), words)),
+        column.long(t("incidents.cause"), "rest", (incident) => incidentCauseText(incident, now(), words)),
         column.long(
           t("nav.services"),
           "rest",

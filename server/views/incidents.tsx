@@ -2,7 +2,7 @@
 
 import type { Instant } from "#core/cluster/mod.ts";
 import type { Availability, HistoryRow, Incident, IncidentPage, OutageRow } from "#core/report/mod.ts";
-import { utcText, type Words } from "../i18n/mod.ts";
+import { utcText } from "../i18n/mod.ts";
 import {
   availabilityText,
   incidentSentences,
@@ -22,6 +22,7 @@ import { ServiceLink } from "./parts/service_link.tsx";
 import { Clock } from "./parts/time.tsx";
 import { TitleLink } from "./parts/title_link.tsx";
 import { incidentPath, incidentsPath } from "./paths.ts";
+import { now, t, words } from "./reader.ts";
 
 const outagesShownMax = 100;
 
@@ -35,28 +36,20 @@ export interface Past {
 interface PastProps {
   past: Past;
   isUnchecked?: boolean;
-  now: Instant;
-  words: Words;
 }
 
 /** For the overview and a Service's page. */
 export function PastSection(props: PastProps) {
-  const { past, words } = props;
+  const { past } = props;
   return (
     <section id="past" aria-labelledby="past-title">
-      <TitleLink
-        id="past-title"
-        href={incidentsPath({ service: past.service })}
-        title={words.t("nav.incidents")}
-        words={words}
-      />
+      <TitleLink id="past-title" href={incidentsPath({ service: past.service })} title={t("nav.incidents")} />
       <PastCard {...props} />
     </section>
   );
 }
 
-function PastCard({ past: { service, bars, incidents }, isUnchecked, now, words }: PastProps) {
-  const { t } = words;
+function PastCard({ past: { service, bars, incidents }, isUnchecked }: PastProps) {
   return (
     <div class="incidents">
       {bars.map((availability) => (
@@ -70,7 +63,7 @@ function PastCard({ past: { service, bars, incidents }, isUnchecked, now, words 
             )}
             <span class="muted">{availabilityText(availability, words)}</span>
           </figcaption>
-          <AvailabilityStrip availability={availability} isUnchecked={isUnchecked} words={words} />
+          <AvailabilityStrip availability={availability} isUnchecked={isUnchecked} />
         </figure>
       ))}
       <ol>
@@ -79,8 +72,8 @@ function PastCard({ past: { service, bars, incidents }, isUnchecked, now, words 
             <a class="number" href={incidentPath(incident.id)} data-utc="">
               {utcText(incident.startedAt)}
             </a>
-            <Grade incident={incident} words={words} />
-            <p>{incidentSentences(incident, now, words).join(" ")}</p>
+            <Grade incident={incident} />
+            <p>{incidentSentences(incident, now(), words).join(" ")}</p>
           </li>
         ))}
       </ol>
@@ -89,13 +82,7 @@ function PastCard({ past: { service, bars, incidents }, isUnchecked, now, words 
 }
 
 /** Red is only for what is down now. */
-export function Grade({
-  incident: { outages, endedAt, isMaintenance },
-  words: { t },
-}: {
-  incident: Omit<Incident, "id">;
-  words: Words;
-}) {
+export function Grade({ incident: { outages, endedAt, isMaintenance } }: { incident: Omit<Incident, "id"> }) {
   if (isMaintenance) return <Mark tone="info" word={t("incidents.kind.maintenance")} />;
   if (endedAt !== undefined) return <Mark tone="idle" word={t("incident.ended")} />;
   const isDown = outages.some((each) => !each.isPartial && each.endedAt === undefined);
@@ -111,19 +98,16 @@ interface IncidentProps {
   incident: Incident;
   /** The oldest first. */
   timeline: readonly HistoryRow[];
-  now: Instant;
-  words: Words;
 }
 
-export function IncidentRegion({ incident, timeline, now, words }: IncidentProps) {
-  const { t } = words;
+export function IncidentRegion({ incident, timeline }: IncidentProps) {
   const advice = preventions(incident, words);
   return (
     <div {...region("incident", incidentPath(incident.id), ["history"])} class="stack">
       <p
         class="summary"
         data-utc=""
-      >{`${utcText(incident.startedAt)}: ${incidentSentences(incident, now, words).join(" ")}`}</p>
+      >{`${utcText(incident.startedAt)}: ${incidentSentences(incident, now(), words).join(" ")}`}</p>
       {advice.length > 0 && (
         <section aria-labelledby="prevention-title">
           <h2 id="prevention-title">{t("incident.prevention")}</h2>
@@ -132,17 +116,16 @@ export function IncidentRegion({ incident, timeline, now, words }: IncidentProps
           ))}
         </section>
       )}
-      {incident.outages.length > 0 && <Outages outages={incident.outages} now={now} words={words} />}
+      {incident.outages.length > 0 && <Outages outages={incident.outages} />}
       <section aria-labelledby="timeline-title">
         <h2 id="timeline-title">{t("incident.timeline")}</h2>
-        <HistoryList hasHeadings rows={timeline} now={now} words={words} />
+        <HistoryList hasHeadings rows={timeline} />
       </section>
     </div>
   );
 }
 
-function Outages({ outages, now, words }: { outages: readonly OutageRow[]; now: Instant; words: Words }) {
-  const { t } = words;
+function Outages({ outages }: { outages: readonly OutageRow[] }) {
   const time = (label: "start" | "end", at: Instant | undefined, withinMs: number | undefined) =>
     at === undefined ? (
       "–"
@@ -161,9 +144,7 @@ function Outages({ outages, now, words }: { outages: readonly OutageRow[]; now: 
         caption={t("incident.outages")}
         rows={outages.slice(0, outagesShownMax)}
         columns={[
-          column.state(t("column.state"), 9, (row) => (
-            <Grade incident={{ ...row, outages: [row] }} words={words} />
-          )),
+          column.state(t("column.state"), 9, (row) => <Grade incident={{ ...row, outages: [row] }} />),
           column.custom(t("column.service"), 15, ({ service }) => {
             const [namespace = "", name = ""] = service.split("/");
             return (
@@ -174,7 +155,7 @@ function Outages({ outages, now, words }: { outages: readonly OutageRow[]; now: 
           }),
           column.text(t("incident.start"), 14, (row) => time("start", row.startedAt, row.startWithinMs)),
           column.text(t("incident.end"), 14, (row) => time("end", row.endedAt, row.endWithinMs)),
-          column.text(t("history.length"), 8, (row) => lengthText(row, now, words)),
+          column.text(t("history.length"), 8, (row) => lengthText(row, now(), words)),
           column.long(
             t("column.why"),
             "rest",

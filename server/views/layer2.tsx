@@ -1,8 +1,6 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Instant } from "#core/cluster/mod.ts";
 import type { HistoryRow, Layer2Row, Page, Problem } from "#core/report/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { MovesTimeline } from "./chart/moves_timeline.tsx";
 import { region } from "./hx.ts";
 import { LeaderTable } from "./leader_table.tsx";
@@ -11,6 +9,7 @@ import { HistoryList } from "./parts/history_list.tsx";
 import { ListToolbar } from "./parts/list_toolbar.tsx";
 import { type ListQuery, listPath } from "./paths.ts";
 import { ProblemCards } from "./problems.tsx";
+import { t } from "./reader.ts";
 
 interface Layer2Props {
   rows: Page<Layer2Row>;
@@ -19,51 +18,42 @@ interface Layer2Props {
   /** Conflicts and outages from all pages of the table. */
   alarms: readonly Problem[];
   query: ListQuery;
-  now: Instant;
-  words: Words;
 }
 
 export function Layer2Region(props: Layer2Props) {
-  const { rows, moves, alarms, query, now, words } = props;
+  const { rows, moves, alarms, query } = props;
   return (
     <div {...region("layer2", listPath("/layer2", query), ["layer2", "history"])} class="stack">
       {alarms.length === 0 ? null : (
         <section aria-labelledby="attention-title">
-          <h2 id="attention-title">{words.t("overview.attention")}</h2>
-          <ProblemCards problems={alarms} now={now} words={words} />
+          <h2 id="attention-title">{t("overview.attention")}</h2>
+          <ProblemCards problems={alarms} />
         </section>
       )}
       {moves.length === 0 ? null : (
         <section aria-labelledby="timeline-title">
           <div class="title">
-            <h2 id="timeline-title">{words.t("layer2.moves")}</h2>
-            <a href="#moves">{words.t("moves.list")}</a>
+            <h2 id="timeline-title">{t("layer2.moves")}</h2>
+            <a href="#moves">{t("moves.list")}</a>
           </div>
-          <MovesTimeline rows={moves} now={now} words={words} />
+          <MovesTimeline rows={moves} />
         </section>
       )}
-      <ListToolbar list="layer2" search={query.search} shown={rows} words={words} />
-      {rows.total === 0 ? (
-        <NoResults query={query} words={words} />
-      ) : (
-        <LeaderTable rows={rows.rows} now={now} words={words} />
-      )}
+      <ListToolbar list="layer2" search={query.search} shown={rows} />
+      {rows.total === 0 ? <NoResults query={query} /> : <LeaderTable rows={rows.rows} />}
       <section id="moves" aria-labelledby="moves-title">
-        <h2 id="moves-title">{words.t("moves.caption")}</h2>
-        <HistoryList rows={moves} now={now} words={words} />
+        <h2 id="moves-title">{t("moves.caption")}</h2>
+        <HistoryList rows={moves} />
       </section>
     </div>
   );
 }
 
-function NoResults({ query, words }: { query: ListQuery; words: Words }) {
-  if (query.search !== "") return <Empty title={words.t("search.nothing", { search: query.search })} />;
+function NoResults({ query }: { query: ListQuery }) {
+  if (query.search !== "") return <Empty title={t("search.nothing", { search: query.search })} />;
   return (
-    <Empty
-      title={words.t("layer2.none")}
-      command="kubectl -n metallb-system get l2advertisements,ipaddresspools"
-    >
-      <p>{words.t("layer2.noneHint")}</p>
+    <Empty title={t("layer2.none")} command="kubectl -n metallb-system get l2advertisements,ipaddresspools">
+      <p>{t("layer2.noneHint")}</p>
     </Empty>
   );
 }

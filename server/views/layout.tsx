@@ -2,22 +2,19 @@
 
 import type { Child } from "hono/jsx";
 import type { Overview } from "#core/report/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
 import { asset } from "../assets.ts";
-import type { Words } from "../i18n/mod.ts";
 import type { Features } from "../routes/context.ts";
 import { CachedBanner } from "./cached_banner.tsx";
 import type { ConsoleSection, Theme } from "./frame.ts";
 import { Header } from "./header.tsx";
 import { Mark } from "./parts/mark.tsx";
+import { now, t, words } from "./reader.ts";
 
 export type Done = "create" | "replace" | "delete" | "probe";
 
 export interface LayoutProps {
-  words: Words;
   theme: Theme;
   features: Features;
-  now: WallMs;
   /** Absent on the login page. */
   user?: string;
   overview?: Overview;
@@ -43,7 +40,7 @@ const htmxConfig = JSON.stringify({
 
 /** The whole document. Without script the page reloads itself periodically. */
 export function Layout(props: LayoutProps) {
-  const { words, theme, title, user, features, overview } = props;
+  const { theme, title, user, features, overview } = props;
   return (
     <html lang={words.language} data-theme={theme}>
       <head>
@@ -61,24 +58,18 @@ export function Layout(props: LayoutProps) {
           </noscript>
         )}
       </head>
-      <body hx-boost:inherited="swap:outerMorph" data-now={String(props.now)}>
+      <body hx-boost:inherited="swap:outerMorph" data-now={String(now())}>
         {user === undefined ? null : <div id="live" data-worker={asset("worker.js")} hidden />}
         <a class="skip" href="#main">
-          {words.t("skip")}
+          {t("skip")}
         </a>
         <Header {...props} />
-        {overview && <CachedBanner contact={overview} now={props.now} words={words} />}
-        <p
-          id="notice"
-          role="alert"
-          hidden
-          data-away={words.t("notice.away")}
-          data-slow={words.t("notice.slow")}
-        />
+        {overview && <CachedBanner contact={overview} />}
+        <p id="notice" role="alert" hidden data-away={t("notice.away")} data-slow={t("notice.slow")} />
         <main id="main">
           {props.done === undefined ? null : (
             <p class="done" role="status">
-              <Mark tone={props.done === "probe" ? "info" : "good"} word={words.t(`done.${props.done}`)} />
+              <Mark tone={props.done === "probe" ? "info" : "good"} word={t(`done.${props.done}`)} />
             </p>
           )}
           {props.children}
@@ -88,11 +79,11 @@ export function Layout(props: LayoutProps) {
           {props.apiPath === undefined || user === undefined ? null : (
             <>
               <a href={props.apiPath} hx-boost="false">
-                {words.t("footer.json", { path: props.apiPath })}
+                {t("footer.json", { path: props.apiPath })}
               </a>
-              <Downloads apiPath={props.apiPath} words={words} />
+              <Downloads apiPath={props.apiPath} />
               <a href="/api/v1/openapi.json" hx-boost="false">
-                {words.t("footer.api")}
+                {t("footer.api")}
               </a>
             </>
           )}
@@ -106,12 +97,12 @@ export function Layout(props: LayoutProps) {
 const lists = /^(\/api\/v1\/(?:services|pools|layer2|bgp|routes|speakers|history|incidents))(\?.*)?$/;
 
 /** Every list can be downloaded as a file with all its results, not one page. */
-function Downloads({ apiPath, words }: { apiPath: string; words: Words }) {
+function Downloads({ apiPath }: { apiPath: string }) {
   const [, list, query = ""] = lists.exec(apiPath) ?? [];
   if (list === undefined) return null;
   return (
     <span>
-      {words.t("footer.download")}{" "}
+      {t("footer.download")}{" "}
       <a href={`${list}.csv${query}`} hx-boost="false">
         CSV
       </a>{" "}
@@ -133,9 +124,9 @@ export function Heading({ title, children }: { title: string; children?: Child }
 }
 
 /** The link to the page above this one. */
-export function Crumb({ href, label, words }: { href: string; label: Child; words: Words }) {
+export function Crumb({ href, label }: { href: string; label: Child }) {
   return (
-    <nav class="crumbs" aria-label={words.t("crumbs.label")}>
+    <nav class="crumbs" aria-label={t("crumbs.label")}>
       <a href={href}>{label}</a>
     </nav>
   );

@@ -2,7 +2,6 @@
 
 import type { Instant } from "#core/cluster/mod.ts";
 import type { Layer2Leader, Layer2Row } from "#core/report/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { nobodyMark } from "../service_state.ts";
 import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark } from "./parts/mark.tsx";
@@ -10,13 +9,13 @@ import { SpeakerLink } from "./parts/speaker_link.tsx";
 import { Succession } from "./parts/succession.tsx";
 import { Age } from "./parts/time.tsx";
 import { servicePath } from "./paths.ts";
+import { now, t, words } from "./reader.ts";
 
 /** The announcer of each address with its interfaces, start and counters, and its backups. */
-export function LeaderTable({ rows, now, words }: { rows: Layer2Row[]; now: Instant; words: Words }) {
-  const { t } = words;
+export function LeaderTable({ rows }: { rows: Layer2Row[] }) {
   const ageLine = (at: Instant | undefined) => (
     <div>
-      <Age at={at} now={now} words={words} />
+      <Age at={at} />
     </div>
   );
   return (
@@ -36,7 +35,7 @@ export function LeaderTable({ rows, now, words }: { rows: Layer2Row[]; now: Inst
             </div>
           )),
         ),
-        column.text(t("layer2.leader"), 14, (row) => <Leaders row={row} now={now} words={words} />),
+        column.text(t("layer2.leader"), 14, (row) => <Leaders row={row} />),
         column.text(t("layer2.interface"), 14, ({ leaders }) =>
           leaders.map((leader) => <Interfaces leader={leader} />),
         ),
@@ -51,16 +50,10 @@ export function LeaderTable({ rows, now, words }: { rows: Layer2Row[]; now: Inst
             </div>
           )),
         ),
-        column.long(t("layer2.candidates"), 17, (row) => <Succession row={row} words={words} />),
+        column.long(t("layer2.candidates"), 17, (row) => <Succession row={row} />),
       ]}
     />
   );
-}
-
-interface RowProps {
-  row: Layer2Row;
-  now: Instant;
-  words: Words;
 }
 
 function isAnswering({ phase, yieldingTo }: Layer2Leader): boolean {
@@ -74,8 +67,7 @@ function stateOf({ leaders, conflicts = [] }: Layer2Row): "led" | "nobody" | "co
   return leaders.length === 0 ? "nobody" : "led";
 }
 
-function Leaders({ row, now, words }: RowProps) {
-  const { t } = words;
+function Leaders({ row }: { row: Layer2Row }) {
   const { leaders, conflicts = [] } = row;
   const answering = leaders.filter(isAnswering);
   return (
@@ -85,7 +77,7 @@ function Leaders({ row, now, words }: RowProps) {
         <Mark tone="critical" word={t("layer2.conflict", { count: answering.length })} />
       ) : null}
       {leaders.map((leader) => (
-        <Leader leader={leader} isAlone={answering.length === 1} words={words} />
+        <Leader leader={leader} isAlone={answering.length === 1} />
       ))}
       {conflicts.map((conflict) => (
         <div>
@@ -94,7 +86,7 @@ function Leaders({ row, now, words }: RowProps) {
             {t("layer2.foreignMac", {
               mac: conflict.mac,
               interface: conflict.interface,
-              duration: words.duration(now - conflict.since),
+              duration: words.duration(now() - conflict.since),
             })}
           </p>
         </div>
@@ -103,7 +95,7 @@ function Leaders({ row, now, words }: RowProps) {
   );
 }
 
-function Leader({ leader, isAlone, words }: { leader: Layer2Leader; isAlone: boolean; words: Words }) {
+function Leader({ leader, isAlone }: { leader: Layer2Leader; isAlone: boolean }) {
   const { node, phase, yieldingTo } = leader;
   const link = <SpeakerLink node={node} />;
   if (phase === "probing") {
@@ -111,7 +103,7 @@ function Leader({ leader, isAlone, words }: { leader: Layer2Leader; isAlone: boo
       <div>
         {link}
         <p>
-          <Mark tone="info" word={words.t("layer2.probing")} />
+          <Mark tone="info" word={t("layer2.probing")} />
         </p>
       </div>
     );
@@ -119,9 +111,7 @@ function Leader({ leader, isAlone, words }: { leader: Layer2Leader; isAlone: boo
   return (
     <div>
       {isAlone && yieldingTo === undefined ? <Mark tone="good" word={link} /> : link}
-      {yieldingTo === undefined ? null : (
-        <p class="muted">{words.t("layer2.yielding", { node: yieldingTo })}</p>
-      )}
+      {yieldingTo === undefined ? null : <p class="muted">{t("layer2.yielding", { node: yieldingTo })}</p>}
     </div>
   );
 }

@@ -1,23 +1,18 @@
 /** @jsxImportSource hono/jsx */
 
 import type { LeadershipView } from "#core/report/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { Mark } from "./parts/mark.tsx";
-
-interface LeadershipProps {
-  leadership: LeadershipView;
-  words: Words;
-}
+import { t } from "./reader.ts";
 
 /** Shown on every page of a replica that is not simply the leader, because another one acts. */
-export function LeadershipMark({ leadership, words }: LeadershipProps) {
+export function LeadershipMark({ leadership }: { leadership: LeadershipView }) {
   const { role, leader, problem } = leadership;
   if (role === "leader" || role === "sole") return null;
   const isLed =
     role === "shadow" || (role === "standby" && leader !== undefined && !isReclaimingLease(leadership));
   return (
     <span id="leadership" title={problem}>
-      <Mark tone={isLed ? "info" : "warning"} word={words.t(wordOf(leadership), { leader: leader ?? "" })} />
+      <Mark tone={isLed ? "info" : "warning"} word={t(wordOf(leadership), { leader: leader ?? "" })} />
     </span>
   );
 }
@@ -37,7 +32,7 @@ function wordOf(leadership: LeadershipView) {
 }
 
 /** Shown on the overview unless this controller is simply the leader. */
-export function LeadershipLine({ leadership, words }: LeadershipProps) {
+export function LeadershipLine({ leadership }: { leadership: LeadershipView }) {
   const { role, self, leader = "", problem } = leadership;
   if (role === "sole" || role === "leader") return null;
   const sentence = {
@@ -48,7 +43,7 @@ export function LeadershipLine({ leadership, words }: LeadershipProps) {
   } as const;
   return (
     <p class="muted" id="leadership-line">
-      {words.t(isReclaimingLease(leadership) ? "leadership.isTaking" : sentence[role], { self, leader })}
+      {t(isReclaimingLease(leadership) ? "leadership.isTaking" : sentence[role], { self, leader })}
       {problem === undefined ? null : <> {problem}</>}
     </p>
   );

@@ -1,9 +1,9 @@
 /** @jsxImportSource hono/jsx */
-import type { Words } from "../i18n/mod.ts";
+
 import { Heading } from "./layout.tsx";
+import { t } from "./reader.ts";
 
 interface LoginProps {
-  words: Words;
   installation: Installation;
   /** Path to open after the login. */
   next: string;
@@ -26,8 +26,7 @@ kubectl create clusterrolebinding ${name}-console \\
 kubectl -n ${namespace} create token ${name}-console`;
 }
 
-export function LoginPage({ words, installation, next, error }: LoginProps) {
-  const { t } = words;
+export function LoginPage({ installation, next, error }: LoginProps) {
   return (
     <div class="login">
       <Heading title={t("login.title")} />
@@ -65,7 +64,7 @@ export function LoginPage({ words, installation, next, error }: LoginProps) {
   );
 }
 
-export function ProxyLogoutPage({ words: { t }, logoutUrl }: { words: Words; logoutUrl?: string }) {
+export function ProxyLogoutPage({ logoutUrl }: { logoutUrl?: string }) {
   return (
     <div class="message">
       <Heading title={t("logout")} />

@@ -1,12 +1,11 @@
 /** @jsxImportSource hono/jsx */
 
 import type { MembershipSummary } from "#core/report/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { Mark } from "./parts/mark.tsx";
+import { t, words } from "./reader.ts";
 
 /** How the speakers watch each other: whether failures are detected at once, and whether the extras are in force. */
-export function Membership({ summary, words }: { summary: MembershipSummary; words: Words }) {
-  const { t } = words;
+export function Membership({ summary }: { summary: MembershipSummary }) {
   const { extras, ringBlocked, takeover } = summary;
   const [first] = ringBlocked;
   return (

@@ -1,18 +1,17 @@
 /** @jsxImportSource hono/jsx */
 
 import { foreignText } from "../i18n/foreign_text.ts";
-import type { Words } from "../i18n/mod.ts";
 import { Heading } from "./layout.tsx";
+import { t } from "./reader.ts";
 
 interface MessageProps {
   title: string;
   /** What was wrong, and what is allowed. */
   sentences: readonly string[];
-  words: Words;
 }
 
 /** Shown instead of a page that does not exist, has invalid parameters or is unavailable. */
-export function MessagePage({ title, sentences, words }: MessageProps) {
+export function MessagePage({ title, sentences }: MessageProps) {
   return (
     <div class="message">
       <Heading title={title} />
@@ -20,7 +19,7 @@ export function MessagePage({ title, sentences, words }: MessageProps) {
         <p>{foreignText(sentence)}</p>
       ))}
       <p>
-        <a href="/">{words.t("message.home")}</a>
+        <a href="/">{t("message.home")}</a>
       </p>
     </div>
   );

@@ -1,11 +1,9 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Child } from "hono/jsx";
-import type { Instant } from "#core/cluster/mod.ts";
 import { servicePhases } from "#core/cluster/mod.ts";
 import type { Forecast, HistoryRow, NetworkMap, Overview } from "#core/report/mod.ts";
 import { downCount } from "#core/report/shapes/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { topics } from "../topics.ts";
 import { ForecastCard, ForecastSection } from "./forecast.tsx";
 import { largeRegionThrottleMs, region } from "./hx.ts";
@@ -21,6 +19,7 @@ import { TitleLink } from "./parts/title_link.tsx";
 import { historyPath, poolPath, servicesPath, whatIfPath } from "./paths.ts";
 import { fullestFirst, sortPools } from "./pool_order.ts";
 import { ProblemCards } from "./problems.tsx";
+import { t, words } from "./reader.ts";
 
 interface OverviewProps {
   overview: Overview;
@@ -33,8 +32,6 @@ interface OverviewProps {
   moves: readonly HistoryRow[];
   past: Past;
   forecast: Forecast | undefined;
-  now: Instant;
-  words: Words;
 }
 
 const regionId = "overview";
@@ -43,20 +40,20 @@ const manyServices = 1_000;
 
 /** The whole page below its heading. A prediction is expensive, so it is only renewed with the slow tick. */
 export function OverviewRegion(props: OverviewProps) {
-  const { overview, whatIf, now, words } = props;
+  const { overview, whatIf } = props;
   const { problems, pools, services, leadership } = overview;
   const everyMs = services.total > manyServices ? largeRegionThrottleMs : undefined;
   const isNew = pools.length === 0 && services.assigned === 0;
   return (
     <div {...region(regionId, whatIfPath(whatIf), whatIf ? [] : topics, everyMs)} class="stack overview">
-      {isNew ? <NoPools words={words} /> : <Figures overview={overview} words={words} />}
-      {leadership === undefined ? null : <LeadershipLine leadership={leadership} words={words} />}
+      {isNew ? <NoPools /> : <Figures overview={overview} />}
+      {leadership === undefined ? null : <LeadershipLine leadership={leadership} />}
       {problems.length === 0 ? null : (
         <section id="problems" aria-labelledby="attention-title">
           <h2 id="attention-title">
-            {words.t(problems[0]?.severity === "info" ? "overview.hints" : "overview.attention")}
+            {t(problems[0]?.severity === "info" ? "overview.hints" : "overview.attention")}
           </h2>
-          <ProblemCards problems={problems} now={now} words={words} />
+          <ProblemCards problems={problems} />
         </section>
       )}
       {isNew ? null : <PastSection {...props} isUnchecked={services.answering === 0} />}
@@ -67,7 +64,7 @@ export function OverviewRegion(props: OverviewProps) {
   );
 }
 
-function Network({ overview, map, canPredict, whatIf, forecast, words }: OverviewProps) {
+function Network({ overview, map, canPredict, whatIf, forecast }: OverviewProps) {
   const shown = whatIf?.result.map ?? map;
   if (!shown) return null;
   const nodes = overview.speakers.filter(({ answers }) => answers).map(({ node }) => node);
@@ -75,46 +72,38 @@ function Network({ overview, map, canPredict, whatIf, forecast, words }: Overvie
     <section id="network" aria-labelledby="network-title" data-predicted={whatIf && ""}>
       <div class="title">
         <h2 id="network-title">
-          {whatIf ? words.t(`whatIf.title.${whatIf.event}`, { node: whatIf.node }) : words.t("network.title")}
+          {whatIf ? t(`whatIf.title.${whatIf.event}`, { node: whatIf.node }) : t("network.title")}
         </h2>
-        {canPredict ? <WhatIfForm nodes={nodes} whatIf={whatIf} regionId={regionId} words={words} /> : null}
+        {canPredict ? <WhatIfForm nodes={nodes} whatIf={whatIf} regionId={regionId} /> : null}
       </div>
-      <NetworkMapView map={shown} words={words} />
-      <div role="status">{whatIf && <WhatIfResult whatIf={whatIf} words={words} />}</div>
-      {whatIf?.event === "fails" && <ForecastCard forecast={forecast} node={whatIf.node} words={words} />}
+      <NetworkMapView map={shown} />
+      <div role="status">{whatIf && <WhatIfResult whatIf={whatIf} />}</div>
+      {whatIf?.event === "fails" && <ForecastCard forecast={forecast} node={whatIf.node} />}
     </section>
   );
 }
 
-function Glances({ overview, moves, now, words }: OverviewProps) {
+function Glances({ overview, moves }: OverviewProps) {
   return (
     <div id="glances" class="columns">
       <section aria-labelledby="pools-title">
-        <TitleLink id="pools-title" href="/pools" title={words.t("nav.pools")} words={words} />
-        <PoolGlance pools={overview.pools} now={now} words={words} />
+        <TitleLink id="pools-title" href="/pools" title={t("nav.pools")} />
+        <PoolGlance pools={overview.pools} />
       </section>
       <section aria-labelledby="moves-title" class="narrow">
         <TitleLink
           id="moves-title"
           href={historyPath({ group: "announcements" })}
-          title={words.t("overview.moves")}
-          words={words}
+          title={t("overview.moves")}
         />
-        <HistoryList rows={moves} now={now} words={words} />
+        <HistoryList rows={moves} />
       </section>
     </div>
   );
 }
 
 /** The cluster in one line. A Service that cannot be checked is no fault, so it leads with those that are down. */
-function Figures({
-  overview: { services, sessions, speakers },
-  words,
-}: {
-  overview: Overview;
-  words: Words;
-}) {
-  const { t } = words;
+function Figures({ overview: { services, sessions, speakers } }: { overview: Overview }) {
   const down = downCount(services);
   const unchecked = services.reachable - services.answering;
   const up = sessions.filter((session) => session.state === "Established").length;
@@ -127,7 +116,6 @@ function Figures({
           down > 0 ? <a href={servicesPath({ state: "down" })}>{t("figures.down")}</a> : t("figures.down")
         }
         of={[down, services.total]}
-        words={words}
       >
         {services.answering > 0 && (
           <a class="muted" href={servicesPath({ state: "answers" })}>
@@ -150,12 +138,10 @@ function Figures({
           <a href={servicesPath({ state: "pending" })}>{t("figures.pending", { count: services.pending })}</a>
         )}
       </Figure>
-      <Figure term={t("figures.nodes")} of={[working, speakers.length]} words={words}>
+      <Figure term={t("figures.nodes")} of={[working, speakers.length]}>
         {drained > 0 && <a href="/speakers">{t("figures.drained", { count: drained })}</a>}
       </Figure>
-      {sessions.length > 0 && (
-        <Figure term={t("figures.sessions")} of={[up, sessions.length]} words={words} />
-      )}
+      {sessions.length > 0 && <Figure term={t("figures.sessions")} of={[up, sessions.length]} />}
     </dl>
   );
 }
@@ -163,11 +149,10 @@ function Figures({
 interface FigureProps {
   term: Child;
   of: readonly [part: number, all: number];
-  words: Words;
   children?: Child;
 }
 
-function Figure({ term, of: [part, all], words, children }: FigureProps) {
+function Figure({ term, of: [part, all], children }: FigureProps) {
   return (
     <Fact name={term}>
       <span class="figure">
@@ -178,8 +163,8 @@ function Figure({ term, of: [part, all], words, children }: FigureProps) {
   );
 }
 
-function PoolGlance({ pools, now, words }: { pools: Overview["pools"]; now: Instant; words: Words }) {
-  if (pools.length === 0) return <NoPools words={words} />;
+function PoolGlance({ pools }: { pools: Overview["pools"] }) {
+  if (pools.length === 0) return <NoPools />;
   return (
     <>
       <ul class="glance">
@@ -190,13 +175,13 @@ function PoolGlance({ pools, now, words }: { pools: Overview["pools"]; now: Inst
               <a class="clip" href={poolPath(pool.name)} title={pool.name}>
                 {pool.name}
               </a>
-              <PoolMeters pool={pool} now={now} words={words} />
+              <PoolMeters pool={pool} />
             </li>
           ))}
       </ul>
       {pools.length > poolsShownMax ? (
         <p class="more">
-          <a href="/pools">{words.t("overview.morePools", { count: pools.length - poolsShownMax })}</a>
+          <a href="/pools">{t("overview.morePools", { count: pools.length - poolsShownMax })}</a>
         </p>
       ) : null}
     </>

@@ -1,9 +1,10 @@
 /** @jsxImportSource hono/jsx */
+
 import { isFinding } from "#core/config/mod.ts";
 import type { TraceStep } from "#core/ipam/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { Mark, type Tone } from "./parts/mark.tsx";
 import { poolPath } from "./paths.ts";
+import { t, words } from "./reader.ts";
 
 const stages = ["service", "pool", "address", "advertisement", "node", "announcer"] as const;
 
@@ -22,8 +23,8 @@ const stepsShownMax = 6;
  * The path of a decision from the Service to its announcer: for each stage the options, the result and the reason. A
  * stage that was never reached is shown as such, because the problem is just before it.
  */
-export function PathView({ trace, words }: { trace: readonly TraceStep[]; words: Words }) {
-  if (trace.length === 0) return <p class="muted">{words.t("path.none")}</p>;
+export function PathView({ trace }: { trace: readonly TraceStep[] }) {
+  if (trace.length === 0) return <p class="muted">{t("path.none")}</p>;
   const groups = stages.map((stage) => ({ stage, steps: trace.filter((step) => step.stage === stage) }));
   const last = groups.findLastIndex(({ steps }) => steps.length > 0);
   // Stages without steps are left out, except the one where the path ends.
@@ -31,7 +32,7 @@ export function PathView({ trace, words }: { trace: readonly TraceStep[]; words:
   return (
     <ol class="path">
       {shown.map(({ stage, steps }, index) => (
-        <Stage stage={stage} steps={steps} isPassed={shown.slice(index + 1).some(isTaken)} words={words} />
+        <Stage stage={stage} steps={steps} isPassed={shown.slice(index + 1).some(isTaken)} />
       ))}
     </ol>
   );
@@ -42,39 +43,38 @@ interface StageProps {
   steps: TraceStep[];
   /** A later stage has a result, so this one was passed. */
   isPassed: boolean;
-  words: Words;
 }
 
 function isTaken({ steps }: { steps: readonly TraceStep[] }): boolean {
   return steps.some((step) => step.verdict === "chosen");
 }
 
-function Stage({ stage, steps, isPassed, words }: StageProps) {
+function Stage({ stage, steps, isPassed }: StageProps) {
   const sorted = steps.toSorted((a, b) => weight[a.verdict] - weight[b.verdict]);
   // The order of an election explains no fault.
   const shown = sorted.filter(({ why }) => !why.code.match(/^announce\.(won|lost)$/)).slice(0, stepsShownMax);
   const rest = sorted.filter((step) => !shown.includes(step));
   return (
     <li data-verdict={isPassed && !isPartlyBlocked(stage, steps) ? "chosen" : stageOutcome(steps, isPassed)}>
-      <h3>{words.t(`path.${stage}`)}</h3>
-      {steps.length === 0 ? <p class="muted">{words.t("path.notReached")}</p> : null}
-      <Steps steps={shown} words={words} />
+      <h3>{t(`path.${stage}`)}</h3>
+      {steps.length === 0 ? <p class="muted">{t("path.notReached")}</p> : null}
+      <Steps steps={shown} />
       {rest.length === 0 ? null : (
         <details>
-          <summary>{words.t("path.more", { count: rest.length })}</summary>
-          <Steps steps={rest} words={words} />
+          <summary>{t("path.more", { count: rest.length })}</summary>
+          <Steps steps={rest} />
         </details>
       )}
     </li>
   );
 }
 
-function Steps({ steps, words }: { steps: readonly TraceStep[]; words: Words }) {
+function Steps({ steps }: { steps: readonly TraceStep[] }) {
   return (
     <ul>
       {steps.map((step) => (
         <li data-verdict={step.verdict}>
-          <StepMark step={step} words={words} />
+          <StepMark step={step} />
           <Subject step={step} />
           <span class="sentence">{words.reason(step.why)}</span>
         </li>
@@ -92,13 +92,13 @@ function Subject({ step }: { step: TraceStep }) {
 }
 
 /** A node that may not announce is excluded; any other blocked step ends the path. */
-function StepMark({ step, words }: { step: TraceStep; words: Words }) {
+function StepMark({ step }: { step: TraceStep }) {
   if (step.verdict === "noted" && isFinding(step.why))
-    return <Mark tone="warning" word={words.t("severity.warning")} />;
+    return <Mark tone="warning" word={t("severity.warning")} />;
   if (step.stage === "node" && step.verdict === "blocked") {
-    return <Mark tone="idle" word={words.t("verdict.excluded")} />;
+    return <Mark tone="idle" word={t("verdict.excluded")} />;
   }
-  return <Mark tone={tones[step.verdict]} word={words.t(`verdict.${step.verdict}`)} />;
+  return <Mark tone={tones[step.verdict]} word={t(`verdict.${step.verdict}`)} />;
 }
 
 /** The decision went on although a part was blocked. In the other stages one suitable pool or node is enough. */

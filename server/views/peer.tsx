@@ -1,9 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Instant } from "#core/cluster/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import type { AcceptedRoutes, PeerRoute } from "#core/report/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import type { PeerSession, RoutePage } from "../routes/peer_page.ts";
 import { AcceptedRouteList } from "./accepted_routes.tsx";
 import { ObjectActions } from "./actions/object_list.tsx";
@@ -20,6 +18,7 @@ import { sortedColumn } from "./parts/sorted_column.tsx";
 import { SpeakerLink } from "./parts/speaker_link.tsx";
 import { Table } from "./parts/table.tsx";
 import { historyPath, listPath, peerPath, type RouteQuery } from "./paths.ts";
+import { t, words } from "./reader.ts";
 import { SessionDetails } from "./session_details.tsx";
 import { sessionColumns } from "./sessions.tsx";
 
@@ -38,24 +37,22 @@ export interface PeerProps {
   routes: RoutePage;
   accepted: AcceptedRoutes | undefined;
   query: RouteQuery;
-  now: Instant;
-  words: Words;
 }
 
-export function PeerButtons({ peer, words }: Pick<PeerProps, "peer" | "words">) {
+export function PeerButtons({ peer }: Pick<PeerProps, "peer">) {
   return (
     <>
-      <ObjectActions target={{ kind: "BGPPeer", name: peer }} words={words} />
-      <a href={`/setup/routers/${encodeURIComponent(peer)}`}>{words.t("router.link")}</a>
+      <ObjectActions target={{ kind: "BGPPeer", name: peer }} />
+      <a href={`/setup/routers/${encodeURIComponent(peer)}`}>{t("router.link")}</a>
     </>
   );
 }
 
 /** Shown if no node has a session with this peer; the page fills itself once one has. */
-export function PeerGone({ peer, words }: Pick<PeerProps, "peer" | "words">) {
+export function PeerGone({ peer }: Pick<PeerProps, "peer">) {
   return (
     <div {...region(regionId, peerPath(peer), ["bgp"])} class="stack">
-      <Empty title={words.t("peer.gone", { name: peer })} command="kubectl -n metallb-system get bgppeers" />
+      <Empty title={t("peer.gone", { name: peer })} command="kubectl -n metallb-system get bgppeers" />
     </div>
   );
 }
@@ -68,13 +65,12 @@ export function PeerRegion(props: PeerProps) {
       <Facts {...props} />
       <Sessions {...props} />
       <Routes {...props} />
-      <AcceptedRouteList accepted={props.accepted} words={props.words} />
+      <AcceptedRouteList accepted={props.accepted} />
     </div>
   );
 }
 
-function Facts({ sessions, words }: PeerProps) {
-  const { t, number } = words;
+function Facts({ sessions }: PeerProps) {
   const distinct = (values: readonly string[]) => [...new Set(values)];
   const up = sessions.filter(({ state }) => state === "Established").length;
   const returnPools = distinct(sessions.flatMap((session) => session.returnPools ?? []));
@@ -93,8 +89,8 @@ function Facts({ sessions, words }: PeerProps) {
         {distinct(sessions.map(({ myASN, peerASN }) => `${myASN} → ${peerASN ?? "?"}`)).join(", ")}
       </Fact>
       <Fact name={t("bgp.prefixes")}>
-        {number(sum(sessions.map(({ prefixesSent }) => prefixesSent)))} /{" "}
-        {number(sum(sessions.map(({ prefixesReceived }) => prefixesReceived)))}
+        {words.number(sum(sessions.map(({ prefixesSent }) => prefixesSent)))} /{" "}
+        {words.number(sum(sessions.map(({ prefixesReceived }) => prefixesReceived)))}
       </Fact>
       {returnPools.length === 0 ? null : (
         <Fact name={t("peer.returnPools")}>
@@ -109,8 +105,7 @@ function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0);
 }
 
-function Sessions({ peer, sessions, query, now, words }: PeerProps) {
-  const { t } = words;
+function Sessions({ peer, sessions, query }: PeerProps) {
   const period = words.duration(query.hours * 3_600_000);
   const [first, others] = [
     sessions.slice(0, sessionsInSightMax),
@@ -135,11 +130,11 @@ function Sessions({ peer, sessions, query, now, words }: PeerProps) {
           </nav>
         </div>
       </div>
-      <SessionTable sessions={first} period={period} now={now} words={words} />
+      <SessionTable sessions={first} period={period} />
       {others.length === 0 ? null : (
         <details>
           <summary>{t("peer.more", { count: others.length })}</summary>
-          <SessionTable sessions={others} period={period} now={now} words={words} />
+          <SessionTable sessions={others} period={period} />
         </details>
       )}
       {unseen > 0 ? (
@@ -151,11 +146,10 @@ function Sessions({ peer, sessions, query, now, words }: PeerProps) {
   );
 }
 
-type SessionTableProps = Pick<PeerProps, "sessions" | "now" | "words"> & { period: string };
+type SessionTableProps = Pick<PeerProps, "sessions"> & { period: string };
 
-function SessionTable({ sessions, period, now, words }: SessionTableProps) {
-  const { t } = words;
-  const common = sessionColumns(now, words);
+function SessionTable({ sessions, period }: SessionTableProps) {
+  const common = sessionColumns();
   const columns: ListColumn<PeerSession>[] = [
     common.state,
     column.custom(t("column.node"), 12, ({ node }) => (
@@ -164,7 +158,7 @@ function SessionTable({ sessions, period, now, words }: SessionTableProps) {
       </th>
     )),
     common.since,
-    column.long(t("peer.past", { period }), 21, ({ past }) => <SessionStrip past={past} words={words} />),
+    column.long(t("peer.past", { period }), 21, ({ past }) => <SessionStrip past={past} />),
     column.number(t("peer.downTotal"), 9, ({ past }) => (
       <>
         {past.outages === 0 ? "–" : words.elapsed(past.downMs)}
@@ -184,7 +178,7 @@ function SessionTable({ sessions, period, now, words }: SessionTableProps) {
           </tr>
           <tr class="under">
             <td colspan={columns.length} class="long">
-              <SessionDetails session={session} now={now} words={words} />
+              <SessionDetails session={session} />
             </td>
           </tr>
         </>
@@ -200,8 +194,7 @@ const routeTones: Readonly<Record<PeerRoute["state"], Tone>> = {
   down: "critical",
 };
 
-function Routes({ peer, routes, query, words }: PeerProps) {
-  const { t } = words;
+function Routes({ peer, routes, query }: PeerProps) {
   const { search, sort, descending, hours } = query;
   const kept = new URL(peerPath(peer, { sort, descending, hours }), "http://console").searchParams;
   return (
@@ -214,31 +207,24 @@ function Routes({ peer, routes, query, words }: PeerProps) {
           search={search}
           placeholder={t("peer.search")}
           keep={Object.fromEntries(kept)}
-          words={words}
         />
-        <Pager
-          {...routes}
-          regionId={regionId}
-          urlOf={(page) => peerPath(peer, { ...query, page })}
-          words={words}
-        />
+        <Pager {...routes} regionId={regionId} urlOf={(page) => peerPath(peer, { ...query, page })} />
       </div>
       {routes.total === 0 ? (
         <Empty title={search === "" ? t("peer.noRoutes") : t("search.nothing", { search })} />
       ) : (
-        <RouteTable peer={peer} rows={routes.rows} query={query} words={words} />
+        <RouteTable peer={peer} rows={routes.rows} query={query} />
       )}
       {routes.unlisted > 0 ? <p class="muted">{t("peer.unlisted", { count: routes.unlisted })}</p> : null}
     </section>
   );
 }
 
-interface RouteTableProps extends Pick<PeerProps, "peer" | "query" | "words"> {
+interface RouteTableProps extends Pick<PeerProps, "peer" | "query"> {
   rows: readonly PeerRoute[];
 }
 
-function RouteTable({ peer, rows, query, words }: RouteTableProps) {
-  const { t } = words;
+function RouteTable({ peer, rows, query }: RouteTableProps) {
   const sorted = (sort: RouteQuery["sort"], plain: ListColumn<PeerRoute>) =>
     sortedColumn(plain, sort, query, regionId, (order) => peerPath(peer, { ...query, ...order, page: 1 }));
   return (
@@ -274,13 +260,13 @@ function RouteTable({ peer, rows, query, words }: RouteTableProps) {
         column.text(t("column.node"), 12, ({ nodes }) => <FirstNames names={nodes} />),
         column.address(t("peer.nextHops"), 15, ({ nextHops }) => <FirstNames names={nextHops} />),
         column.address(t("peer.communities"), 15, ({ communities }) => communities.join(" ") || "–"),
-        column.text(t("peer.attributes"), 14, (route) => attributesText(route, words)),
+        column.text(t("peer.attributes"), 14, (route) => attributesText(route)),
       ]}
     />
   );
 }
 
-function attributesText({ localPref, steering }: PeerRoute, { t }: Words): string {
+function attributesText({ localPref, steering }: PeerRoute): string {
   const { asPathPrepend, med, weight } = steering ?? {};
   const attributes = [
     localPref !== undefined && t("playground.localPref", { value: localPref }),

@@ -1,10 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Instant } from "#core/cluster/mod.ts";
 import type { AddressHolder, MapCell, PoolDetail } from "#core/report/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { nobodyMark } from "../service_state.ts";
-import { May } from "./actions/may.tsx";
 import { ObjectActions } from "./actions/object_list.tsx";
 import { ReserveForm } from "./actions/reserve_form.tsx";
 import { AddressMap, MapLegend } from "./chart/address_map.tsx";
@@ -21,39 +18,36 @@ import { Table } from "./parts/table.tsx";
 import { listPath, pageSizeDefault, poolPath, servicesPath } from "./paths.ts";
 import { Policies } from "./pool_policies.tsx";
 import { Advertisements, AllowedServices, Ranges } from "./pools.tsx";
+import { may, t, words } from "./reader.ts";
 
 interface PoolProps {
   pool: PoolDetail;
   /** Page of the list of holders, from 1. */
   page: number;
-  now: Instant;
-  words: Words;
 }
 
 const regionId = "pool";
 const largeMap = 512;
 
-export function PoolButtons({ name, words }: { name: string; words: Words }) {
+export function PoolButtons({ name }: { name: string }) {
   return (
     <>
-      <ObjectActions target={{ kind: "IPAddressPool", name }} words={words} />
-      <May verb="create" kind="IPAddressPool">
-        <a href={`/setup/test?pool=${encodeURIComponent(name)}`}>{words.t("setup.test")}</a>
-      </May>
+      <ObjectActions target={{ kind: "IPAddressPool", name }} />
+      {may("create", { kind: "IPAddressPool" }) && (
+        <a href={`/setup/test?pool=${encodeURIComponent(name)}`}>{t("setup.test")}</a>
+      )}
     </>
   );
 }
 
 export function PoolRegion(props: PoolProps) {
-  const { pool, page, words } = props;
+  const { pool, page } = props;
   const url = listPath(poolPath(pool.name), { page });
   const everyMs = pool.cells.length > largeMap ? largeRegionThrottleMs : undefined;
   return (
     <div {...region(regionId, url, ["pools"], everyMs)} class="stack">
-      <PoolFacts pool={pool} now={props.now} words={words} />
-      {pool.policies === undefined ? null : (
-        <Policies now={props.now} policies={pool.policies} words={words} />
-      )}
+      <PoolFacts pool={pool} />
+      {pool.policies === undefined ? null : <Policies policies={pool.policies} />}
       {pool.dhcpInterface === undefined ? <OwnRanges {...props} /> : null}
       <HeldBack {...props} />
       <Holders {...props} />
@@ -62,37 +56,34 @@ export function PoolRegion(props: PoolProps) {
 }
 
 /** The map, and a way to reserve a free address. For DHCP only the server knows those. */
-function OwnRanges({ pool, words }: PoolProps) {
+function OwnRanges({ pool }: PoolProps) {
   const free = pool.cells.find(({ state }) => state === "free");
   return (
     <>
       <section aria-labelledby="map-title">
         <div class="title">
-          <h2 id="map-title">{words.t("map.title")}</h2>
-          <MapLegend cells={pool.cells} words={words} />
+          <h2 id="map-title">{t("map.title")}</h2>
+          <MapLegend cells={pool.cells} />
         </div>
         {familyMaps(pool.cells).map((cells) => (
-          <AddressMap cells={cells} words={words} />
+          <AddressMap cells={cells} />
         ))}
         {pool.cellSize === "1" ? null : (
-          <p class="muted">{words.t("map.blocks", { size: words.count(pool.cellSize) })}</p>
+          <p class="muted">{t("map.blocks", { size: words.count(pool.cellSize) })}</p>
         )}
       </section>
-      {free === undefined ? null : <ReserveForm pool={pool.name} address={free.first} words={words} />}
+      {free === undefined ? null : <ReserveForm pool={pool.name} address={free.first} />}
     </>
   );
 }
 
 /** Shown if there is no such pool; the page fills itself once there is one. */
-export function PoolGone({ name, words }: { name: string; words: Words }) {
+export function PoolGone({ name }: { name: string }) {
   return (
     <div {...region(regionId, poolPath(name), ["pools", "configuration"])} class="stack">
-      <Empty
-        title={words.t("message.noPool", { name })}
-        command="kubectl -n metallb-system get ipaddresspools"
-      >
+      <Empty title={t("message.noPool", { name })} command="kubectl -n metallb-system get ipaddresspools">
         <p>
-          <a href="/pools">{words.t("nav.pools")}</a>
+          <a href="/pools">{t("nav.pools")}</a>
         </p>
       </Empty>
     </div>
@@ -106,21 +97,20 @@ function familyMaps(cells: readonly MapCell[]): MapCell[][] {
   return [ipv4, ipv6].filter((family) => family.length > 0);
 }
 
-function PoolFacts({ pool, now, words }: { pool: PoolDetail; now: Instant; words: Words }) {
-  const { t } = words;
+function PoolFacts({ pool }: { pool: PoolDetail }) {
   return (
     <dl class="facts">
       <Fact name={t("pools.use")} isWide>
-        <PoolMeters pool={pool} now={now} words={words} />
+        <PoolMeters pool={pool} />
       </Fact>
       <Fact name={t("pools.ranges")} kind="address" isWide>
-        <Ranges pool={pool} words={words} all />
+        <Ranges pool={pool} all />
       </Fact>
       <Fact name={t("pools.advertised")}>
-        <Advertisements pool={pool} words={words} />
+        <Advertisements pool={pool} />
       </Fact>
       <Fact name={t("pools.giving")}>
-        <AllowedServices pool={pool} words={words} all />
+        <AllowedServices pool={pool} all />
       </Fact>
       <Fact name={t("nav.services")} kind="number">
         <a href={servicesPath({ search: pool.name })}>{words.number(pool.serviceCount)}</a>
@@ -130,8 +120,7 @@ function PoolFacts({ pool, now, words }: { pool: PoolDetail; now: Instant; words
 }
 
 /** Every address in use, with its Services and announcers. */
-function Holders({ pool, page, words }: PoolProps) {
-  const { t } = words;
+function Holders({ pool, page }: PoolProps) {
   const owners = ownersOf(pool);
   const rows = pool.holders.slice((page - 1) * pageSizeDefault, page * pageSizeDefault);
   return (
@@ -144,7 +133,6 @@ function Holders({ pool, page, words }: PoolProps) {
           pageSize={pageSizeDefault}
           regionId={regionId}
           urlOf={(to) => listPath(poolPath(pool.name), { page: to })}
-          words={words}
         />
       </div>
       {pool.holders.length === 0 ? (
@@ -164,7 +152,7 @@ function Holders({ pool, page, words }: PoolProps) {
           ]}
         >
           {rows.map((holder) => (
-            <HolderRow holder={holder} owners={owners.get(holder.address)} words={words} />
+            <HolderRow holder={holder} owners={owners.get(holder.address)} />
           ))}
         </Table>
       )}
@@ -175,11 +163,9 @@ function Holders({ pool, page, words }: PoolProps) {
 interface HolderProps {
   holder: AddressHolder;
   owners: readonly string[] | undefined;
-  words: Words;
 }
 
-function HolderRow({ holder, owners = [], words }: HolderProps) {
-  const { t } = words;
+function HolderRow({ holder, owners = [] }: HolderProps) {
   const isOthers =
     owners.length > 0 &&
     !holder.services.some(({ namespace, name }) => owners.includes(`${namespace}/${name}`));
@@ -213,7 +199,7 @@ function HolderRow({ holder, owners = [], words }: HolderProps) {
         {holder.announcers.length === 0 ? (
           <Mark {...nobodyMark(holder.phase, words)} />
         ) : (
-          <AnnouncerList announcers={holder.announcers} words={words} />
+          <AnnouncerList announcers={holder.announcers} />
         )}
       </td>
     </tr>

@@ -1,23 +1,16 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Child } from "hono/jsx";
-import type { Instant } from "#core/cluster/mod.ts";
 import type { PoolPolicies } from "#core/report/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { Fact } from "./parts/fact.tsx";
 import { ServiceLink } from "./parts/service_link.tsx";
+import { now, t, words } from "./reader.ts";
 
 /** List entries beyond this number are only counted. */
 const shownMax = 8;
 
-interface PoliciesProps {
-  policies: PoolPolicies;
-  now: Instant;
-  words: Words;
-}
-
 /** The settings from the pool's annotations, each with its annotation. */
-export function Policies({ policies, now, words }: PoliciesProps) {
-  const { t } = words;
+export function Policies({ policies }: { policies: PoolPolicies }) {
   const {
     quota,
     reuseAfterMs,
@@ -33,19 +26,19 @@ export function Policies({ policies, now, words }: PoliciesProps) {
   const list = (term: string, annotation: string, items: Child[]) =>
     items.length > 0 && (
       <Policy term={term} annotation={annotation}>
-        <Listed items={items} words={words} />
+        <Listed items={items} />
       </Policy>
     );
   return (
     <section aria-labelledby="policies-title">
       <h2 id="policies-title">{t("policies.title")}</h2>
       <dl class="facts policies">
-        <Prefix policies={policies} now={now} words={words} />
-        <Leases policies={policies} now={now} words={words} />
+        <Prefix policies={policies} />
+        <Leases policies={policies} />
         {list(t("policies.reservations"), "reservations", byPool.map(reservationLine))}
         {list(t("policies.byService"), "reserved-by-services", byService.map(reservationLine))}
         {list(t("policies.excluded"), "exclude-addresses", ranges)}
-        {quota && list(t("policies.quota"), "quota-per-namespace", quotaLines(quota, words))}
+        {quota && list(t("policies.quota"), "quota-per-namespace", quotaLines(quota))}
         {reuseAfterMs === undefined ? null : (
           <Policy term={t("policies.reuseAfter")} annotation="reuse-after">
             {t("policies.reuseAfterText", { duration: words.duration(reuseAfterMs) })}
@@ -60,7 +53,6 @@ export function Policies({ policies, now, words }: PoliciesProps) {
           <Policy term={t("policies.externalIps")} annotation="external-ips">
             <Listed
               items={externalIps.length > 0 ? externalIps.map(reservationLine) : [t("policies.noneYet")]}
-              words={words}
             />
           </Policy>
         )}
@@ -74,7 +66,6 @@ export function Policies({ policies, now, words }: PoliciesProps) {
                     ? returnVia.inUse.map((why) => words.reason(why))
                     : [t("policies.returnUnused")]
                 }
-                words={words}
               />
             </div>
           </Policy>
@@ -94,9 +85,8 @@ export function Policies({ policies, now, words }: PoliciesProps) {
   );
 }
 
-function Prefix({ policies: { prefix }, now, words }: PoliciesProps) {
+function Prefix({ policies: { prefix } }: { policies: PoolPolicies }) {
   if (!prefix) return null;
-  const { t } = words;
   return (
     <Policy term={t("policies.prefix", { interface: prefix.interface })} annotation="prefix-from">
       {prefix.current === undefined ? t("policies.noPrefix") : <div class="address">{prefix.current}</div>}
@@ -104,7 +94,7 @@ function Prefix({ policies: { prefix }, now, words }: PoliciesProps) {
         <div class="muted">
           {t("policies.formerPrefix", {
             prefix: one.prefix,
-            duration: words.duration(Math.max(0, one.until - now)),
+            duration: words.duration(Math.max(0, one.until - now())),
           })}
         </div>
       ))}
@@ -112,9 +102,8 @@ function Prefix({ policies: { prefix }, now, words }: PoliciesProps) {
   );
 }
 
-function Leases({ policies: { dhcp }, now, words }: PoliciesProps) {
+function Leases({ policies: { dhcp } }: { policies: PoolPolicies }) {
   if (!dhcp) return null;
-  const { t } = words;
   const lines = dhcp.clients.map(({ namespace, name, mac, lease }) => (
     <>
       {reservationLine({ namespace, name, addresses: lease ? [lease.address] : [] })}
@@ -123,7 +112,7 @@ function Leases({ policies: { dhcp }, now, words }: PoliciesProps) {
           ? t("policies.lease", {
               mac,
               server: lease.server,
-              duration: words.duration(Math.max(0, lease.expiresAt - now)),
+              duration: words.duration(Math.max(0, lease.expiresAt - now())),
             })
           : t("policies.noLease", { mac })}
       </div>
@@ -131,7 +120,7 @@ function Leases({ policies: { dhcp }, now, words }: PoliciesProps) {
   ));
   return (
     <Policy term={t("policies.dhcp", { interface: dhcp.interface })} annotation="dhcp">
-      <Listed items={lines.length > 0 ? lines : [t("policies.noneYet")]} words={words} />
+      <Listed items={lines.length > 0 ? lines : [t("policies.noneYet")]} />
     </Policy>
   );
 }
@@ -145,13 +134,11 @@ function reservationLine(one: { namespace: string; name: string; addresses: stri
   );
 }
 
-function quotaLines({ namespaces, others }: NonNullable<PoolPolicies["quota"]>, words: Words): string[] {
-  const lines = namespaces.map(({ namespace, limit }) =>
-    words.t("policies.quotaOf", { namespace, count: limit }),
-  );
-  if (others === undefined) return [...lines, words.t("policies.quotaNoOthers")];
+function quotaLines({ namespaces, others }: NonNullable<PoolPolicies["quota"]>): string[] {
+  const lines = namespaces.map(({ namespace, limit }) => t("policies.quotaOf", { namespace, count: limit }));
+  if (others === undefined) return [...lines, t("policies.quotaNoOthers")];
   const forOthers = lines.length === 0 ? "policies.quotaEach" : "policies.quotaOthers";
-  return [...lines, words.t(forOthers, { count: others })];
+  return [...lines, t(forOthers, { count: others })];
 }
 
 interface PolicyProps {
@@ -170,14 +157,14 @@ function Policy({ term, annotation, children }: PolicyProps) {
   );
 }
 
-function Listed({ items, words }: { items: Child[]; words: Words }) {
+function Listed({ items }: { items: Child[] }) {
   return (
     <>
       {items.slice(0, shownMax).map((item) => (
         <div>{item}</div>
       ))}
       {items.length > shownMax ? (
-        <div class="muted">{words.t("policies.more", { count: items.length - shownMax })}</div>
+        <div class="muted">{t("policies.more", { count: items.length - shownMax })}</div>
       ) : null}
     </>
   );

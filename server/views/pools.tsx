@@ -1,8 +1,6 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Instant } from "#core/cluster/mod.ts";
 import type { PoolAllocation, PoolSummary } from "#core/report/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { region } from "./hx.ts";
 import { column, type ListColumn, ListTable } from "./parts/list_table.tsx";
 import { Mark } from "./parts/mark.tsx";
@@ -11,25 +9,24 @@ import { PoolMeters } from "./parts/pool_meter.tsx";
 import { SearchForm } from "./parts/search_form.tsx";
 import { sortedColumn } from "./parts/sorted_column.tsx";
 import { type PoolQuery, poolPath, poolsPath, servicesPath } from "./paths.ts";
+import { t, words } from "./reader.ts";
 
 interface PoolsProps {
   pools: readonly PoolSummary[];
   /** There are no pools at all, regardless of the search. */
   isEmpty: boolean;
   query: PoolQuery;
-  now: Instant;
-  words: Words;
 }
 
 const regionId = "pools";
 
 export function PoolsRegion(props: PoolsProps) {
-  const { pools, isEmpty, query, words } = props;
+  const { pools, isEmpty, query } = props;
   const { search, sort, descending } = query;
   return (
     <div {...region(regionId, poolsPath(query), ["pools"])} class="stack">
       {isEmpty ? (
-        <NoPools words={words} />
+        <NoPools />
       ) : (
         <>
           <div class="toolbar">
@@ -37,13 +34,12 @@ export function PoolsRegion(props: PoolsProps) {
               path="/pools"
               regionId={regionId}
               search={search}
-              placeholder={words.t("pools.search")}
+              placeholder={t("pools.search")}
               keep={{ sort, order: descending ? "descending" : "ascending" }}
-              words={words}
             />
           </div>
           {pools.length === 0 ? (
-            <p class="muted">{words.t("search.nothing", { search })}</p>
+            <p class="muted">{t("search.nothing", { search })}</p>
           ) : (
             <PoolTable {...props} />
           )}
@@ -53,8 +49,7 @@ export function PoolsRegion(props: PoolsProps) {
   );
 }
 
-function PoolTable({ pools, query, now, words }: PoolsProps) {
-  const { t } = words;
+function PoolTable({ pools, query }: PoolsProps) {
   const sorted = (key: PoolQuery["sort"], plain: ListColumn<PoolSummary>) =>
     sortedColumn(plain, key, query, regionId, (by) => poolsPath({ ...query, ...by }));
   return (
@@ -73,11 +68,11 @@ function PoolTable({ pools, query, now, words }: PoolsProps) {
         ),
         sorted(
           "use",
-          column.long(t("pools.use"), "rest", (pool) => <PoolMeters pool={pool} now={now} words={words} />),
+          column.long(t("pools.use"), "rest", (pool) => <PoolMeters pool={pool} />),
         ),
-        column.address(t("pools.ranges"), 17, (pool) => <Ranges pool={pool} words={words} />),
-        column.text(t("pools.advertised"), 12, (pool) => <Advertisements pool={pool} words={words} />),
-        column.text(t("pools.giving"), 12, (pool) => <AllowedServices pool={pool} words={words} />),
+        column.address(t("pools.ranges"), 17, (pool) => <Ranges pool={pool} />),
+        column.text(t("pools.advertised"), 12, (pool) => <Advertisements pool={pool} />),
+        column.text(t("pools.giving"), 12, (pool) => <AllowedServices pool={pool} />),
         sorted(
           "services",
           column.number(t("nav.services"), 7, ({ name, serviceCount }) => (
@@ -92,7 +87,7 @@ function PoolTable({ pools, query, now, words }: PoolsProps) {
 const rangesShownMax = 3;
 
 /** The ranges as declared; a long list is cut, and complete on the pool's own page. */
-export function Ranges({ pool, words, all = false }: { pool: PoolSummary; words: Words; all?: boolean }) {
+export function Ranges({ pool, all = false }: { pool: PoolSummary; all?: boolean }) {
   const { ranges, dhcpInterface } = pool;
   if (dhcpInterface !== undefined) return <div>DHCP ({dhcpInterface})</div>;
   const shown = all ? ranges : ranges.slice(0, rangesShownMax);
@@ -102,19 +97,19 @@ export function Ranges({ pool, words, all = false }: { pool: PoolSummary; words:
         <div>{range}</div>
       ))}
       {ranges.length > shown.length ? (
-        <div class="muted">{words.t("pools.moreRanges", { count: ranges.length - shown.length })}</div>
+        <div class="muted">{t("pools.moreRanges", { count: ranges.length - shown.length })}</div>
       ) : null}
     </>
   );
 }
 
 /** The advertisements that cover the pool, or a warning that it has none and is unreachable. */
-export function Advertisements({ pool, words }: { pool: PoolSummary; words: Words }) {
+export function Advertisements({ pool }: { pool: PoolSummary }) {
   const all = [
     ...pool.l2Advertisements.map((name) => ({ name, protocol: "L2" })),
     ...pool.bgpAdvertisements.map((name) => ({ name, protocol: "BGP" })),
   ];
-  if (all.length === 0) return <Mark tone="critical" word={words.t("pools.unadvertised")} />;
+  if (all.length === 0) return <Mark tone="critical" word={t("pools.unadvertised")} />;
   return (
     <>
       {all.map(({ name, protocol }) => (
@@ -127,31 +122,21 @@ export function Advertisements({ pool, words }: { pool: PoolSummary; words: Word
 }
 
 /** Which Services can use the pool; the labels are on its own page. */
-export function AllowedServices({
-  pool,
-  words,
-  all = false,
-}: {
-  pool: PoolSummary;
-  words: Words;
-  all?: boolean;
-}) {
-  const { t } = words;
+export function AllowedServices({ pool, all = false }: { pool: PoolSummary; all?: boolean }) {
   const { allocation, autoAssign, avoidBuggyIPs } = pool;
   const whom = allocation === undefined ? "pools.automatic" : "pools.selected";
   return (
     <>
       {autoAssign ? t(whom) : t("pools.onRequest")}
-      {allocation === undefined ? null : <Allocation allocation={allocation} words={words} all={all} />}
+      {allocation === undefined ? null : <Allocation allocation={allocation} all={all} />}
       {avoidBuggyIPs ? <div class="muted">{t("pools.avoidsBuggy")}</div> : null}
     </>
   );
 }
 
 /** Namespaces by name or label, and Services by label. */
-function Allocation(props: { allocation: PoolAllocation; words: Words; all: boolean }) {
-  const { allocation, words, all } = props;
-  const { t } = words;
+function Allocation(props: { allocation: PoolAllocation; all: boolean }) {
+  const { allocation, all } = props;
   const { priority, namespaces, namespaceSelectors, serviceSelectors } = allocation;
   const selectors = [
     ...(namespaces.length > 0 ? [t("pools.namespaces", { names: namespaces.join(", ") })] : []),

@@ -1,17 +1,18 @@
 /** @jsxImportSource hono/jsx */
+
 import { problemCodes } from "#core/problem/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { problemEntry } from "../problem_text.ts";
 import { Heading } from "./layout.tsx";
 import { RemedyText } from "./problems.tsx";
+import { t, words } from "./reader.ts";
 
 /** docs/problems.md as a page, so that a card can link to it in a cluster without internet. */
-export function ProblemHelpPage({ words }: { words: Words }) {
+export function ProblemHelpPage() {
   return (
     <>
-      <Heading title={words.t("help.title")} />
+      <Heading title={t("help.title")} />
       <div class="stack">
-        <p class="muted">{words.t("help.intro")}</p>
+        <p class="muted">{t("help.intro")}</p>
         {problemCodes.map((code) => {
           const { title, message, remedy, facts } = problemEntry(code, words);
           return (
@@ -20,7 +21,7 @@ export function ProblemHelpPage({ words }: { words: Words }) {
                 {title} <small class="tag">{code}</small>
               </h2>
               <p>{message}</p>
-              <RemedyText text={remedy} words={words} />
+              <RemedyText text={remedy} />
               <p class="muted">{facts.join(" ")}</p>
             </section>
           );

@@ -1,34 +1,26 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Instant } from "#core/cluster/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import type { Problem, Remedy } from "#core/report/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { effectTexts, problemTitle } from "../problem_text.ts";
 import { ChangeButton } from "./actions/change_button.tsx";
-import { May } from "./actions/may.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { Quoted } from "./parts/quoted.tsx";
 import { ReasonList } from "./parts/reason_list.tsx";
 import { ServiceLink } from "./parts/service_link.tsx";
 import { Ago } from "./parts/time.tsx";
 import { editPath, innerPath } from "./paths.ts";
-
-interface ProblemsProps {
-  problems: readonly Problem[];
-  now: Instant;
-  words: Words;
-}
+import { may, t, words } from "./reader.ts";
 
 /** More cards would push the map off the screen, so they are folded. */
 const shownMax = 3;
 
 /** A card for each cause, most harmful first. */
-export function ProblemCards({ problems, now, words }: ProblemsProps) {
+export function ProblemCards({ problems }: { problems: readonly Problem[] }) {
   const cards = (some: readonly Problem[]) => (
     <ul class="cards">
       {some.map((problem) => (
-        <Card problem={problem} now={now} words={words} />
+        <Card problem={problem} />
       ))}
     </ul>
   );
@@ -39,10 +31,7 @@ export function ProblemCards({ problems, now, words }: ProblemsProps) {
       {rest.length === 0 ? null : (
         <details id="more-problems" class="more-cards">
           <summary>
-            <Mark
-              tone={rest[0]?.severity ?? "info"}
-              word={words.t("problems.more", { count: rest.length })}
-            />
+            <Mark tone={rest[0]?.severity ?? "info"} word={t("problems.more", { count: rest.length })} />
           </summary>
           {cards(rest)}
         </details>
@@ -51,7 +40,7 @@ export function ProblemCards({ problems, now, words }: ProblemsProps) {
   );
 }
 
-function Card({ problem, now, words }: { problem: Problem; now: Instant; words: Words }) {
+function Card({ problem }: { problem: Problem }) {
   const { code, severity, why, text, refusals, since, effect, remedy, href } = problem;
   const effects = effectTexts(problem, words);
   const { title, subject } = problemTitle(problem, words);
@@ -60,28 +49,26 @@ function Card({ problem, now, words }: { problem: Problem; now: Instant; words: 
     <li data-severity={severity}>
       <p class="card-head">
         <Mark tone={severity} word={effects.join(" · ") || title} />
-        <span class="number muted">
-          {since === undefined ? null : <Ago at={since} now={now} words={words} />}
-        </span>
+        <span class="number muted">{since === undefined ? null : <Ago at={since} />}</span>
       </p>
       <h3>
         <a href={innerPath(href)}>
-          <span class="visually-hidden">{words.t(`severity.${severity}`)}: </span>
+          <span class="visually-hidden">{t(`severity.${severity}`)}: </span>
           {effects.length > 0 && `${title}: `}
           <bdi>{subject}</bdi>
         </a>
       </h3>
       <div class="cause">
-        {why === undefined ? null : <ReasonList why={why} refusals={refusals} isCauseOnly words={words} />}
+        {why === undefined ? null : <ReasonList why={why} refusals={refusals} isCauseOnly />}
         {text === undefined ? null : (
           <p class={why && "muted"}>
             <Quoted text={text} />
           </p>
         )}
       </div>
-      <RemedyText text={words.remedy(problem)} words={words} />
+      <RemedyText text={words.remedy(problem)} />
       <div class="card-foot">
-        {remedy === undefined ? null : <RemedyButton remedy={remedy} about={subject} words={words} />}
+        {remedy === undefined ? null : <RemedyButton remedy={remedy} about={subject} />}
         {examples.length === 0 ? null : (
           <span class="clip muted">
             {examples.map((service) => (
@@ -95,10 +82,10 @@ function Card({ problem, now, words }: { problem: Problem; now: Instant; words: 
   );
 }
 
-export function RemedyText({ text, words }: { text: string; words: Words }) {
+export function RemedyText({ text }: { text: string }) {
   return (
     <p class="remedy">
-      <strong>{words.t("problems.remedy")}:</strong> {text}
+      <strong>{t("problems.remedy")}:</strong> {text}
     </p>
   );
 }
@@ -112,7 +99,7 @@ export function ProblemCodeLink({ code }: { code: string }) {
   );
 }
 
-function RemedyButton({ remedy, about, words }: { remedy: Remedy; about: string; words: Words }) {
+function RemedyButton({ remedy, about }: { remedy: Remedy; about: string }) {
   const { target, patch, object } = remedy;
   const label = words.reason(remedy.label);
   if (patch) return <ChangeButton change={{ what: "patch", target, patch }} label={label} about={about} />;
@@ -120,11 +107,10 @@ function RemedyButton({ remedy, about, words }: { remedy: Remedy; about: string;
     const text = JSON.stringify(object);
     return <ChangeButton change={{ what: "create", kind: target.kind, text }} label={label} about={about} />;
   }
+  if (!may("patch", target)) return null;
   return (
-    <May verb="patch" {...target}>
-      <a class="button" href={editPath(target)} aria-label={`${label}: ${about}`}>
-        {label}
-      </a>
-    </May>
+    <a class="button" href={editPath(target)} aria-label={`${label}: ${about}`}>
+      {label}
+    </a>
   );
 }

@@ -1,9 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Instant } from "#core/cluster/mod.ts";
 import type { HistoryRow, ServiceDetail } from "#core/report/mod.ts";
 import { summaryOf } from "../explanation.ts";
-import type { Words } from "../i18n/mod.ts";
 import { remedyAfter } from "../problem_text.ts";
 import { serviceMark, serviceState } from "../service_state.ts";
 import { ServiceActions } from "./actions/service_actions.tsx";
@@ -24,6 +22,7 @@ import { Age } from "./parts/time.tsx";
 import { PathView } from "./path_view.tsx";
 import { listPath, poolPath, servicePath } from "./paths.ts";
 import { RemedyText } from "./problems.tsx";
+import { t, words } from "./reader.ts";
 import { ServiceCheck } from "./service_check.tsx";
 import { ServiceEgress } from "./service_egress.tsx";
 
@@ -36,85 +35,68 @@ interface ServiceProps {
   past?: Past;
   /** Pools to move it to; absent: the console is read-only. */
   pools?: readonly string[];
-  now: Instant;
-  words: Words;
 }
 
-interface ServiceGoneProps {
-  namespace: string;
-  name: string;
-  words: Words;
-}
-
-export function ServiceRegion({ service, pools, history, past, now, words }: ServiceProps) {
+export function ServiceRegion({ service, pools, history, past }: ServiceProps) {
   const url = servicePath(service.namespace, service.name);
   const summary = summaryOf(service, words);
   const remedy = remedyAfter(summary, service.problem, words);
   return (
     <div {...region(regionId, url, ["services", "layer2", "bgp", "history"])} class="stack">
-      <ServiceFacts service={service} now={now} words={words} />
+      <ServiceFacts service={service} />
       <section aria-labelledby="path-title">
         <div class="title">
-          <h2 id="path-title">{words.t("path.title")}</h2>
+          <h2 id="path-title">{t("path.title")}</h2>
           <a href={`/api/v1${url}/explain`} hx-boost="false">
-            {words.t("path.json")}
+            {t("path.json")}
           </a>
         </div>
         <p class="summary" data-utc="">
           {summary}
         </p>
-        {remedy === undefined ? null : <RemedyText text={remedy} words={words} />}
-        {service.map && service.addresses.length > 0 ? (
-          <NetworkMapView map={service.map} words={words} />
-        ) : null}
+        {remedy === undefined ? null : <RemedyText text={remedy} />}
+        {service.map && service.addresses.length > 0 ? <NetworkMapView map={service.map} /> : null}
         <details
           id="steps"
           class="steps"
           open={!service.phase && (serviceState(service).key !== "announced" || !service.isReachable)}
         >
-          <summary>{words.t("playground.why")}</summary>
-          <PathView trace={service.trace} words={words} />
+          <summary>{t("playground.why")}</summary>
+          <PathView trace={service.trace} />
         </details>
       </section>
-      {past && (
-        <PastSection past={past} isUnchecked={service.health === "announced"} now={now} words={words} />
-      )}
-      <ForecastSection forecast={service.forecast} words={words} />
-      <ServiceCheck service={service} now={now} words={words} />
-      <ServiceEgress egress={service.egress} words={words} />
-      <TrafficCharts series={service.throughput} words={words} />
-      {pools === undefined ? null : (
-        <ServiceActions service={service} pools={pools} now={now} words={words} />
-      )}
+      {past && <PastSection past={past} isUnchecked={service.health === "announced"} />}
+      <ForecastSection forecast={service.forecast} />
+      <ServiceCheck service={service} />
+      <ServiceEgress egress={service.egress} />
+      <TrafficCharts series={service.throughput} />
+      {pools === undefined ? null : <ServiceActions service={service} pools={pools} />}
       {history === undefined ? null : (
         <SubjectHistory
           rows={history}
           subject={{ is: "service", name: `${service.namespace}/${service.name}` }}
-          now={now}
-          words={words}
         />
       )}
-      <Events service={service} now={now} words={words} />
+      <Events service={service} />
     </div>
   );
 }
 
 /** Shown if there is no such Service; the page fills itself once there is one. */
-export function ServiceGone({ namespace, name, words }: ServiceGoneProps) {
-  const title = words.t("message.noService", { name: `${namespace}/${name}` });
+export function ServiceGone({ namespace, name }: { namespace: string; name: string }) {
+  const title = t("message.noService", { name: `${namespace}/${name}` });
   return (
     <div {...region(regionId, servicePath(namespace, name), ["services"])} class="stack">
       <Empty title={title} command={`kubectl -n ${namespace} get service ${name}`}>
         <p>
-          <a href="/services">{words.t("services.showAll")}</a>
+          <a href="/services">{t("services.showAll")}</a>
         </p>
       </Empty>
     </div>
   );
 }
 
-function ServiceFacts({ service, now, words }: ServiceProps) {
-  const { t } = words;
+function ServiceFacts({ service }: ServiceProps) {
   return (
     <dl class="facts">
       <Fact name={t("column.state")}>
@@ -133,11 +115,11 @@ function ServiceFacts({ service, now, words }: ServiceProps) {
         {service.pool === undefined ? "–" : <a href={poolPath(service.pool)}>{service.pool}</a>}
       </Fact>
       <Fact name={t("column.announcer")}>
-        <AnnouncerList announcers={service.announcers} words={words} />
+        <AnnouncerList announcers={service.announcers} />
       </Fact>
       {service.shares ? (
         <Fact name={t("column.shares")}>
-          <ShareList shares={service.shares} words={words} />
+          <ShareList shares={service.shares} />
         </Fact>
       ) : null}
       {service.owner ? (
@@ -151,14 +133,13 @@ function ServiceFacts({ service, now, words }: ServiceProps) {
       </Fact>
       <Fact name="externalTrafficPolicy">{service.externalTrafficPolicy}</Fact>
       <Fact name={t("column.age")} kind="number">
-        <Age at={service.createdAt} now={now} words={words} />
+        <Age at={service.createdAt} />
       </Fact>
     </dl>
   );
 }
 
-function Events({ service, now, words }: ServiceProps) {
-  const { t } = words;
+function Events({ service }: ServiceProps) {
   return (
     <section aria-labelledby="events-title">
       <h2 id="events-title">{t("events.title")}</h2>
@@ -169,7 +150,7 @@ function Events({ service, now, words }: ServiceProps) {
           caption={t("events.title")}
           rows={service.events}
           columns={[
-            column.number(t("events.ago"), 8, ({ at }) => <Age at={at} now={now} words={words} />),
+            column.number(t("events.ago"), 8, ({ at }) => <Age at={at} />),
             column.text(t("events.reason"), 14, ({ type, reason }) => (
               <Mark tone={type === "Warning" ? "warning" : "idle"} word={reason} />
             )),

@@ -1,31 +1,22 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Instant } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
 import type { ServiceDetail, ServiceTry } from "#core/report/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { annotate } from "../ports.ts";
 import { HiddenFields } from "./actions/change_button.tsx";
-import { may } from "./actions/may.tsx";
 import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";
 import { Age } from "./parts/time.tsx";
+import { may, now, t, words } from "./reader.ts";
 
 /** A step that fails may be a policy that admits only clients. If it is a fault, the state says so. */
 const tones: Record<ServiceTry["verdict"], Tone> = { passed: "good", failed: "warning", skipped: "idle" };
 
-interface ServiceCheckProps {
-  service: ServiceDetail;
-  now: Instant;
-  words: Words;
-}
-
 /** The steps of the last delivery check, and a button that repeats it. That changes nothing, so it has no preview. */
-export function ServiceCheck({ service: { namespace, name, tries = [] }, now, words }: ServiceCheckProps) {
-  const { t } = words;
+export function ServiceCheck({ service: { namespace, name, tries = [] } }: { service: ServiceDetail }) {
   if (tries.length === 0) return null;
   const target = { kind: "Service", namespace, name } as const;
-  const change = annotate(target, { [serviceAnnotations.probe.name]: new Date(now).toISOString() });
+  const change = annotate(target, { [serviceAnnotations.probe.name]: new Date(now()).toISOString() });
   return (
     <section aria-labelledby="check-title">
       <div class="title">
@@ -45,7 +36,7 @@ export function ServiceCheck({ service: { namespace, name, tries = [] }, now, wo
             <Mark tone={tones[verdict]} word={t(`check.${verdict}`)} />
           )),
           column.long(t("check.step"), "rest", ({ why }) => words.reason(why)),
-          column.number(t("events.ago"), 8, ({ at }) => <Age at={at} now={now} words={words} />),
+          column.number(t("events.ago"), 8, ({ at }) => <Age at={at} />),
         ]}
       />
     </section>

@@ -1,9 +1,10 @@
 /** @jsxImportSource hono/jsx */
+
 import type { EgressNode, ServiceDetail } from "#core/report/mod.ts";
 import { egressText } from "../explanation.ts";
-import type { Words } from "../i18n/mod.ts";
 import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";
+import { t, words } from "./reader.ts";
 
 const tones: Record<EgressNode["result"], Tone> = {
   answered: "good",
@@ -12,9 +13,8 @@ const tones: Record<EgressNode["result"], Tone> = {
   failed: "warning",
 };
 
-export function ServiceEgress({ egress, words }: Pick<ServiceDetail, "egress"> & { words: Words }) {
+export function ServiceEgress({ egress }: Pick<ServiceDetail, "egress">) {
   if (!egress) return null;
-  const { t } = words;
   return (
     <section aria-labelledby="egress-title">
       <h2 id="egress-title">{t("egress.title")}</h2>

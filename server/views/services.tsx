@@ -1,10 +1,9 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Instant } from "#core/cluster/mod.ts";
 import { servicePhases } from "#core/cluster/mod.ts";
 import type { Availability, ServicePage, ServiceQuery, ServiceRow, ServiceSort } from "#core/report/mod.ts";
 import { whyPending } from "../explanation.ts";
-import type { MessageKey, Words } from "../i18n/mod.ts";
+import type { MessageKey } from "../i18n/mod.ts";
 import { upShare } from "../incident_text.ts";
 import { serviceMark, serviceState } from "../service_state.ts";
 import { AvailabilityStrip } from "./chart/past_strip.tsx";
@@ -18,6 +17,7 @@ import { sortedColumn } from "./parts/sorted_column.tsx";
 import { type Column, type ColumnWidth, Table } from "./parts/table.tsx";
 import { Age } from "./parts/time.tsx";
 import { poolPath, servicePath, serviceQueryDefault, servicesPath } from "./paths.ts";
+import { t, words } from "./reader.ts";
 
 const regionId = "services";
 export const serviceStates = [
@@ -37,12 +37,10 @@ interface ServicesProps {
   /** The last 24 hours of each row. */
   days: readonly Availability[];
   query: ServiceQuery;
-  now: Instant;
-  words: Words;
 }
 
 export function ServicesRegion(props: ServicesProps) {
-  const { services, query, words } = props;
+  const { services, query } = props;
   return (
     <div {...region(regionId, servicesPath(query), ["services", "layer2", "bgp"])} class="stack">
       <div class="toolbar">
@@ -50,19 +48,13 @@ export function ServicesRegion(props: ServicesProps) {
           path="/services"
           regionId={regionId}
           search={query.search}
-          placeholder={words.t("services.search")}
+          placeholder={t("services.search")}
           keep={keptBySearch(query)}
-          words={words}
         />
-        <StateFilter query={query} counts={services.counts} words={words} />
-        <Pager
-          {...services}
-          regionId={regionId}
-          urlOf={(page) => servicesPath({ ...query, page })}
-          words={words}
-        />
+        <StateFilter query={query} counts={services.counts} />
+        <Pager {...services} regionId={regionId} urlOf={(page) => servicesPath({ ...query, page })} />
       </div>
-      {services.total === 0 ? <NoServices query={query} words={words} /> : <ServiceTable {...props} />}
+      {services.total === 0 ? <NoServices query={query} /> : <ServiceTable {...props} />}
     </div>
   );
 }
@@ -73,15 +65,9 @@ function keptBySearch(query: ServiceQuery): Record<string, string> {
   return Object.fromEntries(url.searchParams);
 }
 
-interface StateFilterProps {
-  query: ServiceQuery;
-  counts: ServicePage["counts"];
-  words: Words;
-}
-
-function StateFilter({ query, counts, words }: StateFilterProps) {
+function StateFilter({ query, counts }: { query: ServiceQuery; counts: ServicePage["counts"] }) {
   return (
-    <nav class="switch" aria-label={words.t("services.filter")}>
+    <nav class="switch" aria-label={t("services.filter")}>
       {serviceStates
         .filter((state) => !counts || counts[state] !== undefined || state === query.state)
         .map((state) => (
@@ -89,7 +75,7 @@ function StateFilter({ query, counts, words }: StateFilterProps) {
             aria-current={state === query.state ? "true" : undefined}
             {...regionLink(servicesPath({ ...query, ...orderFor(state, query), state, page: 1 }), regionId)}
           >
-            {words.t(`services.state.${state}`)}
+            {t(`services.state.${state}`)}
             {counts === undefined ? null : <span class="number">{words.number(counts[state] ?? 0)}</span>}
           </a>
         ))}
@@ -107,22 +93,22 @@ function orderFor(state: ServiceQuery["state"], query: ServiceQuery): Partial<Se
   return query.state === "pending" && isIn(longestFirst) ? byName : {};
 }
 
-function NoServices({ query, words }: { query: ServiceQuery; words: Words }) {
+function NoServices({ query }: { query: ServiceQuery }) {
   if (query.search !== "" || query.state !== "all") {
     return (
-      <Empty title={words.t("services.nothing")}>
+      <Empty title={t("services.nothing")}>
         <p>
-          <a href="/services">{words.t("services.showAll")}</a>
+          <a href="/services">{t("services.showAll")}</a>
         </p>
       </Empty>
     );
   }
   return (
     <Empty
-      title={words.t("services.none")}
+      title={t("services.none")}
       command="kubectl expose deployment my-app --port 80 --type LoadBalancer"
     >
-      <p>{words.t("services.noneHint")}</p>
+      <p>{t("services.noneHint")}</p>
     </Empty>
   );
 }
@@ -147,39 +133,25 @@ const columns: readonly ServiceColumn[] = [
   { label: "column.age", sort: "age", width: 7, isNumber: true },
 ];
 
-function ServiceTable({ services, days, query, now, words }: ServicesProps) {
+function ServiceTable({ services, days, query }: ServicesProps) {
   return (
-    <Table
-      caption={words.t("services.caption")}
-      columns={columns.map((column) => withSortLink(column, query, words))}
-    >
+    <Table caption={t("services.caption")} columns={columns.map((column) => withSortLink(column, query))}>
       {services.rows.map((service, index) => (
-        <Row day={days[index]} service={service} now={now} words={words} />
+        <Row day={days[index]} service={service} />
       ))}
     </Table>
   );
 }
 
-function withSortLink({ label, sort, ...rest }: ServiceColumn, query: ServiceQuery, words: Words): Column {
-  const column = { label: words.t(label), ...rest };
+function withSortLink({ label, sort, ...rest }: ServiceColumn, query: ServiceQuery): Column {
+  const column = { label: t(label), ...rest };
   if (sort === undefined) return column;
   return sortedColumn(column, sort, query, regionId, (sorted) =>
     servicesPath({ ...query, ...sorted, page: 1 }),
   );
 }
 
-function Row({
-  service,
-  day,
-  now,
-  words,
-}: {
-  day?: Availability;
-  service: ServiceRow;
-  now: Instant;
-  words: Words;
-}) {
-  const { t } = words;
+function Row({ service, day }: { day?: Availability; service: ServiceRow }) {
   const state = serviceState(service);
   const fullName = `${service.namespace}/${service.name}`;
   return (
@@ -196,7 +168,7 @@ function Row({
       {state.key === "pending" ? (
         <Why text={whyPending(service, words)} label={t("column.why")} columns={3} />
       ) : (
-        <Assigned service={service} words={words} />
+        <Assigned service={service} />
       )}
       {state.key === "unannounced" ? null : (
         <>
@@ -210,25 +182,17 @@ function Row({
         </>
       )}
       <td class="day" data-label={t("column.past")}>
-        {day && (
-          <AvailabilityStrip
-            availability={day}
-            isUnchecked={service.health === "announced"}
-            isSmall
-            words={words}
-          />
-        )}
+        {day && <AvailabilityStrip availability={day} isUnchecked={service.health === "announced"} isSmall />}
         {day && <span class="muted">{upShare(day)}</span>}
       </td>
       <td class="number" data-label={t("column.age")}>
-        <Age at={service.createdAt} now={now} words={words} />
+        <Age at={service.createdAt} />
       </td>
     </tr>
   );
 }
 
-function Assigned({ service, words }: { service: ServiceRow; words: Words }) {
-  const { t } = words;
+function Assigned({ service }: { service: ServiceRow }) {
   return (
     <>
       <td class="address" data-label={t("column.address")}>
@@ -251,7 +215,7 @@ function Assigned({ service, words }: { service: ServiceRow; words: Words }) {
       </td>
       {service.announcers.length > 0 ? (
         <td data-label={t("column.announcer")}>
-          <AnnouncerList announcers={service.announcers} words={words} />
+          <AnnouncerList announcers={service.announcers} />
         </td>
       ) : (
         <Why

@@ -1,9 +1,10 @@
 /** @jsxImportSource hono/jsx */
-import type { BgpMessageCounts, BgpSessionRow, Instant } from "#core/cluster/mod.ts";
-import type { Words } from "../i18n/mod.ts";
+
+import type { BgpMessageCounts, BgpSessionRow } from "#core/cluster/mod.ts";
 import { Fact } from "./parts/fact.tsx";
 import { Quoted } from "./parts/quoted.tsx";
 import { Clock } from "./parts/time.tsx";
+import { now, t, words } from "./reader.ts";
 
 const kinds = ["opens", "updates", "keepalives", "notifications", "routeRefreshes"] as const;
 const names: Readonly<Record<(typeof kinds)[number], string>> = {
@@ -14,17 +15,10 @@ const names: Readonly<Record<(typeof kinds)[number], string>> = {
   routeRefreshes: "ROUTE-REFRESH",
 };
 
-interface Props {
-  session: BgpSessionRow;
-  now: Instant;
-  words: Words;
-}
-
 /** The negotiated values, the number of messages each way, and the last messages as text, newest first. */
-export function SessionDetails({ session, now, words }: Props) {
+export function SessionDetails({ session }: { session: BgpSessionRow }) {
   const { messages, log = [], capabilities, peerName } = session;
   if (!messages) return null;
-  const { t } = words;
   return (
     <details>
       <summary>{t("bgp.messages", { count: total(messages.sent) + total(messages.received) })}</summary>
@@ -49,7 +43,7 @@ export function SessionDetails({ session, now, words }: Props) {
         {log.toReversed().map(({ at, direction, text, count = 1 }) => (
           <li>
             <span class="muted">
-              <Clock at={at} /> {t("bgp.messageAgo", { duration: words.duration(now - at) })}
+              <Clock at={at} /> {t("bgp.messageAgo", { duration: words.duration(now() - at) })}
             </span>
             <span>{t(direction === "sent" ? "bgp.messageSent" : "bgp.messageReceived")}</span>
             <div>
@@ -68,7 +62,7 @@ export function timersText({ holdTimeMs, keepaliveTimeMs }: BgpSessionRow): stri
 }
 
 /** Counts for each family, if the session carries two. */
-export function FamilyCounts({ session, words }: Pick<Props, "session" | "words">) {
+export function FamilyCounts({ session }: { session: BgpSessionRow }) {
   const { families = [] } = session;
   if (families.length < 2) return null;
   return (

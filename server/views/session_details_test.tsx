@@ -1,7 +1,7 @@
 /** @jsxImportSource hono/jsx */
 import { describe, expect, test } from "bun:test";
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
-import { words as wordsOf } from "../i18n/mod.ts";
+import { rendered } from "../../tests/console/rendered.ts";
 import { SessionDetails } from "./session_details.tsx";
 import { SessionTable } from "./sessions.tsx";
 
@@ -21,8 +21,7 @@ const session: BgpSessionRow = {
 };
 
 function show(change: Partial<BgpSessionRow>): string {
-  const words = wordsOf("en");
-  return String(<SessionTable sessions={[{ ...session, ...change }]} now={90_000} words={words} />);
+  return rendered(<SessionTable sessions={[{ ...session, ...change }]} />, "en", 90_000);
 }
 
 describe("SessionDetails", () => {
@@ -35,7 +34,7 @@ describe("SessionDetails", () => {
         { at: 60_000, direction: "received", text: "NOTIFICATION Cease <b>" },
       ],
     } satisfies BgpSessionRow;
-    const html = String(<SessionDetails session={given} now={90_000} words={wordsOf("en")} />);
+    const html = rendered(<SessionDetails session={given} />, "en", 90_000);
     expect(html).toContain("<dt>UPDATE</dt><dd>2 / 0</dd>");
     expect(html).toContain("× 3");
     expect(html).not.toContain("KEEPALIVE");

@@ -1,7 +1,6 @@
 /** @jsxImportSource hono/jsx */
 
-import type { BgpSessionRow, Instant } from "#core/cluster/mod.ts";
-import type { Words } from "../i18n/mod.ts";
+import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import { Bfd } from "./bfd.tsx";
 import { column, type ListColumn, ListTable } from "./parts/list_table.tsx";
 import { Mark } from "./parts/mark.tsx";
@@ -9,20 +8,14 @@ import { Quoted } from "./parts/quoted.tsx";
 import { sessionTone, stateSince } from "./parts/session_state.ts";
 import { Age } from "./parts/time.tsx";
 import { peerPath } from "./paths.ts";
+import { now, t, words } from "./reader.ts";
 import { FamilyCounts, timersText } from "./session_details.tsx";
 
 const shownMax = 40;
 
-interface SessionsProps {
-  sessions: readonly BgpSessionRow[];
-  now: Instant;
-  words: Words;
-}
-
 /** All details of each session; those that are not up come first. */
-export function SessionTable({ sessions, now, words }: SessionsProps) {
-  const { t } = words;
-  const common = sessionColumns(now, words);
+export function SessionTable({ sessions }: { sessions: readonly BgpSessionRow[] }) {
+  const common = sessionColumns();
   const sorted = sessions.toSorted((a, b) => Number(isUp(a)) - Number(isUp(b)));
   return (
     <section aria-labelledby="sessions-title">
@@ -78,38 +71,29 @@ function isUp(session: BgpSessionRow): boolean {
 type CommonColumn = "state" | "since" | "prefixes" | "bfd" | "lastError";
 
 /** The columns that a peer's page has too. */
-export function sessionColumns(now: Instant, words: Words): Record<CommonColumn, ListColumn<BgpSessionRow>> {
-  const { t } = words;
+export function sessionColumns(): Record<CommonColumn, ListColumn<BgpSessionRow>> {
   return {
     state: column.state(t("column.state"), 9, ({ state }) => <Mark tone={sessionTone(state)} word={state} />),
-    since: column.number(t("bgp.since"), 7, (row) => <Age at={stateSince(row)} now={now} words={words} />),
+    since: column.number(t("bgp.since"), 7, (row) => <Age at={stateSince(row)} />),
     prefixes: column.number(t("bgp.prefixes"), 9, (row) => (
       <>
         {words.number(row.prefixesSent)} / {words.number(row.prefixesReceived)}
-        <FamilyCounts session={row} words={words} />
+        <FamilyCounts session={row} />
       </>
     )),
-    bfd: column.text(t("bgp.bfd"), 10, (row) => <Bfd session={row} now={now} words={words} />),
-    lastError: column.long(t("bgp.lastError"), "rest", (row) => (
-      <ErrorAgo session={row} now={now} words={words} />
-    )),
+    bfd: column.text(t("bgp.bfd"), 10, (row) => <Bfd session={row} />),
+    lastError: column.long(t("bgp.lastError"), "rest", (row) => <ErrorAgo session={row} />),
   };
 }
 
-interface RowProps {
-  session: BgpSessionRow;
-  now: Instant;
-  words: Words;
-}
-
 /** The last error in its original text, and how long ago it was. */
-function ErrorAgo({ session: { lastError }, now, words }: RowProps) {
+function ErrorAgo({ session: { lastError } }: { session: BgpSessionRow }) {
   if (lastError === undefined) return <span class="muted">–</span>;
   return (
     <>
       <Quoted text={lastError.text} />{" "}
       <span class="muted number">
-        {words.t("bgp.errorAgo", { duration: words.duration(now - lastError.at) })}
+        {t("bgp.errorAgo", { duration: words.duration(now() - lastError.at) })}
       </span>
     </>
   );

@@ -2,33 +2,25 @@
 
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import type { ShadowChange, ShadowChoice, ShadowElection, ShadowReport } from "#core/report/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { region } from "./hx.ts";
 import { column, type ListColumn, ListTable } from "./parts/list_table.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";
 import { ServiceLink } from "./parts/service_link.tsx";
 import { Age } from "./parts/time.tsx";
-
-interface ShadowProps {
-  report: ShadowReport;
-  now: WallMs;
-  words: Words;
-}
+import { t, words } from "./reader.ts";
 
 /** Rows on the page; the JSON API has all of them. */
 const shownMax = 200;
 
 /** How a controller with `--shadow` would decide differently from the active one. */
-export function ShadowRegion({ report, now, words }: ShadowProps) {
-  const { t } = words;
+export function ShadowRegion({ report }: { report: ShadowReport }) {
   const { comparedAt, changes, choices = [], otherAnnouncers, services, elections, notCompared } = report;
   const kindColumn = column.text(t("shadow.kind"), 12, ({ kind }: ShadowChange) => (
     <Mark tone={tones[kind]} word={t(`shadow.${kind}`)} />
   ));
   const addressColumns: ListColumn<ShadowChoice>[] = [
-    column.text(t("shadow.has"), 12, ({ has }) => <Allocation {...has} words={words} />),
-    column.text(t("shadow.wants"), 12, ({ wants }) => <Allocation {...wants} words={words} />),
+    column.text(t("shadow.has"), 12, ({ has }) => <Allocation {...has} />),
+    column.text(t("shadow.wants"), 12, ({ wants }) => <Allocation {...wants} />),
   ];
   const nodeColumns: ListColumn<ShadowElection>[] = [
     column.text(t("shadow.has"), 12, ({ has }) => has.join(", ") || t("announcer.nobody")),
@@ -52,8 +44,6 @@ export function ShadowRegion({ report, now, words }: ShadowProps) {
                 caption={t("shadow.changes")}
                 rows={changes}
                 columns={[kindColumn, ...addressColumns]}
-                now={now}
-                words={words}
               />
             )}
           </section>
@@ -66,26 +56,14 @@ export function ShadowRegion({ report, now, words }: ShadowProps) {
             ) : otherAnnouncers.length === 0 ? (
               <NoDifference word={t("shadow.sameElections", { count: elections })} />
             ) : (
-              <Differences
-                caption={t("shadow.elections")}
-                rows={otherAnnouncers}
-                columns={nodeColumns}
-                now={now}
-                words={words}
-              />
+              <Differences caption={t("shadow.elections")} rows={otherAnnouncers} columns={nodeColumns} />
             )}
           </section>
           {choices.length === 0 ? null : (
             <section aria-labelledby="shadow-choices">
               <h2 id="shadow-choices">{t("shadow.choices")}</h2>
               <p class="muted lead">{t("shadow.choicesHint")}</p>
-              <Differences
-                caption={t("shadow.choices")}
-                rows={choices}
-                columns={addressColumns}
-                now={now}
-                words={words}
-              />
+              <Differences caption={t("shadow.choices")} rows={choices} columns={addressColumns} />
             </section>
           )}
         </>
@@ -114,18 +92,13 @@ interface DifferencesProps<Row> {
   rows: readonly Row[];
   /** Between the Service and the reason. */
   columns: readonly ListColumn<Row>[];
-  now: WallMs;
-  words: Words;
 }
 
 function Differences<Row extends ShadowChoice | ShadowElection>({
   caption,
   rows,
   columns,
-  now,
-  words,
 }: DifferencesProps<Row>) {
-  const { t } = words;
   const hidden = rows.length - shownMax;
   return (
     <>
@@ -138,7 +111,7 @@ function Differences<Row extends ShadowChoice | ShadowElection>({
           )),
           ...columns,
           column.long(t("column.why"), "rest", ({ why }) => why && words.reason(why)),
-          column.number(t("column.age"), 6, ({ since }) => <Age at={since} now={now} words={words} />),
+          column.number(t("column.age"), 6, ({ since }) => <Age at={since} />),
         ]}
       />
       {hidden > 0 ? <p class="muted">{t("nodes.more", { count: hidden })}</p> : null}
@@ -146,10 +119,10 @@ function Differences<Row extends ShadowChoice | ShadowElection>({
   );
 }
 
-function Allocation({ addresses, pool, words }: ShadowChange["has"] & { words: Words }) {
+function Allocation({ addresses, pool }: ShadowChange["has"]) {
   return (
     <>
-      <span class="address">{addresses.join(", ") || words.t("shadow.nothing")}</span>
+      <span class="address">{addresses.join(", ") || t("shadow.nothing")}</span>
       {pool === undefined ? null : <small class="muted"> {pool}</small>}
     </>
   );

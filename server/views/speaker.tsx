@@ -1,9 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Instant } from "#core/cluster/mod.ts";
 import { nodeAnnotations } from "#core/config/mod.ts";
 import type { Forecast, HistoryRow, SpeakerDetail } from "#core/report/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { annotate } from "../ports.ts";
 import { ChangeButton } from "./actions/change_button.tsx";
 import { TrafficCharts } from "./chart/traffic_chart.tsx";
@@ -15,6 +13,7 @@ import { SubjectHistory } from "./parts/history_list.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { Age } from "./parts/time.tsx";
 import { speakerPath, whatIfPath } from "./paths.ts";
+import { now, t, words } from "./reader.ts";
 import { SpeakerInterfaces } from "./speaker_interfaces.tsx";
 import { SpeakerMembers } from "./speaker_members.tsx";
 import { SpeakerRing } from "./speaker_ring.tsx";
@@ -32,16 +31,14 @@ interface SpeakerProps {
   hasDiagnostics?: boolean;
   /** The last events on the node; absent if there is no history. */
   history?: readonly HistoryRow[] | undefined;
-  now: Instant;
-  words: Words;
 }
 
 /** Shown if there is no such speaker; the page fills itself once there is one. */
-export function SpeakerGone({ node, words }: { node: string; words: Words }) {
+export function SpeakerGone({ node }: { node: string }) {
   return (
     <div {...region(regionId, speakerPath(node), ["speakers"])} class="stack">
       <Empty
-        title={words.t("message.noSpeaker", { name: node })}
+        title={t("message.noSpeaker", { name: node })}
         command="kubectl -n metallb-system get pods -l component=speaker -o wide"
       />
     </div>
@@ -49,24 +46,23 @@ export function SpeakerGone({ node, words }: { node: string; words: Words }) {
 }
 
 export function SpeakerRegion(props: SpeakerProps) {
-  const { speaker, history, now, words } = props;
-  const { t } = words;
+  const { speaker, history } = props;
   const failure = speaker.delivery?.failure;
   return (
     <div {...region(regionId, speakerPath(speaker.node), ["speakers", "layer2", "history"])} class="stack">
-      <Facts speaker={speaker} now={now} words={words} />
+      <Facts speaker={speaker} />
       {failure === undefined ? null : (
         <ul class="attention">
           <li data-severity="critical">
             <Mark tone="critical" word={t("severity.critical")} />
             <div class="attention-text">{words.reason(failure.why)}</div>
             <span class="number muted">
-              <Age at={failure.since} now={now} words={words} />
+              <Age at={failure.since} />
             </span>
           </li>
         </ul>
       )}
-      <ForecastSection forecast={props.forecast} node={speaker.node} words={words} />
+      <ForecastSection forecast={props.forecast} node={speaker.node} />
       {speaker.conflicts.length === 0 ? null : (
         <section aria-labelledby="conflicts-title">
           <h2 id="conflicts-title">{t("speaker.conflicts")}</h2>
@@ -76,36 +72,35 @@ export function SpeakerRegion(props: SpeakerProps) {
                 <Mark tone="critical" word={t("severity.critical")} />
                 <div class="attention-text">
                   <strong>{address}</strong>{" "}
-                  {t("layer2.foreignMac", { mac, interface: on, duration: words.duration(now - since) })}
+                  {t("layer2.foreignMac", { mac, interface: on, duration: words.duration(now() - since) })}
                 </div>
                 <span class="number muted">
-                  <Age at={since} now={now} words={words} />
+                  <Age at={since} />
                 </span>
               </li>
             ))}
           </ul>
         </section>
       )}
-      <TrafficCharts series={speaker.throughput} words={words} />
+      <TrafficCharts series={speaker.throughput} />
       <Maintenance {...props} />
       {history === undefined ? null : (
-        <SubjectHistory rows={history} subject={{ is: "node", name: speaker.node }} now={now} words={words} />
+        <SubjectHistory rows={history} subject={{ is: "node", name: speaker.node }} />
       )}
-      <SpeakerTraffic speaker={speaker} words={words} />
-      <SpeakerInterfaces speaker={speaker} words={words} />
-      <SpeakerRing ring={speaker.ring} now={now} words={words} />
-      <SpeakerMembers speaker={speaker} now={now} words={words} />
+      <SpeakerTraffic speaker={speaker} />
+      <SpeakerInterfaces speaker={speaker} />
+      <SpeakerRing ring={speaker.ring} />
+      <SpeakerMembers speaker={speaker} />
     </div>
   );
 }
 
-function Facts({ speaker, now, words }: SpeakerProps) {
-  const { t } = words;
+function Facts({ speaker }: SpeakerProps) {
   const { facts } = speaker;
   return (
     <dl class="facts">
       <Fact name={t("column.state")}>
-        <SpeakerState speaker={speaker} now={now} words={words} />
+        <SpeakerState speaker={speaker} />
       </Fact>
       <Fact name={t("speakers.pod")}>{speaker.pod}</Fact>
       <Fact name={t("speakers.address")}>{speaker.address}</Fact>
@@ -119,7 +114,7 @@ function Facts({ speaker, now, words }: SpeakerProps) {
       ) : (
         <>
           <Fact name={t("speaker.stable")} kind="number">
-            <Age at={facts.stableSince} now={now} words={words} />
+            <Age at={facts.stableSince} />
           </Fact>
           <Fact name={t("speaker.flaps")}>{t("speaker.flapsCount", { count: facts.flaps })}</Fact>
           {facts.standsInFor === undefined ? null : (
@@ -136,7 +131,7 @@ function Facts({ speaker, now, words }: SpeakerProps) {
 
 /** Drain and resume, as a button and as a command. */
 function Maintenance(props: SpeakerProps) {
-  const { canAct, hasDiagnostics, words } = props;
+  const { canAct, hasDiagnostics } = props;
   const { node, isDraining, isDrainedByCordon } = props.speaker;
   const change = annotate(
     { kind: "Node", name: node },
@@ -147,28 +142,25 @@ function Maintenance(props: SpeakerProps) {
     : `kubectl annotate node ${node} metallb.io/drain${isDraining ? "-" : "=true"}`;
   return (
     <section aria-labelledby="drain-title">
-      <h2 id="drain-title">{words.t("speaker.drain")}</h2>
-      <p class="lead">{words.t(isDraining ? "speaker.undrainHint" : "speaker.drainHint")}</p>
+      <h2 id="drain-title">{t("speaker.drain")}</h2>
+      <p class="lead">{t(isDraining ? "speaker.undrainHint" : "speaker.drainHint")}</p>
       {canAct ? (
         <div class="actions">
           {isDrainedByCordon ? null : (
-            <ChangeButton
-              change={change}
-              label={words.t(isDraining ? "speaker.undrain" : "speaker.drainNow")}
-            />
+            <ChangeButton change={change} label={t(isDraining ? "speaker.undrain" : "speaker.drainNow")} />
           )}
           <a class="button" href={`${whatIfPath({ node, event: "fails" })}#network`}>
-            {words.t("speaker.whatIf")}
+            {t("speaker.whatIf")}
           </a>
           {hasDiagnostics ? (
             <a class="button" href={`/diagnostics?node=${encodeURIComponent(node)}`}>
-              {words.t("nav.diagnostics")}
+              {t("nav.diagnostics")}
             </a>
           ) : null}
         </div>
       ) : null}
       <pre>{command}</pre>
-      <DrainedConnections speaker={props.speaker} words={words} />
+      <DrainedConnections speaker={props.speaker} />
     </section>
   );
 }

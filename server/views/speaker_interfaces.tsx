@@ -3,19 +3,13 @@
 import type { SpeakerInterface } from "#core/cluster/mod.ts";
 import type { SpeakerDetail } from "#core/report/mod.ts";
 import { messagesEn } from "../i18n/messages/mod.ts";
-import type { MessageKey, Words } from "../i18n/mod.ts";
+import type { MessageKey } from "../i18n/mod.ts";
 import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark } from "./parts/mark.tsx";
+import { t } from "./reader.ts";
 
 /** The node's interfaces, and why some are not used. */
-export function SpeakerInterfaces({
-  speaker: { interfaces },
-  words,
-}: {
-  speaker: SpeakerDetail;
-  words: Words;
-}) {
-  const { t } = words;
+export function SpeakerInterfaces({ speaker: { interfaces } }: { speaker: SpeakerDetail }) {
   return (
     <section aria-labelledby="interfaces-title">
       <h2 id="interfaces-title">{t("speaker.interfaces")}</h2>

@@ -1,13 +1,13 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Instant, SpeakerMember } from "#core/cluster/mod.ts";
+import type { SpeakerMember } from "#core/cluster/mod.ts";
 import type { SpeakerDetail } from "#core/report/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { column, ListTable } from "./parts/list_table.tsx";
 import { Mark, type Tone } from "./parts/mark.tsx";
 import { SpeakerLink } from "./parts/speaker_link.tsx";
 import { Age } from "./parts/time.tsx";
 import { speakerPath } from "./paths.ts";
+import { t } from "./reader.ts";
 
 const tones: Record<SpeakerMember["state"], Tone> = { alive: "good", dead: "critical", left: "idle" };
 const harm: Record<SpeakerMember["state"], number> = { dead: 0, left: 1, alive: 2 };
@@ -15,15 +15,8 @@ const harm: Record<SpeakerMember["state"], number> = { dead: 0, left: 1, alive: 
 /** Failed speakers come first; the JSON has all of them. */
 const shownMax = 50;
 
-interface MembersProps {
-  speaker: SpeakerDetail;
-  now: Instant;
-  words: Words;
-}
-
 /** The other speakers as this one sees them: state, source of the state, and round-trip time. */
-export function SpeakerMembers({ speaker: { node, fellows }, now, words }: MembersProps) {
-  const { t } = words;
+export function SpeakerMembers({ speaker: { node, fellows } }: { speaker: SpeakerDetail }) {
   const sorted = fellows.toSorted((a, b) => harm[a.state] - harm[b.state]);
   return (
     <section aria-labelledby="others-title">
@@ -42,10 +35,10 @@ export function SpeakerMembers({ speaker: { node, fellows }, now, words }: Membe
             column.header(t("speaker.otherNode"), "rest", (member) => <SpeakerLink node={member.node} />),
             column.address(t("speakers.address"), 14, ({ address }) => address),
             column.text(t("speaker.by"), 10, ({ by }) => (by === undefined ? "–" : t(`speaker.by.${by}`))),
-            column.number(t("speaker.since"), 7, ({ since }) => <Age at={since} now={now} words={words} />),
+            column.number(t("speaker.since"), 7, ({ since }) => <Age at={since} />),
             // For a live member this is the heartbeat that made it alive, which can be long ago.
             column.number(t("speaker.heard"), 8, ({ state, lastHeardAt }) =>
-              state === "alive" ? "–" : <Age at={lastHeardAt} now={now} words={words} />,
+              state === "alive" ? "–" : <Age at={lastHeardAt} />,
             ),
             column.number(t("speaker.roundTrip"), 9, ({ roundTripMs }) =>
               roundTripMs === undefined ? "–" : t("speaker.ms", { ms: roundTripMs.toFixed(1) }),

@@ -1,21 +1,14 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Instant, RingSummary } from "#core/cluster/mod.ts";
-import type { Words } from "../i18n/mod.ts";
+import type { RingSummary } from "#core/cluster/mod.ts";
 import { Fact } from "./parts/fact.tsx";
 import { Mark } from "./parts/mark.tsx";
 import { SpeakerLink } from "./parts/speaker_link.tsx";
 import { Age } from "./parts/time.tsx";
-
-interface RingProps {
-  ring: RingSummary | undefined;
-  now: Instant;
-  words: Words;
-}
+import { t, words } from "./reader.ts";
 
 /** The speaker's part in the ring: its watchers, the nodes it watches, and the failures it found. */
-export function SpeakerRing({ ring, now, words }: RingProps) {
-  const { t } = words;
+export function SpeakerRing({ ring }: { ring: RingSummary | undefined }) {
   return (
     <section aria-labelledby="ring-title">
       <h2 id="ring-title">{t("speaker.ring")}</h2>
@@ -31,10 +24,10 @@ export function SpeakerRing({ ring, now, words }: RingProps) {
           ) : null}
           <dl class="facts">
             <Fact name={t("speaker.watchers")} isWide>
-              <Nodes names={ring.watchers} words={words} />
+              <Nodes names={ring.watchers} />
             </Fact>
             <Fact name={t("speaker.targets")} isWide>
-              <Nodes names={ring.targets} words={words} />
+              <Nodes names={ring.targets} />
             </Fact>
             <Fact name={t("speaker.awareness")} kind="number">
               {ring.awareness === 0 ? t("speaker.awarenessNone") : words.number(ring.awareness)}
@@ -47,15 +40,15 @@ export function SpeakerRing({ ring, now, words }: RingProps) {
             </Fact>
           </dl>
           <h3 class="more">{t("speaker.failures")}</h3>
-          <RecentFailures ring={ring} now={now} words={words} />
+          <RecentFailures ring={ring} />
         </>
       )}
     </section>
   );
 }
 
-function Nodes({ names, words }: { names: readonly string[]; words: Words }) {
-  if (names.length === 0) return <>{words.t("speaker.nobody")}</>;
+function Nodes({ names }: { names: readonly string[] }) {
+  if (names.length === 0) return <>{t("speaker.nobody")}</>;
   return (
     <>
       {names.map((node, index) => (
@@ -68,8 +61,7 @@ function Nodes({ names, words }: { names: readonly string[]; words: Words }) {
   );
 }
 
-function RecentFailures({ ring, now, words }: { ring: RingSummary; now: Instant; words: Words }) {
-  const { t } = words;
+function RecentFailures({ ring }: { ring: RingSummary }) {
   if (ring.verdicts.length === 0) return <p class="muted">{t("speaker.failuresNone")}</p>;
   return (
     <ul class="attention">
@@ -93,7 +85,7 @@ function RecentFailures({ ring, now, words }: { ring: RingSummary; now: Instant;
             </p>
           </div>
           <span class="number muted">
-            <Age at={at} now={now} words={words} />
+            <Age at={at} />
           </span>
         </li>
       ))}

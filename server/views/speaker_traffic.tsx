@@ -1,20 +1,16 @@
 /** @jsxImportSource hono/jsx */
+
 import type { SpeakerDetail } from "#core/report/mod.ts";
-import type { Words } from "../i18n/mod.ts";
 import { Mark } from "./parts/mark.tsx";
 import { Table } from "./parts/table.tsx";
+import { t, words } from "./reader.ts";
 
 interface Props {
   speaker: SpeakerDetail;
-  words: Words;
 }
 
 /** What a drain does to open connections, or how many still depend on the drained node. */
-export function DrainedConnections({
-  speaker: { isDraining, connections, keepConnectionsMs },
-  words,
-}: Props) {
-  const { t } = words;
+export function DrainedConnections({ speaker: { isDraining, connections, keepConnectionsMs } }: Props) {
   if (connections !== undefined) {
     const word =
       connections === 0 ? t("speaker.noConnections") : t("speaker.connections", { count: connections });
@@ -37,8 +33,7 @@ export function DrainedConnections({
 const columns = ["connections", "bytesReceived", "bytesSent", "packetsPassedOn"] as const;
 
 /** The node's busiest addresses. */
-export function SpeakerTraffic({ speaker: { traffic = [] }, words }: Props) {
-  const { t } = words;
+export function SpeakerTraffic({ speaker: { traffic = [] } }: Props) {
   if (traffic.length === 0) return null;
   return (
     <section aria-labelledby="traffic-title">

@@ -1,4 +1,5 @@
 /** @jsxImportSource hono/jsx */
+
 import { Hono } from "hono";
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import { compareNames } from "#core/cluster/mod.ts";
@@ -7,6 +8,7 @@ import { NewObject } from "../../views/actions/object_list.tsx";
 import { type BgpProps, BgpRegion } from "../../views/bgp.tsx";
 import { type ListQuery, listPath, peerPath, routesPath } from "../../views/paths.ts";
 import { PeerButtons, PeerGone, PeerRegion } from "../../views/peer.tsx";
+import { t } from "../../views/reader.ts";
 import type { ConsoleEnv } from "../context.ts";
 import { findRoutes, peerSessions } from "../peer_page.ts";
 import { parseListQuery, parsePast, parseRouteQuery } from "../query.ts";
@@ -18,44 +20,35 @@ const nodesPerPage = 25;
 export function bgpPages(): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
   app.get("/bgp", (c) => {
-    const { words, port } = c.var;
+    const { port } = c.var;
     const found = matrixOf(port.sessions(), parseListQuery(c.req.query()));
     setCanonicalUrl(c, listPath("/bgp", found.query));
-    const props = { ...found, now: port.now(), words };
+    const props = { ...found };
     return showRegion(c, <BgpRegion {...props} />, {
-      title: words.t("nav.bgp"),
+      title: t("nav.bgp"),
       section: "bgp",
       apiPath: "/api/v1/bgp",
-      buttons: <NewObject kind="BGPPeer" words={words} />,
+      buttons: <NewObject kind="BGPPeer" />,
     });
   });
 
   app.get("/bgp/:peer", (c) => {
-    const { words, port } = c.var;
+    const { port } = c.var;
     const peer = c.req.param("peer");
     const { hours } = parsePast(c.req.query());
     const sessions = peerSessions(port, peer, hours);
-    const crumbs = <a href="/bgp">{words.t("nav.bgp")}</a>;
+    const crumbs = <a href="/bgp">{t("nav.bgp")}</a>;
     const view = { title: peer, section: "bgp", crumbs } as const;
-    if (sessions.length === 0)
-      return showRegion(c, <PeerGone peer={peer} words={words} />, { ...view, status: 404 });
+    if (sessions.length === 0) return showRegion(c, <PeerGone peer={peer} />, { ...view, status: 404 });
     const requested = parseRouteQuery(c.req.query());
     const routes = findRoutes(port, { ...requested, peer });
     const query = { ...requested, hours, page: routes.page };
     setCanonicalUrl(c, peerPath(peer, query));
-    const props = {
-      peer,
-      sessions,
-      routes,
-      accepted: port.acceptedRoutes?.(peer),
-      query,
-      now: port.now(),
-      words,
-    };
+    const props = { peer, sessions, routes, accepted: port.acceptedRoutes?.(peer), query };
     return showRegion(c, <PeerRegion {...props} />, {
       ...view,
       apiPath: `/api/v1${routesPath(peer, query)}`,
-      buttons: <PeerButtons peer={peer} words={words} />,
+      buttons: <PeerButtons peer={peer} />,
     });
   });
   return app;

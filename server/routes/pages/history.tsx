@@ -1,8 +1,10 @@
 /** @jsxImportSource hono/jsx */
+
 import { Hono } from "hono";
 import { compareNames } from "#core/cluster/mod.ts";
 import { HistoryRegion } from "../../views/history.tsx";
 import { historyPath } from "../../views/paths.ts";
+import { t } from "../../views/reader.ts";
 import type { ConsoleEnv } from "../context.ts";
 import { clampPage, parseHistoryQuery } from "../query.ts";
 import { setCanonicalUrl, showRegion } from "../show.tsx";
@@ -10,7 +12,7 @@ import { setCanonicalUrl, showRegion } from "../show.tsx";
 export function historyPage(): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
   app.get("/history", (c) => {
-    const { words, port } = c.var;
+    const { port } = c.var;
     const requested = parseHistoryQuery(c.req.query(), port.now());
     const ask = port.history?.bind(port);
     if (!ask) return c.notFound();
@@ -21,9 +23,9 @@ export function historyPage(): Hono<ConsoleEnv> {
     const url = historyPath(query);
     setCanonicalUrl(c, url);
     const nodes = port.speakers().map(({ node }) => node);
-    const props = { history, query, nodes: nodes.sort(compareNames), now: port.now(), words };
+    const props = { history, query, nodes: nodes.sort(compareNames) };
     return showRegion(c, <HistoryRegion {...props} />, {
-      title: words.t("nav.history"),
+      title: t("nav.history"),
       section: "history",
       apiPath: `/api/v1${url}`,
     });

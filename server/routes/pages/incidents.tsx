@@ -1,4 +1,5 @@
 /** @jsxImportSource hono/jsx */
+
 import { Hono } from "hono";
 import { compareNames } from "#core/cluster/mod.ts";
 import type { HistoryRow, Incident, IncidentQuery } from "#core/report/mod.ts";
@@ -7,6 +8,7 @@ import type { Lanes } from "../../views/chart/incident_lanes.tsx";
 import { IncidentsRegion } from "../../views/incident_list.tsx";
 import { IncidentRegion, type Past } from "../../views/incidents.tsx";
 import { incidentPath, incidentsPath } from "../../views/paths.ts";
+import { t } from "../../views/reader.ts";
 import type { ConsoleEnv } from "../context.ts";
 import { parseIncidentQuery } from "../query.ts";
 import { showMessage, showRegion } from "../show.tsx";
@@ -43,38 +45,31 @@ export function pastOf(
 export function incidentPages(): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
   app.get("/incidents", (c) => {
-    const { words, port } = c.var;
+    const { port } = c.var;
     const query = parseIncidentQuery(c.req.query(), port.now());
     const isUnchecked = port.overview().services.answering === 0;
-    const props = {
-      query,
-      incidents: port.incidents(query),
-      lanes: lanesOf(port, query),
-      isUnchecked,
-      now: port.now(),
-      words,
-    };
+    const props = { query, incidents: port.incidents(query), lanes: lanesOf(port, query), isUnchecked };
     return showRegion(c, <IncidentsRegion {...props} />, {
-      title: words.t("nav.incidents"),
-      heading: query.service ? `${words.t("nav.incidents")}: ${query.service}` : undefined,
+      title: t("nav.incidents"),
+      heading: query.service ? `${t("nav.incidents")}: ${query.service}` : undefined,
       section: "incidents",
       apiPath: `/api/v1${incidentsPath(query)}`,
     });
   });
 
   app.get("/incidents/:id", (c) => {
-    const { words, port } = c.var;
+    const { port } = c.var;
     const [incident] = port.incidents({ id: c.req.param("id"), since: 0, page: 1, pageSize: 1 }).rows;
     if (!incident)
       return showMessage(c, {
         status: 404,
-        title: words.t("message.notFoundTitle"),
-        sentences: [words.t("incident.gone")],
+        title: t("message.notFoundTitle"),
+        sentences: [t("incident.gone")],
       });
-    const props = { incident, timeline: timelineOf(port, incident), now: port.now(), words };
+    const props = { incident, timeline: timelineOf(port, incident) };
     return showRegion(c, <IncidentRegion {...props} />, {
-      title: words.t("incident.title"),
-      crumbs: <a href="/incidents">{words.t("nav.incidents")}</a>,
+      title: t("incident.title"),
+      crumbs: <a href="/incidents">{t("nav.incidents")}</a>,
       section: "incidents",
       apiPath: `/api/v1${incidentPath(incident.id)}`,
     });

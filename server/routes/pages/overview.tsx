@@ -4,10 +4,11 @@ import { Hono } from "hono";
 import type { ActionPort } from "../../ports.ts";
 import { CachedBanner } from "../../views/cached_banner.tsx";
 import { OverviewRegion } from "../../views/overview.tsx";
+import { t } from "../../views/reader.ts";
 import { Strip } from "../../views/strip.tsx";
 import type { ConsoleEnv } from "../context.ts";
 import { parseWhatIf } from "../query.ts";
-import { isFragment, showMessage, showRegion } from "../show.tsx";
+import { isFragment, render, showMessage, showRegion } from "../show.tsx";
 import { announcementsOf } from "./history_of.ts";
 import { pastOf } from "./incidents.tsx";
 
@@ -16,11 +17,11 @@ const movesOnOverview = 4;
 export function overviewPages(actions: ActionPort | undefined): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
   app.get("/", async (c) => {
-    const { words, port } = c.var;
+    const { port } = c.var;
     const asked = parseWhatIf(c.req.query());
     if (asked && !port.speaker?.(asked.node)) {
-      const sentences = [words.t("message.noSpeaker", { name: asked.node })];
-      return showMessage(c, { status: 404, title: words.t("message.notFoundTitle"), sentences });
+      const sentences = [t("message.noSpeaker", { name: asked.node })];
+      return showMessage(c, { status: 404, title: t("message.notFoundTitle"), sentences });
     }
     await port.loadOwnPods?.();
     const props = {
@@ -31,27 +32,25 @@ export function overviewPages(actions: ActionPort | undefined): Hono<ConsoleEnv>
       forecast: port.forecast(),
       past: pastOf(port, [1]),
       moves: announcementsOf(port, movesOnOverview),
-      now: port.now(),
-      words,
     };
     return showRegion(c, <OverviewRegion {...props} />, {
-      title: words.t("nav.overview"),
+      title: t("nav.overview"),
       section: "overview",
       apiPath: "/api/v1/overview",
     });
   });
 
-  app.get("/strip", (c) => {
+  app.get("/strip", async (c) => {
     if (!isFragment(c)) return c.redirect("/", 303);
     c.header("Cache-Control", "no-store");
-    return c.html(<Strip overview={c.var.port.overview()} words={c.var.words} />);
+    return c.html(await render(c, () => <Strip overview={c.var.port.overview()} />));
   });
 
-  app.get("/cached", (c) => {
+  app.get("/cached", async (c) => {
     if (!isFragment(c)) return c.redirect("/", 303);
     c.header("Cache-Control", "no-store");
-    const { port, words } = c.var;
-    return c.html(<CachedBanner contact={port.contact()} now={port.now()} words={words} />);
+    const { port } = c.var;
+    return c.html(await render(c, () => <CachedBanner contact={port.contact()} />));
   });
   return app;
 }

@@ -4,6 +4,7 @@ import { Hono } from "hono";
 import { compareNames } from "#core/cluster/mod.ts";
 import type { ActionPort } from "../../ports.ts";
 import { servicePath, servicesPath } from "../../views/paths.ts";
+import { t } from "../../views/reader.ts";
 import { ServiceGone, ServiceRegion } from "../../views/service.tsx";
 import { ServicesRegion } from "../../views/services.tsx";
 import type { ConsoleEnv } from "../context.ts";
@@ -15,7 +16,7 @@ import { dayMs, pastOf } from "./incidents.tsx";
 export function servicePages(actions: ActionPort | undefined): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
   app.get("/services", (c) => {
-    const { words, port } = c.var;
+    const { port } = c.var;
     const requested = parseServiceQuery(c.req.query());
     const services = clampPage(requested.page, (page) => port.services({ ...requested, page }));
     const query = { ...requested, page: services.page };
@@ -24,27 +25,27 @@ export function servicePages(actions: ActionPort | undefined): Hono<ConsoleEnv> 
     const days = services.rows.map(({ namespace, name }) =>
       port.availability({ service: `${namespace}/${name}`, since: port.now() - dayMs }),
     );
-    const props = { services, days, query, now: port.now(), words };
+    const props = { services, days, query };
     return showRegion(c, <ServicesRegion {...props} />, {
-      title: words.t("nav.services"),
+      title: t("nav.services"),
       section: "services",
       apiPath: `/api/v1${url}`,
       buttons: actions && (
         <a class="button" href="/playground">
-          {words.t("playground.title")}
+          {t("playground.title")}
         </a>
       ),
     });
   });
 
   app.get("/services/:namespace/:name", async (c) => {
-    const { words, port } = c.var;
+    const { port } = c.var;
     const { namespace, name } = c.req.param();
     await port.loadEvents?.(namespace, name);
     const service = port.service(namespace, name);
     const apiPath = `/api/v1${servicePath(namespace, name)}`;
     const crumbs = [
-      <a href="/services">{words.t("nav.services")}</a>,
+      <a href="/services">{t("nav.services")}</a>,
       <a href={servicesPath({ search: `${namespace}/` })}>{namespace}</a>,
     ];
     const view = {
@@ -55,15 +56,13 @@ export function servicePages(actions: ActionPort | undefined): Hono<ConsoleEnv> 
       heading: name,
     } as const;
     if (!service)
-      return showRegion(c, <ServiceGone namespace={namespace} name={name} words={words} />, {
+      return showRegion(c, <ServiceGone namespace={namespace} name={name} />, {
         ...view,
         status: 404,
       });
     const subject = { is: "service", name: `${namespace}/${name}` } as const;
     const props = {
       service,
-      now: port.now(),
-      words,
       past: pastOf(port, [1, 7, 30], { service: subject.name }),
       history: historyOf(port, subject),
       pools: actions?.poolsFor(namespace, name).sort(compareNames),

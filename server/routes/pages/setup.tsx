@@ -7,6 +7,7 @@ import type { SetupRequest } from "#core/setup/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { SetupPort } from "../../ports.ts";
 import { keepOpen } from "../../serve.ts";
+import { t } from "../../views/reader.ts";
 import { SetupPage, type SetupProps } from "../../views/setup/form.tsx";
 import { RouterPage } from "../../views/setup/router.tsx";
 import { TestPage } from "../../views/setup/test_result.tsx";
@@ -42,7 +43,7 @@ export function setupPages(setup: SetupPort | undefined): Hono<ConsoleEnv> {
 
   app.post("/setup", async (c) => {
     const read = v.safeParse(form, await c.req.parseBody());
-    if (!read.success) return await refuse(c, 422, c.var.words.t("refused.form"));
+    if (!read.success) return await refuse(c, 422, t("refused.form"));
     const { warned, ...request } = read.output satisfies SetupRequest;
     const plan = setup.plan(request);
     const isWarningNew = plan.warnings.length > 0 && warned !== request.addresses;
@@ -56,56 +57,49 @@ export function setupPages(setup: SetupPort | undefined): Hono<ConsoleEnv> {
 
   app.post("/setup/test", async (c) => {
     const read = v.safeParse(form, await c.req.parseBody());
-    if (!read.success) return await refuse(c, 422, c.var.words.t("refused.form"));
+    if (!read.success) return await refuse(c, 422, t("refused.form"));
     return await runTest(c, setup, read.output.pool);
   });
 
   async function runTest(c: Context<ConsoleEnv>, setup: SetupPort, pool: string): Promise<Response> {
-    const { words, port } = c.var;
-    if (!(await setup.mayCreate(tokenOf(c)))) return await refuse(c, 403, words.t("setup.forbidden"));
+    const { port } = c.var;
+    if (!(await setup.mayCreate(tokenOf(c)))) return await refuse(c, 403, t("setup.forbidden"));
     const seconds = Math.ceil(tests.take(userOf(c), port.now()) / 1_000);
-    if (seconds > 0) return await refuse(c, 429, words.t("probe.limited", { seconds }));
+    if (seconds > 0) return await refuse(c, 429, t("probe.limited", { seconds }));
     keepOpen(c);
     await setup.test(tokenOf(c), pool);
     return c.redirect(`/setup/test?pool=${encodeURIComponent(pool)}`, 303);
   }
 
   app.get("/setup/test", async (c) => {
-    const { words, port } = c.var;
+    const { port } = c.var;
     const pool = c.req.query("pool") ?? "";
-    if (!port.pool(pool)) return await refuse(c, 404, words.t("setup.noPool", { pool }));
-    const props = { pool, test: setup.lastTest(pool), routers: setup.routerSides(pool), words };
+    if (!port.pool(pool)) return await refuse(c, 404, t("setup.noPool", { pool }));
+    const props = { pool, test: setup.lastTest(pool), routers: setup.routerSides(pool) };
     return await show(c, {
-      title: words.t("setup.testTitle", { pool }),
+      title: t("setup.testTitle", { pool }),
       section: "pools",
       page: () => <TestPage {...props} />,
     });
   });
 
   app.get("/setup/routers/:peer", (c) => {
-    const { words } = c.var;
     const peer = c.req.param("peer");
     const side = setup.routerSide(peer);
-    const title = words.t("router.title", { peer });
-    if (!side)
-      return showMessage(c, { status: 404, title, sentences: [words.t("router.none")], section: "bgp" });
-    return show(c, { title, section: "bgp", page: () => <RouterPage side={side} words={words} /> });
+    const title = t("router.title", { peer });
+    if (!side) return showMessage(c, { status: 404, title, sentences: [t("router.none")], section: "bgp" });
+    return show(c, { title, section: "bgp", page: () => <RouterPage side={side} /> });
   });
   return app;
 }
 
-async function showForm(
-  c: Context<ConsoleEnv>,
-  props: Omit<SetupProps, "words">,
-  status: 200 | 422,
-): Promise<Response> {
-  const { words } = c.var;
+async function showForm(c: Context<ConsoleEnv>, props: SetupProps, status: 200 | 422): Promise<Response> {
   return await show(c, {
-    title: words.t("setup.title"),
+    title: t("setup.title"),
     section: "pools",
     status,
     hasInput: true,
-    page: () => <SetupPage {...props} words={words} />,
+    page: () => <SetupPage {...props} />,
   });
 }
 
@@ -114,6 +108,6 @@ async function refuse(
   status: 403 | 404 | 422 | 429,
   sentence: string,
 ): Promise<Response> {
-  const title = c.var.words.t("setup.title");
+  const title = t("setup.title");
   return await showMessage(c, { status, title, sentences: [sentence], section: "pools" });
 }

@@ -1,6 +1,8 @@
 /** @jsxImportSource hono/jsx */
+
 import { Hono } from "hono";
 import type { ShadowReport } from "#core/report/mod.ts";
+import { t } from "../../views/reader.ts";
 import { ShadowRegion } from "../../views/shadow.tsx";
 import type { ConsoleEnv } from "../context.ts";
 import { showMessage, showRegion } from "../show.tsx";
@@ -8,15 +10,14 @@ import { showMessage, showRegion } from "../show.tsx";
 export function shadowPage(shadow: (() => ShadowReport) | undefined): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
   app.get("/shadow", (c) => {
-    const { words, port } = c.var;
     const report = shadow?.();
     if (!report) {
-      const title = words.t("message.notFoundTitle");
-      return showMessage(c, { status: 404, title, sentences: [words.t("shadow.none")] });
+      const title = t("message.notFoundTitle");
+      return showMessage(c, { status: 404, title, sentences: [t("shadow.none")] });
     }
-    const props = { report, now: port.now(), words };
+    const props = { report };
     return showRegion(c, <ShadowRegion {...props} />, {
-      title: words.t("shadow.heading"),
+      title: t("shadow.heading"),
       apiPath: "/api/v1/shadow",
     });
   });

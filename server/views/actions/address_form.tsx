@@ -1,10 +1,11 @@
 /** @jsxImportSource hono/jsx */
-import type { Words } from "../../i18n/mod.ts";
+
 import type { FieldNote } from "../../ports.ts";
 import { type AddressRequest, type ServiceRequest, targetOfRequest } from "../../routes/address_request.ts";
 import type { ShownRefusal } from "../../routes/other_writers.ts";
 import { Crumb, Heading } from "../layout.tsx";
 import { objectPath } from "../paths.ts";
+import { t, words } from "../reader.ts";
 import { HiddenFields } from "./change_button.tsx";
 import { FieldError, RefusalNote } from "./refusal.tsx";
 import { ReserveForm } from "./reserve_form.tsx";
@@ -13,7 +14,6 @@ interface FormProps<Request> {
   request: Request;
   /** Those to which the Service can move. */
   pools: readonly string[];
-  words: Words;
 }
 
 /** Moves a Service to a pool, or pins its address. */
@@ -21,7 +21,6 @@ export function ServiceForm({
   request,
   pools,
   faults = [],
-  words,
 }: FormProps<ServiceRequest> & { faults?: readonly FieldNote[] }) {
   const { value, ...hidden } = request;
   const id = request.action === "move" ? "move-pool" : "pin-address";
@@ -33,7 +32,7 @@ export function ServiceForm({
   return (
     <form id={`${id}-form`} class="actions" method="post" action="/preview">
       <HiddenFields fields={hidden} />
-      <label for={id}>{words.t(`actions.${request.action}`)}</label>
+      <label for={id}>{t(`actions.${request.action}`)}</label>
       {request.action === "move" ? (
         <select {...control}>
           {pools.map((pool) => (
@@ -43,7 +42,7 @@ export function ServiceForm({
       ) : (
         <input {...control} type="text" value={value} size={24} spellcheck={false} />
       )}
-      <button type="submit">{words.t("editor.preview")}</button>
+      <button type="submit">{t("editor.preview")}</button>
       <FieldError id={id} sentences={faults.map(({ why }) => words.reason(why))} />
     </form>
   );
@@ -54,27 +53,24 @@ export function AddressFormPage({
   request,
   pools,
   refusal,
-  words,
 }: FormProps<AddressRequest> & { refusal?: ShownRefusal }) {
   const target = targetOfRequest(request);
   const { faults } = refusal ?? {};
   return (
     <>
-      <Crumb href={objectPath(target)} label={<bdi>{target.name}</bdi>} words={words} />
-      <Heading title={words.t("editor.change", { kind: target.kind, name: target.name })} />
+      <Crumb href={objectPath(target)} label={<bdi>{target.name}</bdi>} />
+      <Heading title={t("editor.change", { kind: target.kind, name: target.name })} />
       <div class="stack">
-        {refusal && !faults ? (
-          <RefusalNote refusal={refusal} fieldAt={() => undefined} words={words} />
-        ) : null}
+        {refusal && !faults ? <RefusalNote refusal={refusal} fieldAt={() => undefined} /> : null}
         <div role={faults && "alert"}>
           {"pool" in request ? (
-            <ReserveForm {...request} faults={faults} words={words} />
+            <ReserveForm {...request} faults={faults} />
           ) : (
-            <ServiceForm request={request} pools={pools} faults={faults} words={words} />
+            <ServiceForm request={request} pools={pools} faults={faults} />
           )}
         </div>
         <p>
-          <a href={objectPath(target)}>{words.t("editor.discard")}</a>
+          <a href={objectPath(target)}>{t("editor.discard")}</a>
         </p>
       </div>
     </>

@@ -1,7 +1,7 @@
 /** @jsxImportSource hono/jsx */
 import { targetOf } from "../../editor/edit_text.ts";
 import type { Change } from "../../ports.ts";
-import { may } from "./may.tsx";
+import { may } from "../reader.ts";
 
 interface ChangeButtonProps {
   change: Change;

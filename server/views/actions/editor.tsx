@@ -1,15 +1,15 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Child } from "hono/jsx";
 import { fieldName, parseText, readFields } from "../../editor/edit_text.ts";
 import { type EditorKind, type Field, fieldAt, fields, nameField } from "../../editor/fields.ts";
-import type { Words } from "../../i18n/mod.ts";
 import type { ObjectName, Owner } from "../../ports.ts";
 import type { ShownRefusal } from "../../routes/other_writers.ts";
 import { Crumb, Heading } from "../layout.tsx";
 import { objectPath } from "../paths.ts";
+import { may, t, words } from "../reader.ts";
 import { HiddenFields } from "./change_button.tsx";
 import { FieldRow, fieldId, fieldLabel } from "./field_row.tsx";
-import { may } from "./may.tsx";
 import { OwnerNote } from "./owner_note.tsx";
 import { type FieldAt, RefusalNote } from "./refusal.tsx";
 
@@ -27,12 +27,10 @@ export interface EditorProps {
   refusal?: ShownRefusal;
   /** Shown below the usual fields. */
   children?: Child;
-  words: Words;
 }
 
 export function EditorPage(props: EditorProps) {
-  const { kind, name, text, owner, refusal, words } = props;
-  const { t } = words;
+  const { kind, name, text, owner, refusal } = props;
   const mayWrite = may(name === undefined ? "create" : "patch", { kind, name });
   const title =
     name === undefined
@@ -42,9 +40,9 @@ export function EditorPage(props: EditorProps) {
         : `${kind} ${name}`;
   return (
     <>
-      <Crumb href="/configuration" label={t("configuration.heading")} words={words} />
+      <Crumb href="/configuration" label={t("configuration.heading")} />
       <Heading title={title} />
-      {owner === undefined ? null : <OwnerNote owner={owner} words={words} />}
+      {owner === undefined ? null : <OwnerNote owner={owner} />}
       {mayWrite || refusal ? (
         <Editor {...props} />
       ) : (
@@ -61,17 +59,17 @@ export function EditorPage(props: EditorProps) {
 
 /** Fields and text of one object side by side; each follows edits in the other. A Service goes to the playground. */
 export function Editor(props: EditorProps) {
-  const { kind, name, opened, refusal, words } = props;
+  const { kind, name, opened, refusal } = props;
   // A text that cannot be read has no fields.
   const all = refusal && "value" in parseText(props.text) ? fieldsOf(props) : [];
   const shownAt: FieldAt = (path) => {
     const field = fieldAt(all, path);
-    return field && { id: fieldId(field), label: fieldLabel(field, words), place: all.indexOf(field) };
+    return field && { id: fieldId(field), label: fieldLabel(field), place: all.indexOf(field) };
   };
   return (
     <form id="editor" class="editor" method="post" action={kind === "Service" ? "/playground" : "/preview"}>
       <HiddenFields fields={{ kind, name, opened }} />
-      {refusal === undefined ? null : <RefusalNote refusal={refusal} fieldAt={shownAt} words={words} />}
+      {refusal === undefined ? null : <RefusalNote refusal={refusal} fieldAt={shownAt} />}
       <EditorFields {...props} />
       <EditorText {...props} />
     </form>
@@ -99,8 +97,7 @@ function syncOf(kind: EditorKind, source: "fields" | "text"): Record<string, str
 }
 
 export function EditorFields(props: EditorProps) {
-  const { kind, name, text, objects, refusal, children, words } = props;
-  const { t } = words;
+  const { kind, name, text, objects, refusal, children } = props;
   const parsed = parseText(text);
   const values = "value" in parsed ? readFields(parsed.value, kind) : {};
   const all = fieldsOf(props);
@@ -113,7 +110,7 @@ export function EditorFields(props: EditorProps) {
     ...(refusal?.conflicts?.some(({ path }) => fieldAt(all, path) === field) ? [t("conflict.field")] : []),
   ];
   const row = (field: Field): Child => (
-    <FieldRow field={field} values={values} objects={objects} errors={errorsOf(field)} words={words} />
+    <FieldRow field={field} values={values} objects={objects} errors={errorsOf(field)} />
   );
   const folded = all.filter(({ isUsual }) => !isUsual);
   // The API server fills in defaults.
@@ -156,7 +153,7 @@ export function EditorFields(props: EditorProps) {
   );
 }
 
-export function EditorText({ kind, text, words }: EditorProps) {
+export function EditorText({ kind, text }: EditorProps) {
   return (
     <section aria-labelledby="text-title" {...syncOf(kind, "text")}>
       <h2 id="text-title">
@@ -172,7 +169,7 @@ export function EditorText({ kind, text, words }: EditorProps) {
         {text}
       </textarea>
       <button type="submit" name="source" value="text">
-        {words.t(kind === "Service" ? "playground.doText" : "editor.previewText")}
+        {t(kind === "Service" ? "playground.doText" : "editor.previewText")}
       </button>
     </section>
   );

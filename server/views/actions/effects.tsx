@@ -3,23 +3,21 @@
 import type { Child } from "hono/jsx";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import type { Effect, Effects, RouteEffect, ServiceNote, SessionEffect } from "#core/report/mod.ts";
-import type { Words } from "../../i18n/mod.ts";
 import { AnnouncerList } from "../parts/announcers.tsx";
 import { column, ListTable } from "../parts/list_table.tsx";
 import { Mark, MarkedNotes, type Tone } from "../parts/mark.tsx";
 import { ServiceLink } from "../parts/service_link.tsx";
 import { ShareList } from "../parts/shares.tsx";
+import { t, words } from "../reader.ts";
 
 interface EffectListProps {
   effects: Effects;
   /** The page has warnings about the change elsewhere. */
   hasWarnings: boolean;
-  words: Words;
 }
 
 /** What a change would do. It is green only if everything was compared, and nothing changes or is unknown. */
-export function EffectList({ effects, hasWarnings, words }: EffectListProps) {
-  const { t } = words;
+export function EffectList({ effects, hasWarnings }: EffectListProps) {
   const {
     unreachable,
     staying,
@@ -55,13 +53,11 @@ export function EffectList({ effects, hasWarnings, words }: EffectListProps) {
         tone="critical"
         title={t("effects.unreachable", { count: totals?.unreachable ?? unreachable.length })}
         notes={unreachable}
-        words={words}
       />
       <ServiceNotes
         tone="warning"
         title={t("effects.staying", { count: totals?.staying ?? staying.length })}
         notes={staying}
-        words={words}
       />
       {isEmpty && !isPartial ? (
         <p class="calm">
@@ -96,58 +92,36 @@ export function EffectList({ effects, hasWarnings, words }: EffectListProps) {
       <EffectTable
         title={t("effects.sessions")}
         subject="BGPPeer"
-        words={words}
-        rows={sessions.map((one) => sessionRow(one, words))}
+        rows={sessions.map((one) => sessionRow(one))}
       />
-      <EffectTable
-        title={t("effects.routes")}
-        subject="BGPPeer"
-        words={words}
-        rows={routes.map((one) => routeRow(one, words))}
-      />
+      <EffectTable title={t("effects.routes")} subject="BGPPeer" rows={routes.map((one) => routeRow(one))} />
       <EffectTable
         title={t("effects.addresses")}
         subject={t("column.service")}
-        rows={serviceRows(addresses, (held) => <span class="address">{held.join(", ")}</span>, words)}
-        words={words}
+        rows={serviceRows(addresses, (held) => <span class="address">{held.join(", ")}</span>)}
       />
       <EffectTable
         title={t("effects.announcers")}
         subject={t("column.service")}
-        rows={serviceRows(announcers, (nodes) => <AnnouncerList announcers={nodes} words={words} />, words)}
-        words={words}
+        rows={serviceRows(announcers, (nodes) => <AnnouncerList announcers={nodes} />)}
       />
-      <ShareEffects shares={shares} words={words} />
+      <ShareEffects shares={shares} />
       {more === 0 ? null : <p class="muted">{t("effects.more", { count: more })}</p>}
     </section>
   );
 }
 
-export function ShareEffects({ shares = [], words }: Pick<Effects, "shares"> & { words: Words }) {
+export function ShareEffects({ shares = [] }: Pick<Effects, "shares">) {
   const rows = shares.map(({ service, before, after }) => ({
     subject: <ServiceLink {...splitServiceKey(service)} />,
-    before: <ShareList shares={before} words={words} />,
-    after: <ShareList shares={after} words={words} />,
+    before: <ShareList shares={before} />,
+    after: <ShareList shares={after} />,
   }));
-  return (
-    <EffectTable
-      title={words.t("column.shares")}
-      subject={words.t("column.service")}
-      rows={rows}
-      words={words}
-    />
-  );
-}
-
-interface ServiceNotesProps {
-  tone: Tone;
-  title: string;
-  notes: readonly ServiceNote[];
-  words: Words;
+  return <EffectTable title={t("column.shares")} subject={t("column.service")} rows={rows} />;
 }
 
 /** Each reason once, with its Services. */
-function ServiceNotes({ tone, title, notes, words }: ServiceNotesProps) {
+function ServiceNotes({ tone, title, notes }: { tone: Tone; title: string; notes: readonly ServiceNote[] }) {
   if (notes.length === 0) return null;
   return (
     <div class="calm notes">
@@ -184,11 +158,11 @@ const sessionTones: Record<SessionEffect["after"], Tone> = {
   unknown: "warning",
 };
 
-function sessionRow({ peer, nodes, before, after, why }: SessionEffect, words: Words): Row {
+function sessionRow({ peer, nodes, before, after, why }: SessionEffect): Row {
   const mark = (state: SessionEffect["after"]): Child => (
-    <Mark tone={sessionTones[state]} word={words.t(`effects.session.${state}`)} />
+    <Mark tone={sessionTones[state]} word={t(`effects.session.${state}`)} />
   );
-  const named = nodes.length > 3 ? words.t("effects.nodes", { count: nodes.length }) : nodes.join(", ");
+  const named = nodes.length > 3 ? t("effects.nodes", { count: nodes.length }) : nodes.join(", ");
   // An unknown result has its own line above.
   const note = why && after !== "unknown" ? words.reason(why) : undefined;
   return {
@@ -203,22 +177,22 @@ function sessionRow({ peer, nodes, before, after, why }: SessionEffect, words: W
   };
 }
 
-function routeRow({ peer, before, after, ...counts }: RouteEffect, words: Words): Row {
-  const routes = (count: number): string => words.t("effects.routeCount", { count });
+function routeRow({ peer, before, after, ...counts }: RouteEffect): Row {
+  const routes = (count: number): string => t("effects.routeCount", { count });
   const note = (["added", "removed", "changed"] as const)
     .filter((what) => counts[what] > 0)
-    .map((what) => words.t(`effects.routes.${what}`, { count: counts[what] }))
+    .map((what) => t(`effects.routes.${what}`, { count: counts[what] }))
     .join(", ");
   const left = after === 0 ? <Mark tone="critical" word={routes(0)} /> : routes(after);
   return { subject: <bdi>{peer}</bdi>, before: routes(before), after: left, note };
 }
 
 /** A reason is shown once for the rows that follow each other with it. */
-function serviceRows<Has>(effects: readonly Effect<Has>[], show: (has: Has[]) => Child, words: Words): Row[] {
+function serviceRows<Has>(effects: readonly Effect<Has>[], show: (has: Has[]) => Child): Row[] {
   return effects.map(({ service, before, after, why }, index) => ({
     subject: <ServiceLink {...splitServiceKey(service)} />,
     before: before.length > 0 ? show(before) : "–",
-    after: after.length > 0 ? show(after) : <Mark tone="critical" word={words.t("effects.nothing")} />,
+    after: after.length > 0 ? show(after) : <Mark tone="critical" word={t("effects.nothing")} />,
     note: why && why.code !== effects[index - 1]?.why?.code ? words.reason(why) : undefined,
   }));
 }
@@ -226,19 +200,8 @@ function serviceRows<Has>(effects: readonly Effect<Has>[], show: (has: Has[]) =>
 /** More rows are folded, so that the change and its button stay in sight. */
 const rowsInSightMax = 8;
 
-function EffectTable({
-  title,
-  subject,
-  rows,
-  words,
-}: {
-  title: string;
-  subject: string;
-  rows: readonly Row[];
-  words: Words;
-}) {
+function EffectTable({ title, subject, rows }: { title: string; subject: string; rows: readonly Row[] }) {
   if (rows.length === 0) return null;
-  const { t } = words;
   const folded = rows.slice(rowsInSightMax);
   const table = (some: readonly Row[], caption: string): Child => (
     <ListTable<Row>

@@ -1,10 +1,11 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Child } from "hono/jsx";
 import { compareNames } from "#core/cluster/mod.ts";
 import { type FormValues, fieldName } from "../../editor/edit_text.ts";
 import type { Field } from "../../editor/fields.ts";
-import type { Words } from "../../i18n/mod.ts";
 import type { ObjectName } from "../../ports.ts";
+import { t, words } from "../reader.ts";
 import { FieldError } from "./refusal.tsx";
 
 interface FieldProps {
@@ -13,15 +14,14 @@ interface FieldProps {
   /** Other objects, whose names can be chosen. */
   objects: readonly ObjectName[];
   errors: readonly string[];
-  words: Words;
 }
 
 export function fieldId({ path }: Field): string {
   return `field-${path.join("-").replace(/[^\w-]/g, "-")}`;
 }
 
-export function fieldLabel(field: Field, words: Words): string {
-  return field.label?.[words.language] ?? words.t(`field.${messageKey(field)}`);
+export function fieldLabel(field: Field): string {
+  return field.label?.[words.language] ?? t(`field.${messageKey(field)}`);
 }
 
 function messageKey({ path, type }: Field): "addresses" {
@@ -30,9 +30,9 @@ function messageKey({ path, type }: Field): "addresses" {
 }
 
 /** A field of the editor: label, control, errors and a line of help. */
-export function FieldRow({ field, values, objects, errors, words }: FieldProps) {
+export function FieldRow({ field, values, objects, errors }: FieldProps) {
   const { path, type, unset } = field;
-  const [id, name, label] = [fieldId(field), fieldName(path), fieldLabel(field, words)];
+  const [id, name, label] = [fieldId(field), fieldName(path), fieldLabel(field)];
   const given = values[name] ?? [];
   const named = objects
     .filter(({ kind }) => kind === field.of)
@@ -48,7 +48,7 @@ export function FieldRow({ field, values, objects, errors, words }: FieldProps) 
     <>
       <FieldError id={id} sentences={errors} />
       <p id={`${id}-help`} class="help">
-        {field.help ? fromMarkdown(field.help[words.language]) : words.t(`help.${messageKey(field)}`)}
+        {field.help ? fromMarkdown(field.help[words.language]) : t(`help.${messageKey(field)}`)}
       </p>
     </>
   );
@@ -67,7 +67,7 @@ export function FieldRow({ field, values, objects, errors, words }: FieldProps) 
     );
   }
   const shown = (value: string): string =>
-    value === "true" || value === "false" ? words.t(`field.${value}`) : value;
+    value === "true" || value === "false" ? t(`field.${value}`) : value;
   const text = given.join("\n");
   return (
     <div id={`${id}-row`} class="field">
@@ -78,9 +78,7 @@ export function FieldRow({ field, values, objects, errors, words }: FieldProps) 
         </textarea>
       ) : type === "flag" || type === "choice" ? (
         <select {...control}>
-          <option value="">
-            {unset === undefined ? "–" : words.t("field.default", { value: shown(unset) })}
-          </option>
+          <option value="">{unset === undefined ? "–" : t("field.default", { value: shown(unset) })}</option>
           {options.map((option) => (
             <option value={option} selected={given.includes(option)}>
               {shown(option)}

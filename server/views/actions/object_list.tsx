@@ -2,22 +2,20 @@
 
 import { compareNames } from "#core/cluster/mod.ts";
 import { type FormKind, formKinds } from "../../editor/fields.ts";
-import type { Words } from "../../i18n/mod.ts";
 import type { ObjectName } from "../../ports.ts";
 import { column, ListTable } from "../parts/list_table.tsx";
 import { editPath, objectPath, peerPath } from "../paths.ts";
+import { may, t } from "../reader.ts";
 import { ChangeButton } from "./change_button.tsx";
-import { May, may } from "./may.tsx";
 
 /** All objects of the configuration with their actions, and links to create new ones. */
-export function ObjectList({ objects, words }: { objects: readonly ObjectName[]; words: Words }) {
-  const { t } = words;
+export function ObjectList({ objects }: { objects: readonly ObjectName[] }) {
   const sorted = formKinds.flatMap((kind) =>
     objects.filter((one) => one.kind === kind).toSorted((a, b) => compareNames(a.name, b.name)),
   );
   const creatable = formKinds.filter((kind) => may("create", { kind }));
   const hasActions = sorted.some((target) => may("patch", target) || may("delete", target));
-  const actionsOf = (target: ObjectName) => <ObjectActions target={target} words={words} />;
+  const actionsOf = (target: ObjectName) => <ObjectActions target={target} />;
   return (
     <section aria-labelledby="objects-title">
       <div class="title">
@@ -60,26 +58,26 @@ function pageOf(target: ObjectName): string {
 }
 
 /** A link to create an object, on the page that lists its kind. */
-export function NewObject({ kind, words }: { kind: FormKind; words: Words }) {
+export function NewObject({ kind }: { kind: FormKind }) {
   if (!may("create", { kind })) return null;
   return (
     <a class="button" href={`/configuration/new/${kind}`}>
-      {words.t("editor.new", { kind })}
+      {t("editor.new", { kind })}
     </a>
   );
 }
 
-export function ObjectActions({ target, words }: { target: ObjectName; words: Words }) {
+export function ObjectActions({ target }: { target: ObjectName }) {
   return (
     <span class="actions">
-      <May verb="patch" {...target}>
-        <a class="button" href={editPath(target)} aria-label={`${words.t("objects.edit")}: ${target.name}`}>
-          {words.t("objects.edit")}
+      {may("patch", target) && (
+        <a class="button" href={editPath(target)} aria-label={`${t("objects.edit")}: ${target.name}`}>
+          {t("objects.edit")}
         </a>
-      </May>
+      )}
       <ChangeButton
         change={{ what: "delete", target }}
-        label={words.t("preview.delete.do")}
+        label={t("preview.delete.do")}
         about={target.name}
         isDangerous
       />

@@ -1,7 +1,6 @@
 /** @jsxImportSource hono/jsx */
 
 import type { TriedRoute, TriedService } from "#core/report/mod.ts";
-import type { Words } from "../../i18n/mod.ts";
 import type { ObjectName, Refusal } from "../../ports.ts";
 import { serviceMark } from "../../service_state.ts";
 import { Crumb, Heading } from "../layout.tsx";
@@ -13,6 +12,7 @@ import { ReasonList } from "../parts/reason_list.tsx";
 import { ServiceLink } from "../parts/service_link.tsx";
 import { PathView } from "../path_view.tsx";
 import { poolPath } from "../paths.ts";
+import { t, words } from "../reader.ts";
 import { ChangeButton } from "./change_button.tsx";
 import { Editor } from "./editor.tsx";
 
@@ -24,14 +24,12 @@ export interface PlaygroundProps {
   tried: TriedService | undefined;
   refusal?: Refusal;
   objects: readonly ObjectName[];
-  words: Words;
 }
 
 export function PlaygroundPage(props: PlaygroundProps) {
-  const { t } = props.words;
   return (
     <>
-      <Crumb href="/services" label={t("nav.services")} words={props.words} />
+      <Crumb href="/services" label={t("nav.services")} />
       <Heading title={t("playground.title")} />
       <p class="lead">{t("playground.hint")}</p>
       <Playground {...props} />
@@ -40,12 +38,11 @@ export function PlaygroundPage(props: PlaygroundProps) {
 }
 
 /** A Service that is not created, and beside it the result it would have, updated with each edit. */
-export function Playground({ text, podNodes, tried, refusal, objects, words }: PlaygroundProps) {
-  const { t } = words;
+export function Playground({ text, podNodes, tried, refusal, objects }: PlaygroundProps) {
   return (
     <div id="playground" class="stack">
-      {tried === undefined ? null : <Outcome tried={tried} text={text} podNodes={podNodes} words={words} />}
-      <Editor kind="Service" text={text} objects={objects} words={words} refusal={refusal}>
+      {tried === undefined ? null : <Outcome tried={tried} text={text} podNodes={podNodes} />}
+      <Editor kind="Service" text={text} objects={objects} refusal={refusal}>
         <div class="field">
           <label for="pod-nodes">{t("playground.podNodes")}</label>
           <input
@@ -69,9 +66,7 @@ function Outcome({
   tried,
   text,
   podNodes,
-  words,
-}: Pick<PlaygroundProps, "text" | "podNodes" | "words"> & { tried: TriedService }) {
-  const { t } = words;
+}: Pick<PlaygroundProps, "text" | "podNodes"> & { tried: TriedService }) {
   const { service, exists, backups, routes, sharedWith, warnings } = tried;
   const { namespace, name, addresses, pool, announcers, pending, refusals } = service;
   return (
@@ -99,7 +94,7 @@ function Outcome({
         </Fact>
         <Fact name={t("column.pool")}>{pool === undefined ? "–" : <a href={poolPath(pool)}>{pool}</a>}</Fact>
         <Fact name={t("column.announcer")}>
-          <AnnouncerList announcers={announcers} words={words} />
+          <AnnouncerList announcers={announcers} />
           {backups[0] === undefined ? null : (
             <div class="muted">{t("layer2.backup", { node: backups[0] })}</div>
           )}
@@ -110,14 +105,14 @@ function Outcome({
       </dl>
       {pending === undefined ? null : (
         <div class="calm">
-          <ReasonList why={pending} refusals={refusals} words={words} />
+          <ReasonList why={pending} refusals={refusals} />
         </div>
       )}
       <MarkedNotes notes={warnings.map((why) => ["warning", t("severity.warning"), words.reason(why)])} />
-      {routes.length === 0 ? null : <Routes routes={routes} words={words} />}
+      {routes.length === 0 ? null : <Routes routes={routes} />}
       <details class="calm">
         <summary>{t("playground.why")}</summary>
-        <PathView trace={service.trace} words={words} />
+        <PathView trace={service.trace} />
       </details>
     </section>
   );
@@ -126,8 +121,7 @@ function Outcome({
 const sharedShownMax = 5;
 const namesShownMax = 4;
 
-function Routes({ routes, words }: { routes: readonly TriedRoute[]; words: Words }) {
-  const { t } = words;
+function Routes({ routes }: { routes: readonly TriedRoute[] }) {
   const names = (all: readonly string[]) =>
     all.length <= namesShownMax
       ? all.join(", ")

@@ -1,11 +1,11 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Words } from "../../i18n/mod.ts";
 import type { Preview } from "../../ports.ts";
 import { Crumb, Heading } from "../layout.tsx";
 import { Mark, MarkedNotes } from "../parts/mark.tsx";
 import { Quoted } from "../parts/quoted.tsx";
 import { objectPath } from "../paths.ts";
+import { t } from "../reader.ts";
 import { HiddenFields } from "./change_button.tsx";
 import { EffectList } from "./effects.tsx";
 import { OwnerNote } from "./owner_note.tsx";
@@ -17,22 +17,20 @@ export interface PreviewProps {
   isOutdated?: boolean;
   /** Of the form that led here, for Cancel; absent: a button did. */
   input?: Record<string, string>;
-  words: Words;
 }
 
 /** The effects of a change with a button to apply it, or the text to copy if the object has a source elsewhere. */
-export function PreviewPage({ preview, isOutdated, input, words }: PreviewProps) {
-  const { t } = words;
+export function PreviewPage({ preview, isOutdated, input }: PreviewProps) {
   const { target, owner, warnings, lines, text, effects, outcome, change } = preview;
   const { kind, name } = target;
   const isNew = change.what === "create";
   const back = isNew ? "/configuration" : objectPath(target);
   const isChanged = change.what === "delete" || lines.some(({ is }) => is !== "same");
   const textOf = (warning: Preview["warnings"][number]) =>
-    typeof warning === "string" ? <Quoted text={warning} /> : <NoteText note={warning} words={words} />;
+    typeof warning === "string" ? <Quoted text={warning} /> : <NoteText note={warning} />;
   return (
     <>
-      <Crumb href={back} label={isNew ? t("configuration.heading") : <bdi>{name}</bdi>} words={words} />
+      <Crumb href={back} label={isNew ? t("configuration.heading") : <bdi>{name}</bdi>} />
       <Heading title={t(`preview.${change.what === "patch" ? "replace" : change.what}`, { kind, name })} />
       <div class="stack">
         {isOutdated ? (
@@ -40,8 +38,8 @@ export function PreviewPage({ preview, isOutdated, input, words }: PreviewProps)
             <Mark tone="warning" word={t("preview.changed")} />
           </p>
         ) : null}
-        {owner === undefined ? null : <OwnerNote owner={owner} words={words} />}
-        <EffectList effects={effects} hasWarnings={warnings.length > 0} words={words} />
+        {owner === undefined ? null : <OwnerNote owner={owner} />}
+        <EffectList effects={effects} hasWarnings={warnings.length > 0} />
         {warnings.length === 0 ? null : (
           <section aria-labelledby="warnings-title">
             <h2 id="warnings-title">{t("preview.warnings")}</h2>
@@ -50,7 +48,7 @@ export function PreviewPage({ preview, isOutdated, input, words }: PreviewProps)
         )}
         <section aria-labelledby="diff-title">
           <h2 id="diff-title">{t("preview.diff")}</h2>
-          {isChanged ? <Diff lines={lines} words={words} /> : <p class="calm">{t("preview.same")}</p>}
+          {isChanged ? <Diff lines={lines} /> : <p class="calm">{t("preview.same")}</p>}
         </section>
         {owner === undefined ? null : (
           <section aria-labelledby="copy-title">
@@ -86,7 +84,7 @@ const signs = { same: " ", added: "+", removed: "−" } as const;
 /** Unchanged lines shown around a change. */
 const context = 3;
 
-function Diff({ lines, words }: { lines: Preview["lines"]; words: Words }) {
+function Diff({ lines }: { lines: Preview["lines"] }) {
   const isNear = lines.map((_, index) =>
     lines.slice(Math.max(0, index - context), index + context + 1).some(({ is }) => is !== "same"),
   );
@@ -97,9 +95,7 @@ function Diff({ lines, words }: { lines: Preview["lines"]; words: Words }) {
           <code data-is={is}>
             <span aria-hidden="true">{signs[is]} </span>
             {is === "same" ? null : (
-              <span class="visually-hidden">
-                {words.t(is === "added" ? "preview.added" : "preview.removed")}{" "}
-              </span>
+              <span class="visually-hidden">{t(is === "added" ? "preview.added" : "preview.removed")} </span>
             )}
             {text}
           </code>

@@ -1,11 +1,12 @@
 /** @jsxImportSource hono/jsx */
+
 import { foreignText } from "../../i18n/foreign_text.ts";
-import type { Words } from "../../i18n/mod.ts";
 import type { Change, FieldNote } from "../../ports.ts";
 import type { ShownRefusal } from "../../routes/other_writers.ts";
 import { Heading } from "../layout.tsx";
 import { Quoted } from "../parts/quoted.tsx";
 import { objectPath } from "../paths.ts";
+import { t, words } from "../reader.ts";
 import { ChangeButton } from "./change_button.tsx";
 
 /** The field of a form that shows a path of the object. */
@@ -14,12 +15,10 @@ export type FieldAt = (path: string) => { id: string; label: string; place: numb
 interface RefusalProps {
   refusal: ShownRefusal;
   fieldAt?: FieldAt;
-  words: Words;
 }
 
 /** Why nothing was changed. A fault that has a field is only linked here. */
-export function RefusalNote({ refusal, fieldAt, words }: RefusalProps) {
-  const { t } = words;
+export function RefusalNote({ refusal, fieldAt }: RefusalProps) {
   const { code, message, faults = [], conflicts = [], deletedBy } = refusal;
   const fields = new Map(
     faults
@@ -46,7 +45,7 @@ export function RefusalNote({ refusal, fieldAt, words }: RefusalProps) {
             .filter(({ path }) => !fieldAt?.(path))
             .map((fault) => (
               <li>
-                <NoteText note={fault} words={words} />
+                <NoteText note={fault} />
               </li>
             ))}
           {conflicts.map(({ path, value, user, manager }) => (
@@ -84,7 +83,7 @@ function valueLines(value: unknown): string {
   ].join("\n");
 }
 
-export function NoteText({ note: { path, why }, words }: { note: FieldNote; words: Words }) {
+export function NoteText({ note: { path, why } }: { note: FieldNote }) {
   return (
     <span class="quoted">
       {path && (
@@ -110,14 +109,13 @@ export function FieldError({ id, sentences }: { id: string; sentences: readonly 
 }
 
 /** For a change that came from a button, and so has no form to go back to. */
-export function RefusalPage({ refusal, change, words }: RefusalProps & { change?: Change }) {
-  const { t } = words;
+export function RefusalPage({ refusal, change }: RefusalProps & { change?: Change }) {
   const ofStored = change?.what === "create" ? undefined : change;
   return (
     <>
       <Heading title={t("refused.title")} />
       <div class="stack">
-        <RefusalNote refusal={refusal} words={words} />
+        <RefusalNote refusal={refusal} />
         <div class="toolbar">
           {ofStored && refusal.opened ? (
             <ChangeButton change={{ ...ofStored, opened: refusal.opened }} label={t("conflict.again")} />

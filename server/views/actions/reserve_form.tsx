@@ -1,7 +1,7 @@
 /** @jsxImportSource hono/jsx */
-import type { Words } from "../../i18n/mod.ts";
+
 import type { FieldNote } from "../../ports.ts";
-import { may } from "./may.tsx";
+import { may, t, words } from "../reader.ts";
 import { FieldError } from "./refusal.tsx";
 
 interface ReserveFormProps {
@@ -10,13 +10,11 @@ interface ReserveFormProps {
   address: string;
   service?: string;
   faults?: readonly FieldNote[];
-  words: Words;
 }
 
 /** Reserves an address for a Service that does not exist yet. */
-export function ReserveForm({ pool, address, service, faults = [], words }: ReserveFormProps) {
+export function ReserveForm({ pool, address, service, faults = [] }: ReserveFormProps) {
   if (!may("patch", { kind: "IPAddressPool", name: pool })) return null;
-  const { t } = words;
   const errors = Map.groupBy(faults, ({ path }) => (path === "service" ? "reserve-for" : "reserve-address"));
   const input = (id: "reserve-for" | "reserve-address"): Record<string, string | boolean> => ({
     ...{ id, type: "text", required: true, spellcheck: "false" },

@@ -1,26 +1,21 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Child } from "hono/jsx";
-import type { Instant } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
 import type { ServiceDetail } from "#core/report/mod.ts";
-import type { Words } from "../../i18n/mod.ts";
 import { annotate } from "../../ports.ts";
+import { may, now, t } from "../reader.ts";
 import { ServiceForm } from "./address_form.tsx";
 import { ChangeButton } from "./change_button.tsx";
-import { may } from "./may.tsx";
 
 interface ServiceActionsProps {
   service: ServiceDetail;
   /** Those that can serve it. */
   pools: readonly string[];
-  now: Instant;
-  words: Words;
 }
 
 /** Actions for the address of a Service. Each leads to a preview first. */
-export function ServiceActions({ service, pools, now, words }: ServiceActionsProps) {
-  const { t } = words;
+export function ServiceActions({ service, pools }: ServiceActionsProps) {
   const { namespace, name, addresses, asks = {} } = service;
   const target = { kind: "Service", namespace, name } as const;
   if (!may("patch", target)) return null;
@@ -29,7 +24,7 @@ export function ServiceActions({ service, pools, now, words }: ServiceActionsPro
   const families = Map.groupBy(addresses, (address) => address.includes(":"));
   const held = [...families.values()].map(([first]) => first).join(",");
   const form = (action: "move" | "pin", value: string): Child => (
-    <ServiceForm request={{ action, namespace, service: name, value }} pools={others} words={words} />
+    <ServiceForm request={{ action, namespace, service: name, value }} pools={others} />
   );
   return (
     <section aria-labelledby="actions-title">
@@ -50,7 +45,7 @@ export function ServiceActions({ service, pools, now, words }: ServiceActionsPro
         {service.announcers.some(({ protocol }) => protocol === "layer2") ? (
           <ChangeButton
             change={annotate(target, {
-              [serviceAnnotations.announcedAgain.name]: new Date(now).toISOString(),
+              [serviceAnnotations.announcedAgain.name]: new Date(now()).toISOString(),
             })}
             label={t("actions.announceAgain")}
           />

@@ -7,9 +7,9 @@
  */
 
 import type { MapCell } from "#core/report/mod.ts";
-import type { Words } from "../../i18n/mod.ts";
 import { utcText } from "../../i18n/mod.ts";
 import { servicePath } from "../paths.ts";
+import { t, words } from "../reader.ts";
 import { type CellGrid, type CellRow, cellGrid, shortLabel, spanText } from "./cell_rows.ts";
 import { CellGlyph, CellShape, type CellState } from "./cell_shape.tsx";
 
@@ -19,26 +19,21 @@ const side = 9;
 const labelledPixels = 30;
 const plainPixels = 15;
 
-interface MapProps {
-  cells: readonly MapCell[];
-  words: Words;
-}
-
-export function AddressMap({ cells, words }: MapProps) {
+export function AddressMap({ cells }: { cells: readonly MapCell[] }) {
   const grid = cellGrid(cells);
   return (
     <div class="map" data-labels={String(grid.hasLabels)} aria-hidden="true">
       {grid.rows.map((row) => (
         <>
           <span class="address map-label">{grid.hasLabels && grid.rows.length === 1 ? "" : row.first}</span>
-          <Line row={row} grid={grid} words={words} />
+          <Line row={row} grid={grid} />
         </>
       ))}
     </div>
   );
 }
 
-function Line({ row, grid, words }: { row: CellRow; grid: CellGrid; words: Words }) {
+function Line({ row, grid }: { row: CellRow; grid: CellGrid }) {
   const columns = grid.rows.length === 1 && grid.hasLabels ? row.cells.length : grid.columns;
   const width = columns * (grid.hasLabels ? labelledPixels : plainPixels);
   const free = row.cells.flatMap((cell, index) => (cell.state === "free" ? [x(row, index)] : []));
@@ -46,12 +41,12 @@ function Line({ row, grid, words }: { row: CellRow; grid: CellGrid; words: Words
     <svg aria-hidden="true" viewBox={`0 0 ${columns * pitch} ${pitch}`} width={String(width)}>
       {free.length === 0 ? null : (
         <g class="cell-free">
-          <title>{words.t("map.freeIn", { count: free.length, range: spanText(row.first, row.last) })}</title>
+          <title>{t("map.freeIn", { count: free.length, range: spanText(row.first, row.last) })}</title>
           <path d={free.map((left) => `M${left} .5h8v8h-8z`).join("")} />
         </g>
       )}
       {row.cells.map((cell, index) => (
-        <Cell cell={cell} left={x(row, index)} words={words} />
+        <Cell cell={cell} left={x(row, index)} />
       ))}
       {grid.hasLabels
         ? row.cells.map((cell, index) => (
@@ -68,11 +63,11 @@ function x(row: CellRow, index: number): number {
   return (row.indent + index) * pitch + 0.5;
 }
 
-function Cell({ cell, left, words }: { cell: MapCell; left: number; words: Words }) {
+function Cell({ cell, left }: { cell: MapCell; left: number }) {
   if (cell.state === "free") return null;
   const drawn = (
     <>
-      <title>{[cellTitle(cell, words), ...downText(cell, words)].join(", ")}</title>
+      <title>{[cellTitle(cell), ...downText(cell)].join(", ")}</title>
       {cell.size === "1" ? (
         <CellShape state={stateOf(cell)} left={left} />
       ) : (
@@ -92,7 +87,7 @@ function stateOf({ down, state }: MapCell): CellState {
   return down ? "down" : state;
 }
 
-function downText({ down, size }: MapCell, { t }: Words): string[] {
+function downText({ down, size }: MapCell): string[] {
   return down ? [size === "1" ? t("map.down") : t("map.downCount", { count: down })] : [];
 }
 
@@ -116,15 +111,14 @@ function Block({ cell, left }: { cell: MapCell; left: number }) {
 }
 
 /** The address, its state, the Services it is reserved for, and the end of its cool-down. */
-function cellTitle(cell: MapCell, words: Words): string {
-  const { t } = words;
+function cellTitle(cell: MapCell): string {
   const address = spanText(cell.first, cell.last);
   if (cell.state === "avoided") return t("map.avoidedCell", { address });
   if (cell.size !== "1") {
     return t("map.blockCell", { address, used: cell.used, total: words.count(cell.size) });
   }
   const service = cell.reservedFor?.map(fullName).join(", ");
-  const held = heldTitle(cell, address, words);
+  const held = heldTitle(cell, address);
   if (held !== undefined) {
     if (service === undefined) return held;
     return t("map.reservedToo", { held, service });
@@ -136,8 +130,7 @@ function cellTitle(cell: MapCell, words: Words): string {
   return `${address}: ${t(`map.${cell.state}`)}`;
 }
 
-function heldTitle({ state, holder: one }: MapCell, address: string, words: Words): string | undefined {
-  const { t } = words;
+function heldTitle({ state, holder: one }: MapCell, address: string): string | undefined {
   if (!one) return state === "used" || state === "shared" ? t("map.heldCell", { address }) : undefined;
   const holder = fullName(one);
   if (state === "shared") return t("map.sharedCell", { address, holder });
@@ -161,7 +154,7 @@ const legend = [
 ] as const;
 
 /** Explains the shapes that occur on the map. */
-export function MapLegend({ cells, words }: MapProps) {
+export function MapLegend({ cells }: { cells: readonly MapCell[] }) {
   const present = new Set(cells.map(stateOf));
   return (
     <ul class="legend" aria-hidden="true">
@@ -170,7 +163,7 @@ export function MapLegend({ cells, words }: MapProps) {
         .map((state) => (
           <li>
             <CellGlyph state={state} />
-            {words.t(`map.${state}`)}
+            {t(`map.${state}`)}
           </li>
         ))}
     </ul>

@@ -1,8 +1,4 @@
 /** @jsxImportSource hono/jsx */
-/**
- * The state of an address as a shape of nine by nine units, shared by the map, its legend and the counts beside a bar.
- * States differ in form, not only in colour, and leave the middle free for the end of the address.
- */
 import type { MapCell } from "#core/report/mod.ts";
 
 export type CellState = MapCell["state"] | "down";

@@ -3,9 +3,9 @@
 import type { Instant } from "#core/cluster/mod.ts";
 import type { Availability, Incident } from "#core/report/mod.ts";
 import { utcText } from "../../i18n/format.ts";
-import type { Words } from "../../i18n/words.ts";
 import { availabilityText, incidentCauseText, periodText } from "../../incident_text.ts";
 import { incidentsPath } from "../paths.ts";
+import { now, t, words } from "../reader.ts";
 import { AvailabilityStrip, percentMin } from "./past_strip.tsx";
 
 export interface Lanes {
@@ -23,29 +23,18 @@ interface LanesProps {
   /** Of the first lane. */
   title: string;
   isUnchecked: boolean;
-  now: Instant;
-  words: Words;
 }
 
 /** One time axis, with a lane for each node and Service. */
-export function IncidentLanes({
-  lanes: { all, nodes, services, hidden },
-  title,
-  isUnchecked,
-  now,
-  words,
-}: LanesProps) {
-  const { t } = words;
-  const from = all.periods[0]?.from ?? now - 1;
-  const percentOf = (at: Instant): number => Math.max(0, (100 * (at - from)) / (now - from));
-  const stepMs = stepsMs.find((ms) => now - from <= stepsMax * ms) ?? now - from;
+export function IncidentLanes({ lanes: { all, nodes, services, hidden }, title, isUnchecked }: LanesProps) {
+  const from = all.periods[0]?.from ?? now() - 1;
+  const percentOf = (at: Instant): number => Math.max(0, (100 * (at - from)) / (now() - from));
+  const stepMs = stepsMs.find((ms) => now() - from <= stepsMax * ms) ?? now() - from;
   const ages = Array.from(
-    { length: Math.floor((now - from + 1_000) / stepMs) + 1 },
+    { length: Math.floor((now() - from + 1_000) / stepMs) + 1 },
     (_, index) => index * stepMs,
   );
-  const strip = (availability: Availability) => (
-    <AvailabilityStrip {...{ availability, isUnchecked, words }} />
-  );
+  const strip = (availability: Availability) => <AvailabilityStrip {...{ availability, isUnchecked }} />;
   return (
     <figure class="lanes">
       <figcaption>
@@ -67,7 +56,7 @@ export function IncidentLanes({
             {incidents.toReversed().map((incident) => {
               const { startedAt, endedAt } = incident.fault ?? incident;
               const x = Math.min(100 - percentMin.wide, percentOf(startedAt));
-              const width = Math.max(percentMin.wide, percentOf(endedAt ?? now) - x);
+              const width = Math.max(percentMin.wide, percentOf(endedAt ?? now()) - x);
               const kind = incident.drainedNode ? "paused" : endedAt === undefined ? "down" : "ended";
               return (
                 <rect
@@ -77,7 +66,7 @@ export function IncidentLanes({
                   y={incident.drainedNode ? "6" : "0"}
                   height="14"
                 >
-                  <title>{`${utcText(startedAt)}: ${incidentCauseText(incident, now, words)}`}</title>
+                  <title>{`${utcText(startedAt)}: ${incidentCauseText(incident, now(), words)}`}</title>
                 </rect>
               );
             })}
@@ -93,7 +82,7 @@ export function IncidentLanes({
       <span class="muted">{hidden > 0 && t("policies.more", { count: hidden })}</span>
       <svg class="axis" aria-hidden="true" width="100%" height="22">
         {ages.map((age) => {
-          const percent = percentOf(now - age);
+          const percent = percentOf(now() - age);
           const x = `${percent.toFixed(2)}%`;
           return (
             <>

@@ -9,7 +9,7 @@ import type { Instant } from "#core/cluster/mod.ts";
 import { compareNames } from "#core/cluster/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { HistoryRow } from "#core/report/mod.ts";
-import type { Words } from "../../i18n/mod.ts";
+import { now, t, words } from "../reader.ts";
 
 const laneHeight = 22;
 const lanesMax = 10;
@@ -19,15 +19,13 @@ const windowsMs = [10, 60, 6 * 60, 24 * 60, 7 * 24 * 60].map((minutes) => minute
 interface TimelineProps {
   /** Rows without a node are skipped. */
   rows: readonly HistoryRow[];
-  now: Instant;
-  words: Words;
 }
 
-export function MovesTimeline({ rows, now, words }: TimelineProps) {
+export function MovesTimeline({ rows }: TimelineProps) {
   const moves = rows.flatMap(strokesOf);
   if (moves.length === 0) return null;
   const lanes = busiestNodes(moves);
-  const windowMs = windowFor(moves, now);
+  const windowMs = windowFor(moves);
   const height = lanes.length * laneHeight;
   return (
     <div class="timeline" aria-hidden="true">
@@ -43,13 +41,13 @@ export function MovesTimeline({ rows, now, words }: TimelineProps) {
           <line class="lane" x1="0" x2="100%" y1={String(middle(lane))} y2={String(middle(lane))} />
         ))}
         {moves.map((move) => (
-          <Stroke move={move} at={percent(move.at, now, windowMs)} lanes={lanes} words={words} />
+          <Stroke move={move} at={percent(move.at, windowMs)} lanes={lanes} />
         ))}
       </svg>
       <p class="axis number muted">
-        <span>{words.t("timeline.ago", { duration: words.duration(windowMs) })}</span>
-        <span>{words.t("timeline.ago", { duration: words.duration(windowMs / 2) })}</span>
-        <span>{words.t("timeline.now")}</span>
+        <span>{t("timeline.ago", { duration: words.duration(windowMs) })}</span>
+        <span>{t("timeline.ago", { duration: words.duration(windowMs / 2) })}</span>
+        <span>{t("timeline.now")}</span>
       </p>
     </div>
   );
@@ -73,7 +71,7 @@ function strokesOf({ kind, at, from, to = [], why, count, subjects }: HistoryRow
   return to.length === 0 ? [move] : to.map((node) => ({ ...move, to: node }));
 }
 
-function Stroke({ move, at, lanes, words }: { move: Move; at: number; lanes: string[]; words: Words }) {
+function Stroke({ move, at, lanes }: { move: Move; at: number; lanes: string[] }) {
   if (at < 0) return null;
   const from = lanes.indexOf(move.from ?? "");
   const to = lanes.indexOf(move.to ?? "");
@@ -111,12 +109,12 @@ function busiestNodes(moves: readonly Move[]): string[] {
 }
 
 /** The shortest window that shows every move, or the longest available one. */
-function windowFor(moves: readonly Move[], now: Instant): number {
-  const oldest = Math.max(...moves.map((move) => now - move.at));
+function windowFor(moves: readonly Move[]): number {
+  const oldest = Math.max(...moves.map((move) => now() - move.at));
   return windowsMs.find((windowMs) => oldest <= windowMs * 0.98) ?? (windowsMs.at(-1) as number);
 }
 
 /** From 0 at the left edge to 99 at the right, which leaves some space after "now"; negative before the window. */
-function percent(at: Instant, now: Instant, windowMs: number): number {
-  return (1 - (now - at) / windowMs) * 99;
+function percent(at: Instant, windowMs: number): number {
+  return (1 - (now() - at) / windowMs) * 99;
 }

@@ -2,8 +2,9 @@
 
 import { chains } from "#core/incidents/mod.ts";
 import type { Availability, SessionPast } from "#core/report/mod.ts";
-import { utcText, type Words } from "../../i18n/mod.ts";
+import { utcText } from "../../i18n/mod.ts";
 import { availabilityText, roundedLength } from "../../incident_text.ts";
+import { t, words } from "../reader.ts";
 
 const height = 14;
 /** Makes a short outage visible in a long period. */
@@ -23,15 +24,15 @@ const states = Object.keys(shapes) as (keyof typeof shapes)[];
 type Period = Availability["periods"][number] & { why?: string };
 
 /** When a session was up and down. */
-export function SessionStrip({ past, words }: { past: SessionPast; words: Words }) {
+export function SessionStrip({ past }: { past: SessionPast }) {
   const { periods, downMs, outages: count } = past;
   const period = words.duration((periods.at(-1)?.to ?? 0) - (periods[0]?.from ?? 0));
   return (
     <Strip
       periods={periods}
-      label={words.t("peer.pastLabel", { period, duration: words.duration(downMs), count })}
+      label={t("peer.pastLabel", { period, duration: words.duration(downMs), count })}
       wordOf={(state, ms) =>
-        words.t(`peer.${state === "up" || state === "unknown" ? state : "down"}`, {
+        t(`peer.${state === "up" || state === "unknown" ? state : "down"}`, {
           duration: words.duration(ms),
         })
       }
@@ -45,17 +46,14 @@ interface AvailabilityProps {
   isUnchecked?: boolean;
   /** For a row of a list. */
   isSmall?: boolean;
-  words: Words;
 }
 
-export function AvailabilityStrip({ availability, isUnchecked, isSmall, words }: AvailabilityProps) {
+export function AvailabilityStrip({ availability, isUnchecked, isSmall }: AvailabilityProps) {
   return (
     <Strip
       periods={availability.periods}
       label={availabilityText(availability, words)}
-      wordOf={
-        isSmall ? undefined : (state, ms) => words.t(`past.${state}`, { duration: roundedLength(ms, words) })
-      }
+      wordOf={isSmall ? undefined : (state, ms) => t(`past.${state}`, { duration: roundedLength(ms, words) })}
       isUnchecked={isUnchecked}
     />
   );

@@ -1,20 +1,21 @@
 /** @jsxImportSource hono/jsx */
+
 import type { TrafficSeries } from "#core/report/mod.ts";
-import type { Words } from "../../i18n/mod.ts";
 import { Clock } from "../parts/time.tsx";
+import { t, words } from "../reader.ts";
 
 const height = 48;
 
 /** Received and sent bits per second side by side, each on its own scale. Nothing if no speaker counts. */
-export function TrafficCharts({ series, words }: { series: TrafficSeries | undefined; words: Words }) {
+export function TrafficCharts({ series }: { series: TrafficSeries | undefined }) {
   if (!series) return null;
   const duration = words.duration(series.stepMs * series.sent.length);
   return (
     <section aria-labelledby="throughput-title">
-      <h2 id="throughput-title">{words.t("throughput.title", { duration })}</h2>
+      <h2 id="throughput-title">{t("throughput.title", { duration })}</h2>
       <div class="throughput">
-        <Chart label={words.t("throughput.received")} rates={series.received} series={series} words={words} />
-        <Chart label={words.t("throughput.sent")} rates={series.sent} series={series} words={words} />
+        <Chart label={t("throughput.received")} rates={series.received} series={series} />
+        <Chart label={t("throughput.sent")} rates={series.sent} series={series} />
       </div>
     </section>
   );
@@ -24,10 +25,9 @@ interface ChartProps {
   label: string;
   rates: readonly number[];
   series: TrafficSeries;
-  words: Words;
 }
 
-function Chart({ label, rates, series: { until, stepMs }, words }: ChartProps) {
+function Chart({ label, rates, series: { until, stepMs } }: ChartProps) {
   const peak = Math.max(...rates);
   const points = rates.map(
     (rate, step) => `${step} ${(height - 1 - (rate / (peak || 1)) * (height - 2)).toFixed(1)}`,
@@ -37,7 +37,7 @@ function Chart({ label, rates, series: { until, stepMs }, words }: ChartProps) {
     <figure>
       <figcaption>
         <span class="muted">{label}</span> <strong class="number">{words.rate(rates.at(-1) ?? 0)}</strong>
-        <span class="muted number">{words.t("throughput.peak", { rate: words.rate(peak) })}</span>
+        <span class="muted number">{t("throughput.peak", { rate: words.rate(peak) })}</span>
       </figcaption>
       <svg
         aria-hidden="true"

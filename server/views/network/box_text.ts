@@ -1,9 +1,10 @@
 /** The words and the link of a box on the map. */
+
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import type { MapBox } from "#core/report/mod.ts";
-import type { Words } from "../../i18n/mod.ts";
 import type { Tone } from "../parts/mark.tsx";
 import { listPath, peerPath, servicePath, servicesPath, speakerPath } from "../paths.ts";
+import { t, words } from "../reader.ts";
 
 export interface BoxText {
   name: string;
@@ -26,8 +27,8 @@ const tones: Record<MapBox["state"], Tone> = {
   good: "good",
 };
 
-export function boxText(box: MapBox, words: Words): BoxText {
-  const { name, details, href } = texts[box.kind](box, words);
+export function boxText(box: MapBox): BoxText {
+  const { name, details, href } = texts[box.kind](box);
   const rate = box.bitsPerSecond === undefined ? undefined : words.rate(box.bitsPerSecond);
   return {
     name,
@@ -37,10 +38,7 @@ export function boxText(box: MapBox, words: Words): BoxText {
   };
 }
 
-type Texts = (
-  box: MapBox,
-  words: Words,
-) => { name: string; details: (string | false | undefined)[]; href: string };
+type Texts = (box: MapBox) => { name: string; details: (string | false | undefined)[]; href: string };
 
 const serviceFilters = {
   down: "down",
@@ -52,7 +50,7 @@ const serviceFilters = {
 } as const;
 
 const texts: Record<MapBox["kind"], Texts> = {
-  router: ({ is, name, count, address, amount = 0, amountDown = 0 }, { t }) => ({
+  router: ({ is, name, count, address, amount = 0, amountDown = 0 }) => ({
     name: is === "one" ? t("network.router", { name }) : t("network.routers", { count }),
     details:
       amountDown > 0
@@ -60,28 +58,28 @@ const texts: Record<MapBox["kind"], Texts> = {
         : [address, t("network.sessions", { count: amount })],
     href: is === "one" ? peerPath(name) : "/bgp",
   }),
-  lan: ({ is, name, count }, { t }) => ({
+  lan: ({ is, name, count }) => ({
     name: is === "one" ? "LAN" : t("network.lans", { count }),
     details: [name || t("nav.layer2")],
     href: "/layer2",
   }),
-  node: (box, words) => {
+  node: (box) => {
     const { state, amount, percent, isAnnouncer } = box;
     const isTroubled = state === "down" || state === "silent" || state === "failing" || state === "drained";
     const announces =
-      amount !== undefined && (amount > 0 || !isTroubled) && words.t("network.announces", { count: amount });
-    return nodeTexts(box, words, [
-      isTroubled && words.t(`network.node.${state}`),
+      amount !== undefined && (amount > 0 || !isTroubled) && t("network.announces", { count: amount });
+    return nodeTexts(box, [
+      isTroubled && t(`network.node.${state}`),
       announces,
-      isAnnouncer === true && words.t("network.announcer"),
-      percent !== undefined && words.t("network.serves", { percent }),
+      isAnnouncer === true && t("network.announcer"),
+      percent !== undefined && t("network.serves", { percent }),
     ]);
   },
-  pods: (box, words) =>
+  pods: (box) =>
     box.podNames === undefined
-      ? nodeTexts(box, words, [words.t("network.pods", { count: box.amount ?? 0 })])
+      ? nodeTexts(box, [t("network.pods", { count: box.amount ?? 0 })])
       : { name: box.podNames.join(", "), details: [box.name], href: speakerPath(box.name) },
-  service: ({ is, name, count, state, address, movedFrom }, { t }) => {
+  service: ({ is, name, count, state, address, movedFrom }) => {
     const fault = state in serviceFilters ? (state as keyof typeof serviceFilters) : undefined;
     if (is === "one") {
       const { namespace, name: own } = splitServiceKey(name);
@@ -99,11 +97,7 @@ const texts: Record<MapBox["kind"], Texts> = {
   },
 };
 
-function nodeTexts(
-  { is, name, count }: MapBox,
-  { t }: Words,
-  details: (string | false)[],
-): ReturnType<Texts> {
+function nodeTexts({ is, name, count }: MapBox, details: (string | false)[]): ReturnType<Texts> {
   if (is === "one") return { name, details, href: speakerPath(name) };
   const nodes = t("nodes.count", { count });
   return {

@@ -3,15 +3,11 @@
  * The map as one SVG. Horizontal positions are shares of its width, so text keeps its size on every screen. Boxes and lines
  * keep their ids from one refresh to the next, so the browser moves them and a failover can be followed with the eye.
  */
-import type { MapBox, MapLine, NetworkMap } from "#core/report/mod.ts";
-import type { Words } from "../../i18n/mod.ts";
-import { Mark } from "../parts/mark.tsx";
-import { boxText } from "./box_text.ts";
 
-interface MapProps {
-  map: NetworkMap;
-  words: Words;
-}
+import type { MapBox, MapLine, NetworkMap } from "#core/report/mod.ts";
+import { Mark } from "../parts/mark.tsx";
+import { t } from "../reader.ts";
+import { boxText } from "./box_text.ts";
 
 /** In per cent of the width. */
 const usualColumns = [
@@ -67,8 +63,8 @@ function byAnnouncer(map: NetworkMap): NetworkMap {
 }
 
 /** High enough for its whole text on the narrowest screen that shows the picture. */
-function pitchOf(box: MapBox, percent: number, words: Words): number {
-  const { name, details } = boxText(box, words);
+function pitchOf(box: MapBox, percent: number): number {
+  const { name, details } = boxText(box);
   const room = (sizes.narrowestMap * percent) / 100 - sizes.boxBeside;
   const lines = (text: string, letter: number): number =>
     Math.max(1, Math.ceil((Bun.stringWidth(text) * letter) / room));
@@ -78,12 +74,12 @@ function pitchOf(box: MapBox, percent: number, words: Words): number {
   );
 }
 
-export function NetworkMapView({ map: reported, words }: MapProps) {
+export function NetworkMapView({ map: reported }: { map: NetworkMap }) {
   const map = byAnnouncer(withPodBoxes(reported));
   const columns = (map.pods.some(({ podNames }) => podNames) ? withPodNames : usualColumns).map((column) => {
     const boxes = map[column.name].map((box) => ({
       box,
-      pitch: pitchOf(box, column.right - column.left, words),
+      pitch: pitchOf(box, column.right - column.left),
     }));
     return { ...column, boxes, used: boxes.reduce((sum, { pitch }) => sum + pitch, 0) };
   });
@@ -105,16 +101,10 @@ export function NetworkMapView({ map: reported, words }: MapProps) {
   return (
     <div class="network">
       {/* biome-ignore lint/a11y/useSemanticElements: a fieldset cannot be drawn in */}
-      <svg
-        id="network-map"
-        role="group"
-        aria-label={words.t("network.title")}
-        width="100%"
-        height={String(height)}
-      >
+      <svg id="network-map" role="group" aria-label={t("network.title")} width="100%" height={String(height)}>
         {columns.map(({ name, left }) => (
           <text x={`${left}%`} dx="2" y="12">
-            {words.t(`network.column.${name}`)}
+            {t(`network.column.${name}`)}
           </text>
         ))}
         {Array.from(places.values(), ({ box, left, right, middle, pitch }) => (
@@ -131,23 +121,23 @@ export function NetworkMapView({ map: reported, words }: MapProps) {
               height={String(pitch)}
             >
               <div class="box-place">
-                <Box box={box} words={words} />
+                <Box box={box} />
               </div>
             </foreignObject>
           </g>
         ))}
       </svg>
-      <Legend map={map} words={words} />
+      <Legend map={map} />
       <details id="network-text">
-        <summary>{words.t("network.asText")}</summary>
-        <MapText map={map} words={words} />
+        <summary>{t("network.asText")}</summary>
+        <MapText map={map} />
       </details>
     </div>
   );
 }
 
-function Box({ box, words }: { box: MapBox; words: Words }) {
-  const { name, details, tone, href } = boxText(box, words);
+function Box({ box }: { box: MapBox }) {
+  const { name, details, tone, href } = boxText(box);
   return (
     <a class="box" href={href} data-tone={tone} data-is={box.is} title={[name, ...details].join(" · ")}>
       <Mark tone={tone} word={<bdi>{name}</bdi>} />{" "}
@@ -204,7 +194,7 @@ const legend = [
   { key: "busy", kind: "layer2", isOn: ({ bitsPerSecond }) => bitsPerSecond },
 ] as const satisfies readonly { key: string; kind: MapLine["kind"]; isOn(line: MapLine): unknown }[];
 
-function Legend({ map, words }: MapProps) {
+function Legend({ map }: { map: NetworkMap }) {
   return (
     <ul class="legend" aria-hidden="true">
       {legend
@@ -219,7 +209,7 @@ function Legend({ map, words }: MapProps) {
                 stroke-width={key === "busy" ? "5" : "1.5"}
               />
             </svg>
-            {words.t(`network.line.${key}`)}
+            {t(`network.line.${key}`)}
           </li>
         ))}
     </ul>
@@ -227,29 +217,29 @@ function Legend({ map, words }: MapProps) {
 }
 
 /** Each box with the boxes that its lines lead to. A narrow screen shows only this. */
-function MapText({ map, words }: MapProps) {
+function MapText({ map }: { map: NetworkMap }) {
   const boxes = usualColumns.flatMap(({ name }) => map[name]);
   const namesOf = (lines: readonly MapLine[]): string =>
     boxes
       .filter(({ id }) => lines.some(({ to }) => to === id))
-      .map((box) => (box.is === "group" || box.podNames ? box.name : boxText(box, words).name))
+      .map((box) => (box.is === "group" || box.podNames ? box.name : boxText(box).name))
       .filter((name, index, all) => all.indexOf(name) === index)
       .join(", ");
   const linesOf = Map.groupBy(map.lines, ({ from }) => from);
   const leadsTo = (id: string): string[] =>
     Array.from(
       Map.groupBy(linesOf.get(id) ?? [], ({ kind, isDown }) => (isDown ? "down" : kind)),
-      ([kind, lines]) => `${words.t(`network.to.${kind}`)} ${namesOf(lines)}`,
+      ([kind, lines]) => `${t(`network.to.${kind}`)} ${namesOf(lines)}`,
     );
   return (
     <dl>
       {usualColumns.map(({ name }) =>
         map[name].length === 0 ? null : (
           <div>
-            <dt>{words.t(`network.column.${name}`)}</dt>
+            <dt>{t(`network.column.${name}`)}</dt>
             {map[name].map((box) => (
               <dd>
-                <Box box={box} words={words} />
+                <Box box={box} />
                 {leadsTo(box.id).map((text) => (
                   <div class="muted">{text}</div>
                 ))}

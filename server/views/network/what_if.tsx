@@ -3,7 +3,6 @@
 import { nodeAnnotations } from "#core/config/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import { type AddressMove, type NodeEvent, type NodeOutcome, nodeEvents } from "#core/report/mod.ts";
-import type { Words } from "../../i18n/mod.ts";
 import { annotate } from "../../ports.ts";
 import { ChangeButton } from "../actions/change_button.tsx";
 import { ShareEffects } from "../actions/effects.tsx";
@@ -12,6 +11,7 @@ import { column, ListTable } from "../parts/list_table.tsx";
 import { Mark, type Tone } from "../parts/mark.tsx";
 import { ServiceLink } from "../parts/service_link.tsx";
 import { SpeakerLink } from "../parts/speaker_link.tsx";
+import { t, words } from "../reader.ts";
 
 export interface WhatIf {
   node: string;
@@ -23,11 +23,10 @@ interface FormProps {
   nodes: readonly string[];
   whatIf: WhatIf | undefined;
   regionId: string;
-  words: Words;
 }
 
 /** Plays the failure or the drain of a node on the map. */
-export function WhatIfForm({ nodes, whatIf, regionId, words: { t } }: FormProps) {
+export function WhatIfForm({ nodes, whatIf, regionId }: FormProps) {
   if (nodes.length === 0) return null;
   return (
     <form
@@ -59,21 +58,20 @@ export function WhatIfForm({ nodes, whatIf, regionId, words: { t } }: FormProps)
 }
 
 /** The result in words, and where each address of the node would go. */
-export function WhatIfResult({ whatIf, words }: { whatIf: WhatIf; words: Words }) {
-  const { t } = words;
+export function WhatIfResult({ whatIf }: { whatIf: WhatIf }) {
   const { node, event, result } = whatIf;
   const { moves, total, isPartial, markedPods = [] } = result;
   const drain = annotate({ kind: "Node", name: node }, nodeAnnotations.drain.patch("true"));
   return (
     <div class="calm verdicts">
-      {verdicts(result, words).map(([tone, word]) => (
+      {verdicts(result).map(([tone, word]) => (
         <Mark tone={tone} word={word} />
       ))}
       <p class="muted">
         {t(`whatIf.hint.${event}`)} {isPartial ? t("effects.partial") : null}
       </p>
-      {total === 0 ? null : <Moves moves={moves} hidden={total - moves.length} words={words} />}
-      {result.losing === 0 ? null : <Losses result={result} words={words} />}
+      {total === 0 ? null : <Moves moves={moves} hidden={total - moves.length} />}
+      {result.losing === 0 ? null : <Losses result={result} />}
       {markedPods.length === 0 ? null : (
         <details>
           <summary>{t("whatIf.marked", { count: markedPods.length })}</summary>
@@ -84,7 +82,7 @@ export function WhatIfResult({ whatIf, words }: { whatIf: WhatIf; words: Words }
           </ol>
         </details>
       )}
-      <ShareEffects shares={result.shares} words={words} />
+      <ShareEffects shares={result.shares} />
       {event === "drained" ? (
         <ChangeButton change={drain} label={t("speaker.drainNow")} about={node} />
       ) : null}
@@ -92,10 +90,16 @@ export function WhatIfResult({ whatIf, words }: { whatIf: WhatIf; words: Words }
   );
 }
 
-function verdicts(
-  { total, takenBy, staying, bgp, shares = [], withoutPods, losing, losses }: NodeOutcome,
-  { t }: Words,
-): [Tone, string][] {
+function verdicts({
+  total,
+  takenBy,
+  staying,
+  bgp,
+  shares = [],
+  withoutPods,
+  losing,
+  losses,
+}: NodeOutcome): [Tone, string][] {
   const moved = takenBy.reduce((sum, { addresses }) => sum + addresses, 0);
   const takers = takenBy
     .slice(0, 5)
@@ -115,7 +119,7 @@ function verdicts(
   return found.length > 0 ? found : [["idle", t("whatIf.none")]];
 }
 
-function Losses({ result: { losing, losses }, words: { t } }: { result: NodeOutcome; words: Words }) {
+function Losses({ result: { losing, losses } }: { result: NodeOutcome }) {
   const hidden = losing - losses.length;
   return (
     <details>
@@ -136,8 +140,7 @@ function Losses({ result: { losing, losses }, words: { t } }: { result: NodeOutc
   );
 }
 
-function Moves({ moves, hidden, words }: { moves: readonly AddressMove[]; hidden: number; words: Words }) {
-  const { t } = words;
+function Moves({ moves, hidden }: { moves: readonly AddressMove[]; hidden: number }) {
   return (
     <details>
       <summary>{t("whatIf.addresses")}</summary>

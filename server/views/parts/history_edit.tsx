@@ -1,38 +1,38 @@
 /** @jsxImportSource hono/jsx */
+
 import { type Edit, fieldLines, undoOf } from "#core/history/mod.ts";
 import type { HistoryRow } from "#core/report/mod.ts";
-import type { Words } from "../../i18n/mod.ts";
 import { ChangeButton, mayChange } from "../actions/change_button.tsx";
+import { t } from "../reader.ts";
 
 interface EditProps {
   row: HistoryRow;
   edit: Edit;
-  words: Words;
 }
 
 /** With more fields the difference is folded. */
 const openMax = 6;
 
 /** A change's fields before and after, and the button that leads to the preview of its reversal. */
-export function EditDetails({ row, edit, words }: EditProps) {
+export function EditDetails({ row, edit }: EditProps) {
   const count = edit.fields.length + (edit.more ?? 0);
-  const difference = <Difference edit={edit} words={words} />;
+  const difference = <Difference edit={edit} />;
   return (
     <div class="edit">
       {count > openMax ? (
         <details>
-          <summary>{words.t("history.fields", { count })}</summary>
+          <summary>{t("history.fields", { count })}</summary>
           {difference}
         </details>
       ) : count > 0 ? (
         difference
       ) : null}
-      <UndoButton row={row} edit={edit} words={words} />
+      <UndoButton row={row} edit={edit} />
     </div>
   );
 }
 
-function Difference({ edit, words: { t } }: Omit<EditProps, "row">) {
+function Difference({ edit }: Omit<EditProps, "row">) {
   return (
     <dl>
       {edit.fields.map(fieldLines).map(({ name, removed, added }) => (
@@ -60,7 +60,7 @@ function Difference({ edit, words: { t } }: Omit<EditProps, "row">) {
   );
 }
 
-function UndoButton({ row, edit, words: { t } }: EditProps) {
+function UndoButton({ row, edit }: EditProps) {
   const undo = undoOf(row.kind, edit);
   if (undo.what === "impossible") return <p class="muted">{t(`history.lacks.${undo.lacks}`)}</p>;
   if (!mayChange(undo)) return null;

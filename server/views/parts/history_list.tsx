@@ -1,10 +1,9 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Instant } from "#core/cluster/mod.ts";
 import type { HistoryRow, HistorySubject } from "#core/report/mod.ts";
-import type { Words } from "../../i18n/mod.ts";
 import { roundedLength } from "../../incident_text.ts";
 import { historyPath, listPath, peerPath, poolPath, speakerPath } from "../paths.ts";
+import { t, words } from "../reader.ts";
 import { EditDetails } from "./history_edit.tsx";
 import { Mark, type Tone } from "./mark.tsx";
 import { Quoted } from "./quoted.tsx";
@@ -31,22 +30,15 @@ const tones: Partial<Record<HistoryRow["kind"], Tone>> = {
   drained: "info",
 };
 
-interface HistoryListProps {
-  rows: readonly HistoryRow[];
-  hasHeadings?: boolean;
-  now: Instant;
-  words: Words;
-}
-
 /** Events along a line, newest first. */
-export function HistoryList({ rows, hasHeadings, now, words }: HistoryListProps) {
-  if (rows.length === 0) return <p class="calm muted">{words.t("history.none")}</p>;
+export function HistoryList({ rows, hasHeadings }: { rows: readonly HistoryRow[]; hasHeadings?: boolean }) {
+  if (rows.length === 0) return <p class="calm muted">{t("history.none")}</p>;
   return (
     <ol class="history">
       {hasHeadings && (
         <li class="headings" aria-hidden="true">
           {(["time", "event", "details", "length"] as const).map((column) => (
-            <span>{words.t(`history.${column}`)}</span>
+            <span>{t(`history.${column}`)}</span>
           ))}
         </li>
       )}
@@ -55,19 +47,19 @@ export function HistoryList({ rows, hasHeadings, now, words }: HistoryListProps)
           <span class="when number">
             <Clock at={row.at} />
             <span class="muted">
-              <Ago at={row.at} now={now} words={words} />
+              <Ago at={row.at} />
             </span>
           </span>
-          <Mark tone={tones[row.kind] ?? "idle"} word={words.t(`history.kind.${row.kind}`)} />
+          <Mark tone={tones[row.kind] ?? "idle"} word={t(`history.kind.${row.kind}`)} />
           <div>
-            <Subjects row={row} words={words} />
-            <Cause row={row} words={words} />
-            {row.edit === undefined ? null : <EditDetails row={row} edit={row.edit} words={words} />}
-            <Outages row={row} words={words} />
+            <Subjects row={row} />
+            <Cause row={row} />
+            {row.edit === undefined ? null : <EditDetails row={row} edit={row.edit} />}
+            <Outages row={row} />
           </div>
           <span class="number muted">
             {row.tookMs === undefined ? null : (
-              <span title={words.t("moves.took")}>
+              <span title={t("moves.took")}>
                 {row.tookMs < 10_000 ? words.elapsed(row.tookMs) : roundedLength(row.tookMs, words)}
               </span>
             )}
@@ -78,18 +70,13 @@ export function HistoryList({ rows, hasHeadings, now, words }: HistoryListProps)
   );
 }
 
-interface SubjectHistoryProps extends HistoryListProps {
-  subject: HistorySubject;
-}
-
 /** The last entries about one Service, node or session, on its own page. */
-export function SubjectHistory({ subject, ...list }: SubjectHistoryProps) {
-  const { t } = list.words;
+export function SubjectHistory({ subject, rows }: { subject: HistorySubject; rows: readonly HistoryRow[] }) {
   const all = subject.is === "node" ? { node: subject.name } : { search: subject.name };
   return (
     <section aria-labelledby="history-title">
-      <TitleLink id="history-title" href={historyPath(all)} title={t("nav.history")} words={list.words} />
-      <HistoryList hasHeadings {...list} />
+      <TitleLink id="history-title" href={historyPath(all)} title={t("nav.history")} />
+      <HistoryList hasHeadings rows={rows} />
     </section>
   );
 }
@@ -97,13 +84,13 @@ export function SubjectHistory({ subject, ...list }: SubjectHistoryProps) {
 /** Subjects shown per entry. */
 const subjectsShownMax = 4;
 
-function Subjects({ row, words }: { row: HistoryRow; words: Words }) {
+function Subjects({ row }: { row: HistoryRow }) {
   const { kind, count, from, to, subjects } = row;
   const isMove = from !== undefined || to !== undefined;
   // A session's name and a move already contain the node.
   const isNodeShown = isMove || subjects.some(({ is }) => is === "peer");
   const shown = subjects.filter(({ is }) => is !== "pool" && !(is === "node" && isNodeShown));
-  const move = isMove ? <FromTo row={row} words={words} /> : null;
+  const move = isMove ? <FromTo row={row} /> : null;
   if (count <= 1) {
     return (
       <>
@@ -119,31 +106,31 @@ function Subjects({ row, words }: { row: HistoryRow; words: Words }) {
     <details>
       <summary>
         <strong>
-          {words.t(isOfServices ? `history.${kind}` : isOutage ? "history.services" : "history.addresses", {
+          {t(isOfServices ? `history.${kind}` : isOutage ? "history.services" : "history.addresses", {
             count,
           })}
         </strong>{" "}
         {move}
       </summary>
       <SubjectLinks subjects={shown} />{" "}
-      {hidden > 0 ? <span class="muted">{words.t("policies.more", { count: hidden })}</span> : null}{" "}
+      {hidden > 0 ? <span class="muted">{t("policies.more", { count: hidden })}</span> : null}{" "}
       {isOfServices ? (
         <a href={historyPath({ group: row.kind, day: new Date(row.at).toISOString().slice(0, 10) })}>
-          {words.t("history.each")}
+          {t("history.each")}
         </a>
       ) : null}
     </details>
   );
 }
 
-function FromTo({ row: { from, to }, words }: { row: HistoryRow; words: Words }) {
-  const nobody = words.t("announcer.nobody");
+function FromTo({ row: { from, to } }: { row: HistoryRow }) {
+  const nobody = t("announcer.nobody");
   // The first announcement has no previous node, and one that returns has the same.
   if (from === undefined || from === to?.join()) return <span class="muted">{to?.join(", ")}</span>;
   return (
     <span class="muted">
       {from} <span aria-hidden="true">→</span>
-      <span class="visually-hidden">{words.t("moves.to")}</span> {to?.join(", ") ?? nobody}
+      <span class="visually-hidden">{t("moves.to")}</span> {to?.join(", ") ?? nobody}
     </span>
   );
 }
@@ -174,30 +161,30 @@ function SubjectLink({ subject: { is, name } }: { subject: HistorySubject }) {
   return <a href="/configuration">{name}</a>;
 }
 
-function Cause({ row: { why, text, user, manager }, words }: { row: HistoryRow; words: Words }) {
+function Cause({ row: { why, text, user, manager } }: { row: HistoryRow }) {
   if ((why ?? text ?? user ?? manager) === undefined) return null;
   return (
     <p class="muted">
       {why === undefined ? null : words.cause(why)}
       {text === undefined ? null : <Quoted text={text} />}
-      {user === undefined ? null : words.t("history.by", { user })}
+      {user === undefined ? null : t("history.by", { user })}
       {manager === undefined || (user !== undefined && manager === "metallb-console")
         ? null
-        : ` ${words.t("history.with", { manager })}`}
+        : ` ${t("history.with", { manager })}`}
     </p>
   );
 }
 
-function Outages({ row: { outages }, words }: { row: HistoryRow; words: Words }) {
+function Outages({ row: { outages } }: { row: HistoryRow }) {
   if (outages === undefined) return null;
   return (
     <div class="outages">
-      <strong>{words.t("history.followed")}</strong>
+      <strong>{t("history.followed")}</strong>
       <ul>
         {outages.map(({ kind, at, count, subjects, why, text }) => (
           <li>
-            <Clock at={at} /> <Mark tone="warning" word={words.t(`history.kind.${kind}`)} />{" "}
-            {words.t(kind === "session-down" ? "history.sessions" : "history.services", { count })}{" "}
+            <Clock at={at} /> <Mark tone="warning" word={t(`history.kind.${kind}`)} />{" "}
+            {t(kind === "session-down" ? "history.sessions" : "history.services", { count })}{" "}
             <SubjectLinks subjects={subjects} />
             {why === undefined ? null : <p class="muted">{words.cause(why)}</p>}
             {text === undefined ? null : (

@@ -1,7 +1,8 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Page } from "#core/report/mod.ts";
-import type { Words } from "../../i18n/mod.ts";
 import { listPath } from "../paths.ts";
+import { t } from "../reader.ts";
 import { Pager } from "./pager.tsx";
 import { SearchForm } from "./search_form.tsx";
 
@@ -10,17 +11,16 @@ interface ListToolbarProps {
   list: "layer2" | "bgp" | "speakers";
   search: string;
   shown: Page<unknown>;
-  words: Words;
 }
 
 /** For a list that has a search and pages, but no filter or order. */
-export function ListToolbar({ list, search, shown, words }: ListToolbarProps) {
+export function ListToolbar({ list, search, shown }: ListToolbarProps) {
   const path = `/${list}`;
-  const placeholder = words.t(`${list}.search`);
+  const placeholder = t(`${list}.search`);
   return (
     <div class="toolbar">
-      <SearchForm path={path} regionId={list} search={search} placeholder={placeholder} words={words} />
-      <Pager {...shown} regionId={list} urlOf={(page) => listPath(path, { search, page })} words={words} />
+      <SearchForm path={path} regionId={list} search={search} placeholder={placeholder} />
+      <Pager {...shown} regionId={list} urlOf={(page) => listPath(path, { search, page })} />
     </div>
   );
 }

@@ -1,9 +1,8 @@
 /** @jsxImportSource hono/jsx */
-import type { Words } from "../../i18n/mod.ts";
-import { may } from "../actions/may.tsx";
+import { may, t } from "../reader.ts";
 
 /** The way into an empty cluster. */
-export function NoPools({ words: { t } }: { words: Words }) {
+export function NoPools() {
   return (
     <div class="welcome">
       <h2>{t("setup.welcome")}</h2>

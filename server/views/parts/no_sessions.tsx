@@ -1,12 +1,12 @@
 /** @jsxImportSource hono/jsx */
-import type { Words } from "../../i18n/mod.ts";
+import { t } from "../reader.ts";
 import { Empty } from "./empty.tsx";
 
-export function NoSessions({ search, words }: { search: string; words: Words }) {
-  if (search !== "") return <Empty title={words.t("search.nothing", { search })} />;
+export function NoSessions({ search }: { search: string }) {
+  if (search !== "") return <Empty title={t("search.nothing", { search })} />;
   return (
-    <Empty title={words.t("bgp.none")} command={peerCommand}>
-      <p>{words.t("bgp.noneHint")}</p>
+    <Empty title={t("bgp.none")} command={peerCommand}>
+      <p>{t("bgp.noneHint")}</p>
     </Empty>
   );
 }

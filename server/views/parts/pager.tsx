@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
-import type { Words } from "../../i18n/mod.ts";
+
 import { regionLink } from "../hx.ts";
+import { t } from "../reader.ts";
 
 interface PagerProps {
   total: number;
@@ -8,11 +9,10 @@ interface PagerProps {
   pageSize: number;
   regionId: string;
   urlOf(page: number): string;
-  words: Words;
 }
 
 /** `51–100 of 10,000`, and links to nearby pages. */
-export function Pager({ total, page, pageSize, regionId, urlOf, words }: PagerProps) {
+export function Pager({ total, page, pageSize, regionId, urlOf }: PagerProps) {
   const pages = Math.max(1, Math.ceil(total / pageSize));
   const first = total === 0 ? 0 : (page - 1) * pageSize + 1;
   const last = Math.min(total, page * pageSize);
@@ -27,13 +27,13 @@ export function Pager({ total, page, pageSize, regionId, urlOf, words }: PagerPr
       </a>
     );
   return (
-    <nav class="pager" aria-label={words.t("pager.label")}>
-      <span class="number">{words.t("pager.range", { first, last, total })}</span>
+    <nav class="pager" aria-label={t("pager.label")}>
+      <span class="number">{t("pager.range", { first, last, total })}</span>
       {pages > 1 ? (
         <span class="pager-links">
-          {step(page - 1, "prev", words.t("pager.previous"))}
-          <span class="number">{words.t("pager.page", { page, pages })}</span>
-          {step(page + 1, "next", words.t("pager.next"))}
+          {step(page - 1, "prev", t("pager.previous"))}
+          <span class="number">{t("pager.page", { page, pages })}</span>
+          {step(page + 1, "next", t("pager.next"))}
         </span>
       ) : null}
     </nav>

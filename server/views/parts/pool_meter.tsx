@@ -1,10 +1,9 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Instant } from "#core/cluster/mod.ts";
 import type { PoolCounts, PoolSummary } from "#core/report/mod.ts";
-import type { Words } from "../../i18n/mod.ts";
 import { CellGlyph } from "../chart/cell_shape.tsx";
 import { UseBar } from "../chart/use_bar.tsx";
+import { now, t, words } from "../reader.ts";
 import { Mark } from "./mark.tsx";
 
 const dayMs = 86_400_000;
@@ -35,24 +34,24 @@ function fillTone(use: PoolCounts): "good" | "warning" | "critical" {
 }
 
 /** A bar with its numbers for each family, and a second line for addresses that are held back. */
-export function PoolMeters({ pool, now, words }: { pool: PoolSummary; now: Instant; words: Words }) {
+export function PoolMeters({ pool }: { pool: PoolSummary }) {
   const families = familiesOf(pool);
-  if (families.length === 0) return <span class="muted">{words.t("pools.noAddresses")}</span>;
+  if (families.length === 0) return <span class="muted">{t("pools.noAddresses")}</span>;
   return (
     <div class="meters">
       {families.map((use) => (
-        <FamilyMeter pool={pool.name} use={use} words={words} />
+        <FamilyMeter pool={pool.name} use={use} />
       ))}
       {pool.fullAt === undefined ? null : (
-        <p class="held-back">{words.t("pools.fullIn", { days: Math.ceil((pool.fullAt - now) / dayMs) })}</p>
+        <p class="held-back">{t("pools.fullIn", { days: Math.ceil((pool.fullAt - now()) / dayMs) })}</p>
       )}
     </div>
   );
 }
 
-function FamilyMeter({ pool, use, words }: { pool: string; use: FamilyUse; words: Words }) {
-  const text = words.t("pools.usedOf", { used: words.number(use.used), total: words.count(use.total) });
-  const parts = heldBack(use, words);
+function FamilyMeter({ pool, use }: { pool: string; use: FamilyUse }) {
+  const text = t("pools.usedOf", { used: words.number(use.used), total: words.count(use.total) });
+  const parts = heldBack(use);
   const description = [text, ...parts.map((part) => part.text)].join(", ");
   return (
     <>
@@ -60,7 +59,7 @@ function FamilyMeter({ pool, use, words }: { pool: string; use: FamilyUse; words
       <UseBar counts={use} tone={fillTone(use)} label={`${pool} ${use.family}: ${description}`} />
       <span class="number share">{words.share(use.used, use.total)}</span>
       <span class="number">{text}</span>
-      <FillWord use={use} words={words} />
+      <FillWord use={use} />
       {parts.length === 0 ? null : (
         <ul class="held-back">
           {parts.map((part) => (
@@ -76,25 +75,25 @@ function FamilyMeter({ pool, use, words }: { pool: string; use: FamilyUse; words
 }
 
 /** Addresses that are neither free nor simply in use; zero counts are left out. */
-function heldBack({ reserved = 0, cooling = 0, excluded = "0", kept = 0 }: PoolCounts, words: Words) {
+function heldBack({ reserved = 0, cooling = 0, excluded = "0", kept = 0 }: PoolCounts) {
   const all = [
-    { state: "reserved", text: words.t("pools.reserved", { count: reserved }), occurs: reserved > 0 },
-    { state: "cooling", text: words.t("pools.cooling", { count: cooling }), occurs: cooling > 0 },
+    { state: "reserved", text: t("pools.reserved", { count: reserved }), occurs: reserved > 0 },
+    { state: "cooling", text: t("pools.cooling", { count: cooling }), occurs: cooling > 0 },
     {
       state: "excluded",
-      text: words.t("pools.excluded", { count: words.count(excluded) }),
+      text: t("pools.excluded", { count: words.count(excluded) }),
       occurs: excluded !== "0",
     },
-    { state: "kept", text: words.t("pools.kept", { count: kept }), occurs: kept > 0 },
+    { state: "kept", text: t("pools.kept", { count: kept }), occurs: kept > 0 },
   ] as const;
   return all.filter(({ occurs }) => occurs);
 }
 
-function FillWord({ use, words }: { use: FamilyUse; words: Words }) {
+function FillWord({ use }: { use: FamilyUse }) {
   const tone = fillTone(use);
   if (tone === "good") return <span />;
-  if (tone === "warning") return <Mark tone={tone} word={words.t("pools.nearlyFull")} />;
+  if (tone === "warning") return <Mark tone={tone} word={t("pools.nearlyFull")} />;
   // Full because of Services, not reservations.
   const isFull = BigInt(use.used) >= BigInt(use.total);
-  return <Mark tone={tone} word={words.t(isFull ? "pools.full" : "pools.noneFree")} />;
+  return <Mark tone={tone} word={t(isFull ? "pools.full" : "pools.noneFree")} />;
 }

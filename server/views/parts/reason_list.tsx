@@ -1,9 +1,10 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Reason } from "#core/reason/mod.ts";
 import type { PoolRefusal } from "#core/report/mod.ts";
 import { partsOf } from "../../explanation.ts";
-import type { Words } from "../../i18n/mod.ts";
 import { poolPath } from "../paths.ts";
+import { t, words } from "../reader.ts";
 
 interface ReasonListProps {
   why: Reason;
@@ -11,13 +12,12 @@ interface ReasonListProps {
   refusals: readonly PoolRefusal[] | undefined;
   /** The caller shows the remedy. */
   isCauseOnly?: boolean;
-  words: Words;
 }
 
 const shownMax = 4;
 
 /** The reason as a sentence, or one for each pool without a free address. */
-export function ReasonList({ why, refusals, isCauseOnly, words }: ReasonListProps) {
+export function ReasonList({ why, refusals, isCauseOnly }: ReasonListProps) {
   const parts = partsOf(why, refusals);
   const hidden = parts.length - shownMax;
   return (
@@ -27,7 +27,7 @@ export function ReasonList({ why, refusals, isCauseOnly, words }: ReasonListProp
           <ReasonText why={part} sentence={isCauseOnly ? words.cause(part) : words.reason(part)} />
         </div>
       ))}
-      {hidden > 0 ? <div>{words.t("pools.refuseMore", { count: hidden })}</div> : null}
+      {hidden > 0 ? <div>{t("pools.refuseMore", { count: hidden })}</div> : null}
     </>
   );
 }

@@ -1,8 +1,9 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Child } from "hono/jsx";
-import type { Words } from "../../i18n/mod.ts";
 import { HiddenFields } from "../actions/change_button.tsx";
 import { regionForm } from "../hx.ts";
+import { t } from "../reader.ts";
 
 interface SearchFormProps {
   path: string;
@@ -13,12 +14,11 @@ interface SearchFormProps {
   keep?: Record<string, string>;
   /** Further fields. */
   children?: Child;
-  words: Words;
 }
 
 /** Searches while one types; without script a button submits it. */
 export function SearchForm(props: SearchFormProps) {
-  const { path, regionId, search, placeholder, keep = {}, children, words } = props;
+  const { path, regionId, search, placeholder, keep = {}, children } = props;
   return (
     <form class="search" {...regionForm(path, regionId)}>
       <input
@@ -34,7 +34,7 @@ export function SearchForm(props: SearchFormProps) {
       <HiddenFields fields={keep} />
       {children}
       <noscript>
-        <button type="submit">{words.t("search.submit")}</button>
+        <button type="submit">{t("search.submit")}</button>
       </noscript>
     </form>
   );

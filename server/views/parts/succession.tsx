@@ -1,17 +1,17 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Layer2Row } from "#core/report/mod.ts";
-import type { Words } from "../../i18n/mod.ts";
+import { t, words } from "../reader.ts";
 
 /** More are on the Service's page. */
 const shownMax = 4;
 
 /** The next backup, and on request the whole order with a reason for each rank, the announcer first. */
-export function Succession({ row, words }: { row: Layer2Row; words: Words }) {
+export function Succession({ row }: { row: Layer2Row }) {
   const { candidates, note } = row;
   const ranked = candidates.filter((one) => one.rank > 0).toSorted((a, b) => a.rank - b.rank);
   const excluded = candidates.filter((one) => one.rank === 0);
-  if (candidates.length === 0) return <span class="muted">{words.t("layer2.noCandidate")}</span>;
+  if (candidates.length === 0) return <span class="muted">{t("layer2.noCandidate")}</span>;
   const [, backup] = ranked;
   const more = ranked.length - 2;
   const all = [...ranked, ...excluded];
@@ -19,13 +19,13 @@ export function Succession({ row, words }: { row: Layer2Row; words: Words }) {
     <details class="candidates">
       <summary>
         {ranked.length === 0
-          ? words.t("layer2.noCandidate")
+          ? t("layer2.noCandidate")
           : backup === undefined
-            ? words.t("layer2.noBackup")
-            : words.t("layer2.backup", { node: backup.node })}
+            ? t("layer2.noBackup")
+            : t("layer2.backup", { node: backup.node })}
         {more > 0 ? <span class="muted"> +{words.number(more)}</span> : null}
         {excluded.length > 0 ? (
-          <span class="muted"> · {words.t("layer2.excluded", { count: excluded.length })}</span>
+          <span class="muted"> · {t("layer2.excluded", { count: excluded.length })}</span>
         ) : null}
       </summary>
       <ol>
@@ -36,7 +36,7 @@ export function Succession({ row, words }: { row: Layer2Row; words: Words }) {
           </li>
         ))}
         {all.length > shownMax ? (
-          <li class="muted">{words.t("policies.more", { count: all.length - shownMax })}</li>
+          <li class="muted">{t("policies.more", { count: all.length - shownMax })}</li>
         ) : null}
         {note === undefined ? null : <li>{words.reason(note)}</li>}
       </ol>

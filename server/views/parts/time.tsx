@@ -1,28 +1,22 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Instant } from "#core/cluster/mod.ts";
-import type { Words } from "../../i18n/mod.ts";
-
-interface TimeProps {
-  at: Instant | undefined;
-  now: Instant;
-  words: Words;
-}
+import { now, t, words } from "../reader.ts";
 
 /** Time since then; the page's script keeps it current. */
-export function Age({ at, now, words }: TimeProps) {
+export function Age({ at }: { at: Instant | undefined }) {
   if (at === undefined) return <>–</>;
   const iso = new Date(at).toISOString();
   return (
     <time datetime={iso} title={iso} data-age={String(at)}>
-      {words.duration(now - at)}
+      {words.duration(now() - at)}
     </time>
   );
 }
 
 /** The same where no label says what it is. */
-export function Ago(props: TimeProps) {
-  const [before, after] = props.words.t("timeline.ago", { duration: "\n" }).split("\n");
+export function Ago(props: { at: Instant | undefined }) {
+  const [before, after] = t("timeline.ago", { duration: "\n" }).split("\n");
   return (
     <span>
       {before}

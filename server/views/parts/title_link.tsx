@@ -1,23 +1,13 @@
 /** @jsxImportSource hono/jsx */
-import type { Words } from "../../i18n/mod.ts";
+import { t } from "../reader.ts";
 
 /** A section's heading, with a link to the whole list. */
-export function TitleLink({
-  id,
-  href,
-  title,
-  words,
-}: {
-  id: string;
-  href: string;
-  title: string;
-  words: Words;
-}) {
+export function TitleLink({ id, href, title }: { id: string; href: string; title: string }) {
   return (
     <div class="title">
       <h2 id={id}>{title}</h2>
-      <a href={href} aria-label={words.t("overview.allOf", { title })}>
-        {words.t("overview.all")}
+      <a href={href} aria-label={t("overview.allOf", { title })}>
+        {t("overview.all")}
       </a>
     </div>
   );

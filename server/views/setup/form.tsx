@@ -1,11 +1,12 @@
 /** @jsxImportSource hono/jsx */
+
 import type { Child } from "hono/jsx";
 import type { SetupField, SetupObject, SetupPlan, SetupRequest } from "#core/setup/mod.ts";
-import type { Words } from "../../i18n/mod.ts";
 import type { SetupFailure, Suggestion } from "../../ports.ts";
 import { RefusalNote } from "../actions/refusal.tsx";
 import { Heading } from "../layout.tsx";
 import { Mark } from "../parts/mark.tsx";
+import { t, words } from "../reader.ts";
 
 export interface SetupProps {
   request: SetupRequest;
@@ -15,13 +16,11 @@ export interface SetupProps {
   /** After it. */
   plan?: SetupPlan;
   failure?: SetupFailure;
-  words: Words;
 }
 
 /** One form for a pool with its advertisement, and for BGP its peer. */
 export function SetupPage(props: SetupProps) {
-  const { request, mayCreate, plan, failure, words } = props;
-  const { t } = words;
+  const { request, mayCreate, plan, failure } = props;
   const { protocol } = request;
   const warnings = plan?.issues.length === 0 ? plan.warnings : [];
   return (
@@ -39,7 +38,7 @@ export function SetupPage(props: SetupProps) {
       </nav>
       {/* The test may take longer than htmx waits. */}
       <form class="sheet" method="post" action="/setup" hx-boost="false">
-        {failure === undefined ? null : <Failure failure={failure} words={words} />}
+        {failure === undefined ? null : <Failure failure={failure} />}
         <input type="hidden" name="protocol" value={protocol} />
         <Field
           {...props}
@@ -98,19 +97,19 @@ const patterns: Partial<Record<SetupField, string>> = {
 };
 
 function Field(props: SetupProps & { name: SetupField; example?: string; children: Child }) {
-  const { name, example, request, plan, children, words } = props;
+  const { name, example, request, plan, children } = props;
   const errors = [
     ...(plan?.issues ?? [])
       .filter(({ field }) => field === name)
       .map(({ why, message }) => (why ? words.reason(why) : message)),
     ...(plan?.taken ?? [])
       .filter(({ kind }) => name === (kind === "BGPPeer" ? "peerAddress" : "pool"))
-      .map((object) => words.t("setup.taken", { object: nameOf(object) })),
+      .map((object) => t("setup.taken", { object: nameOf(object) })),
   ];
   const id = `setup-${name}`;
   return (
     <div class="field">
-      <label for={id}>{words.t(`setup.${name}`)}</label>
+      <label for={id}>{t(`setup.${name}`)}</label>
       <input
         {...{ id, name, value: request[name], placeholder: example, pattern: patterns[name] }}
         type="text"
@@ -132,7 +131,7 @@ function Field(props: SetupProps & { name: SetupField; example?: string; childre
   );
 }
 
-function RangeHint({ suggestion, words: { t } }: SetupProps) {
+function RangeHint({ suggestion }: SetupProps) {
   const { subnet, range, checkedBy: node } = suggestion ?? {};
   return (
     <>
@@ -154,8 +153,7 @@ function RangeHint({ suggestion, words: { t } }: SetupProps) {
   );
 }
 
-function Failure({ failure: { made, refused, refusal }, words }: { failure: SetupFailure; words: Words }) {
-  const { t } = words;
+function Failure({ failure: { made, refused, refusal } }: { failure: SetupFailure }) {
   return (
     <div>
       <p class="lead">
@@ -164,7 +162,7 @@ function Failure({ failure: { made, refused, refusal }, words }: { failure: Setu
           ? t("setup.madeNothing")
           : t("setup.made", { objects: made.map(nameOf).join(", ") })}
       </p>
-      <RefusalNote refusal={refusal} words={words} />
+      <RefusalNote refusal={refusal} />
     </div>
   );
 }

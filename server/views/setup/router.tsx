@@ -1,9 +1,10 @@
 /** @jsxImportSource hono/jsx */
+
 import type { RouterSide } from "#core/setup/mod.ts";
-import type { Words } from "../../i18n/mod.ts";
 import { Crumb, Heading } from "../layout.tsx";
 import { Mark } from "../parts/mark.tsx";
 import { peerPath } from "../paths.ts";
+import { t } from "../reader.ts";
 
 const routers = [
   { program: "frr", title: "FRR", wasRun: true },
@@ -12,23 +13,18 @@ const routers = [
   { program: "vyos", title: "VyOS 1.4+", wasRun: false },
 ] as const;
 
-interface RouterProps {
-  side: RouterSide;
-  words: Words;
-}
-
-export function RouterPage({ side, words }: RouterProps) {
+export function RouterPage({ side }: { side: RouterSide }) {
   return (
     <>
-      <Crumb href={peerPath(side.peer)} label={side.peer} words={words} />
-      <Heading title={words.t("router.title", { peer: side.peer })} />
-      <RouterTexts side={side} words={words} />
+      <Crumb href={peerPath(side.peer)} label={side.peer} />
+      <Heading title={t("router.title", { peer: side.peer })} />
+      <RouterTexts side={side} />
     </>
   );
 }
 
 /** The router's configuration, to copy. */
-export function RouterTexts({ side, words: { t } }: RouterProps) {
+export function RouterTexts({ side }: { side: RouterSide }) {
   return (
     <>
       <p class="muted lead">

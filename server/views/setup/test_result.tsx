@@ -1,21 +1,20 @@
 /** @jsxImportSource hono/jsx */
+
 import type { RouterSide, TestStep } from "#core/setup/mod.ts";
-import type { Words } from "../../i18n/mod.ts";
 import type { AddressTest } from "../../ports.ts";
-import { May } from "../actions/may.tsx";
 import type { Finding } from "../diagnostics.tsx";
 import { Heading } from "../layout.tsx";
 import { Mark } from "../parts/mark.tsx";
 import { Quoted } from "../parts/quoted.tsx";
 import { Clock } from "../parts/time.tsx";
 import { poolPath } from "../paths.ts";
+import { may, t, words } from "../reader.ts";
 import { RouterTexts } from "./router.tsx";
 
 interface TestProps {
   pool: string;
   test: AddressTest | undefined;
   routers: readonly RouterSide[];
-  words: Words;
 }
 
 const tones = { works: "good", partly: "warning", fails: "critical" } as const;
@@ -23,24 +22,23 @@ const tryTones = { passed: "good", failed: "critical", skipped: "info" } as cons
 const exposeCommand = "kubectl expose deployment NAME --type=LoadBalancer --port=80";
 
 /** The last test of a pool, and the configuration of its routers. */
-export function TestPage({ pool, test, routers, words }: TestProps) {
-  const { t } = words;
+export function TestPage({ pool, test, routers }: TestProps) {
   return (
     <>
       <Heading title={t("setup.testTitle", { pool })} />
       <div class="stack">
         <div class="setup sheet">
-          {test ? <Result pool={pool} test={test} words={words} /> : <p>{t("setup.untested")}</p>}
+          {test ? <Result pool={pool} test={test} /> : <p>{t("setup.untested")}</p>}
           <div class="actions">
-            <May verb="create" kind="IPAddressPool">
-              {/* The test may take longer than htmx waits. */}
+            {may("create", { kind: "IPAddressPool" }) && (
+              // The test may take longer than htmx waits.
               <form class="inline" method="post" action="/setup/test" hx-boost="false">
                 <input type="hidden" name="pool" value={pool} />
                 <button type="submit" class={test?.verdict === "works" ? undefined : "primary"}>
                   {t(test ? "setup.again" : "setup.test")}
                 </button>
               </form>
-            </May>
+            )}
             <a class="button" href={poolPath(pool)}>
               {t("setup.toPool")}
             </a>
@@ -52,7 +50,7 @@ export function TestPage({ pool, test, routers, words }: TestProps) {
         {routers.map((side) => (
           <section>
             <h2>{t("router.title", { peer: side.peer })}</h2>
-            <RouterTexts side={side} words={words} />
+            <RouterTexts side={side} />
           </section>
         ))}
       </div>
@@ -61,8 +59,7 @@ export function TestPage({ pool, test, routers, words }: TestProps) {
 }
 
 /** Each step from the pool to a connection, and what to do next. */
-function Result({ pool, test, words }: { pool: string; test: AddressTest; words: Words }) {
-  const { t } = words;
+function Result({ pool, test }: { pool: string; test: AddressTest }) {
   const { verdict, address = "", port, temporary, service = "" } = test;
   const waitsForRouter = test.steps.some(({ step, hasPassed }) => step === "sessions" && !hasPassed);
   const isOpen = port !== undefined && temporary === undefined;
@@ -76,7 +73,7 @@ function Result({ pool, test, words }: { pool: string; test: AddressTest; words:
         )}
       </h2>
       <ol class="steps">
-        {findingsOf(pool, test, words).map(({ tone, word, quoted }) => (
+        {findingsOf(pool, test).map(({ tone, word, quoted }) => (
           <li>
             <Mark tone={tone} word={t(`setup.step.${tone}`)} />
             <div>
@@ -106,11 +103,10 @@ function Result({ pool, test, words }: { pool: string; test: AddressTest; words:
   );
 }
 
-function findingsOf(pool: string, test: AddressTest, words: Words): Finding[] {
-  const { t } = words;
+function findingsOf(pool: string, test: AddressTest): Finding[] {
   const { service = "", refusal, tries = [], why } = test;
   const found: Finding[] = [{ tone: "good", word: t("setup.exists", { pool }) }];
-  for (const step of test.steps) found.push(findingOf(step, service, words));
+  for (const step of test.steps) found.push(findingOf(step, service));
   if (refusal)
     found.push({ tone: "warning", word: t("setup.noService"), quoted: refusal.message || undefined });
   for (const each of tries) found.push({ tone: tryTones[each.verdict], word: words.reason(each.why) });
@@ -119,11 +115,11 @@ function findingsOf(pool: string, test: AddressTest, words: Words): Finding[] {
   return found;
 }
 
-function findingOf(step: TestStep, service: string, { t, reason }: Words): Finding {
+function findingOf(step: TestStep, service: string): Finding {
   const tone = step.hasPassed ? "good" : "critical";
   if (step.step === "sessions")
     return { tone, word: t("setup.sessions", { up: step.up, total: step.total }), quoted: step.error?.text };
-  const why = step.why ? ` ${reason(step.why)}` : "";
+  const why = step.why ? ` ${words.reason(step.why)}` : "";
   if (step.step !== "address")
     return { tone, word: t(`setup.by.${step.step}`, { nodes: step.nodes.join(", ") }) + why };
   const { address } = step;

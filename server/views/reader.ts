@@ -1,0 +1,22 @@
+/** What is the same for all views of one answer: the reader's language and rights, and the time. The rest is in their props. */
+import { getContext } from "hono/context-storage";
+import type { WallMs } from "#core/time/mod.ts";
+import type { Words } from "../i18n/mod.ts";
+import type { Subject, WriteVerb } from "../ports.ts";
+import type { ConsoleEnv } from "../routes/context.ts";
+
+/** In the language of the current request. */
+export const words: Words = new Proxy({} as Words, {
+  get: (_, name: keyof Words) => getContext<ConsoleEnv>().var.words[name],
+});
+
+export const t: Words["t"] = (key, ...values) => words.t(key, ...values);
+
+export function now(): WallMs {
+  return getContext<ConsoleEnv>().var.renderedAt;
+}
+
+/** Ask only in a component: that is rendered again when missing rights have been fetched. */
+export function may(verb: WriteVerb, subject: Subject): boolean {
+  return getContext<ConsoleEnv>().var.rights?.may(verb, subject) ?? false;
+}
