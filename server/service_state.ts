@@ -1,7 +1,7 @@
 import type { ServicePhase } from "#core/cluster/mod.ts";
 import type { ServiceRow } from "#core/report/mod.ts";
 import type { Words } from "./i18n/mod.ts";
-import type { Tone } from "./views/parts/mark.tsx";
+import type { Tone } from "./views/parts/inline.tsx";
 
 export type ServiceState = "pending" | "unannounced" | "partial" | "announced";
 

@@ -11,7 +11,7 @@ import {
   type Page,
   type ServiceQuery,
 } from "#core/report/mod.ts";
-import { incidentKinds } from "#core/report/shapes/mod.ts";
+import { incidentKinds, serviceSorts, serviceStates } from "#core/report/shapes/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import {
   type ListQuery,
@@ -22,7 +22,6 @@ import {
   routeSorts,
   serviceQueryDefault,
 } from "../views/paths.ts";
-import { serviceStates } from "../views/services.tsx";
 
 const historyGroups = Object.keys(historyKinds) as HistoryGroup[];
 const searchLengthMax = 200;
@@ -60,10 +59,7 @@ export const listSchema = v.object({
 
 export const serviceSchema = v.object({
   search: v.exactOptional(search, ""),
-  sort: v.exactOptional(
-    oneOf(["name", "address", "pool", "age", "state", "availability"]),
-    serviceQueryDefault.sort,
-  ),
+  sort: v.exactOptional(oneOf(serviceSorts), serviceQueryDefault.sort),
   order: v.exactOptional(oneOf(["ascending", "descending"]), "ascending"),
   state: v.exactOptional(oneOf(serviceStates), serviceQueryDefault.state),
   page: v.exactOptional(upTo(pageMax), "1"),

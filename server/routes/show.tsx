@@ -5,8 +5,8 @@ import type { Child } from "hono/jsx";
 import type { JSX } from "hono/jsx/jsx-runtime";
 import { withTenantLinks } from "../access/tenant_paths.ts";
 import type { ConsoleSection } from "../views/frame.ts";
-import { type Done, Heading, Layout } from "../views/layout.tsx";
-import { MessagePage } from "../views/message.tsx";
+import { type Done, Layout, MessagePage } from "../views/layout.tsx";
+import { Heading } from "../views/parts/blocks.tsx";
 import { t } from "../views/reader.ts";
 import type { ConsoleEnv } from "./context.ts";
 

@@ -1,8 +1,9 @@
 /** @jsxImportSource hono/jsx */
 
 import type { AcceptedRoutes } from "#core/report/mod.ts";
-import { column, ListTable } from "./parts/list_table.tsx";
-import { Mark } from "./parts/mark.tsx";
+import { Section } from "./parts/blocks.tsx";
+import { Mark } from "./parts/inline.tsx";
+import { column, ListTable } from "./parts/table.tsx";
 import { t, words } from "./reader.ts";
 
 const nodesShownMax = 3;
@@ -12,42 +13,39 @@ export function AcceptedRouteList({ accepted }: { accepted: AcceptedRoutes | und
   if (!accepted) return null;
   const { filter, limit, installed, problems, rows } = accepted;
   return (
-    <section aria-labelledby="accepted-title">
-      <h2 id="accepted-title">{t("accepted.title")}</h2>
+    <Section name="accepted" title={t("accepted.title")}>
       <p class="lead">{t("accepted.summary", { filter, count: installed, limit })}</p>
       {problems.map((why) => (
         <p class="lead error">{words.reason(why)}</p>
       ))}
-      {rows.length === 0 ? null : (
-        <ListTable<AcceptedRoutes["rows"][number]>
-          caption={t("accepted.title")}
-          rows={rows}
-          columns={[
-            column.state(t("column.state"), 9, ({ why, isStale }) =>
-              why ? (
-                <Mark tone="idle" word={t("accepted.refused")} />
-              ) : (
-                <Mark
-                  tone={isStale ? "warning" : "good"}
-                  word={t(isStale ? "accepted.stale" : "accepted.installed")}
-                />
-              ),
+      <ListTable<AcceptedRoutes["rows"][number]>
+        caption={t("accepted.title")}
+        rows={rows}
+        columns={[
+          column.state(t("column.state"), 9, ({ why, isStale }) =>
+            why ? (
+              <Mark tone="idle" word={t("accepted.refused")} />
+            ) : (
+              <Mark
+                tone={isStale ? "warning" : "good"}
+                word={t(isStale ? "accepted.stale" : "accepted.installed")}
+              />
             ),
-            column.addressHeader(t("peer.prefix"), 17, ({ prefix }) => prefix),
-            column.custom(t("accepted.detail"), "rest", ({ why, nextHop }) => (
-              <td class={why ? "why" : "address"} data-label={t("accepted.detail")}>
-                {why ? words.reason(why) : nextHop}
-              </td>
-            )),
-            column.custom(t("column.node"), 21, ({ nodes }) => (
-              <td data-label={t("column.node")} title={nodes.join(", ")}>
-                {nodes.length > nodesShownMax ? t("nodes.count", { count: nodes.length }) : nodes.join(", ")}
-              </td>
-            )),
-          ]}
-        />
-      )}
+          ),
+          column.addressHeader(t("peer.prefix"), 17, ({ prefix }) => prefix),
+          column.custom(t("accepted.detail"), "rest", ({ why, nextHop }) => (
+            <td class={why ? "why" : "address"} data-label={t("accepted.detail")}>
+              {why ? words.reason(why) : nextHop}
+            </td>
+          )),
+          column.custom(t("column.node"), 21, ({ nodes }) => (
+            <td data-label={t("column.node")} title={nodes.join(", ")}>
+              {nodes.length > nodesShownMax ? t("nodes.count", { count: nodes.length }) : nodes.join(", ")}
+            </td>
+          )),
+        ]}
+      />
       <p class="more">{t("accepted.listed")}</p>
-    </section>
+    </Section>
   );
 }

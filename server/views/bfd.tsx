@@ -1,7 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import type { BfdSessionRow, BgpSessionRow } from "#core/cluster/mod.ts";
-import { Mark, type Tone } from "./parts/mark.tsx";
+import { Mark, type Tone } from "./parts/inline.tsx";
 import { now, t, words } from "./reader.ts";
 
 /** The state names of RFC 5880 are the same in both languages, as are the diagnostics. */
@@ -45,13 +45,10 @@ function sentences(bfd: BfdSessionRow): string[] {
     t("bfd.peerState", { state: bfd.remoteState, duration: words.duration(now() - bfd.since) }),
     diagnostic === undefined ? [] : t("bfd.diagnostic", { why: diagnostic }),
     remoteDiagnostic === undefined ? [] : t("bfd.remoteDiagnostic", { why: remoteDiagnostic }),
-    lastDown === undefined
-      ? []
-      : t("bfd.lastDown", { why: lastDown.why, duration: words.duration(now() - lastDown.at) }),
-    lastDiscard === undefined
-      ? []
-      : t("bfd.lastDiscard", { why: lastDiscard.why, duration: words.duration(now() - lastDiscard.at) }),
+    lastDown && t("bfd.lastDown", { why: lastDown.why, duration: words.duration(now() - lastDown.at) }),
+    lastDiscard &&
+      t("bfd.lastDiscard", { why: lastDiscard.why, duration: words.duration(now() - lastDiscard.at) }),
     bfd.transmitIntervalMs === undefined ? [] : t("bfd.pace", { ms: words.number(bfd.transmitIntervalMs) }),
     t("bfd.events", { up: words.number(counters.up), down: words.number(counters.down) }),
-  ].flat();
+  ].flatMap((sentence) => sentence ?? []);
 }

@@ -1,19 +1,18 @@
 /** @jsxImportSource hono/jsx */
 
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
+import type { Page } from "#core/report/mod.ts";
 import { region } from "./hx.ts";
+import { Empty } from "./parts/blocks.tsx";
+import { Age, Mark } from "./parts/inline.tsx";
 import { ListToolbar } from "./parts/list_toolbar.tsx";
-import { Mark } from "./parts/mark.tsx";
-import { NoSessions } from "./parts/no_sessions.tsx";
-import { sessionTone, stateSince } from "./parts/session_state.ts";
-import { Age } from "./parts/time.tsx";
 import { type ListQuery, listPath, peerPath } from "./paths.ts";
 import { t } from "./reader.ts";
-import { SessionTable } from "./sessions.tsx";
+import { SessionTable, sessionTone, stateSince } from "./sessions.tsx";
 
 export interface BgpProps {
   /** The nodes on this page of the matrix, and their sessions. */
-  nodes: { rows: string[]; total: number; page: number; pageSize: number };
+  nodes: Page<string>;
   peers: { name: string; address: string }[];
   sessions: readonly BgpSessionRow[];
   query: ListQuery;
@@ -23,9 +22,9 @@ export function BgpRegion(props: BgpProps) {
   const { nodes, sessions, query } = props;
   return (
     <div {...region("bgp", listPath("/bgp", query), ["bgp"])} class="stack">
-      <ListToolbar list="bgp" search={query.search} shown={nodes} />
+      <ListToolbar list="bgp" urlOf={(page) => listPath("/bgp", { ...query, page })} shown={nodes} />
       {sessions.length === 0 ? (
-        <NoSessions search={query.search} />
+        <Empty title={t("bgp.none")} command={peerCommand} hint={t("bgp.noneHint")} search={query.search} />
       ) : (
         <>
           {props.peers.length > 1 ? <Matrix {...props} /> : null}
@@ -38,7 +37,7 @@ export function BgpRegion(props: BgpProps) {
 
 /** One row per node, one column per peer; an empty cell means that the node has no session with the peer. */
 function Matrix({ nodes, peers, sessions }: BgpProps) {
-  const byCell = new Map(sessions.map((session) => [cellKey(session.node, session.peer), session]));
+  const byCell = new Map(sessions.map((session) => [`${session.node}/${session.peer}`, session]));
   return (
     <section class="scroll" aria-label={t("bgp.matrix")} tabindex={0}>
       <table class="matrix">
@@ -65,7 +64,7 @@ function Matrix({ nodes, peers, sessions }: BgpProps) {
                 <a href={listPath("/bgp", { search: node })}>{node}</a>
               </th>
               {peers.map((peer) => (
-                <MatrixCell session={byCell.get(cellKey(node, peer.name))} />
+                <MatrixCell session={byCell.get(`${node}/${peer.name}`)} />
               ))}
             </tr>
           ))}
@@ -73,10 +72,6 @@ function Matrix({ nodes, peers, sessions }: BgpProps) {
       </table>
     </section>
   );
-}
-
-function cellKey(node: string, peer: string): string {
-  return JSON.stringify([node, peer]);
 }
 
 function MatrixCell({ session }: { session: BgpSessionRow | undefined }) {
@@ -92,3 +87,14 @@ function MatrixCell({ session }: { session: BgpSessionRow | undefined }) {
     </td>
   );
 }
+
+const peerCommand = `kubectl apply -f - <<'EOF'
+apiVersion: metallb.io/v1beta2
+kind: BGPPeer
+metadata: { name: router, namespace: metallb-system }
+spec: { myASN: 64512, peerASN: 64513, peerAddress: 192.168.1.1 }
+---
+apiVersion: metallb.io/v1beta1
+kind: BGPAdvertisement
+metadata: { name: example, namespace: metallb-system }
+EOF`;

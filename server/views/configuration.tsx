@@ -3,14 +3,13 @@
 import type { Child } from "hono/jsx";
 import { isProblemCode } from "#core/problem/mod.ts";
 import type { Overview } from "#core/report/mod.ts";
+import { grouped } from "#core/report/mod.ts";
 import type { ConsolePort, ObjectName } from "../ports.ts";
 import { ObjectList } from "./actions/object_list.tsx";
 import { region } from "./hx.ts";
-import { Empty } from "./parts/empty.tsx";
-import { Mark, type Tone } from "./parts/mark.tsx";
-import { Quoted } from "./parts/quoted.tsx";
-import { ServiceLink } from "./parts/service_link.tsx";
-import { Table } from "./parts/table.tsx";
+import { Empty, Section, Verdict } from "./parts/blocks.tsx";
+import { Mark, Quoted, ServiceLink } from "./parts/inline.tsx";
+import { column, ListTable } from "./parts/table.tsx";
 import { poolPath } from "./paths.ts";
 import { ProblemCodeLink } from "./problems.tsx";
 import { t, words } from "./reader.ts";
@@ -39,46 +38,39 @@ export function ConfigurationRegion({ issues, findings, objects }: Configuration
       sentence: why && words.language !== "en" ? words.reason(why) : withoutPath(message, rest.path),
     }),
   );
-  const found = findings.map(({ severity, why, ...rest }) => ({
+  const found = findings.map(({ why, ...rest }) => ({
     ...rest,
-    severity,
     code: why.code,
     sentence: words.reason(why),
   }));
   return (
     <div {...region("configuration", "/configuration", ["configuration"])} class="stack">
       {rejected.length === 0 && (found.length > 0 || objects !== undefined) ? (
-        <p class="calm">
-          <Mark tone="good" word={t("configuration.none")} />
-        </p>
+        <Verdict tone="good" word={t("configuration.none")} />
       ) : rejected.length === 0 ? (
         <Empty
           title={t("configuration.none")}
           command="kubectl -n metallb-system get ipaddresspools,l2advertisements,bgpadvertisements,bgppeers"
         />
       ) : (
-        <section aria-labelledby="rejected-title">
-          <h2 id="rejected-title">{t("configuration.title")}</h2>
-          <p class="muted lead">{t("configuration.hint")}</p>
+        <Section name="rejected" title={t("configuration.title")} hint={t("configuration.hint")}>
           <Objects
             caption={t("configuration.title")}
-            column={t("configuration.message")}
+            label={t("configuration.message")}
             remarks={rejected}
-            stateOf={() => ({ tone: "critical", word: t("configuration.rejected") })}
+            state={<Mark tone="critical" word={t("configuration.rejected")} />}
           />
-        </section>
+        </Section>
       )}
       {found.length === 0 ? null : (
-        <section aria-labelledby="findings-title">
-          <h2 id="findings-title">{t("configuration.findings")}</h2>
-          <p class="muted lead">{t("configuration.findingsHint")}</p>
+        <Section name="findings" title={t("configuration.findings")} hint={t("configuration.findingsHint")}>
           <Objects
             caption={t("configuration.findings")}
-            column={t("configuration.finding")}
+            label={t("configuration.finding")}
             remarks={found}
-            stateOf={({ severity }) => ({ tone: severity, word: t(`severity.${severity}`) })}
+            state={<Mark tone="warning" word={t("severity.warning")} />}
           />
-        </section>
+        </Section>
       )}
       {objects === undefined ? null : <ObjectList objects={objects} />}
     </div>
@@ -90,52 +82,38 @@ function withoutPath(message: string, path: string): string {
   return message.startsWith(`${path}: `) ? message.slice(path.length + 2) : message;
 }
 
-interface ObjectsProps<Item extends Remark> {
+interface ObjectsProps {
   caption: string;
-  column: string;
-  remarks: readonly Item[];
-  /** The object's state, from its first remark. */
-  stateOf(first: Item): { tone: Tone; word: string };
+  label: string;
+  remarks: readonly Remark[];
+  state: Child;
 }
 
 /** A row for each object with all its remarks. */
-function Objects<Item extends Remark>({ caption, column, remarks, stateOf }: ObjectsProps<Item>) {
-  const objects = [...Map.groupBy(remarks, ({ kind, name }) => `${kind}/${name}`)];
+function Objects({ caption, label, remarks, state }: ObjectsProps) {
   return (
-    <Table
+    <ListTable<[Remark, ...Remark[]]>
       caption={caption}
+      rows={grouped(remarks, ({ kind, name }) => `${kind}/${name}`)}
       columns={[
-        { label: t("configuration.object"), width: 21 },
-        { label: t("column.state"), width: 8 },
-        { label: column },
+        column.custom(t("configuration.object"), 21, ([{ kind, name }]) => (
+          <th scope="row" class="object">
+            <span class="muted">{kind}</span>
+            <ObjectLink kind={kind} name={name} />
+          </th>
+        )),
+        column.text(t("column.state"), 8, () => state),
+        column.long(label, "rest", (own) => (
+          <ul class="remarks" aria-label={`${own[0].kind}/${own[0].name}`}>
+            {own.map(remarkLine)}
+          </ul>
+        )),
       ]}
-    >
-      {objects.map(([object, own]) => {
-        const [first] = own;
-        return first === undefined ? null : (
-          <tr>
-            <th scope="row" class="object">
-              <span class="muted">{first.kind}</span>
-              <ObjectLink kind={first.kind} name={first.name} />
-            </th>
-            <td data-label={t("column.state")}>
-              <Mark {...stateOf(first)} />
-            </td>
-            <td class="long" data-label={column}>
-              <ul class="remarks" aria-label={object}>
-                {own.map((one) => (
-                  <RemarkLine remark={one} />
-                ))}
-              </ul>
-            </td>
-          </tr>
-        );
-      })}
-    </Table>
+    />
   );
 }
 
-function RemarkLine({ remark }: { remark: Remark }): Child {
+function remarkLine(remark: Remark): Child {
   return (
     <li>
       <span class="address">{remark.path}</span>
@@ -154,9 +132,5 @@ function RemarkLine({ remark }: { remark: Remark }): Child {
 /** Links to the object's own page if it has one. */
 function ObjectLink({ kind, name }: { kind: string; name: string }) {
   if (kind === "IPAddressPool") return <a href={poolPath(name)}>{name}</a>;
-  const [namespace, service] = name.split("/");
-  if (kind === "Service" && namespace !== undefined && service !== undefined) {
-    return <ServiceLink namespace={namespace} name={service} />;
-  }
-  return <span>{name}</span>;
+  return kind === "Service" ? <ServiceLink service={name} /> : <span>{name}</span>;
 }

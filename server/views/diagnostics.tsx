@@ -2,11 +2,9 @@
 
 import type { Overview } from "#core/report/mod.ts";
 import type { OtherComponents, ProbeOutcome, ProbeQuestion, ProbeResult } from "../ports.ts";
-import { Heading } from "./layout.tsx";
-import { column, ListTable } from "./parts/list_table.tsx";
-import { Mark, type Tone } from "./parts/mark.tsx";
-import { Quoted } from "./parts/quoted.tsx";
-import { Clock } from "./parts/time.tsx";
+import { Heading, Section } from "./parts/blocks.tsx";
+import { Clock, Mark, Quoted, type Tone } from "./parts/inline.tsx";
+import { column, ListTable } from "./parts/table.tsx";
 import { may, now, t } from "./reader.ts";
 
 interface DiagnosticsProps {
@@ -26,13 +24,11 @@ export function DiagnosticsPage(props: DiagnosticsProps) {
       <div class="stack">
         {mayAsk || props.outcome ? <Probe {...props} /> : null}
         <Preflight {...props} />
-        <section aria-labelledby="bundle-title">
-          <h2 id="bundle-title">{t("bundle.title")}</h2>
-          <p class="muted lead">{t("bundle.hint")}</p>
+        <Section name="bundle" title={t("bundle.title")} hint={t("bundle.hint")}>
           <form class="actions" method="post" action="/diagnostics/bundle" hx-boost="false">
             <button type="submit">{t("bundle.download")}</button>
           </form>
-        </section>
+        </Section>
       </div>
     </>
   );
@@ -41,9 +37,7 @@ export function DiagnosticsPage(props: DiagnosticsProps) {
 function Probe({ overview, question, outcome }: DiagnosticsProps) {
   const nodes = overview.speakers.filter(({ answers }) => answers);
   return (
-    <section aria-labelledby="probe-title">
-      <h2 id="probe-title">{t("probe.title")}</h2>
-      <p class="muted lead">{t("probe.hint")}</p>
+    <Section name="probe" title={t("probe.title")} hint={t("probe.hint")}>
       <form class="question" method="post" action="/diagnostics/probe">
         <p class="field">
           <label for="probe-node">{t("column.node")}</label>
@@ -65,8 +59,8 @@ function Probe({ overview, question, outcome }: DiagnosticsProps) {
         </p>
         <button type="submit">{t("probe.ask")}</button>
       </form>
-      {outcome === undefined ? null : <ProbeAnswer {...{ question, outcome }} />}
-    </section>
+      {outcome === undefined ? null : <ProbeAnswer findings={explain(question, outcome)} />}
+    </Section>
   );
 }
 
@@ -77,16 +71,11 @@ export interface Finding {
   quoted?: string | undefined;
 }
 
-interface ProbeAnswerProps {
-  question: Partial<ProbeQuestion>;
-  outcome: ProbeOutcome;
-}
-
-function ProbeAnswer(props: ProbeAnswerProps) {
+function ProbeAnswer({ findings }: { findings: readonly Finding[] }) {
   return (
     <div role="status">
       <ul class="calm verdicts">
-        {explain(props).map(({ tone, word, quoted }) => (
+        {findings.map(({ tone, word, quoted }) => (
           <li>
             <Mark tone={tone} word={`${wordOf(tone)}:`} /> {word}{" "}
             {quoted === undefined ? null : <Quoted text={quoted} />}
@@ -98,7 +87,7 @@ function ProbeAnswer(props: ProbeAnswerProps) {
 }
 
 /** Explains the answer in sentences. */
-function explain({ question, outcome }: ProbeAnswerProps): Finding[] {
+function explain(question: Partial<ProbeQuestion>, outcome: ProbeOutcome): Finding[] {
   const { node = "", address = "", port = 0 } = question;
   if (!outcome.ok) {
     const word = t(`probe.${outcome.why}`, { node, address });
@@ -155,8 +144,7 @@ function Preflight({ overview, otherComponents }: DiagnosticsProps) {
   if (hasOldConfig && overview.pools.length === 0)
     checks.push({ tone: "warning", title: "ConfigMap config", found: t("check.oldConfig") });
   return (
-    <section aria-labelledby="check-title">
-      <h2 id="check-title">{t("check.title")}</h2>
+    <Section name="check" title={t("check.title")}>
       <p class="muted lead">
         {t("check.at")} <Clock at={now()} /> · <a href="/diagnostics">{t("check.again")}</a>
       </p>
@@ -169,7 +157,7 @@ function Preflight({ overview, otherComponents }: DiagnosticsProps) {
           column.long(t("check.found"), "rest", ({ found }) => found),
         ]}
       />
-    </section>
+    </Section>
   );
 }
 

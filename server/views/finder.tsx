@@ -1,7 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Found } from "../find.ts";
-import { Heading } from "./layout.tsx";
+import { Heading } from "./parts/blocks.tsx";
 import { t } from "./reader.ts";
 
 /** The search field on every page, with results while one types. Without script it leads to the search page. */

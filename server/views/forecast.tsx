@@ -2,7 +2,8 @@
 
 import type { Forecast } from "#core/report/mod.ts";
 import { forecastText } from "../forecast_text.ts";
-import { SpeakerLink } from "./parts/speaker_link.tsx";
+import { Code, Section } from "./parts/blocks.tsx";
+import { SpeakerLink } from "./parts/inline.tsx";
 import { t, words } from "./reader.ts";
 
 interface ForecastProps {
@@ -15,10 +16,9 @@ export function ForecastSection(props: ForecastProps) {
   const { forecast, node } = props;
   if (!forecast?.nodes.some((row) => (node ?? row.node) === row.node)) return null;
   return (
-    <section id="forecast" aria-labelledby="forecast-title">
-      <h2 id="forecast-title">{t(node ? "forecast.titleOfNode" : "forecast.title")}</h2>
+    <Section name="forecast" title={t(node ? "forecast.titleOfNode" : "forecast.title")} id="forecast">
       <ForecastCard {...props} />
-    </section>
+    </Section>
   );
 }
 
@@ -52,9 +52,7 @@ export function ForecastCard({ forecast, node: only }: ForecastProps) {
             <>
               <p>{text}</p>
               {commands.map((command) => (
-                <pre>
-                  <code>{command}</code>
-                </pre>
+                <Code text={command} />
               ))}
             </>
           ))}

@@ -51,7 +51,9 @@ export function Header(props: LayoutProps) {
             <bdi class="muted">{foreignText(user)}</bdi>
             <LanguageSwitch />
             <ThemeSwitch theme={theme} />
-            <Logout />
+            <form method="post" action="/logout" hx-boost="false">
+              <button type="submit">{t("logout")}</button>
+            </form>
           </div>
         </details>
       )}
@@ -155,13 +157,5 @@ function MenuIcon() {
       <circle cx="8" cy="5" r="2.6" />
       <path d="M2.8 14a5.2 5.2 0 0 1 10.4 0z" />
     </svg>
-  );
-}
-
-function Logout() {
-  return (
-    <form method="post" action="/logout" hx-boost="false">
-      <button type="submit">{t("logout")}</button>
-    </form>
   );
 }

@@ -1,12 +1,11 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Child } from "hono/jsx";
-import { splitServiceKey } from "#core/ipam/mod.ts";
 import type { PoolDetail } from "#core/report/mod.ts";
 import { CellGlyph } from "./chart/cell_shape.tsx";
-import { column, ListTable } from "./parts/list_table.tsx";
-import { ServiceLink } from "./parts/service_link.tsx";
-import { Clock } from "./parts/time.tsx";
+import { Section } from "./parts/blocks.tsx";
+import { Clock, ServiceLink } from "./parts/inline.tsx";
+import { column, ListTable } from "./parts/table.tsx";
 import { now, t, words } from "./reader.ts";
 
 interface Line {
@@ -26,8 +25,7 @@ export function HeldBack(props: { pool: PoolDetail }) {
   if (lines.length === 0) return null;
   const hidden = lines.length - shownMax;
   return (
-    <section aria-labelledby="held-back-title">
-      <h2 id="held-back-title">{t("heldBack.title")}</h2>
+    <Section name="held-back" title={t("heldBack.title")}>
       <ListTable<Line>
         caption={t("heldBack.title")}
         rows={lines.slice(0, shownMax)}
@@ -44,7 +42,7 @@ export function HeldBack(props: { pool: PoolDetail }) {
         ]}
       />
       {hidden > 0 ? <p class="more">{t("policies.more", { count: hidden })}</p> : null}
-    </section>
+    </Section>
   );
 }
 
@@ -52,9 +50,7 @@ export function HeldBack(props: { pool: PoolDetail }) {
 export function ownersOf({ policies }: PoolDetail): Map<string, string[]> {
   const owners = new Map<string, string[]>();
   for (const { namespace, name, addresses } of policies?.reservations ?? []) {
-    for (const address of addresses) {
-      owners.set(address, [...(owners.get(address) ?? []), `${namespace}/${name}`]);
-    }
+    for (const address of addresses) owners.getOrInsert(address, []).push(`${namespace}/${name}`);
   }
   return owners;
 }
@@ -68,12 +64,7 @@ function reservedLines({ pool }: { pool: PoolDetail }): Line[] {
     why: (
       <>
         {t("heldBack.reserved")}{" "}
-        {services.map((service, index) => (
-          <>
-            {index === 0 ? null : ", "}
-            <ServiceLink {...splitServiceKey(service)} />
-          </>
-        ))}
+        {services.map((service, index) => [index > 0 && ", ", <ServiceLink service={service} />])}
       </>
     ),
   }));

@@ -3,8 +3,7 @@
 import { type HistoryPage as Found, type HistoryGroup, historyKinds } from "#core/report/mod.ts";
 import { region } from "./hx.ts";
 import { HistoryList } from "./parts/history_list.tsx";
-import { Pager } from "./parts/pager.tsx";
-import { SearchForm } from "./parts/search_form.tsx";
+import { ListToolbar } from "./parts/list_toolbar.tsx";
 import { type HistoryFilter, historyPath } from "./paths.ts";
 import { t, words } from "./reader.ts";
 
@@ -25,17 +24,12 @@ export function HistoryRegion({ history, query, nodes }: HistoryProps) {
   const { entriesMax, ageMaxMs, isLasting } = history.kept;
   return (
     <div {...region(regionId, historyPath(query), ["history"])} class="stack">
-      <div class="toolbar">
-        <SearchForm
-          path="/history"
-          regionId={regionId}
-          search={query.search ?? ""}
-          placeholder={t("history.search")}
-        >
-          <Filters query={query} nodes={nodes} />
-        </SearchForm>
-        <Pager {...history} regionId={regionId} urlOf={(page) => historyPath({ ...query, page })} />
-      </div>
+      <ListToolbar
+        list="history"
+        shown={history}
+        urlOf={(page) => historyPath({ ...query, page })}
+        filters={<Filters query={query} nodes={nodes} />}
+      />
       <HistoryList hasHeadings rows={history.rows} />
       <p class="muted">
         {t(isLasting ? "history.lasting" : "history.memory", {

@@ -1,3 +1,5 @@
+/** htmx attributes as objects to spread, so that regions, links and forms are defined in one place. */
+
 import type { Topic } from "../topics.ts";
 
 type Attributes = Record<string, string>;

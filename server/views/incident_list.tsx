@@ -5,12 +5,11 @@ import { incidentKinds } from "#core/report/shapes/mod.ts";
 import { utcText } from "../i18n/format.ts";
 import { firstNames, incidentCauseText, lengthText } from "../incident_text.ts";
 import { IncidentLanes, type Lanes } from "./chart/incident_lanes.tsx";
-import { region, regionLink } from "./hx.ts";
+import { region } from "./hx.ts";
 import { Grade } from "./incidents.tsx";
-import { column, ListTable } from "./parts/list_table.tsx";
-import { Pager } from "./parts/pager.tsx";
-import { Quoted } from "./parts/quoted.tsx";
-import { SearchForm } from "./parts/search_form.tsx";
+import { Quoted } from "./parts/inline.tsx";
+import { choice, ListToolbar } from "./parts/list_toolbar.tsx";
+import { column, ListTable } from "./parts/table.tsx";
 import { type IncidentFilter, incidentPath, incidentsPath } from "./paths.ts";
 import { now, t, words } from "./reader.ts";
 
@@ -27,33 +26,18 @@ interface ListProps {
 export function IncidentsRegion(props: ListProps) {
   const { query, incidents } = props;
   const urlOf = (change: IncidentFilter): string => incidentsPath({ ...query, page: 1, ...change });
-  const choice = (change: IncidentFilter, label: string) => (
-    <a
-      aria-current={urlOf(change) === urlOf({}) ? "true" : undefined}
-      {...regionLink(urlOf(change), regionId)}
-    >
-      {label}
-    </a>
-  );
-  const keep = Object.fromEntries(new URL(urlOf({ search: "" }), "http://console").searchParams);
+  const filter = (change: IncidentFilter, label: string) =>
+    choice(regionId, urlOf(change), urlOf(change) === urlOf({}), label);
   return (
     <div {...region(regionId, incidentsPath(query), ["history"])} class="stack">
-      <div class="toolbar">
-        <SearchForm
-          path="/incidents"
-          regionId={regionId}
-          search={query.search ?? ""}
-          placeholder={t("incidents.search")}
-          keep={keep}
-        />
+      <ListToolbar list="incidents" shown={incidents} urlOf={(page) => urlOf({ page })}>
         <nav class="switch" aria-label={t("incidents.period")}>
-          {hourChoices.map((hours) => choice({ hours }, words.duration(hours * 3_600_000)))}
+          {hourChoices.map((hours) => filter({ hours }, words.duration(hours * 3_600_000)))}
         </nav>
         <nav class="switch" aria-label={t("incidents.kind")}>
-          {incidentKinds.map((kind) => choice({ kind }, t(`incidents.kind.${kind}`)))}
+          {incidentKinds.map((kind) => filter({ kind }, t(`incidents.kind.${kind}`)))}
         </nav>
-        <Pager {...incidents} regionId={regionId} urlOf={(page) => urlOf({ page })} />
-      </div>
+      </ListToolbar>
       <IncidentLanes {...props} title={query.service ?? t("incidents.allServices")} />
       {incidents.total === 0 ? <p class="calm muted">{t("incidents.none")}</p> : <IncidentTable {...props} />}
       <p class="muted">

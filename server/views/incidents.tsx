@@ -15,12 +15,10 @@ import {
 } from "../incident_text.ts";
 import { AvailabilityStrip } from "./chart/past_strip.tsx";
 import { region } from "./hx.ts";
+import { Section } from "./parts/blocks.tsx";
 import { HistoryList } from "./parts/history_list.tsx";
-import { column, ListTable } from "./parts/list_table.tsx";
-import { Mark } from "./parts/mark.tsx";
-import { ServiceLink } from "./parts/service_link.tsx";
-import { Clock } from "./parts/time.tsx";
-import { TitleLink } from "./parts/title_link.tsx";
+import { Clock, Mark, ServiceLink } from "./parts/inline.tsx";
+import { column, ListTable } from "./parts/table.tsx";
 import { incidentPath, incidentsPath } from "./paths.ts";
 import { now, t, words } from "./reader.ts";
 
@@ -42,10 +40,9 @@ interface PastProps {
 export function PastSection(props: PastProps) {
   const { past } = props;
   return (
-    <section id="past" aria-labelledby="past-title">
-      <TitleLink id="past-title" href={incidentsPath({ service: past.service })} title={t("nav.incidents")} />
+    <Section name="past" title={t("nav.incidents")} all={incidentsPath({ service: past.service })} id="past">
       <PastCard {...props} />
-    </section>
+    </Section>
   );
 }
 
@@ -109,18 +106,16 @@ export function IncidentRegion({ incident, timeline }: IncidentProps) {
         data-utc=""
       >{`${utcText(incident.startedAt)}: ${incidentSentences(incident, now(), words).join(" ")}`}</p>
       {advice.length > 0 && (
-        <section aria-labelledby="prevention-title">
-          <h2 id="prevention-title">{t("incident.prevention")}</h2>
+        <Section name="prevention" title={t("incident.prevention")}>
           {advice.map((text) => (
             <p>{text}</p>
           ))}
-        </section>
+        </Section>
       )}
       {incident.outages.length > 0 && <Outages outages={incident.outages} />}
-      <section aria-labelledby="timeline-title">
-        <h2 id="timeline-title">{t("incident.timeline")}</h2>
+      <Section name="timeline" title={t("incident.timeline")}>
         <HistoryList hasHeadings rows={timeline} />
-      </section>
+      </Section>
     </div>
   );
 }
@@ -138,21 +133,17 @@ function Outages({ outages }: { outages: readonly OutageRow[] }) {
       </span>
     );
   return (
-    <section aria-labelledby="outages-title">
-      <h2 id="outages-title">{t("incident.outages")}</h2>
+    <Section name="outages" title={t("incident.outages")}>
       <ListTable<OutageRow>
         caption={t("incident.outages")}
         rows={outages.slice(0, outagesShownMax)}
         columns={[
           column.state(t("column.state"), 9, (row) => <Grade incident={{ ...row, outages: [row] }} />),
-          column.custom(t("column.service"), 15, ({ service }) => {
-            const [namespace = "", name = ""] = service.split("/");
-            return (
-              <th scope="row" class="clip">
-                <ServiceLink namespace={namespace} name={name} />
-              </th>
-            );
-          }),
+          column.custom(t("column.service"), 15, ({ service }) => (
+            <th scope="row" class="clip">
+              <ServiceLink service={service} />
+            </th>
+          )),
           column.text(t("incident.start"), 14, (row) => time("start", row.startedAt, row.startWithinMs)),
           column.text(t("incident.end"), 14, (row) => time("end", row.endedAt, row.endWithinMs)),
           column.text(t("history.length"), 8, (row) => lengthText(row, now(), words)),
@@ -166,6 +157,6 @@ function Outages({ outages }: { outages: readonly OutageRow[] }) {
       {outages.length > outagesShownMax && (
         <p class="muted">{t("policies.more", { count: outages.length - outagesShownMax })}</p>
       )}
-    </section>
+    </Section>
   );
 }

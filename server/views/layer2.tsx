@@ -4,7 +4,7 @@ import type { HistoryRow, Layer2Row, Page, Problem } from "#core/report/mod.ts";
 import { MovesTimeline } from "./chart/moves_timeline.tsx";
 import { region } from "./hx.ts";
 import { LeaderTable } from "./leader_table.tsx";
-import { Empty } from "./parts/empty.tsx";
+import { Empty, Section } from "./parts/blocks.tsx";
 import { HistoryList } from "./parts/history_list.tsx";
 import { ListToolbar } from "./parts/list_toolbar.tsx";
 import { type ListQuery, listPath } from "./paths.ts";
@@ -25,35 +25,29 @@ export function Layer2Region(props: Layer2Props) {
   return (
     <div {...region("layer2", listPath("/layer2", query), ["layer2", "history"])} class="stack">
       {alarms.length === 0 ? null : (
-        <section aria-labelledby="attention-title">
-          <h2 id="attention-title">{t("overview.attention")}</h2>
+        <Section name="attention" title={t("overview.attention")}>
           <ProblemCards problems={alarms} />
-        </section>
+        </Section>
       )}
       {moves.length === 0 ? null : (
-        <section aria-labelledby="timeline-title">
-          <div class="title">
-            <h2 id="timeline-title">{t("layer2.moves")}</h2>
-            <a href="#moves">{t("moves.list")}</a>
-          </div>
+        <Section name="timeline" title={t("layer2.moves")} aside={<a href="#moves">{t("moves.list")}</a>}>
           <MovesTimeline rows={moves} />
-        </section>
+        </Section>
       )}
-      <ListToolbar list="layer2" search={query.search} shown={rows} />
-      {rows.total === 0 ? <NoResults query={query} /> : <LeaderTable rows={rows.rows} />}
-      <section id="moves" aria-labelledby="moves-title">
-        <h2 id="moves-title">{t("moves.caption")}</h2>
+      <ListToolbar list="layer2" urlOf={(page) => listPath("/layer2", { ...query, page })} shown={rows} />
+      {rows.total === 0 ? (
+        <Empty
+          title={t("layer2.none")}
+          command="kubectl -n metallb-system get l2advertisements,ipaddresspools"
+          hint={t("layer2.noneHint")}
+          search={query.search}
+        />
+      ) : (
+        <LeaderTable rows={rows.rows} />
+      )}
+      <Section name="moves" title={t("moves.caption")} id="moves">
         <HistoryList rows={moves} />
-      </section>
+      </Section>
     </div>
-  );
-}
-
-function NoResults({ query }: { query: ListQuery }) {
-  if (query.search !== "") return <Empty title={t("search.nothing", { search: query.search })} />;
-  return (
-    <Empty title={t("layer2.none")} command="kubectl -n metallb-system get l2advertisements,ipaddresspools">
-      <p>{t("layer2.noneHint")}</p>
-    </Empty>
   );
 }

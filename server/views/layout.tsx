@@ -3,12 +3,14 @@
 import type { Child } from "hono/jsx";
 import type { Overview } from "#core/report/mod.ts";
 import { asset } from "../assets.ts";
+import { foreignText } from "../i18n/foreign_text.ts";
 import type { Features } from "../routes/context.ts";
-import { CachedBanner } from "./cached_banner.tsx";
 import type { ConsoleSection, Theme } from "./frame.ts";
 import { Header } from "./header.tsx";
-import { Mark } from "./parts/mark.tsx";
+import { Heading } from "./parts/blocks.tsx";
+import { Mark } from "./parts/inline.tsx";
 import { now, t, words } from "./reader.ts";
+import { CachedBanner } from "./strip.tsx";
 
 export type Done = "create" | "replace" | "delete" | "probe";
 
@@ -113,21 +115,23 @@ function Downloads({ apiPath }: { apiPath: string }) {
   );
 }
 
-/** A page's heading, which gets the focus after a navigation. */
-export function Heading({ title, children }: { title: string; children?: Child }) {
-  return (
-    <div class="heading">
-      <h1 tabindex={-1}>{title}</h1>
-      {children}
-    </div>
-  );
+interface MessageProps {
+  title: string;
+  /** What was wrong, and what is allowed. */
+  sentences: readonly string[];
 }
 
-/** The link to the page above this one. */
-export function Crumb({ href, label }: { href: string; label: Child }) {
+/** Shown instead of a page that does not exist, has invalid parameters or is unavailable. */
+export function MessagePage({ title, sentences }: MessageProps) {
   return (
-    <nav class="crumbs" aria-label={t("crumbs.label")}>
-      <a href={href}>{label}</a>
-    </nav>
+    <div class="message">
+      <Heading title={title} />
+      {sentences.map((sentence) => (
+        <p>{foreignText(sentence)}</p>
+      ))}
+      <p>
+        <a href="/">{t("message.home")}</a>
+      </p>
+    </div>
   );
 }

@@ -1,6 +1,6 @@
 /** @jsxImportSource hono/jsx */
 
-import { Heading } from "./layout.tsx";
+import { Code, Heading } from "./parts/blocks.tsx";
 import { t } from "./reader.ts";
 
 interface LoginProps {
@@ -54,9 +54,7 @@ export function LoginPage({ installation, next, error }: LoginProps) {
       </form>
       <div id="token-hint" class="hint">
         <p>{t("login.hint")}</p>
-        <pre>
-          <code>{commands(installation)}</code>
-        </pre>
+        <Code text={commands(installation)} />
         <p>{t("login.viewerHint", { role: `${installation.name}-console-viewer` })}</p>
         <p>{t("login.sandboxHint")}</p>
       </div>

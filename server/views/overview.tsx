@@ -1,25 +1,24 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Child } from "hono/jsx";
-import { servicePhases } from "#core/cluster/mod.ts";
-import type { Forecast, HistoryRow, NetworkMap, Overview } from "#core/report/mod.ts";
+import { type ServicePhase, servicePhases } from "#core/cluster/mod.ts";
+import type { Forecast, HistoryRow, NetworkMap, Overview, ServiceQuery } from "#core/report/mod.ts";
 import { downCount } from "#core/report/shapes/mod.ts";
 import { topics } from "../topics.ts";
 import { ForecastCard, ForecastSection } from "./forecast.tsx";
 import { largeRegionThrottleMs, region } from "./hx.ts";
 import { type Past, PastSection } from "./incidents.tsx";
-import { LeadershipLine } from "./leadership.tsx";
 import { NetworkMapView } from "./network/network_map.tsx";
 import { type WhatIf, WhatIfForm, WhatIfResult } from "./network/what_if.tsx";
-import { Fact } from "./parts/fact.tsx";
+import { Fact, Section } from "./parts/blocks.tsx";
 import { HistoryList } from "./parts/history_list.tsx";
 import { NoPools } from "./parts/no_pools.tsx";
 import { PoolMeters } from "./parts/pool_meter.tsx";
-import { TitleLink } from "./parts/title_link.tsx";
 import { historyPath, poolPath, servicesPath, whatIfPath } from "./paths.ts";
 import { fullestFirst, sortPools } from "./pool_order.ts";
 import { ProblemCards } from "./problems.tsx";
 import { t, words } from "./reader.ts";
+import { LeadershipLine } from "./strip.tsx";
 
 interface OverviewProps {
   overview: Overview;
@@ -49,12 +48,13 @@ export function OverviewRegion(props: OverviewProps) {
       {isNew ? <NoPools /> : <Figures overview={overview} />}
       {leadership === undefined ? null : <LeadershipLine leadership={leadership} />}
       {problems.length === 0 ? null : (
-        <section id="problems" aria-labelledby="attention-title">
-          <h2 id="attention-title">
-            {t(problems[0]?.severity === "info" ? "overview.hints" : "overview.attention")}
-          </h2>
+        <Section
+          name="attention"
+          title={t(problems[0]?.severity === "info" ? "overview.hints" : "overview.attention")}
+          id="problems"
+        >
           <ProblemCards problems={problems} />
-        </section>
+        </Section>
       )}
       {isNew ? null : <PastSection {...props} isUnchecked={services.answering === 0} />}
       {isNew ? null : <Network {...props} />}
@@ -86,18 +86,17 @@ function Network({ overview, map, canPredict, whatIf, forecast }: OverviewProps)
 function Glances({ overview, moves }: OverviewProps) {
   return (
     <div id="glances" class="columns">
-      <section aria-labelledby="pools-title">
-        <TitleLink id="pools-title" href="/pools" title={t("nav.pools")} />
+      <Section name="pools" title={t("nav.pools")} all="/pools">
         <PoolGlance pools={overview.pools} />
-      </section>
-      <section aria-labelledby="moves-title" class="narrow">
-        <TitleLink
-          id="moves-title"
-          href={historyPath({ group: "announcements" })}
-          title={t("overview.moves")}
-        />
+      </Section>
+      <Section
+        name="moves"
+        title={t("overview.moves")}
+        all={historyPath({ group: "announcements" })}
+        class="narrow"
+      >
         <HistoryList rows={moves} />
-      </section>
+      </Section>
     </div>
   );
 }
@@ -105,7 +104,12 @@ function Glances({ overview, moves }: OverviewProps) {
 /** The cluster in one line. A Service that cannot be checked is no fault, so it leads with those that are down. */
 function Figures({ overview: { services, sessions, speakers } }: { overview: Overview }) {
   const down = downCount(services);
-  const unchecked = services.reachable - services.answering;
+  const link = (state: ServiceQuery["state"], label: "answering" | "unchecked" | ServicePhase, count = 0) =>
+    count > 0 && (
+      <a class="muted" href={servicesPath({ state })}>
+        {t(`figures.${label}`, { count })}
+      </a>
+    );
   const up = sessions.filter((session) => session.state === "Established").length;
   const working = speakers.filter(({ answers, failsCheck }) => answers && !failsCheck).length;
   const drained = speakers.filter(({ isDraining }) => isDraining).length;
@@ -117,23 +121,9 @@ function Figures({ overview: { services, sessions, speakers } }: { overview: Ove
         }
         of={[down, services.total]}
       >
-        {services.answering > 0 && (
-          <a class="muted" href={servicesPath({ state: "answers" })}>
-            {t("figures.answering", { count: services.answering })}
-          </a>
-        )}
-        {unchecked > 0 && (
-          <a class="muted" href={servicesPath({ state: "unchecked" })}>
-            {t("figures.unchecked", { count: unchecked })}
-          </a>
-        )}
-        {servicePhases.map((state) =>
-          services[state] ? (
-            <a class="muted" href={servicesPath({ state })}>
-              {t(`figures.${state}`, { count: services[state] })}
-            </a>
-          ) : null,
-        )}
+        {link("answers", "answering", services.answering)}
+        {link("unchecked", "unchecked", services.reachable - services.answering)}
+        {servicePhases.map((phase) => link(phase, phase, services[phase]))}
         {services.pending > 0 && (
           <a href={servicesPath({ state: "pending" })}>{t("figures.pending", { count: services.pending })}</a>
         )}

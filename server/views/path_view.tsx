@@ -2,7 +2,7 @@
 
 import { isFinding } from "#core/config/mod.ts";
 import type { TraceStep } from "#core/ipam/mod.ts";
-import { Mark, type Tone } from "./parts/mark.tsx";
+import { Mark, type Tone } from "./parts/inline.tsx";
 import { poolPath } from "./paths.ts";
 import { t, words } from "./reader.ts";
 
@@ -114,8 +114,5 @@ function stageOutcome(
   const [first] = steps;
   if (first && isPartlyBlocked(first.stage, steps) && (isPassed || isTaken({ steps }))) return "partly";
   const verdicts = steps.map((step) => step.verdict);
-  for (const verdict of ["chosen", "blocked", "noted", "skipped"] as const) {
-    if (verdicts.includes(verdict)) return verdict;
-  }
-  return "none";
+  return (["chosen", "blocked", "noted", "skipped"] as const).find((one) => verdicts.includes(one)) ?? "none";
 }

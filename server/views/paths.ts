@@ -42,14 +42,8 @@ export const serviceQueryDefault: ServiceQuery = {
   pageSize: pageSizeDefault,
 };
 
-export function servicesPath({
-  search,
-  state,
-  sort,
-  descending,
-  page,
-  pageSize,
-}: Partial<ServiceQuery>): string {
+export function servicesPath(query: Partial<ServiceQuery>): string {
+  const { search, state, sort, descending, page, pageSize } = query;
   const params = { search, state, sort, order: descending && "descending", page, size: pageSize };
   return withQuery("/services", params, { ...serviceQueryDefault, size: pageSizeDefault });
 }

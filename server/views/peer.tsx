@@ -1,22 +1,15 @@
 /** @jsxImportSource hono/jsx */
 
-import { splitServiceKey } from "#core/ipam/mod.ts";
 import type { AcceptedRoutes, PeerRoute } from "#core/report/mod.ts";
 import type { PeerSession, RoutePage } from "../routes/peer_page.ts";
 import { AcceptedRouteList } from "./accepted_routes.tsx";
 import { ObjectActions } from "./actions/object_list.tsx";
 import { SessionStrip } from "./chart/past_strip.tsx";
-import { largeRegionThrottleMs, region, regionLink } from "./hx.ts";
-import { Empty } from "./parts/empty.tsx";
-import { Fact } from "./parts/fact.tsx";
-import { column, type ListColumn, ListTable } from "./parts/list_table.tsx";
-import { Mark, type Tone } from "./parts/mark.tsx";
-import { Pager } from "./parts/pager.tsx";
-import { SearchForm } from "./parts/search_form.tsx";
-import { ServiceLink } from "./parts/service_link.tsx";
-import { sortedColumn } from "./parts/sorted_column.tsx";
-import { SpeakerLink } from "./parts/speaker_link.tsx";
-import { Table } from "./parts/table.tsx";
+import { largeRegionThrottleMs, region } from "./hx.ts";
+import { Empty, Fact, Section } from "./parts/blocks.tsx";
+import { Mark, ServiceLink, SpeakerLink, type Tone } from "./parts/inline.tsx";
+import { choice, ListToolbar } from "./parts/list_toolbar.tsx";
+import { column, type ListColumn, ListTable, Table } from "./parts/table.tsx";
 import { historyPath, listPath, peerPath, type RouteQuery } from "./paths.ts";
 import { t, words } from "./reader.ts";
 import { SessionDetails } from "./session_details.tsx";
@@ -72,6 +65,8 @@ export function PeerRegion(props: PeerProps) {
 
 function Facts({ sessions }: PeerProps) {
   const distinct = (values: readonly string[]) => [...new Set(values)];
+  const total = (field: "prefixesSent" | "prefixesReceived") =>
+    words.number(sessions.reduce((sum, session) => sum + session[field], 0));
   const up = sessions.filter(({ state }) => state === "Established").length;
   const returnPools = distinct(sessions.flatMap((session) => session.returnPools ?? []));
   return (
@@ -89,8 +84,7 @@ function Facts({ sessions }: PeerProps) {
         {distinct(sessions.map(({ myASN, peerASN }) => `${myASN} → ${peerASN ?? "?"}`)).join(", ")}
       </Fact>
       <Fact name={t("bgp.prefixes")}>
-        {words.number(sum(sessions.map(({ prefixesSent }) => prefixesSent)))} /{" "}
-        {words.number(sum(sessions.map(({ prefixesReceived }) => prefixesReceived)))}
+        {total("prefixesSent")} / {total("prefixesReceived")}
       </Fact>
       {returnPools.length === 0 ? null : (
         <Fact name={t("peer.returnPools")}>
@@ -101,16 +95,17 @@ function Facts({ sessions }: PeerProps) {
   );
 }
 
-function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
-}
-
 function Sessions({ peer, sessions, query }: PeerProps) {
   const period = words.duration(query.hours * 3_600_000);
-  const [first, others] = [
-    sessions.slice(0, sessionsInSightMax),
-    sessions.slice(sessionsInSightMax, sessionsShownMax),
-  ];
+  const periodLink = (hours: number) =>
+    choice(
+      regionId,
+      peerPath(peer, { ...query, hours }),
+      hours === query.hours,
+      words.duration(hours * 3_600_000),
+    );
+  const first = sessions.slice(0, sessionsInSightMax);
+  const others = sessions.slice(sessionsInSightMax, sessionsShownMax);
   const unseen = sessions.length - first.length - others.length;
   return (
     <section aria-labelledby="sessions-title">
@@ -119,14 +114,7 @@ function Sessions({ peer, sessions, query }: PeerProps) {
         <div class="actions">
           <a href={historyPath({ group: "sessions", search: peer })}>{t("nav.history")}</a>
           <nav class="switch" aria-label={t("history.period")}>
-            {periods.map((hours) => (
-              <a
-                {...regionLink(peerPath(peer, { ...query, hours }), regionId)}
-                aria-current={hours === query.hours ? "true" : undefined}
-              >
-                {words.duration(hours * 3_600_000)}
-              </a>
-            ))}
+            {periods.map(periodLink)}
           </nav>
         </div>
       </div>
@@ -194,69 +182,41 @@ const routeTones: Readonly<Record<PeerRoute["state"], Tone>> = {
   down: "critical",
 };
 
-function Routes({ peer, routes, query }: PeerProps) {
-  const { search, sort, descending, hours } = query;
-  const kept = new URL(peerPath(peer, { sort, descending, hours }), "http://console").searchParams;
+function Routes(props: PeerProps) {
+  const { peer, routes, query } = props;
   return (
-    <section aria-labelledby="routes-title">
-      <h2 id="routes-title">{t("peer.routes")}</h2>
-      <div class="toolbar">
-        <SearchForm
-          path={peerPath(peer)}
-          regionId={regionId}
-          search={search}
-          placeholder={t("peer.search")}
-          keep={Object.fromEntries(kept)}
-        />
-        <Pager {...routes} regionId={regionId} urlOf={(page) => peerPath(peer, { ...query, page })} />
-      </div>
-      {routes.total === 0 ? (
-        <Empty title={search === "" ? t("peer.noRoutes") : t("search.nothing", { search })} />
-      ) : (
-        <RouteTable peer={peer} rows={routes.rows} query={query} />
-      )}
+    <Section name="routes" title={t("peer.routes")}>
+      <ListToolbar list="peer" shown={routes} urlOf={(page) => peerPath(peer, { ...query, page })} />
+      <RouteTable {...props} />
       {routes.unlisted > 0 ? <p class="muted">{t("peer.unlisted", { count: routes.unlisted })}</p> : null}
-    </section>
+    </Section>
   );
 }
 
-interface RouteTableProps extends Pick<PeerProps, "peer" | "query"> {
-  rows: readonly PeerRoute[];
-}
-
-function RouteTable({ peer, rows, query }: RouteTableProps) {
-  const sorted = (sort: RouteQuery["sort"], plain: ListColumn<PeerRoute>) =>
-    sortedColumn(plain, sort, query, regionId, (order) => peerPath(peer, { ...query, ...order, page: 1 }));
+function RouteTable({ peer, routes, query }: PeerProps) {
   return (
     <ListTable<PeerRoute>
       caption={t("peer.routes")}
-      rows={rows}
+      rows={routes.rows}
+      sorting={{ regionId, query, urlOf: (sorted: RouteQuery) => peerPath(peer, sorted) }}
+      empty={<Empty title={t("peer.noRoutes")} search={query.search} />}
       rowAttributes={({ state }) => ({ "data-state": state })}
       columns={[
-        sorted(
-          "state",
-          column.state(t("column.state"), 9, ({ state }) => (
-            <Mark tone={routeTones[state]} word={t(`route.${state}`)} />
-          )),
-        ),
-        sorted(
-          "prefix",
-          column.addressHeader(t("peer.prefix"), 17, ({ prefix }) => prefix),
-        ),
-        sorted(
-          "service",
-          column.long(t("column.service"), "rest", ({ services, why }) => (
-            <>
-              {services.slice(0, namesShownMax).map((service) => (
-                <>
-                  <ServiceLink {...splitServiceKey(service)} />{" "}
-                </>
-              ))}
-              <More names={services} />
-              {why === undefined ? null : <div class="why">{words.reason(why)}</div>}
-            </>
-          )),
-        ),
+        column.state({ label: t("column.state"), sort: "state" }, 9, ({ state }) => (
+          <Mark tone={routeTones[state]} word={t(`route.${state}`)} />
+        )),
+        column.addressHeader({ label: t("peer.prefix"), sort: "prefix" }, 17, ({ prefix }) => prefix),
+        column.long({ label: t("column.service"), sort: "service" }, "rest", ({ services, why }) => (
+          <>
+            {services.slice(0, namesShownMax).map((service) => (
+              <>
+                <ServiceLink service={service} />{" "}
+              </>
+            ))}
+            <More names={services} />
+            {why === undefined ? null : <div class="why">{words.reason(why)}</div>}
+          </>
+        )),
         column.text(t("column.node"), 12, ({ nodes }) => <FirstNames names={nodes} />),
         column.address(t("peer.nextHops"), 15, ({ nextHops }) => <FirstNames names={nextHops} />),
         column.address(t("peer.communities"), 15, ({ communities }) => communities.join(" ") || "–"),

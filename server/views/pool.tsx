@@ -1,19 +1,18 @@
 /** @jsxImportSource hono/jsx */
 
 import type { AddressHolder, MapCell, PoolDetail } from "#core/report/mod.ts";
+import { pageOf } from "#core/report/mod.ts";
 import { nobodyMark } from "../service_state.ts";
+import { ReserveForm } from "./actions/address_form.tsx";
 import { ObjectActions } from "./actions/object_list.tsx";
-import { ReserveForm } from "./actions/reserve_form.tsx";
 import { AddressMap, MapLegend } from "./chart/address_map.tsx";
 import { HeldBack, ownersOf } from "./held_back.tsx";
 import { largeRegionThrottleMs, region } from "./hx.ts";
 import { AnnouncerList } from "./parts/announcers.tsx";
-import { Empty } from "./parts/empty.tsx";
-import { Fact } from "./parts/fact.tsx";
-import { Mark } from "./parts/mark.tsx";
-import { Pager } from "./parts/pager.tsx";
+import { Empty, Fact, Section } from "./parts/blocks.tsx";
+import { Mark, ServiceLink } from "./parts/inline.tsx";
+import { Pager } from "./parts/list_toolbar.tsx";
 import { PoolMeters } from "./parts/pool_meter.tsx";
-import { ServiceLink } from "./parts/service_link.tsx";
 import { Table } from "./parts/table.tsx";
 import { listPath, pageSizeDefault, poolPath, servicesPath } from "./paths.ts";
 import { Policies } from "./pool_policies.tsx";
@@ -60,18 +59,14 @@ function OwnRanges({ pool }: PoolProps) {
   const free = pool.cells.find(({ state }) => state === "free");
   return (
     <>
-      <section aria-labelledby="map-title">
-        <div class="title">
-          <h2 id="map-title">{t("map.title")}</h2>
-          <MapLegend cells={pool.cells} />
-        </div>
+      <Section name="map" title={t("map.title")} aside={<MapLegend cells={pool.cells} />}>
         {familyMaps(pool.cells).map((cells) => (
           <AddressMap cells={cells} />
         ))}
         {pool.cellSize === "1" ? null : (
           <p class="muted">{t("map.blocks", { size: words.count(pool.cellSize) })}</p>
         )}
-      </section>
+      </Section>
       {free === undefined ? null : <ReserveForm pool={pool.name} address={free.first} />}
     </>
   );
@@ -81,11 +76,11 @@ function OwnRanges({ pool }: PoolProps) {
 export function PoolGone({ name }: { name: string }) {
   return (
     <div {...region(regionId, poolPath(name), ["pools", "configuration"])} class="stack">
-      <Empty title={t("message.noPool", { name })} command="kubectl -n metallb-system get ipaddresspools">
-        <p>
-          <a href="/pools">{t("nav.pools")}</a>
-        </p>
-      </Empty>
+      <Empty
+        title={t("message.noPool", { name })}
+        command="kubectl -n metallb-system get ipaddresspools"
+        hint={<a href="/pools">{t("nav.pools")}</a>}
+      />
     </div>
   );
 }
@@ -122,26 +117,20 @@ function PoolFacts({ pool }: { pool: PoolDetail }) {
 /** Every address in use, with its Services and announcers. */
 function Holders({ pool, page }: PoolProps) {
   const owners = ownersOf(pool);
-  const rows = pool.holders.slice((page - 1) * pageSizeDefault, page * pageSizeDefault);
+  const shown = pageOf(pool.holders, { page, pageSize: pageSizeDefault }, (row) => row);
+  const urlOf = (to: number): string => listPath(poolPath(pool.name), { page: to });
   return (
-    <section aria-labelledby="holders-title">
-      <div class="title">
-        <h2 id="holders-title">{t("holders.title")}</h2>
-        <Pager
-          total={pool.holders.length}
-          page={page}
-          pageSize={pageSizeDefault}
-          regionId={regionId}
-          urlOf={(to) => listPath(poolPath(pool.name), { page: to })}
-        />
-      </div>
+    <Section
+      name="holders"
+      title={t("holders.title")}
+      aside={<Pager {...shown} regionId={regionId} urlOf={urlOf} />}
+    >
       {pool.holders.length === 0 ? (
         <Empty
           title={t("holders.none")}
           command="kubectl expose deployment my-app --port 80 --type LoadBalancer"
-        >
-          <p>{t("holders.noneHint")}</p>
-        </Empty>
+          hint={t("holders.noneHint")}
+        />
       ) : (
         <Table
           caption={t("holders.title")}
@@ -151,12 +140,12 @@ function Holders({ pool, page }: PoolProps) {
             { label: t("column.announcer"), width: 21 },
           ]}
         >
-          {rows.map((holder) => (
+          {shown.rows.map((holder) => (
             <HolderRow holder={holder} owners={owners.get(holder.address)} />
           ))}
         </Table>
       )}
-    </section>
+    </Section>
   );
 }
 
@@ -179,7 +168,7 @@ function HolderRow({ holder, owners = [] }: HolderProps) {
       <td class={hasNote ? "long" : undefined} data-label={t("nav.services")}>
         {holder.services.map(({ namespace, name, ports }) => (
           <div>
-            <ServiceLink namespace={namespace} name={name} /> <span class="muted">{ports.join(", ")}</span>
+            <ServiceLink service={`${namespace}/${name}`} /> <span class="muted">{ports.join(", ")}</span>
           </div>
         ))}
         {holder.kept === undefined ? null : (

@@ -1,9 +1,10 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Child } from "hono/jsx";
+import { serviceKey } from "#core/ipam/mod.ts";
 import type { PoolPolicies } from "#core/report/mod.ts";
-import { Fact } from "./parts/fact.tsx";
-import { ServiceLink } from "./parts/service_link.tsx";
+import { Fact, Lines, Section } from "./parts/blocks.tsx";
+import { ServiceLink } from "./parts/inline.tsx";
 import { now, t, words } from "./reader.ts";
 
 /** List entries beyond this number are only counted. */
@@ -11,27 +12,20 @@ const shownMax = 8;
 
 /** The settings from the pool's annotations, each with its annotation. */
 export function Policies({ policies }: { policies: PoolPolicies }) {
-  const {
-    quota,
-    reuseAfterMs,
-    onRemoval,
-    excluded = [],
-    reservations = [],
-    externalIps,
-    returnVia,
-  } = policies;
+  const { quota, reuseAfterMs, onRemoval, reservations = [], externalIps, returnVia } = policies;
   const byPool = reservations.filter((one) => one.by === "pool");
   const byService = reservations.filter((one) => one.by === "service");
-  const ranges = excluded.map((range) => <span class="address">{range}</span>);
-  const list = (term: string, annotation: string, items: Child[]) =>
-    items.length > 0 && (
+  const ranges = (policies.excluded ?? []).map((range) => <span class="address">{range}</span>);
+  const policy = (term: string, annotation: string, value: Child) =>
+    value && (
       <Policy term={term} annotation={annotation}>
-        <Listed items={items} />
+        {value}
       </Policy>
     );
+  const list = (term: string, annotation: string, items: Child[]) =>
+    policy(term, annotation, items.length > 0 && <Listed items={items} />);
   return (
-    <section aria-labelledby="policies-title">
-      <h2 id="policies-title">{t("policies.title")}</h2>
+    <Section name="policies" title={t("policies.title")}>
       <dl class="facts policies">
         <Prefix policies={policies} />
         <Leases policies={policies} />
@@ -44,44 +38,28 @@ export function Policies({ policies }: { policies: PoolPolicies }) {
             {t("policies.reuseAfterText", { duration: words.duration(reuseAfterMs) })}
           </Policy>
         )}
-        {onRemoval === undefined ? null : (
-          <Policy term={t("policies.onRemoval")} annotation="on-removal">
-            {t(`policies.${onRemoval}`)}
-          </Policy>
-        )}
+        {policy(t("policies.onRemoval"), "on-removal", onRemoval && t(`policies.${onRemoval}`))}
         {externalIps === undefined ? null : (
           <Policy term={t("policies.externalIps")} annotation="external-ips">
-            <Listed
-              items={externalIps.length > 0 ? externalIps.map(reservationLine) : [t("policies.noneYet")]}
-            />
+            <Listed items={externalIps.map(reservationLine)} />
           </Policy>
         )}
         {returnVia === undefined ? null : (
           <Policy term={t("policies.returnVia")} annotation="return-via">
             <div class="address">{returnVia.gateways.join(", ")}</div>
             <div class="muted">
-              <Listed
-                items={
-                  returnVia.inUse.length > 0
-                    ? returnVia.inUse.map((why) => words.reason(why))
-                    : [t("policies.returnUnused")]
-                }
-              />
+              <Listed items={returnVia.inUse.map(words.reason)} empty={t("policies.returnUnused")} />
             </div>
           </Policy>
         )}
-        {policies.allowsEgress ? (
-          <Policy term={t("egress.title")} annotation="allow-egress">
-            {t("policies.allowsEgress")}
-          </Policy>
-        ) : null}
-        {policies.ignoresLoadBalancerIp ? (
-          <Policy term="spec.loadBalancerIP" annotation="ignore-load-balancer-ip">
-            {t("policies.ignored")}
-          </Policy>
-        ) : null}
+        {policy(t("egress.title"), "allow-egress", policies.allowsEgress && t("policies.allowsEgress"))}
+        {policy(
+          "spec.loadBalancerIP",
+          "ignore-load-balancer-ip",
+          policies.ignoresLoadBalancerIp && t("policies.ignored"),
+        )}
       </dl>
-    </section>
+    </Section>
   );
 }
 
@@ -94,7 +72,7 @@ function Prefix({ policies: { prefix } }: { policies: PoolPolicies }) {
         <div class="muted">
           {t("policies.formerPrefix", {
             prefix: one.prefix,
-            duration: words.duration(Math.max(0, one.until - now())),
+            duration: words.duration(one.until - now()),
           })}
         </div>
       ))}
@@ -112,7 +90,7 @@ function Leases({ policies: { dhcp } }: { policies: PoolPolicies }) {
           ? t("policies.lease", {
               mac,
               server: lease.server,
-              duration: words.duration(Math.max(0, lease.expiresAt - now())),
+              duration: words.duration(lease.expiresAt - now()),
             })
           : t("policies.noLease", { mac })}
       </div>
@@ -120,7 +98,7 @@ function Leases({ policies: { dhcp } }: { policies: PoolPolicies }) {
   ));
   return (
     <Policy term={t("policies.dhcp", { interface: dhcp.interface })} annotation="dhcp">
-      <Listed items={lines.length > 0 ? lines : [t("policies.noneYet")]} />
+      <Listed items={lines} />
     </Policy>
   );
 }
@@ -128,8 +106,7 @@ function Leases({ policies: { dhcp } }: { policies: PoolPolicies }) {
 function reservationLine(one: { namespace: string; name: string; addresses: string[] }) {
   return (
     <>
-      <ServiceLink namespace={one.namespace} name={one.name} />{" "}
-      <span class="address">{one.addresses.join(", ")}</span>
+      <ServiceLink service={serviceKey(one)} /> <span class="address">{one.addresses.join(", ")}</span>
     </>
   );
 }
@@ -157,12 +134,11 @@ function Policy({ term, annotation, children }: PolicyProps) {
   );
 }
 
-function Listed({ items }: { items: Child[] }) {
+function Listed({ items, empty = t("policies.noneYet") }: { items: Child[]; empty?: string }) {
+  if (items.length === 0) return <div>{empty}</div>;
   return (
     <>
-      {items.slice(0, shownMax).map((item) => (
-        <div>{item}</div>
-      ))}
+      <Lines items={items.slice(0, shownMax)} />
       {items.length > shownMax ? (
         <div class="muted">{t("policies.more", { count: items.length - shownMax })}</div>
       ) : null}

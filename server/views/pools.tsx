@@ -2,12 +2,12 @@
 
 import type { PoolAllocation, PoolSummary } from "#core/report/mod.ts";
 import { region } from "./hx.ts";
-import { column, type ListColumn, ListTable } from "./parts/list_table.tsx";
-import { Mark } from "./parts/mark.tsx";
+import { Lines } from "./parts/blocks.tsx";
+import { Mark } from "./parts/inline.tsx";
+import { ListToolbar } from "./parts/list_toolbar.tsx";
 import { NoPools } from "./parts/no_pools.tsx";
 import { PoolMeters } from "./parts/pool_meter.tsx";
-import { SearchForm } from "./parts/search_form.tsx";
-import { sortedColumn } from "./parts/sorted_column.tsx";
+import { column, ListTable } from "./parts/table.tsx";
 import { type PoolQuery, poolPath, poolsPath, servicesPath } from "./paths.ts";
 import { t, words } from "./reader.ts";
 
@@ -21,28 +21,15 @@ interface PoolsProps {
 const regionId = "pools";
 
 export function PoolsRegion(props: PoolsProps) {
-  const { pools, isEmpty, query } = props;
-  const { search, sort, descending } = query;
+  const { isEmpty, query } = props;
   return (
     <div {...region(regionId, poolsPath(query), ["pools"])} class="stack">
       {isEmpty ? (
         <NoPools />
       ) : (
         <>
-          <div class="toolbar">
-            <SearchForm
-              path="/pools"
-              regionId={regionId}
-              search={search}
-              placeholder={t("pools.search")}
-              keep={{ sort, order: descending ? "descending" : "ascending" }}
-            />
-          </div>
-          {pools.length === 0 ? (
-            <p class="muted">{t("search.nothing", { search })}</p>
-          ) : (
-            <PoolTable {...props} />
-          )}
+          <ListToolbar list="pools" urlOf={() => poolsPath(query)} />
+          <PoolTable {...props} />
         </>
       )}
     </div>
@@ -50,35 +37,26 @@ export function PoolsRegion(props: PoolsProps) {
 }
 
 function PoolTable({ pools, query }: PoolsProps) {
-  const sorted = (key: PoolQuery["sort"], plain: ListColumn<PoolSummary>) =>
-    sortedColumn(plain, key, query, regionId, (by) => poolsPath({ ...query, ...by }));
   return (
     <ListTable<PoolSummary>
       caption={t("pools.caption")}
       rows={pools}
+      sorting={{ regionId, query, urlOf: poolsPath }}
+      empty={<p class="muted">{t("search.nothing", { search: query.search })}</p>}
       rowAttributes={({ name }) => ({ id: `pool:${name}` })}
       columns={[
-        sorted(
-          "name",
-          column.custom(t("column.pool"), 14, ({ name }) => (
-            <th scope="row" class="clip" title={name}>
-              <a href={poolPath(name)}>{name}</a>
-            </th>
-          )),
-        ),
-        sorted(
-          "use",
-          column.long(t("pools.use"), "rest", (pool) => <PoolMeters pool={pool} />),
-        ),
+        column.custom({ label: t("column.pool"), sort: "name" }, 14, ({ name }) => (
+          <th scope="row" class="clip" title={name}>
+            <a href={poolPath(name)}>{name}</a>
+          </th>
+        )),
+        column.long({ label: t("pools.use"), sort: "use" }, "rest", (pool) => <PoolMeters pool={pool} />),
         column.address(t("pools.ranges"), 17, (pool) => <Ranges pool={pool} />),
         column.text(t("pools.advertised"), 12, (pool) => <Advertisements pool={pool} />),
         column.text(t("pools.giving"), 12, (pool) => <AllowedServices pool={pool} />),
-        sorted(
-          "services",
-          column.number(t("nav.services"), 7, ({ name, serviceCount }) => (
-            <a href={servicesPath({ search: name })}>{words.number(serviceCount)}</a>
-          )),
-        ),
+        column.number({ label: t("nav.services"), sort: "services" }, 7, ({ name, serviceCount }) => (
+          <a href={servicesPath({ search: name })}>{words.number(serviceCount)}</a>
+        )),
       ]}
     />
   );
@@ -93,9 +71,7 @@ export function Ranges({ pool, all = false }: { pool: PoolSummary; all?: boolean
   const shown = all ? ranges : ranges.slice(0, rangesShownMax);
   return (
     <>
-      {shown.map((range) => (
-        <div>{range}</div>
-      ))}
+      <Lines items={shown} />
       {ranges.length > shown.length ? (
         <div class="muted">{t("pools.moreRanges", { count: ranges.length - shown.length })}</div>
       ) : null}
@@ -145,11 +121,5 @@ function Allocation(props: { allocation: PoolAllocation; all: boolean }) {
   ];
   const order = priority === 0 ? [] : [t("pools.priority", { priority })];
   const lines = all ? [...selectors, ...order] : order;
-  return (
-    <>
-      {lines.map((line) => (
-        <div class="muted">{line}</div>
-      ))}
-    </>
-  );
+  return <Lines items={lines} kind="muted" />;
 }

@@ -1,14 +1,12 @@
 /** @jsxImportSource hono/jsx */
 
-import { splitServiceKey } from "#core/ipam/mod.ts";
+import { problemCodes } from "#core/problem/mod.ts";
 import type { Problem, Remedy } from "#core/report/mod.ts";
-import { effectTexts, problemTitle } from "../problem_text.ts";
+import { effectTexts, problemEntry, problemTitle } from "../problem_text.ts";
 import { ChangeButton } from "./actions/change_button.tsx";
-import { Mark } from "./parts/mark.tsx";
-import { Quoted } from "./parts/quoted.tsx";
+import { Heading } from "./parts/blocks.tsx";
+import { Ago, Mark, Quoted, ServiceLink } from "./parts/inline.tsx";
 import { ReasonList } from "./parts/reason_list.tsx";
-import { ServiceLink } from "./parts/service_link.tsx";
-import { Ago } from "./parts/time.tsx";
 import { editPath, innerPath } from "./paths.ts";
 import { may, t, words } from "./reader.ts";
 
@@ -72,7 +70,7 @@ function Card({ problem }: { problem: Problem }) {
         {examples.length === 0 ? null : (
           <span class="clip muted">
             {examples.map((service) => (
-              <ServiceLink {...splitServiceKey(service)} />
+              <ServiceLink service={service} />
             ))}
           </span>
         )}
@@ -112,5 +110,30 @@ function RemedyButton({ remedy, about }: { remedy: Remedy; about: string }) {
     <a class="button" href={editPath(target)} aria-label={`${label}: ${about}`}>
       {label}
     </a>
+  );
+}
+
+/** docs/problems.md as a page, so that a card can link to it in a cluster without internet. */
+export function ProblemHelpPage() {
+  return (
+    <>
+      <Heading title={t("help.title")} />
+      <div class="stack">
+        <p class="muted">{t("help.intro")}</p>
+        {problemCodes.map((code) => {
+          const { title, message, remedy, facts } = problemEntry(code, words);
+          return (
+            <section id={code} class="help">
+              <h2>
+                {title} <small class="tag">{code}</small>
+              </h2>
+              <p>{message}</p>
+              <RemedyText text={remedy} />
+              <p class="muted">{facts.join(" ")}</p>
+            </section>
+          );
+        })}
+      </div>
+    </>
   );
 }

@@ -4,27 +4,22 @@ import type { HistoryRow, ServiceDetail } from "#core/report/mod.ts";
 import { summaryOf } from "../explanation.ts";
 import { remedyAfter } from "../problem_text.ts";
 import { serviceMark, serviceState } from "../service_state.ts";
-import { ServiceActions } from "./actions/service_actions.tsx";
+import { ServiceActions } from "./actions/address_form.tsx";
 import { TrafficCharts } from "./chart/traffic_chart.tsx";
 import { ForecastSection } from "./forecast.tsx";
 import { region } from "./hx.ts";
 import { type Past, PastSection } from "./incidents.tsx";
 import { NetworkMapView } from "./network/network_map.tsx";
-import { AnnouncerList } from "./parts/announcers.tsx";
-import { Empty } from "./parts/empty.tsx";
-import { Fact } from "./parts/fact.tsx";
+import { AnnouncerList, ShareList } from "./parts/announcers.tsx";
+import { Empty, Fact, Section } from "./parts/blocks.tsx";
 import { SubjectHistory } from "./parts/history_list.tsx";
-import { column, ListTable } from "./parts/list_table.tsx";
-import { Mark } from "./parts/mark.tsx";
-import { Quoted } from "./parts/quoted.tsx";
-import { ShareList } from "./parts/shares.tsx";
-import { Age } from "./parts/time.tsx";
+import { Age, Mark, Quoted } from "./parts/inline.tsx";
+import { column, ListTable } from "./parts/table.tsx";
 import { PathView } from "./path_view.tsx";
 import { listPath, poolPath, servicePath } from "./paths.ts";
 import { RemedyText } from "./problems.tsx";
 import { t, words } from "./reader.ts";
-import { ServiceCheck } from "./service_check.tsx";
-import { ServiceEgress } from "./service_egress.tsx";
+import { ServiceCheck, ServiceEgress } from "./service_check.tsx";
 
 const regionId = "service";
 
@@ -87,11 +82,11 @@ export function ServiceGone({ namespace, name }: { namespace: string; name: stri
   const title = t("message.noService", { name: `${namespace}/${name}` });
   return (
     <div {...region(regionId, servicePath(namespace, name), ["services"])} class="stack">
-      <Empty title={title} command={`kubectl -n ${namespace} get service ${name}`}>
-        <p>
-          <a href="/services">{t("services.showAll")}</a>
-        </p>
-      </Empty>
+      <Empty
+        title={title}
+        command={`kubectl -n ${namespace} get service ${name}`}
+        hint={<a href="/services">{t("services.showAll")}</a>}
+      />
     </div>
   );
 }
@@ -141,25 +136,21 @@ function ServiceFacts({ service }: ServiceProps) {
 
 function Events({ service }: ServiceProps) {
   return (
-    <section aria-labelledby="events-title">
-      <h2 id="events-title">{t("events.title")}</h2>
-      {service.events.length === 0 ? (
-        <p class="muted">{t("events.none")}</p>
-      ) : (
-        <ListTable<ServiceDetail["events"][number]>
-          caption={t("events.title")}
-          rows={service.events}
-          columns={[
-            column.number(t("events.ago"), 8, ({ at }) => <Age at={at} />),
-            column.text(t("events.reason"), 14, ({ type, reason }) => (
-              <Mark tone={type === "Warning" ? "warning" : "idle"} word={reason} />
-            )),
-            column.long(t("events.message"), "rest", ({ message }) => <Quoted text={message} />),
-            column.text(t("events.source"), 14, ({ source }) => source),
-            column.number(t("events.count"), 6, ({ count }) => words.number(count)),
-          ]}
-        />
-      )}
-    </section>
+    <Section name="events" title={t("events.title")}>
+      <ListTable<ServiceDetail["events"][number]>
+        caption={t("events.title")}
+        rows={service.events}
+        empty={<p class="muted">{t("events.none")}</p>}
+        columns={[
+          column.number(t("events.ago"), 8, ({ at }) => <Age at={at} />),
+          column.text(t("events.reason"), 14, ({ type, reason }) => (
+            <Mark tone={type === "Warning" ? "warning" : "idle"} word={reason} />
+          )),
+          column.long(t("events.message"), "rest", ({ message }) => <Quoted text={message} />),
+          column.text(t("events.source"), 14, ({ source }) => source),
+          column.number(t("events.count"), 6, ({ count }) => words.number(count)),
+        ]}
+      />
+    </Section>
   );
 }

@@ -1,12 +1,13 @@
 /** @jsxImportSource hono/jsx */
 
 import { serviceAnnotations } from "#core/config/mod.ts";
-import type { ServiceDetail, ServiceTry } from "#core/report/mod.ts";
+import type { EgressNode, ServiceDetail, ServiceTry } from "#core/report/mod.ts";
+import { egressText } from "../explanation.ts";
 import { annotate } from "../ports.ts";
 import { HiddenFields } from "./actions/change_button.tsx";
-import { column, ListTable } from "./parts/list_table.tsx";
-import { Mark, type Tone } from "./parts/mark.tsx";
-import { Age } from "./parts/time.tsx";
+import { Section } from "./parts/blocks.tsx";
+import { Age, Mark, type Tone } from "./parts/inline.tsx";
+import { column, ListTable } from "./parts/table.tsx";
 import { may, now, t, words } from "./reader.ts";
 
 /** A step that fails may be a policy that admits only clients. If it is a fault, the state says so. */
@@ -40,5 +41,35 @@ export function ServiceCheck({ service: { namespace, name, tries = [] } }: { ser
         ]}
       />
     </section>
+  );
+}
+
+const egressTones: Record<EgressNode["result"], Tone> = {
+  answered: "good",
+  unproven: "idle",
+  unreported: "idle",
+  failed: "warning",
+};
+
+export function ServiceEgress({ egress }: Pick<ServiceDetail, "egress">) {
+  if (!egress) return null;
+  return (
+    <Section name="egress" title={t("egress.title")}>
+      <ListTable<EgressNode>
+        caption={t("egress.title")}
+        rows={egress.nodes}
+        empty={
+          <p>{egress.why ? <Mark tone="warning" word={words.reason(egress.why)} /> : t("egress.noPods")}</p>
+        }
+        columns={[
+          column.state(t("check.result"), 11, ({ result }) => (
+            <Mark tone={egressTones[result]} word={t(`egress.${result}`)} />
+          )),
+          column.text(t("column.node"), 12, ({ node }) => node),
+          column.address(t("egress.source"), 15, ({ address }) => address),
+          column.long(t("egress.details"), "rest", (row) => egressText(row, words) || "–"),
+        ]}
+      />
+    </Section>
   );
 }

@@ -1,36 +1,21 @@
 /** @jsxImportSource hono/jsx */
 
-import { servicePhases } from "#core/cluster/mod.ts";
-import type { Availability, ServicePage, ServiceQuery, ServiceRow, ServiceSort } from "#core/report/mod.ts";
+import type { Availability, ServicePage, ServiceQuery, ServiceRow } from "#core/report/mod.ts";
+import { serviceStates } from "#core/report/shapes/mod.ts";
 import { whyPending } from "../explanation.ts";
-import type { MessageKey } from "../i18n/mod.ts";
 import { upShare } from "../incident_text.ts";
 import { serviceMark, serviceState } from "../service_state.ts";
 import { AvailabilityStrip } from "./chart/past_strip.tsx";
 import { region, regionLink } from "./hx.ts";
 import { AnnouncerList } from "./parts/announcers.tsx";
-import { Empty } from "./parts/empty.tsx";
-import { Mark } from "./parts/mark.tsx";
-import { Pager } from "./parts/pager.tsx";
-import { SearchForm } from "./parts/search_form.tsx";
-import { sortedColumn } from "./parts/sorted_column.tsx";
-import { type Column, type ColumnWidth, Table } from "./parts/table.tsx";
-import { Age } from "./parts/time.tsx";
+import { Empty, Lines } from "./parts/blocks.tsx";
+import { Age, Mark } from "./parts/inline.tsx";
+import { ListToolbar } from "./parts/list_toolbar.tsx";
+import { type Column, Table } from "./parts/table.tsx";
 import { poolPath, servicePath, serviceQueryDefault, servicesPath } from "./paths.ts";
 import { t, words } from "./reader.ts";
 
 const regionId = "services";
-export const serviceStates = [
-  "all",
-  "assigned",
-  "pending",
-  "answers",
-  "unchecked",
-  "down",
-  "unannounced",
-  "partial",
-  ...servicePhases,
-] as const;
 
 interface ServicesProps {
   services: ServicePage;
@@ -43,26 +28,12 @@ export function ServicesRegion(props: ServicesProps) {
   const { services, query } = props;
   return (
     <div {...region(regionId, servicesPath(query), ["services", "layer2", "bgp"])} class="stack">
-      <div class="toolbar">
-        <SearchForm
-          path="/services"
-          regionId={regionId}
-          search={query.search}
-          placeholder={t("services.search")}
-          keep={keptBySearch(query)}
-        />
+      <ListToolbar list="services" shown={services} urlOf={(page) => servicesPath({ ...query, page })}>
         <StateFilter query={query} counts={services.counts} />
-        <Pager {...services} regionId={regionId} urlOf={(page) => servicesPath({ ...query, page })} />
-      </div>
+      </ListToolbar>
       {services.total === 0 ? <NoServices query={query} /> : <ServiceTable {...props} />}
     </div>
   );
-}
-
-/** A search begins at the first page and keeps order, filter and page size. */
-function keptBySearch(query: ServiceQuery): Record<string, string> {
-  const url = new URL(servicesPath({ ...query, search: "", page: 1 }), "http://console");
-  return Object.fromEntries(url.searchParams);
 }
 
 function StateFilter({ query, counts }: { query: ServiceQuery; counts: ServicePage["counts"] }) {
@@ -95,59 +66,41 @@ function orderFor(state: ServiceQuery["state"], query: ServiceQuery): Partial<Se
 
 function NoServices({ query }: { query: ServiceQuery }) {
   if (query.search !== "" || query.state !== "all") {
-    return (
-      <Empty title={t("services.nothing")}>
-        <p>
-          <a href="/services">{t("services.showAll")}</a>
-        </p>
-      </Empty>
-    );
+    return <Empty title={t("services.nothing")} hint={<a href="/services">{t("services.showAll")}</a>} />;
   }
   return (
     <Empty
       title={t("services.none")}
       command="kubectl expose deployment my-app --port 80 --type LoadBalancer"
-    >
-      <p>{t("services.noneHint")}</p>
-    </Empty>
+      hint={t("services.noneHint")}
+    />
   );
 }
 
-interface ServiceColumn {
-  label: Extract<MessageKey, `column.${string}`>;
-  sort?: ServiceSort;
-  width?: ColumnWidth;
-  isNumber?: boolean;
-}
-
-const columns: readonly ServiceColumn[] = [
-  { label: "column.state", sort: "state", width: 11 },
-  { label: "column.service", sort: "name" },
-  { label: "column.address", sort: "address", width: 11 },
-  { label: "column.pool", sort: "pool", width: 8 },
-  { label: "column.announcer", width: 12 },
-  { label: "column.ports", width: 8 },
-  { label: "column.endpoints", width: 5, isNumber: true },
-  { label: "column.policy", width: 8 },
-  { label: "column.past", sort: "availability", width: 9 },
-  { label: "column.age", sort: "age", width: 7, isNumber: true },
+const columns = (): Column[] => [
+  { label: t("column.state"), sort: "state", width: 11 },
+  { label: t("column.service"), sort: "name" },
+  { label: t("column.address"), sort: "address", width: 11 },
+  { label: t("column.pool"), sort: "pool", width: 8 },
+  { label: t("column.announcer"), width: 12 },
+  { label: t("column.ports"), width: 8 },
+  { label: t("column.endpoints"), width: 5, isNumber: true },
+  { label: t("column.policy"), width: 8 },
+  { label: t("column.past"), sort: "availability", width: 9 },
+  { label: t("column.age"), sort: "age", width: 7, isNumber: true },
 ];
 
 function ServiceTable({ services, days, query }: ServicesProps) {
   return (
-    <Table caption={t("services.caption")} columns={columns.map((column) => withSortLink(column, query))}>
+    <Table
+      caption={t("services.caption")}
+      columns={columns()}
+      sorting={{ regionId, query, urlOf: (sorted: ServiceQuery) => servicesPath(sorted) }}
+    >
       {services.rows.map((service, index) => (
         <Row day={days[index]} service={service} />
       ))}
     </Table>
-  );
-}
-
-function withSortLink({ label, sort, ...rest }: ServiceColumn, query: ServiceQuery): Column {
-  const column = { label: t(label), ...rest };
-  if (sort === undefined) return column;
-  return sortedColumn(column, sort, query, regionId, (sorted) =>
-    servicesPath({ ...query, ...sorted, page: 1 }),
   );
 }
 
@@ -166,7 +119,7 @@ function Row({ service, day }: { day?: Availability; service: ServiceRow }) {
         </a>
       </th>
       {state.key === "pending" ? (
-        <Why text={whyPending(service, words)} label={t("column.why")} columns={3} />
+        <Why text={whyPending(service, words)} columns={3} />
       ) : (
         <Assigned service={service} />
       )}
@@ -196,9 +149,7 @@ function Assigned({ service }: { service: ServiceRow }) {
   return (
     <>
       <td class="address" data-label={t("column.address")}>
-        {service.addresses.map((address) => (
-          <div>{address}</div>
-        ))}
+        <Lines items={service.addresses} />
         {service.asksForEgress && (
           <span class="tag" title="metallb.io/egress">
             {t("services.egress")}
@@ -218,20 +169,16 @@ function Assigned({ service }: { service: ServiceRow }) {
           <AnnouncerList announcers={service.announcers} />
         </td>
       ) : (
-        <Why
-          text={service.pending ? words.reason(service.pending) : t("announcer.nobody")}
-          label={t("column.why")}
-          columns={4}
-        />
+        <Why text={service.pending ? words.reason(service.pending) : t("announcer.nobody")} columns={4} />
       )}
     </>
   );
 }
 
 /** One line, because hundreds of rows may have the same reason. The Service's page has all of it. */
-function Why({ text, label, columns: span }: { text: string; label: string; columns: number }) {
+function Why({ text, columns: span }: { text: string; columns: number }) {
   return (
-    <td colspan={span} class="why clip" title={text} data-label={label}>
+    <td colspan={span} class="why clip" title={text} data-label={t("column.why")}>
       {text}
     </td>
   );

@@ -1,9 +1,8 @@
 /** @jsxImportSource hono/jsx */
 
 import type { BgpMessageCounts, BgpSessionRow } from "#core/cluster/mod.ts";
-import { Fact } from "./parts/fact.tsx";
-import { Quoted } from "./parts/quoted.tsx";
-import { Clock } from "./parts/time.tsx";
+import { Fact } from "./parts/blocks.tsx";
+import { Clock, Quoted } from "./parts/inline.tsx";
 import { now, t, words } from "./reader.ts";
 
 const kinds = ["opens", "updates", "keepalives", "notifications", "routeRefreshes"] as const;

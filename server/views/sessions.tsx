@@ -1,12 +1,10 @@
 /** @jsxImportSource hono/jsx */
 
-import type { BgpSessionRow } from "#core/cluster/mod.ts";
+import type { BgpSessionRow, Instant } from "#core/cluster/mod.ts";
 import { Bfd } from "./bfd.tsx";
-import { column, type ListColumn, ListTable } from "./parts/list_table.tsx";
-import { Mark } from "./parts/mark.tsx";
-import { Quoted } from "./parts/quoted.tsx";
-import { sessionTone, stateSince } from "./parts/session_state.ts";
-import { Age } from "./parts/time.tsx";
+import { Section } from "./parts/blocks.tsx";
+import { Age, Mark, Quoted, type Tone } from "./parts/inline.tsx";
+import { column, type ListColumn, ListTable } from "./parts/table.tsx";
 import { peerPath } from "./paths.ts";
 import { now, t, words } from "./reader.ts";
 import { FamilyCounts, timersText } from "./session_details.tsx";
@@ -18,8 +16,7 @@ export function SessionTable({ sessions }: { sessions: readonly BgpSessionRow[] 
   const common = sessionColumns();
   const sorted = sessions.toSorted((a, b) => Number(isUp(a)) - Number(isUp(b)));
   return (
-    <section aria-labelledby="sessions-title">
-      <h2 id="sessions-title">{t("bgp.sessions")}</h2>
+    <Section name="sessions" title={t("bgp.sessions")}>
       <ListTable<BgpSessionRow>
         caption={t("bgp.sessions")}
         rows={sorted.slice(0, shownMax)}
@@ -60,7 +57,7 @@ export function SessionTable({ sessions }: { sessions: readonly BgpSessionRow[] 
       {sorted.length > shownMax ? (
         <p class="more">{t("sessions.moreSearch", { count: sorted.length - shownMax })}</p>
       ) : null}
-    </section>
+    </Section>
   );
 }
 
@@ -103,4 +100,15 @@ function endpoint({ address, port, isWaiting }: BgpSessionRow): string {
   // An unnumbered peer is shown by its interface until its address is known.
   if (isWaiting) return address;
   return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
+}
+
+/** The state names of RFC 4271 are the same in both languages; the shape distinguishes up, connecting and down. */
+export function sessionTone(state: BgpSessionRow["state"]): Tone {
+  if (state === "Established") return "good";
+  return state === "OpenSent" || state === "OpenConfirm" ? "warning" : "critical";
+}
+
+/** When the session came up, or when it was lost: a failed attempt to connect does not reset the time. */
+export function stateSince({ downSince, since }: BgpSessionRow): Instant {
+  return downSince ?? since;
 }

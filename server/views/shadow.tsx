@@ -1,12 +1,10 @@
 /** @jsxImportSource hono/jsx */
 
-import { splitServiceKey } from "#core/ipam/mod.ts";
 import type { ShadowChange, ShadowChoice, ShadowElection, ShadowReport } from "#core/report/mod.ts";
 import { region } from "./hx.ts";
-import { column, type ListColumn, ListTable } from "./parts/list_table.tsx";
-import { Mark, type Tone } from "./parts/mark.tsx";
-import { ServiceLink } from "./parts/service_link.tsx";
-import { Age } from "./parts/time.tsx";
+import { Section, Verdict } from "./parts/blocks.tsx";
+import { Age, Mark, ServiceLink, type Tone } from "./parts/inline.tsx";
+import { column, type ListColumn, ListTable } from "./parts/table.tsx";
 import { t, words } from "./reader.ts";
 
 /** Rows on the page; the JSON API has all of them. */
@@ -30,15 +28,12 @@ export function ShadowRegion({ report }: { report: ShadowReport }) {
     <div {...region("shadow", "/shadow", ["services"])} class="stack">
       <p class="muted lead">{t("shadow.hint")}</p>
       {comparedAt === undefined ? (
-        <p class="calm">
-          <Mark tone="idle" word={t("shadow.waiting")} />
-        </p>
+        <Verdict tone="idle" word={t("shadow.waiting")} />
       ) : (
         <>
-          <section aria-labelledby="shadow-services">
-            <h2 id="shadow-services">{t("shadow.changes")}</h2>
+          <Section name="shadow-services" title={t("shadow.changes")}>
             {changes.length === 0 ? (
-              <NoDifference word={t("shadow.same", { count: services })} />
+              <Verdict tone="good" word={t("shadow.same", { count: services })} />
             ) : (
               <Differences
                 caption={t("shadow.changes")}
@@ -46,37 +41,26 @@ export function ShadowRegion({ report }: { report: ShadowReport }) {
                 columns={[kindColumn, ...addressColumns]}
               />
             )}
-          </section>
-          <section aria-labelledby="shadow-elections">
-            <h2 id="shadow-elections">{t("shadow.elections")}</h2>
+          </Section>
+          <Section name="shadow-elections" title={t("shadow.elections")}>
             {notCompared !== undefined ? (
               <p>
                 <Mark tone="idle" word={t("shadow.notCompared", { why: notCompared })} />
               </p>
             ) : otherAnnouncers.length === 0 ? (
-              <NoDifference word={t("shadow.sameElections", { count: elections })} />
+              <Verdict tone="good" word={t("shadow.sameElections", { count: elections })} />
             ) : (
               <Differences caption={t("shadow.elections")} rows={otherAnnouncers} columns={nodeColumns} />
             )}
-          </section>
+          </Section>
           {choices.length === 0 ? null : (
-            <section aria-labelledby="shadow-choices">
-              <h2 id="shadow-choices">{t("shadow.choices")}</h2>
-              <p class="muted lead">{t("shadow.choicesHint")}</p>
+            <Section name="shadow-choices" title={t("shadow.choices")} hint={t("shadow.choicesHint")}>
               <Differences caption={t("shadow.choices")} rows={choices} columns={addressColumns} />
-            </section>
+            </Section>
           )}
         </>
       )}
     </div>
-  );
-}
-
-function NoDifference({ word }: { word: string }) {
-  return (
-    <p class="calm">
-      <Mark tone="good" word={word} />
-    </p>
   );
 }
 
@@ -106,9 +90,7 @@ function Differences<Row extends ShadowChoice | ShadowElection>({
         caption={caption}
         rows={rows.slice(0, shownMax)}
         columns={[
-          column.header(t("column.service"), 15, ({ service }) => (
-            <ServiceLink {...splitServiceKey(service)} />
-          )),
+          column.header(t("column.service"), 15, ({ service }) => <ServiceLink service={service} />),
           ...columns,
           column.long(t("column.why"), "rest", ({ why }) => why && words.reason(why)),
           column.number(t("column.age"), 6, ({ since }) => <Age at={since} />),

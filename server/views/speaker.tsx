@@ -7,17 +7,13 @@ import { ChangeButton } from "./actions/change_button.tsx";
 import { TrafficCharts } from "./chart/traffic_chart.tsx";
 import { ForecastSection } from "./forecast.tsx";
 import { region } from "./hx.ts";
-import { Empty } from "./parts/empty.tsx";
-import { Fact } from "./parts/fact.tsx";
+import { Empty, Fact, Notice, Section } from "./parts/blocks.tsx";
 import { SubjectHistory } from "./parts/history_list.tsx";
-import { Mark } from "./parts/mark.tsx";
-import { Age } from "./parts/time.tsx";
+import { Age, Mark } from "./parts/inline.tsx";
 import { speakerPath, whatIfPath } from "./paths.ts";
 import { now, t, words } from "./reader.ts";
-import { SpeakerInterfaces } from "./speaker_interfaces.tsx";
-import { SpeakerMembers } from "./speaker_members.tsx";
-import { SpeakerRing } from "./speaker_ring.tsx";
-import { DrainedConnections, SpeakerTraffic } from "./speaker_traffic.tsx";
+import { SpeakerMembers, SpeakerRing } from "./speaker_ring.tsx";
+import { DrainedConnections, SpeakerInterfaces, SpeakerTraffic } from "./speaker_traffic.tsx";
 import { SpeakerState } from "./speakers.tsx";
 
 const regionId = "speaker";
@@ -53,34 +49,23 @@ export function SpeakerRegion(props: SpeakerProps) {
       <Facts speaker={speaker} />
       {failure === undefined ? null : (
         <ul class="attention">
-          <li data-severity="critical">
-            <Mark tone="critical" word={t("severity.critical")} />
-            <div class="attention-text">{words.reason(failure.why)}</div>
-            <span class="number muted">
-              <Age at={failure.since} />
-            </span>
-          </li>
+          <Notice tone="critical" since={failure.since}>
+            {words.reason(failure.why)}
+          </Notice>
         </ul>
       )}
       <ForecastSection forecast={props.forecast} node={speaker.node} />
       {speaker.conflicts.length === 0 ? null : (
-        <section aria-labelledby="conflicts-title">
-          <h2 id="conflicts-title">{t("speaker.conflicts")}</h2>
+        <Section name="conflicts" title={t("speaker.conflicts")}>
           <ul class="attention">
             {speaker.conflicts.map(({ address, mac, interface: on, since }) => (
-              <li data-severity="critical">
-                <Mark tone="critical" word={t("severity.critical")} />
-                <div class="attention-text">
-                  <strong>{address}</strong>{" "}
-                  {t("layer2.foreignMac", { mac, interface: on, duration: words.duration(now() - since) })}
-                </div>
-                <span class="number muted">
-                  <Age at={since} />
-                </span>
-              </li>
+              <Notice tone="critical" since={since}>
+                <strong>{address}</strong>{" "}
+                {t("layer2.foreignMac", { mac, interface: on, duration: words.duration(now() - since) })}
+              </Notice>
             ))}
           </ul>
-        </section>
+        </Section>
       )}
       <TrafficCharts series={speaker.throughput} />
       <Maintenance {...props} />
@@ -141,8 +126,7 @@ function Maintenance(props: SpeakerProps) {
     ? `kubectl uncordon ${node}`
     : `kubectl annotate node ${node} metallb.io/drain${isDraining ? "-" : "=true"}`;
   return (
-    <section aria-labelledby="drain-title">
-      <h2 id="drain-title">{t("speaker.drain")}</h2>
+    <Section name="drain" title={t("speaker.drain")}>
       <p class="lead">{t(isDraining ? "speaker.undrainHint" : "speaker.drainHint")}</p>
       {canAct ? (
         <div class="actions">
@@ -161,6 +145,6 @@ function Maintenance(props: SpeakerProps) {
       ) : null}
       <pre>{command}</pre>
       <DrainedConnections speaker={props.speaker} />
-    </section>
+    </Section>
   );
 }

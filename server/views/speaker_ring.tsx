@@ -1,17 +1,17 @@
 /** @jsxImportSource hono/jsx */
 
-import type { RingSummary } from "#core/cluster/mod.ts";
-import { Fact } from "./parts/fact.tsx";
-import { Mark } from "./parts/mark.tsx";
-import { SpeakerLink } from "./parts/speaker_link.tsx";
-import { Age } from "./parts/time.tsx";
+import type { RingSummary, SpeakerMember } from "#core/cluster/mod.ts";
+import type { SpeakerDetail } from "#core/report/mod.ts";
+import { Fact, Notice, Section } from "./parts/blocks.tsx";
+import { Age, Mark, SpeakerLink, type Tone } from "./parts/inline.tsx";
+import { column, ListTable } from "./parts/table.tsx";
+import { speakerPath } from "./paths.ts";
 import { t, words } from "./reader.ts";
 
 /** The speaker's part in the ring: its watchers, the nodes it watches, and the failures it found. */
 export function SpeakerRing({ ring }: { ring: RingSummary | undefined }) {
   return (
-    <section aria-labelledby="ring-title">
-      <h2 id="ring-title">{t("speaker.ring")}</h2>
+    <Section name="ring" title={t("speaker.ring")}>
       {ring === undefined ? (
         <p class="muted">{t("speaker.ringNone")}</p>
       ) : (
@@ -43,22 +43,13 @@ export function SpeakerRing({ ring }: { ring: RingSummary | undefined }) {
           <RecentFailures ring={ring} />
         </>
       )}
-    </section>
+    </Section>
   );
 }
 
 function Nodes({ names }: { names: readonly string[] }) {
   if (names.length === 0) return <>{t("speaker.nobody")}</>;
-  return (
-    <>
-      {names.map((node, index) => (
-        <>
-          {index === 0 ? "" : ", "}
-          <SpeakerLink node={node} />
-        </>
-      ))}
-    </>
-  );
+  return <>{names.map((node, index) => [index > 0 && ", ", <SpeakerLink node={node} />])}</>;
 }
 
 function RecentFailures({ ring }: { ring: RingSummary }) {
@@ -66,29 +57,63 @@ function RecentFailures({ ring }: { ring: RingSummary }) {
   return (
     <ul class="attention">
       {ring.verdicts.map(({ at, node, silentMs, accusers, hasWitness }) => (
-        <li>
-          <Mark tone="info" word={t("severity.info")} />
-          <div class="attention-text">
-            <strong>{t("speaker.failure", { node })}</strong>
-            <p>
-              {[
-                ...(silentMs === undefined
-                  ? []
-                  : [
-                      t("speaker.failureHow", {
-                        silent: Math.round(silentMs),
-                        accusers: accusers.length === 0 ? t("speaker.nobody") : accusers.join(", "),
-                      }),
-                    ]),
-                ...(hasWitness ? [t("speaker.witness")] : []),
-              ].join(" · ")}
-            </p>
-          </div>
-          <span class="number muted">
-            <Age at={at} />
-          </span>
-        </li>
+        <Notice tone="info" since={at}>
+          <strong>{t("speaker.failure", { node })}</strong>
+          <p>
+            {silentMs !== undefined &&
+              t("speaker.failureHow", {
+                silent: Math.round(silentMs),
+                accusers: accusers.join(", ") || t("speaker.nobody"),
+              })}
+            {silentMs !== undefined && hasWitness && " · "}
+            {hasWitness && t("speaker.witness")}
+          </p>
+        </Notice>
       ))}
     </ul>
+  );
+}
+
+const tones: Record<SpeakerMember["state"], Tone> = { alive: "good", dead: "critical", left: "idle" };
+const harm: Record<SpeakerMember["state"], number> = { dead: 0, left: 1, alive: 2 };
+
+/** Failed speakers come first; the JSON has all of them. */
+const shownMax = 50;
+
+/** The other speakers as this one sees them: state, source of the state, and round-trip time. */
+export function SpeakerMembers({ speaker: { node, fellows } }: { speaker: SpeakerDetail }) {
+  const sorted = fellows.toSorted((a, b) => harm[a.state] - harm[b.state]);
+  return (
+    <Section name="others" title={t("speaker.others")}>
+      <ListTable<SpeakerMember>
+        caption={t("speaker.others")}
+        rows={sorted.slice(0, shownMax)}
+        rowAttributes={(member) => ({ id: `member:${member.node}` })}
+        empty={<p class="muted">{t("speaker.noOthers")}</p>}
+        columns={[
+          column.state(t("column.state"), 9, ({ state }) => (
+            <Mark tone={tones[state]} word={t(`speaker.member.${state}`)} />
+          )),
+          column.header(t("speaker.otherNode"), "rest", (member) => <SpeakerLink node={member.node} />),
+          column.address(t("speakers.address"), 14, ({ address }) => address),
+          column.text(t("speaker.by"), 10, ({ by }) => (by === undefined ? "–" : t(`speaker.by.${by}`))),
+          column.number(t("speaker.since"), 7, ({ since }) => <Age at={since} />),
+          // For a live member this is the heartbeat that made it alive, which can be long ago.
+          column.number(t("speaker.heard"), 8, ({ state, lastHeardAt }) =>
+            state === "alive" ? "–" : <Age at={lastHeardAt} />,
+          ),
+          column.number(t("speaker.roundTrip"), 9, ({ roundTripMs }) =>
+            roundTripMs === undefined ? "–" : t("speaker.ms", { ms: roundTripMs.toFixed(1) }),
+          ),
+        ]}
+      />
+      {sorted.length > shownMax ? (
+        <p class="more">
+          <a href={`/api/v1${speakerPath(node)}`} hx-boost="false">
+            {t("nodes.more", { count: sorted.length - shownMax })}
+          </a>
+        </p>
+      ) : null}
+    </Section>
   );
 }

@@ -1,8 +1,12 @@
 /** @jsxImportSource hono/jsx */
 
+import type { AddressTraffic, SpeakerInterface } from "#core/cluster/mod.ts";
 import type { SpeakerDetail } from "#core/report/mod.ts";
-import { Mark } from "./parts/mark.tsx";
-import { Table } from "./parts/table.tsx";
+import { messagesEn } from "../i18n/messages/mod.ts";
+import type { MessageKey } from "../i18n/mod.ts";
+import { Section, Verdict } from "./parts/blocks.tsx";
+import { Mark } from "./parts/inline.tsx";
+import { column, ListTable } from "./parts/table.tsx";
 import { t, words } from "./reader.ts";
 
 interface Props {
@@ -14,11 +18,7 @@ export function DrainedConnections({ speaker: { isDraining, connections, keepCon
   if (connections !== undefined) {
     const word =
       connections === 0 ? t("speaker.noConnections") : t("speaker.connections", { count: connections });
-    return (
-      <p class="calm">
-        <Mark tone={connections === 0 ? "good" : "warning"} word={word} />
-      </p>
-    );
+    return <Verdict tone={connections === 0 ? "good" : "warning"} word={word} />;
   }
   if (isDraining) return null;
   return (
@@ -36,28 +36,53 @@ const columns = ["connections", "bytesReceived", "bytesSent", "packetsPassedOn"]
 export function SpeakerTraffic({ speaker: { traffic = [] } }: Props) {
   if (traffic.length === 0) return null;
   return (
-    <section aria-labelledby="traffic-title">
-      <h2 id="traffic-title">{t("speaker.traffic")}</h2>
-      <Table
+    <Section name="traffic" title={t("speaker.traffic")}>
+      <ListTable<AddressTraffic>
         caption={t("speaker.traffic")}
+        rows={traffic}
+        rowAttributes={({ address }) => ({ id: `traffic:${address}` })}
         columns={[
-          { label: t("speakers.address") },
-          ...columns.map((name) => ({ label: t(`speaker.traffic.${name}`), width: 12 as const })),
+          column.addressHeader(t("speakers.address"), "rest", ({ address }) => address),
+          ...columns.map((name) =>
+            column.number<AddressTraffic>(t(`speaker.traffic.${name}`), 12, (row) => words.number(row[name])),
+          ),
         ]}
-      >
-        {traffic.map((row) => (
-          <tr id={`traffic:${row.address}`}>
-            <th scope="row" class="address">
-              {row.address}
-            </th>
-            {columns.map((name) => (
-              <td class="number" data-label={t(`speaker.traffic.${name}`)}>
-                {words.number(row[name])}
-              </td>
-            ))}
-          </tr>
-        ))}
-      </Table>
-    </section>
+      />
+    </Section>
   );
+}
+
+/** The node's interfaces, and why some are not used. */
+export function SpeakerInterfaces({ speaker: { interfaces } }: { speaker: SpeakerDetail }) {
+  return (
+    <Section name="interfaces" title={t("speaker.interfaces")}>
+      <ListTable<SpeakerInterface>
+        caption={t("speaker.interfaces")}
+        rows={interfaces}
+        rowAttributes={({ name }) => ({ id: `interface:${name}` })}
+        empty={<p class="muted">{t("speaker.interfacesNone")}</p>}
+        columns={[
+          column.state(t("column.state"), 15, (one) => (
+            <Mark tone={one.isUsable ? "good" : "idle"} word={t(stateKey(one))} />
+          )),
+          column.header(t("speaker.interface"), 12, ({ name }) => name),
+          column.address(t("speaker.mac"), 12, ({ mac }) => mac || "–"),
+          column.address(t("speaker.addresses"), "rest", ({ addresses }) => addresses.join(", ") || "–"),
+        ]}
+      />
+    </Section>
+  );
+}
+
+type StateKey = Extract<MessageKey, `speaker.unusable.${string}`> | "speaker.usable";
+
+function stateKey({ isUsable, unusable }: SpeakerInterface): StateKey {
+  if (isUsable) return "speaker.usable";
+  const key = `speaker.unusable.${unusable}`;
+  return isStateKey(key) ? key : "speaker.unusable.other";
+}
+
+/** A newer speaker may report a reason that this version has no text for. */
+function isStateKey(key: string): key is StateKey {
+  return Object.hasOwn(messagesEn, key);
 }

@@ -2,14 +2,10 @@
 
 import type { MembershipSummary, Page, SpeakerRow } from "#core/report/mod.ts";
 import { region } from "./hx.ts";
-import { Membership } from "./membership.tsx";
-import { Empty } from "./parts/empty.tsx";
-import { column, ListTable } from "./parts/list_table.tsx";
+import { Empty, Section } from "./parts/blocks.tsx";
+import { Age, Mark, Quoted, SpeakerLink } from "./parts/inline.tsx";
 import { ListToolbar } from "./parts/list_toolbar.tsx";
-import { Mark } from "./parts/mark.tsx";
-import { Quoted } from "./parts/quoted.tsx";
-import { SpeakerLink } from "./parts/speaker_link.tsx";
-import { Age } from "./parts/time.tsx";
+import { column, ListTable } from "./parts/table.tsx";
 import { type ListQuery, listPath } from "./paths.ts";
 import { t, words } from "./reader.ts";
 
@@ -23,25 +19,22 @@ export function SpeakersRegion({ speakers, membership, query }: SpeakersProps) {
   return (
     <div {...region("speakers", listPath("/speakers", query), ["speakers"])} class="stack">
       {membership === undefined || speakers.total === 0 ? null : <Membership summary={membership} />}
-      <ListToolbar list="speakers" search={query.search} shown={speakers} />
+      <ListToolbar
+        list="speakers"
+        urlOf={(page) => listPath("/speakers", { ...query, page })}
+        shown={speakers}
+      />
       {speakers.total === 0 ? (
-        <NoSpeakers search={query.search} />
+        <Empty
+          title={t("speakers.none")}
+          command="kubectl -n metallb-system get pods -l component=speaker -o wide"
+          hint={t("speakers.noneHint")}
+          search={query.search}
+        />
       ) : (
         <SpeakerTable speakers={speakers.rows} />
       )}
     </div>
-  );
-}
-
-function NoSpeakers({ search }: { search: string }) {
-  if (search !== "") return <Empty title={t("search.nothing", { search })} />;
-  return (
-    <Empty
-      title={t("speakers.none")}
-      command="kubectl -n metallb-system get pods -l component=speaker -o wide"
-    >
-      <p>{t("speakers.noneHint")}</p>
-    </Empty>
   );
 }
 
@@ -133,4 +126,47 @@ export function SpeakerState({ speaker }: { speaker: SpeakerRow }) {
 
 export function silentFirst(speakers: readonly SpeakerRow[]): SpeakerRow[] {
   return speakers.toSorted((a, b) => Number(a.answers) - Number(b.answers));
+}
+
+/** How the speakers watch each other: whether failures are detected at once, and whether the extras are in force. */
+export function Membership({ summary }: { summary: MembershipSummary }) {
+  const { extras, ringBlocked, takeover } = summary;
+  const [first] = ringBlocked;
+  return (
+    <Section name="membership" title={t("membership.title")}>
+      <div class="calm">
+        <p>
+          <Mark
+            tone={first === undefined ? "good" : "warning"}
+            word={`${t(first === undefined ? "membership.well" : "severity.warning")}:`}
+          />{" "}
+          {first === undefined
+            ? t("membership.calm")
+            : t("membership.blocked", { count: ringBlocked.length, port: String(first.port) })}
+        </p>
+        {first === undefined ? null : <p class="muted">{ringBlocked.map(({ node }) => node).join(", ")}</p>}
+        {takeover === undefined ? null : (
+          <p>
+            <Mark
+              tone={takeover.why.code === "takeover.kept" ? "good" : "info"}
+              word={t(takeover.delayMs > 0 ? "membership.delayed" : "membership.atOnce", {
+                seconds: takeover.delayMs / 1_000,
+              })}
+            />{" "}
+            {words.reason(takeover.why)}.
+          </p>
+        )}
+        <p>
+          <Mark
+            tone={extras.inForce ? "good" : "info"}
+            word={`${t(extras.inForce ? "membership.well" : "severity.info")}:`}
+          />{" "}
+          {extras.inForce
+            ? t("membership.extrasOn")
+            : t("membership.extrasOff", { count: extras.silent.length })}
+        </p>
+        {extras.inForce ? null : <p class="muted">{extras.silent.join(", ")}</p>}
+      </div>
+    </Section>
+  );
 }

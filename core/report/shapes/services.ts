@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { type ServicePhase, servicePhases } from "#core/cluster/mod.ts";
+import { servicePhases } from "#core/cluster/mod.ts";
 import {
   about,
   count,
@@ -116,24 +116,27 @@ export const serviceColumns: readonly Column<ServiceRow>[] = [
   "health",
 ];
 
-export type ServiceSort = "name" | "address" | "pool" | "age" | "state" | "availability";
+export const serviceStates = [
+  "all",
+  "assigned",
+  "pending",
+  "answers",
+  "unchecked",
+  "down",
+  "unannounced",
+  "partial",
+  ...servicePhases,
+] as const;
+
+export const serviceSorts = ["name", "address", "pool", "age", "state", "availability"] as const;
 
 export interface ServiceQuery {
   /** Matches namespace/name, address, pool and announcer, ignoring case. */
   search: string;
-  sort: ServiceSort;
+  sort: (typeof serviceSorts)[number];
   descending: boolean;
   /** "partial": announced, but not by every node or to every peer. "assigned" includes these, and "down" all that clients do not reach. */
-  state:
-    | "all"
-    | "assigned"
-    | "pending"
-    | "answers"
-    | "unchecked"
-    | "down"
-    | "unannounced"
-    | "partial"
-    | ServicePhase;
+  state: (typeof serviceStates)[number];
   /** Only Services of these namespaces; absent: of all. */
   namespaces?: readonly string[];
   /** From 1. */

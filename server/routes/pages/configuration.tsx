@@ -3,7 +3,7 @@
 import { Hono } from "hono";
 import type { ActionPort } from "../../ports.ts";
 import { ConfigurationRegion } from "../../views/configuration.tsx";
-import { ProblemHelpPage } from "../../views/problem_help.tsx";
+import { ProblemHelpPage } from "../../views/problems.tsx";
 import { t } from "../../views/reader.ts";
 import type { ConsoleEnv } from "../context.ts";
 import { show, showRegion } from "../show.tsx";

@@ -2,10 +2,9 @@
 
 import { Hono } from "hono";
 import type { ActionPort } from "../../ports.ts";
-import { CachedBanner } from "../../views/cached_banner.tsx";
 import { OverviewRegion } from "../../views/overview.tsx";
 import { t } from "../../views/reader.ts";
-import { Strip } from "../../views/strip.tsx";
+import { CachedBanner, Strip } from "../../views/strip.tsx";
 import type { ConsoleEnv } from "../context.ts";
 import { parseWhatIf } from "../query.ts";
 import { isFragment, render, showMessage, showRegion } from "../show.tsx";

@@ -1,14 +1,16 @@
 /** @jsxImportSource hono/jsx */
 
-import type { FieldNote } from "../../ports.ts";
+import type { Child } from "hono/jsx";
+import { serviceAnnotations } from "#core/config/mod.ts";
+import type { ServiceDetail } from "#core/report/mod.ts";
+import { annotate, type FieldNote } from "../../ports.ts";
 import { type AddressRequest, type ServiceRequest, targetOfRequest } from "../../routes/address_request.ts";
 import type { ShownRefusal } from "../../routes/other_writers.ts";
-import { Crumb, Heading } from "../layout.tsx";
+import { Crumb, Heading, Section } from "../parts/blocks.tsx";
 import { objectPath } from "../paths.ts";
-import { t, words } from "../reader.ts";
-import { HiddenFields } from "./change_button.tsx";
+import { may, now, t, words } from "../reader.ts";
+import { ChangeButton, HiddenFields } from "./change_button.tsx";
 import { FieldError, RefusalNote } from "./refusal.tsx";
-import { ReserveForm } from "./reserve_form.tsx";
 
 interface FormProps<Request> {
   request: Request;
@@ -74,5 +76,82 @@ export function AddressFormPage({
         </p>
       </div>
     </>
+  );
+}
+
+interface ReserveFormProps {
+  pool: string;
+  /** What the form starts with. */
+  address: string;
+  service?: string;
+  faults?: readonly FieldNote[];
+}
+
+/** Reserves an address for a Service that does not exist yet. */
+export function ReserveForm({ pool, address, service, faults = [] }: ReserveFormProps) {
+  if (!may("patch", { kind: "IPAddressPool", name: pool })) return null;
+  const errors = Map.groupBy(faults, ({ path }) => (path === "service" ? "reserve-for" : "reserve-address"));
+  const input = (id: "reserve-for" | "reserve-address"): Record<string, string | boolean> => ({
+    ...{ id, type: "text", required: true, spellcheck: "false" },
+    ...(errors.has(id) && { "aria-invalid": "true", "aria-describedby": `${id}-error` }),
+  });
+  return (
+    <form id="reserve-form" class="actions" method="post" action="/reserve">
+      <input type="hidden" name="pool" value={pool} />
+      <label for="reserve-address">{t("actions.reserveAddress")}</label>
+      <input {...input("reserve-address")} name="address" value={address} size={24} />
+      <label for="reserve-for">{t("actions.reserveFor")}</label>
+      <input {...input("reserve-for")} name="service" value={service} placeholder="shop/web" />
+      <button type="submit">{t("editor.preview")}</button>
+      {Array.from(errors, ([id, notes]) => (
+        <FieldError id={id} sentences={notes.map(({ why }) => words.reason(why))} />
+      ))}
+    </form>
+  );
+}
+
+interface ServiceActionsProps {
+  service: ServiceDetail;
+  /** Those that can serve it. */
+  pools: readonly string[];
+}
+
+/** Actions for the address of a Service. Each leads to a preview first. */
+export function ServiceActions({ service, pools }: ServiceActionsProps) {
+  const { namespace, name, addresses, asks = {} } = service;
+  const target = { kind: "Service", namespace, name } as const;
+  if (!may("patch", target)) return null;
+  const others = pools.filter((pool) => pool !== service.pool);
+  // Only the first address of each family can be requested.
+  const families = Map.groupBy(addresses, (address) => address.includes(":"));
+  const held = [...families.values()].map(([first]) => first).join(",");
+  const form = (action: "move" | "pin", value: string): Child => (
+    <ServiceForm request={{ action, namespace, service: name, value }} pools={others} />
+  );
+  return (
+    <Section name="actions" title={t("actions.title")}>
+      <div class="actions">
+        {others.length === 0 ? null : form("move", "")}
+        {form("pin", asks.addresses ?? held)}
+        {asks.addresses === undefined ? null : (
+          <ChangeButton
+            change={annotate(target, serviceAnnotations.loadBalancerIps.patch(null))}
+            label={t("actions.unpin")}
+          />
+        )}
+        <ChangeButton
+          change={annotate(target, serviceAnnotations.reserve.patch(asks.isReserved ? null : "true"))}
+          label={t(asks.isReserved ? "actions.unreserve" : "actions.reserve")}
+        />
+        {service.announcers.some(({ protocol }) => protocol === "layer2") ? (
+          <ChangeButton
+            change={annotate(target, {
+              [serviceAnnotations.announcedAgain.name]: new Date(now()).toISOString(),
+            })}
+            label={t("actions.announceAgain")}
+          />
+        ) : null}
+      </div>
+    </Section>
   );
 }

@@ -5,12 +5,12 @@ import { fieldName, parseText, readFields } from "../../editor/edit_text.ts";
 import { type EditorKind, type Field, fieldAt, fields, nameField } from "../../editor/fields.ts";
 import type { ObjectName, Owner } from "../../ports.ts";
 import type { ShownRefusal } from "../../routes/other_writers.ts";
-import { Crumb, Heading } from "../layout.tsx";
+import { Code, Crumb, Heading } from "../parts/blocks.tsx";
 import { objectPath } from "../paths.ts";
 import { may, t, words } from "../reader.ts";
 import { HiddenFields } from "./change_button.tsx";
 import { FieldRow, fieldId, fieldLabel } from "./field_row.tsx";
-import { OwnerNote } from "./owner_note.tsx";
+import { OwnerNote } from "./preview.tsx";
 import { type FieldAt, RefusalNote } from "./refusal.tsx";
 
 export interface EditorProps {
@@ -48,9 +48,7 @@ export function EditorPage(props: EditorProps) {
       ) : (
         <div class="stack">
           <p class="calm">{t("editor.readOnly")}</p>
-          <pre>
-            <code>{text}</code>
-          </pre>
+          <Code text={text} />
         </div>
       )}
     </>

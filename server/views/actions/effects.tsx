@@ -1,13 +1,11 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Child } from "hono/jsx";
-import { splitServiceKey } from "#core/ipam/mod.ts";
 import type { Effect, Effects, RouteEffect, ServiceNote, SessionEffect } from "#core/report/mod.ts";
-import { AnnouncerList } from "../parts/announcers.tsx";
-import { column, ListTable } from "../parts/list_table.tsx";
-import { Mark, MarkedNotes, type Tone } from "../parts/mark.tsx";
-import { ServiceLink } from "../parts/service_link.tsx";
-import { ShareList } from "../parts/shares.tsx";
+import { AnnouncerList, ShareList } from "../parts/announcers.tsx";
+import { Section, Verdict } from "../parts/blocks.tsx";
+import { Mark, MarkedNotes, type Note, ServiceLink, type Tone } from "../parts/inline.tsx";
+import { column, ListTable } from "../parts/table.tsx";
 import { t, words } from "../reader.ts";
 
 interface EffectListProps {
@@ -18,37 +16,12 @@ interface EffectListProps {
 
 /** What a change would do. It is green only if everything was compared, and nothing changes or is unknown. */
 export function EffectList({ effects, hasWarnings }: EffectListProps) {
-  const {
-    unreachable,
-    staying,
-    totals,
-    addresses,
-    announcers,
-    shares = [],
-    refused,
-    sessions,
-    routes,
-    connections = [],
-    replies = [],
-    unknown,
-    more,
-    isPartial,
-  } = effects;
-  const isEmpty = [
-    unreachable,
-    staying,
-    addresses,
-    announcers,
-    shares,
-    refused,
-    sessions,
-    routes,
-    replies,
-    unknown,
-  ].every(({ length }) => length === 0);
+  const { connections = [], totals, more, isPartial, ...lists } = effects;
+  const { unreachable, staying, addresses, announcers, shares, refused, sessions, routes, unknown } = lists;
+  const isEmpty = Object.values(lists).every((list) => !list?.length);
+  const doubts = [...unknown.map(words.reason), ...(isPartial ? [t("effects.partial")] : [])];
   return (
-    <section aria-labelledby="effects-title" class="stack effects">
-      <h2 id="effects-title">{t("effects.title")}</h2>
+    <Section name="effects" title={t("effects.title")} class="stack effects">
       <ServiceNotes
         tone="critical"
         title={t("effects.unreachable", { count: totals?.unreachable ?? unreachable.length })}
@@ -60,27 +33,14 @@ export function EffectList({ effects, hasWarnings }: EffectListProps) {
         notes={staying}
       />
       {isEmpty && !isPartial ? (
-        <p class="calm">
-          <Mark tone={hasWarnings ? "idle" : "good"} word={t("effects.none")} />
-        </p>
+        <Verdict tone={hasWarnings ? "idle" : "good"} word={t("effects.none")} />
       ) : null}
-      {refused.length + unknown.length === 0 && !isPartial ? null : (
-        <ul class="calm">
-          {refused.map(({ service, why }) => (
-            <li>
-              <Mark tone="critical" word={t("effects.refused")} />{" "}
-              <ServiceLink {...splitServiceKey(service)} />: {words.reason(why)}
-            </li>
-          ))}
-          {[...unknown.map((why) => words.reason(why)), ...(isPartial ? [t("effects.partial")] : [])].map(
-            (text) => (
-              <li>
-                <Mark tone="warning" word={t("effects.unknown")} /> {text}
-              </li>
-            ),
-          )}
-        </ul>
-      )}
+      <MarkedNotes
+        notes={[
+          ...refused.map(refusedNote),
+          ...doubts.map((text): Note => ["warning", t("effects.unknown"), text]),
+        ]}
+      />
       <MarkedNotes
         notes={connections.map(({ areKept, why }) => [
           areKept ? "good" : "warning",
@@ -88,36 +48,36 @@ export function EffectList({ effects, hasWarnings }: EffectListProps) {
           words.reason(why),
         ])}
       />
-      <MarkedNotes notes={replies.map((why) => ["idle", `${t("effects.replies")}:`, words.reason(why)])} />
-      <EffectTable
-        title={t("effects.sessions")}
-        subject="BGPPeer"
-        rows={sessions.map((one) => sessionRow(one))}
+      <MarkedNotes
+        notes={lists.replies?.map((why) => ["idle", `${t("effects.replies")}:`, words.reason(why)])}
       />
-      <EffectTable title={t("effects.routes")} subject="BGPPeer" rows={routes.map((one) => routeRow(one))} />
+      <EffectTable title={t("effects.sessions")} subject="BGPPeer" rows={sessions.map(sessionRow)} />
+      <EffectTable title={t("effects.routes")} subject="BGPPeer" rows={routes.map(routeRow)} />
       <EffectTable
         title={t("effects.addresses")}
-        subject={t("column.service")}
         rows={serviceRows(addresses, (held) => <span class="address">{held.join(", ")}</span>)}
       />
       <EffectTable
         title={t("effects.announcers")}
-        subject={t("column.service")}
         rows={serviceRows(announcers, (nodes) => <AnnouncerList announcers={nodes} />)}
       />
       <ShareEffects shares={shares} />
       {more === 0 ? null : <p class="muted">{t("effects.more", { count: more })}</p>}
-    </section>
+    </Section>
   );
+}
+
+function refusedNote({ service, why }: ServiceNote): Note {
+  return ["critical", t("effects.refused"), [<ServiceLink service={service} />, `: ${words.reason(why)}`]];
 }
 
 export function ShareEffects({ shares = [] }: Pick<Effects, "shares">) {
   const rows = shares.map(({ service, before, after }) => ({
-    subject: <ServiceLink {...splitServiceKey(service)} />,
+    subject: <ServiceLink service={service} />,
     before: <ShareList shares={before} />,
     after: <ShareList shares={after} />,
   }));
-  return <EffectTable title={t("column.shares")} subject={t("column.service")} rows={rows} />;
+  return <EffectTable title={t("column.shares")} rows={rows} />;
 }
 
 /** Each reason once, with its Services. */
@@ -132,7 +92,7 @@ function ServiceNotes({ tone, title, notes }: { tone: Tone; title: string; notes
           <div>
             <p class="services">
               {all.map(({ service }) => (
-                <ServiceLink {...splitServiceKey(service)} />
+                <ServiceLink service={service} />
               ))}
             </p>
             <p class="muted">{why}</p>
@@ -162,7 +122,7 @@ function sessionRow({ peer, nodes, before, after, why }: SessionEffect): Row {
   const mark = (state: SessionEffect["after"]): Child => (
     <Mark tone={sessionTones[state]} word={t(`effects.session.${state}`)} />
   );
-  const named = nodes.length > 3 ? t("effects.nodes", { count: nodes.length }) : nodes.join(", ");
+  const named = nodes.length > 3 ? t("nodes.count", { count: nodes.length }) : nodes.join(", ");
   // An unknown result has its own line above.
   const note = why && after !== "unknown" ? words.reason(why) : undefined;
   return {
@@ -190,7 +150,7 @@ function routeRow({ peer, before, after, ...counts }: RouteEffect): Row {
 /** A reason is shown once for the rows that follow each other with it. */
 function serviceRows<Has>(effects: readonly Effect<Has>[], show: (has: Has[]) => Child): Row[] {
   return effects.map(({ service, before, after, why }, index) => ({
-    subject: <ServiceLink {...splitServiceKey(service)} />,
+    subject: <ServiceLink service={service} />,
     before: before.length > 0 ? show(before) : "–",
     after: after.length > 0 ? show(after) : <Mark tone="critical" word={t("effects.nothing")} />,
     note: why && why.code !== effects[index - 1]?.why?.code ? words.reason(why) : undefined,
@@ -200,7 +160,15 @@ function serviceRows<Has>(effects: readonly Effect<Has>[], show: (has: Has[]) =>
 /** More rows are folded, so that the change and its button stay in sight. */
 const rowsInSightMax = 8;
 
-function EffectTable({ title, subject, rows }: { title: string; subject: string; rows: readonly Row[] }) {
+function EffectTable({
+  title,
+  subject = t("column.service"),
+  rows,
+}: {
+  title: string;
+  subject?: string;
+  rows: readonly Row[];
+}) {
   if (rows.length === 0) return null;
   const folded = rows.slice(rowsInSightMax);
   const table = (some: readonly Row[], caption: string): Child => (

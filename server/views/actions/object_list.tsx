@@ -3,7 +3,7 @@
 import { compareNames } from "#core/cluster/mod.ts";
 import { type FormKind, formKinds } from "../../editor/fields.ts";
 import type { ObjectName } from "../../ports.ts";
-import { column, ListTable } from "../parts/list_table.tsx";
+import { column, ListTable } from "../parts/table.tsx";
 import { editPath, objectPath, peerPath } from "../paths.ts";
 import { may, t } from "../reader.ts";
 import { ChangeButton } from "./change_button.tsx";
@@ -31,22 +31,19 @@ export function ObjectList({ objects }: { objects: readonly ObjectName[] }) {
           </nav>
         )}
       </div>
-      {sorted.length === 0 ? (
-        <p class="calm">{t("objects.none")}</p>
-      ) : (
-        <ListTable<ObjectName>
-          caption={t("objects.title")}
-          rows={sorted}
-          rowAttributes={({ kind, name }) => ({ id: `object:${kind}:${name}` })}
-          columns={[
-            column.text(t("objects.kind"), 14, ({ kind }) => kind),
-            column.header(t("field.metadata.name"), "rest", (target) => (
-              <a href={pageOf(target)}>{target.name}</a>
-            )),
-            ...(hasActions ? [column.text(t("objects.actions"), 14, actionsOf)] : []),
-          ]}
-        />
-      )}
+      <ListTable<ObjectName>
+        caption={t("objects.title")}
+        rows={sorted}
+        rowAttributes={({ kind, name }) => ({ id: `object:${kind}:${name}` })}
+        empty={<p class="calm">{t("objects.none")}</p>}
+        columns={[
+          column.text(t("objects.kind"), 14, ({ kind }) => kind),
+          column.header(t("field.metadata.name"), "rest", (target) => (
+            <a href={pageOf(target)}>{target.name}</a>
+          )),
+          ...(hasActions ? [column.text(t("objects.actions"), 14, actionsOf)] : []),
+        ]}
+      />
     </section>
   );
 }

@@ -3,13 +3,11 @@
 import type { TriedRoute, TriedService } from "#core/report/mod.ts";
 import type { ObjectName, Refusal } from "../../ports.ts";
 import { serviceMark } from "../../service_state.ts";
-import { Crumb, Heading } from "../layout.tsx";
 import { AnnouncerList } from "../parts/announcers.tsx";
-import { Fact } from "../parts/fact.tsx";
-import { column, ListTable } from "../parts/list_table.tsx";
-import { Mark, MarkedNotes } from "../parts/mark.tsx";
+import { Crumb, Fact, Heading } from "../parts/blocks.tsx";
+import { Mark, MarkedNotes, ServiceLink } from "../parts/inline.tsx";
 import { ReasonList } from "../parts/reason_list.tsx";
-import { ServiceLink } from "../parts/service_link.tsx";
+import { column, ListTable } from "../parts/table.tsx";
 import { PathView } from "../path_view.tsx";
 import { poolPath } from "../paths.ts";
 import { t, words } from "../reader.ts";
@@ -74,7 +72,7 @@ function Outcome({
       <div class="title">
         <h2 id="outcome-title">{t("playground.outcome", { service: `${namespace}/${name}` })}</h2>
         {exists ? (
-          <ServiceLink namespace={namespace} name={name} />
+          <ServiceLink service={`${namespace}/${name}`} />
         ) : (
           <ChangeButton
             change={{ what: "create", kind: "Service", text }}

@@ -1,14 +1,12 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Preview } from "../../ports.ts";
-import { Crumb, Heading } from "../layout.tsx";
-import { Mark, MarkedNotes } from "../parts/mark.tsx";
-import { Quoted } from "../parts/quoted.tsx";
+import type { Owner, Preview } from "../../ports.ts";
+import { Code, Crumb, Heading, Section } from "../parts/blocks.tsx";
+import { Mark, MarkedNotes, Quoted } from "../parts/inline.tsx";
 import { objectPath } from "../paths.ts";
 import { t } from "../reader.ts";
 import { HiddenFields } from "./change_button.tsx";
 import { EffectList } from "./effects.tsx";
-import { OwnerNote } from "./owner_note.tsx";
 import { NoteText } from "./refusal.tsx";
 
 export interface PreviewProps {
@@ -41,22 +39,17 @@ export function PreviewPage({ preview, isOutdated, input }: PreviewProps) {
         {owner === undefined ? null : <OwnerNote owner={owner} />}
         <EffectList effects={effects} hasWarnings={warnings.length > 0} />
         {warnings.length === 0 ? null : (
-          <section aria-labelledby="warnings-title">
-            <h2 id="warnings-title">{t("preview.warnings")}</h2>
+          <Section name="warnings" title={t("preview.warnings")}>
             <MarkedNotes notes={warnings.map((one) => ["warning", t("severity.warning"), textOf(one)])} />
-          </section>
+          </Section>
         )}
-        <section aria-labelledby="diff-title">
-          <h2 id="diff-title">{t("preview.diff")}</h2>
+        <Section name="diff" title={t("preview.diff")}>
           {isChanged ? <Diff lines={lines} /> : <p class="calm">{t("preview.same")}</p>}
-        </section>
+        </Section>
         {owner === undefined ? null : (
-          <section aria-labelledby="copy-title">
-            <h2 id="copy-title">{t("preview.copy")}</h2>
-            <pre>
-              <code>{text}</code>
-            </pre>
-          </section>
+          <Section name="copy" title={t("preview.copy")}>
+            <Code text={text} />
+          </Section>
         )}
         <form class="toolbar" method="post" action={owner === undefined ? "/apply" : "/preview"}>
           <HiddenFields fields={{ change: JSON.stringify(change), outcome, ...input }} />
@@ -104,5 +97,15 @@ function Diff({ lines }: { lines: Preview["lines"] }) {
         ) : null,
       )}
     </pre>
+  );
+}
+
+/** Shown if the object has a source outside the cluster, where it should be changed. */
+export function OwnerNote({ owner }: { owner: Owner }) {
+  return (
+    <p class="calm owner">
+      <Mark tone="warning" word={t("owner.title", { by: owner.by })} />{" "}
+      <span>{t("owner.hint", { by: owner.by, name: owner.name })}</span>
+    </p>
   );
 }

@@ -3,8 +3,8 @@
 import { foreignText } from "../../i18n/foreign_text.ts";
 import type { Change, FieldNote } from "../../ports.ts";
 import type { ShownRefusal } from "../../routes/other_writers.ts";
-import { Heading } from "../layout.tsx";
-import { Quoted } from "../parts/quoted.tsx";
+import { Heading } from "../parts/blocks.tsx";
+import { Quoted } from "../parts/inline.tsx";
 import { objectPath } from "../paths.ts";
 import { t, words } from "../reader.ts";
 import { ChangeButton } from "./change_button.tsx";

@@ -6,12 +6,13 @@
  * has the same data as text, for keyboards and screen readers.
  */
 
+import { serviceKey } from "#core/ipam/mod.ts";
 import type { MapCell } from "#core/report/mod.ts";
 import { utcText } from "../../i18n/mod.ts";
 import { servicePath } from "../paths.ts";
 import { t, words } from "../reader.ts";
 import { type CellGrid, type CellRow, cellGrid, shortLabel, spanText } from "./cell_rows.ts";
-import { CellGlyph, CellShape, type CellState } from "./cell_shape.tsx";
+import { CellGlyph, CellShape, type CellState, cellStates } from "./cell_shape.tsx";
 
 /** Units of the drawing: a cell takes 9 of 10, the rest is the gap. */
 const pitch = 10;
@@ -38,7 +39,7 @@ function Line({ row, grid }: { row: CellRow; grid: CellGrid }) {
   const width = columns * (grid.hasLabels ? labelledPixels : plainPixels);
   const free = row.cells.flatMap((cell, index) => (cell.state === "free" ? [x(row, index)] : []));
   return (
-    <svg aria-hidden="true" viewBox={`0 0 ${columns * pitch} ${pitch}`} width={String(width)}>
+    <svg aria-hidden="true" viewBox={`0 0 ${columns * pitch} ${pitch}`} width={width}>
       {free.length === 0 ? null : (
         <g class="cell-free">
           <title>{t("map.freeIn", { count: free.length, range: spanText(row.first, row.last) })}</title>
@@ -50,7 +51,7 @@ function Line({ row, grid }: { row: CellRow; grid: CellGrid }) {
       ))}
       {grid.hasLabels
         ? row.cells.map((cell, index) => (
-            <text class={`cell-label-${stateOf(cell)}`} x={String(x(row, index) + 4)} y="5.9">
+            <text class={`cell-label-${stateOf(cell)}`} x={x(row, index) + 4} y="5.9">
               {shortLabel(cell.first)}
             </text>
           ))
@@ -102,9 +103,9 @@ function Block({ cell, left }: { cell: MapCell; left: number }) {
       <rect
         class={cell.down ? "cell-full cell-down" : "cell-full"}
         x={left}
-        y={String(side - height)}
+        y={side - height}
         width="8"
-        height={String(height)}
+        height={height}
       />
     </>
   );
@@ -117,7 +118,7 @@ function cellTitle(cell: MapCell): string {
   if (cell.size !== "1") {
     return t("map.blockCell", { address, used: cell.used, total: words.count(cell.size) });
   }
-  const service = cell.reservedFor?.map(fullName).join(", ");
+  const service = cell.reservedFor?.map(serviceKey).join(", ");
   const held = heldTitle(cell, address);
   if (held !== undefined) {
     if (service === undefined) return held;
@@ -132,33 +133,17 @@ function cellTitle(cell: MapCell): string {
 
 function heldTitle({ state, holder: one }: MapCell, address: string): string | undefined {
   if (!one) return state === "used" || state === "shared" ? t("map.heldCell", { address }) : undefined;
-  const holder = fullName(one);
+  const holder = serviceKey(one);
   if (state === "shared") return t("map.sharedCell", { address, holder });
   return state === "kept" ? t("map.keptCell", { address, holder }) : t("map.usedCell", { address, holder });
 }
-
-function fullName({ namespace, name }: { namespace: string; name: string }): string {
-  return `${namespace}/${name}`;
-}
-
-const legend = [
-  "free",
-  "used",
-  "down",
-  "shared",
-  "reserved",
-  "cooling",
-  "excluded",
-  "kept",
-  "avoided",
-] as const;
 
 /** Explains the shapes that occur on the map. */
 export function MapLegend({ cells }: { cells: readonly MapCell[] }) {
   const present = new Set(cells.map(stateOf));
   return (
     <ul class="legend" aria-hidden="true">
-      {legend
+      {cellStates
         .filter((state) => present.has(state))
         .map((state) => (
           <li>

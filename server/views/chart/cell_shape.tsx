@@ -1,4 +1,9 @@
 /** @jsxImportSource hono/jsx */
+/**
+ * The state of an address as a shape of nine by nine units, shared by the map, its legend and the counts beside a bar.
+ * States differ in form, not only in colour, and leave the middle free for the end of the address.
+ */
+
 import type { MapCell } from "#core/report/mod.ts";
 
 export type CellState = MapCell["state"] | "down";
@@ -8,14 +13,12 @@ const frame = (left: number) => `M${left} .5h8v8h-8z`;
 const draws: Record<CellState, (left: number) => unknown> = {
   free: (left) => <path class="cell-frame" d={frame(left)} />,
   used: (left) => <path class="cell-full" d={`M${left - 0.5} 0h9v9h-9z`} />,
-  // A notch: several Services can share it.
-  shared: (left) => <path class="cell-full" d={`M${left - 0.5} 0h5.5l3.5 3.5v5.5h-9z`} />,
-  // Two corners are missing: in use, but not allocated again.
-  kept: (left) => <path class="cell-full cell-late" d={`M${left - 0.5} 0h5.5l3.5 3.5v5.5h-5.5l-3.5-3.5z`} />,
   // All corners are missing, as on a stop sign: in use, but not reachable.
   down: (left) => (
     <path class="cell-full cell-down" d={`M${left + 2} 0h4l2.5 2.5v4l-2.5 2.5h-4l-2.5-2.5v-4z`} />
   ),
+  // A notch: several Services can share it.
+  shared: (left) => <path class="cell-full" d={`M${left - 0.5} 0h5.5l3.5 3.5v5.5h-9z`} />,
   // A dog-ear: reserved for a Service.
   reserved: (left) => (
     <>
@@ -30,11 +33,16 @@ const draws: Record<CellState, (left: number) => unknown> = {
       <path class="cell-rest" d={`M${left} 6.5h8v2h-8z`} />
     </>
   ),
-  avoided: (left) => <path class="cell-frame cell-off" d={`${frame(left)}M${left} 8.5l8-8`} />,
   excluded: (left) => (
     <path class="cell-frame cell-off" d={`${frame(left)}M${left} .5l8 8M${left} 8.5l8-8`} />
   ),
+  // Two corners are missing: in use, but not allocated again.
+  kept: (left) => <path class="cell-full cell-late" d={`M${left - 0.5} 0h5.5l3.5 3.5v5.5h-5.5l-3.5-3.5z`} />,
+  avoided: (left) => <path class="cell-frame cell-off" d={`${frame(left)}M${left} 8.5l8-8`} />,
 };
+
+/** In the order of the legend. */
+export const cellStates = Object.keys(draws) as CellState[];
 
 export function CellShape({ state, left = 0.5 }: { state: CellState; left?: number }) {
   return <>{draws[state](left)}</>;

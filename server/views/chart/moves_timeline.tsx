@@ -36,9 +36,9 @@ export function MovesTimeline({ rows }: TimelineProps) {
           </li>
         ))}
       </ul>
-      <svg aria-hidden="true" width="100%" height={String(height)}>
+      <svg aria-hidden="true" width="100%" height={height}>
         {lanes.map((_, lane) => (
-          <line class="lane" x1="0" x2="100%" y1={String(middle(lane))} y2={String(middle(lane))} />
+          <line class="lane" x1="0" x2="100%" y1={middle(lane)} y2={middle(lane)} />
         ))}
         {moves.map((move) => (
           <Stroke move={move} at={percent(move.at, windowMs)} lanes={lanes} />
@@ -80,10 +80,10 @@ function Stroke({ move, at, lanes }: { move: Move; at: number; lanes: string[] }
   return (
     <g class={isLoss ? "stroke-loss" : "stroke-planned"}>
       <title>{`${move.what}: ${[...new Set([move.from ?? "–", move.to ?? "–"])].join(" → ")}. ${move.why ? words.reason(move.why) : ""}`}</title>
-      {from >= 0 && to >= 0 ? <line x1={x} x2={x} y1={String(middle(from))} y2={String(middle(to))} /> : null}
-      {from >= 0 ? <circle class="left" cx={x} cy={String(middle(from))} r="3" /> : null}
+      {from >= 0 && to >= 0 ? <line x1={x} x2={x} y1={middle(from)} y2={middle(to)} /> : null}
+      {from >= 0 ? <circle class="left" cx={x} cy={middle(from)} r="3" /> : null}
       {to >= 0 ? (
-        <svg aria-hidden="true" x={x} y={String(middle(to))} overflow="visible">
+        <svg aria-hidden="true" x={x} y={middle(to)} overflow="visible">
           {isLoss ? <path d="M0-5 5 0 0 5-5 0z" /> : <circle r="4" />}
         </svg>
       ) : null}

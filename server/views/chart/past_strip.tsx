@@ -87,7 +87,7 @@ function Strip({ periods, label, wordOf, isUnchecked }: StripProps) {
       role="img"
       aria-label={label}
       width="100%"
-      height={String(height)}
+      height={height}
       data-unchecked={isUnchecked ? "" : undefined}
     >
       {wordOf ? null : <title>{label}</title>}
@@ -105,8 +105,8 @@ function Strip({ periods, label, wordOf, isUnchecked }: StripProps) {
             class={state === "down" && endedAt < to ? "past-down past-ended" : `past-${state}`}
             x={`${x.toFixed(2)}%`}
             width={`${percent.toFixed(2)}%`}
-            y={String(shapes[state].y)}
-            height={String(shapes[state].height)}
+            y={shapes[state].y}
+            height={shapes[state].height}
           >
             {word && (
               <title>{`${utcText(startedAt)} – ${utcText(endedAt)}: ${word}${why === undefined ? "" : `. ${why}`}`}</title>

@@ -1,7 +1,8 @@
 /** @jsxImportSource hono/jsx */
 
 import type { TrafficSeries } from "#core/report/mod.ts";
-import { Clock } from "../parts/time.tsx";
+import { Section } from "../parts/blocks.tsx";
+import { Clock } from "../parts/inline.tsx";
 import { t, words } from "../reader.ts";
 
 const height = 48;
@@ -11,13 +12,12 @@ export function TrafficCharts({ series }: { series: TrafficSeries | undefined })
   if (!series) return null;
   const duration = words.duration(series.stepMs * series.sent.length);
   return (
-    <section aria-labelledby="throughput-title">
-      <h2 id="throughput-title">{t("throughput.title", { duration })}</h2>
+    <Section name="throughput" title={t("throughput.title", { duration })}>
       <div class="throughput">
         <Chart label={t("throughput.received")} rates={series.received} series={series} />
         <Chart label={t("throughput.sent")} rates={series.sent} series={series} />
       </div>
-    </section>
+    </Section>
   );
 }
 
@@ -44,7 +44,7 @@ function Chart({ label, rates, series: { until, stepMs } }: ChartProps) {
         viewBox={`0 0 ${width} ${height}`}
         preserveAspectRatio="none"
         width="100%"
-        height={String(height)}
+        height={height}
       >
         <path class="area" d={`M0 ${height}L${points.join("L")}V${height}z`} />
         <path class="edge" d={`M${points.join("L")}`} />

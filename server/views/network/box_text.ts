@@ -2,7 +2,7 @@
 
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import type { MapBox } from "#core/report/mod.ts";
-import type { Tone } from "../parts/mark.tsx";
+import type { Tone } from "../parts/inline.tsx";
 import { listPath, peerPath, servicePath, servicesPath, speakerPath } from "../paths.ts";
 import { t, words } from "../reader.ts";
 

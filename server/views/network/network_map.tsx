@@ -5,7 +5,8 @@
  */
 
 import type { MapBox, MapLine, NetworkMap } from "#core/report/mod.ts";
-import { Mark } from "../parts/mark.tsx";
+import { Lines } from "../parts/blocks.tsx";
+import { Mark } from "../parts/inline.tsx";
 import { t } from "../reader.ts";
 import { boxText } from "./box_text.ts";
 
@@ -101,7 +102,7 @@ export function NetworkMapView({ map: reported }: { map: NetworkMap }) {
   return (
     <div class="network">
       {/* biome-ignore lint/a11y/useSemanticElements: a fieldset cannot be drawn in */}
-      <svg id="network-map" role="group" aria-label={t("network.title")} width="100%" height={String(height)}>
+      <svg id="network-map" role="group" aria-label={t("network.title")} width="100%" height={height}>
         {columns.map(({ name, left }) => (
           <text x={`${left}%`} dx="2" y="12">
             {t(`network.column.${name}`)}
@@ -116,9 +117,9 @@ export function NetworkMapView({ map: reported }: { map: NetworkMap }) {
             </svg>
             <foreignObject
               x={`${left}%`}
-              y={String(middle - pitch / 2)}
+              y={middle - pitch / 2}
               width={`${(right - left).toFixed(1)}%`}
-              height={String(pitch)}
+              height={pitch}
             >
               <div class="box-place">
                 <Box box={box} />
@@ -141,14 +142,7 @@ function Box({ box }: { box: MapBox }) {
   return (
     <a class="box" href={href} data-tone={tone} data-is={box.is} title={[name, ...details].join(" · ")}>
       <Mark tone={tone} word={<bdi>{name}</bdi>} />{" "}
-      <span class="details">
-        {details.map((text, index) => (
-          <>
-            {index > 0 && " · "}
-            <span>{text}</span>
-          </>
-        ))}
-      </span>
+      <span class="details">{details.map((text, index) => [index > 0 && " · ", <span>{text}</span>])}</span>
     </a>
   );
 }
@@ -240,9 +234,7 @@ function MapText({ map }: { map: NetworkMap }) {
             {map[name].map((box) => (
               <dd>
                 <Box box={box} />
-                {leadsTo(box.id).map((text) => (
-                  <div class="muted">{text}</div>
-                ))}
+                <Lines items={leadsTo(box.id)} kind="muted" />
               </dd>
             ))}
           </div>

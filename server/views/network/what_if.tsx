@@ -1,16 +1,14 @@
 /** @jsxImportSource hono/jsx */
 
 import { nodeAnnotations } from "#core/config/mod.ts";
-import { splitServiceKey } from "#core/ipam/mod.ts";
 import { type AddressMove, type NodeEvent, type NodeOutcome, nodeEvents } from "#core/report/mod.ts";
 import { annotate } from "../../ports.ts";
 import { ChangeButton } from "../actions/change_button.tsx";
 import { ShareEffects } from "../actions/effects.tsx";
 import { regionLink, swapRegion } from "../hx.ts";
-import { column, ListTable } from "../parts/list_table.tsx";
-import { Mark, type Tone } from "../parts/mark.tsx";
-import { ServiceLink } from "../parts/service_link.tsx";
-import { SpeakerLink } from "../parts/speaker_link.tsx";
+import { Lines } from "../parts/blocks.tsx";
+import { Mark, ServiceLink, SpeakerLink, type Tone } from "../parts/inline.tsx";
+import { column, ListTable } from "../parts/table.tsx";
 import { t, words } from "../reader.ts";
 
 export interface WhatIf {
@@ -129,9 +127,7 @@ function Losses({ result: { losing, losses } }: { result: NodeOutcome }) {
         caption={t("whatIf.losing.title")}
         rows={losses}
         columns={[
-          column.header(t("column.service"), "rest", ({ service }) => (
-            <ServiceLink {...splitServiceKey(service)} />
-          )),
+          column.header(t("column.service"), "rest", ({ service }) => <ServiceLink service={service} />),
           column.text(t("whatIf.losing.column"), 21, ({ percent }) => `${percent}%`),
         ]}
       />
@@ -149,13 +145,9 @@ function Moves({ moves, hidden }: { moves: readonly AddressMove[]; hidden: numbe
         rows={moves}
         columns={[
           column.addressHeader(t("column.address"), 17, ({ address }) => address),
-          column.text(t("column.service"), "rest", ({ services }) =>
-            services.map((service) => (
-              <div>
-                <ServiceLink {...splitServiceKey(service)} />
-              </div>
-            )),
-          ),
+          column.text(t("column.service"), "rest", ({ services }) => (
+            <Lines items={services.map((service) => <ServiceLink service={service} />)} />
+          )),
           column.long(t("effects.after"), 21, ({ to, why }) =>
             to === undefined ? (
               <>

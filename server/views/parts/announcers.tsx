@@ -1,27 +1,19 @@
 /** @jsxImportSource hono/jsx */
 
-import type { ServiceRow } from "#core/report/mod.ts";
-import { t } from "../reader.ts";
-
-type Announcers = ServiceRow["announcers"];
+import { grouped, type ServiceDetail, type ServiceRow } from "#core/report/mod.ts";
+import { t, words } from "../reader.ts";
 
 const namesShownMax = 2;
 
 /** The layer 2 announcer by name; BGP announcers as a number if there are many. */
-export function AnnouncerList({ announcers }: { announcers: Announcers }) {
+export function AnnouncerList({ announcers }: Pick<ServiceRow, "announcers">) {
   if (announcers.length === 0) return <>–</>;
-  const layer2 = announcers.filter((one) => one.protocol === "layer2").map((one) => one.node);
-  const bgp = announcers.filter((one) => one.protocol === "bgp").map((one) => one.node);
-  return (
-    <>
-      <Nodes nodes={layer2} protocol="L2" />
-      <Nodes nodes={bgp} protocol="BGP" />
-    </>
-  );
+  return <>{grouped(announcers, ({ protocol }) => protocol).map(ofProtocol)}</>;
 }
 
-function Nodes({ nodes, protocol }: { nodes: string[]; protocol: string }) {
-  if (nodes.length === 0) return null;
+function ofProtocol(announcers: ServiceRow["announcers"]) {
+  const protocol = announcers[0]?.protocol === "bgp" ? "BGP" : "L2";
+  const nodes = announcers.map(({ node }) => node);
   const all = nodes.join(", ");
   return (
     <span class="announcer" title={`${protocol}: ${all}`}>
@@ -30,5 +22,24 @@ function Nodes({ nodes, protocol }: { nodes: string[]; protocol: string }) {
       </span>{" "}
       <small class="tag">{protocol}</small>
     </span>
+  );
+}
+
+const listedMax = 6;
+
+/** The nodes that serve a Service. Without any, its announcers do. */
+export function ShareList({ shares = [] }: Pick<ServiceDetail, "shares">) {
+  if (shares.length === 0) return <span class="muted">{t("shares.none")}</span>;
+  const percents = shares.map(({ percent }) => percent);
+  const range = { count: shares.length, least: Math.min(...percents), most: Math.max(...percents) };
+  if (shares.length > listedMax) return <>{t("shares.many", range)}</>;
+  return (
+    <>
+      {shares.map(({ node, percent }) => (
+        <div>
+          <bdi>{node}</bdi> <span class="number muted">{words.number(percent)}%</span>
+        </div>
+      ))}
+    </>
   );
 }

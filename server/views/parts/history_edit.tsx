@@ -39,24 +39,22 @@ function Difference({ edit }: Omit<EditProps, "row">) {
         <>
           <dt>{name}</dt>
           <dd>
-            {removed.map((text) => (
-              <del>
-                <span aria-hidden="true">− </span>
-                <span class="visually-hidden">{t("history.before")} </span>
-                <bdi>{text}</bdi>
-              </del>
-            ))}
-            {added.map((text) => (
-              <ins>
-                <span aria-hidden="true">+ </span>
-                <span class="visually-hidden">{t("history.after")} </span>
-                <bdi>{text}</bdi>
-              </ins>
-            ))}
+            {removed.map((text) => value("del", text))}
+            {added.map((text) => value("ins", text))}
           </dd>
         </>
       ))}
     </dl>
+  );
+}
+
+function value(Tag: "del" | "ins", text: string) {
+  return (
+    <Tag>
+      <span aria-hidden="true">{Tag === "del" ? "− " : "+ "}</span>
+      <span class="visually-hidden">{t(Tag === "del" ? "history.before" : "history.after")} </span>
+      <bdi>{text}</bdi>
+    </Tag>
   );
 }
 

@@ -4,12 +4,9 @@ import type { HistoryRow, HistorySubject } from "#core/report/mod.ts";
 import { roundedLength } from "../../incident_text.ts";
 import { historyPath, listPath, peerPath, poolPath, speakerPath } from "../paths.ts";
 import { t, words } from "../reader.ts";
+import { Section } from "./blocks.tsx";
 import { EditDetails } from "./history_edit.tsx";
-import { Mark, type Tone } from "./mark.tsx";
-import { Quoted } from "./quoted.tsx";
-import { ServiceLink } from "./service_link.tsx";
-import { Ago, Clock } from "./time.tsx";
-import { TitleLink } from "./title_link.tsx";
+import { Ago, Clock, Mark, Quoted, ServiceLink, type Tone } from "./inline.tsx";
 
 /** Red is for what is down now. */
 const tones: Partial<Record<HistoryRow["kind"], Tone>> = {
@@ -74,10 +71,9 @@ export function HistoryList({ rows, hasHeadings }: { rows: readonly HistoryRow[]
 export function SubjectHistory({ subject, rows }: { subject: HistorySubject; rows: readonly HistoryRow[] }) {
   const all = subject.is === "node" ? { node: subject.name } : { search: subject.name };
   return (
-    <section aria-labelledby="history-title">
-      <TitleLink id="history-title" href={historyPath(all)} title={t("nav.history")} />
+    <Section name="history" title={t("nav.history")} all={historyPath(all)}>
       <HistoryList hasHeadings rows={rows} />
-    </section>
+    </Section>
   );
 }
 
@@ -147,7 +143,7 @@ function SubjectLinks({ subjects }: { subjects: readonly HistorySubject[] }) {
 
 function SubjectLink({ subject: { is, name } }: { subject: HistorySubject }) {
   const [first = "", second = ""] = name.split("/");
-  if (is === "service") return <ServiceLink namespace={first} name={second} />;
+  if (is === "service") return <ServiceLink service={name} />;
   if (is === "node") return <a href={speakerPath(name)}>{name}</a>;
   if (is === "address") {
     return (

@@ -1,5 +1,6 @@
 /** @jsxImportSource hono/jsx */
 import { may, t } from "../reader.ts";
+import { Code } from "./blocks.tsx";
 
 /** The way into an empty cluster. */
 export function NoPools() {
@@ -19,9 +20,7 @@ export function NoPools() {
       )}
       <details>
         <summary class="muted">{t("setup.kubectl")}</summary>
-        <pre>
-          <code>{command}</code>
-        </pre>
+        <Code text={command} />
       </details>
     </div>
   );

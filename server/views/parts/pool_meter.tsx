@@ -2,9 +2,8 @@
 
 import type { PoolCounts, PoolSummary } from "#core/report/mod.ts";
 import { CellGlyph } from "../chart/cell_shape.tsx";
-import { UseBar } from "../chart/use_bar.tsx";
 import { now, t, words } from "../reader.ts";
-import { Mark } from "./mark.tsx";
+import { Mark } from "./inline.tsx";
 
 const dayMs = 86_400_000;
 const nearlyFullPercent = 75;
@@ -56,7 +55,7 @@ function FamilyMeter({ pool, use }: { pool: string; use: FamilyUse }) {
   return (
     <>
       <span class="family">{use.family}</span>
-      <UseBar counts={use} tone={fillTone(use)} label={`${pool} ${use.family}: ${description}`} />
+      <UseBar counts={use} label={`${pool} ${use.family}: ${description}`} />
       <span class="number share">{words.share(use.used, use.total)}</span>
       <span class="number">{text}</span>
       <FillWord use={use} />
@@ -75,18 +74,10 @@ function FamilyMeter({ pool, use }: { pool: string; use: FamilyUse }) {
 }
 
 /** Addresses that are neither free nor simply in use; zero counts are left out. */
-function heldBack({ reserved = 0, cooling = 0, excluded = "0", kept = 0 }: PoolCounts) {
-  const all = [
-    { state: "reserved", text: t("pools.reserved", { count: reserved }), occurs: reserved > 0 },
-    { state: "cooling", text: t("pools.cooling", { count: cooling }), occurs: cooling > 0 },
-    {
-      state: "excluded",
-      text: t("pools.excluded", { count: words.count(excluded) }),
-      occurs: excluded !== "0",
-    },
-    { state: "kept", text: t("pools.kept", { count: kept }), occurs: kept > 0 },
-  ] as const;
-  return all.filter(({ occurs }) => occurs);
+function heldBack(counts: PoolCounts) {
+  return (["reserved", "cooling", "excluded", "kept"] as const)
+    .filter((state) => Number(counts[state]) > 0)
+    .map((state) => ({ state, text: t(`pools.${state}`, { count: words.count(String(counts[state])) }) }));
 }
 
 function FillWord({ use }: { use: FamilyUse }) {
@@ -96,4 +87,30 @@ function FillWord({ use }: { use: FamilyUse }) {
   // Full because of Services, not reservations.
   const isFull = BigInt(use.used) >= BigInt(use.total);
   return <Mark tone={tone} word={t(isFull ? "pools.full" : "pools.noneFree")} />;
+}
+
+/** Addresses in use as a full bar, then reserved ones as a hollow bar, then cooling ones at half the height. */
+function UseBar({ counts, label }: { counts: PoolCounts; label: string }) {
+  const used = percent(counts.used, counts.total);
+  const reserved = percent(counts.reserved ?? 0, counts.total);
+  const cooling = percent(counts.cooling ?? 0, counts.total);
+  return (
+    <svg class="use" role="img" aria-label={label} width="100%" height="8" data-tone={fillTone(counts)}>
+      <rect class="bar-track" width="100%" height="8" rx="1.5" />
+      <rect class="use-held" width={`${used}%`} height="8" rx="1.5" />
+      {reserved > 0 && (
+        <rect class="use-reserved" x={`${used}%`} y="0.75" width={`${reserved}%`} height="6.5" rx="1" />
+      )}
+      {cooling > 0 && (
+        <rect class="use-cooling" x={`${used + reserved}%`} y="4" width={`${cooling}%`} height="4" />
+      )}
+    </svg>
+  );
+}
+
+/** In per cent; at least 0.5 if there are any addresses, so that the bar is visible. */
+function percent(part: number, totalDecimal: string): number {
+  const total = BigInt(totalDecimal);
+  if (part === 0 || total === 0n) return 0;
+  return Math.min(100, Math.max(0.5, Number((BigInt(part) * 1_000n) / total) / 10));
 }

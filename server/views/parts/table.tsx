@@ -1,39 +1,41 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
+import { regionLink } from "../hx.ts";
 
 /** In rem; `public/components.css` has a class for each. Fixed, so that a changed value never moves a column. */
 export type ColumnWidth = 5 | 6 | 7 | 8 | 9 | 10 | 11 | 12 | 14 | 15 | 17 | 21;
 
 export interface Column {
   label: string;
-  /** Replaces the label in the head, for example with a link that sorts. */
-  head?: Child;
   /** A column without a width takes the remaining space. */
   width?: ColumnWidth;
   isNumber?: boolean;
-  sorted?: "ascending" | "descending";
+  /** Makes the head a link that sorts by this key; a second click reverses the order. */
+  sort?: string;
 }
 
 interface TableProps {
   /** For screen readers only: the heading above the table shows the same. */
   caption: string;
   columns: readonly Column[];
+  sorting?: Sorting;
   children?: Child;
 }
 
-export function Table({ caption, columns, children }: TableProps) {
+export function Table({ caption, columns, sorting, children }: TableProps) {
+  const order = sorting?.query.descending ? "descending" : "ascending";
   return (
     <table class="table">
       <caption class="visually-hidden">{caption}</caption>
       <thead>
         <tr>
-          {columns.map(({ label, head, width, isNumber, sorted }) => (
+          {columns.map(({ label, width, isNumber, sort }) => (
             <th
               scope="col"
               class={[width && `w${width}`, isNumber && "number"].filter(Boolean).join(" ") || undefined}
-              aria-sort={sorted}
+              aria-sort={sort && sort === sorting?.query.sort ? order : undefined}
             >
-              {head ?? label}
+              {sort && sorting ? <a {...sortLink(sorting, sort)}>{label}</a> : label}
             </th>
           ))}
         </tr>
@@ -41,4 +43,83 @@ export function Table({ caption, columns, children }: TableProps) {
       <tbody>{children}</tbody>
     </table>
   );
+}
+
+export interface ListColumn<Row> extends Column {
+  cell(row: Row): Child;
+}
+
+type ColumnKind = <Row>(
+  head: string | Pick<Column, "label" | "sort">,
+  width: ColumnWidth | "rest",
+  content: (row: Row) => Child,
+) => ListColumn<Row>;
+
+function kind(cell: (content: Child, label: string) => Child, isNumber = false): ColumnKind {
+  return (head, width, content) => {
+    const { label, sort } = typeof head === "string" ? { label: head } : head;
+    const fixed = width === "rest" ? undefined : width;
+    return { label, sort, width: fixed, isNumber, cell: (row) => cell(content(row), label) };
+  };
+}
+
+/** A narrow screen has no head, and shows the label in each cell. */
+function labelled(style?: "number" | "address" | "long"): ColumnKind {
+  return kind(
+    (content, label) => (
+      <td class={style} data-label={label}>
+        {content}
+      </td>
+    ),
+    style === "number",
+  );
+}
+
+export const column = {
+  text: labelled(),
+  number: labelled("number"),
+  address: labelled("address"),
+  /** Takes a whole line on a narrow screen. */
+  long: labelled("long"),
+  /** A mark, which needs no label. */
+  state: kind((content) => <td>{content}</td>),
+  header: kind((content) => <th scope="row">{content}</th>),
+  addressHeader: kind((content) => (
+    <th scope="row" class="address">
+      {content}
+    </th>
+  )),
+  /** The content brings its own `td` or `th`. */
+  custom: kind((content) => content),
+};
+
+interface ListTableProps<Row> extends TableProps {
+  rows: readonly Row[];
+  columns: readonly ListColumn<Row>[];
+  /** Shown instead of a table without rows. */
+  empty?: Child;
+  rowAttributes?(row: Row): Record<string, string>;
+}
+
+/** A table with a row for each item, and a cell in each column. */
+export function ListTable<Row>({ rows, columns, empty, rowAttributes, ...table }: ListTableProps<Row>) {
+  if (rows.length === 0) return <>{empty}</>;
+  return (
+    <Table {...table} columns={columns}>
+      {rows.map((row) => (
+        <tr {...rowAttributes?.(row)}>{columns.map(({ cell }) => cell(row))}</tr>
+      ))}
+    </Table>
+  );
+}
+
+interface Sorting {
+  regionId: string;
+  query: { sort: string; descending: boolean; page?: number };
+  urlOf(query: Sorting["query"]): string;
+}
+
+function sortLink({ regionId, query, urlOf }: Sorting, sort: string): Record<string, string> {
+  const descending = query.sort === sort && !query.descending;
+  return regionLink(urlOf({ ...query, sort, descending, page: 1 }), regionId);
 }

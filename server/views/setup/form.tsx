@@ -4,8 +4,8 @@ import type { Child } from "hono/jsx";
 import type { SetupField, SetupObject, SetupPlan, SetupRequest } from "#core/setup/mod.ts";
 import type { SetupFailure, Suggestion } from "../../ports.ts";
 import { RefusalNote } from "../actions/refusal.tsx";
-import { Heading } from "../layout.tsx";
-import { Mark } from "../parts/mark.tsx";
+import { Heading } from "../parts/blocks.tsx";
+import { Mark } from "../parts/inline.tsx";
 import { t, words } from "../reader.ts";
 
 export interface SetupProps {
@@ -44,27 +44,18 @@ export function SetupPage(props: SetupProps) {
           {...props}
           name="addresses"
           example={protocol === "bgp" ? "203.0.113.0/28" : "192.168.1.240-192.168.1.250"}
-        >
-          {protocol === "bgp" ? t("setup.addressesBgp") : <RangeHint {...props} />}
-        </Field>
+          hint={protocol === "bgp" ? t("setup.addressesBgp") : <RangeHint {...props} />}
+        />
         {protocol === "bgp" ? (
           <>
-            <Field {...props} name="peerAddress" example="192.168.1.1">
-              {t("setup.peerAddressHint")}
-            </Field>
+            <Field {...props} name="peerAddress" example="192.168.1.1" hint={t("setup.peerAddressHint")} />
             <div class="pair">
-              <Field {...props} name="peerASN">
-                {t("setup.peerASNHint")}
-              </Field>
-              <Field {...props} name="myASN">
-                {t("setup.myASNHint")}
-              </Field>
+              <Field {...props} name="peerASN" hint={t("setup.peerASNHint")} />
+              <Field {...props} name="myASN" hint={t("setup.myASNHint")} />
             </div>
           </>
         ) : null}
-        <Field {...props} name="pool">
-          {t(`setup.${protocol}Makes`)}
-        </Field>
+        <Field {...props} name="pool" hint={t(`setup.${protocol}Makes`)} />
         {warnings.length === 0 ? null : (
           <div role="alert">
             <input type="hidden" name="warned" value={request.addresses} />
@@ -96,8 +87,8 @@ const patterns: Partial<Record<SetupField, string>> = {
   myASN: "[0-9]{1,10}",
 };
 
-function Field(props: SetupProps & { name: SetupField; example?: string; children: Child }) {
-  const { name, example, request, plan, children } = props;
+function Field(props: SetupProps & { name: SetupField; example?: string; hint: Child }) {
+  const { name, example, request, plan, hint } = props;
   const errors = [
     ...(plan?.issues ?? [])
       .filter(({ field }) => field === name)
@@ -125,7 +116,7 @@ function Field(props: SetupProps & { name: SetupField; example?: string; childre
             {error}
           </p>
         ))}
-        <div class="muted">{children}</div>
+        <div class="muted">{hint}</div>
       </div>
     </div>
   );

@@ -1,8 +1,8 @@
 /** @jsxImportSource hono/jsx */
 
 import type { RouterSide } from "#core/setup/mod.ts";
-import { Crumb, Heading } from "../layout.tsx";
-import { Mark } from "../parts/mark.tsx";
+import { Crumb, Heading } from "../parts/blocks.tsx";
+import { Mark } from "../parts/inline.tsx";
 import { peerPath } from "../paths.ts";
 import { t } from "../reader.ts";
 

@@ -3,10 +3,8 @@
 import type { RouterSide, TestStep } from "#core/setup/mod.ts";
 import type { AddressTest } from "../../ports.ts";
 import type { Finding } from "../diagnostics.tsx";
-import { Heading } from "../layout.tsx";
-import { Mark } from "../parts/mark.tsx";
-import { Quoted } from "../parts/quoted.tsx";
-import { Clock } from "../parts/time.tsx";
+import { Code, Heading } from "../parts/blocks.tsx";
+import { Clock, Mark, Quoted } from "../parts/inline.tsx";
 import { poolPath } from "../paths.ts";
 import { may, t, words } from "../reader.ts";
 import { RouterTexts } from "./router.tsx";
@@ -94,9 +92,7 @@ function Result({ pool, test }: { pool: string; test: AddressTest }) {
       {verdict === "fails" ? null : (
         <div>
           <p class="lead">{isOpen ? t("setup.outside", { port: String(port) }) : t("setup.next")}</p>
-          <pre>
-            <code>{isOpen ? `nc -vz ${address} ${port}` : exposeCommand}</code>
-          </pre>
+          <Code text={isOpen ? `nc -vz ${address} ${port}` : exposeCommand} />
         </div>
       )}
     </>
