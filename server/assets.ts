@@ -1,5 +1,7 @@
 /** The files that the browser loads: styles, scripts and the vendored htmx. Part of the bundle. */
 
+import type { Context } from "hono";
+
 import appJs from "../public/app.js" with { type: "text" };
 import baseCss from "../public/base.css" with { type: "text" };
 import chartsCss from "../public/charts.css" with { type: "text" };
@@ -64,4 +66,16 @@ export function asset(name: string): string {
   const found = assets.get(name);
   if (!found) throw new Error(`asset: no file "${name}" in public/`);
   return `/assets/${name}?v=${found.hash}`;
+}
+
+/** Files of `public/`. A URL with the right hash can be cached forever; any other is revalidated. */
+export function serveAsset(c: Context): Response {
+  const found = findAsset(c.req.param("name") ?? "");
+  if (!found) return c.text("no such file", 404);
+  const isExact = c.req.query("v") === found.hash;
+  return c.body(found.body, 200, {
+    "Content-Type": found.contentType,
+    "Cache-Control": isExact ? "public, max-age=31536000, immutable" : "no-cache",
+    ETag: `"${found.hash}"`,
+  });
 }

@@ -1,4 +1,4 @@
-import { type Context, Hono } from "hono";
+import { Hono } from "hono";
 import { compress } from "hono/compress";
 import { contextStorage, getContext } from "hono/context-storage";
 import { csrf } from "hono/csrf";
@@ -9,23 +9,31 @@ import { isOwnOrigin } from "./access/own_origin.ts";
 import { actionsFor } from "./access/scoped_actions.ts";
 import { portFor } from "./access/scoped_port.ts";
 import { TokenCheck } from "./access/token_check.ts";
+import { serveAsset } from "./assets.ts";
 import { type Fault, faultFields, toStandardError } from "./fault.ts";
 import { words } from "./i18n/mod.ts";
 import { Hub } from "./live/hub.ts";
 import type { ActionPort, AuthPort, ConsolePort, DiagnosticsPort, Identity, SetupPort } from "./ports.ts";
-import { actionRoutes } from "./routes/actions.ts";
 import { apiRoutes } from "./routes/api.ts";
-import { serveAsset } from "./routes/assets.ts";
-import type { ConsoleEnv, Features } from "./routes/context.ts";
+import type { ConsoleEnv, PageContext } from "./routes/context.ts";
 import { diagnosticsRoutes } from "./routes/diagnostics.tsx";
 import { serveEvents } from "./routes/events.ts";
-import { identifyRequest, requireClusterWide, requireSession } from "./routes/guard.ts";
+import {
+  identifyRequest,
+  requireClusterWide,
+  requireReadableForm,
+  requireSession,
+  savePreferences,
+} from "./routes/guard.ts";
 import { loginRoutes } from "./routes/login.tsx";
-import { pageRoutes } from "./routes/pages/mod.ts";
-import { savePreferences } from "./routes/preferences.ts";
+import { addressPages } from "./routes/pages/addresses.tsx";
+import { networkPages } from "./routes/pages/network.tsx";
+import { overviewPages } from "./routes/pages/overview.tsx";
+import { pastPages } from "./routes/pages/past.tsx";
+import { setupPages } from "./routes/pages/setup.tsx";
 import { InvalidQuery } from "./routes/query.ts";
-import { requireReadableForm } from "./routes/readable_form.ts";
-import { showMessage } from "./routes/show.tsx";
+import { showMessage, showMissing } from "./routes/show.tsx";
+import { writeRoutes } from "./routes/writes.tsx";
 import { strictHeaders } from "./strict_headers.ts";
 import { addSubPath, subPathOf, withoutSubPath } from "./sub_path.ts";
 import type { Installation } from "./views/login.tsx";
@@ -59,7 +67,7 @@ export interface ConsoleOptions {
 
 /** The console, its JSON API and its live events. */
 export function createConsole(options: ConsoleOptions): Hono {
-  const { port, auth, version, sessionKey, diagnostics, shadow } = options;
+  const { port, auth, sessionKey, diagnostics, setup } = options;
   const { installation = { namespace: "metallb-system", name: "metallb" } } = options;
   const baseUrl = options.baseUrl === undefined ? undefined : new URL(options.baseUrl);
   const subPath = subPathOf(baseUrl);
@@ -69,12 +77,7 @@ export function createConsole(options: ConsoleOptions): Hono {
   const portOf = (identity: Identity | undefined) => portFor(tenantFor(identity), port);
   const currentTenant = () => tenantFor(getContext<ConsoleEnv>().var.session?.identity);
   const actions = options.actions && actionsFor(currentTenant, options.actions);
-  const features: Features = {
-    version,
-    canAct: actions !== undefined,
-    hasDiagnostics: diagnostics !== undefined,
-    isShadow: shadow !== undefined,
-  };
+  const features = { ...options, actions };
   const tokens = new TokenCheck(auth);
   const logins = new Logins({
     auth,
@@ -96,24 +99,21 @@ export function createConsole(options: ConsoleOptions): Hono {
   app.use(contextStorage());
   app.use(identifyRequest(portOf, logins, features));
   app.use(csrf({ origin: (origin, c) => isOwnOrigin(origin, c, baseUrl) }));
-  app.post("*", requireReadableForm());
+  app.post("*", requireReadableForm);
   app.post("/preferences", savePreferences);
   app.route("/", loginRoutes(logins, tokens, { ...options, installation }));
-  app.route("/api/v1", apiRoutes(portOf, tokens, { shadow, actions, subPath }));
+  app.route("/api/v1", apiRoutes(portOf, tokens, subPath));
   app.use(requireSession);
   app.use(requireClusterWide);
   app.get(
     "/events",
     serveEvents(hub, (c) => logins.isActive(c.var.session)),
   );
-  if (actions) app.route("/", actionRoutes(port, actions));
+  if (actions) app.route("/", writeRoutes(port, actions));
   if (diagnostics) app.route("/", diagnosticsRoutes(port, diagnostics));
-  app.route("/", pageRoutes({ ...options, actions }));
-  app.notFound((c) => {
-    const { t } = c.var.words;
-    const sentences = [t("message.notFound", { path: c.req.path })];
-    return showMessage(c, { status: 404, title: t("message.notFoundTitle"), sentences });
-  });
+  if (setup) app.route("/", setupPages(setup));
+  for (const pages of [overviewPages, addressPages, networkPages, pastPages]) app.route("/", pages);
+  app.notFound((c) => showMissing(c, c.var.words.t("message.notFound", { path: c.req.path })));
   const fault = options.fault ?? toStandardError;
   app.onError((error, c) => showError(c, error, fault));
   if (subPath !== "") return withoutSubPath(subPath, app);
@@ -121,22 +121,16 @@ export function createConsole(options: ConsoleOptions): Hono {
   return app as unknown as Hono;
 }
 
-function showError(c: Context<ConsoleEnv>, error: Error, fault: Fault): Response | Promise<Response> {
+function showError(c: PageContext, error: Error, fault: Fault): Response | Promise<Response> {
   const { t } = c.var.words ?? words("en");
   if (error instanceof InvalidQuery) {
-    const { parameter, value, allowed } = error;
-    const sentences = [t("message.invalid", { name: parameter, value, allowed })];
-    return showMessage(c, { status: 422, title: t("message.invalidTitle"), sentences });
+    const { parameter: name, value, allowed } = error;
+    return showMessage(c, 422, t("message.invalidTitle"), t("message.invalid", { name, value, allowed }));
   }
   if (error instanceof HTTPException && error.status === 403) {
-    const sentences = [t("message.forbidden")];
-    return showMessage(c, { status: 403, title: t("message.forbiddenTitle"), sentences });
+    return showMessage(c, 403, t("message.forbiddenTitle"), t("message.forbidden"));
   }
   fault(`console: ${c.req.method} ${c.req.path} failed`, faultFields(error));
   if (!c.var.words) return c.text(t("message.failed"), 500);
-  return showMessage(c, {
-    status: 500,
-    title: t("message.failedTitle"),
-    sentences: [t("message.failed")],
-  });
+  return showMessage(c, 500, t("message.failedTitle"), t("message.failed"));
 }

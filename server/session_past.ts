@@ -19,7 +19,7 @@ export function sessionPasts(
   const now = port.now();
   const read = (group: "sessions" | "speakers") => {
     const query = { search: "", group, since, page: 1, pageSize: entriesMax } as const;
-    const { rows = [], total = 0 } = port.history?.(query) ?? {};
+    const { rows, total } = port.history(query);
     const oldest = rows.at(-1);
     return { rows: rows.toReversed(), since: total > rows.length && oldest ? oldest.at : since };
   };

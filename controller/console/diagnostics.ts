@@ -73,7 +73,7 @@ export class Diagnostics implements DiagnosticsPort {
       {
         "overview.json": json(view.overview()),
         "incidents.json": json(view.incidents({ ...query, since: 0 }).rows),
-        "history.json": json(view.history?.(query).rows ?? []),
+        "history.json": json(view.history(query).rows),
         ...Object.fromEntries(states),
       },
     );

@@ -1,10 +1,10 @@
 import type { Page } from "./shapes/common.ts";
 
 /** One page of the results; a page beyond the end gives the last one. */
-export function pageOf<Found, Row>(
+export function pageOf<Found, Row = Found>(
   found: readonly Found[],
   asked: { page: number; pageSize: number },
-  toRow: (found: Found) => Row,
+  toRow: (found: Found) => Row = (row) => row as Found & Row,
 ): Page<Row> {
   const pageSize = Math.max(1, asked.pageSize);
   const page = Math.min(Math.max(1, asked.page), Math.max(1, Math.ceil(found.length / pageSize)));

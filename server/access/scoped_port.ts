@@ -1,5 +1,5 @@
 import { problemTable } from "#core/problem/mod.ts";
-import { type HistoryPage, type Overview, type Problem, type Tenant, visibleTo } from "#core/report/mod.ts";
+import { type Overview, type Problem, type Tenant, visibleTo } from "#core/report/mod.ts";
 import type { ConsolePort } from "../ports.ts";
 
 /** Without a tenant the user sees everything. */
@@ -43,7 +43,7 @@ function ownPort({ namespaces }: Tenant, port: ConsolePort): ConsolePort {
     sessions: () => [],
     speakers: () => [],
     issues: () => [],
-    ...(port.history && { history: (query) => port.history?.({ ...query, namespaces }) ?? nothing }),
+    history: (query) => port.history({ ...query, namespaces }),
     forecast: () => port.forecast(namespaces),
     incidents: (query) => port.incidents({ ...query, namespaces }),
     availability: (query) => port.availability({ ...query, namespaces }),
@@ -51,10 +51,6 @@ function ownPort({ namespaces }: Tenant, port: ConsolePort): ConsolePort {
   };
 }
 
-const nothing: HistoryPage = {
-  ...{ rows: [], total: 0, page: 1, pageSize: 1 },
-  kept: { entriesMax: 0, ageMaxMs: 0, isLasting: false },
-};
 const first = { search: "", sort: "name", descending: false, page: 1, pageSize: 1 } as const;
 
 /** One problem for all Services in a bad state. Its cause may be about objects that are not the user's. */

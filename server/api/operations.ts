@@ -1,25 +1,20 @@
 /** The paths of `/api/v1`: parameters, answers, and where the answers come from. */
 import * as v from "valibot";
 import { issueSchema, moveSchema, sessionSchema } from "#core/cluster/shapes/mod.ts";
-import type { ShadowReport } from "#core/report/mod.ts";
 import * as shapes from "#core/report/shapes/mod.ts";
 import { explanationOf } from "../explanation.ts";
 import { words } from "../i18n/mod.ts";
-import type { ActionPort, ConsolePort } from "../ports.ts";
+import type { ConsolePort } from "../ports.ts";
+import type { Features } from "../routes/context.ts";
 import { findRoutes, peerSessions } from "../routes/peer_page.ts";
 import {
   availabilitySchema,
-  clampPage,
   historySchema,
   incidentSchema,
   listSchema,
   parseHistoryQuery,
   parseIncidentQuery,
-  parseListQuery,
-  parsePast,
-  parsePoolQuery,
-  parseRouteQuery,
-  parseServiceQuery,
+  parseQuery,
   pastSchema,
   poolSchema,
   routeSchema,
@@ -30,11 +25,9 @@ import { sortPools } from "../views/pool_order.ts";
 const layer2PageSize = 500;
 const movesMax = 500;
 
-export interface ApiRequest {
+export interface ApiRequest extends Features {
   /** The port, limited to what this user may see. */
   port: ConsolePort;
-  shadow: (() => ShadowReport) | undefined;
-  actions: ActionPort | undefined;
   /** Path parameters by name. */
   params: Readonly<Record<string, string>>;
   query: Record<string, string>;
@@ -88,7 +81,7 @@ export const operations: readonly Operation[] = [
     query: poolSchema,
     answer: v.array(shapes.poolSchema),
     read: ({ port, query }) =>
-      Object.keys(query).length === 0 ? port.pools() : sortPools(port.pools(), parsePoolQuery(query)),
+      Object.keys(query).length === 0 ? port.pools() : sortPools(port.pools(), parseQuery(poolSchema, query)),
   }),
   operation({
     path: "/pools/{name}",
@@ -102,10 +95,7 @@ export const operations: readonly Operation[] = [
     summary: "Services of type LoadBalancer",
     query: serviceSchema,
     answer: shapes.servicePageSchema,
-    read: ({ port, query }) => {
-      const parsed = parseServiceQuery(query);
-      return clampPage(parsed.page, (page) => port.services({ ...parsed, page }));
-    },
+    read: ({ port, query }) => port.services(parseQuery(serviceSchema, query)),
   }),
   operation({
     path: "/services/{namespace}/{name}",
@@ -132,10 +122,7 @@ export const operations: readonly Operation[] = [
     summary: "Addresses on layer 2 with their announcers and candidates",
     query: listSchema,
     answer: shapes.layer2PageSchema,
-    read: ({ port, query }) => {
-      const { search, page } = parseListQuery(query);
-      return clampPage(page, (shown) => port.layer2({ search, page: shown, pageSize: layer2PageSize }));
-    },
+    read: ({ port, query }) => port.layer2({ ...parseQuery(listSchema, query), pageSize: layer2PageSize }),
   }),
   operation({
     path: "/moves",
@@ -155,7 +142,7 @@ export const operations: readonly Operation[] = [
     query: pastSchema,
     answer: v.array(shapes.peerSessionSchema),
     read: ({ port, params: { peer = "" }, query }) => {
-      const sessions = peerSessions(port, peer, parsePast(query).hours);
+      const sessions = peerSessions(port, peer, parseQuery(pastSchema, query).hours);
       return sessions.length > 0 ? sessions : undefined;
     },
     missing: ({ peer }) => `no node has a BGP session with "${peer}"`,
@@ -165,7 +152,7 @@ export const operations: readonly Operation[] = [
     summary: "Routes for the BGP peers: what was sent, and what was not and why",
     query: routeSchema,
     answer: shapes.routePageSchema,
-    read: ({ port, query }) => findRoutes(port, parseRouteQuery(query)),
+    read: ({ port, query }) => findRoutes(port, parseQuery(routeSchema, query)),
   }),
   operation({
     path: "/configuration",
@@ -218,7 +205,7 @@ export const operations: readonly Operation[] = [
     summary: "What happened, the latest first",
     query: historySchema,
     answer: shapes.historyPageSchema,
-    read: ({ port, query }) => port.history?.(parseHistoryQuery(query, port.now())),
+    read: ({ port, query }) => port.history(parseHistoryQuery(query, port.now())),
     missing: () => "this server keeps no history",
   }),
   operation({

@@ -53,7 +53,7 @@ export interface ConsolePort {
   issues(): ConfigIssue[];
   findings?(): ConfigFinding[];
   /** The history, newest first. */
-  history?(query: HistoryQuery): HistoryPage;
+  history(query: HistoryQuery): HistoryPage;
   forecast(namespaces?: readonly string[]): Forecast;
   incidents(query: IncidentQuery): IncidentPage;
   availability(query: PastQuery): Availability;

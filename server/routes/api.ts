@@ -3,7 +3,7 @@ import { checkBearer, refuseJson } from "../access/bearer_guard.ts";
 import { isTenantPath } from "../access/tenant_paths.ts";
 import type { TokenCheck } from "../access/token_check.ts";
 import { openApiDocument } from "../api/openapi.ts";
-import { type ApiRequest, operations } from "../api/operations.ts";
+import { operations } from "../api/operations.ts";
 import { shaped } from "../api/shape.ts";
 import type { ConsolePort, Identity } from "../ports.ts";
 import type { ConsoleEnv } from "./context.ts";
@@ -14,7 +14,7 @@ import { InvalidQuery } from "./query.ts";
 export function apiRoutes(
   portOf: (identity: Identity) => ConsolePort,
   tokens: TokenCheck,
-  { shadow, actions, subPath }: Pick<ApiRequest, "shadow" | "actions"> & { subPath: string },
+  subPath: string,
 ): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
   app.use(async (c, next) => {
@@ -38,7 +38,7 @@ export function apiRoutes(
   for (const one of operations) {
     app.get(one.path.replaceAll(/\{(\w+)\}/g, ":$1"), async (c) => {
       const params: Record<string, string> = c.req.param();
-      const found = await one.read({ port: c.var.port, shadow, actions, params, query: c.req.query() });
+      const found = await one.read({ ...c.var.features, port: c.var.port, params, query: c.req.query() });
       if (found === undefined) return c.json({ error: one.missing?.(params) ?? "there is none" }, 404);
       return c.json(shaped(one.answer, found) as object);
     });

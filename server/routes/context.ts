@@ -1,19 +1,14 @@
 import type { Context } from "hono";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Session } from "../access/sessions.ts";
+import type { ConsoleOptions } from "../console.ts";
 import type { Words } from "../i18n/mod.ts";
 import type { ConsolePort } from "../ports.ts";
 import type { Theme } from "../views/frame.ts";
 import type { Rights } from "./rights.ts";
 
 /** What this console offers; the same for every request. */
-export interface Features {
-  version: string;
-  /** False: the pages are read-only. */
-  canAct: boolean;
-  hasDiagnostics: boolean;
-  isShadow: boolean;
-}
+export type Features = Pick<ConsoleOptions, "version" | "actions" | "diagnostics" | "shadow">;
 
 /** Variables that the middleware sets for each request. */
 export interface ConsoleEnv {
@@ -30,10 +25,12 @@ export interface ConsoleEnv {
   };
 }
 
-export function tokenOf(c: Context<ConsoleEnv>): string {
+export type PageContext = Context<ConsoleEnv>;
+
+export function tokenOf(c: PageContext): string {
   return c.var.session?.token ?? "";
 }
 
-export function userOf(c: Context<ConsoleEnv>): string {
+export function userOf(c: PageContext): string {
   return c.var.session?.identity.username ?? "";
 }

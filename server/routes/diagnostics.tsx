@@ -1,6 +1,6 @@
 /** @jsxImportSource hono/jsx */
 
-import { type Context, Hono } from "hono";
+import { Hono } from "hono";
 import * as v from "valibot";
 import { RateLimit } from "#core/rate/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
@@ -8,12 +8,12 @@ import type { ConsolePort, DiagnosticsPort, ProbeOutcome, ProbeQuestion } from "
 import { keepOpen } from "../serve.ts";
 import { DiagnosticsPage } from "../views/diagnostics.tsx";
 import { t } from "../views/reader.ts";
-import { type ConsoleEnv, tokenOf, userOf } from "./context.ts";
+import { type ConsoleEnv, type PageContext, tokenOf, userOf } from "./context.ts";
 import { show, showMessage } from "./show.tsx";
 
 const text = v.pipe(v.string(), v.trim(), v.maxLength(253));
 const port = v.pipe(v.string(), v.regex(/^\d{1,5}$/), v.toNumber(), v.minValue(1), v.maxValue(65_535));
-const question = v.object({ node: text, address: text, port: v.exactOptional(port) });
+const question = v.object({ node: text, address: text, port: v.optional(port) });
 
 const usersMax = 1_000;
 
@@ -32,10 +32,7 @@ export function diagnosticsRoutes(port: ConsolePort, diagnostics: DiagnosticsPor
 
   app.post("/diagnostics/probe", async (c) => {
     const { port: tcpPort, ...form } = await c.req.parseBody();
-    const read = v.safeParse(question, {
-      ...form,
-      ...(tcpPort !== "" && tcpPort !== undefined && { port: tcpPort }),
-    });
+    const read = v.safeParse(question, { ...form, port: tcpPort || undefined });
     if (!read.success) return await refuse(c, 422, t("refused.form"));
     const waitMs = probes.take(userOf(c), port.now());
     if (waitMs > 0) return await limited(c, waitMs);
@@ -59,12 +56,10 @@ export function diagnosticsRoutes(port: ConsolePort, diagnostics: DiagnosticsPor
     }
   });
 
-  for (const path of ["/diagnostics/probe", "/diagnostics/bundle"]) {
-    app.get(path, (c) => c.redirect("/diagnostics", 303));
-  }
+  app.on("GET", ["/diagnostics/probe", "/diagnostics/bundle"], (c) => c.redirect("/diagnostics", 303));
 
   async function showPage(
-    c: Context<ConsoleEnv>,
+    c: PageContext,
     question: Partial<ProbeQuestion>,
     outcome?: ProbeOutcome,
   ): Promise<Response> {
@@ -74,23 +69,21 @@ export function diagnosticsRoutes(port: ConsolePort, diagnostics: DiagnosticsPor
       question,
       outcome,
     };
-    return await show(c, {
+    return await show(c, <DiagnosticsPage {...props} />, {
       title: t("nav.diagnostics"),
       section: "diagnostics",
       status: outcome?.ok === false && outcome.why === "forbidden" ? 403 : 200,
-      page: () => <DiagnosticsPage {...props} />,
     });
   }
 
-  async function limited(c: Context<ConsoleEnv>, waitMs: number): Promise<Response> {
+  async function limited(c: PageContext, waitMs: number): Promise<Response> {
     const seconds = Math.ceil(waitMs / 1_000);
     c.header("Retry-After", String(seconds));
     return await refuse(c, 429, t("probe.limited", { seconds }));
   }
 
-  async function refuse(c: Context<ConsoleEnv>, status: 422 | 429, sentence: string): Promise<Response> {
-    const title = t("nav.diagnostics");
-    return await showMessage(c, { status, title, sentences: [sentence], section: "diagnostics" });
+  async function refuse(c: PageContext, status: 422 | 429, sentence: string): Promise<Response> {
+    return await showMessage(c, status, t("nav.diagnostics"), sentence, "diagnostics");
   }
   return app;
 }

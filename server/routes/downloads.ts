@@ -8,12 +8,13 @@ import type { ConsolePort } from "../ports.ts";
 import { sortPools } from "../views/pool_order.ts";
 import { findRoutes } from "./peer_page.ts";
 import {
+  listSchema,
   parseHistoryQuery,
   parseIncidentQuery,
-  parseListQuery,
-  parsePoolQuery,
-  parseRouteQuery,
-  parseServiceQuery,
+  parseQuery,
+  poolSchema,
+  routeSchema,
+  serviceSchema,
 } from "./query.ts";
 
 /** A download contains the whole list, not one page. */
@@ -33,27 +34,27 @@ const lists: Record<string, List> = {
   services: list(
     shapes.serviceSchema,
     shapes.serviceColumns,
-    (port, query) => port.services({ ...parseServiceQuery(query), ...whole }).rows,
+    (port, query) => port.services({ ...parseQuery(serviceSchema, query), ...whole }).rows,
   ),
   pools: list(shapes.poolSchema, shapes.poolColumns, (port, query) =>
-    sortPools(port.pools(), parsePoolQuery(query)),
+    sortPools(port.pools(), parseQuery(poolSchema, query)),
   ),
   layer2: list(
     shapes.layer2Schema,
     shapes.layer2Columns,
-    (port, query) => port.layer2({ search: parseListQuery(query).search, ...whole }).rows,
+    (port, query) => port.layer2({ search: parseQuery(listSchema, query).search, ...whole }).rows,
   ),
   bgp: list(sessionSchema, shapes.sessionColumns, (port) => port.sessions()),
   routes: list(
     shapes.routeSchema,
     shapes.routeColumns,
-    (port, query) => findRoutes(port, { ...parseRouteQuery(query), ...whole }).rows,
+    (port, query) => findRoutes(port, { ...parseQuery(routeSchema, query), ...whole }).rows,
   ),
   speakers: list(shapes.speakerSchema, shapes.speakerColumns, (port) => port.speakers()),
   history: list(
     shapes.historyRowSchema,
     shapes.historyColumns,
-    (port, query) => port.history?.({ ...parseHistoryQuery(query, port.now()), ...whole }).rows ?? [],
+    (port, query) => port.history({ ...parseHistoryQuery(query, port.now()), ...whole }).rows,
   ),
   incidents: list(shapes.incidentSchema, shapes.incidentColumns, incidents),
   outages: list(shapes.outageSchema, shapes.outageColumns, (port, query) =>

@@ -1,11 +1,14 @@
 import type { Context, MiddlewareHandler } from "hono";
-import { getCookie } from "hono/cookie";
+import { bodyLimit } from "hono/body-limit";
+import { getCookie, setCookie } from "hono/cookie";
 import type { Logins } from "../access/logins.ts";
 import { isTenantPath } from "../access/tenant_paths.ts";
-import { chooseLanguage, words } from "../i18n/mod.ts";
+import { chooseLanguage, isLanguage, words } from "../i18n/mod.ts";
 import type { ConsolePort, Identity } from "../ports.ts";
+import { requestBytesMax } from "../serve.ts";
 import { isTheme } from "../views/frame.ts";
-import type { ConsoleEnv, Features } from "./context.ts";
+import { innerPath } from "../views/paths.ts";
+import type { ConsoleEnv, Features, PageContext } from "./context.ts";
 import { isFragment, showMessage } from "./show.tsx";
 
 export const cookies = { language: "metallb_language", theme: "metallb_theme" };
@@ -55,9 +58,50 @@ export const requireClusterWide: MiddlewareHandler<ConsoleEnv> = async (c, next)
   if (namespaces && c.req.path === "/") return c.redirect("/services", 303);
   if (namespaces === undefined || isTenantPath(c.req.path)) return await next();
   const { t } = c.var.words;
-  return await showMessage(c, {
-    status: 403,
-    title: t("scope.title"),
-    sentences: [t("scope.only", { namespaces: namespaces.join(", ") })],
+  return await showMessage(c, 403, t("scope.title"), t("scope.only", { namespaces: namespaces.join(", ") }));
+};
+
+const yearSeconds = 365 * 24 * 3_600;
+
+/** Language and theme are cookies, not part of a session, so they also apply before the login and after the logout. */
+export async function savePreferences(c: Context): Promise<Response> {
+  const form = await c.req.parseBody();
+  const { language, theme } = form;
+  const options = { path: "/", maxAge: yearSeconds, httpOnly: true, sameSite: "Lax" } as const;
+  if (typeof language === "string" && isLanguage(language)) setCookie(c, cookies.language, language, options);
+  if (typeof theme === "string" && isTheme(theme)) setCookie(c, cookies.theme, theme, options);
+  return c.redirect(previousPage(c), 303);
+}
+
+/** The page where the switch was used, from the Referer header; only its path is used. */
+function previousPage(c: Context): string {
+  const referer = URL.parse(c.req.header("Referer") ?? "");
+  return referer ? innerPath(referer.pathname + referer.search) : "/";
+}
+
+/** The editor sends a pool twice, as text and as fields: 10,000 IPv6 ranges are 2.3 MiB when they are encoded. */
+const formBytesMax = 4 * 2 ** 20;
+
+/**
+ * A body that is too large, or does not fit its Content-Type, is the client's error. Only a user who is logged in may
+ * send a large one. Hono keeps the parsed form for the route.
+ */
+export const requireReadableForm: MiddlewareHandler<ConsoleEnv> = async (c, next) => {
+  const { t } = c.var.words;
+  const maxSize = c.var.session ? formBytesMax : requestBytesMax;
+  const tooLarge = t(c.var.session ? "refused.size" : "refused.sizeWithoutLogin", {
+    limit: maxSize / 1024,
+  });
+  return await bodyLimit({ maxSize, onError: () => refuse(c, 413, tooLarge) })(c, async () => {
+    if (await c.req.parseBody().catch(() => undefined)) await next();
+    else c.res = await notUnderstood(c);
   });
 };
+
+export function notUnderstood(c: PageContext): Promise<Response> {
+  return refuse(c, 422, c.var.words.t("refused.form"));
+}
+
+async function refuse(c: PageContext, status: 413 | 422, sentence: string): Promise<Response> {
+  return await showMessage(c, status, c.var.words.t("refused.title"), sentence);
+}

@@ -1,13 +1,13 @@
 /** @jsxImportSource hono/jsx */
 
-import { type Context, Hono } from "hono";
+import { Hono } from "hono";
 import { clientOf, nameBrowser } from "../access/client.ts";
 import { forgetSession, type Logins } from "../access/logins.ts";
 import type { TokenCheck, TokenResult } from "../access/token_check.ts";
 import { type Installation, LoginPage, ProxyLogoutPage } from "../views/login.tsx";
 import { innerPath } from "../views/paths.ts";
 import { t } from "../views/reader.ts";
-import type { ConsoleEnv } from "./context.ts";
+import type { ConsoleEnv, PageContext } from "./context.ts";
 import { show } from "./show.tsx";
 
 /** Login by form or by the sandbox's link, and logout. */
@@ -38,7 +38,7 @@ export function loginRoutes(
     if (token === "") return await showLogin(c, next, { status: 422, error: t("login.required") });
     return await logIn(c, token, next, "form");
   });
-  app.post("/logout", (c) => {
+  app.post("/logout", async (c) => {
     if (c.var.session?.isProxied) return showProxyLogout(c, logoutUrl);
     logins.end(c.var.session);
     forgetSession(c);
@@ -46,12 +46,7 @@ export function loginRoutes(
   });
   app.get("/logout", (c) => c.redirect("/", 303));
 
-  async function logIn(
-    c: Context<ConsoleEnv>,
-    token: string,
-    next: string,
-    by: "link" | "form",
-  ): Promise<Response> {
+  async function logIn(c: PageContext, token: string, next: string, by: "link" | "form"): Promise<Response> {
     const result = await tokens.checkOnce(token, clientOf(c), c.var.port.now());
     if (!result.ok && result.why === "refused" && by === "link") {
       // The link was opened again in a browser that is already logged in: no error needed.
@@ -70,11 +65,10 @@ export function loginRoutes(
     return c.redirect(next, 303);
   }
 
-  function showLogin(c: Context<ConsoleEnv>, next: string, failed?: Failure) {
-    return show(c, {
+  function showLogin(c: PageContext, next: string, failed?: Failure) {
+    return show(c, <LoginPage installation={installation} next={next} error={failed?.error} />, {
       title: t("login.title"),
       status: failed?.status ?? 200,
-      page: () => <LoginPage installation={installation} next={next} error={failed?.error} />,
     });
   }
 
@@ -82,12 +76,9 @@ export function loginRoutes(
 }
 
 /** Only the proxy can end its login. A redirect would not do: the policy lets forms lead to this site only. */
-function showProxyLogout(c: Context<ConsoleEnv>, logoutUrl: string | undefined) {
+function showProxyLogout(c: PageContext, logoutUrl: string | undefined) {
   if (logoutUrl !== undefined) c.header("Refresh", `0; url=${logoutUrl}`);
-  return show(c, {
-    title: t("logout"),
-    page: () => <ProxyLogoutPage logoutUrl={logoutUrl} />,
-  });
+  return show(c, <ProxyLogoutPage logoutUrl={logoutUrl} />, { title: t("logout") });
 }
 
 interface Failure {
@@ -95,7 +86,7 @@ interface Failure {
   error: string;
 }
 
-function failure(c: Context<ConsoleEnv>, result: Exclude<TokenResult, { ok: true }>): Failure {
+function failure(c: PageContext, result: Exclude<TokenResult, { ok: true }>): Failure {
   if (result.why === "away") return { status: 503, error: t("login.away") };
   if (result.why === "refused") return { status: 401, error: t("login.refused") };
   if (result.why === "forbidden") {

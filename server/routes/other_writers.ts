@@ -1,5 +1,6 @@
 import type { HistoryRow, HistorySubject } from "#core/report/mod.ts";
 import { type Conflict, type ConsolePort, type ObjectName, pathOf, type Refusal } from "../ports.ts";
+import { latest } from "./pages/past.tsx";
 
 export interface ShownRefusal extends Refusal {
   conflicts?: (Conflict & { user?: string })[];
@@ -10,8 +11,7 @@ export interface ShownRefusal extends Refusal {
 /** Adds the users whose changes stand in the way, as far as the history knows them. */
 export function withWriters(refusal: Refusal, target: ObjectName, port: ConsolePort): ShownRefusal {
   if (!refusal.conflicts && refusal.code !== "missing") return refusal;
-  const query = { search: "", group: "all", subject: subjectOf(target), page: 1, pageSize: 200 } as const;
-  const edits = port.history?.(query).rows.filter(({ edit }) => edit) ?? [];
+  const edits = latest(port, { subject: subjectOf(target), pageSize: 200 }).filter(({ edit }) => edit);
   return {
     ...refusal,
     conflicts: refusal.conflicts?.map((conflict) => ({ ...conflict, ...writerOf(conflict, edits) })),

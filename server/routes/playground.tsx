@@ -1,17 +1,16 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Context } from "hono";
 import { reason } from "#core/reason/mod.ts";
 import type { ActionPort, Refusal } from "../ports.ts";
 import { Playground, PlaygroundPage } from "../views/actions/playground.tsx";
 import { t } from "../views/reader.ts";
 import type { PlaygroundRequest } from "./change.ts";
-import type { ConsoleEnv } from "./context.ts";
+import type { PageContext } from "./context.ts";
 import { show } from "./show.tsx";
 
 /** The playground. `refused`: why the Service was not created. */
 export async function showPlayground(
-  c: Context<ConsoleEnv>,
+  c: PageContext,
   actions: ActionPort,
   { text, nodes }: PlaygroundRequest,
   refused?: Refusal,
@@ -25,12 +24,11 @@ export async function showPlayground(
   const refusal = isForeign ? foreign(namespaces) : outcome.ok ? refused : outcome.refusal;
   const objects = (tried?.pools ?? []).map((name) => ({ kind: "IPAddressPool", name }) as const);
   const props = { text, podNodes, tried, objects, refusal };
-  return await show(c, {
+  return await show(c, <PlaygroundPage {...props} />, {
     title: t("playground.title"),
     section: "services",
     hasInput: true,
-    page: () => <PlaygroundPage {...props} />,
-    fragment: () => <Playground {...props} />,
+    fragment: <Playground {...props} />,
   });
 }
 

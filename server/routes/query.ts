@@ -8,17 +8,13 @@ import {
   type IncidentQuery,
   type NodeEvent,
   nodeEvents,
-  type Page,
-  type ServiceQuery,
 } from "#core/report/mod.ts";
 import { incidentKinds, serviceSorts, serviceStates } from "#core/report/shapes/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import {
-  type ListQuery,
-  type PoolQuery,
+  type HistoryFilter,
   pastHoursDefault,
   poolSorts,
-  type RouteQuery,
   routeSorts,
   serviceQueryDefault,
 } from "../views/paths.ts";
@@ -44,81 +40,71 @@ function oneOf<const Options extends readonly string[]>(options: Options) {
   return v.picklist(options, options.join(", "));
 }
 
-function upTo(max: number) {
-  const allowed = `1–${max}`;
+function upTo(max: number, min = 1) {
+  const allowed = `${min}–${max}`;
   const digits = v.pipe(v.string(), v.regex(/^\d{1,9}$/, allowed), v.toNumber());
-  return v.pipe(digits, v.minValue(1, allowed), v.maxValue(max, allowed));
+  return v.pipe(digits, v.minValue(min, allowed), v.maxValue(max, allowed));
 }
 
-const search = v.pipe(v.string(), v.maxLength(searchLengthMax, `≤ ${searchLengthMax}`), v.trim());
+const text = v.pipe(v.string(), v.maxLength(searchLengthMax, `≤ ${searchLengthMax}`), v.trim());
+const search = v.exactOptional(text, "");
+const page = v.exactOptional(upTo(pageMax), "1");
+const size = v.exactOptional(upTo(pageSizeMax), String(serviceQueryDefault.pageSize));
+const order = v.exactOptional(oneOf(["ascending", "descending"]), "ascending");
 
-export const listSchema = v.object({
-  search: v.exactOptional(search, ""),
-  page: v.exactOptional(upTo(pageMax), "1"),
-});
+export const listSchema = v.object({ search, page });
 
 export const serviceSchema = v.object({
-  search: v.exactOptional(search, ""),
+  search,
   sort: v.exactOptional(oneOf(serviceSorts), serviceQueryDefault.sort),
-  order: v.exactOptional(oneOf(["ascending", "descending"]), "ascending"),
+  order,
   state: v.exactOptional(oneOf(serviceStates), serviceQueryDefault.state),
-  page: v.exactOptional(upTo(pageMax), "1"),
-  size: v.exactOptional(upTo(pageSizeMax), String(serviceQueryDefault.pageSize)),
+  page,
+  size,
 });
 
-const whatIfSchema = v.object({
-  node: v.exactOptional(search, ""),
-  if: v.exactOptional(oneOf(nodeEvents), "fails"),
-});
+const whatIfSchema = v.object({ node: search, if: v.exactOptional(oneOf(nodeEvents), "fails") });
 
 /** Undefined if the overview shows the present. */
 export function parseWhatIf(query: Record<string, string>): { node: string; event: NodeEvent } | undefined {
-  const { node, if: event } = parse(whatIfSchema, query);
+  const { node, if: event } = parseQuery(whatIfSchema, query);
   return node === "" ? undefined : { node, event };
 }
 
 const hourMs = 3_600_000;
 const hoursMax = 24 * 365;
 export const routeSchema = v.object({
-  peer: v.exactOptional(search, ""),
-  search: v.exactOptional(search, ""),
+  peer: search,
+  search,
   sort: v.exactOptional(oneOf(routeSorts), "state"),
-  order: v.exactOptional(oneOf(["ascending", "descending"]), "ascending"),
-  page: v.exactOptional(upTo(pageMax), "1"),
-  size: v.exactOptional(upTo(pageSizeMax), String(serviceQueryDefault.pageSize)),
+  order,
+  page,
+  size,
 });
 
 /** How many hours of a peer's sessions are shown. */
-export const pastSchema = v.object({
-  hours: v.exactOptional(upTo(hoursMax), String(pastHoursDefault)),
-});
+export const pastSchema = v.object({ hours: v.exactOptional(upTo(hoursMax), String(pastHoursDefault)) });
 
 export const historySchema = v.object({
-  search: v.exactOptional(search, ""),
+  search,
   group: v.exactOptional(oneOf(["all", ...historyGroups, ...Object.values(historyKinds).flat()]), "all"),
-  node: v.exactOptional(search, ""),
+  node: search,
   until: v.exactOptional(v.pipe(v.string(), v.regex(/^(\d{4}-\d\d-\d\d)?$/, "YYYY-MM-DD")), ""),
-  hours: v.exactOptional(
-    v.pipe(
-      v.string(),
-      v.regex(/^\d{1,5}$/, `0–${hoursMax}`),
-      v.toNumber(),
-      v.maxValue(hoursMax, `0–${hoursMax}`),
-    ),
-    "0",
-  ),
-  page: v.exactOptional(upTo(pageMax), "1"),
-  size: v.exactOptional(upTo(pageSizeMax), String(serviceQueryDefault.pageSize)),
+  hours: v.exactOptional(upTo(hoursMax, 0), "0"),
+  page,
+  size,
 });
 
 export const availabilitySchema = v.object({
-  service: v.exactOptional(v.pipe(search, v.regex(/^([a-z0-9-]+\/[a-z0-9-]+)?$/, "namespace/name")), ""),
+  service: v.exactOptional(v.pipe(text, v.regex(/^([a-z0-9-]+\/[a-z0-9-]+)?$/, "namespace/name")), ""),
   hours: v.exactOptional(upTo(720), "720"),
 });
 
 export const incidentSchema = v.object({
   ...availabilitySchema.entries,
-  ...v.pick(historySchema, ["search", "page", "size"]).entries,
+  search,
+  page,
+  size,
   kind: v.exactOptional(oneOf(incidentKinds), "all"),
 });
 
@@ -126,82 +112,36 @@ export function parseIncidentQuery(
   query: Record<string, string>,
   now: WallMs,
 ): IncidentQuery & { hours: number } {
-  const { service, size, ...rest } = parse(incidentSchema, query);
-  return { service: service || undefined, since: now - rest.hours * hourMs, ...rest, pageSize: size };
+  const { service, ...rest } = parseQuery(incidentSchema, query);
+  return { service: service || undefined, since: now - rest.hours * hourMs, ...rest };
 }
 
-function parse<Schema extends v.GenericSchema>(
-  schema: Schema,
+/** `order` and `size` have other names in the report. */
+export type Parsed<Query> = Query &
+  (Query extends { order: string } ? { descending: boolean } : unknown) &
+  (Query extends { size: number } ? { pageSize: number } : unknown);
+
+export function parseQuery<Query extends object>(
+  schema: v.GenericSchema<unknown, Query>,
   query: Record<string, string>,
-): v.InferOutput<Schema> {
+): Parsed<Query> {
   const result = v.safeParse(schema, query);
-  if (result.success) return result.output;
-  const issue = result.issues[0];
-  const parameter = v.getDotPath(issue) ?? "";
-  throw new InvalidQuery(parameter, query[parameter] ?? "", issue.message);
+  if (!result.success) {
+    const parameter = v.getDotPath(result.issues[0]) ?? "";
+    throw new InvalidQuery(parameter, query[parameter] ?? "", result.issues[0].message);
+  }
+  const { order, size }: { order?: string; size?: number } = result.output;
+  return { ...result.output, descending: order === "descending", pageSize: size } as Parsed<Query>;
 }
 
-export const poolSchema = v.object({
-  search: v.exactOptional(search, ""),
-  sort: v.exactOptional(oneOf(poolSorts), "use"),
-  order: v.exactOptional(oneOf(["ascending", "descending"]), "ascending"),
-});
+export const searchSchema = v.object({ q: search });
 
-export function parsePoolQuery(query: Record<string, string>): PoolQuery {
-  const { order, ...rest } = parse(poolSchema, query);
-  return { ...rest, descending: order === "descending" };
-}
-
-/** An empty `peer` means all peers. */
-export function parseRouteQuery(
-  query: Record<string, string>,
-): Omit<RouteQuery, "hours"> & { peer: string; pageSize: number } {
-  const { order, size, ...rest } = parse(routeSchema, query);
-  return { ...rest, pageSize: size, descending: order === "descending" };
-}
-
-export function parsePast(query: Record<string, string>): { hours: number } {
-  return parse(pastSchema, query);
-}
-
-export function parseSearch(query: Record<string, string>): { q: string } {
-  return parse(v.object({ q: v.exactOptional(search, "") }), query);
-}
-
-export function parseListQuery(query: Record<string, string>): ListQuery {
-  return parse(listSchema, query);
-}
-
-export interface HistoryRequest extends HistoryQuery {
-  hours: number;
-  /** `2030-12-24`; empty: until now. */
-  day: string;
-}
+export const poolSchema = v.object({ search, sort: v.exactOptional(oneOf(poolSorts), "use"), order });
 
 /** `hours` counts back from now, or from the end of the day `until` in UTC. */
-export function parseHistoryQuery(query: Record<string, string>, now: WallMs): HistoryRequest {
-  const { size, hours, node, until: day, ...rest } = parse(historySchema, query);
+export function parseHistoryQuery(query: Record<string, string>, now: WallMs): HistoryQuery & HistoryFilter {
+  const { hours, until: day, ...rest } = parseQuery(historySchema, query);
   const until = day === "" ? undefined : Date.parse(day) + 24 * hourMs;
   if (Number.isNaN(until)) throw new InvalidQuery("until", day, "YYYY-MM-DD");
-  return {
-    ...rest,
-    hours,
-    day,
-    pageSize: size,
-    ...(node !== "" && { node }),
-    until,
-    ...(hours > 0 && { since: (until ?? now) - hours * hourMs }),
-  };
-}
-
-export function parseServiceQuery(query: Record<string, string>): ServiceQuery {
-  const { size, order, ...rest } = parse(serviceSchema, query);
-  return { ...rest, pageSize: size, descending: order === "descending" };
-}
-
-/** The requested page, or the last one if there are fewer pages now. */
-export function clampPage<Found extends Page<unknown>>(page: number, ask: (page: number) => Found): Found {
-  const found = ask(page);
-  if (found.rows.length > 0 || found.total === 0) return found;
-  return ask(Math.ceil(found.total / found.pageSize));
+  return { ...rest, hours, day, until, since: hours > 0 ? (until ?? now) - hours * hourMs : undefined };
 }

@@ -5,10 +5,11 @@ import type { Child } from "hono/jsx";
 import type { JSX } from "hono/jsx/jsx-runtime";
 import { withTenantLinks } from "../access/tenant_paths.ts";
 import type { ConsoleSection } from "../views/frame.ts";
-import { type Done, Layout, MessagePage } from "../views/layout.tsx";
+import { sectionPath } from "../views/frame.ts";
+import { type Frame, Layout, MessagePage, outcomes } from "../views/layout.tsx";
 import { Heading } from "../views/parts/blocks.tsx";
 import { t } from "../views/reader.ts";
-import type { ConsoleEnv } from "./context.ts";
+import type { PageContext } from "./context.ts";
 
 type Element = JSX.Element;
 type Status = 200 | 401 | 403 | 404 | 409 | 413 | 422 | 429 | 500 | 503;
@@ -18,53 +19,39 @@ export function isFragment(c: Context): boolean {
   return c.req.header("HX-Request-Type") === "partial";
 }
 
-/** A search form submits every field; the address bar gets the short URL. A refresh after a poke keeps it. */
-export function setCanonicalUrl(c: Context, url: string): void {
-  if (isFragment(c) && c.req.header("HX-Source")?.startsWith("form")) c.header("HX-Replace-Url", url);
-}
-
-interface View {
-  title: string;
-  section?: ConsoleSection;
-  apiPath?: string;
-  /** The page without its frame. */
-  page: () => Element;
+interface View extends Frame {
   /** The part that refreshes; absent: the whole page. */
-  fragment?: () => Element;
+  fragment?: Element;
   status?: Status;
-  /** A form, which a reload would empty. */
-  hasInput?: boolean;
 }
 
 /** One URL, two forms: a fragment for htmx, the whole document otherwise. */
-export function show(c: Context<ConsoleEnv>, view: View): Response | Promise<Response> {
+export async function show(c: PageContext, page: Element, view: View): Promise<Response> {
   const { theme, session, port, features } = c.var;
   // Without script, Back must bring the form as it was opened, because the browser puts the input into it again.
   c.header("Cache-Control", view.hasInput ? "private, no-cache" : "no-store");
   c.header("Vary", "HX-Request-Type");
   const { status = 200 } = view;
   c.status(status);
-  if (isFragment(c)) return c.html(render(c, view.fragment ?? view.page));
-  const document = () => (
+  if (isFragment(c)) return c.html(render(c, view.fragment ?? page));
+  const document = (
     <Layout
+      {...view}
       theme={theme}
       features={features}
-      title={view.title}
-      section={view.section}
-      apiPath={view.apiPath}
       hasInput={view.hasInput || c.req.method === "POST"}
       user={session?.identity.username}
       overview={session === undefined || status === 500 ? undefined : port.overview()}
-      done={doneIn(c.req.query("done"))}
+      done={outcomes.find((one) => one === c.req.query("done"))}
       isNamespaced={session?.identity.namespaces !== undefined}
     >
-      {view.page()}
+      {page}
     </Layout>
   );
-  return c.html(render(c, document).then((html) => `<!doctype html>${html}`));
+  return c.html(`<!doctype html>${await render(c, document)}`);
 }
 
-interface RegionView extends Omit<View, "page" | "fragment"> {
+interface RegionView extends View {
   /** Links to the pages above this one. */
   crumbs?: Child;
   /** Default: the title. */
@@ -74,13 +61,9 @@ interface RegionView extends Omit<View, "page" | "fragment"> {
 }
 
 /** A page with a heading, and below it one region that refreshes. */
-export function showRegion(
-  c: Context<ConsoleEnv>,
-  region: Element,
-  view: RegionView,
-): Response | Promise<Response> {
+export function showRegion(c: PageContext, region: Element, view: RegionView): Promise<Response> {
   const { crumbs, heading = view.title, buttons } = view;
-  const page = () => (
+  const page = (
     <>
       {crumbs && (
         <nav class="crumbs" aria-label={t("crumbs.label")}>
@@ -91,30 +74,47 @@ export function showRegion(
       {region}
     </>
   );
-  return show(c, { ...view, page, fragment: () => region });
+  return show(c, page, { ...view, fragment: region });
 }
 
 /** Renders with the user's rights: a second time if a control asked about rights that had to be fetched. */
-export async function render(c: Context<ConsoleEnv>, element: () => Element): Promise<string> {
+export async function render(c: PageContext, element: Element): Promise<string> {
   const { rights, session } = c.var;
   c.set("renderedAt", c.var.port.now());
-  const first = String(element());
-  const final = (await rights?.learn()) ? String(element()) : first;
+  const first = String(element);
+  const final = (await rights?.learn()) ? String(element) : first;
   return session?.identity.namespaces ? withTenantLinks(final) : final;
 }
 
-/** A page with only a message. */
-export function showMessage(
-  c: Context<ConsoleEnv>,
-  message: { status: Status; title: string; sentences: string[]; section?: ConsoleSection },
-): Response | Promise<Response> {
-  return show(c, {
-    ...message,
-    page: () => <MessagePage title={message.title} sentences={message.sentences} />,
-  });
+/** A page with a search. `url` is the shortest one for its query. */
+export function showList(
+  c: PageContext,
+  section: ConsoleSection,
+  url: string,
+  region: Element,
+  more?: Partial<RegionView>,
+): Promise<Response> {
+  // A search form submits every field; the address bar gets the short URL. A refresh after a poke keeps it.
+  if (isFragment(c) && c.req.header("HX-Source")?.startsWith("form")) c.header("HX-Replace-Url", url);
+  return showRegion(c, region, { title: t(`nav.${section}`), section, apiPath: `/api/v1${url}`, ...more });
 }
 
-/** The result of a write, from the URL that it redirected to. */
-function doneIn(done: string | undefined): Done | undefined {
-  return done === "create" || done === "replace" || done === "delete" || done === "probe" ? done : undefined;
+/** The frame of a page about one thing in a section. */
+export function detailOf(section: ConsoleSection, title: string, url: string): RegionView {
+  const crumbs = <a href={sectionPath(section)}>{t(`nav.${section}`)}</a>;
+  return { title, section, apiPath: `/api/v1${url}`, crumbs };
+}
+
+export function showMessage(
+  c: PageContext,
+  status: Status,
+  title: string,
+  sentence: string,
+  section?: ConsoleSection,
+): Promise<Response> {
+  return show(c, <MessagePage title={title} sentence={sentence} />, { status, title, section });
+}
+
+export function showMissing(c: PageContext, sentence: string): Promise<Response> {
+  return showMessage(c, 404, t("message.notFoundTitle"), sentence);
 }

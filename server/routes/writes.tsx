@@ -1,10 +1,10 @@
 /** @jsxImportSource hono/jsx */
 
-import { type Context, Hono } from "hono";
+import { Hono } from "hono";
 import { compareNames } from "#core/cluster/mod.ts";
 import { isSameOutcome } from "#core/report/mod.ts";
 import { targetOf } from "../editor/edit_text.ts";
-import { emptyText, isFormKind } from "../editor/fields.ts";
+import { emptyText, exampleService, isFormKind } from "../editor/fields.ts";
 import type {
   ActionPort,
   Change,
@@ -29,14 +29,14 @@ import {
   serviceChange,
   targetOfRequest,
 } from "./address_request.ts";
-import { changeOf, type Draft, draftOf, parseChange, parseDraft } from "./change.ts";
-import { type ConsoleEnv, tokenOf, userOf } from "./context.ts";
+import { changeOf, type Draft, draftOf, parseChange, parseDraft, parsePlayground } from "./change.ts";
+import { type ConsoleEnv, type PageContext, tokenOf, userOf } from "./context.ts";
+import { notUnderstood } from "./guard.ts";
 import { type ShownRefusal, withWriters } from "./other_writers.ts";
 import { showPlayground } from "./playground.tsx";
-import { notUnderstood } from "./readable_form.ts";
+import { RightsCache } from "./rights.ts";
 import { render, show } from "./show.tsx";
 
-type C = Context<ConsoleEnv>;
 type Form = Record<string, unknown>;
 
 const statuses = {
@@ -54,6 +54,19 @@ const statuses = {
  */
 export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
+
+  const rights = new RightsCache(actions, () => port.now());
+  // Also for the pages, whose routes follow.
+  app.use(async (c, next) => {
+    c.set("rights", rights.of(tokenOf(c)));
+    await next();
+  });
+
+  app.get("/playground", (c) => showPlayground(c, actions, { text: exampleService, nodes: "" }));
+  app.post("/playground", async (c) => {
+    const request = parsePlayground(await c.req.parseBody({ all: true }));
+    return request ? await showPlayground(c, actions, request) : await notUnderstood(c);
+  });
 
   app.get("/configuration/new/:kind", (c) => {
     const kind = c.req.param("kind");
@@ -75,7 +88,7 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
     const draft = parseDraft(form);
     if (!draft) return await notUnderstood(c);
     const Half = form.source === "fields" ? EditorText : EditorFields;
-    return c.html(render(c, () => <Half {...draft} objects={actions.objects()} />));
+    return c.html(render(c, <Half {...draft} objects={actions.objects()} />));
   });
 
   app.on("POST", ["/preview", "/reserve"], async (c) => {
@@ -113,7 +126,11 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
 }
 
 /** Undefined: the form is none of ours. */
-async function wantedChange(c: C, actions: ActionPort, form: Form): Promise<Outcome<Change> | undefined> {
+async function wantedChange(
+  c: PageContext,
+  actions: ActionPort,
+  form: Form,
+): Promise<Outcome<Change> | undefined> {
   const draft = parseDraft(form);
   const change = draft ? changeOf(draft) : parseChange(form.change);
   if (change) return { ok: true, value: change };
@@ -132,23 +149,22 @@ function inputOf(form: Form): Record<string, string> | undefined {
 }
 
 async function showPreview(
-  c: C,
+  c: PageContext,
   preview: Preview,
   form: Form,
   { isOutdated }: { isOutdated: boolean },
 ): Promise<Response> {
   const { target } = preview;
-  return await show(c, {
+  return await show(c, <PreviewPage preview={preview} isOutdated={isOutdated} input={inputOf(form)} />, {
     title: `${target.kind} ${target.name}`,
     section: sectionOf(target),
     status: isOutdated ? statuses.conflict : undefined,
-    page: () => <PreviewPage preview={preview} isOutdated={isOutdated} input={inputOf(form)} />,
   });
 }
 
 /** The form that the change came from. */
 async function showAgain(
-  c: C,
+  c: PageContext,
   actions: ActionPort,
   form: Form,
   change: Change | undefined,
@@ -168,7 +184,7 @@ async function showAgain(
 }
 
 async function showEditor(
-  c: C,
+  c: PageContext,
   actions: ActionPort,
   draft: Draft & { owner?: Owner },
   refusal?: ShownRefusal,
@@ -177,17 +193,16 @@ async function showEditor(
   // Back from the next preview must lead to the form.
   if (c.req.method === "POST")
     c.header("HX-Replace-Url", name === undefined ? `/configuration/new/${kind}` : editPath({ kind, name }));
-  return await show(c, {
+  return await show(c, <EditorPage {...draft} refusal={refusal} objects={actions.objects()} />, {
     title: name ?? kind,
     section: "configuration",
     status: refusal && statuses[refusal.code],
     hasInput: true,
-    page: () => <EditorPage {...draft} refusal={refusal} objects={actions.objects()} />,
   });
 }
 
 async function showAddressForm(
-  c: C,
+  c: PageContext,
   actions: ActionPort,
   request: AddressRequest,
   refusal: ShownRefusal | undefined,
@@ -197,19 +212,17 @@ async function showAddressForm(
   const isSeen = c.var.port.service(namespace, name) !== undefined;
   const pools = isSeen ? actions.poolsFor(namespace, name).sort(compareNames) : [];
   c.header("HX-Replace-Url", objectPath(target));
-  return await show(c, {
+  return await show(c, <AddressFormPage request={request} pools={pools} refusal={refusal} />, {
     title: name,
     section: sectionOf(target),
     status: refusal && statuses[refusal.code],
-    page: () => <AddressFormPage request={request} pools={pools} refusal={refusal} />,
   });
 }
 
-async function showRefusal(c: C, refusal: ShownRefusal, change?: Change): Promise<Response> {
-  return await show(c, {
+async function showRefusal(c: PageContext, refusal: ShownRefusal, change?: Change): Promise<Response> {
+  return await show(c, <RefusalPage refusal={refusal} change={change} />, {
     title: t("refused.title"),
     status: statuses[refusal.code],
-    page: () => <RefusalPage refusal={refusal} change={change} />,
   });
 }
 

@@ -12,7 +12,7 @@ export function Header(props: LayoutProps) {
   const { theme, user, overview, section, features, isNamespaced, apiPath } = props;
   const shown = isNamespaced
     ? (["services", "incidents", "history"] as const)
-    : sections.filter((one) => one !== "diagnostics" || features.hasDiagnostics);
+    : sections.filter((one) => one !== "diagnostics" || features.diagnostics);
   return (
     <header>
       <a class="brand" href="/">
@@ -27,7 +27,7 @@ export function Header(props: LayoutProps) {
                 {t(`nav.${one}`)}
               </a>
             ))}
-            {features.isShadow && !isNamespaced ? (
+            {features.shadow && !isNamespaced ? (
               <a href="/shadow" aria-current={apiPath === "/api/v1/shadow" ? "page" : undefined}>
                 {t("nav.shadow")}
               </a>

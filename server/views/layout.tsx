@@ -12,9 +12,18 @@ import { Mark } from "./parts/inline.tsx";
 import { now, t, words } from "./reader.ts";
 import { CachedBanner } from "./strip.tsx";
 
-export type Done = "create" | "replace" | "delete" | "probe";
+export const outcomes = ["create", "replace", "delete", "probe"] as const;
 
-export interface LayoutProps {
+export interface Frame {
+  title: string;
+  section?: ConsoleSection;
+  /** Path of the same data in the JSON API, linked in the footer. */
+  apiPath?: string;
+  /** A reload would lose what the user has entered. */
+  hasInput?: boolean;
+}
+
+export interface LayoutProps extends Frame {
   theme: Theme;
   features: Features;
   /** Absent on the login page. */
@@ -22,14 +31,8 @@ export interface LayoutProps {
   overview?: Overview;
   /** The user may see the Services of some namespaces, and nothing of the whole cluster. */
   isNamespaced?: boolean;
-  title: string;
   /** The write that redirected here. */
-  done?: Done;
-  section?: ConsoleSection;
-  /** Path of the same data in the JSON API, linked in the footer. */
-  apiPath?: string;
-  /** A reload would lose what the user has entered. */
-  hasInput?: boolean;
+  done?: (typeof outcomes)[number];
   children?: Child;
 }
 
@@ -115,20 +118,12 @@ function Downloads({ apiPath }: { apiPath: string }) {
   );
 }
 
-interface MessageProps {
-  title: string;
-  /** What was wrong, and what is allowed. */
-  sentences: readonly string[];
-}
-
 /** Shown instead of a page that does not exist, has invalid parameters or is unavailable. */
-export function MessagePage({ title, sentences }: MessageProps) {
+export function MessagePage({ title, sentence }: { title: string; sentence: string }) {
   return (
     <div class="message">
       <Heading title={title} />
-      {sentences.map((sentence) => (
-        <p>{foreignText(sentence)}</p>
-      ))}
+      <p>{foreignText(sentence)}</p>
       <p>
         <a href="/">{t("message.home")}</a>
       </p>

@@ -117,7 +117,7 @@ function PoolFacts({ pool }: { pool: PoolDetail }) {
 /** Every address in use, with its Services and announcers. */
 function Holders({ pool, page }: PoolProps) {
   const owners = ownersOf(pool);
-  const shown = pageOf(pool.holders, { page, pageSize: pageSizeDefault }, (row) => row);
+  const shown = pageOf(pool.holders, { page, pageSize: pageSizeDefault });
   const urlOf = (to: number): string => listPath(poolPath(pool.name), { page: to });
   return (
     <Section

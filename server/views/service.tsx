@@ -25,9 +25,8 @@ const regionId = "service";
 
 interface ServiceProps {
   service: ServiceDetail;
-  /** The last events; absent if there is no history. */
-  history?: readonly HistoryRow[] | undefined;
-  past?: Past;
+  history: readonly HistoryRow[];
+  past: Past;
   /** Pools to move it to; absent: the console is read-only. */
   pools?: readonly string[];
 }
@@ -60,18 +59,16 @@ export function ServiceRegion({ service, pools, history, past }: ServiceProps) {
           <PathView trace={service.trace} />
         </details>
       </section>
-      {past && <PastSection past={past} isUnchecked={service.health === "announced"} />}
+      <PastSection past={past} isUnchecked={service.health === "announced"} />
       <ForecastSection forecast={service.forecast} />
       <ServiceCheck service={service} />
       <ServiceEgress egress={service.egress} />
       <TrafficCharts series={service.throughput} />
       {pools === undefined ? null : <ServiceActions service={service} pools={pools} />}
-      {history === undefined ? null : (
-        <SubjectHistory
-          rows={history}
-          subject={{ is: "service", name: `${service.namespace}/${service.name}` }}
-        />
-      )}
+      <SubjectHistory
+        rows={history}
+        subject={{ is: "service", name: `${service.namespace}/${service.name}` }}
+      />
       <Events service={service} />
     </div>
   );
@@ -91,7 +88,7 @@ export function ServiceGone({ namespace, name }: { namespace: string; name: stri
   );
 }
 
-function ServiceFacts({ service }: ServiceProps) {
+function ServiceFacts({ service }: { service: ServiceDetail }) {
   return (
     <dl class="facts">
       <Fact name={t("column.state")}>
@@ -134,7 +131,7 @@ function ServiceFacts({ service }: ServiceProps) {
   );
 }
 
-function Events({ service }: ServiceProps) {
+function Events({ service }: { service: ServiceDetail }) {
   return (
     <Section name="events" title={t("events.title")}>
       <ListTable<ServiceDetail["events"][number]>

@@ -3,6 +3,7 @@
 import { nodeAnnotations } from "#core/config/mod.ts";
 import type { Forecast, HistoryRow, SpeakerDetail } from "#core/report/mod.ts";
 import { annotate } from "../ports.ts";
+import type { Features } from "../routes/context.ts";
 import { ChangeButton } from "./actions/change_button.tsx";
 import { TrafficCharts } from "./chart/traffic_chart.tsx";
 import { ForecastSection } from "./forecast.tsx";
@@ -20,13 +21,9 @@ const regionId = "speaker";
 
 interface SpeakerProps {
   speaker: SpeakerDetail;
-  forecast?: Forecast;
-  /** Changes are possible. */
-  canAct?: boolean;
-  /** The node can be used for network questions. */
-  hasDiagnostics?: boolean;
-  /** The last events on the node; absent if there is no history. */
-  history?: readonly HistoryRow[] | undefined;
+  forecast: Forecast;
+  features: Features;
+  history: readonly HistoryRow[];
 }
 
 /** Shown if there is no such speaker; the page fills itself once there is one. */
@@ -69,9 +66,7 @@ export function SpeakerRegion(props: SpeakerProps) {
       )}
       <TrafficCharts series={speaker.throughput} />
       <Maintenance {...props} />
-      {history === undefined ? null : (
-        <SubjectHistory rows={history} subject={{ is: "node", name: speaker.node }} />
-      )}
+      <SubjectHistory rows={history} subject={{ is: "node", name: speaker.node }} />
       <SpeakerTraffic speaker={speaker} />
       <SpeakerInterfaces speaker={speaker} />
       <SpeakerRing ring={speaker.ring} />
@@ -80,7 +75,7 @@ export function SpeakerRegion(props: SpeakerProps) {
   );
 }
 
-function Facts({ speaker }: SpeakerProps) {
+function Facts({ speaker }: { speaker: SpeakerDetail }) {
   const { facts } = speaker;
   return (
     <dl class="facts">
@@ -116,7 +111,7 @@ function Facts({ speaker }: SpeakerProps) {
 
 /** Drain and resume, as a button and as a command. */
 function Maintenance(props: SpeakerProps) {
-  const { canAct, hasDiagnostics } = props;
+  const { actions, diagnostics } = props.features;
   const { node, isDraining, isDrainedByCordon } = props.speaker;
   const change = annotate(
     { kind: "Node", name: node },
@@ -128,7 +123,7 @@ function Maintenance(props: SpeakerProps) {
   return (
     <Section name="drain" title={t("speaker.drain")}>
       <p class="lead">{t(isDraining ? "speaker.undrainHint" : "speaker.drainHint")}</p>
-      {canAct ? (
+      {actions ? (
         <div class="actions">
           {isDrainedByCordon ? null : (
             <ChangeButton change={change} label={t(isDraining ? "speaker.undrain" : "speaker.drainNow")} />
@@ -136,7 +131,7 @@ function Maintenance(props: SpeakerProps) {
           <a class="button" href={`${whatIfPath({ node, event: "fails" })}#network`}>
             {t("speaker.whatIf")}
           </a>
-          {hasDiagnostics ? (
+          {diagnostics ? (
             <a class="button" href={`/diagnostics?node=${encodeURIComponent(node)}`}>
               {t("nav.diagnostics")}
             </a>

@@ -124,10 +124,6 @@ export function SpeakerState({ speaker }: { speaker: SpeakerRow }) {
   );
 }
 
-export function silentFirst(speakers: readonly SpeakerRow[]): SpeakerRow[] {
-  return speakers.toSorted((a, b) => Number(a.answers) - Number(b.answers));
-}
-
 /** How the speakers watch each other: whether failures are detected at once, and whether the extras are in force. */
 export function Membership({ summary }: { summary: MembershipSummary }) {
   const { extras, ringBlocked, takeover } = summary;

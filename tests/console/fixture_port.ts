@@ -215,7 +215,7 @@ function compareBy(sort: ServiceQuery["sort"]): (a: ServiceDetail, b: ServiceDet
 }
 
 function pageOf<Row>(rows: Row[], page: number, pageSize: number): Page<Row> {
-  return { rows: rows.slice((page - 1) * pageSize, page * pageSize), total: rows.length, page, pageSize };
+  return report.pageOf(rows, { page, pageSize });
 }
 
 export const goodToken = "let-me-in";

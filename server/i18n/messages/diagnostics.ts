@@ -12,7 +12,6 @@ export const en = {
     "These objects are in force, but may not do what you want. If a warning is intended, put its code into the object's annotation metallb.io/ignore-findings.",
   "configuration.finding": "Warning",
 
-  "shadow.heading": "Shadow",
   "shadow.hint":
     "This controller writes nothing. The page shows what it would do differently if it took over now. Differences of a few seconds are left out.",
   "shadow.waiting": "No comparison yet: the cluster's objects are still being read",
@@ -94,7 +93,6 @@ export const ko: Record<keyof typeof en, string> = {
     "적용은 되었지만 의도와 다르게 동작할 수 있습니다. 의도한 설정이라면 해당 오브젝트의 metallb.io/ignore-findings 애너테이션에 코드를 적으세요.",
   "configuration.finding": "진단 결과",
 
-  "shadow.heading": "섀도 모드",
   "shadow.hint":
     "이 컨트롤러는 아무것도 쓰지 않습니다. 지금 이 컨트롤러로 전환하면 무엇이 달라지는지 보여 줍니다. 몇 초 안에 사라지는 차이는 표시하지 않습니다.",
   "shadow.waiting": "아직 비교하지 않았습니다. 클러스터의 오브젝트를 읽는 중입니다",

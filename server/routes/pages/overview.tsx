@@ -1,55 +1,92 @@
 /** @jsxImportSource hono/jsx */
 
 import { Hono } from "hono";
-import type { ActionPort } from "../../ports.ts";
+import type { JSX } from "hono/jsx/jsx-runtime";
+import { find, inHistory } from "../../find.ts";
+import { ConfigurationRegion } from "../../views/configuration.tsx";
+import { FoundList, SearchPage } from "../../views/finder.tsx";
 import { OverviewRegion } from "../../views/overview.tsx";
+import { ProblemHelpPage } from "../../views/problems.tsx";
 import { t } from "../../views/reader.ts";
+import { ShadowRegion } from "../../views/shadow.tsx";
 import { CachedBanner, Strip } from "../../views/strip.tsx";
-import type { ConsoleEnv } from "../context.ts";
-import { parseWhatIf } from "../query.ts";
-import { isFragment, render, showMessage, showRegion } from "../show.tsx";
-import { announcementsOf } from "./history_of.ts";
-import { pastOf } from "./incidents.tsx";
+import type { ConsoleEnv, PageContext } from "../context.ts";
+import { parseQuery, parseWhatIf, searchSchema } from "../query.ts";
+import { isFragment, show, showMissing, showRegion } from "../show.tsx";
+import { latest, pastOf } from "./past.tsx";
 
 const movesOnOverview = 4;
 
-export function overviewPages(actions: ActionPort | undefined): Hono<ConsoleEnv> {
-  const app = new Hono<ConsoleEnv>();
-  app.get("/", async (c) => {
-    const { port } = c.var;
-    const asked = parseWhatIf(c.req.query());
-    if (asked && !port.speaker?.(asked.node)) {
-      const sentences = [t("message.noSpeaker", { name: asked.node })];
-      return showMessage(c, { status: 404, title: t("message.notFoundTitle"), sentences });
-    }
-    await port.loadOwnPods?.();
-    const props = {
-      whatIf: asked && actions && { ...asked, result: await actions.whatIf(asked.node, asked.event) },
-      canPredict: actions !== undefined,
-      map: port.map?.(),
-      overview: port.overview(),
-      forecast: port.forecast(),
-      past: pastOf(port, [1]),
-      moves: announcementsOf(port, movesOnOverview),
-    };
-    return showRegion(c, <OverviewRegion {...props} />, {
-      title: t("nav.overview"),
-      section: "overview",
-      apiPath: "/api/v1/overview",
-    });
-  });
+export const overviewPages = new Hono<ConsoleEnv>();
 
-  app.get("/strip", async (c) => {
-    if (!isFragment(c)) return c.redirect("/", 303);
-    c.header("Cache-Control", "no-store");
-    return c.html(await render(c, () => <Strip overview={c.var.port.overview()} />));
+overviewPages.get("/", async (c) => {
+  const { port } = c.var;
+  const { actions } = c.var.features;
+  const asked = parseWhatIf(c.req.query());
+  if (asked && !port.speaker?.(asked.node)) {
+    return showMissing(c, t("message.noSpeaker", { name: asked.node }));
+  }
+  await port.loadOwnPods?.();
+  const props = {
+    whatIf: asked && actions && { ...asked, result: await actions.whatIf(asked.node, asked.event) },
+    canPredict: actions !== undefined,
+    map: port.map?.(),
+    overview: port.overview(),
+    forecast: port.forecast(),
+    past: pastOf(port, [1]),
+    moves: latest(port, { group: "announcements", pageSize: movesOnOverview }),
+  };
+  return showRegion(c, <OverviewRegion {...props} />, {
+    title: t("nav.overview"),
+    section: "overview",
+    apiPath: "/api/v1/overview",
   });
+});
 
-  app.get("/cached", async (c) => {
-    if (!isFragment(c)) return c.redirect("/", 303);
-    c.header("Cache-Control", "no-store");
-    const { port } = c.var;
-    return c.html(await render(c, () => <CachedBanner contact={port.contact()} />));
-  });
-  return app;
+overviewPages.get("/strip", (c) => showPart(c, <Strip overview={c.var.port.overview()} />));
+overviewPages.get("/cached", (c) => showPart(c, <CachedBanner contact={c.var.port.contact()} />));
+
+function showPart(c: PageContext, part: JSX.Element): Response | Promise<Response> {
+  return isFragment(c) ? show(c, part, { title: "" }) : c.redirect("/", 303);
 }
+
+overviewPages.get("/search", async (c) => {
+  const { port } = c.var;
+  const { q: text } = parseQuery(searchSchema, c.req.query());
+  const found = find(text, port);
+  const [first] = found;
+  // A full name or address with Enter leads straight to its page.
+  if (!isFragment(c) && first?.isExact) return c.redirect(first.href, 303);
+  const all = text === "" ? found : [...found, inHistory(text)];
+  const props = { found: all, text };
+  return show(c, <SearchPage {...props} />, {
+    title: t("find.title", { text }),
+    fragment: <FoundList {...props} />,
+  });
+});
+
+overviewPages.get("/configuration", (c) => {
+  const { port } = c.var;
+  const props = {
+    issues: port.issues(),
+    findings: port.findings?.() ?? [],
+    objects: c.var.features.actions?.objects(),
+  };
+  return showRegion(c, <ConfigurationRegion {...props} />, {
+    title: t("configuration.heading"),
+    section: "configuration",
+    apiPath: "/api/v1/configuration",
+  });
+});
+overviewPages.get("/problems", (c) => {
+  return show(c, <ProblemHelpPage />, { title: t("help.title") });
+});
+
+overviewPages.get("/shadow", (c) => {
+  const report = c.var.features.shadow?.();
+  if (!report) return showMissing(c, t("shadow.none"));
+  return showRegion(c, <ShadowRegion report={report} />, {
+    title: t("nav.shadow"),
+    apiPath: "/api/v1/shadow",
+  });
+});

@@ -1,6 +1,6 @@
 /** @jsxImportSource hono/jsx */
 
-import { type Context, Hono } from "hono";
+import { Hono } from "hono";
 import * as v from "valibot";
 import { RateLimit } from "#core/rate/mod.ts";
 import type { SetupRequest } from "#core/setup/mod.ts";
@@ -11,7 +11,7 @@ import { t } from "../../views/reader.ts";
 import { SetupPage, type SetupProps } from "../../views/setup/form.tsx";
 import { RouterPage } from "../../views/setup/router.tsx";
 import { TestPage } from "../../views/setup/test_result.tsx";
-import { type ConsoleEnv, tokenOf, userOf } from "../context.ts";
+import { type ConsoleEnv, type PageContext, tokenOf, userOf } from "../context.ts";
 import { show, showMessage } from "../show.tsx";
 
 const text = v.optional(v.pipe(v.string(), v.trim(), v.maxLength(4_096)), "");
@@ -26,9 +26,8 @@ const form = v.object({
 const suggestedAsns = { myASN: "64512", peerASN: "64513" };
 
 /** From an empty cluster to a tested address in one step. */
-export function setupPages(setup: SetupPort | undefined): Hono<ConsoleEnv> {
+export function setupPages(setup: SetupPort): Hono<ConsoleEnv> {
   const app = new Hono<ConsoleEnv>();
-  if (!setup) return app;
   const tests = new RateLimit<WallMs>({ capacity: 20, refillMs: 5_000, keysMax: 1_000 });
 
   app.get("/setup", async (c) => {
@@ -52,16 +51,16 @@ export function setupPages(setup: SetupPort | undefined): Hono<ConsoleEnv> {
     keepOpen(c);
     const failure = await setup.create(tokenOf(c), userOf(c), plan.objects);
     if (failure) return await showForm(c, { request, plan, failure, mayCreate: true }, 422);
-    return await runTest(c, setup, request.pool);
+    return await runTest(c, request.pool);
   });
 
   app.post("/setup/test", async (c) => {
     const read = v.safeParse(form, await c.req.parseBody());
     if (!read.success) return await refuse(c, 422, t("refused.form"));
-    return await runTest(c, setup, read.output.pool);
+    return await runTest(c, read.output.pool);
   });
 
-  async function runTest(c: Context<ConsoleEnv>, setup: SetupPort, pool: string): Promise<Response> {
+  async function runTest(c: PageContext, pool: string): Promise<Response> {
     const { port } = c.var;
     if (!(await setup.mayCreate(tokenOf(c)))) return await refuse(c, 403, t("setup.forbidden"));
     const seconds = Math.ceil(tests.take(userOf(c), port.now()) / 1_000);
@@ -76,10 +75,9 @@ export function setupPages(setup: SetupPort | undefined): Hono<ConsoleEnv> {
     const pool = c.req.query("pool") ?? "";
     if (!port.pool(pool)) return await refuse(c, 404, t("setup.noPool", { pool }));
     const props = { pool, test: setup.lastTest(pool), routers: setup.routerSides(pool) };
-    return await show(c, {
+    return await show(c, <TestPage {...props} />, {
       title: t("setup.testTitle", { pool }),
       section: "pools",
-      page: () => <TestPage {...props} />,
     });
   });
 
@@ -87,27 +85,21 @@ export function setupPages(setup: SetupPort | undefined): Hono<ConsoleEnv> {
     const peer = c.req.param("peer");
     const side = setup.routerSide(peer);
     const title = t("router.title", { peer });
-    if (!side) return showMessage(c, { status: 404, title, sentences: [t("router.none")], section: "bgp" });
-    return show(c, { title, section: "bgp", page: () => <RouterPage side={side} /> });
+    if (!side) return showMessage(c, 404, title, t("router.none"), "bgp");
+    return show(c, <RouterPage side={side} />, { title, section: "bgp" });
   });
   return app;
 }
 
-async function showForm(c: Context<ConsoleEnv>, props: SetupProps, status: 200 | 422): Promise<Response> {
-  return await show(c, {
+async function showForm(c: PageContext, props: SetupProps, status: 200 | 422): Promise<Response> {
+  return await show(c, <SetupPage {...props} />, {
     title: t("setup.title"),
     section: "pools",
     status,
     hasInput: true,
-    page: () => <SetupPage {...props} />,
   });
 }
 
-async function refuse(
-  c: Context<ConsoleEnv>,
-  status: 403 | 404 | 422 | 429,
-  sentence: string,
-): Promise<Response> {
-  const title = t("setup.title");
-  return await showMessage(c, { status, title, sentences: [sentence], section: "pools" });
+async function refuse(c: PageContext, status: 403 | 404 | 422 | 429, sentence: string): Promise<Response> {
+  return await showMessage(c, status, t("setup.title"), sentence, "pools");
 }

@@ -1,17 +1,17 @@
 /** @jsxImportSource hono/jsx */
-
 import { Hono } from "hono";
 import { compareNames } from "#core/cluster/mod.ts";
-import type { HistoryRow, Incident, IncidentQuery } from "#core/report/mod.ts";
+import type { HistoryQuery, HistoryRow, Incident, IncidentQuery } from "#core/report/mod.ts";
 import type { ConsolePort } from "../../ports.ts";
 import type { Lanes } from "../../views/chart/incident_lanes.tsx";
+import { HistoryRegion } from "../../views/history.tsx";
 import { IncidentsRegion } from "../../views/incident_list.tsx";
 import { IncidentRegion, type Past } from "../../views/incidents.tsx";
-import { incidentPath, incidentsPath } from "../../views/paths.ts";
+import { historyPath, incidentPath, incidentsPath } from "../../views/paths.ts";
 import { t } from "../../views/reader.ts";
 import type { ConsoleEnv } from "../context.ts";
-import { parseIncidentQuery } from "../query.ts";
-import { showMessage, showRegion } from "../show.tsx";
+import { parseHistoryQuery, parseIncidentQuery } from "../query.ts";
+import { detailOf, showList, showMissing, showRegion } from "../show.tsx";
 
 export const dayMs = 86_400_000;
 /** An edit may come so long before its outage, and an address so long after the node. */
@@ -42,40 +42,29 @@ export function pastOf(
   };
 }
 
-export function incidentPages(): Hono<ConsoleEnv> {
-  const app = new Hono<ConsoleEnv>();
-  app.get("/incidents", (c) => {
-    const { port } = c.var;
-    const query = parseIncidentQuery(c.req.query(), port.now());
-    const isUnchecked = port.overview().services.answering === 0;
-    const props = { query, incidents: port.incidents(query), lanes: lanesOf(port, query), isUnchecked };
-    return showRegion(c, <IncidentsRegion {...props} />, {
-      title: t("nav.incidents"),
-      heading: query.service ? `${t("nav.incidents")}: ${query.service}` : undefined,
-      section: "incidents",
-      apiPath: `/api/v1${incidentsPath(query)}`,
-    });
-  });
+export const pastPages = new Hono<ConsoleEnv>();
 
-  app.get("/incidents/:id", (c) => {
-    const { port } = c.var;
-    const [incident] = port.incidents({ id: c.req.param("id"), since: 0, page: 1, pageSize: 1 }).rows;
-    if (!incident)
-      return showMessage(c, {
-        status: 404,
-        title: t("message.notFoundTitle"),
-        sentences: [t("incident.gone")],
-      });
-    const props = { incident, timeline: timelineOf(port, incident) };
-    return showRegion(c, <IncidentRegion {...props} />, {
-      title: t("incident.title"),
-      crumbs: <a href="/incidents">{t("nav.incidents")}</a>,
-      section: "incidents",
-      apiPath: `/api/v1${incidentPath(incident.id)}`,
-    });
+pastPages.get("/incidents", (c) => {
+  const { port } = c.var;
+  const query = parseIncidentQuery(c.req.query(), port.now());
+  const isUnchecked = port.overview().services.answering === 0;
+  const props = { query, incidents: port.incidents(query), lanes: lanesOf(port, query), isUnchecked };
+  return showList(c, "incidents", incidentsPath(query), <IncidentsRegion {...props} />, {
+    heading: query.service ? `${t("nav.incidents")}: ${query.service}` : undefined,
   });
-  return app;
-}
+});
+
+pastPages.get("/incidents/:id", (c) => {
+  const { port } = c.var;
+  const [incident] = port.incidents({ id: c.req.param("id"), since: 0, page: 1, pageSize: 1 }).rows;
+  if (!incident) return showMissing(c, t("incident.gone"));
+  const props = { incident, timeline: timelineOf(port, incident) };
+  return showRegion(
+    c,
+    <IncidentRegion {...props} />,
+    detailOf("incidents", t("incident.title"), incidentPath(incident.id)),
+  );
+});
 
 /** All Services together, and then the nodes and Services of the worst incidents. */
 function lanesOf(port: ConsolePort, query: IncidentQuery): Lanes {
@@ -114,12 +103,31 @@ function timelineOf(
   const isAbout = ({ subjects }: Pick<HistoryRow, "subjects">): boolean =>
     subjects.some(({ is, name }) => (is === "peer" ? peers.has(name.split("/")[1] ?? "") : names.has(name)));
   const times = { since: startedAt - aroundMs.edits, until: endedAt + aroundMs.after };
-  const { rows = [] } =
-    port.history?.({ search: "", group: "all", ...times, page: 1, pageSize: timelineMax.read }) ?? {};
-  return rows
+  return latest(port, { ...times, pageSize: timelineMax.read })
     .filter((row) =>
       row.edit ? row.outages?.some(isAbout) : row.at >= startedAt - aroundMs.before && isAbout(row),
     )
     .reverse()
     .slice(0, timelineMax.shown);
+}
+
+pastPages.get("/history", (c) => {
+  const { port } = c.var;
+  const requested = parseHistoryQuery(c.req.query(), port.now());
+  // Who asks for allocations alone wants to see each.
+  const isGrouped = requested.group === "all";
+  let history = port.history({ ...requested, isGrouped });
+  const last = Math.ceil(history.total / history.pageSize);
+  if (last > 0 && requested.page > last) history = port.history({ ...requested, isGrouped, page: last });
+  const query = { ...requested, page: history.page };
+  const nodes = port.speakers().map(({ node }) => node);
+  const props = { history, query, nodes: nodes.sort(compareNames) };
+  return showList(c, "history", historyPath(query), <HistoryRegion {...props} />);
+});
+
+const shownMax = 10;
+
+/** The last entries of the history. */
+export function latest(port: ConsolePort, query: Partial<HistoryQuery>): HistoryRow[] {
+  return port.history({ search: "", group: "all", page: 1, pageSize: shownMax, ...query }).rows;
 }

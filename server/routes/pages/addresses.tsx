@@ -1,0 +1,79 @@
+/** @jsxImportSource hono/jsx */
+import { Hono } from "hono";
+import { compareNames } from "#core/cluster/mod.ts";
+import { pageOf } from "#core/report/mod.ts";
+import { NewObject } from "../../views/actions/object_list.tsx";
+import { pageSizeDefault, poolPath, poolsPath, servicePath, servicesPath } from "../../views/paths.ts";
+import { PoolButtons, PoolGone, PoolRegion } from "../../views/pool.tsx";
+import { sortPools } from "../../views/pool_order.ts";
+import { PoolsRegion } from "../../views/pools.tsx";
+import { t } from "../../views/reader.ts";
+import { ServiceGone, ServiceRegion } from "../../views/service.tsx";
+import { ServicesRegion } from "../../views/services.tsx";
+import type { ConsoleEnv } from "../context.ts";
+import { listSchema, parseQuery, poolSchema, serviceSchema } from "../query.ts";
+import { detailOf, showList, showRegion } from "../show.tsx";
+import { dayMs, latest, pastOf } from "./past.tsx";
+
+export const addressPages = new Hono<ConsoleEnv>();
+
+addressPages.get("/pools", (c) => {
+  const { port } = c.var;
+  const query = parseQuery(poolSchema, c.req.query());
+  const all = port.pools();
+  const region = <PoolsRegion pools={sortPools(all, query)} isEmpty={all.length === 0} query={query} />;
+  return showList(c, "pools", poolsPath(query), region, { buttons: <NewObject kind="IPAddressPool" /> });
+});
+
+addressPages.get("/pools/:name", (c) => {
+  const { port } = c.var;
+  const name = c.req.param("name");
+  const pool = port.pool(name);
+  const view = detailOf("pools", name, poolPath(name));
+  if (!pool) return showRegion(c, <PoolGone name={name} />, { ...view, status: 404 });
+  const requested = parseQuery(listSchema, c.req.query()).page;
+  const { page } = pageOf(pool.holders, { page: requested, pageSize: pageSizeDefault });
+  const buttons = c.var.features.actions && <PoolButtons name={name} />;
+  return showRegion(c, <PoolRegion pool={pool} page={page} />, { ...view, buttons });
+});
+
+addressPages.get("/services", (c) => {
+  const { port } = c.var;
+  const requested = parseQuery(serviceSchema, c.req.query());
+  const services = port.services(requested);
+  const query = { ...requested, page: services.page };
+  const days = services.rows.map(({ namespace, name }) =>
+    port.availability({ service: `${namespace}/${name}`, since: port.now() - dayMs }),
+  );
+  const props = { services, days, query };
+  return showList(c, "services", servicesPath(query), <ServicesRegion {...props} />, {
+    buttons: c.var.features.actions && (
+      <a class="button" href="/playground">
+        {t("playground.title")}
+      </a>
+    ),
+  });
+});
+
+addressPages.get("/services/:namespace/:name", async (c) => {
+  const { port } = c.var;
+  const { namespace, name } = c.req.param();
+  await port.loadEvents?.(namespace, name);
+  const service = port.service(namespace, name);
+  const frame = detailOf("services", `${namespace}/${name}`, servicePath(namespace, name));
+  const crumbs = [frame.crumbs, <a href={servicesPath({ search: `${namespace}/` })}>{namespace}</a>];
+  const view = { ...frame, crumbs, heading: name };
+  if (!service)
+    return showRegion(c, <ServiceGone namespace={namespace} name={name} />, {
+      ...view,
+      status: 404,
+    });
+  const subject = { is: "service", name: `${namespace}/${name}` } as const;
+  const props = {
+    service,
+    past: pastOf(port, [1, 7, 30], { service: subject.name }),
+    history: latest(port, { subject }),
+    pools: c.var.features.actions?.poolsFor(namespace, name).sort(compareNames),
+  };
+  return showRegion(c, <ServiceRegion {...props} />, view);
+});

@@ -1,0 +1,124 @@
+/** @jsxImportSource hono/jsx */
+import { Hono } from "hono";
+import { type BgpSessionRow, compareNames } from "#core/cluster/mod.ts";
+import { pageOf } from "#core/report/mod.ts";
+import { NewObject } from "../../views/actions/object_list.tsx";
+import { type BgpProps, BgpRegion } from "../../views/bgp.tsx";
+import { Layer2Region } from "../../views/layer2.tsx";
+import {
+  type ListQuery,
+  listPath,
+  pageSizeDefault,
+  peerPath,
+  routesPath,
+  speakerPath,
+} from "../../views/paths.ts";
+import { PeerButtons, PeerGone, PeerRegion } from "../../views/peer.tsx";
+import { t } from "../../views/reader.ts";
+import { SpeakerGone, SpeakerRegion } from "../../views/speaker.tsx";
+import { SpeakersRegion } from "../../views/speakers.tsx";
+import type { ConsoleEnv } from "../context.ts";
+import { findRoutes, peerSessions } from "../peer_page.ts";
+import { listSchema, parseQuery, pastSchema, routeSchema } from "../query.ts";
+import { detailOf, showList, showRegion } from "../show.tsx";
+import { latest } from "./past.tsx";
+
+const movesOnLayer2 = 50;
+
+export const networkPages = new Hono<ConsoleEnv>();
+
+networkPages.get("/layer2", (c) => {
+  const { port } = c.var;
+  const { search, page } = parseQuery(listSchema, c.req.query());
+  const rows = port.layer2({ search, page, pageSize: pageSizeDefault });
+  const query = { search, page: rows.page };
+  const alarms = port
+    .overview()
+    .problems.filter(({ kind }) => ["address-conflict", "no-announcer", "ring-blocked"].includes(kind));
+  const moves = latest(port, { group: "moved", pageSize: movesOnLayer2 }).filter(
+    (row) => row.protocol !== "bgp",
+  );
+  return showList(
+    c,
+    "layer2",
+    listPath("/layer2", query),
+    <Layer2Region {...{ rows, moves, alarms, query }} />,
+  );
+});
+
+/** The matrix shows at most 25 nodes by 32 peers. */
+const nodesPerPage = 25;
+
+networkPages.get("/bgp", (c) => {
+  const { port } = c.var;
+  const found = matrixOf(port.sessions(), parseQuery(listSchema, c.req.query()));
+  return showList(c, "bgp", listPath("/bgp", found.query), <BgpRegion {...found} />, {
+    apiPath: "/api/v1/bgp",
+    buttons: <NewObject kind="BGPPeer" />,
+  });
+});
+
+networkPages.get("/bgp/:peer", (c) => {
+  const { port } = c.var;
+  const peer = c.req.param("peer");
+  const { hours } = parseQuery(pastSchema, c.req.query());
+  const sessions = peerSessions(port, peer, hours);
+  const crumbs = <a href="/bgp">{t("nav.bgp")}</a>;
+  const view = { title: peer, section: "bgp", crumbs } as const;
+  if (sessions.length === 0) return showRegion(c, <PeerGone peer={peer} />, { ...view, status: 404 });
+  const requested = parseQuery(routeSchema, c.req.query());
+  const routes = findRoutes(port, { ...requested, peer });
+  const query = { ...requested, hours, page: routes.page };
+  const props = { peer, sessions, routes, accepted: port.acceptedRoutes?.(peer), query };
+  return showList(c, "bgp", peerPath(peer, query), <PeerRegion {...props} />, {
+    ...view,
+    apiPath: `/api/v1${routesPath(peer, query)}`,
+    buttons: <PeerButtons peer={peer} />,
+  });
+});
+
+/** The sessions on one page of the matrix: some of the nodes, and the peers they have. */
+function matrixOf(all: readonly BgpSessionRow[], query: ListQuery): BgpProps {
+  const wanted = query.search.toLowerCase();
+  const matching = all.filter(({ node, peer, address, state }) =>
+    `${node} ${peer} ${address} ${state}`.toLowerCase().includes(wanted),
+  );
+  const names = [...new Set(matching.map((one) => one.node))].sort(compareNames);
+  const nodes = pageOf(names, { page: query.page, pageSize: nodesPerPage });
+  const shown = new Set(nodes.rows);
+  const sessions = matching.filter((one) => shown.has(one.node));
+  const addresses = new Map(sessions.map((one) => [one.peer, one.address]));
+  const peers = [...addresses]
+    .sort(([a], [b]) => compareNames(a, b))
+    .map(([name, address]) => ({ name, address }));
+  return { nodes, peers, sessions, query: { search: query.search, page: nodes.page } };
+}
+
+networkPages.get("/speakers", (c) => {
+  const { port } = c.var;
+  const { search, page } = parseQuery(listSchema, c.req.query());
+  const wanted = search.toLowerCase();
+  const matching = port
+    .speakers()
+    .toSorted((a, b) => Number(a.answers) - Number(b.answers))
+    .filter(({ node, pod, address, zone = "" }) =>
+      `${node} ${pod} ${address} ${zone}`.toLowerCase().includes(wanted),
+    );
+  const speakers = pageOf(matching, { page, pageSize: pageSizeDefault });
+  const query = { search, page: speakers.page };
+  const props = { speakers, membership: port.membership?.(), query };
+  return showList(c, "speakers", listPath("/speakers", query), <SpeakersRegion {...props} />, {
+    apiPath: "/api/v1/speakers",
+  });
+});
+
+networkPages.get("/speakers/:node", (c) => {
+  const { port } = c.var;
+  const node = c.req.param("node");
+  const speaker = port.speaker?.(node);
+  const view = detailOf("speakers", node, speakerPath(node));
+  if (!speaker) return showRegion(c, <SpeakerGone node={node} />, { ...view, status: 404 });
+  const history = latest(port, { subject: { is: "node", name: node } });
+  const props = { speaker, features: c.var.features, history, forecast: port.forecast() };
+  return showRegion(c, <SpeakerRegion {...props} />, view);
+});
