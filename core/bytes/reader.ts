@@ -9,6 +9,16 @@ export class ShortReadError extends Error {
   }
 }
 
+/** The result of `read`; undefined if it reads past the end. */
+export function unlessShort<Value>(read: () => Value): Value | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof ShortReadError) return undefined;
+    throw error;
+  }
+}
+
 /** Reads big-endian fields from a byte array and never past its end: a short read throws {@link ShortReadError}. */
 export class Reader {
   readonly #bytes: Uint8Array;
@@ -66,6 +76,13 @@ export class Reader {
   sub(length: number): Reader {
     const at = this.#take(length);
     return new Reader(this.#bytes, at, at + length);
+  }
+
+  /** Calls `read` until no bytes remain. */
+  many<Item>(read: () => Item): Item[] {
+    const items: Item[] = [];
+    while (this.remaining > 0) items.push(read());
+    return items;
   }
 
   rest(): Uint8Array {

@@ -67,8 +67,10 @@ export class Writer {
   }
 }
 
-export function concat(a: Uint8Array, b: Uint8Array): Uint8Array {
-  return new Writer(a.length + b.length).bytes(a).bytes(b).finish();
+export function concat(...parts: readonly Uint8Array[]): Uint8Array {
+  const writer = new Writer(parts.reduce((sum, { length }) => sum + length, 0));
+  for (const part of parts) writer.bytes(part);
+  return writer.finish();
 }
 
 /** The buffer if it has that length, or else a copy that is at least twice as long. */

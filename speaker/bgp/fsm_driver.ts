@@ -1,7 +1,6 @@
 import { type Clock, Deadline } from "#clock/mod.ts";
 import {
   type BgpMessage,
-  type CodecContext,
   decodeMessage,
   type Event,
   encodeMessage,
@@ -46,9 +45,6 @@ export interface FsmOwner {
 }
 
 export type RouteAction = Exclude<FsmAction, { type: "connect" | "send" | "disconnect" }>;
-
-/** Used until the OPENs are exchanged. */
-const initialContext: CodecContext = { fourOctetAs: true, isExternal: true };
 
 /**
  * Drives one state machine with one connection: turns TCP events, timers and calls of its session into events of the FSM.
@@ -132,7 +128,7 @@ export class FsmDriver {
 
   send(message: Exclude<BgpMessage, { type: "UPDATE" }>): void {
     this.peer.journal.record(this.peer.dependencies.clock.steady(), "sent", message);
-    this.write(encodeMessage(message, initialContext));
+    this.write(encodeMessage(message));
   }
 
   /** Events triggered by actions are queued. */
@@ -159,7 +155,7 @@ export class FsmDriver {
   }
 
   #receive(bytes: Uint8Array): void {
-    const message = decodeMessage(bytes, this.#session.negotiated ?? initialContext);
+    const message = decodeMessage(bytes, this.#session.negotiated);
     this.peer.journal.record(this.peer.dependencies.clock.steady(), "received", message);
     this.dispatch(eventOfMessage(message));
     // The same chunk may contain more messages.

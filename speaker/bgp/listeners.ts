@@ -159,8 +159,7 @@ function dispatch(one: Accepted, sessions: readonly PeerSession[]): void {
     const local: LocalEnd = localEnd(one.local, session.settings.interface);
     if (session.accept(one.connection, local)) return;
   }
-  const rejected = ceaseNotification("Connection Rejected");
-  one.connection.write(encodeMessage(rejected, { fourOctetAs: true, isExternal: true }));
+  one.connection.write(encodeMessage(ceaseNotification("Connection Rejected")));
   void one.connection.close();
 }
 

@@ -4,10 +4,11 @@ import { bgpError } from "./error.ts";
 /** RFC 6793 §9: replaces an AS number that does not fit into two octets. */
 export const AS_TRANS = 23456;
 
-const segmentTypes = { AS_SET: 1, AS_SEQUENCE: 2, AS_CONFED_SEQUENCE: 3, AS_CONFED_SET: 4 } as const;
+/** With the codes 1 to 4. */
+const segmentTypes = ["AS_SET", "AS_SEQUENCE", "AS_CONFED_SEQUENCE", "AS_CONFED_SET"] as const;
 
 export interface AsPathSegment {
-  readonly type: keyof typeof segmentTypes;
+  readonly type: (typeof segmentTypes)[number];
   /** 1 to 255 AS numbers. */
   readonly asns: readonly number[];
 }
@@ -17,19 +18,15 @@ export type AsPath = readonly AsPathSegment[];
 
 /** Each segment: type (1 octet), number of ASes (1 octet), the ASes (2 or 4 octets each). */
 export function readAsPath(reader: Reader, asnOctets: 2 | 4): AsPath {
-  const segments: AsPathSegment[] = [];
-  while (reader.remaining > 0) {
+  return reader.many(() => {
     const code = reader.u8();
-    const type = Object.entries(segmentTypes).find(([, value]) => value === code)?.[0];
+    const type = segmentTypes[code - 1];
     if (!type) throw malformed(`segment type ${code}; known are 1 to 4`);
     const count = reader.u8();
     if (count === 0) throw malformed("a segment without AS numbers");
-    const asns: number[] = [];
     const body = reader.sub(count * asnOctets);
-    while (body.remaining > 0) asns.push(asnOctets === 4 ? body.u32() : body.u16());
-    segments.push({ type: type as AsPathSegment["type"], asns });
-  }
-  return segments;
+    return { type, asns: body.many(() => (asnOctets === 4 ? body.u32() : body.u16())) };
+  });
 }
 
 function malformed(detail: string): Error {
@@ -40,7 +37,7 @@ export function asPathBytes(path: AsPath, asnOctets: 2 | 4): Uint8Array {
   const length = path.reduce((sum, segment) => sum + 2 + segment.asns.length * asnOctets, 0);
   const writer = new Writer(length);
   for (const segment of path) {
-    writer.u8(segmentTypes[segment.type]).u8(segment.asns.length);
+    writer.u8(segmentTypes.indexOf(segment.type) + 1).u8(segment.asns.length);
     for (const asn of segment.asns) {
       if (asnOctets === 4) writer.u32(asn);
       else writer.u16(toTwoOctets(asn));

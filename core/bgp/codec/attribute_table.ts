@@ -1,5 +1,5 @@
-import { type Reader, Writer } from "#core/bytes/mod.ts";
-import { addressFromBytes, addressToBytes, formatAddress, type IpAddress } from "#core/net/mod.ts";
+import { concat, type Reader, Writer } from "#core/bytes/mod.ts";
+import { addressToBytes, formatAddress, type IpAddress } from "#core/net/mod.ts";
 import {
   type AsPath,
   asPathBytes,
@@ -63,20 +63,39 @@ const fromNewSpeaker = ({ fourOctetAs }: CodecContext) =>
 const fromReflector = ({ isExternal }: CodecContext) =>
   isExternal ? "an external peer must not send it (RFC 7606 §7.9, §7.10)" : undefined;
 
-/** Communities of a fixed size that we do not interpret. */
-function opaqueCommunities(code: number, octets: number): AttributeRow<readonly Uint8Array[]> {
-  return row<readonly Uint8Array[]>({
-    code,
-    category: "optional-transitive",
-    whenMalformed: "treat-as-withdraw",
-    decode: (value) => readMany(value, () => value.bytes(octets).slice()),
-    encode: (value) => {
-      const writer = new Writer(value.length * octets);
-      for (const community of value) writer.bytes(community);
-      return writer.finish();
+/** The part of a row that depends only on the type of the value. */
+type Format<Value> = Pick<AttributeRow<Value>, "decode" | "encode" | "describe">;
+
+const uint32: Format<number> = {
+  decode: (value) => value.u32(),
+  encode: (value) => new Writer(4).u32(value).finish(),
+  describe: String,
+};
+
+const ipv4: Format<IpAddress> = { decode: readIpv4, encode: addressToBytes, describe: formatAddress };
+
+/** A value that we do not interpret. */
+function opaque(octets: number): Format<Uint8Array> {
+  return {
+    decode: (value) => value.bytes(octets).slice(),
+    encode: (value) => value,
+    describe: (value) => value.toHex(),
+  };
+}
+
+function listOf<Item>(item: Format<Item>): Format<readonly Item[]> {
+  return {
+    decode: (value, context) => {
+      if (value.remaining > 0) return value.many(() => item.decode(value, context));
+      throw bgpError("UPDATE Message Error", "Optional Attribute Error", "an empty list");
     },
-    describe: (value) => value.map((each) => each.toHex()).join(" "),
-  });
+    encode: (value, context) => concat(...value.map((each) => item.encode(each, context))),
+    describe: (value) => value.map(item.describe).join(" "),
+  };
+}
+
+function communities<Item>(code: number, item: Format<Item>): AttributeRow<readonly Item[]> {
+  return { code, category: "optional-transitive", whenMalformed: "treat-as-withdraw", ...listOf(item) };
 }
 
 /** The path attributes, ascending by code, with the names of their RFCs. To support another one, add a row. */
@@ -123,18 +142,14 @@ export const attributeTable = {
     code: 3,
     category: "well-known",
     whenMalformed: "treat-as-withdraw",
-    decode: readIpv4,
-    encode: addressToBytes,
-    describe: formatAddress,
+    ...ipv4,
   }),
   /** RFC 4271 §5.1.4 */
   MULTI_EXIT_DISC: row<number>({
     code: 4,
     category: "optional-non-transitive",
     whenMalformed: "treat-as-withdraw",
-    decode: (value) => value.u32(),
-    encode: (value) => new Writer(4).u32(value).finish(),
-    describe: String,
+    ...uint32,
   }),
   /** RFC 4271 §5.1.5 */
   LOCAL_PREF: row<number>({
@@ -143,9 +158,7 @@ export const attributeTable = {
     whenMalformed: "treat-as-withdraw",
     discardedFrom: ({ isExternal }) =>
       isExternal ? "an external peer must not send it (RFC 7606 §7.5)" : undefined,
-    decode: (value) => value.u32(),
-    encode: (value) => new Writer(4).u32(value).finish(),
-    describe: String,
+    ...uint32,
   }),
   /** RFC 4271 §5.1.6 */
   ATOMIC_AGGREGATE: row<true>({
@@ -174,17 +187,9 @@ export const attributeTable = {
     describe: describeAggregator,
   }),
   /** RFC 1997; the values, each in 32 bits */
-  COMMUNITIES: row<readonly number[]>({
-    code: 8,
-    category: "optional-transitive",
-    whenMalformed: "treat-as-withdraw",
-    decode: (value) => readMany(value, () => value.u32()),
-    encode: (value) => {
-      const writer = new Writer(value.length * 4);
-      for (const community of value) writer.u32(community);
-      return writer.finish();
-    },
-    describe: (value) => value.map((each) => formatCommunity({ kind: "standard", value: each })).join(" "),
+  COMMUNITIES: communities(8, {
+    ...uint32,
+    describe: (value) => formatCommunity({ kind: "standard", value }),
   }),
   /** RFC 4456 §8; malformed: RFC 7606 §7.9 */
   ORIGINATOR_ID: row<IpAddress>({
@@ -192,9 +197,7 @@ export const attributeTable = {
     category: "optional-non-transitive",
     whenMalformed: "treat-as-withdraw",
     discardedFrom: fromReflector,
-    decode: readIpv4,
-    encode: addressToBytes,
-    describe: formatAddress,
+    ...ipv4,
   }),
   /** RFC 4456 §8; malformed: RFC 7606 §7.10 */
   CLUSTER_LIST: row<readonly IpAddress[]>({
@@ -202,13 +205,7 @@ export const attributeTable = {
     category: "optional-non-transitive",
     whenMalformed: "treat-as-withdraw",
     discardedFrom: fromReflector,
-    decode: (value) => readMany(value, () => readIpv4(value)),
-    encode: (value) => {
-      const writer = new Writer(value.length * 4);
-      for (const cluster of value) writer.bytes(addressToBytes(cluster));
-      return writer.finish();
-    },
-    describe: (value) => value.map(formatAddress).join(" "),
+    ...listOf(ipv4),
   }),
   /** RFC 4760 §3; malformed: RFC 7606 §7.11 */
   MP_REACH_NLRI: row<MpReach>({
@@ -231,7 +228,7 @@ export const attributeTable = {
     describe: describeMpUnreach,
   }),
   /** RFC 4360 §2, each as its eight octets; malformed: RFC 7606 §7.14 */
-  EXTENDED_COMMUNITIES: opaqueCommunities(16, 8),
+  EXTENDED_COMMUNITIES: communities(16, opaque(8)),
   /** RFC 6793 §3; malformed: §6 */
   AS4_PATH: row<AsPath>({
     code: 17,
@@ -253,7 +250,7 @@ export const attributeTable = {
     describe: describeAggregator,
   }),
   /** RFC 5701 §2, each as its twenty octets; malformed: RFC 7606 §7.15 */
-  IPV6_EXTENDED_COMMUNITIES: opaqueCommunities(25, 20),
+  IPV6_EXTENDED_COMMUNITIES: communities(25, opaque(20)),
   /** RFC 7311 §3, its TLVs as received; malformed: §3.1 */
   AIGP: row<Uint8Array>({
     code: 26,
@@ -268,33 +265,23 @@ export const attributeTable = {
     describe: (value) => value.toHex(),
   }),
   /** RFC 8092 §3; malformed: §6 */
-  LARGE_COMMUNITY: row<readonly LargeCommunity[]>({
-    code: 32,
-    category: "optional-transitive",
-    whenMalformed: "treat-as-withdraw",
-    decode: (value) =>
-      readMany(value, () => ({
-        kind: "large",
-        globalAdministrator: value.u32(),
-        localData1: value.u32(),
-        localData2: value.u32(),
-      })),
-    encode: (value) => {
-      const writer = new Writer(value.length * 12);
-      for (const each of value) {
-        writer.u32(each.globalAdministrator).u32(each.localData1).u32(each.localData2);
-      }
-      return writer.finish();
-    },
-    describe: (value) => value.map(formatCommunity).join(" "),
+  LARGE_COMMUNITY: communities<LargeCommunity>(32, {
+    decode: (value) => ({
+      kind: "large",
+      globalAdministrator: value.u32(),
+      localData1: value.u32(),
+      localData2: value.u32(),
+    }),
+    encode: ({ globalAdministrator, localData1, localData2 }) =>
+      new Writer(12).u32(globalAdministrator).u32(localData1).u32(localData2).finish(),
+    describe: formatCommunity,
   }),
   /** RFC 9234 §5: the AS that restricted the route to its customers */
   ONLY_TO_CUSTOMER: row<number>({
     code: 35,
     category: "optional-transitive",
     whenMalformed: "treat-as-withdraw",
-    decode: (value) => value.u32(),
-    encode: (value) => new Writer(4).u32(value).finish(),
+    ...uint32,
     describe: (value) => `AS ${value}`,
   }),
 } as const;
@@ -325,18 +312,7 @@ export const attributesByCode: ReadonlyMap<number, readonly [AttributeName, Attr
 );
 
 function readIpv4(value: Reader): IpAddress {
-  const address = addressFromBytes(value.bytes(4));
-  if (!address) throw new RangeError("Four bytes make an IPv4 address");
-  return address;
-}
-
-function readMany<Item>(value: Reader, read: () => Item): Item[] {
-  if (value.remaining === 0) {
-    throw bgpError("UPDATE Message Error", "Optional Attribute Error", "an empty list");
-  }
-  const items: Item[] = [];
-  while (value.remaining > 0) items.push(read());
-  return items;
+  return { family: "ipv4", value: BigInt(value.u32()) };
 }
 
 /** RFC 7311 §3: type (1) | length (2), these three octets included | value. */

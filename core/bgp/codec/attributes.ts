@@ -1,4 +1,4 @@
-import { Reader, ShortReadError, Writer } from "#core/bytes/mod.ts";
+import { Reader, ShortReadError, unlessShort, Writer } from "#core/bytes/mod.ts";
 import {
   type AttributeName,
   type AttributeRow,
@@ -7,7 +7,7 @@ import {
   type PathAttributes,
   type UnknownAttribute,
 } from "./attribute_table.ts";
-import { BgpError, bgpError, type Handling } from "./error.ts";
+import { BgpError, type Handling, notificationTable } from "./error.ts";
 
 const OPTIONAL = 0x80;
 const TRANSITIVE = 0x40;
@@ -21,6 +21,12 @@ const flagsOf = {
   "optional-transitive": OPTIONAL | TRANSITIVE,
   "optional-non-transitive": OPTIONAL,
 } as const;
+
+const updateError = notificationTable["UPDATE Message Error"];
+const malformedList = updateError.subcodes["Malformed Attribute List"];
+
+/** Records a problem of the current attribute, or throws it if it resets the session. */
+type Note = (subcode: number, detail: string, handling: Handling) => void;
 
 export interface DecodedAttributes {
   readonly attributes: PathAttributes;
@@ -41,49 +47,38 @@ export function decodeAttributes(bytes: Uint8Array, context: CodecContext): Deco
   const unknown: UnknownAttribute[] = [];
   const problems: BgpError[] = [];
   const seen = new Set<number>();
-  const note = (problem: BgpError) => {
-    if (problem.handling === "session-reset") throw problem;
-    problems.push(problem);
-  };
   while (reader.remaining > 0) {
     const start = reader.offset;
-    const header = readAttributeHeader(reader);
+    const header = unlessShort(() => readAttribute(reader));
+    const note: Note = (subcode, detail, handling) => {
+      const whole = bytes.slice(start, header && reader.offset);
+      const problem = new BgpError(updateError.code, subcode, detail, whole, handling);
+      if (handling === "session-reset") throw problem;
+      problems.push(problem);
+    };
     if (!header) {
       // RFC 7606 §4: the attributes overrun their field. Its end, and so the start of the NLRI, is known anyway, unless
       // the routes themselves are cut (§3 j).
-      const problem = bgpError(
-        "UPDATE Message Error",
-        "Malformed Attribute List",
-        "the last attribute is longer than the field of attributes",
-        bytes.slice(start),
-        carriesRoutes(bytes[start + 1]) ? "session-reset" : "treat-as-withdraw",
-      );
-      note(problem);
+      const handling = carriesRoutes(bytes[start + 1]) ? "session-reset" : "treat-as-withdraw";
+      note(malformedList, "the last attribute is longer than the field of attributes", handling);
       break;
     }
     const { flags, code, value } = header;
-    const whole = bytes.slice(start, reader.offset);
+    const entry = attributesByCode.get(code);
     if (seen.has(code)) {
       // RFC 7606 §3 g: the first one counts, except for attributes with routes.
-      const handling = carriesRoutes(code) ? "session-reset" : "attribute-discard";
-      const detail = `attribute ${code} appears twice${carriesRoutes(code) ? "" : "; the first counts"}`;
-      note(bgpError("UPDATE Message Error", "Malformed Attribute List", detail, whole, handling));
-      continue;
+      if (carriesRoutes(code)) note(malformedList, `attribute ${code} appears twice`, "session-reset");
+      else note(malformedList, `attribute ${code} appears twice; the first counts`, "attribute-discard");
+    } else if (entry) {
+      const decoded = decodeKnown(entry, header, context, note);
+      if (decoded !== undefined) known[entry[0]] = decoded;
+    } else if (flags & OPTIONAL)
+      unknown.push({ code, flags: flags & ~EXTENDED_LENGTH, value: value.slice() });
+    else {
+      const detail = `attribute ${code} is said to be well-known, but is not`;
+      note(updateError.subcodes["Unrecognized Well-known Attribute"], detail, "session-reset");
     }
     seen.add(code);
-    const entry = attributesByCode.get(code);
-    if (!entry) {
-      if ((flags & OPTIONAL) === 0) {
-        const detail = `attribute ${code} is said to be well-known, but is not`;
-        throw bgpError("UPDATE Message Error", "Unrecognized Well-known Attribute", detail, whole);
-      }
-      unknown.push({ code, flags: flags & ~EXTENDED_LENGTH, value: value.slice() });
-      continue;
-    }
-    const [name, row] = entry;
-    const result = decodeOne(name, row, flags, value, whole, context);
-    if (result.problem) note(result.problem);
-    if (result.value !== undefined) known[name] = result.value;
   }
   const attributes = (unknown.length > 0 ? { ...known, unknown } : known) as PathAttributes;
   return { attributes, problems };
@@ -93,83 +88,43 @@ function carriesRoutes(code: number | undefined): boolean {
   return code !== undefined && attributesByCode.get(code)?.[1].carriesRoutes === true;
 }
 
-function readAttributeHeader(reader: Reader): { flags: number; code: number; value: Uint8Array } | undefined {
-  try {
-    const flags = reader.u8();
-    const code = reader.u8();
-    const length = flags & EXTENDED_LENGTH ? reader.u16() : reader.u8();
-    return { flags, code, value: reader.bytes(length) };
-  } catch (error) {
-    if (error instanceof ShortReadError) return undefined;
-    throw error;
-  }
+function readAttribute(reader: Reader): UnknownAttribute {
+  const flags = reader.u8();
+  const code = reader.u8();
+  const length = flags & EXTENDED_LENGTH ? reader.u16() : reader.u8();
+  return { flags, code, value: reader.bytes(length) };
 }
 
-function decodeOne(
-  name: AttributeName,
-  row: AttributeRow<unknown>,
-  flags: number,
-  value: Uint8Array,
-  whole: Uint8Array,
+/** Undefined if the attribute is dropped. */
+function decodeKnown(
+  [name, row]: readonly [AttributeName, AttributeRow<unknown>],
+  { flags, value }: UnknownAttribute,
   context: CodecContext,
-): { value?: unknown; problem?: BgpError } {
+  note: Note,
+): unknown {
   const discarded = row.discardedFrom?.(context);
-  if (discarded !== undefined) {
-    const detail = `${name} is dropped: ${discarded}`;
-    return {
-      problem: bgpError(
-        "UPDATE Message Error",
-        "Malformed Attribute List",
-        detail,
-        whole,
-        "attribute-discard",
-      ),
-    };
-  }
+  if (discarded) return note(malformedList, `${name} is dropped: ${discarded}`, "attribute-discard");
   if (((flags ^ flagsOf[row.category]) & (OPTIONAL | TRANSITIVE)) !== 0) {
     // RFC 7606 §3 c: this overrides the attribute's own handling. Routes are still read, to withdraw them.
     const detail = `${name} has flags 0x${flags.toString(16)}; it is ${row.category}`;
-    const problem = bgpError(
-      "UPDATE Message Error",
-      "Attribute Flags Error",
-      detail,
-      whole,
-      "treat-as-withdraw",
-    );
-    return row.carriesRoutes ? { problem, ...readValue(name, row, value, whole, context) } : { problem };
+    note(updateError.subcodes["Attribute Flags Error"], detail, "treat-as-withdraw");
+    if (!row.carriesRoutes) return undefined;
   }
-  return readValue(name, row, value, whole, context);
-}
-
-function readValue(
-  name: AttributeName,
-  row: AttributeRow<unknown>,
-  value: Uint8Array,
-  whole: Uint8Array,
-  context: CodecContext,
-): { value: unknown } | { problem: BgpError } {
   try {
     const reader = new Reader(value);
     const decoded = row.decode(reader, context);
-    if (reader.remaining === 0) return { value: decoded };
-    return { problem: lengthError(name, value, whole, row.whenMalformed) };
+    if (reader.remaining === 0) return decoded;
   } catch (error) {
-    if (error instanceof ShortReadError)
-      return { problem: lengthError(name, value, whole, row.whenMalformed) };
-    if (!(error instanceof BgpError)) throw error;
-    const detail = `${name}: ${error.detail}`;
-    return { problem: new BgpError(error.code, error.subcode, detail, whole, row.whenMalformed) };
+    if (error instanceof BgpError) return note(error.subcode, `${name}: ${error.detail}`, row.whenMalformed);
+    if (!(error instanceof ShortReadError)) throw error;
   }
-}
-
-function lengthError(name: string, value: Uint8Array, whole: Uint8Array, handling: Handling): BgpError {
   const detail = `${name} has a wrong length: ${value.length} octets`;
-  return bgpError("UPDATE Message Error", "Attribute Length Error", detail, whole, handling);
+  return note(updateError.subcodes["Attribute Length Error"], detail, row.whenMalformed);
 }
 
 /** Writes the attributes ascending by code (RFC 4271 §5), those with routes first, unknown ones as received. */
 export function encodeAttributes(attributes: PathAttributes, context: CodecContext): Uint8Array {
-  const fields: { code: number; flags: number; value: Uint8Array }[] = [...(attributes.unknown ?? [])];
+  const fields: UnknownAttribute[] = [...(attributes.unknown ?? [])];
   for (const [code, [name, row]] of attributesByCode) {
     const value = attributes[name];
     if (value === undefined) continue;
@@ -179,13 +134,9 @@ export function encodeAttributes(attributes: PathAttributes, context: CodecConte
   fields.sort((a, b) => place(a.code) - place(b.code) || a.code - b.code);
   const writer = new Writer(fields.reduce((sum, { value }) => sum + 4 + value.length, 0));
   for (const { code, flags, value } of fields) {
-    if (value.length > 255)
-      writer
-        .u8(flags | EXTENDED_LENGTH)
-        .u8(code)
-        .u16(value.length);
-    else writer.u8(flags).u8(code).u8(value.length);
-    writer.bytes(value);
+    const isLong = value.length > 255;
+    writer.u8(isLong ? flags | EXTENDED_LENGTH : flags).u8(code);
+    (isLong ? writer.u16(value.length) : writer.u8(value.length)).bytes(value);
   }
   return writer.finish();
 }

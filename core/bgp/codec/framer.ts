@@ -1,6 +1,6 @@
 import { withRoom } from "#core/bytes/mod.ts";
 import { bgpError } from "./error.ts";
-import { headerLength, messageLengthMax, messageTypes } from "./header.ts";
+import { headerLength, messageLengthMax, messageTypes } from "./messages.ts";
 
 /**
  * Splits a TCP stream into whole messages (RFC 4271 §6.1). Each byte is copied at most once, whatever the size of the

@@ -1,10 +1,10 @@
 import { formatAddress, formatPrefix, type Prefix } from "#core/net/mod.ts";
 import { attributesByCode, type PathAttributes } from "./attribute_table.ts";
 import { capabilityValues, describeCapability } from "./capabilities.ts";
-import { type AddressFamily, familyName } from "./family.ts";
+import { familyName } from "./family.ts";
 import type { BgpMessage, OpenMessage, UpdateMessage } from "./messages.ts";
 import { describeMpUnreach } from "./multiprotocol.ts";
-import { describeNotification } from "./notification_text.ts";
+import { describeNotification } from "./notification.ts";
 import { announcedPrefixes, endOfRibFamily, withdrawnPrefixes } from "./update.ts";
 
 /** Describes a message in one line. */
@@ -12,8 +12,10 @@ export function describeMessage(message: BgpMessage): string {
   switch (message.type) {
     case "OPEN":
       return describeOpen(message);
-    case "UPDATE":
-      return describeAnyUpdate(message);
+    case "UPDATE": {
+      const ended = endOfRibFamily(message);
+      return ended ? `UPDATE End-of-RIB ${familyName(ended)}` : describeUpdate(message);
+    }
     case "NOTIFICATION":
       return `NOTIFICATION ${describeNotification(message)}`;
     case "KEEPALIVE":
@@ -21,15 +23,6 @@ export function describeMessage(message: BgpMessage): string {
     case "ROUTE-REFRESH":
       return `ROUTE-REFRESH ${refreshNames[message.subtype] ?? `subtype ${message.subtype}`} ${familyName(message)}`;
   }
-}
-
-function describeAnyUpdate(message: UpdateMessage): string {
-  const ended = endOfRibFamily(message);
-  return ended ? describeEndOfRib(ended) : describeUpdate(message);
-}
-
-export function describeEndOfRib(family: AddressFamily): string {
-  return `UPDATE End-of-RIB ${familyName(family)}`;
 }
 
 const refreshNames: Readonly<Record<number, string>> = { 0: "request", 1: "begin", 2: "end" };

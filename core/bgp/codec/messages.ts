@@ -1,8 +1,40 @@
+import { Writer } from "#core/bytes/mod.ts";
 import type { Prefix } from "#core/net/mod.ts";
 import type { PathAttributes } from "./attribute_table.ts";
-import type { Capability } from "./capability_table.ts";
+import type { Capability } from "./capabilities.ts";
 import type { BgpError } from "./error.ts";
 import type { AddressFamily } from "./family.ts";
+
+/** Length of the header: marker, length and type (RFC 4271 §4.1). */
+export const headerLength = 19;
+/** RFC 4271 §4: the longest message. */
+export const messageLengthMax = 4096;
+/** RFC 8654 §2: the longest message with Extended Message, except for OPEN and KEEPALIVE. */
+export const extendedMessageLengthMax = 65535;
+
+/** Type code and minimum length (RFC 4271 §4.1, RFC 2918 §3). */
+export const messageTypes = {
+  OPEN: { code: 1, lengthMin: 29 },
+  UPDATE: { code: 2, lengthMin: 23 },
+  NOTIFICATION: { code: 3, lengthMin: 21 },
+  KEEPALIVE: { code: 4, lengthMin: 19 },
+  "ROUTE-REFRESH": { code: 5, lengthMin: 23 },
+} as const;
+
+export type BgpMessageType = keyof typeof messageTypes;
+
+export function messageTypeOf(code: number): BgpMessageType | undefined {
+  for (const [name, row] of Object.entries(messageTypes))
+    if (row.code === code) return name as BgpMessageType;
+  return undefined;
+}
+
+/** A writer with room for the body, after the marker of all ones, the length and the type. */
+export function messageWriter(type: BgpMessageType, bodyLength: number): Writer {
+  const writer = new Writer(headerLength + bodyLength);
+  for (let index = 0; index < 4; index++) writer.u32(0xffffffff);
+  return writer.u16(headerLength + bodyLength).u8(messageTypes[type].code);
+}
 
 /** RFC 4271 §4.2 */
 export interface OpenMessage {
@@ -39,7 +71,7 @@ export interface NotificationMessage {
 }
 
 /** RFC 4271 §4.4 */
-export interface KeepaliveMessage {
+interface KeepaliveMessage {
   readonly type: "KEEPALIVE";
 }
 

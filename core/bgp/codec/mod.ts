@@ -15,30 +15,26 @@ export * from "./as_path.ts";
 export type { AttributeName, CodecContext, PathAttributes } from "./attribute_table.ts";
 export { attributeTable } from "./attribute_table.ts";
 export {
+  type Capability,
+  type CapabilityName,
   capabilityCode,
+  capabilityTable,
   capabilityValues,
   describeCapability,
   encodeCapability,
   readCapabilities,
 } from "./capabilities.ts";
-export { type Capability, type CapabilityName, capabilityTable } from "./capability_table.ts";
 export * from "./community.ts";
-export { BgpError, bgpError } from "./error.ts";
+export { BgpError, bgpError, type CeaseReason, notificationName, type SubcodeName } from "./error.ts";
 export * from "./family.ts";
 export { MessageFramer } from "./framer.ts";
-export { type BgpMessageType, extendedMessageLengthMax, messageLengthMax } from "./header.ts";
 export { decodeMessage, encodeMessage } from "./message.ts";
 export * from "./message_text.ts";
-export type * from "./messages.ts";
-export { ceaseNotification, notificationOf } from "./notification.ts";
-export { type CeaseReason, notificationName, type SubcodeName } from "./notification_table.ts";
-export { describeNotification } from "./notification_text.ts";
+export * from "./messages.ts";
+export { ceaseNotification, describeNotification, notificationOf } from "./notification.ts";
 export { prefixFieldLength } from "./prefix_field.ts";
-export { encodeRouteRefresh } from "./route_refresh.ts";
 export {
   announcedPrefixes,
-  assembleReach,
-  assembleUnreach,
   assembleUpdate,
   encodeRouteAttributes,
   endOfRibFamily,

@@ -42,11 +42,8 @@ export function readMpReach(value: Reader): MpReach {
     const detail = `a next hop of ${length} octets for ${familyName({ afi, safi })}; allowed are ${allowed}`;
     throw bgpError("UPDATE Message Error", "Optional Attribute Error", detail);
   }
-  const nextHops: IpAddress[] = [];
-  for (const hops = value.sub(length); hops.remaining > 0; ) {
-    const hop = addressFromBytes(hops.bytes(length === 4 ? 4 : 16));
-    if (hop) nextHops.push(hop);
-  }
+  const hops = value.sub(length);
+  const nextHops = hops.many(() => addressFromBytes(hops.bytes(length === 4 ? 4 : 16)) as IpAddress);
   value.u8();
   return { afi, safi, nextHops, nlri: readPrefixes(value, family) };
 }

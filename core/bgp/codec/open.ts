@@ -1,9 +1,7 @@
-import { assert, Reader, Writer } from "#core/bytes/mod.ts";
-import { encodeCapability, readCapabilities } from "./capabilities.ts";
-import type { Capability } from "./capability_table.ts";
+import { assert, concat, Reader } from "#core/bytes/mod.ts";
+import { type Capability, encodeCapability, readCapabilities } from "./capabilities.ts";
 import { bgpError } from "./error.ts";
-import { finishMessage, headerLength, writeHeader } from "./header.ts";
-import type { OpenMessage } from "./messages.ts";
+import { messageWriter, type OpenMessage } from "./messages.ts";
 
 const VERSION = 4;
 const CAPABILITIES_PARAMETER = 2;
@@ -58,19 +56,15 @@ function decodeParameters(length: number, bytes: Uint8Array): Capability[] {
 
 /** Writes an OPEN with all capabilities in one parameter; ours are far below the limit of 253 octets. */
 export function encodeOpen(open: OpenMessage): Uint8Array {
-  const capabilities = open.capabilities.map(encodeCapability);
-  const length = capabilities.reduce((sum, bytes) => sum + bytes.length, 0);
+  const capabilities = concat(...open.capabilities.map(encodeCapability));
+  const { length } = capabilities;
   assert(length <= 253, "the capabilities we send fit into one optional parameter");
-  const writer = writeHeader(new Writer(headerLength + 12 + length), "OPEN")
+  const parameters = length === 0 ? [] : [CAPABILITIES_PARAMETER, length, ...capabilities];
+  return messageWriter("OPEN", 10 + parameters.length)
     .u8(VERSION)
     .u16(open.myAS)
     .u16(open.holdTimeSeconds)
-    .u32(open.bgpIdentifier);
-  if (length === 0) return finishMessage(writer.u8(0));
-  writer
-    .u8(length + 2)
-    .u8(CAPABILITIES_PARAMETER)
-    .u8(length);
-  for (const bytes of capabilities) writer.bytes(bytes);
-  return finishMessage(writer);
+    .u32(open.bgpIdentifier)
+    .bytes(Uint8Array.of(parameters.length, ...parameters))
+    .finish();
 }

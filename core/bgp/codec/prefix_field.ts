@@ -10,25 +10,18 @@ import { bgpError } from "./error.ts";
 export function readPrefix(reader: Reader, family: Family): Prefix {
   const length = reader.u8();
   const bits = familyBits(family);
-  if (length > bits) {
-    throw bgpError(
-      "UPDATE Message Error",
-      "Invalid Network Field",
-      `a prefix of ${length} bits; ${bits} is the longest`,
-    );
-  }
+  if (length > bits) throw invalid(`a prefix of ${length} bits; ${bits} is the longest`);
   const octets = (length + 7) >> 3;
-  if (octets > reader.remaining) {
-    throw bgpError(
-      "UPDATE Message Error",
-      "Invalid Network Field",
-      `a prefix of ${length} bits needs ${octets} octets, ${reader.remaining} are left`,
-    );
-  }
+  if (octets > reader.remaining)
+    throw invalid(`a prefix of ${length} bits needs ${octets} octets, ${reader.remaining} are left`);
   if (family === "ipv4") return readIpv4Prefix(reader, length);
   let value = 0n;
   for (let index = 0; index < octets; index++) value = (value << 8n) | BigInt(reader.u8());
   return maskAddress({ family, value: value << BigInt(bits - octets * 8) }, length);
+}
+
+function invalid(detail: string): Error {
+  return bgpError("UPDATE Message Error", "Invalid Network Field", detail);
 }
 
 /** With numbers, because each operation on a bigint allocates, and a router may send a million prefixes. */
@@ -52,24 +45,13 @@ export function prefixFieldLength(prefix: Prefix): number {
   return 1 + ((prefix.length + 7) >> 3);
 }
 
-export function writePrefix(writer: Writer, prefix: Prefix): void {
-  const { family, value } = prefix.address;
-  writer.u8(prefix.length);
-  if (prefix.length === 0) return;
-  const octets = (prefix.length + 7) >> 3;
-  if (family === "ipv4") {
-    const number = Number(value);
-    if (octets === 4) writer.u32(number);
-    else for (let shift = 24; shift > 24 - octets * 8; shift -= 8) writer.u8((number >>> shift) & 0xff);
-  } else {
-    let at = 0;
-    for (const shift of wordShifts) {
-      if (at >= octets) break;
-      const word = Number((value >> shift) & 0xffffffffn);
-      const taken = Math.min(octets - at, 4);
-      if (taken === 4) writer.u32(word);
-      else for (let octet = 1; octet <= taken; octet++) writer.u8((word >>> (32 - 8 * octet)) & 0xff);
-      at += taken;
-    }
+export function writePrefix(writer: Writer, { address: { family, value }, length }: Prefix): void {
+  writer.u8(length);
+  for (let bit = 0; bit < length; bit += 32) {
+    const word = Number(
+      family === "ipv4" ? value : (value >> (wordShifts[bit >> 5] as bigint)) & 0xffffffffn,
+    );
+    if (length - bit > 24) writer.u32(word);
+    else for (let at = 0; bit + at < length; at += 8) writer.u8(word >>> (24 - at));
   }
 }

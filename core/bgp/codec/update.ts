@@ -1,4 +1,4 @@
-import { assert, concat, Reader, Writer } from "#core/bytes/mod.ts";
+import { assert, Reader } from "#core/bytes/mod.ts";
 import type { IpAddress, Prefix } from "#core/net/mod.ts";
 import { AS_TRANS, as4PathFor, mergeAs4Path } from "./as_path.ts";
 import {
@@ -7,18 +7,16 @@ import {
   type CodecContext,
   type PathAttributes,
 } from "./attribute_table.ts";
-import { attributeHeaderLengthMax, decodeAttributes, encodeAttributes } from "./attributes.ts";
+import {
+  attributeHeaderLengthMax,
+  type DecodedAttributes,
+  decodeAttributes,
+  encodeAttributes,
+} from "./attributes.ts";
 import { type BgpError, bgpError } from "./error.ts";
 import { type AddressFamily, ipv4Unicast } from "./family.ts";
-import { extendedMessageLengthMax, finishMessage, headerLength, writeHeader } from "./header.ts";
-import type { UpdateMessage } from "./messages.ts";
-import {
-  type MpReach,
-  type MpUnreach,
-  mpReachLength,
-  mpUnreachLength,
-  prefixesLength,
-} from "./multiprotocol.ts";
+import { extendedMessageLengthMax, headerLength, messageWriter, type UpdateMessage } from "./messages.ts";
+import { mpReachLength, mpUnreachLength, prefixesLength } from "./multiprotocol.ts";
 import { readPrefixes, writePrefix } from "./prefix_field.ts";
 
 /**
@@ -35,11 +33,15 @@ export function decodeUpdate(body: Reader, context: CodecContext): UpdateMessage
   const decoded = decodeAttributes(attributeBytes, context);
   const attributes = withTrueAsPath(decoded.attributes, context);
   const problems = [...decoded.problems, ...missingAttributes(decoded, nlri, context)];
-  const severe = problems.filter((problem) => problem.handling !== "attribute-discard");
+  const severe = problems.find((problem) => problem.handling !== "attribute-discard");
   const update: UpdateMessage = { type: "UPDATE", withdrawn, attributes, nlri, problems };
-  if (severe.length === 0) return update;
+  if (!severe) return update;
   const announced = announcedPrefixes(update);
-  if (announced.length === 0) throw withoutRoutes(severe);
+  if (announced.length === 0) {
+    // RFC 7606 §5.2: after errors, an UPDATE without reachable routes may have been misread.
+    const detail = `${severe.detail}, in an UPDATE that announces nothing`;
+    throw bgpError("UPDATE Message Error", "Malformed Attribute List", detail, severe.data);
+  }
   // RFC 7606 §2: treat-as-withdraw.
   return { ...update, withdrawn: [...withdrawnPrefixes(update), ...announced], attributes: {}, nlri: [] };
 }
@@ -72,7 +74,7 @@ function field(body: Reader, after: number, name: string): Uint8Array {
 
 /** RFC 4271 §6.3 and §5: the mandatory attributes; LOCAL_PREF from internal peers only. */
 function missingAttributes(
-  { attributes, problems }: { attributes: PathAttributes; problems: readonly BgpError[] },
+  { attributes, problems }: DecodedAttributes,
   nlri: readonly Prefix[],
   { isExternal }: CodecContext,
 ): BgpError[] {
@@ -95,18 +97,6 @@ function missingAttributes(
     );
 }
 
-/** RFC 7606 §5.2: after errors, an UPDATE without reachable routes may have been misread. */
-function withoutRoutes(severe: readonly BgpError[]): BgpError {
-  const first = severe[0];
-  assert(first, "there is an error to report");
-  return bgpError(
-    "UPDATE Message Error",
-    "Malformed Attribute List",
-    `${first.detail}, in an UPDATE that announces nothing`,
-    first.data,
-  );
-}
-
 /** RFC 6793 §4.2.3; AS4_PATH is ignored if AGGREGATOR has a real two-octet number. */
 function withTrueAsPath(attributes: PathAttributes, { fourOctetAs }: CodecContext): PathAttributes {
   if (fourOctetAs) return attributes;
@@ -125,10 +115,7 @@ export function encodeRouteAttributes(attributes: PathAttributes, context: Codec
   const { AS_PATH, AGGREGATOR } = attributes;
   const AS4_PATH = AS_PATH && as4PathFor(AS_PATH);
   const AS4_AGGREGATOR = AGGREGATOR && AGGREGATOR.asn > 0xffff ? AGGREGATOR : undefined;
-  return encodeAttributes(
-    { ...attributes, ...(AS4_PATH && { AS4_PATH }), ...(AS4_AGGREGATOR && { AS4_AGGREGATOR }) },
-    context,
-  );
+  return encodeAttributes({ ...attributes, AS4_PATH, AS4_AGGREGATOR }, context);
 }
 
 export function encodeUpdate(update: UpdateMessage, context: CodecContext): Uint8Array {
@@ -144,30 +131,17 @@ export function assembleUpdate(
   const withdrawnLength = prefixesLength(withdrawn);
   const length = updateLengthMin + withdrawnLength + attributes.length + prefixesLength(nlri);
   assert(length <= extendedMessageLengthMax, "an UPDATE fits into a message");
-  const writer = writeHeader(new Writer(length), "UPDATE").u16(withdrawnLength);
+  const writer = messageWriter("UPDATE", length - headerLength).u16(withdrawnLength);
   for (const prefix of withdrawn) writePrefix(writer, prefix);
   writer.u16(attributes.length).bytes(attributes);
   for (const prefix of nlri) writePrefix(writer, prefix);
-  return finishMessage(writer);
+  return writer.finish();
 }
 
-/** An UPDATE that announces by MP_REACH_NLRI, with other attributes already encoded. */
-export function assembleReach(reach: MpReach, attributes: Uint8Array): Uint8Array {
-  return assembleUpdate([], concat(encodeAttributes({ MP_REACH_NLRI: reach }, anyContext), attributes), []);
-}
-
-/** An UPDATE that withdraws by MP_UNREACH_NLRI; an empty one is the family's End-of-RIB. */
-export function assembleUnreach(unreach: MpUnreach): Uint8Array {
-  return assembleUpdate([], encodeAttributes({ MP_UNREACH_NLRI: unreach }, anyContext), []);
-}
-
-/** Octets of {@link assembleReach} without prefixes and other attributes. */
+/** Octets of an UPDATE that announces by MP_REACH_NLRI, without prefixes and other attributes. */
 export function reachLengthMin(nextHops: readonly IpAddress[]): number {
   return updateLengthMin + attributeHeaderLengthMax + mpReachLength(nextHops);
 }
-
-/** Attributes with routes are encoded the same way in every session. */
-const anyContext: CodecContext = { fourOctetAs: true, isExternal: true };
 
 /** Octets of an empty UPDATE. */
 export const updateLengthMin = headerLength + 4;

@@ -1,16 +1,17 @@
+import { concat } from "#core/bytes/mod.ts";
 import type { Family, Prefix } from "#core/net/mod.ts";
 import {
   type AddressFamily,
-  assembleReach,
-  assembleUnreach,
   assembleUpdate,
-  describeEndOfRib,
   describeMessage,
   describeUpdate,
-  encodeRouteRefresh,
+  encodeMessage,
+  encodeRouteAttributes,
   familyOf,
+  type RouteRefreshMessage,
   reachLengthMin,
   sameFamily,
+  type UpdateMessage,
   unicastOf,
   unreachLengthMin,
   updateLengthMin,
@@ -20,7 +21,7 @@ import { type ExportContext, isMultiprotocol } from "./export_policy.ts";
 
 /** One UPDATE to send, or a ROUTE-REFRESH that marks a begin or an end. */
 export interface EncodedUpdate {
-  readonly type?: "ROUTE-REFRESH";
+  readonly type?: "UPDATE" | "ROUTE-REFRESH";
   readonly bytes: Uint8Array;
   /** Text for the log of messages. */
   readonly text: string;
@@ -33,8 +34,11 @@ export interface Packing {
   readonly pack: (prefixes: readonly Prefix[]) => EncodedUpdate;
 }
 
-const noBytes = new Uint8Array(0);
-const nothing = { nlri: [], withdrawn: [], attributes: {}, problems: [] };
+const nothing = { type: "UPDATE", nlri: [], withdrawn: [], attributes: {}, problems: [] } as const;
+
+function encoded(message: UpdateMessage | RouteRefreshMessage): EncodedUpdate {
+  return { type: message.type, bytes: encodeMessage(message), text: describeMessage(message) };
+}
 
 /** Prefixes of one attribute set (RFC 4271 §4.3, RFC 4760 §3, RFC 8950 §3). */
 export function announcement(set: AttributeSet, context: ExportContext): Packing {
@@ -55,7 +59,7 @@ export function announcement(set: AttributeSet, context: ExportContext): Packing
     pack: (nlri) => {
       const MP_REACH_NLRI = { ...unicastOf(family), nextHops, nlri };
       return {
-        bytes: assembleReach(MP_REACH_NLRI, bytes),
+        bytes: assembleUpdate([], concat(encodeRouteAttributes({ MP_REACH_NLRI }, context), bytes), []),
         text: describeUpdate({ ...nothing, attributes: { ...attributes, MP_REACH_NLRI } }),
       };
     },
@@ -71,36 +75,27 @@ export function roomOf(set: AttributeSet, context: ExportContext): Room {
 
 /** Withdraws in the way that the session announces the family (RFC 4271 §4.3, RFC 4760 §4). */
 export function withdrawal(family: Family, { messageLengthMax, nextHops }: ExportContext): Packing {
-  if (!isMultiprotocol(family, nextHops[family])) {
+  if (!isMultiprotocol(family, nextHops[family]))
     return {
       free: messageLengthMax - updateLengthMin,
-      pack: (withdrawn) => ({
-        bytes: assembleUpdate(withdrawn, noBytes, []),
-        text: describeUpdate({ ...nothing, withdrawn }),
-      }),
+      pack: (withdrawn) => encoded({ ...nothing, withdrawn }),
     };
-  }
   return {
     free: messageLengthMax - unreachLengthMin,
-    pack: (withdrawn) => {
-      const MP_UNREACH_NLRI = { ...unicastOf(family), withdrawn };
-      return {
-        bytes: assembleUnreach(MP_UNREACH_NLRI),
-        text: describeUpdate({ ...nothing, attributes: { MP_UNREACH_NLRI } }),
-      };
-    },
+    pack: (withdrawn) => unreach(unicastOf(family), withdrawn),
   };
+}
+
+function unreach(family: AddressFamily, withdrawn: readonly Prefix[]): EncodedUpdate {
+  return encoded({ ...nothing, attributes: { MP_UNREACH_NLRI: { ...family, withdrawn } } });
 }
 
 /** RFC 4724 §2: IPv4 unicast uses the empty UPDATE, also if its routes are in MP_REACH_NLRI. */
 export function endOfRib(family: AddressFamily): EncodedUpdate {
-  const isIpv4 = familyOf(family) === "ipv4";
-  const bytes = isIpv4 ? assembleUpdate([], noBytes, []) : assembleUnreach({ ...family, withdrawn: [] });
-  return { bytes, text: describeEndOfRib(family) };
+  return familyOf(family) === "ipv4" ? encoded(nothing) : unreach(family, []);
 }
 
 /** RFC 7313 §3.2: BoRR and EoRR. */
 export function refreshMark({ afi, safi }: AddressFamily, which: "begin" | "end"): EncodedUpdate {
-  const message = { type: "ROUTE-REFRESH", afi, subtype: which === "begin" ? 1 : 2, safi } as const;
-  return { type: "ROUTE-REFRESH", bytes: encodeRouteRefresh(message), text: describeMessage(message) };
+  return encoded({ type: "ROUTE-REFRESH", afi, subtype: which === "begin" ? 1 : 2, safi });
 }

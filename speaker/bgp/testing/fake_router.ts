@@ -3,7 +3,6 @@ import {
   type BgpMessage,
   type BgpMessageType,
   type Capability,
-  type CodecContext,
   decodeMessage,
   encodeMessage,
   ipv4Unicast,
@@ -15,8 +14,6 @@ import type { Connection, ConnectionEvents } from "../connection.ts";
 import type { Dial } from "../dial.ts";
 import type { Accepted, Listen, ListenAt } from "../listeners.ts";
 import type { LocalEnd } from "../next_hops.ts";
-
-const wire: CodecContext = { fourOctetAs: true, isExternal: true };
 
 /** For tests without a network: a router in memory that answers OPEN with OPEN and KEEPALIVE. */
 export class FakeRouter {
@@ -160,7 +157,7 @@ export class FakeConnection implements Connection {
   }
 
   send(message: BgpMessage): void {
-    this.sendBytes(encodeMessage(message, wire));
+    this.sendBytes(encodeMessage(message));
   }
 
   sendBytes(bytes: Uint8Array): void {
@@ -173,7 +170,7 @@ export class FakeConnection implements Connection {
 
   #read(bytes: Uint8Array): void {
     for (const whole of this.#framer.push(bytes)) {
-      const message = decodeMessage(whole, wire);
+      const message = decodeMessage(whole);
       this.received.push(message);
       if (message.type === "OPEN") queueMicrotask(() => this.#answer());
       if (message.type !== "UPDATE") continue;
