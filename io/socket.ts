@@ -146,10 +146,18 @@ function awaitEvents(fd: number, events: number, timeoutMs: number): boolean {
 
 /** Index of an interface in the network namespace of the process. */
 export function interfaceIndex(name: string): number {
-  const bytes = value.bytes.length - 1;
-  const { written } = new TextEncoder().encodeInto(name, value.bytes.subarray(0, bytes));
-  value.bytes[written] = 0;
-  const index = libc().if_nametoindex(value.pointer);
+  const index = indexOrZero(name);
   if (index === 0) throw new SystemError(`find interface "${name}"`, "if_nametoindex", libc().errno());
   return index;
+}
+
+/** Looked up each time, because a recreated interface has a new index under the same name. */
+export function hasIndex(name: string, index: number): boolean {
+  return index !== 0 && indexOrZero(name) === index;
+}
+
+function indexOrZero(name: string): number {
+  const { written } = new TextEncoder().encodeInto(name, value.bytes.subarray(0, -1));
+  value.bytes[written] = 0;
+  return libc().if_nametoindex(value.pointer);
 }

@@ -72,6 +72,6 @@ export { matchesAnySelector, matchesSelector } from "./selector.ts";
 export { selectsNode } from "./selects_node.ts";
 export { readStored, textsOf } from "./stored_json.ts";
 export type * from "./types.ts";
-export type { Config, L2Advertisement } from "./types.ts";
+export type { Config, L2Advertisement, Resource } from "./types.ts";
 export { isConflict, mayEndSoon, validateRemoval, validateResource } from "./validate_resource.ts";
 export { VanishedObjects } from "./vanished_objects.ts";

@@ -2,7 +2,7 @@ import { afterEach, expect, jest, test } from "bun:test";
 import { parseAddress } from "#core/net/mod.ts";
 import { type ConnectionEvents, TcpConnection, turnBytes } from "./connection.ts";
 import { dialPeer } from "./dial.ts";
-import type { PeerTarget } from "./types.ts";
+import type { PeerTarget } from "./peer_settings.ts";
 
 const loopback = parseAddress("127.0.0.1") ?? expect.unreachable();
 const cleanups: (() => void)[] = [];

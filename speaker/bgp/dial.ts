@@ -1,11 +1,10 @@
-import { formatAddress, parseAddress } from "#core/net/mod.ts";
-import { dialTcp, SystemError } from "#io/mod.ts";
+import { formatAddress, hostPort, parseAddress } from "#core/net/mod.ts";
+import { type DialOptions, dialTcp, SystemError } from "#io/mod.ts";
 import { type Connection, TcpConnection } from "./connection.ts";
 import { type LocalEnd, localEnd } from "./next_hops.ts";
-import { explainSilence } from "./silence.ts";
-import type { PeerTarget } from "./types.ts";
+import type { PeerTarget } from "./peer_settings.ts";
 
-export interface Dialed {
+interface Dialed {
   readonly connection: Connection;
   readonly local: LocalEnd;
   /** How the connection differs from the settings, such as another source address. */
@@ -29,7 +28,7 @@ const timeoutMs = 120_000;
  * RFC 5082 §3: packets with TTL 255 pass a peer that requires it (GTSM), and also reach a peer that is several hops
  * away. A lower TTL has no advantage.
  */
-const ttl = 255;
+export const ttl = 255;
 
 /** After this time without an answer the cause is looked for: the second SYN has been sent by then. */
 const silentTimeMs = 1_500;
@@ -49,19 +48,25 @@ export const dialPeer: Dial = async (peer, signal, onSilence) => {
   }
 };
 
-async function connect(peer: PeerTarget, signal: AbortSignal): Promise<Dialed> {
-  const zone = peer.interface === undefined ? "" : `%${peer.interface}`;
-  const dialed = await dialTcp({
-    address: `${formatAddress(peer.address)}${zone}`,
-    port: peer.port,
+function pathTo({
+  address,
+  interface: zone,
+  port,
+  sourceAddress,
+  vrf,
+}: PeerTarget): Omit<DialOptions, "timeoutMs"> {
+  return {
+    address: `${formatAddress(address)}${zone === undefined ? "" : `%${zone}`}`,
+    port,
     ttl,
-    ...(peer.isTtlSecured && { minTtl: ttl }),
-    timeoutMs,
-    signal,
-    sourceAddress: peer.sourceAddress && formatAddress(peer.sourceAddress),
-    md5Key: peer.password,
-    device: peer.vrf,
-  });
+    sourceAddress: sourceAddress && formatAddress(sourceAddress),
+    device: vrf,
+  };
+}
+
+async function connect(peer: PeerTarget, signal: AbortSignal): Promise<Dialed> {
+  const minTtl = peer.isTtlSecured ? ttl : undefined;
+  const dialed = await dialTcp({ ...pathTo(peer), minTtl, timeoutMs, signal, md5Key: peer.password });
   const localAddress = parseAddress(dialed.localAddress);
   if (!localAddress) throw new Error(`Cannot read the local address "${dialed.localAddress}"`);
   const local = localEnd(localAddress, peer.interface);
@@ -103,8 +108,65 @@ const causes: Readonly<Record<string, string>> = {
 
 function failureText(error: unknown, { address, port, sourceAddress }: PeerTarget): string {
   const from = sourceAddress ? ` from ${formatAddress(sourceAddress)}` : "";
-  const host = address.family === "ipv6" ? `[${formatAddress(address)}]` : formatAddress(address);
-  if (!(error instanceof SystemError)) return `TCP connection to ${host}:${port}${from}: ${String(error)}`;
-  const cause = causes[error.code];
-  return `TCP connection to ${host}:${port}${from}: ${error.code}${cause ? ` (${cause})` : ""}`;
+  return `TCP connection to ${hostPort(formatAddress(address), port)}${from}: ${withCause(error, causes)}`;
+}
+
+export function withCause(error: unknown, causes: Readonly<Record<string, string>>): string {
+  if (!(error instanceof SystemError)) return String(error);
+  return causes[error.code] ? `${error.code} (${causes[error.code]})` : error.code;
+}
+
+/** How a host reacts to a connection to one of its ports. */
+export type Answer = "accepts" | "refuses" | "silent";
+
+/** Long enough for one SYN to be sent again. */
+const probeTimeMs = 1_500;
+
+/** RFC 863: a port on which hardly any host listens. A running host answers with a reset. */
+const otherPort = 9;
+
+/**
+ * The likely reason for unanswered SYNs. Linux and routers silently drop a segment whose TCP MD5 signature is wrong,
+ * missing or unexpected (RFC 2385 §2), but answer everything else.
+ */
+export async function explainSilence(peer: PeerTarget): Promise<string | undefined> {
+  if (peer.isTtlSecured) {
+    // With TTL security the kernel drops answers whose TTL is below 255, so the port is tried again without it.
+    const answer = await probe(peer, peer.port, peer.password);
+    if (answer !== "silent") return answer === "accepts" ? lowTtlText : notListeningText;
+  }
+  const unsigned = peer.password === undefined ? "silent" : await probe(peer, peer.port);
+  const host = unsigned === "silent" ? await probe(peer, otherPort) : unsigned;
+  return silenceText(peer.password !== undefined, unsigned, host);
+}
+
+export const lowTtlText =
+  "the router answers with a TTL below 255, and metallb.io/ttl-security drops such packets: turn on TTL security (GTSM) for this node on the router too, or look for another router in between";
+const notListeningText = "nothing listens there: the connection is refused";
+
+/** `unsigned`: the answer of the BGP port without our password; `host`: that of another port. */
+export function silenceText(hasPassword: boolean, unsigned: Answer, host: Answer): string | undefined {
+  if (unsigned === "accepts")
+    return "the router accepts connections without a password, but one is set here: it likely has no TCP MD5 password for this node";
+  if (unsigned === "refuses") return "nothing listens there: without the password the connection is refused";
+  if (host === "silent") return undefined;
+  return hasPassword
+    ? "the host answers, but not with this TCP MD5 password: the router likely has a different one"
+    : "the host answers, but its BGP port does not: the router likely requires a TCP MD5 password, and none is set here";
+}
+
+/** Whether a new connection that is signed with the peer's password comes up. */
+export async function acceptsPassword(peer: PeerTarget): Promise<boolean> {
+  return (await probe(peer, peer.port, peer.password)) === "accepts";
+}
+
+async function probe(peer: PeerTarget, port: number, md5Key?: string): Promise<Answer> {
+  try {
+    const { fd } = await dialTcp({ ...pathTo(peer), port, timeoutMs: probeTimeMs, md5Key });
+    const socket = await Bun.connect({ fd, socket: { data() {} } } as unknown as Bun.TCPSocketConnectOptions);
+    socket.terminate();
+    return "accepts";
+  } catch (error) {
+    return error instanceof SystemError && error.code === "ECONNREFUSED" ? "refuses" : "silent";
+  }
 }

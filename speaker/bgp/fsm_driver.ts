@@ -1,5 +1,6 @@
 import { type Clock, Deadline } from "#clock/mod.ts";
 import {
+  BgpError,
   type BgpMessage,
   decodeMessage,
   type Event,
@@ -10,6 +11,7 @@ import {
   extendedMessageLengthMax,
   type FsmAction,
   type Journal,
+  MessageFramer,
   nextDeadline,
   type Session,
   type SessionParameters,
@@ -18,13 +20,13 @@ import {
 import type { Connection } from "./connection.ts";
 import type { Dial } from "./dial.ts";
 import type { LocalEnd } from "./next_hops.ts";
-import { type Traffic, Transport } from "./transport.ts";
-import type { PeerTarget } from "./types.ts";
+import type { PeerTarget } from "./peer_settings.ts";
 
 /** What a state machine needs from its peer. */
 export interface FsmPeer {
   readonly dependencies: { readonly clock: Clock; readonly random: () => number; readonly dial: Dial };
-  readonly traffic: Traffic;
+  /** Octets, over all its connections. */
+  readonly traffic: { sent: number };
   readonly journal: Journal;
   /** The peer to connect to. */
   target(): PeerTarget | undefined;
@@ -50,13 +52,18 @@ export type RouteAction = Exclude<FsmAction, { type: "connect" | "send" | "disco
  * Drives one state machine with one connection: turns TCP events, timers and calls of its session into events of the FSM.
  */
 export class FsmDriver {
-  readonly transport: Transport;
   readonly #timer: Deadline;
   readonly #events: Event[] = [];
   #session: Session;
   #local: LocalEnd | undefined;
   #closed: Promise<void> = Promise.resolve();
   #isBusy = false;
+  #dialing: AbortController | undefined;
+  #connection: Connection | undefined;
+  /** Attempts since the last connection. */
+  #attempts = 0;
+  /** Reset by the next connection. Looking for the cause again would only disturb the router. */
+  #isSilenceExplained = false;
 
   constructor(
     session: Session,
@@ -65,17 +72,16 @@ export class FsmDriver {
   ) {
     this.#session = session;
     this.#timer = new Deadline(peer.dependencies.clock, undefined, () => this.#wake());
-    this.transport = new Transport(peer.dependencies.dial, peer.traffic, {
-      connected: (local, warning) => this.#connected("Tcp_CR_Acked", local, warning),
-      silent: (message) => owner.silent(this, message),
-      failed: (reason) => this.dispatch({ type: "TcpConnectionFails", reason }),
-      message: (bytes) => this.#receive(bytes),
-      malformed: (error) => this.dispatch(eventOfError(error)),
-      drained: () => {
-        this.dispatch({ type: "MessageSent" });
-        owner.drained(this);
-      },
-    });
+  }
+
+  /** Connected, and the kernel takes more. */
+  get isWritable(): boolean {
+    return this.#connection !== undefined && !this.#connection.isBlocked;
+  }
+
+  /** Undefined while there is none. */
+  get connection(): Connection | undefined {
+    return this.#connection;
   }
 
   get state(): Session {
@@ -106,7 +112,8 @@ export class FsmDriver {
 
   /** Replaces any attempt of ours by a connection that the peer dialled. */
   accept(connection: Connection, local: LocalEnd): void {
-    this.transport.adopt(connection, () => this.#connected("TcpConnectionConfirmed", local, undefined));
+    void this.#close();
+    this.#connected("TcpConnectionConfirmed", { connection, local });
   }
 
   /** Parameters that can change while the session is up. */
@@ -122,8 +129,10 @@ export class FsmDriver {
 
   /** Data that the kernel does not accept now is sent when it drains. */
   write(bytes: Uint8Array): void {
-    this.transport.write(bytes);
-    if (this.transport.isWritable) this.dispatch({ type: "MessageSent" });
+    if (!this.#connection) return;
+    this.peer.traffic.sent += bytes.length;
+    this.#connection.write(bytes);
+    if (this.isWritable) this.dispatch({ type: "MessageSent" });
   }
 
   send(message: Exclude<BgpMessage, { type: "UPDATE" }>): void {
@@ -148,19 +157,86 @@ export class FsmDriver {
     this.owner.moved(this, before);
   }
 
-  #connected(type: "Tcp_CR_Acked" | "TcpConnectionConfirmed", local: LocalEnd, warning?: string): void {
+  #connect(target: PeerTarget): void {
+    const dialing = new AbortController();
+    this.#dialing = dialing;
+    this.#attempts++;
+    const onSilence = this.#mayLook() ? (message: string) => this.#explain(message) : undefined;
+    this.peer.dependencies.dial(target, dialing.signal, onSilence).then(
+      (dialed) => {
+        if (dialing.signal.aborted) return void dialed.connection.close();
+        this.#dialing = undefined;
+        this.#connected("Tcp_CR_Acked", dialed);
+      },
+      (error: Error) => {
+        if (dialing.signal.aborted) return;
+        this.#dialing = undefined;
+        this.dispatch({ type: "TcpConnectionFails", reason: error.message });
+      },
+    );
+  }
+
+  /** At attempts 1, 2, 4, 8 and so on, so that a host that never answers is not probed forever. */
+  #mayLook(): boolean {
+    return !this.#isSilenceExplained && (this.#attempts & (this.#attempts - 1)) === 0;
+  }
+
+  /** The cause may be found after its attempt has ended, but is dropped after the next connection. */
+  #explain(message: string): void {
+    if (this.#connection || this.#isSilenceExplained) return;
+    this.#isSilenceExplained = true;
+    this.owner.silent(this, message);
+  }
+
+  /** Gives up the attempt, or closes after what was written; resolves when the connection is gone. */
+  #close(): Promise<void> {
+    this.#dialing?.abort();
+    this.#dialing = undefined;
+    const connection = this.#connection;
+    this.#connection = undefined;
+    return connection?.close() ?? Promise.resolve();
+  }
+
+  /** The state machine learns of the connection before anything is read from it. */
+  #connected(type: "Tcp_CR_Acked" | "TcpConnectionConfirmed", { connection, local, warning }: Dialed): void {
+    this.#connection = connection;
+    this.#attempts = 0;
+    this.#isSilenceExplained = false;
     this.#local = local;
     this.peer.connected(warning);
     this.dispatch({ type, bgpIdentifier: this.peer.identifierAt(local) });
+    const framer = new MessageFramer();
+    connection.start({
+      data: (chunk) => this.#receive(connection, framer, chunk),
+      drained: () => {
+        if (this.#connection !== connection) return;
+        this.dispatch({ type: "MessageSent" });
+        this.owner.drained(this);
+      },
+      lost: (reason) => {
+        if (this.#connection !== connection) return;
+        this.#connection = undefined;
+        this.dispatch({ type: "TcpConnectionFails", reason });
+      },
+    });
   }
 
-  #receive(bytes: Uint8Array): void {
-    const message = decodeMessage(bytes, this.#session.negotiated);
-    this.peer.journal.record(this.peer.dependencies.clock.steady(), "received", message);
-    this.dispatch(eventOfMessage(message));
-    // The same chunk may contain more messages.
-    if (message.type === "OPEN" && this.#session.negotiated?.extendedMessage)
-      this.transport.messageLengthMax = extendedMessageLengthMax;
+  #receive(connection: Connection, framer: MessageFramer, chunk: Uint8Array): void {
+    if (this.#connection !== connection) return;
+    try {
+      for (const bytes of framer.push(chunk)) {
+        const message = decodeMessage(bytes, this.#session.negotiated);
+        this.peer.journal.record(this.peer.dependencies.clock.steady(), "received", message);
+        this.dispatch(eventOfMessage(message));
+        // A message may have ended the session.
+        if (this.#connection !== connection) return;
+        // RFC 8654. The same chunk may contain more messages.
+        if (this.#session.negotiated?.extendedMessage) framer.lengthMax = extendedMessageLengthMax;
+      }
+    } catch (error) {
+      if (!(error instanceof BgpError)) throw error;
+      this.dispatch(eventOfError(error));
+    }
   }
 
   #wake(): void {
@@ -173,14 +249,14 @@ export class FsmDriver {
     switch (action.type) {
       case "connect": {
         const target = this.peer.target();
-        if (target) this.transport.connect(target);
+        if (target) this.#connect(target);
         break;
       }
       case "send":
         this.send(action.message);
         break;
       case "disconnect":
-        this.#closed = this.transport.close();
+        this.#closed = this.#close();
         break;
       default:
         this.owner.perform(this, action);

@@ -13,7 +13,7 @@ import type { LocalEnd } from "./next_hops.ts";
 export interface PairPeer extends FsmPeer {
   reportProblem(message: string): void;
   perform(action: RouteAction): void;
-  drained(): void;
+  flush(): void;
   /** The main session changed its state or its connection. */
   moved(before: Session, after: Session): void;
 }
@@ -37,7 +37,7 @@ export class FsmPair {
       },
       perform: (driver, action) => this.#perform(driver, action),
       drained: (driver) => {
-        if (driver === this.#main) peer.drained();
+        if (driver === this.#main) peer.flush();
       },
       moved: (driver, before) => this.#moved(driver, before),
     };

@@ -1,7 +1,8 @@
 import { ceaseNotification, encodeMessage } from "#core/bgp/mod.ts";
-import { type Family, formatAddress, hostPort, type IpAddress } from "#core/net/mod.ts";
-import { interfaceIndex, listenTcp, requireTtl, SystemError, setTcpMd5, tcpEnds } from "#io/mod.ts";
+import { type Family, formatAddress, hostPort, type IpAddress, sameAddress } from "#core/net/mod.ts";
+import { hasIndex, listenTcp, requireTtl, setTcpMd5, tcpEnds } from "#io/mod.ts";
 import { type Connection, TcpConnection } from "./connection.ts";
+import { ttl, withCause } from "./dial.ts";
 import { type LocalEnd, localEnd } from "./next_hops.ts";
 import type { PeerSession } from "./peer_session.ts";
 
@@ -34,8 +35,6 @@ export interface ListeningSocket {
 /** Throws if the kernel refuses. */
 export type Listen = (at: ListenAt, accepted: (one: Accepted) => void) => ListeningSocket;
 
-/** RFC 5082 §3, as for connections that we dial. */
-const ttl = 255;
 /** RFC 4271 §8: the port for incoming connections. */
 const bgpPort = 179;
 const retryMs = 3_000;
@@ -164,13 +163,8 @@ function dispatch(one: Accepted, sessions: readonly PeerSession[]): void {
 }
 
 function isFrom({ peer, scopeId }: Accepted, { address, settings }: PeerSession): boolean {
-  if (!address || formatAddress(address) !== formatAddress(peer)) return false;
-  if (scopeId === undefined || settings.interface === undefined) return true;
-  try {
-    return interfaceIndex(settings.interface) === scopeId;
-  } catch {
-    return false;
-  }
+  if (!address || !sameAddress(address, peer)) return false;
+  return scopeId === undefined || settings.interface === undefined || hasIndex(settings.interface, scopeId);
 }
 
 const causes: Readonly<Record<string, string>> = {
@@ -182,7 +176,5 @@ const causes: Readonly<Record<string, string>> = {
 
 function failureText(error: unknown, { address, port, device }: ListenAt): string {
   const where = `${hostPort(formatAddress(address), port)}${device === undefined ? "" : ` in VRF ${device}`}`;
-  const code = error instanceof SystemError ? error.code : String(error);
-  const cause = causes[code];
-  return `the router cannot connect: cannot listen on ${where}: ${code}${cause ? ` (${cause})` : ""}`;
+  return `the router cannot connect: cannot listen on ${where}: ${withCause(error, causes)}`;
 }

@@ -8,8 +8,10 @@
  * bgp.progress("tor", prefix); // { peer: "tor", state: "down", why: … }, and once it is sent, { …, state: "sent" }
  * ```
  */
+
+export type { PeerSettings } from "./peer_settings.ts";
 export { peerSettings } from "./peer_settings.ts";
 export { Routes } from "./routes.ts";
 export { type BgpDependencies, BgpSpeaker } from "./speaker.ts";
 export { BgpStatuses, openBgpStatuses } from "./statuses.ts";
-export type { PeerMetrics, PeerSettings } from "./types.ts";
+export type { PeerMetrics } from "./views.ts";

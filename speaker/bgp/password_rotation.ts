@@ -1,5 +1,5 @@
 import type { Connection } from "./connection.ts";
-import type { PeerTarget } from "./types.ts";
+import type { PeerTarget } from "./peer_settings.ts";
 
 /** Whether the peer accepts a new connection signed with the password. */
 export type AcceptsPassword = (peer: PeerTarget) => Promise<boolean>;

@@ -12,10 +12,10 @@ import {
   newSession,
   type Session,
 } from "#core/bgp/mod.ts";
-import { type IpAddress, isLinkLocal, type Prefix, sameAddress } from "#core/net/mod.ts";
+import { formatPrefix, type IpAddress, isLinkLocal, type Prefix, sameAddress } from "#core/net/mod.ts";
 import type { BfdState } from "#core/speaker/mod.ts";
 import { type Connection, turnBytes } from "./connection.ts";
-import type { Dial } from "./dial.ts";
+import { type Dial, lowTtlText } from "./dial.ts";
 import type { FsmDriver, RouteAction } from "./fsm_driver.ts";
 import { FsmPair, type PairPeer } from "./fsm_pair.ts";
 import {
@@ -26,10 +26,14 @@ import {
   sessionNextHops,
 } from "./next_hops.ts";
 import { type AcceptsPassword, rotatePassword } from "./password_rotation.ts";
-import { oversizedText, PeerProblems, type Problem } from "./peer_problems.ts";
-import { bgpIdentifier, liveParameters, restartTimeSeconds, sessionParameters } from "./settings.ts";
-import { lowTtlText } from "./silence.ts";
-import type { PeerSettings, PeerTarget } from "./types.ts";
+import {
+  bgpIdentifier,
+  liveParameters,
+  type PeerSettings,
+  type PeerTarget,
+  restartTimeSeconds,
+  sessionParameters,
+} from "./peer_settings.ts";
 
 /** Without TTL security an OPEN is acknowledged long before this. */
 const ttlCheckMs = 1_500;
@@ -39,6 +43,13 @@ const collisionTimeMs = 5_000;
 
 /** UPDATEs sent to one peer per turn of the event loop: 100,000 IPv4 routes if they share their attributes. */
 const turnUpdates = 128;
+/** Distinct failures remembered, so that each is logged once. */
+const loggedMax = 32;
+
+function oversizedText(prefix: Prefix): string {
+  const room = `its attributes leave no room in a message of ${messageLengthMax} octets`;
+  return `route ${formatPrefix(prefix)} is not announced to this peer: ${room}; use fewer communities`;
+}
 
 /** One peer: its routes, its session, and their state for users. */
 export class PeerSession implements PairPeer {
@@ -47,7 +58,10 @@ export class PeerSession implements PairPeer {
   readonly received: ReceivedRoutes;
   readonly ribOut: AdjRibOut;
   readonly traffic = { sent: 0 };
-  readonly #problems: PeerProblems;
+  /** A difference from the settings that does not end the session. */
+  #problem: Session["lastError"];
+  /** The warnings since the session was up. */
+  readonly #logged = new Set<string>();
   #settings: PeerSettings;
   readonly #fsm: FsmPair;
   /** The router of an unnumbered peer. */
@@ -74,7 +88,6 @@ export class PeerSession implements PairPeer {
     this.ribOut = replaced?.ribOut ?? new AdjRibOut();
     this.received = replaced?.received ?? new ReceivedRoutes();
     this.received.setImport(settings.routeImport);
-    this.#problems = new PeerProblems(dependencies.clock, (text) => dependencies.log("warn", text));
     const parameters = sessionParameters(settings, dependencies.nodeName, dependencies.hasRestarted);
     const fresh = newSession(parameters, dependencies.clock.steady());
     const { downSince = fresh.since } = replaced?.state ?? {};
@@ -107,14 +120,9 @@ export class PeerSession implements PairPeer {
       this.reportProblem(`no router advertisement was received on interface ${this.#settings.interface} yet`);
   }
 
-  /** Sends the reason and resolves when the connection is closed. */
-  stop(cease: CeaseReason, text?: string): Promise<void> {
-    return this.#fsm.end(cease, text, false);
-  }
-
-  /** For a restart: peers with graceful restart keep the routes (RFC 4724), others get a NOTIFICATION. */
-  stopForRestart(cease: CeaseReason, text?: string): Promise<void> {
-    return this.#fsm.end(cease, text, true);
+  /** Sends the reason and resolves when the connection is closed. Over a restart the peer may keep the routes (RFC 4724). */
+  stop(cease: CeaseReason, isRestart = false, text?: string): Promise<void> {
+    return this.#fsm.end(cease, text, isRestart);
   }
 
   /** Applies settings that do not need a new session (see `sameSession`). */
@@ -128,7 +136,7 @@ export class PeerSession implements PairPeer {
       if (settings.routeImport) this.#askForRoutes();
     }
     const isRekeyed = settings.password !== before.password;
-    const isUp = this.#main.state.state === "Established";
+    const isUp = this.state.state === "Established";
     if (isRekeyed && isUp) this.#rotate();
     else if (!isUp && (isRekeyed || settings.connection !== before.connection)) {
       this.#startAnew("Other Configuration Change");
@@ -160,7 +168,7 @@ export class PeerSession implements PairPeer {
   neighbourFound(address: IpAddress): void {
     if (this.#settings.address || (this.#neighbour && sameAddress(this.#neighbour, address))) return;
     this.#neighbour = address;
-    this.#problems.clear();
+    this.#problem = undefined;
     this.#startAnew("Peer De-configured");
   }
 
@@ -178,7 +186,7 @@ export class PeerSession implements PairPeer {
    * just dialled, it is a collision instead.
    */
   #isStale(): boolean {
-    const { state, negotiated, since } = this.#main.state;
+    const { state, negotiated, since } = this.state;
     const isFresh = this.dependencies.clock.steady() - since < collisionTimeMs;
     return (
       state === "Established" &&
@@ -205,7 +213,7 @@ export class PeerSession implements PairPeer {
 
   /** Whether next hops may differ from this node's end of the connection. */
   get usesOtherAddresses(): boolean {
-    const { families = [] } = this.#main.state.negotiated ?? {};
+    const { families = [] } = this.state.negotiated ?? {};
     if (!this.#end) return false;
     const { address } = this.#end;
     return isLinkLocal(address) || families.some((each) => familyOf(each) !== address.family);
@@ -213,7 +221,7 @@ export class PeerSession implements PairPeer {
 
   /** Applies the node's current addresses: routes get another next hop if theirs is gone. */
   addressesChanged(all: readonly InterfaceAddress[]): void {
-    const { negotiated } = this.#main.state;
+    const { negotiated } = this.state;
     const end = this.#end && laterEnd(this.#end, this.#settings.interface, all);
     if (!end || !negotiated || Bun.deepEquals(end, this.#end)) return;
     this.#end = end;
@@ -228,14 +236,14 @@ export class PeerSession implements PairPeer {
     this.#isFlushScheduled = true;
     setImmediate(() => {
       this.#isFlushScheduled = false;
-      this.#flush();
+      this.flush();
     });
   }
 
   /** Why the session last failed, or another problem. */
-  get lastError(): Problem | undefined {
+  get lastError(): Session["lastError"] {
     const { lastError } = this.state;
-    const { problem } = this.#problems;
+    const problem = this.#problem;
     if (!lastError || !problem) return lastError ?? problem;
     return { at: Math.max(lastError.at, problem.at), text: `${lastError.text}; ${problem.text}` };
   }
@@ -253,7 +261,8 @@ export class PeerSession implements PairPeer {
   }
 
   reportProblem(text: string): void {
-    this.#problems.report(text);
+    this.#problem = { at: this.dependencies.clock.steady(), text };
+    this.#warn(text);
     this.dependencies.changed();
   }
 
@@ -269,11 +278,11 @@ export class PeerSession implements PairPeer {
   connected(warning: string | undefined): void {
     this.#connectionWarning = warning;
     this.#missingHops = undefined;
-    this.#problems.clear();
+    this.#problem = undefined;
     if (warning) this.reportProblem(warning);
-    const { connection } = this.#main.transport;
+    const { connection } = this.#main;
     // The check must come before the wait for the OPEN ends.
-    const afterMs = Math.min(ttlCheckMs, 0.75 * this.#main.state.parameters.connectRetryTimeMs);
+    const afterMs = Math.min(ttlCheckMs, 0.75 * this.state.parameters.connectRetryTimeMs);
     if (this.#settings.isTtlSecured) setTimeout(() => this.#checkTtl(connection), afterMs);
   }
 
@@ -282,8 +291,7 @@ export class PeerSession implements PairPeer {
    * kernel drops.
    */
   #checkTtl(connection: Connection | undefined): void {
-    const { state, transport } = this.#main;
-    if (state.state !== "OpenSent" || transport.connection !== connection) return;
+    if (this.state.state !== "OpenSent" || this.#main.connection !== connection) return;
     if (!connection?.unacknowledged()) return;
     // The kernel would also drop the router's FIN.
     this.#main.dispatch({ type: "TcpConnectionFails", reason: lowTtlText, isGivenUp: true });
@@ -316,10 +324,6 @@ export class PeerSession implements PairPeer {
     }
   }
 
-  drained(): void {
-    this.#flush();
-  }
-
   moved(before: Session, after: Session): void {
     if (before.state === after.state && before.lastError === after.lastError) return;
     this.dependencies.changed();
@@ -331,9 +335,17 @@ export class PeerSession implements PairPeer {
         `session established with AS ${peerAS}, hold time ${holdTimeMs / 1000} s`,
       );
     } else if (lastError && lastError !== before.lastError) {
-      if (before.state === "Established") this.#problems.forget();
-      this.#problems.warn(lastError.text);
+      if (before.state === "Established") this.#logged.clear();
+      this.#warn(lastError.text);
     }
+  }
+
+  /** A problem that repeats with each attempt is logged once. */
+  #warn(text: string): void {
+    if (this.#logged.has(text)) return;
+    if (this.#logged.size >= loggedMax) this.#logged.clear();
+    this.#logged.add(text);
+    this.dependencies.log("warn", text);
   }
 
   get #main(): FsmDriver {
@@ -341,17 +353,17 @@ export class PeerSession implements PairPeer {
   }
 
   #startAnew(cease: CeaseReason): void {
-    void this.#fsm.end(cease, undefined, false);
+    void this.stop(cease);
     this.start();
   }
 
   #rotate(): void {
-    const [target, connection] = [this.target(), this.#main.transport.connection];
+    const [target, connection] = [this.target(), this.#main.connection];
     if (!target || !connection) return;
     this.#rotating = connection;
     const ended = () => {
       this.#rotating = undefined;
-      this.#problems.clear();
+      this.#problem = undefined;
     };
     void rotatePassword({
       connection,
@@ -386,7 +398,7 @@ export class PeerSession implements PairPeer {
     const missing = missingNextHops(local, negotiated.families, nextHops);
     if (missing !== this.#missingHops) {
       this.#missingHops = missing;
-      this.#problems.clear();
+      this.#problem = undefined;
       const words = [this.#connectionWarning, missing].filter((each) => each !== undefined);
       if (words.length > 0) this.reportProblem(words.join("; "));
     }
@@ -394,7 +406,7 @@ export class PeerSession implements PairPeer {
   }
 
   /** Sends one turn's worth of UPDATEs. The rest waits for the next turn, or until the kernel takes more. */
-  #flush(): void {
+  flush(): void {
     let count = 0;
     while (count < turnUpdates) {
       const written = this.#writeUpdates();
@@ -406,7 +418,7 @@ export class PeerSession implements PairPeer {
 
   /** Only a few at a time, so that the peer works on them while the next ones are packed. Returns their number. */
   #writeUpdates(): number {
-    if (this.#main.state.state !== "Established" || !this.#main.transport.isWritable) return 0;
+    if (this.state.state !== "Established" || !this.#main.isWritable) return 0;
     const updates = this.ribOut.take(turnBytes);
     const oversized = this.ribOut.takeOversized();
     if (oversized) this.reportProblem(oversizedText(oversized));

@@ -22,8 +22,16 @@ function settingsOf(change: Partial<BgpPeer>) {
 }
 
 describe("peerSettings()", () => {
-  test("passes on only fields that are set", () => {
-    expect(settingsOf({})).toEqual({ name: "tor", address, port: 179, myASN: 64512, peerASN: 64513 });
+  test("passes on only fields that concern the session", () => {
+    expect(settingsOf({})).toEqual({
+      name: "tor",
+      address,
+      port: 179,
+      myASN: 64512,
+      peerASN: 64513,
+      enableGracefulRestart: false,
+      dualStackAddressFamily: false,
+    });
   });
 
   test("presents localASN to the peer instead of myASN", () => {

@@ -1,9 +1,9 @@
 import { parseCommunity, type Route } from "#core/bgp/mod.ts";
-import { type MergedRoute, type RouteChange, RouteTable } from "#core/bgp/routes/mod.ts";
+import { type RouteChange, RouteTable } from "#core/bgp/routes/mod.ts";
 import { formatPrefix, type Prefix, parsePrefix } from "#core/net/mod.ts";
 import type { ServiceRoute } from "#core/speaker/mod.ts";
+import type { PeerSettings } from "./peer_settings.ts";
 import type { BgpSpeaker } from "./speaker.ts";
-import type { PeerSettings } from "./types.ts";
 
 /** By Service, `namespace/name`. */
 type Progress = ReadonlyMap<string, readonly ServiceRoute[]>;
@@ -66,28 +66,23 @@ export class Routes {
 
   #send(peer: string, touched: ReadonlySet<string>): void {
     const announce: Route[] = [];
-    const withdraw = [];
+    const withdraw: Prefix[] = [];
     for (const text of touched) {
-      const merged = this.#table.routeFor(text, peer);
-      if (merged) announce.push(engineRoute(merged));
-      else withdraw.push(parsePrefix(text));
+      const route = this.#routeFor(text, peer);
+      if (route) announce.push(route);
+      else withdraw.push(parsePrefix(text) as Prefix);
     }
-    this.bgp.changeRoutes(peer, { announce, withdraw: withdraw.filter((prefix) => prefix !== undefined) });
+    this.bgp.changeRoutes(peer, { announce, withdraw });
   }
 
-  *#allFor(peer: string): Generator<Route> {
-    for (const prefix of this.#table.prefixes()) {
-      const merged = this.#table.routeFor(prefix, peer);
-      if (merged) yield engineRoute(merged);
-    }
+  #allFor(peer: string): Route[] {
+    return [...this.#table.prefixes()].flatMap((prefix) => this.#routeFor(prefix, peer) ?? []);
   }
-}
 
-function engineRoute(route: MergedRoute): Route {
-  return {
-    prefix: route.prefix,
-    communities: route.communities.flatMap((text) => parseCommunity(text) ?? []),
-    localPref: route.localPref,
-    steering: route.steering,
-  };
+  #routeFor(prefix: string, peer: string): Route | undefined {
+    const route = this.#table.routeFor(prefix, peer);
+    return (
+      route && { ...route, communities: route.communities.flatMap((text) => parseCommunity(text) ?? []) }
+    );
+  }
 }

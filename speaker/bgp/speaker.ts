@@ -1,4 +1,4 @@
-import { type Clock, systemClock } from "#clock/mod.ts";
+import { systemClock } from "#clock/mod.ts";
 import type { PeerImport } from "#core/bgp/accepted/mod.ts";
 import type { Route } from "#core/bgp/mod.ts";
 import type { PeerProgress } from "#core/bgp/routes/mod.ts";
@@ -7,27 +7,40 @@ import { formatAddress, type Prefix } from "#core/net/mod.ts";
 import { RateLimit } from "#core/rate/mod.ts";
 import type { BfdState } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { type Dial, dialPeer } from "./dial.ts";
-import { type Listen, Listeners, listenForPeers } from "./listeners.ts";
-import { type InterfaceAddress, interfaceAddresses } from "./next_hops.ts";
-import type { AcceptsPassword } from "./password_rotation.ts";
+import { acceptsPassword, dialPeer } from "./dial.ts";
+import { Listeners, listenForPeers } from "./listeners.ts";
+import { interfaceAddresses } from "./next_hops.ts";
 import { PeerSession, type SessionDependencies } from "./peer_session.ts";
-import { keepsRoutes, peerLabel, restartTimeSeconds, sameSession } from "./settings.ts";
-import { acceptsPassword } from "./silence.ts";
-import type { BgpSpeakerOptions, PeerMetrics, PeerSettings } from "./types.ts";
-import { type OpenRouterLink, openRouterLink, UnnumberedLink } from "./unnumbered.ts";
-import { peerMetrics, routeGroups, routeProgress, sessionRow } from "./views.ts";
+import {
+  keepsRoutes,
+  type PeerSettings,
+  peerLabel,
+  restartTimeSeconds,
+  sameSession,
+} from "./peer_settings.ts";
+import { openRouterLink, UnnumberedLink } from "./unnumbered.ts";
+import { type PeerMetrics, peerMetrics, routeGroups, routeProgress, sessionRow } from "./views.ts";
+
+export interface BgpSpeakerOptions {
+  /** The router ID of IPv6 sessions without a configured one is derived from it. */
+  readonly nodeName: string;
+  /** A session, a prefix counter or an error changed; called at most once per turn of the event loop. */
+  readonly onChange?: (sessions: Omit<BgpSessionRow, "node">[]) => void;
+  /** Writes one log line for a session event. */
+  readonly log?: (level: "info" | "warn", peer: string, message: string) => void;
+}
 
 /** Time, randomness and TCP; tests replace them. */
-export interface BgpDependencies {
-  readonly clock?: Clock;
-  readonly random?: () => number;
-  readonly dial?: Dial;
-  readonly acceptsPassword?: AcceptsPassword;
-  readonly listen?: Listen;
-  readonly openRouterLink?: OpenRouterLink;
-  readonly interfaceAddresses?: () => InterfaceAddress[];
-}
+const system = {
+  clock: systemClock,
+  random: Math.random,
+  dial: dialPeer,
+  acceptsPassword,
+  listen: listenForPeers,
+  openRouterLink,
+  interfaceAddresses,
+};
+export type BgpDependencies = Partial<typeof system>;
 
 /** How soon routes follow a change of the node's addresses. */
 const addressesEveryMs = 1_000;
@@ -38,7 +51,7 @@ const logLinesPerMinute = 60;
 /** All BGP sessions of this node. */
 export class BgpSpeaker {
   readonly #options: BgpSpeakerOptions;
-  readonly #dependencies: Required<BgpDependencies>;
+  readonly #dependencies: typeof system;
   readonly #startedAt: SteadyMs;
   /** By BGPPeer name, in the order of setPeers(). */
   #sessions = new Map<string, PeerSession>();
@@ -56,16 +69,7 @@ export class BgpSpeaker {
 
   constructor(options: BgpSpeakerOptions, dependencies: BgpDependencies = {}) {
     this.#options = options;
-    this.#dependencies = {
-      clock: systemClock,
-      random: Math.random,
-      dial: dialPeer,
-      acceptsPassword,
-      listen: listenForPeers,
-      openRouterLink,
-      interfaceAddresses,
-      ...dependencies,
-    };
+    this.#dependencies = { ...system, ...dependencies };
     this.#listeners = new Listeners(this.#dependencies.listen);
     this.#startedAt = this.#dependencies.clock.steady();
   }
@@ -131,12 +135,8 @@ export class BgpSpeaker {
    */
   bfdChanged(address: string, vrf: string, state: BfdState): void {
     this.#bfd.set(`${address} ${vrf}`, state);
-    const [bare = "", zone] = address.split("%");
-    for (const session of this.#sessions.values()) {
-      const { settings, address: known } = session;
-      const isMeant = known && formatAddress(known) === bare && (settings.vrf ?? "") === vrf;
-      if (isMeant && (zone === undefined || zone === settings.interface)) session.bfdChanged(state);
-    }
+    for (const session of this.#sessions.values())
+      if (bfdKeys(session).includes(`${address} ${vrf}`)) session.bfdChanged(state);
   }
 
   /** In the order of setPeers(). */
@@ -152,20 +152,17 @@ export class BgpSpeaker {
   imports(): PeerImport[] {
     return [...this.#sessions.values()]
       .filter(({ settings }) => settings.routeImport)
-      .map((session) => {
-        const { settings, received, address } = session;
-        return {
-          peer: settings.name,
-          address,
-          interface: settings.interface,
-          routes: [...received.routes.values()],
-          refused: [...received.refused.values()],
-          limit: settings.routeImport?.limit ?? 0,
-          isComplete: received.isComplete,
-          isOverLimit: received.isOverLimit,
-          restartMs: settings.enableGracefulRestart ? restartTimeSeconds * 1_000 : undefined,
-        };
-      });
+      .map(({ settings, received, address }) => ({
+        peer: settings.name,
+        address,
+        interface: settings.interface,
+        routes: [...received.routes.values()],
+        refused: [...received.refused.values()],
+        limit: settings.routeImport?.limit ?? 0,
+        isComplete: received.isComplete,
+        isOverLimit: received.isOverLimit,
+        restartMs: settings.enableGracefulRestart ? restartTimeSeconds * 1_000 : undefined,
+      }));
   }
 
   metrics(): PeerMetrics[] {
@@ -204,7 +201,7 @@ export class BgpSpeaker {
     this.#updateLinks();
     this.#watchAddresses();
     this.#listeners.stop();
-    await Promise.all(sessions.map((session) => session.stopForRestart("Administrative Shutdown", text)));
+    await Promise.all(sessions.map((session) => session.stop("Administrative Shutdown", true, text)));
   }
 
   #session(peerName: string): PeerSession {
@@ -249,35 +246,21 @@ export class BgpSpeaker {
       session.adapt(peer);
       return session;
     }
-    const cease = "Other Configuration Change";
-    void (keepsRoutes(session.settings, peer) ? session.stopForRestart(cease) : session.stop(cease));
+    void session.stop("Other Configuration Change", keepsRoutes(session.settings, peer));
     return this.#begin(peer, session);
   }
 
   /** A new session gets the current BFD state, so that it ends if BFD then goes down. */
   #applyBfdState(session: PeerSession): void {
-    const { address, settings } = session;
-    if (!address) return;
-    const vrf = settings.vrf ?? "";
-    const bare = formatAddress(address);
-    const state = this.#bfd.get(`${bare} ${vrf}`) ?? this.#bfd.get(`${bare}%${settings.interface} ${vrf}`);
+    const [state] = bfdKeys(session).flatMap((key) => this.#bfd.get(key) ?? []);
     if (state === "up") session.bfdChanged(state);
   }
 
   /** Drops BFD states of peers that no longer have a BFDProfile. */
   #forgetBfd(): void {
-    for (const key of this.#bfd.keys()) {
-      const [text = "", vrf] = key.split(" ");
-      const [bare] = text.split("%");
-      const isWatched = [...this.#sessions.values()].some(
-        ({ settings, address }) =>
-          settings.bfdProfile !== undefined &&
-          address &&
-          formatAddress(address) === bare &&
-          (settings.vrf ?? "") === vrf,
-      );
-      if (!isWatched) this.#bfd.delete(key);
-    }
+    const watched = [...this.#sessions.values()].filter(({ settings }) => settings.bfdProfile !== undefined);
+    const keys = new Set(watched.flatMap(bfdKeys));
+    for (const key of this.#bfd.keys()) if (!keys.has(key)) this.#bfd.delete(key);
   }
 
   /** Runs while there are peers. */
@@ -354,4 +337,9 @@ export class BgpSpeaker {
     }
     if (changed.size > 0) this.#progressListener(changed);
   }
+}
+
+/** BFD names the peer's address with or without its zone. */
+function bfdKeys({ address, settings: { interface: zone, vrf = "" } }: PeerSession): string[] {
+  return address ? [`${formatAddress(address)} ${vrf}`, `${formatAddress(address)}%${zone} ${vrf}`] : [];
 }

@@ -1,4 +1,5 @@
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
+import type { Resource } from "#core/config/mod.ts";
 import {
   type Clock,
   type KubeClient,
@@ -10,26 +11,6 @@ import {
   type WantedObject,
 } from "#k8s/mod.ts";
 import type { SpeakerOptions } from "../options.ts";
-
-/** MetalLB's fields. */
-interface ServiceStatus {
-  readonly node: string;
-  readonly serviceName: string;
-  readonly serviceNamespace: string;
-  /** BGPPeer names, sorted. */
-  readonly peers: readonly string[];
-}
-
-/** The fields of frr-k8s's BGPSessionState, and the BGPPeer's name. */
-interface SessionStatus {
-  readonly node: string;
-  /** The peer's address; of an unnumbered peer its interface. */
-  readonly peer: string;
-  readonly bgpPeer: string;
-  readonly vrf?: string;
-  readonly bgpStatus: "Established" | "Active" | "Idle";
-  readonly bfdStatus: "Up" | "Down" | "N/A";
-}
 
 interface Dependencies {
   readonly options: Pick<SpeakerOptions, "nodeName" | "podName" | "recordOnly">;
@@ -58,26 +39,17 @@ export class BgpStatuses {
     this.#node = nodeName;
     this.#clock = common.clock ?? systemClock;
     common.signal.addEventListener("abort", () => this.#cancelLosses(), { once: true });
-    const objects = {
-      labels: { "metallb.io/node": nodeName },
-      owner: ownPod(common.client, common.namespace, podName),
-    };
-    this.#services = new ObjectReconciler({
-      ...common,
-      resource: resources.serviceBgpStatuses,
-      creates: {
-        ...objects,
-        generated: { prefix: "bgp-", keyLabels: ["metallb.io/service-namespace", "metallb.io/service-name"] },
-      },
-    });
-    this.#sessions = new ObjectReconciler({
-      ...common,
-      resource: resources.bgpSessionStates,
-      creates: {
-        ...objects,
-        generated: { prefix: "session-", keyLabels: ["metallb.io/peer", "metallb.io/vrf"] },
-      },
-    });
+    const labels = { "metallb.io/node": nodeName };
+    const owner = ownPod(common.client, common.namespace, podName);
+    const objects = (resource: Resource, prefix: string, keyLabels: string[]): ObjectReconciler =>
+      new ObjectReconciler({
+        ...common,
+        resource,
+        creates: { labels, owner, generated: { prefix, keyLabels } },
+      });
+    const serviceLabels = ["metallb.io/service-namespace", "metallb.io/service-name"];
+    this.#services = objects(resources.serviceBgpStatuses, "bgp-", serviceLabels);
+    this.#sessions = objects(resources.bgpSessionStates, "session-", ["metallb.io/peer", "metallb.io/vrf"]);
   }
 
   /** Call it after the first decision: outdated objects of an earlier run are deleted. */
@@ -116,12 +88,7 @@ export class BgpStatuses {
     if (peers.length > 0) this.#written.set(service, peers);
     else this.#written.delete(service);
     const [serviceNamespace = "", serviceName = ""] = service.split("/");
-    const status: ServiceStatus = {
-      node: this.#node,
-      serviceName,
-      serviceNamespace,
-      peers: peers.toSorted(),
-    };
+    const status = { node: this.#node, serviceName, serviceNamespace, peers: peers.toSorted() };
     this.#services.set(service, peers.length > 0 ? { status } : undefined);
   }
 
@@ -140,7 +107,8 @@ export class BgpStatuses {
     );
   }
 
-  #sessionStatus(row: Omit<BgpSessionRow, "node">): SessionStatus {
+  /** The fields of frr-k8s's BGPSessionState, and the BGPPeer's name. */
+  #sessionStatus(row: Omit<BgpSessionRow, "node">): Record<string, string> {
     return {
       node: this.#node,
       peer: row.address,
@@ -153,7 +121,7 @@ export class BgpStatuses {
 }
 
 /** A session in a retry loop goes through four states a second; one status for all of them avoids the writes. */
-function bgpStatus({ state, isWaiting }: Omit<BgpSessionRow, "node">): SessionStatus["bgpStatus"] {
+function bgpStatus({ state, isWaiting }: Omit<BgpSessionRow, "node">): string {
   if (state === "Established") return "Established";
   return isWaiting ? "Idle" : "Active";
 }

@@ -1,4 +1,3 @@
-import type { TimeSource } from "#clock/mod.ts";
 import {
   type AdjRibIn,
   type AdjRibOut,
@@ -14,6 +13,7 @@ import type { PeerProgress } from "#core/bgp/routes/mod.ts";
 import type { BgpMessageCounts, BgpRouteGroup, BgpSessionRow, Instant } from "#core/cluster/mod.ts";
 import {
   type Family,
+  familyNames,
   formatAddress,
   formatPrefix,
   type IpAddress,
@@ -23,12 +23,7 @@ import {
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { PeerSession } from "./peer_session.ts";
-import type { PeerMetrics, PeerSettings } from "./types.ts";
-
-/** Sessions use a monotonic clock; users read wall-clock time. */
-function toInstant(clock: TimeSource, at: SteadyMs): Instant {
-  return Math.round(clock.now() - (clock.steady() - at));
-}
+import type { PeerSettings } from "./peer_settings.ts";
 
 /** The console shows the end of the log; one UPDATE may name hundreds of prefixes. */
 const shownMessages = 20;
@@ -44,8 +39,9 @@ export function sessionRow({
   journal,
   ribIn,
   ribOut,
-  dependencies,
+  dependencies: { clock },
 }: PeerSession): Omit<BgpSessionRow, "node"> {
+  const wall = (at: SteadyMs): Instant => Math.round(clock.now() - (clock.steady() - at));
   const { negotiated } = session;
   const peerASN = negotiated?.peerAS ?? (typeof settings.peerASN === "number" ? settings.peerASN : undefined);
   const names = { peer: settings.name, address: addressText(settings, address) };
@@ -57,10 +53,10 @@ export function sessionRow({
     myASN: settings.myASN,
     peerASN,
     state: session.state,
-    since: toInstant(dependencies.clock, session.since),
-    ...(session.downSince !== undefined && { downSince: toInstant(dependencies.clock, session.downSince) }),
+    since: wall(session.since),
+    ...(session.downSince !== undefined && { downSince: wall(session.downSince) }),
     ...(session.state === "Established" && {
-      uptimeMs: Math.round(dependencies.clock.steady() - session.since),
+      uptimeMs: Math.round(clock.steady() - session.since),
     }),
     ...(negotiated && {
       holdTimeMs: negotiated.holdTimeMs,
@@ -69,7 +65,7 @@ export function sessionRow({
     prefixesSent: ribOut.announced,
     prefixesReceived: ribIn.count,
     ...(lastError && {
-      lastError: { at: toInstant(dependencies.clock, lastError.at), text: lastError.text, why },
+      lastError: { at: wall(lastError.at), text: lastError.text, why },
     }),
     flaps: session.flaps,
     capabilities: [...(negotiated?.capabilities ?? [])],
@@ -86,15 +82,11 @@ export function sessionRow({
     messages: { sent: counters(journal.counts("sent")), received: counters(journal.counts("received")) },
     log: folded(journal.entries())
       .slice(-shownMessages)
-      .map(({ at, text, ...rest }) => ({
-        at: toInstant(dependencies.clock, at),
-        text: shortened(text),
-        ...rest,
-      })),
+      .map(({ at, text, ...rest }) => ({ at: wall(at), text: shortened(text), ...rest })),
   };
 }
 
-type FoldedEntry = Pick<JournalEntry, "at" | "direction" | "text"> & { count?: number };
+type FoldedEntry = JournalEntry & { count?: number };
 
 /** Merges repeated messages into one with the last time: a router that is not ready gets an OPEN with each attempt. */
 function folded(entries: readonly JournalEntry[]): FoldedEntry[] {
@@ -160,14 +152,17 @@ function downReason({ settings: { name: peer }, lastError }: PeerSession): Reaso
 }
 
 function obstacleReason({ settings, state }: PeerSession, obstacle: Obstacle, of: Family): Reason {
-  const params = { peer: settings.name, family: of === "ipv4" ? "IPv4" : "IPv6" };
+  const params = { peer: settings.name, family: familyNames[of] };
   if (obstacle === "size") return reason("bgp.too-many-communities", { peer: settings.name });
   if (obstacle === "nextHop") return reason("bgp.no-next-hop", params);
   const isOffered = state.parameters.families.some((each) => familyOf(each) === of);
   return reason(isOffered ? "bgp.family-not-negotiated" : "bgp.family-not-configured", params);
 }
 
-export function peerMetrics({ settings, state, journal, traffic, ribIn, ribOut }: PeerSession): PeerMetrics {
+export type PeerMetrics = ReturnType<typeof peerMetrics>;
+
+/** A change of the peer's settings resets the counters. */
+export function peerMetrics({ settings, state, journal, traffic, ribIn, ribOut }: PeerSession) {
   return {
     name: settings.name,
     // Unnumbered peers are labelled by interface, as in frr-k8s, so that the label does not change when the router is

@@ -7,7 +7,7 @@ import type {
   RouteRefreshMessage,
   UpdateMessage,
 } from "../codec/mod.ts";
-import type { TimerName } from "./timers.ts";
+import type { TimerName } from "./session.ts";
 
 export type EventName = Event["type"];
 

@@ -6,13 +6,18 @@ import {
   describeNotification,
   type NotificationMessage,
   notificationOf,
-  type SubcodeName,
 } from "../codec/mod.ts";
 import type { Event, PeerEndEvent, StopEvent } from "./event.ts";
 import { refusedAsOf } from "./open_check.ts";
-import type { Context, FsmAction, Restart, Session, StateName, Step } from "./session.ts";
+import {
+  type Context,
+  type FsmAction,
+  type Restart,
+  type Session,
+  type Step,
+  withJitter,
+} from "./session.ts";
 import { enter, openHoldTimeMs, stay } from "./steps.ts";
-import { withJitter } from "./timers.ts";
 import { withheldAfter } from "./withheld.ts";
 
 /** RFC 4271 §8.2.2: the events that OpenSent, OpenConfirm and Established handle alike. Nearly all end the session. */
@@ -104,14 +109,8 @@ export function failByTcp(session: Session, reason: string, context: Context): S
   return fail(session, tcpErrorText(session, reason), context, { restart });
 }
 
-function failByNotification(
-  session: Session,
-  lastNotification: string,
-  context: Context,
-  notification?: NotificationMessage,
-  refusedAS?: number,
-): Step {
-  return fail({ ...session, lastNotification, refusedAS }, lastNotification, context, { notification });
+function notified(session: Session, lastNotification: string, refusedAS?: number): Session {
+  return { ...session, lastNotification, refusedAS };
 }
 
 function leave(
@@ -128,13 +127,10 @@ function leave(
 
 /** Ends the session with a NOTIFICATION for this error. */
 export function failWith(session: Session, error: BgpError, context: Context): Step {
-  return failByNotification(
-    session,
-    `NOTIFICATION sent: ${error.message}`,
-    context,
-    notificationOf(error),
-    refusedAsOf(error),
-  );
+  const text = `NOTIFICATION sent: ${error.message}`;
+  return fail(notified(session, text, refusedAsOf(error)), text, context, {
+    notification: notificationOf(error),
+  });
 }
 
 /** The peer, or TCP, ended the session. RFC 4271 §6.4: a NOTIFICATION is never answered with one. */
@@ -142,30 +138,17 @@ function failByPeer(session: Session, event: PeerEndEvent, context: Context): St
   if (event.type === "TcpConnectionFails") return failByTcp(session, event.reason, context);
   const words = `NOTIFICATION received: ${describeNotification(event.message)}`;
   const withheld = withheldAfter(session, event.message);
-  if (!withheld) return failByNotification(session, words, context);
+  if (!withheld) return fail(notified(session, words), words, context, {});
   const left = withheld === "all" ? "capabilities" : `capabilities ${withheld.join(", ")}`;
-  return failByNotification(
-    { ...session, withheld },
-    `${words}; the next OPEN goes without ${left}`,
-    context,
-  );
+  const text = `${words}; the next OPEN goes without ${left}`;
+  return fail({ ...notified(session, text), withheld }, text, context, {});
 }
 
 /** AutomaticStop, OpenCollisionDump: we end the session, and connect again after a pause. */
 function failWithCease(session: Session, notification: NotificationMessage, context: Context): Step {
-  return failByNotification(
-    session,
-    `NOTIFICATION sent: ${describeNotification(notification)}`,
-    context,
-    notification,
-  );
+  const text = `NOTIFICATION sent: ${describeNotification(notification)}`;
+  return fail(notified(session, text), text, context, { notification });
 }
-
-const unexpectedSubcodes: Readonly<Partial<Record<StateName, SubcodeName<"Finite State Machine Error">>>> = {
-  OpenSent: "Receive Unexpected Message in OpenSent State",
-  OpenConfirm: "Receive Unexpected Message in OpenConfirm State",
-  Established: "Receive Unexpected Message in Established State",
-};
 
 const messageCodes: Readonly<Record<string, number>> = {
   BGPOpen: 1,
@@ -177,7 +160,8 @@ const messageCodes: Readonly<Record<string, number>> = {
 /** Any other event in a state with a connection: Finite State Machine Error, with RFC 6608's subcode and data. */
 function failUnexpected(session: Session, event: Event, context: Context): Step {
   const code = messageCodes[event.type];
-  const subcode = (code !== undefined && unexpectedSubcodes[session.state]) || "Unspecified Error";
+  const state = session.state as "OpenSent" | "OpenConfirm" | "Established";
+  const subcode = code ? (`Receive Unexpected Message in ${state} State` as const) : "Unspecified Error";
   const data = code === undefined ? new Uint8Array(0) : Uint8Array.of(code);
   const detail = `${event.type} in state ${session.state}`;
   return failWith(session, bgpError("Finite State Machine Error", subcode, detail, data), context);

@@ -16,9 +16,7 @@ const entriesMax = 256;
 /** Messages to and from one peer: total counts, and the text of the last ones. */
 export class Journal {
   readonly #counts = { sent: noMessages(), received: noMessages() };
-  /** A ring buffer: the oldest entry is at `#next` once it is full. */
   readonly #entries: JournalEntry[] = [];
-  #next = 0;
 
   /** KEEPALIVEs are only counted, otherwise they would displace everything important. */
   record(at: SteadyMs, direction: Direction, message: BgpMessage): void {
@@ -38,12 +36,11 @@ export class Journal {
 
   /** Oldest first. */
   entries(): JournalEntry[] {
-    return [...this.#entries.slice(this.#next), ...this.#entries.slice(0, this.#next)];
+    return [...this.#entries];
   }
 
   #append(entry: JournalEntry): void {
-    this.#entries[this.#next] = entry;
-    this.#next = (this.#next + 1) % entriesMax;
+    if (this.#entries.push(entry) > entriesMax) this.#entries.shift();
   }
 }
 

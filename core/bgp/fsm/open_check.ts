@@ -1,8 +1,8 @@
-import { Writer } from "#core/bytes/mod.ts";
+import { concat, Writer } from "#core/bytes/mod.ts";
 import type { Family } from "#core/net/mod.ts";
+import { toTwoOctets } from "../codec/as_path.ts";
 import {
   type AddressFamily,
-  AS_TRANS,
   type BgpError,
   bgpError,
   type Capability,
@@ -18,7 +18,7 @@ import {
   type OpenMessage,
   sameFamily,
 } from "../codec/mod.ts";
-import type { GracefulRestartParameters, Negotiated, Session, SessionParameters } from "./session.ts";
+import type { Negotiated, Session, SessionParameters } from "./session.ts";
 
 /** The parts of the session that an OPEN contains. */
 export type OpenOffer = Pick<Session, "parameters" | "withheld">;
@@ -30,58 +30,42 @@ export function localCapabilities({ parameters, withheld = [] }: OpenOffer): Cap
 }
 
 /** Extended Message only offers to receive: we never send more than 4,096 octets. */
-function allCapabilities({
-  localAS,
-  families,
-  extendedNextHop,
-  gracefulRestart,
-  hostName,
-}: SessionParameters): Capability[] {
-  const staleTimeSeconds = gracefulRestart?.longLivedStaleSeconds;
-  return [
-    ...families.map((value): Capability => ({ name: "Multiprotocol", value })),
+function allCapabilities(parameters: SessionParameters): Capability[] {
+  const { localAS, extendedNextHop, gracefulRestart, hostName } = parameters;
+  const {
+    restartTimeSeconds = 0,
+    hasRestarted = false,
+    longLivedStaleSeconds: stale,
+  } = gracefulRestart ?? {};
+  // The kernel forwards packets and does not stop with us, so forwarding is preserved in every family.
+  const families = parameters.families.map((family) => ({ ...family, forwardingPreserved: true }));
+  const restart = { hasRestarted, survivesNotification: false, restartTimeSeconds, families };
+  const offered: (Capability | false | undefined)[] = [
+    ...parameters.families.map((value): Capability => ({ name: "Multiprotocol", value })),
     { name: "RouteRefresh", value: true },
-    ...(extendedNextHop ? [{ name: "ExtendedNextHop" as const, value: [ipv4OverIpv6] }] : []),
+    extendedNextHop && { name: "ExtendedNextHop", value: [ipv4OverIpv6] },
     { name: "ExtendedMessage", value: true },
-    ...(gracefulRestart ? [restartCapability(gracefulRestart, families)] : []),
+    gracefulRestart && { name: "GracefulRestart", value: restart },
     { name: "FourOctetAs", value: localAS },
     { name: "EnhancedRouteRefresh", value: true },
-    ...(staleTimeSeconds === undefined ? [] : [longLivedCapability(staleTimeSeconds, families)]),
-    ...(hostName === undefined
-      ? []
-      : [{ name: "Fqdn" as const, value: { host: hostName.slice(0, 63), domain: "" } }]),
+    stale !== undefined && {
+      name: "LongLivedGracefulRestart",
+      value: families.map((family) => ({ ...family, staleTimeSeconds: stale })),
+    },
+    hostName !== undefined && { name: "Fqdn", value: { host: hostName.slice(0, 63), domain: "" } },
   ];
+  return offered.flatMap((capability) => capability || []);
 }
 
 /** RFC 8950 §4: an IPv4 unicast route may have a next hop of AFI 2. */
 const ipv4OverIpv6 = { ...ipv4Unicast, nextHopAfi: ipv6Unicast.afi };
-
-/** The kernel forwards packets and does not stop with us, so forwarding is preserved in every family. */
-function restartCapability(
-  { restartTimeSeconds, hasRestarted }: GracefulRestartParameters,
-  families: readonly AddressFamily[],
-): Capability {
-  const value = {
-    hasRestarted,
-    survivesNotification: false,
-    restartTimeSeconds,
-    families: families.map((family) => ({ ...family, forwardingPreserved: true })),
-  };
-  return { name: "GracefulRestart", value };
-}
-
-/** RFC 9494 §3.1 */
-function longLivedCapability(staleTimeSeconds: number, families: readonly AddressFamily[]): Capability {
-  const value = families.map((family) => ({ ...family, forwardingPreserved: true, staleTimeSeconds }));
-  return { name: "LongLivedGracefulRestart", value };
-}
 
 /** RFC 4271 §4.2, RFC 6793 §4.2.1 */
 export function openMessage(offer: OpenOffer, bgpIdentifier: number): OpenMessage {
   const { parameters } = offer;
   return {
     type: "OPEN",
-    myAS: parameters.localAS > 0xffff ? AS_TRANS : parameters.localAS,
+    myAS: toTwoOctets(parameters.localAS),
     holdTimeSeconds: Math.floor(parameters.holdTimeMs / 1000),
     bgpIdentifier,
     capabilities: localCapabilities(offer),
@@ -110,6 +94,7 @@ export function negotiate(offer: OpenOffer, bgpIdentifier: number, open: OpenMes
     throw bgpError("OPEN Message Error", "Unacceptable Hold Time", detail);
   }
   const holdTimeMs = Math.min(parameters.holdTimeMs, open.holdTimeSeconds * 1000);
+  const [name] = capabilityValues(theirs, "Fqdn");
   const thirdMs = holdTimeMs / 3;
   return {
     peerAS,
@@ -126,7 +111,7 @@ export function negotiate(offer: OpenOffer, bgpIdentifier: number, open: OpenMes
     extendedNextHop: both("ExtendedNextHop") && offersExtendedNextHop(theirs),
     gracefulRestart: both("GracefulRestart"),
     ...(both("GracefulRestart") && { peerRestart: peerRestartOf(theirs) }),
-    ...hostNameOf(theirs),
+    ...(name && { peerHostName: [name.host, name.domain].filter(Boolean).join(".") }),
     capabilities: inBoth(ours, theirs),
   };
 }
@@ -182,19 +167,13 @@ function commonFamilies(
     "OPEN Message Error",
     "Unsupported Capability",
     `the peer speaks ${offered.map(familyName).join(", ")}; needed is one of ${families.map(familyName).join(", ")}`,
-    Uint8Array.from(wanted.flatMap((bytes) => [...bytes])),
+    concat(...wanted),
   );
 }
 
 function spokenFamilies(capabilities: readonly Capability[]): AddressFamily[] {
   const named = capabilityValues(capabilities, "Multiprotocol");
   return named.length > 0 ? named : [ipv4Unicast];
-}
-
-/** The peer's host name (FQDN capability). */
-function hostNameOf(theirs: readonly Capability[]): { readonly peerHostName?: string } {
-  const [name] = capabilityValues(theirs, "Fqdn");
-  return name ? { peerHostName: [name.host, name.domain].filter(Boolean).join(".") } : {};
 }
 
 function offersExtendedNextHop(theirs: readonly Capability[]): boolean {

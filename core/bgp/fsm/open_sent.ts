@@ -2,9 +2,8 @@ import { BgpError, type OpenMessage } from "../codec/mod.ts";
 import type { Event } from "./event.ts";
 import { failByTcp, failWith, retryPauseMs, tcpErrorText, whileConnected } from "./failures.ts";
 import { negotiate } from "./open_check.ts";
-import type { Context, Session, Step } from "./session.ts";
+import { type Context, type Session, type Step, withJitter } from "./session.ts";
 import { enter, restartHold, restartKeepalive, stay } from "./steps.ts";
-import { withJitter } from "./timers.ts";
 
 /** Attempts while a router is not ready: quick ones for about two seconds, then slower ones for eight. */
 const quickRetries = { attempts: 25, pauseMs: 80 };

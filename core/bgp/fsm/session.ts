@@ -2,7 +2,21 @@ import type { Family } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { AddressFamily, BgpMessage } from "../codec/mod.ts";
 import type { Event } from "./event.ts";
-import { expired, nextTimer, type Timers } from "./timers.ts";
+
+/** The timers of RFC 4271 §8 and RFC 9687. A running timer is a deadline in the session. */
+export type TimerName =
+  | "ConnectRetryTimer"
+  | "HoldTimer"
+  | "KeepaliveTimer"
+  | "IdleHoldTimer"
+  | "SendHoldTimer";
+
+export type Timers = { readonly [Name in TimerName]?: SteadyMs };
+
+/** RFC 4271 §10: jitter of 0.75 to 1 for ConnectRetryTimer and KeepaliveTimer, so that peers do not act in step. */
+export function withJitter(timeMs: number, random: () => number): number {
+  return timeMs * (0.75 + 0.25 * random());
+}
 
 /** RFC 4271 §8.2.2 */
 export type StateName = "Idle" | "Connect" | "Active" | "OpenSent" | "OpenConfirm" | "Established";
@@ -151,12 +165,15 @@ export function acceptedSession(session: Session, now: SteadyMs): Session {
 
 /** When to call {@link expiredTimers} at the latest. */
 export function nextDeadline(session: Session): SteadyMs {
-  return nextTimer(session.timers);
+  return Math.min(...Object.values(session.timers));
 }
 
-/** The events of expired timers; pass them to `transition` one by one, and call this again after each. */
+/** The events of expired timers, earliest first; pass them to `transition` one by one, and call this again after each. */
 export function expiredTimers(session: Session, now: SteadyMs): Event[] {
-  return expired(session.timers, now).map((name) => ({ type: `${name}_Expires` as const }));
+  return (Object.entries(session.timers) as [TimerName, SteadyMs][])
+    .filter(([, at]) => at <= now)
+    .sort((a, b) => a[1] - b[1])
+    .map(([name]) => ({ type: `${name}_Expires` }));
 }
 
 /** The side whose graceful restart (RFC 4724) ends a session. */

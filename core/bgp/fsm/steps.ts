@@ -1,7 +1,13 @@
 import type { SteadyMs } from "#core/time/mod.ts";
 import { openMessage } from "./open_check.ts";
-import type { Context, FsmAction, Session, StateName, Step } from "./session.ts";
-import { withJitter } from "./timers.ts";
+import {
+  type Context,
+  type FsmAction,
+  type Session,
+  type StateName,
+  type Step,
+  withJitter,
+} from "./session.ts";
 
 /** RFC 4271 §8.2.2, OpenSent: the suggested time to wait for the peer's OPEN. */
 const openHoldTimeMaxMs = 240_000;

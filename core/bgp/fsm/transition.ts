@@ -6,8 +6,7 @@ import { type Event, isStart } from "./event.ts";
 import { idle } from "./idle.ts";
 import { openConfirm } from "./open_confirm.ts";
 import { openSent } from "./open_sent.ts";
-import type { Context, Session, StateName, Step } from "./session.ts";
-import type { TimerName, Timers } from "./timers.ts";
+import type { Context, Session, StateName, Step, TimerName, Timers } from "./session.ts";
 
 const states: Readonly<Record<StateName, (session: Session, event: Event, context: Context) => Step>> = {
   Idle: idle,

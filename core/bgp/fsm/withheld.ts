@@ -1,4 +1,4 @@
-import { Reader, ShortReadError } from "#core/bytes/mod.ts";
+import { Reader, unlessShort } from "#core/bytes/mod.ts";
 import { capabilityCode, capabilityTable, type NotificationMessage, readCapabilities } from "../codec/mod.ts";
 import { localCapabilities } from "./open_check.ts";
 import type { Session } from "./session.ts";
@@ -40,10 +40,5 @@ function isOptional(code: number): boolean {
 }
 
 function codesIn(data: Uint8Array): number[] {
-  try {
-    return readCapabilities(new Reader(data)).map(capabilityCode);
-  } catch (error) {
-    if (error instanceof ShortReadError) return [];
-    throw error;
-  }
+  return unlessShort(() => readCapabilities(new Reader(data)))?.map(capabilityCode) ?? [];
 }

@@ -25,16 +25,12 @@ export class AdjRibIn {
   receive(update: Pick<UpdateMessage, "nlri" | "withdrawn" | "attributes">): void {
     // RFC 4271 §4.3: a prefix that is both withdrawn and announced is announced.
     for (const prefix of withdrawnPrefixes(update)) this.#of(prefix).delete(prefixKey(prefix));
-    for (const prefix of announcedPrefixes(update)) this.#add(prefix);
+    for (const prefix of announcedPrefixes(update)) if (!this.isFull) this.#of(prefix).add(prefixKey(prefix));
   }
 
   clear(): void {
     this.#prefixes.ipv4.clear();
     this.#prefixes.ipv6.clear();
-  }
-
-  #add(prefix: Prefix): void {
-    if (!this.isFull) this.#of(prefix).add(prefixKey(prefix));
   }
 
   #of(prefix: Prefix): Set<PrefixKey> {

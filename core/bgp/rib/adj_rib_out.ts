@@ -1,4 +1,5 @@
-import { type Family, type IpAddress, type Prefix, sameAddress } from "#core/net/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
+import type { Family, IpAddress, Prefix } from "#core/net/mod.ts";
 import type { Queue } from "#core/queue/mod.ts";
 import {
   type AddressFamily,
@@ -230,7 +231,7 @@ export class AdjRibOut {
     this.#sets.forgetContext();
     for (const entry of this.#entries.values()) {
       const { family } = entry.prefix.address;
-      if (sameHops(before[family], nextHops[family])) continue;
+      if (isEqual(before[family] ?? [], nextHops[family] ?? [])) continue;
       if (entry.sent) this.#markSent(entry, this.#sets.outdated);
       this.#enqueue(entry);
     }
@@ -347,8 +348,4 @@ export class AdjRibOut {
     if (typeof desired.room === "string") return desired.room;
     return desired.room >= prefixFieldLength(prefix) ? undefined : "size";
   }
-}
-
-function sameHops(a: readonly IpAddress[] = [], b: readonly IpAddress[] = []): boolean {
-  return a.length === b.length && a.every((hop, index) => sameAddress(hop, b[index] as IpAddress));
 }

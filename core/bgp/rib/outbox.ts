@@ -37,11 +37,7 @@ export class RouteOutbox {
   }
 
   announce(entry: Entry, set: AttributeSet): void {
-    let queue = this.#announcements.get(set);
-    if (!queue) {
-      queue = new Queue();
-      this.#announcements.set(set, queue);
-    }
+    const queue = this.#announcements.getOrInsertComputed(set, () => new Queue());
     this.#move(entry, queue);
   }
 

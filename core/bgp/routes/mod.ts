@@ -1,8 +1,8 @@
 /** The routes that a node announces for Services, and which peers were sent them. */
 
 export { NodeRoutes } from "./node_routes.ts";
-export type { PeerProgress } from "./route_record.ts";
+export type { PeerProgress } from "./route_records.ts";
 export { BgpRecords } from "./route_records.ts";
 export { type MergedRoute, RouteTable } from "./route_table.ts";
+export type { BgpAnnouncement, BgpRoute, RouteChange } from "./service_routes.ts";
 export { announceBgp } from "./service_routes.ts";
-export type { BgpAnnouncement, BgpRoute, RouteChange } from "./types.ts";

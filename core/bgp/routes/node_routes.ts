@@ -1,6 +1,7 @@
 import { sameEach } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { BgpAnnouncement, BgpRoute, RouteChange } from "./types.ts";
+import type { BgpAnnouncement, BgpRoute, RouteChange } from "./service_routes.ts";
 
 /** Changes of weights are collected for this long, so that a rollout sends the router few UPDATEs. */
 export const weightBatchMs = 5_000;
@@ -54,9 +55,7 @@ export class NodeRoutes {
 
 function isSameExceptWeight(a: BgpRoute, b: BgpRoute): boolean {
   return (
-    a.prefix.length === b.prefix.length &&
-    a.prefix.address.value === b.prefix.address.value &&
-    a.prefix.address.family === b.prefix.address.family &&
+    isEqual(a.prefix, b.prefix) &&
     a.localPref === b.localPref &&
     a.steering?.asPathPrepend === b.steering?.asPathPrepend &&
     a.steering?.med === b.steering?.med &&

@@ -1,12 +1,89 @@
-import { type AddressChange, type AddressRecord, type ReportTables, withdrawnMs } from "#core/cluster/mod.ts";
+import {
+  type AddressArrival,
+  type AddressChange,
+  type AddressRecord,
+  type AddressState,
+  type ReportTables,
+  withdrawnMs,
+} from "#core/cluster/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
 import { DerivedTable, neverSame, Table, untracked } from "#core/table/mod.ts";
 import type { Moment, SteadyMs } from "#core/time/mod.ts";
-import {
-  type BgpRouteEvent,
-  type BgpRouteRecord,
-  type PeerProgress,
-  routeTransition,
-} from "./route_record.ts";
+
+/** The progress of a route to one of its peers. */
+export interface PeerProgress {
+  readonly peer: string;
+  /** "withheld": the session is up but cannot carry it. "down": there is no session. */
+  readonly state: "sent" | "queued" | "withheld" | "down";
+  /** Why it was not sent. */
+  readonly why?: Reason;
+}
+
+/** One prefix over BGP on this node. */
+interface BgpRouteRecord {
+  readonly prefix: string;
+  readonly state: AddressState;
+  readonly why: Reason;
+  /** Start of this state. */
+  readonly since: Moment;
+  readonly peers: readonly PeerProgress[];
+  /** Added to the history when the first peer is sent the route. */
+  readonly arrival?: Omit<AddressArrival, "from">;
+}
+
+interface BgpSituation {
+  readonly node: string;
+  readonly now: Moment;
+  /** The speaker just started, so a route most likely existed before. */
+  readonly isStarting: boolean;
+  /** Nothing is sent, so a decision counts as an announcement. */
+  readonly isRecordOnly: boolean;
+}
+
+type Step = readonly [BgpRouteRecord, readonly AddressChange[]];
+
+/** The record of a wanted route, and the entries for the history. */
+export function progressed(
+  prefix: string,
+  record: BgpRouteRecord | undefined,
+  peers: readonly PeerProgress[],
+  situation: BgpSituation,
+): Step {
+  const { node, now, isStarting } = situation;
+  const { state, why } = deriveState(peers, situation);
+  const isNew = !record || record.state === "withdrawn";
+  const since = record?.state === state ? record.since : now;
+  const next: BgpRouteRecord = { prefix, state, why, since, peers };
+  const how = { protocol: "bgp", at: now.wallMs, address: prefix } as const;
+  const back = { kind: "returned", why: reason("move.back", { to: node }) } as const;
+  const first = { kind: "started", why: reason("move.first"), startedAt: now } as const;
+  const arrival: BgpRouteRecord["arrival"] = isNew ? (isStarting ? back : first) : record.arrival;
+  if (state === "announced") {
+    if (!arrival) return [next, []];
+    const { startedAt, ...came } = arrival;
+    const tookMs = startedAt && Math.round(now.steadyMs - startedAt.steadyMs);
+    return [next, [{ ...how, ...came, to: node, tookMs }]];
+  }
+  if (record?.state !== "announced") return [arrival ? { ...next, arrival } : next, []];
+  return [{ ...next, arrival: { ...back, startedAt: now } }, [{ ...how, kind: "lost", from: node, why }]];
+}
+
+function deriveState(
+  peers: readonly PeerProgress[],
+  { node, isRecordOnly }: BgpSituation,
+): Pick<BgpRouteRecord, "state" | "why"> {
+  if (isRecordOnly) return { state: "announced", why: reason("state.recorded", { node }) };
+  const sent = peers.filter(({ state }) => state === "sent");
+  if (sent.length > 0) {
+    const names = sent.map(({ peer }) => peer).join(", ");
+    return { state: "announced", why: reason("state.route-sent", { node, peers: names }) };
+  }
+  // A peer that may still succeed is the more useful reason.
+  const waiting =
+    peers.find(({ state }) => state === "queued") ?? peers.find(({ state }) => state === "down");
+  const [why = reason("state.no-peer", { node })] = [waiting ?? peers[0]].flatMap((each) => each?.why ?? []);
+  return { state: waiting ? "pending" : "blocked", why };
+}
 
 /** The state of each prefix that this node announces over BGP. */
 export class BgpRecords {
@@ -47,6 +124,7 @@ export class BgpRecords {
     routes: readonly { readonly prefix: string; readonly peers: readonly PeerProgress[] }[],
     { now, isStarting = false }: { now: Moment; isStarting?: boolean },
   ): AddressChange[] {
+    const situation = { node: this.#node, now, isStarting, isRecordOnly: this.#isRecordOnly };
     const changes: AddressChange[] = [];
     const before = this.#prefixes.get(service) ?? [];
     const after = routes.map(({ prefix }) => prefix);
@@ -55,7 +133,10 @@ export class BgpRecords {
       const isNew = this.#records.get(prefix)?.state === "withdrawn";
       const services = isNew ? undefined : this.#services.get(prefix);
       this.#services.set(prefix, (services ?? new Set()).add(service));
-      changes.push(...this.#apply(prefix, { type: "progressed", peers, isStarting }, now));
+      const [record, news] = progressed(prefix, this.#records.get(prefix), peers, situation);
+      this.#records.put(prefix, record);
+      this.#withdrawnAt.delete(prefix);
+      changes.push(...news);
     }
     for (const prefix of before) {
       const services = this.#services.get(prefix);
@@ -63,15 +144,19 @@ export class BgpRecords {
       // The last Service stays with the withdrawn route.
       this.#records.touch(prefix);
       if (services.size > 1) services.delete(service);
-      else changes.push(...this.#apply(prefix, { type: "withdrawn" }, now));
+      else changes.push(...this.#withdraw(prefix, now));
     }
     return changes;
   }
 
   /** Call it at {@link nextDeadline}. */
   tick(now: Moment): void {
-    for (const [prefix, at] of this.#withdrawnAt)
-      if (at + withdrawnMs <= now.steadyMs) this.#apply(prefix, { type: "recheck" }, now);
+    for (const [prefix, at] of this.#withdrawnAt) {
+      if (at + withdrawnMs > now.steadyMs) continue;
+      this.#records.put(prefix, undefined);
+      this.#services.delete(prefix);
+      this.#withdrawnAt.delete(prefix);
+    }
   }
 
   /** Infinity if no change depends on time alone. */
@@ -120,13 +205,13 @@ export class BgpRecords {
     };
   }
 
-  #apply(prefix: string, event: BgpRouteEvent, now: Moment): readonly AddressChange[] {
-    const situation = { node: this.#node, now, isRecordOnly: this.#isRecordOnly };
-    const [after, changes] = routeTransition(prefix, this.#records.get(prefix), event, situation);
-    this.#records.put(prefix, after);
-    if (!after) this.#services.delete(prefix);
-    if (after?.state !== "withdrawn") this.#withdrawnAt.delete(prefix);
-    else if (!this.#withdrawnAt.has(prefix)) this.#withdrawnAt.set(prefix, now.steadyMs);
-    return changes;
+  #withdraw(prefix: string, now: Moment): AddressChange[] {
+    const state = this.#records.get(prefix)?.state;
+    if (!state || state === "withdrawn") return [];
+    const why = reason("move.withdrawn");
+    this.#records.put(prefix, { prefix, state: "withdrawn", why, since: now, peers: [] });
+    this.#withdrawnAt.set(prefix, now.steadyMs);
+    if (state !== "announced") return [];
+    return [{ kind: "withdrawn", protocol: "bgp", at: now.wallMs, address: prefix, from: this.#node, why }];
   }
 }

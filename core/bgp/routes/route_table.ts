@@ -1,14 +1,9 @@
 import { formatPrefix, type Prefix } from "#core/net/mod.ts";
 import type { Steering } from "../rib/mod.ts";
-import type { BgpRoute, RouteChange } from "./types.ts";
+import type { BgpRoute, RouteChange } from "./service_routes.ts";
 
 /** A peer's route for one prefix, merged from all its Services. */
-export interface MergedRoute {
-  readonly prefix: Prefix;
-  readonly localPref?: number;
-  readonly steering?: Steering;
-  readonly communities: readonly string[];
-}
+export type MergedRoute = Omit<BgpRoute, "advertisement" | "peers">;
 
 /**
  * All routes of a node by prefix. Several Services may have the same prefix (a shared address, an aggregate). As in

@@ -1,11 +1,12 @@
-import type { AnnouncedService, NodeFacts } from "#core/cluster/mod.ts";
 import {
+  type AnnouncedService,
   failsFor,
   hasCaller,
   hasEndpoint,
   isServedOn,
   isTerminatingOn,
   matchingAdvertisements,
+  type NodeFacts,
   onlyCaller,
   podsByNode,
   readyNodes,
@@ -13,10 +14,33 @@ import {
   whyNodeIsExcluded,
 } from "#core/cluster/mod.ts";
 import { type BgpAdvertisement, disagreement, matchesAnySelector } from "#core/config/mod.ts";
-import { maskAddress, parseAddress } from "#core/net/mod.ts";
+import { type Family, maskAddress, type Prefix, parseAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { Steering } from "../rib/mod.ts";
-import type { BgpAnnouncement, BgpRoute } from "./types.ts";
+
+/** The route that a node announces for one address because of one advertisement. */
+export interface BgpRoute {
+  readonly prefix: Prefix;
+  readonly advertisement: string;
+  /** BGPPeer names; empty means every peer of the node. */
+  readonly peers: readonly string[];
+  readonly localPref?: number;
+  readonly steering?: Steering;
+  readonly communities: readonly string[];
+}
+
+/** The routes of one Service on one node, or why there are none. */
+export type BgpAnnouncement =
+  | { readonly routes: readonly BgpRoute[]; readonly blocked?: undefined }
+  | { readonly routes: readonly []; readonly blocked: Reason };
+
+/** A change of the routes of one Service on this node, and why there are none. */
+export interface RouteChange {
+  readonly service: string;
+  readonly before: readonly BgpRoute[];
+  readonly after: readonly BgpRoute[];
+  readonly blocked?: Reason;
+}
 
 /**
  * The routes that a node announces for a Service: one per address and matching advertisement, or why there are none.
@@ -33,15 +57,18 @@ export function announceBgp(
   others: readonly NodeFacts[] = [],
   successors: ReadonlySet<string> = readyNodes(service.endpoints),
 ): BgpAnnouncement {
+  const none = (blocked: Reason): BgpAnnouncement => ({ routes: [], blocked });
   const ads = matchingAdvertisements(service, advertisements);
   const here = ads.filter((ad) => matchesAnySelector(ad.nodeSelectors, node.labels));
+  if (ads.length === 0)
+    return none(reason("announce.no-advertisement", { protocol: "BGP", pool: service.pool }));
+  if (here.length === 0) return none(reason("announce.node-not-selected", { node: node.name }));
   const blocked =
-    whyNotAdvertised(service, ads.length, here.length, node) ??
     settingConflict(service, here) ??
     whyNodeIsExcluded(node, ignoreExcludeLabel) ??
     whyAddressIsForeign(service.ownAddresses, node.name) ??
     whyNoEndpoint(service, node);
-  if (blocked) return { routes: [], blocked };
+  if (blocked) return none(blocked);
   const isReplacedBy = (isBetter: (other: NodeFacts) => boolean): boolean =>
     others.some(
       (other) =>
@@ -56,28 +83,17 @@ export function announceBgp(
   const fault = faultOf(node);
   if (fault > 0 && isReplacedBy((other) => faultOf(other) < fault && other.facts?.isRouting === true)) {
     const code = node.failsCheck ? "announce.not-delivering" : "announce.service-not-delivered";
-    return { routes: [], blocked: reason(code, { node: node.name }) };
+    return none(reason(code, { node: node.name }));
   }
   const isSuccessor = (other: NodeFacts): boolean => successors.has(other.name) && faultOf(other) <= fault;
   if (isTerminatingOn(service, node.name) && isReplacedBy(isSuccessor))
-    return { routes: [], blocked: reason("announce.endpoint-terminating", { node: node.name }) };
+    return none(reason("announce.endpoint-terminating", { node: node.name }));
   const caller = onlyCaller([service]);
   const isCaller = ({ name, facts, isDraining }: NodeFacts): boolean =>
     name === caller && !isDraining && facts?.isRouting === true && facts.knowsEgress === true;
   if (caller && caller !== node.name && isReplacedBy((other) => isCaller(other) && faultOf(other) <= fault))
-    return { routes: [], blocked: reason("announce.egress-elsewhere", { node: node.name, winner: caller }) };
+    return none(reason("announce.egress-elsewhere", { node: node.name, winner: caller }));
   return { routes: here.flatMap((ad) => routesOf(service, ad, node.name)) };
-}
-
-function whyNotAdvertised(
-  service: AnnouncedService,
-  matching: number,
-  here: number,
-  node: NodeFacts,
-): Reason | undefined {
-  if (matching === 0) return reason("announce.no-advertisement", { protocol: "BGP", pool: service.pool });
-  if (here === 0) return reason("announce.node-not-selected", { node: node.name });
-  return undefined;
 }
 
 /** Two advertisements that would give one prefix different attributes at one peer. As in MetalLB, neither is used. */
@@ -101,11 +117,8 @@ function settingConflict(service: AnnouncedService, ads: readonly BgpAdvertiseme
   return undefined;
 }
 
-function lengthFor(
-  family: "ipv4" | "ipv6",
-  { aggregationLength, aggregationLengthV6 }: BgpAdvertisement,
-): number {
-  return family === "ipv4" ? aggregationLength : aggregationLengthV6;
+function lengthFor(family: Family, ad: BgpAdvertisement): number {
+  return family === "ipv4" ? ad.aggregationLength : ad.aggregationLengthV6;
 }
 
 function whyNoEndpoint(service: AnnouncedService, node: NodeFacts): Reason | undefined {

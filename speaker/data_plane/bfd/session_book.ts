@@ -1,5 +1,5 @@
 import { addressToBytes, type IpAddress } from "#core/net/mod.ts";
-import { type Datagram, interfaceIndex, SystemError } from "#io/mod.ts";
+import { type Datagram, hasIndex } from "#io/mod.ts";
 import type { DrivenSession } from "./session.ts";
 import type { ReceiverKind } from "./sockets.ts";
 
@@ -36,7 +36,9 @@ export class SessionBook {
     { source, destination, interfaceIndex: index }: Datagram,
   ): DrivenSession | undefined {
     const sessions = this.#bySender.get(senderKey(kind, source)) ?? [];
-    const here = sessions.filter(({ settings }) => hasIndex(settings.interface, index));
+    const here = sessions.filter(
+      ({ settings: { interface: name } }) => name === undefined || hasIndex(name, index),
+    );
     return (
       here.find(({ localBytes }) => !localBytes || Buffer.compare(localBytes, destination) === 0) ?? here[0]
     );
@@ -79,15 +81,4 @@ function kindOf({ settings }: DrivenSession, { family }: IpAddress): ReceiverKin
 
 function senderKey({ isMultihop, vrf }: ReceiverKind, source: Uint8Array): string {
   return `${isMultihop} ${vrf} ${source.toHex()}`;
-}
-
-/** Looked up each time, because a recreated interface has a new index under the same name. */
-function hasIndex(name: string | undefined, index: number): boolean {
-  if (name === undefined) return true;
-  try {
-    return interfaceIndex(name) === index;
-  } catch (error) {
-    if (error instanceof SystemError) return false;
-    throw error;
-  }
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { type Answer, silenceText } from "./silence.ts";
+import { type Answer, silenceText } from "./dial.ts";
 
 test.each<[boolean, Answer, Answer, string | undefined]>([
   [true, "accepts", "accepts", "it likely has no TCP MD5 password for this node"],
