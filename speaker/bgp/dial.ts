@@ -4,7 +4,7 @@ import { type Connection, TcpConnection } from "./connection.ts";
 import { type LocalEnd, localEnd } from "./next_hops.ts";
 import type { PeerTarget } from "./peer_settings.ts";
 
-interface Dialed {
+export interface Dialed {
   readonly connection: Connection;
   readonly local: LocalEnd;
   /** How the connection differs from the settings, such as another source address. */

@@ -18,7 +18,7 @@ import {
   transition,
 } from "#core/bgp/mod.ts";
 import type { Connection } from "./connection.ts";
-import type { Dial } from "./dial.ts";
+import type { Dial, Dialed } from "./dial.ts";
 import type { LocalEnd } from "./next_hops.ts";
 import type { PeerTarget } from "./peer_settings.ts";
 

@@ -33,7 +33,7 @@ export interface BgpSpeakerOptions {
 /** Time, randomness and TCP; tests replace them. */
 const system = {
   clock: systemClock,
-  random: Math.random,
+  random: (): number => Math.random(),
   dial: dialPeer,
   acceptsPassword,
   listen: listenForPeers,

@@ -1,11 +1,11 @@
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
-import type { Resource } from "#core/config/mod.ts";
 import {
   type Clock,
   type KubeClient,
   type Logger,
   ObjectReconciler,
   ownPod,
+  type ResourceType,
   resources,
   systemClock,
   type WantedObject,
@@ -41,7 +41,7 @@ export class BgpStatuses {
     common.signal.addEventListener("abort", () => this.#cancelLosses(), { once: true });
     const labels = { "metallb.io/node": nodeName };
     const owner = ownPod(common.client, common.namespace, podName);
-    const objects = (resource: Resource, prefix: string, keyLabels: string[]): ObjectReconciler =>
+    const objects = (resource: ResourceType, prefix: string, keyLabels: string[]): ObjectReconciler =>
       new ObjectReconciler({
         ...common,
         resource,
