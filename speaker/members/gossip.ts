@@ -1,23 +1,41 @@
 import { Deadline, momentOf, systemClock } from "#clock/mod.ts";
 import type { MemberlistState } from "#core/cluster/mod.ts";
 import {
+  type Cipher,
   capabilityVersion,
+  decodeMetadata,
   type Endpoint,
   encodeMetadata,
   Memberlist,
   type MemberlistAction,
+  type MemberlistSettings,
   type MemberView,
   Wire,
+  WireError,
 } from "#core/membership/memberlist/mod.ts";
+import { formatAddress, parseAddress } from "#core/net/mod.ts";
 import type { GossipMember } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { canonicalAddress } from "./address.ts";
+import type { Logger } from "#io/mod.ts";
 import { Complaints } from "./complaints.ts";
 import { Datagrams } from "./datagrams.ts";
-import { gossipMember } from "./member.ts";
 import { Seeds } from "./seeds.ts";
-import { StreamFaultError, Streams } from "./streams.ts";
-import type { GossipChange, GossipOptions } from "./types.ts";
+import { Streams } from "./streams.ts";
+
+interface GossipOptions {
+  /** `spec.nodeName`: MetalLB matches members with nodes by it. */
+  readonly node: string;
+  /** The address to bind to, also sent to the other members. */
+  readonly address: string;
+  /** UDP and TCP; MetalLB's is 7946. */
+  readonly port: number;
+  readonly settings: MemberlistSettings;
+  /** If absent, messages are not encrypted, and a warning is logged. */
+  readonly cipher?: Cipher;
+  /** UDP port of the ring of watchers, sent to our other speakers. */
+  readonly fastPort: number;
+  readonly log: Logger;
+}
 
 const rebindAfterMs = 5000;
 /** MetalLB also takes a second for its goodbye. */
@@ -37,7 +55,7 @@ export class Gossip {
   readonly #seeds: Seeds;
   readonly #complaints: Complaints;
   readonly #wake: Deadline;
-  readonly #listeners = new Set<(change: GossipChange) => void>();
+  #onChange: ((change: { member: GossipMember }) => void) | undefined;
   readonly #left = Promise.withResolvers<void>();
   #datagrams: Datagrams | undefined;
   #rebind: Timer | undefined;
@@ -78,7 +96,7 @@ export class Gossip {
       timeoutMs: settings.tcpTimeoutMs,
       answer: (message) => {
         if (this.#unread) return undefined;
-        const { answer, actions } = this.#machine.streamReceived(message, this.#now());
+        const { answer, actions } = this.#machine.streamReceived(message, systemClock.steady());
         this.#do(actions);
         return answer;
       },
@@ -103,18 +121,18 @@ export class Gossip {
   setSeeds(addresses: Iterable<string>): void {
     const others = new Set([...addresses].flatMap((address) => canonicalAddress(address) ?? []));
     others.delete(this.#address);
-    this.#seeds.set(others, this.#now());
+    this.#seeds.set(others, systemClock.steady());
     this.#join();
   }
 
   /** The ring of watchers found the node dead: informs MetalLB's speakers at once. */
   declareDead(node: string): void {
-    if (this.#phase === "listening") this.#do(this.#machine.declareDead(node, this.#now()));
+    if (this.#phase === "listening") this.#do(this.#machine.declareDead(node, systemClock.steady()));
   }
 
   /** The ring of watchers receives its heartbeats: a suspicion is delayed, and the node is asked to refute it. */
   confirmAlive(node: string): void {
-    if (this.#phase === "listening") this.#do(this.#machine.confirmAlive(node, this.#now()));
+    if (this.#phase === "listening") this.#do(this.#machine.confirmAlive(node, systemClock.steady()));
   }
 
   /** See {@link Memberlist.ask}. */
@@ -141,7 +159,7 @@ export class Gossip {
 
   /** See {@link Memberlist.probeRarely}. */
   probeRarely(isRare: boolean): void {
-    this.#machine.probeRarely(isRare, this.#now());
+    this.#machine.probeRarely(isRare, systemClock.steady());
     this.#arm();
   }
 
@@ -149,14 +167,13 @@ export class Gossip {
   members(): GossipMember[] {
     return this.#machine
       .members()
-      .map((member) => this.#viewOf(member))
+      .map(gossipMember)
       .sort((a, b) => (a.node < b.node ? -1 : 1));
   }
 
-  /** Returns the function that unsubscribes. */
-  onChange(listener: (change: GossipChange) => void): () => void {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
+  /** There is one listener. */
+  onChange(listener: (change: { member: GossipMember }) => void): void {
+    this.#onChange = listener;
   }
 
   state(): MemberlistState {
@@ -167,7 +184,7 @@ export class Gossip {
       isEncrypted: this.#wire.options.cipher !== undefined,
       health: this.#machine.health,
       members: this.members(),
-      complaints: this.#complaints.list(this.#now()),
+      complaints: this.#complaints.list(systemClock.steady()),
       ...this.#counters,
     };
   }
@@ -175,7 +192,7 @@ export class Gossip {
   /** Says goodbye for at most a second, then closes everything. */
   async leave(): Promise<void> {
     if (this.#phase === "listening") {
-      this.#do(this.#machine.leave(this.#now()));
+      this.#do(this.#machine.leave(systemClock.steady()));
       await Promise.race([this.#left.promise, Bun.sleep(leaveLimitMs)]);
     }
     this.stop();
@@ -211,7 +228,7 @@ export class Gossip {
     }
     this.#complaints.settled(address);
     this.#phase = "listening";
-    this.#do(this.#machine.start(this.#now()));
+    this.#do(this.#machine.start(systemClock.steady()));
     this.#join();
   }
 
@@ -222,7 +239,7 @@ export class Gossip {
       return;
     }
     this.#counters.datagramsReceived++;
-    this.#do(this.#machine.packetReceived(bytes, from, this.#now()));
+    this.#do(this.#machine.packetReceived(bytes, from, systemClock.steady()));
   }
 
   async #pauseUntilProven(): Promise<void> {
@@ -241,7 +258,7 @@ export class Gossip {
 
   #tick(): void {
     if (!this.#isActive) return;
-    const now = this.#now();
+    const now = systemClock.steady();
     if (this.#machine.nextDeadline() <= now) this.#do(this.#machine.tick(now));
     if (this.#joinsAt <= now) this.#join();
     this.#arm();
@@ -254,7 +271,7 @@ export class Gossip {
     for (const { addr, state } of this.#machine.members())
       if (state === "alive" || state === "suspect") members.add(addr);
     const isMember = (address: string) => members.has(address);
-    for (const address of this.#seeds.due(this.#now(), isMember))
+    for (const address of this.#seeds.due(systemClock.steady(), isMember))
       this.#do(this.#machine.join({ address, port: this.options.port }));
     this.#joinsAt = this.#seeds.nextDeadline(isMember);
     this.#arm();
@@ -315,13 +332,13 @@ export class Gossip {
     try {
       const message = await this.#streams.ask(to, bytes, timeoutMs);
       if (this.#phase !== "listening") return;
-      const actions = this.#machine.streamAnswered(id, message, this.#now());
+      const actions = this.#machine.streamAnswered(id, message, systemClock.steady());
       hasJoined = message.type === "push-pull";
       this.#do(actions);
     } catch (error) {
       this.#machine.streamFailed(id);
       const at = momentOf(systemClock);
-      if (error instanceof StreamFaultError) this.#complaints.fault(error.fault, to, at);
+      if (error instanceof WireError) this.#complaints.fault(error.fault, to, at);
       else if (purpose === "join" && this.#phase === "listening")
         this.#complaints.add(
           to.address,
@@ -330,30 +347,51 @@ export class Gossip {
           at,
         );
     }
-    if (purpose === "join") this.#seeds.tried(to.address, hasJoined, this.#now());
+    if (purpose === "join") this.#seeds.tried(to.address, hasJoined, systemClock.steady());
     this.#join();
   }
 
   #changed(view: MemberView, previous: MemberView["state"] | undefined): void {
-    const member = this.#viewOf(view);
+    const member = gossipMember(view);
     const { node, address, state } = member;
     if (state !== previous)
       this.options.log.info("memberlist member", { member: node, address, state, was: previous });
-    const change = { member, previous };
-    for (const listener of this.#listeners) listener(change);
+    this.#onChange?.({ member });
     // A seed that is no longer a member is tried again.
-    if (state === "dead" || state === "left") this.#joinsAt = this.#now();
-  }
-
-  #viewOf(view: MemberView): GossipMember {
-    return gossipMember(view, systemClock.now() - this.#now());
-  }
-
-  #now(): SteadyMs {
-    return systemClock.steady();
+    if (state === "dead" || state === "left") this.#joinsAt = systemClock.steady();
   }
 }
 
 function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
+}
+
+/** Every state that the speaker serves lists all members. */
+const decoded = new WeakMap<Uint8Array, ReturnType<typeof decodeMetadata>>();
+
+/** Converts a member for users and other threads. */
+function gossipMember(view: MemberView): GossipMember {
+  const { name, addr, port, meta, vsn, incarnation, state, since, rttMs, accusers } = view;
+  const described = decoded.getOrInsertComputed(meta, decodeMetadata);
+  return {
+    node: name,
+    address: addr,
+    port,
+    state,
+    since: Math.round(since + (systemClock.now() - systemClock.steady())),
+    incarnation,
+    protocol: vsn.slice(0, 3),
+    ...described,
+    rttMs,
+    accusers,
+  };
+}
+
+/**
+ * The canonical form, so that a node recognizes its own and other members' addresses; undefined if the text is no
+ * address.
+ */
+function canonicalAddress(text: string): string | undefined {
+  const address = parseAddress(text);
+  return address && formatAddress(address);
 }

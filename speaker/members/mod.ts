@@ -9,10 +9,10 @@
  * await gossip.leave();
  * ```
  */
-export { AesGcm } from "./aes_gcm.ts";
+
 export { nodeAsker } from "./ask_node.ts";
 export { Gossip } from "./gossip.ts";
-export { gossipCipher, gossipKey } from "./key.ts";
+export { AesGcm, gossipCipher, gossipKey } from "./key.ts";
 export { openMemberlist } from "./open.ts";
 export { watchOwnAddress } from "./own_address.ts";
 export { ringSecret } from "./ring_secret.ts";

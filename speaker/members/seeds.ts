@@ -65,8 +65,6 @@ export class Seeds {
   }
 
   #tried(): number {
-    let count = 0;
-    for (const { isBeingTried } of this.#seeds.values()) if (isBeingTried) count++;
-    return count;
+    return [...this.#seeds.values()].filter(({ isBeingTried }) => isBeingTried).length;
   }
 }

@@ -1,5 +1,11 @@
 import { connect, createServer, type Server, type Socket } from "node:net";
-import { type Endpoint, type StreamMessage, type Wire, WireFault } from "#core/membership/memberlist/mod.ts";
+import {
+  type Endpoint,
+  type StreamMessage,
+  type Wire,
+  WireError,
+  WireFault,
+} from "#core/membership/memberlist/mod.ts";
 
 export interface StreamsOptions {
   readonly wire: Wire;
@@ -49,7 +55,7 @@ export class Streams {
     socket.once("connect", () => socket.write(bytes));
     socket.on("data", (chunk: Buffer) => {
       const message = decoder.push(chunk);
-      if (message instanceof WireFault) reject(new StreamFaultError(message));
+      if (message instanceof WireFault) reject(new WireError(message.code, message.detail));
       else if (message) resolve(message);
     });
     socket.once("error", reject);
@@ -111,13 +117,5 @@ export class Streams {
       clearTimeout(limit);
       this.#incoming.delete(socket);
     });
-  }
-}
-
-/** The answer is not a message of this ring. */
-export class StreamFaultError extends Error {
-  constructor(readonly fault: WireFault) {
-    super(fault.detail);
-    this.name = "StreamFaultError";
   }
 }

@@ -5,7 +5,7 @@ const decoders: Readonly<Record<string, string>> = {
   BGP: "core/bgp/{codec/*,unnumbered/router_message}.ts",
   BFD: "core/bfd/{packet,reception,echo}.ts",
   memberlist:
-    "core/membership/memberlist/{com*,encryption,fields,label,lzw,me[st]*,msgpack,stream,wire,settings_file}.ts",
+    "core/membership/memberlist/{encryption,fields,lzw,me[st]*,msgpack,stream,wire,wrappers,settings_file}.ts",
   ring: "core/{membership/ring/wire,membership/ring/receiver,cluster/speaker_facts}.ts",
   DHCP: "core/dhcp/*",
   netlink: "io/netlink_{codec,watch}.ts",

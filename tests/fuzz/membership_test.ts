@@ -1,9 +1,10 @@
 /** What speakers send each other. The sender has the key, so the damage gets as far as the state machines. */
+
 import { expect } from "bun:test";
 import { decodeSpeakerFacts, encodeSpeakerFacts } from "#core/cluster/mod.ts";
-import { encodeCompound } from "#core/membership/memberlist/compound.ts";
 import { decodeMetadata, encodeMetadata, ownVersions, WireFault } from "#core/membership/memberlist/mod.ts";
 import { aliveOf, clear, from, TestMember } from "#core/membership/memberlist/testing/mod.ts";
+import { encodeCompound } from "#core/membership/memberlist/wrappers.ts";
 import { decodeDatagram, encodeDatagram, nodeId } from "#core/membership/ring/mod.ts";
 import { TestRing } from "#core/membership/ring/testing/mod.ts";
 import type { Choices } from "./choices.ts";

@@ -1,6 +1,23 @@
 import type { WireFault } from "./fault.ts";
-import type { Endpoint, NodeState } from "./messages.ts";
+import type { NodeState } from "./fields.ts";
+import type { Endpoint } from "./messages.ts";
 import type { Node } from "./node_table.ts";
+import type { MemberlistSettings } from "./settings.ts";
+import type { Wire } from "./wire.ts";
+
+export interface MemberlistOptions {
+  /** The node's name; MetalLB uses `spec.nodeName`. */
+  name: string;
+  /** The address at which others reach this node. */
+  address: string;
+  port: number;
+  settings: MemberlistSettings;
+  wire: Wire;
+  /** At most 512 bytes. */
+  metadata: Uint8Array;
+  /** Returns a number in [0, 1). */
+  random: () => number;
+}
 
 /** A member as callers see it. */
 export interface MemberView extends Readonly<Node> {

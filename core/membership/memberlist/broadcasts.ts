@@ -13,14 +13,11 @@ interface Broadcast {
  * first, and among those the largest that fits; each is sent `retransmitLimit` times.
  */
 export class Broadcasts {
-  readonly #multiplier: number;
   /** In the order of sending. */
   #queue: Broadcast[] = [];
   #nextId = 1;
 
-  constructor(retransmitMult: number) {
-    this.#multiplier = retransmitMult;
-  }
+  constructor(private readonly retransmitMult: number) {}
 
   get length(): number {
     return this.#queue.length;
@@ -36,7 +33,7 @@ export class Broadcasts {
   /** Messages that fit into `bytesMax` with `overhead` bytes for each, for one datagram. */
   take(overhead: number, bytesMax: number, members: number): Uint8Array[] {
     if (this.#queue.length === 0) return [];
-    const limit = retransmitLimit(this.#multiplier, members);
+    const limit = retransmitLimit(this.retransmitMult, members);
     const taken: Broadcast[] = [];
     const left: Broadcast[] = [];
     let free = bytesMax;

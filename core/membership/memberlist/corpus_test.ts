@@ -1,10 +1,9 @@
 import { describe, expect, test } from "bun:test";
 import { createCipheriv, createDecipheriv } from "node:crypto";
-import { encodeCompound } from "./compound.ts";
 import corpus from "./corpus/memberlist_v0.5.1.json" with { type: "json" };
-import { encodeMessage, encodePushPull, encodeUserMessage } from "./message.ts";
-import type { MemberlistMessage } from "./messages.ts";
+import { encodeMessage, encodePushPull, encodeUserMessage, type MemberlistMessage } from "./messages.ts";
 import { type Cipher, Wire, WireFault } from "./mod.ts";
+import { encodeCompound } from "./wrappers.ts";
 
 const key = Buffer.concat([Buffer.from(corpus.secret), Buffer.from("e3b0c44298fc1c149afb", "hex")]);
 

@@ -1,4 +1,5 @@
 import type { Reader } from "#core/bytes/mod.ts";
+import { concat } from "#core/bytes/mod.ts";
 import { WireError } from "./fault.ts";
 
 /**
@@ -29,10 +30,7 @@ export function encrypt(
   version: EncryptionVersion = 1,
 ): Uint8Array {
   const sealed = cipher.seal(version === 0 ? pad(plain) : plain, associated);
-  const framed = new Uint8Array(1 + sealed.length);
-  framed[0] = version;
-  framed.set(sealed, 1);
-  return framed;
+  return concat(Uint8Array.of(version), sealed);
 }
 
 /** Length after encryption. It is needed before, because the length of a stream's message is authenticated too. */

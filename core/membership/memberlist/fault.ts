@@ -1,3 +1,5 @@
+import { ShortReadError } from "#core/bytes/mod.ts";
+
 /** Faults of received bytes; each has its own counter and text. */
 export type FaultCode =
   | "short"
@@ -15,7 +17,7 @@ export type FaultCode =
   | "bad-checksum"
   | "bad-compression";
 
-/** The peer's bytes violate the protocol. Outside the codec this is always a value, never an exception. */
+/** The peer's bytes violate the protocol. The codec returns this as a value, and never throws it. */
 export class WireFault {
   constructor(
     readonly code: FaultCode,
@@ -23,7 +25,7 @@ export class WireFault {
   ) {}
 }
 
-/** Carries a {@link WireFault} from inside a decoder to {@link guarded}; never leaves the codec. */
+/** Carries a {@link WireFault} to {@link guarded}, or to the caller of a stream. */
 export class WireError extends Error {
   readonly fault: WireFault;
 
@@ -31,5 +33,16 @@ export class WireError extends Error {
     super(detail);
     this.name = "WireError";
     this.fault = new WireFault(code, detail);
+  }
+}
+
+/** Wraps every decoder: returns a {@link WireFault} for the peer's mistakes, and throws our own bugs on. */
+export function guarded<Value>(decode: () => Value): Value | WireFault {
+  try {
+    return decode();
+  } catch (error) {
+    if (error instanceof WireError) return error.fault;
+    if (error instanceof ShortReadError) return new WireFault("short", error.message);
+    throw error;
   }
 }

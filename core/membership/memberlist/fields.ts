@@ -1,128 +1,138 @@
 import type { Reader } from "#core/bytes/mod.ts";
 import { addressFromBytes, addressToBytes, formatAddress, parseAddress } from "#core/net/mod.ts";
 import { WireError } from "./fault.ts";
-import type { Field, FieldKind } from "./message_table.ts";
-import { nodeStates } from "./messages.ts";
-import { type MsgpackMap, type MsgpackValue, readMsgpack } from "./msgpack.ts";
-import type { MsgpackWriter } from "./msgpack_writer.ts";
-
-export type Fields = Record<string, unknown>;
+import { type MsgpackValue, type MsgpackWriter, readMsgpack } from "./msgpack.ts";
 
 /** Far above any node's name (253) and memberlist's metadata (512). */
 const textBytesMax = 1024;
 const utf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** Reads one map with the fields of a table row. Missing fields are empty, as in Go; unknown ones are ignored. */
-export function readFields(reader: Reader, fields: readonly Field[]): Fields {
+/** The encoding of a field. A missing one is read as null, and is then empty, as in Go. */
+interface Kind<Value> {
+  read(name: string, value: MsgpackValue): Value;
+  write(writer: MsgpackWriter, value: Value): void;
+  /** Left out when empty. */
+  readonly isOptional?: true;
+}
+
+/** In the order in which memberlist writes them. On the wire a name begins with a capital, as in Go's struct. */
+export type Fields = Readonly<Record<string, Kind<unknown>>>;
+export type FieldValues<Of extends Fields> = { readonly [Key in keyof Of]: ReturnType<Of[Key]["read"]> };
+
+const wireName = (key: string): string => key.charAt(0).toUpperCase() + key.slice(1);
+
+/** Reads one map; unknown fields are ignored. */
+export function readFields<Of extends Fields>(reader: Reader, fields: Of): FieldValues<Of> {
   const map = readMsgpack(reader);
   if (!(map instanceof Map)) throw new WireError("bad-msgpack", "a message that is not a map");
-  return fieldsOf(map, fields);
+  const values: Record<string, unknown> = {};
+  for (const [key, { read }] of Object.entries(fields)) {
+    const name = wireName(key);
+    values[key] = read(name, map.get(name) ?? null);
+  }
+  return values as FieldValues<Of>;
 }
 
-function fieldsOf(map: MsgpackMap, fields: readonly Field[]): Fields {
-  const values: Fields = {};
-  for (const { wire, key, kind } of fields) values[key] = readField(wire, kind, map.get(wire) ?? null);
-  return values;
+export function writeFields<Of extends Fields>(
+  writer: MsgpackWriter,
+  fields: Of,
+  values: FieldValues<Of>,
+): void {
+  const present = Object.entries(fields).filter(([key, { isOptional }]) => !isOptional || values[key]);
+  writer.map(present.length);
+  for (const [key, { write }] of present) write(writer.text(wireName(key)), values[key]);
 }
 
-function readField(name: string, kind: FieldKind, value: MsgpackValue): unknown {
-  switch (kind) {
-    case "bool":
-      if (value !== null && typeof value !== "boolean") throw bad(name, "neither true nor false");
-      return value ?? false;
-    case "uint":
-    case "int":
-      return wholeNumber(name, value, 0xffffffff);
-    case "port":
-      return wholeNumber(name, value, 0xffff);
-    case "state": {
-      const state = nodeStates[wholeNumber(name, value, 0xff)];
-      if (!state) throw bad(name, "not the number of a state");
-      return state;
+export const bool: Kind<boolean> = {
+  read(name, value) {
+    if (value !== null && typeof value !== "boolean") throw bad(name, "neither true nor false");
+    return value ?? false;
+  },
+  write: (writer, value) => writer.bool(value),
+};
+
+/** Go's `int` differs from a `uint` only above 127. */
+function wholeNumber(type: "int" | "uint", max: number): Kind<number> {
+  return {
+    read(name, value) {
+      if (value === null || isWhole(value, max)) return value ?? 0;
+      throw bad(name, `not a whole number from 0 to ${max}`);
+    },
+    write: (writer, value) => writer[type](value),
+  };
+}
+
+export const uint = wholeNumber("uint", 0xffffffff);
+export const int = wholeNumber("int", 0xffffffff);
+export const port = wholeNumber("uint", 0xffff);
+
+/** The states of a member; the index is the number on the wire. */
+export const nodeStates = ["alive", "suspect", "dead", "left"] as const;
+export type NodeState = (typeof nodeStates)[number];
+
+export const state: Kind<NodeState> = {
+  read(name, value) {
+    const state = nodeStates[wholeNumber("int", 0xff).read(name, value)];
+    if (!state) throw bad(name, "not the number of a state");
+    return state;
+  },
+  write: (writer, value) => writer.int(nodeStates.indexOf(value)),
+};
+
+export const bytes: Kind<Uint8Array> = {
+  read(name, value) {
+    if (value === null) return new Uint8Array(0);
+    if (value instanceof Uint8Array) return value.slice();
+    if (!Array.isArray(value) || !value.every((byte) => isWhole(byte, 0xff))) throw bad(name, "not bytes");
+    return Uint8Array.from(value);
+  },
+  write: (writer, value) => (value.length === 0 ? writer.nil() : writer.raw(value)),
+};
+
+export const text: Kind<string> = {
+  read(name, value) {
+    const raw = bytes.read(name, value);
+    if (raw.length > textBytesMax) throw new WireError("too-large", `${name} of ${raw.length} bytes`);
+    try {
+      return utf8.decode(raw);
+    } catch {
+      throw bad(name, "not UTF-8");
     }
-    case "text":
-      return text(name, bytes(name, value));
-    case "bytes":
-      return bytes(name, value).slice();
-    case "address":
-      return address(name, bytes(name, value));
-    case "versions":
-      return versions(name, [...bytes(name, value)]);
-  }
-}
-
-function wholeNumber(name: string, value: MsgpackValue, max: number): number {
-  if (value === null) return 0;
-  if (typeof value !== "number" || !Number.isInteger(value) || value < 0 || value > max)
-    throw bad(name, `not a whole number from 0 to ${max}`);
-  return value;
-}
-
-function bytes(name: string, value: MsgpackValue): Uint8Array {
-  if (value === null) return new Uint8Array(0);
-  if (value instanceof Uint8Array) return value;
-  const isBytes = Array.isArray(value) && value.every((byte) => Number.isInteger(byte) && isByte(byte));
-  if (!isBytes) throw bad(name, "not bytes");
-  return Uint8Array.from(value as number[]);
-}
-
-const isByte = (value: MsgpackValue) => typeof value === "number" && value >= 0 && value <= 255;
-
-function text(name: string, raw: Uint8Array): string {
-  if (raw.length > textBytesMax) throw new WireError("too-large", `${name} of ${raw.length} bytes`);
-  try {
-    return utf8.decode(raw);
-  } catch {
-    throw bad(name, "not UTF-8");
-  }
-}
+  },
+  write: (writer, value) => writer.text(value),
+};
 
 /** Go writes an IPv4 address in 4 bytes or, mapped (RFC 4291 §2.5.5.2), in 16; both mean the same address. */
-function address(name: string, raw: Uint8Array): string {
-  if (raw.length === 0) return "";
-  const isMapped =
-    raw.length === 16 && raw.subarray(0, 12).every((byte, at) => byte === (at < 10 ? 0 : 0xff));
-  const parsed = addressFromBytes(isMapped ? raw.subarray(12) : raw);
-  if (!parsed) throw bad(name, `an address of ${raw.length} bytes`);
-  return formatAddress(parsed);
-}
+export const address: Kind<string> = {
+  read(name, value) {
+    const raw = bytes.read(name, value);
+    if (raw.length === 0) return "";
+    const isMapped =
+      raw.length === 16 && raw.subarray(0, 12).every((byte, at) => byte === (at < 10 ? 0 : 0xff));
+    const parsed = addressFromBytes(isMapped ? raw.subarray(12) : raw);
+    if (!parsed) throw bad(name, `an address of ${raw.length} bytes`);
+    return formatAddress(parsed);
+  },
+  write(writer, value) {
+    const parsed = parseAddress(value);
+    bytes.write(writer, parsed ? addressToBytes(parsed) : new Uint8Array(0));
+  },
+};
 
-function versions(name: string, numbers: number[]): number[] {
-  if (numbers.length !== 0 && numbers.length < 3) throw bad(name, "fewer than three versions");
-  return numbers.slice(0, 6);
+/** Minimum, maximum and current version of memberlist's protocol, then of the delegate's (MetalLB has none: 0). */
+export const versions: Kind<readonly number[]> = {
+  read(name, value) {
+    const raw = bytes.read(name, value);
+    if (raw.length !== 0 && raw.length < 3) throw bad(name, "fewer than three versions");
+    return [...raw.subarray(0, 6)];
+  },
+  write: (writer, value) => bytes.write(writer, Uint8Array.from(value)),
+};
+
+function isWhole(value: MsgpackValue, max: number): value is number {
+  return typeof value === "number" && Number.isInteger(value) && value >= 0 && value <= max;
 }
 
 function bad(name: string, what: string): WireError {
   return new WireError("bad-field", `${name} is ${what}`);
-}
-
-/** Writes one map; optional fields that are empty are left out. */
-export function writeFields(writer: MsgpackWriter, fields: readonly Field[], values: Fields): void {
-  const present = fields.filter((field) => !field.isOptional || !isEmpty(values[field.key]));
-  writer.map(present.length);
-  for (const { wire, key, kind } of present) writeField(writer.text(wire), kind, values[key]);
-}
-
-const isEmpty = (value: unknown) => value === "" || value === 0 || value === undefined;
-
-function writeField(writer: MsgpackWriter, kind: FieldKind, value: unknown): void {
-  if (kind === "bool") writer.bool(value as boolean);
-  else if (kind === "int") writer.int(value as number);
-  else if (kind === "uint" || kind === "port") writer.uint(value as number);
-  else if (kind === "state") writer.int(nodeStates.indexOf(value as (typeof nodeStates)[number]));
-  else if (kind === "text") writer.text(value as string);
-  else if (kind === "bytes") writeBytes(writer, value as Uint8Array);
-  else if (kind === "versions") writeBytes(writer, Uint8Array.from(value as number[]));
-  else writeBytes(writer, addressBytes(value as string));
-}
-
-/** An empty byte array is written as nil, as in Go. */
-function writeBytes(writer: MsgpackWriter, value: Uint8Array): void {
-  if (value.length === 0) writer.nil();
-  else writer.raw(value);
-}
-
-function addressBytes(text: string): Uint8Array {
-  const parsed = parseAddress(text);
-  return parsed ? addressToBytes(parsed) : new Uint8Array(0);
 }

@@ -16,12 +16,10 @@ export function lzwEncode(bytes: Uint8Array): Uint8Array {
   const table = new Map<number, number>();
   let [width, last] = [widthMin, endCode];
   out.write(clearCode, width);
-  let prefix = -1;
-  for (const byte of bytes) {
-    if (prefix === -1) {
-      prefix = byte;
-      continue;
-    }
+  let prefix = bytes[0] ?? 0;
+  // One step beyond the end writes the last word; no table has its key.
+  for (let at = 1; at <= bytes.length; at++) {
+    const byte = bytes[at] ?? -1;
     const key = (prefix << 8) | byte;
     const known = table.get(key);
     if (known !== undefined) {
@@ -38,15 +36,6 @@ export function lzwEncode(bytes: Uint8Array): Uint8Array {
       [width, last] = [widthMin, endCode];
     } else table.set(key, last);
   }
-  if (prefix !== -1) {
-    out.write(prefix, width);
-    last++;
-    if (last === 1 << width) width++;
-    if (last === codesMax - 1) {
-      out.write(clearCode, widthMax);
-      width = widthMin;
-    }
-  }
   out.write(endCode, width);
   return out.finish();
 }
@@ -62,11 +51,12 @@ const lengthOf = new Uint16Array(codesMax).fill(1, 0, 256);
 /** Returns at most `bytesMax` bytes: a few kilobytes of LZW can expand to megabytes. */
 export function lzwDecode(bytes: Uint8Array, bytesMax: number): Uint8Array {
   const input = new BitReader(bytes);
-  const out = new Output(bytesMax);
+  let out = new Uint8Array(1024);
+  let end = 0;
   let [width, next, last] = [widthMin, endCode + 1, -1];
   for (;;) {
     const code = input.read(width);
-    if (code === endCode) return out.finish();
+    if (code === endCode) return out.slice(0, end);
     if (code === clearCode) {
       [width, next, last] = [widthMin, endCode + 1, -1];
       continue;
@@ -77,16 +67,19 @@ export function lzwDecode(bytes: Uint8Array, bytesMax: number): Uint8Array {
     // A code that is not defined yet means the last word plus its own first byte (KwKwK).
     const word = isNew ? last : code;
     const length = lengthOf[word] as number;
-    const start = out.claim(length + (isNew ? 1 : 0));
+    const start = end;
+    end += length + (isNew ? 1 : 0);
+    if (end > bytesMax) throw new WireError("too-large", `LZW data of more than ${bytesMax} bytes`);
+    out = withRoom(out, end);
     let at = start + length - 1;
     let step = word;
     for (; at > start; at--) {
-      out.bytes[at] = suffixOf[step] as number;
+      out[at] = suffixOf[step] as number;
       step = prefixOf[step] as number;
     }
     const first = suffixOf[step] as number;
-    out.bytes[start] = first;
-    if (isNew) out.bytes[start + length] = first;
+    out[start] = first;
+    if (isNew) out[start + length] = first;
     if (last !== -1 && next < codesMax) {
       prefixOf[next] = last;
       suffixOf[next] = first;
@@ -136,24 +129,5 @@ class BitReader {
     this.#bits >>>= width;
     this.#count -= width;
     return code;
-  }
-}
-
-class Output {
-  bytes = new Uint8Array(1024);
-  #length = 0;
-
-  constructor(private readonly max: number) {}
-
-  claim(length: number): number {
-    const start = this.#length;
-    this.#length += length;
-    if (this.#length > this.max) throw new WireError("too-large", `LZW data of more than ${this.max} bytes`);
-    this.bytes = withRoom(this.bytes, this.#length);
-    return start;
-  }
-
-  finish(): Uint8Array {
-    return this.bytes.slice(0, this.#length);
   }
 }

@@ -1,6 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { ackOf } from "./message.ts";
-import type { Alive } from "./messages.ts";
+import { type Alive, ackOf } from "./messages.ts";
 import { aliveOf, deadOf, suspectOf, TestMember } from "./testing/mod.ts";
 
 describe("reports about this node", () => {

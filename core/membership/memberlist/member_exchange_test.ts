@@ -1,6 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { encodePushPull } from "./message.ts";
-import type { PushNodeState } from "./messages.ts";
+import { encodePushPull, type PushNodeState } from "./messages.ts";
 import { clear, none, port, stateOf, TestMember } from "./testing/mod.ts";
 
 describe("full exchanges", () => {

@@ -53,15 +53,10 @@ describe("verdicts of the ring of watchers", () => {
 });
 
 describe("gossip", () => {
-  test("changed metadata gets a new incarnation, and others report it as a change", () => {
-    const [one, other] = [new TestMember(["node2"]), new TestMember(["node2"])];
-    one.do(one.machine.update(Uint8Array.of(1, 2), one.now));
-    one.run(500);
-    const said = one.sent("alive")[0]?.message;
-    expect(said).toMatchObject({ node: "node1", incarnation: 2, meta: Uint8Array.of(1, 2) });
+  test("another member's new metadata is reported as a change", () => {
+    const other = new TestMember(["node2"]);
     other.receive(aliveOf("node2", 2, { meta: Uint8Array.of(9) }));
     expect(other.reportedStates("node2")).toEqual(["alive"]);
-    expect(() => one.machine.update(new Uint8Array(513), one.now)).toThrow("at most 512 bytes, not 513");
   });
 
   test("no datagram is larger than UDPBufferSize, however much there is to send", () => {

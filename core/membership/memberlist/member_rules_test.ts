@@ -1,6 +1,8 @@
 /** Whom a member sends to, when, and how much. */
+
 import { describe, expect, test } from "bun:test";
 import { type Alive, lanSettings, ownVersions } from "./mod.ts";
+import { incompatible } from "./roster.ts";
 import {
   addressOf,
   aliveOf,
@@ -13,7 +15,6 @@ import {
   suspectOf,
   TestMember,
 } from "./testing/mod.ts";
-import { incompatible } from "./versions.ts";
 
 const quiet = { probeIntervalMs: 0, gossipIntervalMs: 0 };
 const others = (count: number): string[] => Array.from({ length: count }, (_, index) => `node${index + 2}`);
@@ -71,12 +72,6 @@ describe("alive messages", () => {
     member.receive(aliveOf("node2", 3, { vsn: [], meta: Uint8Array.of(1) }));
     expect(member.reportedStates("node2")).toEqual(["alive", "alive"]);
     expect(member.machine.members()).toMatchObject([{ incarnation: 3, vsn: ownVersions }]);
-  });
-
-  test("of this node have at most 512 bytes of metadata", () => {
-    const { machine, now } = new TestMember([]);
-    expect(() => machine.update(new Uint8Array(512), now)).not.toThrow();
-    expect(() => machine.update(new Uint8Array(513), now)).toThrow("at most 512 bytes, not 513");
   });
 });
 

@@ -1,23 +1,22 @@
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { MemberlistAction, MemberView } from "./actions.ts";
+import type { MemberlistAction, MemberlistOptions, MemberView } from "./actions.ts";
 import { pushPullIntervalMs } from "./formulas.ts";
-import { ackOf, encodeMessage } from "./message.ts";
 import {
+  ackOf,
   type Dead,
   type Endpoint,
+  encodeMessage,
   ownVersions,
   type PacketMessage,
   type PushNodeState,
   type StreamMessage,
   type Suspect,
 } from "./messages.ts";
-import { decodeMetadata, metadataBytesMax } from "./metadata.ts";
+import { decodeMetadata } from "./metadata.ts";
 import { endpointOf, isGone, type Node } from "./node_table.ts";
-import type { MemberlistOptions } from "./options.ts";
 import { MemberlistOutbox } from "./outbox.ts";
 import { Prober } from "./prober.ts";
-import { MemberlistRoster } from "./roster.ts";
-import { incompatible } from "./versions.ts";
+import { incompatible, MemberlistRoster } from "./roster.ts";
 
 /**
  * Members that get a goodbye directly, or a death if they are not in the ring of watchers. The others get it by gossip.
@@ -101,8 +100,8 @@ export class Memberlist {
   }
 
   start(now: SteadyMs): MemberlistAction[] {
-    const { settings, random } = this.options;
-    this.#announceSelf(this.options.metadata, now);
+    const { settings, random, name: node, address: addr, port, metadata: meta } = this.options;
+    this.#roster.announceSelf({ node, addr, port, meta, vsn: ownVersions }, now);
     this.#prober.start(now, random());
     const { gossipIntervalMs, gossipNodes, pushPullIntervalMs: syncMs } = settings;
     if (gossipIntervalMs > 0 && gossipNodes > 0) this.#nextGossipAt = now + (1 + random()) * gossipIntervalMs;
@@ -183,12 +182,6 @@ export class Memberlist {
   /** Exchanges all states with the member at this address. */
   join(to: Endpoint): MemberlistAction[] {
     this.#outbox.open("join", to, this.#outbox.state(true), this.options.settings.tcpTimeoutMs);
-    return this.#drain();
-  }
-
-  update(metadata: Uint8Array, now: SteadyMs): MemberlistAction[] {
-    this.#skipIdleGossip(now);
-    this.#announceSelf(metadata, now);
     return this.#drain();
   }
 
@@ -318,13 +311,6 @@ export class Memberlist {
 
   #accusation({ name, incarnation }: Node): Suspect {
     return { type: "suspect", incarnation, node: name, from: this.options.name };
-  }
-
-  #announceSelf(meta: Uint8Array, now: SteadyMs): void {
-    if (meta.length > metadataBytesMax)
-      throw new RangeError(`Metadata has at most ${metadataBytesMax} bytes, not ${meta.length}`);
-    const { name, address: addr, port } = this.options;
-    this.#roster.announceSelf({ node: name, addr, port, meta, vsn: ownVersions }, now);
   }
 
   #others(isMeant: (node: Node) => boolean): Node[] {

@@ -1,7 +1,6 @@
 import { Reader } from "#core/bytes/mod.ts";
-import { guarded } from "./guard.ts";
-import { type MsgpackValue, readMsgpack } from "./msgpack.ts";
-import { MsgpackWriter } from "./msgpack_writer.ts";
+import { guarded } from "./fault.ts";
+import { type MsgpackValue, MsgpackWriter, readMsgpack } from "./msgpack.ts";
 
 /** memberlist's limit. */
 export const metadataBytesMax = 512;

@@ -13,7 +13,8 @@
  */
 export type { MemberlistAction, MemberView } from "./actions.ts";
 export type { Cipher } from "./encryption.ts";
-export { type FaultCode, WireFault } from "./fault.ts";
+export { type FaultCode, WireError, WireFault } from "./fault.ts";
+export { type NodeState, nodeStates } from "./fields.ts";
 export {
   confirmationsWanted,
   pushPullIntervalMs,

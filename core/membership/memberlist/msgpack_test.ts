@@ -1,8 +1,7 @@
 import { expect, test } from "bun:test";
 import { Reader } from "#core/bytes/mod.ts";
 import { decodeMetadata, encodeMetadata } from "./metadata.ts";
-import { type MsgpackValue, readMsgpack } from "./msgpack.ts";
-import { MsgpackWriter } from "./msgpack_writer.ts";
+import { type MsgpackValue, MsgpackWriter, readMsgpack } from "./msgpack.ts";
 import { clear } from "./testing/mod.ts";
 
 const bytesOf = (hex: string): Uint8Array => Uint8Array.fromHex(hex.replaceAll(" ", ""));

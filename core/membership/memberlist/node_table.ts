@@ -1,5 +1,6 @@
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { Endpoint, NodeState, Versions } from "./messages.ts";
+import type { NodeState } from "./fields.ts";
+import type { Endpoint } from "./messages.ts";
 
 /** A member. Only the owner of the {@link NodeTable} changes it. */
 export interface Node {
@@ -7,7 +8,7 @@ export interface Node {
   addr: string;
   port: number;
   meta: Uint8Array;
-  vsn: Versions;
+  vsn: readonly number[];
   incarnation: number;
   state: NodeState;
   since: SteadyMs;

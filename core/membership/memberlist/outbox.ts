@@ -1,12 +1,10 @@
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { MemberlistAction, StreamPurpose } from "./actions.ts";
+import type { MemberlistAction, MemberlistOptions, StreamPurpose } from "./actions.ts";
 import { Broadcasts } from "./broadcasts.ts";
-import { compoundHeaderBytes, compoundOverheadBytes, compoundPartsMax, encodeCompound } from "./compound.ts";
-import { encodeMessage, encodePushPull, encodeUserMessage } from "./message.ts";
-import type { Endpoint, PacketMessage } from "./messages.ts";
+import { type DatagramMessage, type Endpoint, encodeMessage, encodePushPull } from "./messages.ts";
 import { canDo, endpointOf, type Node, type NodeTable } from "./node_table.ts";
-import type { MemberlistOptions } from "./options.ts";
 import { checksumBytes } from "./wire.ts";
+import { compoundHeaderBytes, compoundOverheadBytes, compoundPartsMax, encodeCompound } from "./wrappers.ts";
 
 interface OpenStream {
   readonly purpose: StreamPurpose;
@@ -36,14 +34,14 @@ export class MemberlistOutbox {
     return this.#broadcasts.length > 0;
   }
 
-  broadcast(message: PacketMessage & { node: string }, finished?: () => void): void {
-    this.#broadcasts.add(message.node, encodePacket(message), finished);
+  broadcast(message: DatagramMessage & { node: string }, finished?: () => void): void {
+    this.#broadcasts.add(message.node, encodeMessage(message), finished);
   }
 
   /** Sends a message, with gossip in the remaining space of the datagram. */
-  send(to: Endpoint, message: PacketMessage): void {
+  send(to: Endpoint, message: DatagramMessage): void {
     const { settings, wire } = this.options;
-    const own = encodePacket(message);
+    const own = encodeMessage(message);
     // memberlist does not count the length of the message itself here, nor the checksum in gossip: 2 and 5 bytes too
     // many.
     const room =
@@ -53,8 +51,8 @@ export class MemberlistOutbox {
     this.emit({ type: "datagram", to, bytes: wire.forPeer(to).sealPacket(bytes, false) });
   }
 
-  sendDirectly(node: Node, messages: readonly PacketMessage[]): void {
-    this.#sendEncoded(node, messages.map(encodePacket));
+  sendDirectly(node: Node, messages: readonly DatagramMessage[]): void {
+    this.#sendEncoded(node, messages.map(encodeMessage));
   }
 
   /**
@@ -108,8 +106,4 @@ export class MemberlistOutbox {
     const bytes = this.options.wire.forPeer(to).sealPacket(encodeCompound(messages), canDo(node, "checksum"));
     this.emit({ type: "datagram", to, bytes });
   }
-}
-
-function encodePacket(message: PacketMessage): Uint8Array {
-  return message.type === "user" ? encodeUserMessage(message, "datagram") : encodeMessage(message);
 }

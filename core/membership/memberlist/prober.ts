@@ -1,6 +1,5 @@
 import type { SteadyMs } from "#core/time/mod.ts";
-import { ackOf } from "./message.ts";
-import type { Endpoint, IndirectPing, PacketMessage, Ping } from "./messages.ts";
+import { ackOf, type DatagramMessage, type Endpoint, type IndirectPing, type Ping } from "./messages.ts";
 import { canDo, endpointOf, isGone, type Node, type NodeTable } from "./node_table.ts";
 import type { MemberlistSettings } from "./settings.ts";
 
@@ -10,7 +9,7 @@ export interface ProberHost {
   readonly self: { readonly name: string; readonly addr: string; readonly port: number };
   readonly nodes: NodeTable;
   /** Sends with gossip in the remaining space. */
-  send(to: Endpoint, message: PacketMessage): void;
+  send(to: Endpoint, message: DatagramMessage): void;
   /** Pings a suspect and includes the accusation, so that it can refute at once. */
   pingSuspect(node: Node, ping: Ping): void;
   pingByTcp(node: Node, ping: Ping, timeoutMs: number): void;

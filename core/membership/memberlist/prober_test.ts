@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { ackOf } from "./message.ts";
+import { ackOf } from "./messages.ts";
 import { aliveOf, deadOf, suspectOf, TestMember } from "./testing/mod.ts";
 
 test("rare probes are ten intervals apart, and the usual pace is back within one", () => {

@@ -2,7 +2,7 @@ import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { MemberlistAction, MemberView } from "./actions.ts";
 import { confirmationsWanted, suspicionTimeoutMs } from "./formulas.ts";
-import type { Alive, Dead, PacketMessage, PushNodeState, Suspect } from "./messages.ts";
+import type { Alive, DatagramMessage, Dead, PushNodeState, Suspect } from "./messages.ts";
 import { endpointOf, isGone, type Node, NodeTable } from "./node_table.ts";
 import type { MemberlistSettings } from "./settings.ts";
 import { Suspicion } from "./suspicion.ts";
@@ -10,7 +10,7 @@ import { Suspicion } from "./suspicion.ts";
 /** Limits the memory that a stranger on an unprotected network can use. */
 export const membersMax = 4096;
 
-export interface RosterHost {
+interface RosterHost {
   readonly name: string;
   /** The port of members whose protocol is too old to send theirs. */
   readonly port: number;
@@ -18,11 +18,11 @@ export interface RosterHost {
   readonly random: () => number;
   emit(action: MemberlistAction): void;
   /** Gossips a message; it replaces earlier messages about the same member. */
-  broadcast(message: PacketMessage & { node: string }, finished?: () => void): void;
+  broadcast(message: DatagramMessage & { node: string }, finished?: () => void): void;
   /** This node had to refute a report: its health gets worse by one. */
   accused(accuser: string): void;
   /** Sends to one member only, at once. */
-  sendDirectly(node: Node, message: PacketMessage): void;
+  sendDirectly(node: Node, message: DatagramMessage): void;
 }
 
 /**
@@ -64,13 +64,11 @@ export class MemberlistRoster {
     for (const suspicion of this.#suspicions.values()) suspicion.putOff(suspicion.deadline + lateMs);
   }
 
-  /** Announces this node at the start, or with new metadata. */
+  /** Announces this node at the start. */
   announceSelf(node: Omit<Alive, "type" | "incarnation">, now: SteadyMs): void {
     this.#incarnation = (this.#incarnation + 1) >>> 0;
-    const known = this.nodes.get(node.node);
     const message: Alive = { type: "alive", ...node, incarnation: this.#incarnation };
-    if (!known) this.nodes.add({ ...fieldsOf(message), name: node.node, state: "alive", since: now });
-    else Object.assign(known, fieldsOf(message));
+    this.nodes.add({ ...fieldsOf(message), name: node.node, state: "alive", since: now });
     this.host.broadcast(message);
   }
 
@@ -234,6 +232,32 @@ function aliveOf({ name, incarnation, addr, port, meta, vsn }: Node): Alive {
 
 function fieldsOf({ addr, port, meta, vsn, incarnation }: Omit<Alive, "type">) {
   return { addr, port, meta, vsn, incarnation };
+}
+
+/**
+ * memberlist's check of a list before merging it: the current version of each member must lie between the largest
+ * minimum and the smallest maximum of all living members, for the protocol and for the delegate. Returns the member
+ * that does not fit.
+ */
+export function incompatible(
+  remote: readonly PushNodeState[],
+  local: Iterable<PushNodeState>,
+): { node: string; reason: string } | undefined {
+  const all: PushNodeState[] = [...remote, ...local];
+  const living = all.filter(({ state, vsn }) => state === "alive" && vsn.length > 0);
+  for (const [what, from] of [
+    ["protocol", 0],
+    ["delegate protocol", 3],
+  ] as const) {
+    const least = Math.max(0, ...living.map(({ vsn }) => vsn[from] ?? 0));
+    const most = Math.min(255, ...living.map(({ vsn }) => vsn[from + 1] ?? 0));
+    for (const { name, vsn } of all) {
+      const present = vsn[from + 2] ?? 0;
+      if (present < least || present > most)
+        return { node: name, reason: `${what} version ${present}, where ${least} to ${most} is understood` };
+    }
+  }
+  return undefined;
 }
 
 function sameBytes(a: ArrayLike<number>, b: ArrayLike<number>): boolean {

@@ -1,5 +1,6 @@
 import { parseDuration } from "#core/duration/mod.ts";
 import type { MemberlistSettings } from "./settings.ts";
+import { lanSettings } from "./settings.ts";
 
 /** An error in one key of the file, with a text that names the key. */
 export interface SettingsIssue {
@@ -11,30 +12,10 @@ export type ReadSettings =
   | { readonly settings: MemberlistSettings }
   | { readonly issues: readonly SettingsIssue[] };
 
-type Kind = "duration" | "count" | "flag";
-
-/** MetalLB's keys, in the order of its documentation. */
-const keys: readonly [string, keyof MemberlistSettings, Kind][] = [
-  ["TCPTimeout", "tcpTimeoutMs", "duration"],
-  ["IndirectChecks", "indirectChecks", "count"],
-  ["RetransmitMult", "retransmitMult", "count"],
-  ["SuspicionMult", "suspicionMult", "count"],
-  ["SuspicionMaxTimeoutMult", "suspicionMaxTimeoutMult", "count"],
-  ["PushPullInterval", "pushPullIntervalMs", "duration"],
-  ["ProbeTimeout", "probeTimeoutMs", "duration"],
-  ["ProbeInterval", "probeIntervalMs", "duration"],
-  ["DisableTcpPings", "disableTcpPings", "flag"],
-  ["AwarenessMaxMultiplier", "awarenessMaxMultiplier", "count"],
-  ["GossipNodes", "gossipNodes", "count"],
-  ["GossipInterval", "gossipIntervalMs", "duration"],
-  ["GossipToTheDeadTime", "gossipToTheDeadTimeMs", "duration"],
-  ["GossipVerifyIncoming", "gossipVerifyIncoming", "flag"],
-  ["GossipVerifyOutgoing", "gossipVerifyOutgoing", "flag"],
-  ["EnableCompression", "enableCompression", "flag"],
-  ["HandoffQueueDepth", "handoffQueueDepth", "count"],
-  ["UDPBufferSize", "udpBufferSize", "count"],
-  ["QueueCheckInterval", "queueCheckIntervalMs", "duration"],
-];
+/** MetalLB's key is the setting's name with a capital and without the unit, such as ProbeInterval and TCPTimeout. */
+const keys = (Object.keys(lanSettings) as (keyof MemberlistSettings)[]).map(
+  (name) => [name.replace(/Ms$/, "").replace(/^(tcp|udp|.)/, (start) => start.toUpperCase()), name] as const,
+);
 
 const countMax = 1_000_000;
 const durationMaxMs = 24 * 3_600_000;
@@ -58,8 +39,8 @@ export function readSettings(json: string): ReadSettings {
   const given = parsed as Record<string, unknown>;
   const issues: SettingsIssue[] = [];
   const settings: Partial<Record<keyof MemberlistSettings, number | boolean>> = {};
-  for (const [key, name, kind] of keys) {
-    const value = read(given[key], kind);
+  for (const [key, name] of keys) {
+    const value = read(given[key], name);
     if (typeof value === "string") issues.push({ key, message: value });
     else settings[name] = value;
   }
@@ -73,12 +54,12 @@ export function readSettings(json: string): ReadSettings {
 }
 
 /** Returns the value, or a text that describes the error. */
-function read(value: unknown, kind: Kind): number | boolean | string {
-  if (kind === "flag") {
+function read(value: unknown, name: keyof MemberlistSettings): number | boolean | string {
+  if (typeof lanSettings[name] === "boolean") {
     if (value === undefined) return false;
     return typeof value === "boolean" ? value : `must be true or false, not ${quote(value)}`;
   }
-  if (kind === "count") {
+  if (!name.endsWith("Ms")) {
     if (value === undefined) return 0;
     const isCount = typeof value === "number" && Number.isInteger(value) && value >= 0 && value <= countMax;
     return isCount ? value : `must be a whole number from 0 to ${countMax}, not ${quote(value)}`;

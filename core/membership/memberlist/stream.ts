@@ -1,14 +1,19 @@
 import { Reader, ShortReadError, withRoom } from "#core/bytes/mod.ts";
-import { type Budget, readCompressed } from "./compress.ts";
 import { decrypt } from "./encryption.ts";
-import { WireError, WireFault } from "./fault.ts";
-import { readFields } from "./fields.ts";
-import { guarded } from "./guard.ts";
-import { readUnlabelledType } from "./label.ts";
-import { messageFrom, messageTypeOf, readNodeState } from "./message.ts";
-import { messageTable, pushPullHeader, userHeader, wrapperCodes } from "./message_table.ts";
-import type { PushNodeState, StreamMessage } from "./messages.ts";
+import { guarded, WireError, WireFault } from "./fault.ts";
+import { type FieldValues, readFields } from "./fields.ts";
+import {
+  messageTable,
+  type PushNodeState,
+  pushNodeState,
+  pushPull,
+  readMessage,
+  type StreamMessage,
+  typeByCode,
+  user,
+} from "./messages.ts";
 import type { WireOptions } from "./wire.ts";
+import { type Budget, readCompressed, readUnlabelledType, wrapperCodes } from "./wrappers.ts";
 
 /**
  * memberlist accepts 20 MiB. This is enough for 4,096 members with the longest names and metadata, four times the size
@@ -28,7 +33,8 @@ export class StreamDecoder {
   /** The number of bytes needed before the next attempt to read. */
   #wanted = 1;
   #type: number | undefined;
-  #states: PushPullReader | undefined;
+  #header: FieldValues<typeof pushPull.header> | undefined;
+  readonly #nodes: PushNodeState[] = [];
 
   constructor(
     private readonly options: WireOptions,
@@ -47,7 +53,7 @@ export class StreamDecoder {
     return guarded(() => this.#attempt());
   }
 
-  #attempt(): StreamMessage | undefined {
+  #attempt(): StreamMessage | WireFault | undefined {
     const reader = new Reader(this.#bytes, this.#offset, this.#length);
     try {
       return this.#read(reader);
@@ -60,7 +66,7 @@ export class StreamDecoder {
     }
   }
 
-  #read(reader: Reader): StreamMessage {
+  #read(reader: Reader): StreamMessage | WireFault {
     if (this.#type === undefined) {
       this.#type = this.mayHaveLabel ? readUnlabelledType(reader) : reader.u8();
       this.#offset = reader.offset;
@@ -72,16 +78,35 @@ export class StreamDecoder {
       throw new WireError("not-encrypted", "a stream in the clear, where encryption is expected");
     if (type === wrapperCodes.compressed) {
       const message = readCompressed(reader, { bytes: streamBytesMax });
-      return whole(() => readWhole(new Reader(message), { bytes: 0 }));
+      return guarded(() => this.#readWhole(new Reader(message), { bytes: 0 }));
     }
-    this.#states ??= new PushPullReader();
-    return readTyped(type, reader, this.#states, (offset) => {
-      this.#offset = offset;
-    });
+    return this.#readTyped(type, reader);
+  }
+
+  /** A full state is a header, one record for each member, and the application's state. It continues where it stopped. */
+  #readTyped(code: number, reader: Reader): StreamMessage {
+    if (code !== pushPull.code) return readOther(code, reader);
+    this.#header ??= readFields(reader, pushPull.header);
+    this.#offset = reader.offset;
+    const { join: isJoin, nodes, userStateLen } = this.#header;
+    if (nodes > streamNodesMax) throw new WireError("too-large", `a state of ${nodes} members`);
+    while (this.#nodes.length < nodes) {
+      this.#nodes.push(readFields(reader, pushNodeState));
+      this.#offset = reader.offset;
+    }
+    return { type: "push-pull", isJoin, nodes: this.#nodes, userState: reader.bytes(userStateLen).slice() };
+  }
+
+  /** Inside a message of known length, missing bytes are a fault, so callers guard it. */
+  #readWhole(reader: Reader, budget: Budget): StreamMessage {
+    const type = reader.u8();
+    if (type !== wrapperCodes.compressed) return this.#readTyped(type, reader);
+    if (budget.bytes === 0) throw new WireError("too-deep", "compressed twice");
+    return this.#readWhole(new Reader(readCompressed(reader, budget)), { bytes: 0 });
   }
 
   /** The type and the length are authenticated too. */
-  #readEncrypted(reader: Reader): StreamMessage {
+  #readEncrypted(reader: Reader): StreamMessage | WireFault {
     const { cipher } = this.options;
     if (!cipher)
       throw new WireError("unexpected-encryption", "an encrypted stream, and there is no key here");
@@ -89,64 +114,16 @@ export class StreamDecoder {
     if (length > streamBytesMax) throw new WireError("too-large", `an encrypted message of ${length} bytes`);
     const sealed = reader.sub(length);
     const head = this.#bytes.subarray(this.#offset - 1, this.#offset + 4);
-    return whole(() => readWhole(new Reader(decrypt(cipher, sealed, head)), { bytes: streamBytesMax }));
+    return guarded(() =>
+      this.#readWhole(new Reader(decrypt(cipher, sealed, head)), { bytes: streamBytesMax }),
+    );
   }
 }
 
-/** Inside a message of known length, missing bytes are a fault. */
-function whole<Value>(read: () => Value): Value {
-  const value = guarded(read);
-  if (value instanceof WireFault) throw new WireError(value.code, value.detail);
-  return value;
-}
-
-function readWhole(reader: Reader, budget: Budget): StreamMessage {
-  const type = reader.u8();
-  if (type !== wrapperCodes.compressed) return readTyped(type, reader, new PushPullReader(), () => {});
-  if (budget.bytes === 0) throw new WireError("too-deep", "compressed twice");
-  return readWhole(new Reader(readCompressed(reader, budget)), { bytes: 0 });
-}
-
-function readTyped(
-  code: number,
-  reader: Reader,
-  states: PushPullReader,
-  keep: (offset: number) => void,
-): StreamMessage {
-  const type = messageTypeOf(code);
-  if (type === "push-pull") return states.read(reader, keep);
-  if (type === "user") {
-    const { userBytes } = readFields(reader, userHeader);
-    return { type, payload: reader.bytes(userBytes as number).slice() };
-  }
-  if (type !== "ping" && type !== "ack" && type !== "error")
-    throw new WireError("unknown-type", `message type ${code} on a stream`);
-  return messageFrom(type, readFields(reader, messageTable[type].fields)) as StreamMessage;
-}
-
-interface PushPullHeader {
-  readonly isJoin: boolean;
-  readonly nodes: number;
-  readonly userStateBytes: number;
-}
-
-/** Header, then one record for each member, then the application's state. Continues where it stopped. */
-class PushPullReader {
-  #header: PushPullHeader | undefined;
-  readonly #nodes: PushNodeState[] = [];
-
-  read(reader: Reader, keep: (offset: number) => void): StreamMessage {
-    if (!this.#header) {
-      this.#header = readFields(reader, pushPullHeader) as unknown as PushPullHeader;
-      keep(reader.offset);
-    }
-    const { isJoin, nodes, userStateBytes } = this.#header;
-    if (nodes > streamNodesMax) throw new WireError("too-large", `a state of ${nodes} members`);
-    while (this.#nodes.length < nodes) {
-      this.#nodes.push(readNodeState(reader));
-      keep(reader.offset);
-    }
-    const userState = reader.bytes(userStateBytes).slice();
-    return { type: "push-pull", isJoin, nodes: this.#nodes, userState };
-  }
+function readOther(code: number, reader: Reader): StreamMessage {
+  if (code === user.code)
+    return { type: "user", payload: reader.bytes(readFields(reader, user.header).userMsgLen).slice() };
+  const type = typeByCode.get(code);
+  if (type === "ping" || type === "ack" || type === "error") return readMessage(type, reader);
+  throw new WireError("unknown-type", `message type ${code} on a stream`);
 }

@@ -10,16 +10,15 @@ export interface SuspicionLimits {
 
 /** The time that a suspect has to refute: long at first, shorter with each independent accuser (Lifeguard). */
 export class Suspicion {
-  readonly #limits: SuspicionLimits;
-  readonly #startedAt: SteadyMs;
   /** The accusers; the first one does not count as a confirmation. */
   readonly #accusers: Set<string>;
-  #confirmations = 0;
   #putOffUntil: SteadyMs = 0;
 
-  constructor(from: string, limits: SuspicionLimits, now: SteadyMs) {
-    this.#limits = limits;
-    this.#startedAt = now;
+  constructor(
+    from: string,
+    private readonly limits: SuspicionLimits,
+    private readonly startedAt: SteadyMs,
+  ) {
     this.#accusers = new Set([from]);
   }
 
@@ -29,16 +28,15 @@ export class Suspicion {
 
   /** When the suspect is declared dead. */
   get deadline(): SteadyMs {
-    const { wanted, minMs, maxMs } = this.#limits;
-    const lasts = suspicionLastsMs(this.#confirmations, wanted, minMs, maxMs);
-    return Math.max(this.#startedAt + lasts, this.#putOffUntil);
+    const { wanted, minMs, maxMs } = this.limits;
+    const lasts = suspicionLastsMs(this.#accusers.size - 1, wanted, minMs, maxMs);
+    return Math.max(this.startedAt + lasts, this.#putOffUntil);
   }
 
   /** True if this accuser is new and should be passed on. */
   confirm(from: string): boolean {
-    if (this.#confirmations >= this.#limits.wanted || this.#accusers.has(from)) return false;
+    if (this.#accusers.size > this.limits.wanted || this.#accusers.has(from)) return false;
     this.#accusers.add(from);
-    this.#confirmations++;
     return true;
   }
 
@@ -49,6 +47,6 @@ export class Suspicion {
 
   /** Gives the minimum time again. */
   putOffFrom(now: SteadyMs): void {
-    this.putOff(now + this.#limits.minMs);
+    this.putOff(now + this.limits.minMs);
   }
 }

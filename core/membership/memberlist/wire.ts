@@ -1,7 +1,4 @@
 import { concat, Reader } from "#core/bytes/mod.ts";
-import { readCompound } from "./compound.ts";
-import { type Budget, compress, readCompressed } from "./compress.ts";
-import { crc32 } from "./crc32.ts";
 import {
   type Cipher,
   decrypt,
@@ -10,14 +7,18 @@ import {
   encryptedBytes,
   encryptionOverheadBytes,
 } from "./encryption.ts";
-import { WireError, WireFault } from "./fault.ts";
-import { guarded } from "./guard.ts";
-import { readUnlabelledType } from "./label.ts";
-import { encodeMessage, readPacketMessage } from "./message.ts";
-import { wrapperCodes } from "./message_table.ts";
-import type { Endpoint, PacketMessage } from "./messages.ts";
-import { MsgpackWriter } from "./msgpack_writer.ts";
+import { guarded, WireError, WireFault } from "./fault.ts";
+import { type Endpoint, encodeMessage, type PacketMessage, readPacketMessage } from "./messages.ts";
+import { MsgpackWriter } from "./msgpack.ts";
 import { StreamDecoder } from "./stream.ts";
+import {
+  compress,
+  crc32,
+  readCompound,
+  readCompressed,
+  readUnlabelledType,
+  wrapperCodes,
+} from "./wrappers.ts";
 
 export interface WireOptions {
   /** If absent, nothing is encrypted, and encrypted messages are refused. */
@@ -83,11 +84,7 @@ export class Wire {
   }
 
   openPacket(datagram: Uint8Array): OpenedPacket {
-    const messages: PacketMessage[] = [];
-    const faults: WireFault[] = [];
-    const body = guarded(() => this.#unwrap(datagram));
-    if (body instanceof WireFault) faults.push(body);
-    else readMessages(body, messages, faults, { bytes: unfoldedBytesMax }, 0);
+    const { messages, faults } = readMessages(guarded(() => this.#unwrap(datagram)));
     const { cipher } = this.options;
     const [fault] = faults;
     if (fault && cipher === undefined && isLikeEncrypted(datagram))
@@ -130,24 +127,24 @@ export class Wire {
   }
 }
 
-function readMessages(
-  bytes: Uint8Array,
-  messages: PacketMessage[],
-  faults: WireFault[],
-  budget: Budget,
-  nesting: number,
-): void {
-  const fault = guarded(() => {
-    if (nesting > nestingMax) throw new WireError("too-deep", `messages nested deeper than ${nestingMax}`);
-    if (bytes[0] === wrapperCodes.compound) {
-      for (const part of readCompound(bytes.subarray(1)))
-        readMessages(part, messages, faults, budget, nesting + 1);
-    } else if (bytes[0] === wrapperCodes.compressed) {
-      const unfolded = readCompressed(new Reader(bytes, 1), budget);
-      readMessages(unfolded, messages, faults, budget, nesting + 1);
-    } else messages.push(readPacketMessage(bytes));
-  });
-  if (fault) faults.push(fault);
+function readMessages(body: Uint8Array | WireFault): OpenedPacket {
+  const messages: PacketMessage[] = [];
+  const faults: WireFault[] = [];
+  const budget = { bytes: unfoldedBytesMax };
+  const read = (bytes: Uint8Array, nesting: number): void => {
+    const fault = guarded(() => {
+      if (nesting > nestingMax) throw new WireError("too-deep", `messages nested deeper than ${nestingMax}`);
+      if (bytes[0] === wrapperCodes.compound)
+        for (const part of readCompound(bytes.subarray(1))) read(part, nesting + 1);
+      else if (bytes[0] === wrapperCodes.compressed)
+        read(readCompressed(new Reader(bytes, 1), budget), nesting + 1);
+      else messages.push(readPacketMessage(bytes));
+    });
+    if (fault) faults.push(fault);
+  };
+  if (body instanceof WireFault) faults.push(body);
+  else read(body, 0);
+  return { messages, faults };
 }
 
 /** type 12 | CRC-32 of the rest, u32 | the rest */
@@ -162,11 +159,7 @@ function withoutChecksum(bytes: Uint8Array): Uint8Array {
 
 /** Distinguishes a peer without a key from one with another key. */
 function isPlain(bytes: Uint8Array): boolean {
-  const faults: WireFault[] = [];
-  const messages: PacketMessage[] = [];
-  const body = guarded(() => withoutChecksum(bytes));
-  if (body instanceof WireFault) return false;
-  readMessages(body, messages, faults, { bytes: unfoldedBytesMax }, 0);
+  const { messages, faults } = readMessages(guarded(() => withoutChecksum(bytes)));
   return messages.length > 0 && faults.length === 0;
 }
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { encode, packetMessage, pushPull, transparent, wires } from "#tests/fuzz/generators/memberlist.ts";
-import { encodeCompound } from "./compound.ts";
-import { encodePushPull } from "./message.ts";
+import { encodePushPull } from "./messages.ts";
 import { Wire, type WireFault } from "./mod.ts";
-import { MsgpackWriter } from "./msgpack_writer.ts";
+import { MsgpackWriter } from "./msgpack.ts";
+import { encodeCompound } from "./wrappers.ts";
 
 function readStream(wire: Wire, stream: Uint8Array, pieceBytes: number, isLabelled: boolean) {
   const decoder = wire.streamDecoder(isLabelled);

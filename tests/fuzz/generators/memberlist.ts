@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { encodeMessage, encodePushPull, encodeUserMessage } from "#core/membership/memberlist/message.ts";
+import { encodeMessage, encodePushPull, encodeUserMessage } from "#core/membership/memberlist/messages.ts";
 import {
   type Cipher,
   type MemberlistMessage,

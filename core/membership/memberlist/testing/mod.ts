@@ -1,7 +1,5 @@
 /** Shared by the tests of Memberlist: its messages, and a member under manual control. */
-import { encodeCompound } from "../compound.ts";
-import { encodeMessage } from "../message.ts";
-import type { Alive, PacketMessage, PushNodeState } from "../messages.ts";
+import { type Alive, encodeMessage, type PacketMessage, type PushNodeState } from "../messages.ts";
 import {
   lanSettings,
   Memberlist,
@@ -10,6 +8,7 @@ import {
   ownVersions,
   Wire,
 } from "../mod.ts";
+import { encodeCompound } from "../wrappers.ts";
 
 export const clear = new Wire({ isCompressing: false, verifiesIncoming: true, verifiesOutgoing: true });
 export const none = new Uint8Array(0);

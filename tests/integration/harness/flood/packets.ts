@@ -1,4 +1,5 @@
 /** Floods of frames and datagrams, as fast as one thread can send them. */
+
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { bfdPorts } from "#core/bfd/mod.ts";
 import { arpOffsets, arpProbe, etherTypeArp } from "#core/l2/mod.ts";
@@ -7,7 +8,7 @@ import { encodeDatagram } from "#core/membership/ring/mod.ts";
 import { type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { arpFilter, DatagramSocket, interfaceIndex, MemoryBlock, PacketSocket } from "#io/mod.ts";
 import { Authenticator } from "#speaker/data_plane/ring/authenticator.ts";
-import { AesGcm } from "#speaker/members/aes_gcm.ts";
+import { AesGcm } from "#speaker/members/key.ts";
 import type { Flood, Run } from "./flood.ts";
 
 const least = 20_000;
