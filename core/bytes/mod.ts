@@ -8,6 +8,7 @@
  */
 export { assert } from "./assert.ts";
 export { addToChecksum, foldChecksum } from "./internet_checksum.ts";
+export { murmurFinalizer } from "./murmur.ts";
 export { Reader, ShortReadError, unlessShort } from "./reader.ts";
 export { sha256 } from "./sha256.ts";
 export { concat, Writer, withRoom } from "./writer.ts";

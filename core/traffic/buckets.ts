@@ -3,7 +3,7 @@
  * depends only on its name (rendezvous hashing). So all speakers get the same table, and a change moves only the buckets
  * that must move.
  */
-import { assert, sha256 } from "#core/bytes/mod.ts";
+import { assert, murmurFinalizer, sha256 } from "#core/bytes/mod.ts";
 
 /** With three nodes a share is typically 1.3 points off. */
 export const bucketCount = 512;
@@ -69,10 +69,13 @@ function drawsOf(node: string): Float64Array {
   if (found) return found;
   const seed = new DataView(sha256(new TextEncoder().encode(node)).buffer).getUint32(0);
   const draws = new Float64Array(bucketCount);
-  Array.from(draws.keys(), (bucket) => ({ bucket, hash: mixed(seed + Math.imul(bucket, 0x9e3779b1)) }))
+  Array.from(draws.keys(), (bucket) => ({
+    bucket,
+    hash: murmurFinalizer(seed + Math.imul(bucket, 0x9e3779b1)),
+  }))
     .sort((a, b) => a.hash - b.hash)
     .forEach(({ bucket, hash }, rank) => {
-      draws[bucket] = -Math.log((rank + (mixed(hash) + 0.5) / 2 ** 32) / bucketCount);
+      draws[bucket] = -Math.log((rank + (murmurFinalizer(hash) + 0.5) / 2 ** 32) / bucketCount);
     });
   assert(
     draws.every((draw) => draw > 0 && draw < Infinity),
@@ -81,11 +84,4 @@ function drawsOf(node: string): Float64Array {
   if (known.size >= knownMax) known.clear();
   known.set(node, draws);
   return draws;
-}
-
-/** The finalizer of MurmurHash3. */
-function mixed(value: number): number {
-  const once = Math.imul(value ^ (value >>> 16), 0x85ebca6b);
-  const twice = Math.imul(once ^ (once >>> 13), 0xc2b2ae35);
-  return (twice ^ (twice >>> 16)) >>> 0;
 }

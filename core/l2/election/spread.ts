@@ -1,4 +1,4 @@
-import { assert } from "#core/bytes/mod.ts";
+import { assert, murmurFinalizer } from "#core/bytes/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { withoutFailedAddresses } from "./criteria.ts";
 import { elect } from "./elect.ts";
@@ -117,7 +117,7 @@ class Weights {
       node = hash32(candidate.node.name);
       this.#nodes.set(candidate, node);
     }
-    return mixed(hash ^ node);
+    return murmurFinalizer(hash ^ node);
   }
 
   preference(seeker: Seeker, candidate: Candidate): number {
@@ -198,17 +198,9 @@ class BestCandidates {
   }
 }
 
-/** FNV-1a over the text's UTF-16 units, made even by {@link mixed}. */
+/** FNV-1a over the text's UTF-16 units, made even by {@link murmurFinalizer}. */
 function hash32(text: string): number {
   let hash = 0x811c9dc5;
   for (let at = 0; at < text.length; at++) hash = Math.imul(hash ^ text.charCodeAt(at), 0x01000193);
-  return mixed(hash);
-}
-
-/** The finalizer of MurmurHash3 (Appleby, public domain), unsigned. */
-function mixed(value: number): number {
-  let hash = value;
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
-  return (hash ^ (hash >>> 16)) >>> 0;
+  return murmurFinalizer(hash);
 }

@@ -1,5 +1,6 @@
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Member, Roster, Self } from "./members.ts";
+import { dropOldest } from "./members.ts";
 import type { RingContext } from "./ring.ts";
 import { watchersPerNode } from "./timing.ts";
 import { watchersOf } from "./watch.ts";
@@ -89,10 +90,7 @@ export class Probes {
   #note(question: OpenProbe): number {
     this.#token = (this.#token + 1) >>> 0;
     this.#open.set(this.#token, question);
-    for (const oldest of this.#open.keys()) {
-      if (this.#open.size <= openMax) break;
-      this.#open.delete(oldest);
-    }
+    dropOldest(this.#open, openMax);
     return this.#token;
   }
 }

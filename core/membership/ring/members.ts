@@ -1,4 +1,4 @@
-import { assert } from "#core/bytes/mod.ts";
+import { assert, murmurFinalizer } from "#core/bytes/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import { ReplayWindow } from "./proof.ts";
 import {
@@ -38,9 +38,7 @@ function mix(hash: number, word: number): number {
   k = Math.imul((k << 15) | (k >>> 17), 0x1b873593);
   let h = hash ^ k;
   h = (Math.imul((h << 13) | (h >>> 19), 5) + 0xe6546b64) | 0;
-  h = Math.imul(h ^ (h >>> 16), 0x85ebca6b);
-  h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35);
-  return h ^ (h >>> 16);
+  return murmurFinalizer(h);
 }
 
 /** A target that has been silent for too long. */
@@ -155,7 +153,7 @@ export function setStanding(member: Member, next: Standing): void {
   member.watch.accusers = undefined;
   member.watch.suspicion = undefined;
   if (before?.boot === next.boot) return;
-  if (before) retire(member, before.boot);
+  if (before) member.retiredBoots = [before.boot, ...member.retiredBoots].slice(0, retiredBootsMax);
   const isNewRun = member.newRun?.boot === next.boot;
   member.window = isNewRun && member.newRun ? member.newRun.window : new ReplayWindow();
   member.newRun = undefined;
@@ -164,28 +162,8 @@ export function setStanding(member: Member, next: Standing): void {
   member.vouchedAt = -Infinity;
 }
 
-function retire(member: Member, boot: Boot): void {
-  member.retiredBoots = [boot, ...member.retiredBoots].slice(0, retiredBootsMax);
-}
-
 /** Kept of a member that is no longer listed, so that replays are still recognised when it returns. */
-interface MemberSnapshot {
-  readonly boot: Boot;
-  readonly window: ReplayWindow;
-  readonly retiredBoots: readonly Boot[];
-  readonly sequence: number;
-}
-
-function snapshotOf({ standing, window, retiredBoots, sequence, provenBoot }: Member): MemberSnapshot {
-  return { boot: standing?.boot ?? provenBoot, window, retiredBoots, sequence };
-}
-
-function restore(member: Member, { boot, window, retiredBoots, sequence }: MemberSnapshot): void {
-  member.provenBoot = boot;
-  member.retiredBoots = retiredBoots;
-  member.sequence = sequence;
-  if (boot !== 0) member.newRun = { boot, window, lastNumber: 0, inARow: 0, heardAt: -Infinity };
-}
+type MemberSnapshot = Pick<Member, "provenBoot" | "window" | "retiredBoots" | "sequence">;
 
 /** Another speaker, as the main thread lists it. */
 export interface RingPeer {
@@ -373,7 +351,12 @@ export class Roster {
     const snapshot = this.#snapshots.get(node);
     member.sequence = this.#sequenceFloor;
     member.isGoneForMemberlist = this.#gone.has(node);
-    if (snapshot) restore(member, snapshot);
+    if (snapshot) {
+      const { window, ...kept } = snapshot;
+      Object.assign(member, kept);
+      if (kept.provenBoot !== 0)
+        member.newRun = { boot: kept.provenBoot, window, lastNumber: 0, inARow: 0, heardAt: -Infinity };
+    }
     this.#byNode.set(node, member);
     this.#byId.set(member.id, member);
     this.#unknown++;
@@ -388,11 +371,9 @@ export class Roster {
     this.#byId.delete(member.id);
     this.#sequenceFloor = Math.max(this.#sequenceFloor, member.sequence);
     this.#snapshots.delete(member.node);
-    this.#snapshots.set(member.node, snapshotOf(member));
-    for (const oldest of this.#snapshots.keys()) {
-      if (this.#snapshots.size <= snapshotsMax) break;
-      this.#snapshots.delete(oldest);
-    }
+    const { node, standing, window, retiredBoots, sequence, provenBoot } = member;
+    this.#snapshots.set(node, { provenBoot: standing?.boot ?? provenBoot, window, retiredBoots, sequence });
+    dropOldest(this.#snapshots, snapshotsMax);
   }
 }
 
@@ -409,9 +390,9 @@ export class Self {
   state: "alive" | "left" = "alive";
   /** Another member knows this run. Before that there is nothing to refute. */
   isIntroduced = false;
-  #incarnation: number;
+  incarnation: number;
   #factsVersion: number;
-  #facts: Uint8Array | undefined;
+  facts: Uint8Array | undefined;
   readonly #roster: Roster;
 
   constructor(
@@ -422,28 +403,22 @@ export class Self {
     roster: Roster,
   ) {
     this.id = roster.ownId;
-    this.#incarnation = startedAt;
+    this.incarnation = startedAt;
     this.#factsVersion = startedAt;
     this.#roster = roster;
     this.#rehash();
   }
 
-  get incarnation(): number {
-    return this.#incarnation;
-  }
-  get facts(): Uint8Array | undefined {
-    return this.#facts;
-  }
   get factsVersion(): number {
-    return this.#facts ? this.#factsVersion : 0;
+    return this.facts ? this.#factsVersion : 0;
   }
 
   get publishedFacts(): { boot: Boot; version: number; bytes: Uint8Array } | undefined {
-    return this.#facts && { boot: this.boot, version: this.#factsVersion, bytes: this.#facts };
+    return this.facts && { boot: this.boot, version: this.#factsVersion, bytes: this.facts };
   }
 
   setFacts(facts: Uint8Array): void {
-    this.#facts = facts;
+    this.facts = facts;
     this.#factsVersion++;
     this.#rehash();
   }
@@ -456,8 +431,8 @@ export class Self {
   }
 
   raiseAbove(incarnation: number): void {
-    assert(incarnation >= this.#incarnation, "the incarnation only rises");
-    this.#incarnation = incarnation + 1;
+    assert(incarnation >= this.incarnation, "the incarnation only rises");
+    this.incarnation = incarnation + 1;
     this.#rehash();
   }
 
@@ -475,4 +450,9 @@ export class Self {
     const { boot, incarnation, state } = this;
     this.#roster.rehash(this.id, { boot, incarnation, state }, this.factsVersion);
   }
+}
+
+/** Call it after each insertion. */
+export function dropOldest<Key>(entries: Map<Key, unknown> | Set<Key>, sizeMax: number): void {
+  if (entries.size > sizeMax) entries.delete(entries.keys().next().value as Key);
 }

@@ -1,5 +1,5 @@
 import type { SteadyMs } from "#core/time/mod.ts";
-import { type Member, type Roster, type Self, stretchCount, supersedes } from "./members.ts";
+import { dropOldest, type Member, type Roster, type Self, stretchCount, supersedes } from "./members.ts";
 import type { Timing } from "./timing.ts";
 import {
   type Arc,
@@ -117,11 +117,7 @@ export class News {
 
   #isFirst(key: string): boolean {
     if (this.#relayed.has(key)) return false;
-    for (const oldest of this.#relayed) {
-      if (this.#relayed.size < relayedMax) break;
-      this.#relayed.delete(oldest);
-    }
-    this.#relayed.add(key);
+    dropOldest(this.#relayed.add(key), relayedMax);
     return true;
   }
 }
@@ -152,7 +148,6 @@ export class Sync {
     private readonly roster: Roster,
     private readonly self: Self,
     private readonly post: Post,
-    private readonly news: News,
     private readonly timing: Timing,
   ) {}
 
@@ -258,6 +253,6 @@ export class Sync {
     const others = this.roster.within(arc).flatMap((each) => this.roster.reportsOf(each));
     const { id } = this.self;
     if (id < arc.from || id > arc.to) return others;
-    return [...others, ...this.news.reportsOf(id)].sort((a, b) => a.id - b.id);
+    return [...others, this.self.report()].sort((a, b) => a.id - b.id);
   }
 }

@@ -3,8 +3,8 @@ import { Heartbeat, Probes } from "./heartbeat.ts";
 import { type RingPeer, Roster, Self } from "./members.ts";
 import { News, Sync } from "./news.ts";
 import { Receiver } from "./receiver.ts";
-import { Losses, Standings, Verdicts } from "./standings.ts";
-import { type RingState, VerdictLog } from "./state.ts";
+import { Losses, Standings } from "./standings.ts";
+import type { RingState } from "./state.ts";
 import { silentIntervals, timingOf } from "./timing.ts";
 import { Awareness, Watch, Witness, type WitnessAnswer, watchersOf } from "./watch.ts";
 import { type Boot, type Datagram, Post, payloadBytesMax, type RingAction } from "./wire.ts";
@@ -32,25 +32,10 @@ function buildContext({ node, boot, intervalMs, takeoverDelayMs, startedAt, rand
   const probes = new Probes(roster, self, post, random);
   const witness = new Witness(post, timing);
   const news = new News(roster, self, post, random);
-  const log = new VerdictLog();
-  const standings = new Standings(roster, self, post, news, log, timing);
-  const sync = new Sync(roster, self, post, news, timing);
+  const standings = new Standings(roster, self, post, news, timing);
+  const sync = new Sync(roster, self, post, timing);
   const watch = new Watch(roster, self, post, probes, witness, awareness, timing);
-  return {
-    timing,
-    random,
-    awareness,
-    roster,
-    self,
-    post,
-    probes,
-    witness,
-    news,
-    log,
-    standings,
-    sync,
-    watch,
-  };
+  return { timing, random, awareness, roster, self, post, probes, witness, news, standings, sync, watch };
 }
 
 /** When goodbyes are sent, in ms after the first. They are repeated because a lost one is never requested. */
@@ -70,7 +55,6 @@ export class Ring {
   readonly #heartbeat: Heartbeat;
   readonly #losses: Losses;
   readonly #receiver: Receiver;
-  readonly #verdicts: Verdicts;
   /** When the first peers were listed. */
   #listedAt: SteadyMs | undefined;
   /** Undefined before the first peers, Infinity once it has settled. */
@@ -82,7 +66,6 @@ export class Ring {
     this.#heartbeat = new Heartbeat(this.#context);
     this.#losses = new Losses(this.#context.post);
     this.#receiver = new Receiver(this.#context, this.#losses);
-    this.#verdicts = new Verdicts(this.#context);
   }
 
   /** Infinity when there are no peers. */
@@ -147,7 +130,6 @@ export class Ring {
     return this.#done(now);
   }
 
-  /** Zone of this node. Watchers are spread over zones. */
   get takeoverDelayMs(): number {
     return this.#context.timing.takeoverDelayMs;
   }
@@ -157,6 +139,7 @@ export class Ring {
     this.#context.watch.reconsider();
   }
 
+  /** Zone of this node. Watchers are spread over zones. */
   setZone(zone: string | undefined): void {
     this.#context.self.zone = zone;
     this.#context.roster.version++;
@@ -241,7 +224,7 @@ export class Ring {
     if (news.nextDeadline() <= now) news.tick(now);
     if (standings.nextDeadline() <= now) standings.tick(now);
     if (this.#heartbeat.isBeating && watch.nextDeadline() <= now)
-      this.#verdicts.publish(watch.findFailures(now), now);
+      standings.publish(watch.findFailures(now), now);
     return this.#done(now);
   }
 
@@ -275,7 +258,7 @@ export class Ring {
   }
 
   state(now: SteadyMs): RingState {
-    const { roster, self, watch, awareness, standings, post, log } = this.#context;
+    const { roster, self, watch, awareness, standings, post } = this.#context;
     const isSettled = this.#settlesAt === Infinity;
     const members = roster.members();
     return {
@@ -285,7 +268,7 @@ export class Ring {
       hasSilentTarget: watch.silentTargets(now).length > 0,
       isSettled,
       flaps: this.flaps,
-      verdicts: [...log.last],
+      verdicts: standings.verdicts,
       sent: post.sentCount,
       received: this.#receiver.count,
       watchers: watchersOf(roster, undefined, self.zone).flatMap((each) => each?.node ?? []),

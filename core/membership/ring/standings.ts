@@ -2,8 +2,7 @@ import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { type Member, type Roster, type Self, supersedes } from "./members.ts";
 import type { News } from "./news.ts";
-import type { RingContext } from "./ring.ts";
-import type { VerdictLog } from "./state.ts";
+import type { Verdict } from "./state.ts";
 import { flapWindowMs, type Timing } from "./timing.ts";
 import { type Finding, watchersOf } from "./watch.ts";
 import type { Post, Standing, StandingReport } from "./wire.ts";
@@ -39,6 +38,7 @@ export class Losses {
 }
 
 const lossesMax = 32;
+const verdictsMax = 32;
 /** Incarnations and versions start at epoch ms. Near the end of their 48 bits a refutation would wrap to 0. */
 const plausibleMax = 2 ** 47;
 
@@ -59,13 +59,14 @@ type Channel =
 export class Standings {
   /** Members that another member reported as dead, not confirmed yet. */
   readonly #unconfirmedDeaths = new Set<Member>();
+  /** The last deaths, newest first. */
+  verdicts: readonly Verdict[] = [];
 
   constructor(
     private readonly roster: Roster,
     private readonly self: Self,
     private readonly post: Post,
     private readonly news: News,
-    private readonly log: VerdictLog,
     private readonly timing: Timing,
   ) {}
 
@@ -138,9 +139,37 @@ export class Standings {
       if (!member.unconfirmedDeath) this.#ask(member, standing, silentMs, now);
       return false;
     }
-    if (isDeathOfLiving) this.log.noteReported(member.node, from.node, silentMs, now);
+    if (isDeathOfLiving)
+      this.#note({ at: now, node: member.node, by: from.node, accusers: [], hasWitness: false, silentMs });
     this.set(member, standing, now, silentMs);
     return true;
+  }
+
+  /** Publishes the deaths that this node found: to the backups of the dead node first, then locally, then to all members. */
+  publish(findings: readonly Finding[], now: SteadyMs): void {
+    if (findings.length === 0) return;
+    const fallen = new Set(findings.map(({ member }) => member));
+    const reports = findings.flatMap(({ member, silentMs }) => {
+      const standings = this.roster.reportsOf(member, silentMs).map((each) => deathOf(member, each, now));
+      for (const backup of member.backups.map((id) => this.roster.byId(id)))
+        if (backup?.isAlive && !fallen.has(backup))
+          this.post.send(backup, { kind: "verdict", arc: undefined, standings });
+      return standings;
+    });
+    for (const { member, accusers, hasWitness, silentMs } of findings) {
+      const { standing, node, watch } = member;
+      assert(
+        watch.suspicion && watch.suspicion.verdictAt <= now,
+        "a verdict follows an accusation and the last probes",
+      );
+      if (standing) this.set(member, deathOf(member, standing, now), now, silentMs);
+      this.#note({ at: now, node, by: this.self.node, accusers, hasWitness, silentMs: Math.round(silentMs) });
+    }
+    this.news.spread(reports);
+  }
+
+  #note(verdict: Verdict): void {
+    this.verdicts = [verdict, ...this.verdicts].slice(0, verdictsMax);
   }
 
   /** Sends a member its own standing, so that it can refute a false death. */
@@ -203,48 +232,6 @@ export class Standings {
   }
 }
 
-/**
- * Publishes the deaths that this node found: to the backups of the dead node first, then locally, then to all members.
- */
-export class Verdicts {
-  constructor(private readonly context: RingContext) {}
-
-  publish(findings: readonly Finding[], now: SteadyMs): void {
-    if (findings.length === 0) return;
-    const { standings, news, log, self } = this.context;
-    const reports = findings.flatMap((finding) => this.#deathReports(finding, now));
-    this.#notifyBackups(findings, now);
-    for (const { member, accusers, hasWitness, silentMs } of findings) {
-      const { standing, node, watch } = member;
-      assert(
-        watch.suspicion && watch.suspicion.verdictAt <= now,
-        "a verdict follows an accusation and the last probes",
-      );
-      if (standing) standings.set(member, deathOf(member, standing, now), now, silentMs);
-      log.note({ at: now, node, by: self.node, accusers, hasWitness, silentMs: Math.round(silentMs) });
-    }
-    news.spread(reports);
-  }
-
-  #notifyBackups(findings: readonly Finding[], now: SteadyMs): void {
-    const { roster, post } = this.context;
-    const fallen = new Set(findings.map(({ member }) => member));
-    for (const finding of findings)
-      for (const id of finding.member.backups) {
-        const backup = roster.byId(id);
-        if (backup?.isAlive && !fallen.has(backup))
-          post.send(backup, { kind: "verdict", arc: undefined, standings: this.#deathReports(finding, now) });
-      }
-  }
-
-  #deathReports({ member, silentMs }: Finding, now: SteadyMs): StandingReport[] {
-    const { id, standing, facts } = member;
-    return standing
-      ? [{ ...deathOf(member, standing, now), id, factsVersion: facts?.version ?? 0, silentMs }]
-      : [];
-  }
-}
-
-function deathOf(member: Member, standing: Standing, now: SteadyMs): Standing {
+function deathOf<Of extends Standing>(member: Member, standing: Of, now: SteadyMs): Of {
   return { ...standing, state: "dead", ...(member.isAnswering(now) && { isAnswering: true }) };
 }

@@ -1,8 +1,6 @@
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { MemberState } from "./wire.ts";
 
-const verdictsMax = 32;
-
 /** A death that this node found, or that was reported while this node considered the member alive. */
 export interface Verdict<Time = SteadyMs> {
   readonly at: Time;
@@ -14,20 +12,6 @@ export interface Verdict<Time = SteadyMs> {
   /** True if the verdict relied on the gateway's answer. */
   readonly hasWitness: boolean;
   readonly silentMs: number;
-}
-
-/** The last deaths, newest first. */
-export class VerdictLog {
-  readonly last: Verdict[] = [];
-
-  note(verdict: Verdict): void {
-    this.last.unshift(verdict);
-    this.last.splice(verdictsMax);
-  }
-
-  noteReported(node: string, by: string, silentMs: number, now: SteadyMs): void {
-    this.note({ at: now, node, by, accusers: [], hasWitness: false, silentMs });
-  }
 }
 
 export interface RingMemberState {

@@ -52,281 +52,168 @@ export interface Arc {
   readonly to: NodeId;
 }
 
-/** A message between speakers. Each kind is a row of {@link messageTable}. */
-export type RingMessage =
-  /** A sign of life to a watcher. */
-  | {
-      readonly kind: "beat";
-      /** Increases by one with each interval. */
-      readonly number: number;
-      readonly incarnation: number;
-      /** How late the sending loop was: this shows a process that is alive but overloaded. */
-      readonly lateMs: number;
-      /** How unhealthy the sender is, 0 (healthy) to 8: see `Awareness`. */
-      readonly awareness: number;
-      /** Digest of all that the sender knows about the members: {@link standingHash}. */
-      readonly digest: number;
-    }
-  /** Goodbye. */
-  | { readonly kind: "leave"; readonly incarnation: number; readonly arc: Arc | undefined }
-  /** To the other watchers: the sender receives nothing from the target. */
-  | { readonly kind: "accuse"; readonly target: NodeId; readonly boot: Boot; readonly silentMs: number }
-  /** To the accuser: the sender received something from the target, `ageMs` ago. */
-  | { readonly kind: "veto"; readonly target: NodeId; readonly boot: Boot; readonly ageMs: number }
-  /** Asks for an `ack`. */
-  | { readonly kind: "probe"; readonly token: number; readonly digest: number }
-  /** Asks the receiver to probe the target. */
-  | { readonly kind: "probe-for"; readonly token: number; readonly target: NodeId; readonly boot: Boot }
-  /** The target is alive: the sender itself, or the member that it was asked to probe. */
-  | {
-      readonly kind: "ack";
-      readonly token: number;
-      readonly target: NodeId;
-      readonly boot: Boot;
-      readonly digest: number;
-    }
-  /** State changes of members. */
-  | { readonly kind: "verdict"; readonly arc: Arc | undefined; readonly standings: readonly StandingReport[] }
-  /** Facts that a member publishes about itself. */
-  | {
-      readonly kind: "facts";
-      readonly arc: Arc | undefined;
-      readonly member: NodeId;
-      /** The run that published them. */
-      readonly boot: Boot;
-      readonly version: number;
-      readonly facts: Uint8Array;
-    }
-  /** A message of another part of the speaker, which the ring only delivers. */
-  | { readonly kind: "data"; readonly topic: number; readonly payload: Uint8Array }
-  /** To the watchers: the members to notify first when the sender is found dead. */
-  | { readonly kind: "backups"; readonly backups: readonly NodeId[] }
-  /** The digests of all segments of the ring, to find where two members differ. */
-  | { readonly kind: "digest"; readonly stretches: readonly number[] }
-  /** All that the sender knows about a segment, or, in a reply, only what is newer there. */
-  | {
-      readonly kind: "standings";
-      readonly arc: Arc;
-      readonly isReply: boolean;
-      readonly standings: readonly StandingReport[];
-    }
-  /** Requests the facts of these members. */
-  | { readonly kind: "ask-facts"; readonly members: readonly NodeId[] }
-  /** To a member that is back: how often it was lost lately. */
-  | { readonly kind: "welcome"; readonly flaps: number };
-
-export type MessageKind = RingMessage["kind"];
-export type MessageOf<Kind extends MessageKind> = Extract<RingMessage, { kind: Kind }>;
+export type RingMessage = { [Kind in MessageKind]: MessageOf<Kind> }[MessageKind];
+export type MessageKind = keyof typeof messageTable;
+export type MessageOf<Kind extends MessageKind> = { readonly kind: Kind } & ValueOf<
+  (typeof messageTable)[Kind]
+>;
 
 /** A field has a value that this version does not know; the datagram is ignored. */
 class BadFieldError extends Error {}
 
-/** The two ends, 6 bytes each; `from` above `to` means no arc. */
-function writeArc(writer: Writer, arc: Arc | undefined): void {
-  writer.u48(arc?.from ?? 1);
-  writer.u48(arc?.to ?? 0);
+interface Format<Value> {
+  /** If it is fixed. Such a message is encoded without a buffer for the longest datagram. */
+  readonly bytes?: number;
+  write(writer: Writer, value: Value): void;
+  read(reader: Reader): Value;
 }
 
-function readArc(reader: Reader): Arc | undefined {
-  const from = reader.u48();
-  const to = reader.u48();
-  return from > to ? undefined : { from, to };
+type ValueOf<Of extends Format<unknown>> = Readonly<ReturnType<Of["read"]>>;
+
+const u8: Format<number> = { bytes: 1, write: (to, value) => to.u8(value), read: (from) => from.u8() };
+const u32: Format<number> = { bytes: 4, write: (to, value) => to.u32(value), read: (from) => from.u32() };
+const u48: Format<number> = { bytes: 6, write: (to, value) => to.u48(value), read: (from) => from.u48() };
+const count: Format<number> = { ...u8, write: (to, value) => to.u8(Math.min(value, 255)) };
+const flag: Format<boolean> = { write: (to, value) => to.u8(Number(value)), read: (from) => from.u8() === 1 };
+
+/** A time in ms as u16. Longer times are cut to the maximum, which makes no difference to the receiver. */
+const ms: Format<number> = {
+  bytes: 2,
+  write: (to, value) => to.u16(clamp(value)),
+  read: (from) => from.u16(),
+};
+const clamp = (timeMs: number): number => Math.min(Math.max(Math.round(timeMs), 0), 0xffff);
+
+const opaque: Format<Uint8Array> = {
+  write: (writer, value) => writer.u16(value.length).bytes(value),
+  read: (reader) => reader.bytes(reader.u16()).slice(),
+};
+
+const state: Format<MemberState> = {
+  bytes: 1,
+  write: (writer, value) => writer.u8(stateOrder.indexOf(value)),
+  read: (reader) => known(stateOrder[reader.u8()]),
+};
+
+/** The two ends; `from` above `to` means no arc. */
+const arc: Format<Arc | undefined> = {
+  write: (writer, value) => writer.u48(value?.from ?? 1).u48(value?.to ?? 0),
+  read(reader) {
+    const from = reader.u48();
+    const to = reader.u48();
+    return from > to ? undefined : { from, to };
+  },
+};
+const requiredArc: Format<Arc> = { ...arc, read: (reader) => known(arc.read(reader)) };
+
+function known<Value>(value: Value | undefined): Value {
+  if (value === undefined) throw new BadFieldError();
+  return value;
 }
 
-/** Count u16, and 6 bytes each. */
-function writeIds(writer: Writer, ids: readonly NodeId[]): void {
-  writer.u16(ids.length);
-  for (const id of ids) writer.u48(id);
+/** Count u16, and the items. The count is checked against the remaining bytes before anything is allocated. */
+function listOf<Item>({ bytes = 0, write, read }: Format<Item>): Format<readonly Item[]> {
+  return {
+    write(writer, items) {
+      writer.u16(items.length);
+      for (const item of items) write(writer, item);
+    },
+    read(reader) {
+      const items = reader.sub(reader.u16() * bytes);
+      return items.many(() => read(items));
+    },
+  };
 }
 
-function readIds(reader: Reader): NodeId[] {
-  return readList(reader, 6, () => reader.u48());
+/** The fields in the order in which they are listed. */
+function struct<Value>(fields: { [Key in keyof Value]: Format<Value[Key]> }): Format<Value> {
+  const keys = Object.keys(fields) as (keyof Value)[];
+  return {
+    bytes: keys.reduce((sum, key) => sum + (fields[key].bytes ?? Infinity), 0),
+    write(writer, value) {
+      for (const key of keys) fields[key].write(writer, value[key]);
+    },
+    read(reader) {
+      const value = {} as Value;
+      for (const key of keys) value[key] = fields[key].read(reader);
+      return value;
+    },
+  };
 }
 
 const standingBytes = 27;
+const reports = listOf(
+  struct({ id: u48, boot: u48, incarnation: u48, factsVersion: u48, state, silentMs: ms }),
+);
 
-/**
- * Count u16, and for each: id 6 | boot 6 | incarnation 6 | facts version 6 | state u8, 0 alive | silent for, ms u16.
- * If one is answering, 6 bytes follow with a bit for each, the first in the lowest. Speakers of 0.3.0 ignore them.
- */
-function writeStandings(writer: Writer, standings: readonly StandingReport[]): void {
-  writer.u16(standings.length);
-  for (const each of standings) {
-    for (const value of [each.id, each.boot, each.incarnation, each.factsVersion]) writer.u48(value);
-    writer.u8(stateOrder.indexOf(each.state)).u16(clamp(each.silentMs));
-  }
-  const answering = standings.reduce((bits, { isAnswering }, at) => bits + (isAnswering ? 2 ** at : 0), 0);
-  if (answering > 0) writer.u48(answering);
-}
+/** If one is answering, 6 bytes follow with a bit for each, the first in the lowest. Speakers of 0.3.0 ignore them. */
+const standings: Format<readonly StandingReport[]> = {
+  write(writer, all) {
+    reports.write(writer, all);
+    const answering = all.reduce((bits, { isAnswering }, at) => bits + (isAnswering ? 2 ** at : 0), 0);
+    if (answering > 0) writer.u48(answering);
+  },
+  read(reader) {
+    const all = reports.read(reader);
+    const answering = reader.remaining >= 6 ? reader.u48() : 0;
+    return all.map((each, at) =>
+      Math.floor(answering / 2 ** at) % 2 === 1 ? { ...each, isAnswering: true } : each,
+    );
+  },
+};
 
-function readStandings(reader: Reader): StandingReport[] {
-  const standings = readList(reader, standingBytes, (): StandingReport => {
-    const [id, boot, incarnation, factsVersion] = [reader.u48(), reader.u48(), reader.u48(), reader.u48()];
-    const state = stateOrder[reader.u8()];
-    if (!state) throw new BadFieldError();
-    return { id, boot, incarnation, factsVersion, state, silentMs: reader.u16() };
-  });
-  const answering = reader.remaining >= 6 ? reader.u48() : 0;
-  return standings.map((each, at) =>
-    Math.floor(answering / 2 ** at) % 2 === 1 ? { ...each, isAnswering: true } : each,
-  );
-}
-
-/** A time in ms as u16. Longer times are cut to the maximum, which makes no difference to the receiver. */
-const clamp = (ms: number) => Math.min(Math.max(Math.round(ms), 0), 0xffff);
-
-/** The count is checked against the remaining bytes before anything is allocated. */
-function readList<T>(reader: Reader, entryBytes: number, read: (reader: Reader) => T): T[] {
-  const count = reader.u16();
-  if (count * entryBytes > reader.remaining) reader.bytes(count * entryBytes);
-  return Array.from({ length: count }, () => read(reader));
-}
-
-interface Row<Kind extends MessageKind> {
-  readonly code: number;
-  /** Given for frequent kinds, which are then encoded without a buffer for the longest datagram. */
-  readonly bodyBytes?: number;
-  write(writer: Writer, message: MessageOf<Kind>): void;
-  read(reader: Reader): Omit<MessageOf<Kind>, "kind">;
-}
+/** Written out, because nearly every datagram is one. */
+const beat: Format<Record<"number" | "incarnation" | "lateMs" | "awareness" | "digest", number>> = {
+  bytes: 17,
+  write: (writer, { number, incarnation, lateMs, awareness, digest }) =>
+    writer.u32(number).u48(incarnation).u16(clamp(lateMs)).u8(awareness).u32(digest),
+  read: (reader) => ({
+    // Increases by one with each interval.
+    number: reader.u32(),
+    incarnation: reader.u48(),
+    // How late the sending loop was: this shows a process that is alive but overloaded.
+    lateMs: reader.u16(),
+    // How unhealthy the sender is, 0 (healthy) to 8: see `Awareness`.
+    awareness: reader.u8(),
+    // Of all that the sender knows about the members: see `standingHash`.
+    digest: reader.u32(),
+  }),
+};
 
 /**
  * Every kind of message: its code, and its body field by field, big-endian. A reader ignores bytes after the last field
  * it knows, and kinds it does not know, so later versions can add both.
  */
-const messageTable: { readonly [Kind in MessageKind]: Row<Kind> } = {
-  // number u32 | incarnation 6 | late by, ms u16 | awareness u8 | digest u32
-  beat: {
-    code: 1,
-    bodyBytes: 17,
-    write: (writer, { number, incarnation, lateMs, awareness, digest }) =>
-      void writer.u32(number).u48(incarnation).u16(clamp(lateMs)).u8(awareness).u32(digest),
-    read: (reader) => ({
-      number: reader.u32(),
-      incarnation: reader.u48(),
-      lateMs: reader.u16(),
-      awareness: reader.u8(),
-      digest: reader.u32(),
-    }),
-  },
-  // incarnation 6 | arc 12
-  leave: {
-    code: 2,
-    write(writer, { incarnation, arc }) {
-      writer.u48(incarnation);
-      writeArc(writer, arc);
-    },
-    read: (reader) => ({ incarnation: reader.u48(), arc: readArc(reader) }),
-  },
-  // target 6 | its boot 6 | silent for, ms u16
-  accuse: {
-    code: 3,
-    write: (writer, { target, boot, silentMs }) => void writer.u48(target).u48(boot).u16(clamp(silentMs)),
-    read: (reader) => ({ target: reader.u48(), boot: reader.u48(), silentMs: reader.u16() }),
-  },
-  // target 6 | its boot 6 | last received, ms ago u16
-  veto: {
-    code: 4,
-    write: (writer, { target, boot, ageMs }) => void writer.u48(target).u48(boot).u16(clamp(ageMs)),
-    read: (reader) => ({ target: reader.u48(), boot: reader.u48(), ageMs: reader.u16() }),
-  },
-  // token u32 | digest u32
-  probe: {
-    code: 5,
-    bodyBytes: 8,
-    write: (writer, { token, digest }) => void writer.u32(token).u32(digest),
-    read: (reader) => ({ token: reader.u32(), digest: reader.u32() }),
-  },
-  // token u32 | target 6 | its boot 6
-  "probe-for": {
-    code: 6,
-    write: (writer, { token, target, boot }) => void writer.u32(token).u48(target).u48(boot),
-    read: (reader) => ({ token: reader.u32(), target: reader.u48(), boot: reader.u48() }),
-  },
-  // token u32 | living member 6 | its boot 6 | digest u32
-  ack: {
-    code: 7,
-    bodyBytes: 20,
-    write: (writer, { token, target, boot, digest }) =>
-      void writer.u32(token).u48(target).u48(boot).u32(digest),
-    read: (reader) => ({
-      token: reader.u32(),
-      target: reader.u48(),
-      boot: reader.u48(),
-      digest: reader.u32(),
-    }),
-  },
-  // arc 12 | standings
-  verdict: {
-    code: 8,
-    write(writer, { arc, standings }) {
-      writeArc(writer, arc);
-      writeStandings(writer, standings);
-    },
-    read: (reader) => ({ arc: readArc(reader), standings: readStandings(reader) }),
-  },
-  // arc 12 | member 6 | its boot 6 | version 6 | length u16 | facts
-  facts: {
-    code: 9,
-    write(writer, { arc, member, boot, version, facts }) {
-      writeArc(writer, arc);
-      writer.u48(member).u48(boot).u48(version).u16(facts.length).bytes(facts);
-    },
-    read: (reader) => ({
-      arc: readArc(reader),
-      member: reader.u48(),
-      boot: reader.u48(),
-      version: reader.u48(),
-      facts: reader.bytes(reader.u16()).slice(),
-    }),
-  },
-  // topic u8 | length u16 | payload
-  data: {
-    code: 10,
-    write: (writer, { topic, payload }) => void writer.u8(topic).u16(payload.length).bytes(payload),
-    read: (reader) => ({ topic: reader.u8(), payload: reader.bytes(reader.u16()).slice() }),
-  },
-  // backups, the first to notify in front
-  backups: {
-    code: 11,
-    write: (writer, { backups }) => writeIds(writer, backups),
-    read: (reader) => ({ backups: readIds(reader) }),
-  },
-  // count u16, and u32 each
-  digest: {
-    code: 12,
-    write(writer, { stretches }) {
-      writer.u16(stretches.length);
-      for (const each of stretches) writer.u32(each);
-    },
-    read: (reader) => ({ stretches: readList(reader, 4, () => reader.u32()) }),
-  },
-  // arc 12 | 1 for a reply u8 | standings
-  standings: {
-    code: 13,
-    write(writer, { arc, isReply, standings }) {
-      writeArc(writer, arc);
-      writer.u8(isReply ? 1 : 0);
-      writeStandings(writer, standings);
-    },
-    read(reader) {
-      const arc = readArc(reader);
-      if (!arc) throw new BadFieldError();
-      return { arc, isReply: reader.u8() === 1, standings: readStandings(reader) };
-    },
-  },
-  // members
-  "ask-facts": {
-    code: 14,
-    write: (writer, { members }) => writeIds(writer, members),
-    read: (reader) => ({ members: readIds(reader) }),
-  },
-  // flaps u8
-  welcome: {
-    code: 15,
-    write: (writer, { flaps }) => void writer.u8(Math.min(flaps, 255)),
-    read: (reader) => ({ flaps: reader.u8() }),
-  },
+const messageTable = {
+  /** A sign of life to a watcher. */
+  beat: { code: 1, ...beat },
+  leave: { code: 2, ...struct({ incarnation: u48, arc }) },
+  /** To the other watchers: the sender receives nothing from the target. */
+  accuse: { code: 3, ...struct({ target: u48, boot: u48, silentMs: ms }) },
+  /** To the accuser: the sender received something from the target, `ageMs` ago. */
+  veto: { code: 4, ...struct({ target: u48, boot: u48, ageMs: ms }) },
+  /** Asks for an `ack`. */
+  probe: { code: 5, ...struct({ token: u32, digest: u32 }) },
+  /** Asks the receiver to probe the target. */
+  "probe-for": { code: 6, ...struct({ token: u32, target: u48, boot: u48 }) },
+  /** The target is alive: the sender itself, or the member that it was asked to probe. */
+  ack: { code: 7, ...struct({ token: u32, target: u48, boot: u48, digest: u32 }) },
+  /** State changes of members. */
+  verdict: { code: 8, ...struct({ arc, standings }) },
+  /** Facts that a member's run publishes about itself. */
+  facts: { code: 9, ...struct({ arc, member: u48, boot: u48, version: u48, facts: opaque }) },
+  /** A message of another part of the speaker, which the ring only delivers. */
+  data: { code: 10, ...struct({ topic: u8, payload: opaque }) },
+  /** To the watchers: the members to notify first, in this order, when the sender is found dead. */
+  backups: { code: 11, ...struct({ backups: listOf(u48) }) },
+  /** The digests of all segments of the ring, to find where two members differ. */
+  digest: { code: 12, ...struct({ stretches: listOf(u32) }) },
+  /** All that the sender knows about a segment, or, in a reply, only what is newer there. */
+  standings: { code: 13, ...struct({ arc: requiredArc, isReply: flag, standings }) },
+  /** Requests the facts of these members. */
+  "ask-facts": { code: 14, ...struct({ members: listOf(u48) }) },
+  /** To a member that is back: how often it was lost lately. */
+  welcome: { code: 15, ...struct({ flaps: count }) },
 };
 
 /** A message with its sender, its receiver and its sequence number. */
@@ -369,15 +256,7 @@ const kindByCode = new Map(
   Object.entries(messageTable).map(([kind, { code }]) => [code, kind as MessageKind]),
 );
 /** One type for all rows: TypeScript cannot see that a message meets the row of its own kind. */
-const rows = messageTable as Record<
-  MessageKind,
-  {
-    code: number;
-    bodyBytes?: number;
-    write(writer: Writer, message: RingMessage): void;
-    read(reader: Reader): object;
-  }
->;
+const rows: Record<MessageKind, Format<object> & { code: number }> = messageTable;
 
 /** Offset of the lower 32 bits of the receiver's boot. */
 export const receiverBootWordAt = 12;
@@ -396,7 +275,7 @@ export function encodeDatagram({ node, boot, receiverBoot, sequence, message }: 
   if (lastName.node !== node) lastName = { node, bytes: new TextEncoder().encode(node) };
   const name = lastName.bytes;
   const row = rows[message.kind];
-  const bodyBytes = row.bodyBytes ?? Infinity;
+  const bodyBytes = row.bytes ?? Infinity;
   const writer = new Writer(Math.min(23 + name.length + bodyBytes, datagramBytesMax - proofBytes))
     .u16(magic)
     .u8(version)

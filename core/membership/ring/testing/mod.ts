@@ -126,7 +126,11 @@ export class TestRing {
   ): (MessageOf<Kind> & { to: string; at: SteadyMs })[] {
     return this.actionsOf("send")
       .filter((action) => action.datagram.message.kind === kind && action.to === (to ?? action.to))
-      .map((action) => ({ ...(action.datagram.message as MessageOf<Kind>), to: action.to, at: action.at }));
+      .map((action) => ({
+        ...(action.datagram.message as object as MessageOf<Kind>),
+        to: action.to,
+        at: action.at,
+      }));
   }
 
   /** Sorted. */
