@@ -16,6 +16,7 @@ const eth0 = 2;
 const ancillary = { unicast: { 4: 0, 8: eth0 }, broadcast: { 4: 1, 8: eth0 } };
 
 export const interfaceIndex: typeof real.interfaceIndex = () => eth0;
+export const hasIndex: typeof real.hasIndex = (_, index) => index === eth0;
 export const muteSocket: typeof real.muteSocket = () => {};
 export const preferShortSlices = (): void => {};
 export const linkRoutes: typeof real.linkRoutes = () => new Map();
