@@ -3,9 +3,8 @@ import { networkInterfaces } from "node:os";
 import type { appletNames } from "#k8s/image/mod.ts";
 import { scopeOf } from "./interfaces.ts";
 import { interfaceText } from "./ip.ts";
+import { neighboursText, parseNeighbours, routesText } from "./kernel_tables.ts";
 import { appletCalled, runApplet } from "./mod.ts";
-import { neighboursText, parseNeighbours } from "./neighbours.ts";
-import { routesText } from "./routes.ts";
 
 async function ran(name: (typeof appletNames)[number], ...args: string[]) {
   const output = { stdout: "", stderr: "" };

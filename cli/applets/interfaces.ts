@@ -1,5 +1,4 @@
 import { readFileSync } from "node:fs";
-import { isIPv6 } from "node:net";
 import { LinkMonitor } from "#io/mod.ts";
 
 /** An interface of this network namespace, with the fields that `ip` shows. */
@@ -15,14 +14,7 @@ export interface Interface {
   readonly mac: string;
   readonly broadcast: string;
   readonly master: string | undefined;
-  readonly addresses: readonly InterfaceAddress[];
-}
-
-export interface InterfaceAddress {
-  readonly isIpv6: boolean;
-  readonly address: string;
-  readonly prefixLength: number;
-  readonly scope: "host" | "link" | "global";
+  readonly addresses: readonly { readonly address: string; readonly prefixLength: number }[];
 }
 
 /** IFF_ flags of netdevice(7), in the order in which `ip` shows them; sysfs does not report the carrier among them. */
@@ -48,6 +40,7 @@ export function readInterfaces(): Interface[] {
   const { monitor, events } = LinkMonitor.open();
   monitor.close();
   const links = events.flatMap((event) => (event.type === "link" ? [event.link] : []));
+  const addresses = events.filter((event) => event.type === "address");
   const nameOf = (index: number | undefined) => links.find((link) => link.index === index)?.name;
   return links.map((link) => {
     const { index, name } = link;
@@ -65,24 +58,13 @@ export function readInterfaces(): Interface[] {
       mac: of("address") || link.mac,
       broadcast: of("broadcast"),
       master: nameOf(link.masterIndex),
-      addresses: events.flatMap((event) =>
-        event.type === "address" && event.index === index
-          ? [
-              {
-                isIpv6: isIPv6(event.address),
-                address: event.address,
-                prefixLength: event.prefixLength,
-                scope: scopeOf(event.address),
-              },
-            ]
-          : [],
-      ),
+      addresses: addresses.filter((event) => event.index === index),
     };
   });
 }
 
 /** The scope that the kernel sets for an address without an explicit one. */
-export function scopeOf(address: string): InterfaceAddress["scope"] {
+export function scopeOf(address: string): "host" | "link" | "global" {
   if (/^(127\.|::1$)/.test(address)) return "host";
   return /^(169\.254\.|fe[89ab])/i.test(address) ? "link" : "global";
 }

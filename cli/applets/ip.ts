@@ -1,14 +1,14 @@
 import { readFileSync } from "node:fs";
+import { isIPv6 } from "node:net";
 import type { Interface } from "./interfaces.ts";
-import { readInterfaces } from "./interfaces.ts";
-import { neighboursText, readNeighbours } from "./neighbours.ts";
-import type { Applet } from "./output.ts";
-import { routesText } from "./routes.ts";
+import { readInterfaces, scopeOf } from "./interfaces.ts";
+import { neighboursText, readNeighbours, routesText } from "./kernel_tables.ts";
+import type { Applet } from "./mod.ts";
 
 const usage = "ip [-4|-6] address|link|route|neigh [show] [[dev] NAME]";
 
 interface Query {
-  readonly object: "address" | "link" | "route" | "neigh";
+  readonly object: (typeof objects)[number];
   readonly family: 4 | 6 | undefined;
   readonly device: string | undefined;
 }
@@ -20,7 +20,7 @@ export const ip: Applet = async (args, output) => {
     await output.stdout(routesText(readFileSync("/proc/net/route", "utf8"), device));
     return 0;
   }
-  if (object === "neigh") {
+  if (object === "neighbour") {
     await output.stdout(neighboursText(readNeighbours(), device));
     return 0;
   }
@@ -41,10 +41,11 @@ export function interfaceText(link: Interface, withAddresses: boolean, family?: 
     `${index}: ${name}: <${flags.join(",")}>${mtu && ` mtu ${mtu}`}${mastered}${state && ` state ${state}`}`,
     `    ${type}${mac && ` ${mac}`}${broadcast && ` brd ${broadcast}`}`,
   ];
-  for (const { isIpv6, address, prefixLength, scope } of withAddresses ? link.addresses : []) {
+  for (const { address, prefixLength } of withAddresses ? link.addresses : []) {
+    const isIpv6 = isIPv6(address);
     if (family !== undefined && isIpv6 !== (family === 6)) continue;
     lines.push(
-      `    ${isIpv6 ? "inet6" : "inet"} ${address}/${prefixLength} scope ${scope}${isIpv6 ? "" : ` ${name}`}`,
+      `    ${isIpv6 ? "inet6" : "inet"} ${address}/${prefixLength} scope ${scopeOf(address)}${isIpv6 ? "" : ` ${name}`}`,
     );
   }
   return `${lines.join("\n")}\n`;
@@ -62,12 +63,10 @@ function parse(args: readonly string[]): Query {
     else throw wrong(`option "${option}" is unknown`);
   }
   const [name = "", verb = "show"] = words;
+  if (name === "") throw wrong("nothing is asked for");
   // Any beginning of an object's name is accepted, as in iproute2.
-  const full =
-    name === ""
-      ? undefined
-      : objects.find((each) => each.startsWith(name) || (each === "neighbour" && name === "neighbor"));
-  if (!full) throw wrong(name === "" ? "nothing is asked for" : `object "${name}" is unknown`);
+  const object = name === "neighbor" ? "neighbour" : objects.find((each) => each.startsWith(name));
+  if (!object) throw wrong(`object "${name}" is unknown`);
   if (!["show", "list", "ls", "lst"].includes(verb)) {
     if (["add", "del", "delete", "set", "replace", "change", "flush"].includes(verb))
       throw wrong(`this program changes nothing: "${verb}" is not for it`);
@@ -75,7 +74,7 @@ function parse(args: readonly string[]): Query {
   }
   const rest = words.slice(2).filter((word) => word !== "dev");
   if (rest.length > 1) throw wrong(`"${rest.slice(1).join(" ")}" is not understood`);
-  return { object: full === "neighbour" ? "neigh" : full, family, device: rest[0] };
+  return { object, family, device: rest[0] };
 }
 
 function wrong(what: string): Error {

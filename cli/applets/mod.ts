@@ -6,10 +6,18 @@
 import { basename } from "node:path";
 import { Command } from "commander";
 import { type AppletName, appletNames } from "#k8s/image/mod.ts";
-import type { Applet, Output } from "./output.ts";
+
+/** The output of an applet, as a parameter so that tests can read it. */
+export interface Output {
+  stdout(bytes: string | Uint8Array): void | Promise<void>;
+  stderr(text: string): void;
+}
+
+/** Returns its exit code. */
+export type Applet = (args: readonly string[], output: Output) => Promise<number>;
 
 const applets: Readonly<Record<AppletName, () => Promise<Applet>>> = {
-  arp: async () => (await import("./arp.ts")).arp,
+  arp: async () => (await import("./kernel_tables.ts")).arp,
   ip: async () => (await import("./ip.ts")).ip,
   wget: async () => (await import("./wget.ts")).wget,
 };

@@ -1,46 +1,42 @@
-import type { Applet } from "./output.ts";
+import { parseArgs } from "node:util";
+import type { Applet } from "./mod.ts";
 
 const usage = "wget [-q] [-S] [-T SECONDS] [--header 'NAME: VALUE'] [--no-check-certificate] -O - URL";
 
-interface Request {
-  readonly url: URL;
-  readonly isQuiet: boolean;
-  readonly showsHeaders: boolean;
-  readonly timeoutMs: number | undefined;
-  readonly headers: Headers;
-  readonly checksCertificate: boolean;
-}
+const options = {
+  quiet: { type: "boolean", short: "q" },
+  "server-response": { type: "boolean", short: "S" },
+  "no-check-certificate": { type: "boolean" },
+  "output-document": { type: "string", short: "O" },
+  timeout: { type: "string", short: "T" },
+  header: { type: "string", multiple: true },
+} as const;
 
 /** The part of BusyBox's `wget` that prints a page, for `kubectl exec POD -- wget -qO- localhost:7472/metrics`. */
 export const wget: Applet = async (args, output) => {
-  const { url, isQuiet, showsHeaders, timeoutMs, headers, checksCertificate } = parse(args);
-  if (!isQuiet) output.stderr(`Connecting to ${url.host}\n`);
+  const { url, flags, timeoutMs, headers } = parse(args);
+  if (!flags.quiet) output.stderr(`Connecting to ${url.host}\n`);
   let response: Response;
   try {
     response = await fetch(here(url), {
       headers,
       signal: timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs),
-      tls: { rejectUnauthorized: checksCertificate },
+      tls: { rejectUnauthorized: !flags["no-check-certificate"] },
     });
   } catch (error) {
-    output.stderr(`wget: can't connect to ${url.host}: ${whyNot(error)}\n`);
-    return 1;
+    throw new Error(`can't connect to ${url.host}: ${whyNot(error)}`);
   }
   const line = `HTTP/1.1 ${response.status} ${response.statusText}`.trimEnd();
-  if (showsHeaders) {
+  if (flags["server-response"]) {
     output.stderr(
       `${[line, ...[...response.headers].map(([name, value]) => `${name}: ${value}`)].join("\n  ")}\n`,
     );
   }
-  if (!response.ok) {
-    output.stderr(`wget: server returned error: ${line}\n`);
-    return 1;
-  }
+  if (!response.ok) throw new Error(`server returned error: ${line}`);
   try {
     for await (const bytes of response.body ?? []) await output.stdout(bytes);
   } catch (error) {
-    output.stderr(`wget: the answer broke off: ${(error as Error).message}\n`);
-    return 1;
+    throw new Error(`the answer broke off: ${(error as Error).message}`);
   }
   return 0;
 };
@@ -63,52 +59,24 @@ function here(url: URL): URL {
   return mapped;
 }
 
-function parse(args: readonly string[]): Request {
-  const words = args.flatMap(split);
-  let target: string | undefined;
-  let file: string | undefined;
-  let seconds: string | undefined;
+function parse(args: readonly string[]) {
+  const { values: flags, positionals, tokens } = parseArgs({ args, options, strict: false, tokens: true });
   const headers = new Headers({ "user-agent": "Wget" });
-  const flags = new Set<string>();
-  for (let word = words.shift(); word !== undefined; word = words.shift()) {
-    const value = () => words.shift() ?? wrong(`${word} needs a value`);
-    if (word === "-O" || word === "--output-document") file = value();
-    else if (word === "-T" || word === "--timeout") seconds = value();
-    else if (word === "--header") addHeader(headers, value());
-    else if (["-q", "--quiet", "-S", "--server-response", "--no-check-certificate"].includes(word))
-      flags.add(word);
-    else if (word.startsWith("-")) wrong(`unrecognized option: ${word}`);
-    else if (target === undefined) target = word;
-    else wrong("one URL at a time");
+  for (const { name, rawName, value } of tokens.filter((token) => token.kind === "option")) {
+    const { type } = options[name as keyof typeof options] ?? wrong(`unrecognized option: ${rawName}`);
+    if (type === "string" && value === undefined) wrong(`${rawName} needs a value`);
+    if (name === "header") addHeader(headers, String(value));
   }
+  const { timeout: seconds, "output-document": file } = flags;
+  const [target] = positionals;
+  if (positionals.length > 1) wrong("one URL at a time");
   if (target === undefined) return wrong("no URL is given");
   // There is no disk to write to, and a file name in a request must never create a file on the machine.
   if (file !== "-") wrong("this program writes to standard output only: add -O -");
   const timeoutMs = seconds === undefined ? undefined : Number(seconds) * 1_000;
   if (timeoutMs !== undefined && !(timeoutMs > 0))
     wrong(`a timeout is a number of seconds, not "${seconds}"`);
-  return {
-    url: urlOf(target),
-    isQuiet: flags.has("-q") || flags.has("--quiet"),
-    showsHeaders: flags.has("-S") || flags.has("--server-response"),
-    timeoutMs,
-    headers,
-    checksCertificate: !flags.has("--no-check-certificate"),
-  };
-}
-
-/** `-qO-` is `-q -O -`; `--timeout=3` is `--timeout 3`. */
-function split(word: string): string[] {
-  const long = /^(--[a-z-]+)=(.*)$/s.exec(word);
-  if (long) return [long[1] ?? "", long[2] ?? ""];
-  const short = /^-([qS]*)([OT])(.*)$/s.exec(word) ?? /^-([qS]+)()()$/.exec(word);
-  if (!short) return [word];
-  const [, flags = "", option = "", value = ""] = short;
-  return [
-    ...[...flags].map((flag) => `-${flag}`),
-    ...(option ? [`-${option}`] : []),
-    ...(value ? [value] : []),
-  ];
+  return { url: urlOf(target), flags, timeoutMs, headers };
 }
 
 function addHeader(headers: Headers, text: string): void {
