@@ -12,5 +12,6 @@ export { convertCommand } from "./convert.ts";
 export { incidentsCommand } from "./incidents.ts";
 export { explainCommand, statusCommand } from "./inspect.ts";
 export { errorText } from "./layout.ts";
-export { controllerCommand, speakerCommand } from "./parts/mod.ts";
+export { controllerCommand } from "./parts/controller.ts";
+export { speakerCommand } from "./parts/speaker.ts";
 export { strictArpCommand } from "./strictarp.ts";

@@ -1,9 +1,14 @@
 import { Command, InvalidArgumentError, Option, type ParseOptionsResult } from "commander";
 
-const logLevels = ["all", "debug", "info", "warn", "error", "none"] as const;
+export const logLevels = ["all", "debug", "info", "warn", "error", "none"] as const;
 
 /** The command of controller or speaker. It reads any `args` that were written for a container of MetalLB or of ours. */
 export class PartCommand extends Command {
+  constructor(name: string, options: readonly Option[]) {
+    super(name);
+    for (const option of options) this.addOption(option);
+  }
+
   override parseOptions(args: string[]): ParseOptionsResult {
     // A container's `command` names the part. Patches for earlier releases name it again, in `args`.
     const flags = args[0] === this.name() ? args.slice(1) : args;
@@ -15,24 +20,30 @@ export class PartCommand extends Command {
 }
 
 /** Flags of both controller and speaker, with MetalLB's names if it has them. */
-export function common(command: Command): Command {
-  return command
-    .option("--kubeconfig <file>", "credentials; default: the Pod's")
-    .addOption(flag("--namespace <name>", "namespace of the configuration", "METALLB_NAMESPACE"))
-    .option("--host <address>", "address to listen on (default: every address, IPv4 and IPv6)")
-    .addOption(port("--port <port>", "HTTP port of /metrics, console and state; 0 for none", 7472))
-    .option("--unix-socket <path>", "listen there too")
-    .addOption(port("--health-probe-port <port>", "HTTP port of /livez and /readyz; 0 for none", 17_472))
-    .option("--lb-class <class>", "serve only Services with this loadBalancerClass", "")
-    .addOption(new Option("--log-level <level>", "what to log").choices(logLevels).default("info"));
+export function commonOptions(): Option[] {
+  return [
+    flag("--kubeconfig <file>", "credentials; default: the Pod's"),
+    flag("--namespace <name>", "namespace of the configuration", "METALLB_NAMESPACE"),
+    flag("--host <address>", "address to listen on (default: every address, IPv4 and IPv6)"),
+    port("--port <port>", "HTTP port of /metrics, console and state; 0 for none", 7472),
+    flag("--unix-socket <path>", "listen there too"),
+    port("--health-probe-port <port>", "HTTP port of /livez and /readyz; 0 for none", 17_472),
+    flag("--lb-class <class>", "serve only Services with this loadBalancerClass").default(""),
+    new Option("--log-level <level>", "what to log").choices(logLevels).default("info"),
+  ];
 }
 
-export function shared(
-  flags: Record<string, string> & { port: unknown; healthProbePort: unknown },
-  version: string,
-) {
+/** As commander has parsed them. Those that are not named here are texts. */
+export type PartFlags = Record<string, string> & {
+  port: number;
+  healthProbePort: number;
+  secureMetricsPort: number;
+  plainMetrics: boolean;
+};
+
+export function shared(flags: PartFlags, version: string) {
   return {
-    healthPort: flags.healthProbePort as number,
+    healthPort: flags.healthProbePort,
     loadBalancerClass: flags.lbClass ?? "",
     logLevel: flags.logLevel as (typeof logLevels)[number],
     version,
@@ -47,25 +58,16 @@ export function flag(flags: string, description: string, variable?: string): Opt
   return variable === undefined ? option : option.env(variable);
 }
 
-export function port(
-  flags: string,
-  description: string,
-  standard: number,
-  { min = 0, max = 65_535 } = {},
-): Option {
-  return new Option(flags, description).default(standard).argParser((text) => {
-    const number = Number(text);
-    if (/^\d+$/.test(text) && number >= min && number <= max) return number;
-    throw new InvalidArgumentError(`A port is a whole number from ${min} to ${max}, not "${text}".`);
-  });
+export function port(flags: string, description: string, standard: number): Option {
+  return new Option(flags, description).default(standard).argParser(wholeNumber(0, 65_535, "A port"));
 }
 
-export const wholeNumber =
-  (min: number, max: number) =>
-  (text: string): number => {
+export function wholeNumber(min: number, max: number, subject = "It"): (text: string) => number {
+  return (text) => {
     if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
-    throw new InvalidArgumentError(`It is a whole number from ${min} to ${max}, not "${text}".`);
+    throw new InvalidArgumentError(`${subject} is a whole number from ${min} to ${max}, not "${text}".`);
   };
+}
 
 export function webAddress(flags: string, description: string): Option {
   return new Option(flags, description).argParser((text) => {
@@ -88,20 +90,14 @@ export function everyAddress(): string {
   }
 }
 
-/** The values of Go's `strconv.ParseBool`, which MetalLB's flags use. */
-const booleans: Readonly<Record<string, boolean>> = {
-  ...Object.fromEntries(["1", "t", "T", "true", "TRUE", "True"].map((text) => [text, true])),
-  ...Object.fromEntries(["0", "f", "F", "false", "FALSE", "False"].map((text) => [text, false])),
-};
-
-/** A flag as in Go: `--name` sets it, `--name=false` clears it. */
+/** A flag as in Go: `--name` sets it, `--name=false` clears it. The values are those of `strconv.ParseBool`. */
 export function boolean(name: string, description: string, standard = false): Option {
   return new Option(`${name} [yes]`, description)
     .default(standard)
     .preset("true")
     .argParser((text: string) => {
-      const value = booleans[text];
-      if (value !== undefined) return value;
+      if (/^(1|t|T|true|TRUE|True)$/.test(text)) return true;
+      if (/^(0|f|F|false|FALSE|False)$/.test(text)) return false;
       throw new InvalidArgumentError(`It is true or false, not "${text}".`);
     });
 }

@@ -1,9 +1,9 @@
 /** Every flag and variable of MetalLB's controller and speaker. */
 import { afterEach, describe, expect, test } from "bun:test";
 import type { Command } from "commander";
-import { warnOf, withoutEffect } from "./accepted.ts";
+import { controllerCommand, speakerCommand } from "../mod.ts";
+import { warnOf } from "./accepted.ts";
 import { controllerStart } from "./controller.ts";
-import { controllerCommand, speakerCommand } from "./mod.ts";
 import { speakerStart } from "./speaker.ts";
 
 type Part = "controller" | "speaker";
@@ -34,8 +34,7 @@ function start(part: Part, args: readonly string[], environment: Record<string, 
   command.action((flags) => {
     const started = read(flags, "test");
     options = started.options;
-    const findings = [...started.findings, ...withoutEffect(command, process.env)];
-    warnOf(command, findings, (line) => lines.push(JSON.parse(line)));
+    warnOf(command, started.findings, (line) => lines.push(JSON.parse(line)));
   });
   try {
     command.parse(args.toSpliced(args[0] === part ? 1 : 0, 0, ...needed), { from: "user" });

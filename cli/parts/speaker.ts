@@ -1,213 +1,174 @@
+import type { Option } from "commander";
 import { type Command, InvalidArgumentError } from "commander";
 import { parseDuration } from "#core/duration/mod.ts";
-import { acceptFlags, warnOf, withoutEffect } from "./accepted.ts";
-import { boolean, common, everyAddress, flag, PartCommand, port, shared, wholeNumber } from "./flags.ts";
+import { acceptedOptions, warnOf } from "./accepted.ts";
+import {
+  boolean,
+  commonOptions,
+  everyAddress,
+  flag,
+  PartCommand,
+  type PartFlags,
+  port,
+  shared,
+  wholeNumber,
+} from "./flags.ts";
 import { secureOptions, secureSettings } from "./secure.ts";
-import { startPart, stopOnSignal } from "./start.ts";
+import { startPart } from "./start.ts";
 
 /** All members know of a crash after 0.2, 0.4, 0.6 or 1.1 s. */
 const ringIntervals = ["50ms", "100ms", "150ms", "300ms"] as const;
 /** `metallb speaker`. The speaker is loaded only when it runs. */
 export function speakerCommand(version: string): Command {
-  return acceptFlags(secureOptions(common(new PartCommand("speaker"))))
+  return new PartCommand("speaker", speakerFlags())
     .description("announce addresses from this node")
-    .addOption(flag("--node-name <name>", "name of this node", "METALLB_NODE_NAME").makeOptionMandatory())
-    .addOption(flag("--pod-name <name>", "name of this Pod", "METALLB_POD_NAME").default("speaker"))
-    .addOption(
-      flag(
-        "--ml-bindaddr <address>",
-        "address at which other speakers reach this one; empty: no memberlist",
-        "METALLB_ML_BIND_ADDR",
-      ).default(""),
-    )
-    .addOption(
-      port(
-        "--ml-bindport <port>",
-        "port of memberlist, the same on all nodes; the ring has the next one",
-        7946,
-        {
-          min: 1,
-          max: 65_534,
-        },
-      ).env("METALLB_ML_BIND_PORT"),
-    )
-    .addOption(
-      flag(
-        "--ml-labels <selector>",
-        "labels of the speakers' Pods; empty: no memberlist",
-        "METALLB_ML_LABELS",
-      ).default("app=metallb,component=speaker"),
-    )
-    .addOption(boolean("--ml-wan-config", "memberlist's WAN profile in place of the LAN one"))
-    .addOption(
-      flag(
-        "--ml-config-file <file>",
-        "memberlist settings in place of both profiles, if the file exists",
-        "METALLB_ML_CONFIG_FILE",
-      ).default("/etc/metallb/memberlist/config.json"),
-    )
-    .addOption(
-      flag("--ml-secret-key-path <folder>", "folder with the file secretkey", "METALLB_ML_SECRET_KEY_PATH"),
-    )
-    .addOption(
-      flag(
-        "--ml-secret-name <name>",
-        "Secret with the same key, read while the file is missing",
-        "METALLB_ML_SECRET_NAME",
-      ),
-    )
-    .addOption(
-      flag(
-        "--excludel2-file <file>",
-        "interfaces that never announce (default: /etc/metallb/excludel2.yaml)",
-        "METALLB_EXCLUDEL2_FILE",
-      ),
-    )
-    .addOption(
-      flag(
-        "--ring-interval <duration>",
-        "time between heartbeats in the ring; a member fails after four; the same on all nodes",
-        "METALLB_RING_INTERVAL",
-      )
-        .choices(ringIntervals)
-        .default("150ms"),
-    )
-    .addOption(
-      flag(
-        "--takeover-delay <duration>",
-        "a silent node keeps its addresses this much longer; auto: 0s where its connections survive that, else 5s; the same on all nodes (default: auto with --net-admin, else 0s)",
-        "METALLB_TAKEOVER_DELAY",
-      ).argParser((text) => (text === "auto" ? text : durationUpTo("1m", "5s, or auto")(text))),
-    )
-    .addOption(
-      flag(
-        "--gratuitous-refresh <duration>",
-        "how often gratuitous ARP is repeated for the switches; 0 for never",
-        "METALLB_GRATUITOUS_REFRESH",
-      ).default("60s"),
-    )
-    .addOption(
-      flag(
-        "--gratuitous-arp-interval <seconds>",
-        "replaces --gratuitous-refresh, and sends both an ARP request and a reply each time; 0 for never",
-      ).argParser(wholeNumber(0, 2 ** 31 - 1)),
-    )
-    .addOption(
-      boolean("--delivery-check", "have other speakers check that this node delivers traffic", true).env(
-        "METALLB_DELIVERY_CHECK",
-      ),
-    )
-    .addOption(
-      flag(
-        "--stand-in-time <duration>",
-        "how long another speaker answers for this node while its speaker restarts; 0 to move its addresses at once",
-        "METALLB_STAND_IN_TIME",
-      )
-        .argParser(standInMs)
-        .default(60_000, "60s"),
-    )
-    .addOption(
-      boolean(
-        "--ignore-exclude-lb",
-        "also announce from nodes labelled exclude-from-external-load-balancers",
-      ),
-    )
-    .addOption(
-      boolean(
-        "--net-admin",
-        "use the capability NET_ADMIN: keep connections when an address moves, and count traffic",
-      ).env("METALLB_NET_ADMIN"),
-    )
-    .addOption(
-      flag(
-        "--keep-connections <duration>",
-        "with --net-admin: for how long after a move connections are kept; 0 for not at all",
-        "METALLB_KEEP_CONNECTIONS",
-      )
-        .default(3_600_000, "1h")
-        .argParser(keepConnectionsMs),
-    )
-    .addOption(
-      flag(
-        "--reset-delay <duration>",
-        "with --net-admin: how long the open connections of a missing node wait for it; 0 to reset them at once",
-        "METALLB_RESET_DELAY",
-      )
-        .default(5_000, "5s")
-        .argParser(durationUpTo("1m", "5s")),
-    )
-    .addOption(
-      boolean(
-        "--avoid-dead-nodes",
-        "with --net-admin: requests avoid the Pods of a dead node before Kubernetes gives it up",
-        true,
-      ).env("METALLB_AVOID_DEAD_NODES"),
-    )
-    .addOption(
-      boolean(
-        "--drain-on-cordon",
-        "with --net-admin: a cordoned node hands its addresses over, where that keeps their connections",
-      ).env("METALLB_DRAIN_ON_CORDON"),
-    )
-    .addOption(
-      boolean("--answer-ping", "with --net-admin: Services' addresses answer ping", true).env(
-        "METALLB_ANSWER_PING",
-      ),
-    )
-    .addOption(
-      flag(
-        "--route-protocol <number>",
-        "with --net-admin: the protocol number that marks the speaker's routes and rules",
-        "METALLB_ROUTE_PROTOCOL",
-      )
-        .default(109)
-        // The kernel keeps 0 to 4 for itself and for the admin.
-        .argParser(wholeNumber(5, 255)),
-    )
-    .addOption(
-      flag(
-        "--return-table <number>",
-        "for metallb.io/return-via: the routing tables after this one are the speaker's",
-        "METALLB_RETURN_TABLE",
-      )
-        .default(10_900)
-        // 253 to 255 are the kernel's.
-        .argParser(wholeNumber(256, 2_000_000_000)),
-    )
-    .addOption(
-      flag(
-        "--return-rule-priority <number>",
-        "for metallb.io/return-via: the speaker's rules have this priority and the next",
-        "METALLB_RETURN_RULE_PRIORITY",
-      )
-        .default(30_900)
-        // Between the rules for the tables local and main.
-        .argParser(wholeNumber(1, 32_764)),
-    )
-    .addOption(
-      flag(
-        "--return-mark-mask <bits>",
-        "for metallb.io/return-via: the bits of a packet's mark that are the speaker's",
-        "METALLB_RETURN_MARK_MASK",
-      )
-        .default(0x3f, "0x3f")
-        .argParser(markMask),
-    )
-    .option("--record-only", "compute and show everything, but announce nothing; needs no privileges", false)
     .action((flags, command: Command) =>
       startPart(command, async () => {
         const { options, findings } = speakerStart(flags, version);
-        warnOf(command, [...findings, ...withoutEffect(command, process.env)]);
+        warnOf(command, findings);
         const { runSpeaker } = await import("#speaker/mod.ts");
         const { cpuLimitMillicores } = await import("#io/mod.ts");
-        const running = await runSpeaker(
+        return runSpeaker(
           { ...options, cpuLimitMillicores: cpuLimitMillicores() },
           { exit: () => process.exit(1) },
         );
-        stopOnSignal(() => running.stop());
       }),
     );
 }
+
+const speakerFlags = (): Option[] => [
+  ...commonOptions(),
+  ...secureOptions(),
+  ...acceptedOptions("speaker"),
+  flag("--node-name <name>", "name of this node", "METALLB_NODE_NAME").makeOptionMandatory(),
+  flag("--pod-name <name>", "name of this Pod", "METALLB_POD_NAME").default("speaker"),
+  flag(
+    "--ml-bindaddr <address>",
+    "address at which other speakers reach this one; empty: no memberlist",
+    "METALLB_ML_BIND_ADDR",
+  ).default(""),
+  port("--ml-bindport <port>", "port of memberlist, the same on all nodes; the ring has the next one", 7946)
+    .argParser(wholeNumber(1, 65_534, "A port"))
+    .env("METALLB_ML_BIND_PORT"),
+  flag(
+    "--ml-labels <selector>",
+    "labels of the speakers' Pods; empty: no memberlist",
+    "METALLB_ML_LABELS",
+  ).default("app=metallb,component=speaker"),
+  boolean("--ml-wan-config", "memberlist's WAN profile in place of the LAN one"),
+  flag(
+    "--ml-config-file <file>",
+    "memberlist settings in place of both profiles, if the file exists",
+    "METALLB_ML_CONFIG_FILE",
+  ).default("/etc/metallb/memberlist/config.json"),
+  flag("--ml-secret-key-path <folder>", "folder with the file secretkey", "METALLB_ML_SECRET_KEY_PATH"),
+  flag(
+    "--ml-secret-name <name>",
+    "Secret with the same key, read while the file is missing",
+    "METALLB_ML_SECRET_NAME",
+  ),
+  flag(
+    "--excludel2-file <file>",
+    "interfaces that never announce (default: /etc/metallb/excludel2.yaml)",
+    "METALLB_EXCLUDEL2_FILE",
+  ),
+  flag(
+    "--ring-interval <duration>",
+    "time between heartbeats in the ring; a member fails after four; the same on all nodes",
+    "METALLB_RING_INTERVAL",
+  )
+    .choices(ringIntervals)
+    .default("150ms"),
+  flag(
+    "--takeover-delay <duration>",
+    "a silent node keeps its addresses this much longer; auto: 0s where its connections survive that, else 5s; the same on all nodes (default: auto with --net-admin, else 0s)",
+    "METALLB_TAKEOVER_DELAY",
+  ).argParser((text) => (text === "auto" ? text : durationUpTo("1m", "5s, or auto")(text))),
+  flag(
+    "--gratuitous-refresh <duration>",
+    "how often gratuitous ARP is repeated for the switches; 0 for never",
+    "METALLB_GRATUITOUS_REFRESH",
+  ).default("60s"),
+  flag(
+    "--gratuitous-arp-interval <seconds>",
+    "replaces --gratuitous-refresh, and sends both an ARP request and a reply each time; 0 for never",
+  ).argParser(wholeNumber(0, 2 ** 31 - 1)),
+  boolean("--delivery-check", "have other speakers check that this node delivers traffic", true).env(
+    "METALLB_DELIVERY_CHECK",
+  ),
+  flag(
+    "--stand-in-time <duration>",
+    "how long another speaker answers for this node while its speaker restarts; 0 to move its addresses at once",
+    "METALLB_STAND_IN_TIME",
+  )
+    .argParser(standInMs)
+    .default(60_000, "60s"),
+  boolean("--ignore-exclude-lb", "also announce from nodes labelled exclude-from-external-load-balancers"),
+  boolean(
+    "--net-admin",
+    "use the capability NET_ADMIN: keep connections when an address moves, and count traffic",
+  ).env("METALLB_NET_ADMIN"),
+  flag(
+    "--keep-connections <duration>",
+    "with --net-admin: for how long after a move connections are kept; 0 for not at all",
+    "METALLB_KEEP_CONNECTIONS",
+  )
+    .default(3_600_000, "1h")
+    .argParser(keepConnectionsMs),
+  flag(
+    "--reset-delay <duration>",
+    "with --net-admin: how long the open connections of a missing node wait for it; 0 to reset them at once",
+    "METALLB_RESET_DELAY",
+  )
+    .default(5_000, "5s")
+    .argParser(durationUpTo("1m", "5s")),
+  boolean(
+    "--avoid-dead-nodes",
+    "with --net-admin: requests avoid the Pods of a dead node before Kubernetes gives it up",
+    true,
+  ).env("METALLB_AVOID_DEAD_NODES"),
+  boolean(
+    "--drain-on-cordon",
+    "with --net-admin: a cordoned node hands its addresses over, where that keeps their connections",
+  ).env("METALLB_DRAIN_ON_CORDON"),
+  boolean("--answer-ping", "with --net-admin: Services' addresses answer ping", true).env(
+    "METALLB_ANSWER_PING",
+  ),
+  flag(
+    "--route-protocol <number>",
+    "with --net-admin: the protocol number that marks the speaker's routes and rules",
+    "METALLB_ROUTE_PROTOCOL",
+  )
+    .default(109)
+    // The kernel keeps 0 to 4 for itself and for the admin.
+    .argParser(wholeNumber(5, 255)),
+  flag(
+    "--return-table <number>",
+    "for metallb.io/return-via: the routing tables after this one are the speaker's",
+    "METALLB_RETURN_TABLE",
+  )
+    .default(10_900)
+    // 253 to 255 are the kernel's.
+    .argParser(wholeNumber(256, 2_000_000_000)),
+  flag(
+    "--return-rule-priority <number>",
+    "for metallb.io/return-via: the speaker's rules have this priority and the next",
+    "METALLB_RETURN_RULE_PRIORITY",
+  )
+    .default(30_900)
+    // Between the rules for the tables local and main.
+    .argParser(wholeNumber(1, 32_764)),
+  flag(
+    "--return-mark-mask <bits>",
+    "for metallb.io/return-via: the bits of a packet's mark that are the speaker's",
+    "METALLB_RETURN_MARK_MASK",
+  )
+    .default(0x3f, "0x3f")
+    .argParser(markMask),
+  flag("--record-only", "compute and show everything, but announce nothing; needs no privileges").default(
+    false,
+  ),
+];
 
 const keepConnectionsMaxMs = 7 * 24 * 3_600_000;
 
@@ -237,7 +198,7 @@ function durationUpTo(most: string, example: string): (text: string) => number {
 
 export const standInMs: (text: string) => number = durationUpTo("10m", "60s");
 
-interface Own {
+type Flags = PartFlags & {
   standInTime: number;
   gratuitousArpInterval?: number;
   netAdmin: boolean;
@@ -256,8 +217,7 @@ interface Own {
   drainOnCordon: boolean;
   ignoreExcludeLb: boolean;
   recordOnly: boolean;
-}
-type Flags = Parameters<typeof shared>[0] & Parameters<typeof secureSettings>[0] & Own;
+};
 
 /** The speaker's options from its flags. Throws on invalid values. */
 export function speakerStart(flags: Flags, version: string) {

@@ -1,11 +1,13 @@
 import type { Command } from "commander";
 import { compileOnlyWhileBusy, createLogger, type LogLevel } from "#io/mod.ts";
 
+type Running = { stop(): Promise<void> };
+
 /** Starts a part. An error is written to its log, where administrators look first, and ends the process. */
-export async function startPart(command: Command, start: () => Promise<void>): Promise<void> {
+export async function startPart(command: Command, start: () => Promise<Running>): Promise<void> {
   compileOnlyWhileBusy();
   try {
-    await start();
+    stopOnSignal(await start());
   } catch (error) {
     const level = command.opts().logLevel as LogLevel;
     // Without a log, or with a stack, main.ts prints the error.
@@ -16,13 +18,13 @@ export async function startPart(command: Command, start: () => Promise<void>): P
 }
 
 /** The first signal stops the part gracefully, a second one at once. */
-export function stopOnSignal(stop: () => Promise<void>): void {
+function stopOnSignal(part: Running): void {
   let isStopping = false;
   for (const signal of ["SIGINT", "SIGTERM"] as const) {
     process.on(signal, async () => {
       if (isStopping) process.exit(1);
       isStopping = true;
-      await stop();
+      await part.stop();
       process.exit(0);
     });
   }

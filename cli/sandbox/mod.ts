@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { SandboxError, SandboxOptions } from "#sandbox/mod.ts";
-import { leaseMs } from "../parts/election.ts";
+import { leaseMs } from "../parts/controller.ts";
 import { port } from "../parts/flags.ts";
 import { standInMs } from "../parts/speaker.ts";
 import { translatorFor } from "./texts.ts";

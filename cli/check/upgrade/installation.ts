@@ -1,4 +1,5 @@
-import { controllerCommand, speakerCommand } from "../../parts/mod.ts";
+import { controllerCommand } from "../../parts/controller.ts";
+import { speakerCommand } from "../../parts/speaker.ts";
 import { keepsConnections } from "./data_path.ts";
 import type { UpgradeFacts } from "./facts.ts";
 import { type Finding, finding } from "./finding.ts";
