@@ -1,11 +1,11 @@
-import { valueText } from "#core/schema/mod.ts";
+import { textsOf } from "#core/config/mod.ts";
+import { isRecord, valueText } from "#core/schema/mod.ts";
 import {
   type AddNote,
   advertisementFields,
   type ConversionNote,
   convertFields,
   isAbsent,
-  isObject,
   type OldObject,
   objects,
   peerFields,
@@ -123,10 +123,8 @@ function peerSpec(source: OldObject, path: string, profiles: ReadonlyMap<string,
   return {
     ...others,
     // 0 meant the standard port.
-    ...(peerPort !== undefined && peerPort !== 0 && { peerPort }),
-    ...(isAbsent(source["hold-time"])
-      ? { holdTime: standardHoldTime }
-      : holdTime !== undefined && { holdTime }),
+    peerPort: peerPort || undefined,
+    holdTime: isAbsent(source["hold-time"]) ? standardHoldTime : holdTime,
     ...(nodeSelectors.length > 0 && { nodeSelectors }),
     ...(typeof bfdProfile === "string" && { bfdProfile: profiles.get(bfdProfile) ?? bfdProfile }),
   };
@@ -172,15 +170,12 @@ function communities(raw: unknown, report: AddNote): { name: string; value: stri
 
 function textMap(raw: unknown, path: string, report: AddNote): Record<string, string> {
   if (isAbsent(raw)) return {};
-  if (!isObject(raw)) {
+  if (!isRecord(raw)) {
     report(path, "malformed", { found: JSON.stringify(raw), wanted: "a mapping" });
     return {};
   }
-  return Object.fromEntries(
-    Object.entries(raw).flatMap(([name, value]) => {
-      if (typeof value === "string") return [[name, value]];
+  for (const [name, value] of Object.entries(raw))
+    if (typeof value !== "string")
       report(`${path}.${name}`, "malformed", { found: JSON.stringify(value), wanted: "a text" });
-      return [];
-    }),
-  );
+  return textsOf(raw);
 }

@@ -1,6 +1,7 @@
 import { Document, visit } from "yaml";
 import { checkManifests } from "../check/check_manifests.ts";
 import { printable } from "../layout.ts";
+import type { Environment } from "../translate.ts";
 import { convertConfig } from "./convert_config.ts";
 import { readInput } from "./read_input.ts";
 import { losses, translatorFor } from "./texts.ts";
@@ -22,7 +23,7 @@ export function convertText(
   options: {
     readonly namespace?: string | undefined;
     /** Its locale decides the language of the messages. */
-    readonly environment: Readonly<Record<string, string | undefined>>;
+    readonly environment: Environment;
   },
 ): ConvertedText {
   const { environment } = options;

@@ -1,4 +1,6 @@
+import * as v from "valibot";
 import { parseDuration } from "#core/duration/mod.ts";
+import { isRecord } from "#core/schema/mod.ts";
 import { readScalar } from "#k8s/yaml/mod.ts";
 import type { TextKey } from "./texts.ts";
 
@@ -15,48 +17,28 @@ export type AddNote = (path: string, code: TextKey, values?: Record<string, stri
 /** A YAML mapping whose scalars are kept as written. */
 export type OldObject = Readonly<Record<string, unknown>>;
 
-/**
- * The type of a field: `read` returns undefined for a text of another type, and `wanted` is the type's name in
- * messages.
- */
+/** The type of a field; `wanted` is its name in messages. */
 interface FieldType {
   readonly wanted: string;
-  read(raw: unknown): unknown;
+  readonly schema: v.GenericSchema;
 }
 
+const scalar = v.pipe(v.string(), v.transform(readScalar));
+const duration = v.pipe(v.string(), v.transform(parseDuration), v.number(), v.minValue(0));
+/** MetalLB rounded durations down to seconds. */
+const inSeconds = v.transform((ms: number) => `${Math.trunc(ms / 1000)}s`);
+
 /** The types of MetalLB's configuration file, as Go's YAML reads them. */
-const text: FieldType = {
-  wanted: "a text",
-  read: (raw) => (typeof raw === "string" ? raw : undefined),
-};
+const text: FieldType = { wanted: "a text", schema: v.string() };
 const integer: FieldType = {
   wanted: "a whole number",
-  read(raw) {
-    const value = typeof raw === "string" ? readScalar(raw) : undefined;
-    return typeof value === "number" && Number.isInteger(value) && value >= 0 ? value : undefined;
-  },
+  schema: v.pipe(scalar, v.number(), v.integer(), v.minValue(0)),
 };
-const flag: FieldType = {
-  wanted: "true or false",
-  read(raw) {
-    const value = typeof raw === "string" ? readScalar(raw) : undefined;
-    return typeof value === "boolean" ? value : undefined;
-  },
-};
-const texts: FieldType = {
-  wanted: "a list of texts",
-  read: (raw) => (Array.isArray(raw) && raw.every((item) => typeof item === "string") ? raw : undefined),
-};
-/** MetalLB rounded durations down to seconds. */
-const seconds: FieldType = {
-  wanted: "a duration such as 90s",
-  read(raw) {
-    const ms = typeof raw === "string" ? parseDuration(raw) : undefined;
-    return ms === undefined || ms < 0 ? undefined : `${Math.trunc(ms / 1000)}s`;
-  },
-};
+const flag: FieldType = { wanted: "true or false", schema: v.pipe(scalar, v.boolean()) };
+const texts: FieldType = { wanted: "a list of texts", schema: v.array(v.string()) };
+const seconds: FieldType = { wanted: "a duration such as 90s", schema: v.pipe(duration, inSeconds) };
 /** A known field that other code reads. */
-const elsewhere: FieldType = { wanted: "", read: () => undefined };
+const elsewhere: FieldType = { wanted: "", schema: v.never() };
 
 /** A section of the configuration: old name, new name, type. */
 type FieldTable = Readonly<Record<string, readonly [string, FieldType]>>;
@@ -71,16 +53,16 @@ export function convertFields(
   const carried: Record<string, unknown> = {};
   for (const [name, raw] of Object.entries(source)) {
     const row = Object.hasOwn(table, name) ? table[name] : undefined;
-    const at = path === "" ? name : `${path}.${name}`;
+    const at = `${path}.${name}`;
     if (!row) {
       report(at, "field-unknown", { known: Object.keys(table).join(", ") });
       continue;
     }
     const [to, type] = row;
     if (type === elsewhere || isAbsent(raw)) continue;
-    const value = type.read(raw);
-    if (value === undefined) report(at, "malformed", { found: JSON.stringify(raw), wanted: type.wanted });
-    else carried[to] = value;
+    const { success, output } = v.safeParse(type.schema, raw);
+    if (success) carried[to] = output;
+    else report(at, "malformed", { found: JSON.stringify(raw), wanted: type.wanted });
   }
   return carried;
 }
@@ -94,14 +76,10 @@ export function objects(raw: unknown, path: string, report: AddNote): { source: 
   }
   return raw.flatMap((item, index) => {
     const at = `${path}[${index}]`;
-    if (isObject(item)) return [{ source: item, path: at }];
+    if (isRecord(item)) return [{ source: item, path: at }];
     report(at, "malformed", { found: JSON.stringify(item), wanted: "a mapping" });
     return [];
   });
-}
-
-export function isObject(value: unknown): value is OldObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** An empty value, or YAML's words for null. */
@@ -144,7 +122,7 @@ export const poolFields: FieldTable = {
   addresses: ["addresses", texts],
   "auto-assign": ["autoAssign", flag],
   "avoid-buggy-ips": ["avoidBuggyIPs", flag],
-  "bgp-advertisements": ["", elsewhere],
+  "bgp-advertisements": ["bgpAdvertisements", elsewhere],
 };
 
 export const advertisementFields: FieldTable = {

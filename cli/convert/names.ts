@@ -18,13 +18,8 @@ export function renamed(old: readonly string[], kind: string): Map<string, strin
 }
 
 function shaped(name: string): string {
-  const lower = name.slice(0, lengthMax).toLowerCase().replaceAll("_", "-");
-  const first = lower.search(/[a-z]/);
-  if (first === -1) return "";
-  return lower
-    .slice(first)
-    .replaceAll(/[^-a-z0-9]/g, "-")
-    .replace(/-+$/, "");
+  const lower = name.slice(0, lengthMax).toLowerCase();
+  return lower.replaceAll(/[^-a-z0-9]/g, "-").replaceAll(/^[^a-z]+|-+$/g, "");
 }
 
 function free(name: string, taken: Set<string>): string {

@@ -1,6 +1,7 @@
-import { valueText } from "#core/schema/mod.ts";
+import { textsOf } from "#core/config/mod.ts";
+import { isRecord, valueText } from "#core/schema/mod.ts";
 import { readDocuments } from "#k8s/yaml/mod.ts";
-import { isObject, type OldObject, sectionNames } from "./fields.ts";
+import { advertisementFields, type OldObject, poolFields, sectionNames } from "./fields.ts";
 import type { TextKey } from "./texts.ts";
 
 /** The old configuration, and the namespace of the object that contained it. */
@@ -50,19 +51,19 @@ interface Found {
 
 function configOf(object: OldObject): Found | undefined {
   const { kind, data, metadata } = object;
-  if (isObject(data) && data.config !== undefined) {
-    const name = isObject(metadata) ? valueText(metadata.name) : "?";
+  if (isRecord(data) && data.config !== undefined) {
+    const name = isRecord(metadata) ? valueText(metadata.name) : "?";
     return { name, config: data.config, namespace: namespaceOf(object) };
   }
   if (kind !== undefined) return undefined;
   if (sectionNames.some((name) => name in object)) return { name: "the document", config: object };
   // MetalLB's chart, or a chart that includes it.
-  const values = [object, ...Object.values(object).filter(isObject)].find(({ configInline }) => configInline);
+  const values = [object, ...Object.values(object).filter(isRecord)].find(({ configInline }) => configInline);
   return values && { name: "configInline", config: values.configInline };
 }
 
 function readConfig(config: unknown): OldObject | InputTrouble {
-  if (isObject(config)) return config;
+  if (isRecord(config)) return config;
   const inner = parseTexts(valueText(config));
   if (!Array.isArray(inner)) return inner;
   return inner[0] ?? { code: "input.empty", values: {} };
@@ -72,27 +73,22 @@ function readConfig(config: unknown): OldObject | InputTrouble {
 function withPools(config: OldObject, addressPools: readonly OldObject[]): OldObject {
   const spelled = (value: unknown): unknown => {
     if (Array.isArray(value)) return value.map(spelled);
-    if (!isObject(value)) return value;
+    if (!isRecord(value)) return value;
     return Object.fromEntries(
       Object.entries(value).map(([name, inner]) => [oldNames[name] ?? name, spelled(inner)]),
     );
   };
   const pools = addressPools.map(({ metadata, spec }) => ({
-    name: isObject(metadata) ? metadata.name : undefined,
-    ...(spelled(isObject(spec) ? spec : {}) as OldObject),
+    name: isRecord(metadata) ? metadata.name : undefined,
+    ...(spelled(isRecord(spec) ? spec : {}) as OldObject),
   }));
   const others = config["address-pools"];
   return { ...config, "address-pools": [...(Array.isArray(others) ? others : []), ...pools] };
 }
 
-const oldNames: Readonly<Record<string, string>> = {
-  autoAssign: "auto-assign",
-  avoidBuggyIPs: "avoid-buggy-ips",
-  bgpAdvertisements: "bgp-advertisements",
-  aggregationLength: "aggregation-length",
-  aggregationLengthV6: "aggregation-length-v6",
-  localPref: "localpref",
-};
+const oldNames: Readonly<Record<string, string>> = Object.fromEntries(
+  Object.entries({ ...poolFields, ...advertisementFields }).map(([old, [name]]) => [name, old]),
+);
 
 function nothingIn(objects: readonly OldObject[]): InputTrouble {
   if (objects.length === 0) return { code: "input.empty", values: {} };
@@ -107,18 +103,17 @@ function parseTexts(text: string): OldObject[] | InputTrouble {
   const documents = readDocuments(text, { asWritten: true });
   const fault = documents.find((document) => document.fault)?.fault;
   if (fault) return { code: "input.malformed", values: { detail: fault.message, line: fault.line } };
-  if (documents.some(({ value }) => !isObject(value))) {
+  if (documents.some(({ value }) => !isRecord(value))) {
     return { code: "input.other", values: { known: sectionNames.join(", ") } };
   }
-  return documents.map(({ value }) => value).filter(isObject);
+  return documents.map(({ value }) => value).filter(isRecord);
 }
 
 function itemsOf(object: OldObject): OldObject[] {
   if (!valueText(object.kind).endsWith("List")) return [object];
-  return Array.isArray(object.items) ? object.items.filter(isObject) : [];
+  return Array.isArray(object.items) ? object.items.filter(isRecord) : [];
 }
 
 function namespaceOf(object: OldObject | undefined): string | undefined {
-  const { namespace } = isObject(object?.metadata) ? object.metadata : {};
-  return typeof namespace === "string" && namespace !== "" ? namespace : undefined;
+  return textsOf(object?.metadata).namespace || undefined;
 }

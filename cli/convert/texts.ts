@@ -1,4 +1,4 @@
-import { type Translate as TranslateOf, translator } from "../translate.ts";
+import { type Environment, type Translate as TranslateOf, translator } from "../translate.ts";
 
 /** Messages about a field of the old configuration, and about input without a configuration. */
 const english = {
@@ -72,6 +72,6 @@ export const losses: ReadonlySet<TextKey> = new Set([
 
 export type Translate = TranslateOf<TextKey>;
 
-export function translatorFor(environment: Readonly<Record<string, string | undefined>>): Translate {
+export function translatorFor(environment: Environment): Translate {
   return translator(catalogues, environment);
 }
