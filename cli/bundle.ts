@@ -15,8 +15,7 @@ export function bundleCommand(version: string): Command {
         const { readIncidents } = await import("#controller/mod.ts");
         const { makeBundle } = await import("#controller/bundle/mod.ts");
         const { statusText, statusData } = await import("./inspect/status_text.ts");
-        const { words } = await import("#server/mod.ts");
-        const { translatorFor } = await import("./inspect/texts.ts");
+        const { wordingFor } = await import("./inspect/texts.ts");
         const { incidentsOf } = await import("#core/incidents/mod.ts");
         const incidents = await readIncidents(reading.connection).then(
           ({ record }) => incidentsOf(record, { since: 0 }),
@@ -25,7 +24,7 @@ export function bundleCommand(version: string): Command {
         const folder = file.replace(/^.*\//, "").replace(/\.(tar\.gz|tgz)$/, "");
         const { archive, fileCount, missing } = await makeBundle(reading.connection, folder, version, {
           // In English, because the bundle is made for others to read.
-          "status.txt": `${(await statusText(reading, words("en"), translatorFor({}))).text}\n`,
+          "status.txt": `${(await statusText(reading, wordingFor({}))).text}\n`,
           "incidents.json": JSON.stringify(incidents, undefined, 2),
           "overview.json": JSON.stringify(statusData(reading), undefined, 2),
         });

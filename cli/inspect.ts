@@ -1,7 +1,6 @@
 import { Command } from "commander";
 import type { ClusterReading } from "#controller/mod.ts";
 import { jsonText } from "./layout.ts";
-import { languageOf } from "./translate.ts";
 
 export interface Flags {
   kubeconfig?: string;
@@ -24,14 +23,8 @@ export function statusCommand(version: string): Command {
     .action((flags: Flags) =>
       printReading(flags, version, async (reading) => {
         const { statusText, statusData } = await import("./inspect/status_text.ts");
-        const { words } = await import("#server/mod.ts");
-        const { translatorFor } = await import("./inspect/texts.ts");
-        const language = languageOf(process.env);
-        const { text, needsAttention } = await statusText(
-          reading,
-          words(language),
-          translatorFor(process.env),
-        );
+        const { wordingFor } = await import("./inspect/texts.ts");
+        const { text, needsAttention } = await statusText(reading, wordingFor(process.env));
         if (needsAttention) process.exitCode = 1;
         return flags.json ? jsonText(statusData(reading)) : text;
       }),
@@ -49,19 +42,15 @@ export function explainCommand(version: string): Command {
       printReading(flags, version, async (reading) => {
         const { explained, servicesOf } = await import("./inspect/explained.ts");
         const { readAnnounceFailures } = await import("./inspect/announce_failures.ts");
-        const { translatorFor } = await import("./inspect/texts.ts");
+        const { wordingFor } = await import("./inspect/texts.ts");
         const subject = what.filter((word) => !/^(svc|services?|address(es)?|ip)$/.test(word)).join("/");
-        const translate = translatorFor(process.env);
+        const words = wordingFor(process.env);
+        const { translate } = words;
         const { probe } = await import("./inspect/probe.ts");
         const isFresh = flags.probe && (await probe(reading, servicesOf(reading, subject), translate));
         if (isFresh === false) console.error(translate("probeLate"));
         const failures = await readAnnounceFailures(reading.connection.client);
-        const { text, data, isFound } = explained(
-          { ...reading, failures, isFresh },
-          subject,
-          languageOf(process.env),
-          translate,
-        );
+        const { text, data, isFound } = explained({ ...reading, failures, isFresh }, subject, words);
         if (!isFound || isFresh === false) process.exitCode = 1;
         return flags.json ? jsonText(data) : text;
       }),

@@ -6,7 +6,7 @@ export type Translate<Key extends string> = (
   values?: Readonly<Record<string, string | number>>,
 ) => string;
 
-type Environment = Readonly<Record<string, string | undefined>>;
+export type Environment = Readonly<Record<string, string | undefined>>;
 
 const placeholder = /\{(\w+)(?: (\w+)\|(\w+))?\}/g;
 
@@ -26,4 +26,9 @@ export function translator<Key extends string>(
       const value = values[name] ?? whole;
       return one === undefined ? printable(String(value)) : `${value} ${value === 1 ? one : many}`;
     });
+}
+
+/** How the user calls the program: `./run`, `kubectl metallb` or `metallb`. */
+export function commandName(environment: Environment = process.env): string {
+  return environment.METALLB_COMMAND ?? "metallb";
 }

@@ -1,11 +1,15 @@
 import { type ClusterReading, writtenAddresses } from "#controller/mod.ts";
+import { isFinding } from "#core/config/mod.ts";
 import { formatAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
+import { problemLink } from "#core/problem/mod.ts";
+import type { ServiceExplanation } from "#core/report/mod.ts";
 import { serviceDetail, servicePage } from "#core/report/mod.ts";
-import { explanationOf, words } from "#server/mod.ts";
+import { egressText, explanationOf, remedyAfter, type Words } from "#server/mod.ts";
+import { printable, table } from "../layout.ts";
 import { type AnnounceFailures, lastFailureOf } from "./announce_failures.ts";
-import { explainText } from "./explain_text.ts";
-import { unknownLines } from "./status_text.ts";
-import type { Translate } from "./texts.ts";
+import { forecastLines } from "./forecast_lines.ts";
+import { unknownLines, unwrittenLine } from "./status_text.ts";
+import type { Wording } from "./texts.ts";
 
 type Reading = ClusterReading & { failures: AnnounceFailures; isFresh?: boolean };
 
@@ -20,16 +24,12 @@ export interface Explained {
  * Explains the Service of that name (`default/` is optional), or every Service with that address, in the notation of
  * `kubectl` or a URL.
  */
-export function explained(
-  reading: Reading,
-  subject: string,
-  language: "en" | "ko",
-  translate: Translate,
-): Explained {
+export function explained(reading: Reading, subject: string, words: Wording): Explained {
+  const { translate } = words;
   const address = addressIn(subject);
-  if (address !== undefined) return explainAddress(reading, address, language, translate);
+  if (address !== undefined) return explainAddress(reading, address, words);
   const service = subject.includes("/") ? subject : `default/${subject}`;
-  const found = explainService(reading, service, language, translate);
+  const found = explainService(reading, service, words);
   if (found) return { ...found, isFound: true };
   const { type, loadBalancerClass: otherClass } = reading.state.book.view(service) ?? {};
   if (type === "LoadBalancer" && otherClass !== undefined) {
@@ -61,12 +61,8 @@ function addressIn(subject: string): string | undefined {
   return found && formatAddress(found);
 }
 
-function explainAddress(
-  reading: Reading,
-  address: string,
-  language: "en" | "ko",
-  translate: Translate,
-): Explained {
+function explainAddress(reading: Reading, address: string, words: Wording): Explained {
+  const { translate } = words;
   const { state } = reading;
   const parsed = parseAddress(address);
   const pool = state.config.pools.find(({ ranges }) =>
@@ -79,9 +75,7 @@ function explainAddress(
       !holders.has(service) &&
       state.book.view(service)?.externalIPs?.some((text) => addressIn(text) === address),
   );
-  const all = [...holders, ...external].flatMap(
-    (service) => explainService(reading, service, language, translate) ?? [],
-  );
+  const all = [...holders, ...external].flatMap((service) => explainService(reading, service, words) ?? []);
   const notes = external.map((service) => translate("notAnnounced", { service, address }) + place);
   if (all.length === 0) return notFound(notes.join("\n") || translate("noAddress", { address }) + place);
   return {
@@ -91,26 +85,23 @@ function explainAddress(
   };
 }
 
-function explainService(reading: Reading, service: string, language: "en" | "ko", translate: Translate) {
+function explainService(reading: Reading, service: string, words: Wording) {
+  const { translate } = words;
   const { state } = reading;
   const detail = state.services.get(service)?.status && serviceDetail(state, service);
   if (!detail) return undefined;
   const unwritten = state.book.decision(service);
-  const list = (addresses: readonly string[]) => addresses.join(", ") || translate("nothing");
   const notes = unwritten?.needsWrite
-    ? [
-        `${translate("unwritten")}:`,
-        `  ${translate("unwrittenOne", { service, wanted: list(unwritten.addresses), seen: list(writtenAddresses(reading.state, service)) })}`,
-      ]
+    ? [`${translate("unwritten")}:`, `  ${unwrittenLine(state, unwritten, translate)}`]
     : [];
   const message = lastFailureOf(reading.failures.get(service) ?? [], detail.pending);
   if (message !== undefined) notes.push(translate("lastEvent", { message }));
   notes.push(...unknownLines(reading, translate).map((line) => `${translate("unknown")}: ${line}`));
   if (reading.hasMoreProofs && detail.unchecked?.code === "proof.waiting")
     notes.push(translate("moreProofs"));
-  const explanation = explanationOf(detail, words(language));
+  const explanation = explanationOf(detail, words);
   return {
-    text: explainText(explanation, { notes, isFresh: reading.isFresh }, words(language), translate),
+    text: explainText(explanation, { notes, isFresh: reading.isFresh }, words),
     data: { ...explanation, notes },
   };
 }
@@ -122,4 +113,51 @@ function servicesLike({ state }: ClusterReading, search: string): string[] {
 
 function notFound(text: string): Explained {
   return { text, data: { error: text }, isFound: false };
+}
+
+const marks = { chosen: "✓", skipped: "–", blocked: "✗", noted: "·", passed: "✓", failed: "✗" } as const;
+
+/** The result in a sentence, then every step with its reason, in order. */
+function explainText(
+  { summary, problem, trace, tries = [], egress, forecast }: ServiceExplanation,
+  { notes, isFresh }: { notes: readonly string[]; isFresh?: boolean },
+  words: Wording,
+): string {
+  const { translate } = words;
+  const steps = trace.map(({ stage, subject, verdict, why }) => [
+    `  ${verdict === "noted" && isFinding(why) ? "!" : marks[verdict]} ${translate(`stage.${stage}`)}`,
+    subject,
+    words.reason(why),
+  ]);
+  const details = steps.length > 0 ? ["", translate("looked"), table(steps)] : [];
+  const tried = tries.map(({ verdict, why }) => printable(`  ${marks[verdict]} ${words.reason(why)}`));
+  const check = tried.length > 0 ? ["", translate(isFresh ? "triedNow" : "tried"), ...tried] : [];
+  const remedy = remedyAfter(summary, problem, words);
+  const advice = remedy ? [printable(`${words.t("problems.remedy")}: ${remedy}`)] : [];
+  const link = problem ? [problemLink(problem.code, words.language)] : [];
+  const costs = forecastLines(forecast, words);
+  return [
+    printable(summary),
+    ...advice,
+    ...link,
+    ...notes,
+    ...details,
+    ...check,
+    ...egressLines(egress, words),
+    ...(costs.length > 0 ? ["", ...costs] : []),
+  ].join("\n");
+}
+
+const egressMarks = { answered: "✓", unproven: "–", unreported: "–", failed: "✗" } as const;
+
+function egressLines(egress: ServiceExplanation["egress"], words: Words): string[] {
+  if (!egress) return [];
+  const rows = egress.nodes.map((row) => [
+    `  ${egressMarks[row.result]} ${words.t(`egress.${row.result}`)}`,
+    row.node,
+    row.address,
+    egressText(row, words),
+  ]);
+  const none = egress.why ? `  ✗ ${words.reason(egress.why)}` : `  ${words.t("egress.noPods")}`;
+  return ["", `${words.t("egress.title")}:`, rows.length > 0 ? table(rows) : printable(none)];
 }

@@ -21,9 +21,10 @@ import {
 import { downCount } from "#core/report/shapes/mod.ts";
 import { effectTexts, problemTitle, type Words } from "#server/mod.ts";
 import { printable, table } from "../layout.ts";
+import { commandName } from "../translate.ts";
 import { type AnnounceFailures, lastFailureOf, readAnnounceFailures } from "./announce_failures.ts";
 import { forecastLines } from "./forecast_lines.ts";
-import type { TextKey, Translate } from "./texts.ts";
+import type { TextKey, Translate, Wording } from "./texts.ts";
 
 /** Longer lists are truncated, so their problems come first. */
 const shownMax = 20;
@@ -38,11 +39,8 @@ export interface ClusterStatus {
 const inOtherSections: ReadonlySet<Problem["kind"]> = new Set(["config-rejected", "config-lint"] as const);
 
 /** The cluster on one screen: problems are listed with their reasons, everything else is only counted. */
-export async function statusText(
-  reading: ClusterReading,
-  words: Words,
-  translate: Translate,
-): Promise<ClusterStatus> {
+export async function statusText(reading: ClusterReading, words: Wording): Promise<ClusterStatus> {
+  const { translate } = words;
   const { state, connection, refused, rejectedBySpeakers } = reading;
   const failures = await readAnnounceFailures(connection.client);
   const { problems, services, sessions, issues, pools, findings: found = [] } = overview(state);
@@ -52,7 +50,7 @@ export async function statusText(
       ({ kind, name, why }) =>
         `${kind} ${name}: ${words.reason(why)} (${problemLink(why.code, words.language)})`,
     );
-  const unwritten = unwrittenLines(reading, translate);
+  const unwritten = unwrittenDecisions(state).map((decision) => unwrittenLine(state, decision, translate));
   const unknown = unknownLines(reading, translate);
   const pods = state.speakers.all().map(({ pod }) => pod);
   const isWrong =
@@ -71,16 +69,14 @@ export async function statusText(
   );
   const sections = [
     [translate("of", { namespace: connection.namespace })],
-    problemLines("attention", alarms, { failures, namespace: connection.namespace }, words, translate),
-    [servicesHead(services, translate), ...checkLines(reading, words, translate)],
+    problemLines("attention", alarms, { failures, namespace: connection.namespace }, words),
+    [servicesHead(services, translate), ...checkLines(reading, words)],
     [
       ...poolLines(pools, translate),
-      ...(reading.hasOldConfig
-        ? [translate("oldConfig", { command: process.env.METALLB_COMMAND ?? "metallb" })]
-        : []),
+      ...(reading.hasOldConfig ? [translate("oldConfig", { command: commandName() })] : []),
     ],
     [...speakerLines(reading, translate), ...takeoverLines(state, words)],
-    sessions.length === 0 ? [] : [sessionsHead(sessions, translate), ...sessionLines(sessions, translate)],
+    sessions.length === 0 ? [] : sessionLines(sessions, translate),
     services.reachable > 0 ? forecastLines(forecastOf(state), words) : [],
     titled(
       "rejected",
@@ -91,7 +87,7 @@ export async function statusText(
       rejectedBySpeakers.map(({ message, nodes }) => `${message} (${nodes.join(", ")})`),
     ),
     findings.length === 0 ? [] : [...titled("findings", findings, "!"), `  ${translate("silence")}`],
-    problemLines("hints", hints, { failures, namespace: connection.namespace }, words, translate),
+    problemLines("hints", hints, { failures, namespace: connection.namespace }, words),
     titled("unwritten", unwritten),
     titled("refused", refused),
     titled("unknown", unknown, "?"),
@@ -139,9 +135,9 @@ function problemLines(
   heading: TextKey,
   problems: readonly Problem[],
   { failures, namespace }: { failures: AnnounceFailures; namespace: string },
-  words: Words,
-  translate: Translate,
+  words: Wording,
 ): string[] {
+  const { translate } = words;
   const all = problems.filter(({ kind, effect }) => effect || !inOtherSections.has(kind));
   const lines = all.slice(0, shownMax).flatMap((problem) => {
     const { code, why, text, effect, remedy } = problem;
@@ -206,7 +202,8 @@ function servicesHead(services: Overview["services"], translate: Translate): str
 }
 
 /** Of the reachable Services. Those that are not checked are no alarm, so there is one line for each reason. */
-function checkLines({ state, hasMoreProofs }: ClusterReading, words: Words, translate: Translate): string[] {
+function checkLines({ state, hasMoreProofs }: ClusterReading, words: Wording): string[] {
+  const { translate } = words;
   const query = { search: "", sort: "name", descending: false, page: 1, pageSize: 500 } as const;
   const { rows, total, counts } = servicePage(state, { ...query, state: "unchecked" });
   const reasons = [...Map.groupBy(rows, ({ unchecked }) => unchecked?.code).values()].map((same) => {
@@ -255,23 +252,18 @@ function rangesText(ranges: readonly string[], translate: Translate): string {
 }
 
 function speakerLines({ state }: ClusterReading, translate: Translate): string[] {
-  const speakers = speakerRows(state).map((row) => {
-    const isReady = state.speakers.get(row.pod)?.pod.ready === true;
-    return {
-      ...row,
-      problem: !isReady ? translate("notReady") : row.answers ? undefined : translate("silent"),
-    };
-  });
-  if (speakers.length === 0) return [translate("noSpeakers")];
-  const rows = speakers
-    .toSorted((a, b) => Number(!a.problem) - Number(!b.problem))
-    .map(({ node, pod, problem, announcedLayer2, announcedBgp, ...row }) => [
-      node,
-      pod,
-      problem ? `✗ ${problem}` : readyText(row, translate),
-      String(announcedLayer2),
-      String(announcedBgp),
+  const isReady = ({ pod }: SpeakerRow): boolean => state.speakers.get(pod)?.pod.ready === true;
+  const isWell = (row: SpeakerRow): boolean => isReady(row) && row.answers;
+  const rows = speakerRows(state)
+    .toSorted((a, b) => Number(isWell(a)) - Number(isWell(b)))
+    .map((row) => [
+      row.node,
+      row.pod,
+      isWell(row) ? readyText(row, translate) : `✗ ${translate(isReady(row) ? "silent" : "notReady")}`,
+      String(row.announcedLayer2),
+      String(row.announcedBgp),
     ]);
+  if (rows.length === 0) return [translate("noSpeakers")];
   return [translate("speakers"), ...tableLines(["node", "pod", "state", "layer2", "bgp"], rows, translate)];
 }
 
@@ -283,33 +275,26 @@ function takeoverLines(state: ClusterState, words: Words): string[] {
   return why ? [`  ${mode} ${printable(words.reason(why))}.`] : [];
 }
 
-function readyText(
-  { isDraining, connections: count }: Pick<SpeakerRow, "isDraining" | "connections">,
-  translate: Translate,
-): string {
+function readyText({ isDraining, connections: count }: SpeakerRow, translate: Translate): string {
   if (!isDraining) return translate("ready");
   return count === undefined ? translate("drained") : translate("drainedWith", { count });
 }
 
-function sessionsHead(sessions: readonly BgpSessionRow[], translate: Translate): string {
-  const up = sessions.filter(({ state }) => state === "Established").length;
-  return translate("sessions", { up, total: sessions.length });
-}
-
 function sessionLines(sessions: readonly BgpSessionRow[], translate: Translate): string[] {
-  const downFirst = sessions.toSorted(
-    (a, b) => Number(a.state === "Established") - Number(b.state === "Established"),
+  const { up = [], down = [] } = Object.groupBy(sessions, ({ state }) =>
+    state === "Established" ? "up" : "down",
   );
-  const isExplained = sessions.every(({ state, lastError }) => state === "Established" || lastError);
+  const head = translate("sessions", { up: up.length, total: sessions.length });
+  const isExplained = down.every(({ lastError }) => lastError);
   const hint = isExplained ? [] : [`  ${translate("sessionErrors")}`];
-  const rows = downFirst.map(({ node, peer, address, state, bfd = "-" }) => [
+  const rows = [...down, ...up].map(({ node, peer, address, state, bfd = "-" }) => [
     node,
     peer,
     address,
     state === "Established" ? state : `✗ ${state}`,
     bfd,
   ]);
-  return [...tableLines(["node", "peer", "address", "state", "bfd"], rows, translate), ...hint];
+  return [head, ...tableLines(["node", "peer", "address", "state", "bfd"], rows, translate), ...hint];
 }
 
 type ColumnOf<Key> = Key extends `column.${infer Name}` ? Name : never;
@@ -321,15 +306,11 @@ function tableLines(columns: ColumnOf<TextKey>[], rows: string[][], translate: T
   return [table(indented), ...more(rows.length - shownMax, translate)];
 }
 
-function unwrittenLines(reading: ClusterReading, translate: Translate): string[] {
-  const list = (addresses: readonly string[]) => addresses.join(", ") || translate("nothing");
-  return unwrittenDecisions(reading.state).map(({ service, addresses }) =>
-    translate("unwrittenOne", {
-      service,
-      wanted: list(addresses),
-      seen: list(writtenAddresses(reading.state, service)),
-    }),
-  );
+export function unwrittenLine(state: ClusterState, decision: Decision, translate: Translate): string {
+  const { service, addresses } = decision;
+  const wanted = addresses.join(", ") || translate("nothing");
+  const seen = writtenAddresses(state, service).join(", ") || translate("nothing");
+  return translate("unwrittenOne", { service, wanted, seen });
 }
 
 function issueLine({ kind, name, path, message, why }: ConfigIssue, words: Words): string {

@@ -1,4 +1,6 @@
-import { type Translate as TranslateOf, translator } from "../translate.ts";
+import type { Words } from "#server/mod.ts";
+import { words } from "#server/mod.ts";
+import { type Environment, languageOf, type Translate as TranslateOf, translator } from "../translate.ts";
 
 /** Texts of `metallb status` and `metallb explain`; reasons and summaries come from the console. */
 const english = {
@@ -162,6 +164,10 @@ const korean: Readonly<Record<TextKey, string>> = {
 
 export type Translate = TranslateOf<TextKey>;
 
-export function translatorFor(environment: Readonly<Record<string, string | undefined>>): Translate {
-  return translator({ en: english, ko: korean }, environment);
+/** The console's words, with the texts of these commands. */
+export type Wording = Words & { readonly translate: Translate };
+
+export function wordingFor(environment: Environment): Wording {
+  const translate = translator({ en: english, ko: korean }, environment);
+  return { ...words(languageOf(environment)), translate };
 }

@@ -2,79 +2,55 @@ import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import { defaultOptions, examplesDirectory, nodesOf, type Sandbox } from "#sandbox/mod.ts";
 import { listing } from "../layout.ts";
-import type { TextKey, Translate } from "./texts.ts";
-
-/** How the user calls the program: `./run`, or `metallb` if it is installed. */
-export interface Caller {
-  command: string;
-  directory: string;
-}
+import { commandName } from "../translate.ts";
+import { translate } from "./texts.ts";
 
 /** Shown once everything runs: the addresses, how to connect, and commands to try. */
-export function banner(sandbox: Sandbox, version: string, caller: Caller, translate: Translate): string {
+export function banner(sandbox: Sandbox, version: string): string {
   const { plan, addresses, support, stateDirectory } = sandbox;
-  const packages = packagesCommand(caller);
-  const at = (role: string) => plan.stations.filter((station) => station.role === role);
-  const [router] = at("router");
-  const rows: [string, string][] = [
-    [
-      translate("nodes"),
-      nodesOf(plan)
-        .map(({ name, address }) => `${name} ${address}`)
-        .join(", "),
-    ],
-  ];
+  const packages = commandName() === "metallb" ? "apt-get" : `${commandName()} packages`;
+  const at = (role: string): string =>
+    plan.stations.flatMap((each) => (each.role === role ? each.address : [])).join();
+  const router = at("router");
+  const nodes = nodesOf(plan).map(({ name, address }) => `${name} ${address}`);
+  const rows: [string, string][] = [[translate("nodes"), nodes.join(", ")]];
   if (support.ok) {
-    for (const role of ["controller", "client"] as const) {
-      rows.push([
-        translate(role),
-        at(role)
-          .map(({ address }) => address)
-          .join(),
-      ]);
-    }
+    for (const role of ["controller", "client"] as const) rows.push([translate(role), at(role)]);
     const routerText = router
-      ? translate("routerIs", { address: router.address, asn: 64501 })
+      ? translate("routerIs", { address: router, asn: 64501 })
       : translate("noRouter", { packages });
     rows.push([translate("router"), routerText]);
   }
   rows.push([translate("console"), `${sandbox.loginUrl()}  (${translate("consoleOnce")})`]);
   const targets = addresses.metrics.map(({ job, node, address }) => `${node ?? job} ${address}`);
-  rows.push([translate("metrics"), targets.join(", ")], ["", shown(addresses.prometheusFile, caller)]);
-  rows.push([translate("logs"), shown(`${stateDirectory}/logs`, caller)]);
+  rows.push([translate("metrics"), targets.join(", ")], ["", shown(addresses.prometheusFile)]);
+  rows.push([translate("logs"), shown(`${stateDirectory}/logs`)]);
+  const why = !support.ok && translate(`why.${support.reason}`, { detail: support.detail, packages });
   return [
     translate("title", { version }),
     "",
     listing(rows),
     "",
-    ...(support.ok ? [] : [recordOnlyLine(sandbox, caller, translate), ""]),
+    ...(why ? [translate("recordOnly", { why }), ""] : []),
     translate("environment"),
     `  export KUBECONFIG=${quoted(addresses.kubeconfig)}`,
-    ...kubectlLines(translate),
+    ...kubectlLines(),
     "",
     translate("try"),
-    ...suggestions(sandbox, caller).map((line) => `  ${line}`),
+    ...suggestions(sandbox).map((line) => `  ${line}`),
     "",
     translate("ending"),
   ].join("\n");
 }
 
-function recordOnlyLine({ support }: Sandbox, caller: Caller, translate: Translate): string {
-  if (support.ok) return "";
-  const key: TextKey = `why.${support.reason}`;
-  const why = translate(key, { detail: support.detail, packages: packagesCommand(caller) });
-  return translate("recordOnly", { why });
-}
-
-function suggestions(sandbox: Sandbox, caller: Caller): string[] {
+function suggestions(sandbox: Sandbox): string[] {
   const { support, plan, router, stateDirectory } = sandbox;
-  const example = (name: string) =>
-    `kubectl apply -f ${quoted(shown(`${examplesDirectory}/${name}`, caller))}`;
-  const isDefault = stateDirectory === `${caller.directory}/${defaultOptions.stateDirectory}`;
-  const where = isDefault ? "" : ` --state-dir ${quoted(shown(stateDirectory, caller))}`;
+  const example = (name: string) => `kubectl apply -f ${quoted(shown(`${examplesDirectory}/${name}`))}`;
+  const isDefault = stateDirectory === `${process.cwd()}/${defaultOptions.stateDirectory}`;
+  const where = isDefault ? "" : ` --state-dir ${quoted(shown(stateDirectory))}`;
   const verb = (words: string) => {
     const [name = "", ...rest] = words.split(" ");
-    return `${caller.command} sandbox ${name}${where} ${rest.join(" ")}`.trimEnd();
+    return `${commandName()} sandbox ${name}${where} ${rest.join(" ")}`.trimEnd();
   };
   const [first] = nodesOf(plan);
   const lines = [example("layer2.yaml"), "kubectl get service metallb-demo"];
@@ -84,7 +60,7 @@ function suggestions(sandbox: Sandbox, caller: Caller): string[] {
 }
 
 /** `./run packages` may have put kubectl into the checkout, outside the shell's PATH. */
-function kubectlLines(translate: Translate): string[] {
+function kubectlLines(): string[] {
   if (Bun.which("kubectl") !== null) return [];
   const own = join(import.meta.dir, "../../.tools/kubectl/usr/bin");
   return existsSync(join(own, "kubectl"))
@@ -92,13 +68,9 @@ function kubectlLines(translate: Translate): string[] {
     : [`  # ${translate("noKubectl")}`];
 }
 
-function packagesCommand({ command }: Caller): string {
-  return command === "metallb" ? "apt-get" : `${command} packages`;
-}
-
 /** Relative to the user's directory if that is shorter. */
-function shown(path: string, { directory }: Caller): string {
-  const short = relative(directory, path);
+function shown(path: string): string {
+  const short = relative(process.cwd(), path);
   return short !== "" && !short.startsWith("..") ? short : path;
 }
 

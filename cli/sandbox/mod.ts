@@ -1,9 +1,11 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { SandboxError, SandboxOptions } from "#sandbox/mod.ts";
 import { leaseMs } from "../parts/controller.ts";
-import { port } from "../parts/flags.ts";
+import { logLevels, port } from "../parts/flags.ts";
 import { standInMs } from "../parts/speaker.ts";
-import { translatorFor } from "./texts.ts";
+import { commandName } from "../translate.ts";
+import type { AgentFlags } from "./agent.ts";
+import { translate } from "./texts.ts";
 
 type Flags = Record<string, unknown>;
 
@@ -18,12 +20,12 @@ export function sandboxCommand(version: string): Command {
     .option(
       "--lease-duration <duration>",
       "how long the others wait for a leader that crashed",
-      leaseDuration,
+      (text) => `${leaseMs(text) / 1_000}s`,
     )
     .option(
       "--stand-in-time <duration>",
       "the speakers' flag; with 0s the addresses of a killed speaker move",
-      standInTime,
+      (text) => `${standInMs(text)}ms`,
     )
     .option("--node-prefix <name>", "name the nodes <name>1, <name>2, …", "node")
     .option("--lan <prefix>", "addresses of nodes, router and client", "192.168.1.0/24")
@@ -44,7 +46,7 @@ export function sandboxCommand(version: string): Command {
     )
     .addOption(
       new Option("--log-level <level>", "log level of controller and speakers")
-        .choices(["all", "debug", "info", "warn", "error", "none"])
+        .choices(logLevels)
         .default("info"),
     )
     .allowExcessArguments()
@@ -60,20 +62,14 @@ export function sandboxCommand(version: string): Command {
         const { runSandbox } = await import("./run.ts");
         const { stateDir, ...others } = flags;
         const options = { ...others, stateDirectory: stateDir, version } as unknown as SandboxOptions;
-        await runSandbox(options, caller(), translate);
+        await runSandbox(options);
       }),
     );
-  for (const command of [...processVerbs(), ...linkVerbs(), ...otherVerbs()]) {
+  for (const command of verbs()) {
     sandbox.addCommand(command.addOption(stateDirectory()));
   }
   sandbox.addCommand(agentCommand(version), { hidden: true });
   return sandbox;
-}
-
-const translate = translatorFor(process.env);
-
-function caller() {
-  return { command: process.env.METALLB_COMMAND ?? "metallb", directory: process.cwd() };
 }
 
 type Verbs = typeof import("./verbs.ts");
@@ -89,7 +85,7 @@ function verb(
   );
 }
 
-function processVerbs(): Command[] {
+function verbs(): Command[] {
   const ofProcess = (name: "kill" | "start") =>
     verb(name, ({ changeProcess }, directory, { processedArgs: [part, node] }) =>
       changeProcess(directory, { verb: name, part, ...(node && { node }) }),
@@ -99,11 +95,6 @@ function processVerbs(): Command[] {
   return [
     ofProcess("kill").description("kill a process (SIGKILL)"),
     ofProcess("start").description("start a process again that was killed or crashed"),
-  ];
-}
-
-function linkVerbs(): Command[] {
-  return [
     verb("cut", ({ cutLink }, directory, command) =>
       cutLink(directory, command.processedArgs[0], command.opts().carrier ? "carrier" : "bridge"),
     )
@@ -113,11 +104,6 @@ function linkVerbs(): Command[] {
     verb("heal", ({ healLink }, directory, { processedArgs: [station] }) => healLink(directory, station))
       .description("connect a station to the LAN again")
       .argument("<station>", "a node, router, client or controller"),
-  ];
-}
-
-function otherVerbs(): Command[] {
-  return [
     verb("exec", async ({ execAt }, directory, { processedArgs: [station, argv] }) =>
       // `--` only ends our own options and is not part of the program.
       process.exit(await execAt(directory, station, argv[0] === "--" ? argv.slice(1) : argv)),
@@ -148,10 +134,10 @@ function agentCommand(version: string): Command {
     .requiredOption("--relay-socket <path>", "the API's Unix socket")
     .option("--dial-socket <path>", "socket that opens connections into this namespace")
     .option("--log-level <level>", "what to log", "info")
-    .action((flags: Flags) =>
+    .action((flags: AgentFlags) =>
       guarded(async () => {
         const { runAgentProcess } = await import("./agent.ts");
-        await runAgentProcess(flags as unknown as Parameters<typeof runAgentProcess>[0], version);
+        await runAgentProcess(flags, version);
       }),
     );
 }
@@ -171,14 +157,6 @@ function number(text: string): number {
   throw new InvalidArgumentError(`A whole number is expected, not "${text}".`);
 }
 
-function standInTime(text: string): string {
-  return `${standInMs(text)}ms`;
-}
-
-function leaseDuration(text: string): string {
-  return `${leaseMs(text) / 1_000}s`;
-}
-
 function oneOf(...allowed: string[]): (text: string) => string {
   return (text) => {
     if (allowed.includes(text)) return text;
@@ -193,9 +171,7 @@ async function guarded(action: () => Promise<void>): Promise<void> {
   } catch (error) {
     if (!(error instanceof Error && error.name === "SandboxError")) throw error;
     const { running } = error as SandboxError;
-    console.error(
-      running ? translate("alreadyRuns", { ...running, command: caller().command }) : error.message,
-    );
+    console.error(running ? translate("alreadyRuns", { ...running, command: commandName() }) : error.message);
     process.exit(1);
   }
 }

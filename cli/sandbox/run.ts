@@ -1,13 +1,9 @@
 import type { Sandbox, SandboxEvent, SandboxOptions } from "#sandbox/mod.ts";
-import { banner, type Caller } from "./banner.ts";
-import type { Translate } from "./texts.ts";
+import { banner } from "./banner.ts";
+import { translate } from "./texts.ts";
 
 /** Starts a sandbox and runs until a signal or `metallb sandbox stop`. */
-export async function runSandbox(
-  options: SandboxOptions,
-  caller: Caller,
-  translate: Translate,
-): Promise<void> {
+export async function runSandbox(options: SandboxOptions): Promise<void> {
   if (import.meta.dir.startsWith("/$bunfs/")) throw new Error(translate("singleFile"));
   const { abandonStart, startSandbox } = await import("#sandbox/mod.ts");
   let sandbox: Sandbox | undefined;
@@ -27,14 +23,14 @@ export async function runSandbox(
   };
   // Closing the terminal sends SIGHUP.
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) process.on(signal, stop);
-  sandbox = await startSandbox(options, (event) => console.log(eventText(event, translate)));
-  console.log(banner(sandbox, options.version, caller, translate));
+  sandbox = await startSandbox(options, (event) => console.log(eventText(event)));
+  console.log(banner(sandbox, options.version));
   await sandbox.ended;
   console.log(translate("stopped"));
   process.exit(0);
 }
 
-function eventText(event: SandboxEvent, translate: Translate): string {
+function eventText(event: SandboxEvent): string {
   switch (event.type) {
     case "starting":
       return `${translate("starting")}\n`;

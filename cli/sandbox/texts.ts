@@ -1,4 +1,4 @@
-import { type Translate as TranslateOf, translator } from "../translate.ts";
+import { type Environment, type Translate as TranslateOf, translator } from "../translate.ts";
 
 /** Texts of the sandbox on the terminal; `{name}` is a placeholder. */
 export const english = {
@@ -145,6 +145,8 @@ export const korean: Texts = {
 /** Returns a text in the user's language. */
 export type Translate = TranslateOf<TextKey>;
 
-export function translatorFor(environment: Readonly<Record<string, string | undefined>>): Translate {
+export function translatorFor(environment: Environment): Translate {
   return translator({ en: english, ko: korean }, environment);
 }
+
+export const translate: Translate = translatorFor(process.env);

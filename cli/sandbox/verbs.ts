@@ -1,4 +1,4 @@
-import { realpathSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import {
   askControl,
   type ControlRequest,
@@ -16,9 +16,7 @@ import {
   type SandboxStatus,
 } from "#sandbox/mod.ts";
 import { statusText } from "./status_text.ts";
-import { translatorFor } from "./texts.ts";
-
-const translate = translatorFor(process.env);
+import { translate } from "./texts.ts";
 
 /** Sends a command to the directory's sandbox and returns the answer. */
 async function ask(directory: string, request: ControlRequest): Promise<unknown> {
@@ -100,15 +98,11 @@ export async function execAt(directory: string, station: string, argv: readonly 
   return await child.exited;
 }
 
-function existing(directory: string): string | undefined {
-  try {
-    return realpathSync(directory);
-  } catch {
-    return undefined;
-  }
-}
-
 function hasLeft(stateDirectory: string): boolean {
   const { processes, namespaces, paths } = findLeftovers(stateDirectory);
   return processes.length + namespaces.length + paths.length > 0;
+}
+
+function existing(directory: string): string | undefined {
+  return existsSync(directory) ? realpathSync(directory) : undefined;
 }

@@ -1,11 +1,10 @@
 /** `metallb status`, `explain`, the API and the console's first page name the same problems and reachable Services. */
 import { explained } from "#cli/inspect/explained.ts";
 import { statusData, statusText } from "#cli/inspect/status_text.ts";
-import { translatorFor } from "#cli/inspect/texts.ts";
+import { wordingFor } from "#cli/inspect/texts.ts";
 import { readCluster } from "#controller/mod.ts";
 import { problemTable } from "#core/problem/mod.ts";
 import type { Problem } from "#core/report/mod.ts";
-import { words } from "#server/mod.ts";
 import { adminToken } from "../world/api.ts";
 import { namespaceOf } from "../world/changes.ts";
 import type { Client } from "../world/client.ts";
@@ -112,11 +111,11 @@ function readStatus({ controlPlane }: World) {
       limitMs: 30_000,
     };
     const reading = await readCluster(options);
-    const shown = await statusText(reading, words("en"), translatorFor({}));
+    const shown = await statusText(reading, wordingFor({}));
     reading.close();
     const explanations = [...reading.state.services.values()]
       .filter(({ status }) => status)
-      .map(({ key }) => explained({ ...reading, failures: new Map() }, key, "en", translatorFor({})).data);
+      .map(({ key }) => explained({ ...reading, failures: new Map() }, key, wordingFor({})).data);
     return { status: statusData(reading), explanations, ...shown };
   });
 }
