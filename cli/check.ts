@@ -1,9 +1,8 @@
 import { existsSync } from "node:fs";
 import { Command } from "commander";
 import type { CheckResult } from "./check/check_manifests.ts";
-import { checkClusterCommand } from "./check/cluster.ts";
+import { checkClusterCommand, checkUpgradeCommand } from "./check/commands.ts";
 import type { Translate } from "./check/texts.ts";
-import { checkUpgradeCommand } from "./check/upgrade.ts";
 import { jsonText, pad, printable } from "./layout.ts";
 
 /** The input has an object that the cluster would reject. */

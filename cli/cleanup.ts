@@ -1,4 +1,6 @@
 import { Command } from "commander";
+import { connect } from "./connect.ts";
+import { commandName } from "./translate.ts";
 
 /** `metallb cleanup`: lists and removes what an uninstall leaves in the cluster. */
 export function cleanupCommand(version: string): Command {
@@ -8,13 +10,11 @@ export function cleanupCommand(version: string): Command {
     .option("--namespace <name>", "namespace that MetalLB was installed in", "metallb-system")
     .option("--yes", "remove all of it: addresses in Services, every pool and peer, MetalLB's kinds", false)
     .action(async (flags: { kubeconfig?: string; namespace: string; yes: boolean }) => {
-      const { connectKubernetes } = await import("#k8s/mod.ts");
       const { findLeftovers, runningPods } = await import("./cleanup/leftovers.ts");
-      const { translatorFor } = await import("./cleanup/texts.ts");
+      const { translate } = await import("./cleanup/texts.ts");
       const { listing } = await import("./layout.ts");
       const { kubeconfig, namespace, yes } = flags;
-      const { client } = await connectKubernetes({ kubeconfig, userAgent: `metallb/${version}` });
-      const translate = translatorFor(process.env);
+      const client = await connect(kubeconfig, `metallb/${version}`);
 
       const running = await runningPods(client);
       if (running.length > 0) throw new Error(translate("running", { pods: running.join(", ") }));
@@ -22,13 +22,9 @@ export function cleanupCommand(version: string): Command {
       if (leftovers.length === 0) return console.log(translate("clean"));
 
       if (!yes) console.log(`${translate("found")}\n`);
-      console.log(
-        listing(
-          leftovers.map(({ object, detail }) => [object, detail ? translate(detail.key, detail.values) : ""]),
-        ),
-      );
+      console.log(listing(leftovers.map(({ object, detail = "" }) => [object, detail])));
       if (!yes) {
-        return console.log(`\n${translate("howTo", { command: process.env.METALLB_COMMAND ?? "metallb" })}`);
+        return console.log(`\n${translate("howTo", { command: commandName() })}`);
       }
       for (const leftover of leftovers) await leftover.remove();
       console.log(`\n${translate("removed", { namespace })}`);

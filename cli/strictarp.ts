@@ -1,48 +1,44 @@
 import { Command } from "commander";
 import type { KubeClient } from "#k8s/mod.ts";
+import { connect } from "./connect.ts";
+import { commandName } from "./translate.ts";
 
 const kubeSystem = "kube-system";
 const name = "kube-proxy";
 const file = "config.conf";
 /** `metallb strictarp`: checks whether kube-proxy lets only the announcer answer ARP, and corrects it. */
 export function strictArpCommand(version: string): Command {
-  const connect = async (kubeconfig: string | undefined) => {
-    const { connectKubernetes } = await import("#k8s/mod.ts");
-    return (await connectKubernetes({ kubeconfig, userAgent: `metallb/${version}` })).client;
-  };
+  const userAgent = `metallb/${version}`;
   const command = new Command("strictarp")
     .description("check that kube-proxy in IPVS mode has strictARP on; exit code 1 if not")
     .enablePositionalOptions()
     .option("--kubeconfig <file>", "credentials; by default $KUBECONFIG or ~/.kube/config")
-    .action(async ({ kubeconfig }: { kubeconfig?: string }) => report(await connect(kubeconfig)));
+    .action(async ({ kubeconfig }: { kubeconfig?: string }) => report(await connect(kubeconfig, userAgent)));
   command
     .command("enable")
     .description("set strictARP: true in the ConfigMap kube-proxy")
     .option("--kubeconfig <file>", "credentials; by default $KUBECONFIG or ~/.kube/config")
     .option("--restart", "restart kube-proxy, as kubectl rollout restart does", false)
     .action(async ({ kubeconfig, restart }: { kubeconfig?: string; restart: boolean }) =>
-      enable(await connect(kubeconfig), restart),
+      enable(await connect(kubeconfig, userAgent), restart),
     );
   return command;
 }
 
 async function report(client: KubeClient): Promise<void> {
   const { readProxyConfig } = await import("#k8s/yaml/mod.ts");
-  const { translatorFor } = await import("./strictarp/texts.ts");
-  const translate = translatorFor(process.env);
+  const { translate } = await import("./strictarp/texts.ts");
   const found = await configOf(client);
   if (!found) return console.log(translate("absent"));
   const { mode, mustAct } = readProxyConfig(found.text);
   if (mustAct) process.exitCode = 1;
-  if (mustAct)
-    return console.log(translate("mustAct", { command: process.env.METALLB_COMMAND ?? "metallb" }));
+  if (mustAct) return console.log(translate("mustAct", { command: commandName() }));
   console.log(mode === "ipvs" ? translate("fine") : translate("notNeeded", { mode: mode || "iptables" }));
 }
 
 async function enable(client: KubeClient, isRestarted: boolean): Promise<void> {
   const { readProxyConfig, withStrictArp } = await import("#k8s/yaml/mod.ts");
-  const { translatorFor } = await import("./strictarp/texts.ts");
-  const translate = translatorFor(process.env);
+  const { translate } = await import("./strictarp/texts.ts");
   const found = await configOf(client);
   if (!found) return console.log(translate("absent"));
   if (!readProxyConfig(found.text).mustAct) return report(client);
@@ -60,14 +56,10 @@ async function enable(client: KubeClient, isRestarted: boolean): Promise<void> {
 }
 
 async function configOf(client: KubeClient) {
-  const { configMaps, KubeError } = await import("#k8s/mod.ts");
-  try {
-    const object = await client.get(configMaps, name, kubeSystem);
-    const text = (object.data as Record<string, string> | undefined)?.[file];
-    if (text === undefined) throw new Error(`The ConfigMap ${name} in ${kubeSystem} has no key ${file}`);
-    return { text, resourceVersion: object.metadata.resourceVersion };
-  } catch (error) {
-    if (error instanceof KubeError && error.code === 404) return undefined;
-    throw error;
-  }
+  const { configMaps, ignoreMissing } = await import("#k8s/mod.ts");
+  const object = await client.get(configMaps, name, kubeSystem).catch(ignoreMissing);
+  if (!object) return undefined;
+  const text = (object.data as Record<string, string> | undefined)?.[file];
+  if (text === undefined) throw new Error(`The ConfigMap ${name} in ${kubeSystem} has no key ${file}`);
+  return { text, resourceVersion: object.metadata.resourceVersion };
 }

@@ -47,7 +47,9 @@ export const configResources = {
 
 export type ConfigKind = keyof typeof configResources;
 export const configKinds = Object.keys(configResources) as readonly ConfigKind[];
-export type ConfigCaches = { readonly [kind in ConfigKind]: Informer<ConfigObject> };
+export function byConfigKind<Value>(make: (kind: ConfigKind) => Value): Record<ConfigKind, Value> {
+  return Object.fromEntries(configKinds.map((kind) => [kind, make(kind)])) as Record<ConfigKind, Value>;
+}
 
 /** Local copies of everything that the controller needs to decide and to show. Marking Pods needs the slices of all Services. */
 export function watchForController(options: ClusterOptions & { readonly keepsAllSlices?: boolean }) {
@@ -122,10 +124,6 @@ function watchShared<Pod>(
 ) {
   const watch = watcher(options);
   const { namespace, speakerLabels = speakerSelector } = options;
-  const config = Object.entries(configResources).map(([kind, resource]) => [
-    kind,
-    watch({ resource, namespace, project }),
-  ]);
   return {
     nodes: watch({ resource: resources.nodes, project: nodeView }),
     speakers: watch({
@@ -134,7 +132,7 @@ function watchShared<Pod>(
       labelSelector: speakerLabels,
       project: podOf,
     }),
-    ...(Object.fromEntries(config) as ConfigCaches),
+    ...byConfigKind((kind) => watch({ resource: configResources[kind], namespace, project })),
   };
 }
 
@@ -156,8 +154,7 @@ export function onAnyChange<T>(informer: Pick<Informer<T>, "subscribe">, listene
 export function configObjects(
   caches: { readonly [kind in ConfigKind]: Pick<Informer<ConfigObject>, "values"> },
 ): Record<ConfigKind, ConfigObject[]> {
-  const entries = configKinds.map((kind) => [kind, [...caches[kind].values()]]);
-  return Object.fromEntries(entries) as Record<ConfigKind, ConfigObject[]>;
+  return byConfigKind((kind) => [...caches[kind].values()]);
 }
 
 /**

@@ -14,6 +14,7 @@
 export { backoffMs, type Clock, sleep, systemClock } from "#clock/mod.ts";
 export { PathAccess, TokenReviewer } from "./access_review.ts";
 export {
+  byConfigKind,
   type ConfigKind,
   type ControllerCaches,
   configKinds,
@@ -65,5 +66,6 @@ export {
 export { ownPod, type PodReference } from "./own_pod.ts";
 export { secretValue } from "./secret_value.ts";
 export * from "./types.ts";
+export { namespaceView } from "./views/kubernetes.ts";
 export * from "./views/mod.ts";
 export { sharedKey, sharedValue } from "./views/shared.ts";

@@ -1,16 +1,10 @@
 /** Which Services a change of the configuration would cost their address, or its announcement. */
 import type { V1ServiceStatus } from "@kubernetes/client-node";
-import {
-  type Config,
-  type ConfigResources,
-  listOfKind,
-  matchesAnySelector,
-  type Pool,
-  parseConfig,
-} from "#core/config/mod.ts";
+import { type Config, matchesAnySelector, type Pool, parseConfig, type Resource } from "#core/config/mod.ts";
 import { poolAnnotation } from "#core/ipam/mod.ts";
 import { parseAddress, rangeContains } from "#core/net/mod.ts";
 import type { KubeObject } from "#k8s/mod.ts";
+import { byConfigKind, configResources } from "#k8s/mod.ts";
 import { translate } from "./texts.ts";
 
 /** One sentence for each. `before` and `after`: all objects of the configuration, as the API server stores them. */
@@ -40,11 +34,9 @@ export function lossesOf(
 type Setup = Config & { readonly peerNames: readonly string[] };
 
 function setupOf(objects: readonly KubeObject[]): Setup {
-  const lists = Object.entries(listOfKind).map(([kind, list]) => [
-    list,
-    objects.filter((each) => each.kind === kind),
-  ]);
-  const resources: ConfigResources = Object.fromEntries(lists);
+  const resources = byConfigKind(
+    (list) => objects.filter(({ kind }) => kind === configResources[list].kind) as Resource[],
+  );
   return {
     ...parseConfig(resources).config,
     peerNames: resources.peers.map(({ metadata }) => metadata.name),

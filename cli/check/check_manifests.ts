@@ -1,20 +1,21 @@
 import {
   annotationFindings,
   type Config,
-  type ConfigResources,
   lint,
   listOfKind,
   mayEndSoon,
   parseConfig,
   type Resource,
+  textsOf,
 } from "#core/config/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
-import { valueText } from "#core/schema/mod.ts";
+import { isRecord, valueText } from "#core/schema/mod.ts";
 import type { KubeObject } from "#k8s/mod.ts";
+import { byConfigKind } from "#k8s/mod.ts";
 import { validateObject } from "#k8s/schema/mod.ts";
 import { readDocuments, type YamlDocument, type YamlFault } from "#k8s/yaml/mod.ts";
 import { words } from "#server/mod.ts";
-import { languageOf } from "../translate.ts";
+import { commandName, type Environment, languageOf } from "../translate.ts";
 import { builtInIssues, passwordSecrets } from "./built_in.ts";
 import { type Translate, translatorFor } from "./texts.ts";
 import { waitingServices } from "./waiting_services.ts";
@@ -55,7 +56,7 @@ export interface CheckOptions {
   /** MetalLB's namespace. Default: the only namespace in all objects, or else metallb-system. */
   readonly namespace?: string | undefined;
   /** The locale sets the language of the messages. */
-  readonly environment?: Readonly<Record<string, string | undefined>>;
+  readonly environment?: Environment;
 }
 
 const standardNamespace = "metallb-system";
@@ -84,9 +85,10 @@ class Check {
   readonly #lines: { order: number; line: CheckLine }[] = [];
   readonly #files: string[] = [];
   readonly #places = new Map<string, Found>();
-  readonly #resources = Object.fromEntries(Object.values(listOfKind).map((kind) => [kind, [] as Resource[]]));
+  readonly #resources = byConfigKind((): Resource[] => []);
   readonly #rejected = new Set<unknown>();
-  readonly #reported = new Set<string>();
+  /** The paths with an error, by object: each mistake gets one line. */
+  readonly #reported = new Map<Found | undefined, string[]>();
   #checked = 0;
   #others = 0;
   #unread = 0;
@@ -106,14 +108,9 @@ class Check {
       return [];
     }
     return readDocuments(text).flatMap((document) => {
-      if (document.fault) {
-        this.#reportFault(document.fault, source);
-        return [];
-      }
-      if (document.repeatedKeys.length > 0) {
-        this.#reportRepeated(document, file);
-        return [];
-      }
+      if (document.fault) this.#reportFault(document.fault, source);
+      else this.#reportRepeated(document, file);
+      if (document.fault || document.repeatedKeys.length > 0) return [];
       const objects = this.#objectsOf(document.value, [], document, source);
       if (objects.some(({ value }) => isOurs(value))) this.#reportOctals(document, file);
       return objects;
@@ -126,7 +123,8 @@ class Check {
       if (isFound && path.length === 0) this.#others++;
       else {
         const key = value === null ? "emptyItem" : "notObject";
-        this.#reportDocument(file, document.lineOf(path), this.#translate(key), pathText(path));
+        const pathText = path.join(".").replaceAll(/\.(\d+)/g, "[$1]");
+        this.#reportDocument(file, document.lineOf(path), this.#translate(key), pathText);
       }
       return [];
     }
@@ -153,7 +151,7 @@ class Check {
       else this.#others++;
       this.#validateAnnotations(found);
       if (isOldConfiguration(found.value)) {
-        const message = this.#translate("oldConfig", { command: process.env.METALLB_COMMAND ?? "metallb" });
+        const message = this.#translate("oldConfig", { command: commandName() });
         this.#report("warning", found, "data.config", message);
       }
       return;
@@ -168,7 +166,7 @@ class Check {
     const key = `${resource.kind}/${resource.metadata.name}`;
     const earlier = this.#places.get(key);
     if (earlier) {
-      const list = this.#resources[kind] ?? [];
+      const list = this.#resources[kind];
       const place = list.findIndex(({ metadata }) => metadata.name === resource.metadata.name);
       if (!Bun.deepEquals(list.splice(place, 1)[0], resource)) {
         const where = `${earlier.file}:${earlier.document.lineOf(earlier.path)}`;
@@ -176,7 +174,7 @@ class Check {
       }
     }
     this.#places.set(key, found);
-    this.#resources[kind]?.push(resource);
+    this.#resources[kind].push(resource);
   }
 
   #validateBuiltIn(found: Found): void {
@@ -188,13 +186,9 @@ class Check {
   /** Services, Nodes and Namespaces: a misspelt annotation of metallb.io would have no effect, and no error either. */
   #validateAnnotations(found: Found): void {
     const { kind, metadata } = found.value;
-    const [annotations, labels] = ["annotations", "labels"].map((field) => {
-      const written = isRecord(metadata) && isRecord(metadata[field]) ? metadata[field] : {};
-      return Object.fromEntries(
-        Object.entries(written).filter((entry): entry is [string, string] => typeof entry[1] === "string"),
-      );
-    });
-    const object = { kind: valueText(kind), metadata: { name: "", annotations, labels } };
+    const { annotations, labels } = isRecord(metadata) ? metadata : {};
+    const texts = { annotations: textsOf(annotations), labels: textsOf(labels) };
+    const object = { kind: valueText(kind), metadata: { name: "", ...texts } };
     for (const { path, why } of annotationFindings(object)) {
       this.#report("warning", found, path, this.#reason(why));
     }
@@ -203,7 +197,7 @@ class Check {
   /** Validates the objects together. */
   finish(all: readonly Found[], namespace: string): CheckResult {
     const places = new Map(all.map((found) => [found.value, found]));
-    const secrets = passwordSecrets(this.#resources.peers ?? [], [...places.keys()], namespace).map(
+    const secrets = passwordSecrets(this.#resources.peers, [...places.keys()], namespace).map(
       ({ facts, manifest }) => {
         const found = manifest && places.get(manifest);
         if (found) {
@@ -213,10 +207,10 @@ class Check {
         return facts;
       },
     );
-    const { config, issues } = parseConfig({ ...this.#resources, secrets } as unknown as ConfigResources);
+    const { config, issues } = parseConfig({ ...this.#resources, secrets });
     for (const issue of issues) {
       const found = this.#places.get(`${issue.kind}/${issue.name}`);
-      if (this.#isReported(found, issue.path)) continue;
+      if (this.#reported.get(found)?.includes(issue.path)) continue;
       // The cluster accepts the object: its BFDProfile or Community may come later, or exist already.
       const severity = mayEndSoon(issue) ? "warning" : "error";
       const { why } = issue;
@@ -240,7 +234,7 @@ class Check {
     const accepted = [...places.keys()].filter((value) => !this.#rejected.has(value)) as KubeObject[];
     const waiting = waitingServices({
       config,
-      pools: (this.#resources.pools ?? []).map(({ metadata }) => metadata.name),
+      pools: this.#resources.pools.map(({ metadata }) => metadata.name),
       services: accepted.filter(isLoadBalancer),
       namespaces: accepted.filter(({ kind }) => kind === "Namespace"),
     });
@@ -248,17 +242,12 @@ class Check {
       this.#report("warning", places.get(manifest), path, this.#reason(why));
   }
 
-  /** Whether the schema has already reported an error for this field: each mistake gets one line. */
-  #isReported(found: Found | undefined, path: string): boolean {
-    return this.#reported.has(`${found?.file} ${found?.document.line} ${found?.path} ${path}`);
-  }
-
   #report(severity: CheckLine["severity"], found: Found | undefined, path: string, message: string): void {
     if (!found) return;
     const { value, file, document } = found;
     if (severity === "error") {
       this.#rejected.add(value);
-      this.#reported.add(`${file} ${document.line} ${found.path} ${path}`);
+      this.#reported.getOrInsert(found, []).push(path);
     }
     const line = document.lineOf([...found.path, ...stepsOf(path)]);
     const name = isRecord(value.metadata) ? value.metadata.name : undefined;
@@ -348,15 +337,4 @@ function stepsOf(path: string): (string | number)[] {
 /** In the format of core/config's messages. */
 function withPath(path: string, sentence: string): string {
   return path === "" ? sentence : `${path}: ${sentence}`;
-}
-
-function pathText(path: readonly (string | number)[]): string {
-  return path
-    .map((step) => (typeof step === "number" ? `[${step}]` : `.${step}`))
-    .join("")
-    .slice(1);
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

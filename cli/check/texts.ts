@@ -1,4 +1,4 @@
-import { type Translate as TranslateOf, translator } from "../translate.ts";
+import { type Environment, type Translate as TranslateOf, translator } from "../translate.ts";
 
 /** Messages of `metallb check` itself; `core/reason` has those about objects. */
 const english = {
@@ -56,6 +56,6 @@ export const catalogues = { en: english, ko: korean };
 
 export type Translate = TranslateOf<TextKey>;
 
-export function translatorFor(environment: Readonly<Record<string, string | undefined>>): Translate {
+export function translatorFor(environment: Environment): Translate {
   return translator(catalogues, environment);
 }

@@ -73,7 +73,6 @@ function outcomeIn(families: readonly Family[], files: Files): Outcome {
     namespaces: files.namespaces.flatMap((manifest) => attempt(() => namespaceView(manifest)) ?? []),
     // Without any pool the controller would not read the requests.
     heldPools: new Set(pools.length > 0 ? rejected : ["-"]),
-    loadBalancerClass: "",
   });
   const waiting = [...services].flatMap(([key, { manifest, view }]) => {
     const decision = book.decision(key);

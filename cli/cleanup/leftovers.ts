@@ -10,12 +10,12 @@ import {
   type ResourceType,
   resources,
 } from "#k8s/mod.ts";
-import type { Detail } from "./texts.ts";
+import { translate } from "./texts.ts";
 
 export interface Leftover {
   /** `Service default/web`. */
   readonly object: string;
-  readonly detail?: Detail;
+  readonly detail?: string;
   remove(): Promise<void>;
 }
 
@@ -37,24 +37,21 @@ export async function runningPods(client: KubeClient): Promise<string[]> {
 
 /** Everything that `kubectl delete -f` and `helm uninstall` leave, in the order of removal. */
 export async function findLeftovers(client: KubeClient, namespace: string): Promise<Leftover[]> {
-  const [webhooks, services, definitions, leases, records] = await Promise.all([
-    client.list(resources.validatingWebhookConfigurations, {
-      fieldSelector: "metadata.name=metallb-webhook-configuration",
-    }),
-    client.list(resources.services),
-    client.list(resources.customResourceDefinitions),
-    client.list(resources.leases, { namespace, fieldSelector: "metadata.name=metallb-controller" }),
-    client.list(configMaps, { namespace, fieldSelector: `metadata.name=${recordName}` }),
-  ]);
+  const named = async (resource: ResourceType, name: string): Promise<Leftover[]> => {
+    const { items } = await client.list(resource, { namespace, fieldSelector: `metadata.name=${name}` });
+    return items.map((object) => whole(client, resource, object));
+  };
+  const services = await client.list(resources.services);
+  const definitions = await client.list(resources.customResourceDefinitions);
   const kinds = definitions.items.filter(({ metadata }) => metadata.name.endsWith(".metallb.io"));
   return [
-    ...webhooks.items.map((object) => whole(client, resources.validatingWebhookConfigurations, object)),
+    ...(await named(resources.validatingWebhookConfigurations, "metallb-webhook-configuration")),
     ...services.items
       .filter(({ metadata }) => ownAnnotations.some((name) => metadata.annotations?.[name] !== undefined))
       .map((service) => addressOf(client, service)),
     ...(await Promise.all(kinds.map((definition) => kindOf(client, definition)))),
-    ...leases.items.map((object) => whole(client, resources.leases, object)),
-    ...records.items.map((object) => whole(client, configMaps, object)),
+    ...(await named(resources.leases, "metallb-controller")),
+    ...(await named(configMaps, recordName)),
   ];
 }
 
@@ -73,16 +70,15 @@ function addressOf(client: KubeClient, { metadata, status }: KubeObject): Leftov
   const addresses = (loadBalancer?.ingress ?? []).flatMap(({ ip }) => ip ?? []);
   return {
     object: `Service ${namespace}/${name}`,
-    detail: { key: "address", values: { addresses: addresses.join(", ") } },
+    detail: translate("address", { addresses: addresses.join(", ") }),
     async remove() {
       const annotations = Object.fromEntries(ownAnnotations.map((key) => [key, null]));
-      try {
-        const target = { name, namespace, subresource: "status" } as const;
-        await client.patch(resources.services, target, "merge", { status: { loadBalancer: null } });
-        await client.patch(resources.services, { name, namespace }, "merge", { metadata: { annotations } });
-      } catch (error) {
-        ignoreMissing(error);
-      }
+      const patch = (body: object, subresource?: "status") =>
+        client
+          .patch(resources.services, { name, namespace, subresource }, "merge", body)
+          .catch(ignoreMissing);
+      await patch({ status: { loadBalancer: null } }, "status");
+      await patch({ metadata: { annotations } });
     },
   };
 }
@@ -95,7 +91,7 @@ async function kindOf(client: KubeClient, definition: KubeObject): Promise<Lefto
   const { remove, object } = whole(client, resources.customResourceDefinitions, definition);
   return {
     object,
-    detail: { key: "objects", values: { count: items.length } },
+    detail: translate("objects", { count: items.length }),
     async remove() {
       // The API server converts the objects before it deletes them, but the conversion webhook no longer exists.
       if (conversion?.strategy === "Webhook") {

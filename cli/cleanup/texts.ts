@@ -1,4 +1,4 @@
-import { type Translate as TranslateOf, translator } from "../translate.ts";
+import { translator } from "../translate.ts";
 
 const english = {
   running: "MetalLB still runs ({pods}). Uninstall it first: kubectl delete -f, or helm uninstall.",
@@ -22,14 +22,4 @@ const korean: Readonly<Record<keyof typeof english, string>> = {
   removed: "지웠습니다. 네임스페이스만 남았습니다: kubectl delete namespace {namespace}",
 };
 
-type Key = keyof typeof english;
-
-/** A text about one object. */
-export interface Detail {
-  readonly key: Key;
-  readonly values: Readonly<Record<string, string | number>>;
-}
-
-export function translatorFor(environment: Readonly<Record<string, string | undefined>>): TranslateOf<Key> {
-  return translator({ en: english, ko: korean }, environment);
-}
+export const translate = translator({ en: english, ko: korean }, process.env);

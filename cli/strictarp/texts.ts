@@ -1,4 +1,4 @@
-import { type Translate as TranslateOf, translator } from "../translate.ts";
+import { translator } from "../translate.ts";
 
 const english = {
   absent:
@@ -23,8 +23,4 @@ const korean: Readonly<Record<keyof typeof english, string>> = {
   restarted: "kube-proxy를 노드마다 차례로 재시작합니다.",
 };
 
-export type Translate = TranslateOf<keyof typeof english>;
-
-export function translatorFor(environment: Readonly<Record<string, string | undefined>>): Translate {
-  return translator({ en: english, ko: korean }, environment);
-}
+export const translate = translator({ en: english, ko: korean }, process.env);

@@ -10,9 +10,9 @@ export interface TakeoverFacts {
   readonly namespaces: Iterable<NamespaceView>;
   readonly config: Config;
   /** Pools that exist and are rejected: Services keep their addresses from them. */
-  readonly heldPools: ReadonlySet<string>;
+  readonly heldPools?: ReadonlySet<string>;
   /** `--lb-class`; empty: Services without a class. */
-  readonly loadBalancerClass: string;
+  readonly loadBalancerClass?: string;
 }
 
 export interface Takeover {
@@ -29,7 +29,7 @@ export interface Takeover {
  * controller are accepted.
  */
 export function takeover(facts: TakeoverFacts): Takeover {
-  const { loadBalancerClass, config, heldPools } = facts;
+  const { loadBalancerClass = "", config, heldPools } = facts;
   const book = new ServiceBook({ ...(loadBalancerClass !== "" && { loadBalancerClass }) });
   book.setPools(config.pools, heldPools);
   for (const { name, labels } of facts.namespaces) book.setNamespace(name, labels);

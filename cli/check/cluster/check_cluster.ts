@@ -39,20 +39,19 @@ export function checkCluster(facts: ClusterFacts, podSecurity: Finding, version:
   return { findings, steps: stepsFor({ ...facts, nodes }, findings, version) };
 }
 
-function checkNodes(nodes: readonly CheckedNode[]): Finding[] {
-  if (nodes.length === 0) return [finding("nodes.unknown")];
+function* checkNodes(nodes: readonly CheckedNode[]): Generator<Finding> {
+  if (nodes.length === 0) return yield finding("nodes.unknown");
   const architectureOf = ({ info }: CheckedNode): string => info?.architecture || "?";
   const kinds = Map.groupBy(nodes, (node) => `${distributionOf(node)} (${architectureOf(node)})`);
   const unfit = nodes
     .filter((node) => !architectures.includes(architectureOf(node)))
     .map((node) => `${node.name} (${architectureOf(node)})`);
-  return [
-    finding("nodes.found", { kinds: named([...kinds].map(([kind, { length }]) => `${length} × ${kind}`)) }),
-    ...(unfit.length > 0 ? [finding("nodes.architecture", { nodes: named(unfit) })] : []),
-    ...(nodes.every(({ labels }) => excludeLabel in labels)
-      ? [finding("nodes.excluded", { label: excludeLabel })]
-      : []),
-  ];
+  yield finding("nodes.found", {
+    kinds: named([...kinds].map(([kind, { length }]) => `${length} × ${kind}`)),
+  });
+  if (unfit.length > 0) yield finding("nodes.architecture", { nodes: named(unfit) });
+  if (nodes.every(({ labels }) => excludeLabel in labels))
+    yield finding("nodes.excluded", { label: excludeLabel });
 }
 
 /** Beside a running MetalLB, another load balancer already has its own Services. Here it would take ours. */

@@ -1,7 +1,7 @@
 import { printable } from "../../layout.ts";
-import { translator } from "../../translate.ts";
+import { type Environment, translator } from "../../translate.ts";
 import { severityOf } from "../upgrade/finding.ts";
-import { type Environment, findingLines, summaryOf } from "../upgrade/report.ts";
+import { findingLines, summaryOf } from "../upgrade/report.ts";
 import type { ClusterCheck } from "./check_cluster.ts";
 
 const texts = {

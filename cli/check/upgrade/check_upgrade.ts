@@ -30,12 +30,12 @@ const order = new Map(Object.keys(findingTexts).map((code, index) => [code, inde
 /** In the order of the texts. */
 export function findingsOf(facts: UpgradeFacts): Finding[] {
   const installed = installedIn(facts);
-  const installation = checkInstallation(facts, installed);
+  const installation = [...checkInstallation(facts, installed)];
   const neighbours = checkNeighbours(facts, installed);
   const running = neighbours.flatMap(({ code, values }) =>
     code === "other.load-balancer" ? String(values.name) : [],
   );
-  const switching = installation[0]?.code === "metallb.absent" ? checkOtherBalancer(facts, running) : [];
+  const switching = installation[0]?.code === "metallb.absent" ? [...checkOtherBalancer(facts, running)] : [];
   const unread = facts.unread.map(({ what, why }) => finding("unread.refused", { what, why }));
   if (switching.length > 0)
     return [

@@ -1,23 +1,18 @@
 import type { V1CustomResourceDefinition } from "@kubernetes/client-node";
+import type { Schema } from "#core/schema/mod.ts";
+import { isRecord } from "#core/schema/mod.ts";
 import { installedDefinitions } from "#k8s/installation/mod.ts";
 import { configKinds, configResources, type ObjectOf } from "#k8s/mod.ts";
 import type { UpgradeFacts } from "./facts.ts";
 import { type Finding, finding, named } from "./finding.ts";
-
-interface Schema {
-  properties?: Record<string, Schema>;
-  items?: Schema;
-  additionalProperties?: Schema | boolean;
-  "x-kubernetes-preserve-unknown-fields"?: boolean;
-}
 
 type Definition = ObjectOf<V1CustomResourceDefinition>;
 
 const group = "metallb.io";
 
 /** Compares the cluster's CRDs of metallb.io with ours, field by field. */
-export function checkDefinitions(facts: UpgradeFacts): Finding[] {
-  if (!facts.definitions) return [];
+export function* checkDefinitions(facts: UpgradeFacts): Generator<Finding> {
+  if (!facts.definitions) return;
   const theirs = new Map(
     facts.definitions
       .filter((object) => (object as Definition).spec?.group === group)
@@ -28,72 +23,60 @@ export function checkDefinitions(facts: UpgradeFacts): Finding[] {
   const unknown = [...theirs.keys()].filter((name) => !ours.has(name));
   const compared = [...theirs.values()].flatMap((definition) => {
     const own = ours.get(definition.metadata.name);
-    return own ? compare(definition, own, facts) : [];
+    return own ? [...compare(definition, own, facts)] : [];
   });
   const isSame = !compared.some(({ code }) => code === "crd.fields-used" || code === "crd.fields-unused");
-  return [
-    ...(theirs.size > 0 && isSame ? [finding("crd.ok", { count: theirs.size - unknown.length })] : []),
-    ...(missing.length > 0 ? [finding("crd.missing", { names: missing.join(", ") })] : []),
-    ...(unknown.length > 0 ? [finding("crd.unknown", { names: unknown.join(", ") })] : []),
-    ...compared,
-    ...ownedByHelm([...theirs.values()]),
-  ];
+  if (theirs.size > 0 && isSame) yield finding("crd.ok", { count: theirs.size - unknown.length });
+  if (missing.length > 0) yield finding("crd.missing", { names: missing.join(", ") });
+  if (unknown.length > 0) yield finding("crd.unknown", { names: unknown.join(", ") });
+  yield* compared;
+  yield* ownedByHelm([...theirs.values()]);
 }
 
-function compare(theirs: Definition, ours: Definition, facts: UpgradeFacts): Finding[] {
+function* compare(theirs: Definition, ours: Definition, facts: UpgradeFacts): Generator<Finding> {
   const crd = theirs.metadata.name;
-  const found: Finding[] = [];
   for (const { name: version, schema } of theirs.spec.versions) {
     const own = ours.spec.versions.find(({ name }) => name === version)?.schema?.openAPIV3Schema;
     if (!own) continue;
-    const [before, after] = [pathsOf(schema?.openAPIV3Schema ?? {}), pathsOf(own)];
+    const before = new Set(pathsOf((schema?.openAPIV3Schema ?? {}) as Schema));
+    const after = new Set(pathsOf(own as Schema));
     const lost = outermost([...before].filter((path) => !covers(after, path)));
     const added = outermost([...after].filter((path) => !covers(before, path)));
     const users = objectsUsing(theirs, lost, facts);
     const fields = named(lost);
     if (users.length > 0) {
-      found.push(finding("crd.fields-used", { crd, version, fields, objects: named(users) }));
-    } else if (lost.length > 0) found.push(finding("crd.fields-unused", { crd, version, fields }));
-    if (added.length > 0) found.push(finding("crd.fields-added", { crd, version, fields: named(added) }));
+      yield finding("crd.fields-used", { crd, version, fields, objects: named(users) });
+    } else if (lost.length > 0) yield finding("crd.fields-unused", { crd, version, fields });
+    if (added.length > 0) yield finding("crd.fields-added", { crd, version, fields: named(added) });
   }
   const served = new Set(ours.spec.versions.map(({ name }) => name));
   const stored = (theirs.status?.storedVersions ?? []).filter((version) => !served.has(version));
-  if (stored.length > 0) found.push(finding("crd.stored", { crd, versions: stored.join(", ") }));
+  if (stored.length > 0) yield finding("crd.stored", { crd, versions: stored.join(", ") });
   const { conversion } = theirs.spec;
   if (conversion?.strategy === "Webhook") {
     const service = conversion.webhook?.clientConfig?.service?.name ?? "?";
-    found.push(finding("crd.conversion", { crd, service }));
+    yield finding("crd.conversion", { crd, service });
   }
-  return found;
 }
 
 const anything = "*";
 
 /** Every field as a path: `spec.nodeSelectors[].matchLabels`; `.*` where any name is allowed. */
-function pathsOf(schema: Schema, at = ""): Set<string> {
-  const paths = new Set<string>();
-  const add = (path: string, inner: Schema) => {
-    paths.add(path);
-    for (const deeper of pathsOf(inner, path)) paths.add(deeper);
-  };
-  if (schema["x-kubernetes-preserve-unknown-fields"] || schema.additionalProperties) {
-    paths.add(at === "" ? anything : `${at}.${anything}`);
-  }
+function* pathsOf(schema: Schema, at = ""): Generator<string> {
+  const below = (name: string): string => (at === "" ? name : `${at}.${name}`);
+  if (schema["x-kubernetes-preserve-unknown-fields"] || schema.additionalProperties) yield below(anything);
   for (const [name, inner] of Object.entries(schema.properties ?? {})) {
     // Every object has these; schemas may leave them out.
     if (at === "" && ["apiVersion", "kind", "metadata"].includes(name)) continue;
-    add(at === "" ? name : `${at}.${name}`, inner);
+    yield below(name);
+    yield* pathsOf(inner, below(name));
   }
-  if (schema.items) for (const deeper of pathsOf(schema.items, `${at}[]`)) paths.add(deeper);
-  return paths;
+  if (schema.items) yield* pathsOf(schema.items, `${at}[]`);
 }
 
 function covers(paths: ReadonlySet<string>, path: string): boolean {
-  if (paths.has(path) || paths.has(anything)) return true;
-  for (let at = path.lastIndexOf("."); at > 0; at = path.lastIndexOf(".", at - 1)) {
-    if (paths.has(`${path.slice(0, at)}.${anything}`)) return true;
-  }
-  return false;
+  const isBelow = (open: string): boolean => open.endsWith(anything) && path.startsWith(open.slice(0, -1));
+  return paths.has(path) || paths.values().some(isBelow);
 }
 
 /** Without the paths that lie inside another one. */
@@ -117,8 +100,7 @@ function hasField(value: unknown, [step, ...rest]: readonly string[]): boolean {
   if (step === undefined) return value !== undefined;
   const isList = step.endsWith("[]");
   const name = isList ? step.slice(0, -2) : step;
-  const inner =
-    typeof value === "object" && value !== null ? (value as Record<string, unknown>)[name] : undefined;
+  const inner = isRecord(value) ? value[name] : undefined;
   if (isList) return Array.isArray(inner) && inner.some((item) => hasField(item, rest));
   return hasField(inner, rest);
 }

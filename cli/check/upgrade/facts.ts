@@ -13,8 +13,6 @@ import {
   type KubeClient,
   KubeError,
   type KubeObject,
-  type NamespaceView,
-  namespaceView,
   type ObjectOf,
   type ResourceType,
   resources,
@@ -90,7 +88,7 @@ function readerOf(client: KubeClient) {
   const list = (resource: ResourceType, inside?: string) =>
     attempt(
       inside === undefined ? resource.plural : `${resource.plural} of ${inside}`,
-      async () => (await client.list(resource, inside === undefined ? {} : { namespace: inside })).items,
+      async () => (await client.list(resource, { namespace: inside })).items,
       [] as KubeObject[],
     );
   const getMaps = async (names: readonly string[], inside: string) => {
@@ -149,29 +147,17 @@ export async function readFacts(client: KubeClient, namespace: string): Promise<
     list(roleBindings, namespace),
   ]);
   const maps = await getMaps(ownMaps, namespace);
-  const configuration: Record<ConfigKind, InstalledObject[]> = {
-    pools: [],
-    l2Advertisements: [],
-    bgpAdvertisements: [],
-    peers: [],
-    bfdProfiles: [],
-    communities: [],
-  };
+  const configuration = {} as Record<ConfigKind, InstalledObject[]>;
   const unreadKinds = new Set<ConfigKind>();
   for (const kind of configKinds) {
     const found = await list(configResources[kind], namespace);
-    if (found) configuration[kind] = found.map(installedObject);
-    else unreadKinds.add(kind);
+    configuration[kind] = found?.map(installedObject) ?? [];
+    if (!found) unreadKinds.add(kind);
   }
   const secretName = ringSecretName(installedIn(cluster));
-  const ringSecret =
-    secretName === undefined
-      ? null
-      : await attempt<KubeObject | null>(
-          `secret ${secretName}`,
-          () => client.get(resources.secrets, secretName, namespace),
-          null,
-        );
+  const getSecret = (name: string) =>
+    attempt<KubeObject | null>(`secret ${name}`, () => client.get(resources.secrets, name, namespace), null);
+  const ringSecret = secretName === undefined ? null : await getSecret(secretName);
   return {
     ...cluster,
     webhooks,
@@ -195,8 +181,4 @@ function servedType(definition: KubeObject): ResourceType[] {
   const version = versions.find(({ served }) => served)?.name;
   const { plural, kind } = names;
   return version === undefined ? [] : [{ group, version, plural, kind, namespaced: scope === "Namespaced" }];
-}
-
-export function labelsOfNamespaces(facts: UpgradeFacts): NamespaceView[] {
-  return (facts.namespaces ?? []).map(namespaceView);
 }

@@ -3,7 +3,14 @@ import { speakerCommand } from "../../parts/speaker.ts";
 import { keepsConnections } from "./data_path.ts";
 import type { UpgradeFacts } from "./facts.ts";
 import { type Finding, finding } from "./finding.ts";
-import { type Container, type Installed, partsToReplace, setting, type Workload } from "./workload.ts";
+import {
+  type Container,
+  type Installed,
+  partsToReplace,
+  setting,
+  titleOf,
+  type Workload,
+} from "./workload.ts";
 
 const releaseAnnotation = "meta.helm.sh/release-name";
 /** The newest MetalLB whose speakers have run beside ours. */
@@ -11,32 +18,33 @@ const newestTested = "0.16.2";
 const sidecarNames = ["frr", "reloader", "frr-metrics"];
 
 /** The installed MetalLB: version, mode, and how it was installed. */
-export function checkInstallation(facts: UpgradeFacts, installed: Installed): Finding[] {
+export function* checkInstallation(facts: UpgradeFacts, installed: Installed): Generator<Finding> {
   const { namespace } = facts;
   const { controller, speaker } = installed;
   if (!controller && !speaker) {
-    if (!facts.deployments || !facts.daemonSets) return [];
+    if (!facts.deployments || !facts.daemonSets) return;
     const elsewhere = installed.all.find(({ podLabels }) => isMetallb(podLabels))?.namespace;
-    if (elsewhere === undefined || elsewhere === namespace) return [finding("metallb.absent", { namespace })];
-    return [finding("metallb.elsewhere", { namespace, elsewhere })];
+    if (elsewhere === undefined || elsewhere === namespace) yield finding("metallb.absent", { namespace });
+    else yield finding("metallb.elsewhere", { namespace, elsewhere });
+    return;
   }
   const release = releaseOf(controller) ?? releaseOf(speaker);
   const sidecars = (speaker?.containers ?? [])
     .map(({ name }) => name)
     .filter((name) => sidecarNames.includes(name));
-  return [
-    finding("metallb.version", {
-      version: versionOf(speaker ?? controller),
-      mode: modeOf(installed),
-      controller: controller ? `${controller.kind} ${controller.name}` : "-",
-      speaker: speaker ? `${speaker.kind} ${speaker.name}` : "-",
-    }),
-    ...checkTested(installed),
-    ...checkOurs(installed),
-    ...(needsConversion(facts) ? [finding("metallb.config-map", { namespace })] : []),
-    ...(release === undefined ? [] : [finding("metallb.helm", { release })]),
-    ...(sidecars.length > 0 ? [finding("metallb.sidecars", { sidecars: sidecars.join(", ") })] : []),
-  ];
+  yield finding("metallb.version", {
+    version: versionOf(speaker ?? controller),
+    mode: modeOf(installed),
+    controller: controller ? `${controller.kind} ${controller.name}` : "-",
+    speaker: speaker ? `${speaker.kind} ${speaker.name}` : "-",
+  });
+  yield* checkTested(installed);
+  const replaced = (["controller", "speaker"] as const).filter((part) => installed[part]?.main?.isOurs);
+  const image = replaced[0] && installed[replaced[0]]?.main?.image;
+  if (image !== undefined) yield finding("metallb.ours", { parts: replaced.join(", "), image });
+  if (needsConversion(facts)) yield finding("metallb.config-map", { namespace });
+  if (release !== undefined) yield finding("metallb.helm", { release });
+  if (sidecars.length > 0) yield finding("metallb.sidecars", { sidecars: sidecars.join(", ") });
 }
 
 /** Even a patch release may change the protocol: 0.16.2 changed memberlist's key. */
@@ -48,14 +56,6 @@ function checkTested(installed: Installed): Finding[] {
     if (number === undefined) return finding("metallb.unversioned", values);
     return Bun.semver.order(number, newestTested) > 0 ? finding("metallb.untested", values) : [];
   });
-}
-
-/** The parts that are replaced already. */
-function checkOurs(installed: Installed): Finding[] {
-  const parts = (["controller", "speaker"] as const).filter((part) => installed[part]?.main?.isOurs);
-  const [first] = parts;
-  const image = (first && installed[first]?.main?.image) ?? "";
-  return first ? [finding("metallb.ours", { parts: parts.join(", "), image })] : [];
 }
 
 /** The BGP implementation: `native` unless METALLB_BGP_TYPE names another. */
@@ -159,27 +159,19 @@ const ringPort = 7947;
 const securePort = "9120";
 
 /** Ports that change, and ports that another workload uses. */
-export function checkPorts(installed: Installed): Finding[] {
+export function* checkPorts(installed: Installed): Generator<Finding> {
   const { controller, speaker, all } = installed;
-  const moved = partsToReplace(installed).flatMap(({ part, workload }) => {
+  for (const { part, workload } of partsToReplace(installed)) {
     const old = setting(workload, "port") ?? securePort;
-    if (old === "0") return [finding("port.metrics-off", { part })];
-    return old === "7472" ? [] : [finding("port.metrics", { part, old })];
-  });
-  const others = all.filter((workload) => workload !== speaker && workload !== controller);
-  const taken = others.flatMap((workload) => {
-    const held = new Set(workload.containers.flatMap(({ hostPorts }) => hostPorts));
-    return needed
-      .filter(([port]) => held.has(port))
-      .map(([port, use]) =>
-        finding("port.taken", {
-          workload: `${workload.kind} ${workload.namespace}/${workload.name}`,
-          port,
-          use,
-        }),
-      );
-  });
-  return [...moved, ...taken, ...(speaker ? [finding("port.ring", { port: ringPort })] : [])];
+    if (old === "0") yield finding("port.metrics-off", { part });
+    else if (old !== "7472") yield finding("port.metrics", { part, old });
+  }
+  for (const other of all.filter((workload) => workload !== speaker && workload !== controller)) {
+    const held = new Set(other.containers.flatMap(({ hostPorts }) => hostPorts));
+    for (const [port, use] of needed)
+      if (held.has(port)) yield finding("port.taken", { workload: titleOf(other), port, use });
+  }
+  if (speaker) yield finding("port.ring", { port: ringPort });
 }
 
 /** The labels of speakers in our manifests and our chart. */
@@ -190,32 +182,24 @@ const graceEnoughSeconds = 5;
 const standardPort = "7946";
 
 /** Whether old and new speakers find each other while nodes are replaced one by one. */
-export function checkRing(facts: UpgradeFacts, installed: Installed): Finding[] {
+export function* checkRing(facts: UpgradeFacts, installed: Installed): Generator<Finding> {
   const { speaker } = installed;
-  if (!speaker?.main) return [];
+  if (!speaker?.main) return;
   const { variables, flags } = speaker.main;
   const labels = setting(speaker, "ml-labels", "METALLB_ML_LABELS") ?? "";
   const hasAddress = flags.has("ml-bindaddr") || variables.has("METALLB_ML_BIND_ADDR");
-  const grace =
-    speaker.graceSeconds !== undefined && speaker.graceSeconds < graceEnoughSeconds
-      ? [finding("ring.grace", { seconds: speaker.graceSeconds })]
-      : [];
-  if (!hasAddress || labels === "") return [finding("ring.off"), ...grace];
+  const { graceSeconds: seconds = Infinity } = speaker;
+  if (seconds < graceEnoughSeconds) yield finding("ring.grace", { seconds });
+  if (!hasAddress || labels === "") return yield finding("ring.off");
   const port = setting(speaker, "ml-bindport", "METALLB_ML_BIND_PORT") ?? standardPort;
   const missing = missingKey(facts, installed);
-  return [
-    ...(checkTested(installed).length > 0
-      ? []
-      : [finding(missing === undefined ? "ring.mixed" : "ring.mixed-plain", { port })]),
-    ...(keepsConnections(facts) ? [finding("ring.takeover")] : []),
-    ...(missing === undefined ? [] : [finding("ring.plain", { missing })]),
-    ...(port === standardPort
-      ? []
-      : [finding("flag.carry", { part: "speaker", given: `--ml-bindport=${port}` })]),
-    ...(knownLabels.test(labels) ? [] : [finding("ring.labels", { labels })]),
-    ...(facts.configMaps.has("metallb-memberlist-config") ? [finding("ring.settings")] : []),
-    ...grace,
-  ];
+  if (checkTested(installed).length === 0)
+    yield finding(missing ? "ring.mixed-plain" : "ring.mixed", { port });
+  if (keepsConnections(facts)) yield finding("ring.takeover");
+  if (missing) yield finding("ring.plain", { missing });
+  if (port !== standardPort) yield finding("flag.carry", { part: "speaker", given: `--ml-bindport=${port}` });
+  if (!knownLabels.test(labels)) yield finding("ring.labels", { labels });
+  if (facts.configMaps.has("metallb-memberlist-config")) yield finding("ring.settings");
 }
 
 /** What memberlist lacks to be encrypted; undefined: nothing, or the Secret may not be read. */

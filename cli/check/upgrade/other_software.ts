@@ -5,7 +5,7 @@ import type { ClusterFacts, UpgradeFacts } from "./facts.ts";
 import { type Finding, finding, named } from "./finding.ts";
 import { modeOf, releaseOf } from "./installation.ts";
 import { runsServiceLb } from "./nodes.ts";
-import { type Installed, partsToReplace, setting, type Workload } from "./workload.ts";
+import { type Installed, partsToReplace, setting, titleOf, type Workload } from "./workload.ts";
 
 const webhookName = "metallb-webhook-configuration";
 
@@ -13,30 +13,23 @@ export function checkWebhooks({ webhooks }: UpgradeFacts): Finding[] {
   const configuration = webhooks?.find(({ metadata }) => metadata.name === webhookName);
   if (!configuration) return [];
   const list = (configuration.webhooks ?? []) as V1ValidatingWebhook[];
-  return [
-    finding(
-      list.some(({ failurePolicy = "Fail" }) => failurePolicy === "Fail") ? "webhook.fail" : "webhook.ok",
-    ),
-  ];
+  const fails = list.some(({ failurePolicy = "Fail" }) => failurePolicy === "Fail");
+  return [finding(fails ? "webhook.fail" : "webhook.ok")];
 }
 
 /** Configuration that only FRR reads. */
-export function checkFrr(
-  { configMaps, frrConfigurations = [] }: UpgradeFacts,
-  installed: Installed,
-): Finding[] {
-  const data = configMaps.get("bgpextras")?.data;
-  const lines = (data?.extras ?? "").split("\n").filter((line) => line.trim() !== "").length;
-  const isMade = (name: string) => name.startsWith("metallb-");
-  const names = frrConfigurations.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
-  const foreign = names.filter((name) => !isMade(name.split("/")[1] ?? ""));
-  const made = names.length - foreign.length;
-  return [
-    ...(lines > 0 ? [finding("frr.extras", { lines })] : []),
-    ...(foreign.length > 0 ? [finding("frr.configurations", { names: named(foreign) })] : []),
-    ...subcharts(installed).map(({ name }) => finding("frr.subchart", { name })),
-    ...(made > 0 && modeOf(installed).startsWith("frr-k8s") ? [finding("frr.made", { count: made })] : []),
-  ];
+export function* checkFrr(facts: UpgradeFacts, installed: Installed): Generator<Finding> {
+  const lines = (dataOf(facts, "bgpextras").extras ?? "").split("\n").filter((line) => line.trim()).length;
+  if (lines > 0) yield finding("frr.extras", { lines });
+  const names = (facts.frrConfigurations ?? []).map(
+    ({ metadata }) => `${metadata.namespace}/${metadata.name}`,
+  );
+  const { made, foreign } = Object.groupBy(names, (name) =>
+    name.includes("/metallb-") ? "made" : "foreign",
+  );
+  if (foreign) yield finding("frr.configurations", { names: named(foreign) });
+  for (const { name } of subcharts(installed)) yield finding("frr.subchart", { name });
+  if (made && modeOf(installed).startsWith("frr-k8s")) yield finding("frr.made", { count: made.length });
 }
 
 /** DaemonSets of frr-k8s that Helm deletes when it upgrades MetalLB's release. */
@@ -69,92 +62,59 @@ export function checkFinalizers({ services = [] }: UpgradeFacts): Finding[] {
   const [first] = marked;
   if (!first) return [];
   const command = finalizerRemoval(first, cleanupFinalizer);
-  return [
-    finding("other.finalizer", {
-      services: named(marked.map(serviceKey)),
-      finalizer: cleanupFinalizer,
-      command,
-    }),
-  ];
+  const names = named(marked.map(serviceKey));
+  return [finding("other.finalizer", { services: names, finalizer: cleanupFinalizer, command })];
 }
 
-type Sign = (workload: Workload) => boolean;
-const image =
-  (pattern: RegExp): Sign =>
-  ({ containers }) =>
-    containers.some((container) => pattern.test(container.image));
-
 /** Many clusters have kube-vip only for the API server's address. */
-const servesOnlyControlPlane: Sign = (workload) =>
-  setting(workload, "controlplane", "cp_enable") === "true" &&
-  setting(workload, "services", "svc_enable") !== "true";
+function servesOnlyControlPlane(workload: Workload): boolean {
+  return (
+    setting(workload, "controlplane", "cp_enable") === "true" &&
+    setting(workload, "services", "svc_enable") !== "true"
+  );
+}
 
 export const serviceLb = "ServiceLB (klipper-lb)";
 
-/** Other load balancers, found by their workloads. */
-const loadBalancers: readonly (readonly [string, Sign])[] = [
-  [
-    "kube-vip",
-    (workload) =>
-      image(/\/kube-vip(-cloud-provider|-iptables)?[:@]/)(workload) && !servesOnlyControlPlane(workload),
-  ],
-  // k3s runs one DaemonSet for each Service.
-  [serviceLb, (workload) => workload.name.startsWith("svclb-") || image(/klipper-lb[:@]/)(workload)],
-  ["OpenELB", image(/\/openelb[:@]/)],
-  ["PureLB", image(/purelb/)],
-  ["LoxiLB", image(/kube-loxilb[:@]/)],
-];
-
-/** Pod networks that give addresses to Services only while they have a pool for that. Their kinds always exist. */
-const poolsOfBalancers: readonly (readonly [string, (pool: KubeObject) => boolean])[] = [
-  ["Cilium LB-IPAM", ({ kind }) => kind === "CiliumLoadBalancerIPPool"],
-  [
-    "Calico",
-    ({ spec }) =>
-      (spec as { allowedUses?: string[] } | undefined)?.allowedUses?.includes("LoadBalancer") === true,
-  ],
-];
-
-const bgpSpeakers: readonly (readonly [string, Sign])[] = [["kube-router", image(/\/kube-router[:@]/)]];
-
 /** Other load balancers and BGP speakers on the same nodes. */
-export function checkNeighbours(facts: ClusterFacts, installed: Installed): Finding[] {
-  const seen = (signs: readonly (readonly [string, Sign])[]) =>
-    signs.flatMap(([name, sign]) => {
-      const found = installed.all.find(sign);
-      return found ? [{ name, where: `${found.kind} ${found.namespace}/${found.name}` }] : [];
-    });
-  const cilium = dataOf(facts, "cilium-config");
-  const pooled = poolsOfBalancers.flatMap(([name, sign]) => {
-    const found = facts.otherPools.find(sign);
-    return found ? [{ name, where: `${found.kind} ${found.metadata.name}` }] : [];
-  });
-  const balancers = [...seen(loadBalancers), ...pooled];
+export function checkNeighbours(facts: ClusterFacts, { all }: Installed): Finding[] {
+  const running = (sign: (workload: Workload) => boolean): string | undefined =>
+    all.filter(sign).map(titleOf)[0];
+  const pool = (sign: (pool: KubeObject) => unknown): string | undefined =>
+    facts.otherPools.filter(sign).map(({ kind, metadata }) => `${kind} ${metadata.name}`)[0];
+  const kubeVip = /\/kube-vip(-cloud-provider|-iptables)?[:@]/;
+  // k3s runs one DaemonSet for each Service.
+  const klipper = running((each) => each.name.startsWith("svclb-") || hasImage(each, /klipper-lb[:@]/));
   const server = facts.nodes?.find(runsServiceLb);
-  if (server && !balancers.some(({ name }) => name === serviceLb))
-    balancers.push({ name: serviceLb, where: `Node ${server.name}` });
-  const speakers = [
-    ...seen(bgpSpeakers),
-    ...(cilium["enable-bgp-control-plane"] === "true"
-      ? [{ name: "Cilium", where: "enable-bgp-control-plane" }]
-      : []),
-    ...calico(facts, installed),
-  ];
-  return [
-    ...balancers.map((values) => finding("other.load-balancer", values)),
-    ...speakers.map((values) => finding("other.bgp", values)),
-  ];
+  const balancers = {
+    "kube-vip": running((each) => hasImage(each, kubeVip) && !servesOnlyControlPlane(each)),
+    [serviceLb]: klipper ?? (server && `Node ${server.name}`),
+    OpenELB: running((each) => hasImage(each, /\/openelb[:@]/)),
+    PureLB: running((each) => hasImage(each, /purelb/)),
+    LoxiLB: running((each) => hasImage(each, /kube-loxilb[:@]/)),
+    // Pod networks give addresses to Services only while they have a pool for that. Their kinds always exist.
+    "Cilium LB-IPAM": pool(({ kind }) => kind === "CiliumLoadBalancerIPPool"),
+    Calico: pool(({ spec }) => (spec as { allowedUses?: string[] })?.allowedUses?.includes("LoadBalancer")),
+  };
+  const ciliumBgp = "enable-bgp-control-plane";
+  const speakers = {
+    "kube-router": running((each) => hasImage(each, /\/kube-router[:@]/)),
+    Cilium: dataOf(facts, "cilium-config")[ciliumBgp] === "true" ? ciliumBgp : undefined,
+    Calico: running((each) => hasImage(each, /calico\/node[:@]/) && runsBird(each, facts)),
+  };
+  const found = (code: Finding["code"], places: Record<string, string | undefined>): Finding[] =>
+    Object.entries(places).flatMap(([name, where]) => (where ? finding(code, { name, where }) : []));
+  return [...found("other.load-balancer", balancers), ...found("other.bgp", speakers)];
+}
+
+function hasImage({ containers }: Workload, pattern: RegExp): boolean {
+  return containers.some(({ image }) => pattern.test(image));
 }
 
 /** calico-node runs BIRD unless its backend is another. */
-function calico(facts: ClusterFacts, { all }: Installed): { name: string; where: string }[] {
-  const node = all.find((workload) => image(/calico\/node[:@]/)(workload));
-  if (!node) return [];
-  const configured = node.containers
-    .map(({ variables }) => variables.get("CALICO_NETWORKING_BACKEND"))
-    .find(Boolean);
-  const backend = configured ?? dataOf(facts, "calico-config").calico_backend ?? "bird";
-  return backend === "bird" ? [{ name: "Calico", where: `DaemonSet ${node.namespace}/${node.name}` }] : [];
+function runsBird({ containers }: Workload, facts: ClusterFacts): boolean {
+  const backend = containers.map(({ variables }) => variables.get("CALICO_NETWORKING_BACKEND")).find(Boolean);
+  return (backend ?? dataOf(facts, "calico-config").calico_backend ?? "bird") === "bird";
 }
 
 function dataOf({ configMaps }: ClusterFacts, name: string): Record<string, string> {

@@ -1,14 +1,7 @@
 import { jsonText, pad, printable } from "../../layout.ts";
-import { languageOf, translator } from "../../translate.ts";
+import { commandName, type Environment, languageOf, translator } from "../../translate.ts";
 import { type Finding, severityOf, valuesIn, wordsOf } from "./finding.ts";
-import { type FindingRow, findingTexts, frame, type Severity } from "./texts.ts";
-
-export interface UpgradeCheck {
-  readonly text: string;
-  readonly mustAct: boolean;
-}
-
-export type Environment = Readonly<Record<string, string | undefined>>;
+import { type FindingRow, findingTexts, frame } from "./texts.ts";
 
 /** In the order in which they are shown. */
 const marks = { act: "✗", note: "·", unknown: "?", ok: "✓" } as const;
@@ -19,7 +12,7 @@ export function reportText(
   namespace: string,
   environment: Environment,
   isVerbose = false,
-): UpgradeCheck {
+): { text: string; mustAct: boolean } {
   const head = translator(frame, environment)("head", { namespace });
   const manifests = findings.flatMap(({ values: { manifest } }) =>
     manifest ? ["", ...String(manifest).trimEnd().split("\n")] : [],
@@ -31,7 +24,7 @@ export function reportText(
     summaryOf(findings, environment, isVerbose),
     ...manifests,
   ];
-  return { text: lines.map(printable).join("\n"), mustAct: countOf(findings).act > 0 };
+  return { text: lines.map(printable).join("\n"), mustAct: findings.map(severityOf).includes("act") };
 }
 
 /** A paragraph with a line for each finding, and a second one with what to do. */
@@ -56,8 +49,8 @@ export function findingLines(
 }
 
 /** In a checkout the command is `./run`. */
-function asTyped(text: string, { METALLB_COMMAND = "metallb" }: Environment): string {
-  return text.replaceAll(/\bmetallb(?= (check|convert|status|strictarp) )/g, () => METALLB_COMMAND);
+function asTyped(text: string, environment: Environment): string {
+  return text.replaceAll(/\bmetallb(?= (check|convert|status|strictarp) )/g, () => commandName(environment));
 }
 
 export function summaryOf(
@@ -94,13 +87,9 @@ export function reportJson(findings: readonly Finding[], namespace: string, more
     values: valuesIn(each.values, "en"),
     ...wordsOf(each, "en"),
   }));
-  return jsonText({ namespace, counts: countOf(findings), findings: found, ...more });
-}
-
-function countOf(findings: readonly Finding[]): Record<Severity, number> {
   const counts = { ok: 0, note: 0, act: 0 };
-  for (const each of findings) counts[severityOf(each)]++;
-  return counts;
+  for (const { verdict } of found) counts[verdict]++;
+  return jsonText({ namespace, counts, findings: found, ...more });
 }
 
 function areaOf({ code }: Finding): string {

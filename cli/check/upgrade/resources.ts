@@ -13,17 +13,15 @@ const leastMemory = {
 export const leastLimits: Finding = finding("memory.least", leastMemory);
 
 /** Limits that were chosen for MetalLB and are too low for this program, or for its requests. */
-export function checkLimits(installed: Installed): Finding[] {
-  return partsToReplace(installed).flatMap(({ part, workload }) => {
-    const limits = workload.main?.limits ?? {};
-    return Object.entries(requests).flatMap(([resource, request]) => {
-      const limit = limits[resource];
-      if (limit === undefined) return [];
+export function* checkLimits(installed: Installed): Generator<Finding> {
+  for (const { part, workload } of partsToReplace(installed)) {
+    for (const [resource, request] of Object.entries(requests)) {
+      const limit = workload.main?.limits[resource];
+      if (limit === undefined) continue;
       if (resource === "memory" && amountOf(limit) < amountOf(leastMemory[part]))
-        return [finding("limit.memory", { part, limit, least: leastMemory[part] })];
-      return amountOf(limit) < amountOf(request)
-        ? [finding("limit.request", { part, resource, limit, request })]
-        : [];
-    });
-  });
+        yield finding("limit.memory", { part, limit, least: leastMemory[part] });
+      else if (amountOf(limit) < amountOf(request))
+        yield finding("limit.request", { part, resource, limit, request });
+    }
+  }
 }

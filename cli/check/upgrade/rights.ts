@@ -15,46 +15,32 @@ interface Granted {
 }
 
 /** Compares the rights of the ServiceAccounts with those that our parts need. */
-export function checkRights({ rights, namespace }: UpgradeFacts, installed: Installed): Finding[] {
-  if (!rights) return [];
-  return (["controller", "speaker"] as const).flatMap((part) => {
+export function* checkRights({ rights, namespace }: UpgradeFacts, installed: Installed): Generator<Finding> {
+  for (const part of ["controller", "speaker"] as const) {
     const workload = installed[part];
-    if (!workload) return [];
-    const { serviceAccount } = workload;
-    const has = grantedTo(serviceAccount, namespace, rights.roles, rights.bindings);
-    const wants = grantedTo(
-      part,
-      ownNamespace,
-      installedRights.filter(({ kind }) => kind === "ClusterRole" || kind === "Role"),
-      installedRights.filter(({ kind }) => String(kind).endsWith("Binding")),
-    );
+    if (!rights || !workload) continue;
+    const has = grantedTo(workload.serviceAccount, namespace, [...rights.roles, ...rights.bindings]);
+    const wants = grantedTo(part, ownNamespace, installedRights);
     const more = wants.filter((want) => !has.some((one) => includes(one, want)));
     const less = has.filter((one) => !wants.some((want) => includes(one, want)));
-    return [
-      ...(more.length > 0
-        ? [finding("rights.more", { part, rules: inWords(more) })]
-        : [finding("rights.ok", { part })]),
-      ...(less.length > 0 ? [finding("rights.less", { part, rules: inWords(less) })] : []),
-    ];
-  });
+    if (more.length > 0) yield finding("rights.more", { part, rules: inWords(more) });
+    else yield finding("rights.ok", { part });
+    if (less.length > 0) yield finding("rights.less", { part, rules: inWords(less) });
+  }
 }
 
 /** The namespace in our own manifests. */
 const ownNamespace = "metallb-system";
 
-function grantedTo(
-  account: string,
-  namespace: string,
-  roles: readonly KubeObject[],
-  bindings: readonly KubeObject[],
-): Granted[] {
+function grantedTo(account: string, namespace: string, rbac: readonly KubeObject[]): Granted[] {
+  const bindings = rbac.filter(({ roleRef }) => roleRef);
   return bindings.flatMap((binding) => {
     const { roleRef, subjects = [] } = binding as ObjectOf<V1RoleBinding>;
     const isBound = subjects.some(
       ({ kind, name, namespace: inside }) =>
         kind === "ServiceAccount" && name === account && (inside ?? namespace) === namespace,
     );
-    const role = roles.find(({ kind, metadata }) => kind === roleRef.kind && metadata.name === roleRef.name);
+    const role = rbac.find(({ kind, metadata }) => kind === roleRef.kind && metadata.name === roleRef.name);
     if (!isBound || !role) return [];
     const isClusterWide = binding.kind === "ClusterRoleBinding";
     return ((role.rules ?? []) as V1PolicyRule[]).flatMap((rule) => expand(rule, isClusterWide));

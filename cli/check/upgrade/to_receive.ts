@@ -1,32 +1,23 @@
 /** Translates `toReceive` of frr-k8s to the annotation `metallb.io/accept-routes`. */
 import * as v from "valibot";
-import { peerAnnotations } from "#core/config/mod.ts";
+import { peerAnnotations, textsOf } from "#core/config/mod.ts";
 import { formatAddress, parseAddress } from "#core/net/mod.ts";
 import type { UpgradeFacts } from "./facts.ts";
 import { type Finding, finding } from "./finding.ts";
 
-const target = { address: v.optional(v.string()), interface: v.optional(v.string()) };
+const text = v.optional(v.string());
+const length = v.optional(v.number());
+const prefixes = v.optional(v.array(v.object({ prefix: v.string(), ge: length, le: length })));
 const neighbourSchema = v.object({
-  ...target,
-  toReceive: v.optional(
-    v.object({
-      allowed: v.optional(
-        v.object({
-          mode: v.optional(v.string()),
-          prefixes: v.optional(
-            v.array(v.object({ prefix: v.string(), ge: v.optional(v.number()), le: v.optional(v.number()) })),
-          ),
-        }),
-      ),
-    }),
-  ),
+  address: text,
+  interface: text,
+  toReceive: v.optional(v.object({ allowed: v.optional(v.object({ mode: text, prefixes })) })),
 });
 const configurationSchema = v.object({
   spec: v.object({
     bgp: v.object({ routers: v.array(v.object({ neighbors: v.optional(v.array(neighbourSchema), []) })) }),
   }),
 });
-const peerSchema = v.object({ spec: v.object({ peerAddress: target.address, interface: target.interface }) });
 
 /** One finding for each neighbour that receives routes. frr-k8s merges the lists of all objects, and so does this. */
 export function checkToReceive({
@@ -43,9 +34,9 @@ export function checkToReceive({
     const filter = [...new Set(all.flatMap(entriesOf))].join(", ");
     if (filter === "") return [];
     const annotation = `${peerAnnotations.acceptRoutes.name}="${filter}"`;
-    const peers = configuration.peers.filter(({ stored }) => {
-      const read = v.safeParse(peerSchema, stored);
-      return read.success && nameOf(read.output.spec.peerAddress, read.output.spec.interface) === neighbour;
+    const peers = configuration.peers.filter(({ spec }) => {
+      const { peerAddress, interface: device } = textsOf(spec);
+      return nameOf(peerAddress, device) === neighbour;
     });
     if (peers.length === 0) return finding("frr.to-receive-no-peer", { neighbour, annotation });
     const names = peers

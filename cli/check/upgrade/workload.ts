@@ -1,6 +1,6 @@
 import type { V1DaemonSet, V1Deployment } from "@kubernetes/client-node";
 import type { KubeObject, ObjectOf } from "#k8s/mod.ts";
-import type { UpgradeFacts } from "./facts.ts";
+import type { ClusterFacts } from "./facts.ts";
 
 /** A container of a Deployment or DaemonSet, with its flags and variables. */
 export interface Container {
@@ -81,11 +81,7 @@ export interface Installed {
 }
 
 /** Finds MetalLB by the labels of its manifests (app) or of its chart (app.kubernetes.io/name). */
-export function installedIn({
-  deployments = [],
-  daemonSets = [],
-  namespace,
-}: Pick<UpgradeFacts, "deployments" | "daemonSets" | "namespace">): Installed {
+export function installedIn({ deployments = [], daemonSets = [], namespace }: ClusterFacts): Installed {
   const all = [...deployments, ...daemonSets].map(workloadOf);
   const part = (component: string) =>
     all.find(
@@ -95,16 +91,12 @@ export function installedIn({
           (podLabels["app.kubernetes.io/name"] === "metallb" &&
             podLabels["app.kubernetes.io/component"] === component)),
     );
-  const [controller, speaker] = [part("controller"), part("speaker")];
-  return { all, controller, speaker };
+  return { all, controller: part("controller"), speaker: part("speaker") };
 }
 
 /** The value of a flag, or else of a variable. */
-export function setting(workload: Workload | undefined, flag: string, variable?: string): string | undefined {
-  const container = workload?.main;
-  return (
-    container?.flags.get(flag) ?? (variable === undefined ? undefined : container?.variables.get(variable))
-  );
+export function setting(workload: Workload | undefined, flag: string, variable = ""): string | undefined {
+  return workload?.main?.flags.get(flag) ?? workload?.main?.variables.get(variable);
 }
 
 /** The parts that MetalLB still runs. */
@@ -115,4 +107,8 @@ export function partsToReplace(
     const workload = installed[part];
     return workload && !workload.main?.isOurs ? { part, workload } : [];
   });
+}
+
+export function titleOf({ kind, namespace, name }: Workload): string {
+  return `${kind} ${namespace}/${name}`;
 }

@@ -1,5 +1,5 @@
 /** MetalLB as its own manifests install it, with the fields that the check reads; for tests. */
-import { type KubeObject, serviceView } from "#k8s/mod.ts";
+import { byConfigKind, type KubeObject, serviceView } from "#k8s/mod.ts";
 import { installedObject, type UpgradeFacts } from "../facts.ts";
 
 export const namespace = "metallb-system";
@@ -67,14 +67,7 @@ export function facts(more: Partial<UpgradeFacts> = {}): UpgradeFacts {
     namespaces: [{ metadata: { name: namespace } }],
     nodes: undefined,
     services: [],
-    configuration: {
-      pools: [],
-      l2Advertisements: [],
-      bgpAdvertisements: [],
-      peers: [],
-      bfdProfiles: [],
-      communities: [],
-    },
+    configuration: byConfigKind(() => []),
     unreadKinds: new Set(),
     frrConfigurations: [],
     otherPools: [],

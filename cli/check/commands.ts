@@ -1,0 +1,61 @@
+import { Command, InvalidArgumentError, Option } from "commander";
+import { connect } from "../connect.ts";
+
+interface Flags {
+  readonly kubeconfig?: string;
+  readonly namespace: string;
+  readonly verbose: boolean;
+  readonly json: boolean;
+}
+
+/** `metallb check cluster`: the commands that install this program in a cluster. */
+export function checkClusterCommand(version: string): Command {
+  const namespace = new Option("--namespace <name>", "namespace to install in").argParser(namespaceName);
+  return withFlags(new Command("cluster"), namespace)
+    .description("print the commands that install metallb-ts in a cluster; changes nothing")
+    .action(async ({ kubeconfig, namespace, verbose, json }: Flags) => {
+      const { checkCluster } = await import("./cluster/check_cluster.ts");
+      const { tryPodSecurity } = await import("./cluster/pod_security.ts");
+      const { clusterText, isReady } = await import("./cluster/report.ts");
+      const { readClusterFacts } = await import("./upgrade/facts.ts");
+      const { reportJson } = await import("./upgrade/report.ts");
+      const client = await connect(kubeconfig, "metallb-check-cluster");
+      const facts = await readClusterFacts(client, namespace);
+      const check = checkCluster(facts, await tryPodSecurity(client, facts), version);
+      const { findings, steps } = check;
+      console.log(
+        json ? reportJson(findings, namespace, { steps }) : clusterText(check, process.env, verbose),
+      );
+      process.exitCode = isReady(check) ? 0 : 1;
+    });
+}
+
+function namespaceName(text: string): string {
+  if (/^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/.test(text)) return text;
+  throw new InvalidArgumentError(
+    'Allowed are up to 63 lower-case letters and digits, with "-" between them.',
+  );
+}
+
+/** `metallb check upgrade`: what changes in a cluster that runs MetalLB when this program takes its place. */
+export function checkUpgradeCommand(): Command {
+  return withFlags(new Command("upgrade"), new Option("--namespace <name>", "namespace of MetalLB"))
+    .description("show what changes if metallb-ts replaces MetalLB in a cluster; read-only")
+    .action(async ({ kubeconfig, namespace, verbose, json }: Flags) => {
+      const { checkUpgrade } = await import("./upgrade/check_upgrade.ts");
+      const { reportJson, reportText } = await import("./upgrade/report.ts");
+      const client = await connect(kubeconfig, "metallb-check-upgrade");
+      const findings = await checkUpgrade(client, namespace);
+      const { text, mustAct } = reportText(findings, namespace, process.env, verbose);
+      console.log(json ? reportJson(findings, namespace) : text);
+      process.exitCode = mustAct ? 1 : 0;
+    });
+}
+
+function withFlags(command: Command, namespace: Option): Command {
+  return command
+    .option("--kubeconfig <file>", "credentials; by default those of the Pod, $KUBECONFIG or ~/.kube/config")
+    .addOption(namespace.default("metallb-system"))
+    .option("--verbose", "also show what needs no action", false)
+    .option("--json", "print JSON", false);
+}
