@@ -14,7 +14,7 @@ import {
   ingressAddresses,
   serviceStatusSchema,
 } from "./kubernetes.ts";
-import { flag, none, nothing, readShape, text, textMap, texts } from "./shape.ts";
+import { flag, listOf, none, nothing, objectOf, readShape, text, textMap, texts } from "./shape.ts";
 import { sharedText, sharedValue } from "./shared.ts";
 import { statusWriterOf } from "./status_writer.ts";
 
@@ -33,9 +33,7 @@ const announcedSchema = v.object({
     clusterIPs: v.nullish(v.array(v.string())),
     externalTrafficPolicy: v.nullish(v.picklist(["Cluster", "Local"])),
     healthCheckNodePort: v.nullish(v.number()),
-    ports: v.nullish(
-      v.array(v.object({ name: text, protocol: text, port: v.number(), nodePort: v.nullish(v.number()) })),
-    ),
+    ports: listOf({ name: text, protocol: text, port: v.number(), nodePort: v.nullish(v.number()) }),
     loadBalancerSourceRanges: v.nullish(v.array(v.string())),
     selector: textMap,
     sessionAffinity: text,
@@ -63,7 +61,7 @@ export function announcedServiceView(object: KubeObject, checked: readonly strin
   const ingress = isLoadBalancer ? ingressAddresses(status) : none;
   const isChecked = checked.includes(`${metadata.namespace}/${metadata.name}`);
   const isUsed = isAnnounced || isChecked;
-  const ports = (isUsed ? (spec.ports ?? none) : none).map(({ name, protocol, port, nodePort }) => ({
+  const ports = (isUsed ? spec.ports : none).map(({ name, protocol, port, nodePort }) => ({
     name: sharedText(name ?? ""),
     protocol: sharedText(protocol ?? "TCP"),
     port,
@@ -111,7 +109,7 @@ export function announcedSliceView(object: KubeObject): EndpointSliceView {
 }
 
 const slicePortsSchema = v.object({
-  ports: v.nullish(v.array(v.object({ name: text, protocol: text, port: v.nullish(v.number()) })), []),
+  ports: listOf({ name: text, protocol: text, port: v.nullish(v.number()) }),
 });
 
 /** The same with the ready Pods' addresses and ports. */
@@ -131,17 +129,12 @@ export function steeredSliceView(object: KubeObject): EndpointSliceView {
 
 const localPodsSchema = v.object({
   metadata: v.object({ namespace: v.string(), labels: textMap }),
-  endpoints: v.nullish(
-    v.array(
-      v.object({
-        addresses: texts,
-        nodeName: text,
-        conditions: v.nullish(v.object({ terminating: flag })),
-        targetRef: v.nullish(v.object({ kind: text, namespace: text })),
-      }),
-    ),
-    [],
-  ),
+  endpoints: listOf({
+    addresses: texts,
+    nodeName: text,
+    conditions: objectOf({ terminating: flag }),
+    targetRef: objectOf({ kind: text, namespace: text }),
+  }),
 });
 
 /** Slices that people write, or that mirror their Endpoints, can name any Pod's address (CVE-2021-25740). */
@@ -161,7 +154,7 @@ export function localPods(object: KubeObject, node: string): LocalPod[] | undefi
 }
 
 const targetsSchema = v.object({
-  endpoints: v.nullish(v.array(v.object({ targetRef: v.nullish(v.object({ name: text })) })), []),
+  endpoints: listOf({ targetRef: objectOf({ name: text }) }),
 });
 /** The map has no room for more names. */
 const namedPodsMax = 9;

@@ -1,12 +1,12 @@
 import * as v from "valibot";
 import type { DaemonSetView } from "#core/marks/mod.ts";
 import type { KubeObject } from "../types.ts";
-import { readShape, text, textMap } from "./shape.ts";
+import { objectOf, readShape, text, textMap } from "./shape.ts";
 
 const count = v.nullish(v.number(), 0);
 const daemonSetSchema = v.object({
   metadata: v.object({ uid: v.string(), generation: count, annotations: textMap }),
-  spec: v.object({ updateStrategy: v.nullish(v.object({ type: text })) }),
+  spec: v.object({ updateStrategy: objectOf({ type: text }) }),
   status: v.nullish(
     v.object({ observedGeneration: count, desiredNumberScheduled: count, updatedNumberScheduled: count }),
     {},

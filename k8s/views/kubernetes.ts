@@ -11,7 +11,7 @@ import {
 } from "#core/ipam/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { KubeObject } from "../types.ts";
-import { flag, none, readShape, text, textMap, texts } from "./shape.ts";
+import { flag, listOf, none, objectOf, readShape, text, textMap, texts } from "./shape.ts";
 import { sharedKey, sharedText, sharedValue } from "./shared.ts";
 import { statusWriterOf } from "./status_writer.ts";
 
@@ -20,13 +20,9 @@ export interface VersionedService extends ServiceView {
   readonly resourceVersion: string;
 }
 
-export const serviceStatusSchema = v.nullish(
-  v.object({
-    loadBalancer: v.nullish(
-      v.object({ ingress: v.nullish(v.array(v.object({ ip: text, hostname: text }))) }),
-    ),
-  }),
-);
+export const serviceStatusSchema = objectOf({
+  loadBalancer: objectOf({ ingress: listOf({ ip: text, hostname: text }) }),
+});
 
 const serviceSchema = v.object({
   metadata: v.object({
@@ -39,9 +35,7 @@ const serviceSchema = v.object({
     finalizers: texts,
     labels: textMap,
     annotations: textMap,
-    ownerReferences: v.nullish(
-      v.array(v.object({ kind: v.string(), name: v.string(), controller: v.nullish(v.boolean()) })),
-    ),
+    ownerReferences: listOf({ kind: v.string(), name: v.string(), controller: v.nullish(v.boolean()) }),
   }),
   spec: v.object({
     type: text,
@@ -56,17 +50,13 @@ const serviceSchema = v.object({
     internalTrafficPolicy: text,
     publishNotReadyAddresses: flag,
     selector: textMap,
-    ports: v.nullish(
-      v.array(
-        v.object({
-          name: text,
-          protocol: text,
-          port: v.number(),
-          nodePort: v.nullish(v.number()),
-          targetPort: v.nullish(v.union([v.number(), v.string()])),
-        }),
-      ),
-    ),
+    ports: listOf({
+      name: text,
+      protocol: text,
+      port: v.number(),
+      nodePort: v.nullish(v.number()),
+      targetPort: v.nullish(v.union([v.number(), v.string()])),
+    }),
   }),
   status: serviceStatusSchema,
 });
@@ -75,8 +65,7 @@ export function serviceView(object: KubeObject): VersionedService {
   const { metadata, spec, status } = readShape(serviceSchema, object);
   const annotations = sharedValue(withoutManifest(metadata.annotations));
   const isKept = annotations[onRemovalAnnotation] === "keep";
-  const owner =
-    metadata.ownerReferences?.find(({ controller }) => controller) ?? metadata.ownerReferences?.[0];
+  const owner = metadata.ownerReferences.find(({ controller }) => controller) ?? metadata.ownerReferences[0];
   return {
     namespace: sharedText(metadata.namespace),
     name: metadata.name,
@@ -94,7 +83,7 @@ export function serviceView(object: KubeObject): VersionedService {
     externalTrafficPolicy: spec.externalTrafficPolicy === "Local" ? "Local" : "Cluster",
     selector: sharedValue(spec.selector),
     ports: sharedValue(
-      (spec.ports ?? none).map(({ name, protocol, port, nodePort, targetPort }) => ({
+      spec.ports.map(({ name, protocol, port, nodePort, targetPort }) => ({
         name: name ?? "",
         protocol: protocol ?? "TCP",
         port,
@@ -152,16 +141,12 @@ export interface EndpointSliceView {
 
 const endpointSliceSchema = v.object({
   metadata: v.object({ namespace: v.string(), name: v.string(), labels: textMap }),
-  endpoints: v.nullish(
-    v.array(
-      v.object({
-        addresses: texts,
-        nodeName: text,
-        conditions: v.nullish(v.object({ ready: flag, serving: flag })),
-        targetRef: v.nullish(v.object({ kind: text })),
-      }),
-    ),
-  ),
+  endpoints: listOf({
+    addresses: texts,
+    nodeName: text,
+    conditions: objectOf({ ready: flag, serving: flag }),
+    targetRef: objectOf({ kind: text }),
+  }),
 });
 
 export function endpointSliceView(object: KubeObject): EndpointSliceView {
@@ -171,7 +156,7 @@ export function endpointSliceView(object: KubeObject): EndpointSliceView {
     namespace: sharedText(metadata.namespace),
     name: metadata.name,
     service: owner ? sharedKey(`${metadata.namespace}/${owner}`) : undefined,
-    endpoints: (endpoints ?? none).map(({ addresses, nodeName, conditions, targetRef }): EndpointView => {
+    endpoints: endpoints.map(({ addresses, nodeName, conditions, targetRef }): EndpointView => {
       const isReady = conditions?.ready ?? true;
       const canServe = isReady || conditions?.serving === true;
       const isTerminating = (canServe && !isReady) || undefined;
@@ -188,15 +173,15 @@ const nodeSchema = v.object({
       unschedulable: v.nullish(v.boolean()),
       podCIDR: text,
       podCIDRs: texts,
-      taints: v.nullish(v.array(v.object({ key: v.string() })), []),
+      taints: listOf({ key: v.string() }),
     }),
     {},
   ),
   status: v.nullish(
     v.object({
-      addresses: v.nullish(v.array(v.object({ type: v.string(), address: v.string() })), []),
-      conditions: v.nullish(v.array(v.object({ type: v.string(), status: v.string(), message: text })), []),
-      nodeInfo: v.nullish(v.object({ bootID: text })),
+      addresses: listOf({ type: v.string(), address: v.string() }),
+      conditions: listOf({ type: v.string(), status: v.string(), message: text }),
+      nodeInfo: objectOf({ bootID: text }),
     }),
     {},
   ),
@@ -227,7 +212,7 @@ export function nodeView(object: KubeObject): NodeView {
     networkUnavailable: conditions.some(
       (condition) => condition.type === "NetworkUnavailable" && condition.status === "True",
     ),
-    internalIPs: (status.addresses ?? [])
+    internalIPs: status.addresses
       .filter((entry) => entry.type === "InternalIP")
       .map((entry) => entry.address),
     // Other annotations change with every lease and route of the cluster's network, and are not used.
@@ -269,7 +254,6 @@ export interface PodView {
   readonly ignoresExcludeLabel?: true;
 }
 
-const words = v.nullish(v.array(v.string()), []);
 /** As Go's flag package reads it, and also inside a shell's command. */
 const ignoreExcludeFlag = /(^|\s)--?ignore-exclude-lb(=(1|t|true))?(\s|$)/i;
 
@@ -278,14 +262,14 @@ const podSchema = v.object({
   spec: v.nullish(
     v.object({
       nodeName: text,
-      containers: v.nullish(v.array(v.object({ command: words, args: words })), []),
+      containers: listOf({ command: texts, args: texts }),
     }),
     {},
   ),
   status: v.nullish(
     v.object({
       podIP: text,
-      conditions: v.nullish(v.array(v.object({ type: v.string(), status: v.string(), message: text })), []),
+      conditions: listOf({ type: v.string(), status: v.string(), message: text }),
     }),
     {},
   ),
@@ -293,13 +277,13 @@ const podSchema = v.object({
 
 export function podView(object: KubeObject): PodView {
   const { metadata, spec, status } = readShape(podSchema, object);
-  const flags = (spec.containers ?? []).flatMap(({ command, args }) => [command, args].flat());
+  const flags = spec.containers.flatMap(({ command, args }) => [command, args].flat());
   return {
     ...metadata,
     ...(ignoreExcludeFlag.test(flags.join(" ")) && { ignoresExcludeLabel: true }),
     ...(spec.nodeName && { nodeName: spec.nodeName }),
     ...(status.podIP && { podIP: status.podIP }),
-    ready: (status.conditions ?? []).some((one) => one.type === "Ready" && one.status === "True"),
+    ready: status.conditions.some((one) => one.type === "Ready" && one.status === "True"),
   };
 }
 
@@ -345,7 +329,7 @@ const eventSchema = v.object({
   source: v.nullish(v.object({ component: text }), {}),
   reportingComponent: text,
   count: v.nullish(v.number()),
-  series: v.nullish(v.object({ count: v.nullish(v.number()), lastObservedTime: text })),
+  series: objectOf({ count: v.nullish(v.number()), lastObservedTime: text }),
   lastTimestamp: text,
   eventTime: text,
 });

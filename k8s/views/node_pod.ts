@@ -1,18 +1,13 @@
 import * as v from "valibot";
 import { markReason, type NodePod } from "#core/marks/mod.ts";
 import type { KubeObject } from "../types.ts";
-import { flag, readShape, text, textMap } from "./shape.ts";
+import { flag, listOf, objectOf, readShape, text, textMap } from "./shape.ts";
 
 const present = v.optional(v.unknown());
-const containers = v.nullish(
-  v.array(
-    v.object({
-      securityContext: v.nullish(v.object({ privileged: flag })),
-      volumeMounts: v.nullish(v.array(v.object({ name: v.string(), readOnly: flag })), []),
-    }),
-  ),
-  [],
-);
+const containers = listOf({
+  securityContext: objectOf({ privileged: flag }),
+  volumeMounts: listOf({ name: v.string(), readOnly: flag }),
+});
 const podSchema = v.object({
   metadata: v.object({
     namespace: v.string(),
@@ -22,19 +17,16 @@ const podSchema = v.object({
     deletionTimestamp: text,
     labels: textMap,
     annotations: textMap,
-    ownerReferences: v.nullish(
-      v.array(v.object({ kind: v.string(), uid: v.string(), controller: flag })),
-      [],
-    ),
+    ownerReferences: listOf({ kind: v.string(), uid: v.string(), controller: flag }),
   }),
   spec: v.object({
     containers,
-    volumes: v.nullish(
-      v.array(
-        v.object({ name: v.string(), hostPath: present, persistentVolumeClaim: present, ephemeral: present }),
-      ),
-      [],
-    ),
+    volumes: listOf({
+      name: v.string(),
+      hostPath: present,
+      persistentVolumeClaim: present,
+      ephemeral: present,
+    }),
   }),
   status: v.nullish(
     v.object({ conditions: v.nullish(v.array(v.looseObject({ type: v.string(), status: v.string() })), []) }),

@@ -3,27 +3,28 @@ import * as v from "valibot";
 import type { OwnContainer, OwnPod, PodRefusal } from "#core/cluster/mod.ts";
 import type { KubeObject } from "../types.ts";
 import { eventView, type PodView, podView } from "./kubernetes.ts";
-import { readShape, text } from "./shape.ts";
+import { listOf, objectOf, readShape, text } from "./shape.ts";
 
 const words = v.nullish(v.string(), "");
 const stateSchema = v.nullish(
   v.object({
-    running: v.nullish(v.object({})),
-    waiting: v.nullish(v.object({ reason: words, message: words })),
-    terminated: v.nullish(
-      v.object({ reason: words, message: words, exitCode: v.nullish(v.number(), 0), finishedAt: words }),
-    ),
+    running: objectOf({}),
+    waiting: objectOf({ reason: words, message: words }),
+    terminated: objectOf({
+      reason: words,
+      message: words,
+      exitCode: v.nullish(v.number(), 0),
+      finishedAt: words,
+    }),
   }),
   {},
 );
 const containerSchema = v.object({
   name: words,
   image: words,
-  env: v.nullish(v.array(v.object({ name: words })), []),
-  securityContext: v.nullish(
-    v.object({ capabilities: v.nullish(v.object({ add: v.nullish(v.array(v.string())) })) }),
-  ),
-  resources: v.nullish(v.object({ limits: v.nullish(v.object({ memory: text })) })),
+  env: listOf({ name: words }),
+  securityContext: objectOf({ capabilities: objectOf({ add: v.nullish(v.array(v.string())) }) }),
+  resources: objectOf({ limits: objectOf({ memory: text }) }),
 });
 const statusSchema = v.object({
   name: words,

@@ -3,7 +3,7 @@ import type { WallMs } from "#core/time/mod.ts";
 import { labelValue } from "../names.ts";
 import type { StoredObject } from "../object_reconciler.ts";
 import type { KubeObject } from "../types.ts";
-import { none, readShape, text, textMap } from "./shape.ts";
+import { none, objectOf, readShape, text, textMap } from "./shape.ts";
 import { sharedKey, sharedText, sharedValue } from "./shared.ts";
 
 /** MetalLB's labels on a ServiceL2Status; the watchers of both products select by them. */
@@ -48,14 +48,12 @@ const statusSchema = v.object({
     annotations: textMap,
     ownerReferences: v.nullish(v.array(v.object({ kind: v.string(), uid: v.string() }))),
   }),
-  status: v.nullish(
-    v.object({
-      node: text,
-      serviceName: text,
-      serviceNamespace: text,
-      interfaces: v.nullish(v.array(v.object({ name: text }))),
-    }),
-  ),
+  status: objectOf({
+    node: text,
+    serviceName: text,
+    serviceNamespace: text,
+    interfaces: v.nullish(v.array(v.object({ name: text }))),
+  }),
 });
 
 /**

@@ -34,3 +34,13 @@ export const textMap = v.nullish(textMapSchema, {});
 export const texts = v.nullish(v.array(v.string()), []);
 export const text = v.nullish(v.string());
 export const flag = v.nullish(v.boolean());
+
+/** An optional list of objects. */
+export function listOf<const Entries extends v.ObjectEntries>(entries: Entries) {
+  return v.nullish(v.array(v.object(entries)), []);
+}
+
+/** An optional object. */
+export function objectOf<const Entries extends v.ObjectEntries>(entries: Entries) {
+  return v.nullish(v.object(entries));
+}
