@@ -11,16 +11,17 @@ export interface FieldError {
   readonly message: string;
 }
 
+/** Its message has the parts that are not empty. */
+function fieldError(reason: string, field: string, ...parts: string[]): FieldError {
+  return { reason, field, message: parts.filter(Boolean).join(": ") };
+}
+
 export function required(field: string, detail = ""): FieldError {
-  return { reason: "FieldValueRequired", field, message: withDetail("Required value", detail) };
+  return fieldError("FieldValueRequired", field, "Required value", detail);
 }
 
 export function invalid(field: string, value: unknown, detail: string): FieldError {
-  return {
-    reason: "FieldValueInvalid",
-    field,
-    message: withDetail(`Invalid value: ${quoted(value)}`, detail),
-  };
+  return fieldError("FieldValueInvalid", field, "Invalid value", quoted(value), detail);
 }
 
 /** A value of the wrong JSON type; `value` is the name of the actual type. */
@@ -30,44 +31,32 @@ export function typeInvalid(field: string, value: unknown, detail: string): Fiel
 
 export function notSupported(field: string, value: unknown, supported: readonly unknown[]): FieldError {
   const list = supported.map(quoted).join(", ");
-  return {
-    reason: "FieldValueNotSupported",
+  return fieldError(
+    "FieldValueNotSupported",
     field,
-    message: `Unsupported value: ${quoted(value)}: supported values: ${list}`,
-  };
+    `Unsupported value: ${quoted(value)}: supported values: ${list}`,
+  );
 }
 
 export function duplicate(field: string, value: unknown): FieldError {
-  return { reason: "FieldValueDuplicate", field, message: `Duplicate value: ${quoted(value)}` };
+  return fieldError("FieldValueDuplicate", field, `Duplicate value: ${quoted(value)}`);
 }
 
 export function forbidden(field: string, detail: string): FieldError {
-  return { reason: "FieldValueForbidden", field, message: withDetail("Forbidden", detail) };
+  return fieldError("FieldValueForbidden", field, "Forbidden", detail);
 }
 
 export function tooLong(field: string, maxBytes: number): FieldError {
-  return {
-    reason: "FieldValueTooLong",
-    field,
-    message: `Too long: may not be more than ${maxBytes} bytes`,
-  };
+  return fieldError("FieldValueTooLong", field, `Too long: may not be more than ${maxBytes} bytes`);
 }
 
 export function tooMany(field: string, actual: number, max: number): FieldError {
-  return {
-    reason: "FieldValueTooMany",
-    field,
-    message: `Too many: ${actual}: must have at most ${max} items`,
-  };
+  return fieldError("FieldValueTooMany", field, `Too many: ${actual}: must have at most ${max} items`);
 }
 
 /** `path: message`, as kubectl shows it. */
 export function fieldErrorText({ field, message }: FieldError): string {
   return field === "" ? message : `${field}: ${message}`;
-}
-
-function withDetail(text: string, detail: string): string {
-  return detail === "" ? text : `${text}: ${detail}`;
 }
 
 function quoted(value: unknown): string {

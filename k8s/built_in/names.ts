@@ -1,4 +1,4 @@
-import { annotationsBytesMax } from "#core/schema/mod.ts";
+import { annotationsBytesMax, isQualifiedName } from "#core/schema/mod.ts";
 import { type FieldError, invalid, required, tooLong } from "./field_error.ts";
 
 /** The error in a name of the kind; undefined for a valid one. */
@@ -6,8 +6,6 @@ export type NameRule = (name: string) => string | undefined;
 
 const label = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
 const qualified = "([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]";
-const qualifiedPattern = new RegExp(`^${qualified}$`);
-const labelValuePattern = new RegExp(`^(${qualified})?$`);
 
 export const dnsSubdomain: NameRule = rule(
   `${label}(\\.${label})*`,
@@ -51,12 +49,8 @@ export function validateMetadata(
 ): FieldError[] {
   const errors: FieldError[] = [];
   const { name } = metadata;
-  if (typeof name !== "string" || name === "") {
-    errors.push(required(`${path}.name`, "name or generateName is required"));
-  } else {
-    const wrong = nameRule(name);
-    if (wrong !== undefined) errors.push(invalid(`${path}.name`, name, wrong));
-  }
+  if (typeof name === "string" && name !== "") errors.push(...invalidName(`${path}.name`, name, nameRule));
+  else errors.push(required(`${path}.name`, "name or generateName is required"));
   errors.push(...validateLabels(metadata.labels, `${path}.labels`));
   let annotationBytes = 0;
   for (const [key, value] of entries(metadata.annotations)) {
@@ -73,14 +67,15 @@ export function validateMetadata(
 }
 
 export function validateLabels(labels: unknown, path: string): FieldError[] {
-  const errors: FieldError[] = [];
-  for (const [key, value] of entries(labels)) {
-    const wrong = qualifiedNameProblem(key);
-    if (wrong !== undefined) errors.push(invalid(path, key, wrong));
-    const wrongValue = labelValueProblem(value);
-    if (wrongValue !== undefined) errors.push(invalid(path, value, wrongValue));
-  }
-  return errors;
+  return entries(labels).flatMap(([key, value]) => [
+    ...invalidName(path, key, qualifiedNameProblem),
+    ...invalidName(path, value, labelValueProblem),
+  ]);
+}
+
+export function invalidName(path: string, name: string, nameRule: NameRule): FieldError[] {
+  const wrong = nameRule(name);
+  return wrong === undefined ? [] : [invalid(path, name, wrong)];
 }
 
 /** `name` or `example.com/name`, as label and annotation keys are. */
@@ -94,17 +89,16 @@ export function qualifiedNameProblem(key: string): string | undefined {
   if (wrongPrefix !== undefined) return `prefix part ${wrongPrefix}`;
   if (name === "") return "name part must be non-empty";
   if (name.length > 63) return "name part must be no more than 63 characters";
-  return qualifiedPattern.test(name)
+  return isQualifiedName(name)
     ? undefined
     : `name part must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is '${qualified}')`;
 }
 
-function labelValueProblem(value: string): string | undefined {
-  if (value.length > 63) return "must be no more than 63 characters";
-  return labelValuePattern.test(value)
-    ? undefined
-    : `a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex used for validation is '(${qualified})?')`;
-}
+const labelValueProblem: NameRule = rule(
+  `(${qualified})?`,
+  63,
+  `a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex used for validation is '(${qualified})?')`,
+);
 
 function entries(value: unknown): [string, string][] {
   return typeof value === "object" && value !== null ? Object.entries(value as Record<string, string>) : [];

@@ -1,3 +1,4 @@
+import { textsOf } from "#core/config/mod.ts";
 import {
   annotationsBytesMax,
   isDnsSubdomain,
@@ -20,13 +21,13 @@ export function validateMetadata(
   } else if (typeof name === "string" && !isDnsSubdomain(name)) {
     addIssue("metadata.name", "metadata.name", { name, limit: nameLengthMax });
   }
-  for (const [key, value] of entries(labels)) {
+  for (const [key, value] of Object.entries(textsOf(labels))) {
     const path = `metadata.labels.${key}`;
     if (!isQualifiedName(key)) addIssue(path, "metadata.key", { key });
     if (!isLabelValue(value)) addIssue(path, "metadata.label-value", { value });
   }
   let size = 0;
-  for (const [key, value] of entries(annotations)) {
+  for (const [key, value] of Object.entries(textsOf(annotations))) {
     size += Buffer.byteLength(key) + Buffer.byteLength(value);
     // Unlike in a label's value, the key's prefix may have capital letters.
     if (!isQualifiedName(key.toLowerCase())) addIssue(`metadata.annotations.${key}`, "metadata.key", { key });
@@ -40,10 +41,4 @@ export function validateMetadata(
   } else if (ownNamespace !== undefined && namespace !== ownNamespace) {
     addIssue("metadata.namespace", "metadata.namespace", { namespace, own: ownNamespace });
   }
-}
-
-/** The entries with a string value; the schema reports the others. */
-function entries(value: unknown): [string, string][] {
-  if (typeof value !== "object" || value === null) return [];
-  return Object.entries(value).filter((entry): entry is [string, string] => typeof entry[1] === "string");
 }

@@ -18,16 +18,12 @@ export interface ObjectIssue extends ConfigIssue {
   readonly why: Reason;
 }
 
-export interface ValidatedResource extends Resource {
-  readonly issues: readonly ObjectIssue[];
-}
-
 export interface ValidatedObject {
   /**
    * Input for `parseConfig` and `validateResource`: in the version that controller and speakers read, with defaults.
    * Absent if the kind or its version is unknown.
    */
-  readonly resource?: ValidatedResource;
+  readonly resource?: Resource;
   readonly issues: readonly ObjectIssue[];
 }
 

@@ -31,7 +31,7 @@ export function serviceStrategy(allocator: ServiceAllocator): Strategy {
       completeSpec(spec);
       if (spec.type !== "LoadBalancer" && old.type === "LoadBalancer") draft.status = { loadBalancer: {} };
     },
-    validate: (draft) => validateServiceSpec(specOf(draft)),
+    validate: (draft) => [...validateServiceSpec(specOf(draft))],
     validateUpdate: (draft, before) => validateChange(specOf(draft), specOf(before)),
     allocate: (draft, before) => allocate(specOf(draft), allocator, before && specOf(before)),
     validateStatus(draft) {
