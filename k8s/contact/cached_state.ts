@@ -1,4 +1,5 @@
 import type { Clock } from "#clock/mod.ts";
+import { Deadline, sleep } from "#clock/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import type { Informer } from "../types.ts";
 
@@ -9,7 +10,7 @@ interface Options {
   readonly signal: AbortSignal;
   /** After this time without an answer or event, one small request checks whether the server still answers. */
   readonly quietMs: number;
-  /** {@link CachedState.since} became defined or undefined. */
+  /** {@link CachedState.cachedSince} became defined or undefined. */
   changed(): void;
 }
 
@@ -29,16 +30,16 @@ export class CachedState {
   #unansweredSince: SteadyMs | undefined;
   #silence = "";
   #since: SteadyMs | undefined;
-  #cancelUpdate: () => void = () => {};
+  readonly #graceOver: Deadline;
 
   constructor(options: Options) {
     this.#options = options;
     this.#answeredAt = options.clock.steady();
-    options.signal.addEventListener("abort", () => this.#cancelUpdate(), { once: true });
+    this.#graceOver = new Deadline(options.clock, options.signal, () => this.#update());
   }
 
   /** Since when the copies may be out of date; undefined while they are live. */
-  get since(): WallMs | undefined {
+  get cachedSince(): WallMs | undefined {
     const { clock } = this.#options;
     return this.#since === undefined
       ? undefined
@@ -66,7 +67,7 @@ export class CachedState {
       this.#note(copy);
       copy.onConnection(() => this.#note(copy));
     }
-    this.#askWhenQuiet(ask);
+    void this.#askWhenQuiet(ask);
   }
 
   #note(copy: WatchedCopy): void {
@@ -76,48 +77,40 @@ export class CachedState {
   }
 
   #update(): void {
-    const { clock, signal, changed } = this.#options;
-    this.#cancelUpdate();
+    const { clock, changed } = this.#options;
     // A copy may have been refused meanwhile, which counts as an answer.
     for (const copy of this.#lostAt.keys()) if (!isLost(copy)) this.#lostAt.delete(copy);
     const now = clock.steady();
     const earliest = Math.min(this.#unansweredSince ?? Number.POSITIVE_INFINITY, ...this.#lostAt.values());
     const isCached = now - earliest >= graceMs;
-    if (Number.isFinite(earliest) && !isCached && !signal.aborted)
-      this.#cancelUpdate = clock.after(earliest + graceMs - now, () => this.#update());
+    this.#graceOver.set(isCached ? undefined : earliest + graceMs);
     const since = isCached ? earliest : undefined;
     const hasChanged = (since === undefined) !== (this.#since === undefined);
     this.#since = since;
     if (hasChanged) changed();
   }
 
-  #askWhenQuiet(ask: () => Promise<unknown>): void {
+  async #askWhenQuiet(ask: () => Promise<unknown>): Promise<void> {
     const { clock, signal, quietMs } = this.#options;
-    if (signal.aborted) return;
-    const quiet = clock.steady() - this.#answeredAt;
-    // Random, so that a thousand speakers of a quiet cluster do not send their requests at once.
-    const waitMs = Math.max(graceMs, quietMs - quiet) + clock.random() * graceMs;
-    const cancel = clock.after(waitMs, () => {
-      signal.removeEventListener("abort", cancel);
-      if (clock.steady() - this.#answeredAt < quietMs) this.#askWhenQuiet(ask);
-      else void this.#ask(ask).then(() => this.#askWhenQuiet(ask));
-    });
-    signal.addEventListener("abort", cancel, { once: true });
+    const leftMs = (): number => this.#answeredAt + quietMs - clock.steady();
+    while (!signal.aborted) {
+      // Random, so that a thousand speakers of a quiet cluster do not send their requests at once.
+      await sleep(clock, Math.max(graceMs, leftMs()) + clock.random() * graceMs, signal);
+      if (leftMs() <= 0 && !signal.aborted) await this.#ask(ask);
+    }
   }
 
   async #ask(ask: () => Promise<unknown>): Promise<void> {
     const quietSince = this.#answeredAt;
-    let problem: unknown;
     try {
       await ask();
       this.answered();
     } catch (error) {
-      problem = error;
+      if (this.#answeredAt !== quietSince || this.#options.signal.aborted) return;
+      this.#unansweredSince ??= quietSince;
+      this.#silence = error instanceof Error ? error.message : String(error);
+      this.#update();
     }
-    if (this.#answeredAt !== quietSince || this.#options.signal.aborted) return;
-    this.#unansweredSince ??= quietSince;
-    this.#silence = problem instanceof Error ? problem.message : String(problem);
-    this.#update();
   }
 }
 

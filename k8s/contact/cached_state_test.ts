@@ -44,15 +44,15 @@ describe("CachedState", () => {
     await clock.advance(4_999);
     copies[0].set(true);
     await clock.advance(5_000);
-    expect([cached.since, seen.changes]).toEqual([undefined, 0]);
+    expect([cached.cachedSince, seen.changes]).toEqual([undefined, 0]);
     copies[1].set(false);
     const lostAt = clock.now();
     await clock.advance(4_999);
-    expect(cached.since).toBeUndefined();
+    expect(cached.cachedSince).toBeUndefined();
     await clock.advance(1);
-    expect([cached.since, cached.problem, seen.changes]).toEqual([lostAt, "refused", 1]);
+    expect([cached.cachedSince, cached.problem, seen.changes]).toEqual([lostAt, "refused", 1]);
     copies[1].set(true);
-    expect([cached.since, seen.changes]).toEqual([undefined, 2]);
+    expect([cached.cachedSince, seen.changes]).toEqual([undefined, 2]);
   });
 
   test("it starts when the first copy is lost, and ends when all are live", async () => {
@@ -62,18 +62,18 @@ describe("CachedState", () => {
     await clock.advance(1_000);
     copies[1].set(false);
     await clock.advance(20_000);
-    expect(cached.since).toBe(lostAt);
+    expect(cached.cachedSince).toBe(lostAt);
     copies[0].set(true);
-    expect(cached.since).toBe(lostAt + 1_000);
+    expect(cached.cachedSince).toBe(lostAt + 1_000);
     copies[1].set(true);
-    expect([cached.since, seen.changes]).toEqual([undefined, 2]);
+    expect([cached.cachedSince, seen.changes]).toEqual([undefined, 2]);
   });
 
   test("a refusal is an answer: a forbidden kind does not count as lost", async () => {
     const { clock, copies, cached, seen } = start();
     copies[0].set(false, true);
     await clock.advance(60_000);
-    expect([cached.since, seen.changes]).toEqual([undefined, 0]);
+    expect([cached.cachedSince, seen.changes]).toEqual([undefined, 0]);
   });
 
   test("a server that stops answering gets a request, and the outage counts from its last answer", async () => {
@@ -83,10 +83,10 @@ describe("CachedState", () => {
     await clock.advance(9_999);
     expect(seen.asked).toBe(0);
     await clock.advance(1);
-    expect([seen.asked, cached.since, cached.problem]).toEqual([1, answeredAt, "no answer"]);
+    expect([seen.asked, cached.cachedSince, cached.problem]).toEqual([1, answeredAt, "no answer"]);
     seen.answers = true;
     await clock.advance(10_000);
-    expect([cached.since, seen.changes]).toEqual([undefined, 2]);
+    expect([cached.cachedSince, seen.changes]).toEqual([undefined, 2]);
   });
 
   test("a server that sends data gets no extra request", async () => {
@@ -104,10 +104,10 @@ describe("CachedState", () => {
     clock.setWall(byMs);
     cached.answered();
     await clock.advance(9_000);
-    expect(cached.since).toBeUndefined();
+    expect(cached.cachedSince).toBeUndefined();
     copies[0].set(false);
     await clock.advance(5_000);
-    expect(cached.since).toBe(clock.now() - 5_000);
+    expect(cached.cachedSince).toBe(clock.now() - 5_000);
   });
 
   test("no timer outlives it", async () => {

@@ -16,11 +16,10 @@ import {
   type MissingRight,
   otherConfigResources,
 } from "#core/cluster/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
 import type { Logger } from "../logger.ts";
 import type { ContactListener } from "../transport.ts";
 import type { KubeError } from "../types.ts";
-import { CachedState, type WatchedCopy } from "./cached_state.ts";
+import { CachedState } from "./cached_state.ts";
 
 interface Options {
   readonly part: ComponentName;
@@ -51,16 +50,14 @@ const optional: ReadonlySet<string> = new Set([
 
 type Called = Parameters<ContactListener["denied"]>[0];
 
-export class ApiContact implements ContactListener {
-  readonly #cached: CachedState;
+export class ApiContact extends CachedState implements ContactListener {
   readonly #options: Options;
   /** The rights that are missing now: added when a request is denied, removed when the same kind of request is allowed. */
   readonly #denials = new Map<string, MissingRight>();
 
   constructor(options: Options) {
     const { part, log, clock, signal, changed } = options;
-    this.#options = options;
-    this.#cached = new CachedState({
+    super({
       clock,
       signal,
       quietMs: quietMs[part],
@@ -72,23 +69,7 @@ export class ApiContact implements ContactListener {
         changed();
       },
     });
-  }
-
-  /** Since when the local copies may be out of date; undefined while they are live. */
-  get cachedSince(): WallMs | undefined {
-    return this.#cached.since;
-  }
-
-  get problem(): string | undefined {
-    return this.#cached.problem;
-  }
-
-  monitor(copies: Iterable<WatchedCopy>, ask: () => Promise<unknown>): void {
-    this.#cached.monitor(copies, ask);
-  }
-
-  answered(): void {
-    this.#cached.answered();
+    this.#options = options;
   }
 
   denials(): MissingRight[] {
