@@ -42,22 +42,22 @@ async function enable(client: KubeClient, isRestarted: boolean): Promise<void> {
   const found = await configOf(client);
   if (!found) return console.log(translate("absent"));
   if (!readProxyConfig(found.text).mustAct) return report(client);
-  const { configMaps, daemonSets } = await import("#k8s/mod.ts");
+  const { resources } = await import("#k8s/mod.ts");
   // With the resourceVersion that was read, so that a change in between is a conflict and is not overwritten.
   const metadata = { resourceVersion: found.resourceVersion };
   const data = { [file]: withStrictArp(found.text) };
-  await client.patch(configMaps, { name, namespace: kubeSystem }, "merge", { metadata, data });
+  await client.patch(resources.configMaps, { name, namespace: kubeSystem }, "merge", { metadata, data });
   console.log(translate("enabled"));
   if (!isRestarted) return console.log(`  kubectl -n ${kubeSystem} rollout restart daemonset ${name}`);
   const annotations = { "kubectl.kubernetes.io/restartedAt": new Date().toISOString() };
   const body = { spec: { template: { metadata: { annotations } } } };
-  await client.patch(daemonSets, { name, namespace: kubeSystem }, "strategic", body);
+  await client.patch(resources.daemonSets, { name, namespace: kubeSystem }, "strategic", body);
   console.log(translate("restarted"));
 }
 
 async function configOf(client: KubeClient) {
-  const { configMaps, ignoreMissing } = await import("#k8s/mod.ts");
-  const object = await client.get(configMaps, name, kubeSystem).catch(ignoreMissing);
+  const { ignoreMissing, resources } = await import("#k8s/mod.ts");
+  const object = await client.get(resources.configMaps, name, kubeSystem).catch(ignoreMissing);
   if (!object) return undefined;
   const text = (object.data as Record<string, string> | undefined)?.[file];
   if (text === undefined) throw new Error(`The ConfigMap ${name} in ${kubeSystem} has no key ${file}`);

@@ -11,7 +11,6 @@ import {
 import { reason, reasonText } from "#core/reason/mod.ts";
 import {
   type Connection,
-  daemonSets,
   daemonSetView,
   EventRecorder,
   type KubeClient,
@@ -202,7 +201,7 @@ export class DeadPodMarks {
 async function workloadsOn(client: KubeClient, node: string): Promise<Workloads<StoredPod>> {
   const [pods, sets] = await Promise.all([
     client.list(resources.pods, { fieldSelector: `spec.nodeName=${node}` }),
-    client.list(daemonSets, { isOptional: true }).catch((error: unknown) => {
+    client.list(resources.daemonSets, { isOptional: true }).catch((error: unknown) => {
       if (error instanceof KubeError && error.isMissingRight) return { items: [] };
       throw error;
     }),

@@ -9,12 +9,6 @@ export interface ReviewedIdentity {
   groups: string[];
 }
 
-/** The resource or non-resource path to check. */
-export type AccessAttributes = Pick<
-  V1SubjectAccessReviewSpec,
-  "nonResourceAttributes" | "resourceAttributes"
->;
-
 export type AccessResult =
   | { code: "allowed"; identity: ReviewedIdentity }
   | { code: "unauthenticated" }
@@ -41,10 +35,10 @@ const accessReview = v.object({ status: v.object({ allowed: v.nullish(v.boolean(
  * Identifies the token's user (TokenReview, authentication.k8s.io/v1) and checks the user's right (SubjectAccessReview,
  * authorization.k8s.io/v1). Rejects if the API server is away or this component may not create reviews.
  */
-export async function reviewAccess(
+async function reviewAccess(
   client: Pick<KubeClient, "review">,
   token: string,
-  attributes: AccessAttributes,
+  attributes: Pick<V1SubjectAccessReviewSpec, "nonResourceAttributes" | "resourceAttributes">,
 ): Promise<AccessResult> {
   const identified = await client.review(resources.tokenReviews, { spec: { token } });
   const { authenticated, user } = v.parse(tokenReview, identified).status;
@@ -72,17 +66,14 @@ const whatIsShown = { resourceAttributes: { group: "", resource: "services", ver
 
 /** Checks bearer tokens, and whether their users may list Services in all namespaces. */
 export class TokenReviewer {
-  readonly #client: Pick<KubeClient, "review">;
-  readonly #rememberMs: number;
-  readonly #ownNamespace: string | undefined;
   readonly #now: () => WallMs;
   /** By the token's hash, so that no token is kept. */
   readonly #remembered = new Map<string, { identity: ReviewedIdentity; until: WallMs }>();
 
-  constructor(client: Pick<KubeClient, "review">, options: TokenReviewerOptions = { rememberMs: 0 }) {
-    this.#client = client;
-    this.#rememberMs = options.rememberMs;
-    this.#ownNamespace = options.ownNamespace;
+  constructor(
+    private readonly client: Pick<KubeClient, "review">,
+    private readonly options: TokenReviewerOptions = { rememberMs: 0 },
+  ) {
     this.#now = options.now ?? Date.now;
   }
 
@@ -96,10 +87,10 @@ export class TokenReviewer {
     const known = this.#remembered.get(key);
     if (known && this.#now() < known.until) return known.identity;
     this.#remembered.delete(key);
-    const answer = await reviewAccess(this.#client, token, whatIsShown);
+    const answer = await reviewAccess(this.client, token, whatIsShown);
     if (answer.code === "unauthenticated") return undefined;
     if (answer.code === "forbidden") return { username: answer.username, groups: [], isForbidden: true };
-    if (this.#rememberMs > 0) this.#remember(key, answer.identity, expiryOf(token));
+    if (this.options.rememberMs > 0) this.#remember(key, answer.identity, expiryOf(token));
     return answer.identity;
   }
 
@@ -108,10 +99,9 @@ export class TokenReviewer {
       if (this.#remembered.size < rememberedMax) break;
       this.#remembered.delete(oldest);
     }
-    const isOwn =
-      this.#ownNamespace !== undefined &&
-      identity.username.startsWith(`system:serviceaccount:${this.#ownNamespace}:`);
-    const until = Math.min(expiresAt, this.#now() + (isOwn ? ownTokenMaxMs : this.#rememberMs));
+    const { ownNamespace } = this.options;
+    const isOwn = ownNamespace && identity.username.startsWith(`system:serviceaccount:${ownNamespace}:`);
+    const until = Math.min(expiresAt, this.#now() + (isOwn ? ownTokenMaxMs : this.options.rememberMs));
     this.#remembered.set(key, { identity, until });
   }
 }
@@ -128,20 +118,17 @@ function expiryOf(token: string): number {
 
 /** Whether a token's user may `get` a non-resource path. The answer is not cached. */
 export class PathAccess {
-  readonly #client: Pick<KubeClient, "review">;
-  readonly #log: Pick<Logger, "warn">;
-
-  constructor(client: Pick<KubeClient, "review">, log: Pick<Logger, "warn">) {
-    this.#client = client;
-    this.#log = log;
-  }
+  constructor(
+    private readonly client: Pick<KubeClient, "review">,
+    private readonly log: Pick<Logger, "warn">,
+  ) {}
 
   /** Logs the cause and rejects if the API server is away or this component may not create reviews. */
   async review(token: string, path: string): Promise<AccessResult> {
     try {
-      return await reviewAccess(this.#client, token, { nonResourceAttributes: { path, verb: "get" } });
+      return await reviewAccess(this.client, token, { nonResourceAttributes: { path, verb: "get" } });
     } catch (error) {
-      this.#log.warn("cannot ask the API server who may read", { path, error });
+      this.log.warn("cannot ask the API server who may read", { path, error });
       throw error;
     }
   }

@@ -1,15 +1,19 @@
 import type { Clock } from "#clock/mod.ts";
+import { Deadline } from "#clock/mod.ts";
 import { listQuery, resourcePath } from "./paths.ts";
-import { type ContactListener, type KubeRequest, Transport, type TransportOptions } from "./transport.ts";
+import { type ContactListener, Transport, type TransportOptions } from "./transport.ts";
 import {
-  type CallLimits,
+  apiVersionOf,
   isOlderVersion,
   type KubeClient,
   KubeError,
   type KubeObject,
   type ListOptions,
+  type ObjectList,
+  type PatchTarget,
   type PatchType,
   type ResourceType,
+  type WriteOptions,
   withoutManagedFields,
 } from "./types.ts";
 import { WatchDecoder, type WatchEvent } from "./watch_stream.ts";
@@ -39,13 +43,6 @@ const contentTypes: Record<PatchType, string> = {
   apply: "application/apply-patch+yaml",
 };
 
-interface WriteOptions extends CallLimits {
-  fieldManager?: string;
-  force?: boolean;
-  dryRun?: boolean;
-  gracePeriodSeconds?: number;
-}
-
 interface ListBody {
   items?: KubeObject[];
   metadata?: { resourceVersion?: string; continue?: string };
@@ -72,10 +69,7 @@ export class RestClient implements KubeClient {
     });
   }
 
-  async list(
-    resource: ResourceType,
-    options: ListOptions = {},
-  ): Promise<{ items: KubeObject[]; resourceVersion: string }> {
+  async list(resource: ResourceType, options: ListOptions = {}): Promise<ObjectList> {
     for (let attempt = 1; ; attempt++) {
       try {
         const items: KubeObject[] = [];
@@ -91,27 +85,15 @@ export class RestClient implements KubeClient {
     }
   }
 
-  async *pages(
-    resource: ResourceType,
-    options: ListOptions & { signal?: AbortSignal } = {},
-  ): AsyncGenerator<{ items: KubeObject[]; resourceVersion: string }> {
+  async *pages(resource: ResourceType, options: ListOptions = {}): AsyncGenerator<ObjectList> {
     let token: string | undefined;
     do {
-      const body = await this.#transport.json<ListBody>({
-        verb: "LIST",
-        resource: resource.plural,
-        path:
-          resourcePath(resource, options.namespace) +
-          listQuery(options, { limit: pageSize, continue: token }),
-        timeoutMs: listTimeoutMs,
-        signal: options.signal,
-        isOptional: options.isOptional,
-      });
+      const body = await this.#page(resource, options, { limit: pageSize, continue: token });
       if (!Array.isArray(body.items) || typeof body.metadata?.resourceVersion !== "string") {
         throw new Error(`The list of ${resource.plural} has no items or no metadata.resourceVersion`);
       }
       // Items of a typed list have no apiVersion and kind.
-      const apiVersion = resource.group === "" ? resource.version : `${resource.group}/${resource.version}`;
+      const apiVersion = apiVersionOf(resource);
       for (const item of body.items) {
         item.apiVersion ??= apiVersion;
         item.kind ??= resource.kind;
@@ -121,63 +103,56 @@ export class RestClient implements KubeClient {
     } while (token);
   }
 
-  create(resource: ResourceType, object: KubeObject, options: WriteOptions = {}): Promise<KubeObject> {
-    return this.#write({
-      verb: "POST",
+  #page(resource: ResourceType, options: ListOptions, page: { limit: number; continue?: string }) {
+    return this.#transport.json<ListBody>({
+      verb: "LIST",
       resource: resource.plural,
-      path: resourcePath(resource, object.metadata.namespace) + writeQuery(options),
-      body: JSON.stringify(object),
-      timeoutMs: options.timeoutMs ?? callTimeoutMs,
+      path: resourcePath(resource, options.namespace) + listQuery(options, page),
+      timeoutMs: listTimeoutMs,
       signal: options.signal,
-      mayGo: options.mayGo,
+      isOptional: options.isOptional,
     });
   }
 
-  patch(
+  readonly create: KubeClient["create"] = (resource, object, options) =>
+    this.#write("POST", resource, { namespace: object.metadata.namespace }, object, options);
+
+  readonly patch: KubeClient["patch"] = (resource, target, type, body, options) =>
+    this.#write("PATCH", resource, target, body, options, contentTypes[type]);
+
+  readonly remove: KubeClient["remove"] = async (resource, name, namespace, options = {}) => {
+    const { resourceVersion, gracePeriodSeconds } = options;
+    const dryRun = options.dryRun ? ["All"] : undefined;
+    // With a body the API server ignores the options in the query.
+    const body =
+      resourceVersion === undefined
+        ? undefined
+        : { preconditions: { resourceVersion }, dryRun, gracePeriodSeconds };
+    await this.#write("DELETE", resource, { name, namespace }, body, options);
+  };
+
+  readonly review: KubeClient["review"] = (resource, object) =>
+    this.#write("POST", resource, {}, { apiVersion: apiVersionOf(resource), kind: resource.kind, ...object });
+
+  async #write(
+    verb: string,
     resource: ResourceType,
-    target: { name: string; namespace?: string; subresource?: "status" },
-    type: PatchType,
+    { name, namespace, subresource }: Partial<PatchTarget>,
     body: unknown,
     options: WriteOptions = {},
+    contentType?: string,
   ): Promise<KubeObject> {
-    return this.#write({
-      verb: "PATCH",
-      resource: target.subresource ? `${resource.plural}/${target.subresource}` : resource.plural,
-      path: resourcePath(resource, target.namespace, target.name, target.subresource) + writeQuery(options),
+    const answer = await this.#transport.json<KubeObject>({
+      verb,
+      resource: subresource ? `${resource.plural}/${subresource}` : resource.plural,
+      path: resourcePath(resource, namespace, name, subresource) + writeQuery(options),
       body: JSON.stringify(body),
-      contentType: contentTypes[type],
+      contentType,
       timeoutMs: options.timeoutMs ?? callTimeoutMs,
       signal: options.signal,
       mayGo: options.mayGo,
     });
-  }
-
-  async #write(request: KubeRequest): Promise<KubeObject> {
-    return withoutManagedFields(await this.#transport.json<KubeObject>(request));
-  }
-
-  async remove(
-    resource: ResourceType,
-    name: string,
-    namespace?: string,
-    options: WriteOptions & { resourceVersion?: string } = {},
-  ): Promise<void> {
-    const { resourceVersion, dryRun, gracePeriodSeconds } = options;
-    // With a body the API server ignores the options in the query.
-    const body = {
-      preconditions: { resourceVersion },
-      dryRun: dryRun ? ["All"] : undefined,
-      gracePeriodSeconds,
-    };
-    await this.#transport.json<unknown>({
-      verb: "DELETE",
-      resource: resource.plural,
-      path: resourcePath(resource, namespace, name) + writeQuery(options),
-      ...(resourceVersion !== undefined && { body: JSON.stringify(body) }),
-      timeoutMs: options.timeoutMs ?? callTimeoutMs,
-      signal: options.signal,
-      mayGo: options.mayGo,
-    });
+    return withoutManagedFields(answer);
   }
 
   async *watch(
@@ -189,7 +164,13 @@ export class RestClient implements KubeClient {
     const ended = new AbortController();
     const limitMs = options.timeoutSeconds * 1000 + overdueMs;
     const cancel = this.#clock.after(limitMs, () => ended.abort());
-    const silence = watchSilence(this.#clock);
+    const silence = new AbortController();
+    let heardAt = this.#clock.steady();
+    const silenceCheck: Deadline = new Deadline(this.#clock, ended.signal, () => {
+      if (this.#clock.steady() < heardAt + silenceMaxMs) silenceCheck.set(heardAt + silenceMaxMs);
+      else silence.abort();
+    });
+    silenceCheck.within(silenceMaxMs);
     const query = listQuery(options, {
       watch: "true",
       allowWatchBookmarks: "true",
@@ -208,7 +189,7 @@ export class RestClient implements KubeClient {
       options.onOpen?.();
       const decoder = new WatchDecoder();
       for await (const chunk of response.body) {
-        silence.heard();
+        heardAt = this.#clock.steady();
         this.#contact?.answered();
         let count = 0;
         for (const event of decoder.read(chunk)) {
@@ -226,24 +207,13 @@ export class RestClient implements KubeClient {
       });
     } finally {
       cancel();
-      silence.stop();
       ended.abort();
     }
   }
 
   /** After a restore of etcd our version is in the future. The API server accepts such a watch, and sends nothing. */
-  async #checkReached(
-    resource: ResourceType,
-    version: string,
-    options: ListOptions & { signal: AbortSignal },
-  ): Promise<void> {
-    const { metadata } = await this.#transport.json<ListBody>({
-      verb: "LIST",
-      resource: resource.plural,
-      path: resourcePath(resource, options.namespace) + listQuery(options, { limit: 1 }),
-      timeoutMs: listTimeoutMs,
-      signal: options.signal,
-    });
+  async #checkReached(resource: ResourceType, version: string, options: ListOptions): Promise<void> {
+    const { metadata } = await this.#page(resource, options, { limit: 1 });
     const current = metadata?.resourceVersion ?? "";
     if (isOlderVersion(current, version))
       throw new KubeError(
@@ -252,33 +222,10 @@ export class RestClient implements KubeClient {
         `the server went back from resourceVersion ${version} to ${current}`,
       );
   }
-
-  review(resource: ResourceType, object: Omit<KubeObject, "metadata">): Promise<KubeObject> {
-    const apiVersion = resource.group === "" ? resource.version : `${resource.group}/${resource.version}`;
-    return this.#transport.json<KubeObject>({
-      verb: "POST",
-      resource: resource.plural,
-      path: resourcePath(resource),
-      body: JSON.stringify({ apiVersion, kind: resource.kind, ...object }),
-      timeoutMs: callTimeoutMs,
-    });
-  }
 }
 
 function nextTurn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
-}
-
-/** Its signal aborts when nothing was heard for {@link silenceMaxMs}. */
-function watchSilence(clock: Clock): { signal: AbortSignal; heard(): void; stop(): void } {
-  const silent = new AbortController();
-  let heardAt = clock.steady();
-  let cancel = clock.after(silenceMaxMs, function check(): void {
-    const leftMs = heardAt + silenceMaxMs - clock.steady();
-    if (leftMs > 0) cancel = clock.after(leftMs, check);
-    else silent.abort();
-  });
-  return { signal: silent.signal, heard: () => (heardAt = clock.steady()), stop: () => cancel() };
 }
 
 function writeQuery({ fieldManager, force, dryRun, gracePeriodSeconds, timeoutMs }: WriteOptions): string {

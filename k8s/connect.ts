@@ -1,12 +1,13 @@
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { type Clock, systemClock } from "#clock/mod.ts";
+import { hostPort } from "#core/net/mod.ts";
 import { RestClient } from "./client.ts";
 import type { Credentials } from "./credentials.ts";
+import { readServiceAccount, serviceAccountDirectory } from "./credentials.ts";
 import { ConnectionPool } from "./http.ts";
 import { resourcePath } from "./paths.ts";
 import { proxyFor } from "./proxy.ts";
-import { readServiceAccount, serviceAccountDirectory } from "./service_account.ts";
 import { type ContactListener, Transport, type TransportOptions } from "./transport.ts";
 import { type KubeClient, resources } from "./types.ts";
 
@@ -122,23 +123,14 @@ function ofServer(credentials: Credentials, address: string, port: number): Cred
     const { tls, headers } = await credentials.access();
     return { headers, tls: { ...tls, serverName: tls.serverName ?? usualName } };
   };
-  return {
-    ...credentials,
-    access,
-    server: `https://${address.includes(":") ? `[${address}]` : address}:${port}`,
-  };
+  return { ...credentials, access, server: `https://${hostPort(address, port)}` };
 }
 
 /** The same API server, with another user's token. */
 function ofHolder(credentials: Credentials, token: string): Credentials {
   const access = async () => {
     const { ca, serverName, rejectUnauthorized } = (await credentials.access()).tls;
-    const tls = {
-      ca,
-      serverName,
-      rejectUnauthorized,
-    };
-    return { tls, headers: { Authorization: `Bearer ${token}` } };
+    return { tls: { ca, serverName, rejectUnauthorized }, headers: { Authorization: `Bearer ${token}` } };
   };
   return { ...credentials, access };
 }

@@ -2,8 +2,8 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { readServiceAccount } from "./credentials.ts";
 import { readKubeconfig } from "./kubeconfig.ts";
-import { readServiceAccount } from "./service_account.ts";
 import { ManualClock } from "./testing/mod.ts";
 
 let directory = "";

@@ -10,18 +10,7 @@ import type { Access } from "./credentials.ts";
 export const execSchema = v.looseObject({
   command: v.string(),
   args: v.nullish(v.array(v.pipe(v.union([v.string(), v.number(), v.boolean()]), v.transform(String))), []),
-  env: v.nullish(
-    v.array(
-      v.object({
-        name: v.string(),
-        value: v.pipe(
-          v.unknown(),
-          v.transform((value) => String(value ?? "")),
-        ),
-      }),
-    ),
-    [],
-  ),
+  env: v.nullish(v.array(v.object({ name: v.string(), value: v.unknown() })), []),
   apiVersion: v.nullish(v.string(), "client.authentication.k8s.io/v1beta1"),
   interactiveMode: v.nullish(v.picklist(["Never", "IfAvailable", "Always"]), "IfAvailable"),
   provideClusterInfo: v.nullish(v.boolean(), false),
@@ -95,7 +84,7 @@ async function run(
   const child = Bun.spawn([program, ...args], {
     env: {
       ...process.env,
-      ...Object.fromEntries(env.map(({ name, value }) => [name, value])),
+      ...Object.fromEntries(env.map(({ name, value }) => [name, String(value ?? "")])),
       KUBERNETES_EXEC_INFO: JSON.stringify({ kind: "ExecCredential", apiVersion, spec }),
     },
     // Its prompts and errors are for the user.

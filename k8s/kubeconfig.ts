@@ -57,40 +57,32 @@ export async function readKubeconfig(paths: string, clock: Clock = systemClock):
   const user: Entry<User> = context.user
     ? pick(files, "user", context.user, newUsers, moreOfUser)
     : { value: { name: "", ...v.parse(moreOfUser, {}) }, file: paths };
-  const access = await accessOf(user, cluster, clock);
+  const { name, exec, authProvider } = user.value;
+  let access = remembered(clock, () => readUser(user));
+  if (exec)
+    access = await accessByExec(
+      { exec, file: user.file, user: name, cluster: () => clusterInfo(cluster) },
+      clock,
+    );
+  else if (authProvider) access = await accessByAuthProvider(user.value);
   const ofCluster = remembered(clock, () => readCluster(cluster));
   const impersonation = impersonationOf(user);
   let last: { tls: TlsOptions; own: Access; both: Access } | undefined;
   const both = async (): Promise<Access> => {
-    const { tls } = await ofCluster();
+    const tls = await ofCluster();
     const own = await access();
-    if (last?.tls !== tls || last.own !== own)
-      last = {
-        tls,
-        own,
-        both: { tls: { ...tls, ...own.tls }, headers: { ...own.headers, ...impersonation } },
-      };
+    if (last?.tls === tls && last.own === own) return last.both;
+    last = { tls, own, both: { tls: { ...tls, ...own.tls }, headers: { ...own.headers, ...impersonation } } };
     return last.both;
   };
   // A plugin may take long, so it runs with the first request.
-  if (!user.value.exec && !user.value.authProvider) await both();
+  if (!exec && !authProvider) await both();
   return {
     server: cluster.value.server.replace(/\/+$/, ""),
     proxy: cluster.value.proxyUrl || undefined,
     namespace: context.namespace || undefined,
     access: both,
   };
-}
-
-async function accessOf(
-  user: Entry<User>,
-  cluster: Entry<Cluster>,
-  clock: Clock,
-): Promise<() => Promise<Access>> {
-  const { name, exec, authProvider } = user.value;
-  if (exec)
-    return accessByExec({ exec, file: user.file, user: name, cluster: () => clusterInfo(cluster) }, clock);
-  return authProvider ? accessByAuthProvider(user.value) : remembered(clock, () => readUser(user));
 }
 
 /** `spec.cluster` of an ExecCredential. */
@@ -169,16 +161,13 @@ function checked<Schema extends v.GenericSchema>(schema: Schema, value: unknown)
   throw new Error(`${v.getDotPath(issue) ?? "entry"}: ${issue.expected ?? "another value"} is needed${hint}`);
 }
 
-async function readCluster({ value: cluster, file }: Entry<Cluster>): Promise<Access> {
+async function readCluster({ value: cluster, file }: Entry<Cluster>): Promise<TlsOptions> {
   const ca = await readPem(cluster.caData, cluster.caFile, "certificate-authority", file);
   const serverName = cluster.tlsServerName;
   return {
-    tls: {
-      ...(ca && { ca }),
-      ...(serverName && { serverName }),
-      ...(cluster.skipTLSVerify && { rejectUnauthorized: false }),
-    },
-    headers: {},
+    ...(ca && { ca }),
+    ...(serverName && { serverName }),
+    ...(cluster.skipTLSVerify && { rejectUnauthorized: false }),
   };
 }
 

@@ -28,34 +28,16 @@ export {
   whenAllocatable,
   whenAnswered,
 } from "./cluster.ts";
-export { type Component, ConfigurationStateWriter } from "./configuration_state.ts";
+export { ConfigurationStateWriter } from "./configuration_state.ts";
 export { type Connection, type ConnectOptions, connectKubernetes } from "./connect.ts";
 export { ApiContact } from "./contact/mod.ts";
 export type { Credentials } from "./credentials.ts";
-export {
-  clusterRoleBindings,
-  clusterRoles,
-  configMaps,
-  daemonSets,
-  frrConfigurations,
-  roleBindings,
-  roles,
-} from "./diagnosis_kinds.ts";
 export { EndpointIndex } from "./endpoint_index.ts";
 export { EventRecorder, type EventSubject } from "./events.ts";
 export { ConnectionPool } from "./http.ts";
-export { createInformer, type InformerOptions } from "./informer.ts";
+export { createInformer } from "./informer.ts";
 export { isDefined } from "./is_defined.ts";
-export {
-  defaultLeaseMs,
-  LeaseElector,
-  leaseMsMin,
-  type PodState,
-  podOf,
-  type Role,
-  readLease,
-  timingOf,
-} from "./lease/mod.ts";
+export * from "./lease/mod.ts";
 export type { Logger } from "./logger.ts";
 export { labelValue, objectName } from "./names.ts";
 export {
@@ -66,6 +48,5 @@ export {
 export { ownPod, type PodReference } from "./own_pod.ts";
 export { secretValue } from "./secret_value.ts";
 export * from "./types.ts";
-export { namespaceView } from "./views/kubernetes.ts";
 export * from "./views/mod.ts";
 export { sharedKey, sharedValue } from "./views/shared.ts";

@@ -1,5 +1,6 @@
 import type { V1ObjectMeta, V1OwnerReference } from "@kubernetes/client-node";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
+import type { WatchEvent } from "./watch_stream.ts";
 
 /** A model of client-node as it is in JSON, where times are RFC 3339 texts. */
 export type Json<Model> = Model extends Date
@@ -39,60 +40,73 @@ export interface ResourceType {
   readonly namespaced: boolean;
 }
 
-export function namespaced(group: string, version: string, plural: string, kind: string): ResourceType {
+function namespaced(apiVersion: string, plural: string, kind: string): ResourceType {
+  const [version = "", group = ""] = apiVersion.split("/").reverse();
   return { group, version, plural, kind, namespaced: true };
 }
 
-export function clusterScoped(group: string, version: string, plural: string, kind: string): ResourceType {
-  return { group, version, plural, kind, namespaced: false };
+function clusterScoped(apiVersion: string, plural: string, kind: string): ResourceType {
+  return { ...namespaced(apiVersion, plural, kind), namespaced: false };
 }
+
+export function apiVersionOf({ group, version }: ResourceType): string {
+  return group === "" ? version : `${group}/${version}`;
+}
+
+const rbac = "rbac.authorization.k8s.io/v1";
 
 /** The kinds that the product reads or writes. */
 export const resources = {
-  services: namespaced("", "v1", "services", "Service"),
-  nodes: clusterScoped("", "v1", "nodes", "Node"),
-  namespaces: clusterScoped("", "v1", "namespaces", "Namespace"),
-  pods: namespaced("", "v1", "pods", "Pod"),
-  secrets: namespaced("", "v1", "secrets", "Secret"),
-  events: namespaced("", "v1", "events", "Event"),
-  leases: namespaced("coordination.k8s.io", "v1", "leases", "Lease"),
-  deployments: namespaced("apps", "v1", "deployments", "Deployment"),
-  endpointSlices: namespaced("discovery.k8s.io", "v1", "endpointslices", "EndpointSlice"),
-  tokenReviews: clusterScoped("authentication.k8s.io", "v1", "tokenreviews", "TokenReview"),
+  services: namespaced("v1", "services", "Service"),
+  nodes: clusterScoped("v1", "nodes", "Node"),
+  namespaces: clusterScoped("v1", "namespaces", "Namespace"),
+  pods: namespaced("v1", "pods", "Pod"),
+  secrets: namespaced("v1", "secrets", "Secret"),
+  events: namespaced("v1", "events", "Event"),
+  leases: namespaced("coordination.k8s.io/v1", "leases", "Lease"),
+  deployments: namespaced("apps/v1", "deployments", "Deployment"),
+  endpointSlices: namespaced("discovery.k8s.io/v1", "endpointslices", "EndpointSlice"),
+  tokenReviews: clusterScoped("authentication.k8s.io/v1", "tokenreviews", "TokenReview"),
   subjectAccessReviews: clusterScoped(
-    "authorization.k8s.io",
-    "v1",
+    "authorization.k8s.io/v1",
     "subjectaccessreviews",
     "SubjectAccessReview",
   ),
-  ipAddressPools: namespaced("metallb.io", "v1beta1", "ipaddresspools", "IPAddressPool"),
-  l2Advertisements: namespaced("metallb.io", "v1beta1", "l2advertisements", "L2Advertisement"),
-  bgpAdvertisements: namespaced("metallb.io", "v1beta1", "bgpadvertisements", "BGPAdvertisement"),
-  bgpPeers: namespaced("metallb.io", "v1beta2", "bgppeers", "BGPPeer"),
-  bfdProfiles: namespaced("metallb.io", "v1beta1", "bfdprofiles", "BFDProfile"),
-  communities: namespaced("metallb.io", "v1beta1", "communities", "Community"),
-  configurationStates: namespaced("metallb.io", "v1beta1", "configurationstates", "ConfigurationState"),
+  ipAddressPools: namespaced("metallb.io/v1beta1", "ipaddresspools", "IPAddressPool"),
+  l2Advertisements: namespaced("metallb.io/v1beta1", "l2advertisements", "L2Advertisement"),
+  bgpAdvertisements: namespaced("metallb.io/v1beta1", "bgpadvertisements", "BGPAdvertisement"),
+  bgpPeers: namespaced("metallb.io/v1beta2", "bgppeers", "BGPPeer"),
+  bfdProfiles: namespaced("metallb.io/v1beta1", "bfdprofiles", "BFDProfile"),
+  communities: namespaced("metallb.io/v1beta1", "communities", "Community"),
+  configurationStates: namespaced("metallb.io/v1beta1", "configurationstates", "ConfigurationState"),
   validatingWebhookConfigurations: clusterScoped(
-    "admissionregistration.k8s.io",
-    "v1",
+    "admissionregistration.k8s.io/v1",
     "validatingwebhookconfigurations",
     "ValidatingWebhookConfiguration",
   ),
   customResourceDefinitions: clusterScoped(
-    "apiextensions.k8s.io",
-    "v1",
+    "apiextensions.k8s.io/v1",
     "customresourcedefinitions",
     "CustomResourceDefinition",
   ),
-  serviceBgpStatuses: namespaced("metallb.io", "v1beta1", "servicebgpstatuses", "ServiceBGPStatus"),
-  bgpSessionStates: namespaced("metallb.io", "v1beta1", "bgpsessionstates", "BGPSessionState"),
-  serviceL2Statuses: namespaced("metallb.io", "v1beta1", "servicel2statuses", "ServiceL2Status"),
+  serviceBgpStatuses: namespaced("metallb.io/v1beta1", "servicebgpstatuses", "ServiceBGPStatus"),
+  bgpSessionStates: namespaced("metallb.io/v1beta1", "bgpsessionstates", "BGPSessionState"),
+  serviceL2Statuses: namespaced("metallb.io/v1beta1", "servicel2statuses", "ServiceL2Status"),
+  daemonSets: namespaced("apps/v1", "daemonsets", "DaemonSet"),
+  configMaps: namespaced("v1", "configmaps", "ConfigMap"),
+  roles: namespaced(rbac, "roles", "Role"),
+  roleBindings: namespaced(rbac, "rolebindings", "RoleBinding"),
+  clusterRoles: clusterScoped(rbac, "clusterroles", "ClusterRole"),
+  clusterRoleBindings: clusterScoped(rbac, "clusterrolebindings", "ClusterRoleBinding"),
+  /** frr-k8s's configuration of a node; users may have added their own objects. */
+  frrConfigurations: namespaced("frrk8s.metallb.io/v1beta1", "frrconfigurations", "FRRConfiguration"),
 } as const satisfies Record<string, ResourceType>;
 
 /** Labels of the speakers' Pods in MetalLB's manifests. */
 export const speakerSelector = "app=metallb,component=speaker";
 
 export interface ListOptions {
+  signal?: AbortSignal;
   /** Absent: all namespaces. */
   namespace?: string;
   labelSelector?: string;
@@ -139,6 +153,19 @@ export interface CallLimits {
   mayGo?: () => void;
 }
 
+export interface WriteOptions extends CallLimits {
+  fieldManager?: string;
+  force?: boolean;
+  dryRun?: boolean;
+  /** 0 deletes at once, as a kubelet does when a Pod has ended. */
+  gracePeriodSeconds?: number;
+  /** Deletes only this version. */
+  resourceVersion?: string;
+}
+
+export type ObjectList = { items: KubeObject[]; resourceVersion: string };
+export type PatchTarget = { name: string; namespace?: string; subresource?: "status" };
+
 /**
  * Each method sends one call. If the API server refuses it, it rejects with {@link KubeError}, otherwise with the
  * network's error.
@@ -146,40 +173,21 @@ export interface CallLimits {
 export interface KubeClient {
   get(resource: ResourceType, name: string, namespace?: string): Promise<KubeObject>;
   /** All objects, read page by page, and the resourceVersion from which to watch. */
-  list(
-    resource: ResourceType,
-    options?: ListOptions,
-  ): Promise<{ items: KubeObject[]; resourceVersion: string }>;
+  list(resource: ResourceType, options?: ListOptions): Promise<ObjectList>;
   /**
    * The same page by page, so that a large list need not be in memory. After a {@link KubeError} 410 the caller must
    * start again.
    */
-  pages(
-    resource: ResourceType,
-    options?: ListOptions & { signal?: AbortSignal },
-  ): AsyncIterable<{ items: KubeObject[]; resourceVersion: string }>;
-  create(
-    resource: ResourceType,
-    object: KubeObject,
-    options?: { fieldManager?: string; dryRun?: boolean } & CallLimits,
-  ): Promise<KubeObject>;
+  pages(resource: ResourceType, options?: ListOptions): AsyncIterable<ObjectList>;
+  create(resource: ResourceType, object: KubeObject, options?: WriteOptions): Promise<KubeObject>;
   patch(
     resource: ResourceType,
-    target: { name: string; namespace?: string; subresource?: "status" },
+    target: PatchTarget,
     type: PatchType,
     body: unknown,
-    options?: { fieldManager?: string; force?: boolean; dryRun?: boolean } & CallLimits,
+    options?: WriteOptions,
   ): Promise<KubeObject>;
-  remove(
-    resource: ResourceType,
-    name: string,
-    namespace?: string,
-    /**
-     * `gracePeriodSeconds`: 0 deletes at once, as a kubelet does when a Pod has ended. `resourceVersion`: deletes only
-     * this version.
-     */
-    options?: { dryRun?: boolean; gracePeriodSeconds?: number; resourceVersion?: string } & CallLimits,
-  ): Promise<void>;
+  remove(resource: ResourceType, name: string, namespace?: string, options?: WriteOptions): Promise<void>;
   /**
    * Streams `{type, object}` of one watch request until it ends. After a {@link KubeError} 410 a new list is needed.
    */
@@ -194,11 +202,7 @@ export interface KubeClient {
       /** Called when the server has answered and the stream is open. */
       onOpen?: () => void;
     },
-  ): AsyncIterable<{
-    type: "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK";
-    object: KubeObject;
-    managedFields?: unknown;
-  }>;
+  ): AsyncIterable<WatchEvent>;
   /** POST to a resource that stores nothing, such as TokenReview. */
   review(resource: ResourceType, object: Omit<KubeObject, "metadata">): Promise<KubeObject>;
 }

@@ -2,14 +2,7 @@ import type { V1CustomResourceDefinitionSpec, V1ServiceStatus } from "@kubernete
 import { recordName } from "#controller/mod.ts";
 import { poolAnnotation, takenOverAnnotation } from "#core/ipam/mod.ts";
 import type { Json } from "#k8s/mod.ts";
-import {
-  configMaps,
-  ignoreMissing,
-  type KubeClient,
-  type KubeObject,
-  type ResourceType,
-  resources,
-} from "#k8s/mod.ts";
+import { ignoreMissing, type KubeClient, type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
 import { translate } from "./texts.ts";
 
 export interface Leftover {
@@ -51,7 +44,7 @@ export async function findLeftovers(client: KubeClient, namespace: string): Prom
       .map((service) => addressOf(client, service)),
     ...(await Promise.all(kinds.map((definition) => kindOf(client, definition)))),
     ...(await named(resources.leases, "metallb-controller")),
-    ...(await named(configMaps, recordName)),
+    ...(await named(resources.configMaps, recordName)),
   ];
 }
 

@@ -1,16 +1,5 @@
 import { stringify } from "yaml";
-import {
-  type Connection,
-  clusterRoleBindings,
-  clusterRoles,
-  configMaps,
-  daemonSets,
-  type KubeObject,
-  type ResourceType,
-  resources,
-  roleBindings,
-  roles,
-} from "#k8s/mod.ts";
+import { type Connection, type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
 import { redact, redactText } from "./redact.ts";
 
 export interface Collected {
@@ -26,8 +15,8 @@ const everywhere: readonly ResourceType[] = [
   resources.services,
   resources.endpointSlices,
   resources.validatingWebhookConfigurations,
-  clusterRoles,
-  clusterRoleBindings,
+  resources.clusterRoles,
+  resources.clusterRoleBindings,
 ];
 
 /** In the namespace of the configuration. */
@@ -37,10 +26,10 @@ const own: readonly ResourceType[] = [
   resources.events,
   resources.deployments,
   resources.leases,
-  daemonSets,
-  configMaps,
-  roles,
-  roleBindings,
+  resources.daemonSets,
+  resources.configMaps,
+  resources.roles,
+  resources.roleBindings,
 ];
 
 const logLinesMax = 5_000;

@@ -1,6 +1,6 @@
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { formatAddress, type IpAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
-import { type Connection, configMaps, type KubeClient, KubeError } from "#k8s/mod.ts";
+import { type Connection, type KubeClient, KubeError, resources } from "#k8s/mod.ts";
 import { readProxyConfig } from "#k8s/yaml/mod.ts";
 import type {
   ConsolePort,
@@ -96,7 +96,7 @@ async function read(
   namespace: string,
 ): Promise<Record<string, string> | "absent" | "unread"> {
   try {
-    const { data } = await client.get(configMaps, name, namespace);
+    const { data } = await client.get(resources.configMaps, name, namespace);
     return (data ?? {}) as Record<string, string>;
   } catch (error) {
     return error instanceof KubeError && error.code === 404 ? "absent" : "unread";

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from "bun:test";
 import { announcement, configOf, TestCluster } from "#core/cluster/testing/mod.ts";
 import { availabilityOf, emptyRecord, incidentsOf } from "#core/incidents/mod.ts";
-import { configMaps, KubeError } from "#k8s/mod.ts";
+import { KubeError, resources } from "#k8s/mod.ts";
 import { keptLog, ManualClock } from "#k8s/testing/mod.ts";
 import { createApiServer } from "#sandbox/api_server/mod.ts";
 import { EventLoop } from "../event_loop.ts";
@@ -28,7 +28,7 @@ async function start(podName = "a") {
     get:
       (real, verb) =>
       (...request) => {
-        if (verb === "patch" && request[0] === configMaps) link.writes++;
+        if (verb === "patch" && request[0] === resources.configMaps) link.writes++;
         return link.error && (verb === "get" || verb === "patch")
           ? Promise.reject(link.error)
           : real[verb](...request);
@@ -164,11 +164,11 @@ test("without the right it still observes, and says why nothing is stored", asyn
 
 test("an unreadable record stops nothing, and a later format stays", async () => {
   await writeStored(api.client, namespace, { text: "AAAA" });
-  await api.client.patch(configMaps, { name: recordName, namespace }, "merge", {
+  await api.client.patch(resources.configMaps, { name: recordName, namespace }, "merge", {
     binaryData: { "format-2.json.gz": "BBBB" },
   });
   await outage(20, await start());
-  const { binaryData } = await api.client.get(configMaps, recordName, namespace);
+  const { binaryData } = await api.client.get(resources.configMaps, recordName, namespace);
   expect(decode(binaryData["format-1.json.gz"]).outages).toHaveLength(1);
   expect(binaryData["format-2.json.gz"]).toBe("BBBB");
 });

@@ -11,7 +11,7 @@ import {
   trimmed,
 } from "#core/incidents/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { configMaps, ignoreMissing, type KubeClient } from "#k8s/mod.ts";
+import { ignoreMissing, type KubeClient, resources } from "#k8s/mod.ts";
 
 export const recordName = "metallb-incidents";
 /** Another format gets another key and field manager, so no release overwrites what it cannot read. */
@@ -55,7 +55,7 @@ export function decode(text: string | undefined, leader?: { holder: string; unti
 }
 
 export async function readStored(client: KubeClient, namespace: string): Promise<Stored> {
-  const found = await client.get(configMaps, recordName, namespace).catch(ignoreMissing);
+  const found = await client.get(resources.configMaps, recordName, namespace).catch(ignoreMissing);
   return {
     text: (found?.binaryData as Record<string, string> | undefined)?.[format.key],
     resourceVersion: found?.metadata.resourceVersion,
@@ -75,5 +75,8 @@ export async function writeStored(
     metadata: { ...target, resourceVersion },
     binaryData: { [format.key]: text },
   };
-  await client.patch(configMaps, target, "apply", object, { fieldManager: format.fieldManager, force: true });
+  await client.patch(resources.configMaps, target, "apply", object, {
+    fieldManager: format.fieldManager,
+    force: true,
+  });
 }

@@ -2,7 +2,6 @@ import type { ClusterState } from "#core/cluster/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import {
   type Connection,
-  configMaps,
   connectKubernetes,
   type KubeClient,
   KubeError,
@@ -217,7 +216,7 @@ async function readLeader(
 }
 
 async function hasConfigMap({ client, namespace }: Connection): Promise<boolean> {
-  return client.get(configMaps, "config", namespace).then(
+  return client.get(resources.configMaps, "config", namespace).then(
     () => true,
     () => false,
   );

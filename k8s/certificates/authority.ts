@@ -15,7 +15,7 @@ export interface Validity {
   readonly days: number;
 }
 
-const dayMs = 24 * 3_600_000;
+export const dayMs = 24 * 3_600_000;
 /** Valid from a little earlier, so that clients whose clock is slow accept a new certificate. */
 const backdateMs = 5 * 60_000;
 const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as const;
@@ -108,7 +108,7 @@ export function certificateFault(
   }
 }
 
-function named({ commonName, organization, now, days }: Validity) {
+export function named({ commonName, organization, now, days }: Validity) {
   return {
     name: organization === undefined ? `CN=${commonName}` : `CN=${commonName}, O=${organization}`,
     serialNumber: serialNumber(),

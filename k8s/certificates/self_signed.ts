@@ -1,8 +1,9 @@
-import { generateKeyPairSync, randomBytes, sign } from "node:crypto";
+import { generateKeyPairSync, sign } from "node:crypto";
 import { isIP } from "node:net";
 import { hostname } from "node:os";
 import type { WallMs } from "#core/time/mod.ts";
 import type { KeyedCertificate, Validity } from "./authority.ts";
+import { dayMs, named } from "./authority.ts";
 import {
   bits,
   explicit,
@@ -17,9 +18,6 @@ import {
   yes,
 } from "./der.ts";
 
-const dayMs = 24 * 3_600_000;
-/** Valid from a little earlier, so that clients whose clock is slow accept a new certificate. */
-const backdateMs = 5 * 60_000;
 /** ecdsa-with-SHA256 (RFC 5758 §3.2). */
 const signatureAlgorithm = sequence(objectIdentifier("1.2.840.10045.4.3.2"));
 
@@ -30,21 +28,20 @@ const signatureAlgorithm = sequence(objectIdentifier("1.2.840.10045.4.3.2"));
 export function createSelfSigned(
   options: Validity & { names: readonly string[]; addresses?: readonly string[] },
 ): KeyedCertificate {
-  const { commonName, now, days, names, addresses = [] } = options;
+  const { commonName, names, addresses = [] } = options;
   const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   const name = sequence(set(sequence(objectIdentifier("2.5.4.3"), utf8(commonName))));
-  const begin = new Date(now.getTime() - backdateMs);
-  const end = new Date(now.getTime() + days * dayMs);
+  const { notBefore, notAfter, serialNumber } = named(options);
   const alternativeNames = [
     ...names.map((each) => implicit(2, Buffer.from(each))),
     ...addresses.map((each) => implicit(7, addressBytes(each))),
   ];
   const toBeSigned = sequence(
     explicit(0, integer(Uint8Array.of(2))),
-    integer(Buffer.concat([Uint8Array.of(1), randomBytes(16)])),
+    integer(Buffer.from(serialNumber, "hex")),
     signatureAlgorithm,
     name,
-    sequence(time(begin), time(end)),
+    sequence(time(notBefore), time(notAfter)),
     name,
     publicKey.export({ type: "spki", format: "der" }),
     explicit(

@@ -61,11 +61,7 @@ export function looked(
   if (before && before.resourceVersion === resourceVersion) return { ...election, mustLook: false };
   const isFree = isFreeFor(identity, record, before);
   const deleted = record ? undefined : (before?.record ?? before?.deleted);
-  const seen = {
-    ...{ resourceVersion, atMs: now.steadyMs, isFree },
-    record,
-    deleted,
-  };
+  const seen = { resourceVersion, atMs: now.steadyMs, isFree, record, deleted };
   const next = { ...election, mustLook: false, seen };
   return record?.holder === identity ? next : stoppedLeading(next);
 }

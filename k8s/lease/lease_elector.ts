@@ -1,4 +1,5 @@
 import { type Clock, momentOf, sleep } from "#clock/mod.ts";
+import type { Moment } from "#core/time/mod.ts";
 import { createInformer } from "../informer.ts";
 import type { Logger } from "../logger.ts";
 import type { PodReference } from "../own_pod.ts";
@@ -18,7 +19,7 @@ import type { LeaseTiming } from "./timing.ts";
 export interface ElectorOptions {
   readonly client: KubeClient;
   readonly namespace: string;
-  /** Namespace of the Lease. */
+  /** Name of the Lease. */
   readonly name: string;
   /** `<Pod>_<part that is unique for each process>`. */
   readonly identity: string;
@@ -84,7 +85,7 @@ export class LeaseElector {
 
   constructor(options: ElectorOptions) {
     this.#options = options;
-    this.#store = new LeaseStore({ ...options, requestMs: options.timing.requestMs });
+    this.#store = new LeaseStore(options);
     this.#election = election.beginning(options.identity);
   }
 
@@ -96,6 +97,10 @@ export class LeaseElector {
   get role(): Role {
     if (this.leads) return this.#isAlone ? "alone" : "leader";
     return this.#election.seen ? "standby" : "waiting";
+  }
+
+  get #now(): Moment {
+    return momentOf(this.#options.clock);
   }
 
   get problem(): string | undefined {
@@ -115,11 +120,7 @@ export class LeaseElector {
   /** Whether this candidate leads right now. Reading it ends a term whose time is over. */
   get leads(): boolean {
     if (!this.#term) return false;
-    if (
-      this.#isAlone ||
-      election.mayLead(this.#election, this.#options.timing, momentOf(this.#options.clock))
-    )
-      return true;
+    if (this.#isAlone || election.mayLead(this.#election, this.#options.timing, this.#now)) return true;
     this.#endTerm("the lease could not be renewed in time");
     return false;
   }
@@ -187,7 +188,7 @@ export class LeaseElector {
     if (isAlone || !isDrained) return;
     try {
       if (this.#election.mustLook) await this.#look();
-      const given = election.release(this.#election, momentOf(this.#options.clock));
+      const given = election.release(this.#election, this.#now);
       if (!given) return;
       await this.#write(given);
       this.#options.log.info("released the lease", { lease: this.#options.name });
@@ -211,7 +212,7 @@ export class LeaseElector {
     const { timing, clock } = this.#options;
     // After a long pause of the process: ends an expired term before anything is written.
     void this.leads;
-    const dueMs = election.waitMs(this.#election, timing, momentOf(this.#options.clock));
+    const dueMs = election.waitMs(this.#election, timing, this.#now);
     // Up to a fifth is added, so that replicas that started together do not stay in step.
     if (dueMs !== undefined && dueMs > 0) {
       const pauseMs = dueMs + clock.random() * 0.2 * timing.renewEveryMs;
@@ -242,7 +243,7 @@ export class LeaseElector {
     const rival = election.rival(this.#election);
     const { seen } = this.#election;
     if (!podState || !seen || rival?.podUid === undefined) return Number.POSITIVE_INFINITY;
-    const missedMs = seen.atMs + 1.3 * timing.renewEveryMs - momentOf(this.#options.clock).steadyMs;
+    const missedMs = seen.atMs + 1.3 * timing.renewEveryMs - this.#now.steadyMs;
     if (this.#runningHolder === rival.holder && missedMs > 0) return missedMs;
     const state = await podState(election.podOf(rival.holder), rival.podUid).catch(() => "running" as const);
     if (this.#election.seen !== seen) return 0;
@@ -264,12 +265,12 @@ export class LeaseElector {
   }
 
   async #claim(): Promise<void> {
-    const began = momentOf(this.#options.clock);
+    const began = this.#now;
     const about = { podUid: this.#podUid, publishError: this.publishError };
     const claim = election.claim(this.#election, this.#options.timing, began, about);
     if (!this.#term) this.isHandedOver = election.isHandedOver(this.#election);
     const version = await this.#write(claim, this.#ended.signal);
-    const next = election.acknowledged(this.#election, claim, version, began, momentOf(this.#options.clock));
+    const next = election.acknowledged(this.#election, claim, version, began, this.#now);
     // Stopping: it no longer leads, but knows which Lease to release.
     if (this.#ended.signal.aborted) this.#election = election.stoppedLeading(next);
     else this.#become(next);
@@ -285,7 +286,7 @@ export class LeaseElector {
     const version = object?.metadata.resourceVersion ?? "";
     // The watch may be older than the answer to our own write.
     if (!isLatest && isOlderVersion(version, this.#election.seen?.resourceVersion ?? "")) return;
-    this.#become(election.looked(this.#election, record, version, momentOf(this.#options.clock)));
+    this.#become(election.looked(this.#election, record, version, this.#now));
   }
 
   /** Applies the new state: starts or ends a term if needed, and sets the deadline again. */
@@ -298,7 +299,7 @@ export class LeaseElector {
       this.other = { holder, renewedAt: Date.parse(next.seen?.record?.renewTime ?? "") || 0 };
     if (next.renewed) {
       this.#cancelDeadline();
-      const leftMs = election.leadsForMs(next, timing, momentOf(this.#options.clock));
+      const leftMs = election.leadsForMs(next, timing, this.#now);
       this.#cancelDeadline = clock.after(leftMs, () => void this.leads);
       this.#isAlone = false;
       this.#problem = undefined;
@@ -311,8 +312,7 @@ export class LeaseElector {
       this.#changed();
     }
     if (next.seen !== before.seen) this.#wake.abort();
-    if (next.renewed || election.waitMs(next, timing, momentOf(this.#options.clock)) !== 0)
-      this.#settled.resolve();
+    if (next.renewed || election.waitMs(next, timing, this.#now) !== 0) this.#settled.resolve();
   }
 
   #beginTerm(why: string): void {

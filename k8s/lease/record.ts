@@ -1,6 +1,7 @@
 import type { V1LeaseSpec } from "@kubernetes/client-node";
+import { textsOf } from "#core/config/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { type Json, type KubeObject, type OwnerReference, resources } from "../types.ts";
+import type { Json, KubeObject, OwnerReference } from "../types.ts";
 
 /** The content of a Lease (coordination.k8s.io/v1). Its times stay texts, because they are only shown. */
 export interface LeaseRecord {
@@ -26,23 +27,20 @@ export const publishErrorAnnotation = "metallb.io/publish-error";
 /** `undefined` if a field is missing or does not match the API's schema; then the defaults of an empty Lease apply. */
 export function readLease(object: KubeObject): LeaseRecord {
   const spec = (object.spec ?? {}) as Record<string, unknown>;
-  const text = (name: keyof V1LeaseSpec) => (typeof spec[name] === "string" ? spec[name] : "");
   const number = (name: keyof V1LeaseSpec) => (typeof spec[name] === "number" ? spec[name] : 0);
-  const holder = text("holderIdentity");
+  const { holderIdentity: holder = "", acquireTime = "", renewTime = "" } = textsOf(spec);
   const ofHolder = (name: string): string | undefined => {
     const value = object.metadata.annotations?.[name];
     return holder !== "" && value?.startsWith(`${holder}=`) ? value.slice(holder.length + 1) : undefined;
   };
-  const podUid = ofHolder(holderPodAnnotation);
-  const publishError = ofHolder(publishErrorAnnotation);
   return {
     holder,
     durationMs: number("leaseDurationSeconds") * 1_000,
-    acquireTime: text("acquireTime"),
-    renewTime: text("renewTime"),
+    acquireTime,
+    renewTime,
     transitions: number("leaseTransitions"),
-    ...(podUid !== undefined && { podUid }),
-    ...(publishError !== undefined && { publishError }),
+    podUid: ofHolder(holderPodAnnotation),
+    publishError: ofHolder(publishErrorAnnotation),
   };
 }
 
@@ -67,19 +65,4 @@ export function leaseSpec(record: LeaseRecord): Json<V1LeaseSpec> {
 /** `2026-01-02T03:04:05.678000Z`: a MicroTime has six digits. */
 export function microTime(epochMs: WallMs): string {
   return new Date(epochMs).toISOString().replace("Z", "000Z");
-}
-
-export function newLease(
-  name: string,
-  namespace: string,
-  record: LeaseRecord,
-  owner?: OwnerReference,
-): KubeObject {
-  const { group, version, kind } = resources.leases;
-  return {
-    apiVersion: `${group}/${version}`,
-    kind,
-    metadata: { name, namespace, labels: { app: "metallb" }, ...leaseMetadata(record, owner) },
-    spec: leaseSpec(record),
-  };
 }

@@ -1,4 +1,4 @@
-import type { KubeClient, KubeObject } from "../types.ts";
+import type { KubeClient, KubeObject, ObjectList } from "../types.ts";
 import type { WatchEvent } from "../watch_stream.ts";
 
 /** A scripted list or watch: it answers, fails, or stays open until the test ends it. */
@@ -74,11 +74,11 @@ export class FakeClient implements KubeClient {
     throw new Error("FakeClient does not get");
   }
 
-  async list(): Promise<{ items: KubeObject[]; resourceVersion: string }> {
+  async list(): Promise<ObjectList> {
     throw new Error("FakeClient lists by pages()");
   }
 
-  async *pages(): AsyncGenerator<{ items: KubeObject[]; resourceVersion: string }> {
+  async *pages(): AsyncGenerator<ObjectList> {
     this.listCount++;
     const next = this.lists.shift();
     if (!next) throw new Error("The script has no more lists");

@@ -25,14 +25,7 @@ function checked(bytes: Uint8Array): Uint8Array {
     throw new Error("it is neither UTF-8 nor UTF-16 with a byte-order mark; save it as UTF-8");
   }
   if (isUtf8(bytes)) return bytes;
-  let start = 0;
-  for (let line = 1; start <= bytes.length; line++) {
-    const newline = bytes.indexOf(10, start);
-    const end = newline === -1 ? bytes.length : newline;
-    if (!isUtf8(bytes.subarray(start, end))) {
-      throw new Error(`line ${line} is not UTF-8 (perhaps a code page of Windows); save the file as UTF-8`);
-    }
-    start = end + 1;
-  }
-  return bytes;
+  const lines = Buffer.from(bytes).toString("latin1").split("\n");
+  const line = lines.findIndex((text) => !isUtf8(Buffer.from(text, "latin1"))) + 1;
+  throw new Error(`line ${line} is not UTF-8 (perhaps a code page of Windows); save the file as UTF-8`);
 }

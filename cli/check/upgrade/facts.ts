@@ -2,22 +2,15 @@ import type { V1ConfigMap, V1CustomResourceDefinitionSpec, V1Secret } from "@kub
 import {
   type ConfigKind,
   type ConfigObject,
-  clusterRoleBindings,
-  clusterRoles,
   configKinds,
-  configMaps,
   configObject,
   configResources,
-  daemonSets,
-  frrConfigurations,
   type KubeClient,
   KubeError,
   type KubeObject,
   type ObjectOf,
   type ResourceType,
   resources,
-  roleBindings,
-  roles,
   serviceView,
   type VersionedService,
 } from "#k8s/mod.ts";
@@ -94,7 +87,11 @@ function readerOf(client: KubeClient) {
   const getMaps = async (names: readonly string[], inside: string) => {
     const maps = await Promise.all(
       names.map((name) =>
-        attempt(`configmap ${inside}/${name}`, () => client.get(configMaps, name, inside), undefined),
+        attempt(
+          `configmap ${inside}/${name}`,
+          () => client.get(resources.configMaps, name, inside),
+          undefined,
+        ),
       ),
     );
     return maps.flatMap((map) => (map ? [[map.metadata.name, map] as const] : []));
@@ -109,7 +106,7 @@ export async function readClusterFacts(client: KubeClient, namespace: string): P
 
   const [deployments, daemons, definitions, namespaces, nodes, maps] = await Promise.all([
     wide(resources.deployments),
-    wide(daemonSets),
+    wide(resources.daemonSets),
     list(resources.customResourceDefinitions),
     list(resources.namespaces),
     list(resources.nodes),
@@ -140,11 +137,11 @@ export async function readFacts(client: KubeClient, namespace: string): Promise<
   const [webhooks, services, frr, clusterWide, own, clusterBound, bound] = await Promise.all([
     list(resources.validatingWebhookConfigurations),
     list(resources.services),
-    list(frrConfigurations),
-    list(clusterRoles),
-    list(roles, namespace),
-    list(clusterRoleBindings),
-    list(roleBindings, namespace),
+    list(resources.frrConfigurations),
+    list(resources.clusterRoles),
+    list(resources.roles, namespace),
+    list(resources.clusterRoleBindings),
+    list(resources.roleBindings, namespace),
   ]);
   const maps = await getMaps(ownMaps, namespace);
   const configuration = {} as Record<ConfigKind, InstalledObject[]>;

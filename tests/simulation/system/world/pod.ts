@@ -1,8 +1,8 @@
 import { runController } from "#controller/mod.ts";
 import { netAdmin } from "#core/speaker/testing/mod.ts";
+import { serviceAccountDirectory } from "#k8s/credentials.ts";
 import { defaultLeaseMs } from "#k8s/lease/mod.ts";
 import { resources } from "#k8s/mod.ts";
-import { serviceAccountDirectory } from "#k8s/service_account.ts";
 import { runSpeaker } from "#speaker/mod.ts";
 import { kernelOf } from "../os/kernel.ts";
 // Loaded during a run, its modules would use up random numbers in the first run only.
