@@ -1,6 +1,5 @@
 import { arpOffsets, arpOperation, etherTypeArp } from "#core/l2/mod.ts";
-import { assemble, type BpfStep } from "./bpf.ts";
-import { ofThisInterface, wholePacket } from "./bpf_parts.ts";
+import { assemble, type BpfStep, ofThisInterface, wholePacket } from "./bpf.ts";
 import { memberSteps } from "./bpf_set.ts";
 
 /**

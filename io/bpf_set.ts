@@ -26,12 +26,12 @@ export function memberSteps(
   numbers: readonly number[],
   at: number,
   stepsMax: number,
-  { hit, miss, name }: { hit: string; miss: string; name: string },
+  labels: Labels,
 ): BpfStep[] {
-  if (numbers.length === 0) return [{ goto: miss }];
+  if (numbers.length === 0) return [{ goto: labels.miss }];
   const sorted = numbers.toSorted((a, b) => a - b);
   for (let slotBits = 0; ; slotBits++) {
-    const steps = stepsOf(blocksOf(sorted, slotBits), at, slotBits, hit, miss, name);
+    const steps = stepsOf(blocksOf(sorted, slotBits), at, slotBits, labels);
     const count = steps.reduce((sum, step) => ("label" in step ? sum : sum + 1), 0);
     if (count <= stepsMax) return steps;
   }
@@ -41,9 +41,7 @@ function stepsOf(
   blocks: readonly Block[],
   at: number,
   slotBits: number,
-  hit: string,
-  miss: string,
-  name: string,
+  { hit, miss, name }: Labels,
 ): BpfStep[] {
   const tail = `${name} bit`;
   return [
@@ -72,40 +70,28 @@ function blocksOf(sorted: readonly number[], slotBits: number): Block[] {
   const slot = 2 ** slotBits;
   const size = slot * blockSlots;
   const blocks: Block[] = [];
-  let start = -1;
-  let bits = 0;
-  const close = () => {
+  for (const [start, numbers] of Map.groupBy(sorted, (number) => Math.floor(number / size) * size)) {
+    const bits = numbers.reduce((all, number) => all | (1 << Math.floor((number - start) / slot)), 0);
     const last = blocks.at(-1);
-    const isFull = bits >>> 0 === numbersEnd - 1;
-    if (start < 0) return;
-    if (last) last.isFollowed = last.end === start;
-    if (isFull && last?.isFollowed && last.bits >>> 0 === numbersEnd - 1) {
-      last.end = start + size;
-      last.isFollowed = false;
-    } else blocks.push({ start, end: start + size, bits, isFollowed: false });
-  };
-  for (const number of sorted) {
-    const of = Math.floor(number / size) * size;
-    if (of !== start) {
-      close();
-      start = of;
-      bits = 0;
+    if (last?.end === start && (last.bits & bits) >>> 0 === numbersEnd - 1) last.end += size;
+    else {
+      if (last) last.isFollowed = last.end === start;
+      blocks.push({ start, end: start + size, bits, isFollowed: false });
     }
-    bits |= 1 << Math.floor((number - start) / slot);
   }
-  close();
   return blocks;
 }
 
 interface Labels {
   hit: string;
   miss: string;
-  tail: string;
   name: string;
 }
 
+type SearchLabels = Labels & { tail: string };
+
 /** Binary search, until so few blocks are left that every jump between them is short. */
-function search(blocks: readonly Block[], labels: Labels): BpfStep[] {
+function search(blocks: readonly Block[], labels: SearchLabels): BpfStep[] {
   if (blocks.length <= leavesPerRun) {
     const { name, miss, hit } = labels;
     const near = { ...labels, miss: `${name} near miss`, hit: `${name} near hit` };
@@ -129,7 +115,7 @@ function search(blocks: readonly Block[], labels: Labels): BpfStep[] {
   ];
 }
 
-function leaves(blocks: readonly Block[], labels: Labels): BpfStep[] {
+function leaves(blocks: readonly Block[], labels: SearchLabels): BpfStep[] {
   const [only] = blocks;
   if (only && blocks.length === 1) return leaf(only, labels);
   const middle = blocks.length >> 1;
@@ -142,7 +128,7 @@ function leaves(blocks: readonly Block[], labels: Labels): BpfStep[] {
   ];
 }
 
-function leaf({ end, bits, isFollowed }: Block, { hit, miss, tail }: Labels): BpfStep[] {
+function leaf({ end, bits, isFollowed }: Block, { hit, miss, tail }: SearchLabels): BpfStep[] {
   const bound: BpfStep[] = isFollowed || end === numbersEnd ? [] : [{ ifAtLeast: end, matched: miss }];
   if (bits >>> 0 === numbersEnd - 1) return [...bound, { goto: hit }];
   return [...bound, { value: bits >>> 0 }, { goto: tail }];

@@ -3,8 +3,7 @@ import fc from "fast-check";
 import { encodeArp, encodeNdp, type NdpFrame } from "#core/l2/mod.ts";
 import { addressToBytes, type IpAddress } from "#core/net/mod.ts";
 import { arpFilter, widenedArpFilter } from "./arp_filter.ts";
-import { assemble, bpfStepsMax } from "./bpf.ts";
-import { runBpf } from "./bpf_machine.ts";
+import { assemble, bpfStepsMax, runBpf } from "./bpf.ts";
 import { ndpFilter } from "./ndp_filter.ts";
 
 describe("assemble()", () => {

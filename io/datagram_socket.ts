@@ -1,16 +1,18 @@
 import type { Family, IpAddress } from "#core/net/mod.ts";
-import { attachFilter } from "./attach_filter.ts";
 import { type Datagram, ReceivedMessage } from "./datagram_message.ts";
-import { EADDRINUSE, IPV6_V6ONLY, libc, SO_RCVBUF, SOCK_DGRAM, SOL_SOCKET, SystemError } from "./libc.ts";
+import { EADDRINUSE, IPV6_V6ONLY, SO_RCVBUF, SOCK_DGRAM, SOL_SOCKET, SystemError } from "./libc.ts";
 import { MemoryBlock, type Region } from "./memory.ts";
 import { type Endpoint, sockaddrBytesMax, writeSockaddr } from "./sockaddr.ts";
 import {
+  attachFilter,
   bindSocket,
   bindToDevice,
   ipOptions,
   localEndpoint,
   networkControl,
   openSocket,
+  Socket,
+  sendTo,
   setIntOption,
 } from "./socket.ts";
 import { udpFilter } from "./udp_filter.ts";
@@ -42,9 +44,7 @@ const portAttempts = 64;
 /**
  * A UDP socket for a poll loop that sends with a given TTL and reports the TTL of received datagrams. It never blocks.
  */
-export class DatagramSocket {
-  readonly fd: number;
-  readonly #libc = libc();
+export class DatagramSocket extends Socket {
   readonly #address = new MemoryBlock(0).carve(sockaddrBytesMax);
   readonly #message: ReceivedMessage | undefined;
   /** The destination that `#address` holds. */
@@ -55,8 +55,7 @@ export class DatagramSocket {
   constructor(options: DatagramOptions) {
     const { domain, level, ttl, trafficClass } = ipOptions[options.family];
     const what = describe(options);
-    if (options.isReceiver) this.#message = new ReceivedMessage(options.family);
-    this.fd = openSocket(domain, SOCK_DGRAM, 0, what, (fd) => {
+    const fd = openSocket(domain, SOCK_DGRAM, 0, what, (fd) => {
       if (options.family === "ipv6") setIntOption(fd, level, IPV6_V6ONLY, 1, what);
       setIntOption(fd, level, ttl, options.ttl, what);
       setIntOption(fd, level, trafficClass, networkControl, what);
@@ -66,8 +65,10 @@ export class DatagramSocket {
       if (options.device !== undefined) bindToDevice(fd, options.device, what);
       if (options.minimumTtl !== undefined)
         attachFilter(fd, udpFilter({ ttl: { family: options.family, minimum: options.minimumTtl } }));
-      this.#bind(fd, options);
+      bind(fd, options);
     });
+    super(fd);
+    if (options.isReceiver) this.#message = new ReceivedMessage(options.family);
   }
 
   /** The next datagram, valid until the next call; undefined if there is none. */
@@ -79,46 +80,12 @@ export class DatagramSocket {
   send(bytes: Region, length: number, to: Endpoint): number {
     if (to !== this.#to) this.#addressLength = writeSockaddr(this.#address.bytes, to);
     this.#to = to;
-    const result = this.#libc.sendto(
-      this.fd,
-      bytes.pointer,
-      length,
-      0,
-      this.#address.pointer,
-      this.#addressLength,
-    );
-    return result === -1 ? this.#libc.errno() : 0;
-  }
-
-  /** Replaces the filter, also that of `minimumTtl`. */
-  attach(filter: Uint8Array): void {
-    attachFilter(this.fd, filter);
+    return sendTo(this.fd, bytes, length, this.#address, this.#addressLength);
   }
 
   /** The bound port. */
   get port(): number {
     return localEndpoint(this.fd)?.port ?? 0;
-  }
-
-  close(): void {
-    this.#libc.close(this.fd);
-  }
-
-  #bind(fd: number, { family, address, scopeId, port }: DatagramOptions): void {
-    const any: IpAddress = { family, value: 0n };
-    const { first, last, random } = typeof port === "number" ? { first: port, last: port, random: 0 } : port;
-    const count = last - first + 1;
-    const start = Math.floor(random * count);
-    for (let attempt = 0; ; attempt++) {
-      try {
-        const tried = first + ((start + attempt) % count);
-        bindSocket(fd, { address: address ?? any, port: tried, scopeId });
-        return;
-      } catch (error) {
-        const isTaken = error instanceof SystemError && error.errno === EADDRINUSE;
-        if (!isTaken || attempt + 1 >= Math.min(portAttempts, count)) throw error;
-      }
-    }
   }
 }
 
@@ -126,4 +93,21 @@ function describe({ family, port, device }: DatagramOptions): string {
   const which = typeof port === "number" ? `port ${port}` : `a port from ${port.first} to ${port.last}`;
   const through = device === undefined ? "" : ` through ${device}`;
   return `open UDP ${which} for ${family === "ipv4" ? "IPv4" : "IPv6"}${through}`;
+}
+
+function bind(fd: number, { family, address, scopeId, port }: DatagramOptions): void {
+  const any: IpAddress = { family, value: 0n };
+  const { first, last, random } = typeof port === "number" ? { first: port, last: port, random: 0 } : port;
+  const count = last - first + 1;
+  const start = Math.floor(random * count);
+  for (let attempt = 0; ; attempt++) {
+    try {
+      const tried = first + ((start + attempt) % count);
+      bindSocket(fd, { address: address ?? any, port: tried, scopeId });
+      return;
+    } catch (error) {
+      const isTaken = error instanceof SystemError && error.errno === EADDRINUSE;
+      if (!isTaken || attempt + 1 >= Math.min(portAttempts, count)) throw error;
+    }
+  }
 }

@@ -30,14 +30,14 @@ export class Ipv6Groups {
 
   /** Adds an address to the group: {@link advance} joins it. */
   add(group: Uint8Array): void {
-    const text = Buffer.from(group).toString("hex");
+    const text = group.toHex();
     this.#wanted.set(text, (this.#wanted.get(text) ?? 0) + 1);
     this.#settle(text);
   }
 
   /** Removes an address from the group: {@link advance} leaves it after the last one. */
   drop(group: Uint8Array): void {
-    const text = Buffer.from(group).toString("hex");
+    const text = group.toHex();
     const count = (this.#wanted.get(text) ?? 0) - 1;
     if (count > 0) this.#wanted.set(text, count);
     else this.#wanted.delete(text);

@@ -1,41 +1,39 @@
 import { dlopen, type Pointer, read } from "bun:ffi";
 import { constants } from "node:os";
 
-/**
- * The C library's functions that this program calls, with types, so that a missing argument is a type error: Bun would
- * pass 0 for it, and `close()` would close standard input. `ssize_t` is treated as i32: no buffer here is that long.
- */
-export interface Libc {
-  socket(family: number, type: number, protocol: number): number;
-  open(path: Pointer, flags: number): number;
-  close(fd: number): number;
-  bind(fd: number, address: Pointer, length: number): number;
-  connect(fd: number, address: Pointer, length: number): number;
-  listen(fd: number, backlog: number): number;
-  getsockname(fd: number, address: Pointer, length: Pointer): number;
-  getpeername(fd: number, address: Pointer, length: Pointer): number;
-  setsockopt(fd: number, level: number, option: number, value: Pointer, length: number): number;
-  getsockopt(fd: number, level: number, option: number, value: Pointer, length: Pointer): number;
-  recv(fd: number, buffer: Pointer, length: number, flags: number): number;
-  recvmsg(fd: number, message: Pointer, flags: number): number;
-  send(fd: number, buffer: Pointer, length: number, flags: number): number;
-  sendto(
-    fd: number,
-    buffer: Pointer,
-    length: number,
-    flags: number,
-    address: Pointer,
-    addressLength: number,
-  ): number;
-  poll(entries: Pointer, count: number, timeoutMs: number): number;
-  if_nametoindex(name: Pointer): number;
-  eventfd(initial: number, flags: number): number;
-  read(fd: number, buffer: Pointer, length: number): number;
-  write(fd: number, buffer: Pointer, length: number): number;
-  syscall(call: number, first: number, second: Pointer, third: number, fourth: number): number;
+/** The C library's functions that this program calls. `ssize_t` is treated as i32: no buffer here is that long. */
+const signatures = {
+  socket: { args: ["i32", "i32", "i32"], returns: "i32" },
+  open: { args: ["ptr", "i32"], returns: "i32" },
+  close: { args: ["i32"], returns: "i32" },
+  bind: { args: ["i32", "ptr", "u32"], returns: "i32" },
+  connect: { args: ["i32", "ptr", "u32"], returns: "i32" },
+  listen: { args: ["i32", "i32"], returns: "i32" },
+  getpeername: { args: ["i32", "ptr", "ptr"], returns: "i32" },
+  getsockname: { args: ["i32", "ptr", "ptr"], returns: "i32" },
+  setsockopt: { args: ["i32", "i32", "i32", "ptr", "u32"], returns: "i32" },
+  getsockopt: { args: ["i32", "i32", "i32", "ptr", "ptr"], returns: "i32" },
+  recv: { args: ["i32", "ptr", "u64", "i32"], returns: "i32" },
+  recvmsg: { args: ["i32", "ptr", "i32"], returns: "i32" },
+  send: { args: ["i32", "ptr", "u64", "i32"], returns: "i32" },
+  sendto: { args: ["i32", "ptr", "u64", "i32", "ptr", "u32"], returns: "i32" },
+  poll: { args: ["ptr", "u64", "i32"], returns: "i32" },
+  if_nametoindex: { args: ["ptr"], returns: "u32" },
+  eventfd: { args: ["u32", "i32"], returns: "i32" },
+  read: { args: ["i32", "ptr", "u64"], returns: "i32" },
+  write: { args: ["i32", "ptr", "u64"], returns: "i32" },
+  syscall: { args: ["i64", "i64", "ptr", "i64", "i64"], returns: "i32" },
+  __errno_location: { args: [], returns: "ptr" },
+} as const;
+
+type Arguments<Types> = { -readonly [At in keyof Types]: Types[At] extends "ptr" ? Pointer : number };
+type Call = Exclude<keyof typeof signatures, "__errno_location">;
+
+/** A missing argument must be a type error: Bun would pass 0 for it, and `close()` would close standard input. */
+type Libc = { [Name in Call]: (...args: Arguments<(typeof signatures)[Name]["args"]>) => number } & {
   /** The error of the last call of this thread that returned -1. */
   errno(): number;
-}
+};
 
 let loaded: Libc | undefined;
 
@@ -46,29 +44,7 @@ export function libc(): Libc {
 }
 
 function load(): Libc {
-  const { symbols } = dlopen("libc.so.6", {
-    socket: { args: ["i32", "i32", "i32"], returns: "i32" },
-    open: { args: ["ptr", "i32"], returns: "i32" },
-    close: { args: ["i32"], returns: "i32" },
-    bind: { args: ["i32", "ptr", "u32"], returns: "i32" },
-    connect: { args: ["i32", "ptr", "u32"], returns: "i32" },
-    listen: { args: ["i32", "i32"], returns: "i32" },
-    getpeername: { args: ["i32", "ptr", "ptr"], returns: "i32" },
-    getsockname: { args: ["i32", "ptr", "ptr"], returns: "i32" },
-    setsockopt: { args: ["i32", "i32", "i32", "ptr", "u32"], returns: "i32" },
-    getsockopt: { args: ["i32", "i32", "i32", "ptr", "ptr"], returns: "i32" },
-    recv: { args: ["i32", "ptr", "u64", "i32"], returns: "i32" },
-    recvmsg: { args: ["i32", "ptr", "i32"], returns: "i32" },
-    send: { args: ["i32", "ptr", "u64", "i32"], returns: "i32" },
-    sendto: { args: ["i32", "ptr", "u64", "i32", "ptr", "u32"], returns: "i32" },
-    poll: { args: ["ptr", "u64", "i32"], returns: "i32" },
-    if_nametoindex: { args: ["ptr"], returns: "u32" },
-    eventfd: { args: ["u32", "i32"], returns: "i32" },
-    read: { args: ["i32", "ptr", "u64"], returns: "i32" },
-    write: { args: ["i32", "ptr", "u64"], returns: "i32" },
-    syscall: { args: ["i64", "i64", "ptr", "i64", "i64"], returns: "i32" },
-    __errno_location: { args: [], returns: "ptr" },
-  });
+  const { symbols } = dlopen("libc.so.6", signatures);
   // The address is constant for a thread, and this module's state is per thread.
   const errnoAddress = symbols.__errno_location();
   if (errnoAddress === null) throw new Error("Cannot locate errno: the C library gave no address");

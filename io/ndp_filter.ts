@@ -1,6 +1,5 @@
 import { etherTypeIpv6, ndpHopLimit, ndpOffsets, ndpType, nextHeaderIcmpv6 } from "#core/l2/mod.ts";
-import { assemble, type BpfStep } from "./bpf.ts";
-import { ofThisInterface, wholePacket } from "./bpf_parts.ts";
+import { assemble, type BpfStep, ofThisInterface, wholePacket } from "./bpf.ts";
 import { memberSteps } from "./bpf_set.ts";
 
 const routerType = { solicitation: 133, advertisement: 134 };

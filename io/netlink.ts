@@ -1,8 +1,8 @@
 import type { LinkEvent } from "#core/l2/mod.ts";
-import { AF_NETLINK, check, EAGAIN, EINTR, ENOBUFS, libc, SOCK_RAW, SystemError } from "./libc.ts";
+import { AF_NETLINK, check, EAGAIN, EINTR, ENOBUFS, SOCK_RAW, SystemError } from "./libc.ts";
 import { MemoryBlock, type Region } from "./memory.ts";
 import { decodeNetlink, encodeDumpRequest, netlink } from "./netlink_codec.ts";
-import { bindNetlink, isReadable, openSocket } from "./socket.ts";
+import { bindNetlink, isReadable, openSocket, Socket } from "./socket.ts";
 
 const NETLINK_ROUTE = 0;
 /** RTNLGRP_LINK, RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR */
@@ -18,14 +18,12 @@ const datagram = new MemoryBlock(datagramBytesMax).carve(datagramBytesMax);
  * Lists every interface and address of the process's network namespace, and then reports each change. Needs no
  * privileges. If `read()` returns "overrun", changes were lost: close this monitor and open another.
  */
-export class LinkMonitor {
-  readonly fd: number;
-  readonly #libc = libc();
+export class LinkMonitor extends Socket {
   readonly #request: Region = new MemoryBlock(0).carve(32);
   #sequence = 0;
 
   private constructor() {
-    this.fd = openSocket(AF_NETLINK, SOCK_RAW, NETLINK_ROUTE, "watch interfaces");
+    super(openSocket(AF_NETLINK, SOCK_RAW, NETLINK_ROUTE, "watch interfaces"));
     bindNetlink(this.fd, groups, "watch interfaces");
   }
 
@@ -62,15 +60,11 @@ export class LinkMonitor {
     }
   }
 
-  close(): void {
-    this.#libc.close(this.fd);
-  }
-
   #dump(type: number): LinkEvent[] | undefined {
     const sequence = ++this.#sequence;
     const request = encodeDumpRequest(type, sequence);
     this.#request.bytes.set(request);
-    check(this.#libc.send(this.fd, this.#request.pointer, request.length, 0), "list interfaces", "send");
+    check(this.libc.send(this.fd, this.#request.pointer, request.length, 0), "list interfaces", "send");
     const events: LinkEvent[] = [];
     for (;;) {
       if (!isReadable(this.fd, answerLimitMs))
@@ -89,9 +83,9 @@ export class LinkMonitor {
   }
 
   #receive() {
-    const length = this.#libc.recv(this.fd, datagram.pointer, datagramBytesMax, 0);
+    const length = this.libc.recv(this.fd, datagram.pointer, datagramBytesMax, 0);
     if (length >= 0) return decodeNetlink(datagram.bytes.subarray(0, length));
-    const errno = this.#libc.errno();
+    const errno = this.libc.errno();
     if (errno === ENOBUFS) return "overrun";
     if (errno === EAGAIN || errno === EINTR) return "empty";
     throw new SystemError("read interface changes", "recv", errno);

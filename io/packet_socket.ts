@@ -1,8 +1,7 @@
-import { attachFilter } from "./attach_filter.ts";
 import { AF_PACKET, check, EAGAIN, EINTR, ENETDOWN, libc, SO_RCVBUF, SOCK_RAW, SOL_SOCKET } from "./libc.ts";
 import { MemoryBlock, type Region } from "./memory.ts";
 import { writeLinkSockaddr } from "./sockaddr.ts";
-import { openSocket, setIntOption } from "./socket.ts";
+import { attachFilter, openSocket, Socket, setIntOption } from "./socket.ts";
 
 /**
  * A node that takes over thousands of addresses is busy announcing them, and must not lose requests meanwhile. The
@@ -30,29 +29,22 @@ const received = block.carve(frameBytesMax);
 const looked = { address: block.carve(32), length: block.carve(4) };
 
 /** Whole Ethernet frames of one EtherType on one interface (packet(7)). Needs CAP_NET_RAW. */
-export class PacketSocket {
-  readonly fd: number;
-  readonly #libc = libc();
-
+export class PacketSocket extends Socket {
   /**
    * The order matters: with protocol 0 nothing is received, so the filter is set before the first frame arrives, and no
    * frame from before the bind is in the queue.
    */
   constructor(interfaceName: string, interfaceIndex: number, etherType: number, filter: Uint8Array) {
     const what = `open a packet socket on ${interfaceName}`;
-    this.fd = openSocket(AF_PACKET, SOCK_RAW, 0, what, (fd) => {
+    const fd = openSocket(AF_PACKET, SOCK_RAW, 0, what, (fd) => {
       setIntOption(fd, SOL_SOCKET, SO_RCVBUF, receiveBufferBytes, what);
       if (etherType === everyEtherType) setIntOption(fd, SOL_PACKET, PACKET_IGNORE_OUTGOING, 1, what);
       attachFilter(fd, filter);
       const address = new MemoryBlock(0).carve(20);
       const length = writeLinkSockaddr(address.bytes, interfaceIndex, etherType);
-      check(this.#libc.bind(fd, address.pointer, length), what, "bind");
+      check(libc().bind(fd, address.pointer, length), what, "bind");
     });
-  }
-
-  /** Replaces the filter, an assembled program, at once and without a gap. */
-  attach(filter: Uint8Array): void {
-    attachFilter(this.fd, filter);
+    super(fd);
   }
 
   /**
@@ -60,15 +52,15 @@ export class PacketSocket {
    * longer usable. An interface that goes down gives ENETDOWN once, and the socket continues when it is up again.
    */
   receive(into: Region): number {
-    const length = this.#libc.recv(this.fd, into.pointer, into.bytes.length, 0);
+    const length = this.libc.recv(this.fd, into.pointer, into.bytes.length, 0);
     if (length >= 0) return length;
-    const errno = this.#libc.errno();
+    const errno = this.libc.errno();
     return errno === EAGAIN || errno === EINTR || errno === ENETDOWN ? 0 : -errno;
   }
 
   /** Sends the first `length` bytes as one frame. Returns 0, or the errno. */
   send(frame: Region, length: number): number {
-    return this.#libc.send(this.fd, frame.pointer, length, 0) === -1 ? this.#libc.errno() : 0;
+    return this.libc.send(this.fd, frame.pointer, length, 0) === -1 ? this.libc.errno() : 0;
   }
 
   /**
@@ -81,18 +73,14 @@ export class PacketSocket {
     const { address, length } = looked;
     length.view.setUint32(0, 32, true);
     const what = "look at a packet socket";
-    check(this.#libc.getsockname(this.fd, address.pointer, length.pointer), what, "getsockname");
+    check(this.libc.getsockname(this.fd, address.pointer, length.pointer), what, "getsockname");
     const interfaceIndex = address.view.getInt32(4, true);
     const mac = address.bytes.slice(12, 12 + address.view.getUint8(11));
     // With a length of 0 the kernel returns the number of steps.
     length.view.setUint32(0, 0, true);
-    const result = this.#libc.getsockopt(this.fd, SOL_SOCKET, SO_GET_FILTER, address.pointer, length.pointer);
+    const result = this.libc.getsockopt(this.fd, SOL_SOCKET, SO_GET_FILTER, address.pointer, length.pointer);
     check(result, what, "getsockopt");
     return { interfaceIndex, mac, filterSteps: length.view.getUint32(0, true) };
-  }
-
-  close(): void {
-    this.#libc.close(this.fd);
   }
 }
 

@@ -1,3 +1,4 @@
+import { assemble, bpfInstructionBytes, wholePacket } from "./bpf.ts";
 import {
   AF_INET,
   AF_INET6,
@@ -11,7 +12,7 @@ import {
   SOL_SOCKET,
   SystemError,
 } from "./libc.ts";
-import { MemoryBlock } from "./memory.ts";
+import { MemoryBlock, type Region } from "./memory.ts";
 import { type Endpoint, formatEndpoint, readSockaddr, sockaddrBytesMax, writeSockaddr } from "./sockaddr.ts";
 
 /** A thread makes one call at a time, so all calls share this memory. */
@@ -160,4 +161,48 @@ function indexOrZero(name: string): number {
   const { written } = new TextEncoder().encodeInto(name, value.bytes.subarray(0, -1));
   value.bytes[written] = 0;
   return libc().if_nametoindex(value.pointer);
+}
+
+const SO_ATTACH_FILTER = 26;
+
+/**
+ * Replaces a socket's filter, an assembled program, at once and without a gap.
+ *
+ * sock_fprog (16): length u16 | 6 bytes of padding | pointer to the program u64
+ */
+export function attachFilter(fd: number, filter: Uint8Array): void {
+  const block = new MemoryBlock(filter.length + 16);
+  const program = block.carve(filter.length);
+  program.bytes.set(filter);
+  const descriptor = block.carve(16);
+  descriptor.view.setUint16(0, filter.length / bpfInstructionBytes, true);
+  descriptor.view.setBigUint64(8, BigInt(program.pointer), true);
+  const result = libc().setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, descriptor.pointer, 16);
+  check(result, "attach a socket filter", "setsockopt");
+}
+
+/** While a socket is muted, the kernel drops all that arrives for it. */
+export function muteSocket(fd: number, isMuted: boolean): void {
+  attachFilter(fd, assemble([{ keep: isMuted ? 0 : wholePacket }]));
+}
+
+/** A socket for a poll loop; it never blocks. */
+export class Socket {
+  protected readonly libc = libc();
+
+  constructor(readonly fd: number) {}
+
+  /** Replaces the filter, an assembled program, at once and without a gap. */
+  attach(filter: Uint8Array): void {
+    attachFilter(this.fd, filter);
+  }
+
+  close(): void {
+    this.libc.close(this.fd);
+  }
+}
+
+/** Sends the first `length` bytes. Returns 0, or the errno. */
+export function sendTo(fd: number, bytes: Region, length: number, to: Region, toLength: number): number {
+  return libc().sendto(fd, bytes.pointer, length, 0, to.pointer, toLength) === -1 ? libc().errno() : 0;
 }

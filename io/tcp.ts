@@ -1,7 +1,25 @@
-import { addressFromBytes, formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import {
+  addressFromBytes,
+  type Family,
+  familyNames,
+  formatAddress,
+  type IpAddress,
+  parseAddress,
+} from "#core/net/mod.ts";
 import { ReceivedMessage } from "./datagram_message.ts";
-import { EINPROGRESS, ETIMEDOUT, IPPROTO_TCP, libc, SOCK_STREAM, SOL_SOCKET, SystemError } from "./libc.ts";
-import { type Endpoint, formatEndpoint } from "./sockaddr.ts";
+import {
+  check,
+  EINPROGRESS,
+  ETIMEDOUT,
+  IPPROTO_IPV6,
+  IPPROTO_TCP,
+  IPV6_V6ONLY,
+  libc,
+  SOCK_STREAM,
+  SOL_SOCKET,
+  SystemError,
+} from "./libc.ts";
+import { type Endpoint, formatEndpoint, writeSockaddr } from "./sockaddr.ts";
 import {
   bindSocket,
   bindToDevice,
@@ -12,9 +30,9 @@ import {
   isWritable,
   localEndpoint,
   openSocket,
+  setBytesOption,
   setIntOption,
 } from "./socket.ts";
-import { setTcpMd5 } from "./tcp_md5.ts";
 
 export interface DialOptions {
   /** The peer; a link-local IPv6 address carries its zone, `fe80::1%eth0`. */
@@ -34,11 +52,10 @@ export interface DialOptions {
   signal?: AbortSignal;
 }
 
-export interface DialedTcp {
+interface DialedTcp {
   /** Connected and non-blocking. Hand it to `Bun.connect({ fd })`, which then owns and closes it. */
   fd: number;
   localAddress: string;
-  localPort: number;
 }
 
 /** Interval of the first checks. A fast connect is noticed at once; a slow one costs 20 checks per second. */
@@ -60,7 +77,7 @@ export async function dialTcp(options: DialOptions): Promise<DialedTcp> {
     await connect(fd, peer, options);
     const local = localEndpoint(fd);
     if (!local) throw new Error(`Cannot dial ${formatEndpoint(peer)}: the socket has no address of its own`);
-    return { fd, localAddress: formatAddress(local.address), localPort: local.port };
+    return { fd, localAddress: formatAddress(local.address) };
   } catch (error) {
     libc().close(fd);
     throw error;
@@ -115,18 +132,17 @@ const TCP_NODELAY = 1;
 const SO_ERROR = 4;
 
 function prepare(fd: number, peer: IpAddress, options: DialOptions): void {
-  const { level, ttl, minTtl } = ipOptions[peer.family];
+  const { level, ttl } = ipOptions[peer.family];
   setIntOption(fd, IPPROTO_TCP, TCP_NODELAY, 1, "set TCP_NODELAY");
   if (options.ttl !== undefined) setIntOption(fd, level, ttl, options.ttl, `set TTL ${options.ttl}`);
-  if (options.minTtl !== undefined)
-    setIntOption(fd, level, minTtl, options.minTtl, `set minimum TTL ${options.minTtl}`);
+  if (options.minTtl !== undefined) requireTtl(fd, peer.family, options.minTtl);
   if (options.device !== undefined) bindToDevice(fd, options.device);
   if (options.md5Key) setTcpMd5(fd, peer, options.md5Key);
   if (options.sourceAddress !== undefined) {
     const source = parseAddress(options.sourceAddress);
     if (source?.family !== peer.family)
       throw new TypeError(
-        `Cannot dial ${formatAddress(peer)} from "${options.sourceAddress}": it is not an ${peer.family === "ipv4" ? "IPv4" : "IPv6"} address`,
+        `Cannot dial ${formatAddress(peer)} from "${options.sourceAddress}": it is not an ${familyNames[peer.family]} address`,
       );
     bindSocket(fd, { address: source, port: 0 });
   }
@@ -144,4 +160,63 @@ async function connect(fd: number, peer: Endpoint, options: DialOptions): Promis
   }
   const failure = getIntOption(fd, SOL_SOCKET, SO_ERROR, what);
   if (failure !== 0) throw new SystemError(what, "connect", failure);
+}
+
+const SO_REUSEADDR = 2;
+
+const backlog = 64;
+
+interface ListenOptions {
+  /** The family's unspecified address for all addresses; an IPv6 socket accepts IPv6 only. */
+  address: IpAddress;
+  /** 0: the kernel chooses. */
+  port: number;
+  /** An interface or a VRF (SO_BINDTODEVICE). */
+  device?: string;
+  /** TTL of every accepted connection, including the SYN-ACK. */
+  ttl?: number;
+}
+
+/** Opens a non-blocking listening socket. Hand it to `Bun.listen({ fd })`, which then owns and closes it. */
+export function listenTcp({ address, port, device, ttl }: ListenOptions): { fd: number; port: number } {
+  const endpoint: Endpoint = { address, port };
+  const what = `listen on ${formatEndpoint(endpoint)}`;
+  const option = ipOptions[address.family];
+  const fd = openSocket(option.domain, SOCK_STREAM, 0, what, (fd) => {
+    setIntOption(fd, SOL_SOCKET, SO_REUSEADDR, 1, "set SO_REUSEADDR");
+    if (address.family === "ipv6") setIntOption(fd, IPPROTO_IPV6, IPV6_V6ONLY, 1, "set IPV6_V6ONLY");
+    if (ttl !== undefined) setIntOption(fd, option.level, option.ttl, ttl, `set TTL ${ttl}`);
+    if (device !== undefined) bindToDevice(fd, device);
+    bindSocket(fd, endpoint);
+    check(libc().listen(fd, backlog), what, "listen");
+  });
+  return { fd, port: localEndpoint(fd)?.port ?? port };
+}
+
+/** From now on the kernel drops packets of the connection with a lower TTL (RFC 5082). */
+export function requireTtl(fd: number, family: Family, ttl: number): void {
+  const { level, minTtl } = ipOptions[family];
+  setIntOption(fd, level, minTtl, ttl, `set minimum TTL ${ttl}`);
+}
+
+const TCP_MD5SIG = 14;
+const keyBytesMax = 80;
+
+/**
+ * Signs and checks every segment to and from the peer (RFC 2385). A listener can have a key for each peer. Needs no
+ * privilege. An empty key removes the peer's.
+ *
+ * struct tcp_md5sig (216): sockaddr_storage 128 | flags u8 | prefix length u8 | key length u16 | ifindex i32 | key 80
+ */
+export function setTcpMd5(fd: number, peer: IpAddress, key: string): void {
+  const bytes = new TextEncoder().encode(key);
+  if (bytes.length > keyBytesMax)
+    throw new RangeError(
+      `Cannot use an MD5 key of ${bytes.length} bytes: at most ${keyBytesMax} are allowed`,
+    );
+  const signature = new Uint8Array(216);
+  writeSockaddr(signature, { address: peer, port: 0 });
+  new DataView(signature.buffer).setUint16(130, bytes.length, true);
+  signature.set(bytes, 136);
+  setBytesOption(fd, IPPROTO_TCP, TCP_MD5SIG, signature, "set the TCP MD5 key");
 }

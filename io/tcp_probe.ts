@@ -2,14 +2,12 @@
 import { ethernetBytes, tcpFlag } from "#core/delivery/mod.ts";
 import { etherTypeIpv4, etherTypeIpv6 } from "#core/l2/mod.ts";
 import type { Family, IpAddress } from "#core/net/mod.ts";
-import { attachFilter } from "./attach_filter.ts";
-import { assemble, type BpfStep } from "./bpf.ts";
-import { ofThisInterface, wholePacket } from "./bpf_parts.ts";
+import { assemble, type BpfStep, ofThisInterface, wholePacket } from "./bpf.ts";
 import { libc, SOCK_RAW } from "./libc.ts";
 import { MemoryBlock, type Region } from "./memory.ts";
 import { sockaddrBytesMax, writeSockaddr } from "./sockaddr.ts";
-import { ipOptions, openSocket } from "./socket.ts";
-import { listenTcp, requireTtl } from "./tcp_listen.ts";
+import { attachFilter, ipOptions, openSocket, Socket, sendTo } from "./socket.ts";
+import { listenTcp, requireTtl } from "./tcp.ts";
 
 /** The caller writes the IP header (raw(7)). */
 const IPPROTO_RAW = 255;
@@ -49,8 +47,7 @@ export class TcpProbePorts {
   send(packet: Region, length: number, address: IpAddress): number {
     const to = this.#destination;
     const toLength = writeSockaddr(to.bytes, { address, port: 0 });
-    const result = libc().sendto(this.#fds[0] ?? -1, packet.pointer, length, 0, to.pointer, toLength);
-    return result === -1 ? libc().errno() : 0;
+    return sendTo(this.#fds[0] ?? -1, packet, length, to, toLength);
   }
 
   close(): void {
@@ -62,16 +59,15 @@ export class TcpProbePorts {
  * The SYN-ACKs and resets that this host receives, after NAT has given them back their ports. While it is open, the kernel
  * shows it every segment for this host.
  */
-export class LocalTcpReplies {
-  readonly fd: number;
+export class LocalTcpReplies extends Socket {
   /** Only with IPv4 a raw socket gets the IP header. */
   readonly #tcpAt: number;
 
   /** Throws a SystemError. */
   constructor(family: Family) {
-    this.#tcpAt = family === "ipv4" ? 20 : 0;
+    const tcpAt = family === "ipv4" ? 20 : 0;
     const filter = assemble([
-      { load: 1, at: this.#tcpAt + 13 },
+      { load: 1, at: tcpAt + 13 },
       { ifEqual: tcpFlag.syn | tcpFlag.ack, matched: "keep" },
       { ifEqual: tcpFlag.reset | tcpFlag.ack, otherwise: "drop" },
       { label: "keep" },
@@ -79,19 +75,15 @@ export class LocalTcpReplies {
       { label: "drop" },
       { keep: 0 },
     ]);
-    this.fd = openSocket(ipOptions[family].domain, SOCK_RAW, tcp, "open a raw socket", (fd) =>
-      attachFilter(fd, filter),
-    );
+    const { domain } = ipOptions[family];
+    super(openSocket(domain, SOCK_RAW, tcp, "open a raw socket", (fd) => attachFilter(fd, filter)));
+    this.#tcpAt = tcpAt;
   }
 
   /** The next segment, from its TCP header on. */
   receive(into: Region): Uint8Array | undefined {
     const length = libc().recv(this.fd, into.pointer, into.bytes.length, 0);
     return length > 0 ? into.bytes.subarray(this.#tcpAt, length) : undefined;
-  }
-
-  close(): void {
-    libc().close(this.fd);
   }
 }
 

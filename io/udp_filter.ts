@@ -1,6 +1,6 @@
+import { bfdPorts, echoEtherTypes } from "#core/bfd/mod.ts";
 import type { Family } from "#core/net/mod.ts";
-import { assemble, type BpfStep } from "./bpf.ts";
-import { wholePacket } from "./bpf_parts.ts";
+import { assemble, type BpfStep, ofThisInterface, wholePacket } from "./bpf.ts";
 import { memberSteps } from "./bpf_set.ts";
 
 /** Loads from this offset are relative to the IP header; a socket's filter otherwise starts at the UDP header. */
@@ -15,7 +15,7 @@ const wordStepsMax = 1_200;
 /** One of this many unwanted datagrams is let through, so that the receiver can count and report them. */
 export const udpSampleRate = 64;
 
-export interface WantedDatagrams {
+interface WantedDatagrams {
   /** RFC 5082; IP_MINTTL has no effect on UDP. */
   readonly ttl?: { readonly family: Family; readonly minimum: number };
   /** The 32 bits at an offset of the payload have one of these values. */
@@ -44,5 +44,73 @@ export function udpFilter({ ttl, word }: WantedDatagrams): Uint8Array {
     { keep: 0 },
     { label: "keep" },
     { keep: wholePacket },
+  ]);
+}
+
+/** Offsets in an Ethernet frame, for IPv4 without options and IPv6 without extension headers. */
+const offsets = {
+  ipv4: { etherType: echoEtherTypes.ipv4, protocol: 23, source: 26, destination: 30, port: 36 },
+  // Only the last four bytes of the addresses are compared.
+  ipv6: { etherType: echoEtherTypes.ipv6, protocol: 20, source: 34, destination: 50, port: 56 },
+};
+const protocolUdp = 17;
+/** A jump reaches 255 steps. */
+const comparisonsMax = 100;
+
+interface EchoEndpoints {
+  /** Last four bytes of the addresses that Echo packets come back to. */
+  readonly own: readonly number[];
+  /** Last four bytes of the peers' addresses; their MACs are learned from their control packets. */
+  readonly peers: readonly number[];
+}
+
+/** Passes returning Echo packets (RFC 5881 §4), and control packets of the peers that get them. */
+export function echoFilter(
+  interfaceIndex: number,
+  family: Family,
+  { own, peers }: EchoEndpoints,
+): Uint8Array {
+  const { etherType, protocol, source, destination, port } = offsets[family];
+  const oneOf = (numbers: readonly number[], at: number): BpfStep[] =>
+    numbers.length > comparisonsMax
+      ? [{ keep: wholePacket }]
+      : [
+          { load: 4, at },
+          ...numbers.map((number) => ({ ifEqual: number, matched: "keep" })),
+          { goto: "drop" },
+        ];
+  return assemble([
+    ...ofThisInterface(interfaceIndex, "drop early"),
+    { load: 2, at: 12 },
+    { ifEqual: etherType, otherwise: "drop early" },
+    { load: 1, at: protocol },
+    { ifEqual: protocolUdp, otherwise: "drop early" },
+    { load: 2, at: port },
+    { ifEqual: bfdPorts.echo, matched: "echo" },
+    { ifEqual: bfdPorts.singleHop, matched: "control" },
+    { label: "drop early" },
+    { keep: 0 },
+    { label: "control" },
+    ...oneOf(peers, source),
+    { label: "echo" },
+    ...oneOf(own, destination),
+    { label: "drop" },
+    { keep: 0 },
+    { label: "keep" },
+    { keep: wholePacket },
+  ]);
+}
+
+/** For a packet socket that is bound to IPv4: passes the UDP datagrams to a port, on exactly this interface. */
+export function udpPortFilter(interfaceIndex: number, port: number): Uint8Array {
+  return assemble([
+    ...ofThisInterface(interfaceIndex, "drop"),
+    { load: 1, at: offsets.ipv4.protocol },
+    { ifEqual: protocolUdp, otherwise: "drop" },
+    { load: 2, at: offsets.ipv4.port },
+    { ifEqual: port, otherwise: "drop" },
+    { keep: wholePacket },
+    { label: "drop" },
+    { keep: 0 },
   ]);
 }

@@ -1,3 +1,4 @@
+import type { Family } from "#core/net/mod.ts";
 import { readKernelFile } from "./kernel_file.ts";
 
 /** The value that applies to an interface: the higher one of `all` and its own. */
@@ -12,12 +13,7 @@ export function strictInterfaces(names: readonly string[]): string[] {
   return names.filter((name) => ipv4Setting(name, "rp_filter") === 1);
 }
 
-/** The interfaces of the IPv4 default routes with the lowest metric, by /proc/net/route (proc(5)). */
-export function defaultInterfaces(): string[] {
-  const routes = Array.from(
-    readKernelFile("/proc/net/route").matchAll(/^(\S+)\s+0{8}\s+(?:\S+\s+){4}(\d+)\s+0{8}\s/gm),
-    ([, name = "", metric]) => ({ name, metric: Number(metric) }),
-  );
-  const lowest = Math.min(...routes.map(({ metric }) => metric));
-  return routes.filter(({ metric }) => metric === lowest).map(({ name }) => name);
+/** True if the kernel forwards packets that arrive on the interface for other hosts (net.ipv4.conf.*.forwarding). */
+export function isForwarding(family: Family, interfaceName: string): boolean {
+  return Number(readKernelFile(`/proc/sys/net/${family}/conf/${interfaceName}/forwarding`)) !== 0;
 }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { type EchoEnds, echoFrame } from "#core/bfd/mod.ts";
-import { runBpf } from "./bpf_machine.ts";
-import { echoFilter } from "./echo_filter.ts";
+import { runBpf } from "./bpf.ts";
+import { echoFilter } from "./udp_filter.ts";
 
 const own = {
   ipv4: Uint8Array.of(10, 99, 0, 8),
