@@ -44,7 +44,7 @@ const captures: [string, string, Partial<ControlPacket>, string?][] = [
   [
     "BIRD 2.0.12, authenticated by keyed SHA1",
     "20e40534e436686a09bc4288000186a0000186a000000000041c01002ebcbc56243b48128bb8b67038033f1108d4d9fcc7201b72",
-    { state: "Up", authenticationPresent: true, authType: 4, length: 52 },
+    { state: "Up", authenticationPresent: true, length: 52 },
   ],
   [
     "FRR 8.4.4, Init",

@@ -27,8 +27,6 @@ export interface ControlPacket {
   readonly desiredMinTxInterval: number;
   readonly requiredMinRxInterval: number;
   readonly requiredMinEchoRxInterval: number;
-  /** RFC 5880 §4.1 Auth Type, if the packet has an authentication section. */
-  readonly authType?: number;
 }
 
 const bits = {
@@ -77,7 +75,7 @@ export function decodeControlPacket(bytes: Uint8Array): ControlPacket | undefine
   const first = reader.u8();
   const flags = reader.u8();
   const isSet = (bit: number) => (flags & bit) !== 0;
-  const packet: ControlPacket = {
+  return {
     version: first >>> 5,
     diag: first & 0x1f,
     state: sessionStates[flags >>> 6] ?? "AdminDown",
@@ -95,7 +93,6 @@ export function decodeControlPacket(bytes: Uint8Array): ControlPacket | undefine
     requiredMinRxInterval: reader.u32(),
     requiredMinEchoRxInterval: reader.u32(),
   };
-  return packet.authenticationPresent && reader.remaining > 0 ? { ...packet, authType: reader.u8() } : packet;
 }
 
 /** UDP ports: RFC 5881 §4 for one hop and for echo, RFC 5883 §5 for several. */
@@ -127,11 +124,6 @@ export const diagnostics = [
   "Reverse Concatenated Path Down",
 ] as const;
 export type Diagnostic = (typeof diagnostics)[number];
-
-/** The code of one of the known diagnostics. */
-export function diagnosticCode(name: Diagnostic): number {
-  return diagnostics.indexOf(name);
-}
 
 /** The diagnostic of a received packet. Codes from 9 on have no name here. */
 export function diagnosticName(code: number): string {

@@ -4,7 +4,7 @@ import { bfdVersion, type ControlPacket, controlPacketBytes, decodeControlPacket
 export interface BfdArrival {
   readonly payload: Uint8Array;
   readonly ttl: number;
-  /** Minimum TTL of the port: 255 for a single hop, 1 for several. */
+  /** Minimum TTL of the port: 255 for a single hop (RFC 5881 §5), 1 for several. */
   readonly portMinimumTtl: number;
 }
 
@@ -29,7 +29,7 @@ export function receiveControlPacket<Session extends { readonly minimumTtl: numb
   if (!packet) return { discarded: "too short" };
   const { yourDiscriminator } = packet;
   const session = yourDiscriminator === 0 ? index.bySender() : index.byDiscriminator(yourDiscriminator);
-  const reception = { packet, payloadBytes: payload.length, ttl, portMinimumTtl, session };
+  const reception = { packet, payload, ttl, portMinimumTtl, session };
   const rule = receptionTable.find(({ discards }) => discards(reception));
   if (rule) return { discarded: rule.reason, packet, session };
   // A packet that passes all rules has a session.
@@ -37,13 +37,8 @@ export function receiveControlPacket<Session extends { readonly minimumTtl: numb
 }
 
 /** A Control packet with fields of its IP header and its session. */
-export interface SelectedPacket {
+interface SelectedPacket extends BfdArrival {
   readonly packet: ControlPacket;
-  readonly payloadBytes: number;
-  /** TTL or hop limit on arrival. */
-  readonly ttl: number;
-  /** Minimum TTL of the port: 255 for a single hop (RFC 5881 §5). */
-  readonly portMinimumTtl: number;
   /** RFC 5880 §6.3: by Your Discriminator if it is not zero, else by sender address. */
   readonly session: { readonly minimumTtl: number } | undefined;
 }
@@ -76,7 +71,7 @@ export const receptionTable = [
   },
   {
     reason: "length above what arrived",
-    discards: ({ packet, payloadBytes }) => packet.length > payloadBytes,
+    discards: ({ packet, payload }) => packet.length > payload.length,
   },
   {
     reason: "Detect Mult is zero",

@@ -28,18 +28,8 @@ export interface SessionVariables {
   readonly DesiredMinTxInterval: number;
   readonly RequiredMinRxInterval: number;
   readonly RemoteMinRxInterval: number;
-  /** We never request Demand mode. */
-  readonly DemandMode: false;
   readonly RemoteDemandMode: boolean;
   readonly DetectMult: number;
-}
-
-/** Values of the peer's last packet that are not among RFC 5880's variables. Intervals are in microseconds. */
-export interface RemoteFacts {
-  readonly detectMult: number;
-  readonly desiredMinTxInterval: number;
-  readonly requiredMinEchoRxInterval: number;
-  readonly diag: number;
 }
 
 /**
@@ -72,8 +62,8 @@ export interface BfdSession {
   readonly bfd: SessionVariables;
   /** When the current state began. */
   readonly since: SteadyMs;
-  /** Absent until the peer's first packet, and after silence for the Detection Time. */
-  readonly remote?: RemoteFacts;
+  /** The peer's last packet that had news. Absent until its first, and after silence for the Detection Time. */
+  readonly remote?: ControlPacket;
   readonly poll: PollSequence;
   /** The intervals in use. A change that could end the session waits until the peer has confirmed it (§6.8.3). */
   readonly inUse: { readonly DesiredMinTxInterval: number; readonly RequiredMinRxInterval: number };

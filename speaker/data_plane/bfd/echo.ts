@@ -61,7 +61,7 @@ export class Echo {
     this.#linkOf.delete(session);
     link.remove(session);
     session.apply({ type: "echoPath", isOpen: false }, now);
-    if (!link.isUsed) this.#close(link, now);
+    if (link.users().length === 0) this.#close(link, now);
   }
 
   close(): void {
@@ -128,10 +128,6 @@ export class EchoLink implements Source {
 
   get fd(): number {
     return this.#socket.fd;
-  }
-
-  get isUsed(): boolean {
-    return this.#users.size > 0;
   }
 
   setMac(mac: Mac): void {

@@ -1,3 +1,4 @@
+import type { TimeSource } from "#clock/mod.ts";
 import {
   type BfdContext,
   type BfdParameters,
@@ -5,8 +6,11 @@ import {
   type BfdStep,
   type ControlPacket,
   type DiscardReason,
+  detectionTime,
   diagnosticName,
+  echoInterval,
   encodeControlPacket,
+  isEchoActive,
   newSession,
   nextDeadline,
   remoteDetectionTime,
@@ -16,10 +20,11 @@ import {
   tick,
   toMs,
   transition,
+  transmitInterval,
 } from "#core/bfd/mod.ts";
 import { addressToBytes, type IpAddress, isLinkLocal, parseAddress } from "#core/net/mod.ts";
-import type { BfdCounters, BfdSessionSettings } from "#core/speaker/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import type { BfdCounters, BfdSessionSettings, BfdSessionStatus } from "#core/speaker/mod.ts";
+import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import { isForwarding } from "#io/mod.ts";
 import type { Sender } from "./sockets.ts";
 
@@ -55,19 +60,17 @@ export class DrivenSession {
   readonly echoSecret = crypto.getRandomValues(new Uint32Array(1))[0] ?? 0;
   lastDown: { at: SteadyMs; why: string } | undefined;
   lastDiscard: { at: SteadyMs; why: DiscardReason } | undefined;
-  settings: BfdSessionSettings;
   #session: BfdSession;
   #deadline: SteadyMs = Infinity;
 
   constructor(
-    settings: BfdSessionSettings,
+    public settings: BfdSessionSettings,
     parameters: BfdParameters,
     readonly localDiscr: number,
     private readonly sender: Sender,
     private readonly driver: BfdSessionDriver,
     now: SteadyMs,
   ) {
-    this.settings = settings;
     const local = parseAddress(settings.localAddress ?? "");
     this.localBytes = local && addressToBytes(local);
     const [session, actions] = newSession(parameters, localDiscr, contextAt(now));
@@ -83,8 +86,29 @@ export class DrivenSession {
     return this.#session.parameters.minimumTtl;
   }
 
-  get problem(): string | undefined {
-    return this.sender.problem;
+  status(clock: TimeSource): BfdSessionStatus {
+    const { settings, session, counters, lastDown, lastDiscard } = this;
+    const toWall = (at: SteadyMs): WallMs => Math.round(clock.now() - (clock.steady() - at));
+    const { bfd, since, remote, transmitAt } = session;
+    const detectionUs = detectionTime(session);
+    const echoUs = isEchoActive(session) ? echoInterval(session) : undefined;
+    return {
+      key: settings.key,
+      state: bfd.SessionState,
+      remoteState: bfd.RemoteSessionState,
+      since: toWall(since),
+      localDiscr: bfd.LocalDiscr,
+      remoteDiscr: bfd.RemoteDiscr,
+      ...(bfd.LocalDiag !== 0 && { diagnostic: diagnosticName(bfd.LocalDiag) }),
+      ...(remote && remote.diag !== 0 && { remoteDiagnostic: diagnosticName(remote.diag) }),
+      ...(transmitAt !== undefined && { transmitIntervalMs: toMs(transmitInterval(session)) }),
+      ...(detectionUs !== undefined && { detectionTimeMs: toMs(detectionUs) }),
+      ...(echoUs !== undefined && { echoIntervalMs: toMs(echoUs) }),
+      ...(lastDown && { lastDown: { ...lastDown, at: toWall(lastDown.at) } }),
+      ...(lastDiscard && { lastDiscard: { ...lastDiscard, at: toWall(lastDiscard.at) } }),
+      problem: this.sender.problem,
+      counters: { ...counters },
+    };
   }
 
   nextDeadline(): SteadyMs {

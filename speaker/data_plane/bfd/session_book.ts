@@ -56,7 +56,7 @@ export class SessionBook {
     const { key } = session.settings;
     this.#byKey.set(key, session);
     this.#byDiscriminator.set(session.localDiscr, session);
-    const sender = senderKey(kindOf(session, address), addressToBytes(address));
+    const sender = senderKey(kindOf(session), addressToBytes(address));
     this.#bySender.set(sender, [...(this.#bySender.get(sender) ?? []), session]);
   }
 
@@ -75,8 +75,8 @@ export class SessionBook {
   }
 }
 
-function kindOf({ settings }: DrivenSession, { family }: IpAddress): ReceiverKind {
-  return { family, isMultihop: settings.isMultihop, vrf: settings.vrf ?? "" };
+export function kindOf({ settings: { address, isMultihop, vrf = "" } }: DrivenSession): ReceiverKind {
+  return { family: address.includes(":") ? "ipv6" : "ipv4", isMultihop, vrf };
 }
 
 function senderKey({ isMultihop, vrf }: ReceiverKind, source: Uint8Array): string {

@@ -8,9 +8,8 @@ import type { Datagram } from "#io/mod.ts";
 import type { Source, Timed } from "../loop.ts";
 import type { Problems } from "../problems.ts";
 import { Echo, EchoMirror } from "./echo.ts";
-import { BfdReports } from "./reports.ts";
 import { DrivenSession, sendsEcho, sessionParameters, tickMs } from "./session.ts";
-import { SessionBook } from "./session_book.ts";
+import { kindOf, SessionBook } from "./session_book.ts";
 import { type Receiver, Receivers, Sender } from "./sockets.ts";
 
 /** At most one message about packets from unknown senders in this time. */
@@ -20,13 +19,18 @@ const strangersIntervalMs = 10_000;
  * costs more than a packet. A failure is then found up to a tick later.
  */
 const batchPacketsMin = 2;
+/** Of reports about counters and intervals; a change of state is reported at once. */
+const countersIntervalMs = 500;
+/** Reporting a session costs as much as several of its packets, so many sessions are reported less often. */
+const intervalPerSessionMs = 10;
 
 /**
  * Runs all BFD sessions of this node: passes datagrams to core/bfd and sends its answers. It runs in the data-plane
  * worker, so that a blocked main thread breaks no session.
  */
 export class BfdSessions implements Timed {
-  readonly #reports: BfdReports;
+  readonly #unreported = new Set<DrivenSession>();
+  #reportAt: SteadyMs = -Infinity;
   readonly #receivers: Receivers;
   readonly #echo: Echo;
   readonly #book = new SessionBook();
@@ -41,12 +45,11 @@ export class BfdSessions implements Timed {
 
   /** `changed` is called when the set of sources changes. */
   constructor(
-    clock: TimeSource,
-    report: (report: { type: "bfd"; sessions: BfdSessionStatus[] }) => void,
+    private readonly clock: TimeSource,
+    private readonly report: (report: { type: "bfd"; sessions: BfdSessionStatus[] }) => void,
     private readonly problems: Problems,
     private readonly changed: () => void,
   ) {
-    this.#reports = new BfdReports(clock, report);
     this.#receivers = new Receivers(problems, {
       received: (receiver, datagram, now) => this.#receive(receiver, datagram, now),
       discriminators: () => this.#book.discriminators(),
@@ -96,7 +99,7 @@ export class BfdSessions implements Timed {
     return Math.min(
       this.#nearest,
       this.#readAt,
-      this.#reports.nextDeadline(),
+      this.#unreported.size > 0 ? this.#reportAt : Infinity,
       this.#receivers.nextDeadline(),
     );
   }
@@ -107,7 +110,11 @@ export class BfdSessions implements Timed {
       for (const receiver of this.#receivers.sources()) receiver.serve(now);
     }
     if (this.#nearest <= now) this.#expireSessions(now);
-    this.#reports.tick(now);
+    if (this.#unreported.size > 0 && this.#reportAt <= now) {
+      this.#reportAt = now + Math.max(countersIntervalMs, this.#unreported.size * intervalPerSessionMs);
+      this.#report([...this.#unreported]);
+      this.#unreported.clear();
+    }
     this.#receivers.tick(now);
   }
 
@@ -141,7 +148,10 @@ export class BfdSessions implements Timed {
       {
         changed: (changed, isUrgent) => {
           // A session that is leaving is not reported: its successor may have the same key.
-          if (this.#book.byKey(settings.key) === changed) this.#reports.changed(changed, isUrgent);
+          if (this.#book.byKey(settings.key) === changed) {
+            if (isUrgent) this.#report([changed]);
+            else this.#unreported.add(changed);
+          }
           this.#nearest = Math.min(this.#nearest, changed.nextDeadline());
         },
         sendEcho: (from, sequence) => this.#echo.send(from, sequence),
@@ -149,7 +159,11 @@ export class BfdSessions implements Timed {
       now,
     );
     this.#book.add(session, address);
-    this.#reports.changed(session, true);
+    this.#report([session]);
+  }
+
+  #report(sessions: readonly DrivenSession[]): void {
+    this.report({ type: "bfd", sessions: sessions.map((session) => session.status(this.clock)) });
   }
 
   #adapt(session: DrivenSession, settings: BfdSessionSettings, address: IpAddress, now: SteadyMs): void {
@@ -162,15 +176,12 @@ export class BfdSessions implements Timed {
     this.#book.retire(session);
     this.#echo.forget(session, now);
     this.#leaving.set(session, session.leave(now));
-    this.#reports.forget(session);
+    this.#unreported.delete(session);
   }
 
   #openPorts(now: SteadyMs): void {
     const sessions = [...this.#book.all()];
-    const kinds = sessions.map(({ settings: { address, isMultihop, vrf = "" } }) => {
-      const family = address.includes(":") ? ("ipv6" as const) : ("ipv4" as const);
-      return { family, isMultihop, vrf };
-    });
+    const kinds = sessions.map(kindOf);
     this.#receivers.want(kinds, now);
     const isMirrored = sessions.some(
       ({ settings, session }) =>

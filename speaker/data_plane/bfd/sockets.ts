@@ -158,7 +158,8 @@ export class Sender {
   readonly #port: number;
   #open: { socket: DatagramSocket; to: Endpoint } | undefined;
   #openAfter = -Infinity;
-  #problem: string | undefined;
+  /** Why the last packet was not sent, or how the socket differs from the settings. */
+  problem: string | undefined;
 
   constructor(
     private readonly settings: BfdSessionSettings,
@@ -167,14 +168,10 @@ export class Sender {
     this.#port = settings.isMultihop ? bfdPorts.multihop : bfdPorts.singleHop;
   }
 
-  /** Why the last packet was not sent, or how the socket differs from the settings. */
-  get problem(): string | undefined {
-    return this.#problem;
-  }
-
   /** Returns true if the kernel accepted the packet. */
   send(packet: Uint8Array, now: SteadyMs): boolean {
-    if (!this.#open && now >= this.#openAfter) this.#begin(now);
+    if (!this.#open && now >= this.#openAfter)
+      this.#begin(now, parseAddress(this.settings.localAddress ?? ""));
     if (!this.#open) return false;
     scratch.bytes.set(packet);
     const errno = this.#open.socket.send(scratch, packet.length, this.#open.to);
@@ -188,29 +185,18 @@ export class Sender {
     this.#open = undefined;
   }
 
-  #begin(now: SteadyMs): void {
+  #begin(now: SteadyMs, local: IpAddress | undefined): void {
     const { localAddress, address } = this.settings;
-    this.#problem = undefined;
     try {
-      const local = localAddress === undefined ? undefined : parseAddress(localAddress);
-      this.#open = local ? this.#tryFrom(local) : this.#connect();
-      if (localAddress !== undefined && !this.#open) {
-        this.#problem = `BFD packets to ${address} do not come from ${localAddress}: it is not an address of this node`;
-        this.#open = this.#connect();
-      }
+      this.#open = this.#connect(local);
+      this.problem =
+        localAddress === undefined || local
+          ? undefined
+          : `BFD packets to ${address} do not come from ${localAddress}: it is not an address of this node`;
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      this.#fail(error.message, now);
-    }
-  }
-
-  /** Undefined if the node does not have the address. */
-  #tryFrom(local: IpAddress): { socket: DatagramSocket; to: Endpoint } | undefined {
-    try {
-      return this.#connect(local);
-    } catch (error) {
-      if (error instanceof SystemError && error.code === "EADDRNOTAVAIL") return undefined;
-      throw error;
+      if (local && error.code === "EADDRNOTAVAIL") this.#begin(now, undefined);
+      else this.#fail(error.message, now);
     }
   }
 
@@ -232,7 +218,7 @@ export class Sender {
 
   #fail(problem: string, now: SteadyMs): void {
     this.close();
-    this.#problem = problem;
+    this.problem = problem;
     this.#openAfter = now + reopenMs;
   }
 }
