@@ -1,21 +1,13 @@
 import { broadcastMac } from "#core/net/mod.ts";
 import { Queue, type Queued } from "#core/queue/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { arpOffsets, arpOperation, encodeArp } from "./arp.ts";
+import { arpOffsets, arpOperation } from "./arp.ts";
+import { arpRequest } from "./probe_frames.ts";
 
 /** An announcement is a request and a reply, as MetalLB sends them: hosts differ in which they accept. */
 export const gratuitousOperations: readonly number[] = [arpOperation.request, arpOperation.reply];
 
-const template = encodeArp({
-  destination: broadcastMac,
-  source: broadcastMac,
-  operation: 0,
-  senderMac: broadcastMac,
-  senderAddress: 0,
-  targetMac: broadcastMac,
-  targetAddress: 0,
-  trailer: new Uint8Array(0),
-});
+const template = arpRequest(broadcastMac, 0, 0, broadcastMac);
 
 /** Writes a gratuitous ARP frame and returns `into`. Allocates nothing, as a takeover sends thousands. */
 export function writeGratuitous(

@@ -18,17 +18,14 @@ export const handoverBytesMax = 1_000;
 export function encodeHandover(addresses: Iterable<Uint8Array>): Uint8Array[] {
   const messages: Uint8Array[] = [];
   let writer = new Writer(handoverBytesMax);
-  let length = 0;
   for (const address of addresses) {
-    if (length + 1 + address.length > handoverBytesMax) {
+    if (1 + address.length > writer.free) {
       messages.push(writer.finish());
       writer = new Writer(handoverBytesMax);
-      length = 0;
     }
     writer.u8(address.length === ipv6Bytes ? 6 : 4).bytes(address);
-    length += 1 + address.length;
   }
-  if (length > 0) messages.push(writer.finish());
+  if (writer.length > 0) messages.push(writer.finish());
   return messages;
 }
 

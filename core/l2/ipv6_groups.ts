@@ -33,4 +33,4 @@ export function solicitedNodeGroup(address: Uint8Array): Uint8Array {
 /** ff02::1, all nodes on the link. */
 export const allNodes = Uint8Array.from([0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1]);
 /** The Ethernet group of {@link allNodes}: 33:33 and its last four bytes (RFC 2464 §7). */
-export const allNodesMac = Uint8Array.from([0x33, 0x33, 0, 0, 0, 1]);
+export const allNodesMac = "33:33:00:00:00:01";

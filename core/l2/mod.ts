@@ -34,10 +34,11 @@ export { decodeHandover, encodeHandover, handoverBytesMax, handoverKind } from "
 export { ipv6Bytes, solicitedNodeGroup } from "./ipv6_groups.ts";
 export { answeredByKernel } from "./kernel_answers.ts";
 export { type Link, type LinkEvent, LinkTable } from "./links.ts";
-export { decodeNdp, encodeNdp, type NdpFrame } from "./ndp.ts";
-export { foreignAdvertisement, foreignDetection } from "./ndp_conflict.ts";
 export {
+  decodeNdp,
+  encodeNdp,
   type NdpFault,
+  type NdpFrame,
   ndpFaults,
   ndpHopLimit,
   ndpOffsets,
@@ -46,7 +47,8 @@ export {
   nextHeaderIcmpv6,
   nonceBytes,
   writeNdpChecksum,
-} from "./ndp_frame.ts";
+} from "./ndp.ts";
+export { foreignAdvertisement, foreignDetection } from "./ndp_conflict.ts";
 export { ndpFrameBytes, respondNdp, unsolicitedAdvertisement } from "./ndp_responder.ts";
 export { checkRequest, isCheckRequest, readNeighbourFrame } from "./neighbour_frames.ts";
 export {

@@ -1,7 +1,7 @@
 import { type Mac, macFromBytes } from "#core/net/mod.ts";
 import { macBytes, sameMacBytes } from "./ethernet.ts";
 import { isUnspecified } from "./ipv6_groups.ts";
-import { findOption, ndpOffsets, ndpOptionType, ndpType, nonceBytes } from "./ndp_frame.ts";
+import { findOption, ndpOffsets, ndpOptionType, ndpType } from "./ndp.ts";
 import { isOnInterface, type Owned, type OwnedTable } from "./owned.ts";
 
 /**
@@ -41,13 +41,9 @@ export function foreignDetection(
   const entry = owned.ipv6(frame, ndpOffsets.target);
   if (!entry || !isOnInterface(entry, interfaceName)) return undefined;
   const nonce = findOption(frame, ndpOptionType.nonce);
-  if (nonce !== undefined && sameNonce(frame, nonce, ownNonce)) return undefined;
+  // Our nonce is as long as a MAC.
+  if (nonce !== undefined && frame[nonce + 1] === 1 && sameMacBytes(frame, nonce + 2, ownNonce, 0))
+    return undefined;
   for (const mac of ownMacs) if (sameMacBytes(frame, ndpOffsets.source, mac, 0)) return undefined;
   return { entry, mac: macFromBytes(frame.subarray(ndpOffsets.source, ndpOffsets.source + macBytes)) };
-}
-
-function sameNonce(frame: Uint8Array, option: number, nonce: Uint8Array): boolean {
-  if (frame[option + 1] !== 1) return false;
-  for (let i = 0; i < nonceBytes; i++) if (frame[option + 2 + i] !== nonce[i]) return false;
-  return true;
 }

@@ -1,20 +1,19 @@
-import { etherTypeIpv6, macBytes, sameMacBytes } from "./ethernet.ts";
-import { allNodes, allNodesMac, ipv6Bytes, isUnspecified } from "./ipv6_groups.ts";
+import { broadcastMac } from "#core/net/mod.ts";
+import { macBytes, sameMacBytes } from "./ethernet.ts";
+import { allNodesMac, ipv6Bytes, isUnspecified } from "./ipv6_groups.ts";
 import {
   findOption,
-  messageBytesMin,
   type NdpFault,
   ndpFault,
   ndpFlag,
-  ndpHopLimit,
   ndpOffsets,
   ndpOptionType,
   ndpType,
-  nextHeaderIcmpv6,
   optionUnitBytes,
   writeNdpChecksum,
-} from "./ndp_frame.ts";
+} from "./ndp.ts";
 import { announcedMac, isOnInterface, type Owned, type OwnedTable } from "./owned.ts";
+import { unaskedAnswer } from "./probe_frames.ts";
 
 /** Length of every frame that is sent: one option, with the link-layer address. */
 export const ndpFrameBytes = ndpOffsets.options + optionUnitBytes;
@@ -68,20 +67,12 @@ export function respondNdp(
     const option = findOption(frame, ndpOptionType.sourceLinkLayer);
     // Without the option, answer to the source MAC of the frame.
     const macAt = option === undefined ? ndpOffsets.source : option + 2;
-    const { mac } = link;
-    const from = entry.bytes;
-    writeAdvertisement(
-      mac,
-      announced,
-      from,
-      from,
-      ndpFlag.solicited,
-      frame,
-      macAt,
-      frame,
-      ndpOffsets.sourceAddress,
-      reply,
-    );
+    writeAdvertisement(link.mac, announced, entry.bytes, entry.bytes, reply);
+    reply[ndpOffsets.flags] = ndpFlag.solicited;
+    for (let i = 0; i < macBytes; i++) reply[ndpOffsets.destination + i] = frame[macAt + i] as number;
+    for (let i = 0; i < ipv6Bytes; i++)
+      reply[ndpOffsets.destinationAddress + i] = frame[ndpOffsets.sourceAddress + i] as number;
+    writeNdpChecksum(reply);
   }
   return entry;
 }
@@ -93,44 +84,27 @@ export function unsolicitedAdvertisement(
   frame: Uint8Array = new Uint8Array(ndpFrameBytes),
   announced: Uint8Array = link.mac,
 ): Uint8Array {
-  const { mac, linkLocal } = link;
-  writeAdvertisement(mac, announced, linkLocal, target, ndpFlag.override, allNodesMac, 0, allNodes, 0, frame);
+  writeAdvertisement(link.mac, announced, link.linkLocal, target, frame);
+  writeNdpChecksum(frame);
   return frame;
 }
 
-/** Writes every byte, as `into` may hold an earlier frame. */
+/** To all nodes, with Override. */
+const template = unaskedAnswer(broadcastMac, allNodesMac, { family: "ipv6", value: 0n }, broadcastMac).with(
+  ndpOffsets.flags,
+  ndpFlag.override,
+);
+
 function writeAdvertisement(
   mac: Uint8Array,
   announced: Uint8Array,
   from: Uint8Array,
   target: Uint8Array,
-  flags: number,
-  toMac: Uint8Array,
-  toMacAt: number,
-  toAddress: Uint8Array,
-  toAddressAt: number,
   into: Uint8Array,
 ): void {
-  for (let at = 0; at < ndpFrameBytes; at++) into[at] = 0;
-  into[ndpOffsets.etherType] = etherTypeIpv6 >>> 8;
-  into[ndpOffsets.etherType + 1] = etherTypeIpv6 & 0xff;
-  into[ndpOffsets.version] = 0x60;
-  into[ndpOffsets.payloadLength + 1] = messageBytesMin + optionUnitBytes;
-  into[ndpOffsets.nextHeader] = nextHeaderIcmpv6;
-  into[ndpOffsets.hopLimit] = ndpHopLimit;
-  into[ndpOffsets.type] = ndpType.advertisement;
-  into[ndpOffsets.flags] = flags;
-  into[ndpOffsets.options] = ndpOptionType.targetLinkLayer;
-  into[ndpOffsets.options + 1] = 1;
-  for (let i = 0; i < macBytes; i++) {
-    into[ndpOffsets.destination + i] = toMac[toMacAt + i] as number;
-    into[ndpOffsets.source + i] = mac[i] as number;
-    into[ndpOffsets.options + 2 + i] = announced[i] as number;
-  }
-  for (let i = 0; i < ipv6Bytes; i++) {
-    into[ndpOffsets.sourceAddress + i] = from[i] as number;
-    into[ndpOffsets.destinationAddress + i] = toAddress[toAddressAt + i] as number;
-    into[ndpOffsets.target + i] = target[i] as number;
-  }
-  writeNdpChecksum(into);
+  into.set(template);
+  into.set(mac, ndpOffsets.source);
+  into.set(from, ndpOffsets.sourceAddress);
+  into.set(target, ndpOffsets.target);
+  into.set(announced, ndpOffsets.options + 2);
 }

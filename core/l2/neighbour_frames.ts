@@ -2,8 +2,7 @@
 import { addressToBytes, type IpAddress, type Mac, macFromBytes, macToBytes } from "#core/net/mod.ts";
 import { arpOffsets, arpOperation, decodeArp } from "./arp.ts";
 import { etherTypeArp, readU16, sameMacBytes } from "./ethernet.ts";
-import { decodeNdp } from "./ndp.ts";
-import { ndpOffsets, ndpOptionType, ndpType } from "./ndp_frame.ts";
+import { decodeNdp, ndpOffsets, ndpOptionType, ndpType } from "./ndp.ts";
 import { arpRequest, ndpSolicitation } from "./probe_frames.ts";
 
 /** In fields that receivers ignore: ARP's target MAC, from the range for documentation (RFC 7042 §2.1.2), and IPv6's flow label. */

@@ -45,7 +45,7 @@ export class OwnedTable {
   readonly #all = new Map<string, Owned>();
   readonly #ipv4 = new Map<Ipv4Number, Owned>();
   /** By the last 32 bits, which rarely collide. */
-  readonly #ipv6 = new Map<number, readonly Owned[]>();
+  readonly #ipv6 = new Map<number, Owned[]>();
 
   ipv4(key: Ipv4Number): Owned | undefined {
     return this.#ipv4.get(key);
@@ -114,7 +114,9 @@ export class OwnedTable {
       gratuitous: 0,
       gratuitousAt: undefined,
     };
-    this.#add(canonical, entry);
+    this.#all.set(canonical, entry);
+    if (entry.family === "ipv4") this.#ipv4.set(entry.key, entry);
+    else this.#ipv6.getOrInsert(entry.key, []).push(entry);
     return { entry, what: "new" };
   }
 
@@ -124,24 +126,13 @@ export class OwnedTable {
     if (!address) return undefined;
     const canonical = formatAddress(address);
     const entry = this.#all.get(canonical);
-    if (entry) this.#remove(canonical, entry);
-    return entry;
-  }
-
-  #add(canonical: string, entry: Owned): void {
-    this.#all.set(canonical, entry);
-    if (entry.family === "ipv4") this.#ipv4.set(entry.key, entry);
-    else this.#ipv6.set(entry.key, [...(this.#ipv6.get(entry.key) ?? []), entry]);
-  }
-
-  #remove(canonical: string, entry: Owned): void {
+    if (!entry) return undefined;
     this.#all.delete(canonical);
+    const alike = this.#ipv6.get(entry.key)?.filter((each) => each !== entry) ?? [];
     if (entry.family === "ipv4") this.#ipv4.delete(entry.key);
-    else {
-      const alike = this.#ipv6.get(entry.key)?.filter((each) => each !== entry) ?? [];
-      if (alike.length > 0) this.#ipv6.set(entry.key, alike);
-      else this.#ipv6.delete(entry.key);
-    }
+    else if (alike.length > 0) this.#ipv6.set(entry.key, alike);
+    else this.#ipv6.delete(entry.key);
+    return entry;
   }
 }
 

@@ -8,8 +8,7 @@ import {
 } from "#core/net/mod.ts";
 import { arpOperation, encodeArp, type Ipv4Number } from "./arp.ts";
 import { allNodes, ipv6Bytes, solicitedNodeGroup } from "./ipv6_groups.ts";
-import { encodeNdp, type NdpOption } from "./ndp.ts";
-import { ndpOptionType, ndpType } from "./ndp_frame.ts";
+import { encodeNdp, type NdpOption, ndpOptionType, ndpType } from "./ndp.ts";
 
 /** An ARP probe: the sender address is 0.0.0.0, so that no cache changes (RFC 5227 §2.1.1). */
 export function arpProbe(mac: Mac, address: Ipv4Number): Uint8Array {

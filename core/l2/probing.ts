@@ -161,12 +161,9 @@ export class Probing<Address> {
   }
 
   #earliest(): number {
-    let earliest = Infinity;
-    for (const queue of [this.#fresh, this.#waiting])
-      for (const { dueAt } of queue.values()) {
-        earliest = Math.min(earliest, dueAt);
-        break;
-      }
+    const [fresh] = this.#fresh.values();
+    const [waiting] = this.#waiting.values();
+    let earliest = Math.min(fresh?.dueAt ?? Infinity, waiting?.dueAt ?? Infinity);
     for (const { dueAt } of this.#conflicted.values()) earliest = Math.min(earliest, dueAt);
     return earliest;
   }

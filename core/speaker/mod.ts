@@ -10,6 +10,7 @@
 
 export { Announcements, type ProxyCheck } from "./announcements.ts";
 export type * from "./data_plane.ts";
+export type { BfdSessionStatus } from "./data_plane.ts";
 export type { ProxyCheckResult } from "./delivery/proxy_proofs.ts";
 export type {
   BfdState,

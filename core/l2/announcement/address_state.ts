@@ -442,7 +442,7 @@ function withDerivedState(
     ...record,
     sentOn: sentOn.length === record.sentOn.length ? record.sentOn : sentOn,
     state,
-    why: state === record.state && isSameReason(record.why, why) ? record.why : why,
+    why: state === record.state && isEqual(record.why, why) ? record.why : why,
     since: state === record.state ? record.since : now,
     sentAt: isAnnounced ? (record.sentAt ?? now) : record.sentAt,
     arrival: arrival ? undefined : record.arrival,
@@ -528,10 +528,6 @@ function fresh(address: string, family: Family, { node, now }: NodeSituation): L
     takenFor: undefined,
     standIn: undefined,
   };
-}
-
-function isSameReason(a: Reason, b: Reason): boolean {
-  return a.code === b.code && Object.entries(b.params).every(([name, value]) => a.params[name] === value);
 }
 
 function names(interfaces: readonly { readonly name: string }[]): string {

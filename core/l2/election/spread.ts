@@ -40,7 +40,7 @@ export function planSpread(
   if (!electorate.areExtrasInForce) return places;
   for (const [by, domain] of Map.groupBy(groups, ({ policy }) => policy.spreadBy)) {
     if (by === undefined) continue;
-    for (const [key, place] of match(domain, new BestCandidates(electorate, nowMs))) places.set(key, place);
+    for (const [key, place] of match(domain, electorate, nowMs)) places.set(key, place);
   }
   return places;
 }
@@ -49,14 +49,22 @@ export function capacityOf(groups: number, candidates: number): number {
   return Math.ceil((slack * groups) / Math.max(1, candidates));
 }
 
-function match(domain: readonly ElectionGroup[], best: BestCandidates): [string, SpreadPlace][] {
+function match(
+  domain: readonly ElectionGroup[],
+  electorate: Electorate,
+  nowMs: WallMs,
+): [string, SpreadPlace][] {
+  const shared = new Map<string | ElectionGroup, Candidate[]>();
   const seekers = domain.map((group): Seeker => {
-    const among = best.of(group);
+    const among = shared.getOrInsertComputed(group.placementKey ?? group, () =>
+      bestCandidates(group, electorate, nowMs),
+    );
     const [only] = among;
     const key = group.firstAddress;
     return { key, hash: hash32(key), among, at: among.length === 1 ? only : undefined };
   });
-  const capacity = capacityOf(domain.length, best.nodeCount);
+  const nodes = new Set(shared.values().flatMap((best) => best.map(({ node }) => node.name)));
+  const capacity = capacityOf(domain.length, nodes.size);
   const weights = new Weights();
   const held = new Map<Candidate, Seeker[]>();
   const room = new Map<Candidate, number>();
@@ -72,9 +80,7 @@ function match(domain: readonly ElectionGroup[], best: BestCandidates): [string,
       seeker.at = at;
       if (!next) continue;
       asked.add(at);
-      const holders = held.get(at);
-      if (holders) holders.push(seeker);
-      else held.set(at, [seeker]);
+      held.getOrInsert(at, []).push(seeker);
     }
     free = [];
     for (const candidate of asked) {
@@ -112,11 +118,8 @@ class Weights {
 
   /** How well node and group match; the same for both. */
   fit({ hash }: Seeker, candidate: Candidate): number {
-    let node = this.#nodes.get(candidate);
-    if (node === undefined) {
-      node = hash32(candidate.node.name);
-      this.#nodes.set(candidate, node);
-    }
+    const node =
+      this.#nodes.get(candidate) ?? this.#nodes.getOrInsert(candidate, hash32(candidate.node.name));
     return murmurFinalizer(hash ^ node);
   }
 
@@ -156,46 +159,12 @@ class Weights {
   }
 }
 
-/** The best candidates of each group, computed once for all groups with the same {@link ElectionGroup.placementKey}. */
-class BestCandidates {
-  readonly #shared = new Map<string, readonly Candidate[]>();
-  readonly #names = new Set<string>();
-
-  constructor(
-    private readonly electorate: Electorate,
-    private readonly nowMs: WallMs,
-  ) {}
-
-  /** The number of nodes over which the groups so far are spread. */
-  get nodeCount(): number {
-    return this.#names.size;
-  }
-
-  of(group: ElectionGroup): readonly Candidate[] {
-    const key = group.placementKey;
-    let best = key === undefined ? undefined : this.#shared.get(key);
-    if (!best) {
-      best = this.#find(group);
-      if (key !== undefined) this.#shared.set(key, best);
-      for (const { node } of best) this.#names.add(node.name);
-    }
-    return best;
-  }
-
-  #find(group: ElectionGroup): Candidate[] {
-    let best: Candidate[] = [];
-    let least = Number.POSITIVE_INFINITY;
-    const [election] = elect(group, this.electorate, this.nowMs);
-    for (const candidate of this.electorate.candidatesFor(group).live) {
-      if (!group.admits(candidate.node.name)) continue;
-      const penalties = withoutFailedAddresses(election.rank(candidate).penalties);
-      if (penalties > least) continue;
-      if (penalties < least) best = [];
-      least = penalties;
-      best.push(candidate);
-    }
-    return best;
-  }
+/** The candidates that no criterion before spread puts behind others. */
+function bestCandidates(group: ElectionGroup, electorate: Electorate, nowMs: WallMs): Candidate[] {
+  const [election] = elect(group, electorate, nowMs);
+  const admitted = electorate.candidatesFor(group).live.filter(({ node }) => group.admits(node.name));
+  const byPenalties = Map.groupBy(admitted, (each) => withoutFailedAddresses(election.rank(each).penalties));
+  return byPenalties.get(Math.min(...byPenalties.keys())) ?? [];
 }
 
 /** FNV-1a over the text's UTF-16 units, made even by {@link murmurFinalizer}. */
