@@ -35,12 +35,9 @@ export class Streams {
     const server = createServer((socket) => this.#accept(socket));
     this.#server = server;
     return new Promise((resolve, reject) => {
-      server.once("error", reject);
-      server.listen({ host: address, port, exclusive: true }, () => {
-        server.off("error", reject);
-        server.on("error", () => {});
-        resolve();
-      });
+      // It stays, so that a later error is ignored.
+      server.on("error", reject);
+      server.listen({ host: address, port, exclusive: true }, resolve);
     });
   }
 

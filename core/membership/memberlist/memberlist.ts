@@ -10,10 +10,9 @@ import {
   type PacketMessage,
   type PushNodeState,
   type StreamMessage,
-  type Suspect,
 } from "./messages.ts";
 import { decodeMetadata } from "./metadata.ts";
-import { endpointOf, isGone, type Node } from "./node_table.ts";
+import { endpointOf, isGone, type Node, NodeTable } from "./node_table.ts";
 import { MemberlistOutbox } from "./outbox.ts";
 import { Prober } from "./prober.ts";
 import { incompatible, MemberlistRoster } from "./roster.ts";
@@ -39,39 +38,16 @@ export class Memberlist {
   #isLeaving = false;
 
   constructor(private readonly options: MemberlistOptions) {
-    const { name, address: addr, port, settings, random } = options;
-    this.#roster = new MemberlistRoster({
-      name,
-      port,
-      settings,
-      random,
-      emit: (action) => void this.#actions.push(action),
-      broadcast: (message, finished) => this.#outbox.broadcast(message, finished),
-      accused: (accuser) => {
-        this.#prober.adjustHealth(1);
-        this.#actions.push({ type: "refuted", accuser });
-      },
-      sendDirectly: (node, message) => this.#outbox.sendDirectly(node, [message]),
-    });
-    this.#outbox = new MemberlistOutbox(
-      options,
-      this.#roster.nodes,
-      (action) => void this.#actions.push(action),
-    );
-    this.#prober = new Prober({
-      settings,
-      self: { name, addr, port },
-      nodes: this.#roster.nodes,
-      send: (to, message) => this.#outbox.send(to, message),
-      pingSuspect: (node, ping) => this.#outbox.sendDirectly(node, [ping, this.#accusation(node)]),
-      pingByTcp: (node, ping, timeoutMs) =>
-        this.#outbox.open("ping", endpointOf(node), encodeMessage(ping), timeoutMs),
-      failed: (node, incarnation, now) =>
-        this.#roster.suspect({ type: "suspect", incarnation, node: node.name, from: name }, now),
-      answeredOverTcpOnly: (node, now) => {
-        this.#actions.push({ type: "tcp-only", node: node.name });
-        this.#syncSoon(now);
-      },
+    const nodes = new NodeTable(options.random);
+    const emit = (action: MemberlistAction): void => {
+      if (action.type === "refuted") this.#prober.adjustHealth(1);
+      this.#actions.push(action);
+    };
+    this.#outbox = new MemberlistOutbox(options, nodes, emit);
+    this.#roster = new MemberlistRoster(options, nodes, this.#outbox, emit);
+    this.#prober = new Prober(options, this.#roster, this.#outbox, (node, now) => {
+      emit({ type: "tcp-only", node: node.name });
+      this.#syncSoon(now);
     });
   }
 
@@ -206,12 +182,7 @@ export class Memberlist {
     this.#skipIdleGossip(now);
     const node = this.#roster.nodes.get(name);
     if (!node || isGone(node) || name === this.options.name) return [];
-    const verdict = {
-      type: "dead",
-      incarnation: node.incarnation,
-      node: name,
-      from: this.options.name,
-    } as const;
+    const verdict: Dead = { ...this.#roster.accusation(node), type: "dead" };
     this.#roster.dead(verdict, now);
     // MetalLB's speakers have no faster way to learn of a death.
     const slow = this.#others((other) => other.state === "alive" && !decodeMetadata(other.meta));
@@ -230,7 +201,7 @@ export class Memberlist {
     const suspicion = this.#roster.suspicionOf(name);
     if (!node || !suspicion) return [];
     suspicion.putOffFrom(now);
-    this.#outbox.sendDirectly(node, [this.#accusation(node)]);
+    this.#outbox.sendDirectly(node, [this.#roster.accusation(node)]);
     return this.#drain();
   }
 
@@ -243,7 +214,7 @@ export class Memberlist {
     const node = this.#roster.nodes.get(name);
     if (!node || isGone(node) || this.#isLeaving) return [];
     this.#asked.set(node, node.incarnation);
-    this.#outbox.sendDirectly(node, [this.#accusation(node)]);
+    this.#outbox.sendDirectly(node, [this.#roster.accusation(node)]);
     this.#outbox.sendDirectly(node, [this.#prober.unawaitedPing(name)]);
     return this.#drain();
   }
@@ -307,10 +278,6 @@ export class Memberlist {
     const { name, settings } = this.options;
     const [node] = this.#roster.nodes.pick(1, (other) => other.name !== name && other.state === "alive");
     if (node) this.#outbox.open("sync", endpointOf(node), this.#outbox.state(false), settings.tcpTimeoutMs);
-  }
-
-  #accusation({ name, incarnation }: Node): Suspect {
-    return { type: "suspect", incarnation, node: name, from: this.options.name };
   }
 
   #others(isMeant: (node: Node) => boolean): Node[] {

@@ -14,7 +14,7 @@
 export type { MemberlistAction, MemberView } from "./actions.ts";
 export type { Cipher } from "./encryption.ts";
 export { type FaultCode, WireError, WireFault } from "./fault.ts";
-export { type NodeState, nodeStates } from "./fields.ts";
+export type { NodeState } from "./fields.ts";
 export {
   confirmationsWanted,
   pushPullIntervalMs,

@@ -44,9 +44,9 @@ export function readMsgpack(reader: Reader, depth = 0): MsgpackValue {
     case 0xdb:
       return reader.bytes(reader.u32());
     case 0xca:
-      return new DataView(copy(reader.bytes(4))).getFloat32(0);
+      return new DataView(reader.bytes(4).slice().buffer).getFloat32(0);
     case 0xcb:
-      return new DataView(copy(reader.bytes(8))).getFloat64(0);
+      return new DataView(reader.bytes(8).slice().buffer).getFloat64(0);
     case 0xcc:
       return reader.u8();
     case 0xcd:
@@ -85,9 +85,7 @@ function readMap(reader: Reader, size: number, depth: number): MsgpackMap {
 /** Some encoders write bytes as an array of numbers. */
 function readArray(reader: Reader, size: number, depth: number): MsgpackValue[] {
   if (size > itemsMax) throw new WireError("too-large", `an array of ${size} items, at most ${itemsMax}`);
-  const array: MsgpackValue[] = [];
-  for (let at = 0; at < size; at++) array.push(readMsgpack(reader, depth + 1));
-  return array;
+  return Array.from({ length: size }, () => readMsgpack(reader, depth + 1));
 }
 
 function readLong(reader: Reader, isSigned: boolean): number {
@@ -95,10 +93,6 @@ function readLong(reader: Reader, isSigned: boolean): number {
   const value = (isSigned ? high | 0 : high) * 2 ** 32 + reader.u32();
   if (!Number.isSafeInteger(value)) throw new WireError("too-large", "a number beyond 2^53");
   return value;
-}
-
-function copy(bytes: Uint8Array): ArrayBuffer {
-  return bytes.slice().buffer as ArrayBuffer;
 }
 
 /**

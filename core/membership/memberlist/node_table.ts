@@ -1,16 +1,9 @@
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { NodeState } from "./fields.ts";
-import type { Endpoint } from "./messages.ts";
+import type { Endpoint, PushNodeState } from "./messages.ts";
 
 /** A member. Only the owner of the {@link NodeTable} changes it. */
-export interface Node {
-  readonly name: string;
-  addr: string;
-  port: number;
-  meta: Uint8Array;
-  vsn: readonly number[];
+export interface Node extends PushNodeState {
   incarnation: number;
-  state: NodeState;
   since: SteadyMs;
   /** Round trip of the last direct answer to a probe. */
   rttMs?: number;

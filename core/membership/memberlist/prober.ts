@@ -1,22 +1,9 @@
 import type { SteadyMs } from "#core/time/mod.ts";
-import { ackOf, type DatagramMessage, type Endpoint, type IndirectPing, type Ping } from "./messages.ts";
-import { canDo, endpointOf, isGone, type Node, type NodeTable } from "./node_table.ts";
-import type { MemberlistSettings } from "./settings.ts";
-
-/** What the prober needs from its member. */
-export interface ProberHost {
-  readonly settings: MemberlistSettings;
-  readonly self: { readonly name: string; readonly addr: string; readonly port: number };
-  readonly nodes: NodeTable;
-  /** Sends with gossip in the remaining space. */
-  send(to: Endpoint, message: DatagramMessage): void;
-  /** Pings a suspect and includes the accusation, so that it can refute at once. */
-  pingSuspect(node: Node, ping: Ping): void;
-  pingByTcp(node: Node, ping: Ping, timeoutMs: number): void;
-  /** No answer in any way; `incarnation` is from the start of the probe. */
-  failed(node: Node, incarnation: number, now: SteadyMs): void;
-  answeredOverTcpOnly(node: Node, now: SteadyMs): void;
-}
+import type { MemberlistOptions } from "./actions.ts";
+import { ackOf, type Endpoint, encodeMessage, type IndirectPing, type Ping } from "./messages.ts";
+import { canDo, endpointOf, isGone, type Node } from "./node_table.ts";
+import type { MemberlistOutbox } from "./outbox.ts";
+import type { MemberlistRoster } from "./roster.ts";
 
 interface Probe {
   readonly node: Node;
@@ -56,11 +43,16 @@ export class Prober {
   /** 0 is healthy; below AwarenessMaxMultiplier. */
   health = 0;
 
-  constructor(private readonly host: ProberHost) {}
+  constructor(
+    private readonly options: MemberlistOptions,
+    private readonly roster: MemberlistRoster,
+    private readonly outbox: MemberlistOutbox,
+    private readonly answeredOverTcpOnly: (node: Node, now: SteadyMs) => void,
+  ) {}
 
   /** The first probe is randomly delayed, so that members that start together do not probe in step. */
   start(now: SteadyMs, random: number): void {
-    const { probeIntervalMs } = this.host.settings;
+    const { probeIntervalMs } = this.options.settings;
     if (probeIntervalMs > 0) this.#nextAt = now + (1 + random) * probeIntervalMs;
   }
 
@@ -71,7 +63,7 @@ export class Prober {
 
   setRare(isRare: boolean, now: SteadyMs): void {
     if (this.#isRare && !isRare && this.#nextAt !== Infinity)
-      this.#nextAt = Math.min(this.#nextAt, now + this.host.settings.probeIntervalMs);
+      this.#nextAt = Math.min(this.#nextAt, now + this.options.settings.probeIntervalMs);
     this.#isRare = isRare;
   }
 
@@ -93,7 +85,7 @@ export class Prober {
     for (const [seqNo, relay] of this.#relays) {
       if (relay.deadline > now) break;
       this.#relays.delete(seqNo);
-      if (relay.request.nack) this.host.send(relay.answerTo, { type: "nack", seqNo: relay.request.seqNo });
+      if (relay.request.nack) this.outbox.send(relay.answerTo, { type: "nack", seqNo: relay.request.seqNo });
     }
     const probe = this.#probe;
     if (probe && probe.deadline <= now) this.#conclude(probe, now);
@@ -108,7 +100,7 @@ export class Prober {
   }
 
   adjustHealth(delta: number): void {
-    const most = Math.max(0, this.host.settings.awarenessMaxMultiplier - 1);
+    const most = Math.max(0, this.options.settings.awarenessMaxMultiplier - 1);
     this.health = Math.min(most, Math.max(0, this.health + delta));
   }
 
@@ -122,7 +114,7 @@ export class Prober {
     const relay = this.#relays.get(seqNo);
     if (!relay) return;
     this.#relays.delete(seqNo);
-    this.host.send(relay.answerTo, ackOf(relay.request.seqNo));
+    this.outbox.send(relay.answerTo, ackOf(relay.request.seqNo));
   }
 
   nacked(seqNo: number): void {
@@ -136,12 +128,12 @@ export class Prober {
 
   /** Pings a member for another one that got no answer. */
   relay(request: IndirectPing, answerTo: Endpoint, now: SteadyMs): void {
-    const { settings, self } = this.host;
+    const { settings, port } = this.options;
     if (this.#relays.size >= relaysMax) return;
     const seqNo = this.#nextSeqNo();
     this.#relays.set(seqNo, { request, answerTo, deadline: now + settings.probeTimeoutMs });
-    const to = { address: request.target, port: request.port || self.port };
-    this.host.send(to, this.#ping(seqNo, request.node));
+    const to = { address: request.target, port: request.port || port };
+    this.outbox.send(to, this.#ping(seqNo, request.node));
   }
 
   /** A ping whose ack belongs to no probe. */
@@ -150,13 +142,14 @@ export class Prober {
   }
 
   #begin(now: SteadyMs): void {
-    const { settings, self, nodes } = this.host;
+    const { settings, name } = this.options;
+    const { nodes } = this.roster;
     // Dead members are forgotten at the end of a round, which must not take longer.
     const isRare = this.#isRare && this.health === 0 && [...nodes].every(({ state }) => state === "alive");
     // Missed ticks are skipped.
     const ticks = (isRare ? rareIntervals : 1) + Math.floor((now - this.#nextAt) / settings.probeIntervalMs);
     this.#nextAt += ticks * settings.probeIntervalMs;
-    const isCandidate = (node: Node) => node.name !== self.name && !isGone(node);
+    const isCandidate = (node: Node) => node.name !== name && !isGone(node);
     const node = nodes.next(isCandidate, now, settings.gossipToTheDeadTimeMs);
     if (!node) return;
     const seqNo = this.#nextSeqNo();
@@ -172,38 +165,40 @@ export class Prober {
       tcpAnswered: false,
     };
     const ping = this.#ping(seqNo, node.name);
-    if (node.state === "alive") this.host.send(endpointOf(node), ping);
-    else this.host.pingSuspect(node, ping);
+    // A suspect also gets the accusation, so that it can refute at once.
+    if (node.state === "alive") this.outbox.send(endpointOf(node), ping);
+    else this.outbox.sendDirectly(node, [ping, this.roster.accusation(node)]);
   }
 
   #askOthers(probe: Probe, now: SteadyMs): void {
-    const { settings, self, nodes } = this.host;
+    const { settings, name } = this.options;
+    const { nodes } = this.roster;
     const { node, seqNo } = probe;
+    const { addr: target, port } = node;
+    const ping = this.#ping(seqNo, node.name);
     probe.askOthersAt = Infinity;
     const isCandidate = (other: Node) =>
-      other.name !== self.name && other.name !== node.name && other.state === "alive";
+      other.name !== name && other.name !== node.name && other.state === "alive";
     for (const other of nodes.pick(settings.indirectChecks, isCandidate)) {
       const nack = canDo(other, "nack");
       if (nack) probe.nacksExpected++;
-      const { type: _, ...source } = this.#ping(seqNo, node.name);
-      const request = { ...source, target: node.addr, port: node.port, nack };
-      this.host.send(endpointOf(other), { type: "indirect-ping", ...request });
+      this.outbox.send(endpointOf(other), { ...ping, type: "indirect-ping", target, port, nack });
     }
     if (!settings.disableTcpPings && canDo(node, "tcpPing"))
-      this.host.pingByTcp(node, this.#ping(seqNo, node.name), probe.deadline - now);
+      this.outbox.open("ping", endpointOf(node), encodeMessage(ping), probe.deadline - now);
   }
 
   #conclude(probe: Probe, now: SteadyMs): void {
     if (probe.tcpAnswered) {
       this.#succeed(now);
-      this.host.answeredOverTcpOnly(probe.node, now);
+      this.answeredOverTcpOnly(probe.node, now);
       return;
     }
     this.#end(now);
     // If relays do not even send a nack, the fault is probably on this side.
     const missing = probe.nacksExpected - Math.min(probe.nacks, probe.nacksExpected);
     this.adjustHealth(probe.nacksExpected > 0 ? missing : 1);
-    this.host.failed(probe.node, probe.incarnation, now);
+    this.roster.suspect({ ...this.roster.accusation(probe.node), incarnation: probe.incarnation }, now);
   }
 
   #succeed(now: SteadyMs): void {
@@ -218,7 +213,7 @@ export class Prober {
   }
 
   #ping(seqNo: number, node: string): Ping {
-    const { name, addr, port } = this.host.self;
+    const { name, address: addr, port } = this.options;
     return { type: "ping", seqNo, node, sourceAddr: addr, sourcePort: port, sourceNode: name };
   }
 

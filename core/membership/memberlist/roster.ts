@@ -1,29 +1,14 @@
 import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { MemberlistAction, MemberView } from "./actions.ts";
+import type { MemberlistAction, MemberlistOptions, MemberView } from "./actions.ts";
 import { confirmationsWanted, suspicionTimeoutMs } from "./formulas.ts";
-import type { Alive, DatagramMessage, Dead, PushNodeState, Suspect } from "./messages.ts";
-import { endpointOf, isGone, type Node, NodeTable } from "./node_table.ts";
-import type { MemberlistSettings } from "./settings.ts";
+import type { Alive, Dead, PushNodeState, Suspect } from "./messages.ts";
+import { endpointOf, isGone, type Node, type NodeTable } from "./node_table.ts";
+import type { MemberlistOutbox } from "./outbox.ts";
 import { Suspicion } from "./suspicion.ts";
 
 /** Limits the memory that a stranger on an unprotected network can use. */
 export const membersMax = 4096;
-
-interface RosterHost {
-  readonly name: string;
-  /** The port of members whose protocol is too old to send theirs. */
-  readonly port: number;
-  readonly settings: MemberlistSettings;
-  readonly random: () => number;
-  emit(action: MemberlistAction): void;
-  /** Gossips a message; it replaces earlier messages about the same member. */
-  broadcast(message: DatagramMessage & { node: string }, finished?: () => void): void;
-  /** This node had to refute a report: its health gets worse by one. */
-  accused(accuser: string): void;
-  /** Sends to one member only, at once. */
-  sendDirectly(node: Node, message: DatagramMessage): void;
-}
 
 /**
  * The members and their states, as memberlist's `aliveNode`, `suspectNode`, `deadNode` and `mergeState` decide them. A
@@ -31,14 +16,16 @@ interface RosterHost {
  * incarnation dead beats suspect, and suspect beats alive (SWIM, section 4.2).
  */
 export class MemberlistRoster {
-  readonly nodes: NodeTable;
   readonly #suspicions = new Map<string, Suspicion>();
   #incarnation = 0;
   #hasLeft = false;
 
-  constructor(private readonly host: RosterHost) {
-    this.nodes = new NodeTable(host.random);
-  }
+  constructor(
+    private readonly options: MemberlistOptions,
+    readonly nodes: NodeTable,
+    private readonly outbox: MemberlistOutbox,
+    private readonly emit: (action: MemberlistAction) => void,
+  ) {}
 
   nextDeadline(): SteadyMs {
     let deadline = Infinity;
@@ -52,7 +39,7 @@ export class MemberlistRoster {
       if (suspicion.deadline > now) continue;
       const node = this.nodes.get(name);
       assert(node, "a suspect is a member");
-      this.dead({ type: "dead", incarnation: node.incarnation, node: name, from: this.host.name }, now);
+      this.dead({ type: "dead", incarnation: node.incarnation, node: name, from: this.options.name }, now);
     }
   }
 
@@ -69,24 +56,25 @@ export class MemberlistRoster {
     this.#incarnation = (this.#incarnation + 1) >>> 0;
     const message: Alive = { type: "alive", ...node, incarnation: this.#incarnation };
     this.nodes.add({ ...fieldsOf(message), name: node.node, state: "alive", since: now });
-    this.host.broadcast(message);
+    this.outbox.broadcast(message);
   }
 
   /** Announces that this node leaves. After that it refutes nothing. Undefined if it left already. */
   leave(now: SteadyMs, finished: () => void): Dead | undefined {
     this.#hasLeft = true;
-    const { name } = this.host;
+    const { name } = this.options;
     const node = this.nodes.get(name);
     if (!node || isGone(node)) return undefined;
     Object.assign(node, { state: "left", since: now });
     const goodbye: Dead = { type: "dead", incarnation: node.incarnation, node: name, from: name };
-    this.host.broadcast(goodbye, finished);
+    this.outbox.broadcast(goodbye, finished);
     return goodbye;
   }
 
   alive(received: Alive, now: SteadyMs): void {
-    const { name } = this.host;
-    const message = received.port === 0 ? { ...received, port: this.host.port } : received;
+    const { name } = this.options;
+    // Members whose protocol is too old send no port.
+    const message = received.port === 0 ? { ...received, port: this.options.port } : received;
     const isSelf = message.node === name;
     const [least = 1, most = 1] = message.vsn;
     const isNonsense = message.node === "" || message.addr === "";
@@ -97,15 +85,15 @@ export class MemberlistRoster {
       if (isSelf || this.nodes.size >= membersMax) return;
       const node: Node = { ...fieldsOf(message), name: message.node, state: "alive", since: now };
       this.nodes.add(node);
-      this.host.broadcast(message);
-      this.host.emit({ type: "member", member: this.view(node) });
+      this.outbox.broadcast(message);
+      this.emit({ type: "member", member: this.view(node) });
       return;
     }
     const hasMoved = known.addr !== message.addr || known.port !== message.port;
     // A member that left may return at another address; any other keeps its address until it is forgotten.
     if (hasMoved && known.state !== "left") {
       const claimed = { address: message.addr, port: message.port };
-      this.host.emit({ type: "conflict", node: known.name, held: endpointOf(known), claimed });
+      this.emit({ type: "conflict", node: known.name, held: endpointOf(known), claimed });
       return;
     }
     if (isSelf) this.#handleOwnAlive(known, message);
@@ -118,15 +106,15 @@ export class MemberlistRoster {
     const suspicion = this.#suspicions.get(node.name);
     if (suspicion) {
       // A new accuser is passed on, so that all members count the independent ones.
-      if (suspicion.confirm(message.from)) this.host.broadcast(message);
+      if (suspicion.confirm(message.from)) this.outbox.broadcast(message);
       return;
     }
     if (node.state !== "alive") return;
-    if (node.name === this.host.name) {
+    if (node.name === this.options.name) {
       this.#refute(node, message.incarnation, message.from);
       return;
     }
-    this.host.broadcast(message);
+    this.outbox.broadcast(message);
     node.incarnation = message.incarnation;
     this.#suspicions.set(node.name, new Suspicion(message.from, this.#limits(), now));
     this.#turn(node, "suspect", now);
@@ -135,14 +123,14 @@ export class MemberlistRoster {
   dead(message: Dead, now: SteadyMs): void {
     const node = this.nodes.get(message.node);
     if (!node || this.#isOutdated(node, message)) return;
-    const isSelf = node.name === this.host.name;
+    const isSelf = node.name === this.options.name;
     if (!isSelf) this.#suspicions.delete(node.name);
     if (isGone(node)) return;
     if (isSelf) {
       this.#refute(node, message.incarnation, message.from);
       return;
     }
-    this.host.broadcast(message);
+    this.outbox.broadcast(message);
     node.incarnation = message.incarnation;
     this.#turn(node, message.from === message.node ? "left" : "dead", now);
   }
@@ -152,13 +140,17 @@ export class MemberlistRoster {
     for (const { name: node, addr, port, meta, incarnation, state, vsn } of states) {
       if (state === "alive") this.alive({ type: "alive", incarnation, node, addr, port, meta, vsn }, now);
       else if (state === "left") this.dead({ type: "dead", incarnation, node, from: node }, now);
-      else this.suspect({ type: "suspect", incarnation, node, from: this.host.name }, now);
+      else this.suspect({ type: "suspect", incarnation, node, from: this.options.name }, now);
     }
   }
 
   restore(states: readonly PushNodeState[], now: SteadyMs): void {
     for (const { name, ...known } of states)
-      if (name !== this.host.name && !this.nodes.get(name)) this.nodes.add({ name, ...known, since: now });
+      if (name !== this.options.name && !this.nodes.get(name)) this.nodes.add({ name, ...known, since: now });
+  }
+
+  accusation({ name, incarnation }: Node): Suspect {
+    return { type: "suspect", incarnation, node: name, from: this.options.name };
   }
 
   view(node: Node): MemberView {
@@ -180,7 +172,7 @@ export class MemberlistRoster {
 
   #revive(node: Node, message: Alive, now: SteadyMs): void {
     this.#suspicions.delete(node.name);
-    this.host.broadcast(message);
+    this.outbox.broadcast(message);
     const { state: previous } = node;
     const isNews =
       previous !== "alive" ||
@@ -190,7 +182,7 @@ export class MemberlistRoster {
     const vsn = message.vsn.length > 0 ? message.vsn : node.vsn;
     Object.assign(node, fieldsOf(message), { vsn });
     if (previous !== "alive") Object.assign(node, { state: "alive", since: now });
-    if (isNews) this.host.emit({ type: "member", member: this.view(node), previous });
+    if (isNews) this.emit({ type: "member", member: this.view(node), previous });
   }
 
   /**
@@ -200,26 +192,26 @@ export class MemberlistRoster {
   #isOutdated(node: Node, { incarnation, from }: Suspect | Dead): boolean {
     if (incarnation >= node.incarnation) return false;
     const accuser = this.nodes.get(from);
-    if (node.name === this.host.name && accuser && accuser !== node && !this.#hasLeft)
-      this.host.sendDirectly(accuser, aliveOf(node));
+    if (node.name === this.options.name && accuser && accuser !== node && !this.#hasLeft)
+      this.outbox.sendDirectly(accuser, [aliveOf(node)]);
     return true;
   }
 
   #refute(node: Node, accusedOf: number, accuser: string): void {
     this.#incarnation = (Math.max(this.#incarnation, accusedOf) + 1) >>> 0;
     node.incarnation = this.#incarnation;
-    this.host.broadcast(aliveOf(node));
-    this.host.accused(accuser);
+    this.outbox.broadcast(aliveOf(node));
+    this.emit({ type: "refuted", accuser });
   }
 
   #turn(node: Node, state: Node["state"], now: SteadyMs): void {
     const { state: previous } = node;
     Object.assign(node, { state, since: now });
-    this.host.emit({ type: "member", member: this.view(node), previous });
+    this.emit({ type: "member", member: this.view(node), previous });
   }
 
   #limits() {
-    const { suspicionMult, suspicionMaxTimeoutMult, probeIntervalMs } = this.host.settings;
+    const { suspicionMult, suspicionMaxTimeoutMult, probeIntervalMs } = this.options.settings;
     const minMs = suspicionTimeoutMs(suspicionMult, this.nodes.size, probeIntervalMs);
     const wanted = confirmationsWanted(suspicionMult, this.nodes.size);
     return { wanted, minMs, maxMs: suspicionMaxTimeoutMult * minMs };

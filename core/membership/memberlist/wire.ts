@@ -72,11 +72,8 @@ export class Wire {
   /** [encryption] [checksum] [compression] message; a checksum goes to peers of protocol version 5. */
   sealPacket(message: Uint8Array, hasChecksum: boolean): Uint8Array {
     const { cipher, isCompressing, encryptionVersion } = this.options;
-    let bytes = message;
-    if (isCompressing) {
-      const shorter = compress(bytes);
-      if (shorter.length < bytes.length) bytes = shorter;
-    }
+    let bytes = isCompressing ? compress(message) : message;
+    if (bytes.length >= message.length) bytes = message;
     if (hasChecksum)
       bytes = new MsgpackWriter().byte(wrapperCodes.checksum).u32(crc32(bytes)).append(bytes).finish();
     if (cipher && this.#isEncrypting) bytes = encrypt(cipher, bytes, noLabel, encryptionVersion);

@@ -136,7 +136,7 @@ class Outside {
 
   /** Members that never sent anything, nearest first. */
   #unknown(): Member[] {
-    const others = [...this.roster.after(this.roster.ownId)];
+    const others = [...this.roster.walk("after", this.roster.ownId)];
     return others.flatMap((each) => (each && !each.standing ? [each] : []));
   }
 
@@ -144,7 +144,7 @@ class Outside {
   #own(): Member[] {
     const own: Member[] = [];
     let passed = 0;
-    for (const each of this.roster.before(this.roster.ownId)) {
+    for (const each of this.roster.walk("before", this.roster.ownId)) {
       if (!each) continue;
       if (!each.isAlive) own.push(each);
       else if (++passed === watchersPerNode) break;

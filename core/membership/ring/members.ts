@@ -299,16 +299,9 @@ export class Roster {
     return member.isAlive || (this.areUnknownPresumed && !member.standing);
   }
 
-  /** Members after an id in ring order, each once. This node itself appears as undefined. */
-  *after(id: NodeId): Generator<Member | undefined> {
-    yield* this.#walk(id, 1);
-  }
-
-  *before(id: NodeId): Generator<Member | undefined> {
-    yield* this.#walk(id, -1);
-  }
-
-  *#walk(id: NodeId, step: 1 | -1): Generator<Member | undefined> {
+  /** Members after or before an id in ring order, each once. This node itself appears as undefined. */
+  *walk(way: "after" | "before", id: NodeId): Generator<Member | undefined> {
+    const step = way === "after" ? 1 : -1;
     const order = this.#order;
     const count = order.length;
     let index = this.#firstAtLeast(id);

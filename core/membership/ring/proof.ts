@@ -1,5 +1,5 @@
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { Member, UnprovenRun } from "./members.ts";
+import type { Member } from "./members.ts";
 import { beatsToBelieve } from "./timing.ts";
 import type { Boot, Datagram, RingMessage } from "./wire.ts";
 
@@ -78,13 +78,9 @@ function assessNewRun(member: Member, { boot, sequence, message }: Datagram, now
   newRun.heardAt = now;
   member.freshBoot = boot;
   if (message.kind !== "beat") return "unproven";
-  count(newRun, message.number);
+  newRun.inARow = message.number === newRun.lastNumber + 1 ? newRun.inARow + 1 : 1;
+  newRun.lastNumber = message.number;
   if (newRun.inARow < beatsToBelieve && boot !== member.provenBoot) return "unproven";
   member.heardAt = now;
   return "proven";
-}
-
-function count(newRun: UnprovenRun, number: number): void {
-  newRun.inARow = number === newRun.lastNumber + 1 ? newRun.inARow + 1 : 1;
-  newRun.lastNumber = number;
 }

@@ -22,7 +22,7 @@ export function watchersOf(
   isIn: (member: Member) => boolean = (member) => roster.isInRing(member),
 ): Place[] {
   const next: Place[] = [];
-  for (const each of roster.after(place?.id ?? roster.ownId)) {
+  for (const each of roster.walk("after", place?.id ?? roster.ownId)) {
     if (each && !isIn(each)) continue;
     next.push(each);
     if (next.length === reach) break;
@@ -43,7 +43,7 @@ export function targetsOf(
 ): Member[] {
   const targets: Member[] = [];
   let passed = 0;
-  for (const each of roster.before(roster.ownId)) {
+  for (const each of roster.walk("before", roster.ownId)) {
     if (!each || !isIn(each)) continue;
     if (watchersOf(roster, each, ownZone, isIn).includes(undefined)) targets.push(each);
     if (++passed === reach) break;
