@@ -22,26 +22,14 @@ export interface PairPeer extends FsmPeer {
  * The state machine of a peer. There are two while this node's connection and one that the peer dialled are both
  * starting; collision detection keeps one (RFC 4271 §6.8, §8.2.1).
  */
-export class FsmPair {
+export class FsmPair implements FsmOwner {
   readonly #peer: PairPeer;
-  readonly #events: FsmOwner;
   #main: FsmDriver;
   #second: FsmDriver | undefined;
 
   constructor(session: Session, peer: PairPeer) {
     this.#peer = peer;
-    this.#events = {
-      // The session may have stopped or come up in the meantime.
-      silent: (driver, message) => {
-        if (driver === this.#main && driver.isWaiting) peer.reportProblem(message);
-      },
-      perform: (driver, action) => this.#perform(driver, action),
-      drained: (driver) => {
-        if (driver === this.#main) peer.flush();
-      },
-      moved: (driver, before) => this.#moved(driver, before),
-    };
-    this.#main = new FsmDriver(session, peer, this.#events);
+    this.#main = new FsmDriver(session, peer, this);
   }
 
   /** The driver whose session counts. */
@@ -61,11 +49,8 @@ export class FsmPair {
       return true;
     }
     if (!this.#main.isTalking || this.#second) return false;
-    this.#second = new FsmDriver(
-      acceptedSession(this.#main.state, this.#peer.dependencies.clock.steady()),
-      this.#peer,
-      this.#events,
-    );
+    const session = acceptedSession(this.#main.state, this.#peer.dependencies.clock.steady());
+    this.#second = new FsmDriver(session, this.#peer, this);
     this.#second.accept(connection, local);
     return true;
   }
@@ -80,12 +65,21 @@ export class FsmPair {
     await Promise.all(drivers.map(({ closed }) => closed));
   }
 
-  #perform(driver: FsmDriver, action: RouteAction): void {
+  /** The session may have stopped or come up in the meantime. */
+  silent(driver: FsmDriver, message: string): void {
+    if (driver === this.#main && driver.isWaiting) this.#peer.reportProblem(message);
+  }
+
+  drained(driver: FsmDriver): void {
+    if (driver === this.#main) this.#peer.flush();
+  }
+
+  perform(driver: FsmDriver, action: RouteAction): void {
     if (driver === this.#second && action.type === "sessionUp") this.#promote();
     if (driver === this.#main) this.#peer.perform(action);
   }
 
-  #moved(driver: FsmDriver, before: Session): void {
+  moved(driver: FsmDriver, before: Session): void {
     const second = this.#second;
     if (second && (driver === this.#main || driver === second)) {
       const loser = losingDriver(this.#main, second, driver);

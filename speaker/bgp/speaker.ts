@@ -281,21 +281,15 @@ export class BgpSpeaker {
 
   /** Opens a link for each unnumbered peer, and closes the others. */
   #updateLinks(): void {
-    const wanted = new Set<string>();
-    for (const [name, { settings }] of this.#sessions) {
-      const { address, interface: device } = settings;
-      if (address || device === undefined) continue;
-      wanted.add(name);
-      const link = this.#links.get(name);
-      if (link?.device === device) continue;
-      link?.stop();
-      this.#links.set(name, this.#openLink(name, device));
-    }
     for (const [name, link] of this.#links) {
-      if (wanted.has(name)) continue;
+      const settings = this.#sessions.get(name)?.settings;
+      if (!settings?.address && settings?.interface === link.device) continue;
       link.stop();
       this.#links.delete(name);
     }
+    for (const [name, { settings }] of this.#sessions)
+      if (!settings.address && settings.interface !== undefined && !this.#links.has(name))
+        this.#links.set(name, this.#openLink(name, settings.interface));
   }
 
   #openLink(name: string, device: string): UnnumberedLink {

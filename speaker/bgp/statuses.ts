@@ -38,7 +38,9 @@ export class BgpStatuses {
   constructor({ options: { nodeName, podName }, ...common }: Dependencies) {
     this.#node = nodeName;
     this.#clock = common.clock ?? systemClock;
-    common.signal.addEventListener("abort", () => this.#cancelLosses(), { once: true });
+    common.signal.addEventListener("abort", () => {
+      for (const { cancel } of this.#losses.values()) cancel();
+    });
     const labels = { "metallb.io/node": nodeName };
     const owner = ownPod(common.client, common.namespace, podName);
     const objects = (resource: ResourceType, prefix: string, keyLabels: string[]): ObjectReconciler =>
@@ -65,36 +67,22 @@ export class BgpStatuses {
   servicePeers(service: string, peers: readonly string[]): void {
     const isLoss = this.#written.get(service)?.some((peer) => !peers.includes(peer)) ?? false;
     const waiting = this.#losses.get(service);
-    if (isLoss && waiting) {
-      waiting.peers = peers;
-      return;
+    if (!isLoss) this.#write(service, peers);
+    else if (waiting) waiting.peers = peers;
+    else {
+      const loss = { peers, cancel: this.#clock.after(lossDelayMs, () => this.#write(service, loss.peers)) };
+      this.#losses.set(service, loss);
     }
-    waiting?.cancel();
-    this.#losses.delete(service);
-    if (isLoss) this.#writeLater(service, peers);
-    else this.#write(service, peers);
-  }
-
-  #writeLater(service: string, peers: readonly string[]): void {
-    const cancel = this.#clock.after(lossDelayMs, () => {
-      const { peers: latest } = this.#losses.get(service) ?? { peers };
-      this.#losses.delete(service);
-      this.#write(service, latest);
-    });
-    this.#losses.set(service, { peers, cancel });
   }
 
   #write(service: string, peers: readonly string[]): void {
+    this.#losses.get(service)?.cancel();
+    this.#losses.delete(service);
     if (peers.length > 0) this.#written.set(service, peers);
     else this.#written.delete(service);
     const [serviceNamespace = "", serviceName = ""] = service.split("/");
     const status = { node: this.#node, serviceName, serviceNamespace, peers: peers.toSorted() };
     this.#services.set(service, peers.length > 0 ? { status } : undefined);
-  }
-
-  #cancelLosses(): void {
-    for (const { cancel } of this.#losses.values()) cancel();
-    this.#losses.clear();
   }
 
   /** All sessions of the node. */

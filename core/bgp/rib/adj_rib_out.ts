@@ -8,8 +8,7 @@ import {
   sameFamily,
   unicastOf,
 } from "../codec/mod.ts";
-import { type AttributeSet, AttributeSets } from "./attribute_set.ts";
-import type { ExportContext, NextHops } from "./export_policy.ts";
+import { type AttributeSet, AttributeSets, type ExportContext, type NextHops } from "./export_policy.ts";
 import { type Entry, newEntry, RouteOutbox } from "./outbox.ts";
 import {
   announcement,
@@ -21,8 +20,7 @@ import {
   withdrawal,
 } from "./packing.ts";
 import { Refreshes } from "./refreshes.ts";
-import type { Route, Steering } from "./route.ts";
-import { type PrefixKey, prefixKey } from "./route.ts";
+import { type PrefixKey, prefixKey, type Route, type Steering } from "./route.ts";
 
 /**
  * Why a session cannot carry a route: its address family was not negotiated, there is no next hop for it, or its

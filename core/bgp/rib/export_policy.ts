@@ -1,8 +1,9 @@
 import type { Family, IpAddress } from "#core/net/mod.ts";
+import { toTwoOctets } from "../codec/as_path.ts";
 import {
   type AddressFamily,
-  AS_TRANS,
   type CodecContext,
+  encodeRouteAttributes,
   formatCommunity,
   type LargeCommunity,
   type PathAttributes,
@@ -46,7 +47,7 @@ export interface Policy {
   readonly largeCommunities: readonly LargeCommunity[];
 }
 
-export function policyKey({ prefix, localPref, steering, communities }: Route): string {
+function policyKey({ prefix, localPref, steering, communities }: Route): string {
   const { family } = prefix.address;
   if (communities.length === 0 && localPref === undefined && !steering) return family;
   const steered = [steering?.asPathPrepend, steering?.med, steering?.weight].join();
@@ -89,7 +90,7 @@ export function isMultiprotocol(family: Family, nextHops: readonly IpAddress[] |
  * The path attributes for a peer (RFC 4271 §5.1): our AS and next hop self, LOCAL_PREF inside the AS only. For routes
  * in MP_REACH_NLRI, that attribute is added later and has the next hop.
  */
-export function exportAttributes(policy: Policy, context: ExportContext): PathAttributes {
+function exportAttributes(policy: Policy, context: ExportContext): PathAttributes {
   const { isExternal, localAS, gracefulShutdown = false } = context;
   const communities = gracefulShutdown
     ? [...new Set([...policy.communities, GRACEFUL_SHUTDOWN])].sort((a, b) => a - b)
@@ -118,7 +119,89 @@ export function exportAttributes(policy: Policy, context: ExportContext): PathAt
 function linkBandwidth(localAS: number, megabitsPerSecond: number): Uint8Array {
   const view = new DataView(new ArrayBuffer(8));
   view.setUint16(0, 0x0004);
-  view.setUint16(2, localAS > 0xffff ? AS_TRANS : localAS);
+  view.setUint16(2, toTwoOctets(localAS));
   view.setFloat32(4, megabitsPerSecond * 125_000);
   return new Uint8Array(view.buffer);
+}
+
+/** Octets left for prefixes in an UPDATE, or what the session lacks to send any. */
+export type Room = number | "family" | "nextHop";
+
+/** Attributes shared by many routes, so that one UPDATE carries hundreds of them. */
+export class AttributeSet {
+  /** Number of entries that want this set or were sent with it. */
+  references = 0;
+  /** Result of `roomOf()`; undefined until computed in this session. */
+  room: Room | undefined;
+  #attributes: PathAttributes | undefined;
+  #bytes: Uint8Array | undefined;
+
+  constructor(readonly policy: Policy) {}
+
+  attributes(context: ExportContext): PathAttributes {
+    this.#attributes ??= exportAttributes(this.policy, context);
+    return this.#attributes;
+  }
+
+  bytes(context: ExportContext): Uint8Array {
+    this.#bytes ??= encodeRouteAttributes(this.attributes(context), context);
+    return this.#bytes;
+  }
+
+  /** A new session has a new context. */
+  forgetContext(): void {
+    this.#attributes = undefined;
+    this.#bytes = undefined;
+    this.room = undefined;
+  }
+}
+
+/** One AttributeSet per distinct policy, as long as an entry refers to it; so policies compare by identity. */
+export class AttributeSets {
+  /** Placeholder for entries that must be sent again: it differs from every real set. */
+  readonly outdated = new AttributeSet({
+    key: "outdated",
+    family: "ipv4",
+    communities: [],
+    largeCommunities: [],
+  });
+  readonly #sets = new Map<string, AttributeSet>();
+  /** Consecutive routes usually share their communities, so the last result is cached. */
+  #last: { route: Route; set: AttributeSet } | undefined;
+
+  get size(): number {
+    return this.#sets.size;
+  }
+
+  of(route: Route): AttributeSet {
+    if (this.#last && isSamePolicy(this.#last.route, route)) return this.#last.set;
+    const key = policyKey(route);
+    const set = this.#sets.getOrInsertComputed(key, () => new AttributeSet(policyOf(route, key)));
+    this.#last = { route, set };
+    return set;
+  }
+
+  retain(set: AttributeSet): void {
+    set.references++;
+  }
+
+  release(set: AttributeSet): void {
+    set.references--;
+    if (set.references > 0) return;
+    this.#sets.delete(set.policy.key);
+    if (this.#last?.set === set) this.#last = undefined;
+  }
+
+  forgetContext(): void {
+    for (const set of this.#sets.values()) set.forgetContext();
+  }
+}
+
+function isSamePolicy(a: Route, b: Route): boolean {
+  return (
+    (a.communities === b.communities || a.communities.length + b.communities.length === 0) &&
+    a.localPref === b.localPref &&
+    a.steering === b.steering &&
+    a.prefix.address.family === b.prefix.address.family
+  );
 }

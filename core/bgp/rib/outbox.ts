@@ -1,7 +1,7 @@
 import type { Family, Prefix } from "#core/net/mod.ts";
 import { Queue, type Queued } from "#core/queue/mod.ts";
 import { prefixFieldLength } from "../codec/mod.ts";
-import type { AttributeSet } from "./attribute_set.ts";
+import type { AttributeSet } from "./export_policy.ts";
 import type { PrefixKey } from "./route.ts";
 
 /** One prefix, with its wanted and its sent attributes. */

@@ -16,8 +16,7 @@ import {
   unreachLengthMin,
   updateLengthMin,
 } from "../codec/mod.ts";
-import type { AttributeSet, Room } from "./attribute_set.ts";
-import { type ExportContext, isMultiprotocol } from "./export_policy.ts";
+import { type AttributeSet, type ExportContext, isMultiprotocol, type Room } from "./export_policy.ts";
 
 /** One UPDATE to send, or a ROUTE-REFRESH that marks a begin or an end. */
 export interface EncodedUpdate {

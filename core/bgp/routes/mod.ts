@@ -3,6 +3,6 @@
 export { NodeRoutes } from "./node_routes.ts";
 export type { PeerProgress } from "./route_records.ts";
 export { BgpRecords } from "./route_records.ts";
-export { type MergedRoute, RouteTable } from "./route_table.ts";
+export { RouteTable } from "./route_table.ts";
 export type { BgpAnnouncement, BgpRoute, RouteChange } from "./service_routes.ts";
 export { announceBgp } from "./service_routes.ts";
