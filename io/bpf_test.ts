@@ -2,9 +2,8 @@ import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { encodeArp, encodeNdp, type NdpFrame } from "#core/l2/mod.ts";
 import { addressToBytes, type IpAddress } from "#core/net/mod.ts";
-import { arpFilter, widenedArpFilter } from "./arp_filter.ts";
 import { assemble, bpfStepsMax, runBpf } from "./bpf.ts";
-import { ndpFilter } from "./ndp_filter.ts";
+import { arpFilter, ndpFilter, widenedArpFilter } from "./neighbour_filters.ts";
 
 describe("assemble()", () => {
   test("encodes a program as the kernel's sock_filter array", () => {

@@ -6,12 +6,11 @@
  * const { fd, localAddress } = await dialTcp({ address: "192.0.2.1", port: 179, ttl: 255, minTtl: 255, timeoutMs: 5_000 });
  * ```
  */
-export { arpFilter, widenedArpFilter } from "./arp_filter.ts";
+
 export { bpfInstructionBytes, runBpf } from "./bpf.ts";
 export { cpuLimitMillicores } from "./cgroup.ts";
 export { deleteFlows } from "./conntrack.ts";
 export type { Datagram } from "./datagram_message.ts";
-export { type DatagramOptions, DatagramSocket } from "./datagram_socket.ts";
 export { EventFd } from "./eventfd.ts";
 export { groupsOf, Ipv6Groups } from "./ipv6_groups.ts";
 export { compileOnlyWhileBusy } from "./jit.ts";
@@ -20,7 +19,7 @@ export { errnoName, SystemError } from "./libc.ts";
 export { createLogger, type Logger, type LogLevel } from "./log.ts";
 export { MemoryBlock, type Region } from "./memory.ts";
 export { watchMemoryLimit } from "./memory_limit.ts";
-export { ndpFilter, routerFilter } from "./ndp_filter.ts";
+export { arpFilter, ndpFilter, routerFilter, widenedArpFilter } from "./neighbour_filters.ts";
 export { neighbourMacs } from "./neighbours.ts";
 export { LinkMonitor } from "./netlink.ts";
 export { changedTables, type NetlinkWatch, watchNetlink } from "./netlink_watch.ts";
@@ -42,5 +41,11 @@ export { hasIndex, interfaceIndex, muteSocket, tcpEnds, tcpUnacknowledged } from
 export { ipv4Setting, isForwarding, strictInterfaces } from "./sysctl.ts";
 export { type DialOptions, dialTcp, listenTcp, mayAnswerTcp, requireTtl, setTcpMd5 } from "./tcp.ts";
 export { LocalTcpReplies, sourcePortFilter, TcpProbePorts, tcpReplyFilter } from "./tcp_probe.ts";
-export { type UdpDestination, UdpSocket, udpDestination } from "./udp.ts";
+export {
+  type DatagramOptions,
+  DatagramSocket,
+  type UdpDestination,
+  UdpSocket,
+  udpDestination,
+} from "./udp.ts";
 export { echoFilter, udpFilter, udpPortFilter, udpSampleRate } from "./udp_filter.ts";

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { decodeHandover, encodeHandover, handoverBytesMax, Yielding } from "./mod.ts";
+import { decodeHandover, encodeHandover, handoverBytesMax } from "./mod.ts";
+import { Yielding } from "./yielding.ts";
 
 const address = fc.oneof(
   fc.uint8Array({ minLength: 4, maxLength: 4 }),

@@ -14,7 +14,9 @@ export { type ArpFrame, arpFrameBytes, arpOffsets, arpOperation, decodeArp, enco
 export {
   conflictIntervalMs,
   defendIntervalMs,
+  foreignAdvertisement,
   foreignClaim,
+  foreignDetection,
   foreignProbe,
   senderMac,
 } from "./conflict.ts";
@@ -48,16 +50,23 @@ export {
   nonceBytes,
   writeNdpChecksum,
 } from "./ndp.ts";
-export { foreignAdvertisement, foreignDetection } from "./ndp_conflict.ts";
 export { ndpFrameBytes, respondNdp, unsolicitedAdvertisement } from "./ndp_responder.ts";
-export { checkRequest, isCheckRequest, readNeighbourFrame } from "./neighbour_frames.ts";
 export {
   announcedMac,
   isOnInterface,
   type Owned,
   OwnedTable,
 } from "./owned.ts";
-export { arpProbe, arpRequest, ndpProbe, ndpSolicitation, unaskedAnswer } from "./probe_frames.ts";
+export {
+  arpProbe,
+  arpRequest,
+  checkRequest,
+  isCheckRequest,
+  ndpProbe,
+  ndpSolicitation,
+  readNeighbourFrame,
+  unaskedAnswer,
+} from "./probe_frames.ts";
 export { Probing } from "./probing.ts";
 export { respond } from "./responder.ts";
 export { SpareInterfaces } from "./spare_interfaces.ts";
@@ -66,4 +75,3 @@ export {
   type UnusableReason,
   unusableReason,
 } from "./usability.ts";
-export { Yielding } from "./yielding.ts";

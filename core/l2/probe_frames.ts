@@ -1,14 +1,16 @@
 import {
   addressFromBytes,
+  addressToBytes,
   broadcastMac,
   type IpAddress,
   type Mac,
   macFromBytes,
   macToBytes,
 } from "#core/net/mod.ts";
-import { arpOperation, encodeArp, type Ipv4Number } from "./arp.ts";
+import { arpOffsets, arpOperation, decodeArp, encodeArp, type Ipv4Number } from "./arp.ts";
+import { etherTypeArp, readU16, sameMacBytes } from "./ethernet.ts";
 import { allNodes, ipv6Bytes, solicitedNodeGroup } from "./ipv6_groups.ts";
-import { encodeNdp, type NdpOption, ndpOptionType, ndpType } from "./ndp.ts";
+import { decodeNdp, encodeNdp, type NdpOption, ndpOffsets, ndpOptionType, ndpType } from "./ndp.ts";
 
 /** An ARP probe: the sender address is 0.0.0.0, so that no cache changes (RFC 5227 §2.1.1). */
 export function arpProbe(mac: Mac, address: Ipv4Number): Uint8Array {
@@ -92,4 +94,39 @@ function solicitation(mac: Mac, from: IpAddress, target: Uint8Array, option: Ndp
     options: [option],
     trailer: new Uint8Array(0),
   });
+}
+
+/** In fields that receivers ignore: ARP's target MAC, from the range for documentation (RFC 7042 §2.1.2), and IPv6's flow label. */
+const marks = { mac: "00:00:5e:00:53:4d", flow: 77, flowAt: ndpOffsets.version + 2 };
+const markBytes = macToBytes(marks.mac);
+
+/** A request of the delivery check. It is marked, so that the counters can leave it out. */
+export function checkRequest(mac: Mac, from: IpAddress, address: IpAddress): Uint8Array {
+  if (address.family === "ipv6")
+    return ndpSolicitation(mac, from, addressToBytes(address)).with(marks.flowAt + 1, marks.flow);
+  return arpRequest(mac, Number(from.value), Number(address.value), marks.mac);
+}
+
+/** For a valid request. Allocates nothing. */
+export function isCheckRequest(frame: Uint8Array): boolean {
+  return readU16(frame, arpOffsets.etherType) === etherTypeArp
+    ? sameMacBytes(frame, arpOffsets.targetMac, markBytes, 0)
+    : readU16(frame, marks.flowAt) === marks.flow;
+}
+
+/** The address that a frame of ARP or NDP asks or answers for, with the MAC of the asker or that of the answer. */
+export function readNeighbourFrame(
+  frame: Uint8Array,
+): { address: IpAddress; mac: Mac; isAnswer: boolean } | undefined {
+  const arp = decodeArp(frame);
+  if (typeof arp !== "string") {
+    const isAnswer = arp.operation === arpOperation.reply;
+    const value = BigInt(isAnswer ? arp.senderAddress : arp.targetAddress);
+    return { address: { family: "ipv4", value }, mac: arp.senderMac, isAnswer };
+  }
+  const ndp = decodeNdp(frame);
+  if (typeof ndp === "string") return undefined;
+  const option = ndp.options.find(({ type }) => type === ndpOptionType.targetLinkLayer);
+  const mac = option ? macFromBytes(option.value.subarray(0, 6)) : ndp.source;
+  return { address: ndp.target, mac, isAnswer: ndp.type === ndpType.advertisement };
 }

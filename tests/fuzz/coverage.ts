@@ -1,6 +1,6 @@
 /** The files that read outside input, by what they read. */
 const decoders: Readonly<Record<string, string>> = {
-  "ARP and NDP": "core/l2/{arp,responder,ndp*,handover_messages}.ts",
+  "ARP and NDP": "core/l2/{arp,conflict,responder,ndp*,handover_messages}.ts",
   "delivery check": "core/delivery/{segment,messages}.ts",
   BGP: "core/bgp/{codec/*,unnumbered/router_message}.ts",
   BFD: "core/bfd/{packet,reception,echo}.ts",
