@@ -1,6 +1,5 @@
+import { type Topic, topics } from "#core/report/shapes/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { type Topic, topics } from "../topics.ts";
-import { PokeThrottle } from "./poke_throttle.ts";
 
 /** `tick` asks every region to refresh once in a while, in case a change was missed. */
 export type PokeName = Topic | "tick";
@@ -19,23 +18,20 @@ const listenersMax = 1_000;
 
 /** Sends the port's changes to the open streams, at most one poke per topic and second. */
 export class Hub {
-  readonly #throttle = new PokeThrottle(pokeIntervalMs);
+  /** The topics that were sent within the interval, and whether they have changed again. */
+  readonly #paused = new Map<Topic, boolean>();
   readonly #listeners = new Set<(poke: Poke) => void>();
   readonly #last = new Map<Topic, { number: number; at: WallMs }>();
   readonly #run = crypto.randomUUID().slice(0, 8);
-  readonly #now: () => WallMs;
-  readonly #watched: (isWatched: boolean) => void;
   #number = 0;
   #ticking: ReturnType<typeof setInterval> | undefined;
 
   /** Calls `watched` when the first stream opens and when the last one closes. */
   constructor(
     subscribe: (listener: (topic: Topic) => void) => unknown,
-    now: () => WallMs = Date.now,
-    watched: (isWatched: boolean) => void = () => {},
+    private readonly now: () => WallMs = Date.now,
+    private readonly watched: (isWatched: boolean) => void = () => {},
   ) {
-    this.#now = now;
-    this.#watched = watched;
     subscribe((topic) => this.#changed(topic));
   }
 
@@ -47,11 +43,11 @@ export class Hub {
   listen(listener: (poke: Poke) => void, lastEventId: string | undefined): () => void {
     for (const topic of this.#missed(lastEventId)) listener(this.#poke(topic));
     this.#listeners.add(listener);
-    if (this.#listeners.size === 1) this.#watched(true);
+    if (this.#listeners.size === 1) this.watched(true);
     this.#ticking ??= setInterval(() => this.#send("tick"), tickIntervalMs);
     return () => {
       if (!this.#listeners.delete(listener) || this.#listeners.size > 0) return;
-      this.#watched(false);
+      this.watched(false);
       clearInterval(this.#ticking);
       this.#ticking = undefined;
     };
@@ -60,22 +56,23 @@ export class Hub {
   #changed(topic: Topic): void {
     // Without open streams no timer is needed: the next stream gets the missed topics when it opens.
     if (this.#listeners.size === 0) {
-      this.#last.set(topic, { number: ++this.#number, at: this.#now() });
+      this.#last.set(topic, { number: ++this.#number, at: this.now() });
       return;
     }
-    const waitMs = this.#throttle.changed(topic, this.#now());
-    if (waitMs === 0) this.#send(topic);
-    else if (waitMs !== undefined) {
-      setTimeout(() => {
-        this.#throttle.due(topic, this.#now());
-        this.#send(topic);
-      }, waitMs);
-    }
+    const isPaused = this.#paused.has(topic);
+    this.#paused.set(topic, isPaused);
+    if (isPaused) return;
+    this.#send(topic);
+    setTimeout(() => {
+      const isChanged = this.#paused.get(topic);
+      this.#paused.delete(topic);
+      if (isChanged) this.#changed(topic);
+    }, pokeIntervalMs);
   }
 
   #send(name: PokeName): void {
     this.#number++;
-    if (name !== "tick") this.#last.set(name, { number: this.#number, at: this.#now() });
+    if (name !== "tick") this.#last.set(name, { number: this.#number, at: this.now() });
     const poke = this.#poke(name);
     for (const listener of this.#listeners) listener(poke);
   }
@@ -86,7 +83,7 @@ export class Hub {
 
   #missed(lastEventId: string | undefined): readonly Topic[] {
     if (lastEventId === undefined) {
-      const since = this.#now() - pageAgeMs;
+      const since = this.now() - pageAgeMs;
       return topics.filter((topic) => (this.#last.get(topic)?.at ?? 0) > since);
     }
     const [run, number] = lastEventId.split(".");

@@ -1,5 +1,5 @@
-import { describe, expect, test } from "bun:test";
-import { type Topic, topics } from "../topics.ts";
+import { describe, expect, jest, onTestFinished, test } from "bun:test";
+import { type Topic, topics } from "#core/report/shapes/mod.ts";
 import { Hub, type Poke } from "./hub.ts";
 
 function start() {
@@ -38,6 +38,23 @@ describe("Hub", () => {
     expect(numbers).toEqual([1, 2]);
     one.stop();
     two.stop();
+  });
+
+  test("sends a topic's first change at once, and combines those of the next second", () => {
+    jest.useFakeTimers();
+    onTestFinished(() => jest.useRealTimers());
+    const { change, listen } = start();
+    const { names, stop } = listen();
+    for (const topic of ["pools", "pools", "bgp", "pools"]) change(topic);
+    jest.advanceTimersByTime(999);
+    expect(names()).toEqual(["pools", "bgp"]);
+    jest.advanceTimersByTime(1);
+    change("pools");
+    expect(names()).toEqual(["pools", "bgp", "pools"]);
+    jest.advanceTimersByTime(5_000);
+    change("pools");
+    expect(names()).toHaveLength(5);
+    stop();
   });
 
   test("a stream that returns gets exactly what it missed", () => {

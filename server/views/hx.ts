@@ -1,6 +1,6 @@
 /** htmx attributes as objects to spread, so that regions, links and forms are defined in one place. */
 
-import type { Topic } from "../topics.ts";
+import type { Topic } from "#core/report/shapes/mod.ts";
 
 type Attributes = Record<string, string>;
 

@@ -3,8 +3,7 @@
 import type { Child } from "hono/jsx";
 import { type ServicePhase, servicePhases } from "#core/cluster/mod.ts";
 import type { Forecast, HistoryRow, NetworkMap, Overview, ServiceQuery } from "#core/report/mod.ts";
-import { downCount } from "#core/report/shapes/mod.ts";
-import { topics } from "../topics.ts";
+import { downCount, topics } from "#core/report/shapes/mod.ts";
 import { ForecastCard, ForecastSection } from "./forecast.tsx";
 import { largeRegionThrottleMs, region } from "./hx.ts";
 import { type Past, PastSection } from "./incidents.tsx";

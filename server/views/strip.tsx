@@ -1,9 +1,8 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Contact, LeadershipView, Overview } from "#core/report/mod.ts";
-import { downCount } from "#core/report/shapes/mod.ts";
+import { downCount, topics } from "#core/report/shapes/mod.ts";
 import { utcText } from "../i18n/mod.ts";
-import { topics } from "../topics.ts";
 import { region } from "./hx.ts";
 import { Age, Mark, type Tone } from "./parts/inline.tsx";
 import { t } from "./reader.ts";

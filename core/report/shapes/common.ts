@@ -5,7 +5,8 @@ import { problemCodes } from "#core/problem/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 
 /** What changed: regions of the console refresh when one of their topics is poked. */
-export type Topic = "pools" | "services" | "layer2" | "bgp" | "speakers" | "configuration" | "history";
+export const topics = ["services", "pools", "layer2", "bgp", "speakers", "configuration", "history"] as const;
+export type Topic = (typeof topics)[number];
 
 const paging = v.object({
   total: about("Rows on all pages", count),
