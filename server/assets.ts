@@ -28,33 +28,28 @@ interface Asset {
 const css = "text/css; charset=utf-8";
 const javascript = "text/javascript; charset=utf-8";
 
-const texts: Readonly<Record<string, { body: string; contentType: string }>> = {
-  "console.css": {
-    body: [
-      resetCss,
-      tokensCss,
-      baseCss,
-      layoutCss,
-      componentsCss,
-      chartsCss,
-      mapCss,
-      formsCss,
-      setupCss,
-    ].join("\n"),
-    contentType: css,
-  },
-  "icon.svg": { body: iconSvg, contentType: "image/svg+xml" },
+const styles = [
+  resetCss,
+  tokensCss,
+  baseCss,
+  layoutCss,
+  componentsCss,
+  chartsCss,
+  mapCss,
+  formsCss,
+  setupCss,
+];
+
+const assets = new Map([
+  ["console.css", assetOf(styles.join("\n"), css)],
+  ["icon.svg", assetOf(iconSvg, "image/svg+xml")],
   // One file: a deferred htmx starts by its own timer, which can fire before the next script has loaded.
-  "console.js": { body: [htmxJs, appJs, streamJs, liveJs].join("\n;\n"), contentType: javascript },
-  "worker.js": { body: [streamJs, workerJs].join("\n;\n"), contentType: javascript },
-};
+  ["console.js", assetOf([htmxJs, appJs, streamJs, liveJs].join("\n;\n"), javascript)],
+  ["worker.js", assetOf([streamJs, workerJs].join("\n;\n"), javascript)],
+]);
 
-const assets = new Map<string, Asset>(
-  Object.entries(texts).map(([name, text]) => [name, { ...text, hash: contentHash(text.body) }]),
-);
-
-function contentHash(body: string): string {
-  return new Bun.CryptoHasher("sha256").update(body).digest("hex").slice(0, 12);
+function assetOf(body: string, contentType: string): Asset {
+  return { body, contentType, hash: Bun.SHA256.hash(body, "hex").slice(0, 12) };
 }
 
 export function findAsset(name: string): Asset | undefined {

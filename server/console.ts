@@ -4,13 +4,12 @@ import { contextStorage, getContext } from "hono/context-storage";
 import { csrf } from "hono/csrf";
 import { HTTPException } from "hono/http-exception";
 import type { ShadowReport, Tenant } from "#core/report/mod.ts";
+import { isOwnOrigin } from "./access/client.ts";
 import { Logins } from "./access/logins.ts";
-import { isOwnOrigin } from "./access/own_origin.ts";
-import { actionsFor } from "./access/scoped_actions.ts";
-import { portFor } from "./access/scoped_port.ts";
+import { actionsFor, portFor } from "./access/scoped_port.ts";
 import { TokenCheck } from "./access/token_check.ts";
 import { serveAsset } from "./assets.ts";
-import { type Fault, faultFields, toStandardError } from "./fault.ts";
+import type { Fault } from "./fault.ts";
 import { words } from "./i18n/mod.ts";
 import { Hub } from "./live/hub.ts";
 import type { ActionPort, AuthPort, ConsolePort, DiagnosticsPort, Identity, SetupPort } from "./ports.ts";
@@ -114,8 +113,7 @@ export function createConsole(options: ConsoleOptions): Hono {
   if (setup) app.route("/", setupPages(setup));
   for (const pages of [overviewPages, addressPages, networkPages, pastPages]) app.route("/", pages);
   app.notFound((c) => showMissing(c, c.var.words.t("message.notFound", { path: c.req.path })));
-  const fault = options.fault ?? toStandardError;
-  app.onError((error, c) => showError(c, error, fault));
+  app.onError((error, c) => showError(c, error, options.fault ?? console.error));
   if (subPath !== "") return withoutSubPath(subPath, app);
   // Callers do not need the types of our middleware's variables.
   return app as unknown as Hono;
@@ -130,7 +128,7 @@ function showError(c: PageContext, error: Error, fault: Fault): Response | Promi
   if (error instanceof HTTPException && error.status === 403) {
     return showMessage(c, 403, t("message.forbiddenTitle"), t("message.forbidden"));
   }
-  fault(`console: ${c.req.method} ${c.req.path} failed`, faultFields(error));
+  fault(`console: ${c.req.method} ${c.req.path} failed`, { error, stack: error.stack });
   if (!c.var.words) return c.text(t("message.failed"), 500);
   return showMessage(c, 500, t("message.failedTitle"), t("message.failed"));
 }

@@ -8,35 +8,21 @@ import type {
   ServiceExplanation,
   ServiceRow,
 } from "#core/report/mod.ts";
+import { grouped } from "#core/report/mod.ts";
+import { explanationSchema } from "#core/report/shapes/mod.ts";
 import { utcText, type Words } from "./i18n/mod.ts";
 import { serviceState } from "./service_state.ts";
 
 /** The answer of `GET /api/v1/services/{namespace}/{name}/explain`. */
 export function explanationOf(service: ServiceDetail, words: Words): ServiceExplanation {
-  const { namespace, name, addresses, pool, isReachable, problem, missing, shares, refusals, trace } =
-    service;
-  const state = serviceState(service).key;
-  return {
-    namespace,
-    name,
-    state: state === "partial" ? "announced" : state,
+  const { key } = serviceState(service);
+  const all = {
+    ...service,
+    state: key === "partial" ? "announced" : key,
     summary: summaryOf(service, words),
-    addresses,
-    pool,
-    isReachable,
-    health: service.health,
-    phase: service.phase,
-    proofs: service.proofs,
-    unchecked: service.unchecked,
-    tries: service.tries,
-    problem,
-    missing,
-    shares,
-    egress: service.egress,
-    forecast: service.forecast,
-    refusals,
-    trace,
   };
+  const names = Object.keys(explanationSchema.entries) as (keyof ServiceExplanation)[];
+  return Object.fromEntries(names.map((name) => [name, all[name]])) as ServiceExplanation;
 }
 
 /** A summary: the address, its pool and its announcers, or what is missing and why, and anything unusual. */
@@ -131,21 +117,13 @@ export function whyPending({ pending, refusals }: ServiceRow, words: Words): str
   return joined([...reasons.slice(0, namedMax), ...more], words);
 }
 
-function announcersText({ announcers }: ServiceDetail, words: Words): string {
-  const nodesOf = (protocol: "layer2" | "bgp") =>
-    announcers.filter((one) => one.protocol === protocol).map(({ node }) => node);
-  const parts = [
-    { nodes: nodesOf("layer2"), by: words.t("summary.onLayer2") },
-    { nodes: nodesOf("bgp"), by: words.t("summary.overBgp") },
-  ];
-  return parts
-    .filter(({ nodes }) => nodes.length > 0)
-    .map(({ nodes, by }) =>
-      nodes.length <= 2
-        ? `${nodes.join(", ")} (${by})`
-        : `${words.t("nodes.count", { count: nodes.length })} (${by})`,
-    )
-    .join(", ");
+function announcersText({ announcers }: ServiceDetail, { t }: Words): string {
+  const parts = grouped(announcers, ({ protocol }) => protocol).map((same) => {
+    const nodes = same.map(({ node }) => node);
+    const who = nodes.length <= 2 ? nodes.join(", ") : t("nodes.count", { count: nodes.length });
+    return `${who} (${t(same[0].protocol === "bgp" ? "nav.bgp" : "summary.onLayer2")})`;
+  });
+  return parts.join(", ");
 }
 
 function joined(sentences: readonly string[], { t }: Words): string {

@@ -8,8 +8,17 @@ import {
   rangesOverlap,
 } from "#core/net/mod.ts";
 import type { PoolSummary } from "#core/report/mod.ts";
+import { grouped } from "#core/report/mod.ts";
 import type { ConsolePort } from "./ports.ts";
-import { historyPath, listPath, peerPath, poolPath, servicePath, speakerPath } from "./views/paths.ts";
+import {
+  historyPath,
+  listPath,
+  peerPath,
+  poolPath,
+  servicePath,
+  serviceQueryDefault,
+  speakerPath,
+} from "./views/paths.ts";
 
 /** One result of a search. */
 export interface Found {
@@ -47,10 +56,19 @@ export function find(typed: string, port: ConsolePort): Found[] {
   const found = [addresses, services, pools, nodes, peers, macs].flatMap((source) =>
     source(wanted, port).slice(0, eachMax),
   );
-  const distinct = Map.groupBy(found, ({ href }) => href);
-  return [...distinct.values()]
-    .flatMap((same) => same.slice(0, 1))
+  return grouped(found, ({ href }) => href)
+    .map(([first]) => first)
     .sort((a, b) => Number(b.isExact) - Number(a.isExact));
+}
+
+function result(
+  kind: Found["kind"],
+  name: string,
+  more: string | undefined,
+  href: string,
+  isExact = true,
+): Found {
+  return { kind, name, more, href, isExact };
 }
 
 function rangeOf(text: string): AddressRange | undefined {
@@ -80,32 +98,23 @@ function addresses({ text, range }: Wanted, port: ConsolePort): Found[] {
       .toArray();
     if (held.length > 0 || !isSingle)
       return held.flatMap(({ address, services: all }) =>
-        all.map(({ namespace, name }) => {
-          const href = servicePath(namespace, name);
-          return { kind: "address", name: address, more: `${namespace}/${name}`, href, isExact: isSingle };
-        }),
+        all.map(({ namespace, name }) =>
+          result("address", address, `${namespace}/${name}`, servicePath(namespace, name), isSingle),
+        ),
       );
     const cell = cells.find(({ first, last }) => isIn(rangeOf(`${first}-${last}`), text));
     const isFree = cell && (cell.state === "free" || cell.size !== "1");
-    return [
-      { kind: isFree ? "free" : "heldBack", name: text, more: pool, href: poolPath(pool), isExact: false },
-    ];
+    return [result(isFree ? "free" : "heldBack", text, pool, poolPath(pool), false)];
   });
 }
 
 function services({ text }: Wanted, port: ConsolePort): Found[] {
-  const query = { sort: "name", descending: false, state: "all", page: 1 } as const;
-  const { rows } = port.services({ ...query, search: text, pageSize: eachMax });
+  const { rows } = port.services({ ...serviceQueryDefault, search: text, pageSize: eachMax });
   return rows.map(({ namespace, name, addresses: own }) => {
-    const isAddress = own.includes(text);
     const fullName = `${namespace}/${name}`;
-    return {
-      kind: isAddress ? "address" : "service",
-      name: isAddress ? text : fullName,
-      more: isAddress ? fullName : own.join(", ") || undefined,
-      href: servicePath(namespace, name),
-      isExact: isAddress || name === text || fullName === text,
-    };
+    const href = servicePath(namespace, name);
+    if (own.includes(text)) return result("address", text, fullName, href);
+    return result("service", fullName, own.join(", ") || undefined, href, name === text || fullName === text);
   });
 }
 
@@ -115,30 +124,18 @@ function pools({ text, range }: Wanted, port: ConsolePort): Found[] {
     .filter(
       (pool) => `${pool.name} ${pool.ranges.join(" ")}`.toLowerCase().includes(text) || overlaps(pool, range),
     )
-    .map(({ name, ranges }) => {
-      return {
-        kind: "pool",
-        name,
-        more: ranges.slice(0, 2).join(", "),
-        href: poolPath(name),
-        isExact: name === text,
-      };
-    });
+    .map(({ name, ranges }) =>
+      result("pool", name, ranges.slice(0, 2).join(", "), poolPath(name), name === text),
+    );
 }
 
 function nodes({ text, range }: Wanted, port: ConsolePort): Found[] {
   return port
     .speakers()
     .filter(({ node, address }) => `${node} ${address}`.includes(text) || isIn(range, address))
-    .map(({ node, address }) => {
-      return {
-        kind: "node",
-        name: node,
-        more: address,
-        href: speakerPath(node),
-        isExact: node === text || address === text,
-      };
-    });
+    .map(({ node, address }) =>
+      result("node", node, address, speakerPath(node), node === text || address === text),
+    );
 }
 
 /** An AS number may be written as `64501`, `AS64501` or `AS 64501`. */
@@ -169,35 +166,19 @@ function macs({ text, isMac }: Wanted, port: ConsolePort): Found[] {
     return [
       ...interfaces
         .filter(({ mac }) => mac === text)
-        .map(({ name: more }): Found => {
-          return { kind: "node", name: node, more, href: speakerPath(node), isExact: true };
-        }),
+        .map(({ name }) => result("node", node, name, speakerPath(node))),
       ...conflicts
         .filter(({ mac }) => mac === text)
-        .map(({ address }): Found => {
-          return {
-            kind: "host",
-            name: text,
-            more: address,
-            href: listPath("/layer2", { search: address }),
-            isExact: true,
-          };
-        }),
+        .map(({ address }) => result("host", text, address, listPath("/layer2", { search: address }))),
     ];
   });
   const clients = port
     .pools()
     .flatMap(({ name, dhcpInterface }) => (dhcpInterface && port.pool(name)?.policies?.dhcp?.clients) || [])
     .filter(({ mac }) => mac === text)
-    .map(({ namespace, name }): Found => {
-      return {
-        kind: "service",
-        name: `${namespace}/${name}`,
-        more: text,
-        href: servicePath(namespace, name),
-        isExact: true,
-      };
-    });
+    .map(({ namespace, name }) =>
+      result("service", `${namespace}/${name}`, text, servicePath(namespace, name)),
+    );
   return [...ofNodes, ...clients];
 }
 

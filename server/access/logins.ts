@@ -25,11 +25,9 @@ export interface LoginOptions {
 
 /** The sessions of browsers: kept in their cookies, or by a proxy that sends a token with each request. */
 export class Logins {
-  readonly #options: LoginOptions;
   readonly #sessions: Sessions;
 
-  constructor(options: LoginOptions) {
-    this.#options = options;
+  constructor(private readonly options: LoginOptions) {
     this.#sessions = new Sessions(options.sessionKey);
   }
 
@@ -38,7 +36,7 @@ export class Logins {
     const [cookie, ...tokenParts] = readCookies(c);
     if (cookie === undefined) return undefined;
     await this.#untilKeyIsKnown();
-    const now = this.#options.now();
+    const now = this.options.now();
     const session = this.#sessions.open(cookie, now, tokenParts);
     if (!session || !(await this.#isStillGood(session, now))) return undefined;
     if (this.#sessions.isStale(session, now)) this.#setCookie(c, 0, this.#sessions.seal(session, now));
@@ -49,7 +47,7 @@ export class Logins {
   async proxiedSessionOf(c: Context): Promise<Session | undefined> {
     const token = bearerToken(c.req.header("Authorization"));
     if (token === undefined) return undefined;
-    const now = this.#options.now();
+    const now = this.options.now();
     const id = tokenDigest(token);
     const known = this.#sessions.use(id, now);
     if (known) return (await this.#isStillGood(known, now)) ? known : undefined;
@@ -64,7 +62,7 @@ export class Logins {
     const token = bearerToken(c.req.header("Authorization"));
     if (token === undefined) return undefined;
     const client = { ...clientOf(c), browser: tokenDigest(token) };
-    return await this.#options.tokens.check(token, client, this.#options.now());
+    return await this.options.tokens.check(token, client, this.options.now());
   }
 
   /** Sets one of the cookies that hold a long token; false if the token has no such part. */
@@ -77,15 +75,15 @@ export class Logins {
 
   /** For a token that was just accepted. If it is refused the second time, it was good for one login only. */
   async start(c: Context, token: string, identity: Identity): Promise<void> {
-    const now = this.#options.now();
-    const again = await withTimeout(this.#options.auth.authenticate(token)).catch(() => identity);
+    const now = this.options.now();
+    const again = await withTimeout(this.options.auth.authenticate(token)).catch(() => identity);
     const more = { isOneTime: again === undefined, origin: c.req.header("Origin") };
     this.#setCookie(c, 0, this.#sessions.seal(this.#sessions.start(identity, token, now, more), now));
     forgetSession(c, 1 + this.#sessions.sealToken(token).length);
   }
 
   end(session: Session | undefined): void {
-    if (session) this.#sessions.end(session.id, this.#options.now());
+    if (session) this.#sessions.end(session.id, this.options.now());
   }
 
   /**
@@ -93,7 +91,7 @@ export class Logins {
    * stops, a proxy has replaced the token or logged the user out.
    */
   isActive(session: Session | undefined): boolean {
-    const now = this.#options.now();
+    const now = this.options.now();
     const used = session && this.#sessions.use(session.id, now);
     return used !== undefined && !(used.isProxied && now - used.checkedAt > 2 * recheckMs);
   }
@@ -110,7 +108,7 @@ export class Logins {
   }
 
   async #recheck(session: Session): Promise<boolean> {
-    const identity = await this.#options.auth.authenticate(session.token);
+    const identity = await this.options.auth.authenticate(session.token);
     if (identity && !identity.isForbidden) {
       session.identity = identity;
       return true;
@@ -120,7 +118,7 @@ export class Logins {
   }
 
   #setCookie(c: Context, index: number, value: string): void {
-    const secure = isOverTls(c) || this.#options.isBehindTls;
+    const secure = isOverTls(c) || this.options.isBehindTls;
     setCookie(c, cookieNames(c)[index] ?? "", value, {
       path: "/",
       httpOnly: true,

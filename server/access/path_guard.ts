@@ -1,8 +1,7 @@
 import { RateLimit } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { PathAccess, PathAccessPort } from "../ports/access.ts";
-import { setNewest } from "./set_newest.ts";
-import { isPlausible, tokenDigest } from "./token_check.ts";
+import { isPlausible, setNewest, tokenDigest } from "./token_check.ts";
 
 export type GuardResult =
   | PathAccess
@@ -21,16 +20,13 @@ const rememberedMax = 1_000;
 
 /** Asks the API server who may read a path, and caches the answers because scrapers come every few seconds. */
 export class PathGuard {
-  readonly #access: PathAccessPort;
   readonly #failures = new RateLimit({ capacity: 10, refillMs: 6_000, keysMax: 10_000 });
   /** By path and digest of the token, oldest first. */
   readonly #remembered = new Map<string, { result: PathAccess; until: SteadyMs }>();
   /** Requests under way: simultaneous requests with the same token share one. */
   readonly #asking = new Map<string, Promise<GuardResult>>();
 
-  constructor(access: PathAccessPort) {
-    this.#access = access;
-  }
+  constructor(private readonly access: PathAccessPort) {}
 
   /** `from` is the client, for the limit on failures. */
   async check(token: string, path: string, from: string, now: SteadyMs): Promise<GuardResult> {
@@ -50,7 +46,7 @@ export class PathGuard {
   async #ask(token: string, path: string, from: string, now: SteadyMs): Promise<GuardResult> {
     const retryAfterMs = this.#failures.take(from, now);
     if (retryAfterMs > 0) return { code: "limited", retryAfterMs };
-    const result = await this.#access.review(token, path).catch(() => ({ code: "away" }) as const);
+    const result = await this.access.review(token, path).catch(() => ({ code: "away" }) as const);
     // An API server that is away counts as a failure too, so that a client cannot make us ask it without limit.
     if (result.code === "allowed" || result.code === "forbidden") this.#failures.refund(from);
     return result;

@@ -1,6 +1,6 @@
 import { problemTable } from "#core/problem/mod.ts";
-import { type Overview, type Problem, type Tenant, visibleTo } from "#core/report/mod.ts";
-import type { ConsolePort } from "../ports.ts";
+import { type Overview, type Problem, type Tenant, visibleEffects, visibleTo } from "#core/report/mod.ts";
+import type { ActionPort, ConsolePort } from "../ports.ts";
 
 /** Without a tenant the user sees everything. */
 export function portFor(tenant: Tenant | undefined, port: ConsolePort): ConsolePort {
@@ -100,4 +100,36 @@ function ownOverview(port: ConsolePort, services: ConsolePort["services"]): Over
     issues: [],
     ...port.contact(),
   };
+}
+
+/**
+ * The actions for the user of the current request. What the API server answers to the user's own token stays as it is.
+ * Everything else comes from the controller's state, and is filtered for a tenant.
+ */
+export function actionsFor(currentTenant: () => Tenant | undefined, actions: ActionPort): ActionPort {
+  const ofTenant = (tenant: Tenant): Partial<ActionPort> => ({
+    grants: actions.grants.bind(actions),
+    read: actions.read.bind(actions),
+    apply: actions.apply.bind(actions),
+    objects: () =>
+      actions.objects().filter(({ kind, name }) => kind === "IPAddressPool" && tenant.pools.has(name)),
+    async tryService(...request) {
+      const tried = await actions.tryService(...request);
+      return tried.ok ? visibleTo(tenant, tried) : tried;
+    },
+    async preview(...request) {
+      const tried = await actions.preview(...request);
+      if (!tried.ok) return tried;
+      return { ok: true, value: { ...tried.value, effects: visibleEffects(tenant, tried.value.effects) } };
+    },
+  });
+  return new Proxy(actions, {
+    get(_, name: keyof ActionPort) {
+      return (...request: unknown[]): unknown => {
+        const tenant = currentTenant();
+        const method = tenant ? (ofTenant(tenant)[name] ?? filtered(tenant, actions)[name]) : actions[name];
+        return Reflect.apply(method, actions, request);
+      };
+    },
+  });
 }

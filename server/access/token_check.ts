@@ -2,7 +2,6 @@ import { RateLimit } from "#core/rate/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { AuthPort, Identity } from "../ports.ts";
 import type { Client } from "./client.ts";
-import { setNewest } from "./set_newest.ts";
 import { withTimeout } from "./with_timeout.ts";
 
 export type TokenResult =
@@ -25,7 +24,6 @@ const tokenLengthMax = 16_384;
 
 /** Asks the AuthPort, caches good answers for some seconds, and slows down clients that keep failing. */
 export class TokenCheck {
-  readonly #auth: AuthPort;
   /**
    * Users behind one proxy have a limit each. A client can make up the names that tell them apart, so wider limits hold
    * for each forwarded address and for the peer.
@@ -42,9 +40,7 @@ export class TokenCheck {
   /** Requests under way: simultaneous requests with the same token share one. */
   readonly #asking = new Map<string, Promise<TokenResult>>();
 
-  constructor(auth: AuthPort) {
-    this.#auth = auth;
-  }
+  constructor(private readonly auth: AuthPort) {}
 
   /** For a login: always asks and caches nothing, because a one-time token is valid only once. */
   async checkOnce(token: string, from: Client, now: WallMs): Promise<TokenResult> {
@@ -71,7 +67,7 @@ export class TokenCheck {
       const retryAfterMs = limit.take(keyOf(from), now);
       if (retryAfterMs > 0) return { ok: false, why: "limited", retryAfterMs };
     }
-    const identity = await withTimeout(this.#auth.authenticate(token)).catch(() => "away" as const);
+    const identity = await withTimeout(this.auth.authenticate(token)).catch(() => "away" as const);
     if (identity === "away") return { ok: false, why: "away" };
     if (!identity) return { ok: false, why: "refused" };
     if (identity.isForbidden) return { ok: false, why: "forbidden", username: identity.username };
@@ -92,4 +88,16 @@ export function tokenDigest(token: string): string {
 /** The token of `Authorization: Bearer …` (RFC 6750 §2.1). */
 export function bearerToken(header: string | undefined): string | undefined {
   return header?.match(/^Bearer +([\w~+/.=-]+)$/i)?.[1];
+}
+
+/** Makes the entry the newest of a cache, and drops the oldest beyond `sizeMax`. */
+export function setNewest<Value>(
+  cache: Map<string, Value>,
+  key: string,
+  value: Value,
+  sizeMax: number,
+): void {
+  cache.delete(key);
+  cache.set(key, value);
+  for (const oldest of cache.keys().take(Math.max(0, cache.size - sizeMax))) cache.delete(oldest);
 }

@@ -1,6 +1,6 @@
 import { Hono } from "hono";
 import { compress } from "hono/compress";
-import { type Fault, faultFields } from "../fault.ts";
+import type { Fault } from "../fault.ts";
 import { createHealth, type Readiness } from "../health.ts";
 import type { MetricsPort } from "../ports.ts";
 import { serveMetrics } from "../routes/metrics.ts";
@@ -37,7 +37,7 @@ export function createControllerServer({
         return (await opened).fetch(c.req.raw, c.env);
       })
       .onError((error, c) => {
-        fault(`${c.req.method} ${c.req.path} failed`, faultFields(error));
+        fault(`${c.req.method} ${c.req.path} failed`, { error, stack: error.stack });
         return c.text("The request failed; the controller's log has the cause.\n", 500);
       });
   const app = new Hono();

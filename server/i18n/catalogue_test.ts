@@ -33,14 +33,11 @@ describe("the catalogue", () => {
       "pager.page",
       "map.usedCell",
       "bgp.bfd",
-      "speakers.bgp",
-      "summary.overBgp",
       "summary.and",
       "nav.layer2",
       "summary.onLayer2",
       "speaker.by.memberlist",
       "speaker.ms",
-      "speakers.layer2",
     ]);
     const foreign = Object.entries(messagesKo).filter(
       ([key, text]) => !universal.has(key) && !/[가-힣]/.test(text),

@@ -43,18 +43,14 @@ export function formatRate(bitsPerSecond: number): string {
   return `${value.toFixed(unit > 0 && value < 9.95 ? 1 : 0)} ${rateUnits[unit]}`;
 }
 
-const grouped = { en: new Intl.NumberFormat("en"), ko: new Intl.NumberFormat("ko") };
-
-export function formatNumber(language: Language, value: number): string {
-  return grouped[language].format(value);
-}
+export const numberFormats = { en: new Intl.NumberFormat("en"), ko: new Intl.NumberFormat("ko") };
 
 const superscripts = "⁰¹²³⁴⁵⁶⁷⁸⁹";
 
 /** A number of addresses. For IPv6 it can have forty digits, so from 10^9 on it is a rounded power of two. */
 export function formatCount(language: Language, decimal: string): string {
   const value = BigInt(decimal);
-  if (value < 1_000_000_000n) return grouped[language].format(value);
+  if (value < 1_000_000_000n) return numberFormats[language].format(value);
   const bits = value.toString(2).length - 1;
   const exponent = Array.from(String(bits), (digit) => superscripts[Number(digit)]).join("");
   return value === 1n << BigInt(bits) ? `2${exponent}` : `≈2${exponent}`;

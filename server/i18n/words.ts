@@ -5,9 +5,9 @@ import {
   formatCount,
   formatDuration,
   formatElapsed,
-  formatNumber,
   formatRate,
   formatShare,
+  numberFormats,
 } from "./format.ts";
 import type { Language } from "./language.ts";
 import { messagesEn, messagesKo } from "./messages/mod.ts";
@@ -42,6 +42,7 @@ const protocolsKo: Readonly<Record<string, string>> = { "layer 2": "L2", "layer 
 function wordsOf(language: Language): Words {
   const messages: Record<MessageKey, string> = language === "ko" ? messagesKo : messagesEn;
   const reasons = language === "ko" ? reasonsKo : reasonTexts;
+  const number = numberFormats[language].format;
   const sentence = (template: string, why: Reason): string => {
     const params = shown(reason(why.code, why.params).params, String);
     if (language === "en") return fill(template, params);
@@ -51,18 +52,13 @@ function wordsOf(language: Language): Words {
   };
   return {
     language,
-    t(key, ...values) {
-      return fill(
-        messages[key],
-        shown(values[0] ?? {}, (value) => formatNumber(language, value)),
-      );
-    },
+    t: (key, ...values) => fill(messages[key], shown(values[0] ?? {}, number)),
     reason: (why) => sentence(reasons[why.code], why),
     cause: (why) => sentence(rowOf(why)?.text[language] ?? reasons[why.code], why),
     remedy({ code, why = reason(code) }) {
       return sentence((rowOf(why) ?? problemTable[code]).remedy[language], why);
     },
-    number: (value) => formatNumber(language, value),
+    number,
     count: (decimal) => formatCount(language, decimal),
     share: formatShare,
     rate: formatRate,

@@ -1,19 +1,9 @@
+import type { objectKinds } from "#core/problem/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { Effects, NodeEvent, NodeOutcome, Owner, TriedService } from "#core/report/mod.ts";
 
 /** The kinds that the console can write. Those of metallb.io are in the product's namespace. */
-export const writableKinds = [
-  "IPAddressPool",
-  "L2Advertisement",
-  "BGPAdvertisement",
-  "BGPPeer",
-  "BFDProfile",
-  "Community",
-  "Service",
-  "Node",
-] as const;
-
-export type WritableKind = (typeof writableKinds)[number];
+export type WritableKind = (typeof objectKinds)[number];
 
 export interface ObjectName {
   kind: WritableKind;
@@ -63,8 +53,6 @@ export interface Grant {
   /** Empty: every object. */
   names: string[];
 }
-
-export type { Owner };
 
 export interface StoredObject {
   target: ObjectName;

@@ -1,17 +1,18 @@
 /** Parses the changes that forms submit. */
 import * as v from "valibot";
 import { parseJson } from "#core/input/mod.ts";
+import { objectKinds } from "#core/problem/mod.ts";
 import { type FormValues, writeFields } from "../editor/edit_text.ts";
 import { type EditorKind, type FormKind, formKinds, isFormKind } from "../editor/fields.ts";
-import { type Change, writableKinds } from "../ports.ts";
+import type { Change } from "../ports.ts";
 
 const name = v.pipe(v.string(), v.minLength(1), v.maxLength(253));
 const text = v.string();
 const opened = v.optional(text);
-const target = v.object({ kind: v.picklist(writableKinds), namespace: v.exactOptional(name), name });
+const target = v.object({ kind: v.picklist(objectKinds), namespace: v.exactOptional(name), name });
 
 const change = v.variant("what", [
-  v.object({ what: v.literal("create"), kind: v.picklist(writableKinds), text }),
+  v.object({ what: v.literal("create"), kind: v.picklist(objectKinds), text }),
   v.object({ what: v.literal("replace"), target, opened, text }),
   v.object({ what: v.literal("patch"), target, opened, patch: v.record(text, v.unknown()) }),
   v.object({ what: v.literal("delete"), target, opened }),

@@ -27,16 +27,13 @@ export function identifyRequest(
     c.set("theme", isTheme(theme) ? theme : "system");
     // For the error page, in case the next line fails.
     c.set("port", portOf(undefined));
-    const session = (await logins.sessionOf(c)) ?? (isApi(c) ? undefined : await logins.proxiedSessionOf(c));
+    // The API checks bearer tokens itself, and more often.
+    const isApi = c.req.path.startsWith("/api/");
+    const session = (await logins.sessionOf(c)) ?? (isApi ? undefined : await logins.proxiedSessionOf(c));
     c.set("session", session);
     c.set("port", portOf(session?.identity));
     await next();
   };
-}
-
-/** The API checks bearer tokens itself, and more often. */
-function isApi(c: Context): boolean {
-  return c.req.path.startsWith("/api/");
 }
 
 /** Redirects users without a session to the login page, which leads back. */

@@ -39,7 +39,11 @@ export function loginRoutes(
     return await logIn(c, token, next, "form");
   });
   app.post("/logout", async (c) => {
-    if (c.var.session?.isProxied) return showProxyLogout(c, logoutUrl);
+    if (c.var.session?.isProxied) {
+      // Only the proxy can end its login. A redirect would not do: the policy lets forms lead to this site only.
+      if (logoutUrl !== undefined) c.header("Refresh", `0; url=${logoutUrl}`);
+      return await show(c, <ProxyLogoutPage logoutUrl={logoutUrl} />, { title: t("logout") });
+    }
     logins.end(c.var.session);
     forgetSession(c);
     return c.redirect("/login", 303);
@@ -73,12 +77,6 @@ export function loginRoutes(
   }
 
   return app;
-}
-
-/** Only the proxy can end its login. A redirect would not do: the policy lets forms lead to this site only. */
-function showProxyLogout(c: PageContext, logoutUrl: string | undefined) {
-  if (logoutUrl !== undefined) c.header("Refresh", `0; url=${logoutUrl}`);
-  return show(c, <ProxyLogoutPage logoutUrl={logoutUrl} />, { title: t("logout") });
 }
 
 interface Failure {

@@ -1,6 +1,5 @@
 import type { WallMs } from "#core/time/mod.ts";
-import { setNewest } from "../access/set_newest.ts";
-import { tokenDigest } from "../access/token_check.ts";
+import { setNewest, tokenDigest } from "../access/token_check.ts";
 import type { ActionPort, Grant, RightsScope, Subject, WriteVerb } from "../ports.ts";
 
 /** A changed role shows after this time. */

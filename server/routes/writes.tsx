@@ -2,21 +2,14 @@
 
 import { Hono } from "hono";
 import { compareNames } from "#core/cluster/mod.ts";
-import { isSameOutcome } from "#core/report/mod.ts";
+import { reason } from "#core/reason/mod.ts";
+import { isSameOutcome, type Owner } from "#core/report/mod.ts";
 import { targetOf } from "../editor/edit_text.ts";
 import { emptyText, exampleService, isFormKind } from "../editor/fields.ts";
-import type {
-  ActionPort,
-  Change,
-  ConsolePort,
-  ObjectName,
-  Outcome,
-  Owner,
-  Preview,
-  Refusal,
-} from "../ports.ts";
+import type { ActionPort, Change, ConsolePort, ObjectName, Outcome, Preview, Refusal } from "../ports.ts";
 import { AddressFormPage } from "../views/actions/address_form.tsx";
 import { EditorFields, EditorPage, EditorText } from "../views/actions/editor.tsx";
+import { Playground, PlaygroundPage } from "../views/actions/playground.tsx";
 import { PreviewPage } from "../views/actions/preview.tsx";
 import { RefusalPage } from "../views/actions/refusal.tsx";
 import type { ConsoleSection } from "../views/frame.ts";
@@ -29,11 +22,18 @@ import {
   serviceChange,
   targetOfRequest,
 } from "./address_request.ts";
-import { changeOf, type Draft, draftOf, parseChange, parseDraft, parsePlayground } from "./change.ts";
+import {
+  changeOf,
+  type Draft,
+  draftOf,
+  type PlaygroundRequest,
+  parseChange,
+  parseDraft,
+  parsePlayground,
+} from "./change.ts";
 import { type ConsoleEnv, type PageContext, tokenOf, userOf } from "./context.ts";
 import { notUnderstood } from "./guard.ts";
 import { type ShownRefusal, withWriters } from "./other_writers.ts";
-import { showPlayground } from "./playground.tsx";
 import { RightsCache } from "./rights.ts";
 import { render, show } from "./show.tsx";
 
@@ -239,4 +239,33 @@ function pathAfterWrite(target: ObjectName, what: Change["what"]): string {
   };
   const path = what === "delete" ? (lists[target.kind] ?? "/configuration") : objectPath(target);
   return `${path}?done=${what === "patch" ? "replace" : what}`;
+}
+
+/** The playground. `refused`: why the Service was not created. */
+export async function showPlayground(
+  c: PageContext,
+  actions: ActionPort,
+  { text, nodes }: PlaygroundRequest,
+  refused?: Refusal,
+): Promise<Response> {
+  const podNodes = [...new Set(nodes.split(/[\s,]+/).filter(Boolean))];
+  const outcome = await actions.tryService(text, podNodes);
+  const { session } = c.var;
+  const namespaces = session?.identity.namespaces;
+  const isForeign = outcome.ok && namespaces?.includes(outcome.value.service.namespace) === false;
+  const tried = outcome.ok && !isForeign ? outcome.value : undefined;
+  const refusal = isForeign ? foreign(namespaces) : outcome.ok ? refused : outcome.refusal;
+  const objects = (tried?.pools ?? []).map((name) => ({ kind: "IPAddressPool", name }) as const);
+  const props = { text, podNodes, tried, objects, refusal };
+  return await show(c, <PlaygroundPage {...props} />, {
+    title: t("playground.title"),
+    section: "services",
+    hasInput: true,
+    fragment: <Playground {...props} />,
+  });
+}
+
+function foreign(namespaces: readonly string[]): Refusal {
+  const why = reason("text.foreign-namespace", { namespaces: namespaces.join(", ") });
+  return { code: "forbidden", message: "", faults: [{ path: "metadata.namespace", why }] };
 }

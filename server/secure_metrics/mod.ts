@@ -6,9 +6,7 @@
  * const served = await serveSecureMetrics(settings, { hostname: "::", metrics, access, selfSigned, log });
  * ```
  */
-export { createSecureMetrics, type SecureMetricsOptions } from "./secure_metrics.ts";
 export {
   type SecureMetricsSettings,
-  type ServeSecureMetricsOptions,
   serveSecureMetrics,
-} from "./serve_secure_metrics.ts";
+} from "./secure_metrics.ts";

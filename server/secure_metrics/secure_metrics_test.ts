@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import type { PathAccess } from "../ports/access.ts";
-import { createSecureMetrics } from "./mod.ts";
+import { createSecureMetrics } from "./secure_metrics.ts";
 
 const results: Record<string, PathAccess> = {
   good: { code: "allowed" },

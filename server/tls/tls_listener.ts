@@ -30,12 +30,10 @@ export interface TlsListenerOptions {
  * handshake is unfinished at that moment is reset.
  */
 export class TlsListener {
-  readonly #options: TlsListenerOptions;
   #current: Listening[] = [];
   #port: number | undefined;
 
-  constructor(options: TlsListenerOptions) {
-    this.#options = options;
+  constructor(private readonly options: TlsListenerOptions) {
     this.#port = options.port;
   }
 
@@ -46,7 +44,7 @@ export class TlsListener {
 
   /** Switches to this certificate. Rejects if the port is in use. */
   async show({ certPem, keyPem }: ServingCertificate): Promise<void> {
-    const { hostname, unixSocket, fetch, policy, requestBytesMax } = this.#options;
+    const { hostname, unixSocket, fetch, policy, requestBytesMax } = this.options;
     const before = this.#current;
     const common = {
       tls: { cert: certPem, key: keyPem, ...policy },
@@ -72,7 +70,7 @@ export class TlsListener {
   }
 
   async stop(): Promise<void> {
-    const { unixSocket } = this.#options;
+    const { unixSocket } = this.options;
     const current = this.#current;
     this.#current = [];
     await Promise.all(current.map((each) => each.stop(true)));

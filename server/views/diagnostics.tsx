@@ -154,7 +154,7 @@ function Preflight({ overview, otherComponents }: DiagnosticsProps) {
         columns={[
           column.text(t("column.state"), 8, ({ tone }) => <Mark tone={tone} word={wordOf(tone)} />),
           column.header(t("check.what"), 14, ({ title }) => title),
-          column.long(t("check.found"), "rest", ({ found }) => found),
+          column.long(t("check.result"), "rest", ({ found }) => found),
         ]}
       />
     </Section>

@@ -31,7 +31,7 @@ export function IncidentsRegion(props: ListProps) {
   return (
     <div {...region(regionId, incidentsPath(query), ["history"])} class="stack">
       <ListToolbar list="incidents" shown={incidents} urlOf={(page) => urlOf({ page })}>
-        <nav class="switch" aria-label={t("incidents.period")}>
+        <nav class="switch" aria-label={t("history.period")}>
           {hourChoices.map((hours) => filter({ hours }, words.duration(hours * 3_600_000)))}
         </nav>
         <nav class="switch" aria-label={t("incidents.kind")}>

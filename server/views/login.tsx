@@ -49,7 +49,7 @@ export function LoginPage({ installation, next, error }: LoginProps) {
           </p>
         )}
         <button type="submit" class="primary">
-          {t("login.submit")}
+          {t("login.title")}
         </button>
       </form>
       <div id="token-hint" class="hint">

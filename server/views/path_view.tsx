@@ -61,7 +61,7 @@ function Stage({ stage, steps, isPassed }: StageProps) {
       <Steps steps={shown} />
       {rest.length === 0 ? null : (
         <details>
-          <summary>{t("path.more", { count: rest.length })}</summary>
+          <summary>{t("nodes.more", { count: rest.length })}</summary>
           <Steps steps={rest} />
         </details>
       )}

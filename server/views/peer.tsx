@@ -1,7 +1,6 @@
 /** @jsxImportSource hono/jsx */
 
-import type { AcceptedRoutes, PeerRoute } from "#core/report/mod.ts";
-import type { PeerSession, RoutePage } from "../routes/peer_page.ts";
+import type { AcceptedRoutes, PeerRoute, PeerSession, RoutePage } from "#core/report/mod.ts";
 import { AcceptedRouteList } from "./accepted_routes.tsx";
 import { ObjectActions } from "./actions/object_list.tsx";
 import { SessionStrip } from "./chart/past_strip.tsx";

@@ -1,6 +1,6 @@
 /** @jsxImportSource hono/jsx */
 
-import type { AddressHolder, MapCell, PoolDetail } from "#core/report/mod.ts";
+import type { AddressHolder, PoolDetail } from "#core/report/mod.ts";
 import { pageOf } from "#core/report/mod.ts";
 import { nobodyMark } from "../service_state.ts";
 import { ReserveForm } from "./actions/address_form.tsx";
@@ -56,11 +56,13 @@ export function PoolRegion(props: PoolProps) {
 
 /** The map, and a way to reserve a free address. For DHCP only the server knows those. */
 function OwnRanges({ pool }: PoolProps) {
+  // IPv4 and IPv6 cells have different sizes and get separate maps.
+  const byFamily = Object.values(Object.groupBy(pool.cells, ({ first }) => (first.includes(":") ? 6 : 4)));
   const free = pool.cells.find(({ state }) => state === "free");
   return (
     <>
       <Section name="map" title={t("map.title")} aside={<MapLegend cells={pool.cells} />}>
-        {familyMaps(pool.cells).map((cells) => (
+        {byFamily.map((cells) => (
           <AddressMap cells={cells} />
         ))}
         {pool.cellSize === "1" ? null : (
@@ -83,13 +85,6 @@ export function PoolGone({ name }: { name: string }) {
       />
     </div>
   );
-}
-
-/** IPv4 and IPv6 cells have different sizes and get separate maps. */
-function familyMaps(cells: readonly MapCell[]): MapCell[][] {
-  const ipv4 = cells.filter((cell) => !cell.first.includes(":"));
-  const ipv6 = cells.filter((cell) => cell.first.includes(":"));
-  return [ipv4, ipv6].filter((family) => family.length > 0);
 }
 
 function PoolFacts({ pool }: { pool: PoolDetail }) {
@@ -163,7 +158,7 @@ function HolderRow({ holder, owners = [] }: HolderProps) {
     <tr id={`holder:${holder.address}`}>
       <th scope="row" class="address">
         {holder.address}{" "}
-        {owners.length > 0 && !isOthers ? <small class="tag">{t("holders.reserved")}</small> : null}
+        {owners.length > 0 && !isOthers ? <small class="tag">{t("map.reserved")}</small> : null}
       </th>
       <td class={hasNote ? "long" : undefined} data-label={t("nav.services")}>
         {holder.services.map(({ namespace, name, ports }) => (

@@ -1,15 +1,11 @@
 import { compareNames } from "#core/cluster/mod.ts";
-import type { PoolCounts, PoolSummary } from "#core/report/mod.ts";
+import type { PoolSummary } from "#core/report/mod.ts";
+import { percentTaken } from "#core/report/shapes/mod.ts";
 import type { PoolQuery } from "./paths.ts";
 
-/** The share that new Services cannot get, of the fuller family; a pool without addresses counts as full. */
+/** The share that new Services cannot get, of the fuller family. */
 function shareTaken({ ipv4, ipv6 }: PoolSummary): number {
-  return Math.max(familyShare(ipv4), familyShare(ipv6));
-}
-
-function familyShare({ total, used, reserved = 0, cooling = 0 }: PoolCounts): number {
-  const all = Number(total);
-  return all === 0 ? 0 : (used + reserved + cooling) / all;
+  return Math.max(percentTaken(ipv4), percentTaken(ipv6));
 }
 
 const orders: Record<PoolQuery["sort"], (a: PoolSummary, b: PoolSummary) => number> = {

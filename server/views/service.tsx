@@ -139,8 +139,8 @@ function Events({ service }: { service: ServiceDetail }) {
         rows={service.events}
         empty={<p class="muted">{t("events.none")}</p>}
         columns={[
-          column.number(t("events.ago"), 8, ({ at }) => <Age at={at} />),
-          column.text(t("events.reason"), 14, ({ type, reason }) => (
+          column.number(t("column.age"), 8, ({ at }) => <Age at={at} />),
+          column.text(t("column.why"), 14, ({ type, reason }) => (
             <Mark tone={type === "Warning" ? "warning" : "idle"} word={reason} />
           )),
           column.long(t("events.message"), "rest", ({ message }) => <Quoted text={message} />),

@@ -37,7 +37,7 @@ export function ServiceCheck({ service: { namespace, name, tries = [] } }: { ser
             <Mark tone={tones[verdict]} word={t(`check.${verdict}`)} />
           )),
           column.long(t("check.step"), "rest", ({ why }) => words.reason(why)),
-          column.number(t("events.ago"), 8, ({ at }) => <Age at={at} />),
+          column.number(t("column.age"), 8, ({ at }) => <Age at={at} />),
         ]}
       />
     </section>

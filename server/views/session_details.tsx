@@ -42,7 +42,7 @@ export function SessionDetails({ session }: { session: BgpSessionRow }) {
         {log.toReversed().map(({ at, direction, text, count = 1 }) => (
           <li>
             <span class="muted">
-              <Clock at={at} /> {t("bgp.messageAgo", { duration: words.duration(now() - at) })}
+              <Clock at={at} /> {t("timeline.ago", { duration: words.duration(now() - at) })}
             </span>
             <span>{t(direction === "sent" ? "bgp.messageSent" : "bgp.messageReceived")}</span>
             <div>

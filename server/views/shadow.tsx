@@ -17,11 +17,11 @@ export function ShadowRegion({ report }: { report: ShadowReport }) {
     <Mark tone={tones[kind]} word={t(`shadow.${kind}`)} />
   ));
   const addressColumns: ListColumn<ShadowChoice>[] = [
-    column.text(t("shadow.has"), 12, ({ has }) => <Allocation {...has} />),
+    column.text(t("effects.before"), 12, ({ has }) => <Allocation {...has} />),
     column.text(t("shadow.wants"), 12, ({ wants }) => <Allocation {...wants} />),
   ];
   const nodeColumns: ListColumn<ShadowElection>[] = [
-    column.text(t("shadow.has"), 12, ({ has }) => has.join(", ") || t("announcer.nobody")),
+    column.text(t("effects.before"), 12, ({ has }) => has.join(", ") || t("announcer.nobody")),
     column.text(t("shadow.wants"), 12, ({ wants }) => wants ?? t("announcer.nobody")),
   ];
   return (
@@ -104,7 +104,7 @@ function Differences<Row extends ShadowChoice | ShadowElection>({
 function Allocation({ addresses, pool }: ShadowChange["has"]) {
   return (
     <>
-      <span class="address">{addresses.join(", ") || t("shadow.nothing")}</span>
+      <span class="address">{addresses.join(", ") || t("effects.nothing")}</span>
       {pool === undefined ? null : <small class="muted"> {pool}</small>}
     </>
   );

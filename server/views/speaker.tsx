@@ -84,8 +84,8 @@ function Facts({ speaker }: { speaker: SpeakerDetail }) {
       </Fact>
       <Fact name={t("speakers.pod")}>{speaker.pod}</Fact>
       <Fact name={t("speakers.address")}>{speaker.address}</Fact>
-      <Fact name={t("speakers.layer2")}>{words.number(speaker.announcedLayer2)}</Fact>
-      <Fact name={t("speakers.bgp")}>{words.number(speaker.announcedBgp)}</Fact>
+      <Fact name={t("nav.layer2")}>{words.number(speaker.announcedLayer2)}</Fact>
+      <Fact name={t("nav.bgp")}>{words.number(speaker.announcedBgp)}</Fact>
       <Fact name={t("speakers.version")}>{speaker.version ?? "–"}</Fact>
       {facts === undefined ? (
         <Fact name={t("speaker.facts")} isWide>

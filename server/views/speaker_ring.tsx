@@ -94,7 +94,7 @@ export function SpeakerMembers({ speaker: { node, fellows } }: { speaker: Speake
           column.state(t("column.state"), 9, ({ state }) => (
             <Mark tone={tones[state]} word={t(`speaker.member.${state}`)} />
           )),
-          column.header(t("speaker.otherNode"), "rest", (member) => <SpeakerLink node={member.node} />),
+          column.header(t("column.node"), "rest", (member) => <SpeakerLink node={member.node} />),
           column.address(t("speakers.address"), 14, ({ address }) => address),
           column.text(t("speaker.by"), 10, ({ by }) => (by === undefined ? "–" : t(`speaker.by.${by}`))),
           column.number(t("speaker.since"), 7, ({ since }) => <Age at={since} />),

@@ -41,7 +41,7 @@ export function SpeakersRegion({ speakers, membership, query }: SpeakersProps) {
 function SpeakerTable({ speakers }: { speakers: SpeakerRow[] }) {
   return (
     <ListTable<SpeakerRow>
-      caption={t("speakers.caption")}
+      caption={t("nav.speakers")}
       rows={speakers}
       rowAttributes={({ node }) => ({ id: `speaker:${node}` })}
       columns={[
@@ -62,8 +62,8 @@ function SpeakerTable({ speakers }: { speakers: SpeakerRow[] }) {
           </td>
         )),
         column.address(t("speakers.address"), 12, ({ address }) => address),
-        column.number(t("speakers.layer2"), 7, (row) => words.number(row.announcedLayer2)),
-        column.number(t("speakers.bgp"), 6, (row) => words.number(row.announcedBgp)),
+        column.number(t("nav.layer2"), 7, (row) => words.number(row.announcedLayer2)),
+        column.number(t("nav.bgp"), 6, (row) => words.number(row.announcedBgp)),
         column.number(t("speakers.sessions"), 8, (row) => `${row.sessionsUp} / ${row.sessionsTotal}`),
         column.number(t("speakers.members"), 9, (row) => <Members speaker={row} />),
         column.text(t("speakers.version"), 8, ({ version }) => version ?? "–"),

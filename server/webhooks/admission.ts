@@ -57,7 +57,7 @@ export function answerAdmission(kind: string, body: string, port: AdmissionPort)
   const reviewed: AdmissionRequest = {
     operation,
     kind,
-    namespace: request.namespace ?? "",
+    namespace: request.namespace,
     name: nameOf(request),
     ...(request.object && { object: toResource(request.object, nameOf(request)) }),
     ...(request.oldObject && { oldObject: toResource(request.oldObject, nameOf(request)) }),
@@ -90,16 +90,7 @@ function toResource(reviewed: ReviewedObject, name: string): Resource {
   const { kind, metadata } = reviewed;
   const { labels, annotations, namespace } = metadata;
   const spec = kind === "BGPPeer" ? modernSpec(reviewed) : reviewed.spec;
-  return {
-    kind,
-    metadata: {
-      name,
-      ...(namespace && { namespace }),
-      labels: labels ?? {},
-      annotations: annotations ?? {},
-    },
-    spec,
-  };
+  return { kind, metadata: { name, ...(namespace && { namespace }), labels, annotations }, spec };
 }
 
 function modernSpec(reviewed: ReviewedObject): unknown {

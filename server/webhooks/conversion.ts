@@ -19,20 +19,10 @@ export function answerConversion(body: string): object {
   const { uid, desiredAPIVersion, objects } = request;
   const answers = objects.map((object) => convertObject(object, desiredAPIVersion));
   const failed = answers.flatMap((answer) => ("failed" in answer ? [answer.failed] : []));
-  const result =
-    failed.length > 0
-      ? { status: "Failure", reason: "BadRequest", code: 400, message: failed.join("; ") }
-      : { status: "Success" };
-  return {
-    apiVersion,
-    kind,
-    response: {
-      uid,
-      result,
-      convertedObjects:
-        failed.length > 0
-          ? []
-          : answers.flatMap((answer) => ("converted" in answer ? [answer.converted] : [])),
-    },
-  };
+  if (failed.length > 0) {
+    const result = { status: "Failure", reason: "BadRequest", code: 400, message: failed.join("; ") };
+    return { apiVersion, kind, response: { uid, result, convertedObjects: [] } };
+  }
+  const convertedObjects = answers.flatMap((answer) => ("converted" in answer ? [answer.converted] : []));
+  return { apiVersion, kind, response: { uid, result: { status: "Success" }, convertedObjects } };
 }

@@ -1,6 +1,6 @@
 import { type Context, Hono } from "hono";
 import { bodyLimit } from "hono/body-limit";
-import { type Fault, faultFields, toStandardError } from "../fault.ts";
+import type { Fault } from "../fault.ts";
 import type { AdmissionPort } from "../ports.ts";
 import { answerAdmission } from "./admission.ts";
 import { answerConversion } from "./conversion.ts";
@@ -17,7 +17,7 @@ export interface WebhookOptions {
 const bodyBytesMax = 16 * 1024 * 1024;
 
 /** Answers AdmissionReviews at MetalLB's paths and ConversionReviews at /convert. The caller adds TLS. */
-export function createWebhooks({ admission, fault = toStandardError }: WebhookOptions): Hono {
+export function createWebhooks({ admission, fault = console.error }: WebhookOptions): Hono {
   const app = new Hono();
   app.use(
     bodyLimit({
@@ -41,6 +41,6 @@ export function createWebhooks({ admission, fault = toStandardError }: WebhookOp
 
 function refuse(error: Error, c: Context, fault: Fault): Response {
   if (error instanceof MalformedReview) return c.text(error.message, 400);
-  fault(`webhook: ${c.req.path} failed`, faultFields(error));
+  fault(`webhook: ${c.req.path} failed`, { error, stack: error.stack });
   return c.text("the review failed by a fault of the controller; its log says which", 500);
 }

@@ -6,7 +6,7 @@ import type { ProblemCode, SubjectKind } from "#core/problem/mod.ts";
 import { findingsOf, issuesOf } from "../findings.ts";
 import { fullPools } from "../pool_refusals.ts";
 import { poolRows } from "../pools.ts";
-import type { PoolCounts } from "../shapes/pools.ts";
+import { percentTaken } from "../shapes/pools.ts";
 import { type Detected, type Detector, grouped, problemOf } from "./detected.ts";
 
 export const configurationDetectors: readonly Detector[] = [
@@ -25,16 +25,12 @@ function withoutRoom(state: ClusterState): Detected[] {
   const awaited = new Set([...fullPoolsOf(state).values()].flat());
   return poolRows(state).flatMap(({ name: pool, ipv4, ipv6 }) => {
     const subject = { kind: "IPAddressPool", name: pool } as const;
-    const percent = Math.max(takenPercent(ipv4), takenPercent(ipv6));
+    // A single address is meant for one Service.
+    const percent = Math.max(0, ...[ipv4, ipv6].filter(({ total }) => total !== "1").map(percentTaken));
     if (awaited.has(pool) || percent >= 100) return problemOf("pool.full", subject, { pool });
     const used = Math.floor(percent);
     return percent >= nearlyFullPercent ? problemOf("pool.nearly-full", subject, { pool, used }) : [];
   });
-}
-
-/** Addresses that no new Service can get: held, reserved or cooling down. A single address is meant for one Service. */
-function takenPercent({ total, used, reserved = 0, cooling = 0 }: PoolCounts): number {
-  return Number(total) <= 1 ? 0 : ((used + reserved + cooling) / Number(total)) * 100;
 }
 
 function rejected(state: ClusterState): Detected[] {

@@ -165,3 +165,8 @@ export const poolDetailSchema = v.object({
   policies: v.optional(policiesSchema),
 });
 export type PoolDetail = v.InferOutput<typeof poolDetailSchema>;
+
+/** What no new Service can get: held, reserved or cooling down. 0 without addresses. */
+export function percentTaken({ total, used, reserved = 0, cooling = 0 }: PoolCounts): number {
+  return total === "0" ? 0 : (100 * (used + reserved + cooling)) / Number(total);
+}

@@ -56,8 +56,10 @@ export const routePageSchema = v.object({
   ),
 });
 
+export type RoutePage = v.InferOutput<typeof routePageSchema>;
+
 /** All routes for one peer, ordered by prefix. */
-export type PeerRoutes = Pick<v.InferOutput<typeof routePageSchema>, "rows" | "unlisted">;
+export type PeerRoutes = Pick<RoutePage, "rows" | "unlisted">;
 
 export const acceptedRoutesSchema = about(
   "The routes that nodes take from a BGPPeer",
@@ -108,3 +110,4 @@ const pastSchema = about(
 export type SessionPast = v.InferOutput<typeof pastSchema>;
 
 export const peerSessionSchema = v.object({ ...sessionSchema.entries, past: pastSchema });
+export type PeerSession = v.InferOutput<typeof peerSessionSchema>;

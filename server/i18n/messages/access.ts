@@ -4,7 +4,6 @@ export const en = {
 
   "login.title": "Log in",
   "login.token": "Kubernetes bearer token",
-  "login.submit": "Log in",
   "login.hint": "To make an account that may change the configuration, and print its token:",
   "login.viewerHint": "For an account that only reads, use the role {role}.",
   "login.sandboxHint": "The sandbox prints a link that logs in by itself.",
@@ -30,7 +29,6 @@ export const ko: Record<keyof typeof en, string> = {
 
   "login.title": "로그인",
   "login.token": "Kubernetes 베어러 토큰",
-  "login.submit": "로그인",
   "login.hint": "설정을 변경할 수 있는 계정을 만들고 토큰을 출력하려면:",
   "login.viewerHint": "읽기 전용 계정에는 {role} 역할을 사용하세요.",
   "login.sandboxHint": "샌드박스는 바로 로그인되는 링크를 출력합니다.",

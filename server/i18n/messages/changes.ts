@@ -183,7 +183,6 @@ export const en = {
   "playground.route": "Route",
   "playground.from": "From nodes",
   "playground.to": "To peers",
-  "playground.attributes": "Advertisement",
   "playground.localPref": "local preference {value}",
 } as const;
 
@@ -373,6 +372,5 @@ export const ko: Record<keyof typeof en, string> = {
   "playground.route": "경로",
   "playground.from": "광고 노드",
   "playground.to": "받는 피어",
-  "playground.attributes": "광고 설정",
   "playground.localPref": "로컬 프리퍼런스 {value}",
 };

@@ -26,9 +26,7 @@ export const en = {
   "shadow.records": "Pool recorded",
   "shadow.choices": "Addresses that it would have chosen differently",
   "shadow.choicesHint": "They were allocated in the meantime, and the Services keep them.",
-  "shadow.has": "Now",
   "shadow.wants": "Afterwards",
-  "shadow.nothing": "none",
   "shadow.elections": "Layer 2 announcers that it would elect differently",
   "shadow.sameElections":
     "It would elect the same announcer for {count} Service|It would elect the same announcers for all {count} Services",
@@ -63,7 +61,6 @@ export const en = {
   "check.at": "Checked at",
   "check.again": "Check again",
   "check.what": "Check",
-  "check.found": "Result",
   "check.proxy.fine": "Only announcers answer ARP",
   "check.proxy.everywhere":
     "It runs in IPVS mode without strictARP, so every node answers ARP for every address. To fix it: metallb strictarp enable",
@@ -106,9 +103,7 @@ export const ko: Record<keyof typeof en, string> = {
   "shadow.records": "풀 이름 기록",
   "shadow.choices": "다르게 선택했을 주소",
   "shadow.choicesHint": "그동안 할당된 주소이며, 서비스가 계속 사용합니다.",
-  "shadow.has": "현재",
   "shadow.wants": "전환 후",
-  "shadow.nothing": "없음",
   "shadow.elections": "다르게 선출될 L2 광고 노드",
   "shadow.sameElections": "서비스 {count}개의 광고 노드가 같습니다",
   "shadow.notCompared": "광고 노드는 비교하지 못했습니다: {why}",
@@ -142,7 +137,6 @@ export const ko: Record<keyof typeof en, string> = {
   "check.at": "점검 시각",
   "check.again": "다시 점검",
   "check.what": "항목",
-  "check.found": "결과",
   "check.proxy.fine": "광고 노드만 ARP에 응답합니다",
   "check.proxy.everywhere":
     "IPVS 모드인데 strictARP가 꺼져 있어 모든 노드가 모든 주소의 ARP에 응답합니다. 해결: metallb strictarp enable",

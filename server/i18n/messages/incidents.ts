@@ -4,7 +4,6 @@ export const en = {
   "incidents.notKept":
     "Kept only until the controller restarts, because the ConfigMap metallb-incidents cannot be written:",
   "incidents.search": "Node or Service",
-  "incidents.period": "Period",
   "incidents.kind": "Kind of incident",
   "incidents.kind.all": "All",
   "incidents.kind.outages": "With outages",
@@ -75,7 +74,6 @@ export const ko: Record<keyof typeof en, string> = {
   "incidents.kept": "API 서버에 30일 동안 보관합니다.",
   "incidents.notKept": "ConfigMap metallb-incidents에 쓸 수 없어 컨트롤러를 재시작할 때까지만 보관합니다:",
   "incidents.search": "노드 또는 서비스",
-  "incidents.period": "기간",
   "incidents.kind": "장애 종류",
   "incidents.kind.all": "전체",
   "incidents.kind.outages": "중단 있음",

@@ -62,7 +62,6 @@ export const en = {
   "holders.title": "Addresses in use",
   "holders.none": "No Service uses an address of this pool",
   "holders.noneHint": "The next Service of type LoadBalancer gets its lowest free address:",
-  "holders.reserved": "reserved",
   "holders.kept.excluded": "Kept, although now excluded",
   "holders.keptHint.excluded":
     "The address keeps working. Once the Service releases it, it is not allocated again. To release it, delete the Service or request another address with metallb.io/loadBalancerIPs.",
@@ -161,7 +160,6 @@ export const ko: Record<keyof typeof en, string> = {
   "holders.title": "사용 중인 주소",
   "holders.none": "이 풀의 주소를 사용하는 서비스가 없습니다",
   "holders.noneHint": "다음에 만드는 LoadBalancer 서비스에 가장 앞 주소를 할당합니다.",
-  "holders.reserved": "예약됨",
   "holders.kept.excluded": "제외되었지만 계속 사용 중",
   "holders.keptHint.excluded":
     "주소는 계속 동작합니다. 서비스를 삭제하거나 metallb.io/loadBalancerIPs로 다른 주소를 지정하면 반납되며, 그 뒤에는 다시 할당하지 않습니다.",

@@ -37,7 +37,6 @@ export const en = {
   "path.node": "Nodes",
   "path.announcer": "Announcer",
   "path.notReached": "not reached",
-  "path.more": "{count} more",
 
   "summary.pending": "{service} waits for an address: {why}",
   "summary.announced": "{service} has {addresses} from pool “{pool}”, announced by {who}",
@@ -74,7 +73,6 @@ export const en = {
   "check.failed": "No answer",
   "check.skipped": "Not checked",
   "summary.onLayer2": "layer 2",
-  "summary.overBgp": "BGP",
   "summary.and": "{first}; {second}",
 
   "verdict.chosen": "chosen",
@@ -85,8 +83,6 @@ export const en = {
 
   "events.title": "Events",
   "events.none": "There are no events. Kubernetes keeps them for an hour.",
-  "events.ago": "Age",
-  "events.reason": "Reason",
   "events.message": "Message",
   "events.source": "From",
   "events.count": "Count",
@@ -136,7 +132,6 @@ export const ko: Record<keyof typeof en, string> = {
   "path.node": "노드",
   "path.announcer": "광고 노드",
   "path.notReached": "진행되지 않음",
-  "path.more": "외 {count}개",
 
   "summary.pending": "{service}: 주소 할당 대기 중. {why}",
   "summary.announced": "{service}: “{pool}” 풀의 {addresses} 사용 중. 광고 노드: {who}",
@@ -173,7 +168,6 @@ export const ko: Record<keyof typeof en, string> = {
   "check.failed": "응답 없음",
   "check.skipped": "점검 안 됨",
   "summary.onLayer2": "L2",
-  "summary.overBgp": "BGP",
   "summary.and": "{first}. {second}",
 
   "verdict.chosen": "선택됨",
@@ -184,8 +178,6 @@ export const ko: Record<keyof typeof en, string> = {
 
   "events.title": "이벤트",
   "events.none": "이벤트가 없습니다. Kubernetes는 이벤트를 한 시간 동안 보관합니다.",
-  "events.ago": "경과",
-  "events.reason": "이유",
   "events.message": "메시지",
   "events.source": "출처",
   "events.count": "횟수",

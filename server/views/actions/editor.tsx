@@ -1,9 +1,10 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Child } from "hono/jsx";
+import type { Owner } from "#core/report/mod.ts";
 import { fieldName, parseText, readFields } from "../../editor/edit_text.ts";
 import { type EditorKind, type Field, fieldAt, fields, nameField } from "../../editor/fields.ts";
-import type { ObjectName, Owner } from "../../ports.ts";
+import type { ObjectName } from "../../ports.ts";
 import type { ShownRefusal } from "../../routes/other_writers.ts";
 import { Code, Crumb, Heading } from "../parts/blocks.tsx";
 import { objectPath } from "../paths.ts";

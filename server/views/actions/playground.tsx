@@ -132,7 +132,7 @@ function Routes({ routes }: { routes: readonly TriedRoute[] }) {
         column.addressHeader(t("playground.route"), 14, ({ prefix }) => prefix),
         column.long(t("playground.from"), "rest", ({ nodes }) => names(nodes)),
         column.long(t("playground.to"), "rest", ({ peers }) => names(peers) || "–"),
-        column.long(t("playground.attributes"), 17, ({ advertisement, communities, localPref }) => (
+        column.long(t("path.advertisement"), 17, ({ advertisement, communities, localPref }) => (
           <>
             {advertisement}
             {communities.length === 0 ? null : <div class="address">{communities.join(", ")}</div>}

@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Owner, Preview } from "../../ports.ts";
+import type { Owner } from "#core/report/mod.ts";
+import type { Preview } from "../../ports.ts";
 import { Code, Crumb, Heading, Section } from "../parts/blocks.tsx";
 import { Mark, MarkedNotes, Quoted } from "../parts/inline.tsx";
 import { objectPath } from "../paths.ts";

@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import type { PoolCounts, PoolSummary } from "#core/report/mod.ts";
+import { percentTaken } from "#core/report/shapes/mod.ts";
 import { CellGlyph } from "../chart/cell_shape.tsx";
 import { now, t, words } from "../reader.ts";
 import { Mark } from "./inline.tsx";
@@ -19,12 +20,6 @@ function familiesOf(pool: PoolSummary): FamilyUse[] {
     { family: "IPv6", ...pool.ipv6 },
   ];
   return all.filter(({ total, excluded = "0", kept = 0 }) => total !== "0" || excluded !== "0" || kept > 0);
-}
-
-/** The share that new Services cannot get: used, reserved or cooling. Rounded down, so that 100 % means full. */
-function percentTaken({ total, used, reserved = 0, cooling = 0 }: PoolCounts): number {
-  const all = BigInt(total);
-  return all === 0n ? 0 : Number((BigInt(used + reserved + cooling) * 100n) / all);
 }
 
 function fillTone(use: PoolCounts): "good" | "warning" | "critical" {
