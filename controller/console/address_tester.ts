@@ -1,8 +1,8 @@
 import { sleep } from "#clock/mod.ts";
-import { serviceAnnotations } from "#core/config/mod.ts";
+import { peersOfPool, serviceAnnotations } from "#core/config/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import { isProbed, type ServiceDetail, serviceDetail } from "#core/report/mod.ts";
-import { peersOfPool, serviceToTest, type TestStep, testSteps } from "#core/setup/mod.ts";
+import { serviceToTest, type TestStep, testSteps } from "#core/setup/mod.ts";
 import { speakerSelector } from "#k8s/mod.ts";
 import { type ActionPort, type AddressTest, annotate, type Change } from "#server/ports.ts";
 import { speakerPort } from "../options.ts";
@@ -37,14 +37,14 @@ export class AddressTester {
   }
 
   async #test(token: string, pool: string): Promise<Findings | undefined> {
-    const {
-      loop: { state },
-      clock,
-    } = this.context;
-    const startedAt = clock.now();
+    const { state } = this.context.loop;
+    const startedAt = this.context.clock.now();
     const exists = () => state.config.pools.some(({ name }) => name === pool);
     const isOnLayer2 = () => state.config.l2Advertisements.some(({ pools }) => pools.has(pool));
-    await this.#until(arrivalMs, () => exists() && (isOnLayer2() || peersOfPool(state, pool).length > 0));
+    await this.#until(
+      arrivalMs,
+      () => exists() && (isOnLayer2() || peersOfPool(state.config, pool).length > 0),
+    );
     if (!exists()) return undefined;
     // The next attempt to connect decides: the router may have been configured since the last one.
     const isDecided = (one: TestStep) =>

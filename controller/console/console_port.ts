@@ -109,14 +109,14 @@ export function consolePort(context: ServerContext, history: HistoryRecorder): C
     }),
     availability(query) {
       const { service, namespaces } = query;
-      const view =
-        service !== undefined && state.services.get(service)?.status ? state.book.view(service) : undefined;
+      if (service === undefined) return availabilityOf(incidents.record, query, clock.now());
+      const view = state.services.get(service)?.status && state.book.view(service);
       const isShown = view && (namespaces?.includes(view.namespace) ?? true);
       return availabilityOf(
         incidents.record,
         query,
         clock.now(),
-        service === undefined ? 0 : isShown ? view.creationTimestampMs : Infinity,
+        isShown ? view.creationTimestampMs : Infinity,
       );
     },
     recordWriter: (kind, name, username) => history.recordWriter(kind, name, username, "console"),

@@ -50,33 +50,21 @@ export class Diagnostics implements DiagnosticsPort {
   }
 
   async bundle(token: string): Promise<Uint8Array> {
-    const {
-      connection,
-      state: { speakers },
-      port: view,
-      version,
-    } = this;
-    const { as, namespace, podLog } = connection;
+    const { connection, state, port, version } = this;
     const query = { search: "", group: "all", page: 1, pageSize: historyMax } as const;
-    const states = Array.from(speakers.announcers.states(), (state): [string, string] => [
-      `speakers/${state.node}.json`,
-      json(state),
+    const states = Array.from(state.speakers.announcers.states(), (one) => [
+      `speakers/${one.node}.json`,
+      json(one),
     ]);
-    const { archive } = await makeBundle(
-      {
-        client: as(token),
-        namespace,
-        podLog: (place, pod, options) => podLog(place, pod, { ...options, token }),
-      },
-      "metallb-bundle",
-      version,
-      {
-        "overview.json": json(view.overview()),
-        "incidents.json": json(view.incidents({ ...query, since: 0 }).rows),
-        "history.json": json(view.history(query).rows),
-        ...Object.fromEntries(states),
-      },
-    );
+    const podLog: Connection["podLog"] = (place, pod, more) =>
+      connection.podLog(place, pod, { ...more, token });
+    const asUser = { client: connection.as(token), namespace: connection.namespace, podLog };
+    const { archive } = await makeBundle(asUser, "metallb-bundle", version, {
+      "overview.json": json(port.overview()),
+      "incidents.json": json(port.incidents({ ...query, since: 0 }).rows),
+      "history.json": json(port.history(query).rows),
+      ...Object.fromEntries(states),
+    });
     return archive;
   }
 

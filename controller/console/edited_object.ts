@@ -5,6 +5,7 @@ import { parseJson } from "#core/input/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import type { KubeObject, ResourceType } from "#k8s/mod.ts";
 import { type Change, type Conflict, pathOf } from "#server/ports.ts";
+import { ownerOfFields } from "../history/field_manager.ts";
 import { changedSince, digests, type Merged, mergeChanges } from "./merge_changes.ts";
 import { type Json, patched } from "./merge_patch.ts";
 import { faulty, invalid, Refused, readObject } from "./read_object.ts";
@@ -55,25 +56,8 @@ function conflict(object: KubeObject, fields: Merged["conflicts"], opened: strin
   const conflicts = fields.map(({ keys, stored }): Conflict => {
     const path = pathOf(keys);
     const value = path === "spec.password" && stored ? hiddenPassword : stored;
-    return { path, value, ...managerOf(object, keys) };
+    return { path, value, manager: ownerOfFields(object.metadata.managedFields, [keys]) };
   });
   const paths = conflicts.map(({ path }) => path).join(", ");
   return new Refused({ code: "conflict", message: `changed meanwhile: ${paths}`, conflicts, opened });
-}
-
-const managedFields = v.fallback(
-  v.array(v.object({ manager: v.optional(v.string()), time: v.optional(v.string()), fieldsV1: v.unknown() })),
-  [],
-);
-
-/** The program that wrote the field last. A removed field has none. */
-function managerOf({ metadata }: KubeObject, keys: readonly string[]): Pick<Conflict, "manager"> {
-  const owns = (fields: unknown): boolean =>
-    keys.reduce((set, key) => (set as Record<string, unknown> | undefined)?.[`f:${key}`], fields) !==
-    undefined;
-  const [last] = v
-    .parse(managedFields, metadata.managedFields)
-    .filter(({ fieldsV1 }) => owns(fieldsV1))
-    .sort((a, b) => (b.time ?? "").localeCompare(a.time ?? ""));
-  return { manager: last?.manager };
 }

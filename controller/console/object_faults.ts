@@ -1,14 +1,26 @@
-import type { ValidatedConfiguration } from "#core/cluster/mod.ts";
+import { configurationAfter, type ValidatedConfiguration } from "#core/cluster/mod.ts";
 import {
   annotationsOfKind,
   isSameContent,
   listOfKind,
+  parseConfig,
+  type SecretFacts,
   validateRemoval,
   validateResource,
 } from "#core/config/mod.ts";
-import { configObject, type KubeObject } from "#k8s/mod.ts";
+import { type Reason, reasonText } from "#core/reason/mod.ts";
+import { lintFindings, type Prediction, secretPath } from "#core/report/mod.ts";
+import {
+  configObject,
+  type KubeClient,
+  KubeError,
+  type KubeObject,
+  resources,
+  secretFacts,
+} from "#k8s/mod.ts";
 import { validateObject } from "#k8s/schema/mod.ts";
-import type { FieldNote, WritableKind } from "#server/ports.ts";
+import type { FieldNote, ObjectName, Preview, WritableKind } from "#server/ports.ts";
+import { effectWarnings } from "../webhooks/admission_warnings.ts";
 
 /**
  * Why the API server or the webhook would refuse a write, as reasons that can be translated. Without `after` it is a
@@ -45,6 +57,57 @@ function annotationFaults(
     );
 }
 
-export function notesOf(issues: readonly Partial<FieldNote>[]): FieldNote[] {
+function notesOf(issues: readonly Partial<FieldNote>[]): FieldNote[] {
   return issues.flatMap(({ path = "", why }) => (why ? { path, why } : []));
+}
+
+/**
+ * Why the speakers would reject a BGPPeer for its `passwordSecret`. The controller may not read Secrets, so this takes the
+ * user's client, and finds nothing if the user may not either.
+ */
+export async function secretFaults(
+  client: Pick<KubeClient, "get">,
+  peer: KubeObject,
+  before: ValidatedConfiguration,
+): Promise<FieldNote[]> {
+  const object = configObject(peer);
+  const { kind, metadata } = object;
+  const after = configurationAfter(before, [], { kind, name: metadata.name, object });
+  const name = after.config.peers.find((each) => each.name === metadata.name)?.passwordSecret;
+  if (name === undefined) return [];
+  const secrets = await client.get(resources.secrets, name, metadata.namespace).then(
+    (secret): SecretFacts[] | undefined => [secretFacts(secret)],
+    (error) => (error instanceof KubeError && error.code === 404 ? [] : undefined),
+  );
+  const { issues } = parseConfig({ ...after.resources, secrets });
+  return notesOf(issues.filter((issue) => issue.name === metadata.name && issue.path === secretPath));
+}
+
+/** The API server's warnings, as reasons where we know them, and the issues that a later object can solve. */
+export function warningsOf(
+  prediction: Prediction,
+  { kind, name }: ObjectName,
+  texts: readonly string[],
+): Preview["warnings"] {
+  const issues = prediction.after.configuration?.issues ?? [];
+  const own = notesOf(issues.filter((issue) => issue.kind === kind && issue.name === name));
+  // The webhook sums up effects that the preview lists anyway.
+  const rest = [...new Set(texts).difference(new Set(effectWarnings(prediction, undefined)))];
+  const known = rest.length === 0 ? [] : [...issues, ...lintFindings(prediction.after)];
+  const says = (text: string, why: Reason | undefined): boolean =>
+    why !== undefined && text.includes(reasonText(why));
+  const others = rest
+    .filter((text) => !own.some(({ why }) => says(text, why)))
+    .map((text) => {
+      const isOwn = (one: { kind: string; name: string }): boolean => one.kind === kind && one.name === name;
+      const found = known.find(
+        (one) => (isOwn(one) || text.includes(`"${one.name}"`)) && says(text, one.why),
+      );
+      if (!found?.why) return text;
+      return {
+        path: isOwn(found) ? found.path : `${found.kind} ${found.name}: ${found.path}`,
+        why: found.why,
+      };
+    });
+  return [...own, ...others];
 }

@@ -1,4 +1,5 @@
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
+import { isRecord } from "#core/schema/mod.ts";
 import type { KubeObject, ResourceType } from "#k8s/mod.ts";
 import { readDocuments } from "#k8s/yaml/mod.ts";
 import type { Refusal } from "#server/ports.ts";
@@ -12,14 +13,11 @@ export function readObject(text: string, { kind, group, version }: ResourceType)
   const { fault, value } = document;
   if (fault) throw faulty("", reason("text.syntax", { line: fault.line, details: fault.message }));
   const object = value as Partial<KubeObject> | null;
-  if (typeof object !== "object" || object === null || Array.isArray(object)) {
+  if (!isRecord(object)) {
     throw faulty("", reason("text.no-object"));
   }
   const apiVersion = group === "" ? version : `${group}/${version}`;
-  for (const [field, wanted] of [
-    ["kind", kind],
-    ["apiVersion", apiVersion],
-  ] as const) {
+  for (const [field, wanted] of Object.entries({ kind, apiVersion })) {
     const found = JSON.stringify(object[field] ?? "");
     if (object[field] !== wanted) throw faulty("", reason("text.other-kind", { field, found, wanted }));
   }

@@ -1,9 +1,9 @@
+import { peersOfPool } from "#core/config/mod.ts";
 import {
   freePoolName,
   freeRange,
   type NodeSubnet,
   nodeSubnet,
-  peersOfPool,
   planSetup,
   type RouterSide,
   routerSide,
@@ -110,7 +110,7 @@ export class Setup implements SetupPort {
   }
 
   routerSides(pool: string): RouterSide[] {
-    return peersOfPool(this.context.loop.state, pool).flatMap((peer) => this.routerSide(peer) ?? []);
+    return peersOfPool(this.context.loop.state.config, pool).flatMap((peer) => this.routerSide(peer) ?? []);
   }
 
   routerSide(peer: string): RouterSide | undefined {

@@ -1,5 +1,7 @@
+import { diffLines } from "diff";
 import { stringify } from "yaml";
 import type { KubeObject } from "#k8s/mod.ts";
+import type { Preview } from "#server/ports.ts";
 
 /** Shown instead of a password. If the user leaves it as it is, the password is kept. */
 export const hiddenPassword = "(not shown)";
@@ -40,4 +42,15 @@ export function withPassword(edited: KubeObject, stored: KubeObject): KubeObject
   const [to, from] = [edited, stored].map(({ spec }) => spec as { password?: unknown } | undefined);
   if (to?.password !== hiddenPassword) return edited;
   return { ...edited, spec: { ...to, password: from?.password } };
+}
+
+/** The differences between two texts, line by line. */
+export function lineDiff(before: string, after: string): Preview["lines"] {
+  return diffLines(before, after).flatMap(({ value, added, removed }) => {
+    const is = added ? "added" : removed ? "removed" : "same";
+    return value
+      .replace(/\n$/, "")
+      .split("\n")
+      .map((text) => ({ text, is }) as const);
+  });
 }

@@ -1,6 +1,6 @@
 import * as v from "valibot";
 import type { ClusterState } from "#core/cluster/mod.ts";
-import { formatAddress, type IpAddress } from "#core/net/mod.ts";
+import { formatAddress, hostPort, type IpAddress } from "#core/net/mod.ts";
 import { speakerRows } from "#core/report/mod.ts";
 import type { Connection } from "#k8s/mod.ts";
 import type { ProbeOutcome, ProbeResult } from "#server/ports.ts";
@@ -68,9 +68,8 @@ export class SpeakerProbes {
   }
 
   async #post(podIP: string, question: object): Promise<Response> {
-    const host = podIP.includes(":") ? `[${podIP}]` : podIP;
     const token = await this.connection.bearerToken();
-    return await fetch(`http://${host}:${speakerPort}/api/v1/probe`, {
+    return await fetch(`http://${hostPort(podIP, speakerPort)}/api/v1/probe`, {
       method: "POST",
       headers: { "Content-Type": "application/json", ...(token && { Authorization: `Bearer ${token}` }) },
       body: JSON.stringify(question),
@@ -90,10 +89,7 @@ export class SpeakerProbes {
     const { answers, problems } = v.parse(neighbours, body);
     return {
       kind: "neighbours",
-      answers: answers.map((answer) => {
-        const node = nodes.get(answer.mac);
-        return { ...answer, ...(node !== undefined && { node }) };
-      }),
+      answers: answers.map((answer) => ({ ...answer, node: nodes.get(answer.mac) })),
       announcers: announcers.answeringFor(address),
       problems,
     };

@@ -1,29 +1,21 @@
 import * as v from "valibot";
 import type { ClusterState } from "#core/cluster/mod.ts";
 import type { Connection, KubeClient, ResourceType } from "#k8s/mod.ts";
-import type { AuthPort, Identity } from "#server/ports.ts";
+import { type AuthPort, type Grant, type Identity, writeVerbs } from "#server/ports.ts";
 
-const selfSubjectAccessReviews: ResourceType = {
-  group: "authorization.k8s.io",
-  version: "v1",
-  plural: "selfsubjectaccessreviews",
-  kind: "SelfSubjectAccessReview",
-  namespaced: false,
-};
+function reviews(kind: string): ResourceType {
+  const plural = `${kind.toLowerCase()}s`;
+  return { group: "authorization.k8s.io", version: "v1", plural, kind, namespaced: false };
+}
+
 const answer = v.object({ status: v.object({ allowed: v.nullish(v.boolean(), false) }) });
 
 /** Whether the client's account has that right; rejects if the API server is away. */
 export async function hasRight(
   client: Pick<KubeClient, "review">,
-  resourceAttributes: {
-    group: string;
-    resource: string;
-    subresource?: string;
-    verb: string;
-    namespace: string;
-  },
+  resourceAttributes: Record<"group" | "resource" | "verb" | "namespace", string> & { subresource?: string },
 ): Promise<boolean> {
-  const review = await client.review(selfSubjectAccessReviews, { spec: { resourceAttributes } });
+  const review = await client.review(reviews("SelfSubjectAccessReview"), { spec: { resourceAttributes } });
   return v.parse(answer, review).status.allowed;
 }
 
@@ -63,4 +55,40 @@ export class UserAccess implements AuthPort {
     }
     return allowed;
   }
+}
+
+const texts = v.nullish(v.array(v.string()), []);
+const rule = v.object({ verbs: texts, apiGroups: texts, resources: texts, resourceNames: texts });
+const rules = v.object({
+  status: v.object({ resourceRules: v.nullish(v.array(rule), []), incomplete: v.nullish(v.boolean()) }),
+});
+
+/** A review needs a namespace. None can have this name, so only ClusterRoleBindings count. */
+const noNamespace = "-";
+
+/** What the client's account may write in the namespace; undefined if the API server cannot list all its rules. */
+export async function grantsOf(
+  client: Pick<KubeClient, "review">,
+  namespace: string | undefined,
+  kinds: Readonly<Record<Grant["kind"], Pick<ResourceType, "group" | "plural">>>,
+): Promise<Grant[] | undefined> {
+  const review = await client.review(reviews("SelfSubjectRulesReview"), {
+    spec: { namespace: namespace ?? noNamespace },
+  });
+  const { resourceRules, incomplete } = v.parse(rules, review).status;
+  if (incomplete) return undefined;
+  return resourceRules.flatMap(({ verbs, apiGroups, resources, resourceNames }) =>
+    Object.entries(kinds)
+      .filter(([, { group, plural }]) => has(apiGroups, group) && has(resources, plural))
+      .map(([kind]) => ({
+        kind: kind as Grant["kind"],
+        verbs: writeVerbs.filter((verb) => has(verbs, verb)),
+        names: resourceNames,
+      })),
+  );
+}
+
+// RBAC writes the subresource of every resource as `*` and `/proxy`.
+function has(allowed: readonly string[], wanted: string): boolean {
+  return allowed.some((one) => one === "*" || one === wanted || one === wanted.replace(/^\w+\//, "*/"));
 }

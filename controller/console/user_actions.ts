@@ -29,15 +29,12 @@ import type {
 } from "#server/ports.ts";
 import type { DeadPodMarks } from "../dead_pod_marks.ts";
 import { editedObject, versionOf } from "./edited_object.ts";
-import { lineDiff } from "./line_diff.ts";
 import { type Json, mergePatch } from "./merge_patch.ts";
-import { faultsOf } from "./object_faults.ts";
-import { secretFaults } from "./password_secret.ts";
-import { warningsOf } from "./preview_warnings.ts";
+import { faultsOf, secretFaults, warningsOf } from "./object_faults.ts";
 import { faulty, Refused, readObject } from "./read_object.ts";
-import { shownText, writtenPart } from "./shown_object.ts";
+import { lineDiff, shownText, writtenPart } from "./shown_object.ts";
 import { tryWrittenService } from "./try_service.ts";
-import { grantsOf } from "./user_rights.ts";
+import { grantsOf } from "./user_access.ts";
 
 const kinds: Readonly<Record<WritableKind, ResourceType>> = {
   IPAddressPool: resources.ipAddressPools,

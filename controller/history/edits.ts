@@ -96,16 +96,8 @@ export class EditRecorder {
     const isOthers = writer?.seenBy === "console" && (owner ?? consoleManager) !== consoleManager;
     const user = writer && at - writer.at < writeMs && !isOthers ? writer.username : undefined;
     const manager = owner ?? (user !== undefined && writer?.seenBy === "console" ? consoleManager : latest);
-    this.add({
-      ...{
-        key: `${at} ${++this.#count} ${key}`,
-        kind: editKind(edit, before, after),
-        at,
-        startedAt: at,
-        count: 1,
-      },
-      ...{ subjects: subjectsOf(object.kind, name), edit, user, manager },
-    });
+    const entry = { key: `${at} ${++this.#count} ${key}`, at, startedAt: at, count: 1, edit, user, manager };
+    this.add({ ...entry, kind: editKind(edit, before, after), subjects: subjectsOf(object.kind, name) });
   }
 }
 

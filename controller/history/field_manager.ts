@@ -3,10 +3,10 @@ import type { Edit } from "#core/history/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 
 const entrySchema = v.object({
-  manager: v.string(),
+  manager: v.optional(v.string()),
   time: v.optional(v.string(), ""),
   subresource: v.optional(v.string()),
-  fieldsV1: v.unknown(),
+  fieldsV1: v.optional(v.unknown()),
 });
 
 /** `time` has whole seconds, and is from the API server's clock. */
@@ -21,15 +21,24 @@ export function managersOf(
   { fields }: Edit,
   now: WallMs,
 ): { owner?: string; latest?: string } {
-  if (!Array.isArray(managedFields)) return {};
-  const entries = managedFields
-    .filter((entry) => v.is(entrySchema, entry))
-    .filter(({ subresource }) => !subresource)
-    .sort((a, b) => Date.parse(b.time ?? "") - Date.parse(a.time ?? ""));
   const paths = fields.filter(({ after }) => after !== undefined).map(({ path }) => path);
-  const owner = entries.find(({ fieldsV1 }) => paths.some((path) => owns(fieldsV1, path)));
-  const recent = entries.filter(({ time = "" }) => Math.abs(now - Date.parse(time)) <= justNowMs);
-  return { owner: owner?.manager, latest: recent.length === 1 ? recent[0]?.manager : undefined };
+  const recent = writes(managedFields).filter(({ time }) => Math.abs(now - Date.parse(time)) <= justNowMs);
+  return {
+    owner: ownerOfFields(managedFields, paths),
+    latest: recent.length === 1 ? recent[0]?.manager : undefined,
+  };
+}
+
+/** The program that wrote one of the fields last. */
+export function ownerOfFields(managedFields: unknown, paths: readonly string[][]): string | undefined {
+  return writes(managedFields).find(({ fieldsV1 }) => paths.some((path) => owns(fieldsV1, path)))?.manager;
+}
+
+function writes(managedFields: unknown): v.InferOutput<typeof entrySchema>[] {
+  return v
+    .parse(v.fallback(v.array(entrySchema), []), managedFields)
+    .filter(({ subresource }) => !subresource)
+    .sort((a, b) => b.time.localeCompare(a.time));
 }
 
 function owns(fieldSet: unknown, [name, ...rest]: readonly string[]): boolean {

@@ -8,6 +8,5 @@
  * ```
  */
 
-export { openHistory } from "./open.ts";
 export { HistoryRecorder } from "./recorder.ts";
-export { HistoryStore } from "./store.ts";
+export { HistoryStore, openHistory } from "./store.ts";

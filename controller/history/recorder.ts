@@ -216,8 +216,7 @@ export class HistoryRecorder {
       .find((one) => one.protocol === entry.protocol && one.why?.code === entry.why?.code && isAlike(one));
     if (!group || Math.abs(group.at - entry.at) > togetherMs) return entry;
     if (group.key === key && !group.parts) return entry;
-    const parts = { ...group.parts, [key]: entry.count };
-    if (!group.parts) parts[group.key] = group.count;
+    const parts = { ...(group.parts ?? { [group.key]: group.count }), [key]: entry.count };
     return {
       ...entry,
       key: group.key,
@@ -264,12 +263,10 @@ export class HistoryRecorder {
       }
     }
     // A speaker that does not answer reports no sessions: they are compared when it answers again.
-    for (const [name, seen] of before ?? []) if (!now.has(name) && this.#isSilent(name)) now.set(name, seen);
+    const silent = silentSpeakers(this.#state);
+    const isSilent = (session: string): boolean => silent.some(({ node }) => session.startsWith(`${node}/`));
+    for (const [name, seen] of before ?? []) if (!now.has(name) && isSilent(name)) now.set(name, seen);
     this.#sessions = now;
-  }
-
-  #isSilent(session: string): boolean {
-    return silentSpeakers(this.#state).some(({ node }) => session.startsWith(`${node}/`));
   }
 
   #compareSilent(): void {

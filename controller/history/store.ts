@@ -8,7 +8,7 @@ import {
   kindsIn,
 } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-
+import type { Logger } from "#k8s/mod.ts";
 import { causeText, isChangedAgain, knowsCauses, outagesAfter } from "./aftermath.ts";
 import type { UseSample } from "./forecast.ts";
 import { groupedPage, joined, plainPage } from "./pages.ts";
@@ -289,4 +289,17 @@ function servicesOf(namespace: string): [string, string] {
 
 function subjectText({ is, name }: HistorySubject): string {
   return `${is}:${name}`.toLowerCase();
+}
+
+/**
+ * Opens the history in the file, or in memory if there is no file or it cannot be used: the controller works without a
+ * history.
+ */
+export function openHistory(file: string | undefined, log: Logger): HistoryStore {
+  try {
+    return new HistoryStore(file);
+  } catch (error) {
+    log.warn("the history is kept in memory only", { file, error: String(error) });
+    return new HistoryStore(undefined);
+  }
 }

@@ -202,17 +202,11 @@ async function readLeader(
   const lease = leaseObject && readLease(leaseObject);
   const isLed = lease && isHeld(lease, clock.now());
   if (isLed && lease.publishError) return { publishError: lease.publishError, isControllerDown: false };
-  if (isLed)
-    return {
-      published: podOf(lease.holder) === published?.by ? published : undefined,
-      isControllerDown: false,
-    };
   // A Lease may be left from before a return to MetalLB, whose controller writes this object without reports.
-  if (!published) return { isControllerDown: lease !== undefined && !own };
-  const pod = lease ? undefined : await get(resources.pods, published.by);
-  return pod && podView(pod).ready
-    ? { published, isControllerDown: false }
-    : { isControllerDown: lease !== undefined };
+  if (lease && !isLed) return { isControllerDown: published !== undefined || !own };
+  const pod = !lease && published && (await get(resources.pods, published.by));
+  const isRunning = lease ? podOf(lease.holder) === published?.by : pod && podView(pod).ready;
+  return { published: isRunning ? published : undefined, isControllerDown: false };
 }
 
 async function hasConfigMap({ client, namespace }: Connection): Promise<boolean> {

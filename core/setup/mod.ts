@@ -18,4 +18,4 @@ export {
   type SetupRequest,
 } from "./plan.ts";
 export { type RouterSide, routerSide } from "./router_side.ts";
-export { peersOfPool, serviceToTest, type TestStep, testSteps } from "./test_target.ts";
+export { serviceToTest, type TestStep, testSteps } from "./test_target.ts";

@@ -1,4 +1,5 @@
 import { type BgpSessionRow, type ClusterState, compareText } from "#core/cluster/mod.ts";
+import { peersOfPool } from "#core/config/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import { serviceDetail, sessionRows } from "#core/report/mod.ts";
@@ -24,17 +25,9 @@ export function serviceToTest(state: ClusterState, pool: string): string | undef
   return services.find((service) => portOf(state, service) !== undefined) ?? services[0];
 }
 
-/** The BGPPeers that get the pool's routes. */
-export function peersOfPool({ config }: ClusterState, pool: string): string[] {
-  const advertisements = config.bgpAdvertisements.filter(({ pools }) => pools.has(pool));
-  return config.peers
-    .map(({ name }) => name)
-    .filter((name) => advertisements.some(({ peers }) => peers.length === 0 || peers.includes(name)));
-}
-
 /** Ends at the first step that fails. Without a Service there is only the step of the sessions. */
 export function testSteps(state: ClusterState, pool: string, service: string | undefined): TestStep[] {
-  const peers = peersOfPool(state, pool);
+  const peers = peersOfPool(state.config, pool);
   const steps =
     peers.length === 0 ? [] : [sessionStep(sessionRows(state).filter(({ peer }) => peers.includes(peer)))];
   if (service === undefined) return steps;

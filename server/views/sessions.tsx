@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import type { BgpSessionRow, Instant } from "#core/cluster/mod.ts";
+import { hostPort } from "#core/net/mod.ts";
 import { Bfd } from "./bfd.tsx";
 import { Section } from "./parts/blocks.tsx";
 import { Age, Mark, Quoted, type Tone } from "./parts/inline.tsx";
@@ -98,8 +99,7 @@ function ErrorAgo({ session: { lastError } }: { session: BgpSessionRow }) {
 
 function endpoint({ address, port, isWaiting }: BgpSessionRow): string {
   // An unnumbered peer is shown by its interface until its address is known.
-  if (isWaiting) return address;
-  return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
+  return isWaiting ? address : hostPort(address, port);
 }
 
 /** The state names of RFC 4271 are the same in both languages; the shape distinguishes up, connecting and down. */

@@ -1,6 +1,6 @@
 /** Rights, conflicts and errors of the console's forms, with the answers of a real API server. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { grantsOf } from "#controller/console/user_rights.ts";
+import { grantsOf } from "#controller/console/user_access.ts";
 import { type RunningController, runController } from "#controller/mod.ts";
 import { connectKubernetes, resources } from "#k8s/mod.ts";
 import { FormClient } from "../../console/form_client.ts";
