@@ -7,13 +7,11 @@ const notInstalled = {
   severity: "warning",
   effect: "none",
 } as const;
+const down = { ...reportedFault, kind: "session-down", severity: "critical", effect: "unannounced" } as const;
 
 export const bgpRows = {
   "bgp.session-down": {
-    ...reportedFault,
-    kind: "session-down",
-    severity: "critical",
-    effect: "unannounced",
+    ...down,
     explains: sessionDown,
     action: "remedy.edit",
     isRepeated: true,
@@ -27,10 +25,7 @@ export const bgpRows = {
     },
   },
   "bgp.other-as": {
-    ...reportedFault,
-    kind: "session-down",
-    severity: "critical",
-    effect: "unannounced",
+    ...down,
     explains: sessionDown,
     action: "remedy.use-as",
     isRepeated: true,

@@ -1,13 +1,14 @@
 import type { ProblemRow } from "../row.ts";
 import { applyRoles, fault } from "./common.ts";
 
+const forbidden = { ...fault, kind: "forbidden", effect: "none", remedy: applyRoles } as const;
+
 export const clusterRows = {
   "api.away": {
     ...fault,
     kind: "api-away",
     severity: "critical",
     effect: "none",
-    needsSpeakers: false,
     text: {
       en: "the API server does not answer, so what is shown may be out of date. Speakers go on announcing, and new Services get no address",
       ko: "API 서버가 응답하지 않아 표시된 내용이 오래되었을 수 있습니다. 스피커는 계속 광고하고, 새 서비스는 주소를 받지 못합니다",
@@ -22,7 +23,6 @@ export const clusterRows = {
     kind: "pools-vanished",
     severity: "critical",
     effect: "waiting",
-    needsSpeakers: false,
     explains: ["pool.none", "pool.all-vanished"],
     isRepeated: true,
     text: {
@@ -32,27 +32,19 @@ export const clusterRows = {
     remedy: { en: "Apply the pools again", ko: "풀을 다시 적용하세요" },
   },
   "right.missing": {
-    ...fault,
-    kind: "forbidden",
+    ...forbidden,
     severity: "critical",
-    effect: "none",
-    needsSpeakers: false,
     text: {
       en: "the controller or a speaker lacks a right that it needs for its main work",
       ko: "컨트롤러나 스피커에 핵심 기능에 필요한 권한이 없습니다",
     },
-    remedy: applyRoles,
   },
   "right.missing-minor": {
-    ...fault,
-    kind: "forbidden",
+    ...forbidden,
     severity: "warning",
-    effect: "none",
-    needsSpeakers: false,
     text: {
       en: "the controller or a speaker lacks a right, so one feature does not work",
       ko: "컨트롤러나 스피커에 권한이 없어 일부 기능이 동작하지 않습니다",
     },
-    remedy: applyRoles,
   },
 } as const satisfies Record<string, ProblemRow>;

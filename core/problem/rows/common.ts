@@ -1,10 +1,16 @@
 /** What several rows have in common. */
 
-export const fault = { mayBeIntended: false, awaitsObject: false, explains: [] } as const;
+export const fault = {
+  mayBeIntended: false,
+  needsSpeakers: false,
+  awaitsObject: false,
+  explains: [],
+} as const;
 /** It is valid, and probably a mistake. */
 export const finding = { ...fault, kind: "config-lint", severity: "warning", mayBeIntended: true } as const;
 /** The objects alone show it, and no Service suffers. */
-export const objectFinding = { ...finding, effect: "none", needsSpeakers: false } as const;
+export const objectFinding = { ...finding, effect: "none" } as const;
+export const editable = { ...objectFinding, action: "remedy.edit" } as const;
 export const reportedFault = { ...fault, needsSpeakers: true } as const;
 export const reportedFinding = { ...finding, needsSpeakers: true } as const;
 /** The Service itself still answers. */

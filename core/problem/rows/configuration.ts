@@ -1,7 +1,5 @@
 import type { ProblemRow } from "../row.ts";
-import { correctValue, createObject, fault, noCandidate, objectFinding } from "./common.ts";
-
-const editable = { ...objectFinding, action: "remedy.edit" } as const;
+import { correctValue, createObject, editable, fault, noCandidate, objectFinding } from "./common.ts";
 
 export const configurationRows = {
   "config.rejected": {
@@ -9,7 +7,6 @@ export const configurationRows = {
     kind: "config-rejected",
     severity: "warning",
     effect: "none",
-    needsSpeakers: false,
     explains: ["pool.unknown", "pool.held", "pool.none", "state.no-peer"],
     action: "remedy.edit",
     text: {

@@ -1,6 +1,11 @@
 import type { ProblemRow } from "../row.ts";
 import { checkNftables, openPorts, reportedFault, reportedFinding } from "./common.ts";
 
+const ringFault = { ...reportedFault, kind: "ring-blocked", effect: "none" } as const;
+const rulesFault = { ...reportedFault, kind: "nftables", effect: "none" } as const;
+const rulesFinding = { ...reportedFinding, kind: "nftables", effect: "none" } as const;
+const deadPods = { ...reportedFault, kind: "dead-pods", severity: "critical" } as const;
+
 export const nodeRows = {
   "speaker.silent": {
     ...reportedFault,
@@ -38,10 +43,8 @@ export const nodeRows = {
     },
   },
   "ring.blocked": {
-    ...reportedFault,
-    kind: "ring-blocked",
+    ...ringFault,
     severity: "warning",
-    effect: "none",
     text: {
       en: "node {node} hears few or no other speakers on UDP port {port}. Only memberlist finds failed nodes, so a takeover takes 6 to 14 s instead of 0.6 s",
       ko: "{node} 노드가 UDP {port} 포트로 다른 스피커 대부분과 통신하지 못합니다. memberlist로만 장애를 감지하므로 장애 조치에 0.6초가 아니라 6~14초가 걸립니다",
@@ -49,10 +52,8 @@ export const nodeRows = {
     remedy: openPorts,
   },
   "ring.cut-off": {
-    ...reportedFault,
-    kind: "ring-blocked",
+    ...ringFault,
     severity: "critical",
-    effect: "none",
     text: {
       en: "the speaker of node {node} runs, but it and most other speakers take each other for failed, so two nodes may answer for one address",
       ko: "{node} 노드의 스피커는 실행 중이지만 다른 스피커 대부분과 서로를 장애로 판단합니다. 두 노드가 한 주소에 응답할 수 있습니다",
@@ -60,10 +61,8 @@ export const nodeRows = {
     remedy: openPorts,
   },
   "ring.other-key": {
-    ...reportedFault,
-    kind: "ring-blocked",
+    ...ringFault,
     severity: "critical",
-    effect: "none",
     explains: [
       "ring.blocked",
       "ring.cut-off",
@@ -124,9 +123,7 @@ export const nodeRows = {
     },
   },
   "pods.on-dead-node": {
-    ...reportedFault,
-    kind: "dead-pods",
-    severity: "critical",
+    ...deadPods,
     effect: "some-requests",
     text: {
       en: "up to {percent}% of new connections fail: {nodes} answers nothing, but its Pods are still listed as ready, and get requests through {by}",
@@ -138,9 +135,7 @@ export const nodeRows = {
     },
   },
   "pods.all-on-dead-node": {
-    ...reportedFault,
-    kind: "dead-pods",
-    severity: "critical",
+    ...deadPods,
     effect: "unreachable",
     text: {
       en: "all ready Pods are on {nodes}, which answers nothing",
@@ -152,9 +147,7 @@ export const nodeRows = {
     },
   },
   "pods.cannot-avoid": {
-    ...reportedFinding,
-    kind: "nftables",
-    effect: "none",
+    ...rulesFinding,
     text: {
       en: "if a node dies, {nodes} will go on sending requests to its Pods, because the kernel refuses our rules ({problem})",
       ko: "커널이 규칙을 거부하므로, 노드가 죽어도 {nodes} 노드는 그 파드로 요청을 계속 보냅니다({problem})",
@@ -165,11 +158,9 @@ export const nodeRows = {
     },
   },
   "connections.rules-fail": {
-    ...reportedFault,
+    ...rulesFault,
     explains: ["egress.rules-fail", "egress.no-path"],
-    kind: "nftables",
     severity: "warning",
-    effect: "none",
     text: {
       en: "node {node} neither keeps connections nor counts traffic ({problem})",
       ko: "{node} 노드는 연결을 유지하지 못하고 트래픽도 세지 못합니다({problem})",
@@ -177,10 +168,8 @@ export const nodeRows = {
     remedy: checkNftables,
   },
   "connections.ebpf": {
-    ...reportedFault,
-    kind: "nftables",
+    ...rulesFault,
     severity: "warning",
-    effect: "none",
     text: {
       en: "on node {node}, Services answer packets that nftables never sees. A proxy takes them first, as those in eBPF or Open vSwitch do, so --net-admin neither keeps connections nor counts traffic",
       ko: "{node} 노드에서는 nftables가 보지 못한 패킷에 서비스가 응답합니다. eBPF나 Open vSwitch 같은 프록시가 패킷을 먼저 가져가므로, --net-admin을 써도 연결을 유지하거나 트래픽을 셀 수 없습니다",
@@ -191,9 +180,7 @@ export const nodeRows = {
     },
   },
   "connections.no-passing": {
-    ...reportedFinding,
-    kind: "nftables",
-    effect: "none",
+    ...rulesFinding,
     text: {
       en: "{service} has metallb.io/serve-from: all-nodes, but {nodes} cannot pass packets on, and serve only what they receive",
       ko: "{service}에 metallb.io/serve-from: all-nodes가 있지만 {nodes}은(는) 패킷을 넘길 수 없어 직접 받은 트래픽만 처리합니다",
@@ -217,10 +204,8 @@ export const nodeRows = {
     },
   },
   "connections.no-dup": {
-    ...reportedFault,
-    kind: "nftables",
+    ...rulesFault,
     severity: "info",
-    effect: "none",
     text: {
       en: "node {node} counts traffic, but passes no packets on: its kernel lacks NFT_DUP_IPV4 or NFT_FIB_IPV4",
       ko: "{node} 노드는 트래픽은 세지만 패킷을 넘기지는 않습니다. 커널에 NFT_DUP_IPV4 또는 NFT_FIB_IPV4가 없습니다",

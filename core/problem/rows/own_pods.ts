@@ -7,7 +7,6 @@ const notRunning = {
   kind: "own-pod",
   severity: "critical",
   effect: "none",
-  needsSpeakers: false,
   explains: ["speaker.silent", "node.down", ...nodeRows["speaker.silent"].explains],
 } as const;
 const refused = {
@@ -19,7 +18,6 @@ const shortOfMemory = {
   kind: "own-memory",
   severity: "warning",
   effect: "none",
-  needsSpeakers: false,
 } as const;
 const raiseLimit = {
   en: "Give it a memory limit of {wanted} or more (Helm: {part}.resources.limits.memory), on a node that has so much free",

@@ -1,12 +1,26 @@
 import type { ProblemRow } from "../row.ts";
-import { addRange, exclude, finding, noCandidate, objectFinding, reportedFinding } from "./common.ts";
+import {
+  addRange,
+  editable,
+  exclude,
+  finding,
+  noCandidate,
+  objectFinding,
+  reportedFinding,
+} from "./common.ts";
+
+const takenAddress = {
+  ...reportedFinding,
+  effect: "none",
+  action: "remedy.exclude",
+  remedy: exclude,
+} as const;
 
 export const poolRows = {
   "pool.full": {
     ...finding,
     kind: "pool-full",
     effect: "waiting",
-    needsSpeakers: false,
     explains: ["pool.exhausted", "pool.exhausted-kept-back", "pool.all-failed"],
     action: "remedy.add-addresses",
     isRepeated: true,
@@ -30,7 +44,6 @@ export const poolRows = {
     ...finding,
     kind: "pool-unadvertised",
     effect: "unannounced",
-    needsSpeakers: false,
     awaitsObject: true,
     explains: ["announce.no-advertisement"],
     action: "remedy.announce",
@@ -46,7 +59,6 @@ export const poolRows = {
   "lint.nodes-excluded": {
     ...finding,
     effect: "unannounced",
-    needsSpeakers: false,
     explains: noCandidate,
     action: "remedy.edit",
     text: {
@@ -123,24 +135,18 @@ export const poolRows = {
     },
   },
   "lint.subnet-edge": {
-    ...reportedFinding,
-    effect: "none",
-    action: "remedy.exclude",
+    ...takenAddress,
     text: {
       en: "{range} contains {address}, the network or broadcast address of the nodes' subnet {subnet}: a Service that gets it cannot be reached",
       ko: "{range} 범위에 노드 서브넷 {subnet}의 네트워크 주소 또는 브로드캐스트 주소({address})가 있습니다. 이 주소를 받은 서비스에는 접속할 수 없습니다",
     },
-    remedy: exclude,
   },
   "lint.gateway": {
-    ...reportedFinding,
-    effect: "none",
-    action: "remedy.exclude",
+    ...takenAddress,
     text: {
       en: "{range} contains the gateway {address}: a Service that gets it takes the whole network's traffic",
       ko: "{range} 범위에 게이트웨이 주소 {address}도 있습니다. 서비스에 할당되면 네트워크 전체의 트래픽을 가로챕니다",
     },
-    remedy: exclude,
   },
   "lint.node-address": {
     ...objectFinding,
@@ -152,8 +158,7 @@ export const poolRows = {
     remedy: exclude,
   },
   "lint.pod-cidr": {
-    ...objectFinding,
-    action: "remedy.edit",
+    ...editable,
     text: {
       en: "{range} overlaps {cidr}, from which node {node} gives Pods their addresses",
       ko: "{range} 범위가 {node} 노드의 파드 대역 {cidr}에 겹칩니다",
@@ -161,8 +166,7 @@ export const poolRows = {
     remedy: { en: "Choose addresses outside the Pod network", ko: "파드 네트워크 밖의 주소를 쓰세요" },
   },
   "lint.cluster-ip": {
-    ...objectFinding,
-    action: "remedy.edit",
+    ...editable,
     text: {
       en: "{range} contains clusterIPs of Services ({count}, such as {address} of {service})",
       ko: "{range} 범위에 clusterIP {count}개가 있습니다(예: {service} 서비스의 {address})",
@@ -170,9 +174,8 @@ export const poolRows = {
     remedy: { en: "Choose addresses outside the Service network", ko: "서비스 네트워크 밖의 주소를 쓰세요" },
   },
   "lint.namespace-missing": {
-    ...objectFinding,
+    ...editable,
     awaitsObject: true,
-    action: "remedy.edit",
     text: {
       en: 'there is no namespace "{namespace}", so this entry selects nothing',
       ko: '"{namespace}" 네임스페이스가 없어 이 항목은 아무것도 선택하지 않습니다',
@@ -183,8 +186,7 @@ export const poolRows = {
     },
   },
   "lint.namespace-name": {
-    ...objectFinding,
-    action: "remedy.edit",
+    ...editable,
     text: {
       en: '"{text}" cannot be the name of a namespace, so this entry selects nothing',
       ko: '"{text}" 값은 네임스페이스 이름으로 쓸 수 없어 이 항목은 아무것도 선택하지 않습니다',

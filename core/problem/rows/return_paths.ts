@@ -1,5 +1,7 @@
 import type { ProblemRow } from "../row.ts";
-import { checkNftables, giveNetAdmin, nameRouter, objectFinding, reportedFinding } from "./common.ts";
+import { checkNftables, editable, giveNetAdmin, nameRouter, reportedFinding } from "./common.ts";
+
+const unusedReturn = { ...reportedFinding, effect: "none", action: "remedy.edit" } as const;
 
 export const returnPathRows = {
   "lint.rp-filter": {
@@ -26,9 +28,8 @@ export const returnPathRows = {
     remedy: { en: "Set metallb.io/return-via to peer", ko: "metallb.io/return-via를 peer로 지정하세요" },
   },
   "lint.return-no-peer": {
-    ...objectFinding,
+    ...editable,
     awaitsObject: true,
-    action: "remedy.edit",
     text: {
       en: "metallb.io/return-via is peer, but no BGPAdvertisement sends this pool to a BGPPeer",
       ko: "metallb.io/return-via가 peer인데 이 풀을 BGPPeer에 보내는 BGPAdvertisement가 없습니다",
@@ -36,9 +37,7 @@ export const returnPathRows = {
     remedy: { en: "Add one, or name a gateway", ko: "BGPAdvertisement를 추가하거나 게이트웨이를 지정하세요" },
   },
   "lint.return-outside-subnets": {
-    ...reportedFinding,
-    effect: "none",
-    action: "remedy.edit",
+    ...unusedReturn,
     text: {
       en: "the gateway {gateway} of metallb.io/return-via is in no subnet of any node, so replies follow the nodes' own routes",
       ko: "metallb.io/return-via의 {gateway} 게이트웨이가 어느 노드의 서브넷에도 없어서 응답이 노드의 기존 경로를 따릅니다",
@@ -46,9 +45,7 @@ export const returnPathRows = {
     remedy: nameRouter,
   },
   "lint.return-no-right": {
-    ...reportedFinding,
-    effect: "none",
-    action: "remedy.edit",
+    ...unusedReturn,
     text: {
       en: "metallb.io/return-via has no effect on {nodes}",
       ko: "{nodes} 노드에서는 metallb.io/return-via가 적용되지 않습니다",
@@ -56,9 +53,7 @@ export const returnPathRows = {
     remedy: giveNetAdmin,
   },
   "lint.return-rules-fail": {
-    ...reportedFinding,
-    effect: "none",
-    action: "remedy.edit",
+    ...unusedReturn,
     text: {
       en: "the rules for metallb.io/return-via cannot be installed on {nodes} ({problem})",
       ko: "{nodes} 노드에 metallb.io/return-via 규칙을 설치할 수 없습니다({problem})",
@@ -76,9 +71,7 @@ export const returnPathRows = {
     remedy: nameRouter,
   },
   "lint.return-peer-unusable": {
-    ...reportedFinding,
-    effect: "none",
-    action: "remedy.edit",
+    ...unusedReturn,
     text: {
       en: "BGPPeer {peer} cannot be the gateway for replies on {nodes}. It must be in a subnet of the node, and IPv6 replies need a session over IPv6",
       ko: "{nodes} 노드에서는 {peer} BGPPeer를 응답 게이트웨이로 쓸 수 없습니다. 피어가 노드의 서브넷에 있어야 하고, IPv6 응답에는 IPv6 세션이 필요합니다",

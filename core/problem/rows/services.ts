@@ -18,7 +18,6 @@ const letRequestsPass = {
 const unlistedPort = {
   ...finding,
   kind: "port-unserved",
-  needsSpeakers: false,
   text: {
     en: 'port {port} has no endpoints: no EndpointSlice has a {protocol} port named "{wanted}"',
     ko: '{port} 포트에 엔드포인트가 없습니다. 이름이 "{wanted}"인 {protocol} 포트를 가진 EndpointSlice가 없습니다',
@@ -42,7 +41,6 @@ export const serviceRows = {
     kind: "service-pending",
     severity: "warning",
     effect: "waiting",
-    needsSpeakers: false,
     action: "remedy.any-address",
     text: { en: "the Service has no address", ko: "서비스에 주소가 없습니다" },
     remedy: {
@@ -67,7 +65,6 @@ export const serviceRows = {
     kind: "no-announcer",
     severity: "warning",
     effect: "unannounced",
-    needsSpeakers: false,
     isRepeated: true,
     text: { en: "the Service has no endpoint that is ready", ko: "서비스에 준비된 엔드포인트가 없습니다" },
     remedy: {
@@ -208,7 +205,6 @@ export const serviceRows = {
     ...finding,
     kind: "port-unserved",
     effect: "unreachable",
-    needsSpeakers: false,
     text: {
       en: 'no port of the Service has endpoints: port {port} has targetPort "{wanted}", and no ready Pod has a port of that name',
       ko: '서비스의 어느 포트에도 엔드포인트가 없습니다. 포트 {port}의 targetPort는 "{wanted}"인데, 준비된 파드에 그 이름의 포트가 없습니다',
