@@ -6,6 +6,5 @@
  * undoOf({ kind: "changed", edit }); // { what: "patch", target, patch }
  * ```
  */
-export { type Edit, type EditedField, editKind, editOf, isOverlapping, type Written } from "./edit.ts";
-export { fieldLines } from "./field_lines.ts";
+export { type Edit, editKind, editOf, fieldLines, isOverlapping, type Written } from "./edit.ts";
 export { undoOf } from "./undo.ts";

@@ -24,27 +24,17 @@ const common = { servicesAbove: 5, gapMs: 30_000 };
 export function cachedBySelection<Value>(
   derive: (record: IncidentRecord, outages: readonly Outage[], query: PastQuery) => Value,
 ): (record: IncidentRecord, query: PastQuery) => Value {
-  const cache = new WeakMap<
-    IncidentRecord,
-    { byService: Map<string, Outage[]>; values: Map<string | undefined, Value> }
-  >();
+  const byService = new WeakMap<IncidentRecord, Map<string, Outage[]>>();
+  const values = new WeakMap<IncidentRecord, Map<string | undefined, Value>>();
   return (record, query) => {
     const { service, namespaces } = query;
-    const known = cache.get(record) ?? {
-      byService: Map.groupBy(record.outages, (outage) => outage.service),
-      values: new Map(),
-    };
-    cache.set(record, known);
-    const of = (all: readonly Outage[] = []): Value =>
-      derive(
-        record,
-        all.filter((outage) => namespaces?.includes(namespaceOf(outage.service)) ?? true),
-        query,
-      );
-    if (service !== undefined) return of(known.byService.get(service));
-    const value = known.values.get(namespaces?.join()) ?? of(record.outages);
-    known.values.set(namespaces?.join(), value);
-    return value;
+    const isVisible = (outage: Outage): boolean => namespaces?.includes(namespaceOf(outage.service)) ?? true;
+    const of = (all: readonly Outage[] = []): Value => derive(record, all.filter(isVisible), query);
+    const index = () => Map.groupBy(record.outages, (outage) => outage.service);
+    if (service !== undefined) return of(byService.getOrInsertComputed(record, index).get(service));
+    return values
+      .getOrInsert(record, new Map())
+      .getOrInsertComputed(namespaces?.join(), () => of(record.outages));
   };
 }
 

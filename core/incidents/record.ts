@@ -26,9 +26,11 @@ const lagMs = 10_000;
 /** From the first answer of a node that boots until a controller has seen its new boot ID. */
 const bootMs = 120_000;
 
+const span = { startedAt: instant, endedAt: instant, isOpen: v.optional(v.boolean()) };
+
 /** Format 1. A later release may add optional fields. */
 export const recordSchema = v.object({
-  observed: v.array(v.object({ startedAt: instant, endedAt: instant, isOpen: v.optional(v.boolean()) })),
+  observed: v.array(v.object(span)),
   faults: v.array(
     v.object({
       ...faultSchema.entries,
@@ -57,17 +59,7 @@ export const recordSchema = v.object({
   /** Until then nothing is known of a Service or a namespace: its outages did not fit, or it was not ours. */
   unknownUntil: v.array(v.tuple([text, instant])),
   /** A Service's phase, or a node's drain. */
-  planned: v.optional(
-    v.array(
-      v.object({
-        kind: text,
-        name: text,
-        startedAt: instant,
-        endedAt: instant,
-        isOpen: v.optional(v.boolean()),
-      }),
-    ),
-  ),
+  planned: v.optional(v.array(v.object({ kind: text, name: text, ...span }))),
   /** Each node's last two boot IDs. `seenAt`: when a controller first saw it. */
   boots: v.optional(v.array(v.object({ node: text, id: text, seenAt: instant }))),
 });

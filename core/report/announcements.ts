@@ -34,6 +34,11 @@ export function answeringFor(state: ClusterState, address: string): readonly str
   return node === undefined ? [] : [node];
 }
 
+/** The nodes that answer for one of its addresses. */
+export function answeringNodes(state: ClusterState, service: string): string[] {
+  return state.groups.addressesOf(service).flatMap((address) => answeringFor(state, address));
+}
+
 /** The nodes that send a route for the Service to a router. */
 export function routingNodes(state: ClusterState, service: string): readonly string[] {
   if (!state.basis) return state.speakers.announcers.bgpOf(service);

@@ -5,7 +5,7 @@
 import { type ClusterState, computed, isDead, type OfState, type SpeakerState } from "#core/cluster/mod.ts";
 import type { EndpointView } from "#core/ipam/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import { answeringFor, routingNodes } from "./announcements.ts";
+import { answeringNodes, routingNodes } from "./announcements.ts";
 import { sharesOf } from "./shares.ts";
 import { namedNodes } from "./speakers.ts";
 
@@ -83,8 +83,9 @@ export function whyLost(losses: readonly Loss[]): Reason {
 
 /** The ways on which clients may come: for each, the nodes that give requests to kube-proxy. */
 function pathsOf(state: ClusterState, service: string): { node: string; weight: number }[][] {
-  const layer2 = state.groups.addressesOf(service).flatMap((address) => answeringFor(state, address));
-  const paths = [layer2, routingNodes(state, service)].filter(({ length }) => length > 0);
+  const paths = [answeringNodes(state, service), routingNodes(state, service)].filter(
+    ({ length }) => length > 0,
+  );
   const shares = paths.length > 0 ? sharesOf(state, service) : [];
   if (shares.length === 0) return paths.map((nodes) => nodes.map((node) => ({ node, weight: 1 })));
   return [shares.map(({ node, percent }) => ({ node, weight: percent }))];

@@ -3,6 +3,7 @@ import { type ClusterState, type Instant, type SpeakerState, servingNodes } from
 import { neighbourPort } from "#core/delivery/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { announcedService } from "./expected.ts";
+import { grouped } from "./problems/detected.ts";
 import { proofOfAddress } from "./proofs.ts";
 import { namedNodes } from "./speakers.ts";
 
@@ -110,8 +111,6 @@ function eachService<Item extends { service: string }>(
     .flatMap(({ node, delivery }) =>
       ((delivery && listOf(delivery, node)) ?? []).map((item) => ({ node, item })),
     );
-  return [...Map.groupBy(all, ({ item }) => item.service).values()].flatMap((reports) => {
-    const [first] = reports;
-    return first ? { first: first.item, nodes: [...new Set(reports.map(({ node }) => node))] } : [];
-  });
+  const groups = grouped(all, ({ item }) => item.service);
+  return groups.map((same) => ({ first: same[0].item, nodes: [...new Set(same.map(({ node }) => node))] }));
 }

@@ -18,8 +18,8 @@ import {
 } from "./expected.ts";
 import { lintFindings } from "./findings.ts";
 import { clusterOf } from "./nodes.ts";
-import { stuckDeletions } from "./problems/of_deletions.ts";
 import { unservedPorts } from "./problems/of_ports.ts";
+import { stuckDeletions } from "./problems/of_services.ts";
 import { obstacleOf } from "./problems/reach.ts";
 import { returnSteps } from "./return_paths.ts";
 import { routingSteps } from "./routing.ts";
@@ -174,19 +174,12 @@ function advertisementSteps(state: ClusterState, decision: Decision): TraceStep[
   const { pool, view } = service;
   const steps = protocols.flatMap(([kind, protocol]) =>
     state.config[kind].map((advertisement): TraceStep => {
-      const isOfPool = selectsPool(advertisement, pool);
-      const isOfService = matchesAnySelector(advertisement.serviceSelectors, view.labels);
       const subject = advertisement.name;
-      if (!isOfPool)
-        return step("advertisement", subject, "skipped", reason("announce.other-pool", { protocol, pool }));
-      if (!isOfService) {
-        return step(
-          "advertisement",
-          subject,
-          "skipped",
-          reason("announce.service-not-selected", { protocol }),
-        );
-      }
+      const skipped = (why: Reason): TraceStep => step("advertisement", subject, "skipped", why);
+      if (!selectsPool(advertisement, pool))
+        return skipped(reason("announce.other-pool", { protocol, pool }));
+      if (!matchesAnySelector(advertisement.serviceSelectors, view.labels))
+        return skipped(reason("announce.service-not-selected", { protocol }));
       const patterns = "interfaces" in advertisement && advertisement.interfacePatterns;
       const why = patterns
         ? reason("announce.selected-interfaces", {

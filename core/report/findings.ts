@@ -13,6 +13,7 @@ import {
 import type { ServiceView } from "#core/ipam/mod.ts";
 import { rowOf } from "#core/problem/mod.ts";
 import { clusterOf, parseFacts } from "./nodes.ts";
+import { grouped } from "./problems/detected.ts";
 import { namedNodes } from "./speakers.ts";
 
 /** Where a BGPPeer names the Secret with its password. */
@@ -25,10 +26,8 @@ export function speakerIssues(state: ClusterState): { issue: ConfigIssue; nodes:
     .flatMap(({ node, issues }) =>
       issues.filter(({ path }) => path === secretPath).map((issue) => ({ node, issue })),
     );
-  const groups = Map.groupBy(reported, ({ issue }) => `${issue.kind} ${issue.name} ${issue.message}`);
-  return [...groups.values()].flatMap((group) =>
-    group.slice(0, 1).map(({ issue }) => ({ issue, nodes: group.map(({ node }) => node) })),
-  );
+  const groups = grouped(reported, ({ issue }) => `${issue.kind} ${issue.name} ${issue.message}`);
+  return groups.map((same) => ({ issue: same[0].issue, nodes: same.map(({ node }) => node) }));
 }
 
 /** Why objects are rejected, by the controller or by speakers. */

@@ -77,7 +77,7 @@ const recentMoves = computedTable((state) => {
   return moves;
 });
 
-/** A node that was cut off gives back addresses that it never had. */
+/** A node that was cut off gives back addresses that it never had. `wasCutOff` would also delay true moves, and needs the incidents. */
 function hasJustReturned({ nodeVerdicts, speakers }: ClusterState, node: string, at: WallMs): boolean {
   const verdict = nodeVerdicts.get(node);
   const { absences = [] } = speakers.announcers.stateOf(node) ?? {};

@@ -19,7 +19,6 @@ export { settledEgress } from "./egress.ts";
 export {
   announcedService,
   electionOf,
-  expectedRoutes,
   isAdvertised,
   offeredRoutes,
 } from "./expected.ts";
@@ -35,6 +34,7 @@ export { forecastOf, isStillExposed } from "./forecast/forecast.ts";
 export { layer2Page } from "./layer2.ts";
 export { networkMap, serviceMap, trafficOf } from "./network_map.ts";
 export { clusterOf } from "./nodes.ts";
+export { storedObject } from "./objects.ts";
 export { contactOf, overview } from "./overview.ts";
 export { type Owner, ownerOf } from "./owner.ts";
 export { pageOf } from "./pages.ts";
@@ -43,7 +43,6 @@ export { tryService } from "./playground.ts";
 export { poolDetail, poolRows } from "./pools.ts";
 export { eventOfNode, isSameOutcome, Prediction } from "./prediction.ts";
 export { type Detected, grouped } from "./problems/detected.ts";
-export { explainedProblems } from "./problems/explained.ts";
 export { isAnnouncedElsewhere, isReachable } from "./problems/reach.ts";
 export { needsAttention } from "./problems/views.ts";
 export { droppedBy, isProbed, proofOfAddress, reportedProofs } from "./proofs.ts";

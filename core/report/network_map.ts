@@ -1,6 +1,7 @@
 /* The way of the traffic as four columns: routers and LANs, nodes, Services, and the nodes of their Pods. */
 
 import { type ClusterState, compareNames, computed, type OfState, trafficStepMs } from "#core/cluster/mod.ts";
+import { bgpAdvertisementsOf, isSentTo } from "#core/config/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import { missingOf } from "./announcements.ts";
 import { failingNodes } from "./delivery.ts";
@@ -8,6 +9,7 @@ import { isAdvertised } from "./expected.ts";
 import { type Filled, intoBoxes, singlesMax, type Thing } from "./map_boxes.ts";
 import { afterChange, type MapService, mapServices, type Predicted } from "./map_services.ts";
 import { clusterOf, subnetsOf, zoneOf } from "./nodes.ts";
+import { grouped } from "./problems/detected.ts";
 import type { MapBox, MapLine, NetworkMap, TrafficSeries } from "./shapes/map.ts";
 import type { Share } from "./shapes/services.ts";
 import { sharesOf } from "./shares.ts";
@@ -42,13 +44,13 @@ export function serviceMap(
     ...service.announcers.bgp,
     ...missingOf(state, key).map(({ node }) => node),
   ]);
-  const advertisements = state.config.bgpAdvertisements.filter(({ pools }) => pools.has(service.group));
+  const advertisements = bgpAdvertisementsOf(state.config, service.group);
   return draw(state, [service], state, {
     nodes,
     shares,
     pods: record?.pods ?? [],
     showsTraffic: isTrafficVisible(state, key, namespaces),
-    hasPeer: (peer) => advertisements.some(({ peers }) => peers.length === 0 || peers.includes(peer)),
+    hasPeer: (peer) => isSentTo(advertisements, peer),
     pool: isAdvertised(state, key, "l2Advertisements") ? service.group : undefined,
   });
 }
@@ -213,21 +215,12 @@ function networks(
     .map(({ node, peer, address, state: phase }) => {
       return { node, peer, address, isDown: phase !== "Established" || shown.failedNodes.has(node) };
     });
-  const routers = intoBoxes(
-    "router",
-    Array.from(
-      Map.groupBy(sessions, ({ peer }) => peer),
-      ([name, all]) => {
-        const down = all.filter(({ isDown }) => isDown).length;
-        return {
-          name,
-          group: "",
-          all,
-          state: down === 0 ? "good" : down < all.length ? "partial" : "down",
-        } as const;
-      },
-    ),
-  );
+  const peers = grouped(sessions, ({ peer }) => peer).map((all) => {
+    const down = all.filter(({ isDown }) => isDown).length;
+    const state = down === 0 ? "good" : down < all.length ? "partial" : "down";
+    return { name: all[0].peer, group: "", all, state } as const;
+  });
+  const routers = intoBoxes("router", peers);
   for (const { box, things } of routers) {
     const all = things.flatMap((router) => router.all);
     box.address = box.is === "one" ? all[0]?.address : undefined;

@@ -14,11 +14,8 @@ export function overview(state: ClusterState): Overview {
   const { pending, unannounced, partial, announced } = state.byStatus;
   const assigned = unannounced.size + partial.size + announced.size;
   const verdicts = serviceVerdicts(state);
-  const [down, starting, paused] = [
-    verdicts.count("down"),
-    verdicts.count("starting"),
-    verdicts.count("paused"),
-  ];
+  const starting = verdicts.count("starting");
+  const paused = verdicts.count("paused");
   return {
     problems: problems(state),
     attention: attention(state),
@@ -33,7 +30,7 @@ export function overview(state: ClusterState): Overview {
       total: assigned + pending.size,
       assigned,
       pending: pending.size,
-      reachable: assigned - down - starting - paused,
+      reachable: assigned - verdicts.count("down") - starting - paused,
       starting: starting || undefined,
       paused: paused || undefined,
       answering: verdicts.count("answers"),

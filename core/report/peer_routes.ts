@@ -1,6 +1,7 @@
 import type { BgpRouteGroup, SpeakerState } from "#core/cluster/mod.ts";
 import { compareNames } from "#core/cluster/mod.ts";
 import { compareAddress, parsePrefix } from "#core/net/mod.ts";
+import { familyOf } from "#core/traffic/mod.ts";
 import type { PeerRoute, PeerRoutes } from "./shapes/routes.ts";
 
 /**
@@ -75,10 +76,6 @@ function groupsOf({ sessions, routes }: SpeakerState, peer: string): BgpRouteGro
   });
 }
 
-function familyOf(prefix: string): BgpRouteGroup["family"] {
-  return prefix.includes(":") ? "ipv6" : "ipv4";
-}
-
 /** For sent routes the Services come from `routes`, for others from `addresses`. */
 function servicesByPrefix(states: readonly SpeakerState[]): Map<string, string[]> {
   const found = new Map<string, string[]>();
@@ -96,16 +93,10 @@ function attributesOf({ state, why, communities, localPref, steering }: BgpRoute
 
 function toRow(peer: string, { prefix, group, senders }: Entry, services: string[] = []): PeerRoute {
   const { state, why, communities, localPref, steering } = group;
-  return {
-    ...{ peer, prefix, services, state, communities },
-    ...(why && { why }),
-    ...senders,
-    steering,
-    ...(localPref !== undefined && { localPref }),
-  };
+  return { peer, prefix, services, state, communities, why, ...senders, steering, localPref };
 }
 
-function byPrefix(entries: readonly Entry[]): Entry[] {
+export function byPrefix<Row extends { prefix: string }>(entries: readonly Row[]): Row[] {
   return entries
     .map((entry) => ({ entry, prefix: parsePrefix(entry.prefix) }))
     .sort(({ prefix: a }, { prefix: b }) =>

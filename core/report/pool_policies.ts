@@ -11,31 +11,31 @@ export function poolPolicies({ policy, prefix, dhcp }: Pool, inUse: Reason[] = [
   return {
     ...(policy && allocationPolicies(policy)),
     ...(via && { returnVia: { gateways: via === "peer" ? [via] : via.map(formatGateway), inUse } }),
-    ...(prefix && {
-      prefix: {
-        interface: prefix.interface,
-        ...(prefix.state && { current: prefix.state.current }),
-        former: Object.entries(prefix.state?.former ?? {}).map(([prefix, until]) => ({ prefix, until })),
-      },
-    }),
-    ...(dhcp && {
-      dhcp: {
-        interface: dhcp.interface,
-        clients: Object.entries(dhcp.clients ?? {}).map(([service, { mac, lease }]) => ({
-          ...splitServiceKey(service),
-          mac,
-          ...(lease && { lease }),
-        })),
-      },
-    }),
+    prefix: prefix && {
+      interface: prefix.interface,
+      current: prefix.state?.current,
+      former: Object.entries(prefix.state?.former ?? {}).map(([prefix, until]) => ({ prefix, until })),
+    },
+    dhcp: dhcp && {
+      interface: dhcp.interface,
+      clients: Object.entries(dhcp.clients ?? {}).map(([service, { mac, lease }]) => ({
+        ...splitServiceKey(service),
+        mac,
+        lease,
+      })),
+    },
   };
 }
 
 function allocationPolicies(policy: PoolPolicy): PoolPolicies {
   const { excluded, reservations, recorded, reuseAfterMs, quota, onRemoval } = policy;
+  const holding = ({ service, addresses }: PoolPolicy["recorded"][number]) => ({
+    ...splitServiceKey(service),
+    addresses: addresses.map(formatAddress),
+  });
   const reserved = [
-    ...reservations.map((one) => ({ ...one, by: "pool" as const })),
-    ...recorded.map((one) => ({ ...one, by: "service" as const })),
+    ...reservations.map((one) => ({ ...holding(one), by: "pool" as const })),
+    ...recorded.map((one) => ({ ...holding(one), by: "service" as const })),
   ];
   return {
     ...(excluded.length > 0 && {
@@ -43,29 +43,16 @@ function allocationPolicies(policy: PoolPolicy): PoolPolicies {
         range.first.value === range.last.value ? formatAddress(range.first) : formatRange(range),
       ),
     }),
-    ...(reserved.length > 0 && {
-      reservations: reserved.map(({ service, addresses, by }) => ({
-        ...splitServiceKey(service),
-        addresses: addresses.map(formatAddress),
-        by,
-      })),
-    }),
+    ...(reserved.length > 0 && { reservations: reserved }),
     ...(reuseAfterMs > 0 && { reuseAfterMs }),
-    ...(quota && {
-      quota: {
-        namespaces: Object.entries(quota.byNamespace).map(([namespace, limit]) => ({ namespace, limit })),
-        ...(quota.others !== undefined && { others: quota.others }),
-      },
-    }),
-    ...(onRemoval && { onRemoval }),
+    quota: quota && {
+      namespaces: Object.entries(quota.byNamespace).map(([namespace, limit]) => ({ namespace, limit })),
+      others: quota.others,
+    },
+    onRemoval,
     ...(policy.ignoresLoadBalancerIp && { ignoresLoadBalancerIp: true }),
     ...(policy.egressSlices && { allowsEgress: true }),
-    ...(policy.announcedExternal && {
-      externalIps: policy.announcedExternal.map(({ service, addresses }) => ({
-        ...splitServiceKey(service),
-        addresses: addresses.map(formatAddress),
-      })),
-    }),
+    externalIps: policy.announcedExternal?.map(holding),
   };
 }
 

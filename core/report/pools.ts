@@ -2,6 +2,7 @@ import { type ClusterState, compareNames } from "#core/cluster/mod.ts";
 import { type PoolUse, splitServiceKey } from "#core/ipam/mod.ts";
 import { compareAddress, type Family, formatAddress, formatRange, type IpAddress } from "#core/net/mod.ts";
 import { addressPhase, announcersOf } from "./announcements.ts";
+import { storedObject } from "./objects.ts";
 import { poolAllocation, poolPolicies } from "./pool_policies.ts";
 import { isReachable } from "./problems/reach.ts";
 import { gatewaysInUse } from "./return_paths.ts";
@@ -38,21 +39,18 @@ export function poolDetail(state: ClusterState, name: string): PoolDetail | unde
   return {
     ...summary(state, use),
     cellSize: String(cellSize),
-    cells: cells.map(
-      ({ first, last, size, used, state: cellState, holder, reservedFor, coolsUntilMs }, index) => ({
-        first: formatAddress(first),
-        last: formatAddress(last),
-        size: String(size),
-        used,
-        state: cellState,
-        down: down.get(index),
-        holder: holder === undefined ? undefined : splitServiceKey(holder),
-        reservedFor: reservedFor?.map(splitServiceKey),
-        // The allocator has the steady clock.
-        coolsUntil:
-          coolsUntilMs === undefined ? undefined : Math.round(now.wallMs + coolsUntilMs - now.steadyMs),
-      }),
-    ),
+    cells: cells.map(({ first, last, size, holder, reservedFor, coolsUntilMs, ...cell }, index) => ({
+      ...cell,
+      first: formatAddress(first),
+      last: formatAddress(last),
+      size: String(size),
+      down: down.get(index),
+      holder: holder === undefined ? undefined : splitServiceKey(holder),
+      reservedFor: reservedFor?.map(splitServiceKey),
+      // The allocator has the steady clock.
+      coolsUntil:
+        coolsUntilMs === undefined ? undefined : Math.round(now.wallMs + coolsUntilMs - now.steadyMs),
+    })),
     holders: held.map(({ address, pool, services, kept }) => {
       const text = formatAddress(address);
       return {
@@ -108,8 +106,8 @@ function summary(state: ClusterState, use: PoolUse): PoolSummary {
 }
 
 /** `spec.addresses` as its author wrote them. */
-function declaredRanges({ configuration }: ClusterState, name: string): string[] | undefined {
-  const stored = configuration?.resources.pools.find(({ metadata }) => metadata.name === name);
+function declaredRanges(state: ClusterState, name: string): string[] | undefined {
+  const stored = storedObject(state, { kind: "IPAddressPool", name });
   const addresses = (stored?.spec as { addresses?: unknown } | undefined)?.addresses;
   return Array.isArray(addresses) ? addresses.filter((address) => typeof address === "string") : undefined;
 }

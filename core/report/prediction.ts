@@ -14,7 +14,13 @@ import { type Reason, reason } from "#core/reason/mod.ts";
 import { announcerList, whyUnannounced } from "./announcements.ts";
 import { connectionsAfterMove, connectionsAmong } from "./connections.ts";
 import { lossOf, nodesWithAllPods } from "./dead_pods.ts";
-import { type ExpectedAnswer, expectedAnswer, expectedRoutes, isAdvertised } from "./expected.ts";
+import {
+  type ExpectedAnswer,
+  type ExpectedRoute,
+  expectedAnswer,
+  expectedRoutes,
+  isAdvertised,
+} from "./expected.ts";
 import { expectedSessions } from "./expected_sessions.ts";
 import { lintFindings } from "./findings.ts";
 import type { Announcers } from "./map_services.ts";
@@ -178,13 +184,7 @@ export class Prediction {
       for (const [address, { node: to, why }] of after.layer2) {
         if (before.layer2.get(address)?.node !== node) continue;
         if (to === node) staying.add(address);
-        else
-          moves.set(address, {
-            address,
-            to,
-            why,
-            services: [...(moves.get(address)?.services ?? []), service],
-          });
+        else moves.getOrInsert(address, { address, to, why, services: [] }).services.push(service);
       }
     // Addresses without a new announcer come first.
     const all = [...moves.values()].sort((a, b) => Number(a.to !== undefined) - Number(b.to !== undefined));
@@ -350,23 +350,12 @@ function placementOf(state: ClusterState, service: string): Placement {
     layer2: new Map(addresses.map((address) => [address, expectedAnswer(state, address)])),
     shares: sharesOf(state, service),
     bgp: [...new Set(expected.map(({ node }) => node.name))],
-    routes: new Map(
-      Array.from(routes, ([key, all]) => [
-        key,
-        all
-          .map(({ node, route }) =>
-            [
-              node.name,
-              node.isDraining,
-              route.localPref,
-              route.communities,
-              JSON.stringify(route.steering),
-            ].join(),
-          )
-          .join(),
-      ]),
-    ),
+    routes: new Map(Array.from(routes, ([key, all]) => [key, all.map(senderText).join()])),
   };
+}
+
+function senderText({ node, route: { localPref, communities, steering } }: ExpectedRoute): string {
+  return [node.name, node.isDraining, localPref, communities, JSON.stringify(steering)].join();
 }
 
 /** The nodes that routers send to. They use a drained node only if there is no other. */
@@ -397,8 +386,7 @@ function sessionEffects(before: ClusterState, after: ClusterState): SessionEffec
         after: other?.state ?? "none",
         why: other?.why,
       } as const;
-      const key = JSON.stringify(effect);
-      effects.set(key, { ...effect, nodes: [...(effects.get(key)?.nodes ?? []), node] });
+      effects.getOrInsert(JSON.stringify(effect), { ...effect, nodes: [] }).nodes.push(node);
     }
   }
   return [...effects.values()];
@@ -409,8 +397,7 @@ function routeEffects(compared: readonly Compared[]): RouteEffect[] {
   const [before, after] = (["before", "after"] as const).map((side) => {
     const routes = new Map<string, Set<string>>();
     for (const one of compared)
-      for (const [key, senders] of one[side].routes)
-        routes.set(key, (routes.get(key) ?? new Set()).add(senders));
+      for (const [key, senders] of one[side].routes) routes.getOrInsert(key, new Set()).add(senders);
     return routes;
   }) as [Map<string, Set<string>>, Map<string, Set<string>>];
   const byPeer = Map.groupBy(new Set([...before.keys(), ...after.keys()]), (key) =>

@@ -9,9 +9,11 @@ import {
 import { formatFilters, matchesFilter } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { Decision, TraceStep } from "#core/ipam/mod.ts";
-import { compareAddress, parsePrefix } from "#core/net/mod.ts";
+import { parsePrefix } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { announcedService, expectedRoutes } from "./expected.ts";
+import { byPrefix } from "./peer_routes.ts";
+import { grouped } from "./problems/detected.ts";
 import type { AcceptedRoutes } from "./shapes/routes.ts";
 
 const weightsNamedMax = 8;
@@ -66,21 +68,16 @@ export function acceptedRoutes(state: ClusterState, peer: string): AcceptedRoute
   if (!routeImport) return undefined;
   const reports = reportsOf(state).filter((report) => report.peer === peer);
   const all = reports.flatMap(({ node, routes }) => routes.map((route) => ({ node, route })));
-  const rows = [...Map.groupBy(all, ({ route }) => JSON.stringify(route)).values()].flatMap((same) =>
-    same
-      .slice(0, 1)
-      .map(({ route }) => ({ ...route, nodes: same.map(({ node }) => node).sort(compareNames) })),
-  );
-  const order = (a: string, b: string): number => {
-    const [one, other] = [parsePrefix(a), parsePrefix(b)];
-    return one && other ? compareAddress(one.address, other.address) || one.length - other.length : 0;
-  };
+  const rows = grouped(all, ({ route }) => JSON.stringify(route)).map((same) => ({
+    ...same[0].route,
+    nodes: same.map(({ node }) => node).sort(compareNames),
+  }));
   return {
     filter: formatFilters(routeImport.filters),
     limit: routeImport.limit,
     installed: Math.max(0, ...reports.map(({ installed }) => installed)),
     problems: importProblems(state).flatMap((problem) => (problem.peer === peer ? problem.why : [])),
-    rows: rows.sort((a, b) => Number(!a.why) - Number(!b.why) || order(a.prefix, b.prefix)),
+    rows: byPrefix(rows).sort((a, b) => Number(!a.why) - Number(!b.why)),
   };
 }
 

@@ -7,9 +7,9 @@ import {
   type ServiceStatus,
 } from "#core/cluster/mod.ts";
 import { asksForEgress, serviceAnnotations } from "#core/config/mod.ts";
+import { namespaceOf } from "#core/delivery/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
 import { compareAddress, parseAddress } from "#core/net/mod.ts";
-import type { Reason } from "#core/reason/mod.ts";
 import { announcersOf, missingOf, whyUnannounced } from "./announcements.ts";
 import { egressOf } from "./egress.ts";
 import { explain } from "./explain.ts";
@@ -28,16 +28,11 @@ import type {
   ServiceQuery,
   ServiceRow,
 } from "./shapes/services.ts";
+import { serviceStates } from "./shapes/services.ts";
 import { sharedService, sharesOf } from "./shares.ts";
 
 const firstAddresses = byService(({ groups }, { key }) => groups.addressesOf(key)[0] ?? "");
 const byName = computed((state) => [...firstAddresses(state).keys()].sort(compareNames));
-
-function countByStatus(records: Iterable<ServiceRecord>): Record<ServiceStatus, number> {
-  const counts = { pending: 0, unannounced: 0, partial: 0, announced: 0 };
-  for (const { status } of records) if (status) counts[status]++;
-  return counts;
-}
 
 /** `upShares`: for the order by availability, of the Services that had an outage. */
 export function servicePage(
@@ -48,40 +43,19 @@ export function servicePage(
   const { namespaces, descending } = query;
   const matches = searchFor(state, query.search.trim().toLowerCase());
   const found = byName(state)
-    .filter((key) => (namespaces?.includes(key.slice(0, key.indexOf("/"))) ?? true) && matches(key))
+    .filter((key) => (namespaces?.includes(namespaceOf(key)) ?? true) && matches(key))
     .map((key) => state.services.get(key) as ServiceRecord);
-  const { pending, unannounced, partial } = countByStatus(found);
-  const {
-    answers = [],
-    announced: unchecked = [],
-    down = [],
-    starting = [],
-    paused = [],
-  } = Object.groupBy(found, ({ key }) => shownPhase(state, key) ?? healthOf(state, key) ?? "pending");
-  const byHealth: Partial<Record<ServiceQuery["state"], ServiceRecord[]>> = {
-    answers,
-    unchecked,
-    down,
-    starting,
-    paused,
-  };
-  const counts: ServiceCounts = {
-    all: found.length,
-    assigned: found.length - pending,
-    pending,
-    answers: answers.length,
-    unchecked: unchecked.length,
-    down: down.length,
-    unannounced,
-    partial,
-    starting: starting.length || undefined,
-    paused: paused.length || undefined,
-  };
-  const wanted =
-    byHealth[query.state] ??
-    found.filter(({ status }) =>
-      query.state === "assigned" ? status !== "pending" : query.state === "all" || query.state === status,
-    );
+  const byStatus = Object.groupBy(found, ({ status = "pending" }) => status);
+  const byHealth = Object.groupBy(
+    found,
+    ({ key }) => shownPhase(state, key) ?? healthOf(state, key) ?? "pending",
+  );
+  const assigned = found.filter(({ status }) => status !== "pending");
+  const lists = { ...byHealth, ...byStatus, all: found, assigned, unchecked: byHealth.announced };
+  const countOf = (filter: ServiceQuery["state"]): number | undefined =>
+    lists[filter]?.length ?? (filter === "starting" || filter === "paused" ? undefined : 0);
+  const counts = Object.fromEntries(serviceStates.map((one) => [one, countOf(one)])) as ServiceCounts;
+  const wanted = lists[query.state] ?? [];
   if (descending) wanted.reverse();
   // Equal entries stay in the order of their names.
   const order = orders[query.sort]?.(state, upShares);
@@ -150,11 +124,9 @@ const orders: Record<
 };
 
 export function serviceRow(state: ClusterState, service: string): ServiceRow | undefined {
-  const [record, view, decision] = [
-    state.services.get(service),
-    state.book.view(service),
-    state.book.announced(service),
-  ];
+  const record = state.services.get(service);
+  const view = state.book.view(service);
+  const decision = state.book.announced(service);
   if (!record || !view || !decision) return undefined;
   const addresses = [...decision.addresses];
   const isWaiting = addresses.length === 0;
@@ -193,11 +165,8 @@ function shownProblem(state: ClusterState, service: string): ServiceRow["problem
   if (!problem) return undefined;
   const { code, subject, why } = problem;
   const isOfOther = subject.kind === "Service" && subject.name !== service;
-  return { code, why: (isOfOther ? undefined : why) ?? obstacleWhileAnnounced(state, service) };
-}
-
-function obstacleWhileAnnounced(state: ClusterState, service: string): Reason | undefined {
-  return state.basis ? undefined : unreachableServices(state).get(service)?.why;
+  const obstacle = state.basis ? undefined : unreachableServices(state).get(service);
+  return { code, why: (isOfOther ? undefined : why) ?? obstacle?.why };
 }
 
 /** Without events, which are not part of the state. */

@@ -1,9 +1,9 @@
 import { type ClusterState, configurationAfter } from "#core/cluster/mod.ts";
-import { type ConfigIssue, listOfKind, type Resource } from "#core/config/mod.ts";
+import type { ConfigIssue, Resource } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
-import { lintFindings } from "#core/report/mod.ts";
+import { lintFindings, storedObject } from "#core/report/mod.ts";
 
 /** What the user has typed. */
 export interface SetupRequest {
@@ -38,9 +38,11 @@ export interface SetupPlan {
 /** An object that exists with the same values is not made again, so a request can be repeated after a failure. */
 export function planSetup(state: ClusterState, request: SetupRequest): SetupPlan {
   const wanted = objectsOf(state, request);
-  const objects = wanted.filter((object) => !stored(state, object));
+  const objects = wanted.filter((object) => !storedObject(state, { ...object, ...object.metadata }));
   const taken = wanted.filter((object) => {
-    const spec = stored(state, object)?.spec as Record<string, unknown> | undefined;
+    const spec = storedObject(state, { ...object, ...object.metadata })?.spec as
+      | Record<string, unknown>
+      | undefined;
     const isDifferent = ([name, value]: [string, unknown]) => !isEqual(spec?.[name], value);
     return !objects.includes(object) && Object.entries(object.spec).some(isDifferent);
   });
@@ -90,13 +92,8 @@ export function freePoolName(state: ClusterState): string {
   return freeName(state, "IPAddressPool", "first-pool", "pool");
 }
 
-function freeName(state: ClusterState, kind: string, first: string, stem: string): string {
+function freeName(state: ClusterState, kind: SetupObject["kind"], first: string, stem: string): string {
   let name = first;
-  for (let number = 2; stored(state, { kind, metadata: { name } }); number++) name = `${stem}-${number}`;
+  for (let number = 2; storedObject(state, { kind, name }); number++) name = `${stem}-${number}`;
   return name;
-}
-
-function stored({ configuration }: ClusterState, { kind, metadata }: Resource): Resource | undefined {
-  const list = listOfKind[kind];
-  return list && configuration?.resources[list].find((one) => one.metadata.name === metadata.name);
 }

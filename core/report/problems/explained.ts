@@ -8,12 +8,11 @@ import { isSilenced } from "../objects.ts";
 import type { Detected, Detector } from "./detected.ts";
 import { grouped, inOrder, problemKey } from "./detected.ts";
 import { configurationDetectors } from "./of_configuration.ts";
-import { stuckDeletions } from "./of_deletions.ts";
 import { egressProblems } from "./of_egress.ts";
 import { nodeDetectors } from "./of_nodes.ts";
 import { ownPodProblems } from "./of_own_pods.ts";
 import { peerDetectors } from "./of_peers.ts";
-import { serviceProblems } from "./of_services.ts";
+import { serviceProblems, stuckDeletions } from "./of_services.ts";
 import { unreachableProblems, unreachableServices } from "./reach.ts";
 
 /** Problems of one severity and harm stay in this order. */

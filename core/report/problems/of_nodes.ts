@@ -13,7 +13,6 @@ import {
 import { isProblemCode, type Subject } from "#core/problem/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { addressesOnNodes } from "../addresses_on_nodes.ts";
-import { announcersOf } from "../announcements.ts";
 import { blockedPaths, whyRulesFail } from "../connections.ts";
 import { lossOf, whyLost } from "../dead_pods.ts";
 import { failingNodes, lossyServices, podNetworkFault, servicesFailingAlone } from "../delivery.ts";
@@ -23,7 +22,7 @@ import { sharedMacs } from "../shared_macs.ts";
 import { whyNotPassing } from "../shares.ts";
 import { downNodes, membership, namedNodes, nodesWithReadyPod, silentSpeakers } from "../speakers.ts";
 import { type Detected, type Detector, grouped, inOrder, problemOf } from "./detected.ts";
-import { unreachableServices } from "./reach.ts";
+import { announcingNodes, unreachableServices } from "./reach.ts";
 
 export const nodeDetectors: readonly Detector[] = [
   ofController,
@@ -209,13 +208,8 @@ function conflicts(state: ClusterState): Detected[] {
         };
       }),
     ...announcers.conflicts().map((conflict): Detected => {
-      const { phase, since } = conflict;
-      return {
-        code: `conflict.${phase}`,
-        subject: address(conflict.address),
-        why: whyConflict(conflict),
-        since,
-      };
+      const { phase, since, address: name } = conflict;
+      return { code: `conflict.${phase}`, subject: address(name), why: whyConflict(conflict), since };
     }),
     ...[...new Set(addressesOnNodes(state).values())].flatMap(({ code, params }) => {
       const subject: Subject =
@@ -231,9 +225,7 @@ function conflicts(state: ClusterState): Detected[] {
 function clonedNodes(state: ClusterState): Detected[] {
   return Array.from(sharedMacs(state), ([mac, nodes]) => {
     const services = [...state.groups.services()].filter((service) =>
-      announcersOf(state, state.groups.addressesOf(service), [service]).some((each) =>
-        nodes.includes(each.node),
-      ),
+      announcingNodes(state, service).some((each) => nodes.includes(each)),
     );
     return {
       ...problemOf("node.shared-mac", node(nodes[0] ?? ""), { nodes: namedNodes(nodes), mac }),

@@ -3,18 +3,20 @@ import {
   byService,
   type ClusterState,
   graceMs,
+  type OfState,
   phaseOf,
   type ServiceRecord,
   selectsPool,
 } from "#core/cluster/mod.ts";
+import { cleanupFinalizer, finalizerRemoval } from "#core/ipam/mod.ts";
 import { type ProblemCode, problemTable, type Subject } from "#core/problem/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
+import type { Rows } from "#core/table/mod.ts";
 import { withAnsweringInterface } from "../addresses_on_nodes.ts";
 import { endsByItself, isJustCreated, missingOf, whyUnannounced } from "../announcements.ts";
+import { isSilenced } from "../objects.ts";
 import { fullPools } from "../pool_refusals.ts";
-import type { Detected } from "./detected.ts";
-import { grouped } from "./detected.ts";
-import { stuckDeletions } from "./of_deletions.ts";
+import { type Detected, grouped, problemOf } from "./detected.ts";
 import { isAnnouncedElsewhere, unreachableServices } from "./reach.ts";
 
 /** One Service's part of a problem. */
@@ -123,3 +125,16 @@ function causesOf({ config, speakers }: ClusterState, { why, pool }: Affected): 
     ...ofBgp,
   ];
 }
+
+/** Services that a finalizer keeps from being deleted. They hold their addresses until they are gone. */
+
+export const stuckDeletions: OfState<Rows<Detected>> = byService((state, { key: service }) => {
+  const view = state.book.view(service);
+  const { deletedAtMs: since, finalizers = [] } = view ?? {};
+  const finalizer = finalizers.find((each) => each === cleanupFinalizer) ?? finalizers[0];
+  // The object has the time, so a snapshot can wait too.
+  if (!view || !finalizer || since === undefined || !state.isPast(since + graceMs.deletion)) return undefined;
+  const params = { service, finalizer, command: finalizerRemoval(view, finalizer) };
+  const problem = problemOf("service.stuck-in-deletion", { kind: "Service", name: service }, params);
+  return isSilenced(state, problem) ? undefined : { ...problem, since, services: [service] };
+});

@@ -2,6 +2,7 @@
  * Whether clients reach a Service, as far as we know: it is announced, and no problem with the effect "unreachable"
  * concerns it. Every surface asks here, for the real state and for a predicted one.
  */
+
 import {
   byService,
   type ClusterState,
@@ -13,10 +14,12 @@ import {
   unroutedAddress,
 } from "#core/cluster/mod.ts";
 import { type ConfigFinding, concernsService } from "#core/config/mod.ts";
+import type { Family } from "#core/net/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import { isProblemCode, problemTable, rowOf } from "#core/problem/mod.ts";
 import type { Rows } from "#core/table/mod.ts";
-import { answeringFor, routingNodes, whyUnrouted } from "../announcements.ts";
+import { familyOf } from "#core/traffic/mod.ts";
+import { answeringFor, answeringNodes, routingNodes, whyUnrouted } from "../announcements.ts";
 import { nodesWithAllPods } from "../dead_pods.ts";
 import { unansweredServices } from "../delivery.ts";
 import { announcedService, expectedRoutes, isAdvertised } from "../expected.ts";
@@ -76,12 +79,8 @@ export function unreachableProblems(state: ClusterState): Detected[] {
   ];
 }
 
-function announcingNodes(state: ClusterState, service: string): string[] {
-  return [...layer2Nodes(state, service), ...routingNodes(state, service)];
-}
-
-function layer2Nodes(state: ClusterState, service: string): string[] {
-  return state.groups.addressesOf(service).flatMap((address) => answeringFor(state, address));
+export function announcingNodes(state: ClusterState, service: string): string[] {
+  return [...answeringNodes(state, service), ...routingNodes(state, service)];
 }
 
 type ByPool = ReadonlyMap<string, readonly ConfigFinding[]>;
@@ -139,44 +138,41 @@ const unanswered = computedTable((state) => {
 interface DiscardingRouter {
   readonly problem: Detected;
   readonly pool: string | undefined;
-  readonly isIpv6: boolean;
+  readonly family: Family;
   /** Undefined: it forwards none of the pool. */
   readonly services: ReadonlySet<string> | undefined;
 }
 
 const discardingRouters = computed((state): DiscardingRouter[] => {
-  const reported = state.speakers.announcers.states().flatMap(({ node, delivery }) =>
-    [
-      ...(delivery?.notForwarded ?? []).map((each) => ({ ...each, isOfPool: true })),
-      ...droppedBy(state, node).map((each) => ({ ...each, isOfPool: false })),
-    ].map((each) => {
-      return {
-        ...each,
-        node,
-        pool: state.book.announced(each.service)?.pool,
-        isIpv6: each.address.includes(":"),
+  const reported = state.speakers.announcers
+    .states()
+    .flatMap(({ node, delivery }) =>
+      [
+        ...(delivery?.notForwarded ?? []).map((each) => ({ ...each, isOfPool: true })),
+        ...droppedBy(state, node).map((each) => ({ ...each, isOfPool: false })),
+      ].map((each) => ({ ...each, node, pool: state.book.announced(each.service)?.pool })),
+    );
+  return grouped(reported, ({ peer, pool, address }) => `${peer} ${pool} ${familyOf(address)}`).flatMap(
+    (all) => {
+      const [{ peer, address, pool }] = all;
+      const services = all.some(({ isOfPool }) => isOfPool)
+        ? undefined
+        : new Set(all.map(({ service }) => service));
+      const nodes = namedNodes([...new Set(all.map(({ node }) => node))]);
+      const problem = {
+        ...problemOf("bgp.not-forwarded", { kind: "BGPPeer", name: peer }, { peer, address, nodes }),
+        // Without BFD the router sends to a dead node until the hold time ends.
+        causes: Array.from(downNodes(state), (name) => ({ kind: "Node", name }) as const),
       };
-    }),
+      return isSilenced(state, problem) ? [] : { problem, pool, family: familyOf(address), services };
+    },
   );
-  return grouped(reported, ({ peer, pool, isIpv6 }) => `${peer} ${pool} ${isIpv6}`).flatMap((all) => {
-    const [{ peer, address, pool, isIpv6 }] = all;
-    const services = all.some(({ isOfPool }) => isOfPool)
-      ? undefined
-      : new Set(all.map(({ service }) => service));
-    const nodes = namedNodes([...new Set(all.map(({ node }) => node))]);
-    const problem = {
-      ...problemOf("bgp.not-forwarded", { kind: "BGPPeer", name: peer }, { peer, address, nodes }),
-      // Without BFD the router sends to a dead node until the hold time ends.
-      causes: Array.from(downNodes(state), (name) => ({ kind: "Node", name }) as const),
-    };
-    return isSilenced(state, problem) ? [] : { problem, pool, isIpv6, services };
-  });
 });
 
 /** Only if the Service has no other way: no announcer at layer 2, and no router that forwards. */
 function discardingRouter(state: ClusterState, service: string): Detected | undefined {
   const all = discardingRouters(state);
-  if (all.length === 0 || layer2Nodes(state, service).length > 0 || proofsOf(state, service))
+  if (all.length === 0 || answeringNodes(state, service).length > 0 || proofsOf(state, service))
     return undefined;
   const pool = state.book.announced(service)?.pool;
   const found = expectedRoutes(state, service).map(({ peer, route }) =>
@@ -185,7 +181,7 @@ function discardingRouter(state: ClusterState, service: string): Detected | unde
         router.problem.subject.name === peer &&
         router.pool === pool &&
         (router.services?.has(service) ?? true) &&
-        router.isIpv6 === (route.prefix.address.family === "ipv6"),
+        router.family === route.prefix.address.family,
     ),
   );
   return found.includes(undefined) ? undefined : found[0]?.problem;
@@ -218,9 +214,8 @@ function outsideSubnet(state: ClusterState, service: string): Detected | undefin
   const isRequired = state.config.l2Advertisements.some(
     ({ policy, pools }) => policy?.requiresConnectedRoute && pools.has(pool),
   );
-  for (const address of isRequired && routingNodes(state, service).length === 0
-    ? state.groups.addressesOf(service)
-    : []) {
+  if (!isRequired || routingNodes(state, service).length > 0) return undefined;
+  for (const address of state.groups.addressesOf(service)) {
     const [node] = answeringFor(state, address);
     if (node === undefined || hasSubnet(state, node, address)) continue;
     const problem = problemOf(

@@ -120,15 +120,13 @@ function fittingAdvertisement(state: ClusterState, pool: Target): "L2Advertiseme
 }
 
 function advertise(
-  { configuration }: ClusterState,
+  state: ClusterState,
   { name: pool }: Target,
   kind: "L2Advertisement" | "BGPAdvertisement",
 ): Remedy {
   const isLayer2 = kind === "L2Advertisement";
-  const existing = configuration?.resources[isLayer2 ? "l2Advertisements" : "bgpAdvertisements"] ?? [];
   let name = pool;
-  for (let number = 2; existing.some(({ metadata }) => metadata.name === name); number++)
-    name = `${pool}-${number}`;
+  for (let number = 2; storedObject(state, { kind, name }); number++) name = `${pool}-${number}`;
   return {
     label: reason(isLayer2 ? "remedy.announce-layer2" : "remedy.announce-bgp"),
     target: { kind, name },
