@@ -4,7 +4,7 @@ import type { Session } from "../access/sessions.ts";
 import type { ConsoleOptions } from "../console.ts";
 import type { Words } from "../i18n/mod.ts";
 import type { ConsolePort } from "../ports.ts";
-import type { Theme } from "../views/frame.ts";
+import type { Theme } from "../views/header.tsx";
 import type { Rights } from "./rights.ts";
 
 /** What this console offers; the same for every request. */

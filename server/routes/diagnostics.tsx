@@ -9,7 +9,7 @@ import { keepOpen } from "../serve.ts";
 import { DiagnosticsPage } from "../views/diagnostics.tsx";
 import { t } from "../views/reader.ts";
 import { type ConsoleEnv, type PageContext, tokenOf, userOf } from "./context.ts";
-import { show, showMessage } from "./show.tsx";
+import { showMessage, showRegion } from "./show.tsx";
 
 const text = v.pipe(v.string(), v.trim(), v.maxLength(253));
 const port = v.pipe(v.string(), v.regex(/^\d{1,5}$/), v.toNumber(), v.minValue(1), v.maxValue(65_535));
@@ -69,7 +69,7 @@ export function diagnosticsRoutes(port: ConsolePort, diagnostics: DiagnosticsPor
       question,
       outcome,
     };
-    return await show(c, <DiagnosticsPage {...props} />, {
+    return await showRegion(c, <DiagnosticsPage {...props} />, {
       title: t("nav.diagnostics"),
       section: "diagnostics",
       status: outcome?.ok === false && outcome.why === "forbidden" ? 403 : 200,

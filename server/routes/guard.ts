@@ -6,7 +6,7 @@ import { isTenantPath } from "../access/tenant_paths.ts";
 import { chooseLanguage, isLanguage, words } from "../i18n/mod.ts";
 import type { ConsolePort, Identity } from "../ports.ts";
 import { requestBytesMax } from "../serve.ts";
-import { isTheme } from "../views/frame.ts";
+import { isTheme } from "../views/header.tsx";
 import { innerPath } from "../views/paths.ts";
 import type { ConsoleEnv, Features, PageContext } from "./context.ts";
 import { isFragment, showMessage } from "./show.tsx";

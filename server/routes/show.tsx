@@ -3,11 +3,13 @@
 import type { Context } from "hono";
 import type { Child } from "hono/jsx";
 import type { JSX } from "hono/jsx/jsx-runtime";
+import type { Topic } from "#core/report/mod.ts";
 import { withTenantLinks } from "../access/tenant_paths.ts";
-import type { ConsoleSection } from "../views/frame.ts";
-import { sectionPath } from "../views/frame.ts";
+import type { ConsoleSection } from "../views/header.tsx";
+import { sectionPath } from "../views/header.tsx";
+import { region } from "../views/hx.ts";
 import { type Frame, Layout, MessagePage, outcomes } from "../views/layout.tsx";
-import { Heading } from "../views/parts/blocks.tsx";
+import { Empty, type EmptyProps, Heading } from "../views/parts/blocks.tsx";
 import { t } from "../views/reader.ts";
 import type { PageContext } from "./context.ts";
 
@@ -60,8 +62,8 @@ interface RegionView extends View {
   buttons?: Child;
 }
 
-/** A page with a heading, and below it one region that refreshes. */
-export function showRegion(c: PageContext, region: Element, view: RegionView): Promise<Response> {
+/** A page with a heading, and below it one region, which may refresh. */
+export function showRegion(c: PageContext, content: Element, view: RegionView): Promise<Response> {
   const { crumbs, heading = view.title, buttons } = view;
   const page = (
     <>
@@ -71,10 +73,10 @@ export function showRegion(c: PageContext, region: Element, view: RegionView): P
         </nav>
       )}
       <Heading title={heading}>{buttons}</Heading>
-      {region}
+      {content}
     </>
   );
-  return show(c, page, { ...view, fragment: region });
+  return show(c, page, { ...view, fragment: content });
 }
 
 /** Renders with the user's rights: a second time if a control asked about rights that had to be fetched. */
@@ -91,18 +93,28 @@ export function showList(
   c: PageContext,
   section: ConsoleSection,
   url: string,
-  region: Element,
+  content: Element,
   more?: Partial<RegionView>,
 ): Promise<Response> {
   // A search form submits every field; the address bar gets the short URL. A refresh after a poke keeps it.
   if (isFragment(c) && c.req.header("HX-Source")?.startsWith("form")) c.header("HX-Replace-Url", url);
-  return showRegion(c, region, { title: t(`nav.${section}`), section, apiPath: `/api/v1${url}`, ...more });
+  return showRegion(c, content, { title: t(`nav.${section}`), section, apiPath: `/api/v1${url}`, ...more });
 }
 
 /** The frame of a page about one thing in a section. */
 export function detailOf(section: ConsoleSection, title: string, url: string): RegionView {
   const crumbs = <a href={sectionPath(section)}>{t(`nav.${section}`)}</a>;
   return { title, section, apiPath: `/api/v1${url}`, crumbs };
+}
+
+/** For a thing that does not exist. Its region fills itself once there is one. */
+export function showGone(c: PageContext, view: RegionView, id: string, topics: Topic[], empty: EmptyProps) {
+  const content = (
+    <div {...region(id, new URL(c.req.url).pathname, topics)} class="stack">
+      <Empty {...empty} />
+    </div>
+  );
+  return showRegion(c, content, { ...view, status: 404 });
 }
 
 export function showMessage(

@@ -12,7 +12,7 @@ import { EditorFields, EditorPage, EditorText } from "../views/actions/editor.ts
 import { Playground, PlaygroundPage } from "../views/actions/playground.tsx";
 import { PreviewPage } from "../views/actions/preview.tsx";
 import { RefusalPage } from "../views/actions/refusal.tsx";
-import type { ConsoleSection } from "../views/frame.ts";
+import type { ConsoleSection } from "../views/header.tsx";
 import { editPath, objectPath } from "../views/paths.ts";
 import { t } from "../views/reader.ts";
 import {
@@ -35,7 +35,7 @@ import { type ConsoleEnv, type PageContext, tokenOf, userOf } from "./context.ts
 import { notUnderstood } from "./guard.ts";
 import { type ShownRefusal, withWriters } from "./other_writers.ts";
 import { RightsCache } from "./rights.ts";
-import { render, show } from "./show.tsx";
+import { render, show, showRegion } from "./show.tsx";
 
 type Form = Record<string, unknown>;
 
@@ -220,7 +220,7 @@ async function showAddressForm(
 }
 
 async function showRefusal(c: PageContext, refusal: ShownRefusal, change?: Change): Promise<Response> {
-  return await show(c, <RefusalPage refusal={refusal} change={change} />, {
+  return await showRegion(c, <RefusalPage refusal={refusal} change={change} />, {
     title: t("refused.title"),
     status: statuses[refusal.code],
   });

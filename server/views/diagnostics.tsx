@@ -2,7 +2,7 @@
 
 import type { Overview } from "#core/report/mod.ts";
 import type { OtherComponents, ProbeOutcome, ProbeQuestion, ProbeResult } from "../ports.ts";
-import { Heading, Section } from "./parts/blocks.tsx";
+import { Section } from "./parts/blocks.tsx";
 import { Clock, Mark, Quoted, type Tone } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { may, now, t } from "./reader.ts";
@@ -19,18 +19,15 @@ interface DiagnosticsProps {
 export function DiagnosticsPage(props: DiagnosticsProps) {
   const mayAsk = may("create", { kind: "pods/proxy" }) || may("create", { kind: "IPAddressPool" });
   return (
-    <>
-      <Heading title={t("nav.diagnostics")} />
-      <div class="stack">
-        {mayAsk || props.outcome ? <Probe {...props} /> : null}
-        <Preflight {...props} />
-        <Section name="bundle" title={t("bundle.title")} hint={t("bundle.hint")}>
-          <form class="actions" method="post" action="/diagnostics/bundle" hx-boost="false">
-            <button type="submit">{t("bundle.download")}</button>
-          </form>
-        </Section>
-      </div>
-    </>
+    <div class="stack">
+      {mayAsk || props.outcome ? <Probe {...props} /> : null}
+      <Preflight {...props} />
+      <Section name="bundle" title={t("bundle.title")} hint={t("bundle.hint")}>
+        <form class="actions" method="post" action="/diagnostics/bundle" hx-boost="false">
+          <button type="submit">{t("bundle.download")}</button>
+        </form>
+      </Section>
+    </div>
   );
 }
 

@@ -3,7 +3,6 @@
 import { foreignText } from "../i18n/foreign_text.ts";
 import { languages } from "../i18n/mod.ts";
 import { Finder } from "./finder.tsx";
-import { sectionPath, sections, type Theme, themes } from "./frame.ts";
 import type { LayoutProps } from "./layout.tsx";
 import { t, words } from "./reader.ts";
 import { Strip } from "./strip.tsx";
@@ -158,4 +157,32 @@ function MenuIcon() {
       <path d="M2.8 14a5.2 5.2 0 0 1 10.4 0z" />
     </svg>
   );
+}
+
+export type Theme = "system" | "light" | "dark";
+
+export const themes = ["system", "light", "dark"] as const satisfies readonly Theme[];
+
+export function isTheme(text: string | undefined): text is Theme {
+  return themes.some((theme) => theme === text);
+}
+
+/** The sections of the navigation, in order. */
+export const sections = [
+  "overview",
+  "pools",
+  "services",
+  "layer2",
+  "bgp",
+  "speakers",
+  "configuration",
+  "incidents",
+  "history",
+  "diagnostics",
+] as const;
+
+export type ConsoleSection = (typeof sections)[number];
+
+export function sectionPath(section: ConsoleSection): string {
+  return section === "overview" ? "/" : `/${section}`;
 }

@@ -5,7 +5,7 @@ import type { Overview } from "#core/report/mod.ts";
 import { asset } from "../assets.ts";
 import { foreignText } from "../i18n/foreign_text.ts";
 import type { Features } from "../routes/context.ts";
-import type { ConsoleSection, Theme } from "./frame.ts";
+import type { ConsoleSection, Theme } from "./header.tsx";
 import { Header } from "./header.tsx";
 import { Heading } from "./parts/blocks.tsx";
 import { Mark } from "./parts/inline.tsx";

@@ -6,10 +6,10 @@ import { ObjectActions } from "./actions/object_list.tsx";
 import { SessionStrip } from "./chart/past_strip.tsx";
 import { largeRegionThrottleMs, region } from "./hx.ts";
 import { Empty, Fact, Section } from "./parts/blocks.tsx";
-import { Mark, ServiceLink, SpeakerLink, type Tone } from "./parts/inline.tsx";
+import { Mark, ServiceLink, type Tone } from "./parts/inline.tsx";
 import { choice, ListToolbar } from "./parts/list_toolbar.tsx";
 import { column, type ListColumn, ListTable, Table } from "./parts/table.tsx";
-import { historyPath, listPath, peerPath, type RouteQuery } from "./paths.ts";
+import { historyPath, listPath, peerPath, type RouteQuery, speakerPath } from "./paths.ts";
 import { t, words } from "./reader.ts";
 import { SessionDetails } from "./session_details.tsx";
 import { sessionColumns } from "./sessions.tsx";
@@ -37,15 +37,6 @@ export function PeerButtons({ peer }: Pick<PeerProps, "peer">) {
       <ObjectActions target={{ kind: "BGPPeer", name: peer }} />
       <a href={`/setup/routers/${encodeURIComponent(peer)}`}>{t("router.link")}</a>
     </>
-  );
-}
-
-/** Shown if no node has a session with this peer; the page fills itself once one has. */
-export function PeerGone({ peer }: Pick<PeerProps, "peer">) {
-  return (
-    <div {...region(regionId, peerPath(peer), ["bgp"])} class="stack">
-      <Empty title={t("peer.gone", { name: peer })} command="kubectl -n metallb-system get bgppeers" />
-    </div>
   );
 }
 
@@ -139,11 +130,7 @@ function SessionTable({ sessions, period }: SessionTableProps) {
   const common = sessionColumns();
   const columns: ListColumn<PeerSession>[] = [
     common.state,
-    column.custom(t("column.node"), 12, ({ node }) => (
-      <th scope="row" class="clip" title={node}>
-        <SpeakerLink node={node} />
-      </th>
-    )),
+    column.name(t("column.node"), 12, ({ node }) => node, speakerPath),
     common.since,
     column.long(t("peer.past", { period }), 21, ({ past }) => <SessionStrip past={past} />),
     column.number(t("peer.downTotal"), 9, ({ past }) => (

@@ -74,19 +74,6 @@ function OwnRanges({ pool }: PoolProps) {
   );
 }
 
-/** Shown if there is no such pool; the page fills itself once there is one. */
-export function PoolGone({ name }: { name: string }) {
-  return (
-    <div {...region(regionId, poolPath(name), ["pools", "configuration"])} class="stack">
-      <Empty
-        title={t("message.noPool", { name })}
-        command="kubectl -n metallb-system get ipaddresspools"
-        hint={<a href="/pools">{t("nav.pools")}</a>}
-      />
-    </div>
-  );
-}
-
 function PoolFacts({ pool }: { pool: PoolDetail }) {
   return (
     <dl class="facts">

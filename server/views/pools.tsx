@@ -45,11 +45,7 @@ function PoolTable({ pools, query }: PoolsProps) {
       empty={<p class="muted">{t("search.nothing", { search: query.search })}</p>}
       rowAttributes={({ name }) => ({ id: `pool:${name}` })}
       columns={[
-        column.custom({ label: t("column.pool"), sort: "name" }, 14, ({ name }) => (
-          <th scope="row" class="clip" title={name}>
-            <a href={poolPath(name)}>{name}</a>
-          </th>
-        )),
+        column.name({ label: t("column.pool"), sort: "name" }, 14, ({ name }) => name, poolPath),
         column.long({ label: t("pools.use"), sort: "use" }, "rest", (pool) => <PoolMeters pool={pool} />),
         column.address(t("pools.ranges"), 17, (pool) => <Ranges pool={pool} />),
         column.text(t("pools.advertised"), 12, (pool) => <Advertisements pool={pool} />),

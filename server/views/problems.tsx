@@ -4,7 +4,6 @@ import { problemCodes } from "#core/problem/mod.ts";
 import type { Problem, Remedy } from "#core/report/mod.ts";
 import { effectTexts, problemEntry, problemTitle } from "../problem_text.ts";
 import { ChangeButton } from "./actions/change_button.tsx";
-import { Heading } from "./parts/blocks.tsx";
 import { Ago, Mark, Quoted, ServiceLink } from "./parts/inline.tsx";
 import { ReasonList } from "./parts/reason_list.tsx";
 import { editPath, innerPath } from "./paths.ts";
@@ -116,24 +115,21 @@ function RemedyButton({ remedy, about }: { remedy: Remedy; about: string }) {
 /** docs/problems.md as a page, so that a card can link to it in a cluster without internet. */
 export function ProblemHelpPage() {
   return (
-    <>
-      <Heading title={t("help.title")} />
-      <div class="stack">
-        <p class="muted">{t("help.intro")}</p>
-        {problemCodes.map((code) => {
-          const { title, message, remedy, facts } = problemEntry(code, words);
-          return (
-            <section id={code} class="help">
-              <h2>
-                {title} <small class="tag">{code}</small>
-              </h2>
-              <p>{message}</p>
-              <RemedyText text={remedy} />
-              <p class="muted">{facts.join(" ")}</p>
-            </section>
-          );
-        })}
-      </div>
-    </>
+    <div class="stack">
+      <p class="muted">{t("help.intro")}</p>
+      {problemCodes.map((code) => {
+        const { title, message, remedy, facts } = problemEntry(code, words);
+        return (
+          <section id={code} class="help">
+            <h2>
+              {title} <small class="tag">{code}</small>
+            </h2>
+            <p>{message}</p>
+            <RemedyText text={remedy} />
+            <p class="muted">{facts.join(" ")}</p>
+          </section>
+        );
+      })}
+    </div>
   );
 }

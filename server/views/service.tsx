@@ -11,7 +11,7 @@ import { region } from "./hx.ts";
 import { type Past, PastSection } from "./incidents.tsx";
 import { NetworkMapView } from "./network/network_map.tsx";
 import { AnnouncerList, ShareList } from "./parts/announcers.tsx";
-import { Empty, Fact, Section } from "./parts/blocks.tsx";
+import { Fact, Section } from "./parts/blocks.tsx";
 import { SubjectHistory } from "./parts/history_list.tsx";
 import { Age, Mark, Quoted } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
@@ -70,20 +70,6 @@ export function ServiceRegion({ service, pools, history, past }: ServiceProps) {
         subject={{ is: "service", name: `${service.namespace}/${service.name}` }}
       />
       <Events service={service} />
-    </div>
-  );
-}
-
-/** Shown if there is no such Service; the page fills itself once there is one. */
-export function ServiceGone({ namespace, name }: { namespace: string; name: string }) {
-  const title = t("message.noService", { name: `${namespace}/${name}` });
-  return (
-    <div {...region(regionId, servicePath(namespace, name), ["services"])} class="stack">
-      <Empty
-        title={title}
-        command={`kubectl -n ${namespace} get service ${name}`}
-        hint={<a href="/services">{t("services.showAll")}</a>}
-      />
     </div>
   );
 }

@@ -24,11 +24,7 @@ export function SessionTable({ sessions }: { sessions: readonly BgpSessionRow[] 
         rowAttributes={({ node, peer, state }) => ({ id: `session:${node}:${peer}`, "data-state": state })}
         columns={[
           common.state,
-          column.custom(t("column.node"), 10, ({ node }) => (
-            <th scope="row" class="clip" title={node}>
-              {node}
-            </th>
-          )),
+          column.name(t("column.node"), 10, ({ node }) => node),
           column.text(t("bgp.peer"), 14, (session) => (
             <>
               <div class="clip" title={session.peer}>

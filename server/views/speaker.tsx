@@ -8,7 +8,7 @@ import { ChangeButton } from "./actions/change_button.tsx";
 import { TrafficCharts } from "./chart/traffic_chart.tsx";
 import { ForecastSection } from "./forecast.tsx";
 import { region } from "./hx.ts";
-import { Empty, Fact, Notice, Section } from "./parts/blocks.tsx";
+import { Fact, Notice, Section } from "./parts/blocks.tsx";
 import { SubjectHistory } from "./parts/history_list.tsx";
 import { Age, Mark } from "./parts/inline.tsx";
 import { speakerPath, whatIfPath } from "./paths.ts";
@@ -24,18 +24,6 @@ interface SpeakerProps {
   forecast: Forecast;
   features: Features;
   history: readonly HistoryRow[];
-}
-
-/** Shown if there is no such speaker; the page fills itself once there is one. */
-export function SpeakerGone({ node }: { node: string }) {
-  return (
-    <div {...region(regionId, speakerPath(node), ["speakers"])} class="stack">
-      <Empty
-        title={t("message.noSpeaker", { name: node })}
-        command="kubectl -n metallb-system get pods -l component=speaker -o wide"
-      />
-    </div>
-  );
 }
 
 export function SpeakerRegion(props: SpeakerProps) {

@@ -4,15 +4,15 @@ import { compareNames } from "#core/cluster/mod.ts";
 import { pageOf } from "#core/report/mod.ts";
 import { NewObject } from "../../views/actions/object_list.tsx";
 import { pageSizeDefault, poolPath, poolsPath, servicePath, servicesPath } from "../../views/paths.ts";
-import { PoolButtons, PoolGone, PoolRegion } from "../../views/pool.tsx";
+import { PoolButtons, PoolRegion } from "../../views/pool.tsx";
 import { sortPools } from "../../views/pool_order.ts";
 import { PoolsRegion } from "../../views/pools.tsx";
 import { t } from "../../views/reader.ts";
-import { ServiceGone, ServiceRegion } from "../../views/service.tsx";
+import { ServiceRegion } from "../../views/service.tsx";
 import { ServicesRegion } from "../../views/services.tsx";
 import type { ConsoleEnv } from "../context.ts";
 import { listSchema, parseQuery, poolSchema, serviceSchema } from "../query.ts";
-import { detailOf, showList, showRegion } from "../show.tsx";
+import { detailOf, showGone, showList, showRegion } from "../show.tsx";
 import { dayMs, latest, pastOf } from "./past.tsx";
 
 export const addressPages = new Hono<ConsoleEnv>();
@@ -30,7 +30,12 @@ addressPages.get("/pools/:name", (c) => {
   const name = c.req.param("name");
   const pool = port.pool(name);
   const view = detailOf("pools", name, poolPath(name));
-  if (!pool) return showRegion(c, <PoolGone name={name} />, { ...view, status: 404 });
+  if (!pool)
+    return showGone(c, view, "pool", ["pools", "configuration"], {
+      title: t("message.noPool", { name }),
+      command: "kubectl -n metallb-system get ipaddresspools",
+      hint: view.crumbs,
+    });
   const requested = parseQuery(listSchema, c.req.query()).page;
   const { page } = pageOf(pool.holders, { page: requested, pageSize: pageSizeDefault });
   const buttons = c.var.features.actions && <PoolButtons name={name} />;
@@ -64,9 +69,10 @@ addressPages.get("/services/:namespace/:name", async (c) => {
   const crumbs = [frame.crumbs, <a href={servicesPath({ search: `${namespace}/` })}>{namespace}</a>];
   const view = { ...frame, crumbs, heading: name };
   if (!service)
-    return showRegion(c, <ServiceGone namespace={namespace} name={name} />, {
-      ...view,
-      status: 404,
+    return showGone(c, view, "service", ["services"], {
+      title: t("message.noService", { name: view.title }),
+      command: `kubectl -n ${namespace} get service ${name}`,
+      hint: <a href="/services">{t("services.showAll")}</a>,
     });
   const subject = { is: "service", name: `${namespace}/${name}` } as const;
   const props = {

@@ -13,14 +13,14 @@ import {
   routesPath,
   speakerPath,
 } from "../../views/paths.ts";
-import { PeerButtons, PeerGone, PeerRegion } from "../../views/peer.tsx";
+import { PeerButtons, PeerRegion } from "../../views/peer.tsx";
 import { t } from "../../views/reader.ts";
-import { SpeakerGone, SpeakerRegion } from "../../views/speaker.tsx";
+import { SpeakerRegion } from "../../views/speaker.tsx";
 import { SpeakersRegion } from "../../views/speakers.tsx";
 import type { ConsoleEnv } from "../context.ts";
 import { findRoutes, peerSessions } from "../peer_page.ts";
 import { listSchema, parseQuery, pastSchema, routeSchema } from "../query.ts";
-import { detailOf, showList, showRegion } from "../show.tsx";
+import { detailOf, showGone, showList, showRegion } from "../show.tsx";
 import { latest } from "./past.tsx";
 
 const movesOnLayer2 = 50;
@@ -65,7 +65,11 @@ networkPages.get("/bgp/:peer", (c) => {
   const sessions = peerSessions(port, peer, hours);
   const crumbs = <a href="/bgp">{t("nav.bgp")}</a>;
   const view = { title: peer, section: "bgp", crumbs } as const;
-  if (sessions.length === 0) return showRegion(c, <PeerGone peer={peer} />, { ...view, status: 404 });
+  if (sessions.length === 0)
+    return showGone(c, view, "peer", ["bgp"], {
+      title: t("peer.gone", { name: peer }),
+      command: "kubectl -n metallb-system get bgppeers",
+    });
   const requested = parseQuery(routeSchema, c.req.query());
   const routes = findRoutes(port, { ...requested, peer });
   const query = { ...requested, hours, page: routes.page };
@@ -117,7 +121,11 @@ networkPages.get("/speakers/:node", (c) => {
   const node = c.req.param("node");
   const speaker = port.speaker?.(node);
   const view = detailOf("speakers", node, speakerPath(node));
-  if (!speaker) return showRegion(c, <SpeakerGone node={node} />, { ...view, status: 404 });
+  if (!speaker)
+    return showGone(c, view, "speaker", ["speakers"], {
+      title: t("message.noSpeaker", { name: node }),
+      command: "kubectl -n metallb-system get pods -l component=speaker -o wide",
+    });
   const history = latest(port, { subject: { is: "node", name: node } });
   const props = { speaker, features: c.var.features, history, forecast: port.forecast() };
   return showRegion(c, <SpeakerRegion {...props} />, view);

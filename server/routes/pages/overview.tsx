@@ -79,7 +79,7 @@ overviewPages.get("/configuration", (c) => {
   });
 });
 overviewPages.get("/problems", (c) => {
-  return show(c, <ProblemHelpPage />, { title: t("help.title") });
+  return showRegion(c, <ProblemHelpPage />, { title: t("help.title") });
 });
 
 overviewPages.get("/shadow", (c) => {

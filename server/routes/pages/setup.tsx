@@ -7,12 +7,12 @@ import type { SetupRequest } from "#core/setup/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { SetupPort } from "../../ports.ts";
 import { keepOpen } from "../../serve.ts";
+import { peerPath } from "../../views/paths.ts";
 import { t } from "../../views/reader.ts";
 import { SetupPage, type SetupProps } from "../../views/setup/form.tsx";
-import { RouterPage } from "../../views/setup/router.tsx";
-import { TestPage } from "../../views/setup/test_result.tsx";
+import { RouterTexts, TestPage } from "../../views/setup/test_result.tsx";
 import { type ConsoleEnv, type PageContext, tokenOf, userOf } from "../context.ts";
-import { show, showMessage } from "../show.tsx";
+import { show, showMessage, showRegion } from "../show.tsx";
 
 const text = v.optional(v.pipe(v.string(), v.trim(), v.maxLength(4_096)), "");
 const protocol = v.fallback(v.picklist(["layer2", "bgp"]), "layer2");
@@ -75,7 +75,7 @@ export function setupPages(setup: SetupPort): Hono<ConsoleEnv> {
     const pool = c.req.query("pool") ?? "";
     if (!port.pool(pool)) return await refuse(c, 404, t("setup.noPool", { pool }));
     const props = { pool, test: setup.lastTest(pool), routers: setup.routerSides(pool) };
-    return await show(c, <TestPage {...props} />, {
+    return await showRegion(c, <TestPage {...props} />, {
       title: t("setup.testTitle", { pool }),
       section: "pools",
     });
@@ -86,7 +86,8 @@ export function setupPages(setup: SetupPort): Hono<ConsoleEnv> {
     const side = setup.routerSide(peer);
     const title = t("router.title", { peer });
     if (!side) return showMessage(c, 404, title, t("router.none"), "bgp");
-    return show(c, <RouterPage side={side} />, { title, section: "bgp" });
+    const crumbs = <a href={peerPath(peer)}>{peer}</a>;
+    return showRegion(c, <RouterTexts side={side} />, { title, section: "bgp", crumbs });
   });
   return app;
 }

@@ -3,7 +3,6 @@
 import { foreignText } from "../../i18n/foreign_text.ts";
 import type { Change, FieldNote } from "../../ports.ts";
 import type { ShownRefusal } from "../../routes/other_writers.ts";
-import { Heading } from "../parts/blocks.tsx";
 import { Quoted } from "../parts/inline.tsx";
 import { objectPath } from "../paths.ts";
 import { t, words } from "../reader.ts";
@@ -112,19 +111,16 @@ export function FieldError({ id, sentences }: { id: string; sentences: readonly 
 export function RefusalPage({ refusal, change }: RefusalProps & { change?: Change }) {
   const ofStored = change?.what === "create" ? undefined : change;
   return (
-    <>
-      <Heading title={t("refused.title")} />
-      <div class="stack">
-        <RefusalNote refusal={refusal} />
-        <div class="toolbar">
-          {ofStored && refusal.opened ? (
-            <ChangeButton change={{ ...ofStored, opened: refusal.opened }} label={t("conflict.again")} />
-          ) : null}
-          <a class="button" href={ofStored && refusal.code !== "missing" ? objectPath(ofStored.target) : "/"}>
-            {t("preview.cancel")}
-          </a>
-        </div>
+    <div class="stack">
+      <RefusalNote refusal={refusal} />
+      <div class="toolbar">
+        {ofStored && refusal.opened ? (
+          <ChangeButton change={{ ...ofStored, opened: refusal.opened }} label={t("conflict.again")} />
+        ) : null}
+        <a class="button" href={ofStored && refusal.code !== "missing" ? objectPath(ofStored.target) : "/"}>
+          {t("preview.cancel")}
+        </a>
       </div>
-    </>
+    </div>
   );
 }

@@ -4,7 +4,7 @@ import type { Instant } from "#core/cluster/mod.ts";
 import { t } from "../reader.ts";
 import { Age, Mark, type Tone } from "./inline.tsx";
 
-interface EmptyProps {
+export interface EmptyProps {
   title: string;
   hint?: Child;
   command?: string;

@@ -49,8 +49,9 @@ export interface ListColumn<Row> extends Column {
   cell(row: Row): Child;
 }
 
+type Head = string | Pick<Column, "label" | "sort">;
 type ColumnKind = <Row>(
-  head: string | Pick<Column, "label" | "sort">,
+  head: Head,
   width: ColumnWidth | "rest",
   content: (row: Row) => Child,
 ) => ListColumn<Row>;
@@ -89,6 +90,15 @@ export const column = {
       {content}
     </th>
   )),
+  /** One line that may be cut, so its title has the whole name. */
+  name<Row>(head: Head, width: ColumnWidth, nameOf: (row: Row) => string, pathOf?: (name: string) => string) {
+    const cell = (name: string) => (
+      <th scope="row" class="clip" title={name}>
+        {pathOf ? <a href={pathOf(name)}>{name}</a> : name}
+      </th>
+    );
+    return column.custom<Row>(head, width, (row) => cell(nameOf(row)));
+  },
   /** The content brings its own `td` or `th`. */
   custom: kind((content) => content),
 };

@@ -3,11 +3,10 @@
 import type { RouterSide, TestStep } from "#core/setup/mod.ts";
 import type { AddressTest } from "../../ports.ts";
 import type { Finding } from "../diagnostics.tsx";
-import { Code, Heading } from "../parts/blocks.tsx";
+import { Code } from "../parts/blocks.tsx";
 import { Clock, Mark, Quoted } from "../parts/inline.tsx";
 import { poolPath } from "../paths.ts";
 import { may, t, words } from "../reader.ts";
-import { RouterTexts } from "./router.tsx";
 
 interface TestProps {
   pool: string;
@@ -22,37 +21,34 @@ const exposeCommand = "kubectl expose deployment NAME --type=LoadBalancer --port
 /** The last test of a pool, and the configuration of its routers. */
 export function TestPage({ pool, test, routers }: TestProps) {
   return (
-    <>
-      <Heading title={t("setup.testTitle", { pool })} />
-      <div class="stack">
-        <div class="setup sheet">
-          {test ? <Result pool={pool} test={test} /> : <p>{t("setup.untested")}</p>}
-          <div class="actions">
-            {may("create", { kind: "IPAddressPool" }) && (
-              // The test may take longer than htmx waits.
-              <form class="inline" method="post" action="/setup/test" hx-boost="false">
-                <input type="hidden" name="pool" value={pool} />
-                <button type="submit" class={test?.verdict === "works" ? undefined : "primary"}>
-                  {t(test ? "setup.again" : "setup.test")}
-                </button>
-              </form>
-            )}
-            <a class="button" href={poolPath(pool)}>
-              {t("setup.toPool")}
-            </a>
-            <a class="button" href="/">
-              {t("nav.overview")}
-            </a>
-          </div>
+    <div class="stack">
+      <div class="setup sheet">
+        {test ? <Result pool={pool} test={test} /> : <p>{t("setup.untested")}</p>}
+        <div class="actions">
+          {may("create", { kind: "IPAddressPool" }) && (
+            // The test may take longer than htmx waits.
+            <form class="inline" method="post" action="/setup/test" hx-boost="false">
+              <input type="hidden" name="pool" value={pool} />
+              <button type="submit" class={test?.verdict === "works" ? undefined : "primary"}>
+                {t(test ? "setup.again" : "setup.test")}
+              </button>
+            </form>
+          )}
+          <a class="button" href={poolPath(pool)}>
+            {t("setup.toPool")}
+          </a>
+          <a class="button" href="/">
+            {t("nav.overview")}
+          </a>
         </div>
-        {routers.map((side) => (
-          <section>
-            <h2>{t("router.title", { peer: side.peer })}</h2>
-            <RouterTexts side={side} />
-          </section>
-        ))}
       </div>
-    </>
+      {routers.map((side) => (
+        <section>
+          <h2>{t("router.title", { peer: side.peer })}</h2>
+          <RouterTexts side={side} />
+        </section>
+      ))}
+    </div>
   );
 }
 
@@ -123,4 +119,35 @@ function findingOf(step: TestStep, service: string): Finding {
     tone,
     word: step.hasPassed ? t("setup.has", { service, address }) : t("setup.waitsFor", { service }) + why,
   };
+}
+
+const routers = [
+  { program: "frr", title: "FRR", wasRun: true },
+  { program: "bird", title: "BIRD", wasRun: true },
+  { program: "routeros", title: "RouterOS 7.20+", wasRun: false },
+  { program: "vyos", title: "VyOS 1.4+", wasRun: false },
+] as const;
+
+/** The router's configuration, to copy. */
+export function RouterTexts({ side }: { side: RouterSide }) {
+  return (
+    <>
+      <p class="muted lead">
+        {t("router.hint")} {side.hasPassword ? t("router.password") : null}
+      </p>
+      <div class="routers">
+        {routers.map(({ program, title, wasRun }) => (
+          <figure>
+            <figcaption>
+              <strong>{title}</strong> <span class="muted">{t(`router.${program}`)}</span>{" "}
+              {wasRun ? null : <Mark tone="warning" word={t("router.notRun")} />}
+            </figcaption>
+            <pre>
+              <code data-router={program}>{side[program]}</code>
+            </pre>
+          </figure>
+        ))}
+      </div>
+    </>
+  );
 }
