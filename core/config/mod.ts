@@ -35,7 +35,6 @@ export {
 export { formatGateway, type Gateway, parseGateway } from "./annotations/return_via.ts";
 export { formatFilters, matchesFilter } from "./annotations/route_filters.ts";
 export * from "./annotations/table.ts";
-export { serviceAnnotations } from "./annotations/table.ts";
 export { listOfKind } from "./kinds.ts";
 export type { L2Policy } from "./l2_policy.ts";
 export { limits } from "./limits.ts";
@@ -72,6 +71,5 @@ export { matchesAnySelector, matchesSelector } from "./selector.ts";
 export { selectsNode } from "./selects_node.ts";
 export { readStored, textsOf } from "./stored_json.ts";
 export type * from "./types.ts";
-export type { Config, L2Advertisement, Resource } from "./types.ts";
 export { isConflict, mayEndSoon, validateRemoval, validateResource } from "./validate_resource.ts";
 export { VanishedObjects } from "./vanished_objects.ts";

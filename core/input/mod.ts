@@ -1,3 +1,5 @@
+import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
+
 /**
  * The limits for YAML and JSON from users, which docs/configuration.md lists.
  *
@@ -5,5 +7,41 @@
  * parseJson('{"a": [1, 2]}'); // throws a LimitError for a thousand lists in each other
  * ```
  */
-export { parseJson } from "./json.ts";
-export { inputLimits, LimitError } from "./limits.ts";
+
+/** An entry is a line, or an item after a comma. A parsed entry takes about 1 kB. */
+export const inputLimits = {
+  /** The largest CustomResourceDefinitions in use are about 40 deep. */
+  depth: 200,
+  /** The API server's limit for a request. */
+  objectBytes: 3 * 2 ** 20,
+  objectEntries: 100_000,
+  /** Enough for 10,000 Services as `kubectl get -o json` prints them. */
+  textEntries: 2_000_000,
+  documents: 100_000,
+  aliases: 10_000,
+} as const;
+
+export class LimitError extends Error {
+  constructor(
+    readonly why: Reason,
+    /** Counted from 1. */
+    readonly line = 1,
+  ) {
+    super(reasonText(why));
+  }
+}
+
+/** `JSON.parse`, which itself takes any depth; the code that walks the result does not. */
+export function parseJson(text: string): unknown {
+  let depth = 0;
+  let isInString = false;
+  for (let at = 0; at < text.length; at++) {
+    const character = text[at];
+    if (character === '"') isInString = !isInString;
+    else if (isInString) at += Number(character === "\\");
+    else if (character === "]" || character === "}") depth--;
+    else if ((character === "[" || character === "{") && ++depth > inputLimits.depth)
+      throw new LimitError(reason("input.depth", { limit: inputLimits.depth }));
+  }
+  return JSON.parse(text);
+}

@@ -28,6 +28,11 @@ export function parseAddress(text: string): IpAddress | undefined {
   return { family: "ipv4", value: address.value & 0xffff_ffffn };
 }
 
+/** Leaves out the texts that are no addresses. */
+export function parseAddresses(texts: readonly string[] = []): IpAddress[] {
+  return texts.flatMap((text) => parseAddress(text) ?? []);
+}
+
 function parseIpv4(text: string): IpAddress | undefined {
   let value = 0;
   let dots = 0;
@@ -134,4 +139,9 @@ export function addressFromBytes(bytes: Uint8Array): IpAddress | undefined {
   let value = 0n;
   for (const byte of bytes) value = (value << 8n) | BigInt(byte);
   return { family: bytes.length === 4 ? "ipv4" : "ipv6", value };
+}
+
+/** A host with its port, as in URLs and logs: `192.0.2.1:179`, `[2001:db8::1]:179`, `example.com:443`. */
+export function hostPort(host: string, port: number): string {
+  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }

@@ -9,6 +9,7 @@
  */
 export { applyDefaults } from "./defaults.ts";
 export { isInIntegerFormat, matchesFormat } from "./formats.ts";
+export { isRecord, isTextMap, valueText } from "./json_value.ts";
 export {
   annotationsBytesMax,
   isDnsLabel,
@@ -21,6 +22,4 @@ export { nearestName } from "./nearest.ts";
 export { pruneUnknown, type UnknownField } from "./prune.ts";
 export { Relevance } from "./relevance.ts";
 export type { Schema, ValidationRule } from "./schema.ts";
-export { isRecord, isTextMap } from "./text_map.ts";
-export { type BrokenRule, findProblems, type SchemaProblem, typeName } from "./validate.ts";
-export { valueText } from "./value_text.ts";
+export { findProblems, type SchemaProblem, typeName } from "./validate.ts";

@@ -1,6 +1,6 @@
 import { isInIntegerFormat, matchesFormat } from "./formats.ts";
+import { isRecord } from "./json_value.ts";
 import type { Schema } from "./schema.ts";
-import { isRecord } from "./text_map.ts";
 
 /** The schema keyword that a value violates. */
 export type BrokenRule =

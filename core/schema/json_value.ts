@@ -11,3 +11,8 @@ export function isTextMap(value: unknown): value is Record<string, string> {
 export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
+
+/** Any JSON value as text. `String()` hides an object's content, and throws if it has a field "toString". */
+export function valueText(value: unknown): string {
+  return typeof value === "object" ? JSON.stringify(value) : String(value);
+}
