@@ -17,39 +17,36 @@ export function lintPools(config: Config, facts: LintFacts): ConfigFinding[] {
   const claims = new RangeClaims();
   for (const pool of config.pools) claims.add(pool);
   const pools = new Map(config.pools.map((pool) => [pool.name, pool]));
-  const found = new Map<
-    string,
-    { claim: RangeClaim; code: ReasonCode; params: ReasonParams; count: number }
-  >();
+  const found = new Map<string, { claim: RangeClaim; code: ReasonCode; params: { count: number } }>();
   /** The first object of a kind in a range is named, and all are counted. */
-  const note = (claim: RangeClaim | undefined, code: ReasonCode, params: ReasonParams) => {
+  const note = (range: AddressRange | undefined, code: ReasonCode, params: ReasonParams) => {
+    const claim = holderOf(claims, pools, range);
     if (!claim) return;
     const key = `${claim.pool} ${claim.index} ${code}`;
-    found.getOrInsert(key, { claim, code, params, count: 0 }).count++;
+    found.getOrInsert(key, { claim, code, params: { count: 0, ...params } }).params.count++;
   };
 
   for (const { name: node, internalIPs, podCIDRs = [] } of facts.nodes ?? []) {
     for (const address of internalIPs) {
-      note(holderOf(claims, pools, single(address)), "lint.node-address", { address, node });
+      note(single(address), "lint.node-address", { address, node });
     }
     for (const cidr of podCIDRs) {
       const prefix = parsePrefix(cidr);
-      note(holderOf(claims, pools, prefix && prefixToRange(prefix)), "lint.pod-cidr", { cidr, node });
+      note(prefix && prefixToRange(prefix), "lint.pod-cidr", { cidr, node });
     }
   }
   for (const address of facts.gateways ?? []) {
-    note(holderOf(claims, pools, single(address)), "lint.gateway", { address });
+    note(single(address), "lint.gateway", { address });
   }
   for (const { service, clusterIPs } of facts.services ?? []) {
     for (const address of clusterIPs) {
-      note(holderOf(claims, pools, single(address)), "lint.cluster-ip", { address, service });
+      note(single(address), "lint.cluster-ip", { address, service });
     }
   }
 
-  const findings = [...found.values()].map(({ claim, code, params, count }) =>
+  const findings = [...found.values()].map(({ claim, code, params }) =>
     finding(claim.pool, `spec.addresses[${claim.index}]`, code, {
       range: formatRange(claim.range),
-      count,
       ...params,
     }),
   );

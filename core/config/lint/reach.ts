@@ -124,14 +124,8 @@ function subnetsOf(
         // DHCPv6 assigns a /128; the link's /64 comes from router advertisements (RFC 5942).
         const prefix = own.length === 128 ? maskAddress(own.address, 64) : own;
         const key = `${formatPrefix(prefix)} ${name}`;
-        const subnet = subnets.get(key) ?? {
-          prefix,
-          range: prefixToRange(prefix),
-          interface: name,
-          nodes: [],
-        };
-        subnet.nodes.push(node.name);
-        subnets.set(key, subnet);
+        const subnet = { prefix, range: prefixToRange(prefix), interface: name, nodes: [] };
+        subnets.getOrInsert(key, subnet).nodes.push(node.name);
       }
     }
   }

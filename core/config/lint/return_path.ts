@@ -8,6 +8,7 @@ import { matchesAnySelector } from "../selector.ts";
 import type { Config, NodeLabels, Pool } from "../types.ts";
 import { listed } from "./reach.ts";
 import type { ConfigFinding, LintFacts, NodeNetwork } from "./types.ts";
+import { finding } from "./types.ts";
 
 interface Node extends NodeLabels {
   readonly network: NodeNetwork;
@@ -16,7 +17,10 @@ interface Node extends NodeLabels {
 /** What one node finds. The reason names all nodes that find the same. */
 type Found = readonly [code: ReasonCode, params: Readonly<Record<string, string>>];
 
-export function lintReturnPaths(config: Config, { nodes = [], networks }: LintFacts): ConfigFinding[] {
+export function* lintReturnPaths(
+  config: Config,
+  { nodes = [], networks }: LintFacts,
+): Generator<ConfigFinding> {
   const known = nodes.flatMap((node): Node[] => {
     const network = networks?.get(node.name);
     return network ? [{ ...node, network }] : [];
@@ -24,23 +28,15 @@ export function lintReturnPaths(config: Config, { nodes = [], networks }: LintFa
   const strict = known.filter(({ network: { interfaces, returnPath } }) =>
     interfaces.some(({ name }) => returnPath?.strictInterfaces?.includes(name)),
   );
-  return config.pools.flatMap((pool) => {
+  for (const pool of config.pools) {
     const via = pool.policy?.returnVia;
-    const reasons = [
-      ...(via === "peer" && peersOfPool(config, pool.name).length === 0
-        ? [{ why: reason("lint.return-no-peer") }]
-        : []),
-      ...(typeof via === "object"
-        ? via.flatMap((gateway) => outsideSubnets(gateway, known)).map((why) => ({ why }))
-        : []),
-      ...byNodes(via ? known : [], (node) => faults(config, pool, node)),
-      ...byNodes(strict, (node) => droppedRequests(config, pool, node)),
-    ];
-    const { path } = poolAnnotations.returnVia;
-    return reasons.map((found): ConfigFinding => {
-      return { severity: "warning", kind: "IPAddressPool", name: pool.name, path, ...found };
-    });
-  });
+    const about = (why: Reason) => finding("IPAddressPool", pool.name, poolAnnotations.returnVia.path, why);
+    if (via !== "peer") yield* (via ?? []).flatMap((gateway) => outsideSubnets(gateway, known)).map(about);
+    else if (peersOfPool(config, pool.name).length === 0) yield about(reason("lint.return-no-peer"));
+    const faulty = byNodes(via ? known : [], (node) => faults(config, pool, node));
+    const dropping = byNodes(strict, (node) => droppedRequests(config, pool, node));
+    for (const { why, nodes } of [...faulty, ...dropping]) yield { ...about(why), nodes };
+  }
 }
 
 function byNodes(
