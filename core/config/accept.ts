@@ -1,6 +1,6 @@
-import { reason, reasonText } from "#core/reason/mod.ts";
+import { type Reason, reasonText } from "#core/reason/mod.ts";
 import { isContentAnnotation } from "./annotations/issues.ts";
-import { FieldReader, type Report } from "./field_reader.ts";
+import { FieldReader, type Report, reject } from "./field_reader.ts";
 import { limits } from "./limits.ts";
 import { origins } from "./origins.ts";
 import { type RejectedMark, readMark } from "./rejected_mark.ts";
@@ -68,14 +68,13 @@ export function readEach<T extends { readonly name: string }>(
     const { name } = resource.metadata;
     const { issues, report } = issuesOf(resource);
     if (takenNames.has(name))
-      report("metadata.name", "name.duplicate", reason("rule.name-duplicate", { kind: resource.kind, name }));
-    if (name === "") report("metadata.name", "name.missing", reason("rule.name-missing"));
+      reject(report, "metadata.name", "rule.name-duplicate", { kind: resource.kind, name });
+    if (name === "") reject(report, "metadata.name", "rule.name-missing");
     if (index >= limits.objectsMax) {
-      const sentence = reason("rule.object-too-many", {
+      reject(report, "metadata", "rule.object-too-many", {
         count: resources.length,
         objectsMax: limits.objectsMax,
       });
-      report("metadata", "object.too-many", sentence);
       rejected.push(...issues);
       return [];
     }
@@ -118,14 +117,13 @@ function readValue<T extends object>(
   return value;
 }
 
-export function issuesOf({ kind, metadata: { name } }: Resource): { issues: ConfigIssue[]; report: Report } {
+export function issuesOf(resource: Resource): { issues: ConfigIssue[]; report: Report } {
   const issues: ConfigIssue[] = [];
-  return {
-    issues,
-    report(path, code, why) {
-      issues.push({ kind, name, path, code, message: `${path}: ${reasonText(why)}`, why });
-    },
-  };
+  return { issues, report: (path, code, why) => issues.push({ ...issueOf(resource, path, why), code }) };
+}
+
+export function issueOf({ kind, metadata: { name } }: Resource, path: string, why: Reason): ConfigIssue {
+  return { kind, name, path, code: why.code, message: `${path}: ${reasonText(why)}`, why };
 }
 
 function readEarlier<T extends object>(mark: RejectedMark | undefined, parse: Parse<T>): T | undefined {

@@ -31,8 +31,7 @@ export function parseAliases(spec: FieldReader): Alias[] {
     if (name === "") entry.reject("name", "rule.community-name-missing");
     const first = aliases.find((alias) => alias.name === name);
     if (first) {
-      const sentence = reason("rule.community-duplicate-2", { name, path: first.path });
-      entry.report(entry.at("name"), "community.duplicate", sentence);
+      entry.reject("name", "rule.community-duplicate-2", { name, path: first.path });
     }
     const text = entry.text("value");
     const parsed = parseCommunity(text);

@@ -7,6 +7,7 @@ import {
 } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import type { Report } from "./field_reader.ts";
+import { reject } from "./field_reader.ts";
 import { selectsPool } from "./parse_advertisement.ts";
 import { rangeInPrefix } from "./pool_prefix.ts";
 import { RangeClaims } from "./range_claims.ts";
@@ -51,19 +52,11 @@ export class ObjectsInForce {
   checkPool(pool: Pool, report: Report): void {
     this.#claims.check(pool, report);
     if (pool.prefix) this.#hostParts.get(pool.prefix.interface)?.checkAgainstOthers(pool, report);
-    const ads = [...(this.#adsByPoolName.get(pool.name) ?? []), ...this.#selectingAds].filter((ad) =>
-      selectsPool(ad, pool),
-    );
+    const ads = this.#adsOf(pool);
     for (const ad of ads) {
       for (const { index, field, length, prefix } of tooShort(ad, pool)) {
-        const text = reason("rule.pool-aggregate-too-wide", {
-          ad: ad.name,
-          field,
-          length,
-          prefix,
-          pool: pool.name,
-        });
-        report(`spec.addresses[${index}]`, "pool.aggregate-too-wide", text);
+        const params = { ad: ad.name, field, length, prefix, pool: pool.name };
+        reject(report, `spec.addresses[${index}]`, "rule.pool-aggregate-too-wide", params);
       }
     }
     this.#checkPoolEcho(pool, ads, report);
@@ -77,13 +70,12 @@ export class ObjectsInForce {
       report("metadata", "pool.steering-conflict", reason("rule.advertisement-steering-conflict", params));
       return;
     }
-    const sentence = reason("rule.pool-local-pref-conflict", {
+    reject(report, "metadata", "rule.pool-local-pref-conflict", {
       first: a.name,
       second: b.name,
       firstLocalPref: ours,
       secondLocalPref: theirs,
     });
-    report("metadata", "pool.local-pref-conflict", sentence);
   }
 
   #checkPoolEcho(pool: Pool, ads: readonly BgpAdvertisement[], report: Report): void {
@@ -92,12 +84,8 @@ export class ObjectsInForce {
     for (const ad of ads) {
       const peer = this.#echoPeers.find((each) => reaches(ad, each));
       if (!peer) continue;
-      const sentence = reason("rule.pool-echo", {
-        ad: ad.name,
-        peer: peer.name,
-        profile: peer.bfdProfile ?? "",
-      });
-      report(`spec.addresses[${index}]`, "pool.echo-ipv6", sentence);
+      const why = reason("rule.pool-echo", { ad: ad.name, ...echoOf(peer) });
+      report(`spec.addresses[${index}]`, "pool.echo-ipv6", why);
       return;
     }
   }
@@ -111,29 +99,16 @@ export class ObjectsInForce {
     const pools = this.#poolsOf(ad);
     for (const pool of pools) {
       for (const { field, length, prefix, shortest, longest } of tooShort(ad, pool)) {
-        report(
-          `spec.${field}`,
-          "advertisement.aggregation-too-short",
-          reason("rule.advertisement-aggregation-too-short", {
-            length,
-            prefix,
-            pool: pool.name,
-            shortest,
-            longest,
-          }),
-        );
+        const params = { length, prefix, pool: pool.name, shortest, longest };
+        reject(report, `spec.${field}`, "rule.advertisement-aggregation-too-short", params);
       }
     }
     this.#checkRouteSettings(ad, pools, report);
     const pool = this.#echoPeers.length > 0 ? pools.find(({ ranges }) => ranges.some(isIpv6)) : undefined;
     const peer = pool && this.#echoPeers.find((each) => reaches(ad, each));
     if (!pool || !peer) return;
-    const sentence = reason("rule.advertisement-echo", {
-      pool: pool.name,
-      peer: peer.name,
-      profile: peer.bfdProfile ?? "",
-    });
-    report("spec.peers", "advertisement.echo-ipv6", sentence);
+    const why = reason("rule.advertisement-echo", { pool: pool.name, ...echoOf(peer) });
+    report("spec.peers", "advertisement.echo-ipv6", why);
   }
 
   /** Two advertisements that would send one prefix to one peer from one node must agree on its attributes. */
@@ -152,20 +127,15 @@ export class ObjectsInForce {
       const { setting, path, ours, theirs } = disagreement(ad, other) as Disagreement;
       if (setting !== "localPref") {
         const params = { first: ad.name, second: other.name, pool: pool.name, setting, ours, theirs };
-        report(
-          path,
-          "advertisement.steering-conflict",
-          reason("rule.advertisement-steering-conflict", params),
-        );
+        reject(report, path, "rule.advertisement-steering-conflict", params);
         return;
       }
-      const sentence = reason("rule.advertisement-local-pref-conflict", {
+      reject(report, path, "rule.advertisement-local-pref-conflict", {
         localPref: ours,
         otherLocalPref: theirs,
         otherAdvertisement: other.name,
         pool: pool.name,
       });
-      report(path, "advertisement.local-pref-conflict", sentence);
       return;
     }
   }
@@ -194,8 +164,7 @@ export class ObjectsInForce {
       ?.find((each) => this.#shareNodes(peer.nodeSelectors, each.nodeSelectors));
     if (other) {
       const path = peer.peerAddress ? "spec.peerAddress" : "spec.interface";
-      const sentence = reason("rule.peer-same-target", { target, other: other.name });
-      report(path, "peer.same-target", sentence);
+      reject(report, path, "rule.peer-same-target", { target, other: other.name });
     }
     if (hasEcho) this.checkEcho(peer, "spec.bfdProfile", report);
   }
@@ -204,18 +173,17 @@ export class ObjectsInForce {
   checkEcho(peer: BgpPeer, path: string, report: Report): void {
     for (const pool of this.#pools.values()) {
       if (!pool.ranges.some(isIpv6)) continue;
-      const ads = [...(this.#adsByPoolName.get(pool.name) ?? []), ...this.#selectingAds];
-      const ad = ads.find((each) => reaches(each, peer) && selectsPool(each, pool));
+      const ad = this.#adsOf(pool).find((each) => reaches(each, peer));
       if (!ad) continue;
-      const sentence = reason("rule.peer-echo", {
-        profile: peer.bfdProfile ?? "",
-        ad: ad.name,
-        pool: pool.name,
-        peer: peer.name,
-      });
-      report(path, "peer.echo-ipv6", sentence);
+      const why = reason("rule.peer-echo", { ad: ad.name, pool: pool.name, ...echoOf(peer) });
+      report(path, "peer.echo-ipv6", why);
       return;
     }
+  }
+
+  #adsOf(pool: Pool): BgpAdvertisement[] {
+    const ads = [...(this.#adsByPoolName.get(pool.name) ?? []), ...this.#selectingAds];
+    return ads.filter((ad) => selectsPool(ad, pool));
   }
 
   #poolsOf(ad: BgpAdvertisement): Pool[] {
@@ -282,10 +250,8 @@ function lengthsDiffer(a: BgpAdvertisement, b: BgpAdvertisement, { ranges, dhcp 
 
 function firstClash<T>(all: readonly T[], clash: (a: T, b: T) => boolean): [T, T] | undefined {
   for (const [at, a] of all.entries()) {
-    for (let next = at + 1; next < all.length; next++) {
-      const b = all[next] as T;
-      if (clash(a, b)) return [a, b];
-    }
+    const b = all.find((other, next) => next > at && clash(a, other));
+    if (b) return [a, b];
   }
   return undefined;
 }
@@ -302,4 +268,8 @@ function targetOf(peer: BgpPeer): string {
   const zone = peer.interface === undefined ? "" : `%${peer.interface}`;
   const place = peer.peerAddress ? formatAddress(peer.peerAddress) + zone : `interface ${peer.interface}`;
   return `${place} port ${peer.peerPort}${peer.vrf === undefined ? "" : ` in VRF ${peer.vrf}`}`;
+}
+
+function echoOf({ name, bfdProfile = "" }: BgpPeer): { peer: string; profile: string } {
+  return { peer: name, profile: bfdProfile };
 }

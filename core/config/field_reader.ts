@@ -1,6 +1,14 @@
 import { type Reason, type ReasonCode, type ReasonParams, reason } from "#core/reason/mod.ts";
+import { isRecord } from "#core/schema/mod.ts";
 /** Reports a fault at a path. */
 export type Report = (path: string, code: string, why: Reason) => void;
+
+export type Rule = Extract<ReasonCode, `rule.${string}`>;
+
+/** The issue is named after the rule: `rule.peer-zone` gives `peer.zone`, and `rule.field-type-2` gives `field.type`. */
+export function reject(report: Report, path: string, rule: Rule, params?: ReasonParams): void {
+  report(path, rule.replace(/^rule\.(\w+)-(.*?)(-\d)?$/, "$1.$2"), reason(rule, params));
+}
 
 /**
  * Reads the fields of an object from outside, and reports those of the wrong type. The API server's schema rejects most
@@ -14,20 +22,19 @@ export class FieldReader {
     readonly path: string,
     readonly report: Report,
   ) {
-    const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-    if (!isObject && value !== undefined && value !== null) {
-      report(path, "field.type", reason("rule.field-type", { value: quote(value) }));
+    if (!isRecord(value) && value !== undefined && value !== null) {
+      reject(report, path, "rule.field-type", { value: quote(value) });
     }
-    this.#fields = isObject ? (value as Readonly<Record<string, unknown>>) : {};
+    this.#fields = isRecord(value) ? value : {};
   }
 
   at(name: string): string {
     return `${this.path}.${name}`;
   }
 
-  /** Reports a field that breaks a rule. The issue is named after it: `rule.peer-zone` gives `peer.zone`. */
-  reject(name: string, rule: Extract<ReasonCode, `rule.${string}`>, params?: ReasonParams): void {
-    this.report(this.at(name), rule.replace(/^rule\.(\w+)-/, "$1."), reason(rule, params));
+  /** Reports a field that breaks a rule. */
+  reject(name: string, rule: Rule, params?: ReasonParams): void {
+    reject(this.report, this.at(name), rule, params);
   }
 
   has(name: string): boolean {
@@ -37,14 +44,14 @@ export class FieldReader {
   text(name: string): string {
     const value = this.#get(name);
     if (value === undefined || typeof value === "string") return value ?? "";
-    this.report(this.at(name), "field.type", reason("rule.field-type-2", { value: quote(value) }));
+    this.reject(name, "rule.field-type-2", { value: quote(value) });
     return "";
   }
 
   flag(name: string, fallback: boolean): boolean {
     const value = this.#get(name);
     if (value === undefined || typeof value === "boolean") return value ?? fallback;
-    this.report(this.at(name), "field.type", reason("rule.field-type-3", { value: quote(value) }));
+    this.reject(name, "rule.field-type-3", { value: quote(value) });
     return fallback;
   }
 
@@ -60,11 +67,7 @@ export class FieldReader {
   texts(name: string): string[] {
     return this.#list(name).flatMap((value, index) => {
       if (typeof value === "string") return [value];
-      this.report(
-        `${this.at(name)}[${index}]`,
-        "field.type",
-        reason("rule.field-type-2", { value: quote(value) }),
-      );
+      this.reject(`${name}[${index}]`, "rule.field-type-2", { value: quote(value) });
       return [];
     });
   }
@@ -75,8 +78,7 @@ export class FieldReader {
     for (const [index, text] of texts.entries()) {
       const first = texts.indexOf(text);
       if (first === index) continue;
-      const sentence = reason("rule.list-duplicate", { text, path: this.at(name), first });
-      this.report(`${this.at(name)}[${index}]`, "list.duplicate", sentence);
+      this.reject(`${name}[${index}]`, "rule.list-duplicate", { text, path: this.at(name), first });
     }
     return texts;
   }
@@ -94,7 +96,7 @@ export class FieldReader {
   objects(name: string): FieldReader[] {
     return this.#list(name).map((value, index) => {
       const path = `${this.at(name)}[${index}]`;
-      if (value === null || value === undefined) this.report(path, "field.type", reason("rule.field-type-4"));
+      if (value === null || value === undefined) reject(this.report, path, "rule.field-type-4");
       return new FieldReader(value, path, this.report);
     });
   }
@@ -102,7 +104,7 @@ export class FieldReader {
   #list(name: string): readonly unknown[] {
     const value = this.#get(name);
     if (value === undefined || Array.isArray(value)) return value ?? [];
-    this.report(this.at(name), "field.type", reason("rule.field-type-5", { value: quote(value) }));
+    this.reject(name, "rule.field-type-5", { value: quote(value) });
     return [];
   }
 

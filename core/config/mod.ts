@@ -36,21 +36,12 @@ export { formatGateway, type Gateway, parseGateway } from "./annotations/return_
 export { formatFilters, matchesFilter } from "./annotations/route_filters.ts";
 export * from "./annotations/table.ts";
 export { listOfKind } from "./kinds.ts";
-export type { L2Policy } from "./l2_policy.ts";
 export { limits } from "./limits.ts";
-export {
-  annotationFindings,
-  type ConfigFinding,
-  concernsService,
-  finding,
-  interfaceTo,
-  type LintFacts,
-  lint,
-  lintWithSilenced,
-  type NodeNetwork,
-} from "./lint/mod.ts";
+export * from "./lint/mod.ts";
 export { overridePeers } from "./node_overrides.ts";
+export type { L2Policy } from "./parse_advertisement.ts";
 export { parseConfig } from "./parse_config.ts";
+export { selectsNode } from "./parse_selector.ts";
 export {
   type DhcpLease,
   type DhcpRecord,
@@ -68,7 +59,6 @@ export { formatMark, rejectedAnnotation, withMark } from "./rejected_mark.ts";
 export { bgpAdvertisementsOf, isSentTo, peersOfPool } from "./return_peers.ts";
 export { disagreement } from "./route_settings.ts";
 export { matchesAnySelector, matchesSelector } from "./selector.ts";
-export { selectsNode } from "./selects_node.ts";
 export { readStored, textsOf } from "./stored_json.ts";
 export type * from "./types.ts";
 export { isConflict, mayEndSoon, validateRemoval, validateResource } from "./validate_resource.ts";

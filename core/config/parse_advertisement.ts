@@ -1,8 +1,7 @@
-import { reason } from "#core/reason/mod.ts";
+import { type Annotated, hasAny } from "./annotations/annotation.ts";
 import { bgpAnnotations, l2Annotations } from "./annotations/table.ts";
 import { parseCommunity } from "./community.ts";
-import type { FieldReader } from "./field_reader.ts";
-import { parseL2Policy } from "./l2_policy.ts";
+import type { FieldReader, Report } from "./field_reader.ts";
 import { origins } from "./origins.ts";
 import { parseSelector, parseSelectors } from "./parse_selector.ts";
 import { matchesAnySelector } from "./selector.ts";
@@ -109,7 +108,12 @@ export function withPools<T extends L2Advertisement | BgpAdvertisement>(
 ): T[] {
   // Shared by all that select every pool: a thousand sets of a thousand names would be a million entries.
   const every = new Set(pools.map(({ name }) => name));
-  return ads.map((ad) => withNames(ad, namesOf(ad, pools, every)));
+  return ads.map((ad) => {
+    const complete = { ...ad, pools: namesOf(ad, pools, every) };
+    const origin = origins.get(ad);
+    if (origin) origins.set(complete, origin);
+    return complete;
+  });
 }
 
 function namesOf(ad: PoolSelection, pools: readonly Pool[], every: ReadonlySet<string>): ReadonlySet<string> {
@@ -118,27 +122,43 @@ function namesOf(ad: PoolSelection, pools: readonly Pool[], every: ReadonlySet<s
   return new Set(pools.filter((pool) => selectsPool(ad, pool)).map(({ name }) => name));
 }
 
-function withNames<T extends L2Advertisement | BgpAdvertisement>(ad: T, names: ReadonlySet<string>): T {
-  const complete = { ...ad, pools: names };
-  const origin = origins.get(ad);
-  if (origin) origins.set(complete, origin);
-  return complete;
-}
-
 function parseCommunities(spec: FieldReader, aliases: ReadonlyMap<string, CommunityText>): CommunityText[] {
   const values = spec.uniqueTexts("communities").flatMap((text, index) => {
     const alias = aliases.get(text);
     if (alias !== undefined) return [alias];
     const parsed = parseCommunity(text);
     if ("value" in parsed) return [parsed.value];
-    const path = `${spec.at("communities")}[${index}]`;
-    if (text.includes(":")) spec.report(path, "advertisement.community-malformed", parsed.wrong);
-    else {
-      const known = [...aliases.keys()].sort().join(", ") || "none";
-      const sentence = reason("rule.advertisement-community-unknown", { text, known });
-      spec.report(path, "advertisement.community-unknown", sentence);
-    }
+    const field = `communities[${index}]`;
+    const known = [...aliases.keys()].sort().join(", ") || "none";
+    if (text.includes(":")) spec.report(spec.at(field), "advertisement.community-malformed", parsed.wrong);
+    else spec.reject(field, "rule.advertisement-community-unknown", { text, known });
     return [];
   });
   return [...new Set(values)];
+}
+
+/**
+ * Annotations of an L2Advertisement that extend MetalLB's election. They apply only while every live speaker reports its
+ * facts to the others. MetalLB's speakers ignore them, so in a mixed ring all speakers still elect the same winner.
+ */
+export interface L2Policy {
+  /** How long a node must have been stable before it takes an address from another: 0 means at once, Infinity never. */
+  readonly failbackAfterMs: number;
+  readonly isSpread: boolean;
+  readonly requiresConnectedRoute: boolean;
+  /** How long a node must have had an endpoint before it counts like the others; 0 means at once. */
+  readonly endpointDelayMs: number;
+}
+
+const { failback, spread, requireConnectedRoute, endpointDelay } = l2Annotations;
+
+/** Undefined without such annotations. */
+export function parseL2Policy(metadata: Annotated, report: Report): L2Policy | undefined {
+  if (!hasAny(metadata, [failback, spread, requireConnectedRoute, endpointDelay])) return undefined;
+  return {
+    failbackAfterMs: failback.check(metadata, "advertisement", report),
+    isSpread: spread.check(metadata, "advertisement", report) === "bounded",
+    requiresConnectedRoute: requireConnectedRoute.check(metadata, "advertisement", report),
+    endpointDelayMs: endpointDelay.check(metadata, "advertisement", report),
+  };
 }

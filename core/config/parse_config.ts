@@ -1,21 +1,13 @@
-import { reason } from "#core/reason/mod.ts";
 import { comparePrecedence, issuesOf, keyOf, type Parse, type ParsedObject, readEach } from "./accept.ts";
 import { type Alias, parseAliases } from "./community.ts";
 import { ObjectsInForce } from "./conflicts.ts";
 import type { Report } from "./field_reader.ts";
+import { reject } from "./field_reader.ts";
 import { parseBgpAdvertisement, parseL2Advertisement, withPools } from "./parse_advertisement.ts";
 import { parseBfdProfile } from "./parse_bfd_profile.ts";
 import { parsePeer } from "./parse_peer.ts";
 import { parsePool } from "./parse_pool.ts";
 import type { BfdProfile, BgpPeer, CommunityText, Config, ConfigIssue, ConfigResources } from "./types.ts";
-
-const nothing: Config = {
-  pools: [],
-  l2Advertisements: [],
-  bgpAdvertisements: [],
-  peers: [],
-  bfdProfiles: [],
-};
 
 export interface ParsedConfig {
   readonly config: Config;
@@ -28,7 +20,7 @@ export interface ParsedConfig {
  * that conflicts with earlier ones is rejected, and its last accepted version stays in force. The order of the lists
  * does not matter. `previous` is the configuration in force until now.
  */
-export function parseConfig(resources: ConfigResources, previous: Config = nothing): ParsedConfig {
+export function parseConfig(resources: ConfigResources, previous?: Config): ParsedConfig {
   const first = settle(resources, previous, new Map());
   // A change may have lost against one that was rejected in a later round, so it gets a second chance.
   return (first.rounds > 2 ? settle(resources, previous, first.lastConflicts) : first).parsed;
@@ -37,7 +29,7 @@ export function parseConfig(resources: ConfigResources, previous: Config = nothi
 /** An earlier version that returns may conflict with objects accepted since, so all are checked again. */
 function settle(
   resources: ConfigResources,
-  previous: Config,
+  previous: Config | undefined,
   known: Conflicts,
 ): { parsed: ParsedConfig; rounds: number; lastConflicts: Conflicts } {
   const reverted = new Map(known);
@@ -50,11 +42,17 @@ function settle(
   }
 }
 
-/** One object that can conflict with others. */
-interface Step {
-  readonly candidate: ParsedObject<object>;
-  readonly check: (report: Report) => void;
-  readonly accept: () => void;
+/** For objects of one kind: how each is checked against those in force, and joins them. */
+function stepsOf<T>(
+  candidates: readonly ParsedObject<T>[],
+  check?: (value: T, report: Report) => void,
+  accept?: (value: T) => void,
+) {
+  return candidates.map((candidate) => ({
+    candidate,
+    check: (report: Report) => check?.(candidate.value, report),
+    accept: () => accept?.(candidate.value),
+  }));
 }
 
 type Conflicts = Map<string, readonly ConfigIssue[]>;
@@ -62,7 +60,7 @@ type Conflicts = Map<string, readonly ConfigIssue[]>;
 /** `conflicts`: changes that cannot be in force together with the others, though an earlier version can. */
 function acceptInOrder(
   resources: ConfigResources,
-  previous: Config,
+  previous: Config | undefined,
   reverted: ReadonlyMap<string, readonly ConfigIssue[]>,
 ): ParsedConfig & { conflicts: Conflicts } {
   const { nodes, secrets } = resources;
@@ -71,7 +69,7 @@ function acceptInOrder(
   const accepted = new Set<ParsedObject<object>>();
   const inForce = new ObjectsInForce(nodes);
   const read = <List extends keyof Config>(list: List, parse: Parse<Config[List][number]>) =>
-    readEach<Config[List][number]>(resources[list], previous[list], reverted, issues, parse);
+    readEach<Config[List][number]>(resources[list], previous?.[list] ?? [], reverted, issues, parse);
 
   const aliases = acceptCommunities(resources, reverted, issues);
   const profiles = read("bfdProfiles", parseBfdProfile);
@@ -89,30 +87,19 @@ function acceptInOrder(
     parseBgpAdvertisement(spec, resource, aliases),
   );
 
-  const steps: Step[] = [
-    ...pools.map((candidate) => ({
-      candidate,
-      check: (report: Report) => inForce.checkPool(candidate.value, report),
-      accept: () => inForce.addPool(candidate.value),
-    })),
-    ...peers.map((candidate) => ({
-      candidate,
-      check: (report: Report) => {
-        checkProfile(candidate.value, profileOf, report);
-        inForce.checkPeer(candidate.value, hasEcho(candidate.value), report);
-      },
-      accept: () => inForce.addPeer(candidate.value, hasEcho(candidate.value)),
-    })),
-    ...bgpAdvertisements.map((candidate) => ({
-      candidate,
-      check: (report: Report) => inForce.checkAdvertisement(candidate.value, report),
-      accept: () => inForce.addAdvertisement(candidate.value),
-    })),
-    ...[...l2Advertisements, ...profiles].map((candidate) => ({ candidate, check() {}, accept() {} })),
-  ];
-  for (const { candidate, check, accept } of steps.sort((a, b) =>
-    comparePrecedence(a.candidate, b.candidate),
-  )) {
+  const checkPeer = (peer: BgpPeer, report: Report): void => {
+    checkProfile(peer, profileOf, report);
+    inForce.checkPeer(peer, hasEcho(peer), report);
+  };
+  const steps = [
+    ...stepsOf(pools, inForce.checkPool.bind(inForce), (pool) => inForce.addPool(pool)),
+    ...stepsOf(peers, checkPeer, (peer) => inForce.addPeer(peer, hasEcho(peer))),
+    ...stepsOf(bgpAdvertisements, inForce.checkAdvertisement.bind(inForce), (ad) =>
+      inForce.addAdvertisement(ad),
+    ),
+    ...stepsOf<object>([...l2Advertisements, ...profiles]),
+  ].sort((a, b) => comparePrecedence(a.candidate, b.candidate));
+  for (const { candidate, check, accept } of steps) {
     const against = issuesOf(candidate.resource);
     check(against.report);
     if (against.issues.length === 0) {
@@ -161,8 +148,7 @@ function checkProfile(
 ): void {
   if (bfdProfile === undefined || profiles.has(bfdProfile)) return;
   const known = [...profiles.keys()].join(", ") || "none";
-  const sentence = reason("rule.peer-bfd-profile-unknown", { bfdProfile, known });
-  report("spec.bfdProfile", "peer.bfd-profile-unknown", sentence);
+  reject(report, "spec.bfdProfile", "rule.peer-bfd-profile-unknown", { bfdProfile, known });
 }
 
 /** Communities by alias. If two objects define an alias, the older one counts. */
@@ -182,8 +168,7 @@ function acceptCommunities(
     for (const { name, path } of value.aliases) {
       const other = owners.get(name)?.object;
       if (other === undefined) continue;
-      const sentence = reason("rule.community-duplicate", { name, other });
-      against.report(path, "community.duplicate", sentence);
+      reject(against.report, path, "rule.community-duplicate", { name, other });
     }
     issues.push(...(isEarlier ? own.map(staysInForce) : against.issues));
     if (against.issues.length > 0) continue;

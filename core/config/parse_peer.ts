@@ -1,18 +1,18 @@
 import { formatDuration, parseDuration } from "#core/duration/mod.ts";
-import { type IpAddress, type Prefix, parseAddress, parsePrefix, prefixContains } from "#core/net/mod.ts";
+import { type IpAddress, isLinkLocal, parseAddress } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
+import type { Annotated } from "./annotations/annotation.ts";
+import { peerAnnotations } from "./annotations/table.ts";
+import type { Report } from "./field_reader.ts";
 import { type FieldReader, quote } from "./field_reader.ts";
 import { parsePassword } from "./parse_password.ts";
 import { parseSelectors } from "./parse_selector.ts";
-import { parsePeerAnnotations } from "./peer_annotations.ts";
 import { whyNoAddress } from "./range_text.ts";
 import type { BgpPeer, ConfigResources, Resource } from "./types.ts";
 
 const asnMax = 0xffff_ffff;
 /** RFC 4271 §4.2: the hold time is two octets of seconds; zero, or at least three seconds. */
 const holdTimeMaxMs = 65_535_000;
-
-const linkLocal = parsePrefix("fe80::/10") as Prefix;
 
 /** `secrets` as in {@link ConfigResources}. */
 export function parsePeer(
@@ -81,10 +81,9 @@ function parseTarget(spec: FieldReader): Pick<BgpPeer, "peerAddress" | "interfac
   const peerAddress = optionalAddress(spec, "peerAddress", written);
   const sourceAddress = optionalAddress(spec, "sourceAddress");
   const device = spec.text("interface") || zone;
-  const isLinkLocal = peerAddress !== undefined && prefixContains(linkLocal, peerAddress);
-  if (isLinkLocal && zone === "") {
+  if (peerAddress && isLinkLocal(peerAddress) && zone === "") {
     spec.reject("peerAddress", "rule.peer-no-zone", { written: quote(written), address: written });
-  } else if (peerAddress && !isLinkLocal && zone !== "") {
+  } else if (peerAddress && !isLinkLocal(peerAddress) && zone !== "") {
     spec.reject("peerAddress", "rule.peer-zone", { written: quote(written), zone: quote(`%${zone}`) });
   }
   if ((spec.text("peerAddress") === "") === (spec.text("interface") === "")) {
@@ -141,10 +140,7 @@ function parseConnectTime(spec: FieldReader): Pick<BgpPeer, "connectTimeMs"> {
 function optionalAddress(spec: FieldReader, name: string, text = spec.text(name)): IpAddress | undefined {
   if (text === "") return undefined;
   const address = parseAddress(text.trim());
-  if (!address) {
-    const sentence = whyNoAddress(text);
-    spec.report(spec.at(name), "peer.address-malformed", sentence);
-  }
+  if (!address) spec.report(spec.at(name), "peer.address-malformed", whyNoAddress(text));
   return address;
 }
 
@@ -153,7 +149,38 @@ function optionalDuration(spec: FieldReader, name: string): number | undefined {
   if (text === "") return undefined;
   const ms = parseDuration(text);
   if (ms !== undefined && ms >= 0) return ms;
-  const sentence = reason("rule.peer-duration-malformed-2", { text: quote(text) });
-  spec.report(spec.at(name), "peer.duration-malformed", sentence);
+  spec.reject(name, "rule.peer-duration-malformed-2", { text: quote(text) });
   return undefined;
+}
+
+const { connection, ttlSecurity, gracefulShutdown, longLived, acceptRoutes, acceptRoutesLimit } =
+  peerAnnotations;
+
+/** Settings at their default are absent. */
+function parsePeerAnnotations(
+  metadata: Annotated,
+  peer: Pick<BgpPeer, "ebgpMultiHop" | "enableGracefulRestart" | "vrf">,
+  report: Report,
+): Partial<BgpPeer> {
+  const mode = connection.check(metadata, "peer", report);
+  const isTtlSecured = ttlSecurity.check(metadata, "peer", report);
+  if (isTtlSecured && peer.ebgpMultiHop) {
+    report(ttlSecurity.path, "peer.ttl-security-multihop", reason("rule.ttl-security-multihop"));
+  }
+  const gracefulShutdownMs = gracefulShutdown.check(metadata, "peer", report);
+  const longLivedMs = longLived.check(metadata, "peer", report);
+  if (longLivedMs !== undefined && !peer.enableGracefulRestart) {
+    report(longLived.path, "peer.long-lived-without-restart", reason("rule.long-lived-without-restart"));
+  }
+  const filters = acceptRoutes.check(metadata, "peer", report);
+  const limit = acceptRoutesLimit.check(metadata, "peer", report);
+  if (filters && peer.vrf)
+    report(acceptRoutes.path, "peer.accept-routes-vrf", reason("rule.accept-routes-vrf"));
+  return {
+    routeImport: filters && { filters, limit },
+    ...(mode !== "active" && { connection: mode }),
+    ...(isTtlSecured && { isTtlSecured }),
+    ...(gracefulShutdownMs && { gracefulShutdownMs }),
+    ...(longLivedMs !== undefined && { longLivedStaleSeconds: Math.floor(longLivedMs / 1000) }),
+  };
 }

@@ -1,7 +1,8 @@
-import { type ReasonCode, reason } from "#core/reason/mod.ts";
+import { reason } from "#core/reason/mod.ts";
 import { isLabelValue, isQualifiedName } from "#core/schema/mod.ts";
-import { type FieldReader, quote } from "./field_reader.ts";
-import type { LabelSelector } from "./types.ts";
+import { FieldReader, quote, type Rule } from "./field_reader.ts";
+import { matchesAnySelector } from "./selector.ts";
+import type { LabelSelector, NodeLabels, Resource } from "./types.ts";
 
 type Expression = LabelSelector["matchExpressions"][number];
 
@@ -23,8 +24,9 @@ export function parseSelectors(reader: FieldReader, name: string): LabelSelector
 export function parseSelector(reader: FieldReader): LabelSelector {
   const matchLabels = reader.textMap("matchLabels");
   for (const [key, value] of Object.entries(matchLabels)) {
-    checkKey(reader, `${reader.at("matchLabels")}.${key}`, key);
-    checkValue(reader, `${reader.at("matchLabels")}.${key}`, value);
+    if (!isQualifiedName(key)) reader.reject(`matchLabels.${key}`, "rule.selector-key", { key: quote(key) });
+    if (!isLabelValue(value))
+      reader.reject(`matchLabels.${key}`, "rule.selector-value", { value: quote(value) });
   }
   const matchExpressions = reader.objects("matchExpressions").flatMap(parseExpression);
   const texts = matchExpressions.map((expression) => JSON.stringify(expression));
@@ -32,23 +34,22 @@ export function parseSelector(reader: FieldReader): LabelSelector {
   return { matchLabels, matchExpressions };
 }
 
-function checkUnique(reader: FieldReader, name: string, texts: readonly string[], code: ReasonCode): void {
-  const path = reader.at(name);
+function checkUnique(reader: FieldReader, name: string, texts: readonly string[], rule: Rule): void {
   const seen = new Map<string, number>();
   for (const [index, text] of texts.entries()) {
     const first = seen.getOrInsert(text, index);
-    if (first !== index)
-      reader.report(`${path}[${index}]`, "selector.duplicate", reason(code, { path, first }));
+    if (first !== index) reader.reject(`${name}[${index}]`, rule, { path: reader.at(name), first });
   }
 }
 
 function parseExpression(reader: FieldReader): Expression[] {
   const key = reader.text("key");
-  checkKey(reader, reader.at("key"), key);
+  if (!isQualifiedName(key)) reader.reject("key", "rule.selector-key", { key: quote(key) });
   const operator = reader.text("operator");
   const values = reader.uniqueTexts("values");
   for (const [index, value] of values.entries())
-    checkValue(reader, `${reader.at("values")}[${index}]`, value);
+    if (!isLabelValue(value))
+      reader.reject(`values[${index}]`, "rule.selector-value", { value: quote(value) });
   const needs = Object.hasOwn(operators, operator) ? operators[operator] : undefined;
   if (needs === undefined) {
     reader.reject("operator", "rule.selector-operator", {
@@ -67,18 +68,19 @@ function parseExpression(reader: FieldReader): Expression[] {
   return [{ key, operator: operator as Expression["operator"], values: values.toSorted() }];
 }
 
-function checkKey(reader: FieldReader, path: string, key: string): void {
-  if (isQualifiedName(key)) return;
-  const sentence = reason("rule.selector-key", { key: quote(key) });
-  reader.report(path, "selector.key", sentence);
-}
-
-function checkValue(reader: FieldReader, path: string, value: string): void {
-  if (isLabelValue(value)) return;
-  const sentence = reason("rule.selector-value", { value: quote(value) });
-  reader.report(path, "selector.value", sentence);
-}
-
 function canonical({ matchLabels, matchExpressions }: LabelSelector): string {
   return JSON.stringify([Object.entries(matchLabels).sort(), matchExpressions]);
+}
+
+/**
+ * Whether an object with `nodeSelectors`, accepted or not, concerns a node. Unreadable selectors concern every node, so
+ * that their fault is reported.
+ */
+export function selectsNode({ spec }: Resource, labels: NodeLabels["labels"]): boolean {
+  let isReadable = true;
+  const reader = new FieldReader(spec, "spec", () => {
+    isReadable = false;
+  });
+  const selectors = parseSelectors(reader, "nodeSelectors");
+  return !isReadable || matchesAnySelector(selectors, labels);
 }

@@ -14,10 +14,10 @@ import type { NamespaceQuota, Reservation } from "./annotations/lists.ts";
 import { formatGateway, type ReturnVia } from "./annotations/return_via.ts";
 import { poolAnnotations } from "./annotations/table.ts";
 import { quote, type Report } from "./field_reader.ts";
-import type { DhcpSource } from "./pool_leases.ts";
-import { inPrefix, type PrefixSource } from "./pool_prefix.ts";
+import { inPrefix } from "./pool_prefix.ts";
 import { type PortSlice, parseSlices } from "./pool_slices.ts";
 import { firstIndex } from "./range_claims.ts";
+import type { Pool } from "./types.ts";
 
 /** What a pool's annotations say about who gets its addresses. */
 export interface PoolPolicy {
@@ -40,27 +40,10 @@ export interface PoolPolicy {
   readonly egressSlices?: readonly PortSlice[];
 }
 
-interface PoolRanges {
-  readonly ranges: readonly AddressRange[];
-  /** If it is set, only the host part of an IPv6 address in an annotation counts. */
-  readonly prefix?: PrefixSource;
-  readonly dhcp?: DhcpSource;
-}
+/** With a prefix, only the host part of an IPv6 address in an annotation counts. */
+type PoolRanges = Pick<Pool, "ranges" | "prefix" | "dhcp">;
 
-const {
-  exclude,
-  reservations,
-  reuseAfter,
-  quota,
-  onRemoval,
-  externalIps,
-  ignoreLoadBalancerIp,
-  announcedExternal,
-  recorded,
-  returnVia,
-  allowEgress,
-  egressSlices,
-} = poolAnnotations;
+const { exclude, reservations, onRemoval, returnVia } = poolAnnotations;
 
 /** Undefined for a pool without any of our annotations. */
 export function parsePoolPolicy(
@@ -72,21 +55,23 @@ export function parsePoolPolicy(
   const read = <Value>(annotation: Annotation<Value>): Value => annotation.check(metadata, "pool", report);
   const addresses = new AddressReader(metadata, pool, report);
   const settings = {
-    quota: read(quota),
+    quota: read(poolAnnotations.quota),
     onRemoval: onRemoval.text(metadata)?.trim() ? read(onRemoval) : undefined,
     excluded: addresses.excluded(),
   };
   return {
     ...settings,
     reservations: addresses.reservations(settings.excluded),
-    recorded: addresses.recorded(recorded),
+    recorded: addresses.recorded(poolAnnotations.recorded),
     returnVia: addresses.returnVia(settings.excluded),
-    reuseAfterMs: read(reuseAfter),
-    ignoresLoadBalancerIp: read(ignoreLoadBalancerIp) || undefined,
-    ...(read(allowEgress) && { egressSlices: parseSlices(egressSlices.text(metadata)) }),
-    ...(read(externalIps) === "announce" && {
+    reuseAfterMs: read(poolAnnotations.reuseAfter),
+    ignoresLoadBalancerIp: read(poolAnnotations.ignoreLoadBalancerIp) || undefined,
+    ...(read(poolAnnotations.allowEgress) && {
+      egressSlices: parseSlices(poolAnnotations.egressSlices.text(metadata)),
+    }),
+    ...(read(poolAnnotations.externalIps) === "announce" && {
       announcesExternalIps: true,
-      announcedExternal: addresses.recorded(announcedExternal),
+      announcedExternal: addresses.recorded(poolAnnotations.announcedExternal),
     }),
   };
 }

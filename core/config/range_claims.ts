@@ -6,8 +6,9 @@ import {
   type IpAddress,
   rangesOverlap,
 } from "#core/net/mod.ts";
-import { reason } from "#core/reason/mod.ts";
+import type { ReasonParams } from "#core/reason/mod.ts";
 import type { Report } from "./field_reader.ts";
+import { reject } from "./field_reader.ts";
 import { isHostPart } from "./pool_prefix.ts";
 import type { Pool } from "./types.ts";
 
@@ -43,25 +44,14 @@ export class RangeClaims {
 
   /** Reports every range that overlaps another one of this pool, or of an earlier pool. */
   check(pool: Pool, report: Report): void {
-    const own: { range: AddressRange; index: number }[] = pool.ranges.map((range, index) => ({
-      range,
-      index,
-    }));
+    const own = pool.ranges.map((range, index) => ({ range, index }));
     own.sort((a, b) => compareRange(a.range, b.range) || a.index - b.index);
     let widest = own[0];
     for (const entry of own.slice(1)) {
       if (widest && rangesOverlap(widest.range, entry.range)) {
         const [low, high] = widest.index < entry.index ? [widest, entry] : [entry, widest];
-        report(
-          `spec.addresses[${high.index}]`,
-          "pool.overlap-itself",
-          reason("rule.pool-overlap-itself", {
-            range: formatRange(high.range),
-            otherRange: formatRange(low.range),
-            index: low.index,
-            overlap: formatRange(commonRange(low.range, high.range)),
-          }),
-        );
+        const params = { ...overlapOf(high.range, low.range), index: low.index };
+        reject(report, `spec.addresses[${high.index}]`, "rule.pool-overlap-itself", params);
       }
       if (!widest || compareAddress(entry.range.last, widest.range.last) > 0) widest = entry;
     }
@@ -72,16 +62,8 @@ export class RangeClaims {
     for (const { index, range } of this.#claimsOf(pool)) {
       const other = this.overlapping(range);
       if (!other) continue;
-      report(
-        `spec.addresses[${index}]`,
-        "pool.overlap",
-        reason("rule.pool-overlap", {
-          range: formatRange(range),
-          otherRange: formatRange(other.range),
-          pool: other.pool,
-          overlap: formatRange(commonRange(range, other.range)),
-        }),
-      );
+      const params = { ...overlapOf(range, other.range), pool: other.pool };
+      reject(report, `spec.addresses[${index}]`, "rule.pool-overlap", params);
     }
   }
 
@@ -102,6 +84,10 @@ export class RangeClaims {
   #firstFrom(address: IpAddress): number {
     return firstIndex(this.#ascending, ({ range }) => compareAddress(range.last, address) >= 0);
   }
+}
+
+function overlapOf(a: AddressRange, b: AddressRange): ReasonParams {
+  return { range: formatRange(a), otherRange: formatRange(b), overlap: formatRange(commonRange(a, b)) };
 }
 
 /** The common addresses of two overlapping ranges. */

@@ -1,10 +1,8 @@
 import { parseJson } from "#core/input/mod.ts";
-
-/** Reads annotations in which the controller stores JSON. Anybody may have edited them, so nothing is assumed. */
-export type StoredFields = Readonly<Record<string, unknown>>;
+import { isRecord } from "#core/schema/mod.ts";
 
 /** Undefined if the text is no JSON object. */
-export function readStored(text: string | undefined): StoredFields | undefined {
+export function readStored(text: string | undefined): Record<string, unknown> | undefined {
   if (text === undefined) return undefined;
   try {
     return fieldsOf(parseJson(text));
@@ -13,9 +11,8 @@ export function readStored(text: string | undefined): StoredFields | undefined {
   }
 }
 
-export function fieldsOf(value: unknown): StoredFields | undefined {
-  const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-  return isObject ? (value as StoredFields) : undefined;
+export function fieldsOf(value: unknown): Record<string, unknown> | undefined {
+  return isRecord(value) ? value : undefined;
 }
 
 /** The fields whose values are strings. */

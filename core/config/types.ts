@@ -1,7 +1,7 @@
 import type { AddressRange, IpAddress } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { RouteFilter } from "./annotations/route_filters.ts";
-import type { L2Policy } from "./l2_policy.ts";
+import type { L2Policy } from "./parse_advertisement.ts";
 import type { DhcpSource } from "./pool_leases.ts";
 import type { PoolPolicy } from "./pool_policy.ts";
 import type { PrefixSource } from "./pool_prefix.ts";

@@ -1,5 +1,5 @@
-import { reason, reasonText } from "#core/reason/mod.ts";
-import { keyOf, youngest } from "./accept.ts";
+import { reason } from "#core/reason/mod.ts";
+import { issueOf, keyOf, youngest } from "./accept.ts";
 import { listOfKind } from "./kinds.ts";
 import { parseConfig } from "./parse_config.ts";
 import type { Config, ConfigIssue, ConfigResources, Resource } from "./types.ts";
@@ -61,13 +61,8 @@ export function validateResource(
     if (mayBecomeValid.has(issue.code)) return [];
     if (key === subject) return [issue];
     if (known.has(key)) return [];
-    const why = reason("object.takes-out-of-force", {
-      kind: issue.kind,
-      name: issue.name,
-      details: issue.message,
-    });
-    const message = `spec: ${reasonText(why)}`;
-    return [{ kind: resource.kind, name: metadata.name, path: "spec", code: why.code, message, why }];
+    const params = { kind: issue.kind, name: issue.name, details: issue.message };
+    return issueOf(resource, "spec", reason("object.takes-out-of-force", params));
   });
 }
 
@@ -88,6 +83,5 @@ export function validateRemoval(resource: Resource, others: ConfigResources): Co
   if (users.length === 0) return [];
   const peers = users.map(({ metadata }) => `"${metadata.name}"`).sort();
   const why = reason("bfd-profile.in-use", { name, peers: peers.join(", ") });
-  const message = `metadata.name: ${reasonText(why)}`;
-  return [{ kind: resource.kind, name, path: "metadata.name", code: why.code, message, why }];
+  return [issueOf(resource, "metadata.name", why)];
 }

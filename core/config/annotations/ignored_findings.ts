@@ -5,8 +5,6 @@ import { commonAnnotations } from "./table.ts";
 
 const { ignoreFindings } = commonAnnotations;
 
-export const ignoreFindingsAnnotation = ignoreFindings.name;
-
 type Annotations = Readonly<Record<string, string>> | undefined;
 
 /** On a Service it allows a time without any Pod. Pods that exist and fail are still a problem. */
@@ -38,5 +36,5 @@ export function wrongCode(annotations: Annotations): { name: string; why: Reason
     nearestName(text, findingCodes) ??
     "lint.outside-subnets";
   const why = reason("annotation.finding-code", { text: text.slice(0, 80), example });
-  return [{ name: ignoreFindingsAnnotation, why }];
+  return [{ name: ignoreFindings.name, why }];
 }

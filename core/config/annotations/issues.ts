@@ -1,7 +1,7 @@
 /** Annotations that have no effect: misspelt ones, those of other load balancers, and wrong values on a Service. */
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { nearestName } from "#core/schema/mod.ts";
-import { type Annotated, type Annotation, formerPrefix, prefix } from "./annotation.ts";
+import { type Annotation, formerPrefix, prefix } from "./annotation.ts";
 import { isIgnored, wrongCode } from "./ignored_findings.ts";
 import { annotationsOfKind, commonAnnotations, poolAnnotations, serviceAnnotations } from "./table.ts";
 
@@ -14,10 +14,12 @@ export interface AnnotationIssue {
 
 const { addressPool, addresses, loadBalancerIps, sharingKey } = serviceAnnotations;
 
-/** The annotations in which the controller stores the state of a pool. */
-export const poolStateAnnotations: readonly string[] = Object.values(poolAnnotations)
-  .filter(({ isState }) => isState)
-  .map(({ name }) => name);
+function stateNames(annotations: Record<string, Annotation>): ReadonlySet<string> {
+  return new Set(Object.values(annotations).flatMap(({ isState, name }) => (isState ? name : [])));
+}
+
+const stateOfConfiguration = stateNames({ ...poolAnnotations, ...commonAnnotations });
+const stateOfServices = stateNames(serviceAnnotations);
 
 /** Whether it has one of MetalLB's two prefixes. */
 function isOwnAnnotation(name: string): boolean {
@@ -26,16 +28,11 @@ function isOwnAnnotation(name: string): boolean {
 
 /** Whether users write it for this product, rightly spelt or not. Those that the controller writes are no configuration. */
 export function isContentAnnotation(name: string): boolean {
-  if (name === commonAnnotations.rejectedChange.name || poolStateAnnotations.includes(name)) return false;
-  return isOwnAnnotation(name);
+  return isOwnAnnotation(name) && !stateOfConfiguration.has(name);
 }
 
 /** Annotations of other load balancers that are not read, and the equivalent here. */
 const foreign: Readonly<Record<string, Annotation>> = { "purelb.io/service-group": addressPool };
-
-const stateOfServices: ReadonlySet<string> = new Set(
-  Object.values<Annotation>(serviceAnnotations).flatMap(({ isState, name }) => (isState ? name : [])),
-);
 
 /** Most Services have none of these, and every Service is checked often. */
 function isForUsersOfService(name: string): boolean {
@@ -48,17 +45,10 @@ function isForUsersOfService(name: string): boolean {
  */
 export function unknownAnnotations(kind: string, written: Annotations | undefined): AnnotationIssue[] {
   const known = annotationsOfKind.get(kind);
-  if (
-    !known ||
-    !written ||
-    !Object.keys(written).some(kind === "Service" ? isForUsersOfService : isOwnAnnotation)
-  )
-    return [];
+  const isWatched = kind === "Service" ? isForUsersOfService : isOwnAnnotation;
+  if (!known || !written || !Object.keys(written).some(isWatched)) return [];
   const misspelt = Object.keys(written)
-    .filter(
-      (name) =>
-        isOwnAnnotation(name) && !known.some((each) => name === each.name || name === each.formerName),
-    )
+    .filter((name) => isOwnAnnotation(name) && !annotationNamed(kind, name))
     .map((name) => ({ name, why: whyUnknown(kind, name, known) }));
   const ofService = kind === "Service" ? [...foreignAnnotations(written), ...ignoredValues(written)] : [];
   return [...misspelt, ...ofService, ...wrongCode(written)].filter(({ why }) => !isIgnored(why, written));
@@ -72,9 +62,7 @@ export function annotationsAsLabels(
   return Object.keys(labels)
     .filter(isOwnAnnotation)
     .filter((name) => {
-      const meant = annotationsOfKind
-        .get(kind)
-        ?.find((each) => name === each.name || name === each.formerName);
+      const meant = annotationNamed(kind, name);
       return meant && !meant.isState && meant.text({ annotations }) === undefined;
     })
     .map((name) => ({ name, why: reason("annotation.as-label", { name }) }))
@@ -96,12 +84,10 @@ const ignoredIfWrong = Object.values<Annotation>(serviceAnnotations).filter(
 
 function ignoredValues(annotations: Annotations): AnnotationIssue[] {
   const count = addressCount(annotations);
-  const issues = ignoredIfWrong.flatMap((each) => faultsOf(each, { annotations }));
+  const issues = ignoredIfWrong.flatMap((each) =>
+    each.faults({ annotations }).map((why) => ({ name: each.name, why })),
+  );
   return typeof count === "number" ? issues : [...issues, { name: addresses.name, why: count }];
-}
-
-function faultsOf(annotation: Annotation, object: Annotated): AnnotationIssue[] {
-  return annotation.faults(object).map((why) => ({ name: annotation.name, why }));
 }
 
 /** A Service may use two load balancers, so there is no warning if it has the annotations of both. */
@@ -123,4 +109,8 @@ function whyUnknown(kind: string, name: string, known: readonly Annotation[]): R
 
 function wordsForUsers(annotations: readonly Annotation[]): string[] {
   return annotations.filter(({ isState }) => !isState).map(({ name }) => name.slice(prefix.length));
+}
+
+function annotationNamed(kind: string, name: string): Annotation | undefined {
+  return annotationsOfKind.get(kind)?.find((each) => name === each.name || name === each.formerName);
 }

@@ -1,5 +1,15 @@
 import { isEqual } from "#core/equal/mod.ts";
-import type { Json, JsonObject } from "./json.ts";
+import { isRecord } from "#core/schema/mod.ts";
+
+/** Any JSON value. */
+export type Json = string | number | boolean | null | readonly Json[] | JsonObject;
+export interface JsonObject {
+  readonly [name: string]: Json;
+}
+
+export function isJsonObject(value: unknown): value is JsonObject {
+  return isRecord(value);
+}
 
 export type PeerVersion = "v1beta1" | "v1beta2";
 

@@ -1,7 +1,12 @@
 import { valueText } from "#core/schema/mod.ts";
 import { readStored } from "../stored_json.ts";
-import { convertPeerSpec, keptAnnotation, type PeerVersion } from "./bgp_peer.ts";
-import { isJsonObject, type JsonObject } from "./json.ts";
+import {
+  convertPeerSpec,
+  isJsonObject,
+  type JsonObject,
+  keptAnnotation,
+  type PeerVersion,
+} from "./bgp_peer.ts";
 
 const group = "metallb.io";
 

@@ -8,6 +8,5 @@
  * if ("failed" in answer) console.error(answer.failed);
  * ```
  */
-export { withoutV1beta1Zeros } from "./bgp_peer.ts";
+export { isJsonObject, type JsonObject, withoutV1beta1Zeros } from "./bgp_peer.ts";
 export { convertObject } from "./convert.ts";
-export { isJsonObject, type Json, type JsonObject } from "./json.ts";
