@@ -70,7 +70,7 @@ function explainAddress(reading: Reading, address: string, words: Wording): Expl
   );
   const place = pool ? translate("ofPool", { pool: pool.name }) : translate("noPool");
   const holders = new Set([...servicesOf(reading, address), ...state.groups.holdersOf(address)]);
-  const external = (parsed ? state.book.allocator.externalUsers(parsed) : []).filter(
+  const external = (parsed ? state.book.allocator.reservations.externalUsers(parsed) : []).filter(
     (service) =>
       !holders.has(service) &&
       state.book.view(service)?.externalIPs?.some((text) => addressIn(text) === address),

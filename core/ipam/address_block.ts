@@ -3,8 +3,8 @@ import { isEqual } from "#core/equal/mod.ts";
 import { type AddressRange, type IpAddress, rangeSize, rangesOverlap } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { countBuggy, endsBuggy } from "./buggy.ts";
 import { MinHeap } from "./min_heap.ts";
+import type { PoolState } from "./pool_state.ts";
 import { SharedAddresses } from "./shared_addresses.ts";
 import { sharingId, sharingRefusal } from "./sharing.ts";
 import type { Claimant, Sharing } from "./types.ts";
@@ -63,6 +63,7 @@ export class AddressBlock {
   constructor(
     readonly range: AddressRange,
     readonly avoidsBuggy: boolean,
+    readonly pool: PoolState,
   ) {
     this.#frontier = range.first.value;
     this.#size = this.#count(range);
@@ -124,12 +125,8 @@ export class AddressBlock {
   }
 
   lowestFree(): bigint | undefined {
-    for (;;) {
-      const value = this.#givenBack.least;
-      if (value === undefined) break;
-      if (!this.#records.has(value) && !this.excludes(value)) return value;
-      this.#givenBack.removeLeast();
-    }
+    const released = this.#givenBack.leastThat((value) => !this.#records.has(value) && !this.excludes(value));
+    if (released !== undefined) return released;
     const last = this.range.last.value;
     while (this.#frontier <= last) {
       const exclusion = this.#excluded.length > 0 ? this.#exclusionAt(this.#frontier) : undefined;
@@ -226,6 +223,7 @@ export class AddressBlock {
     if (holdings.length > 0 || reservedFor || cooling) return;
     this.#records.delete(value);
     if (value < this.#frontier) this.#givenBack.add(value);
+    this.pool.reopen(this);
   }
 
   #exclusionAt(value: bigint): AddressRange | undefined {
@@ -241,4 +239,21 @@ export class AddressBlock {
 /** A reserved address may be shared while a Service for which it is reserved shares it. */
 export function isOpenToSharers({ reservedFor, holdings }: AddressUse): boolean {
   return !reservedFor || holdings.some(({ service }) => reservedFor.includes(service));
+}
+
+/** IPv4 addresses ending in .0 or .255, which some old devices drop for fear of smurf attacks (`avoidBuggyIPs`). */
+export function endsBuggy(value: bigint): boolean {
+  const lastOctet = value & 0xffn;
+  return lastOctet === 0n || lastOctet === 0xffn;
+}
+
+/** How many such addresses a range has, without walking through it. */
+export function countBuggy({ first, last }: AddressRange): bigint {
+  if (first.family !== "ipv4") return 0n;
+  return endingUpTo(last.value) - (first.value === 0n ? 0n : endingUpTo(first.value - 1n));
+}
+
+/** Of 0 .. value: one .0 for each /24 begun, one .255 for each /24 completed. */
+function endingUpTo(value: bigint): bigint {
+  return (value >> 8n) + 1n + ((value + 1n) >> 8n);
 }

@@ -1,4 +1,4 @@
-import { type AddressRange, type Family, type IpAddress, rangeSize } from "#core/net/mod.ts";
+import { type AddressRange, type IpAddress, rangeSize } from "#core/net/mod.ts";
 import type { AddressBlock, AddressUse } from "./address_block.ts";
 import type { AddressCell } from "./types.ts";
 
@@ -9,32 +9,24 @@ import type { AddressCell } from "./types.ts";
 export function addressMap(
   blocks: readonly AddressBlock[],
   cellsMax: number,
-  reuseAfterMs = 0,
 ): { cellSize: bigint; cells: AddressCell[] } {
-  const families = (["ipv4", "ipv6"] as const).filter((family) => ofFamily(blocks, family).length > 0);
+  const { ipv4, ipv6 } = Object.groupBy(blocks, ({ range }) => range.first.family);
+  const families = [ipv4, ipv6].filter((own) => own !== undefined);
   let cellSize = 1n;
   const cells: AddressCell[] = [];
-  for (const family of families) {
-    const own = ofFamily(blocks, family);
-    const size = cellSizeFor(
-      own.map((block) => block.range),
-      Math.max(1, Math.floor(cellsMax / families.length)),
-    );
+  for (const own of families) {
+    const size = cellSizeFor(own, Math.max(1, Math.floor(cellsMax / families.length)));
     if (size > cellSize) cellSize = size;
-    for (const block of own) cells.push(...cellsOf(block, size, reuseAfterMs));
+    for (const block of own) cells.push(...cellsOf(block, size));
   }
   return { cellSize, cells };
 }
 
-function ofFamily(blocks: readonly AddressBlock[], family: Family): AddressBlock[] {
-  return blocks.filter((block) => block.range.first.family === family);
-}
-
 /** The lowest power of two at which the ranges fit in the allowed cells; each range needs at least one. */
-function cellSizeFor(ranges: readonly AddressRange[], cellsMax: number): bigint {
-  const limit = BigInt(Math.max(cellsMax, ranges.length));
+function cellSizeFor(blocks: readonly AddressBlock[], cellsMax: number): bigint {
+  const limit = BigInt(Math.max(cellsMax, blocks.length));
   let size = 1n;
-  while (ranges.reduce((sum, range) => sum + cellCount(range, size), 0n) > limit) size *= 2n;
+  while (blocks.reduce((sum, { range }) => sum + cellCount(range, size), 0n) > limit) size *= 2n;
   return size;
 }
 
@@ -42,7 +34,7 @@ function cellCount(range: AddressRange, size: bigint): bigint {
   return (rangeSize(range) + size - 1n) / size;
 }
 
-function cellsOf(block: AddressBlock, size: bigint, reuseAfterMs: number): AddressCell[] {
+function cellsOf(block: AddressBlock, size: bigint): AddressCell[] {
   const { first, last } = block.range;
   const used = new Array<number>(Number(cellCount(block.range, size))).fill(0);
   for (const { address } of block.held()) {
@@ -56,7 +48,7 @@ function cellsOf(block: AddressBlock, size: bigint, reuseAfterMs: number): Addre
     const record = size === 1n ? block.at(from) : undefined;
     const { reservedFor, cooling } = record ?? {};
     const holder = record?.holdings[0]?.service;
-    const coolsUntilMs = cooling && cooling.freedAtMs + reuseAfterMs;
+    const coolsUntilMs = cooling && cooling.freedAtMs + block.pool.reuseAfterMs;
     return {
       first: address(from),
       last: address(to),

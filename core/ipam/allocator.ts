@@ -11,14 +11,14 @@
 
 import { assert } from "#core/bytes/mod.ts";
 import { inPrefix, isHostPart, type Pool } from "#core/config/mod.ts";
-import { type Family, formatAddress, type IpAddress, sameAddress } from "#core/net/mod.ts";
-import { type Reason, reason } from "#core/reason/mod.ts";
+import { compareAddress, type Family, formatAddress, type IpAddress, sameAddress } from "#core/net/mod.ts";
+import { type Reason, type ReasonCode, reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
+import type { AddressUse } from "./address_block.ts";
 import { addressMap } from "./address_map.ts";
 import { CoolDown } from "./cool_down.ts";
 import { Ledger } from "./ledger.ts";
 import { replacePools } from "./pool_change.ts";
-import { heldIn, poolUses, publicHeld } from "./pool_report.ts";
 import type { PoolState } from "./pool_state.ts";
 import { Reservations } from "./reservations.ts";
 import {
@@ -26,11 +26,11 @@ import {
   choose,
   describeRanges,
   inOrder,
-  lowestOf,
   ownAddresses,
   type Search,
   whyNone,
 } from "./selection.ts";
+import type { TraceStep } from "./service/types.ts";
 import { sharingRefusal } from "./sharing.ts";
 import type {
   AddressCell,
@@ -39,7 +39,6 @@ import type {
   Claimant,
   ExchangeRequest,
   FamilyDemand,
-  Grace,
   HeldAddress,
   HeldPart,
   Opening,
@@ -75,7 +74,7 @@ export class Allocator {
     this.#heldPools = heldPools;
     this.#order = inOrder(this.#pools.values());
     if (!change.changed) return { ...change, changed };
-    this.#coolDown.rehome((address) => this.#ledger.placeOf(address));
+    this.#coolDown.rehome((address) => this.#ledger.blockOf(address));
     const touched = new Set([...change.touched, ...this.reservations.declare(pools)]);
     return { ...change, touched, changed };
   }
@@ -92,19 +91,11 @@ export class Allocator {
     return this.#keptPools.has(pool) || this.#pools.get(pool)?.pool.policy?.onRemoval === "keep";
   }
 
-  /** The Services that have the address in `spec.externalIPs`. */
-  externalUsers(address: IpAddress): readonly string[] {
-    return this.reservations.externalUsers(address);
-  }
-
   /** Why the claimant may not use an address of a pool as an external IP. */
   externalRefusal(claimant: Claimant, address: IpAddress): Reason | undefined {
-    const pool = this.#ledger.placeOf(address)?.pool;
+    const pool = this.#ledger.blockOf(address)?.pool;
     const { namespace } = claimant;
-    const quota = pool?.pool.policy?.quota;
-    const isShutOut =
-      quota &&
-      (Object.hasOwn(quota.byNamespace, namespace) ? quota.byNamespace[namespace] : quota.others) === 0;
+    const isShutOut = pool?.namespaces?.limit(namespace) === 0;
     return isShutOut ? pool?.overQuota(namespace).why : this.#refusalOfNew(address, claimant);
   }
 
@@ -113,7 +104,7 @@ export class Allocator {
   }
 
   poolOf(address: IpAddress): Pool | undefined {
-    return this.#ledger.placeOf(address)?.pool.pool;
+    return this.#ledger.blockOf(address)?.pool.pool;
   }
 
   /** The pools in which {@link allocate} would succeed, or wait for a lease, if it named them. Nothing is taken. */
@@ -158,25 +149,25 @@ export class Allocator {
   }
 
   /** Why a holder keeps an address that it would not get now: excluded, reserved for others, or in no pool. */
-  grace({ address, pool }: HeldPart, service: string): Grace | undefined {
-    const block = this.#ledger.placeOf(address)?.block;
-    if (!block) return this.outlives(pool) ? "removed" : "pool-held";
-    if (block.excludes(address.value)) return "excluded";
+  grace({ address, pool }: HeldPart, service: string): ReasonCode | undefined {
+    const block = this.#ledger.blockOf(address);
+    if (!block) return this.outlives(pool) ? "address.kept-removed" : "address.kept-pool-held";
+    if (block.excludes(address.value)) return "address.kept-excluded";
     const owners = block.at(address.value)?.reservedFor;
     if (!owners || owners.includes(service)) return undefined;
-    return this.reservations.isOnlyExternal(address) ? "external" : "reserved";
+    return this.reservations.isOnlyExternal(address) ? "external.kept" : "address.kept-reserved";
   }
 
   /** The Services for which an address is reserved. */
   reservedFor(address: IpAddress): readonly string[] {
-    return this.#ledger.placeOf(address)?.block.at(address.value)?.reservedFor ?? [];
+    return this.#ledger.blockOf(address)?.at(address.value)?.reservedFor ?? [];
   }
 
   /** Claimants with the same request and the same key get the same result: reservations, cool-downs and quotas differ. */
   claimantKey({ service, namespace }: Claimant): string {
     const isKnown = this.reservations.of(service).length > 0 || this.#coolDown.of(service) !== undefined;
     if (isKnown) return service;
-    return this.#pools.values().some((pool) => pool.hasQuota) ? namespace : "";
+    return this.#pools.values().some((pool) => pool.namespaces) ? namespace : "";
   }
 
   get hasPools(): boolean {
@@ -240,7 +231,7 @@ export class Allocator {
     if (own.size > 0) {
       const search: Search = { trace: [], open: [] };
       const choice = choose([...own.keys()], "by name", claimant, families, search, own);
-      if (choice) return this.#take(claimant, choice, choice.addresses, search);
+      if (choice) return this.#take(claimant, choice, search.trace);
     }
     const search: Search = { trace: [], open: [] };
     const choice =
@@ -250,7 +241,7 @@ export class Allocator {
             ? undefined
             : choose(this.#order.unpinned, "automatic", claimant, families, search)))
         : choose(this.#named(poolName), "by name", claimant, families, search);
-    if (choice) return this.#take(claimant, choice, choice.addresses, search);
+    if (choice) return this.#take(claimant, choice, search.trace);
     const named = poolName ?? (this.#pools.size === 0 ? [...this.#heldPools].sort()[0] : undefined);
     const why =
       named === undefined || this.#pools.has(named) ? whyNone(search.trace) : this.#unknownPool(named);
@@ -275,31 +266,27 @@ export class Allocator {
       const why = this.#refusalOfNew(address, claimant);
       if (why) return refuse(why);
     }
-    const pool = addresses[0] && this.#ledger.placeOf(addresses[0])?.pool;
+    const pool = addresses[0] && this.#ledger.blockOf(addresses[0])?.pool;
     assert(pool, "at least one address is asked for");
     const isNew = (address: IpAddress) =>
       !pool.namespaceHolds(claimant.namespace, this.#ledger.heldAt(address));
     const givenBack = (this.#ledger.holdings.get(claimant.service)?.addresses ?? []).filter(
       (held) =>
         held.block &&
-        held.pool === pool.pool.name &&
+        held.pool === pool.name &&
         held.holdings.length === 1 &&
         !addresses.some((each) => sameAddress(each, held.address)),
     );
     if (addresses.filter(isNew).length > pool.room(claimant.namespace) + givenBack.length) {
       const { why } = pool.overQuota(claimant.namespace);
-      return { why, trace: [], waitsFor: { ...waitsFor, pools: [pool.pool.name] } };
+      return { why, trace: [], waitsFor: { ...waitsFor, pools: [pool.name] } };
     }
-    return this.#take(claimant, { pool, addresses }, addresses, { trace: [], open: [] });
+    return this.#take(claimant, { pool, addresses });
   }
 
   /** Gives all Services the requested addresses in place of their own, or changes nothing and returns undefined. */
   exchange(requests: readonly ExchangeRequest[]): Opening[] | undefined {
-    const before = requests.map(({ claimant }) => ({
-      claimant,
-      held: [...this.holdingOf(claimant.service)],
-      sharing: this.sharingOf(claimant.service) ?? claimant.sharing,
-    }));
+    const before = requests.map(({ claimant }) => this.#ledger.snapshot(claimant.service));
     const releaseAll = () =>
       requests.flatMap(({ claimant }) => this.release(claimant.service, { coolDown: false }));
     const openings = releaseAll();
@@ -307,14 +294,7 @@ export class Allocator {
       !("why" in this.allocateExactly(claimant, addresses, pool));
     if (requests.every(isMet)) return openings;
     releaseAll();
-    for (const { claimant, held, sharing } of before) {
-      this.#ledger.assign(
-        claimant.service,
-        sharing,
-        held.map(({ address }) => address),
-        { orphanPool: held[0]?.pool },
-      );
-    }
+    for (const restore of before) restore();
     return undefined;
   }
 
@@ -336,7 +316,7 @@ export class Allocator {
     if (poolName !== undefined && !this.#pools.has(poolName)) return this.#unknownPool(poolName);
     const pools = new Map<string, string>();
     for (const address of addresses) {
-      const pool = this.#ledger.placeOf(address)?.pool.pool.name;
+      const pool = this.#ledger.blockOf(address)?.pool.name;
       if (pool === undefined) return this.#outsidePools(address);
       const text = formatAddress(address);
       if (poolName !== undefined && pool !== poolName) {
@@ -363,14 +343,12 @@ export class Allocator {
     });
     if (!pool) return refuse(reason("pool.held", { pool: first?.pool ?? "" }));
     const own = ownAddresses(claimant, this.#ledger, this.reservations, this.#coolDown, first?.pool);
-    const unused = own
-      .get(pool)
-      ?.filter(({ address }) => !held.some((each) => sameAddress(each.address, address)));
-    const found = lowestOf(pool, family, claimant, 0, unused);
+    const unused = own.get(pool)?.filter((each) => !held.includes(each));
+    const found = pool.lowest(family, claimant, 0, unused);
     if (!found) return refuse(pool.lack(family, claimant).why);
     const added = found.address;
     const all = [...held.map(({ address }) => address), added];
-    return this.#take(claimant, { pool, addresses: all }, [added], { trace: [], open: [] });
+    return this.#take(claimant, { pool, addresses: all }, [], [added]);
   }
 
   /** The addresses cool down if their pool has a cool-down, unless `coolDown` is false. */
@@ -394,30 +372,33 @@ export class Allocator {
 
   /** Held addresses of a pool, ascending, even if the pool was rejected or deleted. */
   heldIn(poolName: string): HeldAddress[] {
-    return heldIn(poolName, this.#pools.get(poolName), this.#ledger);
+    const inside = (this.#pools.get(poolName)?.blocks ?? []).flatMap((block) => [...block.held()]);
+    const outside = this.#ledger.orphans.values().filter((held) => held.pool === poolName);
+    return [...inside, ...outside].sort((a, b) => compareAddress(a.address, b.address)).map(publicHeld);
   }
 
   /** One entry per pool, in the order in which allocation tries them. */
   poolUses(): PoolUse[] {
-    return poolUses(this.#allPools(), this.#ledger);
+    const orphans = Map.groupBy(this.#ledger.orphans.values(), ({ pool }) => pool);
+    return this.#allPools().map((state) => state.use(orphans.get(state.name) ?? []));
   }
 
   poolUse(poolName: string): PoolUse | undefined {
-    const state = this.#pools.get(poolName);
-    return state && poolUses([state], this.#ledger)[0];
+    return this.#pools
+      .get(poolName)
+      ?.use(this.#ledger.orphans.values().filter(({ pool }) => pool === poolName));
   }
 
   /** At most `cellsMax` cells, but at least one per range; `cellSize` is the largest number of addresses in a cell. */
   cells(poolName: string, cellsMax: number): { cellSize: bigint; cells: AddressCell[] } {
-    const state = this.#pools.get(poolName);
-    return addressMap(state?.blocks ?? [], cellsMax, state?.reuseAfterMs);
+    return addressMap(this.#pools.get(poolName)?.blocks ?? [], cellsMax);
   }
 
   #take(
     claimant: Claimant,
     { pool, addresses }: Choice,
-    added: readonly IpAddress[],
-    { trace }: Search,
+    trace: TraceStep[] = [],
+    added = addresses,
   ): Allocation {
     const { service, sharing } = claimant;
     const openings = this.#ledger.assign(service, sharing, addresses);
@@ -445,7 +426,7 @@ export class Allocator {
 
   /** Why the address is in no pool, or in one that avoids it. */
   #outsidePools(address: IpAddress): Reason {
-    const avoiding = this.#ledger.poolAvoiding(address)?.pool.name;
+    const avoiding = this.#ledger.blockAround(address)?.pool.name;
     if (avoiding !== undefined)
       return reason("address.buggy", { address: formatAddress(address), pool: avoiding });
     const ranges = describeRanges([...this.#pools.values()].map(({ pool }) => pool)) || "none";
@@ -459,7 +440,7 @@ export class Allocator {
   }
 
   #refusalAt(address: IpAddress, claimant: Claimant, orphanPool: string): Reason | undefined {
-    const inForce = this.#ledger.placeOf(address)?.pool;
+    const inForce = this.#ledger.blockOf(address)?.pool;
     const held = this.#ledger.heldAt(address);
     if (!inForce) {
       const pool = held?.pool ?? orphanPool;
@@ -480,3 +461,9 @@ export class Allocator {
 }
 
 const nothing: readonly HeldPart[] = [];
+
+function publicHeld({ address, pool, block, holdings }: AddressUse): HeldAddress {
+  const services = holdings.map(({ service }) => service);
+  if (!block) return { address, pool, services, kept: "outside" };
+  return { address, pool, services, ...(block.excludes(address.value) && { kept: "excluded" }) };
+}

@@ -40,7 +40,7 @@ describe("an external IP", () => {
     const allocator = withPools();
     allocator.reservations.setExternal(reservation("default/dns=10.0.0.1"));
     allocator.setPools([pool("lan", lan)]);
-    expect([allocator.reservations.hasExternal, allocator.externalUsers(one)]).toEqual([
+    expect([allocator.reservations.hasExternal, allocator.reservations.externalUsers(one)]).toEqual([
       true,
       ["default/dns"],
     ]);
@@ -49,7 +49,10 @@ describe("an external IP", () => {
     expect(allocator.reservations.setExternal({ service: dns.service, addresses: [] })).toEqual([
       { address: one, pool: "lan" },
     ]);
-    expect([allocator.reservations.hasExternal, allocator.externalUsers(one)]).toEqual([false, []]);
+    expect([allocator.reservations.hasExternal, allocator.reservations.externalUsers(one)]).toEqual([
+      false,
+      [],
+    ]);
   });
 
   test("stays with the Service that had the address before", () => {
@@ -57,7 +60,7 @@ describe("an external IP", () => {
     allocator.allocate(web, ipv4);
     allocator.reservations.setExternal(reservation("default/dns=10.0.0.1"));
     expect(allocator.holdingOf(web.service).map((part) => allocator.grace(part, web.service))).toEqual([
-      "external",
+      "external.kept",
     ]);
     expect(allocator.externalRefusal(dns, one)).toBeDefined();
   });

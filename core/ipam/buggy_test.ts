@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { parseAddress } from "#core/net/mod.ts";
-import { countBuggy } from "./buggy.ts";
+import { countBuggy } from "./address_block.ts";
 import { isBuggy } from "./testing/fixtures.ts";
 
 describe("avoidBuggyIPs", () => {

@@ -1,8 +1,8 @@
 import { assert } from "#core/bytes/mod.ts";
 import type { IpAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { AddressUse } from "./address_block.ts";
-import type { PoolPlace, PoolState } from "./pool_state.ts";
+import type { AddressBlock, AddressUse, Cooling } from "./address_block.ts";
+import type { PoolState } from "./pool_state.ts";
 
 /**
  * Addresses that cool down before they are reused (annotation `metallb.io/reuse-after`). Each pool's addresses are in
@@ -11,26 +11,22 @@ import type { PoolPlace, PoolState } from "./pool_state.ts";
 export class CoolDown {
   /** Epoch milliseconds; never decreases. */
   #now: SteadyMs = 0;
-  readonly #pools = new Map<AddressUse, PoolState>();
   readonly #byPool = new Map<PoolState, Set<AddressUse>>();
   readonly #byService = new Map<string, Set<AddressUse>>();
 
   /** The last holder left: starts a cool-down if the pool has one. */
-  start(record: AddressUse, pool: PoolState, service: string): void {
+  start(record: AddressUse, block: AddressBlock, service: string): void {
     assert(record.holdings.length === 0, "an address that cools down has no holder");
-    if (pool.reuseAfterMs === 0 || record.reservedFor || record.block?.excludes(record.address.value)) return;
-    this.#add(record, pool, { service, freedAtMs: this.#now });
+    if (mayCool(record, block) && !record.reservedFor)
+      this.#add(record, block, { service, freedAtMs: this.#now });
   }
 
   end(record: AddressUse): void {
     const { block, cooling } = record;
-    const pool = this.#pools.get(record);
-    if (!pool || !block || !cooling) return;
-    this.#pools.delete(record);
-    removeFrom(this.#byPool, pool, record);
+    if (!block || !cooling) return;
+    removeFrom(this.#byPool, block.pool, record);
     removeFrom(this.#byService, cooling.service, record);
     block.cool(record, undefined);
-    pool.reopen(block);
   }
 
   /** Addresses that the Service released and can have again. */
@@ -63,26 +59,29 @@ export class CoolDown {
   }
 
   /** The blocks changed: addresses in no block, or in a pool without a cool-down, no longer cool down. */
-  rehome(placeOf: (address: IpAddress) => PoolPlace | undefined): void {
+  rehome(blockOf: (address: IpAddress) => AddressBlock | undefined): void {
     for (const record of [...this.#byPool.values()].flatMap((all) => [...all])) {
-      const { address, block, cooling } = record;
-      const place = placeOf(address);
-      const mayCool = place && place.pool.reuseAfterMs > 0 && !place.block.excludes(address.value);
-      if (mayCool && place.block === block) continue;
+      const { cooling } = record;
+      const block = blockOf(record.address);
+      const goesOn = block && mayCool(record, block);
+      if (goesOn && block === record.block) continue;
       this.end(record);
-      if (!mayCool || !cooling) continue;
-      record.block = place.block;
-      record.pool = place.pool.pool.name;
-      this.#add(record, place.pool, cooling);
+      if (!goesOn || !cooling) continue;
+      record.block = block;
+      record.pool = block.pool.name;
+      this.#add(record, block, cooling);
     }
   }
 
-  #add(record: AddressUse, pool: PoolState, cooling: NonNullable<AddressUse["cooling"]>): void {
-    record.block?.cool(record, cooling);
-    this.#pools.set(record, pool);
-    addTo(this.#byPool, pool, record);
+  #add(record: AddressUse, block: AddressBlock, cooling: Cooling): void {
+    block.cool(record, cooling);
+    addTo(this.#byPool, block.pool, record);
     addTo(this.#byService, cooling.service, record);
   }
+}
+
+function mayCool({ address }: AddressUse, block: AddressBlock): boolean {
+  return block.pool.reuseAfterMs > 0 && !block.excludes(address.value);
 }
 
 export function addTo<Key, Item>(map: Map<Key, Set<Item>>, key: Key, item: Item): void {

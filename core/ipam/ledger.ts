@@ -6,11 +6,19 @@
  * the block in step, so no question about a pool has to walk through its addresses.
  */
 import { assert } from "#core/bytes/mod.ts";
-import { type Family, formatAddress, type IpAddress, sameAddress } from "#core/net/mod.ts";
+import { firstIndex } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
+import {
+  compareAddress,
+  compareRange,
+  formatAddress,
+  type IpAddress,
+  rangeContains,
+  sameAddress,
+} from "#core/net/mod.ts";
 import type { AddressBlock, AddressUse, Holding } from "./address_block.ts";
 import type { CoolDown } from "./cool_down.ts";
-import type { PoolPlace, PoolState } from "./pool_state.ts";
-import { mayAllShare, sameSharing } from "./sharing.ts";
+import { mayAllShare, notShared } from "./sharing.ts";
 import type { Opening, Sharing } from "./types.ts";
 
 export class Ledger {
@@ -18,72 +26,46 @@ export class Ledger {
   /** Held addresses of rejected or removed pools, by their text. */
   readonly orphans = new Map<string, AddressUse>();
   /** Ascending. */
-  #places: Record<Family, readonly PoolPlace[]> = { ipv4: [], ipv6: [] };
-  #pools = new Map<AddressBlock, PoolState>();
+  #blocks: readonly AddressBlock[] = [];
   readonly #coolDown: CoolDown;
 
   constructor(coolDown: CoolDown) {
     this.#coolDown = coolDown;
   }
 
-  /**
-   * Replaces the pools whose blocks contain the addresses; none overlaps another. `rehome` moves addresses from other
-   * blocks, and is the last to see the old blocks.
-   */
-  replaceBlocks<T>(pools: Iterable<PoolState>, rehome: () => T): T {
-    const places = [...pools].flatMap((pool) => pool.blocks.map((block): PoolPlace => ({ block, pool })));
-    places.sort((a, b) => (a.block.range.first.value < b.block.range.first.value ? -1 : 1));
-    const ofFamily = (family: Family) => places.filter(({ block }) => block.range.first.family === family);
-    this.#places = { ipv4: ofFamily("ipv4"), ipv6: ofFamily("ipv6") };
-    const present = places.map(({ block, pool }) => [block, pool] as const);
-    this.#pools = new Map([...this.#pools, ...present]);
-    const result = rehome();
-    this.#pools = new Map(present);
-    return result;
+  /** None overlaps another. The caller then moves the addresses of the blocks that are gone. */
+  setBlocks(blocks: readonly AddressBlock[]): void {
+    this.#blocks = blocks.toSorted((a, b) => compareRange(a.range, b.range));
   }
 
-  /** The pool and block that contain the address. */
-  placeOf(address: IpAddress): PoolPlace | undefined {
-    const place = this.#rangeOf(address);
-    return place?.block.avoids(address.value) ? undefined : place;
+  /** The block that can allocate the address. */
+  blockOf(address: IpAddress): AddressBlock | undefined {
+    const block = this.blockAround(address);
+    return block?.avoids(address.value) ? undefined : block;
   }
 
-  /** The pool whose ranges contain the address but which never allocates it. */
-  poolAvoiding(address: IpAddress): PoolState | undefined {
-    const place = this.#rangeOf(address);
-    return place?.block.avoids(address.value) ? place.pool : undefined;
-  }
-
-  #rangeOf({ family, value }: IpAddress): PoolPlace | undefined {
-    const places = this.#places[family];
-    let low = 0;
-    let high = places.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((places[middle] as PoolPlace).block.range.last.value < value) low = middle + 1;
-      else high = middle;
-    }
-    const place = places[low];
-    return place && place.block.range.first.value <= value ? place : undefined;
+  /** The block whose range contains the address, even if it avoids it. */
+  blockAround(address: IpAddress): AddressBlock | undefined {
+    const at = firstIndex(this.#blocks, ({ range }) => compareAddress(range.last, address) >= 0);
+    const block = this.#blocks[at];
+    return block && rangeContains(block.range, address) ? block : undefined;
   }
 
   /** The record of an address that a Service holds. */
   heldAt(address: IpAddress): AddressUse | undefined {
-    const place = this.placeOf(address);
-    const record = place ? place.block.at(address.value) : this.orphans.get(formatAddress(address));
+    const block = this.blockOf(address);
+    const record = block ? block.at(address.value) : this.orphans.get(formatAddress(address));
     return record && record.holdings.length > 0 ? record : undefined;
   }
 
   /** Reserves the address for these Services; undefined ends the reservation. */
   reserve(address: IpAddress, services: readonly string[] | undefined): void {
-    const place = this.placeOf(address);
-    if (!place) return;
-    const { block, pool } = place;
-    const record = block.at(address.value) ?? (services && newRecord(address, block, pool.pool.name));
+    const block = this.blockOf(address);
+    if (!block) return;
+    const record = block.at(address.value) ?? (services && newRecord(address, block, block.pool.name));
     if (!record) return;
     if (record.cooling && services) this.#coolDown.end(record);
     if (services || record.reservedFor) block.reserve(record, services);
-    if (!services) pool.reopen(block);
   }
 
   /**
@@ -97,22 +79,13 @@ export class Ledger {
     { orphanPool = "", coolDown = true }: { orphanPool?: string; coolDown?: boolean } = {},
   ): Opening[] {
     const openings: Opening[] = [];
-    let holding = this.holdings.get(service);
-    if (!holding) {
-      if (addresses.length === 0) return openings;
-      holding = { service, sharing, addresses: [] };
-      this.holdings.set(service, holding);
-      for (let at = 0; at < addresses.length; at++) {
-        this.#attach(addresses[at] as IpAddress, holding, at, orphanPool);
-      }
-      return openings;
-    }
+    const holding = this.holdings.getOrInsert(service, { service, sharing, addresses: [] });
     for (let at = holding.addresses.length - 1; at >= 0; at--) {
       const held = holding.addresses[at] as AddressUse;
       if (addresses.some((address) => sameAddress(address, held.address))) continue;
       openings.push(this.#detach(held, holding, { coolDown }));
     }
-    if (!sameSharing(holding.sharing, sharing)) openings.push(...reshare(holding, sharing));
+    if (!isEqual(holding.sharing, sharing)) openings.push(...reshare(holding, sharing));
     for (const [at, address] of addresses.entries()) {
       const found = holding.addresses.findIndex((held) => sameAddress(held.address, address));
       if (found < 0) this.#attach(address, holding, at, orphanPool);
@@ -138,59 +111,57 @@ export class Ledger {
       for (const holding of holdings) for (const use of holding.addresses) uses.add(use);
       if (!mayAllShare(holdings.map((holding) => wantedBy(holding.service)))) return undefined;
     }
-    const holdings = new Set([...uses].flatMap((use) => use.holdings));
-    const holders = [...holdings].map(({ service, addresses }) => ({
-      service,
-      addresses: addresses.map(({ address }) => address),
-      pool: addresses[0]?.pool,
-    }));
-    const openings = holders.flatMap(({ service }) => this.release(service, { coolDown: false }));
-    for (const { service, addresses, pool } of holders)
-      this.assign(service, wantedBy(service), addresses, { orphanPool: pool });
+    const services = new Set([...uses].flatMap((use) => use.holdings.map(({ service }) => service)));
+    const before = Array.from(services, (each) => this.snapshot(each, wantedBy(each)));
+    const openings = [...services].flatMap((each) => this.release(each, { coolDown: false }));
+    for (const restore of before) restore();
     return openings;
+  }
+
+  /** Returns a function that gives the Service back the addresses which it holds now. */
+  snapshot(service: string, sharing = this.holdings.get(service)?.sharing ?? notShared): () => void {
+    const held = this.holdings.get(service)?.addresses ?? [];
+    const addresses = held.map(({ address }) => address);
+    const orphanPool = held[0]?.pool;
+    return () => this.assign(service, sharing, addresses, { orphanPool });
   }
 
   /** Moves the address to another block, or to none; its holders and their order stay. */
   move(record: AddressUse, block: AddressBlock | undefined): void {
-    const before = this.#poolAt(record);
-    for (const holding of record.holdings) if (before) this.#count(record, holding, before, -1);
-    if (record.block) before?.countHeld(record, -1);
-    else this.orphans.delete(record.text);
+    for (const holding of record.holdings) count(record, holding, -1);
+    this.#leave(record);
     record.block = block;
+    record.pool = block?.pool.name ?? record.pool;
     record.reservedFor = undefined;
-    const pool = this.#poolAt(record);
-    if (block && pool) {
-      record.pool = pool.pool.name;
-      block.take(record);
-      pool.countHeld(record, 1);
-      const [first] = record.holdings;
-      if (record.ports && first) block.share(record.address.value, first.sharing);
-    } else {
-      this.orphans.set(record.text, record);
-    }
-    for (const holding of record.holdings) if (pool) this.#count(record, holding, pool, 1);
+    this.#enter(record);
+    const [first] = record.holdings;
+    if (record.ports && first) block?.share(record.address.value, first.sharing);
+    for (const holding of record.holdings) count(record, holding, 1);
   }
 
-  #poolAt({ block }: AddressUse): PoolState | undefined {
-    return block && this.#pools.get(block);
+  /** The address counts as held, in its block or among the orphans. */
+  #enter(record: AddressUse): void {
+    if (!record.block) this.orphans.set(record.text, record);
+    record.block?.take(record);
+    record.block?.pool.countHeld(record, 1);
+  }
+
+  #leave(record: AddressUse): void {
+    if (record.block) record.block.pool.countHeld(record, -1);
+    else this.orphans.delete(record.text);
   }
 
   #attach(address: IpAddress, holding: Holding, at: number, orphanPool: string): void {
-    const { block, pool } = this.placeOf(address) ?? nowhere;
+    const block = this.blockOf(address);
     const record =
       (block ? block.at(address.value) : this.orphans.get(formatAddress(address))) ??
-      newRecord(address, block, pool?.pool.name ?? orphanPool);
+      newRecord(address, block, block?.pool.name ?? orphanPool);
     assert(mayJoin(record, holding), "only Services with the same sharing key hold one address");
     if (record.holdings.length === 0) {
       if (record.cooling) this.#coolDown.end(record);
-      if (block) {
-        block.take(record);
-        pool?.countHeld(record, 1);
-      } else {
-        this.orphans.set(record.text, record);
-      }
+      this.#enter(record);
     }
-    if (pool) this.#count(record, holding, pool, 1);
+    count(record, holding, 1);
     record.holdings.push(holding);
     holding.addresses.splice(at, 0, record);
     index(record, holding);
@@ -203,31 +174,23 @@ export class Ledger {
     unindex(record, holding);
     record.holdings.splice(record.holdings.indexOf(holding), 1);
     holding.addresses.splice(holding.addresses.indexOf(record), 1);
-    const { block } = record;
-    const pool = this.#poolAt(record);
-    if (pool) this.#count(record, holding, pool, -1);
+    count(record, holding, -1);
     if (record.holdings.length === 0) {
-      if (block && pool) {
-        if (coolDown) this.#coolDown.start(record, pool, holding.service);
-        block.giveBack(record);
-        pool.countHeld(record, -1);
-        pool.reopen(block);
-      } else {
-        this.orphans.delete(record.text);
-      }
+      if (record.block && coolDown) this.#coolDown.start(record, record.block, holding.service);
+      record.block?.giveBack(record);
+      this.#leave(record);
     }
     return { address: record.address, pool: record.pool };
   }
-
-  /** Counts the Service in the pool of the address, only once however many addresses it has there. */
-  #count(record: AddressUse, holding: Holding, pool: PoolState, change: 1 | -1): void {
-    pool.countHolder(record, holding.service, change);
-    const isCounted = holding.addresses.some((other) => other !== record && this.#poolAt(other) === pool);
-    if (!isCounted) pool.services += change;
-  }
 }
 
-const nowhere: Partial<PoolPlace> = {};
+/** Counts the Service in the pool of the address, only once however many addresses it has there. */
+function count(record: AddressUse, holding: Holding, change: 1 | -1): void {
+  const pool = record.block?.pool;
+  pool?.namespaces?.count(record, holding.service, change);
+  const isCounted = holding.addresses.some((other) => other !== record && other.block?.pool === pool);
+  if (pool && !isCounted) pool.services += change;
+}
 
 function newRecord(address: IpAddress, block: AddressBlock | undefined, pool: string): AddressUse {
   return {

@@ -7,6 +7,12 @@ export class MinHeap {
     return this.#heap[0];
   }
 
+  /** Removes the numbers below it. */
+  leastThat(fits: (value: bigint) => boolean): bigint | undefined {
+    while (this.least !== undefined && !fits(this.least)) this.removeLeast();
+    return this.least;
+  }
+
   add(value: bigint): void {
     if (this.#values.has(value)) return;
     this.#values.add(value);

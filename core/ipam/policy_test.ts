@@ -73,7 +73,7 @@ describe("exclude-addresses", () => {
     expect(change.left.size).toBe(0);
     expect(use(allocator)).toBe("3 1 0 0 1 1");
     const [part] = allocator.holdingOf("default/a");
-    expect(part && allocator.grace(part, "default/a")).toBe("excluded");
+    expect(part && allocator.grace(part, "default/a")).toBe("address.kept-excluded");
     expect(allocator.adopt(claimant("a"), [address("10.0.0.0")]).kept.map(formatAddress)).toEqual([
       "10.0.0.0",
     ]);
@@ -126,7 +126,7 @@ describe("reservations", () => {
     give(allocator, "a");
     allocator.setPools([pool("p", ["10.0.0.0/30"], keeping("default/db=10.0.0.0"))]);
     const [part] = allocator.holdingOf("default/a");
-    expect(part && allocator.grace(part, "default/a")).toBe("reserved");
+    expect(part && allocator.grace(part, "default/a")).toBe("address.kept-reserved");
     expect(give(allocator, "db")).toBe("p: 10.0.0.1");
     allocator.release("default/a");
     expect(give(allocator, "b")).toBe("p: 10.0.0.2");
@@ -305,7 +305,7 @@ describe("on-removal", () => {
     give(allocator, "a");
     allocator.setPools([pool("q", ["10.1.0.0/30"])]);
     const [part] = allocator.holdingOf("default/a");
-    expect(part && allocator.grace(part, "default/a")).toBe("removed");
+    expect(part && allocator.grace(part, "default/a")).toBe("address.kept-removed");
     expect(allocator.outlives("p")).toBe(true);
     const change = allocator.setPools([pool("p", ["10.0.0.2/31"]), pool("q", ["10.1.0.0/30"])]);
     expect([...change.left.keys()]).toEqual(["default/a"]);

@@ -1,4 +1,5 @@
-import { type Pool, type PoolPolicy, usableRanges } from "#core/config/mod.ts";
+import { type Pool, usableRanges } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import { type AddressRange, type IpAddress, sameAddress } from "#core/net/mod.ts";
 import { AddressBlock, type AddressUse } from "./address_block.ts";
 import type { Ledger } from "./ledger.ts";
@@ -37,7 +38,7 @@ export function replacePools(
     const blocks = usableRanges(pool).map(
       (range) =>
         before.find((block) => sameRange(block.range, range) && block.avoidsBuggy === pool.avoidBuggyIPs) ??
-        new AddressBlock(range, pool.avoidBuggyIPs),
+        new AddressBlock(range, pool.avoidBuggyIPs, state),
     );
     const isRecut = blocks.length !== before.length || blocks.some((block, at) => block !== before[at]);
     if (isRecut) state.blocks = blocks;
@@ -47,8 +48,8 @@ export function replacePools(
       if (!looksTheSame) addHolders(touched, block.held());
     }
   }
-  const left = ledger.replaceBlocks(states.values(), () => rehome(ledger, vanished, keeps, touched));
-  return { left, touched, changed };
+  ledger.setBlocks([...states.values()].flatMap(({ blocks }) => blocks));
+  return { left: rehome(ledger, vanished, keeps, touched), touched, changed };
 }
 
 function rehome(
@@ -60,9 +61,9 @@ function rehome(
   const left = new Map<string, IpAddress[]>();
   const homeless = [...vanished.flatMap((block) => [...block.held()]), ...ledger.orphans.values()];
   for (const held of homeless) {
-    const { block, pool } = ledger.placeOf(held.address) ?? {};
+    const block = ledger.blockOf(held.address);
     if (!block && !held.block && keeps(held.pool)) continue;
-    if (held.pool !== pool?.pool.name || !held.block) addHolders(touched, [held]);
+    if (held.pool !== block?.pool.name || !held.block) addHolders(touched, [held]);
     // The old block is gone; the address moves to the new one, or to none.
     ledger.move(held, block);
     if (block || keeps(held.pool)) continue;
@@ -83,27 +84,11 @@ function addHolders(services: Set<string>, all: Iterable<AddressUse>): void {
   for (const { holdings } of all) for (const { service } of holdings) services.add(service);
 }
 
+/** Ignores the labels, and what the controller wrote: that is the result of decisions. */
 function samePool(a: Pool, b: Pool): boolean {
-  return (
-    a.autoAssign === b.autoAssign &&
-    a.avoidBuggyIPs === b.avoidBuggyIPs &&
-    a.ranges.length === b.ranges.length &&
-    a.ranges.every((range, at) => sameRange(range, b.ranges[at] as AddressRange)) &&
-    sameForHolders(a, b) &&
-    samePolicy(a.policy, b.policy)
-  );
-}
-
-/** Ignores what the controller wrote: it is the result of decisions. */
-function samePolicy(a: PoolPolicy | undefined, b: PoolPolicy | undefined): boolean {
-  return a === b || policyText(a) === policyText(b);
-}
-
-function policyText(policy: PoolPolicy | undefined): string {
-  return JSON.stringify(
-    { ...policy, recorded: [], announcedExternal: [], egressSlices: [] },
-    (_, value: unknown) => (typeof value === "bigint" ? `${value}` : value),
-  );
+  const written = { recorded: [], announcedExternal: [], egressSlices: [] };
+  const settings = (pool: Pool) => ({ ...pool, labels: {}, policy: { ...pool.policy, ...written } });
+  return isEqual(settings(a), settings(b));
 }
 
 /** Compares the settings that concern Services which have an address already. */

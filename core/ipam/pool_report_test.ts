@@ -34,8 +34,8 @@ test("addresses kept outside a pool are counted and listed in order, until they 
   expect(allocator.heldIn("p").map(({ kept }) => kept)).toEqual(["outside", undefined, "outside"]);
   expect(allocator.heldIn("q")).toEqual([]);
   expect(allocator.holdingOf("default/a").map((part) => allocator.grace(part, "default/a"))).toEqual([
-    "removed",
-    "removed",
+    "address.kept-removed",
+    "address.kept-removed",
   ]);
   expect(allocator.setPools([keeping("10.0.0.2/31")])).toEqual({
     changed: false,
@@ -59,7 +59,7 @@ test("a rejected pool is the reason for a Service that waits, or that needs a se
     waitsFor: { pools: ["p"], addresses: [] },
   });
   expect(allocator.holdingOf("default/a").map((part) => allocator.grace(part, "default/a"))).toEqual([
-    "pool-held",
+    "address.kept-pool-held",
   ]);
 });
 

@@ -1,31 +1,20 @@
 import { limits, matchesAnySelector, matchesSelector, type Pool } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import { type Family, familyNames, type IpAddress } from "#core/net/mod.ts";
 import { type ReasonCode, type ReasonParams, reason } from "#core/reason/mod.ts";
 import { type AddressBlock, type AddressUse, isOpenToSharers } from "./address_block.ts";
 import { NamespaceUse } from "./namespace_use.ts";
+import type { TraceStep } from "./service/types.ts";
 import { sharingRefusal } from "./sharing.ts";
-import type { Claimant, PoolStep, PoolUse } from "./types.ts";
+import type { Claimant, PoolUse } from "./types.ts";
 
 const stepsMax = 256;
 
-/** An address that is reserved for the claimant or cooling down for it. */
-export interface OwnAddress {
-  readonly address: IpAddress;
-  readonly block: AddressBlock;
-}
-
 /** An address that a pool can allocate. */
 export interface AddressOffer {
-  readonly block: AddressBlock;
-  readonly value: bigint;
+  readonly address: IpAddress;
   /** The claimant's namespace does not hold it yet. */
   readonly isNew: boolean;
-}
-
-/** The location of an address. */
-export interface PoolPlace {
-  readonly block: AddressBlock;
-  readonly pool: PoolState;
 }
 
 /** The state of one pool: its blocks in declared order, and the counts of used addresses. */
@@ -41,13 +30,18 @@ export class PoolState {
   #order: ReadonlyMap<AddressBlock, number> = new Map();
   /** Earlier blocks are full, so the search starts at these. */
   readonly #open: Record<Family, number> = { ipv4: 0, ipv6: 0 };
-  readonly #steps = new Map<string, PoolStep>();
+  readonly #steps = new Map<string, TraceStep>();
   /** The last reason for each family, and the counts in it. */
-  #lacks: Partial<Record<Family, { used: number; reserved: number; cooling: number; step: PoolStep }>> = {};
-  #namespaces: NamespaceUse | undefined;
+  #lacks: Partial<Record<Family, { used: number; reserved: number; cooling: number; step: TraceStep }>> = {};
+  /** Only under a quota. */
+  namespaces: NamespaceUse | undefined;
 
   constructor(pool: Pool) {
     this.pool = pool;
+  }
+
+  get name(): string {
+    return this.pool.name;
   }
 
   get blocks(): readonly AddressBlock[] {
@@ -64,10 +58,6 @@ export class PoolState {
 
   get reuseAfterMs(): number {
     return this.pool.policy?.reuseAfterMs ?? 0;
-  }
-
-  get hasQuota(): boolean {
-    return this.#namespaces !== undefined;
   }
 
   /** The pool's policy or blocks changed. Returns the held addresses that became excluded or are no longer. */
@@ -87,10 +77,10 @@ export class PoolState {
       this.reopen(block);
       this.#lacks = {};
     }
-    if (JSON.stringify(policy?.quota) !== JSON.stringify(this.#namespaces?.quota)) {
-      this.#namespaces = policy?.quota && new NamespaceUse(policy.quota);
-      for (const held of this.#held()) {
-        for (const { service } of held.holdings) this.#namespaces?.count(held, service, 1);
+    if (!isEqual(policy?.quota, this.namespaces?.quota)) {
+      this.namespaces = policy?.quota && new NamespaceUse(policy.quota);
+      for (const held of this.#blocks.flatMap((block) => [...block.held()])) {
+        for (const { service } of held.holdings) this.namespaces?.count(held, service, 1);
       }
     }
     return affected;
@@ -102,11 +92,6 @@ export class PoolState {
     counts[address.family] += change;
   }
 
-  /** Counts a new or a lost holder of the address. */
-  countHolder(held: AddressUse, service: string, change: 1 | -1): void {
-    this.#namespaces?.count(held, service, change);
-  }
-
   /** An address of the block was released. */
   reopen(block: AddressBlock): void {
     const { family } = block.range.first;
@@ -115,14 +100,17 @@ export class PoolState {
     if (at !== undefined && at < this.#open[family]) this.#open[family] = at;
   }
 
-  total(family: Family): bigint {
+  total(family: Family, of: "size" | "excludedCount" = "size"): bigint {
     return this.#blocks.reduce(
-      (sum, block) => (block.range.first.family === family ? sum + block.size : sum),
+      (sum, block) => (block.range.first.family === family ? sum + block[of] : sum),
       0n,
     );
   }
 
-  use(): PoolUse {
+  /** `orphans`: held addresses that have left the pool. */
+  use(orphans: Iterable<AddressUse>): PoolUse {
+    const kept = { ...this.keptExcluded };
+    for (const { address } of orphans) kept[address.family]++;
     return {
       pool: this.pool,
       // How many addresses a DHCP server has left is unknown; the pool's own limit is known.
@@ -133,10 +121,10 @@ export class PoolState {
       used: { ...this.used },
       reserved: this.#sum((block) => block.reservedFree),
       cooling: this.#sum((block) => block.coolingCount),
-      excluded: { ipv4: this.#excluded("ipv4"), ipv6: this.#excluded("ipv6") },
-      kept: { ...this.keptExcluded },
+      excluded: { ipv4: this.total("ipv4", "excludedCount"), ipv6: this.total("ipv6", "excludedCount") },
+      kept,
       services: this.services,
-      quotas: this.#namespaces?.list() ?? [],
+      quotas: this.namespaces?.list() ?? [],
     };
   }
 
@@ -159,61 +147,54 @@ export class PoolState {
 
   /**
    * The lowest address for the claimant within its namespace's quota, of which `spent` more addresses are already
-   * planned. If the quota is used up, it can still share an address that its namespace holds.
+   * planned. If the quota is used up, it can still share an address that its namespace holds. Its `own` addresses come first.
    */
-  lowest(family: Family, claimant: Claimant, spent = 0): AddressOffer | undefined {
-    const found = this.#lowestAny(family, claimant);
-    const namespaces = this.#namespaces;
-    if (!namespaces) return found && { ...found, isNew: true };
-    const { namespace } = claimant;
-    if (found) {
-      const isNew = !namespaces.has(namespace, found.block.at(found.value));
-      if (!isNew || this.room(namespace) > spent) return { ...found, isNew };
-    }
-    if (claimant.sharing.key === "") return undefined;
-    let lowest: AddressOffer | undefined;
-    for (const held of namespaces.addressesOf(namespace)) {
-      const { block, address } = held;
-      const { value } = address;
-      if (!block || address.family !== family || (lowest && lowest.value < value)) continue;
-      if (block.excludes(value) || !isOpenToSharers(held) || sharingRefusal(held, claimant)) continue;
-      lowest = { block, value, isNew: false };
-    }
-    return lowest;
-  }
-
-  /** Offers one of the claimant's own addresses, or else any. */
-  offerOwn(
-    { address: { family, value }, block }: OwnAddress,
+  lowest(
+    family: Family,
     claimant: Claimant,
     spent: number,
+    own?: readonly AddressUse[],
   ): AddressOffer | undefined {
-    const isNew = !this.namespaceHolds(claimant.namespace, block.at(value));
-    if (isNew && this.room(claimant.namespace) <= spent) return this.lowest(family, claimant, spent);
-    return { block, value, isNew };
+    const { namespace, sharing } = claimant;
+    const hasRoom = this.room(namespace) > spent;
+    const mine = own?.find(({ address }) => address.family === family);
+    if (mine && this.namespaceHolds(namespace, mine)) return { address: mine.address, isNew: false };
+    if (mine && hasRoom) return { address: mine.address, isNew: true };
+    const found = this.#lowestAny(family, claimant);
+    const isNew = !this.namespaces?.has(namespace, found?.block.at(found.value));
+    if (found && (!isNew || hasRoom)) return { address: { family, value: found.value }, isNew };
+    if (!this.namespaces || sharing.key === "") return undefined;
+    let lowest: IpAddress | undefined;
+    for (const held of this.namespaces.addressesOf(namespace)) {
+      const { block, address } = held;
+      if (!block || address.family !== family || (lowest && lowest.value < address.value)) continue;
+      if (block.excludes(address.value) || !isOpenToSharers(held) || sharingRefusal(held, claimant)) continue;
+      lowest = address;
+    }
+    return lowest && { address: lowest, isNew: false };
   }
 
   /** How many more addresses the namespace may hold. */
   room(namespace: string): number {
-    const namespaces = this.#namespaces;
+    const namespaces = this.namespaces;
     return namespaces ? namespaces.limit(namespace) - namespaces.heldBy(namespace) : Number.POSITIVE_INFINITY;
   }
 
   namespaceHolds(namespace: string, held: AddressUse | undefined): boolean {
-    return this.#namespaces?.has(namespace, held) ?? false;
+    return this.namespaces?.has(namespace, held) ?? false;
   }
 
   /** The step for a namespace without enough quota. */
-  overQuota(namespace: string): PoolStep {
+  overQuota(namespace: string): TraceStep {
     return this.step("blocked", "pool.quota", {
       namespace,
-      held: this.#namespaces?.heldBy(namespace) ?? 0,
-      limit: this.#namespaces?.limit(namespace) ?? 0,
+      held: this.namespaces?.heldBy(namespace) ?? 0,
+      limit: this.namespaces?.limit(namespace) ?? 0,
     });
   }
 
   /** Why `serviceAllocation` excludes the claimant; undefined if it may use this pool. */
-  refusal(claimant: Claimant): PoolStep | undefined {
+  refusal(claimant: Claimant): TraceStep | undefined {
     const allocation = this.pool.serviceAllocation;
     if (!allocation) return undefined;
     const { namespace, namespaceLabels } = claimant;
@@ -227,7 +208,7 @@ export class PoolState {
   }
 
   /** The step for a claimant that gets a lease of this pool if it waits; undefined if it would get none. */
-  awaitedLease({ service, namespace }: Claimant): PoolStep | undefined {
+  awaitedLease({ service, namespace }: Claimant): TraceStep | undefined {
     const { dhcp, name } = this.pool;
     if (!dhcp || this.room(namespace) <= 0) return undefined;
     const client = dhcp.clients?.[service];
@@ -237,7 +218,7 @@ export class PoolState {
   }
 
   /** Why the pool has no free address of the family. */
-  lack(family: Family, claimant: Claimant, spent = 0): PoolStep {
+  lack(family: Family, claimant: Claimant, spent = 0): TraceStep {
     const { namespace, sharing } = claimant;
     if (this.has(family) && this.room(namespace) <= spent) return this.overQuota(namespace);
     const { dhcp, prefix } = this.pool;
@@ -274,14 +255,14 @@ export class PoolState {
   }
 
   /** Shares one object among equal steps, so that ten thousand Services that skip a pool need only one. */
-  step(verdict: PoolStep["verdict"], code: ReasonCode, params: ReasonParams = {}): PoolStep {
+  step(verdict: TraceStep["verdict"], code: ReasonCode, params: ReasonParams = {}): TraceStep {
     let key: string = code;
     for (const name in params) key += ` ${params[name]}`;
     let step = this.#steps.get(key);
     if (!step) {
       if (this.#steps.size >= stepsMax) this.#steps.clear();
-      const why = reason(code, { pool: this.pool.name, ...params });
-      step = { stage: "pool", subject: this.pool.name, verdict, why };
+      const why = reason(code, { pool: this.name, ...params });
+      step = { stage: "pool", subject: this.name, verdict, why };
       this.#steps.set(key, step);
     }
     return step;
@@ -291,17 +272,6 @@ export class PoolState {
     const sums = { ipv4: 0, ipv6: 0 };
     for (const block of this.#blocks) sums[block.range.first.family] += count(block);
     return sums;
-  }
-
-  #excluded(family: Family): bigint {
-    return this.#blocks.reduce(
-      (sum, block) => (block.range.first.family === family ? sum + block.excludedCount : sum),
-      0n,
-    );
-  }
-
-  *#held(): IterableIterator<AddressUse> {
-    for (const block of this.#blocks) yield* block.held();
   }
 }
 

@@ -1,5 +1,5 @@
 import { type PrefixState, prefixOf } from "#core/config/mod.ts";
-import { parseAddress } from "#core/net/mod.ts";
+import { parseAddresses } from "#core/net/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 
 const seenMax = 16;
@@ -51,7 +51,7 @@ export function restorePrefix(
 ): PrefixState | undefined {
   const common = commonPrefixes(reports);
   const lists = statuses.map((texts) => {
-    const addresses = texts.flatMap((text) => parseAddress(text) ?? []);
+    const addresses = parseAddresses(texts);
     return [...new Set(addresses.filter(({ family }) => family === "ipv6").map(prefixOf))];
   });
   // A Service with a former prefix has been renumbered already.

@@ -56,7 +56,7 @@ export class Reservations {
     const all = new Map<string, IpAddress[]>();
     for (const { policy, dhcp } of pools) {
       for (const { service, addresses } of [...(policy?.reservations ?? []), ...leaseReservations(dhcp)]) {
-        all.set(service, [...(all.get(service) ?? []), ...addresses]);
+        all.getOrInsert(service, []).push(...addresses);
       }
     }
     for (const [service, addresses] of all) this.#declared.set(service, addresses);
@@ -102,11 +102,11 @@ export class Reservations {
 
   /** Why the pool's policy forbids a new allocation of the address; a Service that already has it keeps it. */
   refusalOfNew(address: IpAddress, service: string): Reason | undefined {
-    const place = this.#ledger.placeOf(address);
-    const record = place?.block.at(address.value);
-    if (!place || record?.holdings.some((holding) => holding.service === service)) return undefined;
-    const { block, pool } = place;
-    const params = { address: formatAddress(address), pool: pool.pool.name };
+    const block = this.#ledger.blockOf(address);
+    const record = block?.at(address.value);
+    if (!block || record?.holdings.some((holding) => holding.service === service)) return undefined;
+    const { pool } = block;
+    const params = { address: formatAddress(address), pool: pool.name };
     if (block.excludes(address.value)) return reason("address.excluded", params);
     if (!record) return undefined;
     const { reservedFor, cooling, holdings } = record;
@@ -126,7 +126,7 @@ export class Reservations {
     list.set(service, addresses);
     for (const address of [...before, ...addresses]) this.#put(address);
     return before.flatMap((address) => {
-      const pool = this.#ledger.placeOf(address)?.pool.pool.name;
+      const pool = this.#ledger.blockOf(address)?.pool.name;
       return pool === undefined ? [] : [{ address, pool }];
     });
   }
@@ -145,7 +145,7 @@ export class Reservations {
       this.#declared.byAddress.get(text) ??
       this.#recorded.byAddress.get(text) ??
       this.#external.byAddress.get(text);
-    const isExcluded = this.#ledger.placeOf(address)?.block.excludes(address.value);
+    const isExcluded = this.#ledger.blockOf(address)?.excludes(address.value);
     this.#ledger.reserve(address, reserved && !isExcluded ? [...reserved.services] : undefined);
   }
 }

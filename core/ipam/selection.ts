@@ -9,14 +9,23 @@
  * Nothing is taken here; every pool that was tried leaves a step in the trace.
  */
 import type { Pool } from "#core/config/mod.ts";
-import { type AddressRange, type Family, familyNames, formatRange, type IpAddress } from "#core/net/mod.ts";
+import {
+  type AddressRange,
+  compareAddress,
+  type Family,
+  familyNames,
+  formatRange,
+  type IpAddress,
+} from "#core/net/mod.ts";
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
+import type { AddressUse } from "./address_block.ts";
 import type { CoolDown } from "./cool_down.ts";
 import type { Ledger } from "./ledger.ts";
-import type { OwnAddress, PoolState } from "./pool_state.ts";
+import type { PoolState } from "./pool_state.ts";
 import type { Reservations } from "./reservations.ts";
+import type { TraceStep } from "./service/types.ts";
 import { sharingRefusal } from "./sharing.ts";
-import type { Claimant, FamilyDemand, PoolStep } from "./types.ts";
+import type { Claimant, FamilyDemand } from "./types.ts";
 
 /** The pool and the addresses to take: IPv4 first, whatever `spec.ipFamilies` is, as in MetalLB. */
 export interface Choice {
@@ -26,7 +35,7 @@ export interface Choice {
 
 /** Collected during a search. */
 export interface Search {
-  readonly trace: PoolStep[];
+  readonly trace: TraceStep[];
   /** Pools that may serve the claimant, even if they cannot now. */
   readonly open: string[];
   /** The search ended at a DHCP pool, for whose lease the claimant waits. */
@@ -56,13 +65,13 @@ export function choose(
       search.trace.push(refusal);
       continue;
     }
-    search.open.push(pool.pool.name);
-    const first = lowestOf(pool, families.primary, claimant, 0, own.get(pool));
+    search.open.push(pool.name);
+    const first = pool.lowest(families.primary, claimant, 0, own.get(pool));
     const spent = first?.isNew ? 1 : 0;
-    const second = families.secondary && lowestOf(pool, families.secondary, claimant, spent, own.get(pool));
+    const second = families.secondary && pool.lowest(families.secondary, claimant, spent, own.get(pool));
     const [primary, secondary] = [first?.address, second?.address];
     if (primary && (secondary || !families.secondary)) {
-      return { pool, addresses: secondary ? ipv4First(primary, secondary) : [primary] };
+      return { pool, addresses: secondary ? [primary, secondary].sort(compareAddress) : [primary] };
     }
     const only = primary ?? secondary;
     const isServed = (only ?? withPrimary ?? withSecondary) !== undefined;
@@ -96,7 +105,7 @@ function missing(pool: PoolState, families: FamilyDemand, primary: IpAddress | u
   return pool.has(families.primary) ? families.primary : secondary;
 }
 
-type OwnAddresses = ReadonlyMap<PoolState, readonly OwnAddress[]>;
+type OwnAddresses = ReadonlyMap<PoolState, readonly AddressUse[]>;
 
 const noOwn: OwnAddresses = new Map();
 
@@ -114,38 +123,20 @@ export function ownAddresses(
   const reserved = reservations.of(claimant.service);
   const cooling = coolDown.of(claimant.service);
   if (reserved.length === 0 && !cooling) return noOwn;
-  const own = new Map<PoolState, OwnAddress[]>();
-  const add = (address: IpAddress, isReserved: boolean) => {
-    const place = ledger.placeOf(address);
-    if (!place || place.block.excludes(address.value)) return;
-    const { block, pool } = place;
-    const record = block.at(address.value);
-    if (isReserved && !record?.reservedFor?.includes(claimant.service)) return;
-    if (poolName !== undefined && pool.pool.name !== poolName) return;
-    if (!isReserved && poolName === undefined && !pool.pool.autoAssign) return;
-    if ((record && sharingRefusal(record, claimant)) || pool.refusal(claimant)) return;
-    own.set(pool, [...(own.get(pool) ?? []), { address, block }]);
+  const own = new Map<PoolState, AddressUse[]>();
+  const add = (record: AddressUse): void => {
+    const { block, address } = record;
+    if (!block || block.excludes(address.value) || (poolName ?? record.pool) !== record.pool) return;
+    if (sharingRefusal(record, claimant) || block.pool.refusal(claimant)) return;
+    own.getOrInsert(block.pool, []).push(record);
   };
-  for (const address of reserved) add(address, true);
-  for (const record of cooling ?? []) add(record.address, false);
+  for (const address of reserved) {
+    const record = ledger.blockOf(address)?.at(address.value);
+    if (record?.reservedFor?.includes(claimant.service)) add(record);
+  }
+  for (const record of cooling ?? [])
+    if (poolName !== undefined || record.block?.pool.pool.autoAssign) add(record);
   return own;
-}
-
-/** The claimant's own addresses come first: reserved for it, or released by it and still cooling down. */
-export function lowestOf(
-  pool: PoolState,
-  family: Family,
-  claimant: Claimant,
-  spent: number,
-  own: readonly OwnAddress[] | undefined,
-) {
-  const mine = own?.find(({ address }) => address.family === family);
-  const found = mine ? pool.offerOwn(mine, claimant, spent) : pool.lowest(family, claimant, spent);
-  return found && { address: { family, value: found.value }, isNew: found.isNew };
-}
-
-function ipv4First(a: IpAddress, b: IpAddress): IpAddress[] {
-  return a.family === "ipv4" ? [a, b] : [b, a];
 }
 
 /**
@@ -168,7 +159,7 @@ function rank({ serviceAllocation }: Pool): number {
 const detailsMax = 4;
 
 /** One reason that combines all failed steps; a long list is cut. */
-export function whyNone(trace: readonly PoolStep[]): Reason {
+export function whyNone(trace: readonly TraceStep[]): Reason {
   const [only, ...more] = trace;
   if (!only) return reason("pool.none");
   if (more.length === 0) return only.why;

@@ -42,12 +42,8 @@ export class SharedAddresses {
   /** The lowest address with room for these ports, according to `hasRoom`. */
   lowest(ports: readonly string[], hasRoom: (value: bigint) => boolean): bigint | undefined {
     const cursor = this.#cursor(ports.join());
-    for (;;) {
-      const value = cursor.opened.least;
-      if (value === undefined) break;
-      if (hasRoom(value)) return value;
-      cursor.opened.removeLeast();
-    }
+    const opened = cursor.opened.leastThat(hasRoom);
+    if (opened !== undefined) return opened;
     for (let at = this.#firstFrom(cursor.frontier); at < this.#ascending.length; at++) {
       const value = this.#ascending[at] as bigint;
       if (hasRoom(value)) return value;
@@ -57,13 +53,8 @@ export class SharedAddresses {
   }
 
   #cursor(ports: string): Cursor {
-    let cursor = this.#cursors.get(ports);
-    if (!cursor) {
-      if (this.#cursors.size >= cursorsMax) this.#cursors.clear();
-      cursor = { frontier: 0n, opened: new MinHeap() };
-      this.#cursors.set(ports, cursor);
-    }
-    return cursor;
+    if (this.#cursors.size >= cursorsMax && !this.#cursors.has(ports)) this.#cursors.clear();
+    return this.#cursors.getOrInsertComputed(ports, () => ({ frontier: 0n, opened: new MinHeap() }));
   }
 
   /** Index of the first address that is not below `value`. */

@@ -1,12 +1,6 @@
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { AddressUse } from "./address_block.ts";
 import type { Claimant, Sharing } from "./types.ts";
-
-/** The part of an address's record that the rule needs. */
-interface SharedAddress {
-  readonly text: string;
-  readonly holdings: readonly { readonly service: string; readonly sharing: Sharing }[];
-  readonly ports: ReadonlyMap<string, { readonly service: string }> | undefined;
-}
 
 export const notShared: Sharing = { key: "", backend: "", ports: [] };
 
@@ -21,7 +15,7 @@ export function sharingId({ key, backend }: Sharing): string {
  * may change all three.
  */
 export function sharingRefusal(
-  held: SharedAddress,
+  held: AddressUse,
   { service, namespace, sharing, ingress }: Claimant,
 ): Reason | undefined {
   const other = held.holdings.find((holding) => holding.service !== service);
@@ -58,17 +52,4 @@ export function mayAllShare(sharings: readonly Sharing[]): boolean {
 
 function fitsBackend(a: Sharing, b: Sharing): boolean {
   return a.backend === b.backend || Boolean(a.isPassedOn && b.isPassedOn);
-}
-
-export function sameSharing(a: Sharing, b: Sharing): boolean {
-  if (a === b) return true;
-  if (
-    a.key !== b.key ||
-    a.backend !== b.backend ||
-    a.hasEgress !== b.hasEgress ||
-    a.isPassedOn !== b.isPassedOn ||
-    a.ports.length !== b.ports.length
-  )
-    return false;
-  return a.ports.every((port, at) => port === b.ports[at]);
 }

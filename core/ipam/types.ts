@@ -2,6 +2,7 @@ import type { Pool } from "#core/config/mod.ts";
 import type { Family, IpAddress } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
+import type { TraceStep } from "./service/types.ts";
 
 /** The conditions under which a Service shares an address (annotation allow-shared-ip). */
 export interface Sharing {
@@ -39,14 +40,6 @@ export interface FamilyDemand {
   readonly bothRequired: boolean;
 }
 
-/** One pool that was considered; used in traces of `core/ipam/service`. */
-export interface PoolStep {
-  readonly stage: "pool";
-  readonly subject: string;
-  readonly verdict: "chosen" | "skipped" | "blocked";
-  readonly why: Reason;
-}
-
 /** An address that became available: it is free now, or its holders leave more room for sharing. */
 export interface Opening {
   readonly address: IpAddress;
@@ -62,14 +55,14 @@ export interface WaitsFor {
 
 export interface Refusal {
   readonly why: Reason;
-  readonly trace: readonly PoolStep[];
+  readonly trace: readonly TraceStep[];
   readonly waitsFor: WaitsFor;
 }
 
 export interface Allocation {
   readonly addresses: readonly IpAddress[];
   readonly pool: string;
-  readonly trace: readonly PoolStep[];
+  readonly trace: readonly TraceStep[];
   readonly openings: readonly Opening[];
 }
 
@@ -86,9 +79,6 @@ export interface Adoption {
   readonly refused: readonly { readonly address: IpAddress; readonly why: Reason }[];
   readonly openings: readonly Opening[];
 }
-
-/** Why a Service keeps an address that it would not get now: see Allocator.grace. */
-export type Grace = "excluded" | "reserved" | "external" | "pool-held" | "removed";
 
 /** The effects of a new list of pools on the holders of addresses. */
 export interface PoolChange {

@@ -2,7 +2,7 @@
 import { takeover } from "#controller/mod.ts";
 import { asksForEgress, foreignRequest, parseConfig, type Resource } from "#core/config/mod.ts";
 import { type ServiceView, serviceKey } from "#core/ipam/mod.ts";
-import { compareAddress, familyBits, formatAddress, parseAddress } from "#core/net/mod.ts";
+import { compareAddress, familyBits, formatAddress, parseAddresses } from "#core/net/mod.ts";
 import { namespaceView } from "#k8s/mod.ts";
 import type { UpgradeFacts } from "./facts.ts";
 import { type Finding, finding } from "./finding.ts";
@@ -28,8 +28,7 @@ export function* checkOtherBalancer(facts: UpgradeFacts, running: readonly strin
   const { config: existing } = parseConfig(configuration);
   const namespaces = (facts.namespaces ?? []).map(namespaceView);
   const inPools = takeover({ services: [], namespaces, config: existing }).book.allocator;
-  const addresses = [...new Set(fixed.flatMap(wanted))]
-    .flatMap((text) => parseAddress(text) ?? [])
+  const addresses = parseAddresses([...new Set(fixed.flatMap(wanted))])
     .filter((address) => !inPools.poolOf(address))
     .sort(compareAddress)
     .map((address) => `${formatAddress(address)}/${familyBits(address.family)}`);

@@ -1,7 +1,7 @@
 import { serviceAnnotations } from "#core/config/mod.ts";
 import { familyNames, formatAddress, type IpAddress, sameAddress } from "#core/net/mod.ts";
 import { type Reason, type ReasonCode, reason, reasonText } from "#core/reason/mod.ts";
-import type { Allocation, FamilyDemand, Grace, HeldPart, Refusal } from "../types.ts";
+import type { Allocation, FamilyDemand, HeldPart, Refusal } from "../types.ts";
 import { hostNameOf } from "./dhcp_identity.ts";
 import type { Draft } from "./draft.ts";
 import type { ServiceRequest } from "./request.ts";
@@ -202,23 +202,15 @@ function keep(draft: Draft): void {
 /**
  * The Service would not get this address now. The trace has the reason, and an event if the Service's owner should act.
  */
-function keptBy(draft: Draft, { text, pool, address }: HeldPart, grace: Grace): void {
+function keptBy(draft: Draft, { text, pool, address }: HeldPart, grace: ReasonCode): void {
   const service = draft.allocator.reservedFor(address).join(", ");
-  const why = reason(graceCodes[grace], { address: text, pool, ...(service !== "" && { service }) });
+  const why = reason(grace, { address: text, pool, ...(service !== "" && { service }) });
   // A rejected pool concerns all its Services at once, so the console and the log report it instead.
-  if (draft.context.previous && grace !== "pool-held") {
+  if (draft.context.previous && grace !== "address.kept-pool-held") {
     draft.warn("AddressKept", `Address ${text} of "${draft.key}" is kept`, why);
   }
   draft.note("noted", why, "address", text);
 }
-
-const graceCodes = {
-  excluded: "address.kept-excluded",
-  reserved: "address.kept-reserved",
-  external: "external.kept",
-  removed: "address.kept-removed",
-  "pool-held": "address.kept-pool-held",
-} as const satisfies Record<Grace, ReasonCode>;
 
 function failed(draft: Draft, why: Reason, waitsFor?: Refusal["waitsFor"]): void {
   if (!isUnderWay(why)) draft.warn("AllocationFailed", `Failed to allocate IP for "${draft.key}"`, why);

@@ -8,7 +8,8 @@
  * out. A second run on the same state changes nothing, unless the first was unfinished.
  */
 import { serviceAnnotations } from "#core/config/mod.ts";
-import { formatAddress, type IpAddress, parseAddress, sameAddress } from "#core/net/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
+import { formatAddress, type IpAddress, parseAddresses, sameAddress } from "#core/net/mod.ts";
 import { reason, reasonText } from "#core/reason/mod.ts";
 import type { Allocator } from "../allocator.ts";
 import type { Claimant, Opening, WaitsFor } from "../types.ts";
@@ -17,7 +18,7 @@ import { formatIdentity } from "./dhcp_identity.ts";
 import { type ConvergeContext, Draft } from "./draft.ts";
 import { decideExternal } from "./external_ips.ts";
 import { formerAddresses } from "./renumber.ts";
-import { sameList, sharingOf } from "./request.ts";
+import { sharingOf } from "./request.ts";
 import { dhcpClientAnnotation, onRemovalAnnotation, poolAnnotation, serviceKey } from "./service_key.ts";
 import { isServed, type Settled, settle } from "./settle.ts";
 import { noteFormerSharing } from "./sharing_grace.ts";
@@ -133,7 +134,7 @@ function adopt(view: ServiceView, allocator: Allocator, context: ConvergeContext
     if (isOurs) return predict(view, allocator, context);
   }
   if (isOurs) {
-    const status = view.ingress.map(parseAddress).filter((address) => address !== undefined);
+    const status = parseAddresses(view.ingress);
     const { kept } = allocator.adopt(draft.claimant, status, pool);
     // Another program wrote these addresses, so the Service waits for one of ours.
     if (context.phase === "standby" && pool === undefined && kept.length === 0)
@@ -141,41 +142,27 @@ function adopt(view: ServiceView, allocator: Allocator, context: ConvergeContext
     draft.note("noted", reason(context.phase === "standby" ? "service.following" : "service.adopting"));
   }
   const external = decideExternal(draft);
-  return {
-    decision: {
-      service: draft.key,
-      addresses: view.ingress,
-      external,
-      pool,
-      events: [],
-      trace: draft.trace,
-      needsWrite: false,
-    },
-    openings: [],
-    waitKey: "",
-  };
+  return observed({ service: draft.key, addresses: view.ingress, external, pool, trace: draft.trace });
+}
+
+/** A decision without effects. */
+function observed(decision: Omit<Decision, "events" | "needsWrite">): Converged {
+  return { decision: { ...decision, events: [], needsWrite: false }, openings: [], waitKey: "" };
 }
 
 /** Predicts why the deciding process would allocate nothing to the Service; allocates nothing itself. */
 function predict(view: ServiceView, allocator: Allocator, context: ConvergeContext): Converged {
-  const { decision } = finish(
-    begin(view, allocator, { ...context, phase: "allocating", previous: undefined }),
-  );
-  allocator.release(decision.service, { coolDown: false });
-  const onStandby = reason("service.following");
-  const step = { stage: "service", subject: decision.service, verdict: "noted", why: onStandby } as const;
-  return {
-    decision: {
-      service: decision.service,
-      addresses: [],
-      events: [],
-      trace: [step, ...(decision.pending ? decision.trace : [])],
-      needsWrite: false,
-      pending: decision.pending ?? onStandby,
-    },
-    openings: [],
-    waitKey: "",
-  };
+  const settled = begin(view, allocator, { ...context, phase: "allocating", previous: undefined });
+  const { service, pending, trace } = finish(settled).decision;
+  allocator.release(service, { coolDown: false });
+  const why = reason("service.following");
+  const step = { stage: "service", subject: service, verdict: "noted", why } as const;
+  return observed({
+    service,
+    addresses: [],
+    trace: [step, ...(pending ? trace : [])],
+    pending: pending ?? why,
+  });
 }
 
 export function claimantOf(view: ServiceView, context: ConvergeContext): Claimant {
@@ -189,20 +176,17 @@ export function claimantOf(view: ServiceView, context: ConvergeContext): Claiman
   };
 }
 
-/** The part of a decision that is written to the Service. */
-interface Written {
-  readonly addresses: readonly string[];
-  readonly pool?: string | undefined;
-  readonly outlivesPool?: boolean;
-  readonly dhcpClient?: string | undefined;
-}
-
 /**
  * Whether the object must be written. A status that is not ours is left alone; only our annotation marks it as ours.
  */
 export function differs(
   { view, allocator, context }: Pick<Draft, "view" | "allocator" | "context">,
-  { addresses, pool, outlivesPool, dhcpClient }: Written,
+  {
+    addresses,
+    pool,
+    outlivesPool,
+    dhcpClient,
+  }: Pick<Decision, "addresses" | "pool" | "dhcpClient"> & { outlivesPool?: boolean },
 ): boolean {
   const annotated = view.annotations[poolAnnotation];
   const isSame =
@@ -210,7 +194,7 @@ export function differs(
     view.annotations[onRemovalAnnotation] === (outlivesPool ? "keep" : undefined) &&
     (dhcpClient === undefined || view.annotations[dhcpClientAnnotation] === dhcpClient) &&
     !view.hasIngressHostname &&
-    sameList(view.ingress, addresses);
+    isEqual(view.ingress, addresses);
   if (isSame) return false;
   if (view.type !== "LoadBalancer") {
     const gaveUp = (context.previous?.addresses.length ?? 0) > 0 && view.ingress.length > 0;
@@ -221,9 +205,7 @@ export function differs(
   // Another program's addresses stay until we have one to give. One of our pools belongs to another Service.
   const wasOurs =
     view.statusWriter === "controller" || context.previous?.needsWrite || context.previous?.addresses.length;
-  const isInPool = view.ingress
-    .flatMap((text) => parseAddress(text) ?? [])
-    .some((address) => allocator.poolOf(address));
+  const isInPool = parseAddresses(view.ingress).some((address) => allocator.poolOf(address));
   return isInPool || (allocator.hasPools && Boolean(wasOurs));
 }
 
@@ -244,9 +226,9 @@ export function sameDecision(a: Decision | undefined, b: Decision): boolean {
     b.events.length === 0 &&
     a.needsWrite === b.needsWrite &&
     a.pool === b.pool &&
-    JSON.stringify(a.external) === JSON.stringify(b.external) &&
+    isEqual(a.external, b.external) &&
     a.outlivesPool === b.outlivesPool &&
-    sameList(a.addresses, b.addresses) &&
+    isEqual(a.addresses, b.addresses) &&
     (a.pending && reasonText(a.pending)) === (b.pending && reasonText(b.pending))
   );
 }

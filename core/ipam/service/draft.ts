@@ -2,7 +2,7 @@ import { type Reason, reasonText } from "#core/reason/mod.ts";
 import type { Allocator } from "../allocator.ts";
 import type { Claimant, HeldPart, Opening, Sharing, WaitsFor } from "../types.ts";
 import { poolAnnotation } from "./service_key.ts";
-import type { ServiceDecision, ServiceEvent, ServiceView, TraceStep } from "./types.ts";
+import type { Decision, ServiceEvent, ServiceView, TraceStep } from "./types.ts";
 
 /**
  * Adopting: registers the addresses of listed Services. Standby: another process decides, and this book shows its
@@ -20,7 +20,7 @@ export interface ConvergeContext {
   readonly loadBalancerClass: string | undefined;
   namespaceLabels(namespace: string): Readonly<Record<string, string>> | undefined;
   /** The decision in force; its events are not repeated. */
-  readonly previous: (ServiceDecision & { readonly needsWrite?: boolean }) | undefined;
+  readonly previous: Decision | undefined;
   /** The sharing that a Service wants now. Absent if this one has no grace period for a conflict (sharing_grace.ts). */
   readonly wantedSharing?: ((service: string) => Sharing) | undefined;
 }

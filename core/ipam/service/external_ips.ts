@@ -1,4 +1,4 @@
-import { compareAddress, formatAddress, type IpAddress, parseAddress, sameAddress } from "#core/net/mod.ts";
+import { compareAddress, formatAddress, type IpAddress, parseAddresses, sameAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { Draft } from "./draft.ts";
 import { isServed } from "./settle.ts";
@@ -12,7 +12,7 @@ export function externalIpsOf(
   others: readonly string[] = [],
 ): readonly IpAddress[] {
   if (externalIPs.length + others.length === 0) return none;
-  const all = [...externalIPs, ...others].flatMap((text) => parseAddress(text) ?? []);
+  const all = parseAddresses([...externalIPs, ...others]);
   return all
     .filter((address, at) => all.findIndex((other) => sameAddress(other, address)) === at)
     .sort(compareAddress);

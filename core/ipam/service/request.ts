@@ -6,7 +6,15 @@ import {
   parseRequestedAddresses,
   serviceAnnotations,
 } from "#core/config/mod.ts";
-import { type Family, familyNames, formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
+import {
+  type Family,
+  familyNames,
+  formatAddress,
+  type IpAddress,
+  parseAddress,
+  parseAddresses,
+} from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { notShared } from "../sharing.ts";
 import type { FamilyDemand, Sharing } from "../types.ts";
@@ -45,10 +53,7 @@ export function requestOf(draft: Draft, families: FamilyDemand): ServiceRequest 
     families,
     count: typeof count === "number" ? count : undefined,
     addresses: Array.isArray(requested) ? requested.map(placed) : [],
-    preferred: ofFamilies(
-      view.externalIPs?.flatMap((text) => parseAddress(text) ?? []),
-      families,
-    ),
+    preferred: ofFamilies(parseAddresses(view.externalIPs), families),
     asked: ofFamilies(foreignRequest(view)?.addresses, families),
     wrong,
     pool,
@@ -159,17 +164,17 @@ export function sameRequest(a: ServiceView, b: ServiceView): boolean {
     a.ipFamilyPolicy === b.ipFamilyPolicy &&
     a.externalTrafficPolicy === b.externalTrafficPolicy &&
     a.creationTimestampMs === b.creationTimestampMs &&
-    sameList(a.externalIPs ?? [], b.externalIPs ?? []) &&
-    sameList(a.clusterIPs, b.clusterIPs) &&
-    sameList(a.ipFamilies, b.ipFamilies) &&
+    isEqual(a.externalIPs ?? [], b.externalIPs ?? []) &&
+    isEqual(a.clusterIPs, b.clusterIPs) &&
+    isEqual(a.ipFamilies, b.ipFamilies) &&
     a.ports.length === b.ports.length &&
     a.ports.every(
       ({ port, protocol }, at) => b.ports[at]?.port === port && b.ports[at]?.protocol === protocol,
     ) &&
-    sameMap(a.labels, b.labels) &&
-    sameMap(a.selector, b.selector) &&
-    hasAll(a.annotations, b.annotations, isResult) &&
-    hasAll(b.annotations, a.annotations, isResult)
+    isEqual(a.labels, b.labels) &&
+    isEqual(a.selector, b.selector) &&
+    hasAll(a.annotations, b.annotations) &&
+    hasAll(b.annotations, a.annotations)
   );
 }
 
@@ -178,18 +183,10 @@ function isResult(name: string): boolean {
   return name === poolAnnotation || name === onRemovalAnnotation || name === dhcpClientAnnotation;
 }
 
-export function sameList(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((text, at) => text === b[at]);
-}
-
 type Texts = Readonly<Record<string, string>>;
 
-function sameMap(a: Texts, b: Texts): boolean {
-  return hasAll(a, b) && hasAll(b, a);
-}
-
-function hasAll(map: Texts, of: Texts, isIgnored?: (name: string) => boolean): boolean {
+function hasAll(map: Texts, of: Texts): boolean {
   if (map === of) return true;
-  for (const name in of) if (map[name] !== of[name] && !isIgnored?.(name)) return false;
+  for (const name in of) if (map[name] !== of[name] && !isResult(name)) return false;
   return true;
 }

@@ -43,9 +43,10 @@
 
 import { assert } from "#core/bytes/mod.ts";
 import { type Pool, serviceAnnotations } from "#core/config/mod.ts";
-import { type IpAddress, parseAddress } from "#core/net/mod.ts";
+import { type IpAddress, parseAddresses } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { Allocator } from "../allocator.ts";
+import { addTo } from "../cool_down.ts";
 import type { Opening } from "../types.ts";
 import { addressesAfterMove } from "./assign.ts";
 import { begin, type Converged, claimantOf, converge, differs, finish, sameDecision } from "./converge.ts";
@@ -295,8 +296,7 @@ export class ServiceBook {
       this.#record(key, this.#converge(key), changes);
       const { ingress } = this.#view(key);
       if (this.allocator.holdingOf(key).length === ingress.length) continue;
-      for (const address of ingress)
-        this.#unadopted.set(address, (this.#unadopted.get(address) ?? new Set<string>()).add(key));
+      for (const address of ingress) addTo(this.#unadopted, address, key);
     }
     return this.#sorted(changes);
   }
@@ -396,19 +396,8 @@ export class ServiceBook {
   }
 
   /** Puts a decision into force; returns the addresses that became available. */
-  #record(
-    key: string,
-    {
-      decision: converged,
-      openings,
-      waitsFor,
-      waitKey,
-      rank = ranks.anyAddress,
-      isUnfinished,
-      hasFormerSharing,
-    }: Converged,
-    changes: Changes,
-  ): readonly Opening[] {
+  #record(key: string, result: Converged, changes: Changes): readonly Opening[] {
+    const { decision: converged, openings, waitsFor, waitKey, rank = ranks.anyAddress } = result;
     const entry = this.#entries.get(key);
     if (!entry) return openings;
     assert(this.#phase === "allocating" || !converged.needsWrite, "only a book that allocates writes");
@@ -422,8 +411,8 @@ export class ServiceBook {
     if (waitsFor) this.#waiting.add(this.#waiter(key, rank, decision.addresses), waitsFor, waitKey);
     else this.#waiting.remove(key);
     if (waitsFor?.addresses.length && decision.addresses.length > 0) this.#refusedMoves.add(key);
-    if (isUnfinished) this.#unfinished.add(key);
-    if (hasFormerSharing) this.#sharingGrace.begin(key, this.#now);
+    if (result.isUnfinished) this.#unfinished.add(key);
+    if (result.hasFormerSharing) this.#sharingGrace.begin(key, this.#now);
     else this.#sharingChanged(key);
     if (!sameDecision(entry.decision, decision)) {
       this.#holdersChanged(key, entry.decision, decision);
@@ -467,18 +456,15 @@ export class ServiceBook {
   /** Whether an external IP is announced depends on who holds it. */
   #holdersChanged(service: string, ...decisions: (Decision | undefined)[]): void {
     if (!this.allocator.reservations.hasExternal) return;
-    for (const text of decisions.flatMap((decision) => decision?.addresses ?? [])) {
-      const address = parseAddress(text);
-      if (address) this.#markOutdated(this.allocator.externalUsers(address), service);
-    }
+    for (const address of decisions.flatMap((decision) => parseAddresses(decision?.addresses)))
+      this.#markOutdated(this.allocator.reservations.externalUsers(address), service);
   }
 
   /** Services that conflict with this one on its last addresses may fit now. */
   #sharingChanged(service: string): void {
     this.#sharingGrace.end(service);
     if (this.#sharingGrace.isEmpty) return;
-    for (const address of this.decision(service)?.addresses.flatMap((text) => parseAddress(text) ?? []) ??
-      []) {
+    for (const address of parseAddresses(this.decision(service)?.addresses)) {
       const holders = this.allocator.holdersOf(address)?.services ?? [];
       this.#markOutdated(
         holders.filter((holder) => this.#sharingGrace.has(holder)),

@@ -1,5 +1,5 @@
 import { annotationsAsLabels, limits, unknownAnnotations } from "#core/config/mod.ts";
-import { familyNames, formatAddress, type IpAddress, parseAddress, sameAddress } from "#core/net/mod.ts";
+import { familyNames, formatAddress, type IpAddress, parseAddresses, sameAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { Draft } from "./draft.ts";
 import { renumbered } from "./renumber.ts";
@@ -88,7 +88,7 @@ export function isServed({ view, context }: Draft): boolean {
 function current(draft: Draft, request: ServiceRequest): readonly IpAddress[] {
   const { previous } = draft.context;
   const known = previous?.addresses.length
-    ? parseAll(previous.addresses)
+    ? parseAddresses(previous.addresses)
     : draft.heldBefore.map(({ address }) => address);
   if (known.length === 0) return statusAddresses(draft, request);
   const all = renumbered(draft, known);
@@ -101,14 +101,10 @@ function current(draft: Draft, request: ServiceRequest): readonly IpAddress[] {
   return wanted;
 }
 
-function parseAll(texts: readonly string[]): IpAddress[] {
-  return texts.map(parseAddress).filter((address) => address !== undefined);
-}
-
 function statusAddresses(draft: Draft, request: ServiceRequest): readonly IpAddress[] {
   const { ingress } = draft.view;
   if (ingress.length === 0) return nothing;
-  const parsed = parseAll(ingress);
+  const parsed = parseAddresses(ingress);
   const all = renumbered(draft, parsed);
   const wanted = withinCount(all, request);
   if ((parsed.length < ingress.length || wanted.length < all.length) && !draft.context.previous) {
@@ -136,12 +132,9 @@ function keepAllowed(draft: Draft, { families }: ServiceRequest, had: readonly I
   const isWanted = ({ family }: IpAddress) => family === families.primary || family === families.secondary;
   for (const address of had) {
     if (isWanted(address)) continue;
-    const [text, actual] = [formatAddress(address), familyNames[address.family]];
-    giveUp(
-      draft,
-      text,
-      reason("address.family", { wanted: wantedFamilies(families), address: text, actual }),
-    );
+    const text = formatAddress(address);
+    const params = { wanted: wantedFamilies(families), address: text, actual: familyNames[address.family] };
+    giveUp(draft, text, reason("address.family", params));
   }
   // The annotation lets an address outlive its pool, but not one that another program wrote before the controller started.
   const isForeign =

@@ -1,7 +1,7 @@
+import { isEqual } from "#core/equal/mod.ts";
 import { formatAddress, type IpAddress } from "#core/net/mod.ts";
 import { reason, reasonText } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { sameSharing } from "../sharing.ts";
 import type { Draft } from "./draft.ts";
 
 /*
@@ -30,7 +30,7 @@ export function chooseSharing(draft: Draft, had: readonly IpAddress[]): void {
 /** Whether the decided Service holds its addresses under its former sharing. Notes why. */
 export function noteFormerSharing(draft: Draft): boolean {
   const { allocator, claimant, holder, key } = draft;
-  if (holder === claimant || sameSharing(allocator.sharingOf(key) ?? claimant.sharing, claimant.sharing))
+  if (holder === claimant || isEqual(allocator.sharingOf(key) ?? claimant.sharing, claimant.sharing))
     return false;
   const conflict = allocator.sharingConflict(claimant, allocator.addressesOf(key));
   if (!conflict) return true;

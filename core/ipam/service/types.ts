@@ -120,7 +120,9 @@ export interface TraceStep {
 }
 
 /** The status, annotation and events that a Service should have, with the reasons. */
-export interface ServiceDecision {
+export interface Decision {
+  /** `namespace/name`. */
+  readonly service: string;
   readonly addresses: readonly string[];
   /** Pool of the addresses; undefined if there are none. */
   readonly pool?: string;
@@ -128,12 +130,6 @@ export interface ServiceDecision {
   readonly pending?: Reason;
   readonly events: readonly ServiceEvent[];
   readonly trace: readonly TraceStep[];
-}
-
-/** A {@link ServiceDecision} as returned by `ServiceBook`. */
-export interface Decision extends ServiceDecision {
-  /** `namespace/name`. */
-  readonly service: string;
   /** The last known object differs: write `addresses` to status.loadBalancer.ingress, and `pool` to the annotation. */
   readonly needsWrite: boolean;
   /** The pool has `metallb.io/on-removal: keep`: write the same annotation to the Service, else remove it. */

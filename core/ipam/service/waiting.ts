@@ -7,7 +7,7 @@
  */
 import { assert } from "#core/bytes/mod.ts";
 import { firstIndex } from "#core/config/mod.ts";
-import { formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import { formatAddress, type IpAddress, parseAddresses } from "#core/net/mod.ts";
 import type { Allocator } from "../allocator.ts";
 import { addTo, removeFrom } from "../cool_down.ts";
 import type { Opening, WaitsFor } from "../types.ts";
@@ -179,7 +179,7 @@ export function cycleThrough(
   for (const service of reached) {
     const wanted = waiting.groupOf(service)?.waitsFor.addresses ?? [];
     if (wanted.length === 0 || reached.size > cycleLengthMax) return undefined;
-    for (const address of wanted.flatMap((text) => parseAddress(text) ?? [])) {
+    for (const address of parseAddresses(wanted)) {
       const holders = allocator.holdersOf(address)?.services ?? [];
       if (holders.includes(service)) continue;
       isCycle ||= holders.includes(first);

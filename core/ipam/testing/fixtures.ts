@@ -1,15 +1,9 @@
 /** Helpers that create pools and claimants for the tests. */
 import type { LabelSelector, Pool, PoolPolicy, Reservation, ServiceAllocation } from "#core/config/mod.ts";
-import {
-  type AddressRange,
-  formatAddress,
-  type IpAddress,
-  parseAddress,
-  parsePrefix,
-  prefixToRange,
-} from "#core/net/mod.ts";
+import { parseRange } from "#core/config/mod.ts";
+import { type AddressRange, formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
-import { endsBuggy } from "../buggy.ts";
+import { endsBuggy } from "../address_block.ts";
 import {
   type Allocation,
   Allocator,
@@ -26,10 +20,7 @@ export function address(text: string): IpAddress {
 }
 
 export function range(text: string): AddressRange {
-  const prefix = parsePrefix(text);
-  if (prefix) return prefixToRange(prefix);
-  const [first, last] = text.split("-").map(address);
-  return { first: first as IpAddress, last: last as IpAddress };
+  return parseRange(text) as AddressRange;
 }
 
 export interface PoolOptions extends Partial<Omit<Pool, "ranges" | "serviceAllocation" | "policy">> {
