@@ -2,6 +2,7 @@ import * as v from "valibot";
 import { serviceAnnotations } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
+import { serviceKey } from "#core/ipam/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { ignoreMissing, resources, sleep } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
@@ -69,12 +70,8 @@ export class ApiServerEndpoints {
   }
 
   get #hasWork(): boolean {
-    return (
-      this.#asking.size +
-        this.#written.size +
-        (this.context.loop.state.latest("apiAddress")?.findings ?? []).length >
-      0
-    );
+    const findings = this.context.loop.state.latest("apiAddress")?.findings ?? [];
+    return this.#asking.size + this.#written.size + findings.length > 0;
   }
 
   async #run(): Promise<void> {
@@ -99,15 +96,11 @@ export class ApiServerEndpoints {
     const isAllowed = (view: ServiceView): boolean =>
       view.namespace === namespace && Object.keys(view.selector).length === 0;
     const servers = views.some(isAllowed) ? await this.#probed() : [];
-    const findings = views.flatMap((view) =>
-      (isAllowed(view)
-        ? this.#faultsOf(view, servers)
-        : [reason("api-address.not-allowed", { namespace })]
-      ).map((why) => ({
-        service: `${view.namespace}/${view.name}`,
-        why,
-      })),
-    );
+    const refusal = reason("api-address.not-allowed", { namespace });
+    const findings = views.flatMap((view) => {
+      const faults = isAllowed(view) ? this.#faultsOf(view, servers) : [refusal];
+      return Array.from(faults, (why) => ({ service: serviceKey(view), why }));
+    });
     if (signal.aborted) return;
     if (!isEqual(findings, loop.state.latest("apiAddress")?.findings ?? []))
       loop.send({ type: "apiAddress", findings });
@@ -147,27 +140,16 @@ export class ApiServerEndpoints {
     return servers;
   }
 
-  #faultsOf({ ingress }: ServiceView, servers: readonly ApiServer[]): Reason[] {
-    return ingress.flatMap((address) => {
-      const lacking = servers.filter(
-        (server) => this.#answers.get(server.address)?.certifies(address) === false,
-      );
-      const isAdvertised = servers.some((server) => server.address === address);
-      const where = isAdvertised ? "--advertise-address" : "kube-public/cluster-info";
-      return [
-        ...(lacking.length > 0
-          ? [
-              reason("api-address.missing-san", {
-                address,
-                servers: lacking.map((server) => server.address).join(", "),
-              }),
-            ]
-          : []),
-        ...(isAdvertised || this.#given.host === address
-          ? [reason("api-address.nodes-depend", { address, where })]
-          : []),
-      ];
-    });
+  *#faultsOf({ ingress }: ServiceView, servers: readonly ApiServer[]): Generator<Reason> {
+    const own = servers.map(({ address }) => address);
+    for (const address of ingress) {
+      const lacking = own.filter((server) => this.#answers.get(server)?.certifies(address) === false);
+      if (lacking.length > 0)
+        yield reason("api-address.missing-san", { address, servers: lacking.join(", ") });
+      const where = own.includes(address) ? "--advertise-address" : "kube-public/cluster-info";
+      if (own.includes(address) || this.#given.host === address)
+        yield reason("api-address.nodes-depend", { address, where });
+    }
   }
 
   #slicesOf(

@@ -9,10 +9,11 @@ import {
 } from "#core/config/mod.ts";
 import { problemLink, rowOf } from "#core/problem/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
-import { lintFindings, speakerIssues } from "#core/report/mod.ts";
+import { lintFindings } from "#core/report/mod.ts";
 import { configKinds, type EventRecorder, type EventSubject } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
 import { Lasting } from "../lasting.ts";
+import { issuesByObject } from "./configuration_status.ts";
 
 /** The objects of one `kubectl apply` arrive by several watches: the rest of it may end a problem. */
 const settleMs = 2_000;
@@ -91,39 +92,22 @@ export class ConfigurationEvents {
   }
 
   /** An object's issues are one event. It is recorded again for each new version of the object. */
-  #ofObjects(state: ClusterState): Notice[] {
-    const issues = [
-      ...(state.configuration?.issues ?? []),
-      ...speakerIssues(state).map(({ issue }) => issue),
-    ];
-    const issuesOf = Map.groupBy(issues, ({ kind, name }) => `${kind}/${name}`);
-    return configKinds.flatMap((list) =>
-      [...this.#context.caches[list].values()].flatMap((object) => {
-        const {
-          kind,
-          metadata: { name, uid, generation },
-        } = object;
-        const notice = (reason: Notice["reason"], texts: readonly string[], waitMs: number): Notice[] => {
-          const text = texts.join("; ");
-          return text
-            ? [{ reason, kind, name, text, settleMs: waitMs, key: `${reason} ${uid} ${generation} ${text}` }]
-            : [];
-        };
-        const own = issuesOf.get(`${kind}/${name}`) ?? [];
-        return [
-          ...notice(
-            "ConfigurationRejected",
-            own.map(({ message }) => message),
-            own.every(mayEndSoon) ? settleMs : 0,
-          ),
-          ...notice(
-            "UnknownAnnotation",
-            annotationFindings(object).map(({ why }) => reasonText(why)),
-            0,
-          ),
-        ];
-      }),
-    );
+  *#ofObjects(state: ClusterState): Generator<Notice> {
+    const issuesOf = issuesByObject(state);
+    for (const object of configKinds.flatMap((list) => [...this.#context.caches[list].values()])) {
+      const { kind } = object;
+      const { name, uid, generation } = object.metadata;
+      const notice = (reason: Notice["reason"], texts: readonly string[], settleMs: number): Notice => {
+        const text = texts.join("; ");
+        return { reason, kind, name, text, settleMs, key: `${reason} ${uid} ${generation} ${text}` };
+      };
+      const own = issuesOf.get(`${kind}/${name}`) ?? [];
+      const messages = own.map(({ message }) => message);
+      if (own.length > 0)
+        yield notice("ConfigurationRejected", messages, own.every(mayEndSoon) ? settleMs : 0);
+      const unknown = annotationFindings(object).map(({ why }) => reasonText(why));
+      if (unknown.length > 0) yield notice("UnknownAnnotation", unknown, 0);
+    }
   }
 
   #tellServices({ finding, key, text }: Notice): void {
@@ -150,10 +134,8 @@ export class ConfigurationEvents {
 function ofFinding(finding: ConfigFinding): Notice[] {
   const { kind, name, path, why } = finding;
   if (why.code.startsWith("annotation.") && kind !== "Node") return [];
-  const [text, key] = [
-    `${reasonText(why)} (${problemLink(why.code)})`,
-    `${kind}/${name} ${path} ${why.code}`,
-  ];
+  const text = `${reasonText(why)} (${problemLink(why.code)})`;
+  const key = `${kind}/${name} ${path} ${why.code}`;
   const waitMs = rowOf(why)?.awaitsObject ? missingSettleMs : settleMs;
   return [{ reason: "ConfigurationWarning", kind, name, text, key, finding, settleMs: waitMs }];
 }

@@ -53,13 +53,18 @@ export function readyStatus(
   return ready("True", "Accepted", "the object is in force");
 }
 
+/** Those of the controller and of the speakers, by `kind/name`. */
+export function issuesByObject(state: ClusterState): Map<string, ConfigIssue[]> {
+  const all = [...(state.configuration?.issues ?? []), ...speakerIssues(state).map(({ issue }) => issue)];
+  return Map.groupBy(all, ({ kind, name }) => `${kind}/${name}`);
+}
+
 /** The `Ready` condition of the stored objects; undefined for an object that is not validated yet. */
 export function readyStatusOf(state: ClusterState): (object: ConfigObject) => ReadyStatus | undefined {
-  const { resources, issues: own = [] } = state.configuration ?? {};
+  const { resources } = state.configuration ?? {};
   const validated = configKinds.flatMap((kind) => (resources?.[kind] ?? []) as readonly ConfigObject[]);
   const generations = new Map(validated.map(({ metadata: { uid, generation = 0 } }) => [uid, generation]));
-  const all = [...own, ...speakerIssues(state).map(({ issue }) => issue)];
-  const issues = Map.groupBy(all, ({ kind, name }) => `${kind}/${name}`);
+  const issues = issuesByObject(state);
   const doSpeakersAnswer = state.speakers.announcers.states().length > 0;
   return (object) => {
     const generation = generations.get(object.metadata.uid);

@@ -12,12 +12,8 @@ const lookAgainMs = 20;
  * is marked or has an address, and the local copies show it. Only then is it safe to allocate.
  */
 export async function fence(context: Context, loadBalancerClass: string, term: string): Promise<void> {
-  const {
-    caches: { services },
-    log,
-    clock,
-    signal,
-  } = context;
+  const { log, clock, signal } = context;
+  const { services } = context.caches;
   const waiting = [...services.values()].filter((view) => isWaiting(view, loadBalancerClass));
   if (waiting.length === 0) return;
   const keys = waiting.map(({ namespace, name }) => `${namespace}/${name}`);

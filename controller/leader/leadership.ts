@@ -1,8 +1,8 @@
 import type { LeadershipView } from "#core/report/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
+  ignoreMissing,
   type KubeClient,
-  KubeError,
   LeaseElector,
   ownPod,
   type PodState,
@@ -209,14 +209,9 @@ export class Leadership {
 }
 
 async function podState(client: KubeClient, namespace: string, name: string, uid: string): Promise<PodState> {
-  try {
-    const { metadata, status } = await client.get(resources.pods, name, namespace);
-    const { phase = "" } = (status ?? {}) as { phase?: string };
-    // A StatefulSet's next Pod has the same name; containers of a finished Pod do not start again.
-    if (metadata.uid !== uid || phase === "Succeeded" || phase === "Failed") return "gone";
-    return metadata.deletionTimestamp ? "leaving" : "running";
-  } catch (error) {
-    if (error instanceof KubeError && error.code === 404) return "gone";
-    throw error;
-  }
+  const pod = await client.get(resources.pods, name, namespace).catch(ignoreMissing);
+  const { phase = "" } = (pod?.status ?? {}) as { phase?: string };
+  // A StatefulSet's next Pod has the same name; containers of a finished Pod do not start again.
+  if (pod?.metadata.uid !== uid || phase === "Succeeded" || phase === "Failed") return "gone";
+  return pod.metadata.deletionTimestamp ? "leaving" : "running";
 }

@@ -11,12 +11,13 @@ import {
 } from "#core/config/mod.ts";
 import { choosePrefix, dhcpRecordsOf, dhcpSeedOf, restorePrefix } from "#core/ipam/mod.ts";
 import { nodesOfPool } from "#core/l2/election/mod.ts";
-import { matchesInterface, parseAddress, rangesOverlap } from "#core/net/mod.ts";
+import { matchesInterface, parseAddresses, rangesOverlap } from "#core/net/mod.ts";
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
 import { announcedService, clusterOf } from "#core/report/mod.ts";
 import { dealSlices } from "#core/traffic/mod.ts";
 import type { ConfigObject, EventRecorder } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
+import { subjectOf } from "./configuration_events.ts";
 
 /**
  * The state that the leader stores in the annotations of a pool: reservations, announced external IPs, the IPv6 prefix,
@@ -42,7 +43,7 @@ export class PoolAnnotations {
   /** Null removes an annotation. */
   of(object: ConfigObject, pool: Pool): Record<string, string | null> {
     const { book } = this.#state;
-    const prefix = this.#prefix(object, pool);
+    const prefix = this.#prefix(pool);
     const uids = {
       pool: object.metadata.uid,
       cluster: this.context.caches.namespaces.get("kube-system")?.uid,
@@ -62,9 +63,7 @@ export class PoolAnnotations {
     if (!policy?.announcesExternalIps) return "";
     return formatReservations(
       [...this.#state.book.decisions()].flatMap(({ service, external }) =>
-        external?.pool === name
-          ? { service, addresses: external.addresses.flatMap((text) => parseAddress(text) ?? []) }
-          : [],
+        external?.pool === name ? { service, addresses: parseAddresses(external.addresses) } : [],
       ),
     );
   }
@@ -97,7 +96,7 @@ export class PoolAnnotations {
     return formatDhcpRecords(records);
   }
 
-  #prefix(object: ConfigObject, pool: Pool): PrefixState | undefined {
+  #prefix(pool: Pool): PrefixState | undefined {
     if (!pool.prefix) return undefined;
     const { graceMs, interface: on } = pool.prefix;
     const now = this.context.clock.now();
@@ -106,11 +105,7 @@ export class PoolAnnotations {
     let next = choosePrefix(state, reports, graceMs, now);
     const other = next && next.current !== state?.current ? this.#overlapped(pool, next.current) : undefined;
     if (next && other) {
-      this.#warn(
-        object,
-        pool,
-        reason("prefix.overlap", { prefix: next.current, interface: on, other: other.name }),
-      );
+      this.#warn(pool, reason("prefix.overlap", { prefix: next.current, interface: on, other: other.name }));
       next = choosePrefix(state, [], graceMs, now);
     }
     for (const endsAt of Object.values(next?.former ?? {})) this.#ends.within(endsAt - now);
@@ -144,14 +139,11 @@ export class PoolAnnotations {
     );
   }
 
-  #warn({ apiVersion, kind, metadata: { name, uid } }: ConfigObject, pool: Pool, why: Reason): void {
-    const {
-      recorder,
-      context: { namespace },
-    } = this;
+  #warn(pool: Pool, why: Reason): void {
     const text = reasonText(why);
     if (this.#warned.get(pool) === text) return;
     this.#warned.set(pool, text);
-    recorder.record({ apiVersion, kind, namespace, name, uid }, "Warning", "PrefixNotUsed", text);
+    const subject = subjectOf(this.context, "IPAddressPool", pool.name);
+    if (subject) this.recorder.record(subject, "Warning", "PrefixNotUsed", text);
   }
 }

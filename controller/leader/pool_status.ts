@@ -2,6 +2,7 @@ import { Deadline } from "#clock/mod.ts";
 import { type ConfigFinding, isFinding } from "#core/config/mod.ts";
 import type { PoolUse } from "#core/ipam/mod.ts";
 import type { Family } from "#core/net/mod.ts";
+import { familyNames } from "#core/net/mod.ts";
 import { type Reason, reasonText } from "#core/reason/mod.ts";
 import { networkFindings } from "#core/report/mod.ts";
 import type { EventRecorder } from "#k8s/mod.ts";
@@ -26,10 +27,8 @@ export function writePoolStatus(context: Context, recorder: Pick<EventRecorder, 
   });
   const annotations = new PoolAnnotations(context, recorder);
   const writing = new Deadline(clock, signal, () => {
-    const [readyOf, findingsOf] = [
-      readyStatusOf(state),
-      Map.groupBy(networkFindings(state), ({ name }) => name),
-    ];
+    const readyOf = readyStatusOf(state);
+    const findingsOf = Map.groupBy(networkFindings(state), ({ name }) => name);
     objects.setAll(
       [...caches.pools.values()].flatMap((object) => {
         const { name } = object.metadata;
@@ -96,10 +95,7 @@ export interface PoolStatus {
 }
 
 const quotasMax = 100;
-const families = [
-  ["ipv4", "IPv4"],
-  ["ipv6", "IPv6"],
-] as const satisfies [Family, string][];
+const families = Object.entries(familyNames) as [Family, string][];
 
 export function poolStatus(use: PoolUse): PoolStatus {
   const { used, total, reserved, cooling, excluded, kept } = use;
@@ -148,6 +144,5 @@ function exhaustedCondition(families: string[]): Condition {
 
 /** The fields are int64; beyond 2^53 - 1 a JSON number loses its last digits in most readers, so we stop there. */
 function count(value: bigint | number): number {
-  const largest = BigInt(Number.MAX_SAFE_INTEGER);
-  return Number(BigInt(value) < largest ? value : largest);
+  return Math.min(Number(value), Number.MAX_SAFE_INTEGER);
 }

@@ -91,11 +91,8 @@ export class LeaderRole {
  * allocation still works.
  */
 async function fresh({ services, pools, namespaces }: ControllerCaches, since: SteadyMs): Promise<void> {
-  await Promise.all([
-    services.freshSince(since),
-    pools.freshSince(since),
-    ...(namespaces.synced ? [namespaces.freshSince(since)] : []),
-  ]);
+  const copies = namespaces.synced ? [services, pools, namespaces] : [services, pools];
+  await Promise.all(copies.map((copy) => copy.freshSince(since)));
 }
 
 function aborted(signal: AbortSignal): Promise<void> {

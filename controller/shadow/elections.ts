@@ -5,7 +5,7 @@ import type { Layer2Election } from "#core/l2/election/mod.ts";
 import type { ShadowElection } from "#core/report/mod.ts";
 import { electionOf, isAdvertised } from "#core/report/mod.ts";
 import type { ServiceL2StatusView } from "#k8s/mod.ts";
-import { mainReason } from "./main_reason.ts";
+import { mainReason } from "./takeover.ts";
 
 /**
  * Compares the announcers in the ServiceL2Status objects with the result of the same election here. MetalLB's speakers

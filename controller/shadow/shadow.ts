@@ -9,6 +9,7 @@ import {
   type ServiceL2StatusView,
   serviceL2StatusView,
   whenAllocatable,
+  withoutManagedFields,
 } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
 import { Lasting, type LastingChanges } from "../lasting.ts";
@@ -60,7 +61,7 @@ export class Shadow {
   constructor(private readonly context: Context) {
     const { client, clock, signal } = context;
     this.#statuses = statusKinds.map((resource) =>
-      createInformer(client, { ...context, resource, project: withoutManagers }),
+      createInformer(client, { ...context, resource, project: withoutManagedFields }),
     );
     this.#reading = new Deadline(clock, signal, () => this.#readSpeakers());
     this.#comparing = new Deadline(clock, signal, () => this.#compare());
@@ -182,10 +183,4 @@ function understood(object: KubeObject): ServiceL2StatusView[] {
   } catch {
     return [];
   }
-}
-
-/** managedFields are the largest part of an object and not needed here. */
-function withoutManagers(object: KubeObject): KubeObject {
-  const { managedFields: _, ...metadata } = object.metadata;
-  return { ...object, metadata };
 }

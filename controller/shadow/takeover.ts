@@ -1,8 +1,9 @@
 import type { Config } from "#core/config/mod.ts";
+import type { TraceStep } from "#core/ipam/mod.ts";
 import { type Decision, poolAnnotation, ServiceBook, type ServiceView, serviceKey } from "#core/ipam/mod.ts";
+import type { Reason } from "#core/reason/mod.ts";
 import type { ShadowChange, ShadowChangeKind, ShadowChoice } from "#core/report/mod.ts";
 import type { NamespaceView } from "#k8s/mod.ts";
-import { mainReason } from "./main_reason.ts";
 
 /** The cluster as a controller finds it at startup. */
 export interface TakeoverFacts {
@@ -72,4 +73,17 @@ function kindOf(has: readonly string[], wants: readonly string[]): ShadowChangeK
   if (has.length === wants.length && has.every((address) => wants.includes(address))) return "records";
   if (has.length === 0) return "gains";
   return wants.length === 0 ? "loses" : "moves";
+}
+
+/**
+ * The step of a trace that explains the decision best: the reason against the current state, or else the reason for the
+ * new choice.
+ */
+export function mainReason(trace: readonly TraceStep[]): { why?: Reason } {
+  const step =
+    trace.find(({ stage, verdict }) => stage === "address" && verdict === "blocked") ??
+    trace.find(({ stage, verdict }) => stage === "announcer" && verdict === "chosen") ??
+    trace.find(({ verdict }) => verdict === "blocked") ??
+    trace.findLast(({ verdict }) => verdict === "chosen");
+  return step ? { why: step.why } : {};
 }

@@ -1,11 +1,9 @@
-import type { SteadyMs } from "#core/time/mod.ts";
-import { backoffMs, type Clock, createInformer, type Informer, type KubeObject, sleep } from "#k8s/mod.ts";
+import { backoffMs, createInformer, type Informer, sleep } from "#k8s/mod.ts";
 import type { ApiContext } from "../context.ts";
 import { type TrustingObject, trustingObjects } from "./trusting_objects.ts";
 
 interface Trusting {
-  readonly name: string;
-  readonly resourceVersion: string;
+  readonly resourceVersion?: string;
   readonly places: ReturnType<TrustingObject["places"]>;
 }
 
@@ -41,7 +39,10 @@ export class AuthorityInjection {
       const informer = createInformer(client, {
         resource: target.resource,
         fieldSelector: `metadata.name=${target.name}`,
-        project: (object) => trusting(object, target),
+        project: (object) => ({
+          resourceVersion: object.metadata.resourceVersion,
+          places: target.places(object),
+        }),
         ...{ log, signal, clock },
       });
       const run = this.#updaterOf(target, informer);
@@ -75,7 +76,8 @@ export class AuthorityInjection {
   #updaterOf(target: TrustingObject, informer: Informer<Trusting>): () => void {
     let isRunning = false;
     let isDue = false;
-    const pause = new Pause(this.context.clock);
+    let failures = 0;
+    let last = { pauseMs: 0, writtenAt: Number.NEGATIVE_INFINITY };
     const run = async () => {
       isDue = true;
       if (isRunning) return;
@@ -84,8 +86,16 @@ export class AuthorityInjection {
       while (isDue && !signal.aborted) {
         isDue = false;
         const outcome = await this.#write(target, informer);
-        if (outcome === "failed") isDue = true;
-        if (outcome !== "right") await sleep(clock, pause.next(outcome), signal);
+        if (outcome === "failed") {
+          isDue = true;
+          await sleep(clock, backoffMs(++failures, clock.random()), signal);
+        } else if (outcome === "written") {
+          failures = 0;
+          const isContested = clock.steady() - last.writtenAt <= peaceMs;
+          const pauseMs = isContested ? Math.min(2 * last.pauseMs, pauseMaxMs) : pauseMinMs;
+          last = { pauseMs, writtenAt: clock.steady() };
+          await sleep(clock, pauseMs, signal);
+        }
       }
       isRunning = false;
     };
@@ -119,31 +129,5 @@ export class AuthorityInjection {
         log.warn("cannot tell the API server whom to trust", { object: what, error: String(error) });
       return "failed";
     }
-  }
-}
-
-function trusting(object: KubeObject, target: TrustingObject): Trusting {
-  const { name, resourceVersion = "" } = object.metadata;
-  return { name, resourceVersion, places: target.places(object) };
-}
-
-/** The delay after a round that wrote or failed. */
-class Pause {
-  readonly #clock: Clock;
-  #failures = 0;
-  #writesInRow = 0;
-  #lastWriteAt: SteadyMs = Number.NEGATIVE_INFINITY;
-
-  constructor(clock: Clock) {
-    this.#clock = clock;
-  }
-
-  next(outcome: "written" | "failed"): number {
-    if (outcome === "failed") return backoffMs(++this.#failures, this.#clock.random());
-    this.#failures = 0;
-    const now = this.#clock.steady();
-    this.#writesInRow = now - this.#lastWriteAt > peaceMs ? 0 : this.#writesInRow + 1;
-    this.#lastWriteAt = now;
-    return Math.min(pauseMinMs * 2 ** this.#writesInRow, pauseMaxMs);
   }
 }

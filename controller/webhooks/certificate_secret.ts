@@ -32,25 +32,21 @@ export class CertificateSecret {
   /**
    * Rejects with the API server's error. Undefined: there is no valid certificate, and this replica may not create one.
    */
-  async ensure(mayMake: () => boolean = () => true): Promise<WebhookCertificate | undefined> {
+  async ensure(mayMake: () => boolean): Promise<WebhookCertificate | undefined> {
     for (let attempt = 1; ; attempt++) {
       const stored = await readSecret(this.context, this.secretName);
-      const found = stored && contents(stored);
-      const fault = found ? this.#fault(found) : "there is none yet";
-      if (found && fault === undefined) return { ...found.serving, caPem: found.authority.certPem };
+      const { authority, serving } = contents(stored);
+      const until = new Date(this.context.clock.now() + renewDays * dayMs);
+      const fault = certificateFault(serving, authority, this.serverName, until);
+      if (fault === undefined) return { ...serving, caPem: authority.certPem };
       if (!mayMake()) return undefined;
       try {
-        return await this.#renew(stored, fault ?? "");
+        return await this.#renew(stored, fault);
       } catch (error) {
         const isRace = error instanceof KubeError && error.code === 409;
         if (!isRace || attempt === attemptsMax) throw error;
       }
     }
-  }
-
-  #fault({ authority, serving }: Chain): string | undefined {
-    const until = new Date(this.context.clock.now() + renewDays * dayMs);
-    return certificateFault(serving, authority, this.serverName, until);
   }
 
   async #renew(stored: KubeObject | undefined, why: string): Promise<WebhookCertificate> {
@@ -73,10 +69,9 @@ export class CertificateSecret {
   }
 }
 
-function contents(secret: KubeObject): Chain | undefined {
-  const data = secret.data as Record<string, string> | undefined;
+function contents(secret: KubeObject | undefined): Chain {
+  const data = secret?.data as Record<string, string> | undefined;
   const read = (key: string) => Buffer.from(data?.[key] ?? "", "base64").toString();
-  if (!data || Object.keys(data).length === 0) return undefined;
   return {
     authority: { certPem: read(keys.ca), keyPem: read(keys.caKey) },
     serving: { certPem: read(keys.cert), keyPem: read(keys.key) },

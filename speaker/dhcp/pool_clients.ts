@@ -100,14 +100,8 @@ export class PoolClients {
     const usable = this.options.interfaces().filter(({ isUsable }) => isUsable);
     const on = usable.find(({ name }) => matchesInterface([this.#pattern], name));
     if (on?.index !== this.#link?.on.index || on?.mac !== this.#link?.on.mac) this.#closeLink();
-    this.#sendError = on
-      ? undefined
-      : `no such usable interface; usable: ${
-          usable
-            .slice(0, 4)
-            .map(({ name }) => name)
-            .join(", ") || "none"
-        }`;
+    const names = usable.slice(0, 4).map(({ name }) => name);
+    this.#sendError = on ? undefined : `no such usable interface; usable: ${names.join(", ") || "none"}`;
     if (!on) return;
     try {
       this.#link ??= new DhcpLink(on);
