@@ -1,6 +1,5 @@
 /** What a user sees of the report who may list Services in some namespaces only. */
 import { type ClusterState, computedFor } from "#core/cluster/mod.ts";
-import { namespaceOf } from "#core/delivery/mod.ts";
 import { servesNamespace } from "#core/ipam/mod.ts";
 import { hiddenValue, type ParameterKind, parameterKind, type Reason, reason } from "#core/reason/mod.ts";
 import type { Effects } from "./shapes/prediction.ts";
@@ -143,4 +142,9 @@ const serviceKeys = /(?<=^|[^\w./-]|\/services\/)([a-z0-9-]+)\/(?=\d*[a-z-])[a-z
 function withoutServices(text: string, isHidden: (namespace: string) => boolean): string {
   if (!text.includes("/")) return text;
   return text.replace(serviceKeys, (key, namespace: string) => (isHidden(namespace) ? hiddenValue : key));
+}
+
+/** Also of a namespace alone. */
+function namespaceOf(service: string): string {
+  return service.split("/", 1)[0] ?? "";
 }
