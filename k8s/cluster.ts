@@ -138,11 +138,8 @@ function watchShared<Pod>(
 
 function watcher({ client, log, signal, clock = systemClock, after }: ClusterOptions) {
   const common = { log, signal, clock, after };
-  return <T>(
-    what: Pick<InformerOptions<T>, "resource" | "namespace" | "labelSelector" | "fieldSelector"> & {
-      project: (object: KubeObject) => T;
-    },
-  ): Informer<T> => createInformer<T>(client, { ...common, ...what });
+  return <T>(what: Omit<InformerOptions<T>, keyof typeof common>): Informer<T> =>
+    createInformer<T>(client, { ...common, ...what });
 }
 
 /** Calls back after every change of the copy. */
@@ -166,13 +163,11 @@ export function configurationResult<Kind extends ConfigKind>(
   issues: readonly ConfigIssue[],
   kinds: readonly Kind[],
 ): ConfigurationResult {
-  const unread = kinds.filter((kind) => !caches[kind].synced);
+  const unread = kinds
+    .filter((kind) => !caches[kind].synced)
+    .map((kind) => `cannot list ${kind}: ${caches[kind].lastError ?? "no answer yet"}`);
   return {
     issues: issues.map(({ kind, name, message }) => `${kind} "${name}": ${message}`),
-    ...(unread.length > 0 && {
-      unknown: unread
-        .map((kind) => `cannot list ${kind}: ${caches[kind].lastError ?? "no answer yet"}`)
-        .join("\n"),
-    }),
+    unknown: unread.join("\n") || undefined,
   };
 }

@@ -1,10 +1,10 @@
-import { type Clock, systemClock } from "#clock/mod.ts";
+import { systemClock } from "#clock/mod.ts";
+import type { ClusterOptions } from "./cluster.ts";
 import { createInformer } from "./informer.ts";
-import type { Logger } from "./logger.ts";
 import { objectName } from "./names.ts";
 import { ObjectReconciler, type StoredObject } from "./object_reconciler.ts";
 import { ownPod } from "./own_pod.ts";
-import { type KubeClient, resources } from "./types.ts";
+import { resources } from "./types.ts";
 
 /** A component's result of reading the configuration. */
 export interface ConfigurationResult {
@@ -16,17 +16,12 @@ export interface ConfigurationResult {
 
 export type Component = { readonly type: "controller" } | { readonly type: "speaker"; readonly node: string };
 
-interface Options {
-  readonly client: KubeClient;
-  readonly namespace: string;
+interface Options extends Pick<ClusterOptions, "client" | "namespace" | "log" | "signal" | "clock"> {
   readonly component: Component;
   /** The component's own Pod: Kubernetes deletes the object together with it. */
   readonly podName: string | undefined;
   /** Gets the error while the controller's annotations cannot be updated, and otherwise undefined. */
   readonly onOutdated?: (error: unknown) => void;
-  readonly log: Logger;
-  readonly signal: AbortSignal;
-  readonly clock?: Clock;
 }
 
 /** Limit of metav1.Condition, in characters. */

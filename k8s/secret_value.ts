@@ -1,13 +1,6 @@
 import { type Clock, sleep } from "#clock/mod.ts";
 import { type KubeClient, KubeError, resources } from "./types.ts";
 
-interface Wanted {
-  readonly namespace: string;
-  readonly name: string;
-  /** Key in `data`. */
-  readonly key: string;
-}
-
 interface Limits {
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -17,12 +10,12 @@ interface Limits {
 const lookEveryMs = 1_000;
 
 /**
- * Reads one value of a Secret, and waits if the Secret does not exist yet. Undefined after the time limit, and at once
+ * Reads one key of a Secret's `data`, and waits if the Secret does not exist yet. Undefined after the time limit, and at once
  * if Secrets may not be read. Uses a list with one name, which the speakers' role allows.
  */
 export async function secretValue(
   client: Pick<KubeClient, "list">,
-  { namespace, name, key }: Wanted,
+  { namespace, name, key }: Record<"namespace" | "name" | "key", string>,
   { clock, signal, limitMs }: Limits,
 ): Promise<Uint8Array | undefined> {
   const until = clock.steady() + limitMs;

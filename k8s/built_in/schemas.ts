@@ -31,15 +31,10 @@ export function builtInSchema(model: string): Schema {
 
 function parseTypes(text: string): Map<string, Schema> {
   const types = new Map<string, Schema>();
-  const typeNamed = (model: string): Schema => {
-    let schema = types.get(model);
-    if (schema === undefined) {
-      schema = { type: "object", typeName: model, properties: {}, required: [] };
-      if (mustBeSet[model] !== undefined) schema.mustBeSet = mustBeSet[model];
-      types.set(model, schema);
-    }
-    return schema;
-  };
+  const typeNamed = (typeName: string): Schema =>
+    types.getOrInsertComputed(typeName, () => {
+      return { type: "object", typeName, properties: {}, required: [], mustBeSet: mustBeSet[typeName] };
+    });
   const schemaOf = (type: string): Schema => {
     if (type.startsWith("[")) return { type: "array", items: schemaOf(type.slice(1, -1)) };
     if (type.startsWith("{")) return { type: "object", additionalProperties: schemaOf(type.slice(1, -1)) };

@@ -76,9 +76,8 @@ function readPart(text: string, firstLine: number, options: ReadOptions): YamlDo
     logLevel: "error",
     lineCounter: lines,
   });
-  const keyAt = (offset: number): string => /^["']?([^\s:"']*)/.exec(text.slice(offset))?.[1] ?? "";
   return documents.flatMap((document) => {
-    const read = readDocument(document, lineAt, keyAt);
+    const read = readDocument(document, text, lineAt);
     return read?.fault ? { ...read, fault: explained(read.fault, textOf) } : (read ?? []);
   });
 }
@@ -94,16 +93,14 @@ export function readYaml(source: string): unknown {
   return first?.value;
 }
 
-function readDocument(
-  document: Document,
-  lineAt: (offset: number) => number,
-  keyAt: (offset: number) => string,
-): YamlDocument | undefined {
+type LineAt = (offset: number) => number;
+
+function readDocument(document: Document, text: string, lineAt: LineAt): YamlDocument | undefined {
   const { contents } = document;
   const isRepeated = ({ code }: YAMLError) => code === "DUPLICATE_KEY";
   const line = lineAt(contents?.range?.[0] ?? 0);
   const repeatedKeys = document.errors.filter(isRepeated).map(({ pos: [offset] }) => ({
-    key: keyAt(offset),
+    key: /^["']?([^\s:"']*)/.exec(text.slice(offset))?.[1] ?? "",
     line: lineAt(offset),
   }));
   const lineOf = (path: readonly (string | number)[]): number => {
@@ -127,7 +124,7 @@ function readDocument(
   }
 }
 
-function octalsIn(document: Document, lineAt: (offset: number) => number): YamlDocument["octalNumbers"] {
+function octalsIn(document: Document, lineAt: LineAt): YamlDocument["octalNumbers"] {
   const found: { text: string; value: number; line: number }[] = [];
   visit(document, {
     Scalar(_key, { value, source, range }) {

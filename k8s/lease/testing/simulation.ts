@@ -1,6 +1,6 @@
 import type { Clock } from "#clock/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
-import type { Logger } from "../../logger.ts";
+import { keptLog } from "../../testing/mod.ts";
 import { type KubeClient, KubeError, type KubeObject } from "../../types.ts";
 import { LeaseElector } from "../lease_elector.ts";
 import { timingOf } from "../timing.ts";
@@ -30,7 +30,6 @@ export interface Faults {
 
 interface Due {
   readonly at: SteadyMs;
-  readonly order: number;
   readonly run: () => void;
 }
 
@@ -42,24 +41,20 @@ export class LeaseSimulation {
   /** The stored Lease. */
   lease: { version: number; spec: object } | undefined;
   readonly machines: Machine[] = [];
-  readonly #agenda: Due[] = [];
-  #order = 0;
+  /** In the order of scheduling, which decides between equal times. */
+  readonly #agenda = new Set<Due>();
   #version = 100;
 
   constructor(
     readonly random: () => number,
-    private faults: Faults,
+    public faults: Faults,
   ) {}
 
-  at(delayMs: number, run: () => void): Due {
-    const due = { at: this.now + delayMs, order: this.#order++, run };
-    this.#agenda.push(due);
-    return due;
-  }
-
-  cancel(due: Due): void {
-    const index = this.#agenda.indexOf(due);
-    if (index >= 0) this.#agenda.splice(index, 1);
+  /** Returns the function that cancels it. */
+  at(delayMs: number, run: () => void): () => void {
+    const due = { at: this.now + delayMs, run };
+    this.#agenda.add(due);
+    return () => this.#agenda.delete(due);
   }
 
   /** Runs until the end, event by event; `look` is called after each. */
@@ -67,10 +62,10 @@ export class LeaseSimulation {
     for (;;) {
       let next: Due | undefined;
       for (const due of this.#agenda) {
-        if (!next || due.at < next.at || (due.at === next.at && due.order < next.order)) next = due;
+        if (!next || due.at < next.at) next = due;
       }
       if (!next || next.at > untilMs) break;
-      this.cancel(next);
+      this.#agenda.delete(next);
       this.now = Math.max(this.now, next.at);
       next.run();
       await allPromises();
@@ -112,10 +107,6 @@ export class LeaseSimulation {
     return { metadata: { name: "lease", namespace: "ns", resourceVersion: String(version) }, spec };
   }
 
-  get drift(): number {
-    return this.faults.drift;
-  }
-
   happens(fault: "lost" | "unanswered"): boolean {
     return this.random() < this.faults[fault];
   }
@@ -133,15 +124,15 @@ export class Machine implements Clock {
   readonly #offset: number;
   #wallOffset: number;
   #pausedUntil: SteadyMs = 0;
-  #isDead = false;
+  isAlive = true;
   #watchers: ((object: KubeObject) => void)[] = [];
 
   constructor(
     readonly simulation: LeaseSimulation,
     readonly name: string,
   ) {
-    const { random, drift } = simulation;
-    this.#rate = 1 + (random() * 2 - 1) * drift;
+    const { random, faults } = simulation;
+    this.#rate = 1 + (random() * 2 - 1) * faults.drift;
     this.#offset = random() * 1e9;
     this.#wallOffset = random() * 1e12;
     this.elector = new LeaseElector({
@@ -150,7 +141,7 @@ export class Machine implements Clock {
       name: "lease",
       identity: `${name}_1`,
       timing: timingOf(30_000),
-      log: silentLog,
+      log: keptLog(),
       clock: this,
     });
   }
@@ -168,8 +159,7 @@ export class Machine implements Clock {
   }
 
   after(delayMs: number, callback: () => void): () => void {
-    const due = this.simulation.at(Math.max(0, delayMs) / this.#rate, () => this.#whenAwake(callback));
-    return () => this.simulation.cancel(due);
+    return this.simulation.at(Math.max(0, delayMs) / this.#rate, () => this.#whenAwake(callback));
   }
 
   /** SIGSTOP, or a live migration: nothing runs while time passes. */
@@ -183,11 +173,7 @@ export class Machine implements Clock {
 
   /** SIGKILL. */
   kill(): void {
-    this.#isDead = true;
-  }
-
-  get isAlive(): boolean {
-    return !this.#isDead;
+    this.isAlive = false;
   }
 
   leaseChanged(): void {
@@ -196,7 +182,7 @@ export class Machine implements Clock {
   }
 
   #whenAwake(run: () => void): void {
-    if (this.#isDead) return;
+    if (!this.isAlive) return;
     if (this.simulation.now >= this.#pausedUntil) run();
     else this.simulation.at(this.#pausedUntil - this.simulation.now, () => this.#whenAwake(run));
   }
@@ -256,5 +242,3 @@ function attempt<T>(work: () => T): T | Error {
 async function allPromises(): Promise<void> {
   for (let turn = 0; turn < 25; turn++) await Promise.resolve();
 }
-
-const silentLog: Logger = { debug() {}, info() {}, warn() {}, error() {} };
