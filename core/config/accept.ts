@@ -85,7 +85,7 @@ export function readEach<T extends { readonly name: string }>(
       ? (readEarlier(currentMark, parse) ?? before?.get(name) ?? readEarlier(mark, parse))
       : undefined;
     takenNames.add(name);
-    const value = readValue(resource, issues, report, parse);
+    const value = readValue(resource, issues, parse);
     issues.push(...(reverted.get(keyOf(resource)) ?? []));
     const isConfirmed = earlier !== undefined && (currentMark?.hasEarlier ?? true);
     const common = { resource, issues, earlier, isConfirmed };
@@ -100,17 +100,12 @@ export function readEach<T extends { readonly name: string }>(
 }
 
 /** One fault is one issue: if the schema has reported it, our own rules do not. */
-function readValue<T extends object>(
-  resource: Resource,
-  issues: ConfigIssue[],
-  report: Report,
-  parse: Parse<T>,
-): T {
+function readValue<T extends object>(resource: Resource, issues: ConfigIssue[], parse: Parse<T>): T {
   const { issues: found = [] } = resource;
   issues.push(...found);
   const paths = new Set(found.map(({ path }) => path));
-  const own: Report = (path, ...rest) => {
-    if (!paths.has(path)) report(path, ...rest);
+  const own: Report = (path, code, why) => {
+    if (!paths.has(path)) issues.push({ ...issueOf(resource, path, why), code });
   };
   const value = parse(new FieldReader(resource.spec, "spec", own), resource);
   origins.set(value, resource);
@@ -128,8 +123,8 @@ export function issueOf({ kind, metadata: { name } }: Resource, path: string, wh
 
 function readEarlier<T extends object>(mark: RejectedMark | undefined, parse: Parse<T>): T | undefined {
   if (!mark?.inForce) return undefined;
-  const { issues, report } = issuesOf(mark.inForce);
-  const value = readValue(mark.inForce, issues, report, parse);
+  const issues: ConfigIssue[] = [];
+  const value = readValue(mark.inForce, issues, parse);
   return issues.length === 0 ? value : undefined;
 }
 

@@ -42,11 +42,8 @@ export class ObjectsInForce {
     this.#pools.set(pool.name, pool);
     this.#claims.add(pool);
     if (!pool.prefix) return;
-    const hostParts =
-      this.#hostParts.get(pool.prefix.interface) ??
-      new RangeClaims((range) => (isIpv6(range) ? rangeInPrefix(range, undefined) : undefined));
-    hostParts.add(pool);
-    this.#hostParts.set(pool.prefix.interface, hostParts);
+    const hostPart = (range: AddressRange) => (isIpv6(range) ? rangeInPrefix(range, undefined) : undefined);
+    this.#hostParts.getOrInsert(pool.prefix.interface, new RangeClaims(hostPart)).add(pool);
   }
 
   checkPool(pool: Pool, report: Report): void {
@@ -115,13 +112,10 @@ export class ObjectsInForce {
   #checkRouteSettings(ad: BgpAdvertisement, pools: readonly Pool[], report: Report): void {
     // With serviceSelectors the Service decides whether both apply; that is checked when routes are made.
     if (ad.serviceSelectors.length > 0) return;
-    const rivals = new Set(this.#selectingAds.filter((other) => this.#disagree(ad, other)));
-    for (const { name } of pools) {
-      for (const other of this.#adsByPoolName.get(name) ?? []) {
-        if (this.#disagree(ad, other)) rivals.add(other);
-      }
-    }
-    for (const other of rivals) {
+    const naming = pools.flatMap(({ name }) => this.#adsByPoolName.get(name) ?? []);
+    for (const other of new Set(
+      [...this.#selectingAds, ...naming].filter((each) => this.#disagree(ad, each)),
+    )) {
       const pool = pools.find((each) => selectsPool(other, each) && !lengthsDiffer(ad, other, each));
       if (!pool) continue;
       const { setting, path, ours, theirs } = disagreement(ad, other) as Disagreement;

@@ -52,7 +52,7 @@ export {
 export type { PoolPolicy } from "./pool_policy.ts";
 export { inPrefix, isHostPart, type PrefixState, prefixOf, rangeInPrefix } from "./pool_prefix.ts";
 export { type PortSlice, sliceCounts } from "./pool_slices.ts";
-export { isUnresolved, leaseReservations, usableRanges } from "./pool_source.ts";
+export { isUnresolved, leaseReservations, poolAround, usableRanges } from "./pool_source.ts";
 export { commonRange, firstIndex } from "./range_claims.ts";
 export { parseRange } from "./range_text.ts";
 export { formatMark, rejectedAnnotation, withMark } from "./rejected_mark.ts";

@@ -1,5 +1,5 @@
 /** Pools whose addresses come from the network: from a changing IPv6 prefix, or from a DHCP server. */
-import { type AddressRange, formatRange, parseAddress } from "#core/net/mod.ts";
+import { type AddressRange, formatRange, parseAddress, rangeContains } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { Annotated, Annotation } from "./annotations/annotation.ts";
 import type { Reservation } from "./annotations/lists.ts";
@@ -54,6 +54,12 @@ export function isUnresolved({ prefix, dhcp }: Pool): boolean {
 /** The pool's ranges, without host parts that have no prefix yet. */
 export function usableRanges({ prefix, ranges }: Pool): readonly AddressRange[] {
   return prefix && !prefix.state ? ranges.filter(({ first }) => first.family === "ipv4") : ranges;
+}
+
+/** The pool whose ranges contain the address, whether or not it would allocate it. */
+export function poolAround(pools: readonly Pool[], text: string): Pool | undefined {
+  const address = parseAddress(text);
+  return address && pools.find(({ ranges }) => ranges.some((range) => rangeContains(range, address)));
 }
 
 /** The DHCP server decides these. */

@@ -53,7 +53,9 @@ export function validateResource(
   const rest = stored[list].filter((other) => other !== before);
   const was = parseConfig(stored, inForce);
   const after = { ...stored, [list]: [...rest, { ...resource, metadata }] };
-  const { issues } = parseConfig(after, without(was.config, list, metadata.name));
+  // A rejected write must not leave an earlier version.
+  const others = list === "communities" ? [] : was.config[list].filter(({ name }) => name !== metadata.name);
+  const { issues } = parseConfig(after, { ...was.config, [list]: others });
   const subject = keyOf(resource);
   const known = new Set(was.issues.map(({ kind, name }) => `${kind}/${name}`));
   return issues.flatMap((issue) => {
@@ -64,13 +66,6 @@ export function validateResource(
     const params = { kind: issue.kind, name: issue.name, details: issue.message };
     return issueOf(resource, "spec", reason("object.takes-out-of-force", params));
   });
-}
-
-/** A rejected write must not leave an earlier version. */
-function without(config: Config, list: keyof ConfigResources, name: string): Config {
-  if (!(list in config)) return config;
-  const values: readonly { name: string }[] = config[list as keyof Config];
-  return { ...config, [list]: values.filter((value) => value.name !== name) };
 }
 
 /** Why this object may not be deleted: as in MetalLB, a BFDProfile that a BGPPeer names. */

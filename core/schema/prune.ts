@@ -1,3 +1,4 @@
+import { isRecord } from "./json_value.ts";
 import type { Schema } from "./schema.ts";
 
 /** A field that is not in the schema. */
@@ -19,29 +20,15 @@ const objectFields: ReadonlySet<string> = new Set(["apiVersion", "kind", "metada
  */
 export function pruneUnknown(object: Record<string, unknown>, schema: Schema): UnknownField[] {
   const unknown: UnknownField[] = [];
-  pruneObject(object, schema, "", true, unknown);
+  prune(object, { ...schema, "x-kubernetes-embedded-resource": true }, "", unknown);
   return unknown;
 }
 
 function prune(value: unknown, schema: Schema, path: string, unknown: UnknownField[]): void {
-  if (Array.isArray(value)) {
-    const items = schema.items;
-    if (items === undefined) return;
-    for (const [index, item] of value.entries()) prune(item, items, `${path}[${index}]`, unknown);
-    return;
-  }
-  if (typeof value !== "object" || value === null) return;
-  const isEmbedded = schema["x-kubernetes-embedded-resource"] === true;
-  pruneObject(value as Record<string, unknown>, schema, path, isEmbedded, unknown);
-}
-
-function pruneObject(
-  value: Record<string, unknown>,
-  schema: Schema,
-  path: string,
-  isResource: boolean,
-  unknown: UnknownField[],
-): void {
+  if (Array.isArray(value) && schema.items)
+    for (const [index, item] of value.entries()) prune(item, schema.items, `${path}[${index}]`, unknown);
+  if (!isRecord(value)) return;
+  const isResource = schema["x-kubernetes-embedded-resource"] === true;
   const keepsUnknown = schema["x-kubernetes-preserve-unknown-fields"] === true;
   const { properties, additionalProperties } = schema;
   for (const key of Object.keys(value)) {

@@ -1,3 +1,4 @@
+import { isEqual } from "#core/equal/mod.ts";
 import { isInIntegerFormat, matchesFormat } from "./formats.ts";
 import { isRecord } from "./json_value.ts";
 import type { Schema } from "./schema.ts";
@@ -56,7 +57,7 @@ function check(value: unknown, schema: Schema, path: string, report: Report): vo
     report(path, "type", value, wanted);
     return;
   }
-  if (schema.enum !== undefined && !schema.enum.some((allowed) => isSame(allowed, value))) {
+  if (schema.enum !== undefined && !schema.enum.some((allowed) => isEqual(allowed, value))) {
     report(path, "enum", value, schema.enum);
   }
   if (typeof value === "string") checkString(value, schema, path, report);
@@ -95,20 +96,14 @@ function checkString(value: string, schema: Schema, path: string, report: Report
 }
 
 function checkNumber(value: number, schema: Schema, path: string, report: Report): void {
-  const { minimum, maximum, multipleOf } = schema;
+  const { minimum = -Infinity, maximum = Infinity, multipleOf } = schema;
   if (schema.type === "integer" && !isInIntegerFormat(schema.format, value)) {
     report(path, "format", value, schema.format ?? "integer");
   }
-  if (minimum !== undefined) {
-    if (schema.exclusiveMinimum === true && value <= minimum)
-      report(path, "exclusiveMinimum", value, minimum);
-    else if (value < minimum) report(path, "minimum", value, minimum);
-  }
-  if (maximum !== undefined) {
-    if (schema.exclusiveMaximum === true && value >= maximum)
-      report(path, "exclusiveMaximum", value, maximum);
-    else if (value > maximum) report(path, "maximum", value, maximum);
-  }
+  if (schema.exclusiveMinimum && value <= minimum) report(path, "exclusiveMinimum", value, minimum);
+  else if (value < minimum) report(path, "minimum", value, minimum);
+  if (schema.exclusiveMaximum && value >= maximum) report(path, "exclusiveMaximum", value, maximum);
+  else if (value > maximum) report(path, "maximum", value, maximum);
   if (multipleOf !== undefined && !Number.isInteger(value / multipleOf)) {
     report(path, "multipleOf", value, multipleOf);
   }
@@ -171,10 +166,6 @@ function checkCombinations(value: unknown, schema: Schema, path: string, report:
   const valid = schema.oneOf?.filter(isValid).length;
   if (valid !== undefined && valid !== 1) report(path, "oneOf", value, valid);
   if (schema.not !== undefined && isValid(schema.not)) report(path, "not", value, undefined);
-}
-
-function isSame(a: unknown, b: unknown): boolean {
-  return a === b || (typeof a === "object" && JSON.stringify(a) === JSON.stringify(b));
 }
 
 const patterns = new Map<string, RegExp>();

@@ -1,4 +1,4 @@
-import { parseAddress, rangeContains } from "#core/net/mod.ts";
+import { parseAddresses, rangeContains } from "#core/net/mod.ts";
 import type { Config } from "../types.ts";
 import type { ConfigFinding } from "./types.ts";
 
@@ -27,5 +27,5 @@ export function concernsService(
   const [, index] = /^spec\.addresses\[(\d+)\]$/.exec(path) ?? [];
   if (index === undefined) return true;
   const range = config.pools.find((pool) => pool.name === name)?.ranges[Number(index)];
-  return addresses.map(parseAddress).some((address) => range && address && rangeContains(range, address));
+  return parseAddresses(addresses).some((address) => range && rangeContains(range, address));
 }

@@ -1,6 +1,7 @@
-import { formatAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
+import { formatAddress } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { foreignRequest } from "../annotations/foreign.ts";
+import { poolAround } from "../pool_source.ts";
 import type { Config } from "../types.ts";
 import { type ConfigFinding, finding, type LintFacts, type ServiceFacts } from "./types.ts";
 
@@ -29,8 +30,7 @@ function unmet({ service, addresses, annotations }: ServiceFacts): ConfigFinding
 /** Another load balancer has given it an address of our pools. */
 function ofOtherClass({ pools }: Config, { service, foreign }: ServiceFacts): ConfigFinding[] {
   for (const address of foreign?.ingress ?? []) {
-    const parsed = parseAddress(address);
-    const pool = parsed && pools.find(({ ranges }) => ranges.some((range) => rangeContains(range, parsed)));
+    const pool = poolAround(pools, address);
     if (!pool) continue;
     const why = reason("lint.other-class", {
       class: foreign?.loadBalancerClass || "none",

@@ -84,12 +84,10 @@ export class RecordedReservations {
   /** The value that the pool's annotation should have; undefined if it should be absent. */
   textOf(pool: string): string | undefined {
     if (this.#entries.size === 0) return undefined;
-    if (!this.#texts.has(pool)) {
+    return this.#texts.getOrInsertComputed(pool, () => {
       const own = [...this.#entries].filter(([, entry]) => entry.pool === pool);
-      const list = own.map(([service, { addresses }]) => ({ service, addresses }));
-      this.#texts.set(pool, list.length === 0 ? undefined : formatReservations(list));
-    }
-    return this.#texts.get(pool);
+      return formatReservations(own.map(([service, { addresses }]) => ({ service, addresses }))) || undefined;
+    });
   }
 
   #set(service: string, entry: Entry): void {

@@ -66,7 +66,6 @@ import {
   rankOf,
   ranks,
   type Waiter,
-  type WaitingGroup,
   WaitingList,
   type WaitingRank,
 } from "./waiting.ts";
@@ -380,18 +379,13 @@ export class ServiceBook {
       assert(key !== undefined, "the queue returns only groups with a waiting Service");
       // A Service that gets an address can release another, such as the reservation of an earlier one.
       const released = this.#record(key, this.#converge(key), changes);
-      if (this.#waiting.groupOf(key) === group) this.#updateReasons(group, key, changes);
-      else queue.add(group);
+      if (this.#waiting.groupOf(key) !== group) queue.add(group);
+      else if (group.waitsFor.addresses.length > 0) {
+        // The address may have another holder, so the others that wait for it have another reason.
+        for (const { service } of group.waiters.filter((each) => each.service !== key))
+          this.#record(service, this.#converge(service), changes);
+      }
       if (released.length > 0) for (const other of this.#waiting.concernedBy(released)) queue.add(other);
-    }
-  }
-
-  /** Updates the reason of Services that wait for one address when its holder changes. */
-  #updateReasons(group: WaitingGroup, first: string, changes: Changes): void {
-    if (group.waitsFor.addresses.length === 0) return;
-    for (const { service } of [...group.waiters]) {
-      if (service === first) continue;
-      this.#record(service, this.#converge(service), changes);
     }
   }
 
@@ -416,11 +410,8 @@ export class ServiceBook {
     else this.#sharingChanged(key);
     if (!sameDecision(entry.decision, decision)) {
       this.#holdersChanged(key, entry.decision, decision);
-      const earlier = changes.get(key)?.events ?? [];
-      changes.set(
-        key,
-        earlier.length > 0 ? { ...decision, events: [...earlier, ...decision.events] } : decision,
-      );
+      const earlier = changes.get(key)?.events;
+      changes.set(key, earlier ? { ...decision, events: [...earlier, ...decision.events] } : decision);
     }
     entry.decision = decision.events.length > 0 ? { ...decision, events: noEvents } : decision;
     return reopened.length > 0 ? [...openings, ...reopened] : openings;

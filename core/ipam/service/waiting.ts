@@ -45,12 +45,8 @@ export interface Waiter {
 /** Services with equal requests: if the first gets nothing, the others would not either. */
 export interface WaitingGroup {
   readonly waitsFor: WaitsFor;
-  /** In order. */
-  readonly waiters: readonly Waiter[];
-}
-
-interface Group extends WaitingGroup {
   readonly name: string;
+  /** In order. */
   readonly waiters: Waiter[];
 }
 
@@ -61,10 +57,10 @@ export function compareWaiters(a: Waiter, b: Waiter): number {
 }
 
 export class WaitingList {
-  readonly #groups = new Map<string, Group>();
-  readonly #membership = new Map<string, { group: Group; waiter: Waiter }>();
-  readonly #byPool = new Map<string, Set<Group>>();
-  readonly #byAddress = new Map<string, Set<Group>>();
+  readonly #groups = new Map<string, WaitingGroup>();
+  readonly #membership = new Map<string, { group: WaitingGroup; waiter: Waiter }>();
+  readonly #byPool = new Map<string, Set<WaitingGroup>>();
+  readonly #byAddress = new Map<string, Set<WaitingGroup>>();
 
   /** `waitKey` identifies everything besides pools and addresses that the result depends on. */
   add(waiter: Waiter, waitsFor: WaitsFor, waitKey: string): void {
