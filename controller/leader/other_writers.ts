@@ -3,7 +3,7 @@ import { isEqual } from "#core/equal/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { type KubeObject, resources, sleep } from "#k8s/mod.ts";
+import { resources, sleep } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
 import { statusFieldManager } from "./status_writer.ts";
 
@@ -125,7 +125,9 @@ export class OtherWriters {
     try {
       const fieldSelector = `metadata.name=${name}`;
       const { items } = await client.list(resources.services, { namespace, fieldSelector });
-      return items.flatMap((item) => managersOf(item, schema));
+      // Nobody owns a status whose list was removed.
+      const entries = items.flatMap(({ metadata }) => metadata.managedFields ?? []);
+      return entries.flatMap((entry) => (v.is(schema, entry) ? entry.manager : []));
     } catch (error) {
       log.warn("cannot read the field managers of a service", { service, error: String(error) });
       return [];
@@ -140,9 +142,3 @@ const ingressOwnerSchema = v.object({
   manager: v.string(),
   fieldsV1: v.object({ "f:status": v.object({ "f:loadBalancer": v.object({ "f:ingress": v.object({}) }) }) }),
 });
-
-/** Nobody owns a status whose list was removed. */
-function managersOf({ metadata: { managedFields } }: KubeObject, schema: OwnerSchema): string[] {
-  if (!Array.isArray(managedFields)) return [];
-  return managedFields.flatMap((entry) => (v.is(schema, entry) ? entry.manager : []));
-}

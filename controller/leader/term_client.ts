@@ -24,21 +24,15 @@ export class LeaderClient implements KubeClient {
   #doubtUntil: SteadyMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
-  readonly get: KubeClient["get"];
-  readonly list: KubeClient["list"];
-  readonly pages: KubeClient["pages"];
-  readonly watch: KubeClient["watch"];
-  readonly review: KubeClient["review"];
-
   constructor(options: Options) {
     this.#options = options;
-    const { client } = options;
-    this.get = (...given) => client.get(...given);
-    this.list = (...given) => client.list(...given);
-    this.pages = (...given) => client.pages(...given);
-    this.watch = (...given) => client.watch(...given);
-    this.review = (...given) => client.review(...given);
   }
+
+  readonly get: KubeClient["get"] = (...given) => this.#options.client.get(...given);
+  readonly list: KubeClient["list"] = (...given) => this.#options.client.list(...given);
+  readonly pages: KubeClient["pages"] = (...given) => this.#options.client.pages(...given);
+  readonly watch: KubeClient["watch"] = (...given) => this.#options.client.watch(...given);
+  readonly review: KubeClient["review"] = (...given) => this.#options.client.review(...given);
 
   readonly create: KubeClient["create"] = (resource, object, options) =>
     this.#write((limits) => this.#options.client.create(resource, object, { ...options, ...limits }));
@@ -64,9 +58,7 @@ export class LeaderClient implements KubeClient {
   async #write<T>(send: (limits: CallLimits) => Promise<T>): Promise<T> {
     const { term, writeMs, clock } = this.#options;
     this.#mayGo();
-    const signal = term();
-    const mayGo = () => this.#mayGo();
-    const write = send(signal ? { timeoutMs: writeMs, mayGo, signal } : { timeoutMs: writeMs, mayGo });
+    const write = send({ timeoutMs: writeMs, mayGo: () => this.#mayGo(), signal: term() });
     this.#underWay.add(write);
     try {
       return await write;

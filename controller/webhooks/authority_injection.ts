@@ -1,6 +1,51 @@
-import { backoffMs, createInformer, type Informer, sleep } from "#k8s/mod.ts";
+import {
+  backoffMs,
+  createInformer,
+  type Informer,
+  type KubeObject,
+  type ResourceType,
+  resources,
+  sleep,
+} from "#k8s/mod.ts";
 import type { ApiContext } from "../context.ts";
-import { type TrustingObject, trustingObjects } from "./trusting_objects.ts";
+
+/** An object with the CA that the API server trusts when it calls a webhook. */
+interface TrustingObject {
+  readonly resource: ResourceType;
+  readonly name: string;
+  /** JSON pointers to its `clientConfig`s, and the current `caBundle` of each. */
+  places(object: KubeObject): { pointer: string; caBundle: unknown }[];
+}
+
+interface ClientConfig {
+  clientConfig?: { caBundle?: unknown };
+}
+
+/** MetalLB's two: the validating webhooks, and the conversion webhook of BGPPeers if their definition has one. */
+const trustingObjects: readonly TrustingObject[] = [
+  {
+    resource: resources.validatingWebhookConfigurations,
+    name: "metallb-webhook-configuration",
+    places({ webhooks }) {
+      const list: ClientConfig[] = Array.isArray(webhooks) ? webhooks : [];
+      return list.map((webhook, index) => ({
+        pointer: `/webhooks/${index}/clientConfig`,
+        caBundle: webhook?.clientConfig?.caBundle,
+      }));
+    },
+  },
+  {
+    resource: resources.customResourceDefinitions,
+    name: "bgppeers.metallb.io",
+    places({ spec }) {
+      const conversion = (spec as { conversion?: { strategy?: string; webhook?: ClientConfig } })?.conversion;
+      const { strategy, webhook } = conversion ?? {};
+      if (strategy !== "Webhook" || !webhook?.clientConfig) return [];
+      const { caBundle } = webhook.clientConfig;
+      return [{ pointer: "/spec/conversion/webhook/clientConfig", caBundle }];
+    },
+  },
+];
 
 interface Trusting {
   readonly resourceVersion?: string;
