@@ -98,13 +98,10 @@ function faultsOf(wanted: readonly KubeObject[], stored: readonly KubeObject[], 
 }
 
 function errorsOf(objects: readonly KubeObject[], namespace: string): { object: string; text: string }[] {
-  const items = objects.map(({ apiVersion, kind, metadata: { name, labels, annotations }, spec }) => ({
-    apiVersion,
-    kind,
-    metadata: { name, namespace, labels, annotations },
-    spec,
+  const files = objects.map(({ apiVersion, kind, metadata: { name, labels, annotations }, spec }) => ({
+    file: `${kind} ${name}`,
+    text: JSON.stringify({ apiVersion, kind, metadata: { name, namespace, labels, annotations }, spec }),
   }));
-  const files = items.map((item) => ({ file: titleOf(item), text: JSON.stringify(item) }));
   return checkManifests(files, { namespace, environment: process.env })
     .lines.filter(({ severity }) => severity === "error")
     .map(({ object, message }) => ({ object, text: `${object}: ${message}` }));

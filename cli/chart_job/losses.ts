@@ -1,8 +1,15 @@
 /** Which Services a change of the configuration would cost their address, or its announcement. */
 import type { V1ServiceStatus } from "@kubernetes/client-node";
-import { type Config, matchesAnySelector, type Pool, parseConfig, type Resource } from "#core/config/mod.ts";
+import {
+  type Config,
+  isSentTo,
+  matchesAnySelector,
+  type Pool,
+  parseConfig,
+  poolAround,
+  type Resource,
+} from "#core/config/mod.ts";
 import { poolAnnotation } from "#core/ipam/mod.ts";
-import { parseAddress, rangeContains } from "#core/net/mod.ts";
 import type { KubeObject } from "#k8s/mod.ts";
 import { byConfigKind, configResources } from "#k8s/mod.ts";
 import { translate } from "./texts.ts";
@@ -44,10 +51,7 @@ function setupOf(objects: readonly KubeObject[]): Setup {
 }
 
 function has(pool: Pool | undefined, text: string): boolean {
-  const address = parseAddress(text);
-  return Boolean(
-    pool?.dhcp ?? pool?.prefix ?? pool?.ranges.some((range) => address && rangeContains(range, address)),
-  );
+  return Boolean(pool && (pool.dhcp ?? pool.prefix ?? poolAround([pool], text)));
 }
 
 function isAnnounced(
@@ -55,9 +59,7 @@ function isAnnounced(
   pool: string,
   labels: Readonly<Record<string, string>>,
 ): boolean {
-  const withPeer = bgpAdvertisements.filter(({ peers }) =>
-    peerNames.some((name) => peers.length === 0 || peers.includes(name)),
-  );
+  const withPeer = bgpAdvertisements.filter((ad) => peerNames.some((name) => isSentTo([ad], name)));
   return [...l2Advertisements, ...withPeer].some(
     ({ pools, serviceSelectors }) => pools.has(pool) && matchesAnySelector(serviceSelectors, labels),
   );

@@ -1,6 +1,7 @@
 /** The objects of Kubernetes' own kinds that decide whether a Service gets an address and a peer its password. */
 
 import type { Resource, SecretFacts } from "#core/config/mod.ts";
+import { textsOf } from "#core/config/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import { builtInSchema, validateNewService } from "#k8s/built_in/mod.ts";
 import { validateBySchema } from "#k8s/schema/mod.ts";
@@ -36,13 +37,6 @@ export function builtInIssues(object: Manifest): BuiltInIssue[] {
   return [...issues, ...refusals];
 }
 
-interface Secret {
-  readonly metadata?: { readonly name?: unknown; readonly namespace?: unknown };
-  readonly type?: unknown;
-  readonly data?: { readonly password?: unknown };
-  readonly stringData?: { readonly password?: unknown };
-}
-
 /** The Secrets that the peers name, each with its manifest if the input has one that is not encrypted by SOPS. */
 export function passwordSecrets(
   peers: readonly Resource[],
@@ -52,8 +46,8 @@ export function passwordSecrets(
   const secrets = new Map(
     manifests
       .filter(({ apiVersion, kind, sops }) => apiVersion === "v1" && kind === "Secret" && sops === undefined)
-      .filter(({ metadata }: Secret) => (metadata?.namespace ?? namespace) === namespace)
-      .map((secret) => [(secret as Secret).metadata?.name, secret]),
+      .filter(({ metadata }) => (textsOf(metadata).namespace ?? namespace) === namespace)
+      .map((secret) => [textsOf(secret.metadata).name, secret]),
   );
   const names = peers.map(
     ({ spec }) => (spec as { passwordSecret?: { name?: unknown } } | undefined)?.passwordSecret?.name,
@@ -68,13 +62,8 @@ export function passwordSecrets(
     });
 }
 
-function factsOf(name: string, { type, data, stringData }: Secret): SecretFacts {
-  const encoded =
-    typeof data?.password === "string" ? Buffer.from(data.password, "base64").toString() : undefined;
-  const password = stringData?.password ?? encoded;
-  return {
-    name,
-    type: typeof type === "string" && type !== "" ? type : "Opaque",
-    ...(typeof password === "string" && { password }),
-  };
+function factsOf(name: string, { type, data, stringData }: Manifest): SecretFacts {
+  const encoded = textsOf(data).password;
+  const { password = encoded && Buffer.from(encoded, "base64").toString() } = textsOf(stringData);
+  return { name, type: typeof type === "string" && type !== "" ? type : "Opaque", password };
 }

@@ -63,8 +63,7 @@ const standardNamespace = "metallb-system";
 
 /** Validates manifests without a cluster, with the same code as the API server, webhook, controller and speakers. */
 export function checkManifests(sources: readonly Manifests[], options: CheckOptions = {}): CheckResult {
-  const { environment = {} } = options;
-  const check = new Check(translatorFor(environment), (why) => words(languageOf(environment)).reason(why));
+  const check = new Check(options.environment ?? {});
   const found = sources.flatMap((source) => check.read(source));
   const namespace = options.namespace ?? namespaceOf(found);
   for (const object of found) check.validate(object, namespace);
@@ -93,9 +92,9 @@ class Check {
   #others = 0;
   #unread = 0;
 
-  constructor(translate: Translate, reason: (why: Reason) => string) {
-    this.#translate = translate;
-    this.#reason = reason;
+  constructor(environment: Environment) {
+    this.#translate = translatorFor(environment);
+    this.#reason = words(languageOf(environment)).reason;
   }
 
   /** Collects the objects of a file; a List counts as its items. Everything else is reported. */
@@ -197,16 +196,12 @@ class Check {
   /** Validates the objects together. */
   finish(all: readonly Found[], namespace: string): CheckResult {
     const places = new Map(all.map((found) => [found.value, found]));
-    const secrets = passwordSecrets(this.#resources.peers, [...places.keys()], namespace).map(
-      ({ facts, manifest }) => {
-        const found = manifest && places.get(manifest);
-        if (found) {
-          this.#others--;
-          this.#validateBuiltIn(found);
-        }
-        return facts;
-      },
-    );
+    const named = passwordSecrets(this.#resources.peers, [...places.keys()], namespace);
+    for (const found of named.flatMap(({ manifest }) => (manifest && places.get(manifest)) ?? [])) {
+      this.#others--;
+      this.#validateBuiltIn(found);
+    }
+    const secrets = named.map(({ facts }) => facts);
     const { config, issues } = parseConfig({ ...this.#resources, secrets });
     for (const issue of issues) {
       const found = this.#places.get(`${issue.kind}/${issue.name}`);
@@ -306,10 +301,7 @@ class Check {
 
 /** Objects in "default" count as objects without a namespace, because MetalLB never runs there. */
 function namespaceOf(found: readonly Found[]): string {
-  const named = found.flatMap(({ value }) => {
-    const namespace = isOurs(value) && isRecord(value.metadata) ? value.metadata.namespace : undefined;
-    return typeof namespace === "string" && namespace !== "" ? [namespace] : [];
-  });
+  const named = found.flatMap(({ value }) => (isOurs(value) && textsOf(value.metadata).namespace) || []);
   const [only = "default", ...others] = new Set(named);
   return others.length > 0 || only === "default" ? standardNamespace : only;
 }

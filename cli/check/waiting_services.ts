@@ -74,14 +74,14 @@ function outcomeIn(families: readonly Family[], files: Files): Outcome {
     // Without any pool the controller would not read the requests.
     heldPools: new Set(pools.length > 0 ? rejected : ["-"]),
   });
-  const waiting = [...services].flatMap(([key, { manifest, view }]) => {
+  const waiting: WaitingService[] = [];
+  const withoutEgress: WaitingService[] = [];
+  for (const [key, { manifest, view }] of services) {
     const decision = book.decision(key);
-    if (!decision?.pending || !isCertain(decision, decision.pending, manifest, files)) return [];
-    return { manifest, why: decision.pending, path: pathOf(view, decision.pending) };
-  });
-  const withoutEgress = [...services].flatMap(([key, { manifest, view }]) => {
-    const pool = config.pools.find(({ name }) => name === book.decision(key)?.pool);
-    if (!pool || !asksForEgress(view)) return [];
+    if (decision?.pending && isCertain(decision, decision.pending, manifest, files))
+      waiting.push({ manifest, why: decision.pending, path: pathOf(view, decision.pending) });
+    const pool = book.allocator.pool(decision?.pool);
+    if (!pool || !asksForEgress(view)) continue;
     const why = whyNoEgress(
       {
         view,
@@ -93,8 +93,8 @@ function outcomeIn(families: readonly Family[], files: Files): Outcome {
       },
       [],
     );
-    return why ? { manifest, why, path: "metadata.annotations" } : [];
-  });
+    if (why) withoutEgress.push({ manifest, why, path: "metadata.annotations" });
+  }
   return { waiting, withoutEgress };
 }
 

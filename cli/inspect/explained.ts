@@ -1,6 +1,6 @@
 import { type ClusterReading, writtenAddresses } from "#controller/mod.ts";
-import { isFinding } from "#core/config/mod.ts";
-import { formatAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
+import { isFinding, poolAround } from "#core/config/mod.ts";
+import { formatAddress, parseAddress } from "#core/net/mod.ts";
 import { problemLink } from "#core/problem/mod.ts";
 import type { ServiceExplanation } from "#core/report/mod.ts";
 import { serviceDetail, servicePage } from "#core/report/mod.ts";
@@ -65,9 +65,7 @@ function explainAddress(reading: Reading, address: string, words: Wording): Expl
   const { translate } = words;
   const { state } = reading;
   const parsed = parseAddress(address);
-  const pool = state.config.pools.find(({ ranges }) =>
-    ranges.some((range) => parsed && rangeContains(range, parsed)),
-  );
+  const pool = poolAround(state.config.pools, address);
   const place = pool ? translate("ofPool", { pool: pool.name }) : translate("noPool");
   const holders = new Set([...servicesOf(reading, address), ...state.groups.holdersOf(address)]);
   const external = (parsed ? state.book.allocator.reservations.externalUsers(parsed) : []).filter(

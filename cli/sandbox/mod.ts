@@ -95,13 +95,19 @@ function verbs(): Command[] {
   return [
     ofProcess("kill").description("kill a process (SIGKILL)"),
     ofProcess("start").description("start a process again that was killed or crashed"),
-    verb("cut", ({ cutLink }, directory, command) =>
-      cutLink(directory, command.processedArgs[0], command.opts().carrier ? "carrier" : "bridge"),
-    )
+    verb("cut", async ({ ask }, directory, command) => {
+      const [station] = command.processedArgs;
+      const { carrier } = command.opts();
+      await ask(directory, { verb: "cut", station, cut: carrier ? "carrier" : "bridge" });
+      return translate(carrier ? "cutCarrier" : "cutBridge", { station });
+    })
       .description("disconnect a station from the LAN; its link stays up")
       .argument("<station>", "a node, router, client or controller")
       .option("--carrier", "pull the cable: its link goes down", false),
-    verb("heal", ({ healLink }, directory, { processedArgs: [station] }) => healLink(directory, station))
+    verb("heal", async ({ ask }, directory, { processedArgs: [station] }) => {
+      await ask(directory, { verb: "heal", station });
+      return translate("healed", { station });
+    })
       .description("connect a station to the LAN again")
       .argument("<station>", "a node, router, client or controller"),
     verb("exec", async ({ execAt }, directory, { processedArgs: [station, argv] }) =>
@@ -115,7 +121,7 @@ function verbs(): Command[] {
     verb("status", ({ showStatus }, directory, command) => showStatus(directory, command.opts().json))
       .description("show stations, processes and announced addresses")
       .option("--json", "print JSON", false),
-    verb("login", ({ newLogin }, directory) => newLogin(directory)).description(
+    verb("login", async ({ ask }, directory) => String(await ask(directory, { verb: "login" }))).description(
       "print a new one-time URL of the console",
     ),
     verb("stop", ({ stopSandbox }, directory) => stopSandbox(directory)).description(

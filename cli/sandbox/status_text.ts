@@ -18,6 +18,10 @@ export function statusText(status: SandboxStatus, translate: Translate): string 
     ]);
     return [[name, address, link, ...(first ?? [])], ...others.map((other) => ["", "", "", ...other])];
   });
+  const title = translate(hasLan ? "leaders" : "recorded");
+  const announced = leaders?.length
+    ? `${title}\n${listing(leaders.map(({ address, nodes }) => [address, nodes.join(", ") || translate("nobody")]))}`
+    : `${title} ${translate("none")}`;
   return [
     listing([
       ["API", status.api],
@@ -28,9 +32,7 @@ export function statusText(status: SandboxStatus, translate: Translate): string 
     table([headings, ...rows]),
     "",
     ...(bgpSessions ? [translate("bgp", { addresses: bgpSessions.join(", ") || translate("none") })] : []),
-    leaders
-      ? leadersText(leaders, translate(hasLan ? "leaders" : "recorded"), translate)
-      : translate("consoleAway"),
+    leaders ? announced : translate("consoleAway"),
   ].join("\n");
 }
 
@@ -40,16 +42,4 @@ type Process = SandboxStatus["stations"][number]["processes"][number];
 function stateOf({ state, pod, isLeader }: Process, controllers: number) {
   if (pod === undefined || controllers < 2 || state !== "ready") return `state.${state}` as const;
   return isLeader ? "state.leads" : "state.standby";
-}
-
-function leadersText(
-  leaders: NonNullable<SandboxStatus["leaders"]>,
-  title: string,
-  translate: Translate,
-): string {
-  if (leaders.length === 0) return `${title} ${translate("none")}`;
-  const rows = leaders.map(
-    ({ address, nodes }) => [address, nodes.join(", ") || translate("nobody")] satisfies [string, string],
-  );
-  return `${title}\n${listing(rows)}`;
 }

@@ -19,7 +19,7 @@ import { statusText } from "./status_text.ts";
 import { translate } from "./texts.ts";
 
 /** Sends a command to the directory's sandbox and returns the answer. */
-async function ask(directory: string, request: ControlRequest): Promise<unknown> {
+export async function ask(directory: string, request: ControlRequest): Promise<unknown> {
   const stateDirectory = existing(directory);
   const owner = stateDirectory && readLedger(stateDirectory)?.owner;
   if (owner && isAlive(owner)) return await askControl(controlSocket(stateDirectory), request);
@@ -33,29 +33,9 @@ export async function showStatus(directory: string, isJson: boolean): Promise<st
   return isJson ? JSON.stringify(status, undefined, 2) : statusText(status, translate);
 }
 
-export async function newLogin(directory: string): Promise<string> {
-  return String(await ask(directory, { verb: "login" }));
-}
-
-type ProcessVerb = Extract<ControlRequest, { verb: "kill" | "start" }>;
-
-export async function changeProcess(directory: string, request: ProcessVerb): Promise<string> {
+export async function changeProcess(directory: string, request: ControlRequest): Promise<string> {
   const { name, pid } = (await ask(directory, request)) as { name: string; pid: number };
   return translate(request.verb === "kill" ? "killed" : "started", { name, pid });
-}
-
-export async function cutLink(
-  directory: string,
-  station: string,
-  cut: "carrier" | "bridge",
-): Promise<string> {
-  await ask(directory, { verb: "cut", station, cut });
-  return translate(cut === "carrier" ? "cutCarrier" : "cutBridge", { station });
-}
-
-export async function healLink(directory: string, station: string): Promise<string> {
-  await ask(directory, { verb: "heal", station });
-  return translate("healed", { station });
 }
 
 const stopLimitMs = 20_000;

@@ -191,11 +191,9 @@ describe("rights", () => {
 
   test("that are missing or no longer needed are listed", () => {
     const all = role([{ apiGroups: ["*"], resources: ["*"], verbs: ["*"] }]);
-    expect(codes({ rights: { roles: [all], bindings: [binding] } })).toContain("rights.ok");
+    expect(codes({ rights: [all, binding] })).toContain("rights.ok");
     const few = role([{ apiGroups: [""], resources: ["endpoints"], verbs: ["get"] }]);
-    const findings = found({ rights: { roles: [few], bindings: [binding] } }).filter(
-      ({ values }) => values.part === "speaker",
-    );
+    const findings = found({ rights: [few, binding] }).filter(({ values }) => values.part === "speaker");
     expect(one("rights.more", findings)?.rules).toContain("endpointslices.discovery.k8s.io list/watch");
     expect(one("rights.less", findings)?.rules).toBe("endpoints get");
   });

@@ -48,10 +48,8 @@ export interface ClusterFacts {
 
 export interface UpgradeFacts extends ClusterFacts {
   readonly webhooks: Read<readonly KubeObject[]>;
-  readonly rights: Read<{
-    readonly roles: readonly KubeObject[];
-    readonly bindings: readonly KubeObject[];
-  }>;
+  /** Roles, ClusterRoles and their bindings. */
+  readonly rights: Read<readonly KubeObject[]>;
   readonly services: Read<readonly VersionedService[]>;
   readonly configuration: Readonly<Record<ConfigKind, readonly InstalledObject[]>>;
   /** Kinds of the configuration that could not be read; their list above is empty. */
@@ -134,7 +132,7 @@ export async function readClusterFacts(client: KubeClient, namespace: string): P
 export async function readFacts(client: KubeClient, namespace: string): Promise<UpgradeFacts> {
   const cluster = await readClusterFacts(client, namespace);
   const { unread, attempt, list, getMaps } = readerOf(client);
-  const [webhooks, services, frr, clusterWide, own, clusterBound, bound] = await Promise.all([
+  const [webhooks, services, frr, ...rights] = await Promise.all([
     list(resources.validatingWebhookConfigurations),
     list(resources.services),
     list(resources.frrConfigurations),
@@ -158,10 +156,7 @@ export async function readFacts(client: KubeClient, namespace: string): Promise<
   return {
     ...cluster,
     webhooks,
-    rights:
-      clusterWide && own && clusterBound && bound
-        ? { roles: [...clusterWide, ...own], bindings: [...clusterBound, ...bound] }
-        : undefined,
+    rights: rights.every((each) => each !== undefined) ? rights.flat() : undefined,
     configMaps: new Map([...maps, ...cluster.configMaps]),
     services: services?.map(serviceView),
     configuration,

@@ -3,14 +3,7 @@ import { speakerCommand } from "../../parts/speaker.ts";
 import { keepsConnections } from "./data_path.ts";
 import type { UpgradeFacts } from "./facts.ts";
 import { type Finding, finding } from "./finding.ts";
-import {
-  type Container,
-  type Installed,
-  partsToReplace,
-  setting,
-  titleOf,
-  type Workload,
-} from "./workload.ts";
+import { type Installed, partsToReplace, setting, titleOf, type Workload } from "./workload.ts";
 
 const releaseAnnotation = "meta.helm.sh/release-name";
 /** The newest MetalLB whose speakers have run beside ours. */
@@ -127,7 +120,10 @@ export function checkFlags(installed: Installed): Finding[] {
 function checkPart(part: "controller" | "speaker", workload: Workload): Finding[] {
   if (!workload.main) return [];
   const { options } = part === "controller" ? controllerCommand("") : speakerCommand("");
-  return settings(workload.main).flatMap(({ name, value, given }) => {
+  const { flags, variables } = workload.main;
+  const ofMetallb = [...variables].filter(([name]) => /^(METALLB|FRR)/.test(name));
+  return [...flags, ...ofMetallb].flatMap(([name, value = ""]) => {
+    const given = `${flags.has(name) ? "--" : ""}${name}=${value}`;
     if (name in usual && (usual[name]?.includes(value) ?? true)) return [];
     if (name === "frrk8s-secret-passthrough" && value !== "false")
       return [finding("flag.secret-passthrough", { part, given, namespace: workload.namespace })];
@@ -136,15 +132,6 @@ function checkPart(part: "controller" | "speaker", workload: Workload): Finding[
     // An unknown variable does no harm.
     return name === name.toUpperCase() ? [] : [finding("flag.unknown", { part, given })];
   });
-}
-
-function settings({ flags, variables }: Container) {
-  return [
-    ...Array.from(flags, ([name, value]) => ({ name, value, given: `--${name}=${value}` })),
-    ...Array.from(variables, ([name, value = ""]) => ({ name, value, given: `${name}=${value}` })).filter(
-      ({ name }) => /^(METALLB|FRR)/.test(name),
-    ),
-  ];
 }
 
 /** Ports that our speaker uses on every node. */

@@ -19,8 +19,8 @@ export function* checkRights({ rights, namespace }: UpgradeFacts, installed: Ins
   for (const part of ["controller", "speaker"] as const) {
     const workload = installed[part];
     if (!rights || !workload) continue;
-    const has = grantedTo(workload.serviceAccount, namespace, [...rights.roles, ...rights.bindings]);
-    const wants = grantedTo(part, ownNamespace, installedRights);
+    const has = [...grantedTo(workload.serviceAccount, namespace, rights)];
+    const wants = [...grantedTo(part, ownNamespace, installedRights)];
     const more = wants.filter((want) => !has.some((one) => includes(one, want)));
     const less = has.filter((one) => !wants.some((want) => includes(one, want)));
     if (more.length > 0) yield finding("rights.more", { part, rules: inWords(more) });
@@ -32,30 +32,25 @@ export function* checkRights({ rights, namespace }: UpgradeFacts, installed: Ins
 /** The namespace in our own manifests. */
 const ownNamespace = "metallb-system";
 
-function grantedTo(account: string, namespace: string, rbac: readonly KubeObject[]): Granted[] {
+function* grantedTo(account: string, namespace: string, rbac: readonly KubeObject[]): Generator<Granted> {
   const bindings = rbac.filter(({ roleRef }) => roleRef);
-  return bindings.flatMap((binding) => {
+  for (const binding of bindings) {
     const { roleRef, subjects = [] } = binding as ObjectOf<V1RoleBinding>;
     const isBound = subjects.some(
       ({ kind, name, namespace: inside }) =>
         kind === "ServiceAccount" && name === account && (inside ?? namespace) === namespace,
     );
     const role = rbac.find(({ kind, metadata }) => kind === roleRef.kind && metadata.name === roleRef.name);
-    if (!isBound || !role) return [];
+    if (!isBound || !role) continue;
     const isClusterWide = binding.kind === "ClusterRoleBinding";
-    return ((role.rules ?? []) as V1PolicyRule[]).flatMap((rule) => expand(rule, isClusterWide));
-  });
-}
-
-function expand(
-  { apiGroups = [], resources = [], resourceNames = [""], verbs = [] }: V1PolicyRule,
-  isClusterWide: boolean,
-): Granted[] {
-  return apiGroups.flatMap((group) =>
-    resources.flatMap((resource) =>
-      resourceNames.flatMap((name) => verbs.map((verb) => ({ group, resource, name, verb, isClusterWide }))),
-    ),
-  );
+    for (const rule of (role.rules ?? []) as V1PolicyRule[]) {
+      const { apiGroups = [], resources = [], resourceNames = [""], verbs = [] } = rule;
+      for (const group of apiGroups)
+        for (const resource of resources)
+          for (const name of resourceNames)
+            yield* verbs.map((verb) => ({ group, resource, name, verb, isClusterWide }));
+    }
+  }
 }
 
 function includes(granted: Granted, wanted: Granted): boolean {
