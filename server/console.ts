@@ -40,8 +40,8 @@ import type { Installation } from "./views/login.tsx";
 export interface ConsoleOptions {
   port: ConsolePort;
   auth: AuthPort;
-  /** What a user of these namespaces may see. Default: no pool. */
-  tenantOf?: (namespaces: readonly string[]) => Tenant;
+  /** What a user of these namespaces may see. */
+  tenantOf: (namespaces: readonly string[]) => Tenant;
   /** 32 bytes, shared by all replicas and runs, so that logins survive a restart and a change of the leader. */
   sessionKey?: Promise<Uint8Array>;
   /** Shown in the footer. */
@@ -52,31 +52,24 @@ export interface ConsoleOptions {
   baseUrl?: string;
   /** Where users go to log out if a proxy has logged them in. */
   logoutUrl?: string;
-  /** For the commands on the login page. Default: as in the manifests. */
-  installation?: Installation;
-  /** Absent: the console is read-only. */
-  actions?: ActionPort;
-  /** Absent: there is no diagnostics page. */
-  diagnostics?: DiagnosticsPort;
-  /** Absent: there is no page for a first address. */
-  setup?: SetupPort;
+  /** For the commands on the login page. */
+  installation: Installation;
+  actions: ActionPort;
+  diagnostics: DiagnosticsPort;
+  setup: SetupPort;
   /** With `--shadow`: what this controller would do differently. */
   shadow?: (() => ShadowReport) | undefined;
 }
 
 /** The console, its JSON API and its live events. */
 export function createConsole(options: ConsoleOptions): Hono {
-  const { port, auth, sessionKey, diagnostics, setup } = options;
-  const { installation = { namespace: "metallb-system", name: "metallb" } } = options;
+  const { port, auth, sessionKey, diagnostics, setup, tenantOf } = options;
   const baseUrl = options.baseUrl === undefined ? undefined : new URL(options.baseUrl);
   const subPath = subPathOf(baseUrl);
-  const { tenantOf = (namespaces) => ({ namespaces, pools: new Set(), otherNamespaces: new Set() }) } =
-    options;
   const tenantFor = (identity: Identity | undefined) => identity?.namespaces && tenantOf(identity.namespaces);
   const portOf = (identity: Identity | undefined) => portFor(tenantFor(identity), port);
   const currentTenant = () => tenantFor(getContext<ConsoleEnv>().var.session?.identity);
-  const actions = options.actions && actionsFor(currentTenant, options.actions);
-  const features = { ...options, actions };
+  const features = { ...options, actions: actionsFor(currentTenant, options.actions) };
   const tokens = new TokenCheck(auth);
   const logins = new Logins({
     auth,
@@ -100,7 +93,7 @@ export function createConsole(options: ConsoleOptions): Hono {
   app.use(csrf({ origin: (origin, c) => isOwnOrigin(origin, c, baseUrl) }));
   app.post("*", requireReadableForm);
   app.post("/preferences", savePreferences);
-  app.route("/", loginRoutes(logins, tokens, { ...options, installation }));
+  app.route("/", loginRoutes(logins, tokens, options));
   app.route("/api/v1", apiRoutes(portOf, tokens, subPath));
   app.use(requireSession);
   app.use(requireClusterWide);
@@ -108,9 +101,9 @@ export function createConsole(options: ConsoleOptions): Hono {
     "/events",
     serveEvents(hub, (c) => logins.isActive(c.var.session)),
   );
-  if (actions) app.route("/", writeRoutes(port, actions));
-  if (diagnostics) app.route("/", diagnosticsRoutes(port, diagnostics));
-  if (setup) app.route("/", setupPages(setup));
+  app.route("/", writeRoutes(port, features.actions));
+  app.route("/", diagnosticsRoutes(port, diagnostics));
+  app.route("/", setupPages(setup));
   for (const pages of [overviewPages, addressPages, networkPages, pastPages]) app.route("/", pages);
   app.notFound((c) => showMissing(c, c.var.words.t("message.notFound", { path: c.req.path })));
   app.onError((error, c) => showError(c, error, options.fault ?? console.error));

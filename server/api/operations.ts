@@ -183,8 +183,7 @@ export const operations: readonly Operation[] = [
     path: "/speakers/{node}/failure",
     summary: "What if the node failed: the share of each Service's requests that would go to its Pods",
     answer: shapes.nodeFailureSchema,
-    read: ({ port, actions, params: { node = "" } }) =>
-      port.speaker?.(node) && actions?.whatIf(node, "fails"),
+    read: ({ port, actions, params: { node = "" } }) => port.speaker?.(node) && actions.whatIf(node, "fails"),
     missing: ({ node }) => `there is no speaker on node "${node}", or this server predicts nothing`,
   }),
   operation({

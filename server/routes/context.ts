@@ -8,7 +8,7 @@ import type { Theme } from "../views/header.tsx";
 import type { Rights } from "./rights.ts";
 
 /** What this console offers; the same for every request. */
-export type Features = Pick<ConsoleOptions, "version" | "actions" | "diagnostics" | "shadow">;
+export type Features = Pick<ConsoleOptions, "version" | "actions" | "shadow">;
 
 /** Variables that the middleware sets for each request. */
 export interface ConsoleEnv {
@@ -20,7 +20,7 @@ export interface ConsoleEnv {
     session: Session | undefined;
     /** The port, limited to what this user may see. */
     port: ConsolePort;
-    /** Absent: the console cannot write, or nobody is logged in. */
+    /** Absent: nobody is logged in. */
     rights?: Rights;
   };
 }

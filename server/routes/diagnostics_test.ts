@@ -116,10 +116,4 @@ describe("the page", () => {
     expect(bundle.headers.get("Content-Disposition")).toContain("metallb-bundle.tar.gz");
     expect(await bundle.text()).toBe("archive");
   });
-
-  test("is not in the navigation of a console without diagnostics", async () => {
-    const client = openConsole();
-    await client.logIn();
-    expect(await (await client.get("/")).text()).not.toContain("/diagnostics");
-  });
 });

@@ -62,15 +62,15 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
     await next();
   });
 
-  app.get("/playground", (c) => showPlayground(c, actions, { text: exampleService, nodes: "" }));
+  app.get("/playground", (c) => showPlayground(c, { text: exampleService, nodes: "" }));
   app.post("/playground", async (c) => {
     const request = parsePlayground(await c.req.parseBody({ all: true }));
-    return request ? await showPlayground(c, actions, request) : await notUnderstood(c);
+    return request ? await showPlayground(c, request) : await notUnderstood(c);
   });
 
   app.get("/configuration/new/:kind", (c) => {
     const kind = c.req.param("kind");
-    return isFormKind(kind) ? showEditor(c, actions, { kind, text: emptyText(kind) }) : c.notFound();
+    return isFormKind(kind) ? showEditor(c, { kind, text: emptyText(kind) }) : c.notFound();
   });
 
   app.get("/configuration/edit/:kind/:name", async (c) => {
@@ -79,7 +79,7 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
     const stored = await actions.read(tokenOf(c), { kind, name });
     if (!stored.ok) return await showRefusal(c, withWriters(stored.refusal, { kind, name }, c.var.port));
     const { text, opened, owner } = stored.value;
-    return await showEditor(c, actions, { kind, name, text, opened, owner });
+    return await showEditor(c, { kind, name, text, opened, owner });
   });
 
   /** The half of the editor that was not edited. */
@@ -93,12 +93,12 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
 
   app.on("POST", ["/preview", "/reserve"], async (c) => {
     const form = await c.req.parseBody({ all: true });
-    const wanted = await wantedChange(c, actions, form);
+    const wanted = await wantedChange(c, form);
     if (!wanted) return await notUnderstood(c);
     const change = wanted.ok ? wanted.value : undefined;
-    if (form.cancel !== undefined) return await showAgain(c, actions, form, change, undefined);
+    if (form.cancel !== undefined) return await showAgain(c, form, change, undefined);
     const tried = wanted.ok ? await actions.preview(tokenOf(c), wanted.value) : wanted;
-    if (!tried.ok) return await showAgain(c, actions, form, change, tried.refusal);
+    if (!tried.ok) return await showAgain(c, form, change, tried.refusal);
     return await showPreview(c, tried.value, form, { isOutdated: false });
   });
 
@@ -115,7 +115,7 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
     const { kind, namespace, name } = targetOf(change);
     const key = kind === "Service" ? `${namespace}/${name}` : name;
     const done = await actions.apply(tokenOf(c), change, () => port.recordWriter?.(kind, key, userOf(c)));
-    if (!done.ok) return await showAgain(c, actions, form, change, done.refusal);
+    if (!done.ok) return await showAgain(c, form, change, done.refusal);
     if (form.done === "probe") return c.redirect(`${objectPath(done.value)}?done=probe`, 303);
     return c.redirect(pathAfterWrite(done.value, change.what), 303);
   });
@@ -126,18 +126,14 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
 }
 
 /** Undefined: the form is none of ours. */
-async function wantedChange(
-  c: PageContext,
-  actions: ActionPort,
-  form: Form,
-): Promise<Outcome<Change> | undefined> {
+async function wantedChange(c: PageContext, form: Form): Promise<Outcome<Change> | undefined> {
   const draft = parseDraft(form);
   const change = draft ? changeOf(draft) : parseChange(form.change);
   if (change) return { ok: true, value: change };
   const request = parseAddressRequest(form);
   if (!request) return undefined;
   if (!("pool" in request)) return { ok: true, value: serviceChange(request) };
-  const pool = await actions.read(tokenOf(c), targetOfRequest(request));
+  const pool = await c.var.features.actions.read(tokenOf(c), targetOfRequest(request));
   return pool.ok ? reserveChange(request, pool.value) : pool;
 }
 
@@ -165,27 +161,24 @@ async function showPreview(
 /** The form that the change came from. */
 async function showAgain(
   c: PageContext,
-  actions: ActionPort,
   form: Form,
   change: Change | undefined,
   why: Refusal | undefined,
 ): Promise<Response> {
   const refusal = why && change ? withWriters(why, targetOf(change), c.var.port) : why;
   const request = parseAddressRequest(form);
-  if (request) return await showAddressForm(c, actions, request, refusal);
+  if (request) return await showAddressForm(c, request, refusal);
   if (change?.what === "create" && typeof form.nodes === "string") {
     c.header("HX-Replace-Url", "/playground");
-    return await showPlayground(c, actions, { text: change.text, nodes: form.nodes }, refusal);
+    return await showPlayground(c, { text: change.text, nodes: form.nodes }, refusal);
   }
   const draft = change && form.kind !== undefined ? draftOf(change) : undefined;
-  if (draft)
-    return await showEditor(c, actions, { ...draft, opened: refusal?.opened ?? draft.opened }, refusal);
+  if (draft) return await showEditor(c, { ...draft, opened: refusal?.opened ?? draft.opened }, refusal);
   return await (refusal ? showRefusal(c, refusal, change) : notUnderstood(c));
 }
 
 async function showEditor(
   c: PageContext,
-  actions: ActionPort,
   draft: Draft & { owner?: Owner },
   refusal?: ShownRefusal,
 ): Promise<Response> {
@@ -193,24 +186,27 @@ async function showEditor(
   // Back from the next preview must lead to the form.
   if (c.req.method === "POST")
     c.header("HX-Replace-Url", name === undefined ? `/configuration/new/${kind}` : editPath({ kind, name }));
-  return await show(c, <EditorPage {...draft} refusal={refusal} objects={actions.objects()} />, {
-    title: name ?? kind,
-    section: "configuration",
-    status: refusal && statuses[refusal.code],
-    hasInput: true,
-  });
+  return await show(
+    c,
+    <EditorPage {...draft} refusal={refusal} objects={c.var.features.actions.objects()} />,
+    {
+      title: name ?? kind,
+      section: "configuration",
+      status: refusal && statuses[refusal.code],
+      hasInput: true,
+    },
+  );
 }
 
 async function showAddressForm(
   c: PageContext,
-  actions: ActionPort,
   request: AddressRequest,
   refusal: ShownRefusal | undefined,
 ): Promise<Response> {
   const target = targetOfRequest(request);
   const { namespace = "", name } = target;
   const isSeen = c.var.port.service(namespace, name) !== undefined;
-  const pools = isSeen ? actions.poolsFor(namespace, name).sort(compareNames) : [];
+  const pools = isSeen ? c.var.features.actions.poolsFor(namespace, name).sort(compareNames) : [];
   c.header("HX-Replace-Url", objectPath(target));
   return await show(c, <AddressFormPage request={request} pools={pools} refusal={refusal} />, {
     title: name,
@@ -242,14 +238,13 @@ function pathAfterWrite(target: ObjectName, what: Change["what"]): string {
 }
 
 /** The playground. `refused`: why the Service was not created. */
-export async function showPlayground(
+async function showPlayground(
   c: PageContext,
-  actions: ActionPort,
   { text, nodes }: PlaygroundRequest,
   refused?: Refusal,
 ): Promise<Response> {
   const podNodes = [...new Set(nodes.split(/[\s,]+/).filter(Boolean))];
-  const outcome = await actions.tryService(text, podNodes);
+  const outcome = await c.var.features.actions.tryService(text, podNodes);
   const { session } = c.var;
   const namespaces = session?.identity.namespaces;
   const isForeign = outcome.ok && namespaces?.includes(outcome.value.service.namespace) === false;

@@ -7,7 +7,7 @@ import { grouped } from "#core/report/mod.ts";
 import type { ConsolePort, ObjectName } from "../ports.ts";
 import { ObjectList } from "./actions/object_list.tsx";
 import { region } from "./hx.ts";
-import { Empty, Section, Verdict } from "./parts/blocks.tsx";
+import { Section, Verdict } from "./parts/blocks.tsx";
 import { Mark, Quoted, ServiceLink } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { poolPath } from "./paths.ts";
@@ -17,8 +17,7 @@ import { t, words } from "./reader.ts";
 interface ConfigurationProps {
   issues: Overview["issues"];
   findings: ReturnType<NonNullable<ConsolePort["findings"]>>;
-  /** Absent: the console is read-only. */
-  objects?: readonly ObjectName[];
+  objects: readonly ObjectName[];
 }
 
 /** An issue or a finding about one field of an object. */
@@ -45,13 +44,8 @@ export function ConfigurationRegion({ issues, findings, objects }: Configuration
   }));
   return (
     <div {...region("configuration", "/configuration", ["configuration"])} class="stack">
-      {rejected.length === 0 && (found.length > 0 || objects !== undefined) ? (
+      {rejected.length === 0 ? (
         <Verdict tone="good" word={t("configuration.none")} />
-      ) : rejected.length === 0 ? (
-        <Empty
-          title={t("configuration.none")}
-          command="kubectl -n metallb-system get ipaddresspools,l2advertisements,bgpadvertisements,bgppeers"
-        />
       ) : (
         <Section name="rejected" title={t("configuration.title")} hint={t("configuration.hint")}>
           <Objects
@@ -72,7 +66,7 @@ export function ConfigurationRegion({ issues, findings, objects }: Configuration
           />
         </Section>
       )}
-      {objects === undefined ? null : <ObjectList objects={objects} />}
+      <ObjectList objects={objects} />
     </div>
   );
 }

@@ -13,12 +13,12 @@ const finding = {
 } as const;
 
 test("ConfigurationRegion shows findings about objects in force, in the reader's language", () => {
-  const english = rendered(<ConfigurationRegion issues={[]} findings={[finding]} />, "en");
+  const english = rendered(<ConfigurationRegion objects={[]} issues={[]} findings={[finding]} />, "en");
   expect(english).toContain("All objects are in force");
   expect(english).toContain("BGPAdvertisement/bgp");
   expect(english).toContain("spec.peers[0]");
   expect(english).toContain("there is no BGPPeer &quot;&lt;tor&gt;&quot; in force");
-  const korean = rendered(<ConfigurationRegion issues={[]} findings={[finding]} />, "ko");
+  const korean = rendered(<ConfigurationRegion objects={[]} issues={[]} findings={[finding]} />, "ko");
   expect(korean).toContain("적용되었지만 확인이 필요한 설정");
   expect(korean).toContain("BGPPeer가 없습니다");
 });
@@ -32,7 +32,7 @@ test("ConfigurationRegion has one row for each object, linked to its page", () =
     { ...pool, why: reason("lint.pool-unadvertised") },
     { ...finding, kind: "Service", name: "shop/web", path: "spec" },
   ];
-  const html = rendered(<ConfigurationRegion issues={[]} findings={findings} />, "en");
+  const html = rendered(<ConfigurationRegion objects={[]} issues={[]} findings={findings} />, "en");
   expect(html.match(/<th scope="row"/g)).toHaveLength(3);
   expect(html.match(/href="\/pools\/first-pool"/g)).toHaveLength(1);
   expect(html).toContain('href="/services/shop/web"');
@@ -42,12 +42,12 @@ test("ConfigurationRegion has one row for each object, linked to its page", () =
 test("ConfigurationRegion shows the path of an issue only once", () => {
   const issue = { kind: "BGPPeer", name: "tor", path: "spec.peerPort", code: "peer.port-invalid" };
   const issues = [{ ...issue, message: "spec.peerPort: 0 is no port" }];
-  const html = rendered(<ConfigurationRegion issues={issues} findings={[]} />, "en");
+  const html = rendered(<ConfigurationRegion objects={[]} issues={issues} findings={[]} />, "en");
   expect(html.match(/spec\.peerPort/g)).toHaveLength(1);
   expect(html).toContain("0 is no port");
 });
 
 test("ConfigurationRegion has no table of findings if there are none", () => {
-  const text = rendered(<ConfigurationRegion issues={[]} findings={[]} />, "en");
+  const text = rendered(<ConfigurationRegion objects={[]} issues={[]} findings={[]} />, "en");
   expect(text).not.toContain("deserves a look");
 });

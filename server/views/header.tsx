@@ -9,9 +9,7 @@ import { Strip } from "./strip.tsx";
 
 export function Header(props: LayoutProps) {
   const { theme, user, overview, section, features, isNamespaced, apiPath } = props;
-  const shown = isNamespaced
-    ? (["services", "incidents", "history"] as const)
-    : sections.filter((one) => one !== "diagnostics" || features.diagnostics);
+  const shown = isNamespaced ? (["services", "incidents", "history"] as const) : sections;
   return (
     <header>
       <a class="brand" href="/">

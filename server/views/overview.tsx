@@ -22,8 +22,6 @@ import { LeadershipLine } from "./strip.tsx";
 interface OverviewProps {
   overview: Overview;
   map: NetworkMap | undefined;
-  /** The console can predict. */
-  canPredict: boolean;
   /** Shown on the map instead of the present. */
   whatIf: WhatIf | undefined;
   /** Recent announcements and moves. */
@@ -63,7 +61,7 @@ export function OverviewRegion(props: OverviewProps) {
   );
 }
 
-function Network({ overview, map, canPredict, whatIf, forecast }: OverviewProps) {
+function Network({ overview, map, whatIf, forecast }: OverviewProps) {
   const shown = whatIf?.result.map ?? map;
   if (!shown) return null;
   const nodes = overview.speakers.filter(({ answers }) => answers).map(({ node }) => node);
@@ -73,7 +71,7 @@ function Network({ overview, map, canPredict, whatIf, forecast }: OverviewProps)
         <h2 id="network-title">
           {whatIf ? t(`whatIf.title.${whatIf.event}`, { node: whatIf.node }) : t("network.title")}
         </h2>
-        {canPredict ? <WhatIfForm nodes={nodes} whatIf={whatIf} regionId={regionId} /> : null}
+        <WhatIfForm nodes={nodes} whatIf={whatIf} regionId={regionId} />
       </div>
       <NetworkMapView map={shown} />
       <div role="status">{whatIf && <WhatIfResult whatIf={whatIf} />}</div>

@@ -27,8 +27,8 @@ interface ServiceProps {
   service: ServiceDetail;
   history: readonly HistoryRow[];
   past: Past;
-  /** Pools to move it to; absent: the console is read-only. */
-  pools?: readonly string[];
+  /** Pools to move it to. */
+  pools: readonly string[];
 }
 
 export function ServiceRegion({ service, pools, history, past }: ServiceProps) {
@@ -64,7 +64,7 @@ export function ServiceRegion({ service, pools, history, past }: ServiceProps) {
       <ServiceCheck service={service} />
       <ServiceEgress egress={service.egress} />
       <TrafficCharts series={service.throughput} />
-      {pools === undefined ? null : <ServiceActions service={service} pools={pools} />}
+      <ServiceActions service={service} pools={pools} />
       <SubjectHistory
         rows={history}
         subject={{ is: "service", name: `${service.namespace}/${service.name}` }}

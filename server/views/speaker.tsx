@@ -3,7 +3,6 @@
 import { nodeAnnotations } from "#core/config/mod.ts";
 import type { Forecast, HistoryRow, SpeakerDetail } from "#core/report/mod.ts";
 import { annotate } from "../ports.ts";
-import type { Features } from "../routes/context.ts";
 import { ChangeButton } from "./actions/change_button.tsx";
 import { TrafficCharts } from "./chart/traffic_chart.tsx";
 import { ForecastSection } from "./forecast.tsx";
@@ -22,7 +21,6 @@ const regionId = "speaker";
 interface SpeakerProps {
   speaker: SpeakerDetail;
   forecast: Forecast;
-  features: Features;
   history: readonly HistoryRow[];
 }
 
@@ -99,7 +97,6 @@ function Facts({ speaker }: { speaker: SpeakerDetail }) {
 
 /** Drain and resume, as a button and as a command. */
 function Maintenance(props: SpeakerProps) {
-  const { actions, diagnostics } = props.features;
   const { node, isDraining, isDrainedByCordon } = props.speaker;
   const change = annotate(
     { kind: "Node", name: node },
@@ -111,21 +108,17 @@ function Maintenance(props: SpeakerProps) {
   return (
     <Section name="drain" title={t("speaker.drain")}>
       <p class="lead">{t(isDraining ? "speaker.undrainHint" : "speaker.drainHint")}</p>
-      {actions ? (
-        <div class="actions">
-          {isDrainedByCordon ? null : (
-            <ChangeButton change={change} label={t(isDraining ? "speaker.undrain" : "speaker.drainNow")} />
-          )}
-          <a class="button" href={`${whatIfPath({ node, event: "fails" })}#network`}>
-            {t("speaker.whatIf")}
-          </a>
-          {diagnostics ? (
-            <a class="button" href={`/diagnostics?node=${encodeURIComponent(node)}`}>
-              {t("nav.diagnostics")}
-            </a>
-          ) : null}
-        </div>
-      ) : null}
+      <div class="actions">
+        {isDrainedByCordon ? null : (
+          <ChangeButton change={change} label={t(isDraining ? "speaker.undrain" : "speaker.drainNow")} />
+        )}
+        <a class="button" href={`${whatIfPath({ node, event: "fails" })}#network`}>
+          {t("speaker.whatIf")}
+        </a>
+        <a class="button" href={`/diagnostics?node=${encodeURIComponent(node)}`}>
+          {t("nav.diagnostics")}
+        </a>
+      </div>
       <pre>{command}</pre>
       <DrainedConnections speaker={props.speaker} />
     </Section>

@@ -1,5 +1,5 @@
 import { type ConsoleOptions, createConsole } from "#server/mod.ts";
-import { FixtureAuth, FixturePort, goodToken } from "./fixture_port.ts";
+import { FixtureAuth, FixturePort, goodToken, readerOptions } from "./fixture_port.ts";
 import { makeWorld, smallSize, type World } from "./world/mod.ts";
 
 export interface Client {
@@ -27,6 +27,7 @@ export function openConsole(
   const port = new FixturePort(world);
   const { auth = new FixtureAuth() } = options;
   const app = createConsole({
+    ...readerOptions,
     port,
     version: "0.0.0",
     ...options,

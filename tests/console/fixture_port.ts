@@ -245,3 +245,29 @@ export class FixtureAuth implements AuthPort {
     return this.valid.has(token) || this.oneTime.delete(token) ? identity : undefined;
   }
 }
+
+/** The rest of a console's options, for a user who may write nothing. */
+export const readerOptions = {
+  installation: { namespace: "metallb-system", name: "metallb" },
+  tenantOf: (namespaces) => ({ namespaces, pools: new Set(), otherNamespaces: new Set() }),
+  actions: {
+    grants: async () => ({ ok: true, value: [] }),
+    objects: () => [],
+    poolsFor: () => [],
+    whatIf: async () => undefined,
+    tryService: refuse,
+    read: refuse,
+    preview: refuse,
+    apply: refuse,
+  },
+  diagnostics: { otherComponents: async () => ({ kubeProxy: "unread", hasOldConfig: false }) },
+  setup: {
+    mayCreate: async () => false,
+    suggest: async () => ({ pool: "first-pool" }),
+    routerSide: () => undefined,
+  },
+};
+
+async function refuse() {
+  return { ok: false, refusal: { code: "forbidden", message: "" } };
+}

@@ -1,5 +1,5 @@
 import { createConsole, type Served, serve } from "#server/mod.ts";
-import { FixtureAuth, FixturePort } from "./fixture_port.ts";
+import { FixtureAuth, FixturePort, readerOptions } from "./fixture_port.ts";
 import type { World } from "./world/mod.ts";
 
 export interface ServedConsole {
@@ -21,6 +21,7 @@ export async function serveConsole(world: World, tcpPort = 0): Promise<ServedCon
   const port = new FixturePort(world);
   const auth = new FixtureAuth();
   const app = createConsole({
+    ...readerOptions,
     port,
     auth,
     sessionKey,

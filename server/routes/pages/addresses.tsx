@@ -38,7 +38,7 @@ addressPages.get("/pools/:name", (c) => {
     });
   const requested = parseQuery(listSchema, c.req.query()).page;
   const { page } = pageOf(pool.holders, { page: requested, pageSize: pageSizeDefault });
-  const buttons = c.var.features.actions && <PoolButtons name={name} />;
+  const buttons = <PoolButtons name={name} />;
   return showRegion(c, <PoolRegion pool={pool} page={page} />, { ...view, buttons });
 });
 
@@ -52,7 +52,7 @@ addressPages.get("/services", (c) => {
   );
   const props = { services, days, query };
   return showList(c, "services", servicesPath(query), <ServicesRegion {...props} />, {
-    buttons: c.var.features.actions && (
+    buttons: (
       <a class="button" href="/playground">
         {t("playground.title")}
       </a>
@@ -79,7 +79,7 @@ addressPages.get("/services/:namespace/:name", async (c) => {
     service,
     past: pastOf(port, [1, 7, 30], { service: subject.name }),
     history: latest(port, { subject }),
-    pools: c.var.features.actions?.poolsFor(namespace, name).sort(compareNames),
+    pools: c.var.features.actions.poolsFor(namespace, name).sort(compareNames),
   };
   return showRegion(c, <ServiceRegion {...props} />, view);
 });

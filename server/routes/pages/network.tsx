@@ -127,6 +127,6 @@ networkPages.get("/speakers/:node", (c) => {
       command: "kubectl -n metallb-system get pods -l component=speaker -o wide",
     });
   const history = latest(port, { subject: { is: "node", name: node } });
-  const props = { speaker, features: c.var.features, history, forecast: port.forecast() };
+  const props = { speaker, history, forecast: port.forecast() };
   return showRegion(c, <SpeakerRegion {...props} />, view);
 });

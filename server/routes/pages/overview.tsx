@@ -28,8 +28,7 @@ overviewPages.get("/", async (c) => {
   }
   await port.loadOwnPods?.();
   const props = {
-    whatIf: asked && actions && { ...asked, result: await actions.whatIf(asked.node, asked.event) },
-    canPredict: actions !== undefined,
+    whatIf: asked && { ...asked, result: await actions.whatIf(asked.node, asked.event) },
     map: port.map?.(),
     overview: port.overview(),
     forecast: port.forecast(),
@@ -70,7 +69,7 @@ overviewPages.get("/configuration", (c) => {
   const props = {
     issues: port.issues(),
     findings: port.findings?.() ?? [],
-    objects: c.var.features.actions?.objects(),
+    objects: c.var.features.actions.objects(),
   };
   return showRegion(c, <ConfigurationRegion {...props} />, {
     title: t("configuration.heading"),
@@ -78,9 +77,7 @@ overviewPages.get("/configuration", (c) => {
     apiPath: "/api/v1/configuration",
   });
 });
-overviewPages.get("/problems", (c) => {
-  return showRegion(c, <ProblemHelpPage />, { title: t("help.title") });
-});
+overviewPages.get("/problems", (c) => showRegion(c, <ProblemHelpPage />, { title: t("help.title") }));
 
 overviewPages.get("/shadow", (c) => {
   const report = c.var.features.shadow?.();
