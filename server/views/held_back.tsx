@@ -3,7 +3,6 @@
 import type { Child } from "hono/jsx";
 import type { PoolDetail } from "#core/report/mod.ts";
 import { CellGlyph } from "./chart/cell_shape.tsx";
-import { Section } from "./parts/blocks.tsx";
 import { Clock, ServiceLink } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { now, t, words } from "./reader.ts";
@@ -22,27 +21,24 @@ const shownMax = 100;
  */
 export function HeldBack(props: { pool: PoolDetail }) {
   const lines = [...reservedLines(props), ...coolingLines(props)];
-  if (lines.length === 0) return null;
-  const hidden = lines.length - shownMax;
   return (
-    <Section name="held-back" title={t("heldBack.title")}>
-      <ListTable<Line>
-        caption={t("heldBack.title")}
-        rows={lines.slice(0, shownMax)}
-        rowAttributes={({ address }) => ({ id: `back:${address}` })}
-        columns={[
-          column.addressHeader(t("column.address"), 17, ({ address }) => address),
-          column.text(t("column.state"), 12, ({ state }) => (
-            <span class="mark">
-              <CellGlyph state={state} />
-              {t(`map.${state}`)}
-            </span>
-          )),
-          column.long(t("column.why"), "rest", ({ why }) => why),
-        ]}
-      />
-      {hidden > 0 ? <p class="more">{t("policies.more", { count: hidden })}</p> : null}
-    </Section>
+    <ListTable<Line>
+      section="held-back"
+      caption={t("heldBack.title")}
+      rows={lines}
+      shownMax={shownMax}
+      rowAttributes={({ address }) => ({ id: `back:${address}` })}
+      columns={[
+        column.addressHeader(t("column.address"), 17, ({ address }) => address),
+        column.text(t("column.state"), 12, ({ state }) => (
+          <span class="mark">
+            <CellGlyph state={state} />
+            {t(`map.${state}`)}
+          </span>
+        )),
+        column.long(t("column.why"), "rest", ({ why }) => why),
+      ]}
+    />
   );
 }
 

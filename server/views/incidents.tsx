@@ -112,7 +112,7 @@ export function IncidentRegion({ incident, timeline }: IncidentProps) {
           ))}
         </Section>
       )}
-      {incident.outages.length > 0 && <Outages outages={incident.outages} />}
+      <Outages outages={incident.outages} />
       <Section name="timeline" title={t("incident.timeline")}>
         <HistoryList hasHeadings rows={timeline} />
       </Section>
@@ -133,30 +133,27 @@ function Outages({ outages }: { outages: readonly OutageRow[] }) {
       </span>
     );
   return (
-    <Section name="outages" title={t("incident.outages")}>
-      <ListTable<OutageRow>
-        caption={t("incident.outages")}
-        rows={outages.slice(0, outagesShownMax)}
-        columns={[
-          column.state(t("column.state"), 9, (row) => <Grade incident={{ ...row, outages: [row] }} />),
-          column.custom(t("column.service"), 15, ({ service }) => (
-            <th scope="row" class="clip">
-              <ServiceLink service={service} />
-            </th>
-          )),
-          column.text(t("incident.start"), 14, (row) => time("start", row.startedAt, row.startWithinMs)),
-          column.text(t("incident.end"), 14, (row) => time("end", row.endedAt, row.endWithinMs)),
-          column.text(t("history.length"), 8, (row) => lengthText(row, now(), words)),
-          column.long(
-            t("column.why"),
-            "rest",
-            (row) => `${row.isPartial ? `${t("history.kind.partly-down")}: ` : ""}${whyText(row, words)}`,
-          ),
-        ]}
-      />
-      {outages.length > outagesShownMax && (
-        <p class="muted">{t("policies.more", { count: outages.length - outagesShownMax })}</p>
-      )}
-    </Section>
+    <ListTable<OutageRow>
+      section="outages"
+      caption={t("incident.outages")}
+      rows={outages}
+      shownMax={outagesShownMax}
+      columns={[
+        column.state(t("column.state"), 9, (row) => <Grade incident={{ ...row, outages: [row] }} />),
+        column.custom(t("column.service"), 15, ({ service }) => (
+          <th scope="row" class="clip">
+            <ServiceLink service={service} />
+          </th>
+        )),
+        column.text(t("incident.start"), 14, (row) => time("start", row.startedAt, row.startWithinMs)),
+        column.text(t("incident.end"), 14, (row) => time("end", row.endedAt, row.endWithinMs)),
+        column.text(t("history.length"), 8, (row) => lengthText(row, now(), words)),
+        column.long(
+          t("column.why"),
+          "rest",
+          (row) => `${row.isPartial ? `${t("history.kind.partly-down")}: ` : ""}${whyText(row, words)}`,
+        ),
+      ]}
+    />
   );
 }

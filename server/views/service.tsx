@@ -11,7 +11,7 @@ import { region } from "./hx.ts";
 import { type Past, PastSection } from "./incidents.tsx";
 import { NetworkMapView } from "./network/network_map.tsx";
 import { AnnouncerList, ShareList } from "./parts/announcers.tsx";
-import { Fact, Section } from "./parts/blocks.tsx";
+import { Fact } from "./parts/blocks.tsx";
 import { SubjectHistory } from "./parts/history_list.tsx";
 import { Age, Mark, Quoted } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
@@ -119,21 +119,20 @@ function ServiceFacts({ service }: { service: ServiceDetail }) {
 
 function Events({ service }: { service: ServiceDetail }) {
   return (
-    <Section name="events" title={t("events.title")}>
-      <ListTable<ServiceDetail["events"][number]>
-        caption={t("events.title")}
-        rows={service.events}
-        empty={<p class="muted">{t("events.none")}</p>}
-        columns={[
-          column.number(t("column.age"), 8, ({ at }) => <Age at={at} />),
-          column.text(t("column.why"), 14, ({ type, reason }) => (
-            <Mark tone={type === "Warning" ? "warning" : "idle"} word={reason} />
-          )),
-          column.long(t("events.message"), "rest", ({ message }) => <Quoted text={message} />),
-          column.text(t("events.source"), 14, ({ source }) => source),
-          column.number(t("events.count"), 6, ({ count }) => words.number(count)),
-        ]}
-      />
-    </Section>
+    <ListTable<ServiceDetail["events"][number]>
+      section="events"
+      caption={t("events.title")}
+      rows={service.events}
+      empty={<p class="muted">{t("events.none")}</p>}
+      columns={[
+        column.number(t("column.age"), 8, ({ at }) => <Age at={at} />),
+        column.text(t("column.why"), 14, ({ type, reason }) => (
+          <Mark tone={type === "Warning" ? "warning" : "idle"} word={reason} />
+        )),
+        column.long(t("events.message"), "rest", ({ message }) => <Quoted text={message} />),
+        column.text(t("events.source"), 14, ({ source }) => source),
+        column.number(t("events.count"), 6, ({ count }) => words.number(count)),
+      ]}
+    />
   );
 }

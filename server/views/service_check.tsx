@@ -5,7 +5,6 @@ import type { EgressNode, ServiceDetail, ServiceTry } from "#core/report/mod.ts"
 import { egressText } from "../explanation.ts";
 import { annotate } from "../ports.ts";
 import { HiddenFields } from "./actions/change_button.tsx";
-import { Section } from "./parts/blocks.tsx";
 import { Age, Mark, type Tone } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { may, now, t, words } from "./reader.ts";
@@ -54,22 +53,21 @@ const egressTones: Record<EgressNode["result"], Tone> = {
 export function ServiceEgress({ egress }: Pick<ServiceDetail, "egress">) {
   if (!egress) return null;
   return (
-    <Section name="egress" title={t("egress.title")}>
-      <ListTable<EgressNode>
-        caption={t("egress.title")}
-        rows={egress.nodes}
-        empty={
-          <p>{egress.why ? <Mark tone="warning" word={words.reason(egress.why)} /> : t("egress.noPods")}</p>
-        }
-        columns={[
-          column.state(t("check.result"), 11, ({ result }) => (
-            <Mark tone={egressTones[result]} word={t(`egress.${result}`)} />
-          )),
-          column.text(t("column.node"), 12, ({ node }) => node),
-          column.address(t("egress.source"), 15, ({ address }) => address),
-          column.long(t("egress.details"), "rest", (row) => egressText(row, words) || "–"),
-        ]}
-      />
-    </Section>
+    <ListTable<EgressNode>
+      section="egress"
+      caption={t("egress.title")}
+      rows={egress.nodes}
+      empty={
+        <p>{egress.why ? <Mark tone="warning" word={words.reason(egress.why)} /> : t("egress.noPods")}</p>
+      }
+      columns={[
+        column.state(t("check.result"), 11, ({ result }) => (
+          <Mark tone={egressTones[result]} word={t(`egress.${result}`)} />
+        )),
+        column.text(t("column.node"), 12, ({ node }) => node),
+        column.address(t("egress.source"), 15, ({ address }) => address),
+        column.long(t("egress.details"), "rest", (row) => egressText(row, words) || "–"),
+      ]}
+    />
   );
 }

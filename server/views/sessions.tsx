@@ -3,7 +3,6 @@
 import type { BgpSessionRow, Instant } from "#core/cluster/mod.ts";
 import { hostPort } from "#core/net/mod.ts";
 import { Bfd } from "./bfd.tsx";
-import { Section } from "./parts/blocks.tsx";
 import { Age, Mark, Quoted, type Tone } from "./parts/inline.tsx";
 import { column, type ListColumn, ListTable } from "./parts/table.tsx";
 import { peerPath } from "./paths.ts";
@@ -17,44 +16,42 @@ export function SessionTable({ sessions }: { sessions: readonly BgpSessionRow[] 
   const common = sessionColumns();
   const sorted = sessions.toSorted((a, b) => Number(isUp(a)) - Number(isUp(b)));
   return (
-    <Section name="sessions" title={t("bgp.sessions")}>
-      <ListTable<BgpSessionRow>
-        caption={t("bgp.sessions")}
-        rows={sorted.slice(0, shownMax)}
-        rowAttributes={({ node, peer, state }) => ({ id: `session:${node}:${peer}`, "data-state": state })}
-        columns={[
-          common.state,
-          column.name(t("column.node"), 10, ({ node }) => node),
-          column.text(t("bgp.peer"), 14, (session) => (
-            <>
-              <div class="clip" title={session.peer}>
-                <a href={peerPath(session.peer)}>{session.peer}</a>
+    <ListTable<BgpSessionRow>
+      section="sessions"
+      caption={t("bgp.sessions")}
+      rows={sorted}
+      shownMax={shownMax}
+      more={(count) => t("sessions.moreSearch", { count })}
+      rowAttributes={({ node, peer, state }) => ({ id: `session:${node}:${peer}`, "data-state": state })}
+      columns={[
+        common.state,
+        column.name(t("column.node"), 10, ({ node }) => node),
+        column.text(t("bgp.peer"), 14, (session) => (
+          <>
+            <div class="clip" title={session.peer}>
+              <a href={peerPath(session.peer)}>{session.peer}</a>
+            </div>
+            <div class="address muted">{endpoint(session)}</div>
+            {session.peerName === undefined ? null : (
+              <div class="muted clip" title={session.peerName}>
+                {session.peerName}
               </div>
-              <div class="address muted">{endpoint(session)}</div>
-              {session.peerName === undefined ? null : (
-                <div class="muted clip" title={session.peerName}>
-                  {session.peerName}
-                </div>
-              )}
-            </>
-          )),
-          column.text(t("bgp.asn"), 11, ({ myASN, peerASN }) => (
-            <>
-              {myASN} <span aria-hidden="true">→</span> {peerASN ?? "?"}
-            </>
-          )),
-          common.since,
-          common.prefixes,
-          column.number(t("bgp.timers"), 10, timersText),
-          column.number(t("bgp.flaps"), 5, ({ flaps }) => words.number(flaps)),
-          common.bfd,
-          common.lastError,
-        ]}
-      />
-      {sorted.length > shownMax ? (
-        <p class="more">{t("sessions.moreSearch", { count: sorted.length - shownMax })}</p>
-      ) : null}
-    </Section>
+            )}
+          </>
+        )),
+        column.text(t("bgp.asn"), 11, ({ myASN, peerASN }) => (
+          <>
+            {myASN} <span aria-hidden="true">→</span> {peerASN ?? "?"}
+          </>
+        )),
+        common.since,
+        common.prefixes,
+        column.number(t("bgp.timers"), 10, timersText),
+        column.number(t("bgp.flaps"), 5, ({ flaps }) => words.number(flaps)),
+        common.bfd,
+        common.lastError,
+      ]}
+    />
   );
 }
 

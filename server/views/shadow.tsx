@@ -4,7 +4,7 @@ import type { ShadowChange, ShadowChoice, ShadowElection, ShadowReport } from "#
 import { region } from "./hx.ts";
 import { Section, Verdict } from "./parts/blocks.tsx";
 import { Age, Mark, ServiceLink, type Tone } from "./parts/inline.tsx";
-import { column, type ListColumn, ListTable } from "./parts/table.tsx";
+import { column, type ListColumn, ListTable, type ListTableProps } from "./parts/table.tsx";
 import { t, words } from "./reader.ts";
 
 /** Rows on the page; the JSON API has all of them. */
@@ -31,17 +31,13 @@ export function ShadowRegion({ report }: { report: ShadowReport }) {
         <Verdict tone="idle" word={t("shadow.waiting")} />
       ) : (
         <>
-          <Section name="shadow-services" title={t("shadow.changes")}>
-            {changes.length === 0 ? (
-              <Verdict tone="good" word={t("shadow.same", { count: services })} />
-            ) : (
-              <Differences
-                caption={t("shadow.changes")}
-                rows={changes}
-                columns={[kindColumn, ...addressColumns]}
-              />
-            )}
-          </Section>
+          <Differences
+            section="shadow-services"
+            caption={t("shadow.changes")}
+            rows={changes}
+            columns={[kindColumn, ...addressColumns]}
+            empty={<Verdict tone="good" word={t("shadow.same", { count: services })} />}
+          />
           <Section name="shadow-elections" title={t("shadow.elections")}>
             {notCompared !== undefined ? (
               <p>
@@ -71,33 +67,20 @@ const tones: Readonly<Record<ShadowChange["kind"], Tone>> = {
   records: "idle",
 };
 
-interface DifferencesProps<Row> {
-  caption: string;
-  rows: readonly Row[];
-  /** Between the Service and the reason. */
-  columns: readonly ListColumn<Row>[];
-}
-
-function Differences<Row extends ShadowChoice | ShadowElection>({
-  caption,
-  rows,
-  columns,
-}: DifferencesProps<Row>) {
-  const hidden = rows.length - shownMax;
+/** Its columns stand between the Service and the reason. */
+function Differences<Row extends ShadowChoice | ShadowElection>({ columns, ...table }: ListTableProps<Row>) {
   return (
-    <>
-      <ListTable<Row>
-        caption={caption}
-        rows={rows.slice(0, shownMax)}
-        columns={[
-          column.header(t("column.service"), 15, ({ service }) => <ServiceLink service={service} />),
-          ...columns,
-          column.long(t("column.why"), "rest", ({ why }) => why && words.reason(why)),
-          column.number(t("column.age"), 6, ({ since }) => <Age at={since} />),
-        ]}
-      />
-      {hidden > 0 ? <p class="muted">{t("nodes.more", { count: hidden })}</p> : null}
-    </>
+    <ListTable<Row>
+      {...table}
+      shownMax={shownMax}
+      more={(count) => t("nodes.more", { count })}
+      columns={[
+        column.header(t("column.service"), 15, ({ service }) => <ServiceLink service={service} />),
+        ...columns,
+        column.long(t("column.why"), "rest", ({ why }) => why && words.reason(why)),
+        column.number(t("column.age"), 6, ({ since }) => <Age at={since} />),
+      ]}
+    />
   );
 }
 

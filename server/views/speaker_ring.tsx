@@ -84,36 +84,34 @@ const shownMax = 50;
 export function SpeakerMembers({ speaker: { node, fellows } }: { speaker: SpeakerDetail }) {
   const sorted = fellows.toSorted((a, b) => harm[a.state] - harm[b.state]);
   return (
-    <Section name="others" title={t("speaker.others")}>
-      <ListTable<SpeakerMember>
-        caption={t("speaker.others")}
-        rows={sorted.slice(0, shownMax)}
-        rowAttributes={(member) => ({ id: `member:${member.node}` })}
-        empty={<p class="muted">{t("speaker.noOthers")}</p>}
-        columns={[
-          column.state(t("column.state"), 9, ({ state }) => (
-            <Mark tone={tones[state]} word={t(`speaker.member.${state}`)} />
-          )),
-          column.header(t("column.node"), "rest", (member) => <SpeakerLink node={member.node} />),
-          column.address(t("speakers.address"), 14, ({ address }) => address),
-          column.text(t("speaker.by"), 10, ({ by }) => (by === undefined ? "–" : t(`speaker.by.${by}`))),
-          column.number(t("speaker.since"), 7, ({ since }) => <Age at={since} />),
-          // For a live member this is the heartbeat that made it alive, which can be long ago.
-          column.number(t("speaker.heard"), 8, ({ state, lastHeardAt }) =>
-            state === "alive" ? "–" : <Age at={lastHeardAt} />,
-          ),
-          column.number(t("speaker.roundTrip"), 9, ({ roundTripMs }) =>
-            roundTripMs === undefined ? "–" : t("speaker.ms", { ms: roundTripMs.toFixed(1) }),
-          ),
-        ]}
-      />
-      {sorted.length > shownMax ? (
-        <p class="more">
-          <a href={`/api/v1${speakerPath(node)}`} hx-boost="false">
-            {t("nodes.more", { count: sorted.length - shownMax })}
-          </a>
-        </p>
-      ) : null}
-    </Section>
+    <ListTable<SpeakerMember>
+      section="others"
+      caption={t("speaker.others")}
+      rows={sorted}
+      shownMax={shownMax}
+      more={(count) => (
+        <a href={`/api/v1${speakerPath(node)}`} hx-boost="false">
+          {t("nodes.more", { count })}
+        </a>
+      )}
+      rowAttributes={(member) => ({ id: `member:${member.node}` })}
+      empty={<p class="muted">{t("speaker.noOthers")}</p>}
+      columns={[
+        column.state(t("column.state"), 9, ({ state }) => (
+          <Mark tone={tones[state]} word={t(`speaker.member.${state}`)} />
+        )),
+        column.header(t("column.node"), "rest", (member) => <SpeakerLink node={member.node} />),
+        column.address(t("speakers.address"), 14, ({ address }) => address),
+        column.text(t("speaker.by"), 10, ({ by }) => (by === undefined ? "–" : t(`speaker.by.${by}`))),
+        column.number(t("speaker.since"), 7, ({ since }) => <Age at={since} />),
+        // For a live member this is the heartbeat that made it alive, which can be long ago.
+        column.number(t("speaker.heard"), 8, ({ state, lastHeardAt }) =>
+          state === "alive" ? "–" : <Age at={lastHeardAt} />,
+        ),
+        column.number(t("speaker.roundTrip"), 9, ({ roundTripMs }) =>
+          roundTripMs === undefined ? "–" : t("speaker.ms", { ms: roundTripMs.toFixed(1) }),
+        ),
+      ]}
+    />
   );
 }

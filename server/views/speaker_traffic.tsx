@@ -4,7 +4,7 @@ import type { AddressTraffic, SpeakerInterface } from "#core/cluster/mod.ts";
 import type { SpeakerDetail } from "#core/report/mod.ts";
 import { messagesEn } from "../i18n/messages/mod.ts";
 import type { MessageKey } from "../i18n/mod.ts";
-import { Section, Verdict } from "./parts/blocks.tsx";
+import { Verdict } from "./parts/blocks.tsx";
 import { Mark } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { t, words } from "./reader.ts";
@@ -34,43 +34,40 @@ const columns = ["connections", "bytesReceived", "bytesSent", "packetsPassedOn"]
 
 /** The node's busiest addresses. */
 export function SpeakerTraffic({ speaker: { traffic = [] } }: Props) {
-  if (traffic.length === 0) return null;
   return (
-    <Section name="traffic" title={t("speaker.traffic")}>
-      <ListTable<AddressTraffic>
-        caption={t("speaker.traffic")}
-        rows={traffic}
-        rowAttributes={({ address }) => ({ id: `traffic:${address}` })}
-        columns={[
-          column.addressHeader(t("speakers.address"), "rest", ({ address }) => address),
-          ...columns.map((name) =>
-            column.number<AddressTraffic>(t(`speaker.traffic.${name}`), 12, (row) => words.number(row[name])),
-          ),
-        ]}
-      />
-    </Section>
+    <ListTable<AddressTraffic>
+      section="traffic"
+      caption={t("speaker.traffic")}
+      rows={traffic}
+      rowAttributes={({ address }) => ({ id: `traffic:${address}` })}
+      columns={[
+        column.addressHeader(t("speakers.address"), "rest", ({ address }) => address),
+        ...columns.map((name) =>
+          column.number<AddressTraffic>(t(`speaker.traffic.${name}`), 12, (row) => words.number(row[name])),
+        ),
+      ]}
+    />
   );
 }
 
 /** The node's interfaces, and why some are not used. */
 export function SpeakerInterfaces({ speaker: { interfaces } }: { speaker: SpeakerDetail }) {
   return (
-    <Section name="interfaces" title={t("speaker.interfaces")}>
-      <ListTable<SpeakerInterface>
-        caption={t("speaker.interfaces")}
-        rows={interfaces}
-        rowAttributes={({ name }) => ({ id: `interface:${name}` })}
-        empty={<p class="muted">{t("speaker.interfacesNone")}</p>}
-        columns={[
-          column.state(t("column.state"), 15, (one) => (
-            <Mark tone={one.isUsable ? "good" : "idle"} word={t(stateKey(one))} />
-          )),
-          column.header(t("speaker.interface"), 12, ({ name }) => name),
-          column.address(t("speaker.mac"), 12, ({ mac }) => mac || "–"),
-          column.address(t("speaker.addresses"), "rest", ({ addresses }) => addresses.join(", ") || "–"),
-        ]}
-      />
-    </Section>
+    <ListTable<SpeakerInterface>
+      section="interfaces"
+      caption={t("speaker.interfaces")}
+      rows={interfaces}
+      rowAttributes={({ name }) => ({ id: `interface:${name}` })}
+      empty={<p class="muted">{t("speaker.interfacesNone")}</p>}
+      columns={[
+        column.state(t("column.state"), 15, (one) => (
+          <Mark tone={one.isUsable ? "good" : "idle"} word={t(stateKey(one))} />
+        )),
+        column.header(t("speaker.interface"), 12, ({ name }) => name),
+        column.address(t("speaker.mac"), 12, ({ mac }) => mac || "–"),
+        column.address(t("speaker.addresses"), "rest", ({ addresses }) => addresses.join(", ") || "–"),
+      ]}
+    />
   );
 }
 

@@ -1,6 +1,8 @@
 /** @jsxImportSource hono/jsx */
 import type { Child } from "hono/jsx";
 import { regionLink } from "../hx.ts";
+import { t } from "../reader.ts";
+import { Section } from "./blocks.tsx";
 
 /** In rem; `public/components.css` has a class for each. Fixed, so that a changed value never moves a column. */
 export type ColumnWidth = 5 | 6 | 7 | 8 | 9 | 10 | 11 | 12 | 14 | 15 | 17 | 21;
@@ -103,23 +105,31 @@ export const column = {
   custom: kind((content) => content),
 };
 
-interface ListTableProps<Row> extends TableProps {
+export interface ListTableProps<Row> extends TableProps {
+  /** Makes it a section of this name, with the caption as its title. */
+  section?: string;
+  /** Further rows are only counted, by `more`. */
+  shownMax?: number;
+  more?(count: number): Child;
   rows: readonly Row[];
   columns: readonly ListColumn<Row>[];
-  /** Shown instead of a table without rows. */
+  /** Shown instead of a table without rows. Without it there is no section either. */
   empty?: Child;
   rowAttributes?(row: Row): Record<string, string>;
 }
 
 /** A table with a row for each item, and a cell in each column. */
-export function ListTable<Row>({ rows, columns, empty, rowAttributes, ...table }: ListTableProps<Row>) {
-  if (rows.length === 0) return <>{empty}</>;
+export function ListTable<Row>(props: ListTableProps<Row>) {
+  const { section, caption, rows, columns, empty, shownMax = rows.length, more, rowAttributes } = props;
+  const count = rows.length - shownMax;
+  const rowOf = (row: Row) => <tr {...rowAttributes?.(row)}>{columns.map(({ cell }) => cell(row))}</tr>;
+  const table = rows.length === 0 ? empty : <Table {...props}>{rows.slice(0, shownMax).map(rowOf)}</Table>;
+  const content = [table, count > 0 && <p class="more">{more?.(count) ?? t("policies.more", { count })}</p>];
+  if (!section || !table) return <>{content}</>;
   return (
-    <Table {...table} columns={columns}>
-      {rows.map((row) => (
-        <tr {...rowAttributes?.(row)}>{columns.map(({ cell }) => cell(row))}</tr>
-      ))}
-    </Table>
+    <Section name={section} title={caption}>
+      {content}
+    </Section>
   );
 }
 
