@@ -29,7 +29,7 @@ interface View extends Frame {
 
 /** One URL, two forms: a fragment for htmx, the whole document otherwise. */
 export async function show(c: PageContext, page: Element, view: View): Promise<Response> {
-  const { theme, session, port, features } = c.var;
+  const { session, port } = c.var;
   // Without script, Back must bring the form as it was opened, because the browser puts the input into it again.
   c.header("Cache-Control", view.hasInput ? "private, no-cache" : "no-store");
   c.header("Vary", "HX-Request-Type");
@@ -39,13 +39,10 @@ export async function show(c: PageContext, page: Element, view: View): Promise<R
   const document = (
     <Layout
       {...view}
-      theme={theme}
-      features={features}
+      {...c.var}
       hasInput={view.hasInput || c.req.method === "POST"}
-      user={session?.identity.username}
       overview={session === undefined || status === 500 ? undefined : port.overview()}
       done={outcomes.find((one) => one === c.req.query("done"))}
-      isNamespaced={session?.identity.namespaces !== undefined}
     >
       {page}
     </Layout>

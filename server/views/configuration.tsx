@@ -7,7 +7,7 @@ import { grouped } from "#core/report/mod.ts";
 import type { ConsolePort, ObjectName } from "../ports.ts";
 import { ObjectList } from "./actions/object_list.tsx";
 import { region } from "./hx.ts";
-import { Section, Verdict } from "./parts/blocks.tsx";
+import { MarkLine, Section } from "./parts/blocks.tsx";
 import { Mark, Quoted, ServiceLink } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { poolPath } from "./paths.ts";
@@ -45,7 +45,7 @@ export function ConfigurationRegion({ issues, findings, objects }: Configuration
   return (
     <div {...region("configuration", "/configuration", ["configuration"])} class="stack">
       {rejected.length === 0 ? (
-        <Verdict tone="good" word={t("configuration.none")} />
+        <MarkLine kind="calm" tone="good" word={t("configuration.none")} />
       ) : (
         <Section name="rejected" title={t("configuration.title")} hint={t("configuration.hint")}>
           <Objects

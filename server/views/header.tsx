@@ -8,8 +8,9 @@ import { t, words } from "./reader.ts";
 import { Strip } from "./strip.tsx";
 
 export function Header(props: LayoutProps) {
-  const { theme, user, overview, section, features, isNamespaced, apiPath } = props;
-  const shown = isNamespaced ? (["services", "incidents", "history"] as const) : sections;
+  const { theme, session, overview, section, features, apiPath } = props;
+  const { username: user, namespaces } = session?.identity ?? {};
+  const shown = namespaces ? (["services", "incidents", "history"] as const) : sections;
   return (
     <header>
       <a class="brand" href="/">
@@ -24,7 +25,7 @@ export function Header(props: LayoutProps) {
                 {t(`nav.${one}`)}
               </a>
             ))}
-            {features.shadow && !isNamespaced ? (
+            {features.shadow && !namespaces ? (
               <a href="/shadow" aria-current={apiPath === "/api/v1/shadow" ? "page" : undefined}>
                 {t("nav.shadow")}
               </a>

@@ -1,10 +1,11 @@
 /** @jsxImportSource hono/jsx */
 
-import type { Incident, IncidentPage } from "#core/report/mod.ts";
+import type { Instant } from "#core/cluster/mod.ts";
+import type { Availability, Incident, IncidentPage } from "#core/report/mod.ts";
 import { incidentKinds } from "#core/report/shapes/mod.ts";
 import { utcText } from "../i18n/format.ts";
-import { firstNames, incidentCauseText, lengthText } from "../incident_text.ts";
-import { IncidentLanes, type Lanes } from "./chart/incident_lanes.tsx";
+import { availabilityText, firstNames, incidentCauseText, lengthText, periodText } from "../incident_text.ts";
+import { AvailabilityStrip, percentMin } from "./chart/past_strip.tsx";
 import { region } from "./hx.ts";
 import { Grade } from "./incidents.tsx";
 import { Quoted } from "./parts/inline.tsx";
@@ -70,5 +71,105 @@ function IncidentTable({ incidents }: ListProps) {
         ),
       ]}
     />
+  );
+}
+
+export interface Lanes {
+  all: Availability;
+  nodes: readonly { name: string; incidents: readonly Incident[] }[];
+  services: readonly { name: string; availability: Availability }[];
+  hidden: number;
+}
+
+const stepsMs = [1, 5, 15, 30, 120, 360, 720, 1_440, 2_880, 5_760, 10_080].map((minutes) => minutes * 60_000);
+const stepsMax = 4.5;
+
+interface LanesProps {
+  lanes: Lanes;
+  /** Of the first lane. */
+  title: string;
+  isUnchecked: boolean;
+}
+
+/** One time axis, with a lane for each node and Service. */
+export function IncidentLanes({ lanes: { all, nodes, services, hidden }, title, isUnchecked }: LanesProps) {
+  const from = all.periods[0]?.from ?? now() - 1;
+  const percentOf = (at: Instant): number => Math.max(0, (100 * (at - from)) / (now() - from));
+  const stepMs = stepsMs.find((ms) => now() - from <= stepsMax * ms) ?? now() - from;
+  const ages = Array.from(
+    { length: Math.floor((now() - from + 1_000) / stepMs) + 1 },
+    (_, index) => index * stepMs,
+  );
+  const strip = (availability: Availability) => <AvailabilityStrip {...{ availability, isUnchecked }} />;
+  return (
+    <figure class="lanes">
+      <figcaption>
+        {periodText(all, words)} <span class="muted">{availabilityText(all, words)}</span>
+      </figcaption>
+      <strong>{title}</strong>
+      {strip(all)}
+      {nodes.map(({ name, incidents }) => (
+        <>
+          <span>{name}</span>
+          <svg
+            class="past"
+            role="img"
+            aria-label={`${name}: ${t("nav.incidents")} ${incidents.length}`}
+            width="100%"
+            height="14"
+          >
+            <rect class="past-unknown" width="100%" y="13" height="1" />
+            {incidents.toReversed().map((incident) => {
+              const { startedAt, endedAt } = incident.fault ?? incident;
+              const x = Math.min(100 - percentMin.wide, percentOf(startedAt));
+              const width = Math.max(percentMin.wide, percentOf(endedAt ?? now()) - x);
+              const kind = incident.drainedNode ? "paused" : endedAt === undefined ? "down" : "ended";
+              return (
+                <rect
+                  class={`past-${kind}`}
+                  x={`${x.toFixed(2)}%`}
+                  width={`${width.toFixed(2)}%`}
+                  y={incident.drainedNode ? "6" : "0"}
+                  height="14"
+                >
+                  <title>{`${utcText(startedAt)}: ${incidentCauseText(incident, now(), words)}`}</title>
+                </rect>
+              );
+            })}
+          </svg>
+        </>
+      ))}
+      {services.map(({ name, availability }) => (
+        <>
+          <a href={incidentsPath({ service: name })}>{name}</a>
+          {strip(availability)}
+        </>
+      ))}
+      <span class="muted">{hidden > 0 && t("policies.more", { count: hidden })}</span>
+      <svg class="axis" aria-hidden="true" width="100%" height="22">
+        {ages.map((age) => {
+          const percent = percentOf(now() - age);
+          const x = `${percent.toFixed(2)}%`;
+          return (
+            <>
+              <line x1={x} x2={x} y2="5" />
+              <text x={x} y="18" text-anchor={age === 0 ? "end" : percent < 5 ? "start" : "middle"}>
+                {age === 0 ? t("timeline.now") : t("timeline.ago", { duration: words.duration(age) })}
+              </text>
+            </>
+          );
+        })}
+      </svg>
+      <ul class="legend" aria-hidden="true">
+        {(["down", "ended", "paused", "unknown"] as const).map((kind) => (
+          <li>
+            <svg aria-hidden="true" width="10" height="10">
+              <rect class={`past-${kind}`} width="10" height="10" />
+            </svg>
+            {t(`incidents.legend.${kind}`)}
+          </li>
+        ))}
+      </ul>
+    </figure>
   );
 }

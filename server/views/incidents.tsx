@@ -31,50 +31,39 @@ export interface Past {
   incidents: IncidentPage;
 }
 
-interface PastProps {
-  past: Past;
-  isUnchecked?: boolean;
-}
-
 /** For the overview and a Service's page. */
-export function PastSection(props: PastProps) {
-  const { past } = props;
+export function PastSection({ past, isUnchecked }: { past: Past; isUnchecked?: boolean }) {
+  const { service, bars, incidents } = past;
   return (
-    <Section name="past" title={t("nav.incidents")} all={incidentsPath({ service: past.service })} id="past">
-      <PastCard {...props} />
-    </Section>
-  );
-}
-
-function PastCard({ past: { service, bars, incidents }, isUnchecked }: PastProps) {
-  return (
-    <div class="incidents">
-      {bars.map((availability) => (
-        <figure>
-          <figcaption>
-            <span>{periodText(availability, words)}</span>
-            {service && (
-              <strong class="number">
-                {t(isUnchecked ? "past.announced" : "past.answered", { share: upShare(availability) })}
-              </strong>
-            )}
-            <span class="muted">{availabilityText(availability, words)}</span>
-          </figcaption>
-          <AvailabilityStrip availability={availability} isUnchecked={isUnchecked} />
-        </figure>
-      ))}
-      <ol>
-        {incidents.rows.map((incident) => (
-          <li>
-            <a class="number" href={incidentPath(incident.id)} data-utc="">
-              {utcText(incident.startedAt)}
-            </a>
-            <Grade incident={incident} />
-            <p>{incidentSentences(incident, now(), words).join(" ")}</p>
-          </li>
+    <Section name="past" title={t("nav.incidents")} all={incidentsPath({ service })} id="past">
+      <div class="incidents">
+        {bars.map((availability) => (
+          <figure>
+            <figcaption>
+              <span>{periodText(availability, words)}</span>
+              {service && (
+                <strong class="number">
+                  {t(isUnchecked ? "past.announced" : "past.answered", { share: upShare(availability) })}
+                </strong>
+              )}
+              <span class="muted">{availabilityText(availability, words)}</span>
+            </figcaption>
+            <AvailabilityStrip availability={availability} isUnchecked={isUnchecked} />
+          </figure>
         ))}
-      </ol>
-    </div>
+        <ol>
+          {incidents.rows.map((incident) => (
+            <li>
+              <a class="number" href={incidentPath(incident.id)} data-utc="">
+                {utcText(incident.startedAt)}
+              </a>
+              <Grade incident={incident} />
+              <p>{incidentSentences(incident, now(), words).join(" ")}</p>
+            </li>
+          ))}
+        </ol>
+      </div>
+    </Section>
   );
 }
 

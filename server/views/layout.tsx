@@ -4,8 +4,8 @@ import type { Child } from "hono/jsx";
 import type { Overview } from "#core/report/mod.ts";
 import { asset } from "../assets.ts";
 import { foreignText } from "../i18n/foreign_text.ts";
-import type { Features } from "../routes/context.ts";
-import type { ConsoleSection, Theme } from "./header.tsx";
+import type { ConsoleEnv } from "../routes/context.ts";
+import type { ConsoleSection } from "./header.tsx";
 import { Header } from "./header.tsx";
 import { Heading } from "./parts/blocks.tsx";
 import { Mark } from "./parts/inline.tsx";
@@ -23,14 +23,8 @@ export interface Frame {
   hasInput?: boolean;
 }
 
-export interface LayoutProps extends Frame {
-  theme: Theme;
-  features: Features;
-  /** Absent on the login page. */
-  user?: string;
+export interface LayoutProps extends Frame, Pick<ConsoleEnv["Variables"], "theme" | "features" | "session"> {
   overview?: Overview;
-  /** The user may see the Services of some namespaces, and nothing of the whole cluster. */
-  isNamespaced?: boolean;
   /** The write that redirected here. */
   done?: (typeof outcomes)[number];
   children?: Child;
@@ -45,7 +39,7 @@ const htmxConfig = JSON.stringify({
 
 /** The whole document. Without script the page reloads itself periodically. */
 export function Layout(props: LayoutProps) {
-  const { theme, title, user, features, overview } = props;
+  const { theme, title, session, features, overview } = props;
   return (
     <html lang={words.language} data-theme={theme}>
       <head>
@@ -57,14 +51,14 @@ export function Layout(props: LayoutProps) {
         <link rel="icon" href={asset("icon.svg")} type="image/svg+xml" />
         <link rel="stylesheet" href={asset("console.css")} />
         <script src={asset("console.js")} defer />
-        {user === undefined || props.hasInput ? null : (
+        {session === undefined || props.hasInput ? null : (
           <noscript>
             <meta http-equiv="refresh" content="30" />
           </noscript>
         )}
       </head>
       <body hx-boost:inherited="swap:outerMorph" data-now={String(now())}>
-        {user === undefined ? null : <div id="live" data-worker={asset("worker.js")} hidden />}
+        {session === undefined ? null : <div id="live" data-worker={asset("worker.js")} hidden />}
         <a class="skip" href="#main">
           {t("skip")}
         </a>
@@ -81,7 +75,7 @@ export function Layout(props: LayoutProps) {
         </main>
         <footer>
           <span>{`metallb-ts ${features.version}`}</span>
-          {props.apiPath === undefined || user === undefined ? null : (
+          {props.apiPath === undefined || session === undefined ? null : (
             <>
               <a href={props.apiPath} hx-boost="false">
                 {t("footer.json", { path: props.apiPath })}

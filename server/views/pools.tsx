@@ -2,14 +2,13 @@
 
 import type { PoolAllocation, PoolSummary } from "#core/report/mod.ts";
 import { region } from "./hx.ts";
-import { Lines } from "./parts/blocks.tsx";
+import { Code, Lines } from "./parts/blocks.tsx";
 import { Mark } from "./parts/inline.tsx";
 import { ListToolbar } from "./parts/list_toolbar.tsx";
-import { NoPools } from "./parts/no_pools.tsx";
 import { PoolMeters } from "./parts/pool_meter.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { type PoolQuery, poolPath, poolsPath, servicesPath } from "./paths.ts";
-import { t, words } from "./reader.ts";
+import { may, t, words } from "./reader.ts";
 
 interface PoolsProps {
   pools: readonly PoolSummary[];
@@ -119,3 +118,38 @@ function Allocation(props: { allocation: PoolAllocation; all: boolean }) {
   const lines = all ? [...selectors, ...order] : order;
   return <Lines items={lines} kind="muted" />;
 }
+
+/** The way into an empty cluster. */
+export function NoPools() {
+  return (
+    <div class="welcome">
+      <h2>{t("setup.welcome")}</h2>
+      <p>{t("setup.welcomeHint")}</p>
+      {may("create", { kind: "IPAddressPool" }) ? (
+        <p class="actions">
+          <a class="button primary" href="/setup">
+            {t("setup.start")}
+          </a>
+          <a href="/setup?protocol=bgp">{t("setup.startBgp")}</a>
+        </p>
+      ) : (
+        <p class="muted">{t("setup.forbidden")}</p>
+      )}
+      <details>
+        <summary class="muted">{t("setup.kubectl")}</summary>
+        <Code text={command} />
+      </details>
+    </div>
+  );
+}
+
+const command = `kubectl apply -f - <<'EOF'
+apiVersion: metallb.io/v1beta1
+kind: IPAddressPool
+metadata: { name: first-pool, namespace: metallb-system }
+spec: { addresses: [192.168.1.240-192.168.1.250] }
+---
+apiVersion: metallb.io/v1beta1
+kind: L2Advertisement
+metadata: { name: example, namespace: metallb-system }
+EOF`;

@@ -95,16 +95,8 @@ function ServiceFacts({ service }: { service: ServiceDetail }) {
       <Fact name={t("column.announcer")}>
         <AnnouncerList announcers={service.announcers} />
       </Fact>
-      {service.shares ? (
-        <Fact name={t("column.shares")}>
-          <ShareList shares={service.shares} />
-        </Fact>
-      ) : null}
-      {service.owner ? (
-        <Fact name={t("column.owner")}>
-          {service.owner.by} {service.owner.name}
-        </Fact>
-      ) : null}
+      <Fact name={t("column.shares")}>{service.shares && <ShareList shares={service.shares} />}</Fact>
+      <Fact name={t("column.owner")}>{service.owner && `${service.owner.by} ${service.owner.name}`}</Fact>
       <Fact name={t("column.ports")}>{service.ports.join(", ")}</Fact>
       <Fact name={t("column.endpoints")} kind="number">
         {words.number(service.endpointsReady)}

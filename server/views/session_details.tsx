@@ -24,7 +24,7 @@ export function SessionDetails({ session }: { session: BgpSessionRow }) {
       <dl class="facts">
         <Fact name={t("bgp.timers")}>{timersText(session)}</Fact>
         <Fact name={t("bgp.flaps")}>{words.number(session.flaps)}</Fact>
-        {peerName === undefined ? null : <Fact name={t("bgp.peerName")}>{peerName}</Fact>}
+        <Fact name={t("bgp.peerName")}>{peerName}</Fact>
         {kinds
           .filter((kind) => messages.sent[kind] + messages.received[kind] > 0)
           .map((kind) => (

@@ -2,7 +2,7 @@
 
 import type { ShadowChange, ShadowChoice, ShadowElection, ShadowReport } from "#core/report/mod.ts";
 import { region } from "./hx.ts";
-import { Section, Verdict } from "./parts/blocks.tsx";
+import { MarkLine, Section } from "./parts/blocks.tsx";
 import { Age, Mark, ServiceLink, type Tone } from "./parts/inline.tsx";
 import { column, type ListColumn, ListTable, type ListTableProps } from "./parts/table.tsx";
 import { t, words } from "./reader.ts";
@@ -28,7 +28,7 @@ export function ShadowRegion({ report }: { report: ShadowReport }) {
     <div {...region("shadow", "/shadow", ["services"])} class="stack">
       <p class="muted lead">{t("shadow.hint")}</p>
       {comparedAt === undefined ? (
-        <Verdict tone="idle" word={t("shadow.waiting")} />
+        <MarkLine kind="calm" tone="idle" word={t("shadow.waiting")} />
       ) : (
         <>
           <Differences
@@ -36,15 +36,13 @@ export function ShadowRegion({ report }: { report: ShadowReport }) {
             caption={t("shadow.changes")}
             rows={changes}
             columns={[kindColumn, ...addressColumns]}
-            empty={<Verdict tone="good" word={t("shadow.same", { count: services })} />}
+            empty={<MarkLine kind="calm" tone="good" word={t("shadow.same", { count: services })} />}
           />
           <Section name="shadow-elections" title={t("shadow.elections")}>
             {notCompared !== undefined ? (
-              <p>
-                <Mark tone="idle" word={t("shadow.notCompared", { why: notCompared })} />
-              </p>
+              <MarkLine tone="idle" word={t("shadow.notCompared", { why: notCompared })} />
             ) : otherAnnouncers.length === 0 ? (
-              <Verdict tone="good" word={t("shadow.sameElections", { count: elections })} />
+              <MarkLine kind="calm" tone="good" word={t("shadow.sameElections", { count: elections })} />
             ) : (
               <Differences caption={t("shadow.elections")} rows={otherAnnouncers} columns={nodeColumns} />
             )}

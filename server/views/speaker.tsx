@@ -83,9 +83,7 @@ function Facts({ speaker }: { speaker: SpeakerDetail }) {
             <Age at={facts.stableSince} />
           </Fact>
           <Fact name={t("speaker.flaps")}>{t("speaker.flapsCount", { count: facts.flaps })}</Fact>
-          {facts.standsInFor === undefined ? null : (
-            <Fact name={t("speaker.standsInFor")}>{facts.standsInFor}</Fact>
-          )}
+          <Fact name={t("speaker.standsInFor")}>{facts.standsInFor}</Fact>
           <Fact name={t("speaker.answering")}>
             {facts.isAnswering ? t("speaker.yes") : <Mark tone="critical" word={t("speaker.no")} />}
           </Fact>

@@ -3,8 +3,7 @@
 import type { AddressTraffic, SpeakerInterface } from "#core/cluster/mod.ts";
 import type { SpeakerDetail } from "#core/report/mod.ts";
 import { messagesEn } from "../i18n/messages/mod.ts";
-import type { MessageKey } from "../i18n/mod.ts";
-import { Verdict } from "./parts/blocks.tsx";
+import { MarkLine } from "./parts/blocks.tsx";
 import { Mark } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { t, words } from "./reader.ts";
@@ -18,7 +17,7 @@ export function DrainedConnections({ speaker: { isDraining, connections, keepCon
   if (connections !== undefined) {
     const word =
       connections === 0 ? t("speaker.noConnections") : t("speaker.connections", { count: connections });
-    return <Verdict tone={connections === 0 ? "good" : "warning"} word={word} />;
+    return <MarkLine kind="calm" tone={connections === 0 ? "good" : "warning"} word={word} />;
   }
   if (isDraining) return null;
   return (
@@ -61,7 +60,7 @@ export function SpeakerInterfaces({ speaker: { interfaces } }: { speaker: Speake
       empty={<p class="muted">{t("speaker.interfacesNone")}</p>}
       columns={[
         column.state(t("column.state"), 15, (one) => (
-          <Mark tone={one.isUsable ? "good" : "idle"} word={t(stateKey(one))} />
+          <Mark tone={one.isUsable ? "good" : "idle"} word={stateText(one)} />
         )),
         column.header(t("speaker.interface"), 12, ({ name }) => name),
         column.address(t("speaker.mac"), 12, ({ mac }) => mac || "–"),
@@ -71,15 +70,9 @@ export function SpeakerInterfaces({ speaker: { interfaces } }: { speaker: Speake
   );
 }
 
-type StateKey = Extract<MessageKey, `speaker.unusable.${string}`> | "speaker.usable";
-
-function stateKey({ isUsable, unusable }: SpeakerInterface): StateKey {
-  if (isUsable) return "speaker.usable";
-  const key = `speaker.unusable.${unusable}`;
-  return isStateKey(key) ? key : "speaker.unusable.other";
-}
-
-/** A newer speaker may report a reason that this version has no text for. */
-function isStateKey(key: string): key is StateKey {
-  return Object.hasOwn(messagesEn, key);
+function stateText({ isUsable, unusable }: SpeakerInterface): string {
+  if (isUsable) return t("speaker.usable");
+  const key = `speaker.unusable.${unusable}` as "speaker.unusable.other";
+  // A newer speaker may report a reason that this version has no text for.
+  return t(key in messagesEn ? key : "speaker.unusable.other");
 }

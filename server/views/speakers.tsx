@@ -2,7 +2,7 @@
 
 import type { MembershipSummary, Page, SpeakerRow } from "#core/report/mod.ts";
 import { region } from "./hx.ts";
-import { Empty, Section } from "./parts/blocks.tsx";
+import { Empty, MarkLine, Section } from "./parts/blocks.tsx";
 import { Age, Mark, Quoted, SpeakerLink } from "./parts/inline.tsx";
 import { ListToolbar } from "./parts/list_toolbar.tsx";
 import { column, ListTable } from "./parts/table.tsx";
@@ -86,21 +86,11 @@ export function SpeakerState({ speaker }: { speaker: SpeakerRow }) {
       <>
         <Mark tone="good" word={t("speakers.answers")} />
         {speaker.cachedSince === undefined ? null : (
-          <p>
-            <Mark tone="warning" word={t("speakers.cached")} /> <Age at={speaker.cachedSince} />
-          </p>
+          <MarkLine tone="warning" word={t("speakers.cached")} text={<Age at={speaker.cachedSince} />} />
         )}
         {speaker.recordOnly ? <p class="muted">{t("speakers.recordOnly")}</p> : null}
-        {speaker.failsCheck ? (
-          <p>
-            <Mark tone="critical" word={t("speaker.failsCheck")} />
-          </p>
-        ) : null}
-        {speaker.isRingBlocked ? (
-          <p>
-            <Mark tone="warning" word={t("speakers.ringBlocked")} />
-          </p>
-        ) : null}
+        {speaker.failsCheck ? <MarkLine tone="critical" word={t("speaker.failsCheck")} /> : null}
+        {speaker.isRingBlocked ? <MarkLine tone="warning" word={t("speakers.ringBlocked")} /> : null}
       </>
     );
   }

@@ -77,7 +77,7 @@ addressPages.get("/services/:namespace/:name", async (c) => {
   const subject = { is: "service", name: `${namespace}/${name}` } as const;
   const props = {
     service,
-    past: pastOf(port, [1, 7, 30], { service: subject.name }),
+    past: pastOf(port, [1, 7, 30], subject.name),
     history: latest(port, { subject }),
     pools: c.var.features.actions.poolsFor(namespace, name).sort(compareNames),
   };

@@ -3,8 +3,8 @@ import { Hono } from "hono";
 import { compareNames } from "#core/cluster/mod.ts";
 import type { HistoryQuery, HistoryRow, Incident, IncidentQuery } from "#core/report/mod.ts";
 import type { ConsolePort } from "../../ports.ts";
-import type { Lanes } from "../../views/chart/incident_lanes.tsx";
 import { HistoryRegion } from "../../views/history.tsx";
+import type { Lanes } from "../../views/incident_list.tsx";
 import { IncidentsRegion } from "../../views/incident_list.tsx";
 import { IncidentRegion, type Past } from "../../views/incidents.tsx";
 import { historyPath, incidentPath, incidentsPath } from "../../views/paths.ts";
@@ -20,25 +20,15 @@ const lanesMax = { incidents: 500, ofKind: 12 };
 const timelineMax = { read: 500, shown: 100 };
 
 /** A bar for each of these numbers of days, and the week's worst incidents. */
-export function pastOf(
-  port: ConsolePort,
-  periods: readonly number[],
-  query: Partial<IncidentQuery> = {},
-): Past {
-  const { service } = query;
+export function pastOf(port: ConsolePort, periods: readonly number[], service?: string): Past {
+  const since = port.now() - 7 * dayMs;
   return {
     service,
     // In a young installation they all begin at its start.
     bars: periods
       .map((days) => port.availability({ service, since: port.now() - days * dayMs }))
       .filter(({ periods: [first] }, index, all) => first?.from !== all[index - 1]?.periods[0]?.from),
-    incidents: port.incidents({
-      since: port.now() - 7 * dayMs,
-      page: 1,
-      pageSize: 3,
-      isWorstFirst: true,
-      ...query,
-    }),
+    incidents: port.incidents({ service, since, page: 1, pageSize: 3, isWorstFirst: true }),
   };
 }
 

@@ -16,14 +16,12 @@ interface FormProps<Request> {
   request: Request;
   /** Those to which the Service can move. */
   pools: readonly string[];
+  refusal?: ShownRefusal;
 }
 
 /** Moves a Service to a pool, or pins its address. */
-export function ServiceForm({
-  request,
-  pools,
-  faults = [],
-}: FormProps<ServiceRequest> & { faults?: readonly FieldNote[] }) {
+function ServiceForm({ request, pools, refusal }: FormProps<ServiceRequest>) {
+  const { faults = [] } = refusal ?? {};
   const { value, ...hidden } = request;
   const id = request.action === "move" ? "move-pool" : "pin-address";
   const control = {
@@ -51,11 +49,7 @@ export function ServiceForm({
 }
 
 /** One of the short forms again, with its input: after Cancel, or with a refusal. */
-export function AddressFormPage({
-  request,
-  pools,
-  refusal,
-}: FormProps<AddressRequest> & { refusal?: ShownRefusal }) {
+export function AddressFormPage({ request, pools, refusal }: FormProps<AddressRequest>) {
   const target = targetOfRequest(request);
   const { faults } = refusal ?? {};
   return (
@@ -68,7 +62,7 @@ export function AddressFormPage({
           {"pool" in request ? (
             <ReserveForm {...request} faults={faults} />
           ) : (
-            <ServiceForm request={request} pools={pools} faults={faults} />
+            <ServiceForm request={request} pools={pools} refusal={refusal} />
           )}
         </div>
         <p>

@@ -3,7 +3,7 @@
 import type { Child } from "hono/jsx";
 import type { Effect, Effects, RouteEffect, ServiceNote, SessionEffect } from "#core/report/mod.ts";
 import { AnnouncerList, ShareList } from "../parts/announcers.tsx";
-import { Section, Verdict } from "../parts/blocks.tsx";
+import { MarkLine, Section } from "../parts/blocks.tsx";
 import { Mark, MarkedNotes, type Note, ServiceLink, type Tone } from "../parts/inline.tsx";
 import { column, ListTable } from "../parts/table.tsx";
 import { t, words } from "../reader.ts";
@@ -33,7 +33,7 @@ export function EffectList({ effects, hasWarnings }: EffectListProps) {
         notes={staying}
       />
       {isEmpty && !isPartial ? (
-        <Verdict tone={hasWarnings ? "idle" : "good"} word={t("effects.none")} />
+        <MarkLine kind="calm" tone={hasWarnings ? "idle" : "good"} word={t("effects.none")} />
       ) : null}
       <MarkedNotes
         notes={[

@@ -39,7 +39,7 @@ export function PlaygroundPage(props: PlaygroundProps) {
 export function Playground({ text, podNodes, tried, refusal, objects }: PlaygroundProps) {
   return (
     <div id="playground" class="stack">
-      {tried === undefined ? null : <Outcome tried={tried} text={text} podNodes={podNodes} />}
+      <Outcome tried={tried} text={text} podNodes={podNodes} />
       <Editor kind="Service" text={text} objects={objects} refusal={refusal}>
         <div class="field">
           <label for="pod-nodes">{t("playground.podNodes")}</label>
@@ -60,11 +60,8 @@ export function Playground({ text, podNodes, tried, refusal, objects }: Playgrou
   );
 }
 
-function Outcome({
-  tried,
-  text,
-  podNodes,
-}: Pick<PlaygroundProps, "text" | "podNodes"> & { tried: TriedService }) {
+function Outcome({ tried, text, podNodes }: Omit<PlaygroundProps, "objects">) {
+  if (!tried) return null;
   const { service, exists, backups, routes, sharedWith, warnings } = tried;
   const { namespace, name, addresses, pool, announcers, pending, refusals } = service;
   return (
@@ -107,7 +104,7 @@ function Outcome({
         </div>
       )}
       <MarkedNotes notes={warnings.map((why) => ["warning", t("severity.warning"), words.reason(why)])} />
-      {routes.length === 0 ? null : <Routes routes={routes} />}
+      <Routes routes={routes} />
       <details class="calm">
         <summary>{t("playground.why")}</summary>
         <PathView trace={service.trace} />

@@ -9,6 +9,7 @@ import type { Instant } from "#core/cluster/mod.ts";
 import { compareNames } from "#core/cluster/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { HistoryRow } from "#core/report/mod.ts";
+import { grouped } from "#core/report/mod.ts";
 import { now, t, words } from "../reader.ts";
 
 const laneHeight = 22;
@@ -97,12 +98,9 @@ function middle(lane: number): number {
 
 /** The nodes with the most moves, ordered by name. */
 function busiestNodes(moves: readonly Move[]): string[] {
-  const counts = new Map<string, number>();
-  for (const { from, to } of moves) {
-    for (const node of [from, to]) if (node !== undefined) counts.set(node, (counts.get(node) ?? 0) + 1);
-  }
-  return [...counts]
-    .sort((a, b) => b[1] - a[1])
+  const nodes = moves.flatMap(({ from, to }) => [from ?? [], to ?? []].flat());
+  return grouped(nodes, (node) => node)
+    .sort((a, b) => b.length - a.length)
     .slice(0, lanesMax)
     .map(([node]) => node)
     .sort(compareNames);

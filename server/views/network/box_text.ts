@@ -40,14 +40,7 @@ export function boxText(box: MapBox): BoxText {
 
 type Texts = (box: MapBox) => { name: string; details: (string | false | undefined)[]; href: string };
 
-const serviceFilters = {
-  down: "down",
-  waiting: "pending",
-  partial: "partial",
-  unchecked: "unchecked",
-  starting: "starting",
-  paused: "paused",
-} as const;
+const faults = ["down", "waiting", "partial", "unchecked", "starting", "paused"] as const;
 
 const texts: Record<MapBox["kind"], Texts> = {
   router: ({ is, name, count, address, amount = 0, amountDown = 0 }) => ({
@@ -80,7 +73,7 @@ const texts: Record<MapBox["kind"], Texts> = {
       ? nodeTexts(box, [t("network.pods", { count: box.amount ?? 0 })])
       : { name: box.podNames.join(", "), details: [box.name], href: speakerPath(box.name) },
   service: ({ is, name, count, state, address, movedFrom }) => {
-    const fault = state in serviceFilters ? (state as keyof typeof serviceFilters) : undefined;
+    const fault = faults.find((one) => one === state);
     if (is === "one") {
       const { namespace, name: own } = splitServiceKey(name);
       const moved = movedFrom !== undefined && t("network.movedFrom", { node: movedFrom });
@@ -92,7 +85,7 @@ const texts: Record<MapBox["kind"], Texts> = {
     return {
       name: fault === "waiting" ? t("network.noAddress") : pool,
       details: [fault ? t(`problems.${fault}`, { count }) : services],
-      href: servicesPath({ search: name, state: fault ? serviceFilters[fault] : "all" }),
+      href: servicesPath({ search: name, state: fault === "waiting" ? "pending" : fault }),
     };
   },
 };

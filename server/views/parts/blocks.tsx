@@ -31,8 +31,9 @@ interface FactProps {
   children: Child;
 }
 
-/** A term and its value, in a `dl`. */
+/** A term and its value, in a `dl`. Nothing if there is no value. */
 export function Fact({ name, kind, isWide, children }: FactProps) {
+  if (children === undefined) return null;
   return (
     <div class={isWide ? "wide" : undefined}>
       <dt>{name}</dt>
@@ -108,11 +109,12 @@ export function Lines({ items, kind }: { items: readonly Child[]; kind?: "muted"
   );
 }
 
-/** A mark that stands for a whole list or section. */
-export function Verdict(props: { tone: Tone; word: string }) {
+/** A paragraph that begins with a mark. `calm`: it stands for a whole list or section. */
+export function MarkLine({ kind, text, ...mark }: { tone: Tone; word: string; text?: Child; kind?: "calm" }) {
   return (
-    <p class="calm">
-      <Mark {...props} />
+    <p class={kind}>
+      <Mark {...mark} />
+      {text && [" ", text]}
     </p>
   );
 }

@@ -4,8 +4,7 @@ import type { Child } from "hono/jsx";
 import type { SetupField, SetupObject, SetupPlan, SetupRequest } from "#core/setup/mod.ts";
 import type { SetupFailure, Suggestion } from "../../ports.ts";
 import { RefusalNote } from "../actions/refusal.tsx";
-import { Heading } from "../parts/blocks.tsx";
-import { Mark } from "../parts/inline.tsx";
+import { Heading, MarkLine } from "../parts/blocks.tsx";
 import { t, words } from "../reader.ts";
 
 export interface SetupProps {
@@ -60,9 +59,7 @@ export function SetupPage(props: SetupProps) {
           <div role="alert">
             <input type="hidden" name="warned" value={request.addresses} />
             {warnings.map((why) => (
-              <p>
-                <Mark tone="warning" word={t("severity.warning")} /> {words.reason(why)}
-              </p>
+              <MarkLine tone="warning" word={t("severity.warning")} text={words.reason(why)} />
             ))}
           </div>
         )}
@@ -131,13 +128,9 @@ function RangeHint({ suggestion }: SetupProps) {
       ) : range === undefined ? (
         <p>{t("setup.noneFree", { subnet })}</p>
       ) : node === undefined ? (
-        <p>
-          <Mark tone="warning" word={t("setup.unchecked")} /> {t("setup.uncheckedHint", { subnet })}
-        </p>
+        <MarkLine tone="warning" word={t("setup.unchecked")} text={t("setup.uncheckedHint", { subnet })} />
       ) : (
-        <p>
-          <Mark tone="good" word={t("setup.checked")} /> {t("setup.checkedHint", { subnet, node })}
-        </p>
+        <MarkLine tone="good" word={t("setup.checked")} text={t("setup.checkedHint", { subnet, node })} />
       )}
       <p>{t("setup.dhcp")}</p>
     </>
