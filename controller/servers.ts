@@ -99,7 +99,7 @@ function openWebhooks(
   const review: AdmissionPort["review"] = (request) => {
     const { kind, name, username, isDryRun } = request;
     // Only the webhook learns who changes an object.
-    if (username !== undefined && !isDryRun) history.recordWriter(kind, name, username);
+    if (username !== undefined && !isDryRun) history.edits.recordWriter(kind, name, username, "webhook");
     return admission.review(request);
   };
   return new WebhookServer(

@@ -78,11 +78,7 @@ export function createConsole(options: ConsoleOptions): Hono {
     now: () => port.now(),
     isBehindTls: baseUrl?.protocol === "https:",
   });
-  const hub = new Hub(
-    (listener) => port.subscribe(listener),
-    Date.now,
-    (isWatched) => port.watched?.(isWatched),
-  );
+  const hub = new Hub(port);
   const app = new Hono<ConsoleEnv>();
   app.use(strictHeaders);
   app.use(compress());

@@ -119,7 +119,7 @@ export function consolePort(context: ServerContext, history: HistoryRecorder): C
         isShown ? view.creationTimestampMs : Infinity,
       );
     },
-    recordWriter: (kind, name, username) => history.recordWriter(kind, name, username, "console"),
+    recordWriter: (kind, name, username) => history.edits.recordWriter(kind, name, username, "console"),
     watched(isWatched) {
       apiWatch.watched(isWatched);
       polls?.watched(isWatched);

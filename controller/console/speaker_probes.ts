@@ -64,7 +64,12 @@ export class SpeakerProbes {
     if (!answer) return { ok: false, why: "silent" };
     const body: unknown = await answer.json().catch(() => undefined);
     if (answer.status === 409) return { ok: false, why: "busy" };
-    return answer.ok ? { ok: true, body } : { ok: false, why: "refused", message: errorIn(body) };
+    if (answer.ok) return { ok: true, body };
+    return {
+      ok: false,
+      why: "refused",
+      message: v.is(v.object({ error: v.string() }), body) ? body.error : "",
+    };
   }
 
   async #post(podIP: string, question: object): Promise<Response> {
@@ -99,9 +104,4 @@ export class SpeakerProbes {
 function connected(body: unknown): ProbeResult {
   const { connected: isOpen, ...rest } = v.parse(connection, body);
   return { kind: "connection", isOpen, ...rest };
-}
-
-function errorIn(body: unknown): string {
-  const { error } = (body ?? {}) as { error?: unknown };
-  return typeof error === "string" ? error : "";
 }

@@ -10,7 +10,7 @@ import type { Recorded } from "./store.ts";
 const writeMs = 30_000;
 const consoleManager = "metallb-console";
 
-export type SeenBy = "console" | "webhook";
+type SeenBy = "console" | "webhook";
 
 /** Records changes of the configuration, and of this product's annotations on Services and Nodes, with who made them. */
 export class EditRecorder {
@@ -33,7 +33,7 @@ export class EditRecorder {
     }));
   }
 
-  /** The user is about to write the object; whether that succeeds is known when the change arrives. */
+  /** The user is about to write the object; whether that succeeds is known when the change arrives. A Service's name is `namespace/name`. */
   recordWriter(kind: string, name: string, username: string, seenBy: SeenBy): void {
     const at = this.context.clock.now();
     for (const [key, writer] of this.#writers) if (at - writer.at >= writeMs) this.#writers.delete(key);

@@ -7,7 +7,7 @@ import { remainingSenders, servicesBehind, silentSpeakers } from "#core/report/m
 import type { WallMs } from "#core/time/mod.ts";
 import type { Context, Runtime } from "../context.ts";
 import type { IncidentKeeper } from "../incidents/mod.ts";
-import { EditRecorder, type SeenBy } from "./edits.ts";
+import { EditRecorder } from "./edits.ts";
 import { fullAt } from "./forecast.ts";
 import { outageRows } from "./outage_rows.ts";
 import { type HistoryStore, type Recorded, subjectsShownMax } from "./store.ts";
@@ -52,7 +52,7 @@ export class HistoryRecorder {
   /** By `node/peer`. */
   #sessions: Map<string, SeenSession> | undefined;
   #silent: Map<string, number> | undefined;
-  readonly #edits: EditRecorder;
+  readonly edits: EditRecorder;
   /** The record whose outages the store has. */
   #copied: IncidentRecord | undefined;
   #burst: AllocationChange[] = [];
@@ -81,7 +81,7 @@ export class HistoryRecorder {
         for (const service of services) this.#compareAddresses(service);
       if ("pod" in event) collecting.within(collectMs);
     }, signal);
-    this.#edits = new EditRecorder(context, (entry) => this.#add(entry));
+    this.edits = new EditRecorder(context, (entry) => this.#add(entry));
     void this.#samplePools();
   }
 
@@ -122,11 +122,6 @@ export class HistoryRecorder {
   /** When the pool will be full if its recent trend continues; undefined: not in the foreseeable future. */
   fullAt(pool: string): WallMs | undefined {
     return this.#fullAt.get(pool);
-  }
-
-  /** The user is about to write the object. A Service's name is `namespace/name`. */
-  recordWriter(kind: string, name: string, username: string, seenBy: SeenBy = "webhook"): void {
-    this.#edits.recordWriter(kind, name, username, seenBy);
   }
 
   #compareAddresses(service: string): void {

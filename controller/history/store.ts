@@ -28,10 +28,7 @@ interface Unread<Change> {
   build(change: Change): Recorded;
 }
 
-export interface HistoryLimits {
-  entriesMax: number;
-  ageMaxMs: number;
-}
+type HistoryLimits = Omit<HistoryPage["kept"], "isLasting">;
 
 export const lastingLimits: HistoryLimits = { entriesMax: 200_000, ageMaxMs: 90 * 86_400_000 };
 /** Limit without a volume: about 10 MB. */

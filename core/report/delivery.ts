@@ -73,7 +73,7 @@ export function lossyServices(state: ClusterState): OfService[] {
 
 /** Services that answer through some nodes, and not through others that work. */
 export function servicesFailingAlone(state: ClusterState): OfService[] {
-  return eachService(state, withoutWholeNodes).map(
+  return eachService(state, ({ failure, failedServices }) => (failure ? [] : failedServices)).map(
     ({ first: { service, address, port, reference }, nodes }) => {
       const code = port === neighbourPort ? "delivery.deaf" : "delivery.service-failed";
       return { service, why: reason(code, { address, port, reference, nodes: namedNodes(nodes) }), nodes };
@@ -95,10 +95,6 @@ export function podNetworkFault(state: ClusterState): { why: Reason; services: S
   if (nodes.size < 2) return undefined;
   const why = reason("delivery.pod-network", { count: found.length, nodes: namedNodes([...nodes]) });
   return { why, services: new Set(found.map(({ first }) => first.service)) };
-}
-
-function withoutWholeNodes({ failure, failedServices }: Found): Found["failedServices"] {
-  return failure ? [] : failedServices;
 }
 
 /** One of the speakers' lists, with each Service once. */

@@ -30,7 +30,7 @@ export function gatewaysInUse({ speakers }: ClusterState, pool: string): Reason[
   return [...Map.groupBy(used, ({ gateway }) => gateway)]
     .sort(([a], [b]) => compareNames(a, b))
     .map(([gateway, all]) =>
-      reason("return.in-use", { gateway, nodes: namedNodes(all.map(({ node }) => node).sort(compareNames)) }),
+      reason("return.in-use", { gateway, nodes: namedNodes(all.map(({ node }) => node)) }),
     );
 }
 

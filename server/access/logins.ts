@@ -18,7 +18,7 @@ export interface LoginOptions {
   auth: AuthPort;
   tokens: TokenCheck;
   now(): WallMs;
-  sessionKey: Promise<Uint8Array> | undefined;
+  sessionKey?: Promise<Uint8Array>;
   /** The console's configured address has TLS. */
   isBehindTls: boolean;
 }

@@ -1,6 +1,7 @@
 import { problemTable } from "#core/problem/mod.ts";
 import { type Overview, type Problem, type Tenant, visibleEffects, visibleTo } from "#core/report/mod.ts";
 import type { ActionPort, ConsolePort } from "../ports.ts";
+import { serviceQueryDefault } from "../views/paths.ts";
 
 /** Without a tenant the user sees everything. */
 export function portFor(tenant: Tenant | undefined, port: ConsolePort): ConsolePort {
@@ -51,11 +52,9 @@ function ownPort({ namespaces }: Tenant, port: ConsolePort): ConsolePort {
   };
 }
 
-const first = { search: "", sort: "name", descending: false, page: 1, pageSize: 1 } as const;
-
 /** One problem for all Services in a bad state. Its cause may be about objects that are not the user's. */
 function serviceProblems(services: ConsolePort["services"], state: "pending" | "down"): Problem[] {
-  const { rows, total } = services({ ...first, state });
+  const { rows, total } = services({ ...serviceQueryDefault, pageSize: 1, state });
   const [row] = rows;
   if (!row) return [];
   const subject = `${row.namespace}/${row.name}`;
@@ -77,7 +76,7 @@ function serviceProblems(services: ConsolePort["services"], state: "pending" | "
 }
 
 function ownOverview(port: ConsolePort, services: ConsolePort["services"]): Overview {
-  const { counts, total } = services({ ...first, state: "all" });
+  const { counts, total } = services({ ...serviceQueryDefault, pageSize: 1, state: "all" });
   const pending = counts?.pending ?? 0;
   const attention = [...serviceProblems(services, "pending"), ...serviceProblems(services, "down")];
   return {

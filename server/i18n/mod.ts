@@ -9,4 +9,4 @@
 
 export { utcText } from "./format.ts";
 export { chooseLanguage, isLanguage, type Language, languages } from "./language.ts";
-export { type MessageKey, type Words, words } from "./words.ts";
+export { type Words, words } from "./words.ts";

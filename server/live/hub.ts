@@ -1,5 +1,6 @@
 import { type Topic, topics } from "#core/report/shapes/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
+import type { ConsolePort } from "../ports/console.ts";
 
 /** `tick` asks every region to refresh once in a while, in case a change was missed. */
 export type PokeName = Topic | "tick";
@@ -28,11 +29,10 @@ export class Hub {
 
   /** Calls `watched` when the first stream opens and when the last one closes. */
   constructor(
-    subscribe: (listener: (topic: Topic) => void) => unknown,
+    private readonly port: Pick<ConsolePort, "subscribe" | "watched">,
     private readonly now: () => WallMs = Date.now,
-    private readonly watched: (isWatched: boolean) => void = () => {},
   ) {
-    subscribe((topic) => this.#changed(topic));
+    port.subscribe((topic) => this.#changed(topic));
   }
 
   get isFull(): boolean {
@@ -43,11 +43,11 @@ export class Hub {
   listen(listener: (poke: Poke) => void, lastEventId: string | undefined): () => void {
     for (const topic of this.#missed(lastEventId)) listener(this.#poke(topic));
     this.#listeners.add(listener);
-    if (this.#listeners.size === 1) this.watched(true);
+    if (this.#listeners.size === 1) this.port.watched?.(true);
     this.#ticking ??= setInterval(() => this.#send("tick"), tickIntervalMs);
     return () => {
       if (!this.#listeners.delete(listener) || this.#listeners.size > 0) return;
-      this.watched(false);
+      this.port.watched?.(false);
       clearInterval(this.#ticking);
       this.#ticking = undefined;
     };

@@ -5,12 +5,7 @@ import { Hub, type Poke } from "./hub.ts";
 function start() {
   let now = 1_000_000;
   let change: (topic: Topic) => void = () => {};
-  const hub = new Hub(
-    (listener) => {
-      change = listener;
-    },
-    () => now,
-  );
+  const hub = new Hub({ subscribe: (listener) => (change = listener) }, () => now);
   const listen = (lastEventId?: string) => {
     const pokes: Poke[] = [];
     const stop = hub.listen((poke) => pokes.push(poke), lastEventId);

@@ -78,12 +78,9 @@ export function changeOf({ kind, name, text, opened }: Draft): Change {
 /** The editor's content that leads to this change, if there is one. */
 export function draftOf(change: Change): Draft | undefined {
   if (change.what !== "create" && change.what !== "replace") return undefined;
-  const {
-    kind,
-    name = undefined,
-    opened = undefined,
-  } = change.what === "create" ? { kind: change.kind } : { ...change, ...change.target };
-  return isFormKind(kind) ? { kind, name, text: change.text, opened } : undefined;
+  const { kind } = change.what === "create" ? change : change.target;
+  const stored = change.what === "replace" && { name: change.target.name, opened: change.opened };
+  return isFormKind(kind) ? { kind, text: change.text, ...stored } : undefined;
 }
 
 function formValues(form: Record<string, unknown>): FormValues {

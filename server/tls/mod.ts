@@ -8,6 +8,6 @@
  * ```
  */
 export { certificateFolder } from "./certificate_folder.ts";
-export { type CertificateSource, type ServeTlsOptions, serveTls, type TlsLog } from "./serve_tls.ts";
-export { TlsListener, type TlsListenerOptions } from "./tls_listener.ts";
+export { type CertificateSource, type ServeTlsOptions, serveTls } from "./serve_tls.ts";
+export { TlsListener } from "./tls_listener.ts";
 export { type TlsFlags, type TlsPolicy, tlsPolicy } from "./tls_policy.ts";

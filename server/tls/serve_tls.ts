@@ -5,17 +5,12 @@ import { type ServingCertificate, TlsListener, type TlsListenerOptions } from ".
 /** Returns the current certificate; called repeatedly. Rejects while there is none. */
 export type CertificateSource = () => Promise<ServingCertificate>;
 
-export interface TlsLog {
-  info(message: string, fields?: Readonly<Record<string, unknown>>): void;
-  warn(message: string, fields?: Readonly<Record<string, unknown>>): void;
-}
-
 export interface ServeTlsOptions extends Omit<TlsListenerOptions, "unixSocket" | "fetch"> {
   app: Hono;
   /** Name for the log: "metrics over HTTPS". */
   what: string;
   certificate: CertificateSource;
-  log: TlsLog;
+  log: Record<"info" | "warn", (message: string, fields?: Readonly<Record<string, unknown>>) => void>;
   /** Called with each new certificate, as PEM. */
   shown?: (certPem: string) => void;
   /** How often the certificate is checked for changes. */

@@ -76,11 +76,11 @@ export function LeaderTable({ rows }: { rows: Layer2Row[] }) {
             </div>
           )),
         ),
-        column.text(t("layer2.leader"), 14, (row) => <Leaders row={row} />),
+        column.text(t("path.announcer"), 14, (row) => <Leaders row={row} />),
         column.text(t("layer2.interface"), 14, ({ leaders }) =>
           leaders.map((leader) => <Interfaces leader={leader} />),
         ),
-        byLeader(t("layer2.since"), 6, ({ since }) => <Age at={since} />),
+        byLeader(t("column.since"), 6, ({ since }) => <Age at={since} />),
         byLeader(t("layer2.gratuitous"), 7, ({ gratuitousAt }) => <Age at={gratuitousAt} />),
         byLeader(t("layer2.traffic"), 12, ({ counters }) =>
           counters ? `${words.number(counters.requests)} / ${words.number(counters.responses)}` : "–",

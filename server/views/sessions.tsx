@@ -65,7 +65,7 @@ type CommonColumn = "state" | "since" | "prefixes" | "bfd" | "lastError";
 export function sessionColumns(): Record<CommonColumn, ListColumn<BgpSessionRow>> {
   return {
     state: column.state(t("column.state"), 9, ({ state }) => <Mark tone={sessionTone(state)} word={state} />),
-    since: column.number(t("bgp.since"), 7, (row) => <Age at={stateSince(row)} />),
+    since: column.number(t("column.since"), 7, (row) => <Age at={stateSince(row)} />),
     prefixes: column.number(t("bgp.prefixes"), 9, (row) => (
       <>
         {words.number(row.prefixesSent)} / {words.number(row.prefixesReceived)}

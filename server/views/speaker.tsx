@@ -82,7 +82,7 @@ function Facts({ speaker }: { speaker: SpeakerDetail }) {
           <Fact name={t("speaker.stable")} kind="number">
             <Age at={facts.stableSince} />
           </Fact>
-          <Fact name={t("speaker.flaps")}>{t("speaker.flapsCount", { count: facts.flaps })}</Fact>
+          <Fact name={t("speaker.flaps")}>{t("peer.outages", { count: facts.flaps })}</Fact>
           <Fact name={t("speaker.standsInFor")}>{facts.standsInFor}</Fact>
           <Fact name={t("speaker.answering")}>
             {facts.isAnswering ? t("speaker.yes") : <Mark tone="critical" word={t("speaker.no")} />}

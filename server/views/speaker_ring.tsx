@@ -103,7 +103,7 @@ export function SpeakerMembers({ speaker: { node, fellows } }: { speaker: Speake
         column.header(t("column.node"), "rest", (member) => <SpeakerLink node={member.node} />),
         column.address(t("speakers.address"), 14, ({ address }) => address),
         column.text(t("speaker.by"), 10, ({ by }) => (by === undefined ? "–" : t(`speaker.by.${by}`))),
-        column.number(t("speaker.since"), 7, ({ since }) => <Age at={since} />),
+        column.number(t("column.since"), 7, ({ since }) => <Age at={since} />),
         // For a live member this is the heartbeat that made it alive, which can be long ago.
         column.number(t("speaker.heard"), 8, ({ state, lastHeardAt }) =>
           state === "alive" ? "–" : <Age at={lastHeardAt} />,

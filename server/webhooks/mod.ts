@@ -7,5 +7,4 @@
  * const answer = await app.request("/validate-metallb-io-v1beta1-ipaddresspool", { method: "POST", body: review });
  * ```
  */
-export { conversionPath, validatedKinds } from "./paths.ts";
-export { createWebhooks, type WebhookOptions } from "./webhooks.ts";
+export { conversionPath, createWebhooks, validatedKinds } from "./webhooks.ts";

@@ -1,10 +1,9 @@
-import { type Context, Hono } from "hono";
+import { Hono } from "hono";
 import { bodyLimit } from "hono/body-limit";
 import type { Fault } from "../fault.ts";
 import type { AdmissionPort } from "../ports.ts";
 import { answerAdmission } from "./admission.ts";
 import { answerConversion } from "./conversion.ts";
-import { conversionPath, validatedKinds } from "./paths.ts";
 import { MalformedReview } from "./review.ts";
 
 export interface WebhookOptions {
@@ -35,12 +34,22 @@ export function createWebhooks({ admission, fault = console.error }: WebhookOpti
   }
   app.post(conversionPath, async (c) => c.json(answerConversion(await c.req.text())));
   app.notFound((c) => c.text(`${c.req.method} ${c.req.path} is not a webhook of this server`, 404));
-  app.onError((error, c) => refuse(error, c, fault));
+  app.onError((error, c) => {
+    if (error instanceof MalformedReview) return c.text(error.message, 400);
+    fault(`webhook: ${c.req.path} failed`, { error, stack: error.stack });
+    return c.text("the review failed by a fault of the controller; its log says which", 500);
+  });
   return app;
 }
 
-function refuse(error: Error, c: Context, fault: Fault): Response {
-  if (error instanceof MalformedReview) return c.text(error.message, 400);
-  fault(`webhook: ${c.req.path} failed`, { error, stack: error.stack });
-  return c.text("the review failed by a fault of the controller; its log says which", 500);
-}
+/** The kinds in MetalLB's webhook paths, which its webhook configurations use. */
+export const validatedKinds = [
+  { path: "/validate-metallb-io-v1beta2-bgppeer", kind: "BGPPeer" },
+  { path: "/validate-metallb-io-v1beta1-bfdprofile", kind: "BFDProfile" },
+  { path: "/validate-metallb-io-v1beta1-bgpadvertisement", kind: "BGPAdvertisement" },
+  { path: "/validate-metallb-io-v1beta1-community", kind: "Community" },
+  { path: "/validate-metallb-io-v1beta1-ipaddresspool", kind: "IPAddressPool" },
+  { path: "/validate-metallb-io-v1beta1-l2advertisement", kind: "L2Advertisement" },
+] as const;
+
+export const conversionPath = "/convert";

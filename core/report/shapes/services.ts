@@ -146,18 +146,7 @@ export interface ServiceQuery {
 
 const countsSchema = about(
   "Services in each state that the search finds, regardless of the filter `state`",
-  v.object({
-    all: count,
-    assigned: count,
-    pending: count,
-    answers: count,
-    unchecked: count,
-    down: count,
-    unannounced: count,
-    partial: count,
-    starting: v.optional(count),
-    paused: v.optional(count),
-  }),
+  v.partial(v.object(v.entriesFromList(serviceStates, count)), servicePhases),
 );
 export type ServiceCounts = v.InferOutput<typeof countsSchema>;
 
