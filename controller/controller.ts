@@ -76,7 +76,6 @@ async function start(
   const caches = watchForController({
     ...api,
     speakerLabels,
-    keepsAllSlices: options.marksDeadPods,
     after: leadership.start(),
   });
   const context: Context = { ...api, caches, loop, credentials: connection.credentials };

@@ -1,3 +1,4 @@
+import type { ClusterState } from "#core/cluster/mod.ts";
 import { apiService } from "#core/delivery/mod.ts";
 import {
   type ChosenPod,
@@ -6,6 +7,7 @@ import {
   lookEveryMs,
   markReason,
   podsToMark,
+  unwatchedServices,
   type Workloads,
 } from "#core/marks/mod.ts";
 import { reason, reasonText } from "#core/reason/mod.ts";
@@ -15,6 +17,7 @@ import {
   EventRecorder,
   type KubeClient,
   KubeError,
+  listSlices,
   nodePodView,
   resources,
   type StoredPod,
@@ -57,7 +60,9 @@ export class DeadPodMarks {
 
   /** Those that would be marked if the node died now. */
   async predict(node: string): Promise<StoredPod[]> {
-    return this.#choose(await workloadsOn(this.context.client, node)).map(({ pod }) => pod);
+    return this.#choose(await workloadsOn(node, this.context.client, this.context.loop.state)).map(
+      ({ pod }) => pod,
+    );
   }
 
   #follow(): void {
@@ -102,7 +107,7 @@ export class DeadPodMarks {
       try {
         const lookedAt = clock.steady();
         const [workloads, renewal, isAnswering] = await Promise.all([
-          workloadsOn(client, node),
+          workloadsOn(node, client, this.context.loop.state),
           renewalOf(client, node),
           this.#answers(node),
         ]);
@@ -198,15 +203,21 @@ export class DeadPodMarks {
   }
 }
 
-async function workloadsOn(client: KubeClient, node: string): Promise<Workloads<StoredPod>> {
-  const [pods, sets] = await Promise.all([
+async function workloadsOn(
+  node: string,
+  client: KubeClient,
+  state: ClusterState,
+): Promise<Workloads<StoredPod>> {
+  const [{ items }, sets] = await Promise.all([
     client.list(resources.pods, { fieldSelector: `spec.nodeName=${node}` }),
     client.list(resources.daemonSets, { isOptional: true }).catch((error: unknown) => {
       if (error instanceof KubeError && error.isMissingRight) return { items: [] };
       throw error;
     }),
   ]);
-  return { node, pods: pods.items.map(nodePodView), daemonSets: sets.items.map(daemonSetView) };
+  const pods = items.map(nodePodView);
+  const slices = await listSlices(client, unwatchedServices(state, pods));
+  return { node, pods, slices, daemonSets: sets.items.map(daemonSetView) };
 }
 
 async function renewalOf(client: KubeClient, node: string): Promise<unknown> {

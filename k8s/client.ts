@@ -88,7 +88,11 @@ export class RestClient implements KubeClient {
   async *pages(resource: ResourceType, options: ListOptions = {}): AsyncGenerator<ObjectList> {
     let token: string | undefined;
     do {
-      const body = await this.#page(resource, options, { limit: pageSize, continue: token });
+      const body = await this.#page(
+        resource,
+        options,
+        options.isCached ? { resourceVersion: 0 } : { limit: pageSize, continue: token },
+      );
       if (!Array.isArray(body.items) || typeof body.metadata?.resourceVersion !== "string") {
         throw new Error(`The list of ${resource.plural} has no items or no metadata.resourceVersion`);
       }
@@ -103,7 +107,7 @@ export class RestClient implements KubeClient {
     } while (token);
   }
 
-  #page(resource: ResourceType, options: ListOptions, page: { limit: number; continue?: string }) {
+  #page(resource: ResourceType, options: ListOptions, page: Parameters<typeof listQuery>[1]) {
     return this.#transport.json<ListBody>({
       verb: "LIST",
       resource: resource.plural,

@@ -3,7 +3,7 @@ import type { ConfigIssue } from "#core/config/mod.ts";
 import type { ConfigurationResult } from "./configuration_state.ts";
 import { createInformer, type InformerOptions } from "./informer.ts";
 import type { Logger } from "./logger.ts";
-import { allSlices, watchOwnSlices } from "./own_slices.ts";
+import { watchOwnSlices } from "./own_slices.ts";
 import { watchSpeakerServices } from "./speaker_services.ts";
 import { type Informer, type KubeClient, type KubeObject, resources, speakerSelector } from "./types.ts";
 import {
@@ -51,17 +51,15 @@ export function byConfigKind<Value>(make: (kind: ConfigKind) => Value): Record<C
   return Object.fromEntries(configKinds.map((kind) => [kind, make(kind)])) as Record<ConfigKind, Value>;
 }
 
-/** Local copies of everything that the controller needs to decide and to show. Marking Pods needs the slices of all Services. */
-export function watchForController(options: ClusterOptions & { readonly keepsAllSlices?: boolean }) {
+/** Local copies of everything that the controller needs to decide and to show. */
+export function watchForController(options: ClusterOptions) {
   const watch = watcher(options);
   const { client, namespace, log, signal, clock } = options;
   const services = watch({ resource: resources.services, project: serviceView });
   const project = countedSliceView;
   return {
     services,
-    slices: options.keepsAllSlices
-      ? watch({ ...allSlices, project })
-      : watchOwnSlices(client, services, namespace, { log, signal, clock, project }),
+    slices: watchOwnSlices(client, services, namespace, { log, signal, clock, project }),
     ...watchShared(options, configObject, ownPodView),
     namespaces: watch({ resource: resources.namespaces, project: namespaceView }),
   };

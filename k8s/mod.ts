@@ -46,6 +46,7 @@ export {
   type WantedObject,
 } from "./object_reconciler.ts";
 export { ownPod, type PodReference } from "./own_pod.ts";
+export { listSlices } from "./own_slices.ts";
 export { secretValue } from "./secret_value.ts";
 export * from "./types.ts";
 export * from "./views/mod.ts";

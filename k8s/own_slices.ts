@@ -5,10 +5,11 @@ import { apiService } from "#core/delivery/mod.ts";
 import { type ServiceView, serviceKey } from "#core/ipam/mod.ts";
 import { createInformer, type InformerOptions } from "./informer.ts";
 import { type Informer, type KubeClient, resources } from "./types.ts";
+import { countedSliceView } from "./views/announced.ts";
 import type { EndpointSliceView } from "./views/mod.ts";
 
 const serviceLabel = "kubernetes.io/service-name";
-export const allSlices = { resource: resources.endpointSlices, labelSelector: serviceLabel };
+const allSlices = { resource: resources.endpointSlices, labelSelector: serviceLabel };
 /** So many slices cost less to keep than the requests for each new Service would. */
 const fewSlices = { always: 100, perService: 4 };
 /** Proxies before an API server often refuse a request line of 8 KiB. With more names, this process drops the other slices. */
@@ -69,6 +70,19 @@ export function watchOwnSlices(
     removed: (view) => void needed.delete(serviceKey(view)),
   });
   return slices;
+}
+
+/** For Services whose slices are not watched. */
+export async function listSlices(
+  client: KubeClient,
+  services: ReadonlySet<string>,
+): Promise<EndpointSliceView[]> {
+  if (services.size === 0) return [];
+  const { items } = await client.list(allSlices.resource, {
+    labelSelector: selectorOf(services),
+    isCached: true,
+  });
+  return items.map(countedSliceView);
 }
 
 function selectorOf(services: ReadonlySet<string>): string {

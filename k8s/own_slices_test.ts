@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from "bun:test";
 import { createApiServer } from "#sandbox/api_server/mod.ts";
 import { watchForController, watchForSpeaker } from "./cluster.ts";
+import { listSlices } from "./own_slices.ts";
 import { keptLog, ManualClock } from "./testing/mod.ts";
 import { resources } from "./types.ts";
 
@@ -47,7 +48,7 @@ afterEach(() => {
 });
 
 /** Returns a function that gives the address in a Service's slice, as it is kept. */
-async function watch({ others = 120, ...more } = {}) {
+async function watch({ others = 120 } = {}) {
   for (let at = 0; at < others; at++) await addSlice(`other-${at}`);
   const client = {
     pages: (...request) => api.client.pages(...request),
@@ -71,7 +72,6 @@ async function watch({ others = 120, ...more } = {}) {
     log: keptLog(),
     clock,
     signal: ended.signal,
-    ...more,
   });
   await slices.whenSynced();
   await clock.advance(1_000);
@@ -92,11 +92,13 @@ test("in a small cluster a new Service needs no list", async () => {
   expect([await kept("web"), lists]).toEqual(["10.244.0.1", 0]);
 });
 
-test("in a large cluster, another Service's slice is sent only to a controller that marks Pods", async () => {
+test("in a large cluster, another Service's slice is not watched, and can be listed", async () => {
   const kept = await watch();
   await moveTo("10.244.0.2");
   expect([await kept("first"), await kept(), watched]).toEqual(["10.244.0.1", undefined, []]);
-  expect(await (await watch({ others: 0, keepsAllSlices: true }))()).toBe("10.244.0.2");
+  expect(await listSlices(api.client, new Set(["default/other"]))).toMatchObject([
+    { servingAddresses: "10.244.0.2" },
+  ]);
 });
 
 test("the slices of a Service that comes, goes and returns are never stale", async () => {

@@ -19,5 +19,6 @@ export {
   markReason,
   type NodePod,
   podsToMark,
+  unwatchedServices,
   type Workloads,
 } from "./pods.ts";

@@ -39,6 +39,8 @@ export interface Workloads<Pod> {
   readonly pods: readonly Pod[];
   /** Empty without the right to list them. */
   readonly daemonSets: readonly DaemonSetView[];
+  /** Of the {@link unwatchedServices}. */
+  readonly slices?: readonly { readonly service?: string; readonly endpoints: readonly EndpointView[] }[];
 }
 
 export interface ChosenPod<Pod> {
@@ -60,12 +62,12 @@ export function podsToMark<Pod extends NodePod>(
   dead: ReadonlySet<string>,
   annotationsOf: (namespace: string) => TextsByName | undefined,
 ): ChosenPod<Pod>[] {
-  const views = [...state.services.keys()].flatMap((key) => state.book.view(key) ?? []);
-  const byNamespace = Map.groupBy(views, ({ namespace }) => namespace);
-  const servicesOf = (pod: Pod): ServiceView[] =>
-    byNamespace.get(pod.namespace)?.filter((view) => selects(view, pod)) ?? [];
+  const servicesOf = servicesByPod(state);
+  const listed = Map.groupBy(workloads.slices ?? [], ({ service }) => service);
   const livingEndpoints = (view: ServiceView): EndpointView[] =>
-    state.services.get(serviceKey(view))?.endpoints.filter(({ nodeName = "" }) => !dead.has(nodeName)) ?? [];
+    (listed.get(serviceKey(view)) ?? [state.services.get(serviceKey(view))])
+      .flatMap((each) => each?.endpoints ?? [])
+      .filter(({ nodeName = "" }) => !dead.has(nodeName));
   const chosen = workloads.pods.flatMap((pod): ChosenPod<Pod> | [] => {
     // Without memberlist, the speakers find each other by their Pods.
     if (!pod.isReady || state.speakers.get(pod.name) || !isWanted(pod, annotationsOf(pod.namespace)))
@@ -84,6 +86,21 @@ export function podsToMark<Pod extends NodePod>(
     dnsNamespaces.includes(pod.namespace) &&
     servicesOf(pod).some(({ ports }) => ports.some(({ port }) => port === dnsPort));
   return [...new Set([...chosen.filter(isDns), ...inTurns(chosen, ({ pod }) => pod.namespace)])];
+}
+
+/** A Service with a ready Pod has an endpoint. If the state lacks it, the cluster is so large that only our Services' slices are watched. */
+export function unwatchedServices(state: ClusterState, pods: readonly NodePod[]): Set<string> {
+  const services = pods
+    .filter(({ isReady }) => isReady)
+    .flatMap(servicesByPod(state))
+    .map(serviceKey);
+  return new Set(services.filter((key) => !state.services.get(key)?.endpoints.length));
+}
+
+function servicesByPod({ services, book }: ClusterState): (pod: NodePod) => ServiceView[] {
+  const views = [...services.keys()].flatMap((key) => book.view(key) ?? []);
+  const byNamespace = Map.groupBy(views, ({ namespace }) => namespace);
+  return (pod) => byNamespace.get(pod.namespace)?.filter((view) => selects(view, pod)) ?? [];
 }
 
 function followsMarks({ clusterIPs: [first = "None"], publishesNotReady }: ServiceView): boolean {
