@@ -32,7 +32,7 @@ export function nodeAnswers(host: string): Promise<boolean> {
 }
 
 export interface LinkOptions {
-  /** The controller acts on a node's death, so it takes no long pause. */
+  /** The controller acts on a node's death, so it asks again at once. */
   isUrgent?: boolean;
   podIP: string;
   fetch: SpeakerFetch;
@@ -50,15 +50,15 @@ export interface LinkOptions {
 
 /** Added to the time that the speaker may hold the request. */
 const graceMs = 1_000;
-/** Between two readings. Both sides compare all rows for each, so a large state is read less often. */
+/** Between two readings. Each walks through the lists that have changed, so a large state is read less often. */
 const pauseMinMs = 100;
 const pauseMaxMs = 1_000;
 const pausePerAddressMs = 1;
 /** Each speaker lists all others, so one failure changes every state. */
 const pausePerMemberMs = 10;
 /**
- * While addresses change and no console is open, the longest pause skips their intermediate states. If many change,
- * another follows. Both together stay below the time after which a Service counts as unannounced.
+ * While addresses change and no console is open, the speaker holds its answer back for the longest pause, unless a node fails or
+ * returns. If many change, another pause follows. Both together stay below the time after which a Service counts as unannounced.
  */
 const busyRowsMin = 100;
 const busyPauseMs = 2_000;
@@ -70,6 +70,7 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
   let received: ReceivedState | undefined;
   const times = new ReportTimes();
   let failures = 0;
+  let holdMs = 0;
   let doubt = options.doubt();
   while (!signal.aborted) {
     const waitSeconds = !received || doubt.aborted ? 0 : options.waitSeconds();
@@ -77,7 +78,7 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
     const until = waitSeconds === 0 ? [signal] : [signal, doubt];
     try {
       const askedAt = clock.now();
-      const next = await poll(options, received, waitSeconds, until);
+      const next = await poll(options, received, { waitSeconds, holdMs }, until);
       if (signal.aborted) return;
       // A smaller version means that the speaker restarted.
       if (next.state.version !== received?.state.version)
@@ -90,9 +91,8 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
       const isFailing = options.isUrgent && lostCount(next.state) > lostCount(before?.state);
       const pauseMs = isFailing ? 0 : pauseAfter(next.state, options.isUrgent ? 0 : pauseMinMs);
       await sleep(clock, pauseMs, signal);
-      const longerMs = pauseMaxMs - pauseMs + (changedRows >= busyRowsMin ? busyPauseMs : 0);
-      if (changedRows > 0 && !options.isUrgent && options.waitSeconds() === idleWaitSeconds)
-        await sleep(clock, longerMs, AbortSignal.any([signal, doubt]));
+      const mayHold = changedRows > 0 && !isFailing && options.waitSeconds() === idleWaitSeconds;
+      holdMs = mayHold ? pauseMaxMs - pauseMs + (changedRows >= busyRowsMin ? busyPauseMs : 0) : 0;
     } catch (error) {
       if (until.some(({ aborted }) => aborted)) continue;
       received = undefined;
@@ -115,12 +115,13 @@ function pauseAfter({ addresses = [], members }: SpeakerState, leastMs: number):
 async function poll(
   { podIP, fetch, clock, token }: LinkOptions,
   before: ReceivedState | undefined,
-  waitSeconds: number,
+  { waitSeconds, holdMs }: { waitSeconds: number; holdMs: number },
   until: readonly AbortSignal[],
 ): Promise<ReceivedState> {
   const after = before?.state.version;
   const host = podIP.includes(":") ? `[${podIP}]` : podIP;
-  const query = after === undefined ? "" : `?after=${after}&wait=${waitSeconds}`;
+  const hold = holdMs > 0 ? `&hold=${holdMs / 1_000}` : "";
+  const query = after === undefined ? "" : `?after=${after}&wait=${waitSeconds}${hold}`;
   const bearer = await token();
   const limit = new AbortController();
   const limitMs = (before ? Math.max(1, waitSeconds) : 0) * 1_000 + graceMs;

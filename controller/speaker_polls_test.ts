@@ -18,7 +18,11 @@ async function poll() {
     new Promise((resolve, reject) => {
       const { hostname: node, searchParams } = new URL(url);
       const answer = () => states.has(node) && resolve(Response.json(states.get(node)));
-      polls.push(node);
+      polls.push(
+        searchParams.has("hold") && searchParams.get("wait") !== "0"
+          ? `${node} holds ${searchParams.get("hold")}`
+          : node,
+      );
       answers.set(node, answer);
       clock.after(Number(searchParams.get("wait")) * 1_000, answer);
       signal.addEventListener("abort", () => reject(signal.reason));
@@ -83,18 +87,16 @@ test("while a console is open, a speaker that hangs is silent within three secon
   expect(silent()).toEqual(["node2"]);
 });
 
-test("after a change of one row the next poll waits a second", async () => {
+test("after a change of one row the next answer waits a second", async () => {
   const { clock, polls, report } = await poll();
   const routes = [{ prefix: "192.0.2.1/32", services: [], peers: [], since: 0 }];
   polls.length = 0;
   await report(Object.assign(speakerState({ version: 2, routes }), { removed: {} }));
-  await clock.advance(900);
-  expect(polls).toEqual([]);
   await clock.advance(100);
-  expect(polls).toEqual(["node1"]);
+  expect(polls).toEqual(["node1 holds 0.9"]);
 });
 
-test("after a change of many rows the next poll waits longer, until a console is opened", async () => {
+test("after a change of many rows the next answer waits longer, until a console is opened", async () => {
   const { clock, polls, speakers, report } = await poll();
   const routes = Array.from({ length: 100 }, (_, host) => ({
     prefix: `192.0.2.${host}/32`,
@@ -105,7 +107,7 @@ test("after a change of many rows the next poll waits longer, until a console is
   polls.length = 0;
   await report(Object.assign(speakerState({ version: 2, routes }), { removed: {} }));
   await clock.advance(1_500);
-  expect(polls).toEqual([]);
+  expect(polls).toEqual(["node1 holds 2.9"]);
   speakers.watched(true);
   await clock.advance(0);
   expect(polls).toContain("node1");

@@ -38,7 +38,7 @@ export async function runLoop(
   inbox: Inbox,
   clock: Clock,
   carryOut: (action: SpeakerAction) => void,
-  onNews?: () => void,
+  onNews?: (isUrgent: boolean) => void,
 ): Promise<void> {
   const closed = new AbortController();
   const deadline = new Deadline(clock, closed.signal, () => inbox.send({ type: "tick" }));
@@ -46,7 +46,8 @@ export async function runLoop(
     for (const event of events) for (const action of speaker.apply(event, momentOf(clock))) carryOut(action);
     const time = momentOf(clock);
     const at = speaker.nextDeadline(time);
-    if (speaker.hasNews()) onNews?.();
+    const news = speaker.news();
+    if (news) onNews?.(news === "urgent");
     // An earlier timer stays, so that a stream of events cannot put the tick off.
     if (at !== Infinity) deadline.within(Math.ceil(at - time.steadyMs));
   }

@@ -33,7 +33,7 @@ export async function serveSpeaker(
     sourceOf,
     version: () => version.number,
     waitingFor,
-    waitForChange: (after, timeoutMs, signal) => version.wait(after, timeoutMs, signal),
+    waitForChange: (...request) => version.wait(...request),
     auth: new TokenReviewer(client, { rememberMs: 60_000, ownNamespace: namespace }),
     probe: prober && ((request, signal) => prober.ask(request, signal)),
     metrics: options.isPlainMetricsOff ? undefined : scraped,

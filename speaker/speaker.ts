@@ -79,7 +79,7 @@ async function start(
     inbox,
     clock,
     (action) => carryOut(action, outputs),
-    () => connection.version.bump(),
+    (isUrgent) => connection.version.bump(isUrgent),
   );
   // Not awaited, so that metrics and state are served even if the API server is unavailable.
   void sendClusterEvents(cluster, outputs.l2Statuses, configuration, send);

@@ -1,3 +1,4 @@
+import { Deadline } from "#clock/mod.ts";
 import type { SpeakerState } from "#core/cluster/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { type ApiContact, type Clock, systemClock } from "#k8s/mod.ts";
@@ -5,56 +6,56 @@ import { idleWaitSeconds } from "#server/speaker/mod.ts";
 
 const refreshPerServiceMs = 20;
 
-/**
- * The version of the speaker's state, for long polls. Changes within one turn of the event loop wake readers once,
- * after the turn.
- */
+/** The version of the speaker's state, for long polls. Readers are woken by a timer, so the changes of one turn share an answer. */
 export class Version {
   #number = 1;
-  #isWaking = false;
+  /** The last one with urgent news. */
+  #urgent = 0;
   #isWatched = false;
   #bumpedAt: SteadyMs = 0;
-  readonly #waiting = new Set<() => void>();
+  readonly #readers = new Set<() => void>();
 
-  constructor(private readonly clock: Pick<Clock, "steady"> = systemClock) {}
+  constructor(private readonly clock: Pick<Clock, "steady" | "after"> = systemClock) {}
 
   get number(): number {
     return this.#number;
   }
 
-  bump(): void {
-    this.#number++;
-    this.#bumpedAt = this.clock.steady();
-    if (this.#isWaking) return;
-    this.#isWaking = true;
-    setTimeout(() => {
-      this.#isWaking = false;
-      for (const wake of [...this.#waiting]) wake();
-    }, 0);
+  bump(isUrgent = false): void {
+    this.#next();
+    if (isUrgent) this.#urgent = this.#number;
+    for (const wake of this.#readers) wake();
   }
 
-  /** Only counters changed. A large state is expensive to read, so while nobody looks it gets a new version less often. */
+  /**
+   * Only counters changed. While nobody looks, readers get them at the end of their wait. A large state is expensive to read, so it
+   * then gets a new version less often.
+   */
   refresh(services: number): void {
-    if (this.#isWatched || this.clock.steady() - this.#bumpedAt >= services * refreshPerServiceMs)
-      this.bump();
+    if (this.#isWatched) this.bump();
+    else if (this.clock.steady() - this.#bumpedAt >= services * refreshPerServiceMs) this.#next();
     this.#isWatched = false;
   }
 
-  /** Resolves when the version is above `after`, after `timeoutMs`, or when the signal aborts. */
-  wait(after: number, timeoutMs: number, signal: AbortSignal): Promise<void> {
+  /** Resolves when the version is above `after`, after `timeoutMs`, or when the signal aborts. Within `holdMs` only for urgent news. */
+  async wait(after: number, timeoutMs: number, signal: AbortSignal, holdMs = 0): Promise<void> {
     this.#isWatched ||= timeoutMs < idleWaitSeconds * 1_000;
-    return new Promise((resolve) => {
-      if (this.#number > after || signal.aborted) return resolve();
-      const done = () => {
-        clearTimeout(timer);
-        this.#waiting.delete(done);
-        signal.removeEventListener("abort", done);
-        resolve();
-      };
-      const timer = setTimeout(done, timeoutMs);
-      this.#waiting.add(done);
-      signal.addEventListener("abort", done);
-    });
+    if (signal.aborted) return;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const end = new Deadline(this.clock, signal, resolve);
+    const heldUntil = this.clock.steady() + holdMs;
+    const wake = (): void => end.within(this.#urgent > after ? 0 : heldUntil - this.clock.steady());
+    end.within(timeoutMs);
+    if (this.#number > after) wake();
+    signal.addEventListener("abort", () => resolve());
+    this.#readers.add(wake);
+    await promise;
+    this.#readers.delete(wake);
+  }
+
+  #next(): void {
+    this.#number++;
+    this.#bumpedAt = this.clock.steady();
   }
 }
 

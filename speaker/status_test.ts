@@ -16,3 +16,18 @@ test.each([
   }
   expect(version.number).toBe(1 + versions);
 });
+
+test.each([
+  ["a change", (version) => version.bump(), 0, 100],
+  ["a change that is held back", (version) => version.bump(), 1_000, 1_000],
+  ["urgent news", (version) => version.bump(true), 1_000, 100],
+  ["new counters", (version) => version.refresh(0), 0, 10_000],
+])("when a reader gets %s", async (_, change, holdMs, expectedMs) => {
+  const clock = new ManualClock(0);
+  const version = new Version(clock);
+  const answeredAt = version.wait(1, 10_000, new AbortController().signal, holdMs).then(() => clock.now());
+  await clock.advance(100);
+  change(version);
+  await clock.advance(10_000);
+  expect([await answeredAt, version.number]).toEqual([expectedMs, 2]);
+});

@@ -111,9 +111,11 @@ export class Speaker {
     return Math.max(steadyMs, Math.min(...this.#running.map((each) => each.dueAt(true))));
   }
 
-  /** Whether readers of its state should be woken. Call it after {@link nextDeadline}. */
-  hasNews(): boolean {
-    return this.#running.filter((each) => each.hasNews()).length > 0;
+  /** Whether readers of its state should be woken. The controller acts on news of the members. Call it after {@link nextDeadline}. */
+  news(): "urgent" | "usual" | undefined {
+    const changed = this.#running.filter((each) => each.hasNews());
+    if (changed.length === 0) return undefined;
+    return changed.some(({ part }) => part === this.parts.members) ? "urgent" : "usual";
   }
 
   /** Its part of `GET /api/v1/state`, without the lists in {@link tables}. */

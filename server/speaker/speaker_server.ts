@@ -17,7 +17,7 @@ export interface SpeakerServerOptions {
   /** They have the long lists of the state. Without them every answer is the whole state. */
   readonly tables?: ReportTables;
   /** Resolves when the version is above `after`, after `timeoutMs`, or when the client disconnects. */
-  waitForChange(after: number, timeoutMs: number, signal: AbortSignal): Promise<void>;
+  waitForChange(after: number, timeoutMs: number, signal: AbortSignal, holdMs: number): Promise<void>;
   waitingFor?: Readiness;
   /** Looks for an address on the network; undefined: not supported. `request` is the JSON body, if it is valid. */
   probe?: ((request: unknown, signal: AbortSignal) => Promise<ProbeAnswer>) | undefined;
@@ -35,13 +35,15 @@ export interface ProbeAnswer {
 
 const waitMaxSeconds = 60;
 
-/** `after`: the client's version; `wait`: how many seconds it waits for a newer one. */
+const seconds = v.exactOptional(
+  v.pipe(v.string(), v.regex(/^\d+(\.\d+)?$/), v.toNumber(), v.maxValue(waitMaxSeconds)),
+  "0",
+);
+/** `after`: the client's version; `wait`: how long it waits for a newer one; `hold`: for how long only news of the members ends that wait. */
 const query = v.object({
   after: v.exactOptional(v.pipe(v.string(), v.digits(), v.toNumber())),
-  wait: v.exactOptional(
-    v.pipe(v.string(), v.regex(/^\d+(\.\d+)?$/), v.toNumber(), v.maxValue(waitMaxSeconds)),
-    "0",
-  ),
+  wait: seconds,
+  hold: seconds,
 });
 
 /** `/metrics`, `/egress` and probes for everyone, `/api/v1/state` for holders of a valid token. */
@@ -67,14 +69,16 @@ export function createSpeakerServer(options: SpeakerServerOptions): Hono {
     const parsed = v.safeParse(query, c.req.query());
     if (!parsed.success) {
       return c.json(
-        { error: `after takes a version, wait takes seconds from 0 to ${waitMaxSeconds}: got ${c.req.url}` },
+        {
+          error: `after takes a version, wait and hold take seconds from 0 to ${waitMaxSeconds}: got ${c.req.url}`,
+        },
         422,
       );
     }
-    const { after, wait } = parsed.output;
-    if (after !== undefined && wait > 0 && options.version() <= after) {
+    const { after, wait, hold } = parsed.output;
+    if (after !== undefined && wait > 0 && (hold > 0 || options.version() <= after)) {
       keepOpen(c);
-      await options.waitForChange(after, wait * 1_000, c.req.raw.signal);
+      await options.waitForChange(after, wait * 1_000, c.req.raw.signal, hold * 1_000);
     }
     c.header("Cache-Control", "no-store");
     // The state of a node with thousands of routes is large, so an unchanged one is not sent again.

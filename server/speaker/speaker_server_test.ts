@@ -102,7 +102,7 @@ describe("createSpeakerServer()", () => {
     const { get } = start();
     const answer = await get(`/api/v1/state?${query}`, goodToken);
     expect(answer.status).toBe(422);
-    expect(await answer.text()).toContain("wait takes seconds from 0 to 60");
+    expect(await answer.text()).toContain("wait and hold take seconds from 0 to 60");
   });
 
   test("answers 404 to other paths", async () => {
