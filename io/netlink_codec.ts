@@ -186,5 +186,6 @@ function decodeAttributes(bytes: Uint8Array): Map<number, Uint8Array> {
 
 /** With a value of less than 252 bytes. */
 export function attribute(type: number, value: readonly number[]): number[] {
-  return [4 + value.length, 0, type & 0xff, type >> 8, ...value, ...new Uint8Array(-value.length & 3)];
+  const length = 4 + value.length;
+  return [length & 0xff, length >> 8, type & 0xff, type >> 8, ...value, ...new Uint8Array(-value.length & 3)];
 }

@@ -7,6 +7,7 @@
  * ```
  */
 export { difference, ruleMark, type Transaction } from "./difference.ts";
+export { type BinaryElement, type ElementChange, elementChanges } from "./elements.ts";
 export { type FlowSelection, lacksSource } from "./flows.ts";
 export * from "./lease.ts";
 export * from "./parse.ts";

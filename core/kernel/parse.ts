@@ -2,6 +2,7 @@
 import * as v from "valibot";
 import { type Family, formatAddress, formatPrefix, parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
+import { protocolNumbers } from "./elements.ts";
 import {
   type ForeignRoute,
   type KernelRoute,
@@ -51,7 +52,9 @@ type Listed =
   | { jump?: { target: string }; goto?: { target: string } };
 type ListedKey = Listed | { elem: { val: Listed; expires?: number; counter?: NftElement["counter"] } };
 
-const protocolNames: Readonly<Record<string, string>> = { 6: "tcp", 17: "udp", 132: "sctp" };
+const protocolNames = Object.fromEntries(
+  Object.entries(protocolNumbers).map(([name, number]) => [number, name]),
+);
 
 /** Takes the output of `nft --json --numeric-protocol list table`. */
 export function parseTable(text: string, now: SteadyMs): NftTable {

@@ -3,6 +3,7 @@ import { networkInterfaces } from "node:os";
 import type { Clock } from "#clock/mod.ts";
 import { assert } from "#core/bytes/mod.ts";
 import {
+  elementChanges,
   type Flow,
   type FlowSelection,
   type FoundRoutes,
@@ -64,7 +65,7 @@ export class LinuxKernel {
   readonly #touched = new Set<string>();
   /** The table that our `nft` is changing, until a transaction has been put down to it. */
   #expected: TableName | undefined;
-  #socket: NftablesSocket | undefined;
+  readonly #sockets = new Map<string, NftablesSocket>();
   #probes: ProbeSocket | undefined;
 
   constructor(
@@ -76,7 +77,7 @@ export class LinuxKernel {
     this.#tables.add(table);
     this.#watches.nftables ??= watchNetlink("nftables", (bytes) => this.#tablesChanged(bytes));
     // `nft` needs 150 MiB to list a set that packets have filled. It skips the sets that a dry run flushes.
-    const skipped = this.#nftables
+    const skipped = this.#socket("reading")
       .setsWithTimeout(table)
       .map(({ kind, name }) => `flush ${kind} ${table} ${name}; `);
     const script = `${skipped.join("")}list table ${table}`;
@@ -94,7 +95,7 @@ export class LinuxKernel {
       if (!set.declaration.includes("counter")) continue;
       const isOfMarks = set.declaration.includes("type mark");
       const elements = new Map<string, NftElement>();
-      this.#nftables.eachCounter(name, setName, (key, counter) => {
+      this.#socket("reading").eachCounter(name, setName, (key, counter) => {
         const address = isOfMarks ? undefined : addressFromBytes(key);
         elements.set(address ? formatAddress(address) : `${key.readUInt32LE()}`, { counter });
       });
@@ -154,12 +155,14 @@ export class LinuxKernel {
     const { table, changes } = transaction;
     this.#expected = table;
     try {
-      if (changes.at(-1)?.do !== "delete-table")
+      const elements = isDryRun ? undefined : elementChanges(transaction, this.clock.steady());
+      if (elements) await this.#socket("writing").changeElements(table, elements);
+      else if (changes.at(-1)?.do !== "delete-table")
         await run(
           ["nft", ...(isDryRun ? ["--check"] : []), "--file", "-"],
           selfContainedScript(transaction, this.clock.steady()),
         );
-      else if (!isDryRun) this.#nftables.deleteTable(table);
+      else if (!isDryRun) await this.#socket("writing").deleteTable(table);
     } finally {
       this.#watches.nftables?.drain();
       this.#expected = undefined;
@@ -239,14 +242,13 @@ export class LinuxKernel {
 
   close(): void {
     this.#probes?.close();
-    this.#socket?.close();
-    this.#socket = undefined;
+    for (const socket of this.#sockets.values()) socket.close();
+    this.#sockets.clear();
     for (const watch of Object.values(this.#watches)) watch?.close();
   }
 
-  get #nftables(): NftablesSocket {
-    this.#socket ??= new NftablesSocket();
-    return this.#socket;
+  #socket(use: "reading" | "writing"): NftablesSocket {
+    return this.#sockets.getOrInsertComputed(use, () => new NftablesSocket());
   }
 
   #tablesChanged(bytes: Uint8Array | undefined): void {

@@ -167,7 +167,8 @@ describe.skipIf(lacking !== undefined)(`the kernel's driver${lacking ? ` (${lack
       const sum = async () => Number((await Bun.file(`/proc/${driver.pid}/stat`).text()).split(" ")[10]);
       const before = await sum();
       await driver.start();
-      const counters = trafficTables({ counted: addresses, open: [], moved: [] }, true);
+      // A chain goes, because elements alone would need no `nft`.
+      const counters = trafficTables({ counted: addresses, open: [], moved: [] }, false);
       expect((await driver.want({ counters })).parts).toEqual({ counters: "done" });
       await beforeDeletion();
       await driver.want({ counters: emptied(counters) });
@@ -182,6 +183,30 @@ describe.skipIf(lacking !== undefined)(`the kernel's driver${lacking ? ` (${lack
     expect(beside).toBeLessThan(1.3 * alone);
     expect(await sh("nft list tables")).toBe("table ip proxy\n");
   }, 90_000);
+
+  test("new and deleted addresses and a renewed lease start no program, and end as nft would leave them", async () => {
+    const childFaults = async () => (await Bun.file(`/proc/${driver.pid}/stat`).text()).split(" ")[10];
+    const stateOf = (counted) => {
+      const open = counted.flatMap((each) =>
+        ["tcp . 443", "udp . 53", "sctp . 65535"].map((port) => `${each} . ${port}`),
+      );
+      return trafficTables({ counted, open, moved: [] }, true);
+    };
+    await driver.want({ counters: stateOf(["192.0.2.1", "2001:db8::1"]) });
+    const before = await childFaults();
+    const counters = stateOf([2, 3, 4, 5, 6].flatMap((host) => [`192.0.2.${host}`, `2001:db8::${host}`]));
+    expect((await driver.want({ counters }, [], driver.startedAt + 9_000_000)).parts).toEqual({
+      counters: "done",
+    });
+    expect(await childFaults()).toBe(before);
+    expect(await sh("nft list set ip6 metallb lease")).toContain("timeout 2h");
+    expect(await sh("nft list set ip metallb received")).toContain("192.0.2.2 counter packets 0");
+    const changed = await listing();
+    await driver.want({ counters: emptied(counters) });
+    await driver.want({ counters });
+    expect(await childFaults()).not.toBe(before);
+    expect(changed).toBe(await listing());
+  }, 30_000);
 
   test("the counters are those that nft lists, also of more addresses than fit in one message", async () => {
     await driver.want({ counters: wanted.counters });
