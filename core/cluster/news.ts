@@ -1,40 +1,38 @@
 import { reportLists } from "./report_lists.ts";
 import type { AddressProof, SpeakerState } from "./shapes/mod.ts";
 
-const ignored = Object.fromEntries(
-  [...reportLists, "version", "reportedAt", "startedMsAgo", "traffic", "trafficAt", "memberlist"].map(
-    (name) => [name, undefined],
-  ),
-);
+const ignored = new Set<string>([
+  ...reportLists,
+  "version",
+  "reportedAt",
+  "startedMsAgo",
+  "traffic",
+  "trafficAt",
+  "memberlist",
+]);
+
+const steadyParts: {
+  readonly [Name in keyof SpeakerState]?: (value: NonNullable<SpeakerState[Name]>) => unknown;
+} = {
+  members: (all) => all.map(({ lastHeardAt: _, roundTripMs: __, ...rest }) => rest),
+  absences: (all) => all.map(({ startedMsAgo: _, endedMsAgo: __, ...rest }) => rest),
+  ring: ({ verdicts: _, ...rest }) => rest,
+  bfd: (all) => all.map(({ peers, state, remoteState, problem }) => [peers, state, remoteState, problem]),
+  sessions: (all) =>
+    all.map((each) => [
+      [each.peer, each.address, each.peerASN, each.families?.map(({ family }) => family)],
+      [each.state, each.since, each.downSince, each.lastError, each.lacksGracefulRestart, each.bfd],
+    ]),
+};
 
 /** A report without its long lists, and without what changes at rest, such as counters and round trips. */
 export function newsIn(report: Partial<SpeakerState>): object {
-  const { members, ring, sessions, bfd, absences } = report;
-  return {
-    ...report,
-    ...ignored,
-    members: members?.map(({ lastHeardAt: _, roundTripMs: __, ...rest }) => rest),
-    absences: absences?.map(({ startedMsAgo: _, endedMsAgo: __, ...rest }) => rest),
-    ring: ring && { ...ring, verdicts: undefined },
-    bfd: bfd?.map(({ peers, state, remoteState, problem }) => [peers, state, remoteState, problem]),
-    sessions: sessions?.map(
-      ({
-        peer,
-        address,
-        peerASN,
-        state,
-        since,
-        downSince,
-        lastError,
-        lacksGracefulRestart,
-        families,
-        bfd,
-      }) => [
-        [peer, address, peerASN, state, since, downSince, lastError, lacksGracefulRestart, bfd],
-        families?.map(({ family }) => family),
-      ],
-    ),
-  };
+  const news: Record<string, unknown> = {};
+  for (const name of Object.keys(report) as (keyof SpeakerState)[]) {
+    const value = ignored.has(name) ? undefined : report[name];
+    if (value !== undefined) news[name] = steadyParts[name]?.(value as never) ?? value;
+  }
+  return news;
 }
 
 /** A new time, or the first answer by ARP, is no news. */

@@ -187,8 +187,9 @@ export class Announcements {
     else this.#known.set(key, view === row.view ? row : { ...row, view, stored: row.view });
     if (isViewNew) this.#viewChanged(key, before.view, view);
     if (row.endpoints !== before.endpoints) this.#endpointsChanged(key, before.endpoints, row.endpoints);
-    if (row.incumbent === before.incumbent) this.#changed.add(key);
-    else if (this.#layer2.dependsOnIncumbents) this.#markGroup(key);
+    if (row.incumbent !== before.incumbent) {
+      if (this.#layer2.dependsOnIncumbents) this.#markGroup(key);
+    } else if (!isPending(before.view) || !isPending(view)) this.#changed.add(key);
   }
 
   /** With the addresses that the controller gave out. Other types have no class; a pool may allow their external IPs. */
@@ -333,7 +334,7 @@ export class Announcements {
     if (!service || !node || this.#isUnproven(key)) return false;
     if (announceBgp(service, this.#bgpAdvertisements, node, ignoreExcludeLabel).routes.length > 0)
       return true;
-    return (this.#layer2.electionOf(key)?.placeOf(name).place ?? "none") !== "none";
+    return this.#layer2.electionOf(key)?.precedes(name, undefined) ?? false;
   }
 
   /** The checks to repeat on this node until {@link proxyChecked} or a limit ends them. */
@@ -489,4 +490,9 @@ export class Announcements {
   #markAll(): void {
     for (const key of this.#groups.services()) this.#marked.add(key);
   }
+}
+
+/** Nothing is decided about a Service that has yet to arrive, or to get its address. */
+function isPending(view: ServiceView | undefined): boolean {
+  return !view || (view.type === "LoadBalancer" && view.ingress.length === 0);
 }

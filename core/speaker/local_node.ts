@@ -1,5 +1,4 @@
-import type { SpeakerFacts, SpeakerFactsState, SpeakerInterface, SpeakerState } from "#core/cluster/mod.ts";
-import { formatPrefix } from "#core/net/mod.ts";
+import type { SpeakerInterface, SpeakerState } from "#core/cluster/mod.ts";
 import type { AnsweredInterface } from "./data_plane.ts";
 import { log } from "./events.ts";
 import type { Handlers, Part, View } from "./part.ts";
@@ -25,20 +24,19 @@ export class LocalNode implements Part {
   };
 
   report(view: View): Partial<SpeakerState> {
-    const facts = view.reported.last(view.settings.nodeName);
     return {
       interfaces: this.#interfacesView(view),
       prefixes: (view.interfaces ?? []).flatMap(({ name, prefixes = [] }) =>
         prefixes.map((prefix) => ({ interface: name, prefix })),
       ),
       gateways: this.#gateways,
-      facts: facts && factsView(facts),
     };
   }
 
   /** An excluded interface is listed only while the kernel answers for a Service's address on it. */
-  #interfacesView({ interfaces = [], announcements }: View): SpeakerInterface[] {
-    const isOfLayer2 = (address: string): boolean => announcements.isOfLayer2(address);
+  #interfacesView(view: View): SpeakerInterface[] {
+    const { interfaces = [] } = view;
+    const isOfLayer2 = (address: string): boolean => view.announcements.isOfLayer2(address);
     const byName = new Map<string, SpeakerInterface>();
     for (const { name, mac, isUsable, unusable, addresses: all } of interfaces)
       byName.set(name, {
@@ -55,23 +53,4 @@ export class LocalNode implements Part {
     }
     return [...byName.values()];
   }
-}
-
-function factsView({
-  interfaces,
-  stableSince,
-  failingAddresses,
-  linkAddresses,
-  blockedPaths,
-  macs: _,
-  ...rest
-}: SpeakerFacts): SpeakerFactsState {
-  return {
-    ...rest,
-    failingAddresses: failingAddresses && [...failingAddresses],
-    linkAddresses: linkAddresses && [...linkAddresses],
-    blockedPaths: blockedPaths && [...blockedPaths],
-    interfaces: interfaces.map(({ name, connected }) => ({ name, connected: connected.map(formatPrefix) })),
-    stableSince: stableSince * 1000,
-  };
 }

@@ -13,45 +13,41 @@ interface ViewReader {
   wake(name: Name): void;
 }
 
-/** A value of the view that some part has read. */
-interface Watched {
-  readonly name: Name;
-  readonly readers: Set<ViewReader>;
-  version: unknown;
-}
-
-/** Finds the changes of a view. That runs after every event, so each value is compared once, however many parts read it. */
+/** Finds the changes of a view. Each value is compared once, however many parts read it. */
 export class Changes {
-  readonly #watched: Watched[] = [];
+  /** The values that some part has read. */
+  readonly #watched = new Map<string, { readonly readers: Set<ViewReader>; version: unknown }>();
 
   constructor(readonly view: View & { readonly wishes: { revision: number } }) {}
 
   /** The view for one reader, which is woken when a value that it has read changes. */
   viewFor(reader: ViewReader, changed?: View["changed"]): View {
-    const read = new Set<Name>(["now"]);
+    const watch = (name: string) => ({
+      readers: new Set<ViewReader>(),
+      version: versionOf(this.view[name as Name]),
+    });
     return new Proxy(this.view, {
       get: (view, name: Name) => {
         if (name === "changed") return changed;
-        if (!read.has(name)) this.#watch(name, reader);
-        read.add(name);
+        if (name !== "now") this.#watched.getOrInsertComputed(name, watch).readers.add(reader);
         return view[name];
       },
     });
   }
 
-  #watch(name: Name, reader: ViewReader): void {
-    const known = this.#watched.find((each) => each.name === name);
-    if (known) known.readers.add(reader);
-    else this.#watched.push({ name, readers: new Set([reader]), version: versionOf(this.view[name]) });
+  /** A part that needed the Services only once must not decide for each of them ever after. */
+  forgetFrequent(reader: ViewReader): void {
+    for (const name of frequent) this.#watched.get(name)?.readers.delete(reader);
   }
 
-  /** Wakes the readers of what has changed. A part that has just decided knows its own changes. */
-  find(decided?: RunningPart): void {
-    for (const watched of this.#watched) {
-      const version = versionOf(this.view[watched.name]);
-      if (version === watched.version) continue;
+  /** Wakes the readers of those values that have changed. A part that has just decided knows its own changes. */
+  find(names: Iterable<string> = this.#watched.keys(), decided?: RunningPart): void {
+    for (const name of names as Iterable<Name>) {
+      const watched = this.#watched.get(name);
+      const version = watched && versionOf(this.view[name]);
+      if (!watched || version === watched.version) continue;
       watched.version = version;
-      for (const reader of watched.readers) if (reader !== decided) reader.wake(watched.name);
+      for (const reader of watched.readers) if (reader !== decided) reader.wake(name);
     }
   }
 }
@@ -67,6 +63,9 @@ export class RunningPart {
   #deadline: SteadyMs = Infinity;
   #hasRun = true;
   #wishes: Wishes = {};
+  #applied: unknown;
+  /** The names of its results. */
+  #published: readonly Name[] = [];
   readonly #reporting: View;
   #news: unknown;
   #mayHaveNews = true;
@@ -94,12 +93,16 @@ export class RunningPart {
     this.#hasRun = true;
     this.#decidedAt = this.changes.view.now.steadyMs;
     this.#wakesAt = Infinity;
+    this.#applied = this.changes.view.applied.get(this.part);
+    this.changes.forgetFrequent(this);
     yield* this.part.decide?.(this.#noting) ?? [];
-    this.changes.find(this);
-    if (this.publish()) this.changes.find();
+    this.changes.find(this.#published, this);
+    this.publish();
   }
 
   wake(name: Name): void {
+    // A part reads only the result of its own share.
+    if (name === "applied" && this.changes.view.applied.get(this.part) === this.#applied) return;
     this.#wakesAt = Math.min(
       this.#wakesAt,
       this.#decidedAt + (frequent.has(name) ? (this.part.pauseMs ?? 0) : 0),
@@ -114,24 +117,24 @@ export class RunningPart {
     return config && !isStopped && this.#phases.has(phase) ? at : Infinity;
   }
 
-  /** Puts its results into the view. True if one differs from the last. */
-  publish(): boolean {
-    if (!this.#hasRun) return false;
+  /** Puts its results into the view, and wakes their readers. */
+  publish(): void {
+    if (!this.#hasRun) return;
     this.#hasRun = false;
     this.#mayHaveNews = true;
     const { part } = this;
     const { view } = this.changes;
-    const changed = Object.entries(part.results?.() ?? {}).filter(
-      ([name, value]) => !isEqual(view[name as Name], value),
-    );
-    Object.assign(view, Object.fromEntries(changed));
+    const results: Partial<View> = part.results?.() ?? {};
+    this.#published = Object.keys(results) as Name[];
+    for (const name of this.#published)
+      if (!isEqual(view[name], results[name])) Reflect.set(view, name, results[name]);
     const { kernel, reads, gateways, delaysStartMs } = part;
     const wishes = { kernel, reads, gateways, delaysStartMs };
     const areWishesNew = kernel !== this.#wishes.kernel || !isEqual(wishes, this.#wishes);
     if (areWishesNew) view.wishes.revision++;
     this.#wishes = wishes;
     this.#deadline = part.nextDeadline?.() ?? Infinity;
-    return areWishesNew || changed.length > 0;
+    this.changes.find(areWishesNew ? [...this.#published, "wishes"] : this.#published);
   }
 
   /** Whether its report has changed since the last call. */

@@ -71,10 +71,11 @@ function partsOf(settings: SpeakerSettings) {
   } satisfies Record<string, Part>;
 }
 
-/** "kernel-found" cannot wait for a tick: the driver would restore a route whose link has gone. */
-const decidingEvents = new Set<SpeakerEvent["type"]>(["tick", "synced", "settled", "kernel-found"]);
+/** "kernel-found" cannot wait for a tick: the driver would restore a route whose link has gone. For "tried" a tick would be one more wake-up at rest. */
+const decidingEvents = new Set<SpeakerEvent["type"]>(["tick", "synced", "settled", "kernel-found", "tried"]);
 /** A part that reads a later one's result needs another pass. The start needs most, because it goes through all phases. */
 const passesMax = 32;
+const stateNames = Object.keys(new KnownState());
 
 export class Speaker {
   /** For the driver to read. */
@@ -84,6 +85,7 @@ export class Speaker {
   readonly tables: ReportTables;
   readonly #changes: Changes;
   readonly #running: readonly RunningPart[];
+  #hasNewFacts = false;
 
   constructor(settings: SpeakerSettings, tables: KernelTables) {
     this.parts = partsOf(settings);
@@ -99,7 +101,7 @@ export class Speaker {
 
   apply(event: SpeakerEvent, now: Moment): SpeakerAction[] {
     Object.assign(this.view, { now });
-    applyEvent(this.view, event);
+    if (applyEvent(this.view, event)) this.#hasNewFacts = true;
     const actions = [...this.#turn(event, now.steadyMs)];
     for (const action of actions) if (action.do === "record-change") this.history.add(action.change);
     return actions;
@@ -146,6 +148,7 @@ export class Speaker {
 
   #publish(): void {
     for (const each of this.#running) each.publish();
-    this.#changes.find();
+    if (this.#hasNewFacts) this.#changes.find(stateNames);
+    this.#hasNewFacts = false;
   }
 }

@@ -43,17 +43,18 @@ export function clusterIpBlocksOf({
   ];
 }
 
+/** False if the event does not concern the state. */
 export function applyEvent(
   state: KnownState & { readonly nodeFacts: readonly NodeFacts[] },
   event: SpeakerEvent,
-): void {
+): boolean {
   if (event.type === "config") state.config = event.config;
   else if (event.type === "node") state.nodes.put(event.name, event.view);
   else if (event.type === "service") updateService(state.services, event.service, { view: event.view });
   else if (event.type === "incumbent") {
     // The status objects of a speaker are deleted with its Pod, perhaps before its stand-in has written its own.
     const last = state.services.get(event.service)?.incumbent;
-    if (event.node === last) return;
+    if (event.node === last) return false;
     if (event.node !== undefined || !state.nodeFacts.some(({ name, standIn }) => standIn && name === last))
       updateService(state.services, event.service, { incumbent: event.node });
   } else if (event.type === "cluster-ip-block") state.otherBlocks.put(event.block, true);
@@ -70,4 +71,6 @@ export function applyEvent(
   else if (event.type === "synced") state.isSynced = true;
   else if (event.type === "settled") state.isRingSettled = true;
   else if (event.type === "stop") state.isStopped = true;
+  else return false;
+  return true;
 }

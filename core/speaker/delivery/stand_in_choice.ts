@@ -13,7 +13,7 @@ export interface StandInChoice {
   /** The same. Undefined: the stand-in's answers are not tested. */
   readonly observers: readonly NodeFacts[] | undefined;
   /** The addresses that answer that speaker through this node. */
-  targetsFrom(other: NodeFacts): Target[];
+  targetsFrom(other: NodeFacts): IteratorObject<Target>;
 }
 
 /** One address, and the link on which the stand-in would answer for it. */
@@ -34,7 +34,7 @@ export function chooseStandIn(
     const examples = examplesOf(other, own, announced);
     const test = examples && observers && testOf(other, examples.slice(0, testAnswersMax), observers);
     if (!examples || (observers && !test)) continue;
-    const targets = targetsFrom(other).slice(0, targetsMax);
+    const targets = [...targetsFrom(other).take(targetsMax)];
     if (targets.length === 0) continue;
     assert(
       other.name !== own.name && other.name !== test?.observer,

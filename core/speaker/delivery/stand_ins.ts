@@ -57,11 +57,11 @@ export class StandIns implements Part {
       return undefined;
     // Cluster IPs may never answer, and a tenant may delete its Services.
     const mixed = inTurns(standInChecks, ({ isClusterIp }) => String(isClusterIp));
-    const targetsFrom = (other: NodeFacts): Target[] =>
-      mixed.flatMap(({ service, address }) => {
+    const targetsFrom = (other: NodeFacts): IteratorObject<Target> =>
+      mixed.values().flatMap(({ service, address }) => {
         const { view, endpoints } = announcements.known(service);
         const check = view && checkOf({ view, endpoints }, address, { ...nodes, others: [other] });
-        return check?.askers[0]?.target ?? [];
+        return check?.askers[0] ? [check.askers[0].target] : [];
       });
     const { own, others, all } = nodes;
     const candidates = watchers ? all.filter(({ name }) => watchers.includes(name)) : others;

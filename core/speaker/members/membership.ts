@@ -3,9 +3,12 @@ import {
   type NodeFacts,
   nodeFacts,
   ReportedFacts,
+  type SpeakerFacts,
+  type SpeakerFactsState,
   type SpeakerState,
 } from "#core/cluster/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
+import { formatPrefix } from "#core/net/mod.ts";
 import { momentAt, type SteadyMs, type WallMs } from "#core/time/mod.ts";
 import { type EventOf, log, type SpeakerAction } from "../events.ts";
 import type { Handlers, Part, Results, View, Yields } from "../part.ts";
@@ -72,7 +75,9 @@ export class Membership implements Part {
 
   report({ deadNodes, settings }: View): Partial<SpeakerState> {
     const members = this.#members.list();
+    const facts = this.#reported.last(settings.nodeName);
     return {
+      facts: facts && factsView(facts),
       members: membersView(members, this.ring).map((each) =>
         deadNodes.has(each.node) ? { ...each, isNodeDead: true } : each,
       ),
@@ -144,4 +149,23 @@ export class Membership implements Part {
   #probeRate(): SpeakerAction {
     return { do: "probe-rarely", isRare: this.#members.areAllInRing && !this.ring?.hasSilentTarget };
   }
+}
+
+function factsView({
+  interfaces,
+  stableSince,
+  failingAddresses,
+  linkAddresses,
+  blockedPaths,
+  macs: _,
+  ...rest
+}: SpeakerFacts): SpeakerFactsState {
+  return {
+    ...rest,
+    failingAddresses: failingAddresses && [...failingAddresses],
+    linkAddresses: linkAddresses && [...linkAddresses],
+    blockedPaths: blockedPaths && [...blockedPaths],
+    interfaces: interfaces.map(({ name, connected }) => ({ name, connected: connected.map(formatPrefix) })),
+    stableSince: stableSince * 1000,
+  };
 }

@@ -12,6 +12,7 @@ import {
   prefixToRange,
 } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import {
   type EgressRules,
   egressTables,
@@ -50,6 +51,8 @@ export class Egress implements Part {
   gateways: ReadonlySet<string> | undefined;
   /** The Services that ask for it. */
   readonly #asking = new Set<string>();
+  /** None did at the last decision, which therefore read no Services. */
+  #isIdle = true;
   #rules: EgressRules | undefined;
   kernel: KernelState | undefined;
   #states: readonly EgressState[] = [];
@@ -84,11 +87,16 @@ export class Egress implements Part {
     return rule?.isPaused ? undefined : rule?.address;
   }
 
+  nextDeadline(): SteadyMs {
+    return this.#isIdle && this.#asking.size > 0 ? -Infinity : Infinity;
+  }
+
   *decide(view: View): Yields {
+    this.#isIdle = this.#asking.size === 0;
     if (!view.netAdmin || !view.found.links) return;
     const { isPending, error } = shareStatus(view, this);
     const plan = new Plan();
-    const all = this.#sources(view);
+    const all = this.#asking.size > 0 ? this.#sources(view) : [];
     for (const source of all) this.#planSource(source, view, plan);
     this.gateways = plan.gateways;
     const rules: EgressRules = {

@@ -18,6 +18,7 @@ export class Resets implements Part {
   #rules: ResetRules | undefined;
   /** While a throttled speaker is cut off. Its return needs the same rounds at once, and it would be late with them. */
   #keepsRounds = false;
+  #currentRounds: readonly StrayRound[] = [];
 
   decide(view: View): void {
     const settings = view.settings.netAdmin;
@@ -27,11 +28,12 @@ export class Resets implements Part {
     const isLate = isThrottled(view.settings);
     this.#keepsRounds = isLate && !view.isSettled && (this.#keepsRounds || view.isCutOff);
     const kept = this.#keepsRounds ? this.#rules?.rounds : undefined;
+    if (view.changed("nodeFacts", "passingNodes", "paths")) this.#currentRounds = this.#rounds(view);
     const rules: ResetRules = {
       ranges: isOn ? mergeRanges(view.config.pools.flatMap(({ ranges }) => ranges)) : [],
       settlingUntilMs: view.settlingUntilMs + (isLate ? throttledLateMs : 0),
       firstDelayMs: isLate ? throttledLateMs : undefined,
-      rounds: isOn && settings.keepConnectionsMs > 0 ? (kept ?? this.#rounds(view)) : [],
+      rounds: isOn && settings.keepConnectionsMs > 0 ? (kept ?? this.#currentRounds) : [],
     };
     if (isEqual(rules, this.#rules)) return;
     this.#rules = rules;
