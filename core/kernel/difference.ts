@@ -146,14 +146,15 @@ function setChanges(
   listedAt?: SteadyMs,
 ): TableChange[] {
   const [had, has] = [found?.elements, set.elements];
-  if (!found || !has || had === has) return [];
-  const lacking = (these: typeof has, others: typeof had): [string, NftElement][] =>
-    [...these].filter(([key, { value, untilMs }]) => {
+  if (!found || !has || had === has || (has.size === 0 && had?.size === 0)) return [];
+  const lacking = (these: typeof has, others: typeof had): [string, NftElement][] => {
+    const all: [string, NftElement][] = [];
+    these.forEach((element, key) => {
       const other = others?.get(key);
-      const isSame = other !== undefined && other.value === value;
-      if (listedAt === undefined) return !isSame || other.untilMs !== untilMs;
-      return !isSame && (untilMs ?? Infinity) > listedAt + listingSlackMs;
+      if (other !== element && differs(element, other, listedAt)) all.push([key, element]);
     });
+    return all;
+  };
   const old = had && lacking(had, has);
   // Deleting an element that has expired is an error, and a new interval may overlap an old one.
   const isWhole = set.declaration.includes("interval");
@@ -163,6 +164,16 @@ function setChanges(
     ...ofElements("delete-elements", name, old),
     ...ofElements("add-elements", name, lacking(has, had)),
   ];
+}
+
+function differs(
+  { value, untilMs }: NftElement,
+  other: NftElement | undefined,
+  listedAt?: SteadyMs,
+): boolean {
+  const isSame = other !== undefined && other.value === value;
+  if (listedAt === undefined) return !isSame || other.untilMs !== untilMs;
+  return !isSame && (untilMs ?? Infinity) > listedAt + listingSlackMs;
 }
 
 function ofElements(
@@ -197,5 +208,7 @@ function without<Value>(
   these: ReadonlyMap<string, Value>,
   others: ReadonlyMap<string, unknown>,
 ): Map<string, Value> {
-  return new Map(these.entries().filter(([key]) => !others.has(key)));
+  const rest = new Map<string, Value>();
+  for (const key of these.keys()) if (!others.has(key)) rest.set(key, these.get(key) as Value);
+  return rest;
 }

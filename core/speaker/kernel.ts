@@ -22,6 +22,8 @@ export class WantedKernel implements Part {
   readonly #applied = Object.assign(new Map<Wishes, { share: KernelState | undefined; error?: string }>(), {
     revision: 0,
   });
+  /** The shares with clients and lease. The driver does not compare a table that is the same object. */
+  #completed = new WeakMap<KernelState, KernelState>();
   #areas: readonly KernelArea[] = [];
   #found: FoundAreas = {};
   #clients: Clients | undefined;
@@ -89,19 +91,23 @@ export class WantedKernel implements Part {
   *#want(shares: Shares, reads: readonly KernelArea[], renewAt: SteadyMs, clients = this.#clients): Yields {
     const before = this.#ordered.get(this.#revision);
     const isSame = shares.entries().every(([name, state]) => state === before?.get(name));
-    const isRenewed = this.#hasLease && (renewAt !== this.#renewAt || !isEqual(clients, this.#clients));
+    const isRenewed = renewAt !== this.#renewAt || !isEqual(clients, this.#clients);
+    if (isRenewed) this.#completed = new WeakMap();
     this.#clients = clients;
-    if (isSame && !isRenewed && isEqual(reads, this.#areas)) return;
+    if (isSame && !(isRenewed && this.#hasLease) && isEqual(reads, this.#areas)) return;
     this.#ordered.set(++this.#revision, shares);
     // What is no longer watched would be out of date when it is needed again.
     this.#found = Object.fromEntries(reads.map((area) => [area, this.#found[area]])) as FoundAreas;
     this.#areas = reads;
     this.#renewAt = renewAt;
-    const wanted = [...shares].flatMap(([name, state]) =>
-      state ? [[name, withLease(withClients(state, clients), renewAt + this.#restartMs)] as const] : [],
-    );
-    this.#hasLease = wanted.some(([, state]) => hasLease(state));
-    yield { do: "set-kernel", wanted: Object.fromEntries(wanted), reads, revision: this.#revision };
+    const wanted: Record<string, KernelState> = {};
+    for (const [name, state] of shares)
+      if (state)
+        wanted[name] = this.#completed.getOrInsertComputed(state, () =>
+          withLease(withClients(state, clients), renewAt + this.#restartMs),
+        );
+    this.#hasLease = Object.values(wanted).some(hasLease);
+    yield { do: "set-kernel", wanted, reads, revision: this.#revision };
   }
 }
 

@@ -65,6 +65,9 @@ export const trafficTableNames: readonly TableName[] = ["ip metallb", "ip6 metal
 /** docs/kernel.md says why. */
 const priorities = { prerouting: -120, ping: -105, forward: 10, postrouting: 120 } as const;
 
+/** The driver does not compare a chain that is the same object. */
+const chainsByFamily = new Map<Family, Record<string, NftChain>>();
+
 export function trafficTables(rules: TrafficRules, answersPing: boolean): KernelState {
   return familyTables("metallb", (family) => trafficTable(family, rules, answersPing));
 }
@@ -83,7 +86,7 @@ function trafficTable(family: Family, rules: TrafficRules, answersPing: boolean)
         .map((rule) => [rule.address, elementOf(rule)] as const)
         .filter(([, { untilMs }]) => untilMs !== undefined),
     );
-  const { ping, ...chains } = chainsOf(family);
+  const { ping, ...chains } = chainsByFamily.getOrInsertComputed(family, chainsOf);
   const sets = {
     received: counters,
     sent: counters,

@@ -154,6 +154,9 @@ export class Reconciler {
   }
 
   async #install(wanted: KernelState): Promise<KernelResult> {
+    const { tables = new Map(), main = this.#routing.main, policy = this.#routing.policy } = wanted;
+    const hasRoutes = main === this.#routing.main && policy === this.#routing.policy;
+    if (hasRoutes && [...tables].every(([name, table]) => table === this.#tables.get(name))) return "done";
     const remedies = [
       (area: KernelArea) => this.#read(area),
       // Another release may have made the table.
