@@ -63,9 +63,7 @@ export class ConfigurationEvents {
     this.#settling = new Deadline(clock, signal, () => this.#update());
     loop.subscribe(({ areFactsChanged, isSettled: hasCaughtUp }) => {
       const isSettled = hasCaughtUp && loop.state.book.phase !== "adopting";
-      // A standby searches too, so that no page has to wait for it.
-      const findings = isSettled ? lintFindings(loop.state) : this.#findings;
-      if (recorder) this.#findings = findings;
+      if (isSettled && recorder) this.#findings = lintFindings(loop.state);
       if (isSettled || areFactsChanged) this.#update();
     }, signal);
   }

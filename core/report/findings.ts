@@ -1,4 +1,4 @@
-import { type ClusterState, computed, graceMs } from "#core/cluster/mod.ts";
+import { type ClusterState, computed, graceMs, type OfState } from "#core/cluster/mod.ts";
 import {
   type ConfigFinding,
   type ConfigIssue,
@@ -56,9 +56,9 @@ const none: readonly never[] = [];
 const linted = computed((state) => lintWithSilenced(state.config, lintFacts(state)));
 
 /** Those that need the speakers' reports. They do not depend on Services, of which there may be many. */
-export function networkFindings(state: ClusterState): ConfigFinding[] {
-  return lint(state.config, nodeLintFacts(state)).filter(({ why }) => rowOf(why)?.needsSpeakers);
-}
+export const networkFindings: OfState<ConfigFinding[]> = computed((state) =>
+  lint(state.config, nodeLintFacts(state)).filter(({ why }) => rowOf(why)?.needsSpeakers),
+);
 
 /** Everything that is in force and may not do what was meant. */
 export function findingsOf(state: ClusterState): ConfigFinding[] {
