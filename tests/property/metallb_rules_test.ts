@@ -96,6 +96,23 @@ const specs: fc.Arbitrary<Specs> = fc.record({
   hasEcho: fc.boolean(),
 });
 
+const two = <T extends object>(value: fc.Arbitrary<T>) => fc.tuple(value.map(present), value.map(present));
+/** A difference needs two objects without any other error, which `specs` makes only a few times in a run. */
+const validPairs: fc.Arbitrary<Specs> = fc.record({
+  pools: fc.constant([{ addresses: ["10.0.0.0/24"] }]),
+  ads: two(fc.record({ localPref: some(fc.constant(100)) })),
+  peers: two(
+    fc.record({
+      myASN: fc.constant(64500),
+      peerASN: fc.constant(64501),
+      peerAddress: fc.constantFrom("10.9.0.1", "10.9.0.2"),
+      peerPort: fc.constantFrom(undefined, 179, 1179),
+      routerID: some(fc.constant("1.1.1.1")),
+    }),
+  ),
+  hasEcho: fc.boolean(),
+});
+
 function resourcesOf({ pools, ads, peers, hasEcho }: Specs): ConfigResources {
   const objects = (kind: string, name: string, all: readonly object[]): Resource[] =>
     all.map((spec, at) => ({ kind, metadata: { name: `${name}${at}` }, spec }));
@@ -222,18 +239,17 @@ function* judgePeers(peers: readonly PeerSpec[]): Generator<Found> {
 
 test("parseConfig() accepts what MetalLB accepts, and the listed differences", () => {
   const seen = new Map<string, number>();
-  fc.assert(
-    fc.property(specs, (generated) => {
-      const found = judge(generated);
-      seen.set(`${found}`, (seen.get(`${found}`) ?? 0) + 1);
-      const { issues } = parseConfig(resourcesOf(generated));
-      expect([found, issues.map(({ message }) => message)]).toEqual([
-        found,
-        found === "rejected" ? [expect.any(String), ...issues.slice(1).map(() => expect.any(String))] : [],
-      ]);
-    }),
-    { numRuns: 3000 },
-  );
+  const agrees = (generated: Specs): void => {
+    const found = judge(generated);
+    seen.set(`${found}`, (seen.get(`${found}`) ?? 0) + 1);
+    const { issues } = parseConfig(resourcesOf(generated));
+    expect([found, issues.map(({ message }) => message)]).toEqual([
+      found,
+      found === "rejected" ? [expect.any(String), ...issues.slice(1).map(() => expect.any(String))] : [],
+    ]);
+  };
+  fc.assert(fc.property(specs, agrees), { numRuns: 3000 });
+  fc.assert(fc.property(validPairs, agrees), { numRuns: 500 });
   for (const each of ["undefined", "rejected", ...Object.keys(differences)]) {
     expect([each, seen.get(each) ?? 0]).not.toEqual([each, 0]);
   }
