@@ -1,11 +1,11 @@
 import { type Clock, systemClock } from "#clock/mod.ts";
 import type { ConfigIssue } from "#core/config/mod.ts";
 import type { ConfigurationResult } from "./configuration_state.ts";
-import { createInformer, type InformerOptions } from "./informer.ts";
+import { createInformer, type Informer, type InformerOptions } from "./informer.ts";
 import type { Logger } from "./logger.ts";
 import { watchOwnSlices } from "./own_slices.ts";
 import { watchSpeakerServices } from "./speaker_services.ts";
-import { type Informer, type KubeClient, type KubeObject, resources, speakerSelector } from "./types.ts";
+import { type KubeClient, type KubeObject, resources, speakerSelector } from "./types.ts";
 import {
   announcedSliceView,
   type ConfigObject,

@@ -1,5 +1,5 @@
 import type { EndpointView, LocalPod, ReadyPods } from "#core/ipam/mod.ts";
-import type { Informer } from "./types.ts";
+import type { Informer } from "./informer.ts";
 import type { EndpointSliceView } from "./views/mod.ts";
 
 /** All endpoints of each Service, merged from its EndpointSlices. */

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import type { EndpointView } from "#core/ipam/mod.ts";
 import { EndpointIndex } from "./endpoint_index.ts";
-import type { InformerHandler } from "./types.ts";
+import type { InformerHandler } from "./informer.ts";
 import { countedSliceView, type EndpointSliceView } from "./views/mod.ts";
 
 const endpoint = (address: string): EndpointView => ({

@@ -2,14 +2,7 @@ import { type Clock, systemClock } from "#clock/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Logger } from "./logger.ts";
 import { type ReflectorSink, reflect } from "./reflector.ts";
-import type {
-  Informer,
-  InformerHandler,
-  KubeClient,
-  KubeObject,
-  ListOptions,
-  ResourceType,
-} from "./types.ts";
+import type { KubeClient, KubeObject, ListOptions, ResourceType } from "./types.ts";
 import { withoutManagedFields } from "./types.ts";
 import { forgetKey, sharedKey } from "./views/shared.ts";
 
@@ -28,11 +21,22 @@ export interface InformerOptions<T> extends ListOptions {
   after?: Promise<unknown>;
 }
 
+/** Called by an informer; `before` is undefined for a new object, and `key` is that of {@link Informer.get}. */
+export interface InformerHandler<T> {
+  /** `managedFields`: those of the watch event, if there was one. */
+  changed(after: T, before: T | undefined, key: string, managedFields?: unknown): void;
+  removed(before: T): void;
+}
+
+/** What the readers of a local copy see. */
+export type Informer<T> = Readonly<Omit<Store<T>, keyof ReflectorSink | Selecting>>;
+type Selecting = "select" | "selectMore" | "drop";
+
 /** Starts at once; handlers subscribed before the first `await` see every object. */
 export function createInformer<T>(
   client: KubeClient,
   options: InformerOptions<T>,
-): Informer<T> & Pick<Store<T>, "select" | "selectMore" | "drop"> {
+): Informer<T> & Pick<Store<T>, Selecting> {
   const { resource, log, signal, clock = systemClock } = options;
   const store = new Store<T>(options);
   const run = () => reflect({ client, resource, sink: store, log, clock, signal });
@@ -52,9 +56,16 @@ interface Entry<T> {
   value: T;
 }
 
-/** The local copy: a reflector fills it, and it calls the handlers. */
-class Store<T> implements Informer<T>, ReflectorSink {
+/** The local copy of one kind: a reflector fills it by list and watch, and it calls the handlers. */
+class Store<T> implements ReflectorSink {
   scope: ListOptions;
+  synced = false;
+  /** False while the API server is away: the copy has the last known state. */
+  connected = false;
+  /** The API server answers, but refuses: no permission, or no such kind. */
+  isRefused = false;
+  /** Why the copy is not live: the last refusal or failure; undefined while it is live. */
+  lastError: string | undefined;
   readonly #entries = new Map<string, Entry<T>>();
   readonly #handlers: InformerHandler<T>[] = [];
   readonly #connectionListeners: ((connected: boolean) => void)[] = [];
@@ -69,10 +80,6 @@ class Store<T> implements Informer<T>, ReflectorSink {
   #waiting: { since: SteadyMs; resolve: () => void }[] = [];
   #relist = new AbortController();
   #rewatch = new AbortController();
-  #isSynced = false;
-  #isConnected = false;
-  #isRefused = false;
-  #lastError: string | undefined;
 
   readonly #clock: Clock;
   readonly #hasServices: boolean;
@@ -84,34 +91,27 @@ class Store<T> implements Informer<T>, ReflectorSink {
     this.#hasServices = options.resource.kind === "Service";
   }
 
-  get synced(): boolean {
-    return this.#isSynced;
-  }
-
-  get connected(): boolean {
-    return this.#isConnected;
-  }
-
-  get isRefused(): boolean {
-    return this.#isRefused;
-  }
-
-  get lastError(): string | undefined {
-    return this.#lastError;
-  }
-
   get size(): number {
     return this.#entries.size;
   }
 
+  /** Resolves at the first complete list. */
   whenSynced(): Promise<void> {
     return this.#firstList.promise;
   }
 
+  /**
+   * Resolves at the first complete list, or when the API server refuses it (403: no permission, 404: no such kind).
+   * Then the copy is empty, {@link lastError} has the reason, and the informer keeps retrying.
+   */
   whenAnswered(): Promise<void> {
     return this.#firstAnswer.promise;
   }
 
+  /**
+   * Resolves when the copy is based on a complete list that started at that time of the steady clock or later; requests
+   * a new list if needed. Handlers are called only for objects that have changed.
+   */
   freshSince(steadyMs: SteadyMs): Promise<void> {
     if (this.#freshSince >= steadyMs) return Promise.resolve();
     return new Promise((resolve) => {
@@ -129,6 +129,7 @@ class Store<T> implements Informer<T>, ReflectorSink {
     return this.#rewatch.signal;
   }
 
+  /** Key is `namespace/name`, or `name` for a cluster-scoped kind. */
   get(key: string): T | undefined {
     return this.#entries.get(key)?.value;
   }
@@ -142,6 +143,7 @@ class Store<T> implements Informer<T>, ReflectorSink {
     for (const { key, value } of [...this.#entries.values()]) this.#notify(handler, value, undefined, key);
   }
 
+  /** Calls back when {@link connected} changes. */
   onConnection(listener: (connected: boolean) => void): void {
     this.#connectionListeners.push(listener);
   }
@@ -188,7 +190,7 @@ class Store<T> implements Informer<T>, ReflectorSink {
     const listed = this.#listedKeys;
     this.#listedKeys = undefined;
     for (const key of [...this.#entries.keys()]) if (!listed?.has(key)) this.#remove(key);
-    this.#isSynced = true;
+    this.synced = true;
     this.#firstList.resolve();
     this.#firstAnswer.resolve();
     this.#freshSince = this.#listBeganAt;
@@ -227,19 +229,14 @@ class Store<T> implements Informer<T>, ReflectorSink {
       return;
     }
     withoutManagedFields(object);
-    const entry =
-      before ?? this.#add({ key: this.#hasServices ? sharedKey(key) : key, uid, resourceVersion, value });
+    const entry = before ?? { key: this.#hasServices ? sharedKey(key) : key, uid, resourceVersion, value };
+    if (!before) this.#entries.set(entry.key, entry);
     const previous = before?.value;
     entry.resourceVersion = resourceVersion;
     // Most updates only change unused fields, such as a Node's heartbeat: they do not count as changes.
     if (before && Bun.deepEquals(previous, value)) return;
     entry.value = value;
     for (const handler of this.#handlers) this.#notify(handler, value, previous, entry.key, managedFields);
-  }
-
-  #add(entry: Entry<T>): Entry<T> {
-    this.#entries.set(entry.key, entry);
-    return entry;
   }
 
   deleted(object: KubeObject): void {
@@ -249,11 +246,11 @@ class Store<T> implements Informer<T>, ReflectorSink {
 
   connection(problem: string | undefined, isRefused: boolean): void {
     if (isRefused) this.#firstAnswer.resolve();
-    this.#isRefused = isRefused;
-    this.#lastError = problem;
+    this.isRefused = isRefused;
+    this.lastError = problem;
     const isConnected = problem === undefined;
-    if (isConnected === this.#isConnected) return;
-    this.#isConnected = isConnected;
+    if (isConnected === this.connected) return;
+    this.connected = isConnected;
     for (const listener of this.#connectionListeners) listener(isConnected);
   }
 

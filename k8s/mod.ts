@@ -35,7 +35,7 @@ export type { Credentials } from "./credentials.ts";
 export { EndpointIndex } from "./endpoint_index.ts";
 export { EventRecorder, type EventSubject } from "./events.ts";
 export { ConnectionPool } from "./http.ts";
-export { createInformer } from "./informer.ts";
+export { createInformer, type Informer } from "./informer.ts";
 export { isDefined } from "./is_defined.ts";
 export * from "./lease/mod.ts";
 export type { Logger } from "./logger.ts";

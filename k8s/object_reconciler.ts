@@ -2,13 +2,12 @@ import type { V1Condition } from "@kubernetes/client-node";
 import { backoffMs, type Clock, sleep, systemClock } from "#clock/mod.ts";
 import { isRecord } from "#core/schema/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { createInformer } from "./informer.ts";
+import { createInformer, type Informer } from "./informer.ts";
 import { KeyedQueue } from "./keyed_queue.ts";
 import type { Logger } from "./logger.ts";
 import { labelValue, objectName } from "./names.ts";
 import type { PodReference } from "./own_pod.ts";
 import {
-  type Informer,
   type Json,
   type KubeClient,
   KubeError,
@@ -63,10 +62,7 @@ export interface ReconcilerOptions {
    * An informer of this kind, if the caller has one. Otherwise the reconciler watches the objects with
    * `creates.labels`.
    */
-  readonly stored?: Pick<
-    Informer<StoredObject>,
-    "subscribe" | "synced" | "whenAnswered" | "connected" | "get"
-  >;
+  readonly stored?: Informer<StoredObject>;
   /** The caller's index of `stored`. With it, the objects of other owners cost nothing until their key is wanted. */
   readonly index?: {
     /** Undefined for an object that is not in the form of `project`. */
@@ -146,7 +142,7 @@ export class ObjectReconciler {
   /** Of its own objects. */
   readonly #labels: readonly (readonly [name: string, value: string])[];
   readonly #queue: KeyedQueue;
-  readonly #informer: Pick<Informer<StoredObject>, "synced" | "whenAnswered" | "connected" | "get">;
+  readonly #informer: Informer<StoredObject>;
   readonly #wanted = new Map<string, WantedObject | "keep">();
   /** By key: objects from the watch, and from the answers to our own writes. */
   readonly #stored = new Map<string, readonly StoredObject[]>();

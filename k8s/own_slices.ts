@@ -3,8 +3,8 @@
 import { dnsServices } from "#core/cluster/mod.ts";
 import { apiService } from "#core/delivery/mod.ts";
 import { type ServiceView, serviceKey } from "#core/ipam/mod.ts";
-import { createInformer, type InformerOptions } from "./informer.ts";
-import { type Informer, type KubeClient, resources } from "./types.ts";
+import { createInformer, type Informer, type InformerOptions } from "./informer.ts";
+import { type KubeClient, resources } from "./types.ts";
 import { countedSliceView } from "./views/announced.ts";
 import type { EndpointSliceView } from "./views/mod.ts";
 

@@ -1,8 +1,8 @@
 import { clusterIpServices } from "#core/delivery/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
-import { createInformer, type InformerOptions } from "./informer.ts";
+import { createInformer, type Informer, type InformerOptions } from "./informer.ts";
 import { isNeeded } from "./own_slices.ts";
-import { type Informer, type KubeClient, resources } from "./types.ts";
+import { type KubeClient, resources } from "./types.ts";
 import { announcedServiceView } from "./views/mod.ts";
 
 /** More than a /12 and a /108 have. In a larger network the Services of further blocks are kept, so that those blocks end with them. */

@@ -1,5 +1,5 @@
 import type { V1ObjectMeta, V1OwnerReference } from "@kubernetes/client-node";
-import type { SteadyMs, WallMs } from "#core/time/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import type { WatchEvent } from "./watch_stream.ts";
 
 /** A model of client-node as it is in JSON, where times are RFC 3339 texts. */
@@ -207,46 +207,6 @@ export interface KubeClient {
   ): AsyncIterable<WatchEvent>;
   /** POST to a resource that stores nothing, such as TokenReview. */
   review(resource: ResourceType, object: Omit<KubeObject, "metadata">): Promise<KubeObject>;
-}
-
-/** Called by an informer; `before` is undefined for a new object, and `key` is that of {@link Informer.get}. */
-export interface InformerHandler<T> {
-  /** `managedFields`: those of the watch event, if there was one. */
-  changed(after: T, before: T | undefined, key: string, managedFields?: unknown): void;
-  removed(before: T): void;
-}
-
-/**
- * A local copy of one kind, kept up to date by list and watch (`Reflector` in client-go). `project` reduces each object
- * to the fields that are used. One handler that throws is logged, and the others are still called.
- */
-export interface Informer<T> {
-  readonly synced: boolean;
-  /** Resolves at the first complete list. */
-  whenSynced(): Promise<void>;
-  /**
-   * Resolves at the first complete list, or when the API server refuses it (403: no permission, 404: no such kind).
-   * Then the copy is empty, {@link lastError} has the reason, and the informer keeps retrying.
-   */
-  whenAnswered(): Promise<void>;
-  /** Key is `namespace/name`, or `name` for a cluster-scoped kind. */
-  get(key: string): T | undefined;
-  values(): IterableIterator<T>;
-  readonly size: number;
-  /** False while the API server is away: the copy has the last known state. */
-  readonly connected: boolean;
-  /** Why the copy is not live: the last refusal or failure; undefined while it is live. */
-  readonly lastError?: string | undefined;
-  subscribe(handler: InformerHandler<T>): void;
-  /** The API server answers, but refuses: no permission, or no such kind. */
-  readonly isRefused?: boolean;
-  /**
-   * Resolves when the copy is based on a complete list that started at that time of the steady clock or later; requests
-   * a new list if needed. Handlers are called only for objects that have changed.
-   */
-  freshSince(steadyMs: SteadyMs): Promise<void>;
-  /** Calls back when {@link connected} changes. */
-  onConnection(listener: (connected: boolean) => void): void;
 }
 
 /** resourceVersions of one object are increasing decimal numbers (KEP-5504); any other value counts as new. */

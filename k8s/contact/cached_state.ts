@@ -1,7 +1,7 @@
 import type { Clock } from "#clock/mod.ts";
 import { Deadline, sleep } from "#clock/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
-import type { Informer } from "../types.ts";
+import type { Informer } from "../informer.ts";
 
 export type WatchedCopy = Pick<Informer<unknown>, "connected" | "isRefused" | "lastError" | "onConnection">;
 
