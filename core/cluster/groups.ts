@@ -1,5 +1,6 @@
 import { compareAddress, parseAddress } from "#core/net/mod.ts";
 import { sameEach } from "./nodes.ts";
+import { compareText } from "./order.ts";
 
 /** Addresses and Services connected by a shared address or a dual-stack Service, which therefore have one announcer. */
 export interface AddressGroup {
@@ -108,6 +109,6 @@ export class AddressGroups {
 function byAddress(a: string, b: string): number {
   const left = parseAddress(a);
   const right = parseAddress(b);
-  if (!left || !right) return a < b ? -1 : a > b ? 1 : 0;
+  if (!left || !right) return compareText(a, b);
   return compareAddress(left, right);
 }

@@ -23,7 +23,6 @@ export {
   hasInterface,
   isDeliveryKnown,
   isDraining,
-  isReadinessRanked,
   NodeAddresses,
   nodeChange,
   nodeFacts,

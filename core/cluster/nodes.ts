@@ -5,11 +5,11 @@ import {
   nodeAnnotations,
   overridePeers,
 } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { NodeView } from "#core/ipam/mod.ts";
 import { type IpAddress, matchesInterface, prefixContains } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { isSamePrefix } from "./shared_links.ts";
 import type { NodeFacts, NodeOwnAddress, SpeakerFacts } from "./types.ts";
 
 const excludeLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
@@ -43,7 +43,7 @@ export function nodeFacts(
 
 /** Whether every live speaker knows the delivery check and stand-ins. Any other would elect another node. */
 export function isDeliveryKnown(nodes: readonly NodeFacts[]): boolean {
-  return nodes.every((node) => !node.hasSpeaker || node.facts?.knowsDelivery === true);
+  return allSpeakersHave(nodes, "knowsDelivery");
 }
 
 function withDelivery(nodes: readonly NodeFacts[]): NodeFacts[] {
@@ -177,13 +177,8 @@ export function areExtrasInForce(nodes: readonly NodeFacts[]): boolean {
   return nodes.every((node) => !node.hasSpeaker || node.facts !== undefined);
 }
 
-/** Whether every live speaker puts ready endpoints before terminating ones. The first release did not. */
-export function isReadinessRanked(nodes: readonly NodeFacts[]): boolean {
-  return nodes.every((node) => !node.hasSpeaker || node.facts?.ranksReadiness === true);
-}
-
 /** Whether every live speaker has that fact. */
-export function allSpeakersHave(nodes: readonly NodeFacts[], fact: "hasNetAdmin" | "knowsEgress"): boolean {
+export function allSpeakersHave(nodes: readonly NodeFacts[], fact: keyof SpeakerFacts): boolean {
   return nodes.every((node) => !node.hasSpeaker || node.facts?.[fact] === true);
 }
 
@@ -261,7 +256,7 @@ export function nodeChange(
   const changed: NodeFacts[] = [];
   for (const node of after) {
     const previous = known.get(node.name);
-    if (!previous || !sameLabels(previous.labels, node.labels)) return "any";
+    if (!previous || !isEqual(previous.labels, node.labels)) return "any";
     if (!sameEach(previous.addresses ?? [], node.addresses ?? [], Object.is)) return "any";
     const isSame =
       previous.hasSpeaker === node.hasSpeaker &&
@@ -273,12 +268,6 @@ export function nodeChange(
     if (!isSame) changed.push(node);
   }
   return changed;
-}
-
-function sameLabels(a: Readonly<Record<string, string>>, b: Readonly<Record<string, string>>): boolean {
-  if (a === b) return true;
-  const keys = Object.keys(a);
-  return keys.length === Object.keys(b).length && keys.every((key) => a[key] === b[key]);
 }
 
 /** Whether both have the same effect on every election. What `withDelivery` reads has its effect through the node. */
@@ -294,11 +283,7 @@ function sameFacts(a: SpeakerFacts | undefined, b: SpeakerFacts | undefined): bo
     a.ranksReadiness === b.ranksReadiness &&
     a.hasNetAdmin === b.hasNetAdmin &&
     a.knowsEgress === b.knowsEgress &&
-    sameEach(
-      a.interfaces,
-      b.interfaces,
-      (one, other) => one.name === other.name && sameEach(one.connected, other.connected, isSamePrefix),
-    )
+    isEqual(a.interfaces, b.interfaces)
   );
 }
 

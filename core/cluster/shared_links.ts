@@ -24,7 +24,7 @@ export function sharedLinks(from: SpeakerFacts | undefined, to: SpeakerFacts | u
   return links;
 }
 
-export function isSamePrefix(a: Prefix, b: Prefix): boolean {
+function isSamePrefix(a: Prefix, b: Prefix): boolean {
   return (
     a.length === b.length && a.address.family === b.address.family && a.address.value === b.address.value
   );

@@ -4,7 +4,6 @@ import {
   areExtrasInForce,
   dampedUntilMs,
   hasInterface,
-  isReadinessRanked,
   whyNodeIsExcluded,
 } from "#core/cluster/mod.ts";
 import { type L2Advertisement, matchesAnySelector, matchesSelector } from "#core/config/mod.ts";
@@ -53,7 +52,7 @@ export class Electorate {
   constructor({ nodes, ignoreExcludeLabel }: Cluster) {
     this.nodes = nodes;
     this.areExtrasInForce = areExtrasInForce(nodes);
-    this.isReadinessRanked = isReadinessRanked(nodes);
+    this.isReadinessRanked = allSpeakersHave(nodes, "ranksReadiness");
     this.isPassingKnown = allSpeakersHave(nodes, "hasNetAdmin");
     this.isEgressKnown = allSpeakersHave(nodes, "knowsEgress");
     this.#ignoreExcludeLabel = ignoreExcludeLabel;
