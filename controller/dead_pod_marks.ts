@@ -15,9 +15,11 @@ import {
   type Connection,
   daemonSetView,
   EventRecorder,
+  hasCode,
   type KubeClient,
   KubeError,
   listSlices,
+  metaTime,
   nodePodView,
   resources,
   type StoredPod,
@@ -135,7 +137,7 @@ export class DeadPodMarks {
     const { node } = death;
     const { podName: controller } = this.dependencies;
     const message = reasonText(reason("pods.marked", { controller, node }));
-    const lastTransitionTime = new Date(clock.now()).toISOString().replace(/\.\d+Z$/, "Z");
+    const lastTransitionTime = metaTime(clock.now());
     const mark = { status: "False", reason: markReason, message, lastTransitionTime };
     const marked: StoredPod[] = [];
     const errors = await writeEach(pods, async (pod) => {
@@ -176,7 +178,7 @@ export class DeadPodMarks {
       if (error && failures++ === 0)
         log.warn("cannot take a mark off; the kubelet will", { node, error: String(error) });
       // The admission policy of an earlier release refuses it.
-      if (error instanceof KubeError && error.code === 422) return;
+      if (hasCode(error, 422)) return;
     }
   }
 
@@ -252,7 +254,7 @@ async function setReady(client: KubeClient, pod: StoredPod, fields: object): Pro
     const written = await client.patch(resources.pods, target, "merge", patch, { timeoutMs: writeLimitMs });
     return written.metadata.resourceVersion;
   } catch (error) {
-    if (error instanceof KubeError && (error.code === 409 || error.code === 404)) return undefined;
+    if (hasCode(error, 409, 404)) return undefined;
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-import { backoffMs, KubeError, type KubeObject, resources, sleep } from "#k8s/mod.ts";
+import { backoffMs, hasCode, type KubeObject, resources, sleep } from "#k8s/mod.ts";
 import type { ApiContext } from "./context.ts";
 
 interface Options {
@@ -54,7 +54,7 @@ async function createOnce({ secretName, deployment }: Options, context: ApiConte
     });
     return true;
   } catch (error) {
-    if (error instanceof KubeError && error.code === 409) return false;
+    if (hasCode(error, 409)) return false;
     throw error;
   }
 }
@@ -70,7 +70,7 @@ async function ownerOf(
   try {
     return await client.get(resources.deployments, deployment, namespace);
   } catch (error) {
-    if (!(error instanceof KubeError) || (error.code !== 403 && error.code !== 404)) throw error;
+    if (!hasCode(error, 403, 404)) throw error;
     log.warn("the key of the speakers' ring gets no owner", { deployment, error: String(error) });
     return undefined;
   }

@@ -1,3 +1,4 @@
+import type { LogLevel } from "#io/mod.ts";
 import type { ConsoleTls } from "#server/controller/mod.ts";
 import type { SecureMetricsSettings } from "#server/secure_metrics/mod.ts";
 import type { LeaderElection } from "./leader/leadership.ts";
@@ -53,7 +54,7 @@ export interface ControllerOptions {
   marksDeadPods?: boolean;
   /** SQLite file of the console's history, on a volume; undefined: kept in memory. */
   historyFile?: string;
-  logLevel: "all" | "debug" | "info" | "warn" | "error" | "none";
+  logLevel: LogLevel;
   version: string;
 }
 

@@ -1,7 +1,16 @@
 import { connect } from "node:net";
 import type { SpeakerState } from "#core/cluster/mod.ts";
 import { ReportTimes } from "#core/cluster/mod.ts";
-import { backoffMs, type Clock, ConnectionPool, sharedKey, sharedValue, sleep } from "#k8s/mod.ts";
+import { hostPort } from "#core/net/mod.ts";
+import {
+  backoffMs,
+  type Clock,
+  ConnectionPool,
+  errorMessage,
+  sharedKey,
+  sharedValue,
+  sleep,
+} from "#k8s/mod.ts";
 import { parseSpeakerState } from "#server/controller/mod.ts";
 import { baseHeader, idleWaitSeconds, type ReceivedState, receiveState } from "#server/speaker/mod.ts";
 import { speakerPort } from "./options.ts";
@@ -119,7 +128,6 @@ async function poll(
   until: readonly AbortSignal[],
 ): Promise<ReceivedState> {
   const after = before?.state.version;
-  const host = podIP.includes(":") ? `[${podIP}]` : podIP;
   const hold = holdMs > 0 ? `&hold=${holdMs / 1_000}` : "";
   const query = after === undefined ? "" : `?after=${after}&wait=${waitSeconds}${hold}`;
   const bearer = await token();
@@ -127,7 +135,7 @@ async function poll(
   const limitMs = (before ? Math.max(1, waitSeconds) : 0) * 1_000 + graceMs;
   const cancel = clock.after(limitMs, () => limit.abort(new SilentError(limitMs)));
   try {
-    const response = await fetch(`http://${host}:${speakerPort}/api/v1/state${query}`, {
+    const response = await fetch(`http://${hostPort(podIP, speakerPort)}/api/v1/state${query}`, {
       headers: {
         [baseHeader]: before?.snapshot ?? "none",
         ...(bearer && { Authorization: `Bearer ${bearer}` }),
@@ -185,7 +193,7 @@ async function refusal(response: Response, hadToken: boolean): Promise<string> {
 
 function words(error: unknown, address: string): string {
   const code = error instanceof Error && "code" in error ? String(error.code) : "";
-  return failures[code]?.(address) ?? (error instanceof Error ? error.message : String(error));
+  return failures[code]?.(address) ?? errorMessage(error);
 }
 
 /** What network errors mean for a speaker. */

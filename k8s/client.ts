@@ -4,6 +4,7 @@ import { listQuery, resourcePath } from "./paths.ts";
 import { type ContactListener, Transport, type TransportOptions } from "./transport.ts";
 import {
   apiVersionOf,
+  hasCode,
   isOlderVersion,
   type KubeClient,
   KubeError,
@@ -80,7 +81,7 @@ export class RestClient implements KubeClient {
         }
         return { items, resourceVersion };
       } catch (error) {
-        if (!(error instanceof KubeError) || error.code !== 410 || attempt === listAttemptsMax) throw error;
+        if (!hasCode(error, 410) || attempt === listAttemptsMax) throw error;
       }
     }
   }

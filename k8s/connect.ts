@@ -8,18 +8,14 @@ import { readServiceAccount, serviceAccountDirectory } from "./credentials.ts";
 import { ConnectionPool } from "./http.ts";
 import { resourcePath } from "./paths.ts";
 import { proxyFor } from "./proxy.ts";
-import { type ContactListener, Transport, type TransportOptions } from "./transport.ts";
+import { Transport, type TransportOptions } from "./transport.ts";
 import { type KubeClient, resources } from "./types.ts";
 
-export interface ConnectOptions {
+export interface ConnectOptions extends Pick<TransportOptions, "observe" | "contact" | "userAgent"> {
   /** Path of a kubeconfig file. Default: the Pod's service account, else $KUBECONFIG, else ~/.kube/config. */
   kubeconfig?: string | undefined;
   /** Namespace of this product. Default: the Pod's, else the kubeconfig context's, else `metallb-system`. */
   namespace?: string | undefined;
-  /** Called after each request: verb as `LIST`, resource as `services/status`, code as `200` or `error`. */
-  observe?: ((verb: string, resource: string, code: string, seconds: number) => void) | undefined;
-  contact?: ContactListener | undefined;
-  userAgent: string;
   clock?: Clock;
 }
 

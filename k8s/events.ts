@@ -4,7 +4,7 @@ import { RateLimit } from "#core/rate/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import type { Logger } from "./logger.ts";
 import { objectName } from "./names.ts";
-import { type KubeClient, KubeError, metaTime, type ObjectOf, resources } from "./types.ts";
+import { ignoreMissing, type KubeClient, metaTime, type ObjectOf, resources } from "./types.ts";
 
 /** The object an event is about (core/v1 ObjectReference). */
 export type EventSubject = Required<Pick<V1ObjectReference, "apiVersion" | "kind" | "name">> &
@@ -176,16 +176,9 @@ export class EventRecorder {
     const { name, count, lastAt } = event.series;
     if (name !== undefined) {
       const target = { name, namespace: namespaceOf(event) };
-      try {
-        await this.#client.patch(resources.events, target, "merge", {
-          count,
-          lastTimestamp: metaTime(lastAt),
-        });
-        return;
-      } catch (error) {
-        // The server has deleted the event: create a new one.
-        if (!(error instanceof KubeError) || error.code !== 404) throw error;
-      }
+      const patch = { count, lastTimestamp: metaTime(lastAt) };
+      // If the server has deleted the event, a new one is created.
+      if (await this.#client.patch(resources.events, target, "merge", patch).catch(ignoreMissing)) return;
     }
     const object = this.#toObject(event);
     await this.#client.create(resources.events, object);

@@ -8,6 +8,9 @@ import type { Logger } from "./logger.ts";
 import { labelValue, objectName } from "./names.ts";
 import type { PodReference } from "./own_pod.ts";
 import {
+  apiVersionOf,
+  hasCode,
+  ignoreMissing,
   type Json,
   type KubeClient,
   KubeError,
@@ -467,7 +470,7 @@ export class ObjectReconciler {
     } catch (error) {
       this.#lastError = error;
       // If the kind is not installed, nothing can be created.
-      const isMissingKind = step.verb === "create" && error instanceof KubeError && error.code === 404;
+      const isMissingKind = step.verb === "create" && hasCode(error, 404);
       if (!isMissingKind && !(error instanceof KubeError && error.isMissingRight)) throw error;
       this.#refuse(step.verb, error);
       return false;
@@ -539,11 +542,7 @@ export class ObjectReconciler {
 
   async #delete(object: StoredObject): Promise<void> {
     const { client, resource, namespace } = this.#options;
-    try {
-      await client.remove(resource, object.metadata.name, namespace);
-    } catch (error) {
-      if (!(error instanceof KubeError) || error.code !== 404) throw error;
-    }
+    await client.remove(resource, object.metadata.name, namespace).catch(ignoreMissing);
     this.#forget(object);
   }
 
@@ -613,10 +612,6 @@ function storedPart({ metadata, status }: StoredObject): StoredObject {
     metadata: { name, labels, annotations, ownerReferences, creationTimestamp, deletionTimestamp },
     status,
   };
-}
-
-function apiVersionOf({ group, version }: ResourceType): string {
-  return group === "" ? version : `${group}/${version}`;
 }
 
 function hasAnnotations({ metadata }: StoredObject, { annotations = {} }: WantedObject): boolean {

@@ -1,4 +1,4 @@
-import { type KubeClient, KubeError, resources } from "./types.ts";
+import { hasCode, type KubeClient, resources } from "./types.ts";
 
 export interface PodReference {
   readonly name: string;
@@ -21,7 +21,7 @@ export function ownPod(
       const { name, uid } = (await client.get(resources.pods, podName, namespace)).metadata;
       return uid === undefined ? undefined : { name, uid };
     } catch (error) {
-      if (error instanceof KubeError && (error.code === 403 || error.code === 404)) return undefined;
+      if (hasCode(error, 403, 404)) return undefined;
       known = undefined;
       throw error;
     }

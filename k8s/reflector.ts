@@ -1,7 +1,15 @@
 import { backoffMs, type Clock, sleep } from "#clock/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Logger } from "./logger.ts";
-import { type KubeClient, KubeError, type KubeObject, type ListOptions, type ResourceType } from "./types.ts";
+import {
+  errorMessage,
+  hasCode,
+  type KubeClient,
+  KubeError,
+  type KubeObject,
+  type ListOptions,
+  type ResourceType,
+} from "./types.ts";
 import { BrokenWatchError } from "./watch_stream.ts";
 
 /** Receives the objects that a reflector lists and watches. */
@@ -175,7 +183,7 @@ function isListDue(problem: unknown, { listedAt = 0, aliveAt }: Cursor, now: Ste
 
 /** The kind is not installed, or this account may not read it. */
 function isRefusal(error: unknown): boolean {
-  return error instanceof KubeError && (error.code === 403 || error.code === 404);
+  return hasCode(error, 403, 404);
 }
 
 function retryAfterMs(error: unknown): number {
@@ -184,5 +192,5 @@ function retryAfterMs(error: unknown): number {
 
 function describe(error: unknown): string {
   if (error instanceof KubeError) return `${error.code} ${error.reason}: ${error.message}`;
-  return error instanceof Error ? error.message : String(error);
+  return errorMessage(error);
 }

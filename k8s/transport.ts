@@ -2,14 +2,14 @@ import type { V1Status } from "@kubernetes/client-node";
 import { type Clock, sleep } from "#clock/mod.ts";
 import type { Access, Credentials } from "./credentials.ts";
 import type { Fetch, HttpRequest } from "./http.ts";
-import { KubeError } from "./types.ts";
+import { errorMessage, KubeError } from "./types.ts";
 
 export interface TransportOptions {
   credentials: Credentials;
   userAgent: string;
   fetch: Fetch;
   clock: Clock;
-  /** Called after each request; if there was no answer, with the code `error`. */
+  /** Called after each request: verb as `LIST`, resource as `services/status`, code as `200` or `error`. */
   observe?: ((verb: string, resource: string, code: string, seconds: number) => void) | undefined;
   contact?: ContactListener | undefined;
 }
@@ -170,7 +170,7 @@ function silent(server: string, { timeoutMs }: KubeRequest, cause: unknown): Err
 /** Bun's message suggests a typo in the URL; ours has the server and the cause. */
 function unreachable(server: string, cause: unknown): Error {
   const code = cause instanceof Error && "code" in cause ? cause.code : undefined;
-  const why = typeof code === "string" ? code : cause instanceof Error ? cause.message : String(cause);
+  const why = typeof code === "string" ? code : errorMessage(cause);
   return new Error(`Cannot reach the API server ${server}: ${why}`, { cause });
 }
 

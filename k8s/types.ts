@@ -141,9 +141,18 @@ export class KubeError extends Error {
   }
 }
 
+/** Whether the API server has answered with one of these codes. */
+export function hasCode(error: unknown, ...codes: number[]): boolean {
+  return error instanceof KubeError && codes.includes(error.code);
+}
+
+export function errorMessage(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
 /** For `catch`: an object that does not exist is undefined. */
 export function ignoreMissing(error: unknown): undefined {
-  if (!(error instanceof KubeError && error.code === 404)) throw error;
+  if (!hasCode(error, 404)) throw error;
 }
 
 /** Options of a write that must stop when its caller loses the right to make it. */

@@ -1,5 +1,5 @@
 import { stringify } from "yaml";
-import { type Connection, type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
+import { type Connection, errorMessage, type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
 import { redact, redactText } from "./redact.ts";
 
 export interface Collected {
@@ -62,7 +62,7 @@ export async function collect({
     try {
       lists.set(resource, (await client.list(resource, scope)).items);
     } catch (error) {
-      missing.push(`${resource.plural}: ${error instanceof Error ? error.message : error}`);
+      missing.push(`${resource.plural}: ${errorMessage(error)}`);
     }
   }
   const served = (lists.get(resources.services) ?? []).filter((one) => isOurs.services?.(one));
@@ -79,8 +79,7 @@ export async function collect({
     for (const previous of [false, true]) {
       const log = await podLog(namespace, metadata.name, { tailLines: logLinesMax, previous }).catch(
         (error: unknown) => {
-          if (!previous)
-            missing.push(`log of ${metadata.name}: ${error instanceof Error ? error.message : error}`);
+          if (!previous) missing.push(`log of ${metadata.name}: ${errorMessage(error)}`);
           return "";
         },
       );

@@ -1,6 +1,6 @@
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { formatAddress, type IpAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
-import { type Connection, type KubeClient, KubeError, resources } from "#k8s/mod.ts";
+import { type Connection, hasCode, type KubeClient, resources } from "#k8s/mod.ts";
 import { readProxyConfig } from "#k8s/yaml/mod.ts";
 import type {
   ConsolePort,
@@ -87,7 +87,7 @@ async function read(
     const { data } = await client.get(resources.configMaps, name, namespace);
     return (data ?? {}) as Record<string, string>;
   } catch (error) {
-    return error instanceof KubeError && error.code === 404 ? "absent" : "unread";
+    return hasCode(error, 404) ? "absent" : "unread";
   }
 }
 

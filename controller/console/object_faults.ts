@@ -10,14 +10,7 @@ import {
 } from "#core/config/mod.ts";
 import { type Reason, reasonText } from "#core/reason/mod.ts";
 import { lintFindings, type Prediction, secretPath } from "#core/report/mod.ts";
-import {
-  configObject,
-  type KubeClient,
-  KubeError,
-  type KubeObject,
-  resources,
-  secretFacts,
-} from "#k8s/mod.ts";
+import { configObject, hasCode, type KubeClient, type KubeObject, resources, secretFacts } from "#k8s/mod.ts";
 import { validateObject } from "#k8s/schema/mod.ts";
 import type { FieldNote, ObjectName, Preview, WritableKind } from "#server/ports.ts";
 import { effectWarnings } from "../webhooks/admission_warnings.ts";
@@ -77,7 +70,7 @@ export async function secretFaults(
   if (name === undefined) return [];
   const secrets = await client.get(resources.secrets, name, metadata.namespace).then(
     (secret): SecretFacts[] | undefined => [secretFacts(secret)],
-    (error) => (error instanceof KubeError && error.code === 404 ? [] : undefined),
+    (error) => (hasCode(error, 404) ? [] : undefined),
   );
   const { issues } = parseConfig({ ...after.resources, secrets });
   return notesOf(issues.filter((issue) => issue.name === metadata.name && issue.path === secretPath));

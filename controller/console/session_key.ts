@@ -1,4 +1,4 @@
-import { backoffMs, KubeError, sleep } from "#k8s/mod.ts";
+import { backoffMs, hasCode, sleep } from "#k8s/mod.ts";
 import type { ApiContext } from "../context.ts";
 import { readSecret, writeSecret } from "../webhooks/secret.ts";
 
@@ -28,8 +28,8 @@ export async function sharedSessionKey(
       return await keptKey(own, context, secretName);
     } catch (error) {
       // Another replica was faster: its key is the shared one.
-      if (error instanceof KubeError && error.code === 409) continue;
-      if (error instanceof KubeError && error.code === 403) {
+      if (hasCode(error, 409)) continue;
+      if (hasCode(error, 403)) {
         log.warn("logins to the console end with this run: the shared key cannot be kept", {
           secret: secretName,
           error: String(error),

@@ -5,7 +5,7 @@ import { reason } from "#core/reason/mod.ts";
 import type { TriedService } from "#core/report/mod.ts";
 import { tryService } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { resources, type VersionedService, writtenServiceView } from "#k8s/mod.ts";
+import { errorMessage, resources, type VersionedService, writtenServiceView } from "#k8s/mod.ts";
 import { faulty, invalid, readObject } from "./read_object.ts";
 
 /**
@@ -32,7 +32,7 @@ function writtenService(state: ClusterState, text: string, now: WallMs): Version
   try {
     return writtenServiceView(manifest, familiesOfCluster(state), now);
   } catch (error) {
-    throw invalid(error instanceof Error ? error.message : String(error));
+    throw invalid(errorMessage(error));
   }
 }
 

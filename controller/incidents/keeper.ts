@@ -2,7 +2,7 @@ import { Deadline } from "#clock/mod.ts";
 import type { StateChanges } from "#core/cluster/mod.ts";
 import { emptyRecord, type IncidentRecord, lookEveryMs, Observer, sightOf } from "#core/incidents/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { KubeError } from "#k8s/mod.ts";
+import { errorMessage, hasCode } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
 import type { Leadership } from "../leader/leadership.ts";
 import { decode, encode, readStored, writeStored } from "./stored.ts";
@@ -113,7 +113,7 @@ export class IncidentKeeper {
       .then(() => this.#readAndWrite())
       .catch((error: unknown) => {
         if (!this.storeError) log.info("incidents are kept in memory only", { error: String(error) });
-        this.storeError = error instanceof Error ? error.message : String(error);
+        this.storeError = errorMessage(error);
         this.#syncFrom = clock.steady() + syncGapMs[isRefusal(error) ? "refused" : "usual"];
         this.#syncing.set(this.#syncFrom);
       });
@@ -156,5 +156,5 @@ function isObserving({ observed }: IncidentRecord): boolean {
 }
 
 function isRefusal(error: unknown): boolean {
-  return error instanceof KubeError && error.code === 403;
+  return hasCode(error, 403);
 }

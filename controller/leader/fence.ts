@@ -1,6 +1,6 @@
 import { addressCount } from "#core/config/mod.ts";
 import { poolAnnotation, takenOverAnnotation } from "#core/ipam/mod.ts";
-import { backoffMs, isOlderVersion, KubeError, resources, sleep, type VersionedService } from "#k8s/mod.ts";
+import { backoffMs, hasCode, isOlderVersion, resources, sleep, type VersionedService } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
 import { writersMax } from "./status_writer.ts";
 
@@ -53,8 +53,8 @@ async function markOne(
       const { metadata } = await client.patch(resources.services, target, "merge", body, options);
       return metadata.resourceVersion;
     } catch (error) {
-      if (signal.aborted || (error instanceof KubeError && error.code === 404)) return undefined;
-      const isConflict = error instanceof KubeError && error.code === 409;
+      if (signal.aborted || hasCode(error, 404)) return undefined;
+      const isConflict = hasCode(error, 409);
       if (!isConflict) log.warn("cannot mark a Service that waits", { service: key, error: String(error) });
       // Changed meanwhile: wait until the watch shows the change.
       const pauseMs = isConflict ? lookAgainMs : backoffMs(++failures, clock.random());

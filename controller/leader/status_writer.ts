@@ -8,6 +8,7 @@ import {
 } from "#core/ipam/mod.ts";
 import {
   backoffMs,
+  hasCode,
   type Informer,
   isOlderVersion,
   KubeError,
@@ -173,12 +174,12 @@ export class StatusWriter {
   #fail(service: string, error: unknown): void {
     const { log, clock, signal } = this.context;
     if (signal.aborted) return;
-    if (error instanceof KubeError && error.code === 404) {
+    if (hasCode(error, 404)) {
       this.#settle(service);
       return;
     }
     const count = (this.#failures.get(service)?.count ?? 0) + 1;
-    const isConflict = error instanceof KubeError && error.code === 409;
+    const isConflict = hasCode(error, 409);
     if (isConflict) log.debug("service changed meanwhile, deciding again", { service });
     else {
       this.hooks.failed();

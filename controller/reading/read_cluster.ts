@@ -3,8 +3,9 @@ import type { WallMs } from "#core/time/mod.ts";
 import {
   type Connection,
   connectKubernetes,
+  errorMessage,
+  hasCode,
   type KubeClient,
-  KubeError,
   type KubeObject,
   type Logger,
   podOf,
@@ -171,7 +172,7 @@ async function loadSpeakers(context: Context): Promise<Loaded> {
 function noteRefusal({ log }: Context, { plural }: ResourceType, error: unknown): undefined {
   log.warn("cannot read", {
     resource: plural,
-    error: error instanceof Error ? error.message : String(error),
+    error: errorMessage(error),
   });
 }
 
@@ -194,9 +195,7 @@ async function readLeader(
   const get = (kind: ResourceType, name: string): Promise<KubeObject | undefined> =>
     client
       .get(kind, name, namespace)
-      .catch((error) =>
-        error instanceof KubeError && error.code === 404 ? undefined : noteRefusal(context, kind, error),
-      );
+      .catch((error) => (hasCode(error, 404) ? undefined : noteRefusal(context, kind, error)));
   const leaseObject = await get(resources.leases, leaseName);
   const published = parsePublishedReports(own?.metadata.annotations?.[reportsAnnotation]);
   const lease = leaseObject && readLease(leaseObject);
@@ -229,7 +228,7 @@ async function speakerLabels(client: KubeClient, namespace: string): Promise<str
 }
 
 function explainRefusal(error: unknown): never {
-  if (error instanceof KubeError && error.code === 404)
+  if (hasCode(error, 404))
     throw new Error(
       "There are no IPAddressPools in this cluster: neither MetalLB nor metallb-ts is installed",
     );

@@ -1,5 +1,5 @@
 import { type Chain, certificateFault, createChain, type KeyedCertificate } from "#k8s/certificates/mod.ts";
-import { KubeError, type KubeObject } from "#k8s/mod.ts";
+import { hasCode, type KubeObject } from "#k8s/mod.ts";
 import type { ApiContext } from "../context.ts";
 import { readSecret, writeSecret } from "./secret.ts";
 
@@ -43,7 +43,7 @@ export class CertificateSecret {
       try {
         return await this.#renew(stored, fault);
       } catch (error) {
-        const isRace = error instanceof KubeError && error.code === 409;
+        const isRace = hasCode(error, 409);
         if (!isRace || attempt === attemptsMax) throw error;
       }
     }

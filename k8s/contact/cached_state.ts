@@ -2,6 +2,7 @@ import type { Clock } from "#clock/mod.ts";
 import { Deadline, sleep } from "#clock/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import type { Informer } from "../informer.ts";
+import { errorMessage } from "../types.ts";
 
 export type WatchedCopy = Pick<Informer<unknown>, "connected" | "isRefused" | "lastError" | "onConnection">;
 
@@ -108,7 +109,7 @@ export class CachedState {
     } catch (error) {
       if (this.#answeredAt !== quietSince || this.#options.signal.aborted) return;
       this.#unansweredSince ??= quietSince;
-      this.#silence = error instanceof Error ? error.message : String(error);
+      this.#silence = errorMessage(error);
       this.#update();
     }
   }

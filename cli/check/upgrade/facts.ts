@@ -5,6 +5,7 @@ import {
   configKinds,
   configObject,
   configResources,
+  hasCode,
   type KubeClient,
   KubeError,
   type KubeObject,
@@ -70,7 +71,7 @@ function readerOf(client: KubeClient) {
     try {
       return await ask();
     } catch (error) {
-      if (error instanceof KubeError && error.code === 404) return absent;
+      if (hasCode(error, 404)) return absent;
       if (!(error instanceof KubeError) || (error.code !== 403 && error.code !== 401)) throw error;
       unread.push({ what, why: error.message });
       return undefined;
