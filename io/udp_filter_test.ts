@@ -1,5 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { type EchoEnds, echoFrame } from "#core/bfd/mod.ts";
+import type { EchoEnds } from "#core/bfd/echo.ts";
+import { echoFrame } from "#core/bfd/mod.ts";
 import { runBpf } from "./bpf.ts";
 import { echoFilter } from "./udp_filter.ts";
 

@@ -39,7 +39,7 @@ export { createInformer, type Informer } from "./informer.ts";
 export { isDefined } from "./is_defined.ts";
 export * from "./lease/mod.ts";
 export type { Logger } from "./logger.ts";
-export { labelValue, objectName } from "./names.ts";
+export { labelValue } from "./names.ts";
 export {
   ObjectReconciler,
   type StoredObject,

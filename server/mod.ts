@@ -15,4 +15,4 @@ export { utcText, type Words, words } from "./i18n/mod.ts";
 export { availabilityText, incidentSentences, periodText, preventions } from "./incident_text.ts";
 export type * from "./ports.ts";
 export { effectTexts, problemTitle, remedyAfter } from "./problem_text.ts";
-export { type Served, type ServeOptions, serve } from "./serve.ts";
+export { serve } from "./serve.ts";

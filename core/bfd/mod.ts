@@ -11,14 +11,7 @@
  * ```
  */
 
-export {
-  decodeEchoPacket,
-  type EchoEnds,
-  echoFrame,
-  encodeEchoPacket,
-  readEchoFrame,
-  type SeenFrame,
-} from "./echo.ts";
+export { decodeEchoPacket, echoFrame, encodeEchoPacket, readEchoFrame, type SeenFrame } from "./echo.ts";
 export {
   bfdPorts,
   type ControlPacket,

@@ -16,7 +16,6 @@ export {
   emptyRecord,
   endedAt,
   extended,
-  type Fault,
   type IncidentRecord,
   limits,
   type Outage,

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { type ArpFrame, decodeArp, encodeArp } from "./mod.ts";
+import type { ArpFrame } from "./arp.ts";
+import { decodeArp, encodeArp } from "./mod.ts";
 import { ipv4Number, ipv4Text } from "./testing/mod.ts";
 
 const hex = (text: string) => Uint8Array.from(Buffer.from(text.replaceAll(/[\s|]/g, ""), "hex"));

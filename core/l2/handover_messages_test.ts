@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { decodeHandover, encodeHandover, handoverBytesMax } from "./mod.ts";
+import { handoverBytesMax } from "./handover_messages.ts";
+import { decodeHandover, encodeHandover } from "./mod.ts";
 import { Yielding } from "./yielding.ts";
 
 const address = fc.oneof(

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { Handover, handoverLimitMs, type Owned, OwnedTable } from "./mod.ts";
+import { handoverLimitMs } from "./handover.ts";
+import { Handover, type Owned, OwnedTable } from "./mod.ts";
 
 const address = "192.168.1.240";
 type Said = (now: number) => void;

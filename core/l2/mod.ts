@@ -10,7 +10,7 @@
  * if (typeof outcome === "string") console.log(outcome); // else: send `reply`
  * ```
  */
-export { type ArpFrame, arpFrameBytes, arpOffsets, arpOperation, decodeArp, encodeArp } from "./arp.ts";
+export { arpFrameBytes, arpOffsets, arpOperation, decodeArp, encodeArp } from "./arp.ts";
 export {
   conflictIntervalMs,
   defendIntervalMs,
@@ -31,15 +31,14 @@ export {
   gratuitousOperations,
   writeGratuitous,
 } from "./gratuitous.ts";
-export { Handover, handoverLimitMs, type Messenger } from "./handover.ts";
-export { decodeHandover, encodeHandover, handoverBytesMax, handoverKind } from "./handover_messages.ts";
+export { Handover, type Messenger } from "./handover.ts";
+export { decodeHandover, encodeHandover, handoverKind } from "./handover_messages.ts";
 export { ipv6Bytes, solicitedNodeGroup } from "./ipv6_groups.ts";
 export { answeredByKernel } from "./kernel_answers.ts";
 export { type Link, type LinkEvent, LinkTable } from "./links.ts";
 export {
   decodeNdp,
   encodeNdp,
-  type NdpFault,
   type NdpFrame,
   ndpFaults,
   ndpHopLimit,

@@ -2,15 +2,8 @@ import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { addressFromBytes, addressToBytes, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { anyFrame } from "#tests/fuzz/generators/ndp.ts";
-import {
-  decodeNdp,
-  encodeNdp,
-  type NdpFault,
-  ndpFaults,
-  ndpOffsets,
-  solicitedNodeGroup,
-  writeNdpChecksum,
-} from "./mod.ts";
+import { decodeNdp, encodeNdp, ndpFaults, ndpOffsets, solicitedNodeGroup, writeNdpChecksum } from "./mod.ts";
+import type { NdpFault } from "./ndp.ts";
 
 const hex = (text: string) => Uint8Array.from(Buffer.from(text.replaceAll(/[\s|]/g, ""), "hex"));
 const ip = (text: string) => parseAddress(text) as IpAddress;

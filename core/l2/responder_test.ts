@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { macToBytes } from "#core/net/mod.ts";
-import { type ArpFrame, decodeArp, encodeArp, foreignClaim, OwnedTable, respond } from "./mod.ts";
+import type { ArpFrame } from "./arp.ts";
+import { decodeArp, encodeArp, foreignClaim, OwnedTable, respond } from "./mod.ts";
 import { ipv4Number } from "./testing/mod.ts";
 
 const ourMac = "02:00:00:00:00:01";

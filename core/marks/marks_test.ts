@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { TestCluster } from "#core/cluster/testing/mod.ts";
-import { isSpared, nodesToMark, podsToMark } from "./mod.ts";
+import { nodesToMark } from "./deaths.ts";
+import { isSpared, podsToMark } from "./mod.ts";
 
 /** Each word is a speaker, and then the nodes that it finds dead. */
 test.each([

@@ -11,7 +11,7 @@
  * ```
  */
 export { type Death, lookEveryMs } from "./death.ts";
-export { Deaths, nodesToMark } from "./deaths.ts";
+export { Deaths } from "./deaths.ts";
 export {
   type ChosenPod,
   type DaemonSetView,

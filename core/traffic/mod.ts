@@ -29,7 +29,6 @@ export {
   checksIn,
   movesIn,
   noRules,
-  type TrafficRules,
   trafficIn,
   trafficTableNames,
   trafficTables,

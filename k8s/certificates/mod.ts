@@ -13,4 +13,4 @@ export {
   type KeyedCertificate,
 } from "./authority.ts";
 export { type Chain, createChain } from "./chain.ts";
-export { createSelfSigned, selfSignedSource } from "./self_signed.ts";
+export { selfSignedSource } from "./self_signed.ts";

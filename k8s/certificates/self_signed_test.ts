@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { createSelfSigned, selfSignedSource } from "./mod.ts";
+import { selfSignedSource } from "./mod.ts";
+import { createSelfSigned } from "./self_signed.ts";
 
 const options = { commonName: "speaker-x7", names: ["localhost", "speaker-x7"], addresses: ["127.0.0.1"] };
 const now = new Date("2026-01-02T03:04:05Z");

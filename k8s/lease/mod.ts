@@ -11,6 +11,6 @@
  * ```
  */
 export { podOf } from "./election.ts";
-export { type ElectorOptions, LeaseElector, type PodState, type Role } from "./lease_elector.ts";
+export { LeaseElector, type PodState } from "./lease_elector.ts";
 export { readLease } from "./record.ts";
-export { defaultLeaseMs, type LeaseTiming, leaseMsMin, timingOf } from "./timing.ts";
+export { defaultLeaseMs, leaseMsMin, timingOf } from "./timing.ts";

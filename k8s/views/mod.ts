@@ -14,7 +14,6 @@ export { daemonSetView } from "./daemon_set.ts";
 export {
   type EndpointSliceView,
   type EventView,
-  endpointSliceView,
   eventView,
   type NamespaceView,
   namespaceView,

@@ -2,11 +2,11 @@ import { describe, expect, test } from "bun:test";
 import { podsByNode } from "#core/cluster/mod.ts";
 import { labelValue } from "../names.ts";
 import type { KubeObject } from "../types.ts";
+import { endpointSliceView } from "./kubernetes.ts";
 import {
   announcedServiceView,
   announcedSliceView,
   configObject,
-  endpointSliceView,
   namespaceView,
   nodeView,
   podView,

@@ -6,6 +6,6 @@
  * ```
  */
 export { decodeText } from "./decode_text.ts";
-export { type ProxySettings, readProxyConfig, withStrictArp } from "./proxy_config.ts";
+export { readProxyConfig, withStrictArp } from "./proxy_config.ts";
 export { readDocuments, readYaml, type YamlDocument, type YamlFault } from "./read_documents.ts";
 export { readScalar } from "./scalars.ts";

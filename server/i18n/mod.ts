@@ -8,5 +8,5 @@
  */
 
 export { utcText } from "./format.ts";
-export { chooseLanguage, isLanguage, type Language, languages } from "./language.ts";
+export { chooseLanguage, isLanguage, languages } from "./language.ts";
 export { type Words, words } from "./words.ts";

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
-import { registryMetrics, wantsOpenMetrics } from "./mod.ts";
+import { wantsOpenMetrics } from "./metrics_port.ts";
+import { registryMetrics } from "./mod.ts";
 
 /** The Accept header of Prometheus 2.42. */
 const prometheusAccept =

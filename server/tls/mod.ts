@@ -10,4 +10,4 @@
 export { certificateFolder } from "./certificate_folder.ts";
 export { type CertificateSource, type ServeTlsOptions, serveTls } from "./serve_tls.ts";
 export { TlsListener } from "./tls_listener.ts";
-export { type TlsFlags, type TlsPolicy, tlsPolicy } from "./tls_policy.ts";
+export { type TlsPolicy, tlsPolicy } from "./tls_policy.ts";

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { type TlsFlags, tlsPolicy } from "./mod.ts";
+import { tlsPolicy } from "./mod.ts";
+import type { TlsFlags } from "./tls_policy.ts";
 
 describe("tlsPolicy()", () => {
   test.each<[string, TlsFlags, object]>([

@@ -7,4 +7,4 @@
  * const answer = await app.request("/validate-metallb-io-v1beta1-ipaddresspool", { method: "POST", body: review });
  * ```
  */
-export { conversionPath, createWebhooks, validatedKinds } from "./webhooks.ts";
+export { createWebhooks, validatedKinds } from "./webhooks.ts";

@@ -4,9 +4,11 @@
  * concerns all of them. The kernel forwards a packet in the sender's thread, so a rate is by the sender's CPU time: then
  * other processes matter less. `--rounds N`.
  */
+
 import { parseArgs } from "node:util";
 import { formatAddress } from "#core/net/mod.ts";
-import { noRules, type TrafficRules, trafficTables } from "#core/traffic/mod.ts";
+import { noRules, trafficTables } from "#core/traffic/mod.ts";
+import type { TrafficRules } from "#core/traffic/rules.ts";
 import { eventually } from "../e2e/support/eventually.ts";
 import { must } from "../e2e/support/run.ts";
 import { KernelDriver } from "../integration/harness/kernel_driver.ts";

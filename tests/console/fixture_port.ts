@@ -1,4 +1,4 @@
-import { HistoryStore } from "#controller/history/mod.ts";
+import { HistoryStore } from "#controller/history/store.ts";
 import { availabilityOf, incidentsOf, withPreventable } from "#core/incidents/mod.ts";
 import type {
   Contact,

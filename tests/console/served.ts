@@ -1,4 +1,5 @@
-import { createConsole, type Served, serve } from "#server/mod.ts";
+import { createConsole, serve } from "#server/mod.ts";
+import type { Served } from "#server/serve.ts";
 import { FixtureAuth, FixturePort, readerOptions } from "./fixture_port.ts";
 import type { World } from "./world/mod.ts";
 

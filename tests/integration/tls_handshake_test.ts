@@ -1,8 +1,10 @@
 /** The effect of the TLS options, tested with OpenSSL as the client. */
+
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { connect as connectTls } from "node:tls";
-import { createSelfSigned } from "#k8s/certificates/mod.ts";
-import { type TlsFlags, TlsListener, tlsPolicy } from "#server/tls/mod.ts";
+import { createSelfSigned } from "#k8s/certificates/self_signed.ts";
+import { TlsListener, tlsPolicy } from "#server/tls/mod.ts";
+import type { TlsFlags } from "#server/tls/tls_policy.ts";
 
 const hasOpenssl = Bun.which("openssl") !== null;
 const title = `TLS on the wire${hasOpenssl ? "" : " (needs openssl)"}`;

@@ -12,8 +12,7 @@
  * For any input, decoding returns a message or throws a {@link BgpError}, which is the NOTIFICATION to send.
  */
 export * from "./as_path.ts";
-export type { AttributeName, CodecContext, PathAttributes } from "./attribute_table.ts";
-export { attributeTable } from "./attribute_table.ts";
+export type { CodecContext, PathAttributes } from "./attribute_table.ts";
 export {
   type Capability,
   type CapabilityName,
@@ -25,7 +24,7 @@ export {
   readCapabilities,
 } from "./capabilities.ts";
 export * from "./community.ts";
-export { BgpError, bgpError, type CeaseReason, notificationName } from "./error.ts";
+export { BgpError, bgpError, type CeaseReason } from "./error.ts";
 export * from "./family.ts";
 export { MessageFramer } from "./framer.ts";
 export { decodeMessage, encodeMessage } from "./message.ts";

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { ceaseNotification, describeNotification, notificationName } from "./mod.ts";
+import { notificationName } from "./error.ts";
+import { ceaseNotification, describeNotification } from "./mod.ts";
 
 function words(code: number, subcode: number, hex = ""): string {
   return describeNotification({ type: "NOTIFICATION", code, subcode, data: Uint8Array.fromHex(hex) });

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { formatPrefix } from "#core/net/mod.ts";
-import { type AttributeName, attributeTable, BgpError, decodeMessage, type UpdateMessage } from "./mod.ts";
+import { type AttributeName, attributeTable } from "./attribute_table.ts";
+import { BgpError, decodeMessage, type UpdateMessage } from "./mod.ts";
 
 /** The result for the route 10.0.0.0/24. */
 type Outcome = "reset" | "withdrawn" | "announced without it" | "announced with it";

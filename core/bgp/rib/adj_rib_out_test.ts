@@ -17,7 +17,9 @@ import {
   type UpdateMessage,
   withdrawnPrefixes,
 } from "../codec/mod.ts";
-import { AdjRibIn, AdjRibOut, type EncodedUpdate, type ExportContext, type Route } from "./mod.ts";
+import type { ExportContext } from "./export_policy.ts";
+import { AdjRibIn, AdjRibOut, type Route } from "./mod.ts";
+import type { EncodedUpdate } from "./packing.ts";
 
 const external: ExportContext = {
   localAS: 4200000001,

@@ -10,6 +10,5 @@
  */
 export { AdjRibIn } from "./adj_rib_in.ts";
 export { AdjRibOut, type Obstacle, type SendState } from "./adj_rib_out.ts";
-export type { ExportContext, NextHops } from "./export_policy.ts";
-export type { EncodedUpdate } from "./packing.ts";
+export type { NextHops } from "./export_policy.ts";
 export type { Route, Steering } from "./route.ts";

@@ -2,7 +2,6 @@
 export { RouterDiscovery } from "./router_discovery.ts";
 export {
   type LinkEnd,
-  type RouterMessage,
   readRouterMessage,
   routerAdvertisement,
   routerSolicitation,

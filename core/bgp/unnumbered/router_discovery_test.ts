@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { formatAddress, parseAddress } from "#core/net/mod.ts";
-import { RouterDiscovery, type RouterMessage } from "./mod.ts";
+import { RouterDiscovery } from "./mod.ts";
+import type { RouterMessage } from "./router_message.ts";
 
 function from(text: string, type: RouterMessage["type"] = "advertisement"): RouterMessage {
   return { type, source: parseAddress(text) ?? expect.unreachable() };

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { convertObject, type JsonObject } from "./mod.ts";
+import type { JsonObject } from "./bgp_peer.ts";
+import { convertObject } from "./mod.ts";
 
 const v1beta1 = "metallb.io/v1beta1";
 const v1beta2 = "metallb.io/v1beta2";

@@ -1,11 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import {
-  confirmationsWanted,
-  pushPullIntervalMs,
-  retransmitLimit,
-  suspicionLastsMs,
-  suspicionTimeoutMs,
-} from "./mod.ts";
+import { confirmationsWanted, retransmitLimit, suspicionLastsMs, suspicionTimeoutMs } from "./formulas.ts";
+import { pushPullIntervalMs } from "./mod.ts";
 
 describe("memberlist's arithmetic", () => {
   test.each([

@@ -15,13 +15,7 @@ export type { MemberlistAction, MemberView } from "./actions.ts";
 export type { Cipher } from "./encryption.ts";
 export { type FaultCode, WireError, WireFault } from "./fault.ts";
 export type { NodeState } from "./fields.ts";
-export {
-  confirmationsWanted,
-  pushPullIntervalMs,
-  retransmitLimit,
-  suspicionLastsMs,
-  suspicionTimeoutMs,
-} from "./formulas.ts";
+export { pushPullIntervalMs } from "./formulas.ts";
 export { Keyring } from "./keyring.ts";
 export { Memberlist } from "./memberlist.ts";
 export * from "./messages.ts";

@@ -17,7 +17,6 @@
 export type { RingPeer } from "./members.ts";
 export { Ring } from "./ring.ts";
 export type { RingMemberState, RingState } from "./state.ts";
-export { timingOf } from "./timing.ts";
 export type { WitnessAnswer } from "./watch.ts";
 export {
   type Boot,
@@ -25,7 +24,6 @@ export {
   datagramBytesMax,
   decodeDatagram,
   encodeDatagram,
-  type MessageOf,
   nodeId,
   proofBytes,
   type RingAction,

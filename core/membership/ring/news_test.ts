@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
-import { type MessageOf, nodeId } from "./mod.ts";
+import { nodeId } from "./mod.ts";
 import { bootOf, reportOf, TestRing, verdictOf, wholeRing } from "./testing/mod.ts";
-import type { StandingReport } from "./wire.ts";
+import type { MessageOf, StandingReport } from "./wire.ts";
 
 const bytes = Uint8Array.of(7);
 const factsOf = (node: string, version: number): MessageOf<"facts"> => ({

@@ -1,11 +1,6 @@
 import fc from "fast-check";
-import {
-  type AsPath,
-  attributeTable,
-  type BgpMessage,
-  type CodecContext,
-  type PathAttributes,
-} from "#core/bgp/codec/mod.ts";
+import { attributeTable } from "#core/bgp/codec/attribute_table.ts";
+import type { AsPath, BgpMessage, CodecContext, PathAttributes } from "#core/bgp/codec/mod.ts";
 import { maskAddress, type Prefix } from "#core/net/mod.ts";
 
 export const u8 = fc.integer({ min: 0, max: 0xff });
