@@ -42,7 +42,7 @@ export function watchObjects({
       type: "endpoints",
       service,
       endpoints,
-      ready: index.servingCount(service),
+      ready: index.servingAddresses(service).size,
       pods: index.servingPods(service),
       ports: index.servedPorts(service),
     });

@@ -54,11 +54,7 @@ export class EndpointIndex {
     return this.#of(service).flatMap(({ servingPods }) => servingPods ?? []);
   }
 
-  /** The number of endpoints that can serve; one that is in two slices counts once. */
-  servingCount(service: string): number {
-    return this.servingAddresses(service).size;
-  }
-
+  /** Of the endpoints that can serve; one that is in two slices counts once. */
   servingAddresses(service: string): Set<string> {
     return new Set(
       this.#of(service).flatMap(({ servingAddresses }) =>

@@ -34,7 +34,7 @@ test("EndpointIndex reports existing slices before its constructor returns", () 
   expect(index.of("shop/web")).toHaveLength(2);
 });
 
-test("servingCount() counts each Pod that can serve once, although only one endpoint is kept for a node", () => {
+test("servingAddresses().size counts each Pod that can serve once, although only one endpoint is kept for a node", () => {
   const pod = (address: string, ready = true) => ({
     addresses: [address],
     nodeName: "node1",
@@ -53,5 +53,7 @@ test("servingCount() counts each Pod that can serve once, although only one endp
   };
   const index = new EndpointIndex({ subscribe }, () => {});
   expect(slices.map(({ endpoints }) => endpoints.length)).toEqual([1, 1, 1]);
-  expect([index.servingCount("shop/web"), index.servingCount("shop/other")]).toEqual([3, 0]);
+  expect([index.servingAddresses("shop/web").size, index.servingAddresses("shop/other").size]).toEqual([
+    3, 0,
+  ]);
 });

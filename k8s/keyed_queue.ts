@@ -37,11 +37,6 @@ export class KeyedQueue {
     this.#bucket = new RateLimit({ capacity: limits.burst, refillMs: limits.refillMs });
   }
 
-  /** Keys that are waiting or being processed. */
-  get size(): number {
-    return this.#due.size + this.#running.size;
-  }
-
   /** Schedules the key after `delayMs`. An earlier schedule stays. */
   add(key: string, delayMs = this.#limits.coalesceMs): void {
     if (this.#isStopped) return;

@@ -246,11 +246,6 @@ export class ObjectReconciler {
     this.#touchAll();
   }
 
-  /** Number of objects that still have to be written. */
-  get pending(): number {
-    return this.#queue.size;
-  }
-
   /** The key in the form that labels or names allow. */
   #normal(key: string): string {
     const { creates } = this.#options;

@@ -77,10 +77,6 @@ export class WebhookServer {
     return this.#hasFailed || (this.#shown !== undefined && (this.#injection?.isDone ?? true));
   }
 
-  get port(): number | undefined {
-    return this.#listener.port;
-  }
-
   /** Runs until the signal aborts; failures are logged and retried. */
   async run(): Promise<void> {
     const { clock, signal, log } = this.context;

@@ -1,24 +1,15 @@
-/** Two versions of a list without the items at the start and at the end that they have in common. */
-export interface DifferingPart<Item> {
-  /** The index at which both parts begin. */
-  readonly start: number;
-  readonly before: Item[];
-  readonly after: Item[];
-}
-
 /** Lists of addresses keep their order, so after a small change only a short part needs to be compared by key. */
 export function withoutCommonEnds<Item>(
   before: readonly Item[],
   after: readonly Item[],
   isSame: (before: Item, after: Item) => boolean,
-): DifferingPart<Item> {
+): { before: Item[]; after: Item[] } {
   const shorter = Math.min(before.length, after.length);
   let start = 0;
   while (start < shorter && isSame(before[start] as Item, after[start] as Item)) start++;
   let end = 0;
   while (start + end < shorter && isSame(before.at(-1 - end) as Item, after.at(-1 - end) as Item)) end++;
   return {
-    start,
     before: before.slice(start, before.length - end),
     after: after.slice(start, after.length - end),
   };

@@ -17,24 +17,20 @@ export class MoveHistory {
     return this.#moves.slice(0, limit);
   }
 
-  /** True if a move was new. */
-  add(moves: readonly Move[]): boolean {
-    let isNew = false;
-    for (const move of moves) isNew = this.#addOne(move) || isNew;
-    return isNew;
+  add(moves: readonly Move[]): void {
+    for (const move of moves) this.#addOne(move);
   }
 
-  #addOne(move: Move): boolean {
+  #addOne(move: Move): void {
     const twin = this.#byAddress.get(move.address)?.find((other) => isSameMove(other, move));
-    if (twin && (twin.tookMs !== undefined || move.tookMs === undefined)) return false;
+    if (twin && (twin.tookMs !== undefined || move.tookMs === undefined)) return;
     if (twin) this.#remove(twin);
     const place = firstIndex(this.#moves, ({ at }) => at <= move.at);
-    if (place >= movesMax) return false;
+    if (place >= movesMax) return;
     this.#moves.splice(place, 0, move);
     this.#byAddress.set(move.address, [move, ...(this.#byAddress.get(move.address) ?? [])]);
     const oldest = this.#moves[movesMax];
     if (oldest) this.#remove(oldest);
-    return true;
   }
 
   #remove(move: Move): void {

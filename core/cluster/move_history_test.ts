@@ -19,9 +19,9 @@ describe("MoveHistory", () => {
 
   test("a move that two nodes report is listed once, with the duration that one of them knows", () => {
     const history = new MoveHistory();
-    expect(history.add([move(10_000, "a", "b")])).toBe(true);
-    expect(history.add([move(11_500, "a", "b", 640)])).toBe(true);
-    expect(history.add([move(12_000, "a", "b")])).toBe(false);
+    history.add([move(10_000, "a", "b")]);
+    history.add([move(11_500, "a", "b", 640)]);
+    history.add([move(12_000, "a", "b")]);
     expect(history.list(10)).toEqual([move(11_500, "a", "b", 640)]);
   });
 
@@ -35,7 +35,8 @@ describe("MoveHistory", () => {
     const history = new MoveHistory();
     const reported = [move(30_000, "c", "a"), move(10_000, "a", "b")];
     history.add(reported);
-    expect(history.add(reported)).toBe(false);
+    history.add(reported);
+    expect(history.list(10)).toEqual(reported);
   });
 
   test("keeps 500 and drops the oldest; a move older than all of them is not new", () => {
@@ -43,6 +44,8 @@ describe("MoveHistory", () => {
     for (let n = 1; n <= 600; n++) history.add([move(n * 10_000, "a", "b")]);
     expect(history.list(1_000)).toHaveLength(500);
     expect(history.list(1_000).at(-1)?.at).toBe(101 * 10_000);
-    expect(history.add([move(5_000, "x", "y")])).toBe(false);
+    const kept = history.list(1_000);
+    history.add([move(5_000, "x", "y")]);
+    expect(history.list(1_000)).toEqual(kept);
   });
 });
