@@ -35,6 +35,15 @@ export type ClusterEvent =
   | { readonly type: "role"; readonly role: "leader" | "standby" }
   /** Another program keeps undoing what we write to the Service; without `why` it has stopped. */
   | { readonly type: "otherWriter"; readonly service: string; readonly why?: Reason }
+  /** Only in predictions: the node's speaker and Pods are gone. */
+  | { readonly type: "nodeFailure"; readonly node: string }
+  /** Time has passed. */
+  | { readonly type: "tick" }
+  | LatestEvent
+  | ReportEvent;
+
+/** Each replaces the last one of its type, which `ClusterState.latest` returns. */
+export type LatestEvent =
   /** All that the leader has found about Services with `metallb.io/endpoints-from`. */
   | {
       readonly type: "apiAddress";
@@ -54,12 +63,7 @@ export type ClusterEvent =
   | { readonly type: "controllers"; readonly nodes: readonly string[] }
   /** The controllers run with `--mark-dead-pods`. */
   | { readonly type: "marking" }
-  | { readonly type: "contact"; readonly contact: ApiStatus }
-  /** Only in predictions: the node's speaker and Pods are gone. */
-  | { readonly type: "nodeFailure"; readonly node: string }
-  /** Time has passed. */
-  | { readonly type: "tick" }
-  | ReportEvent;
+  | { readonly type: "contact"; readonly contact: ApiStatus };
 
 /** This process's contact with the API server. */
 export interface ApiStatus {

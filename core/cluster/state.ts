@@ -21,7 +21,7 @@ import { Cell, Index, Table } from "#core/table/mod.ts";
 import type { Moment, SteadyMs, WallMs } from "#core/time/mod.ts";
 import type { ValidatedConfiguration } from "./configuration.ts";
 import { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
-import type { ApiStatus, ClusterEvent, StateChanges } from "./events.ts";
+import type { ApiStatus, ClusterEvent, LatestEvent, StateChanges } from "./events.ts";
 import { AddressGroups } from "./groups.ts";
 import { Moments } from "./moments.ts";
 import { judgeNodes, type NodeVerdict } from "./node_verdicts.ts";
@@ -29,7 +29,7 @@ import type { OwnPod } from "./own_pods.ts";
 import { nextStart, startMaxMs } from "./phases.ts";
 import { dnsServices, servingNodes } from "./services.ts";
 import type { Instant } from "./shapes/mod.ts";
-import { SpeakerReports } from "./speaker_reports.ts";
+import { type ReportEvent, SpeakerReports } from "./speaker_reports.ts";
 
 /** "partial": announced, but not by every node or to every peer. */
 export type ServiceStatus = "pending" | "unannounced" | "partial" | "announced";
@@ -64,16 +64,6 @@ interface SettledServices {
   readonly decisions: readonly Decision[];
   readonly views: readonly ServiceView[];
 }
-
-type LatestType =
-  | "apiAddress"
-  | "livingNodes"
-  | "ownPods"
-  | "fullController"
-  | "contact"
-  | "apiServers"
-  | "controllers"
-  | "marking";
 
 export interface StateOptions {
   /** `--lb-class`; empty: Services without a class. */
@@ -154,8 +144,8 @@ export class ClusterState {
   /** For the four above. */
   readonly #index = new Index();
   readonly #configuration = new Cell<ValidatedConfiguration | undefined>(undefined, Object.is);
-  /** By type: the last of the events that replace the one before. */
-  readonly #latest = new Table<ClusterEvent>();
+  /** By type. */
+  readonly #latest = new Table<LatestEvent>();
   readonly #settled = new Cell<Partial<SettledServices>>({}, Object.is);
   readonly #moments: Moments;
   #statusChanges = 0;
@@ -210,8 +200,7 @@ export class ClusterState {
     return Object.assign(settled, { decisions, views });
   }
 
-  /** The last event of a type that replaces the one before. */
-  latest<Type extends LatestType>(type: Type): Extract<ClusterEvent, { type: Type }> | undefined {
+  latest<Type extends LatestEvent["type"]>(type: Type): Extract<ClusterEvent, { type: Type }> | undefined {
     return this.#latest.get(type) as Extract<ClusterEvent, { type: Type }> | undefined;
   }
 
@@ -339,17 +328,6 @@ export class ClusterState {
         this.#latest.put("apiAddress", undefined);
         this.#index.changed();
         return { decisions: event.role === "leader" ? book.startAllocating() : book.becomeStandby() };
-      case "apiAddress":
-      case "livingNodes":
-      case "ownPods":
-      case "fullController":
-      case "apiServers":
-      case "controllers":
-      case "marking":
-      case "contact":
-        this.#latest.put(event.type, event);
-        for (const pod of event.type === "ownPods" ? event.controllers : none) this.#tickAfterKill(pod);
-        return {};
       case "otherWriter":
         this.otherWriters.put(event.service, event.why);
         return { services: [event.service] };
@@ -369,8 +347,14 @@ export class ClusterState {
           waiting.filter(({ since, isOverdue }) => !isOverdue && this.now.wallMs - since >= graceMs.passing),
         );
       }
-      default:
+      case "speakerPod":
+      case "speakerState":
+      case "speakerSilent":
         return this.#storeReport(event);
+      default:
+        this.#latest.put(event.type, event);
+        for (const pod of event.type === "ownPods" ? event.controllers : none) this.#tickAfterKill(pod);
+        return {};
     }
   }
 
@@ -407,7 +391,7 @@ export class ClusterState {
     };
   }
 
-  #storeReport(event: Parameters<SpeakerReports["apply"]>[0]): Stored {
+  #storeReport(event: ReportEvent): Stored {
     const { speakers, contested, now } = this;
     const known = speakers.get(event.pod);
     const { addresses, services, areFactsChanged } = speakers.apply(event, now.wallMs);
