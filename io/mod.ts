@@ -19,7 +19,14 @@ export { errnoName, SystemError } from "./libc.ts";
 export { createLogger, type Logger, type LogLevel } from "./log.ts";
 export { MemoryBlock, type Region } from "./memory.ts";
 export { watchMemoryLimit } from "./memory_limit.ts";
-export { arpFilter, ndpFilter, routerFilter, widenedArpFilter } from "./neighbour_filters.ts";
+export {
+  arpFilter,
+  ndpFilter,
+  neighbourEtherTypes,
+  neighbourFilter,
+  routerFilter,
+  widenedArpFilter,
+} from "./neighbour_filters.ts";
 export { neighbourMacs } from "./neighbours.ts";
 export { LinkMonitor } from "./netlink.ts";
 export { changedTables, type NetlinkWatch, watchNetlink } from "./netlink_watch.ts";

@@ -8,6 +8,7 @@ import {
   ndpType,
   nextHeaderIcmpv6,
 } from "#core/l2/mod.ts";
+import { addressToBytes, type Family, type IpAddress } from "#core/net/mod.ts";
 import { assemble, type BpfStep, ofThisInterface, wholePacket } from "./bpf.ts";
 import { memberSteps } from "./bpf_set.ts";
 
@@ -104,6 +105,19 @@ const prefixesMax = 16;
 export function ndpFilter(interfaceIndex: number, addresses: readonly Uint8Array[] | "all"): Uint8Array {
   const rest = addresses === "all" ? [{ keep: wholePacket }] : byTarget(addresses);
   return assemble([...ofTypes(interfaceIndex, ndpType), ...rest]);
+}
+
+export const neighbourEtherTypes = { ipv4: etherTypeArp, ipv6: etherTypeIpv6 } as const;
+
+/** {@link arpFilter} or {@link ndpFilter}, for a socket that asks for addresses. */
+export function neighbourFilter(
+  interfaceIndex: number,
+  family: Family,
+  addresses: readonly IpAddress[],
+): Uint8Array {
+  if (family === "ipv6") return ndpFilter(interfaceIndex, addresses.map(addressToBytes));
+  const numbers = addresses.map(({ value }) => Number(value));
+  return arpFilter(interfaceIndex, numbers);
 }
 
 /** Passes Router Solicitations and Advertisements of exactly this interface, from this link (RFC 4861 §6.1). */

@@ -3,17 +3,10 @@
  * records the asker's MAC (RFC 826 "Packet reception", RFC 4861 §7.2.3). So the announcer asks the gateway, with the
  * Service's address as the sender.
  */
-import {
-  addressToBytes,
-  type IpAddress,
-  type Mac,
-  macToBytes,
-  type Prefix,
-  prefixContains,
-} from "#core/net/mod.ts";
+import { type IpAddress, type Mac, macToBytes, type Prefix, prefixContains } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { arpOffsets } from "./arp.ts";
-import { arpRequest, ndpSolicitation } from "./probe_frames.ts";
+import { neighbourRequest } from "./probe_frames.ts";
 
 /** 100 addresses a second: a router answers with its CPU, and drops what is above its own limit. */
 const addressesAtOnce = 10;
@@ -28,10 +21,7 @@ export function gatewayRequest(
   address: IpAddress,
   gateway: IpAddress,
 ): Uint8Array {
-  const frame =
-    address.family === "ipv4"
-      ? arpRequest(announced, Number(address.value), Number(gateway.value))
-      : ndpSolicitation(announced, address, addressToBytes(gateway));
+  const frame = neighbourRequest(announced, address, gateway);
   frame.set(macToBytes(source), arpOffsets.source);
   return frame;
 }

@@ -58,11 +58,11 @@ export {
 } from "./owned.ts";
 export {
   arpProbe,
-  arpRequest,
   checkRequest,
   isCheckRequest,
   ndpProbe,
   ndpSolicitation,
+  neighbourRequest,
   readNeighbourFrame,
   unaskedAnswer,
 } from "./probe_frames.ts";

@@ -49,6 +49,12 @@ export function ndpSolicitation(mac: Mac, from: IpAddress, target: Uint8Array): 
   return solicitation(mac, from, target, { type: ndpOptionType.sourceLinkLayer, value: macToBytes(mac) });
 }
 
+export function neighbourRequest(mac: Mac, from: IpAddress, address: IpAddress): Uint8Array {
+  return address.family === "ipv4"
+    ? arpRequest(mac, Number(from.value), Number(address.value))
+    : ndpSolicitation(mac, from, addressToBytes(address));
+}
+
 /**
  * An answer from `source` that gives the address another host's MAC, sent to one neighbour. It creates no cache entry
  * there (RFC 826; RFC 4861 §7.2.5), and needs none of the neighbour's addresses.

@@ -2,5 +2,5 @@
 export { type Probes, startWithProbes } from "../health.ts";
 export { registryMetrics } from "../metrics/mod.ts";
 export { type Served, type ServeOptions, serve } from "../serve.ts";
-export { createSpeakerServer, type SpeakerServerOptions } from "./speaker_server.ts";
+export { createSpeakerServer, type ProbeAnswer, type SpeakerServerOptions } from "./speaker_server.ts";
 export { baseHeader, idleWaitSeconds, type ReceivedState, receiveState } from "./state_changes.ts";

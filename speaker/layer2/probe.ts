@@ -1,20 +1,28 @@
 import { connect } from "node:net";
 import * as v from "valibot";
-import { arpProbe, etherTypeArp, etherTypeIpv6, ndpSolicitation, readNeighbourFrame } from "#core/l2/mod.ts";
+import { neighbourRequest, readNeighbourFrame } from "#core/l2/mod.ts";
 import {
   type AddressRange,
-  addressToBytes,
   familyNames,
   formatAddress,
   type IpAddress,
   type Mac,
   type Prefix,
   parseAddress,
+  parseAddresses,
   prefixContains,
   rangeContains,
 } from "#core/net/mod.ts";
 import type { InterfaceState } from "#core/speaker/mod.ts";
-import { arpFilter, ndpFilter, PacketSocket, SystemError, sendFrame, waitingFrames } from "#io/mod.ts";
+import {
+  neighbourEtherTypes,
+  neighbourFilter,
+  PacketSocket,
+  SystemError,
+  sendFrame,
+  waitingFrames,
+} from "#io/mod.ts";
+import type { ProbeAnswer } from "#server/speaker/mod.ts";
 
 const requestsMax = 3;
 const requestEveryMs = 400;
@@ -37,7 +45,7 @@ const requestSchema = v.variant("kind", [
   }),
 ]);
 
-export interface ProbeAnswer {
+interface Neighbour {
   readonly mac: Mac;
   readonly interface: string;
   readonly tookMs: number;
@@ -49,11 +57,6 @@ export interface ProberOptions {
   pools(): readonly AddressRange[];
   /** The subnets of each usable interface. Only addresses in one of them can be scanned. */
   subnets(): readonly { readonly name: string; readonly connected: readonly Prefix[] }[];
-}
-
-interface Answered {
-  readonly status: 200 | 409 | 422;
-  readonly body: object;
 }
 
 const requestForm = `{"kind": "arp" or "ndp", "address": "192.0.2.1", "interface": "eth0" (optional)}, {"kind": "tcp", "address": "192.0.2.1", "port": 80} or {"kind": "scan", "addresses": [1 to ${scannedMax} addresses]}`;
@@ -70,7 +73,7 @@ export class Prober {
   constructor(private readonly options: ProberOptions) {}
 
   /** `request` is JSON that was not checked against {@link requestForm} yet. */
-  async ask(request: unknown, signal: AbortSignal): Promise<Answered> {
+  async ask(request: unknown, signal: AbortSignal): Promise<ProbeAnswer> {
     const parsed = v.safeParse(requestSchema, request);
     if (!parsed.success) return refused(`the request must be ${requestForm}`);
     const { output: asked } = parsed;
@@ -88,7 +91,7 @@ export class Prober {
     );
   }
 
-  async #alone(probe: () => Promise<Answered>): Promise<Answered> {
+  async #alone(probe: () => Promise<ProbeAnswer>): Promise<ProbeAnswer> {
     if (this.#isBusy) return { status: 409, body: { error: "this speaker is running another probe" } };
     this.#isBusy = true;
     try {
@@ -98,10 +101,10 @@ export class Prober {
     }
   }
 
-  async #scan(texts: readonly string[], signal: AbortSignal): Promise<Answered> {
+  async #scan(texts: readonly string[], signal: AbortSignal): Promise<ProbeAnswer> {
     const malformed = texts.find((text) => !parseAddress(text));
     if (malformed !== undefined) return refused(`"${malformed}" is no IP address`);
-    const addresses = [...new Set(texts)].flatMap((text) => parseAddress(text) ?? []);
+    const addresses = parseAddresses([...new Set(texts)]);
     const hasAll = (subnet: Prefix) => addresses.every((address) => prefixContains(subnet, address));
     const link = this.options.subnets().find(({ connected }) => connected.some(hasAll));
     const on = this.options.interfaces().find(({ name, isUsable }) => isUsable && name === link?.name);
@@ -116,7 +119,11 @@ export class Prober {
     });
   }
 
-  async #askNeighbours(address: IpAddress, on: string | undefined, signal: AbortSignal): Promise<Answered> {
+  async #askNeighbours(
+    address: IpAddress,
+    on: string | undefined,
+    signal: AbortSignal,
+  ): Promise<ProbeAnswer> {
     const usable = this.options.interfaces().filter(({ isUsable }) => isUsable);
     const chosen = on === undefined ? usable : usable.filter(({ name }) => name === on);
     if (chosen.length > 0) return { status: 200, body: await askNeighbours(address, chosen, signal) };
@@ -129,7 +136,7 @@ export class Prober {
   }
 }
 
-function refused(error: string): Answered {
+function refused(error: string): ProbeAnswer {
   return { status: 422, body: { error } };
 }
 
@@ -137,12 +144,13 @@ async function askNeighbours(
   address: IpAddress,
   interfaces: readonly InterfaceState[],
   signal: AbortSignal,
-): Promise<{ answers: ProbeAnswer[]; sent: number; problems?: string[] }> {
-  const answers = new Map<string, ProbeAnswer>();
+): Promise<{ answers: Neighbour[]; sent: number; problems?: string[] }> {
+  const answers = new Map<string, Neighbour>();
   const problems: string[] = [];
+  using sockets = new DisposableStack();
   const queries = interfaces.flatMap((each) => {
     try {
-      return new NeighbourQuery([address], each);
+      return sockets.use(new NeighbourQuery([address], each));
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       problems.push(`${each.name}: ${error.message}`);
@@ -152,27 +160,19 @@ async function askNeighbours(
   const startedAt = performance.now();
   let sent = 0;
   let endsAt = startedAt + limitMs;
-  try {
-    for (
-      let now = startedAt;
-      now < endsAt && queries.length > 0 && !signal.aborted;
-      now = performance.now()
-    ) {
-      if (sent < requestsMax && answers.size === 0 && now >= startedAt + sent * requestEveryMs) {
-        for (const each of queries) each.send();
-        sent++;
-      }
-      for (const each of queries) {
-        for (const { mac } of each.takeAnswers()) {
-          if (answers.has(mac)) continue;
-          answers.set(mac, { mac, interface: each.name, tookMs: rounded(performance.now() - startedAt) });
-          endsAt = Math.min(endsAt, now + othersMs);
-        }
-      }
-      await Bun.sleep(lookEveryMs);
+  for (let now = startedAt; now < endsAt && queries.length > 0 && !signal.aborted; now = performance.now()) {
+    if (sent < requestsMax && answers.size === 0 && now >= startedAt + sent * requestEveryMs) {
+      for (const each of queries) each.send();
+      sent++;
     }
-  } finally {
-    for (const each of queries) each.close();
+    for (const each of queries) {
+      for (const { mac } of each.takeAnswers()) {
+        if (answers.has(mac)) continue;
+        answers.set(mac, { mac, interface: each.name, tookMs: rounded(performance.now() - startedAt) });
+        endsAt = Math.min(endsAt, now + othersMs);
+      }
+    }
+    await Bun.sleep(lookEveryMs);
   }
   return { answers: [...answers.values()], sent, ...(problems.length > 0 && { problems }) };
 }
@@ -183,16 +183,12 @@ async function scan(
   on: InterfaceState,
   signal: AbortSignal,
 ): Promise<string[]> {
-  const query = new NeighbourQuery(addresses, on);
+  using query = new NeighbourQuery(addresses, on);
   const used = new Set<string>();
-  try {
-    for (let sent = 0; sent < requestsMax && !signal.aborted; sent++) {
-      query.send(used);
-      await Bun.sleep(requestEveryMs);
-      for (const { address } of query.takeAnswers()) used.add(address);
-    }
-  } finally {
-    query.close();
+  for (let sent = 0; sent < requestsMax && !signal.aborted; sent++) {
+    query.send(used);
+    await Bun.sleep(requestEveryMs);
+    for (const { address } of query.takeAnswers()) used.add(address);
   }
   return [...used];
 }
@@ -209,18 +205,13 @@ class NeighbourQuery {
   constructor(wanted: readonly IpAddress[], { name, index, mac, addresses }: InterfaceState) {
     this.name = name;
     this.#own = mac;
-    const isIpv4 = wanted[0]?.family === "ipv4";
-    const own = addresses.map((text) => parseAddress(text)).find((each) => each?.family === "ipv6");
-    for (const address of wanted) {
-      const frame = isIpv4
-        ? arpProbe(mac, Number(address.value))
-        : ndpSolicitation(mac, own ?? { family: "ipv6", value: 0n }, addressToBytes(address));
-      this.#frames.set(formatAddress(address), frame);
-    }
-    const keys = wanted.map(({ value }) => Number(value));
-    this.#socket = isIpv4
-      ? new PacketSocket(name, index, etherTypeArp, arpFilter(index, keys))
-      : new PacketSocket(name, index, etherTypeIpv6, ndpFilter(index, wanted.map(addressToBytes)));
+    const { family } = wanted[0] as IpAddress;
+    // ARP asks from 0.0.0.0, so that no cache changes (RFC 5227 §2.1.1).
+    const own = family === "ipv6" && parseAddresses(addresses).find((each) => each.family === family);
+    for (const address of wanted)
+      this.#frames.set(formatAddress(address), neighbourRequest(mac, own || { family, value: 0n }, address));
+    const filter = neighbourFilter(index, family, wanted);
+    this.#socket = new PacketSocket(name, index, neighbourEtherTypes[family], filter);
   }
 
   send(except?: ReadonlySet<string>): void {
@@ -228,18 +219,16 @@ class NeighbourQuery {
   }
 
   /** Returns what other hosts answered since the last call. */
-  takeAnswers(): { address: string; mac: Mac }[] {
-    const answers: { address: string; mac: Mac }[] = [];
+  *takeAnswers(): Generator<{ address: string; mac: Mac }> {
     for (const frame of waitingFrames(this.#socket, Infinity)) {
       const answer = readNeighbourFrame(frame);
       if (!answer?.isAnswer || answer.mac === this.#own) continue;
       const address = formatAddress(answer.address);
-      if (this.#frames.has(address)) answers.push({ address, mac: answer.mac });
+      if (this.#frames.has(address)) yield { address, mac: answer.mac };
     }
-    return answers;
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     this.#socket.close();
   }
 }

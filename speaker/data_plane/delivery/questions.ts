@@ -1,15 +1,16 @@
 import { replyWithinMs, type Tally, type Target } from "#core/delivery/mod.ts";
-import {
-  checkRequest,
-  etherTypeArp,
-  etherTypeIpv6,
-  isCheckRequest,
-  readNeighbourFrame,
-  solicitedNodeGroup,
-} from "#core/l2/mod.ts";
+import { checkRequest, isCheckRequest, readNeighbourFrame, solicitedNodeGroup } from "#core/l2/mod.ts";
 import { addressToBytes, type Family, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { arpFilter, Ipv6Groups, ndpFilter, PacketSocket, sendFrame, waitingFrames } from "#io/mod.ts";
+import {
+  arpFilter,
+  Ipv6Groups,
+  neighbourEtherTypes,
+  neighbourFilter,
+  PacketSocket,
+  sendFrame,
+  waitingFrames,
+} from "#io/mod.ts";
 import type { Source } from "../loop.ts";
 import type { UsableLink } from "../port_protocol.ts";
 import type { Problems } from "../problems.ts";
@@ -139,12 +140,7 @@ export class Questions {
     const { name, index } = link;
     const known = this.listeners.find((each) => each.link.index === index && each.family === family);
     if (known) return known;
-    const socket = new PacketSocket(
-      name,
-      index,
-      family === "ipv4" ? etherTypeArp : etherTypeIpv6,
-      arpFilter(index, []),
-    );
+    const socket = new PacketSocket(name, index, neighbourEtherTypes[family], arpFilter(index, []));
     const groups = new Ipv6Groups(name, index);
     const listener: Listener = {
       link,
@@ -164,10 +160,7 @@ export class Questions {
     const all = [...this.#open]
       .flatMap((each) => (each.listener === listener ? each.address : []))
       .concat(more);
-    const numbers = all.map(({ value }) => Number(value));
-    socket.attach(
-      family === "ipv4" ? arpFilter(link.index, numbers) : ndpFilter(link.index, all.map(addressToBytes)),
-    );
+    socket.attach(neighbourFilter(link.index, family, all));
   }
 
   #guarded(now: SteadyMs, work: () => void): void {

@@ -1,17 +1,23 @@
-import {
-  arpRequest,
-  decodeArp,
-  decodeNdp,
-  etherTypeArp,
-  etherTypeIpv6,
-  ndpSolicitation,
-  ndpType,
-} from "#core/l2/mod.ts";
+import { decodeArp, decodeNdp, ndpType, neighbourRequest } from "#core/l2/mod.ts";
 import type { WitnessAnswer } from "#core/membership/ring/mod.ts";
-import { addressToBytes, type IpAddress, isLinkLocal, parseAddress, sameAddress } from "#core/net/mod.ts";
+import {
+  type IpAddress,
+  isLinkLocal,
+  type Mac,
+  parseAddress,
+  parseAddresses,
+  sameAddress,
+} from "#core/net/mod.ts";
 import type { InterfaceState } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { arpFilter, errnoName, ndpFilter, PacketSocket, sendFrame, waitingFrames } from "#io/mod.ts";
+import {
+  errnoName,
+  neighbourEtherTypes,
+  neighbourFilter,
+  PacketSocket,
+  sendFrame,
+  waitingFrames,
+} from "#io/mod.ts";
 import type { Timed } from "../loop.ts";
 import type { Problems } from "../problems.ts";
 
@@ -49,47 +55,27 @@ export interface Question {
 export function questionFor(gateway: string, link: OwnLink): Question | undefined {
   const target = parseAddress(gateway);
   if (!target) return undefined;
-  const own = link.addresses
-    .map(parseAddress)
-    .filter((each): each is IpAddress => each?.family === target.family);
-  if (target.family === "ipv4") return own[0] && askArp(target, own[0], link);
+  const { family } = target;
+  const own = parseAddresses(link.addresses).filter((each) => each.family === family);
   // A router's address is usually link-local, so a link-local source comes first (RFC 4861 §4.3 allows any address of
   // the interface).
-  const source = own.find((each) => isLinkLocal(each)) ?? own[0];
-  return source && askNdp(target, source, link);
-}
-
-/** RFC 826: a request for the gateway's MAC. */
-function askArp(target: IpAddress, own: IpAddress, { index, mac }: OwnLink): Question {
-  const targetAddress = Number(target.value);
+  const source = (family === "ipv6" && own.find(isLinkLocal)) || own[0];
+  if (!source) return undefined;
   return {
-    etherType: etherTypeArp,
-    filter: arpFilter(index, [targetAddress]),
-    frame: arpRequest(mac, Number(own.value), targetAddress),
-    isAnswer(bytes) {
-      const answer = decodeArp(bytes);
-      return typeof answer !== "string" && answer.senderAddress === targetAddress && answer.senderMac !== mac;
-    },
+    etherType: neighbourEtherTypes[family],
+    filter: neighbourFilter(link.index, family, [target]),
+    frame: neighbourRequest(link.mac, source, target),
+    isAnswer: (frame) => isFrom(target, frame, link.mac),
   };
 }
 
-/** RFC 4861 §7.2.2: a solicitation to the gateway's solicited-node group. */
-function askNdp(target: IpAddress, own: IpAddress, { index, mac }: OwnLink): Question {
-  const bytes = addressToBytes(target);
-  return {
-    etherType: etherTypeIpv6,
-    filter: ndpFilter(index, [bytes]),
-    frame: ndpSolicitation(mac, own, bytes),
-    isAnswer(received) {
-      const answer = decodeNdp(received);
-      return (
-        typeof answer !== "string" &&
-        answer.type === ndpType.advertisement &&
-        sameAddress(answer.target, target) &&
-        answer.source !== mac
-      );
-    },
-  };
+/** With ARP the gateway's own requests count too. */
+function isFrom(gateway: IpAddress, frame: Uint8Array, ownMac: Mac): boolean {
+  const arp = decodeArp(frame);
+  if (typeof arp !== "string") return arp.senderAddress === Number(gateway.value) && arp.senderMac !== ownMac;
+  const ndp = decodeNdp(frame);
+  if (typeof ndp === "string") return false;
+  return ndp.type === ndpType.advertisement && sameAddress(ndp.target, gateway) && ndp.source !== ownMac;
 }
 
 /** The gateway must answer within this time. */
