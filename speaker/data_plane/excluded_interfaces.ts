@@ -57,10 +57,7 @@ function problemOf(pattern: string): string | undefined {
     new RegExp(translate(pattern));
     return undefined;
   } catch (error) {
-    return (error instanceof Error ? error.message : String(error)).replace(
-      /^Invalid regular expression: /,
-      "",
-    );
+    return (error as SyntaxError).message.replace(/^Invalid regular expression: /, "");
   }
 }
 

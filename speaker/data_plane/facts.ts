@@ -9,12 +9,13 @@ import type { UsableLink } from "./port_protocol.ts";
  * pulled loses its addresses even if the ring still reaches it over another interface.
  */
 export class Facts {
-  readonly #send: (facts: Uint8Array, now: SteadyMs) => void;
   #facts: SpeakerFacts;
 
   /** `stableSince` is in epoch seconds. Nothing is sent before the interfaces are known. */
-  constructor(stableSince: number, send: (facts: Uint8Array, now: SteadyMs) => void) {
-    this.#send = send;
+  constructor(
+    stableSince: number,
+    private readonly send: (facts: Uint8Array, now: SteadyMs) => void,
+  ) {
     this.#facts = {
       ...{ interfaces: [], isTruncated: false, stableSince, flaps: 0, isAnswering: true },
       ranksReadiness: true,
@@ -46,7 +47,7 @@ export class Facts {
 
   set(changes: Partial<SpeakerFacts>, now: SteadyMs): void {
     this.#facts = { ...this.#facts, ...changes };
-    if (this.#facts.macs) this.#send(encodeSpeakerFacts(this.#facts), now);
+    if (this.#facts.macs) this.send(encodeSpeakerFacts(this.#facts), now);
   }
 }
 

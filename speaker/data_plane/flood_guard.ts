@@ -1,5 +1,5 @@
 import type { SteadyMs } from "#core/time/mod.ts";
-import { SystemError, udpSampleRate } from "#io/mod.ts";
+import { udpSampleRate } from "#io/mod.ts";
 import type { Timed } from "./loop.ts";
 import type { Problems } from "./problems.ts";
 
@@ -58,13 +58,11 @@ export class FloodGuard implements Timed {
   #set(isFlooded: boolean, now: SteadyMs): void {
     this.#restartCount(now);
     this.#reviewAt = isFlooded ? now + reviewMs : Infinity;
-    try {
+    const attach = (): void => {
       this.attach(isFlooded);
       if (isFlooded)
         this.problems.report(`${this.what} is flooded with invalid datagrams; the kernel drops them`, now);
-    } catch (error) {
-      if (!(error instanceof SystemError)) throw error;
-      this.problems.report(`${this.what} keeps its old filter: ${error.message}`, now);
-    }
+    };
+    this.problems.attempt(now, attach, `${this.what} keeps its old filter`);
   }
 }

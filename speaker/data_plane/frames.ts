@@ -13,19 +13,12 @@ import type { SteadyMs } from "#core/time/mod.ts";
 import { errnoName, MemoryBlock } from "#io/mod.ts";
 import type { Layer2Reports } from "./layer2_reports.ts";
 import type { Port } from "./port.ts";
-import { protocols } from "./ports.ts";
+import { type Ports, protocols } from "./ports.ts";
 import type { Problems } from "./problems.ts";
 
 const frameBytesMax = 2_048;
 /** Frames that are read at once after a pause. It ends the reading during a flood. */
 const waitingMax = 4_096;
-
-export interface FramesUser {
-  /** Another host uses an address, or probes for it. */
-  conflict(rival: Rival, port: Port, now: SteadyMs): void;
-  /** The port's socket no longer works. */
-  broken(port: Port): void;
-}
 
 /** Reads and writes frames: requests and answers, announcements, probes. */
 export class Frames {
@@ -39,26 +32,22 @@ export class Frames {
     private readonly owned: OwnedTable,
     private readonly reports: Layer2Reports,
     private readonly problems: Problems,
-    private readonly user: FramesUser,
+    private readonly ports: Ports,
+    /** Another host uses an address, or probes for it. */
+    private readonly conflict: (rival: Rival, port: Port, now: SteadyMs) => void,
   ) {}
 
   /** Runs for every request and allocates nothing. */
-  serve(
-    port: Port,
-    framesMax: number,
-    ownMacs: readonly Uint8Array[],
-    isProbing: boolean,
-    now: SteadyMs,
-  ): void {
+  serve(port: Port, framesMax: number, isProbing: boolean, now: SteadyMs): void {
     for (let count = 0; count < framesMax; count++) {
       const length = this.#receive(port, now);
       if (length <= 0) return;
-      this.#handle(port, length, ownMacs, isProbing, now);
+      this.#handle(port, length, isProbing, now);
     }
   }
 
   /** Serves the frames that arrived during a pause. Before any is answered, `claimed` gets the claims among them. */
-  catchUp(port: Port, ownMacs: readonly Uint8Array[], claimed: (rival: Rival) => void, now: SteadyMs): void {
+  catchUp(port: Port, claimed: (rival: Rival) => void, now: SteadyMs): void {
     const { protocol } = port;
     const frame = this.#received.bytes;
     const waiting: Uint8Array[] = [];
@@ -68,12 +57,12 @@ export class Frames {
       if (length === 0) break;
       if (protocol.respond(frame, length, port, this.owned, this.#sent.bytes) === "invalid") continue;
       waiting.push(frame.slice(0, length));
-      const rival = protocol.claim(frame, port, this.owned, ownMacs);
+      const rival = protocol.claim(frame, port, this.owned, this.ports.ownMacs);
       if (rival) claimed(rival);
     }
     for (const each of waiting) {
       frame.set(each);
-      this.#handle(port, each.length, ownMacs, true, now);
+      this.#handle(port, each.length, true, now);
     }
   }
 
@@ -126,29 +115,23 @@ export class Frames {
     const length = port.socket.receive(this.#received);
     if (length < 0) {
       this.problems.report(`Cannot receive on ${port.name}: recv: ${errnoName(-length)}`, now);
-      this.user.broken(port);
+      this.ports.close(port);
     }
     return length;
   }
 
-  #handle(
-    port: Port,
-    length: number,
-    ownMacs: readonly Uint8Array[],
-    isProbing: boolean,
-    now: SteadyMs,
-  ): void {
+  #handle(port: Port, length: number, isProbing: boolean, now: SteadyMs): void {
     const { protocol } = port;
     const frame = this.#received.bytes;
     const outcome = protocol.respond(frame, length, port, this.owned, this.#sent.bytes);
     if (outcome === "invalid") return;
     port.listener?.(frame, now);
     if (outcome !== "unanswered") this.#answer(port, outcome, now);
-    const rival = protocol.claim(frame, port, this.owned, ownMacs);
-    if (rival) this.user.conflict(rival, port, now);
+    const rival = protocol.claim(frame, port, this.owned, this.ports.ownMacs);
+    if (rival) this.conflict(rival, port, now);
     else if (isProbing && outcome === "unanswered") {
-      const prober = protocol.rivalProbe(frame, port, this.owned, ownMacs);
-      if (prober) this.user.conflict({ ...prober, isProbe: true }, port, now);
+      const prober = protocol.rivalProbe(frame, port, this.owned, this.ports.ownMacs);
+      if (prober) this.conflict({ ...prober, isProbe: true }, port, now);
     }
   }
 

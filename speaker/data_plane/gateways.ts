@@ -1,5 +1,5 @@
 import { GatewaySchedule, gatewayRequest, linksToAskOn, type Owned } from "#core/l2/mod.ts";
-import { addressFromBytes, type IpAddress, type Mac, parseAddress } from "#core/net/mod.ts";
+import { addressFromBytes, type IpAddress, type Mac, parseAddresses } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { type DefaultRoute, defaultRoutes } from "#io/mod.ts";
 import type { Frames } from "./frames.ts";
@@ -41,8 +41,6 @@ export class Gateways {
       this.#readAt = now;
     }
     const texts = this.#routes.flatMap(({ device, gateway }) => (device === port.name ? gateway : []));
-    return [...new Set(texts)]
-      .flatMap((text) => parseAddress(text) ?? [])
-      .filter(({ family }) => family === port.protocol.family);
+    return parseAddresses([...new Set(texts)]).filter(({ family }) => family === port.protocol.family);
   }
 }

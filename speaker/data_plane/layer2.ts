@@ -62,7 +62,7 @@ export class Layer2 implements Timed {
   readonly owned = new OwnedTable();
   readonly #probing = new Probing<Owned>();
   readonly #disputes = new Disputes<Port>();
-  readonly #handover: Handover;
+  readonly handover: Handover;
   readonly ports: Ports;
   readonly #gateways: Gateways;
   /** An address that is left to a rival is held in {@link #probing}. */
@@ -85,11 +85,7 @@ export class Layer2 implements Timed {
   constructor(private readonly options: Layer2Options) {
     const { clock, report, problems, timing, messenger, portsChanged } = options;
     this.#reports = new Layer2Reports(clock, report);
-    this.#frames = new Frames(clock, this.owned, this.#reports, problems, {
-      conflict: (rival, port, now) => this.#conflict(rival, port, now),
-      broken: (port) => this.ports.close(port),
-    });
-    this.#handover = new Handover(messenger, this.owned, {
+    this.handover = new Handover(messenger, this.owned, {
       isHeld: (entry) => entry.isAnswered && this.#reports.isAnnounced(entry),
       offered: (entry, from, now) => this.#offered(entry, from, now),
       release: (entry, to, why) => this.#release(entry, to, why),
@@ -100,6 +96,9 @@ export class Layer2 implements Timed {
       closed: (port) => this.#reports.forgetInterface(port.index, port.protocol.family),
       changed: portsChanged,
     });
+    this.#frames = new Frames(clock, this.owned, this.#reports, problems, this.ports, (rival, port, now) =>
+      this.#conflict(rival, port, now),
+    );
     this.#gateways = new Gateways(this.ports, this.#frames, (entry, port) =>
       this.#macForGateway(entry, port),
     );
@@ -136,10 +135,6 @@ export class Layer2 implements Timed {
     for (const each of wanted) this.#backup.set(each.address, each);
   }
 
-  setBackups(nodes: readonly string[]): void {
-    this.#handover.setBackups(nodes);
-  }
-
   setIsolation(isolation: Isolation | undefined, now: SteadyMs): void {
     if (this.#isLeaving) return;
     this.#givingWay.set(isolation, now);
@@ -156,9 +151,10 @@ export class Layer2 implements Timed {
     this.#losses++;
     if (this.#isLeaving) return;
     this.speakersChanged(now);
-    if (why === "left") this.#handover.left(node, now);
-    for (const entry of this.#handover.gone(node)) this.#announce(entry, now);
+    if (why === "left") this.handover.left(node, now);
+    for (const entry of this.handover.gone(node)) this.#announce(entry, now);
     if (hasStandIn) return;
+    const { report, clock } = this.options;
     for (const { address, interfaces, behind, isProbed } of this.#backup.values()) {
       if (behind !== node) continue;
       const found = this.owned.set(address, interfaces);
@@ -167,7 +163,13 @@ export class Layer2 implements Timed {
       this.ports.include(found.entry);
       if (isProbed) this.#probeFirst(found.entry, now);
       else this.#takeOver(found.entry, now);
-      this.#reports.taken(found.entry, node, this.#losses);
+      report({
+        type: "taken",
+        address: found.entry.address,
+        from: node,
+        loss: this.#losses,
+        at: clock.now(),
+      });
     }
     this.ports.listen(now);
   }
@@ -190,8 +192,7 @@ export class Layer2 implements Timed {
       this.#probeAgain(rival.entry, now);
       claimed.add(rival.entry);
     };
-    for (const port of [...this.ports.all])
-      this.#frames.catchUp(port, this.ports.ownMacs, (rival) => silence(rival, port), now);
+    for (const port of this.ports.all) this.#frames.catchUp(port, (rival) => silence(rival, port), now);
     // Those claims may be old, so the next probe does not wait as after a conflict.
     for (const entry of claimed) this.#probing.start(entry, now);
   }
@@ -199,7 +200,7 @@ export class Layer2 implements Timed {
   /** Handles a handover message. Requests that arrived before it are answered first. */
   receive(from: string, kind: number, payload: Uint8Array, now: SteadyMs): void {
     for (const port of this.ports.all) port.serve(now);
-    this.#handover.receive(from, kind, payload, now);
+    this.handover.receive(from, kind, payload, now);
   }
 
   /** Keeps answering until other nodes do, and takes over nothing. */
@@ -208,7 +209,7 @@ export class Layer2 implements Timed {
     this.#givingWay.set(undefined, now);
     for (const port of this.ports.all) for (const entry of this.owned.values()) port.schedule.stop(entry);
     for (const entry of this.owned.values()) this.#probing.stop(entry);
-    this.#handover.leave(now);
+    this.handover.leave(now);
   }
 
   /** Follows the interfaces. On a new one, or one with a new MAC, all its addresses are announced. */
@@ -221,7 +222,7 @@ export class Layer2 implements Timed {
     return Math.min(
       this.ports.nextDeadline(),
       this.#probing.nextDeadline(),
-      this.#handover.nextDeadline(),
+      this.handover.nextDeadline(),
       this.#disputes.nextDeadline(),
       this.#givingWay.nextDeadline(),
       this.#gateways.schedule.nextDeadline(),
@@ -235,15 +236,11 @@ export class Layer2 implements Timed {
     const { probe, passed } = this.#probing.takeDue(now, turnBudget);
     for (const entry of probe) this.#probe(entry, now);
     for (const entry of passed) this.#begin(entry, now);
-    this.#handover.tick(now);
+    this.handover.tick(now);
     this.#settleDisputes(now);
     this.#givingWay.tick(now);
     this.#gateways.tick(now);
     this.#reports.tick(this.owned, now);
-  }
-
-  close(): void {
-    this.ports.closeAll();
   }
 
   #mayCountAsFailed(now: SteadyMs): boolean {
@@ -254,14 +251,14 @@ export class Layer2 implements Timed {
   #announceDue(port: Port, now: SteadyMs): void {
     for (const entry of port.schedule.takeDue(now, turnBudget)) {
       const singleFrames = port.schedule.singleFramesOf(entry);
-      if (this.#frames.announce(port, entry, now, singleFrames)) this.#handover.announced(entry, now);
+      if (this.#frames.announce(port, entry, now, singleFrames)) this.handover.announced(entry, now);
       this.#serve(port, 1, now);
       if (!this.ports.has(port)) return;
     }
   }
 
   #serve(port: Port, framesMax: number, now: SteadyMs): void {
-    this.#frames.serve(port, framesMax, this.ports.ownMacs, this.#probing.size > 0, now);
+    this.#frames.serve(port, framesMax, this.#probing.size > 0, now);
   }
 
   #want(wanted: OwnedAddress, now: SteadyMs): void {
@@ -282,7 +279,7 @@ export class Layer2 implements Timed {
     }
     if (what === "moved") this.#move(entry, now);
     if (wanted.yieldingTo !== undefined) this.#yield(entry, wanted.yieldingTo, now);
-    else if (this.#handover.keep(entry)) this.#announce(entry, now);
+    else if (this.handover.keep(entry)) this.#announce(entry, now);
     else if (entry.isAnswered || this.#probing.has(entry)) return;
     else if (wanted.isProbed) this.#probeFirst(entry, now);
     else this.#takeOver(entry, now);
@@ -294,7 +291,7 @@ export class Layer2 implements Timed {
     this.#taken.delete(entry);
     this.#unused.delete(entry);
     this.#probing.stop(entry);
-    this.#handover.forget(entry);
+    this.handover.forget(entry);
     this.#givingWay.forget(entry);
     this.#gateways.schedule.stop(entry);
     this.#reports.forget(entry);
@@ -307,7 +304,7 @@ export class Layer2 implements Timed {
     this.ports.include(entry);
     this.#reports.forget(entry);
     if (this.#probing.isHeld(entry)) this.#probing.start(entry, now);
-    if (entry.isAnswered && !this.#handover.isShared(entry)) this.#announce(entry, now);
+    if (entry.isAnswered && !this.handover.isShared(entry)) this.#announce(entry, now);
   }
 
   #yield(entry: Owned, to: string, now: SteadyMs): void {
@@ -318,11 +315,12 @@ export class Layer2 implements Timed {
     }
     this.#probing.stop(entry);
     for (const port of this.ports.all) port.schedule.stop(entry);
-    this.#handover.yieldTo(entry, to, now);
+    this.handover.yieldTo(entry, to, now);
   }
 
   #offered(entry: Owned, from: string, now: SteadyMs): void {
-    this.#reports.offered(entry, from);
+    // A node that was silent learns only so, and without the API server, which node has had its address.
+    this.options.report({ type: "announced-by", node: from, addresses: [entry.address] });
     // The host that answered the probe is the node that hands the address over.
     if (this.#probing.has(entry)) this.#takeOver(entry, now);
     // Neighbours may have cached the MAC of the node that gives the address up: after a short partition, or because that
@@ -363,7 +361,7 @@ export class Layer2 implements Timed {
   }
 
   #probeAgain(entry: Owned, now: SteadyMs): void {
-    if (!entry.isAnswered || this.#handover.isShared(entry)) return;
+    if (!entry.isAnswered || this.handover.isShared(entry)) return;
     for (const port of this.ports.all) port.schedule.stop(entry);
     this.#reports.silenced(entry);
     this.#startProbing(entry, now);
@@ -397,7 +395,7 @@ export class Layer2 implements Timed {
     this.#probing.stop(entry);
     for (const port of this.ports.all) port.schedule.stop(entry);
     this.#reports.forget(entry);
-    this.#reports.released(entry, to, why);
+    this.options.report({ type: "released", address: entry.address, to, why, at: this.options.clock.now() });
   }
 
   #opened(port: Port, now: SteadyMs): void {
@@ -406,7 +404,7 @@ export class Layer2 implements Timed {
       if (!port.carries(entry)) continue;
       if (mayBeTaken) this.#probeAgain(entry, now);
       if (this.#probing.isHeld(entry)) this.#probing.start(entry, now);
-      else if (entry.isAnswered && !this.#handover.isShared(entry)) this.#startBurst(entry, port, now);
+      else if (entry.isAnswered && !this.handover.isShared(entry)) this.#startBurst(entry, port, now);
     }
   }
 
@@ -436,7 +434,7 @@ export class Layer2 implements Timed {
 
   /** Whether another host may be using the address. */
   #isDisputed(entry: Owned): boolean {
-    return this.owned.findBytes(entry.bytes) === entry && entry.isAnswered && !this.#handover.isShared(entry);
+    return this.owned.findBytes(entry.bytes) === entry && entry.isAnswered && !this.handover.isShared(entry);
   }
 
   #settleDisputes(now: SteadyMs): void {

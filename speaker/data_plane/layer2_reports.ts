@@ -16,6 +16,7 @@ const pieceIntervalMs = 2;
 
 /** Hosts reported for one address in an interval: a single host can send from any number of MACs. */
 const rivalsMax = 8;
+const rivalsLimit = { capacity: rivalsMax, refillMs: conflictIntervalMs / rivalsMax };
 
 interface Place {
   readonly index: number;
@@ -77,10 +78,7 @@ export class Layer2Reports {
     now: SteadyMs,
   ): void {
     if (!this.#conflicts.admit(now, `${entry.address} ${mac} ${on.name}`)) return;
-    const rivals =
-      this.#rivals.get(entry) ??
-      new RateLimit({ capacity: rivalsMax, refillMs: conflictIntervalMs / rivalsMax });
-    this.#rivals.set(entry, rivals);
+    const rivals = this.#rivals.getOrInsertComputed(entry, () => new RateLimit(rivalsLimit));
     if (!rivals.admit(now)) return;
     this.report({
       type: "conflict",
@@ -97,19 +95,6 @@ export class Layer2Reports {
   silenced(entry: Owned): void {
     if (!this.#announcedOn.delete(entry)) return;
     this.report({ type: "announced", address: entry.address, interfaces: [], at: this.clock.now() });
-  }
-
-  taken({ address }: Owned, from: string, loss: number): void {
-    this.report({ type: "taken", address, from, loss, at: this.clock.now() });
-  }
-
-  /** A node that was silent learns only so, and without the API server, which node has had its address. */
-  offered({ address }: Owned, node: string): void {
-    this.report({ type: "announced-by", node, addresses: [address] });
-  }
-
-  released({ address }: { address: string }, to: string, why: "claimed" | "limit"): void {
-    this.report({ type: "released", address, to, why, at: this.clock.now() });
   }
 
   /** The next announcement of the address is reported again. */

@@ -28,7 +28,7 @@ export class Loop {
   readonly #poll = new PollSet();
   #sources: readonly Source[] = [];
   #isStale = true;
-  #isRunning = true;
+  isRunning = true;
   /** Known after a turn in which nothing expired. */
   #wakeAt: SteadyMs | undefined;
 
@@ -47,14 +47,10 @@ export class Loop {
 
   /** Blocks the thread until {@link stop}. */
   run(): void {
-    while (this.#isRunning) {
+    while (this.isRunning) {
       this.wait();
       this.turn();
     }
-  }
-
-  get isRunning(): boolean {
-    return this.#isRunning;
   }
 
   /** Blocks until a source is readable or the nearest deadline is reached. */
@@ -72,7 +68,7 @@ export class Loop {
   }
 
   stop(): void {
-    this.#isRunning = false;
+    this.isRunning = false;
   }
 
   /**
@@ -81,7 +77,7 @@ export class Loop {
    */
   #serve(): void {
     const now = this.clock.steady();
-    for (let index = 0; index < this.#sources.length && !this.#isStale && this.#isRunning; index++)
+    for (let index = 0; index < this.#sources.length && !this.#isStale && this.isRunning; index++)
       if (this.#poll.isReady(index)) this.#sources[index]?.serve(now);
   }
 

@@ -31,11 +31,11 @@ export class Port implements Source, PortLink {
   readonly socket: PacketSocket;
   readonly schedule: GratuitousSchedule<Owned>;
   readonly groups: Ipv6Groups;
-  readonly #serve: (port: Port, now: SteadyMs) => void;
   #link: UsableLink;
-  #mac: Uint8Array;
-  #linkLocal: Uint8Array;
-  #filter: Uint8Array;
+  mac: Uint8Array;
+  linkLocal: Uint8Array;
+  /** The program that the kernel should be running. */
+  filter: Uint8Array;
   /** The addresses changed since the filter was built; some requests may be blocked. */
   #isFilterStale = false;
   #isFilterShort = false;
@@ -52,26 +52,21 @@ export class Port implements Source, PortLink {
     readonly protocol: PortProtocol,
     link: UsableLink,
     timing: GratuitousTiming,
-    serve: (port: Port, now: SteadyMs) => void,
+    readonly serve: (now: SteadyMs) => void,
   ) {
     this.schedule = new GratuitousSchedule(timing);
     this.index = link.index;
     this.name = link.name;
     this.#link = link;
-    this.#mac = macToBytes(link.mac);
-    this.#linkLocal = linkLocalBytes(link);
-    this.#serve = serve;
+    this.mac = macToBytes(link.mac);
+    this.linkLocal = linkLocalBytes(link);
     this.groups = new Ipv6Groups(link.name, link.index);
-    this.#filter = protocol.filter(link.index, []);
-    this.socket = new PacketSocket(link.name, link.index, protocol.etherType, this.#filter);
+    this.filter = protocol.filter(link.index, []);
+    this.socket = new PacketSocket(link.name, link.index, protocol.etherType, this.filter);
   }
 
   get fd(): number {
     return this.socket.fd;
-  }
-
-  get mac(): Uint8Array {
-    return this.#mac;
   }
 
   get macText(): Mac {
@@ -94,22 +89,14 @@ export class Port implements Source, PortLink {
     );
   }
 
-  get linkLocal(): Uint8Array {
-    return this.#linkLocal;
-  }
-
   /** Updates the interface's MAC and link-local address; returns true if they changed. */
   update(link: UsableLink): boolean {
     const isSame = link.mac === this.#link.mac && link.linkLocal === this.#link.linkLocal;
     this.#link = link;
     if (isSame) return false;
-    this.#mac = macToBytes(link.mac);
-    this.#linkLocal = linkLocalBytes(link);
+    this.mac = macToBytes(link.mac);
+    this.linkLocal = linkLocalBytes(link);
     return true;
-  }
-
-  serve(now: SteadyMs): void {
-    this.#serve(this, now);
   }
 
   /**
@@ -153,7 +140,7 @@ export class Port implements Source, PortLink {
       if (this.#hasChanged) this.#filterAt = Math.min(now + filterDelayMs, this.#filterLatestAt);
       this.#hasChanged = false;
       if (this.#isFilterShort && !this.#isWidened)
-        this.#attach(this.protocol.widened(this.index, this.#filter));
+        this.#attach(this.protocol.widened(this.index, this.filter));
       this.#isWidened ||= this.#isFilterShort;
       return;
     }
@@ -173,11 +160,6 @@ export class Port implements Source, PortLink {
     return owned.family === this.protocol.family && isOnInterface(owned, this.name);
   }
 
-  /** The program that the kernel should be running. */
-  get filter(): Uint8Array {
-    return this.#filter;
-  }
-
   /**
    * The old and the new filter together must fit into net.core.optmem_max, which is 20 KiB before Linux 6.8. If they do not,
    * one that passes all frames comes in between, and stays if the new one alone is too large.
@@ -186,7 +168,7 @@ export class Port implements Source, PortLink {
     if (this.#attachIfRoom(filter)) return;
     const open = this.protocol.filter(this.index, "all");
     this.socket.attach(open);
-    this.#filter = open;
+    this.filter = open;
     this.#attachIfRoom(filter);
   }
 
@@ -197,7 +179,7 @@ export class Port implements Source, PortLink {
       if (error instanceof SystemError && error.code === "ENOMEM") return false;
       throw error;
     }
-    this.#filter = filter;
+    this.filter = filter;
     return true;
   }
 

@@ -28,10 +28,11 @@ export interface PortsUser {
 
 /** One {@link Port} for each protocol on each usable interface, as interfaces come, change and go. */
 export class Ports {
-  #all: readonly Port[] = [];
+  /** A snapshot: ports may open and close while the caller walks it. */
+  all: readonly Port[] = [];
   #links: readonly UsableLink[] = [];
   #spare = new SpareInterfaces([]);
-  #ownMacs: Uint8Array[] = [];
+  ownMacs: readonly Uint8Array[] = [];
 
   constructor(
     private readonly owned: OwnedTable,
@@ -40,17 +41,8 @@ export class Ports {
     private readonly user: PortsUser,
   ) {}
 
-  /** A snapshot: ports may open and close while the caller walks it. */
-  get all(): readonly Port[] {
-    return this.#all;
-  }
-
   has(port: Port): boolean {
-    return this.#all.includes(port);
-  }
-
-  get ownMacs(): readonly Uint8Array[] {
-    return this.#ownMacs;
+    return this.all.includes(port);
   }
 
   /** Protocols without a port on an interface that should have one. */
@@ -64,7 +56,7 @@ export class Ports {
 
   /** Whether an interface carries the address. */
   carries(entry: Owned): boolean {
-    for (const port of this.#all) if (port.carries(entry)) return true;
+    for (const port of this.all) if (port.carries(entry)) return true;
     return false;
   }
 
@@ -75,9 +67,9 @@ export class Ports {
   setLinks(usable: readonly UsableLink[], all: readonly Link[], now: SteadyMs): Owned[] {
     const moved = this.#findSpare(new SpareInterfaces(usable));
     this.#links = usable;
-    this.#ownMacs = all.filter((link) => link.mac !== "").map((link) => macToBytes(link.mac));
+    this.ownMacs = all.filter((link) => link.mac !== "").map((link) => macToBytes(link.mac));
     const present = new Map(usable.map((link) => [link.index, link] as const));
-    for (const port of this.#all) {
+    for (const port of this.all) {
       const link = present.get(port.index);
       if (link?.name !== port.name || !port.protocol.serves(link)) {
         this.close(port);
@@ -102,21 +94,21 @@ export class Ports {
 
   include(entry: Owned): void {
     entry.spare = this.#spare.of(entry);
-    for (const port of this.#all) port.include(entry);
+    for (const port of this.all) port.include(entry);
   }
 
   exclude(entry: Owned): void {
-    for (const port of this.#all) port.exclude(entry);
+    for (const port of this.all) port.exclude(entry);
   }
 
   /** After addresses were added or removed: renews filters and joins the first groups. */
   listen(now: SteadyMs): void {
-    for (const port of this.#all) this.#listen(port, now);
+    for (const port of this.all) this.#listen(port, now);
   }
 
   /** Joins groups, and renews filters that are due. */
   tick(now: SteadyMs): void {
-    for (const port of this.#all) {
+    for (const port of this.all) {
       this.problems.attempt(now, () => port.refilter(this.owned, now));
       if (port.groups.isPending) this.problems.attempt(now, () => port.groups.advance(groupsAtOnce));
     }
@@ -124,21 +116,21 @@ export class Ports {
 
   nextDeadline(): SteadyMs {
     let nearest = Infinity;
-    for (const port of this.#all) nearest = Math.min(nearest, port.nextDeadline());
+    for (const port of this.all) nearest = Math.min(nearest, port.nextDeadline());
     return nearest;
   }
 
   close(port: Port): void {
     if (!this.has(port)) return;
-    this.#all = this.#all.filter((each) => each !== port);
+    this.all = this.all.filter((each) => each !== port);
     port.close();
     this.user.closed(port);
     this.user.changed();
   }
 
   closeAll(): void {
-    for (const port of this.#all) port.close();
-    this.#all = [];
+    for (const port of this.all) port.close();
+    this.all = [];
   }
 
   #findSpare(spare: SpareInterfaces): Owned[] {
@@ -148,21 +140,21 @@ export class Ports {
     for (const entry of this.owned.values()) {
       const before = entry.spare;
       entry.spare = spare.of(entry);
-      if (this.#all.some(({ name }) => before.has(name) !== entry.spare.has(name))) moved.push(entry);
+      if (this.all.some(({ name }) => before.has(name) !== entry.spare.has(name))) moved.push(entry);
     }
     return moved;
   }
 
   #has(link: UsableLink, protocol: PortProtocol): boolean {
-    for (const port of this.#all) if (port.index === link.index && port.protocol === protocol) return true;
+    for (const port of this.all) if (port.index === link.index && port.protocol === protocol) return true;
     return false;
   }
 
   /** The interface may be gone, or the privilege missing; the next event or rescan tries again. */
   #open(link: UsableLink, protocol: PortProtocol, now: SteadyMs): void {
     this.problems.attempt(now, () => {
-      const port = new Port(protocol, link, this.timing, (each, at) => this.user.serve(each, at));
-      this.#all = [...this.#all, port];
+      const port: Port = new Port(protocol, link, this.timing, (at) => this.user.serve(port, at));
+      this.all = [...this.all, port];
       this.user.changed();
       for (const entry of this.owned.values()) port.include(entry);
       this.#listen(port, now);

@@ -1,7 +1,7 @@
 import { type Owned, type OwnedTable, sameMacBytes } from "#core/l2/mod.ts";
 import type { SelfCheckFault } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { bpfInstructionBytes, groupsOf, MemoryBlock, runBpf, SystemError } from "#io/mod.ts";
+import { bpfInstructionBytes, groupsOf, runBpf, SystemError } from "#io/mod.ts";
 import { checkSlackMs, type Timed } from "./loop.ts";
 import type { Port } from "./port.ts";
 import type { Ports } from "./ports.ts";
@@ -37,7 +37,7 @@ export interface SelfCheckUser {
  */
 export class SelfCheck implements Timed {
   readonly slackMs = checkSlackMs;
-  readonly #reply = new MemoryBlock(frameBytesMax).carve(frameBytesMax).bytes;
+  readonly #reply = new Uint8Array(frameBytesMax);
   /** By interface and protocol, with the number of failures in a row. */
   #failures = new Map<string, SelfCheckFault & { count: number }>();
   #dueAt: SteadyMs;
@@ -78,25 +78,21 @@ export class SelfCheck implements Timed {
       this.#groupsAt = now + (this.owned.size > manyGroups ? manyGroupsIntervalMs : groupsIntervalMs);
     if (faults.length === 0 && this.#failures.size === 0) return;
     this.ports.openMissing(now);
-    this.#count(faults);
-    this.#evaluate(now);
+    this.#count(faults, now);
   }
 
-  #evaluate(now: SteadyMs): void {
+  #count(found: readonly SelfCheckFault[], now: SteadyMs): void {
+    const before = this.#failures;
+    this.#failures = new Map();
+    for (const fault of found) {
+      const id = `${fault.interface} ${fault.family}`;
+      this.#failures.set(id, { ...fault, count: (before.get(id)?.count ?? 0) + 1 });
+    }
     const lasting = [...this.#failures.values()].filter(({ count }) => count >= failuresMax);
     const faults = this.owned.size === 0 ? [] : lasting.map(({ count: _, ...fault }) => fault);
     if (Bun.deepEquals(faults, this.#reported)) return;
     this.#reported = faults;
     this.user.changed(faults, now);
-  }
-
-  #count(faults: readonly SelfCheckFault[]): void {
-    const before = this.#failures;
-    this.#failures = new Map();
-    for (const fault of faults) {
-      const id = `${fault.interface} ${fault.family}`;
-      this.#failures.set(id, { ...fault, count: (before.get(id)?.count ?? 0) + 1 });
-    }
   }
 
   #fault(port: Port, sample: readonly Owned[], isGroupsTurn: boolean): string | undefined {

@@ -22,7 +22,7 @@ import { Loop } from "./loop.ts";
 import { Outbox } from "./outbox.ts";
 import { Problems } from "./problems.ts";
 import type { Command, WorkerData } from "./protocol.ts";
-import { RingDriver } from "./ring/mod.ts";
+import { RingDriver } from "./ring/ring_driver.ts";
 import { SelfCheck } from "./self_check.ts";
 
 const { options, port, bell: bellFd }: WorkerData = workerData;
@@ -135,7 +135,7 @@ const handlers: {
   "announce-again": ({ addresses }, now) => layer2.announceAgain(addresses, now),
   "set-isolation": ({ isolation }, now) => layer2.setIsolation(isolation, now),
   "set-backups"({ nodes }, now) {
-    layer2.setBackups(nodes);
+    layer2.handover.setBackups(nodes);
     ring.setBackups(nodes, now);
   },
   "set-ring"({ peers }, now) {
@@ -167,7 +167,7 @@ report({ type: "ready" });
 loop.run();
 ring.close();
 interfaces.close();
-layer2.close();
+layer2.ports.closeAll();
 delivery.sockets.close();
 delivery.questions.setLinks([]);
 bfd.leave(clock.steady());

@@ -18,6 +18,7 @@ import {
   type IpAddress,
   isLinkLocalPrefix,
   parseAddress,
+  parseAddresses,
   prefixContains,
 } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
@@ -223,7 +224,5 @@ export function sourceOn(
     (prefix) => prefix.address.family === destination.family && !isLinkLocalPrefix(prefix),
   );
   const subnet = subnets.find((prefix) => prefixContains(prefix, destination)) ?? subnets[0];
-  return addresses
-    .flatMap((text) => parseAddress(text) ?? [])
-    .find((address) => subnet && prefixContains(subnet, address));
+  return parseAddresses(addresses).find((address) => subnet && prefixContains(subnet, address));
 }

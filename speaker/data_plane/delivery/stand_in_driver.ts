@@ -201,7 +201,7 @@ export class StandInDriver implements Timed {
       // The observer repeats the number.
       const number = index + (standIn.isSpent(index) ? testAnswersMax : 0);
       const answer = test?.answers[index];
-      const frame = answer && this.#answers.frameOf(answer);
+      const frame = answer && this.#answers.prepare(answer)?.frame;
       if (test && frame) this.#send(test.observer, { kind: "listen", number, frame }, now);
     }
   }

@@ -2,7 +2,7 @@ import type { TestAnswer } from "#core/delivery/mod.ts";
 import { sameMacBytes, unaskedAnswer } from "#core/l2/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { SystemError, sendFrame } from "#io/mod.ts";
+import { sendFrame } from "#io/mod.ts";
 import type { Port } from "../port.ts";
 import type { Ports } from "../ports.ts";
 import type { Problems } from "../problems.ts";
@@ -27,14 +27,9 @@ export class TestAnswers {
     private readonly problems: Problems,
   ) {}
 
-  /** Undefined if this node cannot answer there. */
-  frameOf(answer: TestAnswer): Uint8Array | undefined {
-    return this.#prepare(answer)?.frame;
-  }
-
   /** A frame that cannot be sent counts as lost. */
   send(answer: TestAnswer): void {
-    const { port, frame } = this.#prepare(answer) ?? {};
+    const { port, frame } = this.prepare(answer) ?? {};
     if (port && frame) sendFrame(port.socket, frame);
   }
 
@@ -45,13 +40,11 @@ export class TestAnswers {
       ({ mac, protocol }) => frame.length === protocol.frameBytes && sameMacBytes(frame, 0, mac, 0),
     );
     const until = now + listenMs;
-    try {
+    const isListening = this.problems.attempt(now, () => {
       for (const port of ports) port.listenToAll((received, at) => this.#receive(received, at), until);
-    } catch (error) {
-      if (!(error instanceof SystemError)) throw error;
-      this.problems.report(error.message, now);
-      return false;
-    }
+      return true;
+    });
+    if (!isListening) return false;
     this.#awaited = [{ frame, until, heard }, ...this.#awaited.filter((each) => each.until > now)].slice(
       0,
       awaitedMax,
@@ -65,7 +58,8 @@ export class TestAnswers {
       if (frame.every((byte, at) => byte === received[at])) heard(now);
   }
 
-  #prepare({ address: text, mac, from, to }: TestAnswer): { port: Port; frame: Uint8Array } | undefined {
+  /** Undefined if this node cannot answer there. */
+  prepare({ address: text, mac, from, to }: TestAnswer): { port: Port; frame: Uint8Array } | undefined {
     const address = parseAddress(text);
     const port = this.ports.all.find(
       ({ name, protocol }) => name === from && protocol.family === address?.family,

@@ -12,15 +12,21 @@ import {
 } from "#core/membership/ring/mod.ts";
 import type { DataPlaneEvent, HeartbeatPeer, InterfaceState } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { defaultGateways, errnoName, MemoryBlock, UdpSocket, udpFilter } from "#io/mod.ts";
+import {
+  defaultGateways,
+  errnoName,
+  MemoryBlock,
+  type UdpDestination,
+  UdpSocket,
+  udpDestination,
+  udpFilter,
+} from "#io/mod.ts";
 import { FloodGuard } from "../flood_guard.ts";
 import type { Source, Timed } from "../loop.ts";
 import type { Problems } from "../problems.ts";
 import type { WorkerOptions } from "../protocol.ts";
 import { Authenticator } from "./authenticator.ts";
-import { Endpoints } from "./endpoints.ts";
 import { GatewayWitness, ownLinks } from "./gateway_witness.ts";
-
 import { RingReports } from "./ring_reports.ts";
 
 /** Datagrams read per turn, so that other sources are not delayed. */
@@ -38,12 +44,10 @@ export class RingDriver implements Source, Timed {
   /** Called when a node died or left, before this is reported. */
   onVerdict?: (node: string, why: "dead" | "left", now: SteadyMs) => void;
   onFlaps?: (count: number, now: SteadyMs) => void;
-  readonly #node: string;
-  readonly #ownAddress: string;
   readonly #socket: UdpSocket;
   readonly #authenticator: Authenticator;
   readonly #ring: Ring;
-  readonly #endpoints: Endpoints;
+  #peers = new Map<string, { peer: HeartbeatPeer; destination: UdpDestination }>();
   readonly #witness: GatewayWitness;
   readonly #guard: FloodGuard;
   readonly #reports: RingReports;
@@ -57,7 +61,7 @@ export class RingDriver implements Source, Timed {
   #isClosed = false;
 
   constructor(
-    options: WorkerOptions,
+    private readonly options: WorkerOptions,
     boot: Boot,
     private readonly clock: TimeSource,
     private readonly report: (report: DataPlaneEvent) => void,
@@ -65,8 +69,6 @@ export class RingDriver implements Source, Timed {
     { random = Math.random, gateways = defaultGateways } = {},
   ) {
     const { node, heartbeatIntervalMs: intervalMs, heartbeatAddress, heartbeatPort, heartbeatKey } = options;
-    this.#node = node;
-    this.#ownAddress = heartbeatAddress;
     this.#socket = new UdpSocket(heartbeatAddress, heartbeatPort);
     const word = { at: receiverBootWordAt, values: [boot % 2 ** 32] };
     const attach = (isStrict: boolean) => this.#socket.attach(udpFilter(isStrict ? { word } : {}));
@@ -81,7 +83,6 @@ export class RingDriver implements Source, Timed {
       startedAt: clock.now(),
       random,
     });
-    this.#endpoints = new Endpoints(problems);
     const answer = (each: WitnessAnswer, now: SteadyMs) => this.#carryOut(this.#ring.witness(each, now), now);
     this.#witness = new GatewayWitness(problems, answer, gateways);
     this.#reports = new RingReports(clock, report);
@@ -112,18 +113,23 @@ export class RingDriver implements Source, Timed {
 
   /** Sets all other speakers. If the address of one changes, its state is dropped and it must prove itself again. */
   setPeers(peers: readonly HeartbeatPeer[], now: SteadyMs): void {
-    const others = peers.filter(({ node }) => node !== this.#node);
-    const moved = this.#endpoints.set(others, now);
-    const known = others.filter(({ node }) => this.#endpoints.of(node));
-    if (moved.size > 0)
-      this.#carryOut(
-        this.#ring.setPeers(
-          known.filter(({ node }) => !moved.has(node)),
-          now,
-        ),
-        now,
-      );
-    const own = peers.find(({ node }) => node === this.#node);
+    const earlier = this.#peers;
+    const moved = new Set<string>();
+    this.#peers = new Map();
+    for (const peer of peers) {
+      const { node, address, port } = peer;
+      if (node === this.options.node) continue;
+      const before = earlier.get(node);
+      const isSame = before?.peer.address === address && before.peer.port === port;
+      const destination = isSame ? before.destination : udpDestination(address, port);
+      if (before && !isSame) moved.add(node);
+      if (destination) this.#peers.set(node, { peer, destination });
+      else this.problems.report(`Cannot send heartbeats to ${node}: "${address}" is not an IP address`, now);
+    }
+    const known = peers.filter(({ node }) => this.#peers.has(node));
+    const unmoved = known.filter(({ node }) => !moved.has(node));
+    if (moved.size > 0) this.#carryOut(this.#ring.setPeers(unmoved, now), now);
+    const own = peers.find(({ node }) => node === this.options.node);
     if (own) this.#ring.setZone(own.zone);
     this.#carryOut(this.#ring.setPeers(known, now), now);
   }
@@ -141,13 +147,13 @@ export class RingDriver implements Source, Timed {
   setFacts(facts: Uint8Array, now: SteadyMs): void {
     if (this.#facts && Buffer.compare(this.#facts, facts) === 0) return;
     this.#facts = facts;
-    this.report({ type: "facts", node: this.#node, facts });
+    this.report({ type: "facts", node: this.options.node, facts });
     this.#carryOut(this.#ring.setFacts(facts, now), now);
   }
 
   /** Sets this node's interfaces after each change: without a carrier it accuses no other node. */
   setInterfaces(interfaces: readonly InterfaceState[], now: SteadyMs): void {
-    const { links, hasCarrier } = ownLinks(interfaces, this.#ownAddress);
+    const { links, hasCarrier } = ownLinks(interfaces, this.options.heartbeatAddress);
     this.#witness.setLinks(links);
     this.#carryOut(this.#ring.setCarrier(hasCarrier, now), now);
   }
@@ -240,17 +246,15 @@ export class RingDriver implements Source, Timed {
       const at = this.clock.now();
       const lastHeardAt = Math.round(at - (now - action.lastHeardAt));
       this.report({ type: "member", node, state, lastHeardAt, at, ...(isAnswering && { isAnswering }) });
-    } else if (action.type === "facts")
-      this.report({ type: "facts", node: action.node, facts: action.facts });
-    else if (action.type === "data") this.onMessage?.(action.node, action.topic, action.payload, now);
+    } else if (action.type === "data") this.onMessage?.(action.node, action.topic, action.payload, now);
     else if (action.type === "flaps") this.onFlaps?.(action.count, now);
     else if (action.type === "ask-witness") this.#witness.ask(now);
-    else if (action.type === "ask-member") this.report(action);
+    else if (action.type === "ask-member" || action.type === "facts") this.report(action);
     else this.report({ type: "settled", at: this.clock.now() });
   }
 
   #send(to: string, datagram: Datagram, now: SteadyMs): void {
-    const destination = this.#endpoints.of(to);
+    const destination = this.#peers.get(to)?.destination;
     if (!destination || this.#isClosed) return;
     const length = this.#authenticator.seal(encodeDatagram(datagram), this.#sent.bytes);
     const errno = this.#socket.send(this.#sent, length, destination);

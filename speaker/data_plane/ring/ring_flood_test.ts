@@ -4,7 +4,7 @@ import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import { MemoryBlock, PollSet, type UdpDestination, UdpSocket, udpDestination } from "#io/mod.ts";
 import { Problems } from "../problems.ts";
 import { Authenticator } from "./authenticator.ts";
-import { RingDriver } from "./mod.ts";
+import { RingDriver } from "./ring_driver.ts";
 
 const boot = 0xa1b2_c3d4_e5f6;
 const options = {
