@@ -108,7 +108,7 @@ const handlers: {
   },
   "count-decision": (_, { metrics }) => metrics.updates.inc(),
   "count-ring-verdicts": ({ count }, { metrics }) => metrics.ringVerdicts.inc(count),
-  "forget-address": ({ address }, { metrics }) => metrics.forget(address),
+  "forget-address": ({ address }, { metrics }) => metrics.conflictFrames.remove({ ip: address }),
   log: ({ level, message, fields }, { log }) => log[level](message, fields),
   "publish-measurements": ({ services }, { version }) => version.refresh(services),
 };

@@ -8,6 +8,7 @@ import type {
 import type { RingState } from "#core/membership/ring/mod.ts";
 import { hostPort } from "#core/net/mod.ts";
 import type { Speaker } from "#core/speaker/mod.ts";
+import { bfdPeerText } from "#core/speaker/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { ComponentMetrics } from "#server/metrics/mod.ts";
 import type { BgpSpeaker } from "./bgp/mod.ts";
@@ -130,32 +131,25 @@ export class SpeakerMetrics extends ComponentMetrics {
     this.liveCounter("metallb_speaker_delivery_syns_total", help, ["node"], (counter) =>
       counter.inc({ node }, delivery.table.round.syns),
     );
-    this.live(
+    type Tried = { service: string; address: string; port?: number };
+    const list = (name: string, help: string, read: () => readonly Tried[] | undefined): void =>
+      this.live(name, help, ["node", "service", "ip", "port"], (gauge) => {
+        for (const { service, address: ip, port } of read() ?? []) gauge.set({ node, service, ip, port }, 1);
+      });
+    list(
       "metallb_speaker_delivery_failing",
       "1 while this node fails the delivery check as a whole; the labels say what was tried",
-      ["node", "service", "ip", "port"],
-      (gauge) => {
-        const { service, address: ip, port } = delivery.failures.node.failure ?? {};
-        if (service !== undefined) gauge.set({ node, service, ip, port }, 1);
-      },
+      () => delivery.failures.node.failure && [delivery.failures.node.failure],
     );
-    this.live(
+    list(
       "metallb_speaker_service_failing",
       "1 for a Service that answers through another node, but not through this one",
-      ["node", "service", "ip", "port"],
-      (gauge) => {
-        for (const { service, address: ip, port } of delivery.failures.services)
-          gauge.set({ node, service, ip, port }, 1);
-      },
+      () => delivery.failures.services,
     );
-    this.live(
+    list(
       "metallb_speaker_service_unanswered",
       "1 for a checked Service that does not answer through this node, which is not the node's fault",
-      ["node", "service", "ip", "port"],
-      (gauge) => {
-        for (const { service, address: ip, port, cause } of delivery.report(view).delivery?.unanswered ?? [])
-          if (!cause || cause === "refused") gauge.set({ node, service, ip, port }, 1);
-      },
+      () => delivery.report(view).delivery?.unanswered?.filter(({ cause }) => !cause || cause === "refused"),
     );
     this.live(
       "metallb_speaker_standing_in",
@@ -202,11 +196,6 @@ export class SpeakerMetrics extends ComponentMetrics {
     }
   }
 
-  /** The address no longer concerns this node. */
-  forget(address: string): void {
-    this.conflictFrames.remove({ ip: address });
-  }
-
   #announced({ layer2, bgp }: Speaker["parts"]): void {
     const node = this.#node;
     const labels = ["ip", "node", "protocol", "service"];
@@ -240,7 +229,6 @@ export class SpeakerMetrics extends ComponentMetrics {
 
   #bgp(bgp: BgpSpeaker): void {
     const labels = ["peer", "vrf"];
-    const label = () => peerLabels(bgp);
     const gauges = [
       ["session_up", "1 while the session is Established", "isUp"],
       ["announced_prefixes_total", "Prefixes announced to the peer", "prefixesAnnounced"],
@@ -249,7 +237,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     ] as const;
     for (const [name, help, field] of gauges) {
       this.live(`metallb_bgp_${name}`, help, labels, (gauge) => {
-        for (const { labels, peer } of label()) gauge.set(labels, Number(peer[field]));
+        for (const { labels, peer } of peerLabels(bgp)) gauge.set(labels, Number(peer[field]));
       });
     }
     const counted: [string, string, (sent: BgpMessageCounts, received: BgpMessageCounts) => number][] = [
@@ -266,7 +254,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     ];
     for (const [name, help, read] of counted) {
       this.liveCounter(`metallb_bgp_${name}`, help, labels, (counter) => {
-        for (const { labels, peer } of label()) counter.inc(labels, read(peer.sent, peer.received));
+        for (const { labels, peer } of peerLabels(bgp)) counter.inc(labels, read(peer.sent, peer.received));
       });
     }
   }
@@ -277,7 +265,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     const sessions = () =>
       bfd.list().map((session) => ({
         session,
-        labels: { peer: bfdPeerLabel(session), vrf: session.vrf || "default" },
+        labels: { peer: bfdPeerText(session), vrf: session.vrf || "default" },
       }));
     this.live("metallb_bfd_session_up", "1 while the BFD session is Up", labels, (gauge) => {
       for (const { labels, session } of sessions()) gauge.set(labels, session.state === "Up" ? 1 : 0);
@@ -305,24 +293,14 @@ export class SpeakerMetrics extends ComponentMetrics {
   }
 }
 
-function bfdPeerLabel({ address, interface: through }: BfdSessionRow): string {
-  return through === undefined ? address : `${address}%${through}`;
-}
-
 /** `peer` is the address alone, as in frr-k8s; `address:port` only if two peers share an address. */
 function peerLabels(bgp: BgpSpeaker) {
   const peers = bgp.metrics();
-  const seen = new Map<string, number>();
-  for (const { address, vrf } of peers)
-    seen.set(`${address} ${vrf}`, (seen.get(`${address} ${vrf}`) ?? 0) + 1);
-  return peers.map((peer) => ({
-    peer,
-    labels: {
-      peer:
-        (seen.get(`${peer.address} ${peer.vrf}`) ?? 0) > 1 ? hostPort(peer.address, peer.port) : peer.address,
-      vrf: peer.vrf || "default",
-    },
-  }));
+  return peers.map((peer) => {
+    const { address, port, vrf } = peer;
+    const isShared = peers.some((other) => other !== peer && other.address === address && other.vrf === vrf);
+    return { peer, labels: { peer: isShared ? hostPort(address, port) : address, vrf: vrf || "default" } };
+  });
 }
 
 function total(messages: BgpMessageCounts): number {

@@ -122,8 +122,7 @@ export class CheckTable {
       // The proxy needs a moment for a change.
       const at =
         why === "asked" ? now : this.#after(row, why === "changed" && isPassing(row) ? soonestMs : 0, now);
-      row.dueAt = Math.min(row.dueAt, Math.max(at, row.triedAt + soonestMs));
-      if (isPrompt(row)) this.#promptAt = Math.min(this.#promptAt, row.dueAt);
+      this.#bringForward(row, Math.max(at, row.triedAt + soonestMs));
     }
   }
 
@@ -297,7 +296,7 @@ export class CheckTable {
     if (isPassing(row) === wasPassing) return;
     // The routers' rows need the port that answers.
     for (const other of row.path === "node" ? this.#beside(row) : [])
-      if (other.path === "router") this.#tryAgain(other, now);
+      if (other.path === "router") this.#bringForward(other, this.#after(other, 0, now));
     // What has happened to one address may have happened to all. But a tenant's Service that stops says nothing about others.
     const isCommon =
       before === "down" || isFailing({ state: before }) || (row.path !== "node" && row.state === "stopping");
@@ -308,7 +307,7 @@ export class CheckTable {
         other.path === row.path &&
         other.peer === row.peer
       )
-        this.#tryAgain(other, now);
+        this.#bringForward(other, this.#after(other, 0, now));
   }
 
   #classify(row: CheckRow): void {
@@ -317,8 +316,8 @@ export class CheckTable {
     else this.notable.delete(row);
   }
 
-  #tryAgain(row: CheckRow, now: SteadyMs): void {
-    row.dueAt = Math.min(row.dueAt, this.#after(row, 0, now));
+  #bringForward(row: CheckRow, at: SteadyMs): void {
+    row.dueAt = Math.min(row.dueAt, at);
     if (isPrompt(row)) this.#promptAt = Math.min(this.#promptAt, row.dueAt);
   }
 

@@ -62,7 +62,7 @@ export class StandIn {
   #checkAt: SteadyMs;
   #limitAt: SteadyMs;
   #endsAt: SteadyMs;
-  #hasReplied = false;
+  hasReplied = false;
   /** Those that have replied since the last check. */
   readonly #replying = new Set<Target | undefined>();
   /** How often each test answer that has not arrived was sent, by its index. */
@@ -85,13 +85,9 @@ export class StandIn {
     this.#unheard = new Map(request.test?.answers.map((_, index) => [index, 0]));
   }
 
-  get hasReplied(): boolean {
-    return this.#hasReplied;
-  }
-
   /** The node has replied once, and every test answer has arrived. */
   get isAccepted(): boolean {
-    return this.#hasReplied && this.#unheard.size === 0;
+    return this.hasReplied && this.#unheard.size === 0;
   }
 
   /**
@@ -109,7 +105,7 @@ export class StandIn {
 
   /** The indexes of the test answers that the observer should listen for. None for a node that may be dead. */
   get untested(): number[] {
-    return this.#hasReplied && !this.isDropped ? [...this.#unheard.keys()] : [];
+    return this.hasReplied && !this.isDropped ? [...this.#unheard.keys()] : [];
   }
 
   /** Whether the test answer has been sent for the last time. */
@@ -147,7 +143,7 @@ export class StandIn {
   result({ answered, refused, elsewhere }: Tally, now: SteadyMs, target?: Target): void {
     if (answered + refused + elsewhere === 0) return;
     this.#heardAt = now;
-    this.#hasReplied = true;
+    this.hasReplied = true;
     this.#replying.add(target);
   }
 

@@ -252,3 +252,13 @@ export interface BfdSessionStatus {
   problem?: string;
   counters: BfdCounters;
 }
+
+export function bfdPeerText({
+  address,
+  interface: through,
+}: {
+  address: string;
+  interface?: string;
+}): string {
+  return through === undefined ? address : `${address}%${through}`;
+}

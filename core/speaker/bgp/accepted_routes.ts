@@ -2,7 +2,7 @@ import { type ClusterNetworks, type PeerImport, planRoutes, type RoutePlan } fro
 import type { AcceptedState, SpeakerState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { type FoundRoutes, isEmpty, type KernelRoute, type KernelState } from "#core/kernel/mod.ts";
-import { formatAddress, formatPrefix, parseAddress, parsePrefix } from "#core/net/mod.ts";
+import { formatAddress, formatPrefix, parseAddresses, parsePrefix } from "#core/net/mod.ts";
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { KernelArea } from "../events.ts";
@@ -103,7 +103,7 @@ function clusterNetworks(view: View): ClusterNetworks {
     pods: [...view.nodes.values()].flatMap(({ podCIDRs = [] }) =>
       podCIDRs.flatMap((text) => parsePrefix(text) ?? []),
     ),
-    clusterIps: clusterIpBlocksOf(view).flatMap((text) => parseAddress(text) ?? []),
+    clusterIps: parseAddresses(clusterIpBlocksOf(view)),
   };
 }
 

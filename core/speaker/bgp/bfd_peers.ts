@@ -2,6 +2,7 @@ import type { BfdSessionRow, SpeakerState } from "#core/cluster/mod.ts";
 import type { BfdProfile, BgpPeer } from "#core/config/mod.ts";
 import { formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import type { BfdSessionSettings, BfdSessionStatus } from "../data_plane.ts";
+import { bfdPeerText } from "../data_plane.ts";
 import { type BfdState, log, type SpeakerAction } from "../events.ts";
 import type { Handlers, Part, View, Yields } from "../part.ts";
 
@@ -44,7 +45,7 @@ export class BfdPeers implements Part {
       const state = clientState(status);
       if (previous && clientState(previous) === state) continue;
       const why = state === "up" ? undefined : (status.diagnostic ?? status.remoteDiagnostic);
-      const fields = { peer: peers.join(", "), address: peerText(settings), state: status.state, why };
+      const fields = { peer: peers.join(", "), address: bfdPeerText(settings), state: status.state, why };
       yield* [log("info", "BFD session", fields), stateForBgp(settings, state)];
     }
   }
@@ -81,11 +82,7 @@ export class BfdPeers implements Part {
 }
 
 function stateForBgp(settings: BfdSessionSettings, state: BfdState): SpeakerAction {
-  return { do: "set-bfd-state", address: peerText(settings), vrf: settings.vrf ?? "", state };
-}
-
-function peerText({ address, interface: through }: BfdSessionSettings): string {
-  return through === undefined ? address : `${address}%${through}`;
+  return { do: "set-bfd-state", address: bfdPeerText(settings), vrf: settings.vrf ?? "", state };
 }
 
 /** RFC 5882 §3.2: AdminDown is not a failure of the path. */
@@ -123,10 +120,7 @@ export function wantedSessions(
   for (const peer of peers) {
     const profile = profiles.find(({ name }) => name === peer.bfdProfile);
     const settings = profile && sessionSettings(peer, profile, paths);
-    if (!settings) continue;
-    const known = wanted.get(settings.key);
-    if (known) known.peers.push(peer.name);
-    else wanted.set(settings.key, { settings, peers: [peer.name] });
+    if (settings) wanted.getOrInsert(settings.key, { settings, peers: [] }).peers.push(peer.name);
   }
   return [...wanted.values()];
 }
@@ -134,17 +128,17 @@ export function wantedSessions(
 function sessionSettings(
   peer: BgpPeer,
   profile: BfdProfile,
-  { addressOf, isConnected }: PeerPaths,
+  paths: PeerPaths,
 ): BfdSessionSettings | undefined {
-  const text = peer.peerAddress ? formatAddress(peer.peerAddress) : addressOf(peer.name);
+  const text = peer.peerAddress ? formatAddress(peer.peerAddress) : paths.addressOf(peer.name);
   const [bare = "", zone] = (text ?? "").split("%");
   const address = parseAddress(bare);
   if (!address) return undefined;
   const through = zone ?? peer.interface;
   return {
-    key: sessionKey(bare, peer.vrf ?? "", through),
+    key: bfdPeerText({ address: bare, interface: through }) + (peer.vrf ? ` in ${peer.vrf}` : ""),
     address: bare,
-    isMultihop: isMultihop(peer, address, isConnected),
+    isMultihop: isMultihop(peer, address, paths),
     localAddress: peer.sourceAddress && formatAddress(peer.sourceAddress),
     interface: through,
     vrf: peer.vrf,
@@ -158,19 +152,11 @@ function sessionSettings(
   };
 }
 
-function sessionKey(address: string, vrf: string, through: string | undefined): string {
-  return [address, through === undefined ? "" : `%${through}`, vrf === "" ? "" : ` in ${vrf}`].join("");
-}
-
 /**
  * As in FRR: eBGP with several hops or TTL security (which FRR keeps as 255 hops), and iBGP outside the node's subnets.
  * An unnumbered peer is always one hop away.
  */
-function isMultihop(
-  peer: BgpPeer,
-  address: IpAddress,
-  isConnected: (address: IpAddress) => boolean,
-): boolean {
+function isMultihop(peer: BgpPeer, address: IpAddress, { isConnected }: PeerPaths): boolean {
   if (peer.ebgpMultiHop) return true;
   if (peer.interface !== undefined) return false;
   const isInternal = peer.dynamicASN === "internal" || peer.peerASN === (peer.localASN ?? peer.myASN);

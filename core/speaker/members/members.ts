@@ -61,11 +61,6 @@ export const ringGraceMs = 3_000;
 /** If this thread wakes later than this, the ring's report may still be unread, and gets this much time. */
 const lateMs = 500;
 
-export interface MembersOptions {
-  /** MetalLB's "memberlist disabled": every known node counts as having a speaker. */
-  readonly isDisabled?: boolean;
-}
-
 /**
  * The speakers of the cluster. Their Pods and memberlist show which speakers exist. Whether one is alive comes from the
  * first of these sources that knows it:
@@ -80,6 +75,7 @@ export interface MembersOptions {
 export class Members {
   revision = 0;
   readonly #node: string;
+  /** MetalLB's "memberlist disabled": every known node counts as having a speaker. */
   readonly #isDisabled: boolean;
   readonly #pods = new Map<
     string,
@@ -94,7 +90,7 @@ export class Members {
   readonly #outsideRing = new Set<string>();
   #isSettled = false;
 
-  constructor(node: string, { isDisabled = false }: MembersOptions = {}) {
+  constructor(node: string, { isDisabled = false } = {}) {
     this.#node = node;
     this.#isDisabled = isDisabled;
   }

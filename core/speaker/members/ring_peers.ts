@@ -8,6 +8,7 @@ export interface RingSettings {
   readonly memberlistAddress: string;
   /** Port of memberlist; heartbeats use the next one. */
   readonly memberlistPort: number;
+  /** As in MetalLB: without a bind address, or without labels. */
   readonly isMemberlistDisabled?: boolean;
 }
 

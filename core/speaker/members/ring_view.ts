@@ -27,13 +27,7 @@ export function ringView(
     awareness,
     accusations: sum("accusations"),
     vetoes: sum("vetoes"),
-    verdicts: verdicts.map(({ at, node, silentMs, accusers, hasWitness }) => ({
-      at,
-      node,
-      silentMs,
-      accusers: [...accusers],
-      hasWitness,
-    })),
+    verdicts: verdicts.map(({ by: _, ...verdict }) => ({ ...verdict, accusers: [...verdict.accusers] })),
   };
 }
 
@@ -43,14 +37,8 @@ export function membersView(
   ring: RingState<WallMs> | undefined,
 ): SpeakerMember[] {
   const roundTrips = new Map(ring?.members.map(({ node, roundTripMs }) => [node, roundTripMs]));
-  return members.map(({ node, address, state, since, lastHeardAt, by, roundTripMs, hasOtherKey }) => ({
-    node,
-    address,
-    state,
-    since,
-    by,
-    lastHeardAt,
-    hasOtherKey,
-    roundTripMs: roundTrips.get(node) ?? roundTripMs,
+  return members.map(({ gossip: _, isCapable: __, ...member }) => ({
+    ...member,
+    roundTripMs: roundTrips.get(member.node) ?? member.roundTripMs,
   }));
 }

@@ -182,15 +182,12 @@ export class BucketTables implements Part {
   }
 
   #groupFor(address: string, { paths, settings }: View): Group {
-    const link = paths.linkOf(address);
-    const known = this.#groups.get(link);
-    if (known) return known;
-    const gateways = new Map(this.#nodes.map(({ name }) => [name, paths.gatewayTo(name, address)]));
-    const nodes = this.#nodes.filter(
-      ({ name }) => name === settings.nodeName || gateways.get(name) !== undefined,
-    );
-    const group = { nodes: nodes.sort((a, b) => (a.name < b.name ? -1 : 1)), gateways };
-    this.#groups.set(link, group);
-    return group;
+    return this.#groups.getOrInsertComputed(paths.linkOf(address), () => {
+      const gateways = new Map(this.#nodes.map(({ name }) => [name, paths.gatewayTo(name, address)]));
+      const nodes = this.#nodes.filter(
+        ({ name }) => name === settings.nodeName || gateways.get(name) !== undefined,
+      );
+      return { nodes: nodes.sort((a, b) => (a.name < b.name ? -1 : 1)), gateways };
+    });
   }
 }

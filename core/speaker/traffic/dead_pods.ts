@@ -1,6 +1,6 @@
 import { isEqual } from "#core/equal/mod.ts";
 import type { ReadyPods, ServiceView } from "#core/ipam/mod.ts";
-import type { KernelState } from "#core/kernel/mod.ts";
+import type { FlowSelection, KernelState } from "#core/kernel/mod.ts";
 import { type Family, parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { deadPodTables, type PodPort, type SteeredPort, trialPorts } from "#core/traffic/mod.ts";
@@ -15,11 +15,7 @@ const proxyLagMs = 5_000;
 const resetsMs = 10_000;
 /** After rules have failed. */
 const trialPauseMs = 60_000;
-const protocols = new Map([
-  ["TCP", "tcp"],
-  ["UDP", "udp"],
-  ["SCTP", "sctp"],
-] as const);
+const protocols = ["tcp", "udp", "sctp"] as const;
 
 /** While a node is dead and Kubernetes still lists its Pods as ready, sends the requests to our addresses to the other Pods. */
 export class DeadPods implements Part {
@@ -96,19 +92,12 @@ export class DeadPods implements Part {
 
   /** UDP has no reset. A flow would stay with its dead Pod for as long as it sends. */
   *#forgetFlows(ports: readonly SteeredPort[]): Yields {
-    const all = new Map(
-      ports
-        .filter(({ protocol }) => protocol === "udp")
-        .flatMap(({ address, dead }) =>
-          dead.map(
-            (pod) =>
-              [
-                `${address} ${pod.address}`,
-                { protocol: "udp", destination: address, replySource: pod.address },
-              ] as const,
-          ),
-        ),
-    );
+    const all = new Map<string, FlowSelection>();
+    for (const { protocol, address: destination, dead } of ports) {
+      if (protocol !== "udp") continue;
+      for (const { address: replySource } of dead)
+        all.set(`${destination} ${replySource}`, { protocol, destination, replySource });
+    }
     const flows = [...all].flatMap(([key, flow]) => (this.#forgotten.has(key) ? [] : flow));
     this.#forgotten = new Set(all.keys());
     if (flows.length > 0) yield { do: "forget-flows", flows };
@@ -147,7 +136,8 @@ function steeredPorts(
           );
         return [...new Map(found.map((pod) => [pod.address, pod])).values()];
       };
-      const [protocol, living, dead] = [protocols.get(written as "TCP"), on(false), on(true)];
+      const protocol = protocols.find((each) => each.toUpperCase() === written);
+      const [living, dead] = [on(false), on(true)];
       if (!protocol || living.length === 0 || dead.length === 0) return [];
       return { address, protocol, port, living, dead, isSticky: view.hasSessionAffinity === true, sources };
     }),

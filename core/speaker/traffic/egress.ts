@@ -143,7 +143,8 @@ export class Egress implements Part {
     if (!callers.includes(node)) return;
     const receivers = new Set(services.flatMap(([key]) => view.announcements.receiversOf(key, address)));
     const others = [...receivers].filter((name) => name !== node);
-    for (const name of others) plan.use(view.paths.possibleGateway(name, address));
+    for (const gateway of others.flatMap((name) => view.paths.possibleGateway(name, address) ?? []))
+      plan.gateways.add(gateway);
     const slice = slices.get(node);
     const ports = callers.length > 1 && slice ? withoutPorts(slice, servicePorts) : undefined;
     const onLinks = view.found.links?.addresses.flatMap((each) => (each.name === "lo" ? [] : each.address));
@@ -263,10 +264,6 @@ class Plan {
   /** By address, with those that terminate. */
   readonly pods = new Map<string, { address: string; service: string; isPaused: boolean }>();
   readonly gateways = new Set<string>();
-
-  use(gateway: string | undefined): void {
-    if (gateway !== undefined) this.gateways.add(gateway);
-  }
 }
 
 function insideOf(view: View, pods: readonly string[]): AddressRange[] {
