@@ -1,5 +1,12 @@
 import type { Logger } from "#io/mod.ts";
-import type { Clock, connectKubernetes, EventRecorder, KubeClient, SpeakerCaches } from "#k8s/mod.ts";
+import type {
+  ApiContact,
+  Clock,
+  connectKubernetes,
+  EventRecorder,
+  KubeClient,
+  SpeakerCaches,
+} from "#k8s/mod.ts";
 import type { openDataPlane } from "./data_plane/mod.ts";
 import type { Kernel } from "./kernel/mod.ts";
 import type { SpeakerMetrics } from "./metrics.ts";
@@ -20,6 +27,7 @@ export interface SpeakerDependencies {
 export interface Connection {
   readonly options: SpeakerOptions;
   readonly client: KubeClient;
+  readonly contact: ApiContact;
   /** MetalLB's namespace. */
   readonly namespace: string;
   readonly cluster: SpeakerCaches;

@@ -11,8 +11,6 @@ export interface SpeakerOptions extends Omit<SpeakerSettings, "namespace" | "has
   /** Undefined: no TCP port (`--port=0`). 0: any free port. */
   port: number | undefined;
   unixSocket?: string;
-  /** As in MetalLB: without a bind address, or without labels. */
-  isMemberlistDisabled?: boolean;
   /** Label selector of the speakers' Pods. */
   memberlistLabels?: string;
   /** The WAN profile in place of the LAN one. */

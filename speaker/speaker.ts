@@ -24,7 +24,7 @@ import { SpeakerMetrics } from "./metrics.ts";
 import type { SpeakerOptions } from "./options.ts";
 import { openOutputs } from "./outputs.ts";
 import { serveSpeaker } from "./serving.ts";
-import { contactState, Version } from "./status.ts";
+import { Version } from "./status.ts";
 
 /** Time for other nodes to take this node's addresses; they need a fraction of it. */
 const handoverGraceMs = 1_500;
@@ -53,7 +53,7 @@ async function start(
   const { recordOnly } = options;
   const { dataPlaneOf = openDataPlane } = dependencies;
   const ended = new AbortController();
-  const { connection, contact } = await connectCluster(options, dependencies, ended.signal);
+  const connection = await connectCluster(options, dependencies, ended.signal);
   const { cluster, namespace, log, clock, metrics } = connection;
   probes.waitingFor = () => ["the speakers' Secret, which the controller creates, is not read yet"];
   const secret = recordOnly ? undefined : await ringSecret(options, connection);
@@ -101,11 +101,15 @@ async function start(
     isMemoryFull = isFull || undefined;
     connection.version.bump();
   });
+  const prober = new Prober({
+    interfaces: () => view.interfaces ?? [],
+    pools: () => configuration.config?.pools.flatMap(({ ranges }) => ranges) ?? [],
+    subnets: () => view.reported.last(options.nodeName)?.interfaces ?? [],
+  });
   const started = momentOf(clock);
   const served = await serveSpeaker(connection, {
     state: () => ({
-      ...stateOf(options, speaker.summary(momentOf(clock)), outputs),
-      ...contactState(contact),
+      ...stateOf(connection, speaker.summary(momentOf(clock)), outputs),
       startedAt: started.wallMs,
       startedMsAgo: Math.round(clock.steady() - started.steadyMs),
       reportedAt: clock.now(),
@@ -116,13 +120,7 @@ async function start(
     sourceOf: (pod) => parts.egress.sourceOf(pod),
     beforeScrape: async () => outputs.counters?.beforeScrape(),
     waitingFor,
-    prober: recordOnly
-      ? undefined
-      : new Prober({
-          interfaces: () => view.interfaces ?? [],
-          pools: () => configuration.ranges,
-          subnets: () => view.reported.last(options.nodeName)?.interfaces ?? [],
-        }),
+    probe: recordOnly ? undefined : (request, signal) => prober.ask(request, signal),
   });
   probes.waitingFor = waitingFor;
   log.info("speaker started", { version: options.version, port: served.port, recordOnly });
@@ -146,7 +144,7 @@ async function connectCluster(
   options: SpeakerOptions,
   { clock = systemClock, connect = connectKubernetes }: SpeakerDependencies,
   signal: AbortSignal,
-): Promise<{ connection: Connection; contact: ApiContact }> {
+): Promise<Connection> {
   const { nodeName: node } = options;
   const log = createLogger({ level: options.logLevel, component: "speaker" }).with({ node });
   const metrics = new SpeakerMetrics({ node, version: options.version });
@@ -175,31 +173,22 @@ async function connectCluster(
   });
   contact.monitor(Object.values(cluster), ask);
   const recorder = new EventRecorder(client, { component: "metallb-speaker", host: node, log, clock });
-  return {
-    connection: { options, client, namespace, cluster, recorder, metrics, version, log, clock, signal },
-    contact,
-  };
+  return { options, client, contact, namespace, cluster, recorder, metrics, version, log, clock, signal };
 }
 
 function stateOf(
-  options: SpeakerOptions,
+  { options, contact }: Connection,
   { netAdmin, ...state }: SpeakerState,
   { bgp, dhcp, gossip, counters, version }: Outputs,
 ): Omit<SpeakerState, "startedAt" | "issues"> {
-  const {
-    nodeName: node,
-    podName: pod,
-    version: build,
-    recordOnly,
-    ignoreExcludeLabel,
-    loadBalancerClass,
-  } = options;
+  const { recordOnly, ignoreExcludeLabel, loadBalancerClass } = options;
+  const denials = contact.denials();
   return {
     ...state,
     version: version.number,
-    node,
-    pod,
-    build,
+    node: options.nodeName,
+    pod: options.podName,
+    build: options.version,
     recordOnly,
     flags: { ignoreExcludeLabel, loadBalancerClass },
     netAdmin: netAdmin && { ...netAdmin, connections: counters?.connections },
@@ -209,6 +198,8 @@ function stateOf(
     dhcp: dhcp.reports(),
     readsDhcpIdentity: true,
     memberlist: gossip?.state(),
+    cachedSince: contact.cachedSince,
+    denials: denials.length > 0 ? denials : undefined,
   };
 }
 

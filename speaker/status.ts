@@ -1,14 +1,13 @@
 import { Deadline } from "#clock/mod.ts";
-import type { SpeakerState } from "#core/cluster/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { type ApiContact, type Clock, systemClock } from "#k8s/mod.ts";
+import { type Clock, systemClock } from "#k8s/mod.ts";
 import { idleWaitSeconds } from "#server/speaker/mod.ts";
 
 const refreshPerServiceMs = 20;
 
 /** The version of the speaker's state, for long polls. Readers are woken by a timer, so the changes of one turn share an answer. */
 export class Version {
-  #number = 1;
+  number = 1;
   /** The last one with urgent news. */
   #urgent = 0;
   #isWatched = false;
@@ -17,13 +16,9 @@ export class Version {
 
   constructor(private readonly clock: Pick<Clock, "steady" | "after"> = systemClock) {}
 
-  get number(): number {
-    return this.#number;
-  }
-
   bump(isUrgent = false): void {
     this.#next();
-    if (isUrgent) this.#urgent = this.#number;
+    if (isUrgent) this.#urgent = this.number;
     for (const wake of this.#readers) wake();
   }
 
@@ -46,7 +41,7 @@ export class Version {
     const heldUntil = this.clock.steady() + holdMs;
     const wake = (): void => end.within(this.#urgent > after ? 0 : heldUntil - this.clock.steady());
     end.within(timeoutMs);
-    if (this.#number > after) wake();
+    if (this.number > after) wake();
     signal.addEventListener("abort", () => resolve());
     this.#readers.add(wake);
     await promise;
@@ -54,14 +49,7 @@ export class Version {
   }
 
   #next(): void {
-    this.#number++;
+    this.number++;
     this.#bumpedAt = this.clock.steady();
   }
-}
-
-/** Problems with the API server; empty if there are none. */
-export function contactState(contact: ApiContact): Pick<SpeakerState, "cachedSince" | "denials"> {
-  const { cachedSince } = contact;
-  const denials = contact.denials();
-  return { cachedSince, denials: denials.length > 0 ? denials : undefined };
 }

@@ -1,23 +1,10 @@
 import { drainAnnotation, parseDrain } from "#core/cluster/mod.ts";
-import {
-  type BgpPeer,
-  type ConfigIssue,
-  type ConfigResources,
-  overridePeers,
-  selectsNode,
-} from "#core/config/mod.ts";
+import { type BgpPeer, type ConfigIssue, overridePeers, selectsNode } from "#core/config/mod.ts";
 import type { NodeView } from "#core/ipam/mod.ts";
-import {
-  type ConfigKind,
-  type ConfigObject,
-  configKinds,
-  configObjects,
-  onAnyChange,
-  type SpeakerCaches,
-} from "#k8s/mod.ts";
+import { configKinds, onAnyChange, type SpeakerCaches } from "#k8s/mod.ts";
 
-/** Calls back after a change of any configuration object. */
-export function onConfigChange(cluster: SpeakerCaches, listener: () => void): void {
+/** Calls back after a change of any configuration object, or of the node's labels or annotations. */
+export function onConfigChange(cluster: SpeakerCaches, nodeName: string, listener: () => void): void {
   for (const kind of configKinds) {
     onAnyChange(cluster[kind], listener);
     // A kind that could not be listed may turn out not to exist.
@@ -31,15 +18,11 @@ export function onConfigChange(cluster: SpeakerCaches, listener: () => void): vo
     },
     removed: listener,
   });
-}
-
-/** Calls back when the node appears, or its labels or annotations change. */
-export function onRelabelled({ nodes }: SpeakerCaches, nodeName: string, listener: () => void): void {
-  nodes.subscribe({
+  cluster.nodes.subscribe({
+    // The node's labels decide which conflicts apply to it.
     changed(after, before) {
-      if (after.name !== nodeName) return;
       const of = (node: typeof before) => [node?.labels, node?.annotations];
-      if (!Bun.deepEquals(of(after), of(before))) listener();
+      if (after.name === nodeName && !Bun.deepEquals(of(after), of(before))) listener();
     },
     removed() {},
   });
@@ -71,21 +54,4 @@ export function issuesOfNode(node: NodeView, peers: readonly BgpPeer[]): ConfigI
   if (!("wrong" in drain)) return issues;
   const path = `metadata.annotations["${drainAnnotation}"]`;
   return [...issues, { kind: "Node", name: node.name, path, code: "node.drain", message: drain.wrong }];
-}
-
-/** The objects in the form that `parseConfig` takes. */
-export function configResources(
-  cluster: SpeakerCaches,
-  nodeName: string,
-): Record<ConfigKind, ConfigObject[]> & ConfigResources {
-  const { secrets } = cluster;
-  const node = cluster.nodes.get(nodeName);
-  return {
-    ...configObjects(cluster),
-    // Conflicts on other nodes do not matter here.
-    ...(node && { nodes: [node] }),
-    secrets: secrets.synced
-      ? [...secrets.values()]
-      : { unreadable: secrets.lastError ?? "they have not been listed yet" },
-  };
 }

@@ -1,6 +1,5 @@
 import { Deadline } from "#clock/mod.ts";
 import { type Config, type ConfigIssue, parseConfig } from "#core/config/mod.ts";
-import type { AddressRange } from "#core/net/mod.ts";
 import type { SpeakerEvent } from "#core/speaker/mod.ts";
 import {
   type ConfigKind,
@@ -8,12 +7,12 @@ import {
   ConfigurationStateWriter,
   configKinds,
   configObjects,
+  configResources,
   configurationResult,
   isDefined,
-  configResources as resourceOf,
 } from "#k8s/mod.ts";
 import type { Connection } from "../connection.ts";
-import { configResources, issuesOfNode, issuesOn, onConfigChange, onRelabelled } from "./config_objects.ts";
+import { issuesOfNode, issuesOn, onConfigChange } from "./config_objects.ts";
 import { HeldConfiguration } from "./held_configuration.ts";
 
 /** Reads the configuration objects, once for all changes of one turn, and sends the configuration in force on this node. */
@@ -21,8 +20,9 @@ export class SpeakerConfiguration {
   readonly #held: HeldConfiguration<ConfigKind, ConfigObject>;
   readonly #nextRead: Deadline;
   readonly #state: ConfigurationStateWriter;
-  #config: Config | undefined;
-  #issues: readonly ConfigIssue[] = [];
+  config: Config | undefined;
+  /** Rejected objects that concern this node. */
+  issues: readonly ConfigIssue[] = [];
 
   constructor(
     private readonly connection: Connection,
@@ -31,29 +31,17 @@ export class SpeakerConfiguration {
     const { options, client, signal, clock } = connection;
     this.#nextRead = new Deadline(clock, signal, () => this.#read());
     this.#held = new HeldConfiguration<ConfigKind, ConfigObject>("pools", {
-      isDefined: (kind) => isDefined(client, resourceOf[kind], signal, clock),
+      isDefined: (kind) => isDefined(client, configResources[kind], signal, clock),
       changed: () => this.#nextRead.within(0),
     });
     const component = { type: "speaker", node: options.nodeName } as const;
     this.#state = new ConfigurationStateWriter({ ...connection, component, podName: options.podName });
   }
 
-  /** Rejected objects that concern this node. */
-  get issues(): readonly ConfigIssue[] {
-    return this.#issues;
-  }
-
-  /** Addresses of all pools. */
-  get ranges(): readonly AddressRange[] {
-    return (this.#config?.pools ?? []).flatMap(({ ranges }) => ranges);
-  }
-
   /** Call it when the caches are complete. The first configuration is sent before it returns. */
   start(): void {
     const { cluster, options } = this.connection;
-    onConfigChange(cluster, () => this.#nextRead.within(0));
-    // The node's labels decide which conflicts apply to it.
-    onRelabelled(cluster, options.nodeName, () => this.#nextRead.within(0));
+    onConfigChange(cluster, options.nodeName, () => this.#nextRead.within(0));
     this.#read();
   }
 
@@ -61,13 +49,21 @@ export class SpeakerConfiguration {
   #read(): void {
     const { options, cluster, metrics, log } = this.connection;
     const { nodeName: node } = options;
-    const objects = { ...configResources(cluster, node), ...this.#objects() };
-    const { config, issues: all } = parseConfig(objects, this.#config);
+    const { secrets } = cluster;
     const own = cluster.nodes.get(node);
+    const objects = {
+      ...this.#objects(),
+      // Conflicts on other nodes do not matter here.
+      ...(own && { nodes: [own] }),
+      secrets: secrets.synced
+        ? [...secrets.values()]
+        : { unreadable: secrets.lastError ?? "they have not been listed yet" },
+    };
+    const { config, issues: all } = parseConfig(objects, this.config);
     const issues = [...issuesOn(node, cluster, all), ...(own ? issuesOfNode(own, config.peers) : [])];
-    const isNews = !Bun.deepEquals(issues, this.#issues);
-    this.#config = config;
-    this.#issues = issues;
+    const isNews = !Bun.deepEquals(issues, this.issues);
+    this.config = config;
+    this.issues = issues;
     metrics.configLoaded.set(1);
     metrics.configStale.set(issues.length > 0 ? 1 : 0);
     if (issues.length > 0) metrics.updateErrors.inc();

@@ -13,7 +13,7 @@ import type { SpeakerConfiguration } from "./configuration.ts";
 /** Sends an event for each change in the cluster. Resolves when every cache is complete. */
 export async function sendClusterEvents(
   cluster: SpeakerCaches,
-  statuses: L2Statuses,
+  { incumbents }: L2Statuses,
   configuration: SpeakerConfiguration,
   send: (event: SpeakerEvent) => void,
 ): Promise<void> {
@@ -21,7 +21,7 @@ export async function sendClusterEvents(
     changed(view, previous, service) {
       send({ type: "service", service, view, previous });
       // A status may come before its Service. One that names no addresses may be about earlier ones.
-      for (const addresses of statuses.announcedOf(service))
+      for (const addresses of incumbents.objectsOf(service).map(announcedAddresses))
         if (addresses) send({ type: "l2-status", service, addresses });
     },
     removed: (view) => send({ type: "service", service: serviceKey(view) }),
@@ -40,7 +40,7 @@ export async function sendClusterEvents(
     changed: (view) => send({ type: "node", name: view.name, view }),
     removed: ({ name }) => send({ type: "node", name }),
   });
-  statuses.onIncumbent((service, node) => send({ type: "incumbent", service, node }));
+  incumbents.onChange((service, node) => send({ type: "incumbent", service, node }));
   cluster.l2Statuses.subscribe({
     changed(status, previous) {
       const [addresses, known] = [announcedAddresses(status), previous && announcedAddresses(previous)];

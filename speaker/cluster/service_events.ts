@@ -2,7 +2,7 @@ import type { AddressConflict } from "#core/cluster/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
 import { RateLimit } from "#core/rate/mod.ts";
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import type { SpeakerAction } from "#core/speaker/mod.ts";
 import type { Clock, EventRecorder } from "#k8s/mod.ts";
 
 interface Options {
@@ -17,35 +17,25 @@ interface Options {
 
 /** Minimum time between two events about the same conflict. */
 const conflictRepeatMs = 600_000;
-const conflictsRememberedMax = 4_096;
 /** A node that fails may have announced thousands of Services, and each gets a `nodeAssigned` anyway. */
 const lossesBurst = 100;
 const lossRefillMs = 1_000;
 
-/** A takeover by this node. */
-export interface Takeover {
-  readonly address: string;
-  readonly from: string;
-  /** From the last heartbeat of the failed node to this node's first gratuitous frame. */
-  readonly tookMs: number;
-}
+type Takeover = Extract<SpeakerAction, { do: "report-takeover" }>;
 
 /**
  * Events on Services: `nodeAssigned` and `announceFailed` as in MetalLB, plus `announcerLost`, `nodeNotDelivering` and `addressConflict`.
  * They are written only after a change.
  */
 export class ServiceEvents {
-  readonly #options: Options;
-  readonly #reportedAt = new Map<string, SteadyMs>();
+  readonly #conflicts = new RateLimit({ capacity: 1, refillMs: conflictRepeatMs, keysMax: 4_096 });
   readonly #losses = new RateLimit({ capacity: lossesBurst, refillMs: lossRefillMs });
 
-  constructor(options: Options) {
-    this.#options = options;
-  }
+  constructor(private readonly options: Options) {}
 
   /** This node began to announce a Service. */
   nodeAssigned(service: string, protocol: "layer2" | "bgp"): void {
-    const { node } = this.#options;
+    const { node } = this.options;
     this.#record(
       service,
       "Normal",
@@ -67,7 +57,7 @@ export class ServiceEvents {
 
   /** This node took over. It may be the one that is cut off, so the message blames nobody. */
   announcerLost(services: readonly string[], { address, from, tookMs }: Takeover): void {
-    const { node, clock } = this.#options;
+    const { node, clock } = this.options;
     const seconds = (tookMs / 1000).toFixed(2);
     for (const service of services) {
       if (!this.#losses.admit(clock.steady())) return;
@@ -82,31 +72,22 @@ export class ServiceEvents {
 
   /** Another host uses an address of these Services. */
   addressConflict(services: readonly string[], conflict: AddressConflict): void {
-    const now = this.#options.clock.steady();
-    const key = `${conflict.address} ${conflict.mac}`;
-    const reportedAt = this.#reportedAt.get(key);
-    if (reportedAt !== undefined && now - reportedAt < conflictRepeatMs) return;
-    this.#reportedAt.delete(key);
-    this.#reportedAt.set(key, now);
-    if (this.#reportedAt.size > conflictsRememberedMax) {
-      const [oldest] = this.#reportedAt.keys();
-      if (oldest !== undefined) this.#reportedAt.delete(oldest);
-    }
+    if (!this.#conflicts.admit(this.options.clock.steady(), `${conflict.address} ${conflict.mac}`)) return;
     const { phase, since: _, lastAt: __, ...params } = conflict;
-    const message = reasonText(reason(`conflict.${phase}`, { ...params, node: this.#options.node }));
+    const message = reasonText(reason(`conflict.${phase}`, { ...params, node: this.options.node }));
     for (const service of services) this.#record(service, "Warning", "addressConflict", message);
   }
 
   /** The one event that is on a BGPPeer. */
   routesRefused(name: string, why: Reason): void {
-    const peer = { apiVersion: "metallb.io/v1beta2", kind: "BGPPeer", name, ...this.#options.peer(name) };
+    const peer = { apiVersion: "metallb.io/v1beta2", kind: "BGPPeer", name, ...this.options.peer(name) };
     const event = why.code === "accept.limit" ? "routeLimitReached" : "routesNotInstalled";
-    this.#options.recorder.record(peer, "Warning", event, reasonText(why));
+    this.options.recorder.record(peer, "Warning", event, reasonText(why));
   }
 
   #record(service: string, type: "Normal" | "Warning", reason: string, message: string): void {
-    const { recorder } = this.#options;
-    const view = this.#options.service(service);
+    const { recorder } = this.options;
+    const view = this.options.service(service);
     if (!view) return;
     const { namespace, name, uid } = view;
     recorder.record({ apiVersion: "v1", kind: "Service", namespace, name, uid }, type, reason, message);

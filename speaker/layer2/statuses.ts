@@ -42,13 +42,13 @@ interface Options {
 export class L2Statuses {
   readonly #node: string;
   readonly #isSplit: Options["isSplit"];
-  readonly #incumbents: Incumbents<Status>;
+  readonly incumbents: Incumbents<Status>;
   readonly #written: ObjectReconciler | undefined;
 
   constructor({ node, informer, pod, isRecordOnly, isSplit, ...options }: Options) {
     this.#node = node;
     this.#isSplit = isSplit;
-    this.#incumbents = new Incumbents(informer);
+    this.incumbents = new Incumbents(informer);
     if (isRecordOnly) return;
     const owner = labelValue(node);
     this.#written = new ObjectReconciler({
@@ -58,7 +58,7 @@ export class L2Statuses {
       index: {
         keyOf: (object) => (object as Partial<Status>).service,
         isForeign: (object) => (object as Status).owner !== owner,
-        foreignOf: (service) => this.#incumbents.objectsOf(service).filter((each) => each.owner !== owner),
+        foreignOf: (service) => this.incumbents.objectsOf(service).filter((each) => each.owner !== owner),
       },
       project: serviceL2StatusView,
       creates: {
@@ -80,16 +80,6 @@ export class L2Statuses {
   /** Sets the Service's addresses that concern this node. */
   set(service: string, addresses: readonly Layer2Address[]): void {
     this.#written?.set(service, wantedStatus(service, this.#node, addresses, this.#isSplit?.(service)));
-  }
-
-  /** The addresses that each object of the Service names; undefined for MetalLB's and those of older releases. */
-  announcedOf(service: string): (readonly string[] | undefined)[] {
-    return this.#incumbents.objectsOf(service).map(announcedAddresses);
-  }
-
-  /** Calls back with the Service and its last announcer: for the known ones at once, and after each change. */
-  onIncumbent(listener: (service: string, node: string | undefined) => void): void {
-    this.#incumbents.onChange(listener);
   }
 }
 

@@ -68,7 +68,7 @@ describe("L2Statuses", () => {
       ReturnType<typeof start>,
     ];
     const seen: (string | undefined)[] = [];
-    c.statuses.onIncumbent((_, node) => seen.push(node));
+    c.statuses.incumbents.onChange((_, node) => seen.push(node));
     a.play(elected, sent);
     await clock.advance(2_000);
     a.play(lostElection("b"));
@@ -81,7 +81,7 @@ describe("L2Statuses", () => {
     expect(nodes()).toEqual(["b"]);
     expect(seen).toEqual(["a", "b"]);
     const known: unknown[] = [];
-    c.statuses.onIncumbent((...incumbent) => known.push(incumbent));
+    c.statuses.incumbents.onChange((...incumbent) => known.push(incumbent));
     expect(known).toEqual([[service, "b"]]);
   });
 
