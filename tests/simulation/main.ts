@@ -1,4 +1,5 @@
 /** `bun run sim`: the whole system on virtual time. See README.md. */
+
 import { writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,6 +11,7 @@ import type { Outcome } from "./system/play.ts";
 import type { Scenario, Size } from "./system/scenario.ts";
 import { formatScenario, readScenario } from "./system/scenario_file.ts";
 import { shrink } from "./system/shrink.ts";
+import { workEdits } from "./system/work.ts";
 
 interface Options extends Size {
   seed: number;
@@ -19,6 +21,7 @@ interface Options extends Size {
   previews?: true;
   flows?: true;
   trace?: true;
+  work?: true;
   keepGoing?: true;
   shrink: boolean;
 }
@@ -45,6 +48,7 @@ const options = new Command("bun run sim")
   .option("--flows", "let every node serve, and check that no flow is cut")
   .option("--previews", "add single changes, and compare previews and findings with what happens")
   .option("--trace", "print actions, logs and writes")
+  .option("--work", "with --trace: also wake-ups, decisions, requests and runs of nft")
   .option("--keep-going", "do not stop at the first failure")
   .option("--no-shrink", "do not shrink a failure")
   .parse()
@@ -52,7 +56,10 @@ const options = new Command("bun run sim")
 
 const planted = plantedFaults[options.plant ?? ""];
 const edit = planted ?? plantedMixUps[options.plant ?? ""];
-installLoader(edit ? [edit] : []);
+installLoader([...(edit ? [edit] : []), ...(options.work ? workEdits : [])]);
+const { currentProcess } = await import("./system/os/process.ts");
+if (options.work)
+  globalThis.traceWork = (what) => currentProcess().scheduler.trace(currentProcess().name, `work ${what}`);
 const { play } = await import("./system/play.ts");
 const { scenarioOf, flowScenarioOf, previewScenarioOf } = await import("./system/scenario.ts");
 const { replaceGlobals } = await import("./system/os/globals.ts");

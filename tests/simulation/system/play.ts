@@ -50,7 +50,7 @@ export function play(scenario: Scenario, trace?: (line: string) => void): Outcom
 
 async function direct(lan: Lan, scenario: Scenario): Promise<void> {
   const world = new World(lan, scenario);
-  for (const node of world.nodes) node.hasNetAdmin = scenario.hasFlows === true;
+  for (const node of world.nodes) node.hasNetAdmin = scenario.hasNetAdmin ?? scenario.hasFlows === true;
   for (const node of world.nodes) node.takeoverDelayMs = scenario.takeoverDelayMs;
   // Without them, no node can try an address outside the LAN's subnet.
   const needsAddresses =

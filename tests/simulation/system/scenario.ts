@@ -19,6 +19,8 @@ export interface Scenario {
   readonly clusterIps?: "served" | "dropped";
   /** Speakers have NET_ADMIN, and clients hold connections. */
   readonly hasFlows?: boolean;
+  /** By default only with flows. */
+  readonly hasNetAdmin?: boolean;
   /** Nodes have an InternalIP, so they can try addresses through the routers. Also with flows and previews. */
   readonly hasNodeAddresses?: boolean;
   readonly takeoverDelayMs?: number;

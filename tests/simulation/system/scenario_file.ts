@@ -9,6 +9,7 @@ const schema = v.strictObject({
   ...{ seed: v.number(), nodes: v.number(), controllers: v.number(), restMs: v.number() },
   strangerHas: v.optional(v.array(v.string())),
   clusterIps: v.optional(v.picklist(["served", "dropped"])),
+  hasNetAdmin: v.optional(v.boolean()),
   hasFlows: v.optional(v.boolean()),
   hasNodeAddresses: v.optional(v.boolean()),
   takeoverDelayMs: v.optional(v.number()),

@@ -22,6 +22,7 @@ export function fetch(url: string, init: RequestInit = {}): Promise<Response> {
   if (signal?.aborted) return Promise.reject(signal.reason);
   const { promise, resolve, reject } = Promise.withResolvers<Response>();
   const { hostname, port } = new URL(url);
+  globalThis.traceWork?.(url.includes("/api/v1/state") ? "polls" : "requests");
   const socket: HttpSocket = TcpSocket.connect(hostname, Number(port));
   let stream: ReadableStreamDefaultController<Uint8Array> | undefined;
   const close = () => {

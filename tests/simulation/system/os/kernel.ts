@@ -1,4 +1,4 @@
-import { noRouting } from "#core/kernel/mod.ts";
+import { elementChanges, noRouting } from "#core/kernel/mod.ts";
 import type { Kernel } from "../../../../speaker/kernel/mod.ts";
 import type { Host } from "./lan.ts";
 import { currentProcess } from "./process.ts";
@@ -24,7 +24,9 @@ export function kernelOf(host: Host): Kernel {
       gateways: [],
     }),
     /** `nft` takes its time, so speakers disagree for a moment. */
-    async apply({ table, changes }) {
+    async apply(transaction) {
+      const { table, changes } = transaction;
+      globalThis.traceWork?.(elementChanges(transaction, performance.now()) ? "elementChanges" : "nft");
       const { random, scheduler, name } = currentProcess();
       await Bun.sleep(10 + random() ** 4 * 300);
       try {

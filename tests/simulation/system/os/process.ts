@@ -7,6 +7,7 @@ export interface Descriptor {
 }
 
 export class Thread {
+  ranAtMs = -1;
   #pausedUntilMs = 0;
   /** Tasks that became due during a pause. */
   readonly #backlog: Task[] = [];

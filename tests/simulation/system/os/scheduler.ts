@@ -78,6 +78,9 @@ export class Scheduler {
     task.run = undefined;
     running = thread;
     this.step++;
+    if (thread.ranAtMs !== this.nowMs)
+      globalThis.traceWork?.(thread === thread.process.main ? "wakeUps" : "workerWakeUps");
+    thread.ranAtMs = this.nowMs;
     try {
       run();
     } catch (error) {
