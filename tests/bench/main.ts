@@ -81,8 +81,9 @@ const benches: readonly Bench[] = [
   },
   {
     name: "churn",
-    description: "whether controller and speaker grow while Services come and go; --seconds N",
-    limitSeconds: 90,
+    description: "whether controller and speaker grow while Services come and go; --rounds N",
+    limitSeconds: 1_800,
+    lacks: () => cannotRun("nft"),
   },
   { name: "console", description: "what each page costs with 10,000 Services", limitSeconds: 200 },
   { name: "burst", description: "10,000 Services that wait are given their addresses", limitSeconds: 150 },

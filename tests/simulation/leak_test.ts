@@ -1,5 +1,5 @@
 /**
- * Nothing is left of deleted objects. The benchmark `churn` prints the slope of the memory
+ * Nothing is left of deleted objects. The benchmark `churn` prints the memory
  * of real processes; this test counts what they hold after everything was deleted.
  */
 import { heapStats } from "bun:jsc";

@@ -3,6 +3,7 @@
 import { resources } from "#k8s/mod.ts";
 import { createApiServer, createCertificates, serveApiServer } from "#sandbox/api_server/mod.ts";
 import { applyBase, baseObjects } from "#sandbox/cluster/mod.ts";
+import { readManifest, resourceOf } from "../../simulation/objects.ts";
 import { exampleService, ownNamespace } from "../cluster.ts";
 
 interface Begin {
@@ -15,17 +16,21 @@ export type ApiQuestion =
   | ({ do: "begin" } & Begin)
   /** Services with two endpoints each. */
   | { do: "services"; count: number; perSecond: number }
+  | { do: "delete" }
   /** So far, by kind, such as `PATCH services/status`. */
   | { do: "requests" };
 
 const api = createApiServer({ now: Date.now });
 const { client } = api;
 const requests: Record<string, number> = {};
+/** Each Service has a new name. */
+const services = { created: 0, names: [] as string[] };
 let nodeNames: string[] = [];
 
 for await (const line of console) {
   const question = JSON.parse(line) as ApiQuestion;
   if (question.do === "services") await createServices(question.count, question.perSecond);
+  if (question.do === "delete") await deleteServices();
   console.log(JSON.stringify(question.do === "begin" ? await begin(question) : requests));
 }
 process.exit(0);
@@ -33,6 +38,8 @@ process.exit(0);
 async function begin({ listen, nodes, secretKey }: Begin): Promise<{ url: string; ca: string }> {
   nodeNames = nodes.map(({ name }) => name);
   await applyBase(client, baseObjects(nodes, secretKey, Date.now(), "10.244.0.0/16"));
+  for (const object of readManifest("manifests/marked-pods/rights.yaml"))
+    await client.create(resourceOf(object), object);
   for (const part of ["controller", "speaker"]) {
     const username = `system:serviceaccount:${ownNamespace}:${part}`;
     api.addToken(part, { username, groups: ["system:serviceaccounts", "system:authenticated"] });
@@ -70,12 +77,21 @@ async function createSpeakerPod(nodeName: string, podIP: string): Promise<void> 
   await client.patch(resources.pods, { ...pod, subresource: "status" }, "merge", { status });
 }
 
+async function deleteServices(): Promise<void> {
+  for (const name of services.names.splice(0)) {
+    await client.remove(resources.services, name, "default");
+    await client.remove(resources.endpointSlices, `${name}-abcde`, "default");
+  }
+  while ((await client.list(resources.serviceL2Statuses)).items.length > 0) await Bun.sleep(1_000);
+}
+
 async function createServices(count: number, perSecond: number): Promise<void> {
   const startedAt = performance.now();
   for (let index = 0; index < count; index++) {
     const earlyMs = startedAt + (index * 1e3) / perSecond - performance.now();
     if (earlyMs > 0 || index % 8 === 0) await Bun.sleep(Math.max(0, earlyMs));
-    const { name } = (await client.create(resources.services, exampleService(index))).metadata;
+    const { name } = (await client.create(resources.services, exampleService(services.created++))).metadata;
+    services.names.push(name);
     await client.create(resources.endpointSlices, {
       metadata: {
         name: `${name}-abcde`,

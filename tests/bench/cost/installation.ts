@@ -42,6 +42,9 @@ export class Installation {
   readonly #scrapes = setInterval(() => void this.#allAnswer("/metrics"), scrapeEveryMs);
   readonly #stopListening: () => void = cleanUpOnSignal(() => this.stop());
 
+  /** `environment`: more variables for all processes. */
+  constructor(private readonly environment: Readonly<Record<string, string>> = {}) {}
+
   /** `program`: another build to measure. Without it, these sources are compiled. */
   async start(program?: string): Promise<void> {
     const metallb = program ?? (await compileProgram(this.#directory));
@@ -76,10 +79,43 @@ export class Installation {
 
   /** Resolves when each is announced, and its ServiceL2Status is written. */
   async createServices(count: number, perSecond: number): Promise<void> {
+    const written = async (): Promise<number> =>
+      (await this.#ask<Requests>({ do: "requests" }))["PATCH servicel2statuses/status"] ?? 0;
+    const before = await written();
     await this.#ask({ do: "services", count, perSecond });
-    const areWritten = async (): Promise<boolean> =>
-      ((await this.#ask<Requests>({ do: "requests" }))["PATCH servicel2statuses/status"] ?? 0) >= count;
-    await eventually(`${count} Services are announced`, areWritten, 600_000, 500);
+    await eventually(
+      `${count} Services are announced`,
+      async () => (await written()) >= before + count,
+      600_000,
+      500,
+    );
+  }
+
+  /** Resolves when no ServiceL2Status is left. */
+  async deleteServices(): Promise<void> {
+    await this.#ask({ do: "delete" });
+  }
+
+  async silence(node: Process, forMs: number): Promise<void> {
+    this.#lan.cut(node);
+    await Bun.sleep(forMs);
+    this.#lan.heal(node);
+  }
+
+  /** The process must have loaded heap_probe.js. */
+  async liveHeap(station: Process): Promise<{ objects: number; bytes: number }> {
+    const answers = async () =>
+      (await Bun.file(this.#file(`${station}.log`)).text()).match(/^\{"objects.*/gm) ?? [];
+    const { length } = await answers();
+    this.#children.get(station).kill("SIGURG");
+    return JSON.parse(
+      await eventually(
+        `${station} has collected its garbage`,
+        async () => (await answers())[length] ?? false,
+        60_000,
+        500,
+      ),
+    );
   }
 
   async read(): Promise<Reading> {
@@ -124,7 +160,7 @@ export class Installation {
   #spawn(station: Process, command: string[]): void {
     const child = Bun.spawn(this.#lan.command(station, ...command), {
       stdio: ["ignore", openSync(this.#file(`${station}.log`), "a"), "inherit"],
-      env: { ...runtimeEnvironment, ...process.env },
+      env: { ...runtimeEnvironment, ...this.environment, ...process.env },
     });
     this.#children.set(station, child);
   }
