@@ -1,36 +1,67 @@
 /**
- * Today's image with its defaults on real Kubernetes, beside other programs. Each gets a cluster of its own. They rest at the
- * same time; then they take turns to get many Services.
+ * Today's image on real Kubernetes, beside other programs. Each gets a cluster of its own, and new Pods for each run. They are measured
+ * at the same time, so that all have the same machine. Only for new Services they take turns, which would otherwise fill two cores.
  */
 import { Command, InvalidArgumentError, Option } from "commander";
-import { must } from "../e2e/support/run.ts";
 import type { Usage } from "./cost/usage.ts";
 import { Installed, type Part, parts } from "./kubernetes/installed.ts";
-import { besideOption, ownPrograms, type Program } from "./kubernetes/programs.ts";
+import { besideOption, ownPrograms } from "./kubernetes/programs.ts";
 import { median, table } from "./measure.ts";
 
-const measures = { rest: measureRest, others: measureOthers, creation: measureCreation };
-/** Of the time after the other Services are created, until their garbage is collected. */
-const afterOthersMs = 60_000;
+const choices = ["rest", "creation", "others"];
+const variants = ["recommended", "default"];
+
 const { beside, only, ours, runs, settle, seconds, others, services, rate } = new Command(
   "bun run bench kubernetes",
 )
   .addOption(besideOption)
-  .addOption(new Option("--only <part>", "one of the tables").choices(Object.keys(measures)))
-  .addOption(
-    new Option("--ours <name>", "our installation").choices(["default", "recommended"]).default("default"),
-  )
-  .option("--runs <count>", "clusters of each program", count, 3)
-  .option("--settle <seconds>", "before the time at rest", count, 1_800)
-  .option("--seconds <count>", "at rest, and of changing slices", count, 120)
+  .addOption(new Option("--only <tables...>", "some of the tables").choices(choices).default(choices))
+  .addOption(new Option("--ours <names...>", "our installations").choices(variants).default(variants))
+  .option("--runs <count>", "of each table", count, 3)
+  .option("--settle <seconds>", "after the Pods have started", count, 45)
+  .option("--seconds <count>", "at rest, and of changing slices", count, 30)
   .option("--others <count>", "Services of type ClusterIP", count, 5_000)
-  .option("--services <count>", "new Services", count, 500)
+  .option("--services <count>", "new Services", count, 200)
   .option("--rate <count>", "new Services a second", count, 4)
   .parse()
   .opts();
+const own = await ownPrograms();
+const all = await Promise.all(
+  [...ours.map((name) => own[name]), ...beside].map((each) => Installed.start(each)),
+);
+const onAll = (work: (each: Installed) => Promise<unknown>) => Promise.all(all.map(work));
+const results = { rest: [], creation: [], others: [] };
 
-const programs = [(await ownPrograms())[ours], ...beside];
-for (const [name, measure] of Object.entries(measures)) if (name === (only ?? name)) await measure(programs);
+for (let run = 0; run < runs && only.some((name) => name !== "others"); run++) {
+  if (run > 0) await onAll((each) => each.deleteServices().then(() => each.replacePods()));
+  await Bun.sleep(settle * 1e3);
+  if (only.includes("rest")) results.rest.push(...(await measureAll(() => Bun.sleep(seconds * 1e3))));
+  for (const each of only.includes("creation") ? all : [])
+    results.creation.push(...(await measureCreation(each)));
+}
+printRuns(
+  `3 nodes and 6 Services at rest, for ${seconds} s after ${settle} s`,
+  ["millicores", "private MiB"],
+  results.rest,
+);
+printRuns(
+  `${services} new Services, ${rate} a second; CPU time is the sum of the processes`,
+  ["CPU ms for each", "private MiB"],
+  results.creation,
+);
+
+for (let run = 0; run < runs && only.includes("others"); run++) {
+  if (run === 0) await onAll((each) => each.deleteServices().then(() => each.play("create", others)));
+  await onAll((each) => each.replacePods());
+  await Bun.sleep(settle * 1e3);
+  results.others.push(...(await measureAll(() => onAll((each) => each.play("change", others, seconds)))));
+}
+printRuns(
+  `${others} other Services with ten endpoints each; twenty of their slices change a second`,
+  ["millicores", "private MiB"],
+  results.others,
+);
+await onAll(({ cluster }) => cluster.remove());
 process.exit(0);
 
 function count(text: string): number {
@@ -47,10 +78,11 @@ function meter(installed: Installed, part: Part) {
   const before = sum(installed.usage(part), "cpuMs");
   return () => {
     const usages = installed.usage(part);
-    const memory = (["privateMiB", "residentMiB"] as const).map(
-      (field) => sum(usages, field) / usages.length,
-    );
-    return { cpuMs: sum(usages, "cpuMs") - before, processes: usages.length, memory };
+    return {
+      cpuMs: sum(usages, "cpuMs") - before,
+      processes: usages.length,
+      memory: sum(usages, "privateMiB") / usages.length,
+    };
   };
 }
 
@@ -68,6 +100,7 @@ function printRuns(
   headings: string[],
   results: { part: Part; name: string; figures: number[] }[],
 ): void {
+  if (results.length === 0) return;
   const rows = Map.groupBy(
     results.toSorted((a, b) => a.part.localeCompare(b.part)),
     ({ part, name }) => `${part}, ${name}`,
@@ -82,75 +115,25 @@ function printRuns(
   );
 }
 
-/** All runs are at the same time, so each has the same machine. */
-async function measureRest(programs: readonly Program[]): Promise<void> {
-  const all: Installed[] = [];
-  for (let run = 0; run < runs; run++)
-    all.push(...(await Promise.all(programs.map((each) => Installed.start(each)))));
-  const endScrapes = await Promise.all(all.map((each) => each.scrape()));
-  await Bun.sleep(settle * 1e3);
+/** Of one process of each part. */
+async function measureAll(work: () => Promise<unknown>) {
   const meters = parts.flatMap((part) =>
     all.map((each) => ({ name: each.name, part, read: meter(each, part) })),
   );
-  await Bun.sleep(seconds * 1e3);
-  printRuns(
-    `3 nodes and 5 Services at rest, for ${seconds} s after ${settle} s`,
-    ["millicores", "private MiB", "RSS MiB"],
-    meters.map(({ name, part, read }) => {
-      const { cpuMs, processes, memory } = read();
-      return { part, name, figures: [cpuMs / processes / seconds, ...memory] };
-    }),
-  );
-  for (const end of endScrapes) await end();
-  for (const { cluster } of all) await cluster.remove();
+  const startedAt = performance.now();
+  await work();
+  const tookSeconds = (performance.now() - startedAt) / 1e3;
+  return meters.map(({ name, part, read }) => {
+    const { cpuMs, processes, memory } = read();
+    return { part, name, figures: [cpuMs / processes / tookSeconds, memory] };
+  });
 }
 
-async function measureOthers(programs: readonly Program[]): Promise<void> {
-  const results = [];
-  for (const program of Array.from({ length: runs }, () => programs).flat()) {
-    const each = await Installed.start(program);
-    const { cluster, name } = each;
-    const child = [process.execPath, `${import.meta.dir}/kubernetes/others_child.ts`, cluster.kubeconfig];
-    const play = (verb: string) =>
-      must(cluster.command("client", ...child, verb, `${others}`, `${seconds}`), { timeoutMs: 3_600_000 });
-    await play("create");
-    await Bun.sleep(afterOthersMs);
-    const meters = parts.map((part) => ({
-      part,
-      read: meter(each, part),
-      atRest: meter(each, part)().memory[0],
-    }));
-    await play("change");
-    for (const { part, read, atRest } of meters) {
-      const { cpuMs, processes, memory } = read();
-      results.push({ part, name, figures: [atRest, cpuMs / processes / seconds, memory[0]] });
-    }
-    await cluster.remove();
-  }
-  printRuns(
-    `${others.toLocaleString("en")} other Services with ten endpoints each; then twenty of their slices change a second`,
-    ["private MiB", "then millicores", "then private MiB"],
-    results,
-  );
-}
-
-async function measureCreation(programs: readonly Program[]): Promise<void> {
-  const results = [];
-  for (const program of Array.from({ length: runs }, () => programs).flat()) {
-    const each = await Installed.start(program);
-    const meters = parts.map((part) => ({ part, read: meter(each, part) }));
-    const startedAt = performance.now();
-    await each.createServices(services, rate);
-    const tookSeconds = (performance.now() - startedAt) / 1e3;
-    for (const { part, read } of meters) {
-      const { cpuMs, memory } = read();
-      results.push({ part, name: each.name, figures: [cpuMs / services, ...memory, tookSeconds] });
-    }
-    await each.cluster.remove();
-  }
-  printRuns(
-    `${services.toLocaleString("en")} new Services, ${rate} a second; the speakers' CPU time is their sum`,
-    ["CPU ms for each", "private MiB", "RSS MiB", "all announced, s"],
-    results,
-  );
+async function measureCreation(each: Installed) {
+  const meters = parts.map((part) => ({ part, read: meter(each, part) }));
+  await each.createServices(services, rate);
+  return meters.map(({ part, read }) => {
+    const { cpuMs, memory } = read();
+    return { part, name: each.name, figures: [cpuMs / services, memory] };
+  });
 }

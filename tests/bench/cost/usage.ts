@@ -2,7 +2,7 @@ import { dlopen } from "bun:ffi";
 import { readFileSync } from "node:fs";
 
 export interface Usage {
-  /** Of all threads, since the process started. */
+  /** Of all threads and of the programs that it has run, since the process started. */
   readonly cpuMs: number;
   /** Anonymous memory and page tables: a container's working set, if the runtime has read the image's files. */
   readonly privateMiB: number;
@@ -21,11 +21,17 @@ export function usageOf(pid: number): Usage {
   const mebibytes = (name: string): number =>
     Number(new RegExp(`^${name}:\\s+(\\d+) kB`, "m").exec(status)?.[1]) / 1024;
   return {
-    cpuMs: exactCpuMs(pid),
+    cpuMs: exactCpuMs(pid) + childrenCpuMs(pid),
     privateMiB: mebibytes("RssAnon") + mebibytes("VmPTE"),
     residentMiB: mebibytes("VmRSS"),
     peakMiB: mebibytes("VmHWM"),
   };
+}
+
+/** cutime and cstime, in ticks of 10 ms. */
+function childrenCpuMs(pid: number): number {
+  const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1).split(" ");
+  return 10 * (Number(fields[13]) + Number(fields[14]));
 }
 
 /** /proc counts in ticks of 10 ms, which is more than an idle process needs in ten seconds. */

@@ -2,11 +2,11 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import { Cluster, patienceMs, projectRoot } from "../../cluster/harness/cluster.ts";
 import { removeDup } from "../../cluster/harness/kernel.ts";
-import { metallb, web } from "../../cluster/harness/objects.ts";
+import { dualStackService, metallb, routerPeers, web } from "../../cluster/harness/objects.ts";
 import { nodes } from "../../cluster/harness/plan.ts";
 import { Terminal } from "../../cluster/harness/terminal.ts";
 import { eventually } from "../../e2e/support/eventually.ts";
-import { LineProcess } from "../../integration/harness/line_process.ts";
+import { must } from "../../e2e/support/run.ts";
 import { type Usage, usageOf } from "../cost/usage.ts";
 import type { Program } from "./programs.ts";
 
@@ -15,15 +15,30 @@ export type Part = (typeof parts)[number];
 
 /** Speakers that start together need a moment to agree on the announcers. */
 const agreementMs = 4_000;
-/** One `kubectl apply` has the Services of so many seconds. */
-const batchSeconds = 5;
 const firstAddresses = [240, 241, 242, 243, 244].map((host) => `192.168.1.${host}`);
+/** Six Services. Two have both families, and one is announced over BGP. */
 const firstObjects = [
-  metallb("IPAddressPool", "first", { addresses: firstAddresses.map((address) => `${address}/32`) }),
-  metallb("IPAddressPool", "many", { addresses: ["10.50.0.0/16"], autoAssign: false }),
-  metallb("L2Advertisement", "all", {}),
+  metallb("IPAddressPool", "first", { addresses: ["192.168.1.240-192.168.1.244", "fd00:1::240/127"] }),
+  metallb("IPAddressPool", "routed", { addresses: ["10.51.0.1/32"], autoAssign: false }),
+  metallb(
+    "IPAddressPool",
+    "many",
+    { addresses: ["10.50.0.0/16"], autoAssign: false },
+    { "metallb.io/ignore-findings": "lint.outside-subnets" },
+  ),
+  metallb("L2Advertisement", "all", { ipAddressPools: ["first", "many"] }),
+  metallb("BGPAdvertisement", "routed", { ipAddressPools: ["routed"] }),
+  routerPeers()[0],
   ...nodes.map((node) => web(node)),
-  ...firstAddresses.map((_, index) => service(`first-${index}`, "first")),
+  ...["first", "first", "first", "first", "first", "routed"].map((pool, at) =>
+    dualStackService(
+      `first-${at}`,
+      { "metallb.io/address-pool": pool },
+      "Cluster",
+      { app: "web" },
+      at >= 2 && { ipFamilyPolicy: "SingleStack" },
+    ),
+  ),
 ];
 
 /** One program with layer 2 Services and a Pod on every node, on a real cluster of its own. The cluster ends with this process. */
@@ -67,54 +82,43 @@ export class Installed {
     return pids.map((pid) => usageOf(Number(pid)));
   }
 
-  /** Scrapes every Pod as Prometheus would. The result ends that, and throws if a scrape has failed. */
-  async scrape(): Promise<() => Promise<void>> {
-    const { cluster } = this;
-    await cluster.kubectl("create", "clusterrole", "scrape", "--verb=get", "--non-resource-url=/metrics");
-    await cluster.kubectl(
-      "create",
-      "clusterrolebinding",
-      "scrape",
-      "--clusterrole=scrape",
-      "--serviceaccount=default:default",
-    );
-    // MetalLB reviews the token, and only its manifests for Prometheus have that right.
-    const ownAccounts = "--group=system:serviceaccounts:metallb-system";
-    await cluster.kubectl(
-      "create",
-      "clusterrolebinding",
-      "review",
-      "--clusterrole=system:auth-delegator",
-      ownAccounts,
-    );
-    const token = (await cluster.kubectl("create", "token", "default", "--duration=24h")).trim();
-    const { items } = JSON.parse(await cluster.kubectl("-n", "metallb-system", "get", "pods", "-o=json"));
-    const targets = items.map(
-      ({ metadata, status }) => `${status.podIP}:${metadata.annotations["prometheus.io/port"]}`,
-    );
-    const child = new LineProcess(cluster.command("node1"), `${import.meta.dir}/scrape_child.ts`);
-    await child.ask({ targets, token });
-    return async () => {
-      const failures = await child.ask({});
-      await child.end();
-      if (failures !== 0) throw new Error(`${failures} scrapes of ${this.name} have failed`);
-    };
+  /** See others_child.ts. */
+  async play(verb: string, ...numbers: number[]): Promise<void> {
+    const child = [process.execPath, `${import.meta.dir}/others_child.ts`, this.cluster.kubeconfig];
+    await must(this.cluster.command("client", ...child, verb, ...numbers.map(String)), {
+      timeoutMs: 3_600_000,
+    });
   }
 
   /** Resolves when each has its ServiceL2Status. */
   async createServices(count: number, perSecond: number): Promise<void> {
-    const [startedAt, batchSize] = [performance.now(), batchSeconds * perSecond];
-    for (let from = 0; from < count; from += batchSize) {
-      await Bun.sleep(startedAt + (1e3 * from) / perSecond - performance.now());
-      const length = Math.min(batchSize, count - from);
-      await this.#apply(Array.from({ length }, (_, index) => service(`s${from + index}`, "many")));
-    }
+    await this.play("expose", count, count / perSecond);
+    await this.#untilStatuses(count);
+  }
+
+  async deleteServices(): Promise<void> {
+    await this.cluster.kubectl(
+      "delete",
+      "--raw",
+      "/api/v1/namespaces/default/services?labelSelector=exposed",
+    );
+    await this.#untilStatuses(0);
+  }
+
+  /** So that each run begins alike. */
+  async replacePods(): Promise<void> {
+    await this.cluster.kubectl("-n", "metallb-system", "delete", "pods", "--all");
+    await this.#untilReady();
+    await this.recover();
+  }
+
+  async #untilStatuses(count: number): Promise<void> {
     const path = "/apis/metallb.io/v1beta1/namespaces/metallb-system/servicel2statuses?limit=1";
     const areWritten = async (): Promise<boolean> => {
       const { items, metadata } = JSON.parse(await this.cluster.kubectl("get", "--raw", path));
-      return items.length + (metadata.remainingItemCount ?? 0) >= count + firstAddresses.length;
+      return items.length + (metadata.remainingItemCount ?? 0) === count + firstAddresses.length;
     };
-    await eventually(`${count} Services are announced`, areWritten, 3_600_000, 2_000);
+    await eventually(`${count} Services are announced`, areWritten, 600_000, 1_000);
   }
 
   /** Waits until all Pods are ready, and the Services answer. Returns false if that was so at once. */
@@ -195,21 +199,6 @@ export class Installed {
   #apply(items: object[]): Promise<string> {
     return this.cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "List", items }));
   }
-}
-
-function service(name: string, pool: string): object {
-  return {
-    apiVersion: "v1",
-    kind: "Service",
-    metadata: { name, annotations: { "metallb.io/address-pool": pool } },
-    spec: {
-      type: "LoadBalancer",
-      // Node ports would run out at 2,768.
-      allocateLoadBalancerNodePorts: pool === "first",
-      selector: { app: "web" },
-      ports: [{ port: 80 }],
-    },
-  };
 }
 
 /** Empty for what is no process, or has ended. */

@@ -1,4 +1,7 @@
-/** The rest of a large cluster: Services of type ClusterIP with ten endpoints each, which kube-proxy leaves alone. */
+/**
+ * `create` makes the rest of a large cluster: Services of type ClusterIP with ten endpoints each, which kube-proxy leaves alone.
+ * `change` changes their slices. `expose` creates Services of type LoadBalancer, one by one.
+ */
 import { connectKubernetes, resources } from "#k8s/mod.ts";
 
 const [kubeconfig, verb, ...numbers] = process.argv.slice(2);
@@ -44,10 +47,25 @@ async function change(turn: number): Promise<void> {
   });
 }
 
-const turns = Array(verb === "create" ? count : seconds * changesPerSecond).keys();
+async function expose(index: number): Promise<void> {
+  await Bun.sleep(startedAt + (1_000 * seconds * index) / count - performance.now());
+  const annotations = { "metallb.io/address-pool": "many" };
+  await client.create(resources.services, {
+    metadata: { name: `s${index}`, namespace: "default", labels: { exposed: "true" }, annotations },
+    // Node ports would run out at 2,768.
+    spec: {
+      type: "LoadBalancer",
+      allocateLoadBalancerNodePorts: false,
+      selector: { app: "web" },
+      ports: [{ port: 80 }],
+    },
+  });
+}
+
+const turns = Array(verb === "change" ? seconds * changesPerSecond : count).keys();
 await Promise.all(
   Array.from({ length: writers }, async () => {
-    for (const turn of turns) await (verb === "create" ? create : change)(turn);
+    for (const turn of turns) await { create, change, expose }[verb](turn);
   }),
 );
 process.exit();
