@@ -87,11 +87,7 @@ export class ComponentMetrics {
 
   /** A gauge that `fill` sets at each scrape. */
   protected live(name: string, help: string, labelNames: string[], fill: (gauge: Gauge) => void): void {
-    const collect = () => {
-      gauge.reset();
-      fill(gauge);
-    };
-    const gauge: Gauge = new Gauge({ name, help, labelNames, registers: [this.registry], collect });
+    fillForEachScrape(this.gauge(name, help, labelNames), fill);
   }
 
   /** A counter that `fill` sets at each scrape. */
@@ -101,11 +97,7 @@ export class ComponentMetrics {
     labelNames: string[],
     fill: (counter: Counter) => void,
   ): void {
-    const collect = () => {
-      counter.reset();
-      fill(counter);
-    };
-    const counter: Counter = new Counter({ name, help, labelNames, registers: [this.registry], collect });
+    fillForEachScrape(this.counter(name, help, labelNames), fill);
   }
 
   #process(version: string): void {
@@ -122,4 +114,17 @@ export class ComponentMetrics {
       counter.inc((user + system) / 1e6);
     });
   }
+}
+
+/** Between two scrapes it is empty: the series of 10,000 Services take megabytes, and would be old garbage by the next one. */
+function fillForEachScrape<Metric extends Gauge | Counter>(
+  metric: Metric,
+  fill: (metric: Metric) => void,
+): void {
+  const get = metric.get.bind(metric);
+  metric.get = () => {
+    metric.reset();
+    fill(metric);
+    return get().finally(() => metric.reset());
+  };
 }
