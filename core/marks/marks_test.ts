@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { TestCluster } from "#core/cluster/testing/mod.ts";
 import { nodesToMark } from "./deaths.ts";
-import { isSpared, podsToMark } from "./mod.ts";
+import { isSpared, podsToMark, unwatchedServices } from "./mod.ts";
 
 /** Each word is a speaker, and then the nodes that it finds dead. */
 test.each([
@@ -80,6 +80,19 @@ describe("the Pods of a dead node", () => {
       podsToMark(cluster().state, { pods: [pod(more)], daemonSets: [] }, new Set(["dead"]), () => ofNamespace)
         .length,
     ).toBe(Number(isMarked));
+  });
+
+  test("one whose Service has no watched slices is judged by the listed ones", () => {
+    const { state } = cluster().service("inner", behind("web"), []);
+    const markedWith = (nodes: string[]) => {
+      const slices = [
+        { service: "default/inner", endpoints: nodes.map((nodeName) => ({ nodeName, canServe: true })) },
+      ];
+      return podsToMark(state, { pods: [pod()], daemonSets: [], slices }, new Set(["dead"]), () => undefined)
+        .length;
+    };
+    expect(unwatchedServices(state, [pod()])).toEqual(new Set(["default/inner"]));
+    expect([markedWith(both), markedWith(["dead"])]).toEqual([1, 0]);
   });
 
   const when = ({ state }: TestCluster, pods = [pod()], daemonSets = []) => {

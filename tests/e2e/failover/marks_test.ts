@@ -11,6 +11,18 @@ test.skipIf(lacking !== undefined)(
     await cluster.kubectl("scale", "deployment/demo", "--replicas=3");
     await cluster.kubectl("rollout", "status", "deployment/demo");
     await env.serve("web");
+    // Among so many slices the controller watches only those of its own Services, and the mark also depends on another.
+    const items = Array.from({ length: 150 }, (_, at) => ({
+      ...{ apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice", addressType: "IPv4", endpoints: [] },
+      metadata: { name: `other-${at}`, labels: { "kubernetes.io/service-name": `other-${at}` } },
+    }));
+    const inner = {
+      apiVersion: "v1",
+      kind: "Service",
+      metadata: { name: "inner" },
+      spec: { selector: { app: "demo" }, ports: [{ port: 80 }] },
+    };
+    await cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "List", items: [inner, ...items] }));
     await env.untilSettled();
     const { markedPods } = await (await cluster.get("controller", "/api/v1/speakers/node3/failure")).json();
     expect(markedPods).toEqual([{ namespace: "default", name: expect.stringMatching(/^demo-/) }]);
