@@ -207,12 +207,12 @@ export const nodeRows = {
     ...rulesFault,
     severity: "info",
     text: {
-      en: "node {node} counts traffic, but passes no packets on: its kernel lacks NFT_DUP_IPV4 or NFT_FIB_IPV4",
-      ko: "{node} 노드는 트래픽은 세지만 패킷을 넘기지는 않습니다. 커널에 NFT_DUP_IPV4 또는 NFT_FIB_IPV4가 없습니다",
+      en: "node {node} counts traffic, but passes no packets on: its kernel lacks NFT_DUP_IPV4",
+      ko: "{node} 노드는 트래픽은 세지만 패킷을 넘기지는 않습니다. 커널에 NFT_DUP_IPV4가 없습니다",
     },
     remedy: {
-      en: "Install the modules nft_dup_ipv4 and nft_fib_ipv4, and restart the speaker",
-      ko: "nft_dup_ipv4와 nft_fib_ipv4 모듈을 설치하고 스피커를 재시작하세요",
+      en: "Install the module nft_dup_ipv4, and restart the speaker",
+      ko: "nft_dup_ipv4 모듈을 설치하고 스피커를 재시작하세요",
     },
   },
 } as const satisfies Record<string, ProblemRow>;
