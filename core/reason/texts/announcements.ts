@@ -121,4 +121,7 @@ export const announcementsTexts = {
     "node {node} could announce {address}, but it goes to node {winner} (metallb.io/addresses)",
   "announce.selected-interfaces":
     'this layer 2 advertisement selects pool "{pool}" and the Service, on the interfaces {interfaces}',
+  "announce.egress-elsewhere":
+    "{winner} comes before {node}, because all Pods that call out from this address are there",
+  "announce.won-egress": "{node} has all Pods that call out from this address",
 } as const satisfies Record<string, string>;

@@ -2,8 +2,6 @@ import { problemMessages } from "#core/problem/mod.ts";
 import { actionsTexts } from "./actions.ts";
 import { addressesTexts } from "./addresses.ts";
 import { announcementsTexts } from "./announcements.ts";
-import { bgpTexts } from "./bgp.ts";
-import { egressTexts } from "./egress.ts";
 import { predictionsTexts } from "./predictions.ts";
 import { returnPathsTexts } from "./return_paths.ts";
 import { rightsTexts } from "./rights.ts";
@@ -19,8 +17,6 @@ export const reasonTexts = {
   ...problemMessages("en"),
   ...addressesTexts,
   ...announcementsTexts,
-  ...bgpTexts,
-  ...egressTexts,
   ...predictionsTexts,
   ...actionsTexts,
   ...returnPathsTexts,

@@ -3,8 +3,6 @@ import type { ReasonCode } from "#core/reason/mod.ts";
 import { actionsKo } from "./actions.ts";
 import { addressesKo } from "./addresses.ts";
 import { announcementsKo } from "./announcements.ts";
-import { bgpKo } from "./bgp.ts";
-import { egressKo } from "./egress.ts";
 import { predictionsKo } from "./predictions.ts";
 import { returnPathsKo } from "./return_paths.ts";
 import { rightsKo } from "./rights.ts";
@@ -21,8 +19,6 @@ export const reasonsKo: Readonly<Record<ReasonCode, string>> = {
   ...problemMessages("ko"),
   ...addressesKo,
   ...announcementsKo,
-  ...bgpKo,
-  ...egressKo,
   ...predictionsKo,
   ...actionsKo,
   ...returnPathsKo,
