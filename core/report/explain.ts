@@ -155,10 +155,8 @@ function conflictSteps(state: ClusterState, { service, addresses }: Decision): T
     const why = addressesOnNodes(state).get(subject);
     if (why) steps.push(step("announcer", subject, "blocked", why));
   }
-  for (const { why } of (state.latest("apiAddress")?.findings ?? []).filter(
-    (each) => each.service === service,
-  ))
-    steps.push(step("service", service, "noted", why));
+  for (const each of state.latest("apiAddress")?.findings ?? [])
+    if (each.service === service) steps.push(step("service", service, "noted", each.why));
   const why = otherWriters.get(service);
   return why ? [...steps, step("service", service, "blocked", why)] : steps;
 }

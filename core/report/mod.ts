@@ -43,7 +43,7 @@ export { tryService } from "./playground.ts";
 export { poolDetail, poolRows } from "./pools.ts";
 export { eventOfNode, isSameOutcome, Prediction } from "./prediction.ts";
 export { type Detected, grouped } from "./problems/detected.ts";
-export { isAnnouncedElsewhere, isReachable } from "./problems/reach.ts";
+export { isAnnouncedElsewhere } from "./problems/reach.ts";
 export { needsAttention } from "./problems/views.ts";
 export { droppedBy, isProbed, proofOfAddress, reportedProofs } from "./proofs.ts";
 export { acceptedRoutes } from "./routing.ts";

@@ -2,8 +2,9 @@ import { assert } from "#core/bytes/mod.ts";
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { type ServiceView, serviceKey } from "#core/ipam/mod.ts";
 import { formatPrefix } from "#core/net/mod.ts";
-import { electionOf, expectedRoutes, isAdvertised } from "./expected.ts";
+import { type ExpectedRoute, electionOf, expectedRoutes, isAdvertised } from "./expected.ts";
 import { lintFindings } from "./findings.ts";
+import { grouped } from "./problems/detected.ts";
 import { serviceDetail } from "./services.ts";
 import type { TriedRoute, TriedService } from "./shapes/prediction.ts";
 
@@ -48,18 +49,16 @@ export function tryService(
 
 /** Equal routes of several nodes are listed once. */
 function triedRoutes(state: ClusterState, service: string): TriedRoute[] {
-  const groups = Map.groupBy(
-    expectedRoutes(state, service),
-    ({ route }) => `${formatPrefix(route.prefix)} ${route.advertisement}`,
-  );
-  return [...groups.values()].flatMap((all) =>
-    all.slice(0, 1).map(({ route: { prefix, advertisement, communities, localPref } }) => ({
+  const keyOf = ({ route }: ExpectedRoute): string => `${formatPrefix(route.prefix)} ${route.advertisement}`;
+  return grouped(expectedRoutes(state, service), keyOf).map((all) => {
+    const { prefix, advertisement, communities, localPref } = all[0].route;
+    return {
       prefix: formatPrefix(prefix),
       advertisement,
       nodes: [...new Set(all.map(({ node }) => node.name))],
       peers: [...new Set(all.map(({ peer }) => peer))],
       communities: [...communities],
       localPref,
-    })),
-  );
+    };
+  });
 }

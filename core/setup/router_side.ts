@@ -9,14 +9,12 @@ import {
   prefixContains,
 } from "#core/net/mod.ts";
 
+/** In each router's words. Those of RouterOS and VyOS follow the manuals, and were never run. */
+type RouterTexts = Readonly<Record<"frr" | "bird" | "routeros" | "vyos", string>>;
+
 /** What the router of a BGPPeer needs: a session with each node, whose routes it accepts and to which it sends none. */
-export interface RouterSide {
+export interface RouterSide extends RouterTexts {
   readonly peer: string;
-  readonly frr: string;
-  readonly bird: string;
-  /** These two follow the manuals, and were never run. */
-  readonly routeros: string;
-  readonly vyos: string;
   /** The texts have {@link passwordPlaceholder} instead. */
   readonly hasPassword: boolean;
 }
@@ -107,13 +105,9 @@ function hasPassword({ password, passwordSecret }: BgpPeer): boolean {
   return Boolean(password || passwordSecret);
 }
 
-/** A setting of a BGPPeer that the router must match, in each router's words. */
-interface Option {
+/** A setting of a BGPPeer that the router must match. */
+interface Option extends RouterTexts {
   isSet(peer: BgpPeer): boolean;
-  readonly frr: string;
-  readonly bird: string;
-  readonly routeros: string;
-  readonly vyos: string;
 }
 
 const options: readonly Option[] = [

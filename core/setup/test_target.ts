@@ -1,8 +1,7 @@
 import { type BgpSessionRow, type ClusterState, compareText } from "#core/cluster/mod.ts";
 import { peersOfPool } from "#core/config/mod.ts";
-import { parseAddress } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
-import { serviceDetail, sessionRows } from "#core/report/mod.ts";
+import { serviceRow, sessionRows } from "#core/report/mod.ts";
 
 /** What the cluster's state says about the way to an address. */
 export type TestStep = { readonly hasPassed: boolean; readonly why?: Reason } & (
@@ -22,7 +21,10 @@ export function serviceToTest(state: ClusterState, pool: string): string | undef
     .filter((decision) => decision.pool === pool && decision.addresses.length > 0)
     .map(({ service }) => service)
     .sort(compareText);
-  return services.find((service) => portOf(state, service) !== undefined) ?? services[0];
+  const takesConnections = (service: string) =>
+    state.services.get(service)?.endpointsReady &&
+    state.book.view(service)?.ports.some(({ protocol }) => protocol === "TCP");
+  return services.find(takesConnections) ?? services[0];
 }
 
 /** Ends at the first step that fails. Without a Service there is only the step of the sessions. */
@@ -31,15 +33,9 @@ export function testSteps(state: ClusterState, pool: string, service: string | u
   const steps =
     peers.length === 0 ? [] : [sessionStep(sessionRows(state).filter(({ peer }) => peers.includes(peer)))];
   if (service === undefined) return steps;
-  const { addresses: [text = ""] = [], announcers = [], pending: why } = serviceDetail(state, service) ?? {};
-  const address = parseAddress(text);
-  steps.push({
-    step: "address",
-    address: text,
-    hasPassed: address !== undefined,
-    why: address ? undefined : why,
-  });
-  if (!address) return steps;
+  const { addresses: [address = ""] = [], announcers = [], pending: why } = serviceRow(state, service) ?? {};
+  if (!address) return [...steps, { step: "address", address, hasPassed: false, why }];
+  steps.push({ step: "address", address, hasPassed: true });
   if (announcers.length === 0) steps.push({ step: "unannounced", nodes: [], hasPassed: false, why });
   for (const [step, some] of Map.groupBy(announcers, ({ protocol }) => protocol))
     steps.push({ step, nodes: some.map(({ node }) => node), hasPassed: true });
@@ -51,9 +47,4 @@ function sessionStep(sessions: readonly BgpSessionRow[]): TestStep {
   const [up, total] = [sessions.length - down.length, sessions.length];
   const [error] = down.flatMap(({ lastError }) => lastError ?? []).sort((a, b) => b.at - a.at);
   return { step: "sessions", up, total, error, hasPassed: total > 0 && up === total };
-}
-
-function portOf({ services, book }: ClusterState, service: string): number | undefined {
-  if (!services.get(service)?.endpointsReady) return undefined;
-  return book.view(service)?.ports.find(({ protocol }) => protocol === "TCP")?.port;
 }

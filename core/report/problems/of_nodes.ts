@@ -240,13 +240,10 @@ function cannotAvoidDeadPods({ speakers }: ClusterState): Detected[] {
     .states()
     .filter(({ netAdmin }) => netAdmin?.deadPodsError && !netAdmin.problem && !netAdmin.ebpfProxy)
     .sort((a, b) => compareNames(a.node, b.node));
+  const [first] = all;
+  if (!first?.netAdmin?.deadPodsError) return [];
   const nodes = namedNodes(all.map((each) => each.node));
-  return all.slice(0, 1).map((first) =>
-    problemOf("pods.cannot-avoid", node(first.node), {
-      nodes,
-      problem: first.netAdmin?.deadPodsError ?? "",
-    }),
-  );
+  return [problemOf("pods.cannot-avoid", node(first.node), { nodes, problem: first.netAdmin.deadPodsError })];
 }
 
 /** A proxy or a kernel that keeps no connections is no problem while the takeover waits for a silent node. */

@@ -1,7 +1,7 @@
 import * as v from "valibot";
 import { about, count, type EntriesOf, protocol, reasonSchema, text } from "#core/cluster/shapes/mod.ts";
 import type { TraceStep } from "#core/ipam/mod.ts";
-import { problemCodes } from "#core/problem/mod.ts";
+import { objectKinds, problemCodes } from "#core/problem/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 
 /** What changed: regions of the console refresh when one of their topics is poked. */
@@ -39,6 +39,13 @@ export const problemCodeSchema = about("Its entry in docs/problems.md", v.pickli
 
 /** The entries that name a Service. */
 export const serviceName = { namespace: text, name: text };
+
+/** The entries that name an object which users write. */
+export const objectName = {
+  kind: v.picklist(objectKinds),
+  namespace: v.optional(about("Of a Service", text)),
+  name: text,
+};
 
 export const announcerSchema = about(
   "A node that announces an address, by its speaker's report",

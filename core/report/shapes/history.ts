@@ -12,8 +12,7 @@ import {
   text,
   texts,
 } from "#core/cluster/shapes/mod.ts";
-import { objectKinds } from "#core/problem/mod.ts";
-import { type Column, pageOf } from "./common.ts";
+import { type Column, objectName, pageOf } from "./common.ts";
 
 /** The kinds of events, grouped by what they are about. */
 export const historyKinds = {
@@ -45,12 +44,7 @@ export type HistorySubject = v.InferOutput<typeof subjectSchema>;
 const editSchema = about(
   "The difference between two versions of an object",
   v.object({
-    object: v.object({
-      apiVersion: text,
-      kind: v.picklist(objectKinds),
-      namespace: v.optional(about("Of a Service", text)),
-      name: text,
-    }),
+    object: v.object({ apiVersion: text, ...objectName }),
     fields: v.array(
       v.object({
         path: texts,

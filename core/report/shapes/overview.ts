@@ -12,8 +12,8 @@ import {
   text,
 } from "#core/cluster/shapes/mod.ts";
 import type { ConfigFinding } from "#core/config/mod.ts";
-import { objectKinds, problemKinds, subjectKinds } from "#core/problem/mod.ts";
-import { problemCodeSchema } from "./common.ts";
+import { problemKinds, subjectKinds } from "#core/problem/mod.ts";
+import { objectName, problemCodeSchema } from "./common.ts";
 import { leadershipSchema } from "./leadership.ts";
 import { poolSchema } from "./pools.ts";
 import { refusalSchema } from "./services.ts";
@@ -53,11 +53,7 @@ const remedySchema = about(
   "A change that should end the problem. With neither `patch` nor `object`, the target has to be edited by hand",
   v.object({
     label: reasonSchema,
-    target: v.object({
-      kind: v.picklist(objectKinds),
-      namespace: v.optional(about("Of a Service", text)),
-      name: text,
-    }),
+    target: v.object(objectName),
     patch: v.optional(about("A JSON merge patch of the target", v.record(v.string(), v.unknown()))),
     object: v.optional(about("The target, which is to be created", v.record(v.string(), v.unknown()))),
   }),

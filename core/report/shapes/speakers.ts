@@ -62,7 +62,6 @@ export const speakerColumns: readonly Column<SpeakerRow>[] = [
   "announcedBgp",
 ];
 
-/** One speaker with everything it reports about itself and the others. */
 export const nodeFailureSchema = about(
   "What the failure of a node would cost until Kubernetes gives it up",
   v.object({
@@ -86,6 +85,7 @@ export const nodeFailureSchema = about(
 );
 export type NodeFailure = v.InferOutput<typeof nodeFailureSchema>;
 
+/** One speaker with everything it reports about itself and the others. */
 export const speakerDetailSchema = v.object({
   ...speakerSchema.entries,
   interfaces: v.array(interfaceSchema),
