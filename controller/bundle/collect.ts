@@ -2,6 +2,8 @@ import { stringify } from "yaml";
 import { type Connection, errorMessage, type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
 import { redact, redactText } from "./redact.ts";
 
+export type Source = Pick<Connection, "client" | "namespace" | "podLog">;
+
 export interface Collected {
   /** Path in the archive -> text. */
   files: Record<string, string>;
@@ -49,13 +51,9 @@ const isOurs: Readonly<Record<string, (object: KubeObject) => boolean>> = {
 /**
  * Reads what is needed to diagnose a problem without access to the cluster. What cannot be read is listed and left out.
  */
-export async function collect({
-  client,
-  namespace,
-  podLog,
-}: Pick<Connection, "client" | "namespace" | "podLog">): Promise<Collected> {
-  const collected: Collected = { files: {}, missing: [] };
-  const { files, missing } = collected;
+export async function collect({ client, namespace, podLog }: Source): Promise<Collected> {
+  const files: Collected["files"] = {};
+  const missing: string[] = [];
   const lists = new Map<ResourceType, KubeObject[]>();
   for (const resource of [...everywhere, ...own]) {
     const scope = everywhere.includes(resource) ? {} : { namespace };
@@ -91,7 +89,7 @@ export async function collect({
       break;
     }
   }
-  return collected;
+  return { files, missing };
 }
 
 function serviceOf({ metadata }: KubeObject): string {

@@ -6,8 +6,7 @@
  * const { archive, missing } = await makeBundle(connection, "metallb-bundle", version, { "status.txt": text });
  * ```
  */
-import type { Connection } from "#k8s/mod.ts";
-import { collect } from "./collect.ts";
+import { collect, type Source } from "./collect.ts";
 
 export interface Bundle {
   /** A .tar.gz */
@@ -19,7 +18,7 @@ export interface Bundle {
 
 /** Adds `files` to what is read from the API server. Everything is in `folder`. */
 export async function makeBundle(
-  connection: Pick<Connection, "client" | "namespace" | "podLog">,
+  connection: Source,
   folder: string,
   version: string,
   files: Readonly<Record<string, string>>,

@@ -10,6 +10,7 @@ import type {
   ProbeQuestion,
 } from "#server/ports.ts";
 import { makeBundle } from "../bundle/mod.ts";
+import type { ServerContext } from "../servers.ts";
 import { mayCreatePools, SpeakerProbes } from "./speaker_probes.ts";
 import { hasRight } from "./user_access.ts";
 
@@ -19,70 +20,60 @@ const historyMax = 1_000;
  * {@link DiagnosticsPort} on a running controller: its speakers send the requests, and the user's token decides who may
  * start them.
  */
-export class Diagnostics implements DiagnosticsPort {
-  constructor(
-    private readonly connection: Connection,
-    private readonly state: ClusterState,
-    private readonly port: ConsolePort,
-    private readonly version: string,
-  ) {}
+export function diagnosticsPort(context: ServerContext, port: ConsolePort): DiagnosticsPort {
+  const { connection, loop, options } = context;
+  const { as, namespace } = connection;
+  const { state } = loop;
+  return {
+    async probe(token: string, { node, address: text, port }: ProbeQuestion): Promise<ProbeOutcome> {
+      const address = parseAddress(text);
+      if (!address) return { ok: false, why: "malformed" };
+      if (!isOurs(state, address)) return { ok: false, why: "foreign" };
+      // The right to send a request to the speaker's Pod, as `kubectl proxy` needs it.
+      const proxying = { group: "", resource: "pods", subresource: "proxy", verb: "create", namespace };
+      const mayAsk = (await hasRight(as(token), proxying)) || (await mayCreatePools(connection, token));
+      if (!mayAsk) return { ok: false, why: "forbidden" };
+      return await new SpeakerProbes(connection, state).probe(node, address, port);
+    },
 
-  async probe(token: string, { node, address: text, port }: ProbeQuestion): Promise<ProbeOutcome> {
-    const { as, namespace } = this.connection;
-    const address = parseAddress(text);
-    if (!address) return { ok: false, why: "malformed" };
-    if (!this.#isOurs(address)) return { ok: false, why: "foreign" };
-    // The right to send a request to the speaker's Pod, as `kubectl proxy` needs it.
-    const proxying = { group: "", resource: "pods", subresource: "proxy", verb: "create", namespace };
-    const mayAsk = (await hasRight(as(token), proxying)) || (await mayCreatePools(this.connection, token));
-    if (!mayAsk) return { ok: false, why: "forbidden" };
-    return await new SpeakerProbes(this.connection, this.state).probe(node, address, port);
-  }
+    async otherComponents(token: string): Promise<OtherComponents> {
+      const client = as(token);
+      const [proxy, old] = await Promise.all([
+        read(client, "kube-proxy", "kube-system"),
+        read(client, "config", namespace),
+      ]);
+      return { kubeProxy: proxyStatus(proxy), hasOldConfig: typeof old === "object" && "config" in old };
+    },
 
-  async otherComponents(token: string): Promise<OtherComponents> {
-    const { as, namespace } = this.connection;
-    const client = as(token);
-    const [proxy, old] = await Promise.all([
-      read(client, "kube-proxy", "kube-system"),
-      read(client, "config", namespace),
-    ]);
-    return { kubeProxy: proxyStatus(proxy), hasOldConfig: typeof old === "object" && "config" in old };
-  }
-
-  async bundle(token: string): Promise<Uint8Array> {
-    const { connection, state, port, version } = this;
-    const query = { search: "", group: "all", page: 1, pageSize: historyMax } as const;
-    const states = Array.from(state.speakers.announcers.states(), (one) => [
-      `speakers/${one.node}.json`,
-      json(one),
-    ]);
-    const podLog: Connection["podLog"] = (place, pod, more) =>
-      connection.podLog(place, pod, { ...more, token });
-    const asUser = { client: connection.as(token), namespace: connection.namespace, podLog };
-    const { archive } = await makeBundle(asUser, "metallb-bundle", version, {
-      "overview.json": json(port.overview()),
-      "incidents.json": json(port.incidents({ ...query, since: 0 }).rows),
-      "history.json": json(port.history(query).rows),
-      ...Object.fromEntries(states),
-    });
-    return archive;
-  }
-
-  #isOurs(address: IpAddress): boolean {
-    const { pools } = this.state.config;
-    return (
-      pools.some(({ ranges }) => ranges.some((range) => rangeContains(range, address))) ||
-      this.state.groups.holdersOf(formatAddress(address)).size > 0
-    );
-  }
+    async bundle(token: string): Promise<Uint8Array> {
+      const query = { search: "", group: "all", page: 1, pageSize: historyMax } as const;
+      const states = Array.from(state.speakers.announcers.states(), (one) => [
+        `speakers/${one.node}.json`,
+        json(one),
+      ]);
+      const podLog: Connection["podLog"] = (place, pod, more) =>
+        connection.podLog(place, pod, { ...more, token });
+      const asUser = { client: as(token), namespace, podLog };
+      const { archive } = await makeBundle(asUser, "metallb-bundle", options.version, {
+        "overview.json": json(port.overview()),
+        "incidents.json": json(port.incidents({ ...query, since: 0 }).rows),
+        "history.json": json(port.history(query).rows),
+        ...Object.fromEntries(states),
+      });
+      return archive;
+    },
+  };
 }
 
-/** The ConfigMap's data; `absent` and `unread` if it does not exist or cannot be read. */
-async function read(
-  client: KubeClient,
-  name: string,
-  namespace: string,
-): Promise<Record<string, string> | "absent" | "unread"> {
+function isOurs({ config, groups }: ClusterState, address: IpAddress): boolean {
+  const isInPool = config.pools.some(({ ranges }) => ranges.some((range) => rangeContains(range, address)));
+  return isInPool || groups.holdersOf(formatAddress(address)).size > 0;
+}
+
+/** A ConfigMap's data; `absent` and `unread` if it does not exist or cannot be read. */
+type Data = Record<string, string> | "absent" | "unread";
+
+async function read(client: KubeClient, name: string, namespace: string): Promise<Data> {
   try {
     const { data } = await client.get(resources.configMaps, name, namespace);
     return (data ?? {}) as Record<string, string>;
@@ -91,7 +82,7 @@ async function read(
   }
 }
 
-function proxyStatus(data: Record<string, string> | "absent" | "unread"): OtherComponents["kubeProxy"] {
+function proxyStatus(data: Data): OtherComponents["kubeProxy"] {
   if (typeof data === "string") return data;
   try {
     return readProxyConfig(data["config.conf"] ?? "").mustAct ? "everywhere" : "fine";

@@ -1,2 +1,34 @@
 /** The console of a running controller: its data, and requests with the rights of the logged-in user. */
-export { consoleOptions } from "./console_options.ts";
+import { tenantOf } from "#core/report/mod.ts";
+import type { ConsoleOptions } from "#server/mod.ts";
+import type { HistoryRecorder } from "../history/mod.ts";
+import type { ServerContext } from "../servers.ts";
+import { consolePort } from "./console_port.ts";
+import { diagnosticsPort } from "./diagnostics.ts";
+import { Setup } from "./setup.ts";
+import { userAccess } from "./user_access.ts";
+import { UserActions } from "./user_actions.ts";
+
+export function consoleOptions(context: ServerContext, history: HistoryRecorder): ConsoleOptions {
+  const { connection, loop, options, shadow, clock, log } = context;
+  const port = consolePort(context, history);
+  const actions = new UserActions(connection, loop.state, clock, context.marks);
+  return {
+    port,
+    actions,
+    tenantOf: (namespaces) => tenantOf(loop.state, namespaces),
+    setup: new Setup(context, port, actions),
+    diagnostics: diagnosticsPort(context, port),
+    auth: userAccess(connection, loop.state),
+    shadow: shadow && (() => shadow.report),
+    // The chart names its Deployment and its roles after the release.
+    installation: {
+      namespace: connection.namespace,
+      name: options.deployment?.match(/^(.+)-controller$/)?.[1] ?? "metallb",
+    },
+    baseUrl: options.consoleUrl,
+    logoutUrl: options.consoleLogoutUrl,
+    version: options.version,
+    fault: log.error,
+  };
+}

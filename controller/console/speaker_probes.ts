@@ -45,8 +45,9 @@ export class SpeakerProbes {
         : { kind: "tcp", address: target, port };
     const answer = await this.#ask(node, question);
     if (!answer.ok) return answer;
-    const { body } = answer;
-    return { ok: true, result: port === undefined ? this.#neighbours(body, target) : connected(body) };
+    if (port === undefined) return { ok: true, result: this.#neighbours(answer.body, target) };
+    const { connected: isOpen, ...rest } = v.parse(connection, answer.body);
+    return { ok: true, result: { kind: "connection", isOpen, ...rest } };
   }
 
   /** Those of the addresses for which a host answers. Undefined: not checked, as with an older speaker. */
@@ -99,9 +100,4 @@ export class SpeakerProbes {
       problems,
     };
   }
-}
-
-function connected(body: unknown): ProbeResult {
-  const { connected: isOpen, ...rest } = v.parse(connection, body);
-  return { kind: "connection", isOpen, ...rest };
 }

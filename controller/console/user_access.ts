@@ -1,7 +1,8 @@
 import * as v from "valibot";
 import type { ClusterState } from "#core/cluster/mod.ts";
 import type { Connection, KubeClient, ResourceType } from "#k8s/mod.ts";
-import { type AuthPort, type Grant, type Identity, writeVerbs } from "#server/ports.ts";
+import { TokenReviewer } from "#k8s/mod.ts";
+import { type AuthPort, type Grant, writeVerbs } from "#server/ports.ts";
 
 function reviews(kind: string): ResourceType {
   const plural = `${kind.toLowerCase()}s`;
@@ -23,38 +24,34 @@ export async function hasRight(
 const namespacesMax = 500;
 const atOnce = 20;
 
-/** Lets users in who may list Services in all namespaces, or, with a narrower view, in some namespaces. */
-export class UserAccess implements AuthPort {
-  /** The reviewer identifies the user of a token, and checks whether the user may list Services in all namespaces. */
-  constructor(
-    private readonly reviewer: AuthPort,
-    private readonly connection: Pick<Connection, "as">,
-    private readonly state: Pick<ClusterState, "namespaces">,
-  ) {}
+/**
+ * Lets users in who may list Services in all namespaces, which the reviewer checks, or with a narrower view in some
+ * namespaces. Not cached: a login by a one-time token must reach the API server.
+ */
+export function userAccess(connection: Connection, state: ClusterState): AuthPort {
+  const reviewer = new TokenReviewer(connection.client);
+  return {
+    async authenticate(token) {
+      const identity = await reviewer.authenticate(token);
+      if (!identity?.isForbidden) return identity;
+      const namespaces = await allowedIn(connection.as(token), state);
+      const { username, groups } = identity;
+      return namespaces.length === 0 ? identity : { username, groups, namespaces };
+    },
+  };
+}
 
-  async authenticate(token: string): Promise<Identity | undefined> {
-    const identity = await this.reviewer.authenticate(token);
-    if (!identity?.isForbidden) return identity;
-    const namespaces = await this.#allowedIn(token);
-    const { username, groups } = identity;
-    return namespaces.length === 0 ? identity : { username, groups, namespaces };
+async function allowedIn(client: KubeClient, { namespaces }: ClusterState): Promise<string[]> {
+  const asked = [...namespaces.keys()].sort().slice(0, namespacesMax);
+  const allowed: string[] = [];
+  while (asked.length > 0) {
+    const some = asked.splice(0, atOnce);
+    const answers = await Promise.all(
+      some.map((namespace) => hasRight(client, { group: "", resource: "services", verb: "list", namespace })),
+    );
+    allowed.push(...some.filter((_, index) => answers[index]));
   }
-
-  async #allowedIn(token: string): Promise<string[]> {
-    const client = this.connection.as(token);
-    const asked = [...this.state.namespaces.keys()].sort().slice(0, namespacesMax);
-    const allowed: string[] = [];
-    while (asked.length > 0) {
-      const some = asked.splice(0, atOnce);
-      const answers = await Promise.all(
-        some.map((namespace) =>
-          hasRight(client, { group: "", resource: "services", verb: "list", namespace }),
-        ),
-      );
-      allowed.push(...some.filter((_, index) => answers[index]));
-    }
-    return allowed;
-  }
+  return allowed;
 }
 
 const texts = v.nullish(v.array(v.string()), []);

@@ -24,13 +24,8 @@ export class EditRecorder {
   ) {
     const { caches } = context;
     for (const kind of configKinds) this.#watchConfiguration(caches[kind]);
-    this.#watchAnnotations(caches.nodes, ({ name }) => ({ apiVersion: "v1", kind: "Node", name }));
-    this.#watchAnnotations(caches.services, ({ namespace, name }) => ({
-      apiVersion: "v1",
-      kind: "Service",
-      namespace,
-      name,
-    }));
+    this.#watchAnnotations("Node", caches.nodes);
+    this.#watchAnnotations("Service", caches.services);
   }
 
   /** The user is about to write the object; whether that succeeds is known when the change arrives. A Service's name is `namespace/name`. */
@@ -65,14 +60,15 @@ export class EditRecorder {
     isSubscribed = true;
   }
 
-  #watchAnnotations<View extends Written>(
+  #watchAnnotations<View extends Written & { namespace?: string; name: string }>(
+    kind: "Node" | "Service",
     cache: Informer<View>,
-    objectOf: (view: View) => Edit["object"],
   ): void {
     cache.subscribe({
       changed: (after, before, _, managedFields) => {
+        const { namespace, name } = after;
         if (before && before.annotations !== after.annotations)
-          this.#record(objectOf(after), before, after, managedFields);
+          this.#record({ apiVersion: "v1", kind, namespace, name }, before, after, managedFields);
       },
       removed: () => {},
     });

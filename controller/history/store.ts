@@ -30,9 +30,9 @@ interface Unread<Change> {
 
 type HistoryLimits = Omit<HistoryPage["kept"], "isLasting">;
 
-export const lastingLimits: HistoryLimits = { entriesMax: 200_000, ageMaxMs: 90 * 86_400_000 };
+const lastingLimits: HistoryLimits = { entriesMax: 200_000, ageMaxMs: 90 * 86_400_000 };
 /** Limit without a volume: about 10 MB. */
-export const memoryLimits: HistoryLimits = { entriesMax: 5_000, ageMaxMs: 7 * 86_400_000 };
+const memoryLimits: HistoryLimits = { entriesMax: 5_000, ageMaxMs: 7 * 86_400_000 };
 
 /** Subjects stored with each write of an entry for searching: one cause may move thousands of addresses. */
 const subjectsMax = 5_000;
@@ -64,16 +64,14 @@ const steps: readonly string[] = [
 /** The history in SQLite: in a file that survives restarts, or in memory. */
 export class HistoryStore {
   readonly #database: Database;
-  readonly #limits: HistoryLimits;
-  readonly #isLasting: boolean;
+  readonly #kept: HistoryPage["kept"];
   #untilPrune = 0;
   /** See {@link addWhenRead}; the oldest first. */
   #unread: Unread<unknown>[] = [];
 
   /** Throws if the file cannot be opened, is not a database, or was written by a newer release. */
   constructor(file: string | undefined, limits = file === undefined ? memoryLimits : lastingLimits) {
-    this.#limits = limits;
-    this.#isLasting = file !== undefined;
+    this.#kept = { ...limits, isLasting: file !== undefined };
     this.#database = new Database(file ?? ":memory:", { create: true, strict: true });
     // If the machine crashes, the last entries may be lost, but the file stays intact.
     this.#database.exec(
@@ -95,7 +93,7 @@ export class HistoryStore {
   /** In one transaction, the oldest first. Leaves out those that the limit would remove at once. */
   addAll(entries: readonly Recorded[]): void {
     this.#database.transaction(() => {
-      for (const entry of entries.slice(-this.#limits.entriesMax)) this.#insert(entry);
+      for (const entry of entries.slice(-this.#kept.entriesMax)) this.#insert(entry);
       this.#untilPrune -= entries.length;
       const last = entries.at(-1);
       if (last && this.#untilPrune <= 0) this.#prune(last.at);
@@ -108,8 +106,8 @@ export class HistoryStore {
    */
   addWhenRead<Change>(changes: readonly Change[], build: (change: Change) => Recorded): void {
     const entries = changes.map((change) => ({ change, build }));
-    this.#unread = this.#unread.concat(entries).slice(-this.#limits.entriesMax);
-    if (this.#isLasting) this.#addUnread();
+    this.#unread = this.#unread.concat(entries).slice(-this.#kept.entriesMax);
+    if (this.#kept.isLasting) this.#addUnread();
   }
 
   #addUnread(): void {
@@ -186,7 +184,7 @@ export class HistoryStore {
         group,
       ),
     );
-    return { rows, total, page, pageSize, kept: { ...this.#limits, isLasting: this.#isLasting } };
+    return { rows, total, page, pageSize, kept: this.#kept };
   }
 
   #withAftermath(id: number, row: HistoryRow): HistoryRow {
@@ -246,7 +244,7 @@ export class HistoryStore {
   }
 
   #prune(now: WallMs): void {
-    const { entriesMax, ageMaxMs } = this.#limits;
+    const { entriesMax, ageMaxMs } = this.#kept;
     this.#untilPrune = pruneEvery;
     this.#database.query("DELETE FROM entry WHERE at < ?").run(now - ageMaxMs);
     this.#database

@@ -1,3 +1,3 @@
 /** Reads a cluster once and evaluates it without writing anything, for the command line. */
-export { type ClusterReading, type ReadingOptions, readCluster } from "./read_cluster.ts";
+export { type ClusterReading, readCluster } from "./read_cluster.ts";
 export { writtenAddresses } from "./written_states.ts";

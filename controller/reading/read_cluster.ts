@@ -235,17 +235,13 @@ function explainRefusal(error: unknown): never {
   throw error;
 }
 
-async function within<T>(limitMs: number, work: Promise<T>, refused: ReadonlySet<string>): Promise<T> {
+function within<T>(limitMs: number, work: Promise<T>, refused: ReadonlySet<string>): Promise<T> {
   const limit = Promise.withResolvers<never>();
   const timer = setTimeout(() => {
     const why = refused.size > 0 ? `: ${[...refused].join("; ")}` : "";
     limit.reject(new Error(`The cluster could not be read within ${limitMs / 1000} s${why}`));
   }, limitMs);
-  try {
-    return await Promise.race([work, limit.promise]);
-  } finally {
-    clearTimeout(timer);
-  }
+  return Promise.race([work, limit.promise]).finally(() => clearTimeout(timer));
 }
 
 /** A log that collects its warnings about what could not be read. */
