@@ -162,7 +162,7 @@ export type Theme = "system" | "light" | "dark";
 
 export const themes = ["system", "light", "dark"] as const satisfies readonly Theme[];
 
-export function isTheme(text: string | undefined): text is Theme {
+export function isTheme(text: unknown): text is Theme {
   return themes.some((theme) => theme === text);
 }
 

@@ -39,7 +39,7 @@ export function IncidentsRegion(props: ListProps) {
           {incidentKinds.map((kind) => filter({ kind }, t(`incidents.kind.${kind}`)))}
         </nav>
       </ListToolbar>
-      <IncidentLanes {...props} title={query.service ?? t("incidents.allServices")} />
+      <IncidentLanes {...props} />
       {incidents.total === 0 ? <p class="calm muted">{t("incidents.none")}</p> : <IncidentTable {...props} />}
       <p class="muted">
         {t(incidents.storeError ? "incidents.notKept" : "incidents.kept")}{" "}
@@ -84,15 +84,8 @@ export interface Lanes {
 const stepsMs = [1, 5, 15, 30, 120, 360, 720, 1_440, 2_880, 5_760, 10_080].map((minutes) => minutes * 60_000);
 const stepsMax = 4.5;
 
-interface LanesProps {
-  lanes: Lanes;
-  /** Of the first lane. */
-  title: string;
-  isUnchecked: boolean;
-}
-
 /** One time axis, with a lane for each node and Service. */
-export function IncidentLanes({ lanes: { all, nodes, services, hidden }, title, isUnchecked }: LanesProps) {
+function IncidentLanes({ lanes: { all, nodes, services, hidden }, query, isUnchecked }: ListProps) {
   const from = all.periods[0]?.from ?? now() - 1;
   const percentOf = (at: Instant): number => Math.max(0, (100 * (at - from)) / (now() - from));
   const stepMs = stepsMs.find((ms) => now() - from <= stepsMax * ms) ?? now() - from;
@@ -106,7 +99,7 @@ export function IncidentLanes({ lanes: { all, nodes, services, hidden }, title, 
       <figcaption>
         {periodText(all, words)} <span class="muted">{availabilityText(all, words)}</span>
       </figcaption>
-      <strong>{title}</strong>
+      <strong>{query.service ?? t("incidents.allServices")}</strong>
       {strip(all)}
       {nodes.map(({ name, incidents }) => (
         <>

@@ -8,7 +8,7 @@ import type { ConsoleEnv } from "../routes/context.ts";
 import type { ConsoleSection } from "./header.tsx";
 import { Header } from "./header.tsx";
 import { Heading } from "./parts/blocks.tsx";
-import { Mark } from "./parts/inline.tsx";
+import { Mark, plainLink } from "./parts/inline.tsx";
 import { now, t, words } from "./reader.ts";
 import { CachedBanner } from "./strip.tsx";
 
@@ -77,13 +77,9 @@ export function Layout(props: LayoutProps) {
           <span>{`metallb-ts ${features.version}`}</span>
           {props.apiPath === undefined || session === undefined ? null : (
             <>
-              <a href={props.apiPath} hx-boost="false">
-                {t("footer.json", { path: props.apiPath })}
-              </a>
+              {plainLink(props.apiPath, t("footer.json", { path: props.apiPath }))}
               <Downloads apiPath={props.apiPath} />
-              <a href="/api/v1/openapi.json" hx-boost="false">
-                {t("footer.api")}
-              </a>
+              {plainLink("/api/v1/openapi.json", t("footer.api"))}
             </>
           )}
         </footer>
@@ -101,13 +97,8 @@ function Downloads({ apiPath }: { apiPath: string }) {
   if (list === undefined) return null;
   return (
     <span>
-      {t("footer.download")}{" "}
-      <a href={`${list}.csv${query}`} hx-boost="false">
-        CSV
-      </a>{" "}
-      <a href={`${list}.json${query}`} hx-boost="false">
-        JSON
-      </a>
+      {t("footer.download")} {plainLink(`${list}.csv${query}`, "CSV")}{" "}
+      {plainLink(`${list}.json${query}`, "JSON")}
     </span>
   );
 }

@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import { Code, Heading } from "./parts/blocks.tsx";
+import { plainLink } from "./parts/inline.tsx";
 import { t } from "./reader.ts";
 
 interface LoginProps {
@@ -67,13 +68,7 @@ export function ProxyLogoutPage({ logoutUrl }: { logoutUrl?: string }) {
     <div class="message">
       <Heading title={t("logout")} />
       <p>{t("logout.proxy")}</p>
-      {logoutUrl === undefined ? null : (
-        <p>
-          <a href={logoutUrl} hx-boost="false">
-            {t("logout.atProxy")}
-          </a>
-        </p>
-      )}
+      {logoutUrl === undefined ? null : <p>{plainLink(logoutUrl, t("logout.atProxy"))}</p>}
     </div>
   );
 }

@@ -1,5 +1,6 @@
 /** @jsxImportSource hono/jsx */
 
+import { serviceKey } from "#core/ipam/mod.ts";
 import type { AddressHolder, PoolDetail } from "#core/report/mod.ts";
 import { pageOf } from "#core/report/mod.ts";
 import { nobodyMark } from "../service_state.ts";
@@ -13,7 +14,7 @@ import { Empty, Fact, Section } from "./parts/blocks.tsx";
 import { Mark, ServiceLink } from "./parts/inline.tsx";
 import { Pager } from "./parts/list_toolbar.tsx";
 import { PoolMeters } from "./parts/pool_meter.tsx";
-import { Table } from "./parts/table.tsx";
+import { column, ListTable } from "./parts/table.tsx";
 import { listPath, pageSizeDefault, poolPath, servicesPath } from "./paths.ts";
 import { Policies } from "./pool_policies.tsx";
 import { Advertisements, AllowedServices, Ranges } from "./pools.tsx";
@@ -99,6 +100,8 @@ function PoolFacts({ pool }: { pool: PoolDetail }) {
 /** Every address in use, with its Services and announcers. */
 function Holders({ pool, page }: PoolProps) {
   const owners = ownersOf(pool);
+  const isOwner = ({ address, services }: AddressHolder): boolean =>
+    services.some((service) => owners.get(address)?.includes(serviceKey(service)));
   const shown = pageOf(pool.holders, { page, pageSize: pageSizeDefault });
   const urlOf = (to: number): string => listPath(poolPath(pool.name), { page: to });
   return (
@@ -107,72 +110,60 @@ function Holders({ pool, page }: PoolProps) {
       title={t("holders.title")}
       aside={<Pager {...shown} regionId={regionId} urlOf={urlOf} />}
     >
-      {pool.holders.length === 0 ? (
-        <Empty
-          title={t("holders.none")}
-          command="kubectl expose deployment my-app --port 80 --type LoadBalancer"
-          hint={t("holders.noneHint")}
-        />
-      ) : (
-        <Table
-          caption={t("holders.title")}
-          columns={[
-            { label: t("column.address"), width: 17 },
-            { label: t("nav.services") },
-            { label: t("column.announcer"), width: 21 },
-          ]}
-        >
-          {shown.rows.map((holder) => (
-            <HolderRow holder={holder} owners={owners.get(holder.address)} />
-          ))}
-        </Table>
-      )}
+      <ListTable<AddressHolder>
+        caption={t("holders.title")}
+        rows={shown.rows}
+        rowAttributes={({ address }) => ({ id: `holder:${address}` })}
+        empty={
+          <Empty
+            title={t("holders.none")}
+            command="kubectl expose deployment my-app --port 80 --type LoadBalancer"
+            hint={t("holders.noneHint")}
+          />
+        }
+        columns={[
+          column.addressHeader(t("column.address"), 17, (holder) => (
+            <>
+              {holder.address} {isOwner(holder) && <small class="tag">{t("map.reserved")}</small>}
+            </>
+          )),
+          column.custom(t("nav.services"), "rest", (holder) =>
+            servicesCell(holder, isOwner(holder) ? undefined : owners.get(holder.address)),
+          ),
+          column.text(t("column.announcer"), 21, ({ announcers, phase }) =>
+            announcers.length === 0 ? (
+              <Mark {...nobodyMark(phase, words)} />
+            ) : (
+              <AnnouncerList announcers={announcers} />
+            ),
+          ),
+        ]}
+      />
     </Section>
   );
 }
 
-interface HolderProps {
-  holder: AddressHolder;
-  owners: readonly string[] | undefined;
-}
-
-function HolderRow({ holder, owners = [] }: HolderProps) {
-  const isOthers =
-    owners.length > 0 &&
-    !holder.services.some(({ namespace, name }) => owners.includes(`${namespace}/${name}`));
-  const hasNote = isOthers || holder.kept !== undefined;
+/** `others`: the Services for which the address is reserved, if none of them has it. */
+function servicesCell(holder: AddressHolder, others: readonly string[] | undefined) {
   return (
-    <tr id={`holder:${holder.address}`}>
-      <th scope="row" class="address">
-        {holder.address}{" "}
-        {owners.length > 0 && !isOthers ? <small class="tag">{t("map.reserved")}</small> : null}
-      </th>
-      <td class={hasNote ? "long" : undefined} data-label={t("nav.services")}>
-        {holder.services.map(({ namespace, name, ports }) => (
-          <div>
-            <ServiceLink service={`${namespace}/${name}`} /> <span class="muted">{ports.join(", ")}</span>
-          </div>
-        ))}
-        {holder.kept === undefined ? null : (
-          <div class="note">
-            <Mark tone="warning" word={t(`holders.kept.${holder.kept}`)} />
-            <p class="why">{t(`holders.keptHint.${holder.kept}`)}</p>
-          </div>
-        )}
-        {isOthers ? (
-          <div class="note">
-            <Mark tone="warning" word={t("holders.reservedForOther", { service: owners.join(", ") })} />
-            <p class="why">{t("holders.reservedForOtherHint")}</p>
-          </div>
-        ) : null}
-      </td>
-      <td data-label={t("column.announcer")}>
-        {holder.announcers.length === 0 ? (
-          <Mark {...nobodyMark(holder.phase, words)} />
-        ) : (
-          <AnnouncerList announcers={holder.announcers} />
-        )}
-      </td>
-    </tr>
+    <td class={others || holder.kept ? "long" : undefined} data-label={t("nav.services")}>
+      {holder.services.map(({ namespace, name, ports }) => (
+        <div>
+          <ServiceLink service={`${namespace}/${name}`} /> <span class="muted">{ports.join(", ")}</span>
+        </div>
+      ))}
+      {holder.kept === undefined ? null : (
+        <div class="note">
+          <Mark tone="warning" word={t(`holders.kept.${holder.kept}`)} />
+          <p class="why">{t(`holders.keptHint.${holder.kept}`)}</p>
+        </div>
+      )}
+      {others ? (
+        <div class="note">
+          <Mark tone="warning" word={t("holders.reservedForOther", { service: others.join(", ") })} />
+          <p class="why">{t("holders.reservedForOtherHint")}</p>
+        </div>
+      ) : null}
+    </td>
   );
 }

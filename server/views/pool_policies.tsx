@@ -12,46 +12,51 @@ const shownMax = 8;
 
 /** The settings from the pool's annotations, each with its annotation. */
 export function Policies({ policies }: { policies: PoolPolicies }) {
-  const { quota, reuseAfterMs, onRemoval, reservations = [], externalIps, returnVia } = policies;
+  const {
+    quota,
+    reuseAfterMs,
+    onRemoval,
+    reservations = [],
+    externalIps,
+    returnVia,
+    prefix,
+    dhcp,
+  } = policies;
   const byPool = reservations.filter((one) => one.by === "pool");
   const byService = reservations.filter((one) => one.by === "service");
   const ranges = (policies.excluded ?? []).map((range) => <span class="address">{range}</span>);
-  const policy = (term: string, annotation: string, value: Child) =>
-    value && (
-      <Policy term={term} annotation={annotation}>
-        {value}
-      </Policy>
-    );
   const list = (term: string, annotation: string, items: Child[]) =>
     policy(term, annotation, items.length > 0 && <Listed items={items} />);
   return (
     <Section name="policies" title={t("policies.title")}>
       <dl class="facts policies">
-        <Prefix policies={policies} />
-        <Leases policies={policies} />
+        {prefix &&
+          policy(t("policies.prefix", { interface: prefix.interface }), "prefix-from", prefixLines(prefix))}
+        {dhcp && policy(t("policies.dhcp", { interface: dhcp.interface }), "dhcp", leaseLines(dhcp))}
         {list(t("policies.reservations"), "reservations", byPool.map(reservationLine))}
         {list(t("policies.byService"), "reserved-by-services", byService.map(reservationLine))}
         {list(t("policies.excluded"), "exclude-addresses", ranges)}
         {quota && list(t("policies.quota"), "quota-per-namespace", quotaLines(quota))}
-        {reuseAfterMs === undefined ? null : (
-          <Policy term={t("policies.reuseAfter")} annotation="reuse-after">
-            {t("policies.reuseAfterText", { duration: words.duration(reuseAfterMs) })}
-          </Policy>
-        )}
+        {reuseAfterMs !== undefined &&
+          policy(
+            t("policies.reuseAfter"),
+            "reuse-after",
+            t("policies.reuseAfterText", { duration: words.duration(reuseAfterMs) }),
+          )}
         {policy(t("policies.onRemoval"), "on-removal", onRemoval && t(`policies.${onRemoval}`))}
-        {externalIps === undefined ? null : (
-          <Policy term={t("policies.externalIps")} annotation="external-ips">
-            <Listed items={externalIps.map(reservationLine)} />
-          </Policy>
-        )}
-        {returnVia === undefined ? null : (
-          <Policy term={t("policies.returnVia")} annotation="return-via">
-            <div class="address">{returnVia.gateways.join(", ")}</div>
+        {externalIps &&
+          policy(
+            t("policies.externalIps"),
+            "external-ips",
+            <Listed items={externalIps.map(reservationLine)} />,
+          )}
+        {returnVia &&
+          policy(t("policies.returnVia"), "return-via", [
+            <div class="address">{returnVia.gateways.join(", ")}</div>,
             <div class="muted">
               <Listed items={returnVia.inUse.map(words.reason)} empty={t("policies.returnUnused")} />
-            </div>
-          </Policy>
-        )}
+            </div>,
+          ])}
         {policy(t("egress.title"), "allow-egress", policies.allowsEgress && t("policies.allowsEgress"))}
         {policy(
           "spec.loadBalancerIP",
@@ -63,26 +68,18 @@ export function Policies({ policies }: { policies: PoolPolicies }) {
   );
 }
 
-function Prefix({ policies: { prefix } }: { policies: PoolPolicies }) {
-  if (!prefix) return null;
-  return (
-    <Policy term={t("policies.prefix", { interface: prefix.interface })} annotation="prefix-from">
-      {prefix.current === undefined ? t("policies.noPrefix") : <div class="address">{prefix.current}</div>}
-      {prefix.former.map((one) => (
-        <div class="muted">
-          {t("policies.formerPrefix", {
-            prefix: one.prefix,
-            duration: words.duration(one.until - now()),
-          })}
-        </div>
-      ))}
-    </Policy>
+function prefixLines({ current, former }: NonNullable<PoolPolicies["prefix"]>): Child {
+  const texts = former.map(({ prefix, until }) =>
+    t("policies.formerPrefix", { prefix, duration: words.duration(until - now()) }),
   );
+  return [
+    current === undefined ? t("policies.noPrefix") : <div class="address">{current}</div>,
+    <Lines items={texts} kind="muted" />,
+  ];
 }
 
-function Leases({ policies: { dhcp } }: { policies: PoolPolicies }) {
-  if (!dhcp) return null;
-  const lines = dhcp.clients.map(({ namespace, name, mac, lease }) => (
+function leaseLines({ clients }: NonNullable<PoolPolicies["dhcp"]>): Child {
+  const lines = clients.map(({ namespace, name, mac, lease }) => (
     <>
       {reservationLine({ namespace, name, addresses: lease ? [lease.address] : [] })}
       <div class="muted">
@@ -96,11 +93,7 @@ function Leases({ policies: { dhcp } }: { policies: PoolPolicies }) {
       </div>
     </>
   ));
-  return (
-    <Policy term={t("policies.dhcp", { interface: dhcp.interface })} annotation="dhcp">
-      <Listed items={lines} />
-    </Policy>
-  );
+  return <Listed items={lines} />;
 }
 
 function reservationLine(one: { namespace: string; name: string; addresses: string[] }) {
@@ -118,17 +111,12 @@ function quotaLines({ namespaces, others }: NonNullable<PoolPolicies["quota"]>):
   return [...lines, t(forOthers, { count: others })];
 }
 
-interface PolicyProps {
-  term: string;
-  /** The annotation without its prefix. */
-  annotation: string;
-  children?: Child;
-}
-
-function Policy({ term, annotation, children }: PolicyProps) {
+/** Nothing without a value. The annotation is without its prefix. */
+function policy(term: string, annotation: string, value: Child): Child {
+  if (!value) return null;
   return (
     <Fact name={term}>
-      {children}
+      {value}
       <small class="origin">{`metallb.io/${annotation}`}</small>
     </Fact>
   );

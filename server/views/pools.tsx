@@ -99,15 +99,14 @@ export function AllowedServices({ pool, all = false }: { pool: PoolSummary; all?
   return (
     <>
       {autoAssign ? t(whom) : t("pools.onRequest")}
-      {allocation === undefined ? null : <Allocation allocation={allocation} all={all} />}
+      {allocation && <Lines items={allocationLines(allocation, all)} kind="muted" />}
       {avoidBuggyIPs ? <div class="muted">{t("pools.avoidsBuggy")}</div> : null}
     </>
   );
 }
 
 /** Namespaces by name or label, and Services by label. */
-function Allocation(props: { allocation: PoolAllocation; all: boolean }) {
-  const { allocation, all } = props;
+function allocationLines(allocation: PoolAllocation, all: boolean): string[] {
   const { priority, namespaces, namespaceSelectors, serviceSelectors } = allocation;
   const selectors = [
     ...(namespaces.length > 0 ? [t("pools.namespaces", { names: namespaces.join(", ") })] : []),
@@ -115,8 +114,7 @@ function Allocation(props: { allocation: PoolAllocation; all: boolean }) {
     ...serviceSelectors.map((selector) => t("pools.servicesWith", { selector })),
   ];
   const order = priority === 0 ? [] : [t("pools.priority", { priority })];
-  const lines = all ? [...selectors, ...order] : order;
-  return <Lines items={lines} kind="muted" />;
+  return all ? [...selectors, ...order] : order;
 }
 
 /** The way into an empty cluster. */

@@ -11,9 +11,9 @@ import { region } from "./hx.ts";
 import { type Past, PastSection } from "./incidents.tsx";
 import { NetworkMapView } from "./network/network_map.tsx";
 import { AnnouncerList, ShareList } from "./parts/announcers.tsx";
-import { Fact } from "./parts/blocks.tsx";
+import { Fact, Section } from "./parts/blocks.tsx";
 import { SubjectHistory } from "./parts/history_list.tsx";
-import { Age, Mark, Quoted } from "./parts/inline.tsx";
+import { Age, Mark, plainLink, Quoted } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { PathView } from "./path_view.tsx";
 import { listPath, poolPath, servicePath } from "./paths.ts";
@@ -38,13 +38,7 @@ export function ServiceRegion({ service, pools, history, past }: ServiceProps) {
   return (
     <div {...region(regionId, url, ["services", "layer2", "bgp", "history"])} class="stack">
       <ServiceFacts service={service} />
-      <section aria-labelledby="path-title">
-        <div class="title">
-          <h2 id="path-title">{t("path.title")}</h2>
-          <a href={`/api/v1${url}/explain`} hx-boost="false">
-            {t("path.json")}
-          </a>
-        </div>
+      <Section name="path" title={t("path.title")} aside={plainLink(`/api/v1${url}/explain`, t("path.json"))}>
         <p class="summary" data-utc="">
           {summary}
         </p>
@@ -58,7 +52,7 @@ export function ServiceRegion({ service, pools, history, past }: ServiceProps) {
           <summary>{t("playground.why")}</summary>
           <PathView trace={service.trace} />
         </details>
-      </section>
+      </Section>
       <PastSection past={past} isUnchecked={service.health === "announced"} />
       <ForecastSection forecast={service.forecast} />
       <ServiceCheck service={service} />

@@ -6,11 +6,11 @@ import { whyPending } from "../explanation.ts";
 import { upShare } from "../incident_text.ts";
 import { serviceMark, serviceState } from "../service_state.ts";
 import { AvailabilityStrip } from "./chart/past_strip.tsx";
-import { region, regionLink } from "./hx.ts";
+import { region } from "./hx.ts";
 import { AnnouncerList } from "./parts/announcers.tsx";
 import { Empty, Lines } from "./parts/blocks.tsx";
 import { Age, Mark } from "./parts/inline.tsx";
-import { ListToolbar } from "./parts/list_toolbar.tsx";
+import { choice, ListToolbar } from "./parts/list_toolbar.tsx";
 import { type Column, Table } from "./parts/table.tsx";
 import { poolPath, servicePath, serviceQueryDefault, servicesPath } from "./paths.ts";
 import { t, words } from "./reader.ts";
@@ -37,19 +37,18 @@ export function ServicesRegion(props: ServicesProps) {
 }
 
 function StateFilter({ query, counts }: { query: ServiceQuery; counts: ServicePage["counts"] }) {
+  const urlOf = (state: ServiceQuery["state"]): string =>
+    servicesPath({ ...query, ...orderFor(state, query), state, page: 1 });
   return (
     <nav class="switch" aria-label={t("services.filter")}>
       {serviceStates
         .filter((state) => !counts || counts[state] !== undefined || state === query.state)
-        .map((state) => (
-          <a
-            aria-current={state === query.state ? "true" : undefined}
-            {...regionLink(servicesPath({ ...query, ...orderFor(state, query), state, page: 1 }), regionId)}
-          >
-            {t(`services.state.${state}`)}
-            {counts === undefined ? null : <span class="number">{words.number(counts[state] ?? 0)}</span>}
-          </a>
-        ))}
+        .map((state) =>
+          choice(regionId, urlOf(state), state === query.state, [
+            t(`services.state.${state}`),
+            counts && <span class="number">{words.number(counts[state] ?? 0)}</span>,
+          ]),
+        )}
     </nav>
   );
 }

@@ -1,18 +1,18 @@
 /** @jsxImportSource hono/jsx */
 
 import type { BgpMessageCounts, BgpSessionRow } from "#core/cluster/mod.ts";
-import { Fact } from "./parts/blocks.tsx";
+import { Fact, Lines } from "./parts/blocks.tsx";
 import { Clock, Quoted } from "./parts/inline.tsx";
 import { now, t, words } from "./reader.ts";
 
-const kinds = ["opens", "updates", "keepalives", "notifications", "routeRefreshes"] as const;
-const names: Readonly<Record<(typeof kinds)[number], string>> = {
+const names = {
   opens: "OPEN",
   updates: "UPDATE",
   keepalives: "KEEPALIVE",
   notifications: "NOTIFICATION",
   routeRefreshes: "ROUTE-REFRESH",
 };
+const kinds = Object.keys(names) as (keyof typeof names)[];
 
 /** The negotiated values, the number of messages each way, and the last messages as text, newest first. */
 export function SessionDetails({ session }: { session: BgpSessionRow }) {
@@ -64,15 +64,11 @@ export function timersText({ holdTimeMs, keepaliveTimeMs }: BgpSessionRow): stri
 export function FamilyCounts({ session }: { session: BgpSessionRow }) {
   const { families = [] } = session;
   if (families.length < 2) return null;
-  return (
-    <>
-      {families.map(({ family, sent, received }) => (
-        <div class="muted">
-          {family === "ipv4" ? "IPv4" : "IPv6"} {words.number(sent)} / {words.number(received)}
-        </div>
-      ))}
-    </>
+  const lines = families.map(
+    ({ family, sent, received }) =>
+      `${family === "ipv4" ? "IPv4" : "IPv6"} ${words.number(sent)} / ${words.number(received)}`,
   );
+  return <Lines items={lines} kind="muted" />;
 }
 
 function total(counts: BgpMessageCounts): number {

@@ -3,7 +3,7 @@
 import type { RingSummary, SpeakerMember } from "#core/cluster/mod.ts";
 import type { SpeakerDetail } from "#core/report/mod.ts";
 import { Fact, Notice, Section } from "./parts/blocks.tsx";
-import { Age, Mark, SpeakerLink, type Tone } from "./parts/inline.tsx";
+import { Age, Mark, plainLink, SpeakerLink, type Tone } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { speakerPath } from "./paths.ts";
 import { t, words } from "./reader.ts";
@@ -89,11 +89,7 @@ export function SpeakerMembers({ speaker: { node, fellows } }: { speaker: Speake
       caption={t("speaker.others")}
       rows={sorted}
       shownMax={shownMax}
-      more={(count) => (
-        <a href={`/api/v1${speakerPath(node)}`} hx-boost="false">
-          {t("nodes.more", { count })}
-        </a>
-      )}
+      more={(count) => plainLink(`/api/v1${speakerPath(node)}`, t("nodes.more", { count }))}
       rowAttributes={(member) => ({ id: `member:${member.node}` })}
       empty={<p class="muted">{t("speaker.noOthers")}</p>}
       columns={[

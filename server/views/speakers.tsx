@@ -3,7 +3,7 @@
 import type { MembershipSummary, Page, SpeakerRow } from "#core/report/mod.ts";
 import { region } from "./hx.ts";
 import { Empty, MarkLine, Section } from "./parts/blocks.tsx";
-import { Age, Mark, Quoted, SpeakerLink } from "./parts/inline.tsx";
+import { Age, Mark, QuotedLine, SpeakerLink } from "./parts/inline.tsx";
 import { ListToolbar } from "./parts/list_toolbar.tsx";
 import { column, ListTable } from "./parts/table.tsx";
 import { type ListQuery, listPath } from "./paths.ts";
@@ -105,11 +105,7 @@ export function SpeakerState({ speaker }: { speaker: SpeakerRow }) {
           <Age at={speaker.lastSeen} />
         </span>
       )}
-      {speaker.error === undefined ? null : (
-        <p class="muted">
-          <Quoted text={speaker.error} />
-        </p>
-      )}
+      <QuotedLine text={speaker.error} />
     </>
   );
 }
@@ -118,19 +114,22 @@ export function SpeakerState({ speaker }: { speaker: SpeakerRow }) {
 export function Membership({ summary }: { summary: MembershipSummary }) {
   const { extras, ringBlocked, takeover } = summary;
   const [first] = ringBlocked;
+  const well = (text: string) => <MarkLine tone="good" word={`${t("membership.well")}:`} text={text} />;
+  const unwell = (tone: "warning" | "info", nodes: readonly string[], text: string) => [
+    <MarkLine tone={tone} word={`${t(`severity.${tone}`)}:`} text={text} />,
+    <p class="muted">{nodes.join(", ")}</p>,
+  ];
+  const blocked = ringBlocked.map(({ node }) => node);
   return (
     <Section name="membership" title={t("membership.title")}>
       <div class="calm">
-        <p>
-          <Mark
-            tone={first === undefined ? "good" : "warning"}
-            word={`${t(first === undefined ? "membership.well" : "severity.warning")}:`}
-          />{" "}
-          {first === undefined
-            ? t("membership.calm")
-            : t("membership.blocked", { count: ringBlocked.length, port: String(first.port) })}
-        </p>
-        {first === undefined ? null : <p class="muted">{ringBlocked.map(({ node }) => node).join(", ")}</p>}
+        {first
+          ? unwell(
+              "warning",
+              blocked,
+              t("membership.blocked", { count: blocked.length, port: String(first.port) }),
+            )
+          : well(t("membership.calm"))}
         {takeover === undefined ? null : (
           <p>
             <Mark
@@ -142,16 +141,9 @@ export function Membership({ summary }: { summary: MembershipSummary }) {
             {words.reason(takeover.why)}.
           </p>
         )}
-        <p>
-          <Mark
-            tone={extras.inForce ? "good" : "info"}
-            word={`${t(extras.inForce ? "membership.well" : "severity.info")}:`}
-          />{" "}
-          {extras.inForce
-            ? t("membership.extrasOn")
-            : t("membership.extrasOff", { count: extras.silent.length })}
-        </p>
-        {extras.inForce ? null : <p class="muted">{extras.silent.join(", ")}</p>}
+        {extras.inForce
+          ? well(t("membership.extrasOn"))
+          : unwell("info", extras.silent, t("membership.extrasOff", { count: extras.silent.length }))}
       </div>
     </Section>
   );

@@ -3,7 +3,7 @@
 import { foreignText } from "../../i18n/foreign_text.ts";
 import type { Change, FieldNote } from "../../ports.ts";
 import type { ShownRefusal } from "../../routes/other_writers.ts";
-import { Quoted } from "../parts/inline.tsx";
+import { plainLink, Quoted } from "../parts/inline.tsx";
 import { objectPath } from "../paths.ts";
 import { t, words } from "../reader.ts";
 import { ChangeButton } from "./change_button.tsx";
@@ -34,11 +34,7 @@ export function RefusalNote({ refusal, fieldAt }: RefusalProps) {
       {faults.length + conflicts.length > 0 ? (
         <ul>
           {Array.from(fields, ([id, label]) => (
-            <li>
-              <a href={`#${id}`} hx-boost="false">
-                {label}
-              </a>
-            </li>
+            <li>{plainLink(`#${id}`, label)}</li>
           ))}
           {faults
             .filter(({ path }) => !fieldAt?.(path))

@@ -12,7 +12,7 @@ import { utcText } from "../../i18n/mod.ts";
 import { servicePath } from "../paths.ts";
 import { t, words } from "../reader.ts";
 import { type CellGrid, type CellRow, cellGrid, shortLabel, spanText } from "./cell_rows.ts";
-import { CellGlyph, CellShape, type CellState, cellStates } from "./cell_shape.tsx";
+import { CellGlyph, type CellState, cellShapes, cellStates } from "./cell_shape.tsx";
 
 /** Units of the drawing: a cell takes 9 of 10, the rest is the gap. */
 const pitch = 10;
@@ -69,11 +69,7 @@ function Cell({ cell, left }: { cell: MapCell; left: number }) {
   const drawn = (
     <>
       <title>{[cellTitle(cell), ...downText(cell)].join(", ")}</title>
-      {cell.size === "1" ? (
-        <CellShape state={stateOf(cell)} left={left} />
-      ) : (
-        <Block cell={cell} left={left} />
-      )}
+      {cell.size === "1" ? cellShapes[stateOf(cell)](left) : <Block cell={cell} left={left} />}
     </>
   );
   if (cell.holder === undefined) return <g>{drawn}</g>;
@@ -94,12 +90,12 @@ function downText({ down, size }: MapCell): string[] {
 
 /** A block of many addresses, filled from below by the share in use. */
 function Block({ cell, left }: { cell: MapCell; left: number }) {
-  if (cell.state === "avoided") return <CellShape state="avoided" left={left} />;
+  if (cell.state === "avoided") return <>{cellShapes.avoided(left)}</>;
   const share = Number((BigInt(cell.used) * 1_000n) / BigInt(cell.size)) / 1_000;
   const height = Math.max(1, share * side);
   return (
     <>
-      <CellShape state="free" left={left} />
+      {cellShapes.free(left)}
       <rect
         class={cell.down ? "cell-full cell-down" : "cell-full"}
         x={left}

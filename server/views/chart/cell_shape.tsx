@@ -4,13 +4,14 @@
  * States differ in form, not only in colour, and leave the middle free for the end of the address.
  */
 
+import type { Child } from "hono/jsx";
 import type { MapCell } from "#core/report/mod.ts";
 
 export type CellState = MapCell["state"] | "down";
 
 const frame = (left: number) => `M${left} .5h8v8h-8z`;
 
-const draws: Record<CellState, (left: number) => unknown> = {
+export const cellShapes: Record<CellState, (left: number) => Child> = {
   free: (left) => <path class="cell-frame" d={frame(left)} />,
   used: (left) => <path class="cell-full" d={`M${left - 0.5} 0h9v9h-9z`} />,
   // All corners are missing, as on a stop sign: in use, but not reachable.
@@ -42,17 +43,13 @@ const draws: Record<CellState, (left: number) => unknown> = {
 };
 
 /** In the order of the legend. */
-export const cellStates = Object.keys(draws) as CellState[];
-
-export function CellShape({ state, left = 0.5 }: { state: CellState; left?: number }) {
-  return <>{draws[state](left)}</>;
-}
+export const cellStates = Object.keys(cellShapes) as CellState[];
 
 /** The shape alone, shown before its name. */
 export function CellGlyph({ state }: { state: CellState }) {
   return (
     <svg class="glyph" aria-hidden="true" viewBox="0 0 9 9" width="11" height="11">
-      <CellShape state={state} />
+      {cellShapes[state](0.5)}
     </svg>
   );
 }

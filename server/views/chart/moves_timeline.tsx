@@ -17,12 +17,8 @@ const lanesMax = 10;
 const minute = 60_000;
 const windowsMs = [10, 60, 6 * 60, 24 * 60, 7 * 24 * 60].map((minutes) => minutes * minute);
 
-interface TimelineProps {
-  /** Rows without a node are skipped. */
-  rows: readonly HistoryRow[];
-}
-
-export function MovesTimeline({ rows }: TimelineProps) {
+/** Rows without a node are skipped. */
+export function MovesTimeline({ rows }: { rows: readonly HistoryRow[] }) {
   const moves = rows.flatMap(strokesOf);
   if (moves.length === 0) return null;
   const lanes = busiestNodes(moves);

@@ -6,7 +6,7 @@ import { historyPath, listPath, peerPath, poolPath, speakerPath } from "../paths
 import { t, words } from "../reader.ts";
 import { Section } from "./blocks.tsx";
 import { EditDetails } from "./history_edit.tsx";
-import { Ago, Clock, Mark, Quoted, ServiceLink, type Tone } from "./inline.tsx";
+import { Ago, Clock, Mark, Quoted, QuotedLine, ServiceLink, type Tone } from "./inline.tsx";
 
 /** Red is for what is down now. */
 const tones: Partial<Record<HistoryRow["kind"], Tone>> = {
@@ -183,11 +183,7 @@ function Outages({ row: { outages } }: { row: HistoryRow }) {
             {t(kind === "session-down" ? "history.sessions" : "history.services", { count })}{" "}
             <SubjectLinks subjects={subjects} />
             {why === undefined ? null : <p class="muted">{words.cause(why)}</p>}
-            {text === undefined ? null : (
-              <p class="muted">
-                <Quoted text={text} />
-              </p>
-            )}
+            <QuotedLine text={text} />
           </li>
         ))}
       </ul>

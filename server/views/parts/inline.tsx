@@ -40,6 +40,16 @@ export function Quoted({ text }: { text: string }) {
   return <bdi class="quoted">{foreignText(text)}</bdi>;
 }
 
+/** The same below our own sentence; nothing without a text. */
+export function QuotedLine({ text }: { text: string | undefined }) {
+  if (text === undefined) return null;
+  return (
+    <p class="muted">
+      <Quoted text={text} />
+    </p>
+  );
+}
+
 /** `namespace/name`, linked to the Service's page. */
 export function ServiceLink({ service }: { service: string }) {
   const { namespace, name } = splitServiceKey(service);
@@ -81,5 +91,14 @@ export function Clock({ at }: { at: Instant }) {
     <time datetime={iso} title={iso} data-clock={String(at)}>
       {iso.slice(11, 19)} UTC
     </time>
+  );
+}
+
+/** To something that is no page of the console, so htmx must leave it to the browser. */
+export function plainLink(href: string, label: string): Child {
+  return (
+    <a href={href} hx-boost="false">
+      {label}
+    </a>
   );
 }

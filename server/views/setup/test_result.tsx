@@ -4,7 +4,7 @@ import type { RouterSide, TestStep } from "#core/setup/mod.ts";
 import type { AddressTest } from "../../ports.ts";
 import type { Finding } from "../diagnostics.tsx";
 import { Code } from "../parts/blocks.tsx";
-import { Clock, Mark, Quoted } from "../parts/inline.tsx";
+import { Clock, Mark, QuotedLine } from "../parts/inline.tsx";
 import { poolPath } from "../paths.ts";
 import { may, t, words } from "../reader.ts";
 
@@ -72,11 +72,7 @@ function Result({ pool, test }: { pool: string; test: AddressTest }) {
             <Mark tone={tone} word={t(`setup.step.${tone}`)} />
             <div>
               {word}
-              {quoted === undefined ? null : (
-                <p class="muted">
-                  <Quoted text={quoted} />
-                </p>
-              )}
+              <QuotedLine text={quoted} />
             </div>
           </li>
         ))}
