@@ -40,7 +40,7 @@ const styles = [
   setupCss,
 ];
 
-const assets = new Map([
+export const assets: ReadonlyMap<string, Asset> = new Map([
   ["console.css", assetOf(styles.join("\n"), css)],
   ["icon.svg", assetOf(iconSvg, "image/svg+xml")],
   // One file: a deferred htmx starts by its own timer, which can fire before the next script has loaded.
@@ -52,10 +52,6 @@ function assetOf(body: string, contentType: string): Asset {
   return { body, contentType, hash: Bun.SHA256.hash(body, "hex").slice(0, 12) };
 }
 
-export function findAsset(name: string): Asset | undefined {
-  return assets.get(name);
-}
-
 /** The URL of a file, with its hash. */
 export function asset(name: string): string {
   const found = assets.get(name);
@@ -65,7 +61,7 @@ export function asset(name: string): string {
 
 /** Files of `public/`. A URL with the right hash can be cached forever; any other is revalidated. */
 export function serveAsset(c: Context): Response {
-  const found = findAsset(c.req.param("name") ?? "");
+  const found = assets.get(c.req.param("name") ?? "");
   if (!found) return c.text("no such file", 404);
   const isExact = c.req.query("v") === found.hash;
   return c.body(found.body, 200, {

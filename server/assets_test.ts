@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { join } from "node:path";
-import { asset, findAsset } from "./assets.ts";
+import { asset, assets } from "./assets.ts";
 
 const root = join(import.meta.dir, "..");
 
@@ -16,7 +16,7 @@ test("the vendored htmx is the package's, byte for byte", async () => {
 });
 
 test("an asset's address changes with its content", () => {
-  expect(asset("console.js")).toBe(`/assets/console.js?v=${findAsset("console.js")?.hash}`);
+  expect(asset("console.js")).toBe(`/assets/console.js?v=${assets.get("console.js")?.hash}`);
   expect(() => asset("nothing.js")).toThrow('no file "nothing.js"');
 });
 

@@ -147,15 +147,11 @@ function peers({ text, range }: Wanted, port: ConsolePort): Found[] {
       ({ peer, address, myASN, peerASN }) =>
         `${peer} ${address}`.includes(text) || isIn(range, address) || number === myASN || number === peerASN,
     );
-  return [...new Map(matching.map((session) => [session.peer, session])).values()].map(
-    ({ peer, address, peerASN }) => ({
-      kind: "peer",
-      name: peer,
-      more: peerASN === undefined ? address : `${address}, AS ${peerASN}`,
-      href: peerPath(peer),
-      isExact: peer === text || address === text,
-    }),
-  );
+  const byPeer = new Map(matching.map((session) => [session.peer, session]));
+  return Array.from(byPeer.values(), ({ peer, address, peerASN }) => {
+    const more = peerASN === undefined ? address : `${address}, AS ${peerASN}`;
+    return result("peer", peer, more, peerPath(peer), peer === text || address === text);
+  });
 }
 
 /** Interfaces of nodes, other hosts that use one of our addresses, and the DHCP clients of Services. */

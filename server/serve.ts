@@ -42,7 +42,7 @@ export async function serve(app: Hono, options: ServeOptions): Promise<Served> {
           reusePort: false,
           idleTimeout: idleTimeoutSeconds,
         });
-  const servers: { stop(closeActive: boolean): Promise<void> }[] = tcp ? [tcp] : [];
+  const servers = tcp ? [tcp] : [];
   if (options.unixSocket !== undefined) {
     await removeSocket(options.unixSocket);
     // Bun's `timeout()` has no effect on a Unix socket (1.4.5). idleTimeout has, but is missing in the types.
@@ -63,14 +63,11 @@ export async function removeSocket(path: string): Promise<void> {
   if (status?.isSocket()) await unlink(path);
 }
 
-/** The part of Bun's server that handlers use; {@link serve} passes it in `c.env`, `app.request()` does not. */
-interface BunServer {
-  timeout(request: Request, seconds: number): void;
-  requestIP(request: Request): { address: string } | null;
-}
-
-/** Bun knows a connection by the request that it received; middleware may have replaced that one. */
-function connectionOf(c: Context): { server?: BunServer; received: Request } {
+/**
+ * {@link serve} passes Bun's server in `c.env`, `app.request()` does not. Bun knows a connection by the request that it
+ * received; middleware may have replaced that one.
+ */
+function connectionOf(c: Context): { server?: Bun.Server<undefined>; received: Request } {
   return { received: c.req.raw, ...(c.env as object | undefined) };
 }
 

@@ -19,18 +19,9 @@ export function serveConsole(
   tls: ConsoleTls | undefined,
   callbacks: Pick<ServeTlsOptions, "log" | "shown">,
 ): Promise<Served> {
-  const { hostname, port } = options;
-  if (!tls || port === undefined) return serve(app, { ...options, requestBytesMax });
-  const { certificateDirectory, policy } = tls;
-  const certificate = certificateFolder(certificateDirectory);
-  return serveTls({
-    hostname,
-    port,
-    what: "the console over HTTPS",
-    app,
-    certificate,
-    policy,
-    requestBytesMax,
-    ...callbacks,
-  });
+  const listening = { ...options, requestBytesMax };
+  if (!tls || options.port === undefined) return serve(app, listening);
+  const { unixSocket: _, ...tcp } = listening;
+  const certificate = certificateFolder(tls.certificateDirectory);
+  return serveTls({ ...tcp, ...tls, ...callbacks, what: "the console over HTTPS", app, certificate });
 }

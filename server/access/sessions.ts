@@ -24,18 +24,12 @@ export interface Session {
   sealedAt: WallMs;
 }
 
-export interface SessionLimits {
+const defaultLimits = {
   /** A session that is unused for this long ends. */
-  idleMs: number;
-  /** Every session ends after this long. */
-  lifetimeMs: number;
-  /** Sessions in memory; beyond this the least recently used one is removed, and restored from its cookie. */
-  sessionsMax: number;
-}
-
-const defaultLimits: SessionLimits = {
   idleMs: 8 * 3_600_000,
+  /** Every session ends after this long. */
   lifetimeMs: 24 * 3_600_000,
+  /** Sessions in memory; beyond this the least recently used one is removed, and restored from its cookie. */
   sessionsMax: 1_000,
 };
 
@@ -79,7 +73,7 @@ const carried = v.object({
 export class Sessions {
   /** The first key seals. A random key of this process is used until the shared one is known. */
   readonly #keys: Uint8Array[] = [randomBytes(sealingKeyBytes)];
-  readonly #limits: SessionLimits;
+  readonly #limits: typeof defaultLimits;
   /** Least recently used first. */
   readonly #byId = new Map<string, Session>();
   /** Sessions that ended early, each with the time after which its cookie is expired anyway. */
@@ -88,7 +82,7 @@ export class Sessions {
   /** Settles when the shared key is known. */
   readonly ready: Promise<void>;
 
-  constructor(key: Promise<Uint8Array> | undefined, limits: SessionLimits = defaultLimits) {
+  constructor(key: Promise<Uint8Array> | undefined, limits = defaultLimits) {
     this.#limits = limits;
     this.ready = Promise.resolve(key).then(
       (shared) => {
@@ -99,7 +93,7 @@ export class Sessions {
   }
 
   start(identity: Identity, token: string, now: WallMs, more: Partial<Session> = {}): Session {
-    const id = Buffer.from(crypto.getRandomValues(new Uint8Array(16))).toString("base64url");
+    const id = randomBytes(16).toString("base64url");
     const times = { createdAt: now, usedAt: now, checkedAt: now, sealedAt: now };
     const session = { id, identity, token, isOneTime: false, ...times, ...more };
     this.#remember(session, now);

@@ -42,19 +42,12 @@ export class TokenCheck {
 
   constructor(private readonly auth: AuthPort) {}
 
-  /** For a login: always asks and caches nothing, because a one-time token is valid only once. */
-  async checkOnce(token: string, from: Client, now: WallMs): Promise<TokenResult> {
-    if (!isPlausible(token)) return { ok: false, why: "refused" };
-    return await this.#ask(token, from, now);
-  }
-
   /** For a request to the API, which can come many times a second. */
   async check(token: string, from: Client, now: WallMs): Promise<TokenResult> {
-    if (!isPlausible(token)) return { ok: false, why: "refused" };
     const digest = tokenDigest(token);
     const known = this.#accepted.get(digest);
     if (known && now - known.at < cacheMs) return { ok: true, identity: known.identity };
-    const asking = this.#asking.get(digest) ?? this.#ask(token, from, now);
+    const asking = this.#asking.get(digest) ?? this.checkOnce(token, from, now);
     this.#asking.set(digest, asking);
     const result = await asking.finally(() => this.#asking.delete(digest));
     this.#accepted.delete(digest);
@@ -62,7 +55,9 @@ export class TokenCheck {
     return result;
   }
 
-  async #ask(token: string, from: Client, now: WallMs): Promise<TokenResult> {
+  /** For a login: always asks and caches nothing, because a one-time token is valid only once. */
+  async checkOnce(token: string, from: Client, now: WallMs): Promise<TokenResult> {
+    if (!isPlausible(token)) return { ok: false, why: "refused" };
     for (const [limit, keyOf] of this.#failures) {
       const retryAfterMs = limit.take(keyOf(from), now);
       if (retryAfterMs > 0) return { ok: false, why: "limited", retryAfterMs };

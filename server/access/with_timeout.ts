@@ -2,12 +2,8 @@
 export const answerMaxMs = 2_500;
 
 /** The promise's value, or a rejection when it takes longer; the promise itself is not cancelled. */
-export async function withTimeout<T>(promise: Promise<T>, limitMs: number = answerMaxMs): Promise<T> {
+export function withTimeout<T>(promise: Promise<T>, limitMs: number = answerMaxMs): Promise<T> {
   const late = Promise.withResolvers<never>();
   const timer = setTimeout(() => late.reject(new Error(`no answer within ${limitMs} ms`)), limitMs);
-  try {
-    return await Promise.race([promise, late.promise]);
-  } finally {
-    clearTimeout(timer);
-  }
+  return Promise.race([promise, late.promise]).finally(() => clearTimeout(timer));
 }

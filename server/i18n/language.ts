@@ -7,7 +7,7 @@ export const languages: readonly { code: Language; ownName: string }[] = [
   { code: "en", ownName: "English" },
 ];
 
-export function isLanguage(text: string | undefined): text is Language {
+export function isLanguage(text: unknown): text is Language {
   return text === "en" || text === "ko";
 }
 

@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import type { WallMs } from "#core/time/mod.ts";
 import { watchEventLoop } from "./event_loop.ts";
-import { processGauges } from "./process_metrics.ts";
+import { addProcessGauges } from "./process_metrics.ts";
 
 /**
  * The metrics that controller and speaker share, and helpers for their own. Most series are read from the live state at
@@ -34,7 +34,7 @@ export class ComponentMetrics {
     "Expiry of the certificate in use, Unix time",
     ["use"],
   );
-  readonly #stopLag: () => void;
+  readonly stop: () => void;
 
   constructor(version: string) {
     this.configLoaded.set(0);
@@ -44,11 +44,7 @@ export class ComponentMetrics {
       "metallb_event_loop_lag_seconds",
       "Longest delay of the main thread's event loop in 10 seconds",
     );
-    this.#stopLag = watchEventLoop((seconds) => lag.set(seconds));
-  }
-
-  stop(): void {
-    this.#stopLag();
+    this.stop = watchEventLoop((seconds) => lag.set(seconds));
   }
 
   /** Returns a function that records when the certificate (PEM) in use expires. */
@@ -106,9 +102,7 @@ export class ComponentMetrics {
       "runtime",
     ]);
     build.set({ version, runtime: `bun ${Bun.version}` }, 1);
-    for (const { name, help, read } of processGauges) {
-      this.live(name, help, [], (gauge) => gauge.set(read()));
-    }
+    addProcessGauges((name, help, read) => this.live(name, help, [], (gauge) => gauge.set(read())));
     this.liveCounter("process_cpu_seconds_total", "User and system CPU time", [], (counter) => {
       const { user, system } = process.cpuUsage();
       counter.inc((user + system) / 1e6);

@@ -22,12 +22,9 @@ export function wantsOpenMetrics(accept: string): boolean {
   let open = 0;
   let plain = 0;
   for (const { type, params, q } of parseAccept(accept)) {
-    if (type === "application/openmetrics-text" && isVersionOne(params.version)) open = Math.max(open, q);
+    const { version = "1.0.0" } = params;
+    if (type === "application/openmetrics-text" && version === "1.0.0") open = Math.max(open, q);
     if (type === "text/plain" || type === "text/*" || type === "*/*") plain = Math.max(plain, q);
   }
   return open > plain;
-}
-
-function isVersionOne(version: string | undefined): boolean {
-  return version === undefined || version === "1.0.0";
 }

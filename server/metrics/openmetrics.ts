@@ -46,8 +46,7 @@ function labelSet(labels: Sample["labels"]): string {
 }
 
 function valueText(value: number): string {
-  if (Number.isNaN(value)) return "NaN";
-  if (!Number.isFinite(value)) return value < 0 ? "-Inf" : "+Inf";
+  if (Math.abs(value) === Infinity) return value < 0 ? "-Inf" : "+Inf";
   return String(value);
 }
 

@@ -1,12 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
 
-/** A gauge of this process, read at each scrape. */
-export interface ProcessGauge {
-  readonly name: string;
-  readonly help: string;
-  read(): number;
-}
-
 /** The value for "no limit" in Go's client: 2^64 - 1. */
 const unlimited = 2 ** 64;
 
@@ -14,39 +7,17 @@ const unlimited = 2 ** 64;
  * The gauges that all Prometheus clients have (prometheus.io "Writing client libraries", process metrics); shared
  * dashboards use them for memory and file descriptors. Only Linux has all of them.
  */
-export const processGauges: readonly ProcessGauge[] = [
-  {
-    name: "process_start_time_seconds",
-    help: "Start of the process, Unix time",
-    read: () => performance.timeOrigin / 1000,
-  },
-  { name: "process_resident_memory_bytes", help: "Resident memory", read: () => process.memoryUsage.rss() },
-  ...(process.platform === "linux"
-    ? [
-        {
-          name: "process_virtual_memory_bytes",
-          help: "Virtual memory",
-          read: () => Number(field("/proc/self/status", /^VmSize:\s+(\d+) kB/m)) * 1024,
-        },
-        {
-          name: "process_virtual_memory_max_bytes",
-          help: "Limit of virtual memory",
-          read: () => limit("Max address space"),
-        },
-        {
-          name: "process_open_fds",
-          help: "Open file descriptors",
-          // Reading the folder opens one more descriptor.
-          read: () => readdirSync("/proc/self/fd").length - 1,
-        },
-        {
-          name: "process_max_fds",
-          help: "Limit of open file descriptors",
-          read: () => limit("Max open files"),
-        },
-      ]
-    : []),
-];
+export function addProcessGauges(add: (name: string, help: string, read: () => number) => void): void {
+  add("process_start_time_seconds", "Start of the process, Unix time", () => performance.timeOrigin / 1000);
+  add("process_resident_memory_bytes", "Resident memory", () => process.memoryUsage.rss());
+  if (process.platform !== "linux") return;
+  const virtualKib = (): number => Number(field("/proc/self/status", /^VmSize:\s+(\d+) kB/m));
+  add("process_virtual_memory_bytes", "Virtual memory", () => virtualKib() * 1024);
+  add("process_virtual_memory_max_bytes", "Limit of virtual memory", () => limit("Max address space"));
+  // Reading the folder opens one more descriptor.
+  add("process_open_fds", "Open file descriptors", () => readdirSync("/proc/self/fd").length - 1);
+  add("process_max_fds", "Limit of open file descriptors", () => limit("Max open files"));
+}
 
 /** Soft limits, as setrlimit(2) enforces them. */
 function limit(name: string): number {

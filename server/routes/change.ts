@@ -22,8 +22,7 @@ const change = v.variant("what", [
 export function parseChange(json: unknown): Change | undefined {
   if (typeof json !== "string") return undefined;
   try {
-    const read = v.safeParse(change, parseJson(json));
-    return read.success ? read.output : undefined;
+    return v.parse(change, parseJson(json));
   } catch {
     return undefined;
   }
@@ -84,9 +83,6 @@ export function draftOf(change: Change): Draft | undefined {
 }
 
 function formValues(form: Record<string, unknown>): FormValues {
-  const values: Record<string, string[]> = {};
-  for (const [name, value] of Object.entries(form)) {
-    if (name.startsWith("field:")) values[name] = (Array.isArray(value) ? value : [value]).map(String);
-  }
-  return values;
+  const fields = Object.entries(form).filter(([name]) => name.startsWith("field:"));
+  return Object.fromEntries(fields.map(([name, value]) => [name, [value].flat().map(String)]));
 }

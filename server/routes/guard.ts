@@ -62,11 +62,10 @@ const yearSeconds = 365 * 24 * 3_600;
 
 /** Language and theme are cookies, not part of a session, so they also apply before the login and after the logout. */
 export async function savePreferences(c: Context): Promise<Response> {
-  const form = await c.req.parseBody();
-  const { language, theme } = form;
+  const { language, theme } = await c.req.parseBody();
   const options = { path: "/", maxAge: yearSeconds, httpOnly: true, sameSite: "Lax" } as const;
-  if (typeof language === "string" && isLanguage(language)) setCookie(c, cookies.language, language, options);
-  if (typeof theme === "string" && isTheme(theme)) setCookie(c, cookies.theme, theme, options);
+  if (isLanguage(language)) setCookie(c, cookies.language, language, options);
+  if (isTheme(theme)) setCookie(c, cookies.theme, theme, options);
   return c.redirect(previousPage(c), 303);
 }
 

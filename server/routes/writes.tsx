@@ -6,11 +6,11 @@ import { reason } from "#core/reason/mod.ts";
 import { isSameOutcome, type Owner } from "#core/report/mod.ts";
 import { targetOf } from "../editor/edit_text.ts";
 import { emptyText, exampleService, isFormKind } from "../editor/fields.ts";
-import type { ActionPort, Change, ConsolePort, ObjectName, Outcome, Preview, Refusal } from "../ports.ts";
+import type { ActionPort, Change, ConsolePort, ObjectName, Outcome, Refusal } from "../ports.ts";
 import { AddressFormPage } from "../views/actions/address_form.tsx";
 import { EditorFields, EditorPage, EditorText } from "../views/actions/editor.tsx";
 import { Playground, PlaygroundPage } from "../views/actions/playground.tsx";
-import { PreviewPage } from "../views/actions/preview.tsx";
+import { PreviewPage, type PreviewProps } from "../views/actions/preview.tsx";
 import { RefusalPage } from "../views/actions/refusal.tsx";
 import type { ConsoleSection } from "../views/header.tsx";
 import { editPath, objectPath } from "../views/paths.ts";
@@ -99,7 +99,7 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
     if (form.cancel !== undefined) return await showAgain(c, form, change, undefined);
     const tried = wanted.ok ? await actions.preview(tokenOf(c), wanted.value) : wanted;
     if (!tried.ok) return await showAgain(c, form, change, tried.refusal);
-    return await showPreview(c, tried.value, form, { isOutdated: false });
+    return await showPreview(c, { preview: tried.value, input: inputOf(form) });
   });
 
   app.post("/apply", async (c) => {
@@ -110,7 +110,7 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
       // A refusal comes again from the write.
       const again = await actions.preview(tokenOf(c), change);
       if (again.ok && !isSameOutcome(form.outcome, again.value.outcome))
-        return await showPreview(c, again.value, form, { isOutdated: true });
+        return await showPreview(c, { preview: again.value, input: inputOf(form), isOutdated: true });
     }
     const { kind, namespace, name } = targetOf(change);
     const key = kind === "Service" ? `${namespace}/${name}` : name;
@@ -144,17 +144,12 @@ function inputOf(form: Form): Record<string, string> | undefined {
   return parseAddressRequest(form);
 }
 
-async function showPreview(
-  c: PageContext,
-  preview: Preview,
-  form: Form,
-  { isOutdated }: { isOutdated: boolean },
-): Promise<Response> {
-  const { target } = preview;
-  return await show(c, <PreviewPage preview={preview} isOutdated={isOutdated} input={inputOf(form)} />, {
+async function showPreview(c: PageContext, props: PreviewProps): Promise<Response> {
+  const { target } = props.preview;
+  return await show(c, <PreviewPage {...props} />, {
     title: `${target.kind} ${target.name}`,
     section: sectionOf(target),
-    status: isOutdated ? statuses.conflict : undefined,
+    status: props.isOutdated ? statuses.conflict : undefined,
   });
 }
 

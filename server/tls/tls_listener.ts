@@ -1,4 +1,4 @@
-import { idleTimeoutSeconds, removeSocket } from "../serve.ts";
+import { idleTimeoutSeconds, removeSocket, type ServeOptions } from "../serve.ts";
 import type { TlsPolicy } from "./tls_policy.ts";
 
 /** A certificate with its private key, both as PEM; the certificate can include its chain. */
@@ -7,16 +7,7 @@ export interface ServingCertificate {
   readonly keyPem: string;
 }
 
-interface Listening {
-  stop(closeActive: boolean): Promise<void>;
-}
-
-export interface TlsListenerOptions {
-  hostname: string;
-  /** 0 picks a free port; undefined: no TCP. */
-  port: number | undefined;
-  /** Also listens on this Unix socket. */
-  unixSocket?: string | undefined;
+export interface TlsListenerOptions extends ServeOptions {
   policy: TlsPolicy;
   /** Larger bodies are refused. */
   requestBytesMax: number;
@@ -30,7 +21,7 @@ export interface TlsListenerOptions {
  * handshake is unfinished at that moment is reset.
  */
 export class TlsListener {
-  #current: Listening[] = [];
+  #current: Bun.Server<undefined>[] = [];
   #port: number | undefined;
 
   constructor(private readonly options: TlsListenerOptions) {
@@ -52,7 +43,7 @@ export class TlsListener {
       fetch,
       development: false as const,
     };
-    const current: Listening[] = [];
+    const current: Bun.Server<undefined>[] = [];
     if (this.#port !== undefined) {
       if (before.length === 0) await requireFree(hostname, this.#port);
       const port = this.#port;

@@ -89,14 +89,10 @@ function nameOf({ name, object }: { name: string | null; object?: ReviewedObject
 function toResource(reviewed: ReviewedObject, name: string): Resource {
   const { kind, metadata } = reviewed;
   const { labels, annotations, namespace } = metadata;
-  const spec = kind === "BGPPeer" ? modernSpec(reviewed) : reviewed.spec;
+  const modern = kind === "BGPPeer" ? convertObject(reviewed, "metallb.io/v1beta2") : { converted: reviewed };
+  if ("failed" in modern) throw new MalformedReview(modern.failed);
+  const { spec } = modern.converted;
   return { kind, metadata: { name, ...(namespace && { namespace }), labels, annotations }, spec };
-}
-
-function modernSpec(reviewed: ReviewedObject): unknown {
-  const answer = convertObject(reviewed, "metallb.io/v1beta2");
-  if ("failed" in answer) throw new MalformedReview(answer.failed);
-  return answer.converted.spec;
 }
 
 /** Problems that no other value can solve are Forbidden, the rest Invalid (metav1.Status). */
