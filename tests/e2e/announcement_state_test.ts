@@ -164,6 +164,8 @@ describe.skipIf(lacking !== undefined)(title, () => {
       (await cluster.kubectl("get", "servicel2statuses", "-A", "--no-headers")).includes(" local "),
     );
     const since = Date.now();
+    // A loss has the time of the last heartbeat, so one must follow.
+    await Bun.sleep(1_000);
     await cluster.sandbox("kill", "speaker", node);
     const rows = await eventually("the history has both", async () => {
       const page = await api<HistoryPage>("/history?group=announcements");
