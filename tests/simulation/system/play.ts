@@ -152,6 +152,8 @@ async function act(world: World, { addresses, announcers }: Invariants, action: 
       announcers.restarted.add(action.node);
     // A speaker that misses the new Pod ignores its heartbeats.
     if (action.fault === "replace") announcers.areObjectsChanged = true;
+    // Otherwise the client would notice the fault at a chance moment.
+    world.lan.answersChanged();
     await inject(world, action);
     return scheduler.trace("operator", `ends ${JSON.stringify(action)}`);
   }
