@@ -4,7 +4,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-export const limitMs = 600_000;
+/** Only against a hang. Beside all other lanes, two minutes of CPU time can take more than ten. */
+export const limitMs = 3_000_000;
 
 export interface SimCommand {
   /** Where it saves a failed scenario. */
