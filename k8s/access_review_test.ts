@@ -1,17 +1,17 @@
 import { describe, expect, test } from "bun:test";
 import { PathAccess, TokenReviewer } from "./access_review.ts";
-import { FakeClient } from "./testing/mod.ts";
 import { type KubeObject, resources } from "./types.ts";
 
 const ann = { username: "ann", groups: ["admins"] };
 
 /** An API server that knows Ann's token and her rights. */
-class Reviews extends FakeClient {
+class Reviews {
+  readonly reviewed: unknown[] = [];
   user = ann;
   isKnown = true;
   isAllowed = true;
 
-  override async review(resource: { plural: string }, object: { spec?: unknown }): Promise<KubeObject> {
+  async review(resource: { plural: string }, object: { spec?: unknown }): Promise<KubeObject> {
     this.reviewed.push(object.spec);
     const isToken = resource.plural === "tokenreviews";
     const status = isToken
@@ -97,8 +97,7 @@ test("rejects when the API server is away, and when it answers nonsense", async 
     },
   };
   expect(new TokenReviewer(away).authenticate("t")).rejects.toThrow("ECONNREFUSED");
-  const odd = new FakeClient();
-  odd.reviewAnswer = { kind: "TokenReview" };
+  const odd = { review: async () => ({ kind: "TokenReview" }) };
   expect(new TokenReviewer(odd).authenticate("t")).rejects.toThrow();
 });
 

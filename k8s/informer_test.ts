@@ -11,6 +11,7 @@ function node(name: string, resourceVersion: string, label = "", uid = `uid-${na
   };
 }
 
+const openWatch = (client: FakeClient) => client.watches[client.watches.length - 1];
 const gone = new KubeError(410, "Expired", "too old resource version");
 
 function start(client: FakeClient, project = (object: KubeObject) => object.metadata.labels?.label ?? "") {
@@ -41,10 +42,10 @@ describe("createInformer()", () => {
     expect(informer.synced).toBe(false);
     await informer.whenSynced();
     await settle();
-    expect(client.openWatch.from).toBe("5");
-    client.openWatch.send("ADDED", node("b", "6", "y"));
-    client.openWatch.send("MODIFIED", node("a", "7", "z"));
-    client.openWatch.send("DELETED", node("b", "8", "y"));
+    expect(openWatch(client).from).toBe("5");
+    openWatch(client).send("ADDED", node("b", "6", "y"));
+    openWatch(client).send("MODIFIED", node("a", "7", "z"));
+    openWatch(client).send("DELETED", node("b", "8", "y"));
     await settle();
     expect(calls).toEqual(["+x", "connected", "+y", "x>z", "-y"]);
     expect([...informer.values()]).toEqual(["z"]);
@@ -60,7 +61,7 @@ describe("createInformer()", () => {
       return object.metadata.labels?.label ?? "";
     });
     await settle();
-    client.openWatch.send("MODIFIED", node("a", "6", "x"));
+    openWatch(client).send("MODIFIED", node("a", "6", "x"));
     await settle();
     expect(calls).toEqual(["+x", "connected"]);
     expect(seen.map(({ metadata }) => metadata.managedFields)).toEqual([undefined, undefined]);
@@ -71,10 +72,10 @@ describe("createInformer()", () => {
     client.lists.push({ items: [], resourceVersion: "5" });
     const { clock } = start(client);
     await settle();
-    client.openWatch.send("BOOKMARK", { metadata: { name: "", resourceVersion: "90" } });
+    openWatch(client).send("BOOKMARK", { metadata: { name: "", resourceVersion: "90" } });
     await settle();
     await clock.advance(300_000);
-    client.openWatch.end();
+    openWatch(client).end();
     await settle();
     expect(client.watches.map((watch) => watch.from)).toEqual(["5", "90"]);
     expect(client.listCount).toBe(1);
@@ -86,11 +87,11 @@ describe("createInformer()", () => {
     const { clock } = start(client);
     await settle();
     clock.setRandom(0.999);
-    client.openWatch.send("BOOKMARK", { metadata: { name: "", resourceVersion: "6" } });
+    openWatch(client).send("BOOKMARK", { metadata: { name: "", resourceVersion: "6" } });
     await clock.advance(1_000);
-    client.openWatch.end();
+    openWatch(client).end();
     await settle();
-    expect(client.timeouts).toEqual([1_800, 3_598]);
+    expect(client.watches.map(({ options }) => options.timeoutSeconds)).toEqual([1_800, 3_598]);
   });
 
   test("after 410 it lists again at once and reports only differences", async () => {
@@ -105,10 +106,10 @@ describe("createInformer()", () => {
     const { calls } = start(client);
     await settle();
     calls.length = 0;
-    client.openWatch.fail(gone);
+    openWatch(client).end(gone);
     await settle();
     expect(calls).toEqual(["y>Y", "-z", "+z"]);
-    expect(client.openWatch.from).toBe("12");
+    expect(openWatch(client).from).toBe("12");
   });
 
   test("repeated 410 backs off instead of listing in a loop", async () => {
@@ -130,7 +131,7 @@ describe("createInformer()", () => {
     const refused = new Error("ECONNREFUSED");
     client.watchFailures.push(refused);
     client.lists.push(refused, refused, { items: [node("a", "1", "restored")], resourceVersion: "6" });
-    client.openWatch.fail(new Error("ECONNRESET"));
+    openWatch(client).end(new Error("ECONNRESET"));
     await settle();
     const warnings = () => log.lines.filter((line) => line.startsWith("warn"));
     expect(informer.connected).toBe(false);
@@ -144,7 +145,7 @@ describe("createInformer()", () => {
     await clock.advance(1);
     expect(informer.connected).toBe(true);
     expect(informer.lastError).toBeUndefined();
-    expect(client.openWatch.from).toBe("6");
+    expect(openWatch(client).from).toBe("6");
     expect(calls).toEqual(["+x", "connected", "away", "x>restored", "connected"]);
     expect(warnings()).toHaveLength(1);
   });
@@ -155,7 +156,7 @@ describe("createInformer()", () => {
     const { clock } = start(client);
     await settle();
     for (let n = 0; n < 5; n++) {
-      client.openWatch.end();
+      openWatch(client).end();
       await clock.advance(0);
       await clock.advance(clock.nextMs() ?? 0);
     }
@@ -169,8 +170,8 @@ describe("createInformer()", () => {
     const { clock } = start(client);
     await settle();
     for (let n = 0; n < 5; n++) {
-      client.openWatch.send("BOOKMARK", { metadata: { name: "", resourceVersion: `${90 + n}` } });
-      client.openWatch.end();
+      openWatch(client).send("BOOKMARK", { metadata: { name: "", resourceVersion: `${90 + n}` } });
+      openWatch(client).end();
       await clock.advance(clock.nextMs() ?? 0);
       await clock.advance(clock.nextMs() ?? 0);
     }
@@ -185,12 +186,12 @@ describe("createInformer()", () => {
     );
     const { calls, clock, informer } = start(client);
     await settle();
-    client.openWatch.fail(new BrokenWatchError("Cannot parse a line of the watch"));
+    openWatch(client).end(new BrokenWatchError("Cannot parse a line of the watch"));
     await settle();
     expect(informer.connected).toBe(false);
     await clock.advance(250);
     expect(calls).toEqual(["+x", "connected", "away", "x>y", "connected"]);
-    expect(client.openWatch.from).toBe("6");
+    expect(openWatch(client).from).toBe("6");
   });
 
   test("if only watching is forbidden, a list each minute finds changes until it is allowed", async () => {
@@ -264,8 +265,8 @@ describe("createInformer()", () => {
       return label;
     });
     await settle();
-    client.openWatch.send("MODIFIED", node("a", "6", "bad"));
-    client.openWatch.send("ADDED", node("c", "7", "z"));
+    openWatch(client).send("MODIFIED", node("a", "6", "bad"));
+    openWatch(client).send("ADDED", node("c", "7", "z"));
     await settle();
     expect(calls).toEqual(["+x", "connected", "+z"]);
     expect(informer.get("a")).toBe("x");
@@ -312,7 +313,7 @@ describe("createInformer()", () => {
     });
     expect(isFresh).toBe(false);
     await settle();
-    expect([isFresh, client.listCount, client.openWatch.from]).toEqual([true, 2, "9"]);
+    expect([isFresh, client.listCount, openWatch(client).from]).toEqual([true, 2, "9"]);
     expect(calls).toEqual(["+x", "+y", "connected", "+z", "-y"]);
     await informer.freshSince(clock.steady());
     expect(client.listCount).toBe(2);
@@ -341,7 +342,7 @@ describe("createInformer()", () => {
     client.lists.push({ items: [], resourceVersion: "5" });
     const { clock, calls, abort } = start(client);
     await settle();
-    const watch = client.openWatch;
+    const watch = openWatch(client);
     abort.abort();
     watch.send("ADDED", node("late", "9", "late"));
     await clock.advance(60_000);

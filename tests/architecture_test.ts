@@ -289,7 +289,7 @@ describe("architecture", () => {
   });
 
   test("unit tests neither sleep nor measure on the real clock", async () => {
-    const sleeps = /\bBun\.(sleep|nanoseconds)|\bAtomics\.wait|\bhrtime\b|\bFastClock\b|timers\/promises/;
+    const sleeps = /\bBun\.(sleep|nanoseconds)|\bAtomics\.wait|\bhrtime\b|\bfastClock\b|timers\/promises/;
     // A timeout of 0 only lets the event loop turn.
     const needsFakeTimers = /\bsetTimeout\((?!.*, 0\))|\bsetInterval\(|\bperformance\.now\(/;
     const paths = filesOfRooms("**/*_test.{ts,tsx}");

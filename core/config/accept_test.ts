@@ -9,7 +9,7 @@ import {
   rejectedAnnotation,
   validateResource,
 } from "./mod.ts";
-import { none, object } from "./testing/fixtures.ts";
+import { none, object } from "./testing/mod.ts";
 
 const pool = (name: string, addresses: string[], day = 1) =>
   object("IPAddressPool", name, { addresses }, day);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { parseConfig } from "./mod.ts";
-import { none, object, pools } from "./testing/fixtures.ts";
+import { none, object, pools } from "./testing/mod.ts";
 
 describe("parseConfig() of advertisements that disagree on localPref", () => {
   const nodes = [

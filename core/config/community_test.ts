@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { parseConfig } from "./mod.ts";
-import { none, object } from "./testing/fixtures.ts";
+import { none, object } from "./testing/mod.ts";
 
 describe("parseConfig() of communities", () => {
   const community = (name: string, day: number, ...communities: unknown[]) =>

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { type L2Policy, parseConfig } from "./mod.ts";
-import { annotated, none, pools } from "./testing/fixtures.ts";
+import { annotated, none, pools } from "./testing/mod.ts";
 
 function parsed(annotations: Record<string, string>) {
   return parseConfig({

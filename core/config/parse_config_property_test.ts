@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { rangesOverlap } from "#core/net/mod.ts";
 import { type ConfigResources, parseConfig, type Resource, validateResource } from "./mod.ts";
-import { none, object } from "./testing/fixtures.ts";
+import { none, object } from "./testing/mod.ts";
 
 const kinds = {
   pools: "IPAddressPool",

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { type ConfigResources, parseConfig } from "./mod.ts";
-import { none, object } from "./testing/fixtures.ts";
+import { none, object } from "./testing/mod.ts";
 
 const peer = (more: object) =>
   object("BGPPeer", "tor", { myASN: 1, peerASN: 2, peerAddress: "192.0.2.1", ...more });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { formatAddress, parseAddress } from "#core/net/mod.ts";
 import { parseConfig } from "./mod.ts";
-import { none, object } from "./testing/fixtures.ts";
+import { none, object } from "./testing/mod.ts";
 
 function parse(spec: unknown, profiles: readonly string[] = ["fast"]) {
   return parseConfig({

@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { formatRange } from "#core/net/mod.ts";
 import { limits } from "./limits.ts";
 import { parseConfig, type Resource } from "./mod.ts";
-import { none } from "./testing/fixtures.ts";
+import { none } from "./testing/mod.ts";
 
 function pool(name: string, spec: unknown, creationTimestamp = "2026-01-01T00:00:00Z"): Resource {
   return { kind: "IPAddressPool", metadata: { name, creationTimestamp }, spec };

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { parseConfig } from "./mod.ts";
-import { annotated, none } from "./testing/fixtures.ts";
+import { annotated, none } from "./testing/mod.ts";
 
 function parse(annotations: Record<string, string>, spec: Record<string, unknown> = {}) {
   const named = Object.entries(annotations).map(([name, value]) => [`metallb.io/${name}`, value]);

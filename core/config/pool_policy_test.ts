@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { formatAddress, formatRange } from "#core/net/mod.ts";
 import { formatReservations, type PoolPolicy, parseConfig } from "./mod.ts";
-import { annotated, none } from "./testing/fixtures.ts";
+import { annotated, none } from "./testing/mod.ts";
 
 function poolWith(annotations: Record<string, string>) {
   const spec = { addresses: ["10.0.0.0/24", "2001:db8::/64"] };

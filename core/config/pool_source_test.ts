@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { parseConfig, type Resource, unknownAnnotations } from "./mod.ts";
-import { annotated, none, object } from "./testing/fixtures.ts";
+import { annotated, none, object } from "./testing/mod.ts";
 
 function pool(annotations: Record<string, string>, addresses: string[], name = "annotated"): Resource {
   const named = Object.entries(annotations).map(([key, value]) => [`metallb.io/${key}`, value]);

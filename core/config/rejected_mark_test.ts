@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
 import { type Config, formatMark, parseConfig, type Resource, withMark } from "./mod.ts";
-import { none } from "./testing/fixtures.ts";
+import { none } from "./testing/mod.ts";
 
 /** All pools are created within one second. */
 function pool(name: string, blocks: readonly (number | string)[], generation = 1): Resource {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { type ConfigResources, parseConfig } from "./mod.ts";
-import { none, object } from "./testing/fixtures.ts";
+import { none, object } from "./testing/mod.ts";
 
 /**
  * The rules of MetalLB's own configuration parser (internal/config), one row per rule: what it rejects, and what it

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { parseConfig, validateRemoval, validateResource } from "./mod.ts";
-import { none, object, pools } from "./testing/fixtures.ts";
+import { none, object, pools } from "./testing/mod.ts";
 
 describe("validateResource()", () => {
   const existing = {

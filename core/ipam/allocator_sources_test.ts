@@ -1,7 +1,7 @@
 /** Addresses that do not simply come from a range: external IPs, exchanges, leases and prefixes. */
 import { describe, expect, test } from "bun:test";
 import { limits, type Pool, parseConfig, poolAnnotations } from "#core/config/mod.ts";
-import { annotated, none } from "#core/config/testing/fixtures.ts";
+import { annotated, none } from "#core/config/testing/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
 import type { Allocation, Allocator, Refusal } from "./mod.ts";
 import {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { formatPrefix } from "#core/net/mod.ts";
+import configMap from "#k8s/manifests/base/excludel2.yaml";
 import { compileExclusions, type Link, LinkTable, unusableReason } from "./mod.ts";
-import { defaultExcludedInterfaces } from "./testing/mod.ts";
 
 const eth0: Link = {
   index: 2,
@@ -14,7 +14,9 @@ const eth0: Link = {
 };
 
 describe("unusableReason()", () => {
-  const excluded = compileExclusions(defaultExcludedInterfaces);
+  const excluded = compileExclusions(
+    Bun.YAML.parse(configMap.data["excludel2.yaml"]).announcedInterfacesToExclude,
+  );
 
   test.each<[string, Partial<Link>, string | undefined]>([
     ["a plain interface that is up", {}, undefined],

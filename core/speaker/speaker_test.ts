@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import { encodeSpeakerFacts } from "#core/cluster/mod.ts";
 import { parseConfig } from "#core/config/mod.ts";
-import { annotated, none, pools } from "#core/config/testing/fixtures.ts";
-import { view } from "#core/ipam/testing/services.ts";
+import { annotated, none, pools } from "#core/config/testing/mod.ts";
+import { view } from "#core/ipam/testing/mod.ts";
 import { TestRing } from "#core/membership/ring/testing/mod.ts";
 import type { SpeakerAction, SpeakerEvent } from "./events.ts";
 import type { GossipMember } from "./members/members.ts";

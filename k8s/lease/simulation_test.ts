@@ -1,5 +1,6 @@
 import { describe, expect, test } from "bun:test";
-import { chance, type Faults, LeaseSimulation } from "./testing/simulation.ts";
+import { randomFrom } from "#tests/simulation/random.ts";
+import { type Faults, LeaseSimulation } from "./testing/simulation.ts";
 
 /** More with `MLBT_SEEDS=20000 bun test k8s/lease`; one with `MLBT_SEED=17`. */
 const seeds = Number(process.env.MLBT_SEEDS ?? 400);
@@ -9,32 +10,32 @@ const calmMs = 120_000;
 
 /** A run with many faults at first and none at the end. Returns what was observed. */
 async function play(seed: number, faults: Faults, drift = faults.drift) {
-  const random = chance(seed);
+  const random = randomFrom(seed);
   const simulation = new LeaseSimulation(random, { ...faults, drift });
   for (const name of ["a", "b", "c"].slice(0, random() < 0.5 ? 2 : 3)) {
-    simulation.at(random() * 5_000, () => simulation.add(name).elector.start());
+    simulation.after(random() * 5_000, () => simulation.add(name).elector.start());
   }
   const anyone = () => simulation.machines[Math.floor(random() * simulation.machines.length)];
   for (let at = 6_000; at < horizonMs - calmMs; at += 2_000 + random() * 30_000) {
-    simulation.at(at, () => {
+    simulation.after(at, () => {
       const kind = random();
       if (kind < 0.35) anyone()?.pause(random() * 60_000);
       else if (kind < 0.5) {
         simulation.isApiAway = true;
-        simulation.at(random() * 50_000, () => {
+        simulation.after(random() * 50_000, () => {
           simulation.isApiAway = false;
         });
       } else if (kind < 0.65) anyone()?.setWall((random() - 0.5) * 1e6);
       else if (kind < 0.75) void anyone()?.elector.release();
       else if (kind < 0.85) anyone()?.kill();
       else
-        simulation.at(random() * 1_000, () =>
+        simulation.after(random() * 1_000, () =>
           simulation.add(`late-${simulation.machines.length}`).elector.start(),
         );
     });
   }
   // At the end at least one replica runs.
-  simulation.at(horizonMs - calmMs, () => {
+  simulation.after(horizonMs - calmMs, () => {
     simulation.stopFaults();
     simulation.add("last").elector.start();
   });
@@ -42,7 +43,7 @@ async function play(seed: number, faults: Faults, drift = faults.drift) {
   let together: string | undefined;
   await simulation.run(horizonMs, () => {
     const leaders = simulation.machines.filter(({ isAlive, elector }) => isAlive && elector.leads);
-    if (leaders.length > 1) together ??= `${leaders.map(({ name }) => name)} at ${simulation.now} ms`;
+    if (leaders.length > 1) together ??= `${leaders.map(({ name }) => name)} at ${simulation.steady()} ms`;
     for (const { name, elector } of leaders) terms.add(`${name} ${elector.holderSince}`);
   });
   const leader = simulation.machines.find(({ isAlive, elector }) => isAlive && elector.leads);
@@ -66,7 +67,7 @@ describe("two or three electors and one Lease", () => {
 
   test("without faults one leads, and writes the Lease at most once in ten seconds", async () => {
     for (let seed = 1; seed <= 20; seed++) {
-      const simulation = new LeaseSimulation(chance(seed), {
+      const simulation = new LeaseSimulation(randomFrom(seed), {
         lost: 0,
         unanswered: 0,
         slowestMs: 50,

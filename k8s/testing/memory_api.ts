@@ -5,11 +5,36 @@ import {
   KubeError,
   type KubeObject,
   type ListOptions,
+  type PatchTarget,
   type ResourceType,
 } from "../types.ts";
 import type { WatchEvent } from "../watch_stream.ts";
 
-type Listener = { resource: ResourceType; options: ListOptions; notify: (event: WatchEvent) => void };
+type WatchOptions = Parameters<KubeClient["watch"]>[2];
+
+/** The server's end of a watch. */
+class OpenWatch {
+  readonly waiting: (WatchEvent | Error | "end")[] = [];
+  wake = (): void => {};
+
+  constructor(
+    readonly resource: ResourceType,
+    readonly from: string,
+    readonly options: WatchOptions,
+  ) {
+    options.signal.addEventListener("abort", () => this.end(new Error("aborted")));
+  }
+
+  send(type: WatchEvent["type"], object: KubeObject): void {
+    this.waiting.push({ type, object });
+    this.wake();
+  }
+
+  end(error?: Error): void {
+    this.waiting.push(error ?? "end");
+    this.wake();
+  }
+}
 
 /**
  * An API server in memory, for tests of components that write objects: it stores them, numbers their versions, keeps
@@ -23,8 +48,11 @@ export class MemoryApi implements KubeClient {
   refuse: (write: string, object: unknown) => void = () => {};
   /** The creation time of new objects. */
   now: () => WallMs = () => 0;
+  /** Every watch that was opened. */
+  readonly watches: OpenWatch[] = [];
+  /** Thrown by the next watches, one each. */
+  readonly watchFailures: Error[] = [];
   readonly #objects = new Map<string, KubeObject>();
-  readonly #watches = new Set<Listener>();
   #version = 0;
 
   /** Writes an object as another client would. */
@@ -84,12 +112,7 @@ export class MemoryApi implements KubeClient {
     return this.put(resource, rest as KubeObject);
   }
 
-  async patch(
-    resource: ResourceType,
-    target: { name: string; namespace?: string; subresource?: "status" },
-    type: string,
-    body: unknown,
-  ): Promise<KubeObject> {
+  async patch(resource: ResourceType, target: PatchTarget, type: string, body: unknown): Promise<KubeObject> {
     this.#admit(`patch ${target.subresource ? "status " : ""}${target.name}`, body);
     const before = await this.get(resource, target.name, target.namespace);
     const { status, ...rest } = body as Record<string, unknown>;
@@ -104,34 +127,15 @@ export class MemoryApi implements KubeClient {
     this.drop(resource, name, namespace);
   }
 
-  async *watch(
-    resource: ResourceType,
-    _resourceVersion: string,
-    options: ListOptions & { signal: AbortSignal; onOpen?: () => void },
-  ): AsyncGenerator<WatchEvent> {
-    const waiting: WatchEvent[] = [];
-    let wake = Promise.withResolvers<void>();
-    const listener: Listener = {
-      ...{ resource, options },
-      notify: (event) => {
-        waiting.push(event);
-        wake.resolve();
-      },
-    };
-    this.#watches.add(listener);
-    options.signal.addEventListener("abort", () => wake.resolve());
+  async *watch(resource: ResourceType, from: string, options: WatchOptions): AsyncGenerator<WatchEvent> {
+    if (this.watchFailures.length > 0) throw this.watchFailures.shift();
+    const watch = new OpenWatch(resource, from, options);
+    this.watches.push(watch);
     options.onOpen?.();
-    try {
-      while (!options.signal.aborted) {
-        const event = waiting.shift();
-        if (event) yield event;
-        else {
-          await wake.promise;
-          wake = Promise.withResolvers<void>();
-        }
-      }
-    } finally {
-      this.#watches.delete(listener);
+    for (let step = watch.waiting.shift(); step !== "end"; step = watch.waiting.shift()) {
+      if (step instanceof Error) throw step;
+      if (step) yield step;
+      else await new Promise<void>((resolve) => (watch.wake = resolve));
     }
   }
 
@@ -145,9 +149,9 @@ export class MemoryApi implements KubeClient {
   }
 
   #notify(resource: ResourceType, type: WatchEvent["type"], object: KubeObject): void {
-    for (const watch of this.#watches) {
+    for (const watch of this.watches) {
       if (watch.resource.plural === resource.plural && isSelected(object, watch.options))
-        watch.notify({ type, object: structuredClone(object) });
+        watch.send(type, structuredClone(object));
     }
   }
 }

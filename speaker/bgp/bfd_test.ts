@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
 import type { BfdState } from "#core/speaker/mod.ts";
+import { settle } from "#k8s/testing/mod.ts";
 import type { PeerSettings } from "./mod.ts";
 import { FakeRouter } from "./testing/fake_router.ts";
-import { pass, peer, settle, speakerFor, words } from "./testing/virtual_time.ts";
+import { pass, peer, speakerFor, words } from "./testing/virtual_time.ts";
 
 beforeEach(() => {
   jest.useFakeTimers();

@@ -1,18 +1,11 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
+import { address } from "#core/ipam/testing/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
 import { SystemError } from "#io/mod.ts";
+import { settle } from "#k8s/testing/mod.ts";
 import type { PeerSettings } from "./mod.ts";
 import { FakeRouter } from "./testing/fake_router.ts";
-import {
-  address,
-  keepsRoutes,
-  pass,
-  peer,
-  routes,
-  settle,
-  speakerFor,
-  words,
-} from "./testing/virtual_time.ts";
+import { keepsRoutes, pass, peer, routes, speakerFor, words } from "./testing/virtual_time.ts";
 
 beforeEach(() => {
   jest.useFakeTimers();

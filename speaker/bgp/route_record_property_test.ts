@@ -2,13 +2,15 @@ import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
 import fc from "fast-check";
 import { systemClock } from "#clock/mod.ts";
 import type { BgpRoute } from "#core/bgp/routes/mod.ts";
+import { address } from "#core/ipam/testing/mod.ts";
 import { formatAddress, parsePrefix } from "#core/net/mod.ts";
 import type { Speaker } from "#core/speaker/mod.ts";
 import { testSpeaker } from "#core/speaker/testing/mod.ts";
+import { settle } from "#k8s/testing/mod.ts";
 import { BgpSpeaker } from "./mod.ts";
 import { Routes } from "./routes.ts";
 import { type FakeConnection, FakeRouter } from "./testing/fake_router.ts";
-import { address, peer, settle } from "./testing/virtual_time.ts";
+import { peer } from "./testing/virtual_time.ts";
 
 const prefixes = ["192.0.2.1/32", "192.0.2.2/32", "192.0.2.0/24"] as const;
 const peers = { tor: "10.99.0.3", spine: "10.99.0.4" } as const;

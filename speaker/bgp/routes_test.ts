@@ -4,9 +4,10 @@ import { parsePrefix } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { BgpAnnouncer } from "#core/speaker/bgp/announcer.ts";
 import { momentOf } from "#core/time/testing/mod.ts";
+import { settle } from "#k8s/testing/mod.ts";
 import { Routes } from "./routes.ts";
 import { FakeRouter } from "./testing/fake_router.ts";
-import { pass, peer, settle, speakerFor } from "./testing/virtual_time.ts";
+import { pass, peer, speakerFor } from "./testing/virtual_time.ts";
 
 function route(prefix: string, peers: string[] = [], communities: string[] = []): BgpRoute {
   return { prefix: parsePrefix(prefix) ?? expect.unreachable(), advertisement: "ad", peers, communities };

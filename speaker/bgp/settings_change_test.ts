@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
+import { settle } from "#k8s/testing/mod.ts";
 import type { PeerSettings } from "./mod.ts";
 import { FakeRouter } from "./testing/fake_router.ts";
-import { keepsRoutes, pass, peer, routes, settle, speakerFor, words } from "./testing/virtual_time.ts";
+import { keepsRoutes, pass, peer, routes, speakerFor, words } from "./testing/virtual_time.ts";
 
 beforeEach(() => {
   jest.useFakeTimers();

@@ -1,15 +1,15 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
 import { capabilityValues, encodeCapability, ipv4Unicast, ipv6Unicast } from "#core/bgp/mod.ts";
+import { address } from "#core/ipam/testing/mod.ts";
+import { settle } from "#k8s/testing/mod.ts";
 import { FakeRouter } from "./testing/fake_router.ts";
 import {
-  address,
   keepsRoutes,
   pass,
   peer,
   prefix,
   prefix6,
   routes,
-  settle,
   speakerFor,
   words,
 } from "./testing/virtual_time.ts";

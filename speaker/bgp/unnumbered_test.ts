@@ -1,10 +1,12 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
 import { systemClock } from "#clock/mod.ts";
 import { ipv4Unicast, ipv6Unicast, readRouterMessage, routerAdvertisement } from "#core/bgp/mod.ts";
+import { address } from "#core/ipam/testing/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
+import { settle } from "#k8s/testing/mod.ts";
 import { BgpSpeaker, type PeerSettings } from "./mod.ts";
 import { FakeRouter } from "./testing/fake_router.ts";
-import { address, pass, routes, settle } from "./testing/virtual_time.ts";
+import { pass, routes } from "./testing/virtual_time.ts";
 import type { RouterLink } from "./unnumbered.ts";
 
 beforeEach(() => {

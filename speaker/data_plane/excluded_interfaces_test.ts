@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { compileExclusions } from "#core/l2/mod.ts";
-import { defaultExcludedInterfaces } from "#core/l2/testing/mod.ts";
+import configMap from "#k8s/manifests/base/excludel2.yaml";
 import { parseExcludedInterfaces } from "./excluded_interfaces.ts";
 import { readExcludedInterfaces } from "./excluded_interfaces_file.ts";
 
@@ -15,10 +15,11 @@ const excludes = (pattern: string, name: string) =>
 
 describe("parseExcludedInterfaces()", () => {
   test("reads MetalLB's own ConfigMap unchanged", () => {
-    const [first, ...others] = defaultExcludedInterfaces;
-    expect(parseExcludedInterfaces(file(first ?? "", ...others), path)).toEqual([
-      ...defaultExcludedInterfaces,
-    ]);
+    const text = configMap.data["excludel2.yaml"];
+    const patterns = Bun.YAML.parse(text).announcedInterfacesToExclude;
+    expect(patterns).toHaveLength(14);
+    expect(parseExcludedInterfaces(text, path)).toEqual(patterns);
+    expect(parseExcludedInterfaces(file(...patterns), path)).toEqual(patterns);
   });
 
   test.each([

@@ -4,7 +4,7 @@
  */
 
 import { systemClock } from "#clock/mod.ts";
-import { view } from "#core/ipam/testing/services.ts";
+import { view } from "#core/ipam/testing/mod.ts";
 import { difference, nftScript, withLease } from "#core/kernel/mod.ts";
 import { LonePart, netAdmin } from "#core/speaker/testing/mod.ts";
 import { DeadPods } from "#core/speaker/traffic/dead_pods.ts";

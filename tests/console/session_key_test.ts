@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { sharedSessionKey } from "#controller/console/session_key.ts";
 import { type KubeClient, KubeError, resources } from "#k8s/mod.ts";
-import { FastClock, keptLog } from "#k8s/testing/mod.ts";
+import { fastClock, keptLog } from "#k8s/testing/mod.ts";
 import { type ApiServer, createApiServer } from "#sandbox/api_server/mod.ts";
 
 const namespace = "metallb-system";
@@ -20,7 +20,7 @@ describe("sharedSessionKey()", () => {
       {
         ...{ client, namespace },
         log: keptLog(),
-        clock: new FastClock(100),
+        clock: fastClock(100),
         signal: new AbortController().signal,
       },
       { secretName, isReadOnly },

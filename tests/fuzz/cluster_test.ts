@@ -12,7 +12,7 @@ import {
   parseConfig,
   poolAnnotations,
 } from "#core/config/mod.ts";
-import { none } from "#core/config/testing/fixtures.ts";
+import { none } from "#core/config/testing/mod.ts";
 import type { KubeObject } from "#k8s/mod.ts";
 import { configKinds } from "#k8s/schema/definitions.ts";
 import * as views from "#k8s/views/mod.ts";

@@ -5,7 +5,7 @@ import { checkManifests } from "#cli/check/check_manifests.ts";
 import { convertText } from "#cli/convert/convert_text.ts";
 import { convertObject } from "#core/config/conversion/mod.ts";
 import { validateResource } from "#core/config/mod.ts";
-import { none } from "#core/config/testing/fixtures.ts";
+import { none } from "#core/config/testing/mod.ts";
 import { BrokenWatchError, WatchDecoder } from "#k8s/watch_stream.ts";
 import { readDocuments, readYaml, withStrictArp } from "#k8s/yaml/mod.ts";
 import { createApiServer } from "#sandbox/api_server/mod.ts";

@@ -58,7 +58,7 @@ async function objectsOfUnitTests(): Promise<Resource[]> {
   await Bun.write(
     preload,
     `import { afterAll } from "bun:test";
-    import { objectsMade } from ${JSON.stringify(join(root, "core/config/testing/fixtures.ts"))};
+    import { objectsMade } from ${JSON.stringify(join(root, "core/config/testing/mod.ts"))};
     afterAll(() => Bun.write(import.meta.dir + "/objects.json", JSON.stringify(objectsMade)));`,
   );
   const files = unitTests.map((name) => `./core/config/${name}_test.ts`);

@@ -37,24 +37,17 @@ export function packet(change: Partial<ControlPacket> = {}): ControlPacket {
 }
 
 /** One session on a clock that the test controls; without jitter. */
-export class Bench {
+export class Bench implements BfdContext {
   now: SteadyMs = 0;
   session: BfdSession;
   /** Actions since the last {@link take}. */
-  #actions: SessionAction[] = [];
-  readonly #context: BfdContext;
+  readonly #actions: SessionAction[];
+  readonly random = (): number => 1 - Number.EPSILON;
 
   constructor(change: Partial<BfdParameters> = {}) {
-    const bench = this;
-    this.#context = {
-      random: () => 1 - Number.EPSILON,
-      get now() {
-        return bench.now;
-      },
-    };
-    const [session, actions] = newSession({ ...parameters, ...change }, 1, this.#context);
+    const [session, actions] = newSession({ ...parameters, ...change }, 1, this);
     this.session = session;
-    this.#actions.push(...actions);
+    this.#actions = [...actions];
   }
 
   /** A session that is up, after the peer's Down and Init; its actions are already taken. */
@@ -68,7 +61,7 @@ export class Bench {
   }
 
   apply(event: SessionEvent): void {
-    const [session, actions] = transition(this.session, event, this.#context);
+    const [session, actions] = transition(this.session, event, this);
     this.session = session;
     this.#actions.push(...actions);
   }
@@ -80,7 +73,7 @@ export class Bench {
   /** Moves the clock and runs what is due. */
   at(now: SteadyMs): void {
     this.now = now;
-    const [session, actions] = tick(this.session, this.#context);
+    const [session, actions] = tick(this.session, this);
     this.session = session;
     this.#actions.push(...actions);
   }

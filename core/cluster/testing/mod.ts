@@ -1,5 +1,7 @@
 /** Builders for tests of the state, and of what is derived from it. */
+
 import { listOfKind, type Resource } from "#core/config/mod.ts";
+import { none } from "#core/config/testing/mod.ts";
 import type { NodeView, ServiceView } from "#core/ipam/mod.ts";
 import { validateConfiguration } from "../configuration.ts";
 import type { ClusterEvent } from "../events.ts";
@@ -46,15 +48,7 @@ export class TestCluster {
 
   /** The event that replaces all objects of the configuration. */
   configuration(...objects: Resource[]): ClusterEvent {
-    const lists = {
-      pools: [],
-      l2Advertisements: [],
-      bgpAdvertisements: [],
-      peers: [],
-      bfdProfiles: [],
-      communities: [],
-    };
-    const resources = { ...lists, ...Object.groupBy(objects, ({ kind }) => listOfKind[kind] ?? kind) };
+    const resources = { ...none, ...Object.groupBy(objects, ({ kind }) => listOfKind[kind] ?? kind) };
     const { nodes, configuration } = this.state;
     return {
       type: "configuration",

@@ -1,5 +1,6 @@
 import type { Resource } from "#core/config/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
+import { view } from "#core/ipam/testing/mod.ts";
 import type { BgpSessionRow, SpeakerFactsState, SpeakerState } from "../shapes/mod.ts";
 
 export function speakerState(parts: Partial<SpeakerState> = {}): SpeakerState {
@@ -58,23 +59,10 @@ export function facts(...names: string[]): SpeakerFactsState {
 }
 
 export function serviceOf(parts: Partial<ServiceView> = {}): ServiceView & { resourceVersion: string } {
+  const ports = [{ name: "", protocol: "TCP", port: 80 }];
   return {
-    namespace: "default",
-    name: "web",
-    uid: "u1",
     resourceVersion: "1",
-    creationTimestampMs: 0,
-    labels: {},
-    annotations: {},
-    type: "LoadBalancer",
-    clusterIPs: ["10.96.0.10"],
-    ipFamilies: ["IPv4"],
-    ipFamilyPolicy: "SingleStack",
-    externalTrafficPolicy: "Cluster",
-    selector: {},
-    ports: [{ name: "", protocol: "TCP", port: 80 }],
-    ingress: [],
-    ...parts,
+    ...view("web", { uid: "u1", clusterIPs: ["10.96.0.10"], selector: {}, ports, ...parts }),
   };
 }
 

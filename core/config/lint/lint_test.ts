@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { reasonText } from "#core/reason/mod.ts";
 import { type ConfigResources, type LintFacts, lint, parseConfig } from "../mod.ts";
-import { none, object } from "../testing/fixtures.ts";
+import { none, object } from "../testing/mod.ts";
 
 const lan = object("IPAddressPool", "lan", { addresses: ["192.0.2.0/24", "2001:db8::/64"] });
 const l2 = object("L2Advertisement", "l2", {});

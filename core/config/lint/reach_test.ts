@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { parsePrefix } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { concernsService, lint, parseConfig } from "../mod.ts";
-import { none, object } from "../testing/fixtures.ts";
+import { none, object } from "../testing/mod.ts";
 
 const excluded = { "node.kubernetes.io/exclude-from-external-load-balancers": "" };
 const lan = { eth0: ["192.168.1.0/24"] };

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { type DhcpRecords, formatDhcpRecords, type Pool, parseConfig } from "#core/config/mod.ts";
-import { none } from "#core/config/testing/fixtures.ts";
-import { apply, asks, events, objects, restart, running, settleWrites, view } from "../testing/services.ts";
+import { none } from "#core/config/testing/mod.ts";
+import { apply, asks, events, objects, restart, running, settleWrites, view } from "../testing/mod.ts";
 import { hostNameOf, macOf } from "./dhcp_identity.ts";
 import { dhcpRecordsOf, dhcpSeedOf } from "./dhcp_records.ts";
 import type { ServiceBook } from "./service_book.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { apply, events, pool, running, settleWrites, state, view } from "../testing/services.ts";
+import { apply, events, pool, running, settleWrites, state, view } from "../testing/mod.ts";
 
 const lan = pool("lan", ["10.0.0.1-10.0.0.9"]);
 const port = (number: number) => ({ ports: [{ name: "", protocol: "TCP", port: number }] });

@@ -13,7 +13,7 @@ import {
   state,
   view,
   written,
-} from "../testing/services.ts";
+} from "../testing/mod.ts";
 import type { ServiceView } from "./types.ts";
 
 describe("MetalLB's own scenarios", () => {

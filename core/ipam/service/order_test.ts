@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { apply, asks, pool, restart, running, settleWrites, state, view } from "../testing/services.ts";
+import { apply, asks, pool, restart, running, settleWrites, state, view } from "../testing/mod.ts";
 
 const lan = (last: number) => [pool("lan", [`10.0.0.1-10.0.0.${last}`])];
 const pin = (last: number, more = {}) => asks({ loadBalancerIPs: `10.0.0.${last}`, ...more });

@@ -11,7 +11,7 @@ import {
   state,
   view,
   written,
-} from "../testing/services.ts";
+} from "../testing/mod.ts";
 import type { ServiceBook } from "./service_book.ts";
 import type { ServiceView } from "./types.ts";
 

@@ -3,7 +3,7 @@ import { formatAddress } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { Allocator } from "../allocator.ts";
 import { claimant } from "../testing/fixtures.ts";
-import { asks, dualStack, view } from "../testing/services.ts";
+import { asks, dualStack, view } from "../testing/mod.ts";
 import { Draft } from "./draft.ts";
 import { familiesOf, requestOf, sharingOf } from "./request.ts";
 import type { ServiceView } from "./types.ts";

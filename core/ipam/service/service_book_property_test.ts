@@ -3,7 +3,7 @@ import fc from "fast-check";
 import type { Pool } from "#core/config/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
 import { type IpAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
-import { allocation, dualStack, pool, running, settleWrites, view, written } from "../testing/services.ts";
+import { allocation, dualStack, pool, running, settleWrites, view, written } from "../testing/mod.ts";
 import { sharingOf } from "./request.ts";
 import { ServiceBook } from "./service_book.ts";
 import { serviceKey } from "./service_key.ts";

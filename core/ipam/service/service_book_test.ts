@@ -10,7 +10,7 @@ import {
   state,
   view,
   written,
-} from "../testing/services.ts";
+} from "../testing/mod.ts";
 import { ServiceBook } from "./service_book.ts";
 import { poolAnnotation } from "./service_key.ts";
 

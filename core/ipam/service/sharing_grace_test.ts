@@ -11,7 +11,7 @@ import {
   settleWrites,
   state,
   view,
-} from "../testing/services.ts";
+} from "../testing/mod.ts";
 import { sharingOf } from "./request.ts";
 import type { ServiceBook } from "./service_book.ts";
 import type { Decision, ServiceView } from "./types.ts";

@@ -3,7 +3,7 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import { type DhcpRecords, formatDhcpRecords, type Pool, parseConfig } from "#core/config/mod.ts";
-import { none } from "#core/config/testing/fixtures.ts";
+import { none } from "#core/config/testing/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { choosePrefix, restorePrefix } from "../prefix_choice.ts";
 import {
@@ -18,7 +18,7 @@ import {
   settleWrites,
   state,
   view,
-} from "../testing/services.ts";
+} from "../testing/mod.ts";
 import { type DhcpReport, dhcpRecordsOf } from "./dhcp_records.ts";
 import type { ServiceBook } from "./service_book.ts";
 import type { Decision, ServiceView } from "./types.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "bun:test";
 import { encodeSpeakerFacts, type SpeakerFacts } from "#core/cluster/mod.ts";
 import { parseConfig } from "#core/config/mod.ts";
-import { annotated, none, pools } from "#core/config/testing/fixtures.ts";
+import { annotated, none, pools } from "#core/config/testing/mod.ts";
 import type { NodeView, ServiceView } from "#core/ipam/mod.ts";
-import { view } from "#core/ipam/testing/services.ts";
+import { view } from "#core/ipam/testing/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import { countWork } from "#core/table/testing/mod.ts";
 import type { SpeakerAction, SpeakerEvent } from "../events.ts";

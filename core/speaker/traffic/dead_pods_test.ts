@@ -2,8 +2,8 @@
 import { describe, expect, test } from "bun:test";
 import { encodeSpeakerFacts } from "#core/cluster/mod.ts";
 import { parseConfig } from "#core/config/mod.ts";
-import { annotated, none, pools } from "#core/config/testing/fixtures.ts";
-import { view } from "#core/ipam/testing/services.ts";
+import { annotated, none, pools } from "#core/config/testing/mod.ts";
+import { view } from "#core/ipam/testing/mod.ts";
 import { noTable } from "#core/kernel/mod.ts";
 import { netAdmin, testSpeaker } from "../testing/mod.ts";
 import { bypassedAfterMs } from "./bypass.ts";

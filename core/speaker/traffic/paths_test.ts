@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { view } from "#core/ipam/testing/services.ts";
+import { view } from "#core/ipam/testing/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import { LonePart, netAdmin } from "../testing/mod.ts";
 import { idleTurnMs, Paths, probesPerTurn, resultsToChange, turnMs } from "./paths.ts";

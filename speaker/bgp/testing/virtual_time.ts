@@ -1,16 +1,13 @@
 import { jest } from "bun:test";
 import { systemClock } from "#clock/mod.ts";
 import { type BgpMessage, describeMessage, type Route } from "#core/bgp/mod.ts";
-import { maskAddress, type Prefix, parseAddress } from "#core/net/mod.ts";
+import { address } from "#core/ipam/testing/mod.ts";
+import { maskAddress, type Prefix } from "#core/net/mod.ts";
+import { settle } from "#k8s/testing/mod.ts";
 import { type BgpDependencies, BgpSpeaker, type PeerSettings } from "../mod.ts";
 import type { FakeRouter } from "./fake_router.ts";
 
 // For tests: a speaker on virtual time (`jest.useFakeTimers()`) whose routers are in memory.
-
-/** Lets promises and immediates run without advancing the time. */
-export async function settle(): Promise<void> {
-  for (let turn = 0; turn < 5; turn++) await new Promise((resolve) => setImmediate(resolve));
-}
 
 export async function pass(ms: number): Promise<void> {
   const step = 500;
@@ -18,12 +15,6 @@ export async function pass(ms: number): Promise<void> {
     jest.advanceTimersByTime(Math.min(step, ms - at));
     await settle();
   }
-}
-
-export function address(text: string) {
-  const parsed = parseAddress(text);
-  if (!parsed) throw new Error(`Not an address: ${text}`);
-  return parsed;
 }
 
 export function peer(name: string, change: Partial<PeerSettings> = {}): PeerSettings {

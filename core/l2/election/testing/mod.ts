@@ -16,19 +16,10 @@ export function electOne(
   { incumbent, spread }: GroupFacts = {},
   nowMs = Number.POSITIVE_INFINITY,
 ): Pick<Layer2Election, "winner" | "interfaces" | "ranking" | "blocked" | "note"> {
-  const members = {
-    addresses: [address],
-    firstAddress: address,
-    services,
-    incumbent,
-    isPassingKnown: new Electorate(cluster).isPassingKnown,
-  };
+  const electorate = new Electorate(cluster);
+  const { isPassingKnown } = electorate;
+  const members = { addresses: [address], firstAddress: address, services, incumbent, isPassingKnown };
   const group = new ElectionGroup(members, advertisements);
-  const [{ winner, interfaces, ranking, blocked, note }] = elect(
-    group,
-    new Electorate(cluster),
-    nowMs,
-    spread,
-  );
+  const [{ winner, interfaces, ranking, blocked, note }] = elect(group, electorate, nowMs, spread);
   return { winner, interfaces, ranking, blocked, note };
 }

@@ -1,9 +1,10 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Clock } from "#clock/mod.ts";
 import { type RunningController, runController } from "#controller/mod.ts";
 import { type KubeClient, resources } from "#k8s/mod.ts";
-import { FastClock } from "#k8s/testing/mod.ts";
+import { fastClock } from "#k8s/testing/mod.ts";
 import { type ApiServer, createApiServer, writeKubeconfig } from "#sandbox/api_server/mod.ts";
 import { type RunningSpeaker, runSpeaker } from "#speaker/mod.ts";
 import { eventually, installDefinitions, ownNamespace } from "../../controller_support.ts";
@@ -37,7 +38,7 @@ export class FaultyCluster {
     readonly directory: string,
     readonly api: ApiServer,
     readonly proxy: FaultyProxy,
-    readonly clock: FastClock,
+    readonly clock: Clock,
     public controller: RunningController,
     public speaker: RunningSpeaker,
   ) {}
@@ -60,7 +61,7 @@ export class FaultyCluster {
     await Bun.write(kubeconfig, writeKubeconfig({ server: proxy.url, caPem: "", token }));
     await installDefinitions(api.client);
     await prepare(api.client);
-    const clock = new FastClock(speed);
+    const clock = fastClock(speed);
     const controller = await runController(
       {
         kubeconfig,

@@ -6,7 +6,7 @@ import { dhcpClientAnnotation, onRemovalAnnotation, poolAnnotation } from "../se
 import type { Decision, ServiceBookOptions, ServiceView } from "../service/types.ts";
 import { anyService, noPolicy } from "./fixtures.ts";
 
-export { pool, range } from "./fixtures.ts";
+export { address, pool, range } from "./fixtures.ts";
 
 /** The policy from a pool's annotations. */
 export function policy(options: Partial<PoolPolicy>): { policy: PoolPolicy } {
