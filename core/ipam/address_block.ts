@@ -49,6 +49,11 @@ export interface Cooling {
  * costs at most O(log n), in a /64 as in a /28.
  */
 export class AddressBlock {
+  /** Addresses that can be allocated: without those that the pool avoids or excludes. */
+  size: bigint;
+  /** Reserved addresses that no Service holds. */
+  reservedFree = 0;
+  coolingCount = 0;
   readonly #records = new Map<bigint, AddressUse>();
   readonly #shared = new Map<string, SharedAddresses>();
   /** The `sharingId` of each shared address: that of its first holder. */
@@ -56,9 +61,6 @@ export class AddressBlock {
   #givenBack = new MinHeap();
   #frontier: bigint;
   #excluded: readonly AddressRange[] = [];
-  #size: bigint;
-  #reservedFree = 0;
-  #cooling = 0;
 
   constructor(
     readonly range: AddressRange,
@@ -66,25 +68,11 @@ export class AddressBlock {
     readonly pool: PoolState,
   ) {
     this.#frontier = range.first.value;
-    this.#size = this.#count(range);
-  }
-
-  /** Addresses that can be allocated: without those that the pool avoids or excludes. */
-  get size(): bigint {
-    return this.#size;
+    this.size = this.#count(range);
   }
 
   get excludedCount(): bigint {
-    return this.#count(this.range) - this.#size;
-  }
-
-  /** Reserved addresses that no Service holds. */
-  get reservedFree(): number {
-    return this.#reservedFree;
-  }
-
-  get coolingCount(): number {
-    return this.#cooling;
+    return this.#count(this.range) - this.size;
   }
 
   at(value: bigint): AddressUse | undefined {
@@ -116,7 +104,7 @@ export class AddressBlock {
     const held = [...this.held()];
     const before = new Set(held.filter(({ address }) => this.excludes(address.value)));
     this.#excluded = own;
-    this.#size = this.#count(this.range) - own.reduce((sum, range) => sum + this.#count(range), 0n);
+    this.size = this.#count(this.range) - own.reduce((sum, range) => sum + this.#count(range), 0n);
     // Addresses that can be allocated again may be anywhere, so the next search starts from the beginning, once.
     this.#frontier = this.range.first.value;
     this.#givenBack = new MinHeap();
@@ -156,20 +144,20 @@ export class AddressBlock {
 
   /** Adds the record to this block, or notes its first holder. */
   take(record: AddressUse): void {
-    if (record.reservedFor) this.#reservedFree--;
+    if (record.reservedFor) this.reservedFree--;
     this.#records.set(record.address.value, record);
   }
 
   /** The last holder released the address. */
   giveBack(record: AddressUse): void {
-    if (record.reservedFor) this.#reservedFree++;
+    if (record.reservedFor) this.reservedFree++;
     this.#forgetFree(record);
   }
 
   reserve(record: AddressUse, services: readonly string[] | undefined): void {
     if (record.holdings.length === 0) {
-      if (services && !record.reservedFor) this.#reservedFree++;
-      if (!services && record.reservedFor) this.#reservedFree--;
+      if (services && !record.reservedFor) this.reservedFree++;
+      if (!services && record.reservedFor) this.reservedFree--;
     }
     record.reservedFor = services;
     if (services) this.#records.set(record.address.value, record);
@@ -185,8 +173,8 @@ export class AddressBlock {
   }
 
   cool(record: AddressUse, cooling: Cooling | undefined): void {
-    if (cooling && !record.cooling) this.#cooling++;
-    if (!cooling && record.cooling) this.#cooling--;
+    if (cooling && !record.cooling) this.coolingCount++;
+    if (!cooling && record.cooling) this.coolingCount--;
     record.cooling = cooling;
     if (cooling) this.#records.set(record.address.value, record);
     else this.#forgetFree(record);

@@ -139,9 +139,8 @@ test("setPools() never moves an address and frees exactly those that no pool has
           const starts = [...new Set(cut)];
           const pools = starts.map((start, n) => pool(`p${(n + at) % 5}`, [`10.0.0.${start}/31`]));
           const has = (text: string) => starts.includes(Number(text.split(".")[3]) & ~1);
-          const { left } = allocator.setPools(pools);
+          allocator.setPools(pools);
           for (const [name, text] of holds) {
-            expect(left.has(name)).toBe(!has(text));
             if (!has(text)) holds.delete(name);
             expect(allocator.addressesOf(name).map(formatAddress)).toEqual(has(text) ? [text] : []);
           }

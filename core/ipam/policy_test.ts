@@ -70,7 +70,6 @@ describe("exclude-addresses", () => {
     give(allocator, "b");
     const change = allocator.setPools([pool("p", ["10.0.0.0/30"], excluding("10.0.0.0/32"))]);
     expect([...change.touched]).toEqual(["default/a"]);
-    expect(change.left.size).toBe(0);
     expect(use(allocator)).toBe("3 1 0 0 1 1");
     const [part] = allocator.holdingOf("default/a");
     expect(part && allocator.grace(part, "default/a")).toBe("address.kept-excluded");
@@ -293,7 +292,7 @@ describe("on-removal", () => {
     const allocator = withPools(pool("p", ["10.0.0.0/30"], keeping));
     for (const name of ["a", "b"]) give(allocator, name);
     const change = allocator.setPools([pool("p", ["10.0.0.0/32"], keeping)]);
-    expect([[...change.touched], change.left.size]).toEqual([["default/b"], 0]);
+    expect([...change.touched]).toEqual(["default/b"]);
     expect(use(allocator)).toBe("1 1 0 0 0 1");
     expect(allocator.heldIn("p").map(({ kept }) => kept)).toEqual([undefined, "outside"]);
     allocator.setPools([pool("p", ["10.0.0.0/30"], keeping)]);
@@ -307,8 +306,8 @@ describe("on-removal", () => {
     const [part] = allocator.holdingOf("default/a");
     expect(part && allocator.grace(part, "default/a")).toBe("address.kept-removed");
     expect(allocator.outlives("p")).toBe(true);
-    const change = allocator.setPools([pool("p", ["10.0.0.2/31"]), pool("q", ["10.1.0.0/30"])]);
-    expect([...change.left.keys()]).toEqual(["default/a"]);
+    allocator.setPools([pool("p", ["10.0.0.2/31"]), pool("q", ["10.1.0.0/30"])]);
+    expect(allocator.addressesOf("default/a")).toEqual([]);
   });
 
   test("keep: by the word of a Service's annotation after a restart", () => {

@@ -1,6 +1,6 @@
 import { type Pool, usableRanges } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
-import { type AddressRange, type IpAddress, sameAddress } from "#core/net/mod.ts";
+import { compareRange } from "#core/net/mod.ts";
 import { AddressBlock, type AddressUse } from "./address_block.ts";
 import type { Ledger } from "./ledger.ts";
 import { PoolState } from "./pool_state.ts";
@@ -37,8 +37,9 @@ export function replacePools(
     const before = state.blocks;
     const blocks = usableRanges(pool).map(
       (range) =>
-        before.find((block) => sameRange(block.range, range) && block.avoidsBuggy === pool.avoidBuggyIPs) ??
-        new AddressBlock(range, pool.avoidBuggyIPs, state),
+        before.find(
+          (block) => compareRange(block.range, range) === 0 && block.avoidsBuggy === pool.avoidBuggyIPs,
+        ) ?? new AddressBlock(range, pool.avoidBuggyIPs, state),
     );
     const isRecut = blocks.length !== before.length || blocks.some((block, at) => block !== before[at]);
     if (isRecut) state.blocks = blocks;
@@ -49,7 +50,8 @@ export function replacePools(
     }
   }
   ledger.setBlocks([...states.values()].flatMap(({ blocks }) => blocks));
-  return { left: rehome(ledger, vanished, keeps, touched), touched, changed };
+  rehome(ledger, vanished, keeps, touched);
+  return { touched, changed };
 }
 
 function rehome(
@@ -57,8 +59,7 @@ function rehome(
   vanished: readonly AddressBlock[],
   keeps: (pool: string) => boolean,
   touched: Set<string>,
-): Map<string, IpAddress[]> {
-  const left = new Map<string, IpAddress[]>();
+): void {
   const homeless = [...vanished.flatMap((block) => [...block.held()]), ...ledger.orphans.values()];
   for (const held of homeless) {
     const block = ledger.blockOf(held.address);
@@ -74,10 +75,8 @@ function rehome(
         sharing,
         rest.map(({ address }) => address),
       );
-      left.set(service, [...(left.get(service) ?? []), held.address]);
     }
   }
-  return left;
 }
 
 function addHolders(services: Set<string>, all: Iterable<AddressUse>): void {
@@ -96,8 +95,4 @@ function sameForHolders(a: Pool, b: Pool): boolean {
   const settings = ({ serviceAllocation, policy, prefix, dhcp }: Pool) =>
     JSON.stringify([serviceAllocation, policy?.onRemoval, policy?.ignoresLoadBalancerIp, prefix, dhcp]);
   return settings(a) === settings(b);
-}
-
-function sameRange(a: AddressRange, b: AddressRange): boolean {
-  return sameAddress(a.first, b.first) && sameAddress(a.last, b.last);
 }

@@ -29,10 +29,9 @@ describe("setPools()", () => {
     ["gone", [], ["", ""]],
   ])("keeps addresses that are still in some pool: %s", (_, pools, expected) => {
     const allocator = taken();
-    const { left, changed } = allocator.setPools(pools);
+    const { changed } = allocator.setPools(pools);
     expect(changed).toBe(true);
     expect(holds(allocator)).toEqual(expected);
-    expect(left.size).toBe(expected.filter((text) => text === "").length);
     const uses = allocator.poolUses();
     const used = expected.filter((text) => text !== "").length;
     expect(uses.reduce((sum, use) => sum + use.used.ipv4, 0)).toBe(used);
@@ -52,14 +51,16 @@ describe("setPools()", () => {
     const allocator = withPools(whole);
     allocator.allocate(claimant("zero"), ipv4);
     allocator.allocate(claimant("one"), ipv4);
-    const { left, touched } = allocator.setPools([{ ...whole, avoidBuggyIPs: true }]);
-    expect([...left.keys()]).toEqual(["default/zero"]);
+    const { touched } = allocator.setPools([{ ...whole, avoidBuggyIPs: true }]);
+    expect(allocator.heldIn("a").flatMap(({ services }) => services)).toEqual(["default/one"]);
     expect([...touched]).toEqual(["default/zero"]);
   });
 
   test("an unchanged list affects no Service", () => {
-    const { left, touched, changed } = taken().setPools([pool("a", ["10.0.0.0/24"])]);
-    expect([left.size, touched.size, changed]).toEqual([0, 0, false]);
+    const allocator = taken();
+    const { touched, changed } = allocator.setPools([pool("a", ["10.0.0.0/24"])]);
+    expect([touched.size, changed]).toEqual([0, false]);
+    expect(holds(allocator)).toEqual(["a 10.0.0.5", "a 10.0.0.200"]);
   });
 
   test("an edit of one pool does not affect the Services of another", () => {
@@ -77,8 +78,7 @@ describe("setPools()", () => {
 
   test("a held pool's Services keep their addresses, none is given from it, and they come home when it returns", () => {
     const allocator = taken();
-    const { left } = allocator.setPools([pool("b", ["10.1.0.0/24"])], new Set(["a"]));
-    expect(left.size).toBe(0);
+    allocator.setPools([pool("b", ["10.1.0.0/24"])], new Set(["a"]));
     expect(holds(allocator)).toEqual(["a 10.0.0.5", "a 10.0.0.200"]);
     expect(show(allocator.allocate(claimant("new"), ipv4, "a"))).toContain(
       "was rejected or is being deleted",
@@ -90,7 +90,7 @@ describe("setPools()", () => {
       ["default/low"],
       ["default/high"],
     ]);
-    expect(allocator.setPools([whole]).left.size).toBe(0);
+    allocator.setPools([whole]);
     expect(allocator.poolUse("a")).toMatchObject({ used: { ipv4: 2 }, services: 2 });
     expect(show(allocator.allocateExactly(claimant("new"), [address("10.0.0.5")]))).toContain(
       "held by Service default/low",
@@ -106,16 +106,14 @@ describe("setPools()", () => {
       "address.taken",
     ]);
     expect(allocator.adopt(claimant("stranger"), [address("10.0.0.6")], "z").kept).toHaveLength(0);
-    expect([...allocator.setPools([], new Set()).left.keys()]).toEqual(["default/low"]);
+    allocator.setPools([], new Set());
+    expect(allocator.addressesOf("default/low")).toEqual([]);
   });
 
   test("a dual-stack Service whose pool loses one family loses that address only", () => {
     const allocator = withPools(pool("a", ["10.0.0.0/24", "2001:db8::/120"]));
     allocator.allocate(claimant("s"), requireDual);
-    const { left } = allocator.setPools([pool("a", ["2001:db8::/120"])]);
-    expect([...left].map(([service, gone]) => `${service} ${gone.map(formatAddress)}`)).toEqual([
-      "default/s 10.0.0.0",
-    ]);
+    allocator.setPools([pool("a", ["2001:db8::/120"])]);
     expect(allocator.addressesOf("default/s").map(formatAddress)).toEqual(["2001:db8::"]);
     expect(allocator.poolUse("a")).toMatchObject({ used: { ipv4: 0, ipv6: 1 }, services: 1 });
   });

@@ -40,7 +40,6 @@ test("addresses kept outside a pool are counted and listed in order, until they 
   expect(allocator.setPools([keeping("10.0.0.2/31")])).toEqual({
     changed: false,
     touched: new Set(),
-    left: new Map(),
   });
   allocator.release("default/a");
   expect(allocator.heldIn("p")).toHaveLength(1);
@@ -91,7 +90,7 @@ test.each([
 ])("an edit of %s is a change", (_, edited, touched, ipv6Total) => {
   const allocator = withPools(dual);
   allocator.allocate(claimant("a"), ipv4);
-  expect(allocator.setPools([edited])).toEqual({ changed: true, touched: new Set(touched), left: new Map() });
+  expect(allocator.setPools([edited])).toEqual({ changed: true, touched: new Set(touched) });
   expect(allocator.poolUse("p")?.total.ipv6).toBe(ipv6Total);
 });
 

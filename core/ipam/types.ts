@@ -82,8 +82,6 @@ export interface Adoption {
 
 /** The effects of a new list of pools on the holders of addresses. */
 export interface PoolChange {
-  /** Released addresses by Service: no pool has them any longer, or lets their holders keep them. */
-  readonly left: ReadonlyMap<string, readonly IpAddress[]>;
   /**
    * Services to decide again: their address left, or moved to another pool, or their pool now serves other Services.
    */

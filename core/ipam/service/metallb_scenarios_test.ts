@@ -1,6 +1,5 @@
 import { describe, expect, test } from "bun:test";
 import {
-  allocation,
   apply,
   asks,
   dualStack,
@@ -51,7 +50,7 @@ describe("MetalLB's own scenarios", () => {
     const team = { matchLabels: { team: "a" }, matchExpressions: [] };
     const book = running([
       v4,
-      pool("team", ["10.8.0.1/32"], allocation({ priority: 1, namespaceSelectors: [team] })),
+      pool("team", ["10.8.0.1/32"], { serviceAllocation: { priority: 1, namespaceSelectors: [team] } }),
     ]);
     book.setNamespace("default", {});
     apply(book, view("s1"));

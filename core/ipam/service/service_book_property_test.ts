@@ -3,7 +3,7 @@ import fc from "fast-check";
 import type { Pool } from "#core/config/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
 import { type IpAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
-import { allocation, dualStack, pool, running, settleWrites, view, written } from "../testing/mod.ts";
+import { dualStack, pool, running, settleWrites, view, written } from "../testing/mod.ts";
 import { sharingOf } from "./request.ts";
 import { ServiceBook } from "./service_book.ts";
 import { serviceKey } from "./service_key.ts";
@@ -15,14 +15,12 @@ const poolLists: readonly (readonly Pool[])[] = [
   [pool("b", ["10.0.0.2-10.0.0.4"]), pool("a", ["10.0.0.0/31", "2001:db8::1/128"])],
   [pool("a", ["10.0.0.0/30"], { avoidBuggyIPs: true, autoAssign: false }), pool("c", ["2001:db8::/127"])],
   [
-    pool(
-      "a",
-      ["10.0.0.0/29"],
-      allocation({ serviceSelectors: [{ matchLabels: { tier: "gold" }, matchExpressions: [] }] }),
-    ),
+    pool("a", ["10.0.0.0/29"], {
+      serviceAllocation: { serviceSelectors: [{ matchLabels: { tier: "gold" }, matchExpressions: [] }] },
+    }),
   ],
   [
-    pool("b", ["10.0.0.1/32", "2001:db8::/126"], allocation({ priority: 5 })),
+    pool("b", ["10.0.0.1/32", "2001:db8::/126"], { serviceAllocation: { priority: 5 } }),
     pool("a", ["10.0.0.2-10.0.0.3"]),
   ],
   [],

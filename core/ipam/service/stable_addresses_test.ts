@@ -6,7 +6,6 @@ import {
   events,
   objects,
   permutations,
-  policy,
   pool,
   restart,
   running,
@@ -209,7 +208,7 @@ describe("addresses through restarts, deletions and changes of pools", () => {
   });
 
   test("on-removal keep does not keep what another program wrote while no controller ran", () => {
-    const pools = [pool("one", ["10.0.0.1/32"], policy({ onRemoval: "keep" }))];
+    const pools = [pool("one", ["10.0.0.1/32"], { policy: { onRemoval: "keep" } })];
     const book = running(pools);
     apply(book, view("s1"));
     const overwritten = objects(book).map((each) => ({
@@ -228,7 +227,7 @@ describe("addresses through restarts, deletions and changes of pools", () => {
       s1: 'there is no IPAddressPool named "one"; known pools: spare',
       s2: "10.9.0.1 (spare)",
     });
-    settleWrites(book, book.setPools([pool("spare", ["10.9.0.1/32"], policy({ onRemoval: "release" }))]));
+    settleWrites(book, book.setPools([pool("spare", ["10.9.0.1/32"], { policy: { onRemoval: "release" } })]));
     settleWrites(book, book.setPools([]));
     expect(objects(book).map(({ ingress, annotations }) => [ingress, Object.keys(annotations)])).toEqual([
       [[], ["metallb.io/address-pool"]],
@@ -237,7 +236,7 @@ describe("addresses through restarts, deletions and changes of pools", () => {
   });
 
   test("a shrinking pool with on-removal keep moves no Service, and each gets one event", () => {
-    const keep = policy({ onRemoval: "keep" });
+    const keep = { policy: { onRemoval: "keep" } };
     const book = running([pool("two", ["10.0.0.1-10.0.0.2"], keep)]);
     apply(book, view("s1"), view("s2"), view("s3"));
     const shrunk = settleWrites(book, book.setPools([pool("two", ["10.0.0.1/32"], keep)]));
@@ -255,7 +254,7 @@ describe("addresses through restarts, deletions and changes of pools", () => {
   });
 
   test("Services of a deleted pool with on-removal keep stay served, even after a restart", () => {
-    const keep = policy({ onRemoval: "keep" });
+    const keep = { policy: { onRemoval: "keep" } };
     const spare = pool("spare", ["10.9.0.1/32"]);
     const book = running([pool("one", ["10.0.0.1/32"], keep), spare]);
     apply(book, view("s1"), view("s2"));
@@ -274,7 +273,7 @@ describe("addresses through restarts, deletions and changes of pools", () => {
   });
 
   test("an address that has cooled down goes to the oldest pending Service", () => {
-    const book = running([pool("one", ["10.0.0.1/32"], policy({ reuseAfterMs: 600_000 }))]);
+    const book = running([pool("one", ["10.0.0.1/32"], { policy: { reuseAfterMs: 600_000 } })]);
     book.tick(1_000_000);
     apply(book, view("s3"), view("s2"), view("s1"));
     expect(events(settleWrites(book, book.remove("default/s3")))).toEqual([]);

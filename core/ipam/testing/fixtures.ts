@@ -51,13 +51,13 @@ export function pool(
   };
 }
 
-export const anyService: ServiceAllocation = {
+const anyService: ServiceAllocation = {
   priority: 0,
   namespaces: [],
   namespaceSelectors: [],
   serviceSelectors: [],
 };
-export const noPolicy: PoolPolicy = { excluded: [], reservations: [], recorded: [], reuseAfterMs: 0 };
+const noPolicy: PoolPolicy = { excluded: [], reservations: [], recorded: [], reuseAfterMs: 0 };
 
 export function claimant(name: string, options: Partial<Claimant> = {}): Claimant {
   return {

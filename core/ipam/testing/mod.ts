@@ -1,21 +1,11 @@
 /** Helpers that create Services and pools for the tests. */
-import type { Pool, PoolPolicy, ServiceAllocation } from "#core/config/mod.ts";
+import type { Pool } from "#core/config/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { ServiceBook } from "../service/service_book.ts";
 import { dhcpClientAnnotation, onRemovalAnnotation, poolAnnotation } from "../service/service_key.ts";
 import type { Decision, ServiceBookOptions, ServiceView } from "../service/types.ts";
-import { anyService, noPolicy } from "./fixtures.ts";
 
 export { address, pool, range } from "./fixtures.ts";
-
-/** The policy from a pool's annotations. */
-export function policy(options: Partial<PoolPolicy>): { policy: PoolPolicy } {
-  return { policy: { ...noPolicy, ...options } };
-}
-
-export function allocation(options: Partial<ServiceAllocation>): { serviceAllocation: ServiceAllocation } {
-  return { serviceAllocation: { ...anyService, ...options } };
-}
 
 /** A LoadBalancer Service with IPv4 and port 80; the digits in its name set its creation time. */
 export function view(name: string, options: Partial<ServiceView> = {}): ServiceView {
@@ -66,10 +56,7 @@ export function written(view: ServiceView, decision: Decision | undefined): Serv
 
 /** An empty book that allocates addresses. */
 export function running(pools: readonly Pool[], loadBalancerClass?: string): ServiceBook {
-  const book = new ServiceBook(loadBalancerClass === undefined ? {} : { loadBalancerClass });
-  book.setPools(pools);
-  book.startAllocating();
-  return book;
+  return restart(pools, [], { loadBalancerClass });
 }
 
 /** Writes every decision back at once, like a driver with a fast API server; returns the decisions. */
