@@ -69,7 +69,6 @@ export class Leadership {
     this.#elector = timing && this.#electorWith(timing);
     this.client = new LeaderClient({
       ...{ client, clock },
-      leads: () => this.leads,
       term: () => this.#currentTerm(),
       writeMs: timing?.writeMs ?? soleWriteMs,
     });
@@ -77,7 +76,7 @@ export class Leadership {
   }
 
   get leads(): boolean {
-    return this.#elector ? this.#elector.leads : !this.#sole.signal.aborted;
+    return this.#currentTerm() !== undefined;
   }
 
   /**

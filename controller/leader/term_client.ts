@@ -4,9 +4,7 @@ import { type CallLimits, type Clock, type KubeClient, KubeError, sleep } from "
 interface Options {
   client: KubeClient;
   clock: Clock;
-  /** Checked before each write, and again right before it is sent. */
-  leads(): boolean;
-  /** Aborts when the current term ends; undefined: there is none. */
+  /** Aborts when the current term ends; undefined: there is none. Read before each write, and again when it is sent. */
   term(): AbortSignal | undefined;
   /** Time limit of one write, which the server enforces, too. */
   writeMs: number;
@@ -73,7 +71,7 @@ export class LeaderClient implements KubeClient {
   }
 
   #mayGo(): void {
-    if (this.#isClosed || !this.#options.leads()) throw new NotLeadingError();
+    if (this.#isClosed || !this.#options.term()) throw new NotLeadingError();
   }
 }
 

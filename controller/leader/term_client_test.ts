@@ -23,8 +23,7 @@ function start() {
   const leader = new LeaderClient({
     client: client as KubeClient,
     clock,
-    leads: () => state.leads,
-    term: () => term.signal,
+    term: () => (state.leads ? term.signal : undefined),
     writeMs: 5_000,
   });
   return { leader, clock, term, state, given, answer: () => answer };

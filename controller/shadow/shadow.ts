@@ -54,7 +54,7 @@ export class Shadow {
   readonly #listeners: (() => void)[] = [];
   readonly #reading: Deadline;
   readonly #comparing: Deadline;
-  #report: ShadowReport = { services: 0, changes: [], elections: 0, otherAnnouncers: [] };
+  report: ShadowReport = { services: 0, changes: [], elections: 0, otherAnnouncers: [] };
   /** The shortest pause before the next comparison. */
   #restMs = settleMs;
 
@@ -65,10 +65,6 @@ export class Shadow {
     );
     this.#reading = new Deadline(clock, signal, () => this.#readSpeakers());
     this.#comparing = new Deadline(clock, signal, () => this.#compare());
-  }
-
-  get report(): ShadowReport {
-    return this.#report;
   }
 
   /** Calls back after each comparison. */
@@ -124,11 +120,8 @@ export class Shadow {
     this.#logDifferences(changes, elections);
     for (const choice of chosen.slice(0, linesMax))
       log.info("shadow: would have chosen another address; the one it has stays", logFields(choice));
-    const choices = [
-      ...chosen.map((one) => ({ ...one, since: now.wallMs })),
-      ...(this.#report.choices ?? []),
-    ];
-    this.#report = {
+    const choices = [...chosen.map((one) => ({ ...one, since: now.wallMs })), ...(this.report.choices ?? [])];
+    this.report = {
       comparedAt: now.wallMs,
       services: taken.services,
       changes: changes.lasting,

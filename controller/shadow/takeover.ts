@@ -34,26 +34,19 @@ export function takeover(facts: TakeoverFacts): Takeover {
   const book = new ServiceBook({ ...(loadBalancerClass !== "" && { loadBalancerClass }) });
   book.setPools(config.pools, heldPools);
   for (const { name, labels } of facts.namespaces) book.setNamespace(name, labels);
-  let services = 0;
   const views = [...facts.services];
-  for (const view of views) {
-    book.upsert(view);
-    if (view.type === "LoadBalancer" && (view.loadBalancerClass ?? "") === loadBalancerClass) services++;
-  }
+  for (const view of views) book.upsert(view);
+  const services = views.filter((view) => view.type === "LoadBalancer" && !book.isForeign(view)).length;
   book.startAllocating();
   const changes = views
-    .flatMap((view) => changeOf(view, book.decision(serviceKey(view))) ?? [])
+    .flatMap((view) => {
+      const decision = book.decision(serviceKey(view));
+      if (!decision?.needsWrite) return [];
+      const { service, ...sides } = comparison(view, decision);
+      return { service, kind: kindOf(view.ingress, decision.addresses), ...sides };
+    })
     .sort((a, b) => (a.service < b.service ? -1 : 1));
   return { services, changes, book };
-}
-
-function changeOf(
-  view: ServiceView,
-  decision: Decision | undefined,
-): Omit<ShadowChange, "since"> | undefined {
-  if (!decision?.needsWrite) return undefined;
-  const { service, ...sides } = comparison(view, decision);
-  return { service, kind: kindOf(view.ingress, decision.addresses), ...sides };
 }
 
 /** What the Service has, and what it would get. */

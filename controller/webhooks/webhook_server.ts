@@ -44,7 +44,6 @@ const requestBytesMax = 16 * 1024 * 1024;
  * managed elsewhere. It waits for the API server, which is the only client.
  */
 export class WebhookServer {
-  readonly #options: WebhookServerOptions;
   readonly #listener: TlsListener;
   #shown: string | undefined;
   #injection: AuthorityInjection | undefined;
@@ -53,11 +52,10 @@ export class WebhookServer {
   #again = new AbortController();
 
   constructor(
-    options: WebhookServerOptions,
+    private readonly options: WebhookServerOptions,
     private readonly context: ApiContext,
     private readonly hooks: Hooks,
   ) {
-    this.#options = options;
     const { hostname, port, unixSocket, policy } = options;
     const app = createWebhooks({
       admission: hooks.admission,
@@ -80,7 +78,7 @@ export class WebhookServer {
   /** Runs until the signal aborts; failures are logged and retried. */
   async run(): Promise<void> {
     const { clock, signal, log } = this.context;
-    const { certificateDirectory } = this.#options;
+    const { certificateDirectory } = this.options;
     const next = certificateDirectory === undefined ? this.#own() : certificateFolder(certificateDirectory);
     const checkMs = certificateDirectory === undefined ? ownCheckMs : fileCheckMs;
     for (let failures = 0; !signal.aborted; ) {
@@ -104,7 +102,7 @@ export class WebhookServer {
   /** Gets the certificate from the Secret and injects its CA. */
   #own(): () => Promise<WebhookCertificate | undefined> {
     const { leadership } = this.hooks;
-    const { serviceName, secretName } = this.#options;
+    const { serviceName, secretName } = this.options;
     const secret = new CertificateSecret(
       this.context,
       secretName,
