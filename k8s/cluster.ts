@@ -54,12 +54,10 @@ export function byConfigKind<Value>(make: (kind: ConfigKind) => Value): Record<C
 /** Local copies of everything that the controller needs to decide and to show. */
 export function watchForController(options: ClusterOptions) {
   const watch = watcher(options);
-  const { client, namespace, log, signal, clock } = options;
   const services = watch({ resource: resources.services, project: serviceView });
-  const project = countedSliceView;
   return {
     services,
-    slices: watchOwnSlices(client, services, namespace, { log, signal, clock, project }),
+    slices: watchOwnSlices(options, services, countedSliceView),
     ...watchShared(options, configObject, ownPodView),
     namespaces: watch({ resource: resources.namespaces, project: namespaceView }),
   };
@@ -70,19 +68,14 @@ export function watchForSpeaker(
   options: ClusterOptions & { readonly keepsPods?: boolean; readonly keepsPodsOf?: string },
 ) {
   const sliceView = options.keepsPods ? steeredSliceView : announcedSliceView;
-  const { keepsPodsOf: node } = options;
+  const { namespace, keepsPodsOf: node } = options;
   const watch = watcher(options);
-  const { client, namespace, log, signal, clock, after } = options;
-  const services = watchSpeakerServices(client, namespace, { log, signal, clock, after });
+  const services = watchSpeakerServices(options);
   return {
     services,
-    slices: watchOwnSlices(client, services, namespace, {
-      log,
-      signal,
-      clock,
-      project: (object) =>
-        node === undefined ? sliceView(object) : { ...sliceView(object), local: localPods(object, node) },
-    }),
+    slices: watchOwnSlices(options, services, (object) =>
+      node === undefined ? sliceView(object) : { ...sliceView(object), local: localPods(object, node) },
+    ),
     // A pool's status changes with every allocation, and a change of the configuration repeats all elections.
     ...watchShared(options, ({ status: _, ...object }) => configObject(object), podView),
     /** The announcer of each Service, as the speakers write it. */

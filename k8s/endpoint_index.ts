@@ -64,8 +64,8 @@ export class EndpointIndex {
   }
 
   #of(service: string): readonly EndpointSliceView[] {
-    const found = this.#slices.get(service);
-    return found === undefined ? [] : "endpoints" in found ? [found] : found;
+    const found = this.#slices.get(service) ?? [];
+    return "endpoints" in found ? [found] : found;
   }
 
   #replace(service: string, name: string, slice: EndpointSliceView | undefined): void {

@@ -67,13 +67,10 @@ export async function readKubeconfig(paths: string, clock: Clock = systemClock):
   else if (authProvider) access = await accessByAuthProvider(user.value);
   const ofCluster = remembered(clock, () => readCluster(cluster));
   const impersonation = impersonationOf(user);
-  let last: { tls: TlsOptions; own: Access; both: Access } | undefined;
   const both = async (): Promise<Access> => {
     const tls = await ofCluster();
     const own = await access();
-    if (last?.tls === tls && last.own === own) return last.both;
-    last = { tls, own, both: { tls: { ...tls, ...own.tls }, headers: { ...own.headers, ...impersonation } } };
-    return last.both;
+    return { tls: { ...tls, ...own.tls }, headers: { ...own.headers, ...impersonation } };
   };
   // A plugin may take long, so it runs with the first request.
   if (!exec && !authProvider) await both();

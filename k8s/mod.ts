@@ -47,8 +47,6 @@ export {
 } from "./object_reconciler.ts";
 export { ownPod, type PodReference } from "./own_pod.ts";
 export { listSlices } from "./own_slices.ts";
-export { secretValue } from "./secret_value.ts";
 export * from "./types.ts";
-export { errorMessage, hasCode, metaTime } from "./types.ts";
 export * from "./views/mod.ts";
 export { sharedKey, sharedValue } from "./views/shared.ts";

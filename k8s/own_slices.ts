@@ -3,8 +3,9 @@
 import { dnsServices } from "#core/cluster/mod.ts";
 import { apiService } from "#core/delivery/mod.ts";
 import { type ServiceView, serviceKey } from "#core/ipam/mod.ts";
-import { createInformer, type Informer, type InformerOptions } from "./informer.ts";
-import { type KubeClient, resources } from "./types.ts";
+import type { ClusterOptions } from "./cluster.ts";
+import { createInformer, type Informer } from "./informer.ts";
+import { type KubeClient, type KubeObject, resources } from "./types.ts";
 import { countedSliceView } from "./views/announced.ts";
 import type { EndpointSliceView } from "./views/mod.ts";
 
@@ -26,10 +27,9 @@ export function isNeeded(view: ServiceView, ownNamespace: string): boolean {
  * new Service then costs a list of its slices and a new watch, which both run while the controller allocates its address.
  */
 export function watchOwnSlices(
-  client: KubeClient,
+  { client, namespace: ownNamespace, log, signal, clock }: ClusterOptions,
   services: Informer<ServiceView>,
-  ownNamespace: string,
-  options: Pick<InformerOptions<EndpointSliceView>, "project" | "log" | "signal" | "clock">,
+  viewOf: (object: KubeObject) => EndpointSliceView,
 ): Informer<EndpointSliceView> {
   const needed = new Set<string>();
   /** Undefined: all Services. One that is no longer needed stays until the next one comes. */
@@ -38,11 +38,11 @@ export function watchOwnSlices(
   let selectedMax = 0;
   const isLeftOut = (service = ""): boolean => selected?.has(service) === false;
   const slices = createInformer(client, {
-    ...options,
+    ...{ log, signal, clock },
     ...allSlices,
     project(object) {
       const { namespace, labels } = object.metadata;
-      return isLeftOut(`${namespace}/${labels?.[serviceLabel]}`) ? undefined : options.project(object);
+      return isLeftOut(`${namespace}/${labels?.[serviceLabel]}`) ? undefined : viewOf(object);
     },
     after: services.whenAnswered(),
   });

@@ -1,8 +1,9 @@
 import { clusterIpServices } from "#core/delivery/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
-import { createInformer, type Informer, type InformerOptions } from "./informer.ts";
+import type { ClusterOptions } from "./cluster.ts";
+import { createInformer, type Informer } from "./informer.ts";
 import { isNeeded } from "./own_slices.ts";
-import { type KubeClient, resources } from "./types.ts";
+import { resources } from "./types.ts";
 import { announcedServiceView } from "./views/mod.ts";
 
 /** More than a /12 and a /108 have. In a larger network the Services of further blocks are kept, so that those blocks end with them. */
@@ -14,11 +15,8 @@ export interface SpeakerServices extends Informer<ServiceView> {
 }
 
 /** Of the other Services, a speaker needs only to know where their cluster IPs are. */
-export function watchSpeakerServices(
-  client: KubeClient,
-  ownNamespace: string,
-  options: Pick<InformerOptions<ServiceView>, "log" | "signal" | "clock" | "after">,
-): SpeakerServices {
+export function watchSpeakerServices(options: ClusterOptions): SpeakerServices {
+  const { client, namespace: ownNamespace, log, signal, clock, after } = options;
   const checked = clusterIpServices(ownNamespace);
   const blocks = new Set<string>();
   let tell = (_block: string): void => {};
@@ -30,7 +28,7 @@ export function watchSpeakerServices(
     return blocks.has(block);
   };
   const services = createInformer(client, {
-    ...options,
+    ...{ log, signal, clock, after },
     resource: resources.services,
     project(object) {
       const view = announcedServiceView(object, checked);

@@ -122,8 +122,9 @@ export class Transport {
     } catch (error) {
       if (error instanceof KubeError) code = String(error.code);
       if (error instanceof KubeError || request.signal?.aborted) throw error;
-      if (timeout.signal.aborted) throw silent(credentials.server, request, error);
-      throw unreachable(credentials.server, error);
+      if (!timeout.signal.aborted) throw unreachable(credentials.server, error);
+      const message = `The API server ${credentials.server} did not answer within ${request.timeoutMs / 1000} s`;
+      throw new Error(message, { cause: error });
     } finally {
       cancel();
       observe?.(request.verb, request.resource, code, (performance.now() - startedAt) / 1000);
@@ -161,10 +162,6 @@ function parse<T>(body: string, { verb, resource }: KubeRequest): T {
       cause,
     });
   }
-}
-
-function silent(server: string, { timeoutMs }: KubeRequest, cause: unknown): Error {
-  return new Error(`The API server ${server} did not answer within ${timeoutMs / 1000} s`, { cause });
 }
 
 /** Bun's message suggests a typo in the URL; ours has the server and the cause. */

@@ -10,10 +10,7 @@ export interface WatchEvent {
 
 /** The server sent something that is not an event. The stream cannot be trusted any more, so a new list is needed. */
 export class BrokenWatchError extends Error {
-  constructor(message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.name = "BrokenWatchError";
-  }
+  override readonly name = "BrokenWatchError";
 }
 
 const lineMaxBytes = 16 * 1024 * 1024;

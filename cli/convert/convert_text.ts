@@ -2,9 +2,10 @@ import { Document, visit } from "yaml";
 import { checkManifests } from "../check/check_manifests.ts";
 import { printable } from "../layout.ts";
 import type { Environment } from "../translate.ts";
+import { translator } from "../translate.ts";
 import { convertConfig } from "./convert_config.ts";
 import { readInput } from "./read_input.ts";
-import { losses, translatorFor } from "./texts.ts";
+import { catalogues, losses } from "./texts.ts";
 
 export interface ConvertedText {
   /** The objects, ready for `kubectl apply -f -`; empty where the input holds no configuration. */
@@ -27,7 +28,7 @@ export function convertText(
   },
 ): ConvertedText {
   const { environment } = options;
-  const translate = translatorFor(environment);
+  const translate = translator(catalogues, environment);
   const input = readInput(text);
   if ("code" in input)
     return { yaml: "", messages: [`✗ ${translate(input.code, input.values)}`], isWhole: false };

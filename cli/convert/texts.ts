@@ -1,5 +1,3 @@
-import { type Environment, type Translate as TranslateOf, translator } from "../translate.ts";
-
 /** Messages about a field of the old configuration, and about input without a configuration. */
 const english = {
   "field-unknown": "MetalLB had no such field; known fields: {known}",
@@ -69,9 +67,3 @@ export const losses: ReadonlySet<TextKey> = new Set([
   "protocol-missing",
   "advertisements-of-layer2",
 ] as const);
-
-export type Translate = TranslateOf<TextKey>;
-
-export function translatorFor(environment: Environment): Translate {
-  return translator(catalogues, environment);
-}

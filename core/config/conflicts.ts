@@ -11,6 +11,7 @@ import { reject } from "./field_reader.ts";
 import { selectsPool } from "./parse_advertisement.ts";
 import { rangeInPrefix } from "./pool_prefix.ts";
 import { RangeClaims } from "./range_claims.ts";
+import { isSentTo } from "./return_peers.ts";
 import { type Disagreement, disagreement } from "./route_settings.ts";
 import { matchesAnySelector } from "./selector.ts";
 import type { BgpAdvertisement, BgpPeer, LabelSelector, NodeLabels, Pool } from "./types.ts";
@@ -79,7 +80,7 @@ export class ObjectsInForce {
     const index = pool.ranges.findIndex(isIpv6);
     if (index < 0) return;
     for (const ad of ads) {
-      const peer = this.#echoPeers.find((each) => reaches(ad, each));
+      const peer = this.#echoPeers.find((each) => isSentTo([ad], each.name));
       if (!peer) continue;
       const why = reason("rule.pool-echo", { ad: ad.name, ...echoOf(peer) });
       report(`spec.addresses[${index}]`, "pool.echo-ipv6", why);
@@ -102,7 +103,7 @@ export class ObjectsInForce {
     }
     this.#checkRouteSettings(ad, pools, report);
     const pool = this.#echoPeers.length > 0 ? pools.find(({ ranges }) => ranges.some(isIpv6)) : undefined;
-    const peer = pool && this.#echoPeers.find((each) => reaches(ad, each));
+    const peer = pool && this.#echoPeers.find((each) => isSentTo([ad], each.name));
     if (!pool || !peer) return;
     const why = reason("rule.advertisement-echo", { pool: pool.name, ...echoOf(peer) });
     report("spec.peers", "advertisement.echo-ipv6", why);
@@ -167,7 +168,7 @@ export class ObjectsInForce {
   checkEcho(peer: BgpPeer, path: string, report: Report): void {
     for (const pool of this.#pools.values()) {
       if (!pool.ranges.some(isIpv6)) continue;
-      const ad = this.#adsOf(pool).find((each) => reaches(each, peer));
+      const ad = this.#adsOf(pool).find((each) => isSentTo([each], peer.name));
       if (!ad) continue;
       const why = reason("rule.peer-echo", { ad: ad.name, pool: pool.name, ...echoOf(peer) });
       report(path, "peer.echo-ipv6", why);
@@ -225,14 +226,11 @@ function tooShort(ad: BgpAdvertisement, pool: Pool): TooShort[] {
     if (ad[field] === longest) return [];
     const shortest = rangeToPrefixes(range).reduce((a, b) => (b.length < a.length ? b : a));
     if (ad[field] >= shortest.length) return [];
-    const prefix = describe(range, formatPrefix(shortest));
+    const whole = formatRange(range);
+    const part = formatPrefix(shortest);
+    const prefix = whole === part ? whole : `${part}, the largest part of ${whole},`;
     return [{ index, field, length: ad[field], prefix, shortest: shortest.length, longest }];
   });
-}
-
-function describe(range: AddressRange, shortest: string): string {
-  const text = formatRange(range);
-  return text === shortest ? text : `${shortest}, the largest part of ${text},`;
 }
 
 /** Prefixes of different lengths are different routes; in a dual-stack pool both lengths must differ. */
@@ -248,10 +246,6 @@ function firstClash<T>(all: readonly T[], clash: (a: T, b: T) => boolean): [T, T
     if (b) return [a, b];
   }
   return undefined;
-}
-
-function reaches({ peers }: BgpAdvertisement, { name }: BgpPeer): boolean {
-  return peers.length === 0 || peers.includes(name);
 }
 
 function isIpv6({ first }: AddressRange): boolean {

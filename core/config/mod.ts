@@ -35,6 +35,7 @@ export {
 export { formatGateway, type Gateway, parseGateway } from "./annotations/return_via.ts";
 export { formatFilters, matchesFilter } from "./annotations/route_filters.ts";
 export * from "./annotations/table.ts";
+export { quote } from "./field_reader.ts";
 export { listOfKind } from "./kinds.ts";
 export { limits } from "./limits.ts";
 export * from "./lint/mod.ts";

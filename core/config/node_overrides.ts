@@ -6,11 +6,6 @@ import { nodeAnnotations } from "./annotations/table.ts";
 import { quote } from "./field_reader.ts";
 import type { BgpPeer, ConfigIssue } from "./types.ts";
 
-export interface NodeOverrides {
-  readonly peers: BgpPeer[];
-  readonly issues: ConfigIssue[];
-}
-
 /**
  * The peers with the fields that the Node's annotations replace, so that one BGPPeer works for racks with different
  * routers or AS numbers. A malformed entry is reported and ignored, so the BGPPeer's own value applies.
@@ -18,7 +13,7 @@ export interface NodeOverrides {
 export function overridePeers(
   declared: readonly BgpPeer[],
   node: Annotated & { readonly name: string },
-): NodeOverrides {
+): { peers: BgpPeer[]; issues: ConfigIssue[] } {
   const { issues, report } = issuesOf({ kind: "Node", metadata: { name: node.name } });
   let peers = [...declared];
 

@@ -7,7 +7,7 @@ import { parseBgpAdvertisement, parseL2Advertisement, withPools } from "./parse_
 import { parseBfdProfile } from "./parse_bfd_profile.ts";
 import { parsePeer } from "./parse_peer.ts";
 import { parsePool } from "./parse_pool.ts";
-import type { BfdProfile, BgpPeer, CommunityText, Config, ConfigIssue, ConfigResources } from "./types.ts";
+import type { BgpPeer, CommunityText, Config, ConfigIssue, ConfigResources } from "./types.ts";
 
 export interface ParsedConfig {
   readonly config: Config;
@@ -88,7 +88,11 @@ function acceptInOrder(
   );
 
   const checkPeer = (peer: BgpPeer, report: Report): void => {
-    checkProfile(peer, profileOf, report);
+    const { bfdProfile } = peer;
+    if (bfdProfile !== undefined && !profileOf.has(bfdProfile)) {
+      const known = [...profileOf.keys()].join(", ") || "none";
+      reject(report, "spec.bfdProfile", "rule.peer-bfd-profile-unknown", { bfdProfile, known });
+    }
     inForce.checkPeer(peer, hasEcho(peer), report);
   };
   const steps = [
@@ -139,16 +143,6 @@ function acceptInOrder(
 
 function staysInForce(issue: ConfigIssue): ConfigIssue {
   return { ...issue, message: `${issue.message}; the last accepted version stays in force` };
-}
-
-function checkProfile(
-  { bfdProfile }: BgpPeer,
-  profiles: ReadonlyMap<string, ParsedObject<BfdProfile>>,
-  report: Report,
-): void {
-  if (bfdProfile === undefined || profiles.has(bfdProfile)) return;
-  const known = [...profiles.keys()].join(", ") || "none";
-  reject(report, "spec.bfdProfile", "rule.peer-bfd-profile-unknown", { bfdProfile, known });
 }
 
 /** Communities by alias. If two objects define an alias, the older one counts. */

@@ -13,3 +13,4 @@ export * from "./mac.ts";
 export * from "./odd_character.ts";
 export * from "./prefix.ts";
 export * from "./range.ts";
+export { compareRange } from "./range.ts";

@@ -59,10 +59,9 @@ export function validateMetadata(
     if (wrong !== undefined) errors.push(invalid(`${path}.annotations`, key, wrong));
   }
   if (annotationBytes > annotationsBytesMax) errors.push(tooLong(`${path}.annotations`, annotationsBytesMax));
-  for (const [index, finalizer] of list(metadata.finalizers).entries()) {
-    const wrong = qualifiedNameProblem(String(finalizer));
-    if (wrong !== undefined) errors.push(invalid(`${path}.finalizers[${index}]`, finalizer, wrong));
-  }
+  const finalizers = Array.isArray(metadata.finalizers) ? metadata.finalizers : [];
+  for (const [index, finalizer] of finalizers.entries())
+    errors.push(...invalidName(`${path}.finalizers[${index}]`, String(finalizer), qualifiedNameProblem));
   return errors;
 }
 
@@ -102,8 +101,4 @@ const labelValueProblem: NameRule = rule(
 
 function entries(value: unknown): [string, string][] {
   return typeof value === "object" && value !== null ? Object.entries(value as Record<string, string>) : [];
-}
-
-function list(value: unknown): unknown[] {
-  return Array.isArray(value) ? value : [];
 }

@@ -70,8 +70,8 @@ export class LeaseElector {
   #term: AbortController | undefined;
   #isAlone = false;
   #isReleasing = false;
-  /** Why it leads alone or cannot take part: the API server's message. */
-  #problem: string | undefined;
+  /** Read-only. Why it leads alone or cannot take part: the API server's message. */
+  problem: string | undefined;
   #failures = 0;
   #wake = new AbortController();
   #cancelDeadline = () => {};
@@ -101,10 +101,6 @@ export class LeaseElector {
 
   get #now(): Moment {
     return momentOf(this.#options.clock);
-  }
-
-  get problem(): string | undefined {
-    return this.#problem;
   }
 
   /** The holder of the Lease, as far as known; undefined: none. */
@@ -302,7 +298,7 @@ export class LeaseElector {
       const leftMs = election.leadsForMs(next, timing, this.#now);
       this.#cancelDeadline = clock.after(leftMs, () => void this.leads);
       this.#isAlone = false;
-      this.#problem = undefined;
+      this.problem = undefined;
       if (!this.#term) this.#beginTerm("took the lease");
     } else if (this.#term && !(this.#isAlone && (holder === "" || holder === identity))) {
       this.#endTerm(`${name} is held by "${holder}" now`);
@@ -364,7 +360,7 @@ export class LeaseElector {
    */
   async #leadWithoutLease(problem: string): Promise<void> {
     const { log, replicas, name } = this.#options;
-    this.#problem = problem;
+    this.problem = problem;
     if (this.#term || this.#election.seen?.record) return;
     const wanted = await replicas?.().catch(() => undefined);
     if (this.#ended.signal.aborted || this.#term) return;

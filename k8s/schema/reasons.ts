@@ -1,3 +1,4 @@
+import { quote } from "#core/config/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import {
   nearestName,
@@ -33,10 +34,9 @@ function parentOf(name: string, schema: Schema, path: string): string | undefine
 }
 
 export function reasonOfProblem({ path, rule, value, wanted }: SchemaProblem, kind: string): Reason {
-  const found = shown(value);
   const params = {
-    value: found,
-    wanted: Array.isArray(wanted) ? wanted.map(shown).join(", ") : String(wanted),
+    value: quote(value),
+    wanted: Array.isArray(wanted) ? wanted.map(quote).join(", ") : String(wanted),
   };
   switch (rule) {
     case "type":
@@ -92,9 +92,4 @@ function reasonOfType(value: unknown, params: { value: string; wanted: string },
     (wanted === "boolean" && /^(true|false)$/.test(String(value))) ||
     (wanted === "integer" && /^-?\d+$/.test(String(value)));
   return isMeant ? reason("schema.type-no-quotes", params) : reason("schema.type", { ...params, found });
-}
-
-function shown(value: unknown): string {
-  const text = JSON.stringify(value) ?? "nothing";
-  return text.length > 80 ? `${text.slice(0, 77)}...` : text;
 }

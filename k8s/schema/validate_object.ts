@@ -1,4 +1,4 @@
-import { convertObject, isJsonObject, withoutV1beta1Zeros } from "#core/config/conversion/mod.ts";
+import { convertObject, withoutV1beta1Zeros } from "#core/config/conversion/mod.ts";
 import { type ConfigIssue, type Resource, textsOf } from "#core/config/mod.ts";
 import { type Reason, type ReasonCode, type ReasonParams, reason, reasonText } from "#core/reason/mod.ts";
 import {
@@ -13,10 +13,8 @@ import { type ConfigKind, configKinds, group, stateKinds } from "./definitions.t
 import { validateMetadata } from "./metadata.ts";
 import { reasonOfProblem, reasonOfUnknown } from "./reasons.ts";
 
-/** An issue with one field of an object; `why` is the message as data, for other languages. */
-export interface ObjectIssue extends ConfigIssue {
-  readonly why: Reason;
-}
+/** An issue with one field of an object. It always has its reason as data. */
+export type ObjectIssue = Required<ConfigIssue>;
 
 export interface ValidatedObject {
   /**
@@ -52,7 +50,7 @@ export function validateObject(object: unknown, options: ValidateOptions = {}): 
 
   const { kind, version } = found;
   const draft = structuredClone(object);
-  if (options.isStored && kind.kind === "BGPPeer" && isJsonObject(draft.spec))
+  if (options.isStored && kind.kind === "BGPPeer" && isRecord(draft.spec))
     draft.spec = withoutV1beta1Zeros(draft.spec);
   issues.push(...applySchema(draft, kind.schemas.get(version) ?? {}, options.isStored === true));
   validateMetadata(draft.metadata, addIssue, options.namespace);

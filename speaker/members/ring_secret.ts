@@ -1,10 +1,11 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { secretValue } from "#k8s/mod.ts";
+import { KubeError, resources, sleep } from "#k8s/mod.ts";
 import type { Connection } from "../connection.ts";
 import type { SpeakerOptions } from "../options.ts";
 
 const key = "secretkey";
+const lookEveryMs = 1_000;
 
 type Settings = Pick<SpeakerOptions, "secretKeyPath" | "memberlistSecretName">;
 
@@ -31,6 +32,20 @@ export async function ringSecret(
     const error = (cause as NodeJS.ErrnoException).code === "ENOENT" ? undefined : { path, error: cause };
     if (error) log.warn("cannot read the secret key", error);
     else log.info("waiting for the speakers' secret", { path, secret: `${namespace}/${name}` });
-    return secretValue(client, { namespace, name, key }, { clock, signal, limitMs: Infinity });
   }
+  while (!signal.aborted) {
+    try {
+      // A list with one name, which the speakers' role allows.
+      const { items } = await client.list(resources.secrets, {
+        namespace,
+        fieldSelector: `metadata.name=${name}`,
+      });
+      const value = (items[0]?.data as Record<string, string> | undefined)?.[key];
+      if (value !== undefined) return new Uint8Array(Buffer.from(value, "base64"));
+    } catch (error) {
+      if (error instanceof KubeError && error.isMissingRight) break;
+    }
+    await sleep(clock, lookEveryMs, signal);
+  }
+  return undefined;
 }

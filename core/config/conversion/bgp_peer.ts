@@ -1,15 +1,6 @@
 import { isEqual } from "#core/equal/mod.ts";
-import { isRecord } from "#core/schema/mod.ts";
 
-/** Any JSON value. */
-export type Json = string | number | boolean | null | readonly Json[] | JsonObject;
-export interface JsonObject {
-  readonly [name: string]: Json;
-}
-
-export function isJsonObject(value: unknown): value is JsonObject {
-  return isRecord(value);
-}
+export type JsonObject = Readonly<Record<string, unknown>>;
 
 export type PeerVersion = "v1beta1" | "v1beta2";
 
@@ -33,7 +24,7 @@ const shared = [
 const required: JsonObject = { peerASN: 0, peerAddress: "" };
 
 /** Values that mean "unset" in v1beta1, whose timers are no pointers and whose port may be 0. */
-const unset: Readonly<Record<string, readonly Json[]>> = {
+const unset: Readonly<Record<string, readonly unknown[]>> = {
   peerASN: [0],
   peerAddress: [""],
   holdTime: ["0s", "0", ""],
@@ -80,12 +71,12 @@ export function convertPeerSpec(
  */
 export function withoutV1beta1Zeros(spec: JsonObject): JsonObject {
   if (spec.peerPort !== 0) return spec;
-  const fields = Object.entries(spec).filter(([name, value]) => !unset[name]?.includes(value as Json));
+  const fields = Object.entries(spec).filter(([name, value]) => !unset[name]?.includes(value));
   return { ...Object.fromEntries(fields), peerPort: 179 };
 }
 
-function translate(spec: JsonObject, to: PeerVersion): Record<string, Json> {
-  const result: Record<string, Json> = to === "v1beta1" ? { ...required } : {};
+function translate(spec: JsonObject, to: PeerVersion): Record<string, unknown> {
+  const result: Record<string, unknown> = to === "v1beta1" ? { ...required } : {};
   for (const name of shared) {
     const value = spec[name];
     if (value === undefined) continue;
@@ -99,7 +90,7 @@ function translate(spec: JsonObject, to: PeerVersion): Record<string, Json> {
 /** Returns the fields that a conversion back would not restore. */
 function lostOf(spec: JsonObject, converted: JsonObject, from: PeerVersion): Kept | undefined {
   const back = translate(converted, from);
-  const fields: Record<string, Json> = {};
+  const fields: Record<string, unknown> = {};
   for (const name of new Set([...Object.keys(spec), ...Object.keys(back)])) {
     if (!isEqual(spec[name], back[name])) fields[name] = spec[name] ?? null;
   }
@@ -114,7 +105,7 @@ function lostOf(spec: JsonObject, converted: JsonObject, from: PeerVersion): Kep
 /** Whether the object still agrees with a kept field. If not, it was edited in the version without that field. */
 function agrees(
   name: string,
-  value: Json,
+  value: unknown,
   spec: JsonObject,
   from: PeerVersion,
   both: readonly string[],

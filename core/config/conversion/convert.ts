@@ -1,12 +1,6 @@
-import { valueText } from "#core/schema/mod.ts";
+import { isRecord, valueText } from "#core/schema/mod.ts";
 import { readStored } from "../stored_json.ts";
-import {
-  convertPeerSpec,
-  isJsonObject,
-  type JsonObject,
-  keptAnnotation,
-  type PeerVersion,
-} from "./bgp_peer.ts";
+import { convertPeerSpec, type JsonObject, keptAnnotation, type PeerVersion } from "./bgp_peer.ts";
 
 const group = "metallb.io";
 
@@ -18,11 +12,11 @@ export function convertObject(
   object: unknown,
   desiredAPIVersion: string,
 ): { converted: JsonObject } | { failed: string } {
-  if (!isJsonObject(object)) return { failed: `${JSON.stringify(object)} is not an object` };
+  if (!isRecord(object)) return { failed: `${JSON.stringify(object)} is not an object` };
   const to = versionOf(desiredAPIVersion);
   if (!to) return { failed: `"${desiredAPIVersion}" is not a version of BGPPeer; ${known}` };
   const { kind, apiVersion } = object;
-  const metadata = isJsonObject(object.metadata) ? object.metadata : {};
+  const metadata = isRecord(object.metadata) ? object.metadata : {};
   const name = `${valueText(kind)} "${valueText(metadata.name)}"`;
   if (kind !== "BGPPeer") {
     return { failed: `${name} cannot be converted: only BGPPeer has more than one version` };
@@ -31,12 +25,12 @@ export function convertObject(
   if (!from) return { failed: `${name} has apiVersion ${JSON.stringify(apiVersion)}; ${known}` };
   if (from === to) return { converted: object };
 
-  const annotations: Record<string, string> = isJsonObject(metadata.annotations)
+  const annotations: Record<string, string> = isRecord(metadata.annotations)
     ? Object.fromEntries(Object.entries(metadata.annotations).map(([key, value]) => [key, valueText(value)]))
     : {};
   const before = readKept(annotations[keptAnnotation(to)]);
   delete annotations[keptAnnotation(to)];
-  const { spec, kept } = convertPeerSpec(isJsonObject(object.spec) ? object.spec : {}, to, before);
+  const { spec, kept } = convertPeerSpec(isRecord(object.spec) ? object.spec : {}, to, before);
   if (kept) annotations[keptAnnotation(from)] = JSON.stringify(kept);
   const { annotations: _annotations, ...rest } = metadata;
   const hasAnnotations = Object.keys(annotations).length > 0;
@@ -60,6 +54,6 @@ function versionOf(apiVersion: unknown): PeerVersion | undefined {
 /** Anyone can edit the annotation, so an unreadable value counts as absent. */
 function readKept(text: string | undefined): { fields: JsonObject; both: readonly string[] } | undefined {
   const { fields, both } = readStored(text) ?? {};
-  if (!isJsonObject(fields)) return undefined;
+  if (!isRecord(fields)) return undefined;
   return { fields, both: Array.isArray(both) ? both.filter((name) => typeof name === "string") : [] };
 }

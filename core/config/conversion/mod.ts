@@ -8,5 +8,5 @@
  * if ("failed" in answer) console.error(answer.failed);
  * ```
  */
-export { isJsonObject, withoutV1beta1Zeros } from "./bgp_peer.ts";
+export { withoutV1beta1Zeros } from "./bgp_peer.ts";
 export { convertObject } from "./convert.ts";

@@ -20,8 +20,11 @@ export function lintPools(config: Config, facts: LintFacts): ConfigFinding[] {
   const found = new Map<string, { claim: RangeClaim; code: ReasonCode; params: { count: number } }>();
   /** The first object of a kind in a range is named, and all are counted. */
   const note = (range: AddressRange | undefined, code: ReasonCode, params: ReasonParams) => {
-    const claim = holderOf(claims, pools, range);
+    const claim = range && claims.overlapping(range);
     if (!claim) return;
+    const { first, last } = commonRange(claim.range, range);
+    const excluded = pools.get(claim.pool)?.policy?.excluded ?? [];
+    if (excluded.some((each) => rangeContains(each, first) && rangeContains(each, last))) return;
     const key = `${claim.pool} ${claim.index} ${code}`;
     found.getOrInsert(key, { claim, code, params: { count: 0, ...params } }).params.count++;
   };
@@ -74,22 +77,6 @@ function lintNamespaces(pools: readonly Pool[], { namespaces }: LintFacts): Conf
 
 function finding(name: string, path: string, code: ReasonCode, params: ReasonParams): ConfigFinding {
   return { severity: "warning", kind: "IPAddressPool", name, path, why: reason(code, params) };
-}
-
-/** The pool that could allocate an address of the range; undefined if it excludes all of them. */
-function holderOf(
-  claims: RangeClaims,
-  pools: ReadonlyMap<string, Pool>,
-  range: AddressRange | undefined,
-): RangeClaim | undefined {
-  const claim = range && claims.overlapping(range);
-  if (!claim) return undefined;
-  const common = commonRange(claim.range, range);
-  const excluded = pools.get(claim.pool)?.policy?.excluded ?? [];
-  const isExcluded = excluded.some(
-    (each) => rangeContains(each, common.first) && rangeContains(each, common.last),
-  );
-  return isExcluded ? undefined : claim;
 }
 
 /** "None", the clusterIP of a headless Service, is no address. */
