@@ -55,6 +55,7 @@ spec:
         apiVersions: [v1]
         resources: [pods/status]
         operations: [UPDATE]
+        scope: "*"
   matchConditions:
     - name: controller
       expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:{{ include "metallb.controller.serviceAccountName" . }}'

@@ -12,6 +12,7 @@ spec:
         apiVersions: [v1]
         resources: [pods/status]
         operations: [UPDATE]
+        scope: "*"
   matchConditions:
     - name: controller
       expression: request.userInfo.username == 'system:serviceaccount:metallb-system:controller'

@@ -2780,6 +2780,7 @@ spec:
       - UPDATE
       resources:
       - pods/status
+      scope: '*'
   validations:
   - expression: '[object, oldObject].all(pod, dyn(pod.metadata).all(key, key == ''managedFields''
       || dyn(object.metadata)[?key] == dyn(oldObject.metadata)[?key]))'

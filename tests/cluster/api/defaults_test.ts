@@ -81,6 +81,7 @@ describe.skipIf(lacking !== undefined)(
 
     test.each([
       ["the defaults", "metallb", {}],
+      ["the recommended profile", "metallb", { profile: "recommended" }],
       ["every object and PodMonitors", "metallb", everything({ metricsPort: 9120, podMonitor: monitor })],
       ["ServiceMonitors over HTTPS", "edge", everything({ metricsPort: 9120, serviceMonitor: monitor })],
       [
