@@ -11,6 +11,7 @@ import {
   type Workloads,
 } from "#core/marks/mod.ts";
 import { reason, reasonText } from "#core/reason/mod.ts";
+import { isoSeconds } from "#core/time/mod.ts";
 import {
   type Connection,
   daemonSetView,
@@ -19,7 +20,6 @@ import {
   type KubeClient,
   KubeError,
   listSlices,
-  metaTime,
   nodePodView,
   resources,
   type StoredPod,
@@ -137,7 +137,7 @@ export class DeadPodMarks {
     const { node } = death;
     const { podName: controller } = this.dependencies;
     const message = reasonText(reason("pods.marked", { controller, node }));
-    const lastTransitionTime = metaTime(clock.now());
+    const lastTransitionTime = isoSeconds(clock.now());
     const mark = { status: "False", reason: markReason, message, lastTransitionTime };
     const marked: StoredPod[] = [];
     const errors = await writeEach(pods, async (pod) => {

@@ -2,9 +2,10 @@ import type { CoreV1Event, V1ObjectReference } from "@kubernetes/client-node";
 import { type Clock, momentOf, systemClock } from "#clock/mod.ts";
 import { RateLimit } from "#core/rate/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
+import { isoSeconds } from "#core/time/mod.ts";
 import type { Logger } from "./logger.ts";
 import { objectName } from "./names.ts";
-import { ignoreMissing, type KubeClient, metaTime, type ObjectOf, resources } from "./types.ts";
+import { ignoreMissing, type KubeClient, type ObjectOf, resources } from "./types.ts";
 
 /** The object an event is about (core/v1 ObjectReference). */
 export type EventSubject = Required<Pick<V1ObjectReference, "apiVersion" | "kind" | "name">> &
@@ -176,7 +177,7 @@ export class EventRecorder {
     const { name, count, lastAt } = event.series;
     if (name !== undefined) {
       const target = { name, namespace: namespaceOf(event) };
-      const patch = { count, lastTimestamp: metaTime(lastAt) };
+      const patch = { count, lastTimestamp: isoSeconds(lastAt) };
       // If the server has deleted the event, a new one is created.
       if (await this.#client.patch(resources.events, target, "merge", patch).catch(ignoreMissing)) return;
     }
@@ -204,8 +205,8 @@ export class EventRecorder {
       reportingComponent: component,
       reportingInstance: cut(host ?? "", instanceBytesMax),
       count,
-      firstTimestamp: metaTime(firstAt),
-      lastTimestamp: metaTime(lastAt),
+      firstTimestamp: isoSeconds(firstAt),
+      lastTimestamp: isoSeconds(lastAt),
     };
   }
 }

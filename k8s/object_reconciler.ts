@@ -2,6 +2,7 @@ import type { V1Condition } from "@kubernetes/client-node";
 import { backoffMs, type Clock, sleep, systemClock } from "#clock/mod.ts";
 import { isRecord } from "#core/schema/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
+import { isoSeconds } from "#core/time/mod.ts";
 import { createInformer, type Informer } from "./informer.ts";
 import { KeyedQueue } from "./keyed_queue.ts";
 import type { Logger } from "./logger.ts";
@@ -15,7 +16,6 @@ import {
   type KubeClient,
   KubeError,
   type KubeObject,
-  metaTime,
   type ResourceType,
 } from "./types.ts";
 
@@ -407,7 +407,7 @@ export class ObjectReconciler {
       conditions: conditions.map((condition) => {
         const known = before.find(({ type }) => type === condition.type);
         const isSame = known?.status === condition.status && known.lastTransitionTime !== undefined;
-        const lastTransitionTime = isSame ? known.lastTransitionTime : metaTime(this.#clock.now());
+        const lastTransitionTime = isSame ? known.lastTransitionTime : isoSeconds(this.#clock.now());
         return { ...condition, lastTransitionTime };
       }),
     };

@@ -1,5 +1,4 @@
 import type { V1ObjectMeta, V1OwnerReference } from "@kubernetes/client-node";
-import type { WallMs } from "#core/time/mod.ts";
 import type { WatchEvent } from "./watch_stream.ts";
 
 /** A model of client-node as it is in JSON, where times are RFC 3339 texts. */
@@ -222,9 +221,4 @@ export interface KubeClient {
 export function isOlderVersion(version: string, than: string): boolean {
   if (!/^\d+$/.test(version) || !/^\d+$/.test(than)) return false;
   return version.length === than.length ? version < than : version.length < than.length;
-}
-
-/** metav1.Time has whole seconds. */
-export function metaTime(epochMs: WallMs): string {
-  return new Date(epochMs).toISOString().replace(/\.\d+Z$/, "Z");
 }

@@ -110,7 +110,7 @@ const divided = [
 /** Identifiers that would bring time, randomness, concurrency or I/O into core. */
 const forbiddenInCore: readonly [RegExp, string][] = [
   [/\bawait\b|\basync\b|\bPromise\b/, "asynchronous code"],
-  [/\bDate\b|\bperformance\./, "the clock"],
+  [/\bDate\b|\bperformance\.|\bTemporal\.Now\b/, "the clock"],
   [/\bMath\.random\b|\bcrypto\./, "chance"],
   [/\bset(Timeout|Interval|Immediate)\b|\bqueueMicrotask\b/, "timers"],
   [/\bprocess\.|\bBun\.|\bBun\b\s*\(|from "bun|from "node:/, "the platform"],

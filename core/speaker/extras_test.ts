@@ -10,9 +10,9 @@ import { dampedUntilMs, nodeChange } from "#core/cluster/nodes.ts";
 import type { L2Advertisement, L2Policy } from "#core/config/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
 import { electOne, type GroupFacts } from "#core/l2/election/testing/mod.ts";
-import { utcText } from "#core/l2/election/utc.ts";
 import { type Prefix, parsePrefix } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
+import { isoSeconds } from "#core/time/mod.ts";
 
 const nowMs = Date.UTC(2026, 0, 31, 12);
 const seconds = (ms: number) => Math.floor((nowMs - ms) / 1000);
@@ -277,9 +277,9 @@ describe("parseDrain()", () => {
   });
 });
 
-test("utcText() names any second as the platform's calendar does", () => {
+test("isoSeconds() names any second as the platform's calendar does", () => {
   for (let at = 0; at < 4_102_444_800; at += 40_001_017) {
-    expect(utcText(at * 1_000 + 999)).toBe(new Date(at * 1_000).toISOString().replace(".000", ""));
+    expect(isoSeconds(at * 1_000 + 999)).toBe(new Date(at * 1_000).toISOString().replace(".000", ""));
   }
 });
 

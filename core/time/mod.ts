@@ -23,3 +23,8 @@ export interface Moment {
 export function momentAt(wallMs: WallMs, now: Moment): Moment {
   return { wallMs, steadyMs: now.steadyMs + (wallMs - now.wallMs) };
 }
+
+/** `2026-01-31T12:00:00Z`, as metav1.Time has it. */
+export function isoSeconds(at: WallMs): string {
+  return Temporal.Instant.fromEpochMilliseconds(Math.floor(at)).toString({ smallestUnit: "second" });
+}

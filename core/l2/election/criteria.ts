@@ -1,10 +1,10 @@
 import { failsFor, hasInterface, type NodeFacts, stableAtMs } from "#core/cluster/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import { isoSeconds } from "#core/time/mod.ts";
 import type { Layer2Election, Rank } from "./elect.ts";
 import type { Candidate } from "./electorate.ts";
 import { type ElectionGroup, interfacesOn } from "./group.ts";
-import { utcText } from "./utc.ts";
 
 interface Criterion {
   /** Candidates for which it is true come after the others. */
@@ -57,7 +57,7 @@ const criteria: readonly Criterion[] = [
     isBehind: ({ node, dampedUntilMs }, { group, nowMs }) =>
       dampedUntilMs > nowMs && !group.isIncumbent(node.name),
     whyLost: ({ node: { name, facts }, dampedUntilMs }) =>
-      reason("announce.damped", { node: name, flaps: facts?.flaps ?? 0, until: utcText(dampedUntilMs) }),
+      reason("announce.damped", { node: name, flaps: facts?.flaps ?? 0, until: isoSeconds(dampedUntilMs) }),
   },
   {
     isBehind: ({ node }, { group: { caller }, electorate }) =>
@@ -73,7 +73,7 @@ const criteria: readonly Criterion[] = [
       reason("announce.endpoint-young", {
         node: name,
         winner,
-        until: utcText(group.endpointReadyAtMs(name)),
+        until: isoSeconds(group.endpointReadyAtMs(name)),
       }),
     whyWon: (node, count) => reason("announce.won-older-endpoint", { node, count }),
   },
@@ -87,7 +87,7 @@ const criteria: readonly Criterion[] = [
       const { failbackAfterMs } = group.policy;
       const names = { node: name, winner };
       if (!Number.isFinite(failbackAfterMs) || !facts) return reason("announce.incumbent-stays", names);
-      const until = utcText(Math.max(stableAtMs(facts, failbackAfterMs), nowMs));
+      const until = isoSeconds(Math.max(stableAtMs(facts, failbackAfterMs), nowMs));
       return reason("announce.held-back", { ...names, until });
     },
     whyWon: (node, count, { group }) =>
