@@ -1,5 +1,5 @@
+import { isEqual } from "#core/equal/mod.ts";
 import { compareAddress, parseAddress } from "#core/net/mod.ts";
-import { sameEach } from "./nodes.ts";
 import { compareText } from "./order.ts";
 
 /** Addresses and Services connected by a shared address or a dual-stack Service, which therefore have one announcer. */
@@ -28,7 +28,7 @@ export class AddressGroups {
   set(service: string, addresses: readonly string[]): readonly string[] {
     const before = this.#addressesOf.get(service) ?? noAddresses;
     const left = this.#groupWith(service, before)?.services ?? [service];
-    if (sameEach(before, addresses, Object.is)) return left;
+    if (isEqual(before, addresses)) return left;
     for (const address of before) this.#release(address, service);
     if (before.length > 0) this.#addressesOf.delete(service);
     if (addresses.length === 0) return left;

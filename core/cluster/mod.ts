@@ -28,7 +28,6 @@ export {
   nodeFacts,
   parseDrain,
   peersOf,
-  sameEach,
   stableAtMs,
   unroutedAddress,
   whyAddressIsForeign,

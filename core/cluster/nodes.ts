@@ -257,7 +257,7 @@ export function nodeChange(
   for (const node of after) {
     const previous = known.get(node.name);
     if (!previous || !isEqual(previous.labels, node.labels)) return "any";
-    if (!sameEach(previous.addresses ?? [], node.addresses ?? [], Object.is)) return "any";
+    if (!isEqual(previous.addresses ?? [], node.addresses ?? [])) return "any";
     const isSame =
       previous.hasSpeaker === node.hasSpeaker &&
       previous.networkUnavailable === node.networkUnavailable &&
@@ -285,10 +285,4 @@ function sameFacts(a: SpeakerFacts | undefined, b: SpeakerFacts | undefined): bo
     a.knowsEgress === b.knowsEgress &&
     isEqual(a.interfaces, b.interfaces)
   );
-}
-
-export function sameEach<T>(a: readonly T[], b: readonly T[], isSame: (a: T, b: T) => boolean): boolean {
-  if (a.length !== b.length) return false;
-  for (let at = 0; at < a.length; at++) if (!isSame(a[at] as T, b[at] as T)) return false;
-  return true;
 }

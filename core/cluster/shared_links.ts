@@ -1,3 +1,4 @@
+import { isEqual } from "#core/equal/mod.ts";
 import type { Mac, Prefix } from "#core/net/mod.ts";
 import type { SpeakerFacts } from "./types.ts";
 
@@ -17,15 +18,9 @@ export function sharedLinks(from: SpeakerFacts | undefined, to: SpeakerFacts | u
   to.interfaces.forEach(({ name, connected }, index) => {
     const mac = to.macs?.[index];
     for (const prefix of connected) {
-      const own = from.interfaces.find((each) => each.connected.some((other) => isSamePrefix(other, prefix)));
+      const own = from.interfaces.find((each) => each.connected.some((other) => isEqual(other, prefix)));
       if (own && mac !== undefined) links.push({ prefix, from: own.name, to: name, mac });
     }
   });
   return links;
-}
-
-function isSamePrefix(a: Prefix, b: Prefix): boolean {
-  return (
-    a.length === b.length && a.address.family === b.address.family && a.address.value === b.address.value
-  );
 }

@@ -1,4 +1,3 @@
-import { sameEach } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { BgpAnnouncement, BgpRoute, RouteChange } from "./service_routes.ts";
@@ -31,8 +30,9 @@ export class NodeRoutes {
     const before = this.#routes.get(service) ?? [];
     if (this.#batch.size === 0) this.#batchAtMs = nowMs + weightBatchMs;
     this.#batch.delete(service);
-    if (!sameEach(before, after, isSameExceptWeight)) return this.#store({ service, before, after, blocked });
-    if (!sameEach(before, after, (a, b) => a.steering?.weight === b.steering?.weight))
+    if (!isEqual(before.map(exceptWeight), after.map(exceptWeight)))
+      return this.#store({ service, before, after, blocked });
+    if (before.some(({ steering }, at) => steering?.weight !== after[at]?.steering?.weight))
       this.#batch.set(service, after);
     return undefined;
   }
@@ -53,14 +53,6 @@ export class NodeRoutes {
   }
 }
 
-function isSameExceptWeight(a: BgpRoute, b: BgpRoute): boolean {
-  return (
-    isEqual(a.prefix, b.prefix) &&
-    a.localPref === b.localPref &&
-    a.steering?.asPathPrepend === b.steering?.asPathPrepend &&
-    a.steering?.med === b.steering?.med &&
-    !a.steering?.weight === !b.steering?.weight &&
-    sameEach(a.peers, b.peers, Object.is) &&
-    sameEach(a.communities, b.communities, Object.is)
-  );
+function exceptWeight({ prefix, localPref, steering, peers, communities }: BgpRoute): unknown {
+  return [prefix, localPref, peers, communities, steering?.asPathPrepend, steering?.med, !steering?.weight];
 }

@@ -4,7 +4,6 @@ import {
   type AddressChange,
   type AddressState,
   type Conflict,
-  sameEach,
   withdrawnMs,
 } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
@@ -268,8 +267,7 @@ function keep(
     takenFor: undefined,
     standIn,
   };
-  const isOtherOrder =
-    isTaken || record.state === "handing-over" || !sameEach(record.allowed, allowed, Object.is);
+  const isOtherOrder = isTaken || record.state === "handing-over" || !isEqual(record.allowed, allowed);
   return withDerivedState(next, situation, isOtherOrder ? [{ do: "answer" }] : []);
 }
 

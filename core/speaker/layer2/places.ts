@@ -1,5 +1,5 @@
 import type { AddressGroup, AddressGroups, AnnouncedService, NodeFacts } from "#core/cluster/mod.ts";
-import { electionMoments, sameEach, sharedLinks } from "#core/cluster/mod.ts";
+import { electionMoments, sharedLinks } from "#core/cluster/mod.ts";
 import type { L2Advertisement } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type {
@@ -366,8 +366,8 @@ function sameEntry(a: Layer2Entry, b: Layer2Entry): boolean {
     isEqual(a.standIn, b.standIn) &&
     a.blocked?.code === b.blocked?.code &&
     a.whyIneligible?.code === b.whyIneligible?.code &&
-    sameEach(a.interfaces, b.interfaces, Object.is) &&
-    sameEach(a.services, b.services, Object.is)
+    isEqual(a.interfaces, b.interfaces) &&
+    isEqual(a.services, b.services)
   );
 }
 

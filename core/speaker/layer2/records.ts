@@ -5,6 +5,7 @@ import type {
   ReportTables,
   SpeakerState,
 } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { Layer2Address, Layer2Event, NodeInterface } from "#core/l2/announcement/mod.ts";
 import { isAnswered, nextDeadline, shownConflict, transition } from "#core/l2/announcement/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
@@ -123,7 +124,7 @@ export class Layer2Records {
     if (!before) return this.#recheck(() => true, now);
     const changed = new Set(
       [...before, ...interfaces]
-        .filter((one) => ![before, interfaces].every((list) => list.some((each) => isSame(each, one))))
+        .filter((one) => ![before, interfaces].every((list) => list.some((each) => isEqual(each, one))))
         .map(({ name }) => name),
     );
     if (changed.size === 0) return noOutcome;
@@ -268,16 +269,6 @@ function announcementOf(
     yieldingTo: state === "handing-over" ? to : undefined,
     standsInFor: standIn?.node,
   };
-}
-
-function isSame(a: NodeInterface, b: NodeInterface): boolean {
-  return (
-    a.name === b.name &&
-    a.mac === b.mac &&
-    a.families.join() === b.families.join() &&
-    a.faults.ipv4 === b.faults.ipv4 &&
-    a.faults.ipv6 === b.faults.ipv6
-  );
 }
 
 function isNews(a: Layer2Address | undefined, b: Layer2Address | undefined): boolean {

@@ -1,4 +1,4 @@
-import { sameEach } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 
 /** Longer than a node needs to give way, or to be in the ring again. */
@@ -19,7 +19,7 @@ export class SpeakerMacs {
   }
 
   set(node: string, macs: readonly string[]): boolean {
-    if (sameEach(macs, this.#macs.get(node) ?? [], Object.is)) return false;
+    if (isEqual(macs, this.#macs.get(node) ?? [])) return false;
     this.#macs.set(node, macs);
     return true;
   }
