@@ -70,7 +70,7 @@ export type * from "./shapes/mod.ts";
 export { type SharedLink, sharedLinks } from "./shared_links.ts";
 export { decodeSpeakerFacts, encodeSpeakerFacts } from "./speaker_facts.ts";
 export { type ReportingSpeaker, reportOf, type SpeakerPodView } from "./speaker_reports.ts";
-export { ClusterState, graceMs, type ServiceRecord, type ServiceStatus } from "./state.ts";
+export { ClusterState, graceMs, noConfig, type ServiceRecord, type ServiceStatus } from "./state.ts";
 export { trafficStepMs } from "./traffic_history.ts";
 export {
   type AnnouncedService,

@@ -103,7 +103,7 @@ const settleMs = { facts: 500, others: 2_000 };
 /** Grace periods that end within this time share one tick. */
 const tickStepMs = 500;
 
-const noConfig: Config = {
+export const noConfig: Config = {
   pools: [],
   l2Advertisements: [],
   bgpAdvertisements: [],

@@ -13,12 +13,13 @@ import {
   isServedOn,
   isTerminatingOn,
   NodeAddresses,
+  noConfig,
   nodeChange,
   readyNodes,
   selectsPool,
   withExternalIps,
 } from "#core/cluster/mod.ts";
-import type { BgpAdvertisement, Config, L2Advertisement, Pool } from "#core/config/mod.ts";
+import type { Config } from "#core/config/mod.ts";
 import type { EndpointView, ExternalAddresses, ServiceView } from "#core/ipam/mod.ts";
 import { Electorate, type Layer2Change, type Layer2Entry } from "#core/l2/election/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
@@ -95,7 +96,7 @@ export class Announcements {
   #source: Rows<KnownService> = new Table();
   #sourceRevision = 0;
   #changed = new Set<string>();
-  #config: Config | undefined;
+  #config = noConfig;
   readonly #allocated = new AllocatedAddresses();
   #allowedExternalIps: ReadonlyMap<string, ExternalAddresses> = new Map();
   readonly #history = new EndpointHistory();
@@ -114,9 +115,6 @@ export class Announcements {
   readonly #leftAddresses = new Set<string>();
   #nodes: readonly NodeFacts[] = [];
   #nodeAddresses = new NodeAddresses([]);
-  #pools: readonly Pool[] = [];
-  #l2Advertisements: readonly L2Advertisement[] = [];
-  #bgpAdvertisements: readonly BgpAdvertisement[] = [];
   #hasDecided = false;
 
   constructor(
@@ -150,13 +148,10 @@ export class Announcements {
     this.#config = config;
     this.revision++;
     this.#history.setDelays(endpointDelays(config));
-    this.#pools = config.pools;
     this.#allocated.setPools(config.pools);
     this.#allowedExternalIps = allowedExternalIps(config.pools);
     for (const [key, row] of this.#source)
       if (row.view?.externalIPs || row !== this.#known.get(key)) this.#readService(key, row, true);
-    this.#bgpAdvertisements = config.bgpAdvertisements;
-    this.#l2Advertisements = config.l2Advertisements;
     this.#layer2.setAdvertisements(config.l2Advertisements);
     this.#markAll();
   }
@@ -319,7 +314,7 @@ export class Announcements {
   }
 
   isRoutedBy(key: string, node: NodeFacts): boolean {
-    const ads = this.#bgpAdvertisements;
+    const ads = this.#config.bgpAdvertisements;
     const service = ads.length > 0 && this.announced(key);
     return (
       !!service &&
@@ -332,7 +327,7 @@ export class Announcements {
     const { node: name, ignoreExcludeLabel } = this.#options;
     const [service, node] = [this.announced(key), this.#nodes.find((each) => each.name === name)];
     if (!service || !node || this.#isUnproven(key)) return false;
-    if (announceBgp(service, this.#bgpAdvertisements, node, ignoreExcludeLabel).routes.length > 0)
+    if (announceBgp(service, this.#config.bgpAdvertisements, node, ignoreExcludeLabel).routes.length > 0)
       return true;
     return this.#layer2.electionOf(key)?.precedes(name, undefined) ?? false;
   }
@@ -368,14 +363,13 @@ export class Announcements {
 
   /** When to decide again without another change. */
   nextDeadline(): SteadyMs {
-    const moments = [
+    return Math.min(
       this.#layer2.nextDeadline(),
-      this.#history.next,
+      this.#history.next ?? Infinity,
       this.#proofs.next,
-      this.#routes.nextBatchAtMs,
+      this.#routes.nextBatchAtMs ?? Infinity,
       ...this.#terminating.values().map(({ nextAtMs }) => nextAtMs),
-    ].filter((at) => at !== undefined);
-    return Math.min(...moments);
+    );
   }
 
   decide(now: Moment): AnnouncementChanges {
@@ -389,7 +383,7 @@ export class Announcements {
     const node = this.#nodes.find(({ name }) => name === this.#options.node);
     const routes: RouteChange[] = [];
     const isBgpInUse =
-      this.#bgpAdvertisements.length > 0 || !this.#routes.isEmpty || this.#terminating.size > 0;
+      this.#config.bgpAdvertisements.length > 0 || !this.#routes.isEmpty || this.#terminating.size > 0;
     for (const key of isBgpInUse ? this.#marked : []) {
       const change = this.#routes.set(key, this.#bgp(key, node, now), now.steadyMs);
       if (change) routes.push(change);
@@ -414,7 +408,7 @@ export class Announcements {
     if (this.#isUnproven(key))
       return { routes: [], blocked: reason("announce.serving-unproven", { node: node.name }) };
     const { ignoreExcludeLabel } = this.#options;
-    const ads = this.#bgpAdvertisements;
+    const ads = this.#config.bgpAdvertisements;
     if (!isTerminatingOn(service, node.name))
       return announceBgp(service, ads, node, ignoreExcludeLabel, this.#nodes);
     const { successors, nextAtMs } = this.#successionOf(key, service, previous, now);
@@ -447,10 +441,10 @@ export class Announcements {
 
   /** Whether a Service has the address, and an L2Advertisement its pool. */
   isOfLayer2(address: string): boolean {
-    const [holder] = this.#l2Advertisements.length > 0 ? this.#groups.holdersOf(address) : [];
+    const [holder] = this.#config.l2Advertisements.length > 0 ? this.#groups.holdersOf(address) : [];
     const view = holder === undefined ? undefined : this.known(holder).view;
     const pool = view && this.#allocated.poolOf(view);
-    return pool !== undefined && this.#l2Advertisements.some((each) => selectsPool(each, pool));
+    return pool !== undefined && this.#config.l2Advertisements.some((each) => selectsPool(each, pool));
   }
 
   /** The Service with its pool; undefined if it has no address. */
@@ -464,7 +458,7 @@ export class Announcements {
       { view, pool, endpoints },
       this.#history,
       this.#nodeAddresses,
-      this.#pools,
+      this.#config.pools,
     );
   }
 

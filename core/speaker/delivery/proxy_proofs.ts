@@ -74,11 +74,8 @@ export class ProxyProofs {
   }
 
   /** When the next limit passes. */
-  get next(): SteadyMs | undefined {
-    let next: SteadyMs | undefined;
-    for (const proof of this.#pending.values())
-      next = Math.min(next ?? Number.POSITIVE_INFINITY, endOf(proof));
-    return next;
+  get next(): SteadyMs {
+    return Math.min(...this.#pending.values().map(endOf));
   }
 }
 

@@ -27,19 +27,14 @@ export class KnownAddresses {
 
   /** Creates the record if there is none. */
   of(address: string): KnownAddress {
-    let known = this.#known.get(address);
-    if (!known) {
-      known = {
-        address,
-        entry: undefined,
-        wasAnnounced: false,
-        givenUpAtMs: undefined,
-        lost: undefined,
-        record: undefined,
-      };
-      this.#known.set(address, known);
-    }
-    return known;
+    return this.#known.getOrInsertComputed(address, () => ({
+      address,
+      entry: undefined,
+      wasAnnounced: false,
+      givenUpAtMs: undefined,
+      lost: undefined,
+      record: undefined,
+    }));
   }
 
   values(): IterableIterator<KnownAddress> {

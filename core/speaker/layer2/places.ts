@@ -211,11 +211,7 @@ export class Layer2Places {
 
   /** The known announcer of the first such Service by name. */
   #incumbentOf(services: readonly string[]): string | undefined {
-    for (const service of services) {
-      const node = this.#services.incumbentOf(service);
-      if (node !== undefined) return node;
-    }
-    return undefined;
+    return services.map(this.#services.incumbentOf).find((node) => node !== undefined);
   }
 
   #elect(

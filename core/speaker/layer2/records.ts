@@ -184,11 +184,6 @@ export class Layer2Records {
     return [...this.#rows.values()];
   }
 
-  /** The addresses that are answered or probed for. */
-  announcements(): Announcement[] {
-    return [...this.#announcements.values()];
-  }
-
   conflicts(): Conflict[] {
     return [...this.#conflicts.values()].flat();
   }
