@@ -97,7 +97,7 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
       received = next;
       failures = 0;
       // The report that a node is dead follows that of its speaker at once.
-      const isFailing = options.isUrgent && lostCount(next.state) > lostCount(before?.state);
+      const isFailing = options.isUrgent && lostIn(next.state).size > lostIn(before?.state).size;
       const pauseMs = isFailing ? 0 : pauseAfter(next.state, options.isUrgent ? 0 : pauseMinMs);
       await sleep(clock, pauseMs, signal);
       const mayHold = changedRows > 0 && !isFailing && options.waitSeconds() === idleWaitSeconds;
@@ -112,8 +112,8 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
   }
 }
 
-function lostCount(report: SpeakerState | undefined): number {
-  return report?.members.filter(({ state }) => state !== "alive").length ?? 0;
+export function lostIn(state: SpeakerState | undefined): Set<string> {
+  return new Set(state?.members.filter((member) => member.state !== "alive").map(({ node }) => node));
 }
 
 function pauseAfter({ addresses = [], members }: SpeakerState, leastMs: number): number {
@@ -133,7 +133,9 @@ async function poll(
   const bearer = await token();
   const limit = new AbortController();
   const limitMs = (before ? Math.max(1, waitSeconds) : 0) * 1_000 + graceMs;
-  const cancel = clock.after(limitMs, () => limit.abort(new SilentError(limitMs)));
+  const cancel = clock.after(limitMs, () =>
+    limit.abort(new Error(`it did not answer within ${limitMs / 1000} s`)),
+  );
   try {
     const response = await fetch(`http://${hostPort(podIP, speakerPort)}/api/v1/state${query}`, {
       headers: {
@@ -170,12 +172,6 @@ function compact(state: SpeakerState): SpeakerState {
     else row.services = row.services.map(sharedKey);
   }
   return state;
-}
-
-class SilentError extends Error {
-  constructor(limitMs: number) {
-    super(`it did not answer within ${limitMs / 1000} s`);
-  }
 }
 
 async function refusal(response: Response, hadToken: boolean): Promise<string> {

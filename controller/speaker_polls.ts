@@ -2,7 +2,7 @@ import type { SpeakerPodView, SpeakerState } from "#core/cluster/mod.ts";
 import { silentSpeakers } from "#core/report/mod.ts";
 import { idleWaitSeconds } from "#server/speaker/mod.ts";
 import type { Context, Runtime } from "./context.ts";
-import { pollSpeaker, type SpeakerFetch } from "./speaker_link.ts";
+import { lostIn, pollSpeaker, type SpeakerFetch } from "./speaker_link.ts";
 
 interface Poll {
   readonly view: SpeakerPodView;
@@ -88,8 +88,4 @@ function askAtOnce(poll: Poll): void {
   const { doubt } = poll;
   poll.doubt = new AbortController();
   doubt.abort();
-}
-
-function lostIn(state: SpeakerState | undefined): Set<string> {
-  return new Set(state?.members.filter((member) => member.state !== "alive").map(({ node }) => node));
 }

@@ -1,5 +1,3 @@
-import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
-
 /**
  * The limits for YAML and JSON from users, which docs/configuration.md lists.
  *
@@ -7,6 +5,7 @@ import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
  * parseJson('{"a": [1, 2]}'); // throws a LimitError for a thousand lists in each other
  * ```
  */
+import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
 
 /** An entry is a line, or an item after a comma. A parsed entry takes about 1 kB. */
 export const inputLimits = {

@@ -1,8 +1,7 @@
+/** Runs the DHCP clients of pools with `metallb.io/dhcp`, on the node that is elected for the pool. */
 import type { Pool } from "#core/config/mod.ts";
 import type { DhcpReport } from "#core/ipam/mod.ts";
 import { type DhcpOptions, PoolClients } from "./pool_clients.ts";
-
-/** Runs the DHCP clients of pools with `metallb.io/dhcp`, on the node that is elected for the pool. */
 
 /** Starts and ends the clients of each pool, as pools and nodes come and go. */
 export class DhcpPools {
