@@ -3,32 +3,26 @@ import type { Speaker, SpeakerAction, SpeakerEvent } from "#core/speaker/mod.ts"
 
 /** The events that wait for the speaker's loop, in the order in which they happened. */
 export class Inbox {
-  #events: SpeakerEvent[] = [];
-  #wake: (() => void) | undefined;
+  readonly #events: SpeakerEvent[] = [];
+  #news = Promise.withResolvers<void>();
   #isClosed = false;
 
   readonly send = (event: SpeakerEvent): void => {
     if (this.#isClosed) return;
     this.#events.push(event);
-    this.#wake?.();
+    this.#news.resolve();
   };
 
   /** Waits for events, and returns all that have arrived; none after {@link close}. */
   async receive(): Promise<SpeakerEvent[]> {
-    if (this.#events.length === 0 && !this.#isClosed) {
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-      });
-    }
-    const events = this.#events;
-    this.#events = [];
-    this.#wake = undefined;
-    return events;
+    this.#news = Promise.withResolvers();
+    if (this.#events.length === 0 && !this.#isClosed) await this.#news.promise;
+    return this.#events.splice(0);
   }
 
   close(): void {
     this.#isClosed = true;
-    this.#wake?.();
+    this.#news.resolve();
   }
 }
 

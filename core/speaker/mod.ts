@@ -9,7 +9,6 @@
  */
 
 export { Announcements, type ProxyCheck } from "./announcements.ts";
-export type { BfdSessionStatus } from "./data_plane.ts";
 export * from "./data_plane.ts";
 export type { ProxyCheckResult } from "./delivery/proxy_proofs.ts";
 export type {

@@ -36,8 +36,6 @@ const noOutcome: Layer2Outcome = { areOrdersChanged: false, changes: [], updates
 
 /** The state of this node's addresses at layer 2. Takes events and returns the resulting orders and changes. */
 export class Layer2Records {
-  readonly #node: string;
-  readonly #isRecordOnly: boolean;
   readonly #addresses: KnownAddresses;
   /** By address, the newest last. */
   readonly #records = new Table<Layer2Address>(Object.is);
@@ -61,12 +59,10 @@ export class Layer2Records {
   ];
   /** At or before the earliest deadline; stored because it is read after each event. */
   #nextDeadline: SteadyMs = Infinity;
-  #interfaces: readonly NodeInterface[] | undefined;
-  #speakerMacs: ReadonlySet<string> = new Set();
+  #situation: Omit<Parameters<typeof transition>[2], "now">;
 
   constructor(node: string, { isRecordOnly = false, addresses = new KnownAddresses() } = {}) {
-    this.#node = node;
-    this.#isRecordOnly = isRecordOnly;
+    this.#situation = { node, isRecordOnly, interfaces: undefined, speakerMacs: new Set() };
     this.#addresses = addresses;
   }
 
@@ -94,13 +90,7 @@ export class Layer2Records {
       changes: [] as AddressChange[],
       updates: [] as Layer2Update[],
     };
-    const situation = {
-      now,
-      node: this.#node,
-      speakerMacs: this.#speakerMacs,
-      isRecordOnly: this.#isRecordOnly,
-      interfaces: this.#interfaces,
-    };
+    const situation = { ...this.#situation, now };
     for (const [address, event] of events) {
       const before = this.get(address);
       const family = before?.family ?? parseAddress(address)?.family;
@@ -119,8 +109,8 @@ export class Layer2Records {
 
   /** Sets the node's interfaces, with the faults from the self-check. */
   setInterfaces(interfaces: readonly NodeInterface[], now: Moment): Layer2Outcome {
-    const before = this.#interfaces;
-    this.#interfaces = interfaces;
+    const before = this.#situation.interfaces;
+    this.#situation = { ...this.#situation, interfaces };
     if (!before) return this.#recheck(() => true, now);
     const changed = new Set(
       [...before, ...interfaces]
@@ -137,7 +127,7 @@ export class Layer2Records {
 
   /** Sets the MACs of all speakers' interfaces. */
   setSpeakerMacs(macs: ReadonlySet<string>, now: Moment): Layer2Outcome {
-    this.#speakerMacs = macs;
+    this.#situation = { ...this.#situation, speakerMacs: macs };
     return this.#recheck(({ conflicts }) => conflicts.length > 0, now);
   }
 
