@@ -105,7 +105,7 @@ describe.skipIf(missing !== undefined)(`the condition Ready${missing ? `: needs 
 
   /** With the definitions and rights of an earlier release the controller works and warns of nothing. */
   async function startOnEarlierRelease(): Promise<void> {
-    await plane.audit.intend(/^controller patch .*: 403 /);
+    await plane.audit.intend(/^controller (patch .*|get configmaps\/metallb-incidents): 403 /);
     await install(
       await must(["git", "-c", `safe.directory=${root}`, "-C", root, "show", `${releases[1]}:${manifest}`]),
     );
