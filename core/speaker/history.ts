@@ -17,8 +17,8 @@ interface Entry {
   readonly id: number;
   readonly startedAt: WallMs;
   last: AddressChange;
-  /** By address, the newest last. */
-  readonly changes: Map<string, AddressChange>;
+  /** The newest last. */
+  readonly addresses: Set<string>;
   count: number;
   tookMs: number | undefined;
   /** Undefined after a change. */
@@ -28,6 +28,7 @@ interface Entry {
 /** The history of addresses, newest first: bounded, with related changes as one entry. */
 export class History {
   readonly #entries: Entry[] = [];
+  readonly #latest: AddressChange[] = [];
   #nextId = 1;
   #addresses = 0;
   readonly #index = new Index();
@@ -43,7 +44,7 @@ export class History {
         id: this.#nextId++,
         startedAt: change.at,
         last: change,
-        changes: new Map(),
+        addresses: new Set(),
         count: 0,
         tookMs: undefined,
       };
@@ -52,10 +53,11 @@ export class History {
     const { tookMs = change.tookMs } = entry;
     entry.last = change;
     entry.listed = undefined;
-    entry.changes.set(change.address, change);
+    entry.addresses.add(change.address);
     entry.count++;
     entry.tookMs = tookMs === undefined ? undefined : Math.max(tookMs, change.tookMs ?? 0);
     this.#addresses++;
+    if (this.#latest.push(change) > movesMax) this.#latest.shift();
     this.#trim();
     this.#index.changed();
   }
@@ -74,24 +76,22 @@ export class History {
     return this.#entries.map((entry) => (entry.listed ??= listed(entry)));
   }
 
-  /** Each change of an address separately, newest first. */
+  /** The latest changes one by one, newest first. */
   changes(max: number): AddressChange[] {
-    const newest: AddressChange[] = [];
-    for (const { changes } of this.#entries) {
-      if (newest.length >= max) break;
-      newest.push(...[...changes.values()].slice(newest.length - max).reverse());
-    }
-    return newest.sort((a, b) => b.at - a.at);
+    return this.#latest
+      .slice(-max)
+      .reverse()
+      .sort((a, b) => b.at - a.at);
   }
 
   #trim(): void {
-    while (this.#entries.length > entriesMax) this.#addresses -= this.#entries.pop()?.changes.size ?? 0;
+    while (this.#entries.length > entriesMax) this.#addresses -= this.#entries.pop()?.addresses.size ?? 0;
     for (let index = this.#entries.length - 1; this.#addresses > addressesMax && index >= 0; index--) {
       const entry = this.#entries[index] as Entry;
-      const { changes } = entry;
-      for (const oldest of changes.keys()) {
-        if (this.#addresses <= addressesMax || changes.size === 1) break;
-        changes.delete(oldest);
+      const { addresses } = entry;
+      for (const oldest of addresses) {
+        if (this.#addresses <= addressesMax || addresses.size === 1) break;
+        addresses.delete(oldest);
         entry.listed = undefined;
         this.#addresses--;
       }
@@ -99,13 +99,12 @@ export class History {
   }
 }
 
-function listed({ id, startedAt, last, changes, count, tookMs }: Entry): HistoryEntry {
+function listed({ id, startedAt, last, addresses, count, tookMs }: Entry): HistoryEntry {
   const { address: _, tookMs: __, ...shared } = last;
-  const addresses = [...changes.keys()];
-  return { ...shared, id, startedAt, count, addresses, tookMs };
+  return { ...shared, id, startedAt, count, addresses: [...addresses], tookMs };
 }
 
-function belongsTo({ startedAt, last, changes }: Entry, change: AddressChange): boolean {
+function belongsTo({ startedAt, last, addresses }: Entry, change: AddressChange): boolean {
   return (
     Math.abs(change.at - last.at) <= togetherMs &&
     change.at - startedAt <= entryMaxMs &&
@@ -115,6 +114,6 @@ function belongsTo({ startedAt, last, changes }: Entry, change: AddressChange): 
     last.to === change.to &&
     last.why.code === change.why.code &&
     // A second change of the same address starts a new entry.
-    !changes.has(change.address)
+    !addresses.has(change.address)
   );
 }
