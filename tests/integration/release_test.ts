@@ -1,4 +1,5 @@
 /** `./run release` for this machine's platform, against Debian's docker-registry. Each test builds on those before it. */
+
 import { afterAll, beforeAll, describe, expect, onTestFinished, setDefaultTimeout, test } from "bun:test";
 import {
   cpSync,
@@ -14,6 +15,7 @@ import { join } from "node:path";
 import { renderedFiles } from "#tools/manifests.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { ControlPlane, missingPrograms } from "../cluster/harness/control_plane.ts";
+import { eventually } from "../e2e/support/eventually.ts";
 import { type Finished, must, run } from "../e2e/support/run.ts";
 import { condaProgram } from "../packages/conda.ts";
 import { credentials, startRegistry } from "./harness/registry.ts";
@@ -152,6 +154,13 @@ describe.skipIf(lacking !== undefined)(`a release${lacking ? ` (needs ${lacking}
     // No controller runs that could answer them.
     await plane.kubectl("delete", "validatingwebhookconfiguration", "metallb-webhook-configuration");
     await plane.kubectl("apply", "-f", join(root, "docs", "examples", "layer2.yaml"));
+    // In its first seconds a Service is no problem.
+    await eventually(
+      "status names it",
+      async () => (await plugin("status")).stdout.includes("metallb-demo"),
+      30_000,
+      1_000,
+    );
     expect((await plugin("status")).stdout).toMatch(
       /default\/metallb-demo.*first-pool +192\.168\.1\.240-192\.168\.1\.250/s,
     );
