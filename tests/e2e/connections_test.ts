@@ -107,7 +107,10 @@ describe.skipIf(lacking !== undefined)(`connections${lacking ? ` (needs ${lackin
       chain replies { type filter hook postrouting priority 300; ip saddr ${clusterIp} ip saddr set ${address}; }
     }`;
     const named = async () =>
-      Array.from((await status()).matchAll(/Failover waits.* the proxy on (\w+) bypasses nftables/g), ([, node]) => node);
+      Array.from(
+        (await status()).matchAll(/Failover waits.* the proxy on (\w+) bypasses nftables/g),
+        ([, node]) => node,
+      );
     await env.lan.run("node2", "nft", early);
     await eventually("status names one", async () => (await named()).length > 0, 90_000, 2_000);
     expect(await named()).toEqual(["node2"]);
