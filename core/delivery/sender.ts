@@ -9,6 +9,8 @@ export const sourcePortCount = 16;
 export const replyWithinMs = 250;
 /** Bounds what other speakers can make this one send. */
 const openMax = 512;
+/** Each sends a reset, while the thread's other work waits. */
+const endsPerTick = 32;
 /** So many tries for one target are sent only after one got no answer. */
 const burstMin = 4;
 /** A reset that the node makes itself arrives with it, or with more. */
@@ -98,10 +100,8 @@ export class Sender {
 
   /** Ends the tries whose time is over. First pass on the replies that have arrived, or they count as lost. */
   tick(now: SteadyMs): void {
-    for (const [key, open] of this.#open) {
-      if (open.endsAt > now) return;
-      this.#end(key, open, now);
-    }
+    for (const [key, open] of this.#open.entries().take(endsPerTick))
+      if (open.endsAt <= now) this.#end(key, open, now);
   }
 
   #start({ target, syns, acks }: Tries, batch: Batch): Tally {

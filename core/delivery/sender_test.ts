@@ -54,6 +54,18 @@ describe("Sender", () => {
     expect(decodeDelivery(bytes.slice(0, -1)).tallies).toEqual([counts]);
   });
 
+  test("many tries without an answer are reset over several ticks", () => {
+    const { sender, sent } = sending(0, 0);
+    const all = [1, 2, 3, 4, 5].map((port) => ({ target: { ...target, port }, syns: 16, acks: 0 }));
+    sender.run(all, 0, () => {});
+    const resets = [1, 2, 3].map(() => {
+      sent.length = 0;
+      sender.tick(replyWithinMs);
+      return sent.length;
+    });
+    expect([resets, sender.nextDeadline()]).toEqual([[32, 32, 16], Infinity]);
+  });
+
   test("counts each kind of reply once, and resets every try", () => {
     const { sender, sent, results, reply } = sending(4, 1);
     reply(0, tcpFlag.syn | tcpFlag.ack);

@@ -4,6 +4,7 @@ import {
   deliveryTopic,
   encodeDelivery,
   neighbourPort,
+  replyWithinMs,
   Sender,
 } from "#core/delivery/mod.ts";
 import type { Messenger } from "#core/l2/mod.ts";
@@ -22,11 +23,16 @@ export interface DeliveryDependencies {
   now(): SteadyMs;
 }
 
+/** By then the round of a request is over. */
+const waitMaxMs = 2 * replyWithinMs;
+
 /** Sends the tries of the delivery check, for the main thread and for other nodes. */
 export class DeliveryDriver implements Timed {
   readonly sockets: DeliverySockets;
   readonly sender: Sender;
   readonly questions: Questions;
+  /** One begins in each turn. On a busy node, all at once would hold up heartbeats, BFD and ARP for seconds. */
+  #waiting: Parameters<Sender["run"]>[] = [];
 
   constructor(private readonly dependencies: DeliveryDependencies) {
     const { problems, socketsChanged: changed, now } = dependencies;
@@ -51,13 +57,15 @@ export class DeliveryDriver implements Timed {
 
   nextDeadline(): SteadyMs {
     const at = this.sender.nextDeadline();
-    return at === Infinity && !this.sockets.isResting ? 0 : at;
+    return this.#waiting.length > 0 || (at === Infinity && !this.sockets.isResting) ? 0 : at;
   }
 
   tick(now: SteadyMs): void {
     // If this thread was held up, its own delay would count against the node that it checks.
     if (this.sender.nextDeadline() <= now) this.sockets.readBacklog(now);
     this.sender.tick(now);
+    this.#waiting = this.#waiting.filter(([, askedAt]) => now - askedAt < waitMaxMs);
+    for (const [tries, , done] of this.#waiting.splice(0, 1)) this.sender.run(tries, now, done);
     if (this.sender.nextDeadline() === Infinity) this.sockets.rest();
   }
 
@@ -71,7 +79,7 @@ export class DeliveryDriver implements Timed {
   #run(...[tries, now, done]: Parameters<Sender["run"]>): void {
     const targets = tries.map(({ target }) => target);
     if (targets[0]?.port === neighbourPort) this.questions.ask(targets, now, done);
-    else this.sender.run(tries, now, done);
+    else this.#waiting.push([tries, now, done]);
   }
 
   #send(node: string, message: DeliveryMessage, now: SteadyMs): void {

@@ -15,5 +15,6 @@ const driver = new DeliveryDriver({
 } as never);
 driver.sockets.setLinks([{ ...link, connected: link.connected.map(parsePrefix) }], []);
 driver.receive("node2", { kind: "check", number: 1, tries }, now());
+driver.tick(now());
 Bun.sleepSync(2 * replyWithinMs);
 driver.tick(now());
