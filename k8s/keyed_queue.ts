@@ -2,6 +2,8 @@ import type { Clock } from "#clock/mod.ts";
 import { RateLimit } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 
+const stallMs = 250;
+
 interface Limits {
   /** Later additions of a key within this time are handled together with the first. */
   coalesceMs: number;
@@ -69,6 +71,8 @@ export class KeyedQueue {
     this.#wakesAt = at;
     this.#cancelWake = this.#clock.after(Math.max(0, at - this.#clock.steady()), () => {
       this.#wakesAt = Infinity;
+      // The process was paused, so the work may be outdated. Its watches get time to catch up, once.
+      if (this.#clock.steady() - at > stallMs && at > this.#pausedUntil) this.pause(this.#limits.coalesceMs);
       this.#advance();
     });
   }
