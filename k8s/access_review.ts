@@ -1,5 +1,6 @@
 import type { V1SubjectAccessReviewSpec } from "@kubernetes/client-node";
 import * as v from "valibot";
+import { setNewest } from "#core/rate/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Logger } from "./logger.ts";
 import { type KubeClient, type KubeObject, resources } from "./types.ts";
@@ -95,14 +96,10 @@ export class TokenReviewer {
   }
 
   #remember(key: string, identity: ReviewedIdentity, expiresAt: WallMs): void {
-    for (const oldest of this.#remembered.keys()) {
-      if (this.#remembered.size < rememberedMax) break;
-      this.#remembered.delete(oldest);
-    }
     const { ownNamespace } = this.options;
     const isOwn = ownNamespace && identity.username.startsWith(`system:serviceaccount:${ownNamespace}:`);
     const until = Math.min(expiresAt, this.#now() + (isOwn ? ownTokenMaxMs : this.options.rememberMs));
-    this.#remembered.set(key, { identity, until });
+    setNewest(this.#remembered, key, { identity, until }, rememberedMax);
   }
 }
 

@@ -1,6 +1,6 @@
 import type { CoreV1Event, V1ObjectReference } from "@kubernetes/client-node";
 import { type Clock, momentOf, systemClock } from "#clock/mod.ts";
-import { RateLimit } from "#core/rate/mod.ts";
+import { RateLimit, setNewest } from "#core/rate/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import { isoSeconds } from "#core/time/mod.ts";
 import type { Logger } from "./logger.ts";
@@ -105,8 +105,7 @@ export class EventRecorder {
     series.count++;
     series.lastAt = wallMs;
     series.seenAt = steadyMs;
-    this.#recorded.delete(key);
-    this.#recorded.set(key, series);
+    setNewest(this.#recorded, key, series, rememberedMax);
     this.#forget(steadyMs);
     this.#enqueue({ subject, type, reason, message, series });
   }
@@ -123,7 +122,6 @@ export class EventRecorder {
 
   /** Ordered by last use: the search ends at the first one that is recent enough. */
   #forget(now: SteadyMs): void {
-    trim(this.#recorded, rememberedMax);
     if (now - this.#forgotAt < forgetEveryMs) return;
     this.#forgotAt = now;
     for (const [key, { seenAt, isQueued }] of this.#recorded) {
@@ -222,9 +220,4 @@ function cut(text: string, bytesMax: number): string {
   // It writes whole characters only.
   const { read } = new TextEncoder().encodeInto(text, new Uint8Array(bytesMax));
   return text.slice(0, read).toWellFormed();
-}
-
-/** Beyond the limit, drops the oldest eighth. One at a time is slow: a Map finds its first entry by walking past deleted ones. */
-function trim(map: Map<string, unknown>, limit: number): void {
-  if (map.size > limit) for (const key of map.keys().take(limit / 8)) map.delete(key);
 }

@@ -1,5 +1,5 @@
 /**
- * The rate limit of all parts: a token bucket for each key.
+ * The rate limit of all parts: a token bucket for each key, in a cache of limited size.
  *
  * ```ts
  * const limit = new RateLimit({ capacity: 1, refillMs: 1_000 });
@@ -28,9 +28,7 @@ export class RateLimit<Time extends WallMs | SteadyMs = SteadyMs> {
     const { capacity, refillMs, keysMax = 1 } = this.options;
     const owedMs = this.#owedMs(key, now);
     const waitMs = Math.max(0, Math.ceil(owedMs - (capacity - 1) * refillMs));
-    this.#buckets.delete(key);
-    this.#buckets.set(key, { owedMs: waitMs > 0 ? owedMs : owedMs + refillMs, at: now });
-    if (this.size > keysMax) this.#buckets.delete(this.#buckets.keys().next().value as string);
+    setNewest(this.#buckets, key, { owedMs: waitMs > 0 ? owedMs : owedMs + refillMs, at: now }, keysMax);
     return waitMs;
   }
 
@@ -50,4 +48,11 @@ export class RateLimit<Time extends WallMs | SteadyMs = SteadyMs> {
     const bucket = this.#buckets.get(key);
     return bucket ? Math.max(0, bucket.owedMs - Math.max(0, now - bucket.at)) : 0;
   }
+}
+
+/** Makes the entry the newest of a cache, and drops the oldest beyond `sizeMax`. */
+export function setNewest<Key, Value>(cache: Map<Key, Value>, key: Key, value: Value, sizeMax: number): void {
+  cache.delete(key);
+  cache.set(key, value);
+  if (cache.size > sizeMax) cache.delete(cache.keys().next().value as Key);
 }

@@ -1,7 +1,7 @@
-import { RateLimit } from "#core/rate/mod.ts";
+import { RateLimit, setNewest } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { PathAccess, PathAccessPort } from "../ports/access.ts";
-import { isPlausible, setNewest, tokenDigest } from "./token_check.ts";
+import { isPlausible, tokenDigest } from "./token_check.ts";
 
 export type GuardResult =
   | PathAccess

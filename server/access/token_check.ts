@@ -1,4 +1,4 @@
-import { RateLimit } from "#core/rate/mod.ts";
+import { RateLimit, setNewest } from "#core/rate/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { AuthPort, Identity } from "../ports.ts";
 import type { Client } from "./client.ts";
@@ -83,16 +83,4 @@ export function tokenDigest(token: string): string {
 /** The token of `Authorization: Bearer …` (RFC 6750 §2.1). */
 export function bearerToken(header: string | undefined): string | undefined {
   return header?.match(/^Bearer +([\w~+/.=-]+)$/i)?.[1];
-}
-
-/** Makes the entry the newest of a cache, and drops the oldest beyond `sizeMax`. */
-export function setNewest<Value>(
-  cache: Map<string, Value>,
-  key: string,
-  value: Value,
-  sizeMax: number,
-): void {
-  cache.delete(key);
-  cache.set(key, value);
-  for (const oldest of cache.keys().take(Math.max(0, cache.size - sizeMax))) cache.delete(oldest);
 }

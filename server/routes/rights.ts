@@ -1,5 +1,6 @@
+import { setNewest } from "#core/rate/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { setNewest, tokenDigest } from "../access/token_check.ts";
+import { tokenDigest } from "../access/token_check.ts";
 import type { ActionPort, Grant, RightsScope, Subject, WriteVerb } from "../ports.ts";
 
 /** A changed role shows after this time. */
