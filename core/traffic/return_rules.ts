@@ -36,6 +36,7 @@ import {
   rangeContains,
 } from "#core/net/mod.ts";
 import { words } from "./pass_on.ts";
+import { dummyAddresses } from "./probe.ts";
 import type { ReturnPath } from "./return_paths.ts";
 
 export interface ReturnNumbers {
@@ -94,7 +95,9 @@ export function returnRules(
     replies.push(`${isOfPath} ${setMark} accept`);
     calls.push(`ct status snat ${isEgress} ${setMark} accept`);
     const strict = nextHops.filter((hop) => family === "ipv4" && strictInterfaces.includes(hop.interface));
-    requests.push(...strict.map((hop) => `iifname "${hop.interface}" ${isOfPath} goto set_dscp`));
+    // The probe of a path stands for a request, but conntrack does not know it.
+    for (const match of [isOfPath, `ip saddr ${dummyAddresses.ipv4}`])
+      requests.push(...strict.map((hop) => `iifname "${hop.interface}" ${match} goto set_dscp`));
     answers.push(...strict.map((hop) => `iifname "${hop.interface}" ${isEgress} goto set_dscp`));
     strictHops.push(...strict);
   }

@@ -272,6 +272,9 @@ if (isAll)
         expect(sourcesOf(await call(pod, remote))).toEqual(from({ ipv4, ipv6 }));
         return true;
       });
+      // By now the speakers would have closed a path whose probes the filter drops.
+      await Bun.sleep(6_000);
+      expect(sourcesOf(await call(pod, remote))).toEqual(from({ ipv4, ipv6 }));
     });
 
     test("what another program removes comes back, also after the interface was down", async () => {

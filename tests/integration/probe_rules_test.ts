@@ -1,7 +1,8 @@
 /** The probe of a path, with the speaker's own rules and socket in the kernel. A sends, and B returns. */
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "bun:test";
-import { parseTable } from "#core/kernel/mod.ts";
-import { probeTables, trafficIn, trafficTables } from "#core/traffic/mod.ts";
+import { noRouting, parseTable } from "#core/kernel/mod.ts";
+import { parseAddress } from "#core/net/mod.ts";
+import { probeTables, returnRules, trafficIn, trafficTables } from "#core/traffic/mod.ts";
 import { must } from "../e2e/support/run.ts";
 import { eventually } from "./harness/eventually.ts";
 import { KernelDriver } from "./harness/kernel_driver.ts";
@@ -112,6 +113,19 @@ describe.skipIf(lacking !== undefined)(`the probe of a path${lacking ? ` (${lack
     });
     lan.sysctl("B", "net.ipv4.conf.all.rp_filter=1");
     expect((await drivers.A.state({ probes })).returned).toEqual([]);
+
+    const pool = parseAddress(addresses.ip);
+    const nextHops = [{ address: lan.address("C"), interface: "eth0" }];
+    const returnVia = (...paths) =>
+      drivers.B.want({
+        paths: returnRules(paths, ["eth0"], noRouting, { table: 500, priority: 70, markMask: 0x3f }),
+      });
+    onTestFinished(() => returnVia());
+    await returnVia({ family: "ipv4", ranges: [{ first: pool, last: pool }], nextHops });
+    await eventually("it returns with return-via", returns);
+    await returnVia();
+    await eventually("it is dropped again", async () => !(await returns()));
+
     await on("B", "ip", "route", "add", "default", "via", lan.address("C"));
     await eventually("it returns with a route", returns);
   });
