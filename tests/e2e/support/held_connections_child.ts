@@ -52,13 +52,16 @@ async function open(host: string, count: number): Promise<Socket[]> {
 }
 
 async function keepBusy(socket: Socket, held: Held, pauseMs: number, ended: AbortSignal): Promise<void> {
+  const name = `from port ${socket.localPort} to ${socket.remoteAddress}`;
   await Bun.sleep(Math.random() * pauseMs);
   // The last request starts after the end, so that a late cut is seen too.
   for (let isLast = false; !isLast; await Bun.sleep(pauseMs)) {
     isLast = ended.aborted;
     const askedAt = performance.now();
     if (!(await ask(socket))) {
-      held.cut++;
+      const how = socket.destroyed || socket.readableEnded ? "closed" : "no answer";
+      const waitedMs = Math.round(performance.now() - askedAt);
+      if (held.cut++ < 3) console.error(`${new Date().toISOString()} ${name}: ${how} after ${waitedMs} ms`);
       break;
     }
     held.answers++;
