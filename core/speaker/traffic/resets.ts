@@ -29,10 +29,13 @@ export class Resets implements Part {
     this.#keepsRounds = isLate && !view.isSettled && (this.#keepsRounds || view.isCutOff);
     const kept = this.#keepsRounds ? this.#rules?.rounds : undefined;
     if (view.changed("nodeFacts", "passingNodes", "paths")) this.#currentRounds = this.#rounds(view);
+    // Clients come back before this node knows that it is back, and on a busy node its rules take over a second.
+    const isLongCut = view.isCutOff && view.deadNodes.size > 0;
+    const afterCutMs = isLongCut ? Math.min(settings.resetDelayMs, throttledLateMs) : undefined;
     const rules: ResetRules = {
       ranges: isOn ? mergeRanges(view.config.pools.flatMap(({ ranges }) => ranges)) : [],
       settlingUntilMs: view.settlingUntilMs + (isLate ? throttledLateMs : 0),
-      firstDelayMs: isLate ? throttledLateMs : undefined,
+      firstDelayMs: isLate ? throttledLateMs : afterCutMs,
       rounds: isOn && settings.keepConnectionsMs > 0 ? (kept ?? this.#currentRounds) : [],
     };
     if (isEqual(rules, this.#rules)) return;

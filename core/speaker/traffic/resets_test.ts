@@ -33,3 +33,22 @@ test.each([
     expect(steps.map(hasRound)).toEqual(expected);
   },
 );
+
+test.each([
+  [{ isCutOff: false, resetDelayMs: 5_000 }, ""],
+  [{ isCutOff: true, resetDelayMs: 5_000 }, " timeout 5000ms"],
+  [{ isCutOff: true, resetDelayMs: 60_000 }, " timeout 15000ms"],
+])(
+  "a node that is cut off delays resets without its speaker's help: %j",
+  ({ isCutOff, resetDelayMs }, timeout) => {
+    const resets = new Resets();
+    new LonePart(resets, {
+      settings: { nodeName: "node1", netAdmin: { ...netAdmin, resetDelayMs } },
+      config: { pools: [{ ranges: [prefixToRange(parsePrefix("10.0.1.0/24"))] }] },
+      nodeFacts: [],
+      paths: { links: () => [] },
+    }).tick({ passingNodes: new Set(), deadNodes: new Set(["node2"]), isCutOff });
+    const [rule] = resets.kernel.tables.get("ip metallb_resets").chains.get("remember").rules;
+    expect(rule).toContain(`add @recent { tcp sequence${timeout} }`);
+  },
+);
