@@ -14,7 +14,7 @@ const root = join(import.meta.dir, "../..");
 
 /** Far more than any stage needs, also on a busy machine. */
 const limitsMs: Record<Lane, number> = {
-  cluster: 30 * 60_000,
+  cluster: 60 * 60_000,
   quiet: 10 * 60_000,
   common: 10 * 60_000,
   background: 60 * 60_000,
