@@ -72,7 +72,7 @@ const coreArrows: Readonly<Record<string, readonly string[]>> = {
   bfd: ["net", "bytes"],
   delivery: ["net", "bytes"],
   dhcp: ["net", "bytes"],
-  membership: ["net", "bytes", "duration"],
+  membership: ["rate", "net", "bytes", "duration"],
 };
 
 /**

@@ -1,6 +1,6 @@
+import { setNewest } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Member, Roster, Self } from "./members.ts";
-import { dropOldest } from "./members.ts";
 import type { RingContext } from "./ring.ts";
 import { watchersPerNode } from "./timing.ts";
 import { watchersOf } from "./watch.ts";
@@ -89,8 +89,7 @@ export class Probes {
 
   #note(question: OpenProbe): number {
     this.#token = (this.#token + 1) >>> 0;
-    this.#open.set(this.#token, question);
-    dropOldest(this.#open, openMax);
+    setNewest(this.#open, this.#token, question, openMax);
     return this.#token;
   }
 }

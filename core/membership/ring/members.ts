@@ -1,4 +1,5 @@
 import { assert, murmurFinalizer } from "#core/bytes/mod.ts";
+import { setNewest } from "#core/rate/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import { ReplayWindow } from "./proof.ts";
 import {
@@ -363,10 +364,9 @@ export class Roster {
     this.#byNode.delete(member.node);
     this.#byId.delete(member.id);
     this.#sequenceFloor = Math.max(this.#sequenceFloor, member.sequence);
-    this.#snapshots.delete(member.node);
     const { node, standing, window, retiredBoots, sequence, provenBoot } = member;
-    this.#snapshots.set(node, { provenBoot: standing?.boot ?? provenBoot, window, retiredBoots, sequence });
-    dropOldest(this.#snapshots, snapshotsMax);
+    const snapshot = { provenBoot: standing?.boot ?? provenBoot, window, retiredBoots, sequence };
+    setNewest(this.#snapshots, node, snapshot, snapshotsMax);
   }
 }
 
@@ -443,9 +443,4 @@ export class Self {
     const { boot, incarnation, state } = this;
     this.#roster.rehash(this.id, { boot, incarnation, state }, this.factsVersion);
   }
-}
-
-/** Call it after each insertion. */
-export function dropOldest<Key>(entries: Map<Key, unknown> | Set<Key>, sizeMax: number): void {
-  if (entries.size > sizeMax) entries.delete(entries.keys().next().value as Key);
 }

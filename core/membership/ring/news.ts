@@ -1,5 +1,6 @@
+import { setNewest } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { dropOldest, type Member, type Roster, type Self, stretchCount, supersedes } from "./members.ts";
+import { type Member, type Roster, type Self, stretchCount, supersedes } from "./members.ts";
 import type { Timing } from "./timing.ts";
 import {
   type Arc,
@@ -26,7 +27,7 @@ export class News {
   /** Standings that this node spreads at the given time, unless another member does so first. */
   readonly #outbox = new Map<NodeId, number>();
   /** Keys of the news already relayed, so that none circulates forever. */
-  readonly #relayed = new Set<string>();
+  readonly #relayed = new Map<string, true>();
   #queue: { arc: Arc; standings: StandingReport[]; from: Member }[] = [];
   #relayFreeAt: SteadyMs = -Infinity;
 
@@ -117,7 +118,7 @@ export class News {
 
   #isFirst(key: string): boolean {
     if (this.#relayed.has(key)) return false;
-    dropOldest(this.#relayed.add(key), relayedMax);
+    setNewest(this.#relayed, key, true, relayedMax);
     return true;
   }
 }
