@@ -31,8 +31,9 @@ interface Unread<Change> {
 type HistoryLimits = Omit<HistoryPage["kept"], "isLasting">;
 
 const lastingLimits: HistoryLimits = { entriesMax: 200_000, ageMaxMs: 90 * 86_400_000 };
-/** Limit without a volume: about 10 MB. */
+/** Limits without a volume: about 10 MB. */
 const memoryLimits: HistoryLimits = { entriesMax: 5_000, ageMaxMs: 7 * 86_400_000 };
+const memorySubjectsMax = 60_000;
 
 /** Subjects stored with each write of an entry for searching: one cause may move thousands of addresses. */
 const subjectsMax = 5_000;
@@ -40,7 +41,7 @@ const subjectsMax = 5_000;
 export const subjectsShownMax = 20;
 /** A forecast uses samples of this period. */
 const useMaxMs = 14 * 86_400_000;
-/** Old entries are removed once in this many insertions. */
+/** Old entries are removed once in this many insertions. An entry with many subjects counts as several. */
 const pruneEvery = 200;
 
 /**
@@ -94,7 +95,7 @@ export class HistoryStore {
   addAll(entries: readonly Recorded[]): void {
     this.#database.transaction(() => {
       for (const entry of entries.slice(-this.#kept.entriesMax)) this.#insert(entry);
-      this.#untilPrune -= entries.length;
+      for (const { subjects } of entries) this.#untilPrune -= 1 + Math.floor(subjects.length / 20);
       const last = entries.at(-1);
       if (last && this.#untilPrune <= 0) this.#prune(last.at);
     })();
@@ -244,7 +245,7 @@ export class HistoryStore {
   }
 
   #prune(now: WallMs): void {
-    const { entriesMax, ageMaxMs } = this.#kept;
+    const { entriesMax, ageMaxMs, isLasting } = this.#kept;
     this.#untilPrune = pruneEvery;
     this.#database.query("DELETE FROM entry WHERE at < ?").run(now - ageMaxMs);
     this.#database
@@ -252,6 +253,8 @@ export class HistoryStore {
         "DELETE FROM entry WHERE id IN (SELECT id FROM entry ORDER BY at DESC, id DESC LIMIT -1 OFFSET ?)",
       )
       .run(entriesMax);
+    const lastBeyond = "SELECT entry FROM subject ORDER BY entry DESC LIMIT 1 OFFSET ?";
+    if (!isLasting) this.#database.run(`DELETE FROM entry WHERE id <= (${lastBeyond})`, [memorySubjectsMax]);
   }
 
   #upgrade(): void {

@@ -49,6 +49,16 @@ describe("HistoryStore", () => {
     expect(built).toEqual([2, 3, 4]);
   });
 
+  test("of entries about thousands of Services, memory keeps the latest and a file all", () => {
+    const subjects = Array.from({ length: 5_000 }, (_, at) => ({ is: "service", name: `shop/web-${at}` }));
+    const oldest = [undefined, file].map((place) => {
+      const store = new HistoryStore(place);
+      for (let at = 1; at <= 14; at++) store.add(entry(at, { subjects }));
+      return store.query(all).rows.at(-1).at;
+    });
+    expect(oldest).toEqual([3, 1]);
+  });
+
   test("a file gets a burst at once", () => {
     const first = new HistoryStore(file);
     first.addWhenRead([1], entry);
