@@ -1,7 +1,7 @@
 /**
  * Whether memory grows, with the flags of the recommended profile. In each round `--services` with new names are announced, a node is
  * silent, and the Services are deleted. A leak of objects shows in the live heap. One of native memory, or in the worker, shows in
- * the private memory.
+ * the allocated memory. So does compiled code: `BUN_JSC_useBaselineJIT=0 BUN_JSC_useDFGJIT=0` leaves that out.
  */
 import { Installation } from "./cost/installation.ts";
 import { readOptions } from "./cost/options.ts";
@@ -17,7 +17,7 @@ const installation = new Installation({
 try {
   await installation.start(options.program);
   console.log(
-    `After each round and a full collection, for ${measured.join(", ")}: objects, their MiB, private MiB`,
+    `After each round and a full collection, for ${measured.join(", ")}: objects, their MiB, allocated MiB, private MiB`,
   );
   for (let round = 1; round <= options.rounds; round++) {
     await installation.createServices(options.services, options.rate);
@@ -26,9 +26,9 @@ try {
     await installation.deleteServices();
     const heaps = await Promise.all(measured.map((station) => installation.liveHeap(station)));
     const { usage } = await installation.read();
-    const cells = heaps.flatMap(({ objects, bytes }, at) => [
+    const cells = heaps.flatMap(({ objects, bytes, allocated }, at) => [
       objects,
-      (bytes / 2 ** 20).toFixed(1),
+      ...[bytes, allocated].map((each) => (each / 2 ** 20).toFixed(1)),
       usage[measured[at]].privateMiB.toFixed(1),
     ]);
     console.log([round, ...cells].map((cell) => String(cell).padStart(9)).join(""));

@@ -1,6 +1,7 @@
-// Loaded into the program before its start. At the signal it prints what is alive on the main thread.
+// Loaded into the program before its start. At the signal it prints what is alive on the main thread, and what all threads have allocated.
 process.on("SIGURG", () => {
   Bun.gc(true);
-  const { objectCount: objects, heapSize: bytes } = require("bun:jsc").heapStats();
-  console.log(JSON.stringify({ objects, bytes }));
+  const { objectCount: objects, heapSize: bytes, mimalloc } = require("bun:jsc").heapStats();
+  const allocated = mimalloc.malloc_normal.current + mimalloc.malloc_huge.current;
+  console.log(JSON.stringify({ objects, bytes, allocated }));
 });

@@ -103,7 +103,7 @@ export class Installation {
   }
 
   /** The process must have loaded heap_probe.js. */
-  async liveHeap(station: Process): Promise<{ objects: number; bytes: number }> {
+  async liveHeap(station: Process): Promise<{ objects: number; bytes: number; allocated: number }> {
     const answers = async () =>
       (await Bun.file(this.#file(`${station}.log`)).text()).match(/^\{"objects.*/gm) ?? [];
     const { length } = await answers();
