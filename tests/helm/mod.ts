@@ -60,8 +60,9 @@ export async function renderChart({
   // Only Helm 4 prints the notes without a cluster.
   const rendering = runHelm("helm4", ["install", ...args, "--dry-run=client", "--output=json"], input).then(
     (text) => {
-      const { manifest, info } = JSON.parse(text) as { manifest: string; info: { notes: string } };
-      return { objects: documents(manifest), notes: info.notes };
+      const { manifest, hooks = [], info } = JSON.parse(text);
+      const manifests = [manifest, ...hooks.map((hook) => hook.manifest)];
+      return { objects: manifests.flatMap(documents), notes: info.notes };
     },
   );
   if (!isAll) return rendering;
