@@ -9,8 +9,6 @@ import type {
 } from "../codec/mod.ts";
 import type { TimerName } from "./session.ts";
 
-export type EventName = Event["type"];
-
 /** Start events. They all do the same here: whether we connect or listen is a parameter of the session. */
 const startNames = [
   "ManualStart",

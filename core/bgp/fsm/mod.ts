@@ -10,7 +10,7 @@
  * Optional in the RFC and not implemented: DelayOpen, TrackTcpState, CollisionDetectEstablishedState.
  */
 export { losesCollision } from "./collision.ts";
-export { type Event, type EventName, eventOfError, eventOfMessage } from "./event.ts";
+export { type Event, eventOfError, eventOfMessage } from "./event.ts";
 export { Journal, type JournalEntry, type MessageCounts } from "./journal.ts";
 export {
   acceptedSession,

@@ -1,7 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import {
   type Event,
-  type EventName,
   expiredTimers,
   newSession,
   nextDeadline,
@@ -19,7 +18,7 @@ const states: readonly StateName[] = ["Idle", "Connect", "Active", "OpenSent", "
  * RFC 4271 §8.2.2, state by event: the next state, and the NOTIFICATION that is sent on the way (code/subcode).
  * `-` is ignored, `=` keeps the state and acts.
  */
-const table: Readonly<Record<EventName, string>> = {
+const table: Readonly<Record<Event["type"], string>> = {
   //                                    Idle     Connect   Active    OpenSent     OpenConfirm  Established
   ManualStart: "                        Connect  -         -         -            -            -",
   AutomaticStart: "                     Connect  -         -         -            -            -",
@@ -54,7 +53,7 @@ const rows = Object.entries(table).flatMap(([name, line]) =>
   line
     .trim()
     .split(/\s+/)
-    .map((cell, column) => [states[column] as StateName, name as EventName, cell] as const),
+    .map((cell, column) => [states[column] as StateName, name as Event["type"], cell] as const),
 );
 
 describe("transition() follows RFC 4271 §8.2.2", () => {

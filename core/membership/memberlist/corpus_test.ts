@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { createCipheriv, createDecipheriv } from "node:crypto";
 import corpus from "./corpus/memberlist_v0.5.1.json" with { type: "json" };
-import { encodeMessage, encodePushPull, encodeUserMessage, type MemberlistMessage } from "./messages.ts";
+import { encodeMessage, encodePushPull, encodeUserMessage } from "./messages.ts";
 import { type Cipher, Wire, WireFault } from "./mod.ts";
 import { encodeCompound } from "./wrappers.ts";
 
@@ -41,7 +41,7 @@ function wireOf(scenario: Scenario): Wire {
   });
 }
 
-function encode(message: MemberlistMessage, medium: "datagram" | "stream"): Uint8Array {
+function encode(message, medium: "datagram" | "stream"): Uint8Array {
   if (message.type === "push-pull") return encodePushPull(message);
   return message.type === "user" ? encodeUserMessage(message, medium) : encodeMessage(message);
 }

@@ -88,7 +88,6 @@ interface UserMessage {
 export type DatagramMessage = MapMessage<Exclude<MapType, "error">>;
 export type PacketMessage = DatagramMessage | UserMessage;
 export type StreamMessage = MapMessage<"ping" | "ack" | "error"> | PushPull | UserMessage;
-export type MemberlistMessage = PacketMessage | StreamMessage;
 
 export const typeByCode = new Map(
   Object.entries(messageTable).map(([type, { code }]) => [code, type as MapType]),

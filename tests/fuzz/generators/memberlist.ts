@@ -1,11 +1,6 @@
 import fc from "fast-check";
 import { encodeMessage, encodePushPull, encodeUserMessage } from "#core/membership/memberlist/messages.ts";
-import {
-  type Cipher,
-  type MemberlistMessage,
-  type PacketMessage,
-  Wire,
-} from "#core/membership/memberlist/mod.ts";
+import { type Cipher, type PacketMessage, Wire } from "#core/membership/memberlist/mod.ts";
 
 /** A cipher without the cost of encryption: these tests are about the framing only. */
 export const transparent: Cipher = {
@@ -84,7 +79,7 @@ export const wires = fc
       }),
   );
 
-export function encode(message: MemberlistMessage): Uint8Array {
+export function encode(message): Uint8Array {
   if (message.type === "push-pull") return encodePushPull(message);
   return message.type === "user" ? encodeUserMessage(message, "datagram") : encodeMessage(message);
 }

@@ -2,7 +2,6 @@
 import { bgpError, ipv4Unicast, type OpenMessage } from "../../codec/mod.ts";
 import {
   type Event,
-  type EventName,
   newSession,
   type Session,
   type SessionParameters,
@@ -33,7 +32,7 @@ export const open: OpenMessage = {
 };
 
 /** An example of each event. */
-export const examples: Readonly<Record<EventName, Event>> = {
+export const examples: Readonly<Record<Event["type"], Event>> = {
   ManualStart: { type: "ManualStart" },
   ManualStop: { type: "ManualStop", cease: "Administrative Shutdown", text: "bye" },
   AutomaticStart: { type: "AutomaticStart" },
