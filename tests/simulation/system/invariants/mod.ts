@@ -16,6 +16,8 @@ import { checkVerdict } from "./verdict.ts";
 
 /** Status objects follow the network by this time. */
 const settleMs = 7_000;
+/** A moved address's first answer by ARP is no news, so it waits for the end of a poll. Two polls take 20 s. */
+const proofsMs = 23_000;
 /** Speakers that replaced each other's status objects during a partition pause for up to a minute. */
 const contestedMs = 60_000;
 /** The data plane passes its counters on twice a second. */
@@ -30,6 +32,7 @@ export class Invariants {
   readonly previews: Previews;
   readonly #reports: Reports;
   #isAtRest = false;
+  #speakerWroteAtMs = 0;
   /** When damping ends, addresses move without an action. */
   isDamping = false;
 
@@ -42,6 +45,7 @@ export class Invariants {
     watchLeader(world);
     watchSessions(world);
     world.api.writeListeners.push(({ pod, method, path }) => {
+      if (pod.startsWith("speaker")) this.#speakerWroteAtMs = world.scheduler.nowMs;
       const isMove =
         this.isDamping &&
         (pod.startsWith("speaker")
@@ -82,7 +86,7 @@ export class Invariants {
     const { scheduler, disturbances } = world;
     await Bun.sleep(disturbances.calmAtMs() - scheduler.nowMs);
     const isDamping = await this.#isAnyNodeDamped();
-    await Bun.sleep(settleMs);
+    await Bun.sleep(Math.max(settleMs, this.#speakerWroteAtMs + proofsMs - scheduler.nowMs));
     await this.#checkFlaps();
     this.isDamping = isDamping;
     this.forgetPast();
