@@ -17,6 +17,7 @@ const managerStartMs = 20_000;
 const options = new Command("bun run bench marks")
   .option("--tries <count>", "the nodes take turns", Number, 10)
   .option("--pods <count>", "further Pods on node1, each with a Service of its own", Number, 0)
+  .option("--others <count>", "further Services of type ClusterIP, without Pods", Number, 0)
   .option(
     "--stacked",
     "the nodes are the control plane: node1 leads etcd, node2 the controller manager; they lose their link",
@@ -25,7 +26,7 @@ const options = new Command("bun run bench marks")
     new Option("--ours <name>", "our installation").choices(["marks", "recommended"]).default("marks"),
   )
   .parse()
-  .opts<{ tries: number; pods: number; ours: string; stacked?: true }>();
+  .opts<{ tries: number; pods: number; others: number; ours: string; stacked?: true }>();
 const faultMs = options.stacked ? 30_000 : 8_000;
 
 /** Every such Service also has one Pod on node2, which has all their labels. */
@@ -58,6 +59,7 @@ const objects = [
 const installed = await Installed.start((await ownPrograms())[options.ours], objects, []);
 const { cluster } = installed;
 const system = (...args: string[]) => cluster.kubectl("-n", "metallb-system", ...args);
+await installed.play("create", options.others);
 // Both controllers have started on one node.
 await system("delete", "pods", "-l", "component=controller");
 await installIngress(cluster);
