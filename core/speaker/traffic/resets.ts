@@ -8,6 +8,7 @@ import { rulesLimitMs } from "./times.ts";
 
 /** At 100m with 200 addresses, the rules came 2 s late, and 14 s after a return. */
 const throttledLateMs = 15_000;
+const backoffMaxMs = 30_000;
 
 /** Delays the resets of connections that this node does not know, and looks for these connections on the other nodes. */
 export class Resets implements Part {
@@ -19,6 +20,8 @@ export class Resets implements Part {
   /** While a throttled speaker is cut off. Its return needs the same rounds at once, and it would be late with them. */
   #keepsRounds = false;
   #currentRounds: readonly StrayRound[] = [];
+  /** TCP's pauses double, so the first retransmission after a cut may take as long again. It must make its round. */
+  readonly #cut = { sinceMs: Infinity, retransmittedByMs: -Infinity };
 
   decide(view: View): void {
     const settings = view.settings.netAdmin;
@@ -32,9 +35,13 @@ export class Resets implements Part {
     // Clients come back before this node knows that it is back, and on a busy node its rules take over a second.
     const isLongCut = view.isCutOff && view.deadNodes.size > 0;
     const afterCutMs = isLongCut ? Math.min(settings.resetDelayMs, throttledLateMs) : undefined;
+    const [cut, now] = [this.#cut, view.now.steadyMs];
+    if (!view.isCutOff && cut.sinceMs < now)
+      cut.retransmittedByMs = now + Math.min(now - cut.sinceMs, backoffMaxMs);
+    cut.sinceMs = view.isCutOff ? Math.min(cut.sinceMs, now) : Infinity;
     const rules: ResetRules = {
       ranges: isOn ? mergeRanges(view.config.pools.flatMap(({ ranges }) => ranges)) : [],
-      settlingUntilMs: view.settlingUntilMs + (isLate ? throttledLateMs : 0),
+      settlingUntilMs: Math.max(view.settlingUntilMs + (isLate ? throttledLateMs : 0), cut.retransmittedByMs),
       firstDelayMs: isLate ? throttledLateMs : afterCutMs,
       rounds: isOn && settings.keepConnectionsMs > 0 ? (kept ?? this.#currentRounds) : [],
     };

@@ -34,21 +34,37 @@ test.each([
   },
 );
 
+function lone(resetDelayMs = 5_000) {
+  const resets = new Resets();
+  const part = new LonePart(resets, {
+    settings: { nodeName: "node1", netAdmin: { ...netAdmin, resetDelayMs } },
+    config: { pools: [{ ranges: [prefixToRange(parsePrefix("10.0.1.0/24"))] }] },
+    passingNodes: new Set(),
+    deadNodes: new Set(["node2"]),
+    nodeFacts: [],
+    paths: { links: () => [] },
+  });
+  return (steadyMs, isCutOff) => {
+    part.tick({ now: { wallMs: 0, steadyMs }, isCutOff, settlingUntilMs: steadyMs + resetDelayMs });
+    return resets.kernel.tables.get("ip metallb_resets");
+  };
+}
+
 test.each([
-  [{ isCutOff: false, resetDelayMs: 5_000 }, ""],
-  [{ isCutOff: true, resetDelayMs: 5_000 }, " timeout 5000ms"],
-  [{ isCutOff: true, resetDelayMs: 60_000 }, " timeout 15000ms"],
-])(
-  "a node that is cut off delays resets without its speaker's help: %j",
-  ({ isCutOff, resetDelayMs }, timeout) => {
-    const resets = new Resets();
-    new LonePart(resets, {
-      settings: { nodeName: "node1", netAdmin: { ...netAdmin, resetDelayMs } },
-      config: { pools: [{ ranges: [prefixToRange(parsePrefix("10.0.1.0/24"))] }] },
-      nodeFacts: [],
-      paths: { links: () => [] },
-    }).tick({ passingNodes: new Set(), deadNodes: new Set(["node2"]), isCutOff });
-    const [rule] = resets.kernel.tables.get("ip metallb_resets").chains.get("remember").rules;
-    expect(rule).toContain(`add @recent { tcp sequence${timeout} }`);
-  },
-);
+  [false, 5_000, ""],
+  [true, 5_000, " timeout 5000ms"],
+  [true, 60_000, " timeout 15000ms"],
+])("a node that is cut off (%p) delays resets without its speaker's help: %d ms", (isCutOff, ms, timeout) => {
+  const [rule] = lone(ms)(0, isCutOff).chains.get("remember").rules;
+  expect(rule).toContain(`add @recent { tcp sequence${timeout} }`);
+});
+
+test.each([
+  [2_000, 7_000],
+  [20_000, 40_000],
+  [65_000, 95_000],
+])("after a cut of %d ms, stray segments make their round at once until %d ms", (cutMs, untilMs) => {
+  const tableAt = lone();
+  for (const atMs of [0, 1_000]) tableAt(atMs, true);
+  expect(tableAt(cutMs, false).sets.get("settling").elements.get("0")).toEqual({ untilMs });
+});
