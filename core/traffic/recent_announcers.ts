@@ -11,7 +11,7 @@
  *
  * A client may still send to an earlier announcer, which then passes the packet to the first in the list. From there it
  * moves down, and the last node returns it to the first for good. So it cannot loop while the speakers agree. They differ
- * for a moment after a move, and then the packet's TTL ends a loop.
+ * for a moment after a move, and perhaps for good after a partition. Then the packet's TTL ends a loop.
  */
 import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";

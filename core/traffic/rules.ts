@@ -41,6 +41,8 @@ export interface TrafficRules {
   /** Their ports, each as `address . protocol . number`. */
   readonly open: readonly string[];
   readonly moved: readonly AddressRule[];
+  /** Then a TCP segment that was in a loop counts as a stray one, and finds its node by a round (reset_rules.ts). */
+  readonly delaysResets?: boolean;
 }
 
 export interface AddressRule {
@@ -87,6 +89,7 @@ function trafficTable(family: Family, rules: TrafficRules, answersPing: boolean)
         .filter(([, { untilMs }]) => untilMs !== undefined),
     );
   const { ping, ...chains } = chainsByFamily.getOrInsertComputed(family, chainsOf);
+  chains.looped = { feature: "passing", rules: [rules.delaysResets ? "meta l4proto != tcp drop" : "drop"] };
   const sets = {
     received: counters,
     sent: counters,
@@ -153,8 +156,8 @@ function chainsOf(family: Family): Record<string, NftChain> {
         ...unlessFromClient("return"),
         // A new connection stays where it arrives, so that it never depends on these rules.
         ...["meta l4proto != udp", `${ttl} > ${passedTtl}`].map((mayBeNew) => `${mayBeNew} jump take_new`),
-        // It is in a loop, because the speakers disagree for a moment. A repeated one will find its node.
-        `${ttl} ${returnedTtl + 1} drop`,
+        // It is in a loop, because the speakers disagree.
+        `${ttl} ${returnedTtl + 1} goto looped`,
         ...passOnRules(family, {
           home: sendBy("announcers"),
           first: sendBy("announcers"),

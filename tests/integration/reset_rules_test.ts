@@ -71,7 +71,10 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
         const next = round.includes(node) && round[(round.indexOf(node) + 1) % round.length];
         const rounds = next ? [{ gateway: addressOf(next), nodes: round.length }] : [];
         const resets = resetTables({ ranges, settlingUntilMs, firstDelayMs, rounds });
-        const counters = trafficTables({ counted, open: [], moved: moved[node] ?? [] }, true);
+        const counters = trafficTables(
+          { counted, open: [], moved: moved[node] ?? [], delaysResets: true },
+          true,
+        );
         const { parts } = await drivers.get(node).want({ resets, counters }, [], leaseEndsAt);
         expect(parts).toEqual({ resets: "done", counters: "done" });
       }
@@ -128,6 +131,12 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
       await setRules({ round: "BC", moved });
       expect([await send(), await resetsOf("C")]).toEqual(["cut", 0]);
       expect(await resetsOf("B")).toBeWithin(2, 10);
+    });
+
+    test("finds its connection although two other nodes pass it to each other", async () => {
+      const to = (node: string) => [{ address, passOn: { gateway: addressOf(node), untilMs: inAnHour } }];
+      await setRules({ round: "ABC", moved: { B: to("C"), C: to("B") } });
+      expect([await send(), await send()]).toEqual(["A", "A"]);
     });
 
     test("is passed on although an earlier one has gone to a Pod that does not answer", async () => {

@@ -234,7 +234,7 @@ export class Traffic implements Part {
     const isSame =
       moved === this.#rules.moved && counted === this.#rules.counted && open === this.#rules.open;
     if (this.kernel && isSame) return;
-    this.#rules = { counted, open, moved };
+    this.#rules = { counted, open, moved, delaysResets: Boolean(view.settings.netAdmin?.resetDelayMs) };
     this.kernel = trafficTables(this.#rules, view.settings.netAdmin?.answersPing ?? false);
     this.#shareNumbers.set(this.kernel, ++this.#shareCount);
   }

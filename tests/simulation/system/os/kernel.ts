@@ -105,7 +105,10 @@ function byBucketOrMove(host: Host, { address, port, bucket, isSyn, ttl }: Segme
   const lookUp = leased(host, address);
   const chain = lookUp("metallb_buckets", "ports", `${address} . tcp . ${port}`)?.value.replace("jump ", "");
   if (ttl <= 8 || !(chain ?? (!isSyn && lookUp("metallb", "passing", address)))) return undefined;
-  if (!chain && ttl === 9) return "dropped";
+  if (!chain && ttl === 9)
+    return host.tables.rulesOf(tableName(address, "metallb"), "looped")[0].startsWith("drop")
+      ? "dropped"
+      : undefined;
   const [home, first, next] = chain
     ? ["owner", "first", "next"].map(
         (map) => lookUp("metallb_buckets", `${chain}_${map}`, `${bucket}`)?.value,
