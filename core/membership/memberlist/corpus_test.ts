@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { createCipheriv, createDecipheriv } from "node:crypto";
 import corpus from "./corpus/memberlist_v0.5.1.json" with { type: "json" };
-import { encodeMessage, encodePushPull, encodeUserMessage } from "./messages.ts";
+import { encodeMessage, encodePushPull, user } from "./messages.ts";
 import { type Cipher, Wire, WireFault } from "./mod.ts";
 import { encodeCompound } from "./wrappers.ts";
 
@@ -43,7 +43,10 @@ function wireOf(scenario: Scenario): Wire {
 
 function encode(message, medium: "datagram" | "stream"): Uint8Array {
   if (message.type === "push-pull") return encodePushPull(message);
-  return message.type === "user" ? encodeUserMessage(message, medium) : encodeMessage(message);
+  if (message.type !== "user") return encodeMessage(message);
+  // Speakers send none. On a stream a map with the length comes first.
+  const header = [0x81, 0xaa, ...Buffer.from("UserMsgLen"), message.payload.length];
+  return Uint8Array.of(user.code, ...(medium === "stream" ? header : []), ...message.payload);
 }
 
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString("hex");

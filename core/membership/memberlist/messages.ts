@@ -125,10 +125,3 @@ export function encodePushPull({ isJoin, nodes, userState }: PushPull): Uint8Arr
   for (const node of nodes) writeFields(writer, pushNodeState, node);
   return writer.append(userState).finish();
 }
-
-/** On a stream the payload has a length, in a datagram it is the rest. */
-export function encodeUserMessage({ payload }: UserMessage, medium: "datagram" | "stream"): Uint8Array {
-  const writer = new MsgpackWriter().byte(user.code);
-  if (medium === "stream") writeFields(writer, user.header, { userMsgLen: payload.length });
-  return writer.append(payload).finish();
-}

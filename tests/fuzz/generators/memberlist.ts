@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { encodeMessage, encodePushPull, encodeUserMessage } from "#core/membership/memberlist/messages.ts";
+import { encodeMessage, encodePushPull, user } from "#core/membership/memberlist/messages.ts";
 import { type Cipher, type PacketMessage, Wire } from "#core/membership/memberlist/mod.ts";
 
 /** A cipher without the cost of encryption: these tests are about the framing only. */
@@ -81,5 +81,5 @@ export const wires = fc
 
 export function encode(message): Uint8Array {
   if (message.type === "push-pull") return encodePushPull(message);
-  return message.type === "user" ? encodeUserMessage(message, "datagram") : encodeMessage(message);
+  return message.type === "user" ? Uint8Array.of(user.code, ...message.payload) : encodeMessage(message);
 }
