@@ -52,7 +52,11 @@ export class Invariants {
           ? /\/(servicel2statuses|events)/
           : /\/configurationstates\/controller$/
         ).test(path);
-      if (!isMove && !path.includes("/leases/")) this.#stirred(`${pod} sent ${method} ${path}`);
+      const mayBeProof =
+        path.endsWith("/configurationstates/controller") &&
+        world.scheduler.nowMs < this.#speakerWroteAtMs + proofsMs;
+      if (!isMove && !mayBeProof && !path.includes("/leases/"))
+        this.#stirred(`${pod} sent ${method} ${path}`);
     });
     for (const router of world.routers)
       router.onUpdate = ({ name }) => this.#stirred(`${name} sent an UPDATE`);
@@ -86,7 +90,7 @@ export class Invariants {
     const { scheduler, disturbances } = world;
     await Bun.sleep(disturbances.calmAtMs() - scheduler.nowMs);
     const isDamping = await this.#isAnyNodeDamped();
-    await Bun.sleep(Math.max(settleMs, this.#speakerWroteAtMs + proofsMs - scheduler.nowMs));
+    await Bun.sleep(settleMs);
     await this.#checkFlaps();
     this.isDamping = isDamping;
     this.forgetPast();
