@@ -277,8 +277,9 @@ describe.skipIf(lacking !== undefined)(`a small site${lacking ? ` (needs ${lacki
       () => expect(withoutAddresses(clients())).toEqual(withoutAddresses(before)) ?? true,
     );
     await cluster.kubectl("delete", "-n", "kube-system", "service", "printer");
-    await until("one lease is left", () => clients().length === 1);
-    await has("printer", /(\S+) printer/.exec(server.leases())?.[1] ?? "none");
+    // The file is empty while dnsmasq writes it.
+    const onlyLease = () => /^.* (\S+) printer .*$/.exec(server.leases().trim())?.[1];
+    await has("printer", await until("one lease is left", onlyLease));
   }
 
   /** The lease survives a restart of the controller and of all speakers, and ends with the Service. */
