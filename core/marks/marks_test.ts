@@ -117,6 +117,11 @@ describe("the Pods of a dead node", () => {
       "never",
       [{ ...local, type: "NodePort", externalTrafficPolicy: "Local" }],
     ],
+    [
+      "a Service with the external policy Local",
+      "later",
+      [{ type: "NodePort", externalTrafficPolicy: "Local" }],
+    ],
     ["a Service that ignores readiness", "never", [{ publishesNotReady: true }]],
     ["DNS", "now", [udp(53)]],
     ["another UDP port", "later", [{}, udp(51_820)]],

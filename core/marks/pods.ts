@@ -113,9 +113,13 @@ function crossesNodes({ isInternalLocal, type, externalIPs, externalTrafficPolic
   return !isInternalLocal || (isExposed && externalTrafficPolicy === "Cluster");
 }
 
-/** The node's own clients have no other Pod, or kube-proxy moves the Pod's UDP flows for good. A DNS flow is one query. */
-function suffersFromMark({ isInternalLocal, ports }: ServiceView): boolean {
-  return isInternalLocal || ports.some(({ protocol, port }) => protocol === "UDP" && port !== dnsPort);
+/**
+ * With a policy Local the node has no other Pod, and its kube-proxy gets the mark only when it is back. It then drops requests until
+ * its next sync. Or kube-proxy moves the Pod's UDP flows for good. A DNS flow is one query.
+ */
+function suffersFromMark({ isInternalLocal, externalTrafficPolicy, ports }: ServiceView): boolean {
+  const isLocal = isInternalLocal || externalTrafficPolicy === "Local";
+  return isLocal || ports.some(({ protocol, port }) => protocol === "UDP" && port !== dnsPort);
 }
 
 /**

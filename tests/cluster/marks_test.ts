@@ -105,11 +105,16 @@ onCluster("marked Pods", { rights: "marks", objects, lacking: missingPrograms("t
     await until("the Pod is ready again", async () => readyOf(await podOn(node)).status === "True");
   });
 
-  test("a silence of 4 s leaves no mark, and spares a node-local Service and a stuck rollout", async () => {
-    const extras = listOf([...daemons("agent", { internalTrafficPolicy: "Local" }), ...daemons("stuck")]);
+  test("a silence of 4 s leaves no mark, and spares Services with a policy Local and a stuck rollout", async () => {
+    const extras = listOf([
+      ...daemons("agent", { internalTrafficPolicy: "Local" }),
+      ...daemons("edge", { type: "NodePort", externalTrafficPolicy: "Local" }),
+      ...daemons("stuck"),
+    ]);
     afterTest(() => cluster.kubectlWith(extras, "delete"));
     await cluster.apply(extras);
-    for (const name of ["agent", "stuck"]) await cluster.kubectl("rollout", "status", `daemonset/${name}`);
+    for (const name of ["agent", "edge", "stuck"])
+      await cluster.kubectl("rollout", "status", `daemonset/${name}`);
     // With a surge, every node keeps its old Pod.
     await cluster.kubectl("set", "image", "daemonset/stuck", "web=localhost/typo:1");
     const before = await podOn(victim);
@@ -126,7 +131,7 @@ onCluster("marked Pods", { rights: "marks", objects, lacking: missingPrograms("t
     expect((await podOn(victim)).status).toEqual(before.status);
     const marked = await cluster.kubectl("get", ...marks);
     expect(marked).toContain(`pod/${victim}`);
-    expect(marked).not.toMatch(/pod\/(agent|stuck)/);
+    expect(marked).not.toMatch(/pod\/(agent|edge|stuck)/);
     const address = await cluster.kubectl("get", "service", "web", "-o=jsonpath={.spec.clusterIP}");
     await until("the Pod gets requests again", async () =>
       (await cluster.exec(victim, "curl", "-fsSm1", "--noproxy", "*", address)).includes(
