@@ -59,8 +59,8 @@ describe.skipIf(lacking !== undefined)(`one announcer${lacking ? ` (needs ${lack
     await env.cluster.sandbox("cut", announcer);
     await eventually("another node has it", async () => (await newest()).some((node) => node !== announcer));
     await env.cluster.sandbox("heal", announcer);
-    const left = await env.announcer(address);
-    await eventually("the newest event names it", async () => (await newest()).join() === left);
+    await env.announcer(address, (node) => node === announcer);
+    await eventually("the newest event names it", async () => (await newest()).join() === announcer);
   }, 60_000);
 
   test("an address that two Services share has one announcer, whatever happens to the pods of one", async () => {
