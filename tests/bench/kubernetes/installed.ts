@@ -97,10 +97,12 @@ export class Installed {
   }
 
   async deleteServices(): Promise<void> {
-    await this.cluster.kubectl(
-      "delete",
-      "--raw",
-      "/api/v1/namespaces/default/services?labelSelector=exposed",
+    const path = "/api/v1/namespaces/default/services?labelSelector=exposed";
+    // The API server ends a request after a minute. The next one deletes the rest.
+    await eventually(
+      "the Services are deleted",
+      () => this.cluster.kubectl("delete", "--raw", path),
+      600_000,
     );
     await this.#untilStatuses(0);
   }
