@@ -17,6 +17,7 @@ import { formatAddress, parseAddress } from "#core/net/mod.ts";
 import type { GossipMember } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Logger } from "#io/mod.ts";
+import { errorMessage } from "#k8s/mod.ts";
 import { Complaints } from "./complaints.ts";
 import { Datagrams } from "./datagrams.ts";
 import { Seeds } from "./seeds.ts";
@@ -216,7 +217,7 @@ export class Gossip {
     } catch (error) {
       this.#datagrams?.close();
       this.#datagrams = undefined;
-      const text = `cannot listen on port ${port}, UDP and TCP; trying again every 5 s: ${messageOf(error)}`;
+      const text = `cannot listen on port ${port}, UDP and TCP; trying again every 5 s: ${errorMessage(error)}`;
       this.#complaints.add(address, "cannot-listen", text, momentOf(systemClock));
       if (this.#phase === "binding") this.#rebind = setTimeout(() => void this.#bind(), rebindAfterMs);
       return;
@@ -343,7 +344,7 @@ export class Gossip {
         this.#complaints.add(
           to.address,
           "unreachable",
-          `no memberlist answers there: ${messageOf(error)}`,
+          `no memberlist answers there: ${errorMessage(error)}`,
           at,
         );
     }
@@ -360,10 +361,6 @@ export class Gossip {
     // A seed that is no longer a member is tried again.
     if (state === "dead" || state === "left") this.#joinsAt = systemClock.steady();
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 /** Every state that the speaker serves lists all members. */
