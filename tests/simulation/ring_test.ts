@@ -248,7 +248,8 @@ describe("the ring of watchers, simulated", () => {
     world.isCut = (from, to) => from === "node4" || to === "node4";
     world.run(10_000);
     expect(world.reports.filter(({ by, node }) => by !== "node4" && node === "node4")).toEqual([]);
-    expect(world.station("node1").ring.state(world.now).neverHeard).toEqual(["node4"]);
+    const { members } = world.station("node1").ring.state(world.now);
+    expect(members.filter(({ state }) => state === "unknown")).toMatchObject([{ node: "node4" }]);
     expect([...world.settled.keys()].toSorted()).toEqual(nodes(4));
   });
 });

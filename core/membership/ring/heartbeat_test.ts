@@ -168,12 +168,15 @@ describe("a node that starts", () => {
     expect(own.ring.state(own.now).isSettled).toBe(true);
   });
 
-  test("names the members that never answered only when it has settled", () => {
+  test("settles after a second without a member that never answered", () => {
     const own = new TestRing(3);
     own.run(999, ["node2"]);
-    expect(own.ring.state(own.now).neverHeard).toEqual([]);
+    expect(own.ring.state(own.now).isSettled).toBe(false);
     own.run(1, ["node2"]);
-    expect(own.ring.state(own.now)).toMatchObject({ neverHeard: ["node3"], watchers: ["node2"] });
+    expect(own.ring.state(own.now)).toMatchObject({ isSettled: true, watchers: ["node2"] });
+    expect(own.ring.state(own.now).members.filter(({ state }) => state === "unknown")).toMatchObject([
+      { node: "node3" },
+    ]);
   });
 
   test("greets a sender that does not know its run, at most four times in an interval", () => {

@@ -280,7 +280,6 @@ export class Ring {
         roundTripMs: member.stats.roundTripMs && Math.round(member.stats.roundTripMs * 100) / 100,
         flaps: standings.flaps(member, now),
       })),
-      neverHeard: isSettled ? members.filter((each) => !each.standing).map(({ node }) => node) : [],
     };
   }
 

@@ -42,10 +42,6 @@ export interface RingState<Time = SteadyMs> {
   readonly watchers: readonly string[];
   readonly targets: readonly string[];
   readonly members: readonly RingMemberState[];
-  /**
-   * Listed speakers that never sent anything: their port may be blocked, or they are MetalLB's. Empty until settled.
-   */
-  readonly neverHeard: readonly string[];
   /** Newest first. */
   readonly verdicts: readonly Verdict<Time>[];
   readonly sent: number;

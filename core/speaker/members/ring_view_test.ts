@@ -13,7 +13,6 @@ const report = (more: Partial<RingState> = {}): RingState => ({
   watchers: ["b"],
   targets: ["c"],
   members: [],
-  neverHeard: [],
   verdicts: [],
   sent: 0,
   received: 0,

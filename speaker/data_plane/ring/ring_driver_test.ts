@@ -128,7 +128,6 @@ describe("RingDriver", () => {
       isSettled: true,
       watchers: ["node2"],
       targets: ["node2"],
-      neverHeard: [],
       members: [{ node: "node2", state: "alive", awareness: 0 }],
     });
     expect(of(one, "problem")).toEqual([]);
