@@ -118,9 +118,13 @@ export function forgetUnanswered(): Promise<void> {
   return forgetConnections("--state SYN_SENT");
 }
 
-/** Deletes these entries of conntrack on all nodes. A flush would also break the speakers' connections to the API server. */
+/**
+ * Deletes these entries of conntrack on all nodes. A flush would also break the speakers' connections to the API server.
+ * The Pods' closed sockets go too. Otherwise a node could masquerade a stray segment to one, and take its ACK for a connection.
+ */
 export async function forgetConnections(filter: string, protocol = "tcp"): Promise<void> {
-  const script = `for family in ipv4 ipv6; do conntrack -D -f $family -p ${protocol} ${filter} >/dev/null || true; done`;
+  const script = `for family in ipv4 ipv6; do conntrack -D -f $family -p ${protocol} ${filter} >/dev/null || true; done
+    ip -all netns exec ss --kill --tcp state time-wait >/dev/null`;
   // A node may be stopped.
   await Promise.allSettled(nodes.map((node) => cluster.exec(node, "sh", "-c", script)));
 }
