@@ -38,6 +38,8 @@ export interface ResetRules {
   readonly firstDelayMs?: number;
   /** The first that has the address applies. */
   readonly rounds: readonly StrayRound[];
+  /** The other nodes seem dead, but may be back before the speaker knows. So a copy makes the round, at once. */
+  readonly sendsCopy?: boolean;
 }
 
 export interface StrayRound {
@@ -65,7 +67,8 @@ export function resetTables(rules: ResetRules): KernelState {
   return familyTables("metallb_resets", (family) => tableOf(family, rules));
 }
 
-function tableOf(family: Family, { ranges, settlingUntilMs, firstDelayMs, rounds }: ResetRules): NftTable {
+function tableOf(family: Family, rules: ResetRules): NftTable {
+  const { ranges, settlingUntilMs, firstDelayMs, rounds, sendsCopy } = rules;
   const { ip, type, ttl } = words[family];
   const pools = ranges.filter(({ first }) => first.family === family).map(interval);
   if (pools.length === 0) return noTable;
@@ -89,14 +92,15 @@ function tableOf(family: Family, { ranges, settlingUntilMs, firstDelayMs, rounds
   const reply = `${ip} daddr . tcp dport . ${ip} saddr`;
   const addRecent = `add @recent { tcp sequence${firstDelayMs ? ` timeout ${firstDelayMs}ms` : ""} }`;
   const toNextNode = ({ subnet, gateway, nodes }: StrayRound): string[] => {
-    const begin = `${ttl} set ${roundEndTtl + nodes}`;
-    return [
-      isOnRound(family),
-      `${flow} @strays update @strays { ${flow} } ${begin}`,
-      `${isSettling} ${ip} daddr != @flooded add @strays { ${flow} ${briefly} } ${begin}`,
-    ].map(
-      (match) => `${subnet ? `${ip} daddr ${formatPrefix(subnet)} ` : ""}${match} dup to ${gateway} drop`,
-    );
+    const begin = `${ttl} set ${roundEndTtl + nodes} dup to ${gateway}`;
+    const beginnings = sendsCopy
+      ? [`${ip} daddr != @flooded ${begin} ${ttl} set ${roundEndTtl} accept`]
+      : [
+          `${flow} @strays update @strays { ${flow} } ${begin} drop`,
+          `${isSettling} ${ip} daddr != @flooded add @strays { ${flow} ${briefly} } ${begin} drop`,
+        ];
+    const inSubnet = subnet ? `${ip} daddr ${formatPrefix(subnet)} ` : "";
+    return [`${isOnRound(family)} dup to ${gateway} drop`, ...beginnings].map((rule) => inSubnet + rule);
   };
   return nftTable(sets, {
     prerouting: {

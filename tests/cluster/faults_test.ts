@@ -38,7 +38,7 @@ import {
   withAnyPod,
 } from "./harness/every_feature.ts";
 import { flowObjects, flowPort, flowServices, holdFlows } from "./harness/flows.ts";
-import { removeDup } from "./harness/kernel.ts";
+import { delayNft, removeDup } from "./harness/kernel.ts";
 import { allBut, apply, drain, endDrain, metallb } from "./harness/objects.ts";
 import { type Machine, type NodeName, nodes } from "./harness/plan.ts";
 import { replaceSpeakers, uninstall } from "./harness/product.ts";
@@ -53,8 +53,14 @@ const [ipv4, ipv6] = services["single-any"].addresses;
 const egressSource = () => ({ ipv4, ipv6 });
 const everyAddress = addressesIn(["single", "shared", "shared-bgp", "bgp"]);
 const drilledConnections = 20;
+/** The clients retransmit after about 27 s, and then not for as long again. */
+const lateRules: Fault = {
+  name: "the rules come 10 s late after a silent switch",
+  isHarmless: true,
+  run: (on) => Promise.all([faults["switch-20"].run(on), Bun.sleep(19_000).then(() => delayNft(on, 11))]),
+};
 /** Four seconds are long enough for the router's BFD. reboots_test.ts has the planned reboot. */
-const drilled = Object.values<Fault>(faults).filter((fault) =>
+const drilled = [...Object.values<Fault>(faults), lateRules].filter((fault) =>
   isAll ? fault.isHarmless && fault !== faults["drain-reboot"] : fault === faults["silent-4"],
 );
 const setup = { ...everyFeature, objects: [...everyFeature.objects, ...flowObjects] };

@@ -62,6 +62,7 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
       round = "",
       settlingUntilMs = 0,
       firstDelayMs,
+      sendsCopy,
       leaseEndsAt,
       moved = {},
       counted = [address],
@@ -70,7 +71,7 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
       for (const node of nodes) {
         const next = round.includes(node) && round[(round.indexOf(node) + 1) % round.length];
         const rounds = next ? [{ gateway: addressOf(next), nodes: round.length }] : [];
-        const resets = resetTables({ ranges, settlingUntilMs, firstDelayMs, rounds });
+        const resets = resetTables({ ranges, settlingUntilMs, firstDelayMs, rounds, sendsCopy });
         const counters = trafficTables(
           { counted, open: [], moved: moved[node] ?? [], delaysResets: true },
           true,
@@ -121,6 +122,20 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
     test("makes that round without a retransmission while the cluster settles", async () => {
       await setRules({ round: "ABC", settlingUntilMs: inAnHour });
       expect([await send(), await resetsOf("B")]).toEqual(["A", 0]);
+    });
+
+    test("finds its connection without a retransmission, by rules from when the nodes were cut off", async () => {
+      await setRules({ round: "ABC", sendsCopy: true });
+      // So no reset can begin the round.
+      await on("B", "nft", `add rule ${ip} proxy resets tcp flags rst drop`);
+      expect([await send(), await send()]).toEqual(["A", "A"]);
+    });
+
+    test("is reset by those rules if the next node stays silent", async () => {
+      await setRules({ round: "ABC", sendsCopy: true });
+      const silence = "chain silence { type filter hook prerouting priority -300; tcp dport 7 drop; }";
+      await on("C", "nft", `table ${ip} proxy { ${silence}; }`);
+      expect(await send()).toBe("cut");
     });
 
     test("that no node knows is reset where it arrived, also beside the rules of a move", async () => {

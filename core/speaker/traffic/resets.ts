@@ -17,7 +17,7 @@ export class Resets implements Part {
   /** After a boot this node may not know which one has had its addresses, and would reset that one's connections. */
   delaysStartMs: number | undefined;
   #rules: ResetRules | undefined;
-  /** While a throttled speaker is cut off. Its return needs the same rounds at once, and it would be late with them. */
+  /** From a cut until the cluster has settled. The return needs the same rounds at once, and a busy speaker is late with them. */
   #keepsRounds = false;
   #currentRounds: readonly StrayRound[] = [];
   /** TCP's pauses double, so the first retransmission after a cut may take as long again. It must make its round. */
@@ -29,8 +29,8 @@ export class Resets implements Part {
     const isOn = settings.resetDelayMs > 0 && !view.netAdmin?.ebpfProxy;
     this.delaysStartMs = isOn && !view.applied.has(this) ? rulesLimitMs : undefined;
     const isLate = isThrottled(view.settings);
-    this.#keepsRounds = isLate && !view.isSettled && (this.#keepsRounds || view.isCutOff);
-    const kept = this.#keepsRounds ? this.#rules?.rounds : undefined;
+    this.#keepsRounds = !view.isSettled && (this.#keepsRounds || view.isCutOff);
+    const kept = this.#keepsRounds && this.#rules?.rounds.length ? this.#rules.rounds : undefined;
     if (view.changed("nodeFacts", "passingNodes", "paths")) this.#currentRounds = this.#rounds(view);
     // Clients come back before this node knows that it is back, and on a busy node its rules take over a second.
     const isLongCut = view.isCutOff && view.deadNodes.size > 0;
@@ -44,6 +44,7 @@ export class Resets implements Part {
       settlingUntilMs: Math.max(view.settlingUntilMs + (isLate ? throttledLateMs : 0), cut.retransmittedByMs),
       firstDelayMs: isLate ? throttledLateMs : afterCutMs,
       rounds: isOn && settings.keepConnectionsMs > 0 ? (kept ?? this.#currentRounds) : [],
+      sendsCopy: view.isCutOff && kept && !isEqual(kept, this.#currentRounds),
     };
     if (isEqual(rules, this.#rules)) return;
     this.#rules = rules;

@@ -3,36 +3,35 @@ import { parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import { LonePart, netAdmin } from "../testing/mod.ts";
 import { Resets } from "./resets.ts";
 
-test.each([
-  [100, [true, true, true, false]],
-  [undefined, [true, false, false, false]],
-])(
-  "at a CPU limit of %p, a node has a round before a cut, in it, after it and once settled: %j",
-  (cpuLimitMillicores, expected) => {
-    const resets = new Resets();
-    const part = new LonePart(resets, {
-      settings: { nodeName: "node1", netAdmin, cpuLimitMillicores },
-      config: { pools: [{ ranges: [prefixToRange(parsePrefix("10.0.1.0/24"))] }] },
-      nodeFacts: [{ name: "node2", facts: { knowsRounds: true } }],
-      paths: { links: () => [{ address: "10.0.1.1" }], gatewayTo: () => "10.0.0.2" },
-    });
-    const hasRound = (changes) => {
-      part.tick(changes);
-      return resets.kernel.tables
-        .get("ip metallb_resets")
-        .chains.get("round")
-        .rules.join()
-        .includes("dup to 10.0.0.2");
-    };
-    const steps = [
-      { passingNodes: new Set(["node2"]), isSettled: true },
-      { passingNodes: new Set(), isSettled: false, isCutOff: true },
-      { isCutOff: false },
-      { isSettled: true },
-    ];
-    expect(steps.map(hasRound)).toEqual(expected);
-  },
-);
+const beforeCut = { passingNodes: new Set(["node2"]), isSettled: true, deadNodes: new Set() };
+const inCut = { isSettled: false, isCutOff: true };
+
+/** What makes the round after each step. */
+function onRound(...steps) {
+  const resets = new Resets();
+  const part = new LonePart(resets, {
+    settings: { nodeName: "node1", netAdmin },
+    config: { pools: [{ ranges: [prefixToRange(parsePrefix("10.0.1.0/24"))] }] },
+    nodeFacts: [{ name: "node2", facts: { knowsRounds: true } }],
+    paths: { links: () => [{ address: "10.0.1.1" }], gatewayTo: () => "10.0.0.2" },
+  });
+  return steps.map((changes) => {
+    part.tick(changes);
+    const rule = resets.kernel.tables.get("ip metallb_resets").chains.get("round").rules.at(-1);
+    if (!rule.includes("dup to 10.0.0.2")) return "nothing";
+    return rule.endsWith("drop") ? "segment" : "copy";
+  });
+}
+
+test("a node that is cut off keeps its round until the cluster has settled", () => {
+  const later = [{ passingNodes: new Set() }, { isCutOff: false }, { isSettled: true }];
+  expect(onRound(beforeCut, inCut, ...later)).toEqual(["segment", "segment", "copy", "segment", "nothing"]);
+});
+
+test("a node that had lost its round before the cut takes the first new one", () => {
+  const back = { isCutOff: false, passingNodes: new Set(["node2"]) };
+  expect(onRound({ ...beforeCut, ...inCut, passingNodes: new Set() }, back)).toEqual(["nothing", "segment"]);
+});
 
 function lone(resetDelayMs = 5_000) {
   const resets = new Resets();

@@ -97,7 +97,8 @@ function byRound(host: Host, { address, ttl, isSyn, isStray }: Segment): Hop {
   const set = ttl > 160 || isStray ? "lease" : "settling";
   if (isSyn || ttl === 160 || !leased(host, address)("metallb_resets", set, "0")) return undefined;
   const rules = host.tables.rulesOf(tableName(address, "metallb_resets"), "round");
-  const [, firstTtl, gateway] = /set (\d+) dup to (\S+)/.exec(rules.join("\n")) ?? [];
+  // The copies of a node that is cut off are left out.
+  const [, firstTtl, gateway] = /set (\d+) dup to (\S+) drop/.exec(rules.join("\n")) ?? [];
   return gateway && { gateway, ttl: (ttl > 160 ? ttl : Number(firstTtl)) - 1 };
 }
 
