@@ -5,6 +5,7 @@
  * A speaker only writes these shapes, so `../mod.ts` exports their types and does not load this module.
  */
 export * from "./address_record.ts";
+export * from "./failures.ts";
 export * from "./fields.ts";
 export * from "./moves.ts";
 export * from "./proofs.ts";

@@ -2,6 +2,7 @@ import * as v from "valibot";
 import { type ConfigIssue, dhcpProblems } from "#core/config/mod.ts";
 import type { DhcpReport } from "#core/ipam/mod.ts";
 import { addressRecordSchema, conflictSchema, historyEntrySchema } from "./address_record.ts";
+import { skippedServiceSchema, stoppedFeatureSchema } from "./failures.ts";
 import {
   about,
   addressesMax,
@@ -311,6 +312,8 @@ export const speakerStateSchema = v.object({
   denials: v.optional(list(missingRightSchema)),
   /** Its container has nearly reached its memory limit. */
   isMemoryFull: v.optional(v.boolean()),
+  stoppedFeatures: v.optional(list(stoppedFeatureSchema)),
+  skippedServices: v.optional(list(skippedServiceSchema)),
   /** All interfaces except those excluded by name. */
   interfaces: v.optional(list(interfaceSchema, 4_096)),
   facts: v.optional(speakerFactsSchema),

@@ -1,0 +1,18 @@
+/** The bugs that a process has contained instead of ending. */
+
+import * as v from "valibot";
+import type { StoppedFeature } from "#core/supervisor/mod.ts";
+import { about, count, type EntriesOf, instant, text } from "./fields.ts";
+
+export const stoppedFeatureSchema = v.object({
+  feature: about("The optional feature that has stopped, such as `egress`", text),
+  error: about("The message of the exception", text),
+  since: instant,
+  failures: about("How often the feature has failed in a row", count),
+} satisfies EntriesOf<StoppedFeature>);
+
+export const skippedServiceSchema = v.object({
+  service: about("The Service that is skipped, because handling it throws an exception", text),
+  error: about("The message of the exception", text),
+});
+export type SkippedService = v.InferOutput<typeof skippedServiceSchema>;

@@ -1,0 +1,19 @@
+/**
+ * The supervisor of optional features, which the speaker, its worker thread and the controller share. An exception stops the
+ * feature that threw it, and the rest of the process goes on.
+ *
+ * ```ts
+ * const supervisor = new Supervisor(now, (change) => console.log(logLineOf(change)));
+ * const egress = supervisor.supervise({ name: "egress", start: () => new Egress() });
+ * const source = egress.call((running) => running.sourceOf(pod)) ?? fallback;
+ * supervisor.tick(supervisor.nextDeadline()); // starts the features whose pause is over
+ * ```
+ */
+export {
+  type FeatureChange,
+  logLineOf,
+  type OptionalFeature,
+  type StoppedFeature,
+  type Supervised,
+  Supervisor,
+} from "./supervisor.ts";
