@@ -6,6 +6,7 @@ import type { CheckRequest, StandInRequest, Tally } from "#core/delivery/mod.ts"
 import type { Isolation, UnusableReason } from "#core/l2/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
 import type { Family, Mac } from "#core/net/mod.ts";
+import type { StoppedFeature } from "#core/supervisor/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 
 /** An IPv4 or IPv6 address as text; reports repeat the text. */
@@ -184,6 +185,8 @@ export type DataPlaneEvent =
   | { type: "counters"; addresses: AddressCounters[] }
   /** Sessions: a new state at once, new counters at most twice a second. */
   | { type: "bfd"; sessions: BfdSessionStatus[] }
+  /** All optional features of one thread's drivers that are stopped, after each change. */
+  | { type: "drivers-stopped"; thread: "main" | "worker"; stopped: readonly StoppedFeature[] }
   /** A system problem, such as an interface that cannot be opened. The rate is limited. */
   | { type: "problem"; message: string };
 
