@@ -204,7 +204,7 @@ export class DeadPodMarks {
     const { servingAddresses = "", port } = caches.slices.get(apiService) ?? {};
     const dead = [...this.#deaths.nodes].flatMap((node) => loop.state.nodes.get(node)?.internalIPs ?? []);
     const { lost, living: [first] = [] } = Object.groupBy(servingAddresses.split(","), (each) =>
-      dead.includes(each) ? "lost" : "living",
+      dead.some((address) => address === each) ? "lost" : "living",
     );
     return lost && first && port ? this.dependencies.through(first, port) : client;
   }

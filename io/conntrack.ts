@@ -1,6 +1,6 @@
 /** `conntrack --delete` walks the whole table for each flow. The kernel finds a flow by its tuple at once. */
 import type { Flow } from "#core/kernel/mod.ts";
-import { addressToBytes, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import { addressOfText, addressToBytes } from "#core/net/mod.ts";
 import { AF_INET, AF_INET6, AF_NETLINK, check, ENOENT, libc, SOCK_RAW, SystemError } from "./libc.ts";
 import { MemoryBlock } from "./memory.ts";
 import { attribute } from "./netlink_codec.ts";
@@ -39,7 +39,7 @@ export function deleteFlows(flows: readonly Flow[]): void {
 }
 
 function requestFor({ protocol, original }: Flow): number[] {
-  const ends = [original.source, original.destination].map((text) => parseAddress(text) as IpAddress);
+  const ends = [original.source, original.destination].map(addressOfText);
   const addresses = ends.flatMap((end, at) => attribute(types[end.family] + at, [...addressToBytes(end)]));
   const ports = [original.sourcePort, original.destinationPort].flatMap((port, at) =>
     attribute(types.port + at, [port >> 8, port & 0xff]),

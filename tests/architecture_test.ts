@@ -150,6 +150,21 @@ describe("architecture", () => {
     expect(sources.filter(({ code }) => plain.test(code)).map(({ path }) => path)).toEqual([]);
   });
 
+  test("the result of a parser is checked, and never cast", () => {
+    const parser =
+      /\b(?:parse|canonical|kubernetes)(?:Address|Prefix|Mac|Range)|\baddressFromBytes|\bfamilyOf/;
+    const balancedArguments = /\((?:[^()]|\((?:[^()]|\([^()]*\))*\))*\)/;
+    const cast = new RegExp(`(?:${parser.source})${balancedArguments.source}(?:!(?!=)|\\s+as\\s)`);
+    expect("parseAddress(text.trim()) as IpAddress").toMatch(cast);
+    expect("parsePrefix(text)!.length").toMatch(cast);
+    expect(sources.filter(({ code }) => cast.test(code)).map(({ path }) => path)).toEqual([]);
+  });
+
+  test("only core/net declares that a text is a valid address or prefix", () => {
+    const casting = sources.filter(({ code }) => /\bas (?:readonly )?(?:Address|Prefix)Text\b/.test(code));
+    expect(casting.map(({ path }) => path).filter((path) => !path.startsWith("core/net/"))).toEqual([]);
+  });
+
   // package.json says "sideEffects": false, so that each part of the program loads only the modules that it uses.
   test("no module is imported for its effect alone, because the bundler would drop it", () => {
     expect(sources.filter(({ code }) => /^import\s+"/m.test(code)).map(({ path }) => path)).toEqual([]);

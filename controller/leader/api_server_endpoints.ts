@@ -168,7 +168,8 @@ export class ApiServerEndpoints {
           addresses: [server.address],
           // If none answers, the fault is probably on our side.
           conditions: { ready: !isSilent(server) || all.every(isSilent) },
-          nodeName: nodes.find(({ internalIPs }) => internalIPs.includes(server.address))?.name,
+          nodeName: nodes.find(({ internalIPs }) => internalIPs.some((each) => each === server.address))
+            ?.name,
         }));
         const slice = {
           ...{ apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice", addressType, endpoints },

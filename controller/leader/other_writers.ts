@@ -58,7 +58,7 @@ export class OtherWriters {
   #hasRightStatus(service: string): boolean {
     const { book } = this.context.loop.state;
     const view = book.view(service);
-    return !view?.hasIngressHostname && isEqual(view?.ingress, book.decision(service)?.addresses);
+    return !view?.hasIrregularIngress && isEqual(view?.ingress, book.decision(service)?.addresses);
   }
 
   #end(service: string): void {

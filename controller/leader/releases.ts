@@ -1,4 +1,5 @@
 import type { Decision } from "#core/ipam/mod.ts";
+import type { AddressText } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { VersionedService } from "#k8s/mod.ts";
 import type { ServiceSources } from "./status_writer.ts";
@@ -21,14 +22,14 @@ const sweepEvery = 256;
  */
 export class Releases {
   /** By address. */
-  readonly #claims = new Map<string, Claim[]>();
+  readonly #claims = new Map<AddressText, Claim[]>();
   #sweepAtMs: SteadyMs = 0;
   #sweepAtSize = sweepEvery;
 
   constructor(private readonly context: ServiceSources) {}
 
   /** The Service's status has these addresses, or they are being written to it. */
-  claim(service: string, addresses: readonly string[]): void {
+  claim(service: string, addresses: readonly AddressText[]): void {
     if (addresses.length === 0) return;
     const { services, clock } = this.context;
     const now = clock.steady();
@@ -49,7 +50,7 @@ export class Releases {
     );
   }
 
-  #isDue(address: string, claim: Claim): boolean {
+  #isDue(address: AddressText, claim: Claim): boolean {
     const { services, book } = this.context;
     const [seen, decided] = [services.get(claim.service), book.decision(claim.service)];
     if (!seen || !decided || decided.addresses.includes(address)) return false;

@@ -1,6 +1,6 @@
 import { isUnresolved, type Pool, prefixOf } from "#core/config/mod.ts";
 import { onRemovalAnnotation, poolAnnotation, type ServiceView } from "#core/ipam/mod.ts";
-import { type IpAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
+import { type AddressText, addressOfText, type IpAddress, rangeContains } from "#core/net/mod.ts";
 
 /** What is known of the earlier addresses of a Service. */
 interface Past {
@@ -48,8 +48,8 @@ export class AllocatedAddresses {
 
   /** The pool that has all of the Service's addresses, or else the one that they came from. */
   poolOf({ ingress, annotations }: ServiceView): string | undefined {
-    const addresses = ingress.map(parseAddress);
-    const holding = this.#pools.find((pool) => addresses.every((each) => each && isInPool(pool, each)));
+    const addresses = ingress.map(addressOfText);
+    const holding = this.#pools.find((pool) => addresses.every((each) => isInPool(pool, each)));
     return holding?.name ?? annotations[poolAnnotation];
   }
 
@@ -61,11 +61,10 @@ export class AllocatedAddresses {
       this.#pasts.set(key, { allocated: [...ingress, ...missing].slice(0, rememberedMax), foreign: none });
   }
 
-  #isAllocated(text: string, { annotations, statusWriter }: ServiceView, past: Past): boolean {
+  #isAllocated(text: AddressText, { annotations, statusWriter }: ServiceView, past: Past): boolean {
     const name = annotations[poolAnnotation];
     if (name !== undefined && (statusWriter === "controller" || past.allocated?.includes(text))) return true;
-    const address = parseAddress(text);
-    if (!address) return false;
+    const address = addressOfText(text);
     if (this.#pools.some((pool) => isInPool(pool, address))) return true;
     if (name === undefined) return false;
     const pool = this.#pools.find((each) => each.name === name);

@@ -77,7 +77,7 @@ test("an address of a pool counts whoever wrote it, because the controller adopt
 test("a pool that keeps nothing has no address outside it", () => {
   const { sees } = speaker(pool([own]));
   sees([foreign], fromLan, { statusWriter: "other" });
-  expect(sees(["192.168.1.12", "no address"])).toEqual([]);
+  expect(sees(["192.168.1.12"])).toEqual([]);
 });
 
 test("an address that the controller released is not its own any more", () => {

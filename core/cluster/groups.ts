@@ -1,18 +1,17 @@
 import { isEqual } from "#core/equal/mod.ts";
-import { compareAddress, parseAddress } from "#core/net/mod.ts";
-import { compareText } from "./order.ts";
+import { type AddressText, addressOfText, compareAddress } from "#core/net/mod.ts";
 
 /** Addresses and Services connected by a shared address or a dual-stack Service, which therefore have one announcer. */
 export interface AddressGroup {
   /** Ascending. */
-  readonly addresses: readonly string[];
+  readonly addresses: readonly AddressText[];
   /** `namespace/name`, ascending. */
   readonly services: readonly string[];
   /** The address that the election hashes: the lowest of the Services' first addresses, IPv4 before IPv6. */
-  readonly firstAddress: string;
+  readonly firstAddress: AddressText;
 }
 
-const noAddresses: readonly string[] = [];
+const noAddresses: readonly AddressText[] = [];
 const noServices: ReadonlySet<string> = new Set();
 
 /**
@@ -20,12 +19,12 @@ const noServices: ReadonlySet<string> = new Set();
  * does not grow with the number of all Services.
  */
 export class AddressGroups {
-  readonly #addressesOf = new Map<string, readonly string[]>();
+  readonly #addressesOf = new Map<string, readonly AddressText[]>();
   /** Nearly every address has one Service, which needs no set. */
   readonly #servicesOf = new Map<string, string | Set<string>>();
 
   /** Sets the addresses of a Service; an empty list removes it. Returns the keys of all affected Services. */
-  set(service: string, addresses: readonly string[]): readonly string[] {
+  set(service: string, addresses: readonly AddressText[]): readonly string[] {
     const before = this.#addressesOf.get(service) ?? noAddresses;
     const left = this.#groupWith(service, before)?.services ?? [service];
     if (isEqual(before, addresses)) return left;
@@ -39,7 +38,7 @@ export class AddressGroups {
   }
 
   /** The Service's own addresses. */
-  addressesOf(service: string): readonly string[] {
+  addressesOf(service: string): readonly AddressText[] {
     return this.#addressesOf.get(service) ?? noAddresses;
   }
 
@@ -47,7 +46,7 @@ export class AddressGroups {
     return this.#groupWith(service, this.addressesOf(service));
   }
 
-  #groupWith(service: string, own: readonly string[]): AddressGroup | undefined {
+  #groupWith(service: string, own: readonly AddressText[]): AddressGroup | undefined {
     const first = own[0];
     if (first === undefined) return undefined;
     const isAlone = own.length === 1 && this.#servicesOf.get(first) === service;
@@ -56,7 +55,7 @@ export class AddressGroups {
 
   #walk(service: string): AddressGroup {
     const services = new Set<string>([service]);
-    const addresses = new Set<string>();
+    const addresses = new Set<AddressText>();
     for (const member of services) {
       for (const address of this.#addressesOf.get(member) ?? []) {
         if (addresses.has(address)) continue;
@@ -68,7 +67,7 @@ export class AddressGroups {
     return {
       addresses: [...addresses].sort(byAddress),
       services: [...services].sort(),
-      firstAddress: firsts.sort(byAddress)[0] as string,
+      firstAddress: firsts.reduce((lowest, each) => (byAddress(each, lowest) < 0 ? each : lowest)),
     };
   }
 
@@ -106,9 +105,6 @@ export class AddressGroups {
   }
 }
 
-function byAddress(a: string, b: string): number {
-  const left = parseAddress(a);
-  const right = parseAddress(b);
-  if (!left || !right) return compareText(a, b);
-  return compareAddress(left, right);
+function byAddress(a: AddressText, b: AddressText): number {
+  return compareAddress(addressOfText(a), addressOfText(b));
 }

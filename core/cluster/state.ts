@@ -382,7 +382,7 @@ export class ClusterState {
     // When the type changes, the API server itself clears the status.
     const isEdit =
       previous?.type === view.type &&
-      (view.hasIngressHostname ||
+      (view.hasIrregularIngress ||
         !isEqual(view.ingress, previous.ingress) ||
         view.annotations[poolAnnotation] !== previous.annotations[poolAnnotation]);
     return {

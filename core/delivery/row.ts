@@ -1,4 +1,5 @@
 /* One row of the table of checks: an address of a Service, on one path that clients take. */
+import type { AddressText } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Hold } from "./hold.ts";
 import type { Depth } from "./node_trial.ts";
@@ -63,7 +64,7 @@ export const rowStates: Readonly<Record<RowState, StateRules>> = {
 };
 
 export interface WantedRow {
-  readonly address: string;
+  readonly address: AddressText;
   /** Through this node to a Pod, and the two ways to this node: by ARP or NDP, and through a router. */
   readonly path: "node" | "link" | "router";
   /** The router's BGPPeer. */

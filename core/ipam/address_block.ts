@@ -1,6 +1,12 @@
 import { commonRange, firstIndex } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
-import { type AddressRange, type IpAddress, rangeSize, rangesOverlap } from "#core/net/mod.ts";
+import {
+  type AddressRange,
+  type AddressText,
+  type IpAddress,
+  rangeSize,
+  rangesOverlap,
+} from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { MinHeap } from "./min_heap.ts";
@@ -20,7 +26,7 @@ export interface Holding {
 /** An address that is not simply free: it is held, reserved or cooling down. */
 export interface AddressUse {
   readonly address: IpAddress;
-  readonly text: string;
+  readonly text: AddressText;
   /** Its block; undefined if it is in no pool but its holders keep it. */
   block: AddressBlock | undefined;
   /** The name of its current or last pool. */

@@ -1,5 +1,5 @@
 import type { Pool } from "#core/config/mod.ts";
-import type { Family, IpAddress } from "#core/net/mod.ts";
+import type { AddressText, Family, IpAddress } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { TraceStep } from "./service/types.ts";
@@ -120,7 +120,7 @@ export interface NamespaceHolding {
 /** One of the addresses of a Service. */
 export interface HeldPart {
   readonly address: IpAddress;
-  readonly text: string;
+  readonly text: AddressText;
   readonly pool: string;
 }
 

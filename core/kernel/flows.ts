@@ -1,5 +1,5 @@
 /** NAT is chosen with a flow's first packet. So when a rule comes or goes, conntrack must forget the flows that it concerns. */
-import { type AddressRange, parseAddress, rangeContains } from "#core/net/mod.ts";
+import { type AddressRange, addressOfText, rangeContains } from "#core/net/mod.ts";
 import type { Flow } from "./parse.ts";
 
 /** The flows that have all of these. */
@@ -24,9 +24,9 @@ export function lacksSource(
   { protocol, original, reply, isAnswered }: Flow,
   { address, inside, destinations }: NonNullable<FlowSelection["lackingSource"]>,
 ): boolean {
-  const destination = parseAddress(original.destination);
+  const destination = addressOfText(original.destination);
   const isIn = (ranges: readonly AddressRange[]): boolean =>
-    ranges.some((range) => destination && rangeContains(range, destination));
+    ranges.some((range) => rangeContains(range, destination));
   const isToService = reply.source !== original.destination;
   if (reply.destination === address || isToService || isIn(inside) || (destinations && !isIn(destinations)))
     return false;

@@ -1,6 +1,14 @@
 /** Reads what `nft`, `ip` and `conntrack` print. The functions throw if it has another form. */
 import * as v from "valibot";
-import { type Family, formatAddress, formatPrefix, parsePrefix, prefixToRange } from "#core/net/mod.ts";
+import {
+  type AddressText,
+  canonicalAddress,
+  type Family,
+  formatAddress,
+  formatPrefix,
+  parsePrefix,
+  prefixToRange,
+} from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { protocolNumbers } from "./elements.ts";
 import {
@@ -180,8 +188,8 @@ export interface Flow {
 }
 
 interface FlowEnds {
-  readonly source: string;
-  readonly destination: string;
+  readonly source: AddressText;
+  readonly destination: AddressText;
   readonly sourcePort: number;
   readonly destinationPort: number;
 }
@@ -191,8 +199,12 @@ export function parseFlow(line: string): Flow | undefined {
   const protocol = line.slice(0, line.indexOf(" "));
   const [original, reply] = line
     .matchAll(/ src=(\S+) dst=(\S+) sport=(\d+) dport=(\d+)/g)
-    .map(([, source = "", destination = "", from, to]): FlowEnds => {
-      return { source, destination, sourcePort: Number(from), destinationPort: Number(to) };
+    .map(([, sourceText = "", destinationText = "", from, to]): FlowEnds | undefined => {
+      const [source, destination] = [canonicalAddress(sourceText), canonicalAddress(destinationText)];
+      return (
+        source &&
+        destination && { source, destination, sourcePort: Number(from), destinationPort: Number(to) }
+      );
     });
   if ((protocol !== "tcp" && protocol !== "udp") || !original || !reply) return undefined;
   const isOpen = protocol === "udp" || line.includes(" ESTABLISHED ");

@@ -1,6 +1,6 @@
 import { addToChecksum, foldChecksum, Reader, Writer } from "#core/bytes/mod.ts";
 import {
-  addressFromBytes,
+  addressInField,
   addressToBytes,
   type IpAddress,
   type Mac,
@@ -156,7 +156,7 @@ export function decodeNdp(frame: Uint8Array): NdpFrame | NdpFault {
   if (fault) return fault;
   const end = ndpOffsets.type + readU16(frame, ndpOffsets.payloadLength);
   const options = new Reader(frame, ndpOffsets.options, end);
-  const addressAt = (at: number) => addressFromBytes(frame.subarray(at, at + ipv6Bytes)) as IpAddress;
+  const addressAt = (at: number) => addressInField(frame.subarray(at, at + ipv6Bytes));
   return {
     destination: macFromBytes(frame),
     source: macFromBytes(frame.subarray(ndpOffsets.source)),

@@ -73,7 +73,7 @@ describe("the Pods of a dead node", () => {
     new TestCluster()
       .speaker("dead")
       .service("web", behind("web"), both)
-      .service("headless", behind("db", { clusterIPs: ["None"] }), both)
+      .service("headless", behind("db", { clusterIPs: [] }), both)
       .service("primary", behind("web", { selector: { role: "primary" } }), ["dead"])
       .service("written", behind("", { selector: {} }), []);
 
@@ -153,7 +153,7 @@ describe("the Pods of a dead node", () => {
     ["a Service that ignores readiness", "never", [{ publishesNotReady: true }]],
     ["DNS", "now", [udp(53)]],
     ["another UDP port", "later", [{}, udp(51_820)]],
-    ["a UDP port that no proxy serves", "now", [{}, { ...udp(7_946), clusterIPs: ["None"] }]],
+    ["a UDP port that no proxy serves", "now", [{}, { ...udp(7_946), clusterIPs: [] }]],
   ])("one behind %s is marked %s", (_, expected, services) => {
     const own = new TestCluster();
     for (const [index, more] of services.entries()) own.service(`web${index}`, behind("web", more), both);

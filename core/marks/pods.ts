@@ -103,8 +103,8 @@ function servicesByPod({ services, book }: ClusterState): (pod: NodePod) => Serv
   return (pod) => byNamespace.get(pod.namespace)?.filter((view) => selects(view, pod)) ?? [];
 }
 
-function followsMarks({ clusterIPs: [first = "None"], publishesNotReady }: ServiceView): boolean {
-  return first !== "None" && !publishesNotReady;
+function followsMarks({ clusterIPs, publishesNotReady }: ServiceView): boolean {
+  return clusterIPs.length > 0 && !publishesNotReady;
 }
 
 /** Otherwise no living node sends a request to the dead node's Pods. */

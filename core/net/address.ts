@@ -11,6 +11,10 @@ export interface IpAddress {
   readonly value: bigint;
 }
 
+declare const isCanonicalAddress: unique symbol;
+/** A valid address in the form that {@link formatAddress} gives it, so equal addresses are equal strings. */
+export type AddressText = string & { readonly [isCanonicalAddress]: true };
+
 /** Bits of an address of the family: 32 or 128. */
 export function familyBits(family: Family): 32 | 128 {
   return family === "ipv4" ? 32 : 128;
@@ -83,13 +87,17 @@ function parseGroups(text: string, ipv4TailAllowed: boolean): number[] | undefin
 }
 
 /** Canonical text: dotted decimal, or RFC 5952 (lower case, longest run of zero groups as `::`). */
-export function formatAddress(address: IpAddress): string {
-  if (address.family === "ipv4") {
-    const value = Number(address.value);
-    return `${value >>> 24}.${(value >>> 16) & 255}.${(value >>> 8) & 255}.${value & 255}`;
-  }
+export function formatAddress({ family, value }: IpAddress): AddressText {
+  return (family === "ipv4" ? formatIpv4(Number(value)) : formatIpv6(value)) as AddressText;
+}
+
+function formatIpv4(value: number): string {
+  return `${value >>> 24}.${(value >>> 16) & 255}.${(value >>> 8) & 255}.${value & 255}`;
+}
+
+function formatIpv6(value: bigint): string {
   const groups: number[] = [];
-  for (let shift = 112n; shift >= 0n; shift -= 16n) groups.push(Number((address.value >> shift) & 0xffffn));
+  for (let shift = 112n; shift >= 0n; shift -= 16n) groups.push(Number((value >> shift) & 0xffffn));
   const run = longestZeroRun(groups);
   const hex = (part: number[]) => part.map((group) => group.toString(16)).join(":");
   if (run.length < 2) return hex(groups);
@@ -135,7 +143,11 @@ export function addressToBytes(address: IpAddress): Uint8Array {
 
 /** From 4 bytes (IPv4) or 16 bytes (IPv6) in network byte order; undefined for another length. */
 export function addressFromBytes(bytes: Uint8Array): IpAddress | undefined {
-  if (bytes.length !== 4 && bytes.length !== 16) return undefined;
+  return bytes.length === 4 || bytes.length === 16 ? addressInField(bytes) : undefined;
+}
+
+/** The same for a field whose length is fixed by its protocol, so that no length needs to be refused. */
+export function addressInField(bytes: Uint8Array): IpAddress {
   let value = 0n;
   for (const byte of bytes) value = (value << 8n) | BigInt(byte);
   return { family: bytes.length === 4 ? "ipv4" : "ipv6", value };

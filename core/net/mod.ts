@@ -7,7 +7,7 @@
  * ```
  */
 export * from "./address.ts";
-export { hostPort } from "./address.ts";
+export * from "./address_text.ts";
 export * from "./interface_pattern.ts";
 export * from "./mac.ts";
 export * from "./odd_character.ts";

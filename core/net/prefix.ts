@@ -7,6 +7,10 @@ export interface Prefix {
   readonly length: number;
 }
 
+declare const isCanonicalPrefix: unique symbol;
+/** A valid prefix in the form that {@link formatPrefix} gives it, so equal prefixes are equal strings. */
+export type PrefixText = string & { readonly [isCanonicalPrefix]: true };
+
 /** Reads `address/length`, zeroing host bits as MetalLB does (`192.168.10.100/24` is `192.168.10.0/24`). */
 export function parsePrefix(text: string): Prefix | undefined {
   const slash = text.indexOf("/");
@@ -27,8 +31,8 @@ export function maskAddress(address: IpAddress, length: number): Prefix {
   return { address: { family: address.family, value: (address.value >> hostBits) << hostBits }, length };
 }
 
-export function formatPrefix(prefix: Prefix): string {
-  return `${formatAddress(prefix.address)}/${prefix.length}`;
+export function formatPrefix(prefix: Prefix): PrefixText {
+  return `${formatAddress(prefix.address)}/${prefix.length}` as PrefixText;
 }
 
 export function prefixContains(prefix: Prefix, address: IpAddress): boolean {

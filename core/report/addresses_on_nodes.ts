@@ -51,7 +51,7 @@ function placesOf(state: ClusterState): Place[] {
   for (const { node, interfaces = [] } of state.speakers.announcers.states())
     for (const { name, isUsable, addresses, answered = [] } of interfaces)
       for (const address of isUsable ? addresses : answered)
-        if (isOfLayer2(state, address) && !state.nodes.get(node)?.internalIPs.includes(address))
+        if (isOfLayer2(state, address) && !state.nodes.get(node)?.internalIPs.some((own) => own === address))
           places.push({ node, name, isUsable, address });
   return places.sort((a, b) => compareNames(a.node, b.node));
 }

@@ -1,5 +1,5 @@
 import { type ClusterState, compareNames } from "#core/cluster/mod.ts";
-import { parseAddress, parsePrefix, prefixContains } from "#core/net/mod.ts";
+import { addressOfText, parsePrefix, prefixContains } from "#core/net/mod.ts";
 import { subnetsOf } from "./nodes.ts";
 
 /**
@@ -29,7 +29,7 @@ export function sharedMacs(state: ClusterState): Map<string, string[]> {
 
 function isLink(state: ClusterState, node: string, subnet: string): boolean {
   const prefix = parsePrefix(subnet);
-  const own = (state.nodes.get(node)?.internalIPs ?? []).flatMap((text) => parseAddress(text) ?? []);
+  const own = (state.nodes.get(node)?.internalIPs ?? []).map(addressOfText);
   return (
     own.some((address) => prefix && prefixContains(prefix, address)) ||
     subnetsOf(state).some((each) => each.prefix === subnet)

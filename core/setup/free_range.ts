@@ -1,5 +1,6 @@
 import { type ClusterState, compareText } from "#core/cluster/mod.ts";
 import {
+  addressOfText,
   familyBits,
   formatAddress,
   formatPrefix,
@@ -33,10 +34,10 @@ export function nodeSubnet(state: ClusterState): NodeSubnet | undefined {
       each.connected.flatMap((t) => parsePrefix(t) ?? []),
     );
     return (state.nodes.get(node)?.internalIPs ?? []).flatMap((text) => {
-      const address = parseAddress(text);
-      const isAround = (one: Prefix) => address && hostBits(one) >= 3 && prefixContains(one, address);
+      const address = addressOfText(text);
+      const isAround = (one: Prefix) => hostBits(one) >= 3 && prefixContains(one, address);
       const subnet = connected?.filter(isAround).sort((a, b) => b.length - a.length)[0];
-      return address && subnet ? { node, address, subnet } : [];
+      return subnet ? { node, address, subnet } : [];
     });
   });
   links.sort((a, b) => compareText(a.node, b.node));

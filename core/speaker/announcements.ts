@@ -22,6 +22,7 @@ import {
 import type { Config } from "#core/config/mod.ts";
 import type { EndpointView, ExternalAddresses, ServiceView } from "#core/ipam/mod.ts";
 import { Electorate, type Layer2Change, type Layer2Entry } from "#core/l2/election/mod.ts";
+import type { AddressText } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { neverSame, type Rows, Table } from "#core/table/mod.ts";
 import { type Moment, momentAt, type SteadyMs } from "#core/time/mod.ts";
@@ -247,7 +248,7 @@ export class Announcements {
     return this.#groups.serviceCount;
   }
 
-  addressesOf(key: string): readonly string[] {
+  addressesOf(key: string): readonly AddressText[] {
     return this.#groups.addressesOf(key);
   }
 

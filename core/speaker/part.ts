@@ -14,7 +14,7 @@ import type { BgpPeer, Config } from "#core/config/mod.ts";
 import type { ReadyPods } from "#core/ipam/mod.ts";
 import type { KernelState } from "#core/kernel/mod.ts";
 import type { Layer2Change } from "#core/l2/election/mod.ts";
-import type { Prefix } from "#core/net/mod.ts";
+import type { AddressText, Prefix } from "#core/net/mod.ts";
 import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import type { ReturnRules } from "#core/traffic/mod.ts";
 import type { Announcements } from "./announcements.ts";
@@ -102,7 +102,7 @@ export interface Results {
   readonly routes: Pick<BgpRecords, "isAnnounced" | "isSent">;
   readonly peers: readonly BgpPeer[];
   /** The addresses of the sample by which a stand-in could check this node. */
-  readonly standInChecks: readonly { service: string; address: string; isClusterIp: boolean }[];
+  readonly standInChecks: readonly { service: string; address: AddressText; isClusterIp: boolean }[];
   /** How often a Service has answered the delivery check on its own address, through this node. */
   readonly answeredChecks: number;
   /** Undefined without NET_ADMIN. */

@@ -2,18 +2,22 @@
  * Services and endpoints as a speaker stores them: it needs little of each. Fields that
  * it does not need are empty, and equal values are shared.
  */
+
 import * as v from "valibot";
 import { anyPort, portKey } from "#core/cluster/mod.ts";
 import { asksForEgress, serviceAnnotations } from "#core/config/mod.ts";
 import type { EndpointView, LocalPod, ServiceView } from "#core/ipam/mod.ts";
-import { formatAddress, parseAddress } from "#core/net/mod.ts";
+import { type AddressText, addressOfText, formatAddress, maskAddress } from "#core/net/mod.ts";
 import type { KubeObject } from "../types.ts";
 import {
-  type EndpointSliceView,
-  endpointSliceView,
-  ingressAddresses,
+  ingressOf,
+  kubernetesAddress,
+  kubernetesAddresses,
+  kubernetesPrefixes,
+  noIngress,
   serviceStatusSchema,
-} from "./kubernetes.ts";
+} from "./addresses.ts";
+import { type EndpointSliceView, endpointSliceView } from "./kubernetes.ts";
 import { flag, listOf, none, nothing, objectOf, readShape, text, textMap, texts } from "./shape.ts";
 import { sharedText, sharedValue } from "./shared.ts";
 import { statusWriterOf } from "./status_writer.ts";
@@ -55,10 +59,11 @@ const topologyAnnotations = [
 export function announcedServiceView(object: KubeObject, checked: readonly string[] = none): ServiceView {
   const { metadata, spec, status } = readShape(announcedSchema, object);
   const isLoadBalancer = spec.type === "LoadBalancer";
-  const externalIPs = spec.externalIPs ?? none;
+  const externalIPs = kubernetesAddresses(spec.externalIPs ?? none);
   const isAnnounced = isLoadBalancer || externalIPs.length > 0;
   const isLocal = isAnnounced && spec.externalTrafficPolicy === "Local";
-  const ingress = isLoadBalancer ? ingressAddresses(status) : none;
+  const { ingress, unreadableIngress } = isLoadBalancer ? ingressOf(status) : noIngress;
+  const clusterIPs = kubernetesAddresses(spec.clusterIPs ?? none);
   const isChecked = checked.includes(`${metadata.namespace}/${metadata.name}`);
   const isUsed = isAnnounced || isChecked;
   const ports = (isUsed ? spec.ports : none).map(({ name, protocol, port, nodePort }) => ({
@@ -80,10 +85,8 @@ export function announcedServiceView(object: KubeObject, checked: readonly strin
     labels: isAnnounced ? sharedValue(metadata.labels) : nothing,
     annotations: isUsed ? ownAnnotations(metadata.annotations) : nothing,
     type: isLoadBalancer ? "LoadBalancer" : sharedText(spec.type ?? "ClusterIP"),
-    clusterIPs: (isChecked && spec.clusterIPs) || none,
-    clusterIpBlocks: spec.clusterIPs
-      ? sharedValue(spec.clusterIPs.map((text) => text.replace(/[\da-f]+$/, "0")))
-      : undefined,
+    clusterIPs: isChecked ? clusterIPs : none,
+    clusterIpBlocks: clusterIPs.length > 0 ? sharedValue(clusterIPs.map(blockOf)) : undefined,
     ipFamilies: none,
     ipFamilyPolicy: "SingleStack",
     externalTrafficPolicy: spec.externalTrafficPolicy === "Local" ? "Local" : "Cluster",
@@ -94,10 +97,16 @@ export function announcedServiceView(object: KubeObject, checked: readonly strin
     statusWriter: ingress.length > 0 ? statusWriterOf(object) : undefined,
     externalIPs: externalIPs.length > 0 ? externalIPs : undefined,
     healthCheckNodePort: (isLocal && spec.healthCheckNodePort) || undefined,
-    ...(sourceRanges && { sourceRanges: sharedValue(sourceRanges) }),
+    ...(sourceRanges && { sourceRanges: sharedValue(kubernetesPrefixes(sourceRanges)) }),
+    ...(unreadableIngress && { unreadableIngress }),
     ...(spec.sessionAffinity === "ClientIP" && { hasSessionAffinity: true }),
     ...(prefersEndpoints && { prefersEndpoints }),
   };
+}
+
+function blockOf(clusterIP: AddressText): AddressText {
+  const address = addressOfText(clusterIP);
+  return formatAddress(maskAddress(address, address.family === "ipv4" ? 24 : 112).address);
 }
 
 /**
@@ -120,7 +129,10 @@ export function steeredSliceView(object: KubeObject): EndpointSliceView {
   );
   const pods = slice.endpoints
     .filter(({ canServe, isTerminating }) => canServe && !isTerminating)
-    .map(({ addresses: [address], nodeName = "" }) => `${address} ${nodeName}`);
+    .flatMap(({ addresses: [written = ""], nodeName = "" }) => {
+      const address = kubernetesAddress(written);
+      return address ? `${address} ${nodeName}` : [];
+    });
   return {
     ...byNode(slice),
     ready: pods.length > 0 ? { ports: sharedValue(ports), pods: pods.sort().join() } : undefined,
@@ -145,10 +157,8 @@ export function localPods(object: KubeObject, node: string): LocalPod[] | undefi
   const pods = endpoints.flatMap(({ addresses: [written = ""], nodeName, conditions, targetRef }) => {
     const isOwn =
       nodeName === node && targetRef?.kind === "Pod" && targetRef.namespace === metadata.namespace;
-    const address = isOwn ? parseAddress(written) : undefined;
-    return address
-      ? { address: formatAddress(address), isTerminating: conditions?.terminating === true }
-      : [];
+    const address = isOwn ? kubernetesAddress(written) : undefined;
+    return address ? { address, isTerminating: conditions?.terminating === true } : [];
   });
   return pods.length > 0 ? pods : undefined;
 }
@@ -164,7 +174,9 @@ const ciliumEndpoint = "192.192.192.192";
 /** For the controller, which also shows how many endpoints can serve, and which Pods. */
 export function countedSliceView(object: KubeObject): EndpointSliceView {
   const slice = endpointSliceView(object);
-  const serving = slice.endpoints.filter(({ canServe }) => canServe).map(({ addresses }) => addresses[0]);
+  const serving = slice.endpoints
+    .filter(({ canServe }) => canServe)
+    .map(({ addresses: [written = ""] }) => kubernetesAddress(written) ?? written);
   const targets = serving.length > namedPodsMax ? none : readShape(targetsSchema, object).endpoints;
   const pods = targets.flatMap(({ targetRef }, index) => {
     const { canServe, nodeName } = slice.endpoints[index] ?? {};

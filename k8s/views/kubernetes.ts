@@ -9,9 +9,17 @@ import {
   type ReadyPods,
   type ServiceView,
 } from "#core/ipam/mod.ts";
+import type { AddressText } from "#core/net/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { KubeObject } from "../types.ts";
-import { flag, listOf, none, objectOf, readShape, text, textMap, texts } from "./shape.ts";
+import {
+  ingressOf,
+  kubernetesAddress,
+  kubernetesAddresses,
+  kubernetesPrefixes,
+  serviceStatusSchema,
+} from "./addresses.ts";
+import { flag, listOf, objectOf, readShape, text, textMap, texts } from "./shape.ts";
 import { sharedKey, sharedText, sharedValue } from "./shared.ts";
 import { statusWriterOf } from "./status_writer.ts";
 
@@ -19,10 +27,6 @@ import { statusWriterOf } from "./status_writer.ts";
 export interface VersionedService extends ServiceView {
   readonly resourceVersion: string;
 }
-
-export const serviceStatusSchema = objectOf({
-  loadBalancer: objectOf({ ingress: listOf({ ip: text, hostname: text }) }),
-});
 
 const serviceSchema = v.object({
   metadata: v.object({
@@ -64,6 +68,8 @@ const serviceSchema = v.object({
 export function serviceView(object: KubeObject): VersionedService {
   const { metadata, spec, status } = readShape(serviceSchema, object);
   const annotations = sharedValue(withoutManifest(metadata.annotations));
+  const { ingress, unreadableIngress, hasIrregularIngress } = ingressOf(status);
+  const externalIPs = kubernetesAddresses(spec.externalIPs);
   const isKept = annotations[onRemovalAnnotation] === "keep";
   const owner = metadata.ownerReferences.find(({ controller }) => controller) ?? metadata.ownerReferences[0];
   return {
@@ -77,7 +83,7 @@ export function serviceView(object: KubeObject): VersionedService {
     controlledBy: owner && { kind: owner.kind, name: owner.name },
     type: sharedText(spec.type ?? "ClusterIP"),
     // An older API server, or a Service without a cluster address, sets only the single field.
-    clusterIPs: spec.clusterIPs.length > 0 ? spec.clusterIPs : spec.clusterIP ? [spec.clusterIP] : none,
+    clusterIPs: kubernetesAddresses(spec.clusterIPs.length > 0 ? spec.clusterIPs : [spec.clusterIP ?? ""]),
     ipFamilies: sharedValue(spec.ipFamilies),
     ipFamilyPolicy: sharedText(spec.ipFamilyPolicy ?? "SingleStack"),
     externalTrafficPolicy: spec.externalTrafficPolicy === "Local" ? "Local" : "Cluster",
@@ -91,11 +97,12 @@ export function serviceView(object: KubeObject): VersionedService {
         targetName: (typeof targetPort === "string" && targetPort) || undefined,
       })),
     ),
-    ingress: ingressAddresses(status),
+    ingress,
+    unreadableIngress,
+    hasIrregularIngress,
     loadBalancerClass: spec.loadBalancerClass ?? undefined,
     loadBalancerIP: spec.loadBalancerIP || undefined,
-    externalIPs: spec.externalIPs.length > 0 ? spec.externalIPs : undefined,
-    hasIngressHostname: status?.loadBalancer?.ingress?.some(({ hostname }) => hostname) || undefined,
+    externalIPs: externalIPs.length > 0 ? externalIPs : undefined,
     deletedAtMs: Date.parse(metadata.deletionTimestamp ?? "") || undefined,
     finalizers: metadata.finalizers.length > 0 ? sharedValue(metadata.finalizers) : undefined,
     statusWriter: isKept && statusWriterOf(object) === "other" ? "other" : undefined,
@@ -111,12 +118,6 @@ function withoutManifest(annotations: Record<string, string>): Record<string, st
   if (annotations[manifestAnnotation] === undefined) return annotations;
   const { [manifestAnnotation]: _, ...others } = annotations;
   return others;
-}
-
-/** An entry with only a hostname comes from another controller and is not an address. */
-export function ingressAddresses(status: v.InferInput<typeof serviceStatusSchema>): readonly string[] {
-  const ingress = status?.loadBalancer?.ingress ?? none;
-  return ingress.length === 0 ? none : ingress.filter(({ ip }) => ip).map(({ ip }) => ip as string);
 }
 
 /** One EndpointSlice: its Service and its endpoints. */
@@ -198,7 +199,7 @@ const shutdownTaints = [
 export function nodeView(object: KubeObject): NodeView {
   const { metadata, spec, status } = readShape(nodeSchema, object);
   const conditions = status.conditions ?? [];
-  const podCIDRs = spec.podCIDRs?.length ? spec.podCIDRs : spec.podCIDR ? [spec.podCIDR] : [];
+  const podCIDRs = kubernetesPrefixes(spec.podCIDRs?.length ? spec.podCIDRs : [spec.podCIDR ?? ""]);
   const annotations = Object.entries(metadata.annotations).filter(([name]) => name.startsWith("metallb.io/"));
   const isShuttingDown =
     conditions.some(({ message }) => message?.includes(shutdownMessage)) ||
@@ -214,9 +215,9 @@ export function nodeView(object: KubeObject): NodeView {
     networkUnavailable: conditions.some(
       (condition) => condition.type === "NetworkUnavailable" && condition.status === "True",
     ),
-    internalIPs: status.addresses
-      .filter((entry) => entry.type === "InternalIP")
-      .map((entry) => entry.address),
+    internalIPs: kubernetesAddresses(
+      status.addresses.filter(({ type }) => type === "InternalIP").map(({ address }) => address),
+    ),
     // Other annotations change with every lease and route of the cluster's network, and are not used.
     ...(annotations.length > 0 && { annotations: Object.fromEntries(annotations) }),
     ...(podCIDRs.length > 0 && { podCIDRs }),
@@ -250,7 +251,7 @@ export interface PodView {
   readonly name: string;
   readonly uid: string;
   readonly nodeName?: string;
-  readonly podIP?: string;
+  readonly podIP?: AddressText;
   readonly ready: boolean;
   /** It runs with `--ignore-exclude-lb`. */
   readonly ignoresExcludeLabel?: true;
@@ -281,13 +282,14 @@ const podSchema = v.object({
 
 export function podView(object: KubeObject): PodView {
   const { metadata, spec, status } = readShape(podSchema, object);
+  const podIP = kubernetesAddress(status.podIP ?? "");
   const flags = spec.containers.flatMap(({ command, args }) => [command, args].flat());
   return {
     ...metadata,
     ...(ignoreExcludeFlag.test(flags.join(" ")) && { ignoresExcludeLabel: true }),
     ...(speakerPodAnnotations.waitForSessions.read(object.metadata) === false && { skipsSessionWait: true }),
     ...(spec.nodeName && { nodeName: spec.nodeName }),
-    ...(status.podIP && { podIP: status.podIP }),
+    ...(podIP && { podIP }),
     ready: status.conditions.some((one) => one.type === "Ready" && one.status === "True"),
   };
 }

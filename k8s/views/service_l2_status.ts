@@ -1,4 +1,5 @@
 import * as v from "valibot";
+import { type AddressText, canonicalAddress } from "#core/net/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { labelValue } from "../names.ts";
 import type { StoredObject } from "../object_reconciler.ts";
@@ -19,8 +20,10 @@ export const announcedAddressesAnnotation = "metallb.io/announced-addresses";
 export const standsInForAnnotation = "metallb.io/stands-in-for";
 
 /** Undefined for objects of MetalLB and of older releases, which stand for all addresses of the Service. */
-export function announcedAddresses({ metadata }: StoredObject): string[] | undefined {
-  return metadata.annotations?.[announcedAddressesAnnotation]?.split(",");
+export function announcedAddresses({ metadata }: StoredObject): AddressText[] | undefined {
+  return metadata.annotations?.[announcedAddressesAnnotation]
+    ?.split(",")
+    .flatMap((text) => canonicalAddress(text) ?? []);
 }
 
 /** The fields of a ServiceL2Status that are used. */

@@ -67,7 +67,7 @@ describe("serviceView()", () => {
         { name: "", protocol: "TCP", port: 53 },
       ],
       ingress: ["192.0.2.1"],
-      hasIngressHostname: true,
+      hasIrregularIngress: true,
     });
   });
 

@@ -1,6 +1,6 @@
 import { parseCommunity, type Route } from "#core/bgp/mod.ts";
 import { type RouteChange, RouteTable } from "#core/bgp/routes/mod.ts";
-import { formatPrefix, type Prefix, parsePrefix } from "#core/net/mod.ts";
+import { formatPrefix, type Prefix, type PrefixText, parsePrefix, prefixOfText } from "#core/net/mod.ts";
 import type { ServiceRoute } from "#core/speaker/mod.ts";
 import type { PeerSettings } from "./peer_settings.ts";
 import type { BgpSpeaker } from "./speaker.ts";
@@ -42,7 +42,7 @@ export class Routes {
   }
 
   apply(changes: readonly RouteChange[]): void {
-    const touched = new Set<string>();
+    const touched = new Set<PrefixText>();
     for (const change of changes) {
       for (const prefix of this.#table.apply(change)) touched.add(prefix);
       const prefixes = [...new Set(change.after.map((route) => formatPrefix(route.prefix)))];
@@ -64,13 +64,13 @@ export class Routes {
       this.onProgress(new Map(Array.from(services, (service) => [service, this.of(service)])));
   }
 
-  #send(peer: string, touched: ReadonlySet<string>): void {
+  #send(peer: string, touched: ReadonlySet<PrefixText>): void {
     const announce: Route[] = [];
     const withdraw: Prefix[] = [];
     for (const text of touched) {
       const route = this.#routeFor(text, peer);
       if (route) announce.push(route);
-      else withdraw.push(parsePrefix(text) as Prefix);
+      else withdraw.push(prefixOfText(text));
     }
     this.bgp.changeRoutes(peer, { announce, withdraw });
   }

@@ -7,7 +7,7 @@ import {
   type OwnedTable,
   type Rival,
 } from "#core/l2/mod.ts";
-import { addressFromBytes, type IpAddress, macToBytes } from "#core/net/mod.ts";
+import { addressInField, macToBytes } from "#core/net/mod.ts";
 import { RateLimit } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { errnoName, MemoryBlock } from "#io/mod.ts";
@@ -101,7 +101,7 @@ export class Frames {
 
   /** Asks for the address as a client does. */
   ask(port: Port, { bytes }: Owned, now: SteadyMs): void {
-    const request = checkRequest(port.macText, port.ownAddress, addressFromBytes(bytes) as IpAddress);
+    const request = checkRequest(port.macText, port.ownAddress, addressInField(bytes));
     this.send(port, request, "ask for an address", now);
   }
 

@@ -1,5 +1,5 @@
 import { GatewaySchedule, gatewayRequest, linksToAskOn, type Owned } from "#core/l2/mod.ts";
-import { addressFromBytes, type IpAddress, type Mac, parseAddresses } from "#core/net/mod.ts";
+import { addressInField, type IpAddress, type Mac, parseAddresses } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { type DefaultRoute, defaultRoutes } from "#io/mod.ts";
 import type { Frames } from "./frames.ts";
@@ -24,7 +24,7 @@ export class Gateways {
 
   tick(now: SteadyMs): void {
     for (const entry of this.schedule.takeDue(now)) {
-      const address = addressFromBytes(entry.bytes) as IpAddress;
+      const address = addressInField(entry.bytes);
       const carrying = this.ports.all.filter((port) => port.carries(entry));
       for (const port of linksToAskOn(address, carrying)) {
         const mac = this.macOf(entry, port);

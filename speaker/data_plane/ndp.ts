@@ -12,7 +12,7 @@ import {
   solicitedNodeGroup,
   unsolicitedAdvertisement,
 } from "#core/l2/mod.ts";
-import { addressFromBytes, type IpAddress } from "#core/net/mod.ts";
+import { addressInField } from "#core/net/mod.ts";
 import { ndpFilter } from "#io/mod.ts";
 import { askerMac, type PortProtocol } from "./port_protocol.ts";
 
@@ -40,6 +40,5 @@ export const ndp: PortProtocol = {
     (link, owned, into) => unsolicitedAdvertisement(link, owned.bytes, into, announcedMac(owned, link)),
   ],
   probe: (link, { bytes }) => ndpProbe(link.macText, bytes, ownNonce),
-  question: (link, { bytes }) =>
-    ndpSolicitation(askerMac, addressFromBytes(link.linkLocal) as IpAddress, bytes),
+  question: (link, { bytes }) => ndpSolicitation(askerMac, addressInField(link.linkLocal), bytes),
 };

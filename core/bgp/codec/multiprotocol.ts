@@ -1,6 +1,6 @@
 import { type Reader, Writer } from "#core/bytes/mod.ts";
 import {
-  addressFromBytes,
+  addressInField,
   addressToBytes,
   type Family,
   formatAddress,
@@ -43,7 +43,7 @@ export function readMpReach(value: Reader): MpReach {
     throw bgpError("UPDATE Message Error", "Optional Attribute Error", detail);
   }
   const hops = value.sub(length);
-  const nextHops = hops.many(() => addressFromBytes(hops.bytes(length === 4 ? 4 : 16)) as IpAddress);
+  const nextHops = hops.many(() => addressInField(hops.bytes(length === 4 ? 4 : 16)));
   value.u8();
   return { afi, safi, nextHops, nlri: readPrefixes(value, family) };
 }

@@ -1,4 +1,4 @@
-import { formatPrefix, type Prefix } from "#core/net/mod.ts";
+import { formatPrefix, type Prefix, type PrefixText } from "#core/net/mod.ts";
 import type { Steering } from "../rib/mod.ts";
 import type { BgpRoute, RouteChange } from "./service_routes.ts";
 
@@ -13,8 +13,8 @@ export class RouteTable {
   readonly #byPrefix = new Map<string, { prefix: Prefix; routes: Map<string, BgpRoute[]> }>();
 
   /** Applies a change and returns the prefixes, as text, whose merged route may have changed. */
-  apply(change: RouteChange): Set<string> {
-    const touched = new Set<string>();
+  apply(change: RouteChange): Set<PrefixText> {
+    const touched = new Set<PrefixText>();
     for (const route of change.before) {
       const key = formatPrefix(route.prefix);
       const entry = this.#byPrefix.get(key);

@@ -14,7 +14,7 @@ import {
   whyNodeIsExcluded,
 } from "#core/cluster/mod.ts";
 import { type BgpAdvertisement, disagreement, matchesAnySelector } from "#core/config/mod.ts";
-import { type Family, maskAddress, type Prefix, parseAddress } from "#core/net/mod.ts";
+import { addressOfText, type Family, maskAddress, type Prefix } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { Steering } from "../rib/mod.ts";
 
@@ -99,7 +99,7 @@ export function announceBgp(
 /** Two advertisements that would give one prefix different attributes at one peer. As in MetalLB, neither is used. */
 function settingConflict(service: AnnouncedService, ads: readonly BgpAdvertisement[]): Reason | undefined {
   if (ads.length < 2) return undefined;
-  const addresses = service.view.ingress.flatMap((text) => parseAddress(text) ?? []);
+  const addresses = service.view.ingress.map(addressOfText);
   for (const [index, ad] of ads.entries())
     for (const other of ads.slice(index + 1)) {
       const { peers } = other;
@@ -134,8 +134,7 @@ function whyNoEndpoint(service: AnnouncedService, node: NodeFacts): Reason | und
 function routesOf(service: AnnouncedService, ad: BgpAdvertisement, node: string): BgpRoute[] {
   const routes: BgpRoute[] = [];
   for (const text of service.view.ingress) {
-    const address = parseAddress(text);
-    if (!address) continue;
+    const address = addressOfText(text);
     routes.push({
       prefix: maskAddress(address, lengthFor(address.family, ad)),
       advertisement: ad.name,

@@ -1,6 +1,6 @@
 import type { Resource } from "#core/config/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
-import { view } from "#core/ipam/testing/mod.ts";
+import { addressTexts, view } from "#core/ipam/testing/mod.ts";
 import type { BgpSessionRow, SpeakerFactsState, SpeakerState } from "../shapes/mod.ts";
 
 export function speakerState(parts: Partial<SpeakerState> = {}): SpeakerState {
@@ -62,7 +62,7 @@ export function serviceOf(parts: Partial<ServiceView> = {}): ServiceView & { res
   const ports = [{ name: "", protocol: "TCP", port: 80 }];
   return {
     resourceVersion: "1",
-    ...view("web", { uid: "u1", clusterIPs: ["10.96.0.10"], selector: {}, ports, ...parts }),
+    ...view("web", { uid: "u1", clusterIPs: addressTexts("10.96.0.10"), selector: {}, ports, ...parts }),
   };
 }
 

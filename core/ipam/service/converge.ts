@@ -9,7 +9,7 @@
  */
 import { serviceAnnotations } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
-import { formatAddress, type IpAddress, parseAddresses, sameAddress } from "#core/net/mod.ts";
+import { addressOfText, formatAddress, type IpAddress, sameAddress } from "#core/net/mod.ts";
 import { reason, reasonText } from "#core/reason/mod.ts";
 import type { Allocator } from "../allocator.ts";
 import type { Claimant, Opening, WaitsFor } from "../types.ts";
@@ -134,7 +134,7 @@ function adopt(view: ServiceView, allocator: Allocator, context: ConvergeContext
     if (isOurs) return predict(view, allocator, context);
   }
   if (isOurs) {
-    const status = parseAddresses(view.ingress);
+    const status = view.ingress.map(addressOfText);
     const { kept } = allocator.adopt(draft.claimant, status, pool);
     // Another program wrote these addresses, so the Service waits for one of ours.
     if (context.phase === "standby" && pool === undefined && kept.length === 0)
@@ -193,7 +193,7 @@ export function differs(
     annotated === pool &&
     view.annotations[onRemovalAnnotation] === (outlivesPool ? "keep" : undefined) &&
     (dhcpClient === undefined || view.annotations[dhcpClientAnnotation] === dhcpClient) &&
-    !view.hasIngressHostname &&
+    !view.hasIrregularIngress &&
     isEqual(view.ingress, addresses);
   if (isSame) return false;
   if (view.type !== "LoadBalancer") {
@@ -205,7 +205,7 @@ export function differs(
   // Another program's addresses stay until we have one to give. One of our pools belongs to another Service.
   const wasOurs =
     view.statusWriter === "controller" || context.previous?.needsWrite || context.previous?.addresses.length;
-  const isInPool = parseAddresses(view.ingress).some((address) => allocator.poolOf(address));
+  const isInPool = view.ingress.map(addressOfText).some((address) => allocator.poolOf(address));
   return isInPool || (allocator.hasPools && Boolean(wasOurs));
 }
 

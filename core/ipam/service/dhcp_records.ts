@@ -64,7 +64,7 @@ export function dhcpRecordsOf(pool: Pool, book: ServiceBook, facts: DhcpFacts): 
 /** The stored records whose address is in use or reserved, and one for each Service that waits for a lease. */
 function neededRecords(pool: Pool, book: ServiceBook, facts: DhcpFacts): Map<string, DhcpRecord> {
   const stored = pool.dhcp?.clients ?? restoredRecords(pool, book, facts);
-  const held = new Set(book.allocator.heldIn(pool.name).map(({ address }) => formatAddress(address)));
+  const held = new Set<string>(book.allocator.heldIn(pool.name).map(({ address }) => formatAddress(address)));
   const reserved = new Set(pool.policy?.recorded.map(({ service }) => service));
   const waiting = new Set<string>();
   for (const { service, trace } of book.decisions()) {

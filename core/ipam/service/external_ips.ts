@@ -1,4 +1,11 @@
-import { compareAddress, formatAddress, type IpAddress, parseAddresses, sameAddress } from "#core/net/mod.ts";
+import {
+  type AddressText,
+  addressOfText,
+  compareAddress,
+  formatAddress,
+  type IpAddress,
+  sameAddress,
+} from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { Draft } from "./draft.ts";
 import { isServed } from "./settle.ts";
@@ -9,10 +16,10 @@ const none: readonly IpAddress[] = [];
 /** `spec.externalIPs` and the `others`, each once, ascending. */
 export function externalIpsOf(
   { externalIPs = [] }: ServiceView,
-  others: readonly string[] = [],
+  others: readonly AddressText[] = [],
 ): readonly IpAddress[] {
   if (externalIPs.length + others.length === 0) return none;
-  const all = parseAddresses([...externalIPs, ...others]);
+  const all = [...externalIPs, ...others].map(addressOfText);
   return all
     .filter((address, at) => all.findIndex((other) => sameAddress(other, address)) === at)
     .sort(compareAddress);
@@ -26,7 +33,7 @@ export function decideExternal(draft: Draft): ExternalAddresses | undefined {
   const { view, allocator, key } = draft;
   if (!view.externalIPs || (view.type === "LoadBalancer" && !isServed(draft))) return undefined;
   const holding = allocator.holdingOf(key);
-  const addresses: string[] = [];
+  const addresses: AddressText[] = [];
   let pool = holding[0]?.pool;
   for (const address of externalIpsOf(view)) {
     const home = allocator.poolOf(address);

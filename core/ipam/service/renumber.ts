@@ -1,5 +1,11 @@
 import { inPrefix, prefixOf } from "#core/config/mod.ts";
-import { formatAddress, type IpAddress, parseAddress, sameAddress } from "#core/net/mod.ts";
+import {
+  type AddressText,
+  addressOfText,
+  formatAddress,
+  type IpAddress,
+  sameAddress,
+} from "#core/net/mod.ts";
 import { reason, reasonText } from "#core/reason/mod.ts";
 import type { Draft } from "./draft.ts";
 
@@ -23,7 +29,7 @@ function sameHostPart(a: IpAddress, b: IpAddress): boolean {
 }
 
 /** The Service's addresses in former prefixes that are still announced. Notes where its prefix is from. */
-export function formerAddresses(draft: Draft): readonly string[] {
+export function formerAddresses(draft: Draft): readonly AddressText[] {
   const { allocator, context, view } = draft;
   const holding = allocator.holdingOf(draft.key);
   const pool = allocator.pool(holding[0]?.pool);
@@ -32,8 +38,8 @@ export function formerAddresses(draft: Draft): readonly string[] {
   if (!pool.prefix.state) {
     // The controller restores the pool's annotation from these addresses.
     return had.filter((text) => {
-      const old = parseAddress(text);
-      return old && holding.some((held) => held.text !== text && sameHostPart(held.address, old));
+      const old = addressOfText(text);
+      return holding.some((held) => held.text !== text && sameHostPart(held.address, old));
     });
   }
   const { current, former } = pool.prefix.state;
@@ -41,10 +47,9 @@ export function formerAddresses(draft: Draft): readonly string[] {
   draft.note("noted", reason("prefix.current", source), "pool", pool.name);
   const known = new Set(had);
   return had.filter((text) => {
-    const old = parseAddress(text);
-    const successor = old && formatAddress(allocator.inCurrentPrefix(old, pool.name));
-    if (!old || !successor || successor === text || !holding.some((held) => held.text === successor))
-      return false;
+    const old = addressOfText(text);
+    const successor = formatAddress(allocator.inCurrentPrefix(old, pool.name));
+    if (successor === text || !holding.some((held) => held.text === successor)) return false;
     if (!known.has(successor)) {
       const message = reasonText(reason("prefix.changed", { ...source, address: text, successor }));
       draft.events.push({ type: "Normal", reason: "PrefixChanged", message });
@@ -56,4 +61,4 @@ export function formerAddresses(draft: Draft): readonly string[] {
   });
 }
 
-const none: readonly string[] = [];
+const none: readonly AddressText[] = [];

@@ -8,12 +8,12 @@ import {
 } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import {
+  addressOfText,
   type Family,
   familyNames,
   formatAddress,
   type IpAddress,
   parseAddress,
-  parseAddresses,
 } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { notShared } from "../sharing.ts";
@@ -53,7 +53,7 @@ export function requestOf(draft: Draft, families: FamilyDemand): ServiceRequest 
     families,
     count: typeof count === "number" ? count : undefined,
     addresses: Array.isArray(requested) ? requested.map(placed) : [],
-    preferred: ofFamilies(parseAddresses(view.externalIPs), families),
+    preferred: ofFamilies(view.externalIPs?.map(addressOfText), families),
     asked: ofFamilies(foreignRequest(view)?.addresses, families),
     wrong,
     pool,
@@ -116,9 +116,9 @@ export function sharingOf(view: ServiceView): Sharing {
 
 /** The families of the clusterIPs that the policy wants, or why they are not known. */
 export function familiesOf(view: ServiceView): FamilyDemand | Reason {
-  const families = view.clusterIPs.map((each) => parseAddress(each)?.family);
+  const families = view.clusterIPs.map((each) => addressOfText(each).family);
   const [first, second, ...more] = families;
-  if (!first || first === second || more.length > 0 || (families.length > 1 && !second)) {
+  if (!first || first === second || more.length > 0) {
     return reason("service.cluster-ips-malformed", { text: JSON.stringify(view.clusterIPs) });
   }
   if (view.ipFamilyPolicy === "SingleStack") return { primary: first, bothRequired: false };

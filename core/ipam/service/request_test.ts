@@ -27,8 +27,6 @@ describe("familiesOf()", () => {
       { clusterIPs: ["10.96.0.1", "10.96.0.2"] },
       'spec.clusterIPs is ["10.96.0.1","10.96.0.2"]; the family of the Service is known only from one address, or one IPv4 and one IPv6',
     ],
-    ["None", { clusterIPs: ["None"] }, 'spec.clusterIPs is ["None"]'],
-    ["one good and one bad", { clusterIPs: ["10.96.0.1", "x"] }, 'spec.clusterIPs is ["10.96.0.1","x"]'],
     ["three", { clusterIPs: ["10.96.0.1", "fd00::1", "fd00::2"] }, "spec.clusterIPs is"],
   ] as [string, Partial<ServiceView>, string][])("%s", (_, options, expected) => {
     const result = familiesOf(view("s", options));

@@ -1,5 +1,5 @@
 import { annotationsAsLabels, limits, unknownAnnotations } from "#core/config/mod.ts";
-import { familyNames, formatAddress, type IpAddress, parseAddresses, sameAddress } from "#core/net/mod.ts";
+import { addressOfText, familyNames, formatAddress, type IpAddress, sameAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { Draft } from "./draft.ts";
 import { renumbered } from "./renumber.ts";
@@ -88,7 +88,7 @@ export function isServed({ view, context }: Draft): boolean {
 function current(draft: Draft, request: ServiceRequest): readonly IpAddress[] {
   const { previous } = draft.context;
   const known = previous?.addresses.length
-    ? parseAddresses(previous.addresses)
+    ? previous.addresses.map(addressOfText)
     : draft.heldBefore.map(({ address }) => address);
   if (known.length === 0) return statusAddresses(draft, request);
   const all = renumbered(draft, known);
@@ -102,13 +102,14 @@ function current(draft: Draft, request: ServiceRequest): readonly IpAddress[] {
 }
 
 function statusAddresses(draft: Draft, request: ServiceRequest): readonly IpAddress[] {
-  const { ingress } = draft.view;
-  if (ingress.length === 0) return nothing;
-  const parsed = parseAddresses(ingress);
-  const all = renumbered(draft, parsed);
+  const { ingress, unreadableIngress } = draft.view;
+  if (ingress.length === 0 && !unreadableIngress) return nothing;
+  const all = renumbered(draft, ingress.map(addressOfText));
   const wanted = withinCount(all, request);
-  if ((parsed.length < ingress.length || wanted.length < all.length) && !draft.context.previous) {
-    const why = reason("service.status-malformed", { text: JSON.stringify(ingress) });
+  if ((unreadableIngress || wanted.length < all.length) && !draft.context.previous) {
+    const why = reason("service.status-malformed", {
+      text: JSON.stringify([...ingress, ...(unreadableIngress ?? [])]),
+    });
     draft.warn("nolbIPsIPFamily", `Failed to read the addresses of ${draft.key}`, why);
     draft.note("noted", why);
   }

@@ -1,3 +1,4 @@
+import type { AddressText, PrefixText } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 
 /** The fields of a Kubernetes Service (core/v1) that this product uses, parsed by `k8s/`. */
@@ -16,12 +17,14 @@ export interface ServiceView {
   readonly controlledBy?: { readonly kind: string; readonly name: string };
   readonly type: string;
   readonly loadBalancerClass?: string;
+  /** As it is written. The API server does not validate it, and the allocator tells the user what is wrong with it. */
   readonly loadBalancerIP?: string;
   /** Further addresses that kube-proxy serves if they are announced; absent if there are none. */
-  readonly externalIPs?: readonly string[];
-  readonly clusterIPs: readonly string[];
+  readonly externalIPs?: readonly AddressText[];
+  /** Empty for a headless Service. */
+  readonly clusterIPs: readonly AddressText[];
   /** Speakers keep these instead: the cluster IPs with 0 as their last part, which many Services share. */
-  readonly clusterIpBlocks?: readonly string[];
+  readonly clusterIpBlocks?: readonly AddressText[];
   readonly ipFamilies: readonly string[];
   readonly ipFamilyPolicy: "SingleStack" | "PreferDualStack" | "RequireDualStack";
   readonly externalTrafficPolicy: "Cluster" | "Local";
@@ -32,7 +35,7 @@ export interface ServiceView {
   /** kube-proxy's health check port for the Service; only under externalTrafficPolicy Local. */
   readonly healthCheckNodePort?: number;
   /** `loadBalancerSourceRanges`, or else its annotation. Only speakers read this field and the next two. */
-  readonly sourceRanges?: readonly string[];
+  readonly sourceRanges?: readonly PrefixText[];
   /** `sessionAffinity: ClientIP`. */
   readonly hasSessionAffinity?: true;
   /** By topology, two nodes may send one client to different endpoints. */
@@ -46,10 +49,12 @@ export interface ServiceView {
     /** `targetPort`, if that is a name. Only in the controller. */
     readonly targetName?: string;
   }[];
-  /** `status.loadBalancer.ingress[].ip`, in order. */
-  readonly ingress: readonly string[];
-  /** An entry of the status has a `hostname`, which only other programs write. */
-  readonly hasIngressHostname?: true;
+  /** The readable ones of `status.loadBalancer.ingress[].ip`, in order. */
+  readonly ingress: readonly AddressText[];
+  /** The others as they are written, such as `192.168.050.209`. Nothing announces them. Absent if there are none. */
+  readonly unreadableIngress?: readonly string[];
+  /** The status has an entry that the controller would not write: a `hostname`, or an address that is not in canonical form. */
+  readonly hasIrregularIngress?: true;
   /** Who wrote `ingress`; known only from a list. The controller reads it only under `on-removal: keep`. */
   readonly statusWriter?: "controller" | "other";
 }
@@ -80,8 +85,7 @@ export interface ReadyPods {
 
 /** A Pod on a speaker's own node, ready or not, as Kubernetes has listed it for a Service's selector. */
 export interface LocalPod {
-  /** In its canonical form. */
-  readonly address: string;
+  readonly address: AddressText;
   readonly isTerminating: boolean;
 }
 
@@ -98,11 +102,11 @@ export interface NodeView {
   readonly isCordoned?: true;
   /** Another one after each boot. */
   readonly bootId?: string;
-  readonly internalIPs: readonly string[];
+  readonly internalIPs: readonly AddressText[];
   /** Annotations with the prefix `metallb.io/`; absent if there are none. */
   readonly annotations?: Readonly<Record<string, string>>;
   /** `spec.podCIDRs`; absent if the cluster's network assigns Pod addresses in another way. */
-  readonly podCIDRs?: readonly string[];
+  readonly podCIDRs?: readonly PrefixText[];
 }
 
 export interface ServiceEvent {
@@ -125,7 +129,7 @@ export interface TraceStep {
 export interface Decision {
   /** `namespace/name`. */
   readonly service: string;
-  readonly addresses: readonly string[];
+  readonly addresses: readonly AddressText[];
   /** Pool of the addresses; undefined if there are none. */
   readonly pool?: string;
   /** Why a Service that wants an address has none. */
@@ -144,7 +148,7 @@ export interface Decision {
 /** Addresses of `spec.externalIPs` that are announced too (`metallb.io/external-ips`). They are not in the status. */
 export interface ExternalAddresses {
   readonly pool: string;
-  readonly addresses: readonly string[];
+  readonly addresses: readonly AddressText[];
 }
 
 export interface ServiceBookOptions {

@@ -1,7 +1,13 @@
 /** Helpers that create pools and claimants for the tests. */
 import type { LabelSelector, Pool, PoolPolicy, Reservation, ServiceAllocation } from "#core/config/mod.ts";
 import { parseRange } from "#core/config/mod.ts";
-import { type AddressRange, formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import {
+  type AddressRange,
+  type AddressText,
+  formatAddress,
+  type IpAddress,
+  parseAddress,
+} from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { endsBuggy } from "../address_block.ts";
 import {
@@ -19,8 +25,14 @@ export function address(text: string): IpAddress {
   return parsed;
 }
 
+export function addressTexts(...texts: string[]): AddressText[] {
+  return texts.map(address).map(formatAddress);
+}
+
 export function range(text: string): AddressRange {
-  return parseRange(text) as AddressRange;
+  const parsed = parseRange(text);
+  if ("code" in parsed) throw new Error(text);
+  return parsed;
 }
 
 export interface PoolOptions extends Partial<Omit<Pool, "ranges" | "serviceAllocation" | "policy">> {

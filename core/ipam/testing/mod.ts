@@ -5,7 +5,9 @@ import { ServiceBook } from "../service/service_book.ts";
 import { dhcpClientAnnotation, onRemovalAnnotation, poolAnnotation } from "../service/service_key.ts";
 import type { Decision, ServiceBookOptions, ServiceView } from "../service/types.ts";
 
-export { address, pool, range } from "./fixtures.ts";
+import { addressTexts } from "./fixtures.ts";
+
+export { address, addressTexts, pool, range } from "./fixtures.ts";
 
 /** A LoadBalancer Service with IPv4 and port 80; the digits in its name set its creation time. */
 export function view(name: string, options: Partial<ServiceView> = {}): ServiceView {
@@ -17,7 +19,7 @@ export function view(name: string, options: Partial<ServiceView> = {}): ServiceV
     labels: {},
     annotations: {},
     type: "LoadBalancer",
-    clusterIPs: ["10.96.0.1"],
+    clusterIPs: addressTexts("10.96.0.1"),
     ipFamilies: ["IPv4"],
     ipFamilyPolicy: "SingleStack",
     externalTrafficPolicy: "Cluster",
@@ -29,7 +31,7 @@ export function view(name: string, options: Partial<ServiceView> = {}): ServiceV
 }
 
 export const dualStack: Partial<ServiceView> = {
-  clusterIPs: ["10.96.0.1", "fd00::1"],
+  clusterIPs: addressTexts("10.96.0.1", "fd00::1"),
   ipFamilies: ["IPv4", "IPv6"],
   ipFamilyPolicy: "PreferDualStack",
 };

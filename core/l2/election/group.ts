@@ -16,7 +16,7 @@ import {
   matchesAnySelector,
   serviceAnnotations,
 } from "#core/config/mod.ts";
-import { exactInterface, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import { addressOfText, exactInterface, type IpAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 
@@ -88,7 +88,7 @@ export class ElectionGroup {
       this.#local.length > 1 &&
       selected.every(({ service }) => isServedFromAll(service, advertisements));
     this.#routed = this.policy.requiresConnectedRoute
-      ? selected.flatMap(({ service }) => service.view.ingress.flatMap((text) => parseAddress(text) ?? []))
+      ? selected.flatMap(({ service }) => service.view.ingress.map(addressOfText))
       : [];
   }
 

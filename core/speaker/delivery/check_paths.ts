@@ -10,7 +10,14 @@ import {
   type Target,
   type WhyUnchecked,
 } from "#core/delivery/mod.ts";
-import { type Family, type IpAddress, type Mac, parseAddress, prefixContains } from "#core/net/mod.ts";
+import {
+  type AddressText,
+  addressOfText,
+  type Family,
+  type Mac,
+  parseAddress,
+  prefixContains,
+} from "#core/net/mod.ts";
 import type { View } from "../part.ts";
 
 /** So that the cost of a trial does not grow with the cluster. */
@@ -84,7 +91,7 @@ export function whyUncheckable({ view, endpoints }: CheckedService, node: string
 /** Undefined if there are other nodes, and none can send to this one. */
 export function checkOf(
   { view, endpoints }: CheckedService,
-  address: string,
+  address: AddressText,
   { own, ownMacs, others, isOnlyNode }: CheckingNodes,
 ): ServiceCheck | undefined {
   const tcp = view.ports.filter(({ protocol }) => protocol === "TCP").slice(0, portsMax);
@@ -135,11 +142,11 @@ export function checkOf(
 
 /** Undefined unless other nodes share a subnet that has the address, on an interface that `isUsed`. */
 export function linkCheckOf(
-  address: string,
+  address: AddressText,
   { own, ownMacs, others }: CheckingNodes,
   isUsed: (name: string) => boolean,
 ): LinkCheck | undefined {
-  const parsed = parseAddress(address) as IpAddress;
+  const parsed = addressOfText(address);
   const all = others.values().flatMap(({ name: node, facts }) => {
     const link = sharedLinks(facts, own.facts).find(
       ({ prefix, to }) => prefixContains(prefix, parsed) && isUsed(to),
@@ -170,12 +177,12 @@ function firstPaths(nodes: readonly NodeFacts[], targetsFor: (node: NodeFacts) =
 
 /** The Service's address by the node's MAC, then the node port; each only if it is possible. */
 function targetsOf(
-  { address, port, nodePort }: { address: string; port: number; nodePort: number | undefined },
+  { address, port, nodePort }: { address: AddressText; port: number; nodePort: number | undefined },
   from: NodeFacts,
   to: NodeFacts,
   macs: readonly Mac[],
 ): Target[] {
-  const parsed = parseAddress(address) as IpAddress;
+  const parsed = addressOfText(address);
   const [source, destination] = [from, to].map((node) => addressOf(node, parsed.family));
   const links = sharedLinks(from.facts, to.facts).filter(
     ({ prefix }) => prefix.address.family === parsed.family,

@@ -8,7 +8,6 @@ import {
   leadingMax,
   type WantedRow,
 } from "#core/delivery/mod.ts";
-import { parseAddress } from "#core/net/mod.ts";
 import type { Cell, Table } from "#core/table/mod.ts";
 import type { View } from "../part.ts";
 import { type CheckingNodes, checkOf, linkCheckOf, whyUncheckable } from "./check_paths.ts";
@@ -34,7 +33,7 @@ export function wantedRows(
   const { sample, routers, failing, routingBefore } = sources;
   if (clusterIpServices(settings.namespace).includes(service))
     return (announcements.known(service).view?.clusterIPs ?? [])
-      .filter((text) => parseAddress(text) && sample.families.has(text.includes(":")))
+      .filter((text) => sample.families.has(text.includes(":")))
       .map((address) => ({ address, path: "node", role: "cluster-ip", tenant: service }));
   const addresses = announcements.addressesOf(service);
   const isRouted = routes.isAnnounced(service);

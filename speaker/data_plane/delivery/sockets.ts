@@ -12,7 +12,7 @@ import {
 } from "#core/delivery/mod.ts";
 import type { Link } from "#core/l2/mod.ts";
 import {
-  addressFromBytes,
+  addressInField,
   addressToBytes,
   type Family,
   type IpAddress,
@@ -130,7 +130,7 @@ export class DeliverySockets implements SenderLinks {
     this.#sent.bytes.set(frame);
     if (link) this.#sockets.get(link.name)?.socket.send(this.#sent, frame.length);
     else {
-      const destination = addressFromBytes(segment.destination) as IpAddress;
+      const destination = addressInField(segment.destination);
       this.#open(destination.family)?.send(this.#sent, frame.length, destination);
     }
     return this.now();
