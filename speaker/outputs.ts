@@ -1,5 +1,6 @@
 import { addressCount } from "#core/config/mod.ts";
 import type { Speaker, SpeakerEvent } from "#core/speaker/mod.ts";
+import { logLineOf } from "#core/supervisor/mod.ts";
 import { defaultGateways } from "#io/mod.ts";
 import { ownPod, sharedValue } from "#k8s/mod.ts";
 import type { Outputs } from "./actions.ts";
@@ -26,6 +27,11 @@ export function openOutputs(
   const api = { client, namespace, log, clock, signal };
 
   dataPlane?.onEvent((event) => {
+    if (event.type === "feature-changed") {
+      const { level, message, fields } = logLineOf(event.change);
+      log[level](message, fields);
+      return;
+    }
     if (event.type === "interfaces") send({ type: "gateways", gateways: defaultGateways() });
     // Thousands of addresses have the same interfaces.
     send(event.type === "announced" ? { ...event, interfaces: sharedValue(event.interfaces) } : event);

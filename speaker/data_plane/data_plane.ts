@@ -1,9 +1,9 @@
 import { type StandInRequest, StandInSearch } from "#core/delivery/mod.ts";
-import type { DataPlaneAction, DataPlaneEvent } from "#core/speaker/mod.ts";
+import type { DataPlaneAction } from "#core/speaker/mod.ts";
 import { EventFd } from "#io/mod.ts";
 import { workerEntry } from "#k8s/image/mod.ts";
 import { AnswerPieces } from "./answer_pieces.ts";
-import type { Command, WorkerData, WorkerOptions } from "./protocol.ts";
+import type { Command, WorkerData, WorkerOptions, WorkerReport } from "./protocol.ts";
 
 /** The worker ends within milliseconds of its grace period; after this it is terminated. */
 const stopLimitMs = 1_000;
@@ -13,7 +13,7 @@ export class DataPlane {
   readonly #worker: Worker;
   readonly #port: MessagePort;
   readonly #bell = new EventFd();
-  readonly #listeners = new Set<(report: DataPlaneEvent) => void>();
+  readonly #listeners = new Set<(report: WorkerReport) => void>();
   readonly #ended: Promise<void>;
   readonly #answerPieces = new AnswerPieces();
   #isStopping = false;
@@ -24,7 +24,7 @@ export class DataPlane {
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;
     port1.addEventListener("message", (event) => {
-      const reports: readonly DataPlaneEvent[] = (event as MessageEvent).data;
+      const reports: readonly WorkerReport[] = (event as MessageEvent).data;
       for (const report of reports) for (const listener of this.#listeners) listener(report);
     });
     port1.start();
@@ -51,7 +51,7 @@ export class DataPlane {
   }
 
   /** Subscribes to all reports, in order; returns the function that unsubscribes. */
-  onEvent(listener: (report: DataPlaneEvent) => void): () => void {
+  onEvent(listener: (report: WorkerReport) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }

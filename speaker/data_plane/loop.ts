@@ -27,6 +27,7 @@ export interface Timed {
 export class Loop {
   readonly #poll = new PollSet();
   #sources: readonly Source[] = [];
+  #listSources: () => readonly Source[] = () => [];
   #isStale = true;
   isRunning = true;
   /** Known after a turn in which nothing expired. */
@@ -39,9 +40,9 @@ export class Loop {
     private readonly woken: (now: SteadyMs) => void = () => {},
   ) {}
 
-  /** Replaces the sources, also during a turn. */
-  watch(sources: readonly Source[]): void {
-    this.#sources = sources;
+  /** Replaces the sources, also during a turn. They are listed before the next wait, when no source is in the middle of a call. */
+  watch(listSources: () => readonly Source[]): void {
+    this.#listSources = listSources;
     this.#isStale = true;
   }
 
@@ -55,9 +56,13 @@ export class Loop {
 
   /** Blocks until a source is readable or the nearest deadline is reached. */
   wait(): void {
-    if (this.#isStale) this.#poll.watch(this.#sources.map((source) => source.fd));
-    this.#isStale = false;
-    this.#poll.wait((this.#wakeAt ?? this.#nearest()) - this.clock.steady());
+    let wakeAt: SteadyMs;
+    // An optional feature that fails in either step closes its sockets.
+    do {
+      if (this.#isStale) this.#updateSources();
+      wakeAt = this.#wakeAt ?? this.#nearest();
+    } while (this.#isStale);
+    this.#poll.wait(wakeAt - this.clock.steady());
   }
 
   /** Handles what {@link wait} has waited for. */
@@ -69,6 +74,13 @@ export class Loop {
 
   stop(): void {
     this.isRunning = false;
+  }
+
+  #updateSources(): void {
+    this.#isStale = false;
+    this.#wakeAt = undefined;
+    this.#sources = this.#listSources();
+    this.#poll.watch(this.#sources.map((source) => source.fd));
   }
 
   /**

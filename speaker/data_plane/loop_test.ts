@@ -28,7 +28,7 @@ test("Loop reads waiting data before it handles deadlines, and ends when stopped
     done.push("serve");
     source.bell.silence();
   });
-  loop.watch([source]);
+  loop.watch(() => [source]);
   loop.run();
   expect(done).toEqual(["serve", "tick"]);
   source.bell.close();
@@ -42,13 +42,13 @@ test("Loop does not serve a source that another one closed in the same turn", ()
     served.push("first");
     second.bell.close();
     first.bell.silence();
-    loop.watch([last]);
+    loop.watch(() => [last]);
   });
   const last = rung(() => {
     served.push("last");
     loop.stop();
   });
-  loop.watch([first, second]);
+  loop.watch(() => [first, second]);
   loop.run();
   expect(served).toEqual(["first", "last"]);
   first.bell.close();
@@ -63,7 +63,7 @@ test("Loop serves no source after stop()", () => {
     loop.stop();
   });
   const second = rung(() => void served.push("second"));
-  loop.watch([first, second]);
+  loop.watch(() => [first, second]);
   loop.run();
   expect(served).toEqual(["first"]);
   first.bell.close();

@@ -5,7 +5,8 @@
 
 import type { MessagePort } from "node:worker_threads";
 import type { StandInRequest } from "#core/delivery/mod.ts";
-import type { DataPlaneAction, OwnedAddress } from "#core/speaker/mod.ts";
+import type { DataPlaneAction, DataPlaneEvent, OwnedAddress } from "#core/speaker/mod.ts";
+import type { FeatureChange } from "#core/supervisor/mod.ts";
 
 export type Command =
   | Exclude<DataPlaneAction, { do: "answer" }>
@@ -17,6 +18,9 @@ export type Command =
    * passed, then closes every socket and ends.
    */
   | { do: "stop"; graceMs: number; standIn?: StandInRequest };
+
+/** The worker has no log of its own, so the main thread logs the changes of its features. */
+export type WorkerReport = DataPlaneEvent | { type: "feature-changed"; change: FeatureChange };
 
 /** "answer" crosses as the difference to the one before, and in pieces, so that requests are answered in between. */
 export interface AnswerPiece {

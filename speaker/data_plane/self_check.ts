@@ -25,6 +25,11 @@ export interface SelfCheckUser {
   changed(faults: SelfCheckFault[], now: SteadyMs): void;
   /** No interface carries the address, so it is not the socket's fault. */
   uncarried(entry: Owned, now: SteadyMs): void;
+  /** Replaces the port's socket. */
+  reopen(port: Port, now: SteadyMs): void;
+  openMissing(now: SteadyMs): void;
+  /** Passes a request to the responder, and returns its outcome. */
+  respond(port: Port, request: Uint8Array, reply: Uint8Array): unknown;
 }
 
 /**
@@ -48,7 +53,7 @@ export class SelfCheck implements Timed {
 
   constructor(
     private readonly owned: OwnedTable,
-    private readonly ports: Ports,
+    private readonly ports: Pick<Ports, "all" | "carries" | "missing">,
     private readonly user: SelfCheckUser,
     now: SteadyMs,
   ) {
@@ -70,14 +75,14 @@ export class SelfCheck implements Timed {
       const why = this.#fault(port, sample, isGroupsTurn);
       if (why === undefined) continue;
       faults.push({ interface: port.name, family: port.protocol.family, why });
-      this.ports.reopen(port, now);
+      this.user.reopen(port, now);
     }
     for (const { link, protocol } of this.ports.missing())
       faults.push({ interface: link.name, family: protocol.family, why: "its socket cannot be opened" });
     if (isGroupsTurn)
       this.#groupsAt = now + (this.owned.size > manyGroups ? manyGroupsIntervalMs : groupsIntervalMs);
     if (faults.length === 0 && this.#failures.size === 0) return;
-    this.ports.openMissing(now);
+    this.user.openMissing(now);
     this.#count(faults, now);
   }
 
@@ -120,10 +125,9 @@ export class SelfCheck implements Timed {
 
   /** Passes a request through the filter and the responder, as the kernel and the loop do. */
   #isAnswered(port: Port, entry: Owned): boolean {
-    const { protocol } = port;
-    const question = protocol.question(port, entry);
+    const question = port.protocol.question(port, entry);
     if (runBpf(port.filter, question, broadcastTo(port.index)) === 0) return false;
-    const outcome = protocol.respond(question, question.length, port, this.owned, this.#reply);
+    const outcome = this.user.respond(port, question, this.#reply);
     return outcome === entry && sameMacBytes(this.#reply, 6, port.mac, 0);
   }
 

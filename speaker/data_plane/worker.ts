@@ -11,28 +11,29 @@ import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { EventFd, preferShortSlices } from "#io/mod.ts";
 import { BfdSessions } from "./bfd/sessions.ts";
-import { DeliveryDriver } from "./delivery/delivery_driver.ts";
-import { StandInDriver } from "./delivery/stand_in_driver.ts";
 import { Ending } from "./ending.ts";
 import { Facts } from "./facts.ts";
-import { GarbageTimer } from "./garbage.ts";
+import { WorkerFeatures } from "./features.ts";
 import { InterfaceWatch } from "./interface_watch.ts";
+import { KnownStandIns } from "./known_stand_ins.ts";
 import { Layer2 } from "./layer2.ts";
 import { Loop } from "./loop.ts";
+import { addOptionalFeatures } from "./optional_features.ts";
 import { Outbox } from "./outbox.ts";
 import { Problems } from "./problems.ts";
-import type { Command, WorkerData } from "./protocol.ts";
+import type { Command, WorkerData, WorkerReport } from "./protocol.ts";
 import { RingDriver } from "./ring/ring_driver.ts";
-import { SelfCheck } from "./self_check.ts";
 
 const { options, port, bell: bellFd }: WorkerData = workerData;
 const clock = systemClock;
 const outbox = new Outbox((reports) => port.postMessage(reports));
-const report = (each: DataPlaneEvent) => outbox.add(each);
+const report = (each: WorkerReport) => outbox.add(each);
 const problems = new Problems(report);
 const bell = new EventFd(bellFd);
 const boot = Buffer.from(crypto.getRandomValues(new Uint8Array(6))).readUIntBE(0, 6) || 1;
 
+const features = new WorkerFeatures({ clock, report, socketsChanged: watch });
+const knownStandIns = new KnownStandIns();
 const ring = new RingDriver(options, boot, clock, reportOfRing, problems);
 const layer2 = new Layer2({
   clock,
@@ -49,49 +50,17 @@ const layer2 = new Layer2({
   random: Math.random,
 });
 // Addresses are taken over in the same turn as the ring's verdict.
-ring.onVerdict = (node, why, now) => layer2.lost(node, why, now, { hasStandIn: standIns.hasStandIn(node) });
+ring.onVerdict = (node, why, now) =>
+  layer2.lost(node, why, now, { hasStandIn: knownStandIns.hasStandIn(node) });
 ring.onMessage = (node, topic, payload, now) => {
   if (topic !== deliveryTopic) return layer2.receive(node, topic, payload, now);
   const message = decodeDelivery(payload);
-  if (message) for (const driver of [delivery, standIns]) driver.receive(node, message, now);
+  if (message) features.receive(node, message, now);
 };
 const facts = new Facts(Math.round(clock.now() / 1_000), (bytes, now) => ring.setFacts(bytes, now));
 const { hasNetAdmin, drainsOnCordon } = options;
 facts.set({ hasNetAdmin, knowsEgress: hasNetAdmin, knowsRounds: hasNetAdmin, drainsOnCordon }, 0);
 ring.onFlaps = (count, now) => facts.setFlaps(count, Math.round(clock.now() / 1_000), now);
-const delivery = new DeliveryDriver({
-  messenger: ring,
-  problems,
-  report,
-  socketsChanged: watch,
-  now: () => clock.steady(),
-});
-const standIns = new StandInDriver(options, {
-  messenger: ring,
-  facts,
-  sender: delivery.sender,
-  ports: layer2.ports,
-  takeoverDelayMs: () => ring.core.takeoverDelayMs,
-  heardAt: (node) => ring.core.heardAt(node),
-  problems,
-});
-const selfCheck = new SelfCheck(
-  layer2.owned,
-  layer2.ports,
-  {
-    changed(faults, now) {
-      facts.set({ isAnswering: faults.length === 0 }, now);
-      report({ type: "self-check", faults, at: clock.now() });
-    },
-    uncarried({ address, family, interfaces }, now) {
-      const which = interfaces.size > 0 ? `none of ${[...interfaces].join(", ")}` : "no interface";
-      const needs =
-        family === "ipv6" ? "up, with carrier, and with a link-local address" : "up and with carrier";
-      problems.report(`Cannot announce ${address}: ${which} is ${needs}`, now);
-    },
-  },
-  clock.steady(),
-);
 const bfd = new BfdSessions(clock, report, problems, watch);
 const interfaces = new InterfaceWatch(
   options.excludedInterfaces,
@@ -104,8 +73,7 @@ const interfaces = new InterfaceWatch(
     // An empty list, without even loopback, means that it is being read again.
     if (all.length > 0) facts.setInterfaces(usable, all, clock.steady());
     layer2.setLinks(usable, all, clock.steady());
-    delivery.sockets.setLinks(usable, all);
-    delivery.questions.setLinks(usable);
+    features.setLinks(usable, all);
     bfd.setLinks(all, clock.steady());
     watch();
   },
@@ -117,15 +85,17 @@ const ending = new Ending(
   () => layer2.isSilent && bfd.isSilent,
   () => loop.stop(),
 );
-// A BFD session may have a detection time of 30 ms.
-const garbage = new GarbageTimer(clock.steady(), () => bfd.isSilent);
-const loop = new Loop(
-  clock,
-  [ring, interfaces, layer2, selfCheck, bfd, standIns, delivery, delivery.questions, garbage, outbox, ending],
-  (now) => {
-    if (ring.core.isOverdue(now)) layer2.resume(now);
-  },
-);
+/** It is set from the command to stop until the goodbye. */
+let leaving: { graceMs: number } | undefined;
+const { delivery, standIns } = addOptionalFeatures(features, {
+  ...{ options, clock, ring, layer2, bfd, facts, problems },
+  report,
+  socketsChanged: watch,
+  goOnLeaving,
+});
+const loop = new Loop(clock, [ring, interfaces, layer2, bfd, ...features.timed(), outbox, ending], (now) => {
+  if (ring.core.isOverdue(now)) layer2.resume(now);
+});
 
 const handlers: {
   readonly [Name in Command["do"]]: (command: Extract<Command, { do: Name }>, now: SteadyMs) => void;
@@ -146,49 +116,55 @@ const handlers: {
   "set-takeover-delay": ({ delayMs }) => ring.core.setTakeoverDelay(delayMs),
   answered: ({ node }, now) => ring.core.answered(node, now),
   "set-bfd-sessions": ({ sessions }, now) => bfd.set(sessions, now),
-  "send-tries": ({ requests }, now) => delivery.send(requests, now),
-  "ask-in-advance": ({ standIn }, now) => standIns.askInAdvance(standIn, now),
-  "end-stand-in": (_, now) => standIns.end(now),
+  "send-tries": ({ requests }, now) => delivery.call((driver) => driver.send(requests, now)),
+  "ask-in-advance": ({ standIn }, now) => standIns.call((driver) => driver.askInAdvance(standIn, now)),
+  "end-stand-in": (_, now) => standIns.call((driver) => driver.end(now)),
   "set-facts": (command, now) => facts.set(command.facts, now),
   ping: () => report({ type: "ready" }),
-  stop: ({ standIn, graceMs }, now) =>
-    standIns.leave(standIn, now, (at) => {
-      ring.leave(at);
-      layer2.leave(at);
-      ending.begin(at, graceMs);
-    }),
+  stop({ standIn, graceMs }, now) {
+    leaving = { graceMs };
+    features.endRestarts();
+    const isSearching = standIns.call((driver) => driver.leave(standIn, now));
+    if (!isSearching) goOnLeaving(now);
+  },
 };
 
 preferShortSlices();
-// The garbage of loading the code; nothing waits for this thread yet.
-garbage.collectAll();
 watch();
 report({ type: "ready" });
 loop.run();
 ring.close();
 interfaces.close();
 layer2.ports.closeAll();
-delivery.sockets.close();
-delivery.questions.setLinks([]);
+features.close();
 bfd.leave(clock.steady());
 bfd.close();
 port.close();
 
 function watch(): void {
   // Requests first: those that arrived before another node's claim, or a command, are still answered.
-  loop.watch([
+  loop.watch(() => [
     ...layer2.ports.all,
     commands,
     ring,
     interfaces,
     ...bfd.sources(),
-    ...delivery.sockets.sources(),
-    ...delivery.questions.listeners,
+    ...features.sources(),
   ]);
 }
 
+function goOnLeaving(now: SteadyMs): void {
+  if (!leaving) return;
+  const { graceMs } = leaving;
+  leaving = undefined;
+  ring.leave(now);
+  layer2.leave(now);
+  ending.begin(now, graceMs);
+}
+
 function reportOfRing(event: DataPlaneEvent): void {
-  standIns.observe(event, clock.steady());
+  knownStandIns.observe(event);
+  features.observe(event, clock.steady());
   report(event);
 }
 

@@ -7,10 +7,12 @@ import {
   replyWithinMs,
   Sender,
 } from "#core/delivery/mod.ts";
-import type { Messenger } from "#core/l2/mod.ts";
+import type { Link, Messenger } from "#core/l2/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { Timed } from "../loop.ts";
+import type { WorkerFeature } from "../features.ts";
+import type { Source } from "../loop.ts";
+import type { UsableLink } from "../port_protocol.ts";
 import type { Problems } from "../problems.ts";
 import { Questions } from "./questions.ts";
 import { DeliverySockets } from "./sockets.ts";
@@ -27,10 +29,10 @@ export interface DeliveryDependencies {
 const waitMaxMs = 2 * replyWithinMs;
 
 /** Sends the tries of the delivery check, for the main thread and for other nodes. */
-export class DeliveryDriver implements Timed {
-  readonly sockets: DeliverySockets;
+export class DeliveryDriver implements WorkerFeature {
+  private readonly sockets: DeliverySockets;
   readonly sender: Sender;
-  readonly questions: Questions;
+  private readonly questions: Questions;
   /** One begins in each turn. On a busy node, all at once would hold up heartbeats, BFD and ARP for seconds. */
   #waiting: Parameters<Sender["run"]>[] = [];
 
@@ -45,6 +47,20 @@ export class DeliveryDriver implements Timed {
     this.sender = new Sender(this.sockets, Math.random);
   }
 
+  sources(): Source[] {
+    return [...this.sockets.sources(), ...this.questions.listeners];
+  }
+
+  setLinks(usable: readonly UsableLink[], all: readonly Link[]): void {
+    this.sockets.setLinks(usable, all);
+    this.questions.setLinks(usable);
+  }
+
+  close(): void {
+    this.sockets.close();
+    this.questions.setLinks([]);
+  }
+
   receive(node: string, message: DeliveryMessage, now: SteadyMs): void {
     const { number } = message;
     if (message.kind === "result")
@@ -57,10 +73,12 @@ export class DeliveryDriver implements Timed {
 
   nextDeadline(): SteadyMs {
     const at = this.sender.nextDeadline();
-    return this.#waiting.length > 0 || (at === Infinity && !this.sockets.isResting) ? 0 : at;
+    if (this.#waiting.length > 0 || (at === Infinity && !this.sockets.isResting)) return 0;
+    return Math.min(at, this.questions.nextDeadline());
   }
 
   tick(now: SteadyMs): void {
+    this.questions.tick(now);
     // If this thread was held up, its own delay would count against the node that it checks.
     if (this.sender.nextDeadline() <= now) this.sockets.readBacklog(now);
     this.sender.tick(now);

@@ -14,52 +14,46 @@ import {
 import type { Messenger } from "#core/l2/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { Facts } from "../facts.ts";
-import type { Timed } from "../loop.ts";
-import type { Ports } from "../ports.ts";
+import type { WorkerFeature } from "../features.ts";
 import type { Problems } from "../problems.ts";
 import type { WorkerOptions } from "../protocol.ts";
-import { TestAnswers } from "./test_answers.ts";
+import type { TestAnswers } from "./test_answers.ts";
 
 export interface StandInDependencies {
   readonly messenger: Messenger;
-  readonly facts: Facts;
-  readonly sender: Sender;
-  readonly ports: Ports;
+  readonly answers: TestAnswers;
   readonly problems: Problems;
+  readonly sendTries: Sender["run"];
+  /** Tells all speakers which node this one answers for. */
+  setStandsInFor(node: string | undefined, now: SteadyMs): void;
+  /** The search for this speaker's own stand-in is over. */
+  goOnLeaving(now: SteadyMs): void;
   /** The last sign of life of a speaker; Infinity if this one does not watch it. */
   heardAt(node: string): SteadyMs;
   takeoverDelayMs(): number;
 }
 
 /** Connects stand-ins to the worker's loop: this speaker's standing in for another, and its search for its own. */
-export class StandInDriver implements Timed {
+export class StandInDriver implements WorkerFeature {
   readonly #answers: TestAnswers;
   readonly #requests: AdvanceRequests;
   /** What this speaker has asked for in advance. */
   #own: { request: StandInRequest; repeatAt: SteadyMs } | undefined;
   #standIn: StandIn | undefined;
-  #search: { search: StandInSearch; done: (now: SteadyMs) => void } | undefined;
+  #search: StandInSearch | undefined;
   #isLeaving = false;
-  /** By live speaker: the node that it stands in for. */
-  readonly #standIns = new Map<string, string | undefined>();
 
   constructor(
     private readonly options: Pick<WorkerOptions, "node" | "heartbeatIntervalMs">,
     private readonly dependencies: StandInDependencies,
   ) {
-    this.#answers = new TestAnswers(dependencies.ports, dependencies.problems);
+    this.#answers = dependencies.answers;
     this.#requests = new AdvanceRequests(options.heartbeatIntervalMs, dependencies.heardAt);
   }
 
   /** The repetition of a request waits for the next heartbeat. */
   get slackMs(): number {
     return this.#own?.repeatAt === this.nextDeadline() ? this.options.heartbeatIntervalMs : 0;
-  }
-
-  /** Whether the node's addresses stay there although its speaker is gone. */
-  hasStandIn(node: string): boolean {
-    return this.#standIns.values().some((absent) => absent === node);
   }
 
   end(now: SteadyMs): void {
@@ -71,7 +65,7 @@ export class StandInDriver implements Timed {
       this.dependencies.problems.report(`Cannot stand in for node ${standIn.request.node}: ${why}`, now);
     }
     this.#standIn = undefined;
-    this.dependencies.facts.set({ standsInFor: undefined }, now);
+    this.dependencies.setStandsInFor(undefined, now);
   }
 
   /** Replaces the earlier request. */
@@ -83,27 +77,22 @@ export class StandInDriver implements Timed {
     if (request) this.#ask("in-advance", request, now);
   }
 
-  /** Looks for a stand-in, and calls back when it is time for the goodbye. */
-  leave(request: StandInRequest | undefined, now: SteadyMs, done: (now: SteadyMs) => void): void {
+  /** Returns whether it looks for a stand-in, so that the goodbye has to wait. */
+  leave(request: StandInRequest | undefined, now: SteadyMs): boolean {
     this.#isLeaving = true;
-    if (request) this.#search = { search: new StandInSearch(request, now), done };
-    else done(now);
+    this.#search = request && new StandInSearch(request, now);
+    return this.#search !== undefined;
   }
 
-  /** Follows what the ring reports about the other speakers. */
   observe(event: DataPlaneEvent, now: SteadyMs): void {
     if (event.type === "facts") {
       const facts = decodeSpeakerFacts(event.facts);
       const absent = typeof facts === "string" ? undefined : facts.standsInFor;
-      this.#standIns.set(event.node, absent);
-      if (absent === this.options.node) this.#search?.search.accepted(now);
+      if (absent === this.options.node) this.#search?.accepted(now);
       // Its main thread withdraws the request too, but later.
       if (typeof facts !== "string" && facts.failsCheck) this.#requests.forget(event.node);
     } else if (event.type === "member") {
-      if (event.state !== "alive") {
-        this.#standIns.delete(event.node);
-        this.#requests.forget(event.node);
-      }
+      if (event.state !== "alive") this.#requests.forget(event.node);
       if (event.node !== this.#standIn?.request.node) return;
       if (event.state === "alive") this.#standIn.speakerBack(now);
       // Its speaker runs, or it is too late: the backups have taken the addresses.
@@ -141,7 +130,7 @@ export class StandInDriver implements Timed {
       this.#requests.nextDeadline(),
       this.#own?.repeatAt ?? Infinity,
       this.#standIn?.nextDeadline() ?? Infinity,
-      this.#search?.search.nextDeadline() ?? Infinity,
+      this.#search?.nextDeadline() ?? Infinity,
     );
   }
 
@@ -149,12 +138,12 @@ export class StandInDriver implements Timed {
     for (const request of this.#requests.takeSilent(now)) this.#begin(request, "silent", now);
     if (this.#own && this.#own.repeatAt <= now) this.askInAdvance(this.#own.request, now);
     if (this.#standIn && this.#standIn.nextDeadline() <= now) this.#checkAbsent(this.#standIn, now);
-    if (!this.#search || this.#search.search.nextDeadline() > now) return;
-    const { search, done } = this.#search;
+    const search = this.#search;
+    if (!search || search.nextDeadline() > now) return;
     if (search.tick(now) === "ask") this.#ask("stand-in", search.request, now);
     else {
       this.#search = undefined;
-      done(now);
+      this.dependencies.goOnLeaving(now);
     }
   }
 
@@ -185,7 +174,7 @@ export class StandInDriver implements Timed {
     }
     this.#askObserver(standIn, now);
     for (const target of standIn.takeTargets())
-      this.dependencies.sender.run([{ target, syns: 1, acks: 0 }], now, ([tally], at) => {
+      this.dependencies.sendTries([{ target, syns: 1, acks: 0 }], now, ([tally], at) => {
         if (!tally || this.#standIn !== standIn) return;
         const { hasReplied } = standIn;
         standIn.result(tally, at, target);
@@ -207,7 +196,7 @@ export class StandInDriver implements Timed {
   }
 
   #publish({ isAccepted, request }: StandIn, now: SteadyMs): void {
-    if (isAccepted) this.dependencies.facts.set({ standsInFor: request.node }, now);
+    if (isAccepted) this.dependencies.setStandsInFor(request.node, now);
   }
 
   #send(node: string, message: DeliveryMessage, now: SteadyMs): void {

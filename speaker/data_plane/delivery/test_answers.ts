@@ -3,6 +3,7 @@ import { sameMacBytes, unaskedAnswer } from "#core/l2/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { sendFrame } from "#io/mod.ts";
+import type { WorkerScope } from "../features.ts";
 import type { Port } from "../port.ts";
 import type { Ports } from "../ports.ts";
 import type { Problems } from "../problems.ts";
@@ -25,6 +26,7 @@ export class TestAnswers {
   constructor(
     private readonly ports: Ports,
     private readonly problems: Problems,
+    private readonly scope: WorkerScope,
   ) {}
 
   /** A frame that cannot be sent counts as lost. */
@@ -40,11 +42,14 @@ export class TestAnswers {
       ({ mac, protocol }) => frame.length === protocol.frameBytes && sameMacBytes(frame, 0, mac, 0),
     );
     const until = now + listenMs;
-    const isListening = this.problems.attempt(now, () => {
-      for (const port of ports) port.listenToAll((received, at) => this.#receive(received, at), until);
-      return true;
-    });
-    if (!isListening) return false;
+    const receive = this.scope.guard((received: Uint8Array, at: SteadyMs) => this.#receive(received, at));
+    const listen = this.scope.essential(() =>
+      this.problems.attempt(now, () => {
+        for (const port of ports) port.listenToAll(receive, until);
+        return true;
+      }),
+    );
+    if (!listen()) return false;
     this.#awaited = [{ frame, until, heard }, ...this.#awaited.filter((each) => each.until > now)].slice(
       0,
       awaitedMax,

@@ -35,7 +35,7 @@ watch();
 loop.run();
 
 function watch(): void {
-  loop.watch([{ fd: 0, serve: readCommands }, interfaces, ...bfd.sources()]);
+  loop.watch(() => [{ fd: 0, serve: readCommands }, interfaces, ...bfd.sources()]);
 }
 
 function onReport({ sessions: reported }: { sessions: BfdSessionStatus[] }): void {

@@ -1,0 +1,150 @@
+/** The worker's optional features: how each is connected to the essential code, and what happens while it is stopped. */
+
+import type { TimeSource } from "#clock/mod.ts";
+import type { Messenger } from "#core/l2/mod.ts";
+import type { DataPlaneEvent, SelfCheckFault } from "#core/speaker/mod.ts";
+import type { Supervised } from "#core/supervisor/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+import type { BfdSessions } from "./bfd/sessions.ts";
+import { DeliveryDriver } from "./delivery/delivery_driver.ts";
+import { StandInDriver } from "./delivery/stand_in_driver.ts";
+import { TestAnswers } from "./delivery/test_answers.ts";
+import type { Facts } from "./facts.ts";
+import type { WorkerFeatureDefinition, WorkerFeatures, WorkerScope } from "./features.ts";
+import { GarbageTimer } from "./garbage.ts";
+import type { Layer2 } from "./layer2.ts";
+import type { Problems } from "./problems.ts";
+import type { WorkerOptions } from "./protocol.ts";
+import type { RingDriver } from "./ring/ring_driver.ts";
+import { SelfCheck } from "./self_check.ts";
+
+export interface Essentials {
+  readonly options: WorkerOptions;
+  readonly clock: TimeSource;
+  readonly ring: RingDriver;
+  readonly layer2: Layer2;
+  readonly bfd: BfdSessions;
+  readonly facts: Facts;
+  readonly problems: Problems;
+  report(event: DataPlaneEvent): void;
+  socketsChanged(): void;
+  /** Says goodbye to the other speakers, if the shutdown has been waiting for a stand-in. */
+  goOnLeaving(now: SteadyMs): void;
+}
+
+/** The features that the main thread sends commands to. */
+export interface CommandedFeatures {
+  readonly delivery: Supervised<DeliveryDriver>;
+  readonly standIns: Supervised<StandInDriver>;
+}
+
+export function addOptionalFeatures(features: WorkerFeatures, essentials: Essentials): CommandedFeatures {
+  features.add(selfCheck(essentials));
+  const standIns = features.add(standingIn(essentials, () => delivery));
+  const delivery = features.add(deliveryCheck(essentials));
+  features.add(garbageCollection(essentials));
+  return { delivery, standIns };
+}
+
+/** While the self-check is stopped, nothing could end a fault that it has reported. The node therefore counts as answering. */
+function selfCheck({
+  clock,
+  layer2,
+  facts,
+  problems,
+  report,
+}: Essentials): WorkerFeatureDefinition<SelfCheck> {
+  const { owned, ports } = layer2;
+  const changed = (faults: SelfCheckFault[], now: SteadyMs): void => {
+    facts.set({ isAnswering: faults.length === 0 }, now);
+    report({ type: "self-check", faults, at: clock.now() });
+  };
+  return {
+    name: "self-check",
+    create: ({ essential }) =>
+      new SelfCheck(
+        owned,
+        ports,
+        {
+          changed: essential(changed),
+          uncarried({ address, family, interfaces }, now) {
+            const which = interfaces.size > 0 ? `none of ${[...interfaces].join(", ")}` : "no interface";
+            const needs =
+              family === "ipv6" ? "up, with carrier, and with a link-local address" : "up and with carrier";
+            problems.report(`Cannot announce ${address}: ${which} is ${needs}`, now);
+          },
+          reopen: essential((port, now) => ports.reopen(port, now)),
+          openMissing: essential((now) => ports.openMissing(now)),
+          respond: essential((port, request, reply) =>
+            port.protocol.respond(request, request.length, port, owned, reply),
+          ),
+        },
+        clock.steady(),
+      ),
+    whenStopped: (now) => changed([], now),
+  };
+}
+
+/**
+ * While the check is stopped, the requests of other nodes get no result. That proves nothing to them, because only SYNs that
+ * were reported as sent count against a node.
+ */
+function deliveryCheck(essentials: Essentials): WorkerFeatureDefinition<DeliveryDriver> {
+  const { clock, ring, facts, problems, report, socketsChanged } = essentials;
+  return {
+    name: "delivery-check",
+    create: (scope) =>
+      new DeliveryDriver({
+        messenger: messengerOf(ring, scope),
+        problems,
+        report: scope.essential(report),
+        socketsChanged: scope.essential(socketsChanged),
+        now: () => clock.steady(),
+      }),
+    whenStopped: (now) => facts.set({ failsCheck: undefined, failingAddresses: [] }, now),
+  };
+}
+
+/** A stand-in checks the absent node with the sockets of the delivery check. Without them it gets no reply, and gives up. */
+function standingIn(
+  { options, ring, layer2, facts, problems, goOnLeaving }: Essentials,
+  delivery: () => Supervised<DeliveryDriver>,
+): WorkerFeatureDefinition<StandInDriver> {
+  return {
+    name: "stand-ins",
+    create: (scope) =>
+      new StandInDriver(options, {
+        messenger: messengerOf(ring, scope),
+        answers: new TestAnswers(layer2.ports, problems, scope),
+        setStandsInFor: scope.essential((node, now) => facts.set({ standsInFor: node }, now)),
+        goOnLeaving: scope.essential(goOnLeaving),
+        sendTries: (tries, now, done) =>
+          delivery().call(({ sender }) => sender.run(tries, now, scope.guard(done))),
+        takeoverDelayMs: () => ring.core.takeoverDelayMs,
+        heardAt: (node) => ring.core.heardAt(node),
+        problems,
+      }),
+    whenStopped(now) {
+      // The elections then give the absent node's addresses to other nodes.
+      facts.set({ standsInFor: undefined }, now);
+      goOnLeaving(now);
+    },
+  };
+}
+
+function garbageCollection({ clock, bfd }: Essentials): WorkerFeatureDefinition<GarbageTimer> {
+  return {
+    name: "garbage-collection",
+    create() {
+      // A BFD session may have a detection time of 30 ms, so it must not wait for a full collection.
+      const garbage = new GarbageTimer(clock.steady(), () => bfd.isSilent);
+      // At the first start, this frees the garbage of loading the code.
+      if (bfd.isSilent) garbage.collectAll();
+      return garbage;
+    },
+  };
+}
+
+function messengerOf(ring: RingDriver, { essential }: WorkerScope): Messenger {
+  return { send: essential((node, kind, payload, now) => ring.send(node, kind, payload, now)) };
+}
