@@ -21,6 +21,8 @@ export interface FeatureScope {
   guard<Args extends unknown[]>(callback: (...args: Args) => unknown): (...args: Args) => void;
   /** Watches a promise that nobody awaits. */
   spawn(task: Promise<unknown>): void;
+  /** Calls back when the run ends. Unlike in a listener of the signal, an exception there does not end the process. */
+  defer(cleanUp: () => void): void;
 }
 
 interface Runtime {
@@ -65,18 +67,31 @@ export class TaskSupervisor {
     until: AbortSignal = this.runtime.signal,
   ): Supervised<Instance> {
     let run = new AbortController();
+    let cleanUps = new DisposableStack();
+    const end = (): void => {
+      run.abort();
+      cleanUps.dispose();
+    };
     const supervised: Supervised<Instance> = this.#supervisor.supervise({
       name,
       start: (fail) => {
         run = new AbortController();
+        cleanUps = new DisposableStack();
         if (until.aborted) run.abort();
-        return create(scopeOf(this.runtime.clock, run.signal, fail));
+        return create(scopeOf(this.runtime.clock, run.signal, cleanUps, fail));
       },
-      stop: () => run.abort(),
+      stop: end,
     });
     const release = (): void => {
-      run.abort();
       this.#supervisor.release(supervised);
+      try {
+        end();
+      } catch (error) {
+        this.runtime.log.error("an optional feature has thrown an exception while it ended", {
+          feature: name,
+          stack: error instanceof Error ? error.stack : String(error),
+        });
+      }
       if (!supervised.isRunning) this.onChange();
     };
     if (until.aborted) release();
@@ -85,7 +100,25 @@ export class TaskSupervisor {
   }
 }
 
-function scopeOf(clock: Clock, signal: AbortSignal, failFeature: (error: unknown) => void): FeatureScope {
+/** Like `Supervised.call`, for work that returns a promise. */
+export async function callAsync<Instance, Result>(
+  supervised: Supervised<Instance>,
+  work: (instance: Instance) => Promise<Result>,
+): Promise<Result | undefined> {
+  try {
+    return await supervised.call(work);
+  } catch (error) {
+    supervised.fail(error);
+    return undefined;
+  }
+}
+
+function scopeOf(
+  clock: Clock,
+  signal: AbortSignal,
+  cleanUps: DisposableStack,
+  failFeature: (error: unknown) => void,
+): FeatureScope {
   // A late exception of an earlier run must not stop the current one.
   const fail = (error: unknown): void => {
     if (!signal.aborted) failFeature(error);
@@ -108,5 +141,6 @@ function scopeOf(clock: Clock, signal: AbortSignal, failFeature: (error: unknown
     random: () => clock.random(),
     after: (delayMs, callback) => clock.after(delayMs, guard(callback)),
   };
-  return { clock: guardedClock, signal, guard, spawn };
+  const defer = (cleanUp: () => void): void => (cleanUps.disposed ? cleanUp() : cleanUps.defer(cleanUp));
+  return { clock: guardedClock, signal, guard, spawn, defer };
 }

@@ -1,38 +1,35 @@
 import type { DataPlaneAction, SpeakerAction } from "#core/speaker/mod.ts";
 import type { Logger } from "#io/mod.ts";
-import type { BgpSpeaker, BgpStatuses, Routes } from "./bgp/mod.ts";
+import type { BgpSpeaker, Routes } from "./bgp/mod.ts";
 import { peerSettings } from "./bgp/mod.ts";
-import type { ServiceEvents } from "./cluster/mod.ts";
 import type { DataPlane } from "./data_plane/mod.ts";
-import type { ProxyChecks } from "./delivery/mod.ts";
-import type { DhcpPools } from "./dhcp/mod.ts";
-import type { kernelAsker, Reconciler } from "./kernel/mod.ts";
-import type { L2Statuses } from "./layer2/mod.ts";
-import type { Gossip, nodeAsker } from "./members/mod.ts";
+import type { DriverMemory, Essentials } from "./driver_context.ts";
+import type { KernelRequest } from "./kernel/mod.ts";
+import type { Gossip } from "./members/mod.ts";
 import type { SpeakerMetrics } from "./metrics.ts";
+import type { Rollout } from "./rollout_gate.ts";
 import type { Version } from "./status.ts";
-import type { Counters } from "./traffic/mod.ts";
+import type { Drivers } from "./supervised_drivers.ts";
 
-/** What a speaker acts on. One that only records has no data plane, memberlist or BGP statuses. */
+/** What a speaker acts on. One that only records has no data plane or memberlist. */
 export interface Outputs {
   readonly dataPlane?: DataPlane;
   readonly gossip?: Gossip;
-  readonly askNode: ReturnType<typeof nodeAsker>;
   readonly bgp: BgpSpeaker;
   readonly routes: Routes;
-  readonly reconciler: Reconciler;
-  readonly askKernel: ReturnType<typeof kernelAsker>;
-  readonly dhcp: DhcpPools;
-  readonly proxyChecks: ProxyChecks;
-  readonly l2Statuses: L2Statuses;
-  readonly bgpStatuses?: BgpStatuses;
-  readonly counters?: Counters;
-  readonly events: ServiceEvents;
-  readonly metrics: SpeakerMetrics;
+  readonly incumbents: Essentials["incumbents"];
+  readonly rollout: Rollout;
+  /** Everything that is optional. */
+  readonly drivers: Drivers;
+  readonly memory: DriverMemory;
+  /** Only the counter of failures is used directly. The other metrics are among the drivers. */
+  readonly metrics: Pick<SpeakerMetrics, "featureFailures">;
   readonly version: Version;
   readonly log: Logger;
 }
 
+const askKernel = (request: KernelRequest, { drivers }: Outputs) =>
+  drivers.kernel.call((kernel) => kernel.ask(request));
 const toDataPlane = (action: DataPlaneAction, { dataPlane }: Outputs) => dataPlane?.send(action);
 
 const handlers: {
@@ -56,10 +53,10 @@ const handlers: {
   "end-stand-in": toDataPlane,
   "set-facts": toDataPlane,
 
-  "set-kernel": (order, { reconciler }) => reconciler.set(order),
-  "resolve-neighbours": (request, { askKernel }) => void askKernel(request),
-  "probe-paths": (request, { askKernel }) => void askKernel(request),
-  "forget-flows": (request, { askKernel }) => void askKernel(request),
+  "set-kernel": (order, { drivers }) => drivers.kernel.call(({ reconciler }) => reconciler.set(order)),
+  "resolve-neighbours": askKernel,
+  "probe-paths": askKernel,
+  "forget-flows": askKernel,
 
   "set-peers"({ peers, isDraining }, { routes, bgp }) {
     routes.setPeers(peerSettings(peers));
@@ -76,39 +73,57 @@ const handlers: {
   "probe-rarely": ({ isRare }, { gossip }) => gossip?.probeRarely(isRare),
   "declare-dead": ({ node }, { gossip }) => gossip?.declareDead(node),
   "confirm-alive": ({ node }, { gossip }) => gossip?.confirmAlive(node),
-  "ask-node": (action, { askNode }) => askNode(action),
+  "ask-node": (action, { drivers }) => drivers["dead-nodes"].call((askNode) => askNode(action)),
   "ask-member": ({ node }, { gossip }) => gossip?.askMember(node),
 
-  "run-dhcp": ({ own, pools }, { dhcp }) => dhcp.set(own, pools),
-  "check-proxy": ({ checks }, { proxyChecks }) => proxyChecks.set(checks),
-
-  "write-l2-status": ({ service, addresses }, { l2Statuses }) => l2Statuses.set(service, addresses),
-  "write-bgp-status": ({ service, peers }, { bgpStatuses }) => bgpStatuses?.servicePeers(service, peers),
-  "delete-old-statuses"(_, { l2Statuses, bgpStatuses }) {
-    l2Statuses.start();
-    bgpStatuses?.start();
-  },
-  "report-assigned": ({ service, protocol }, { events }) => events.nodeAssigned(service, protocol),
-  "report-failure": ({ services, why }, { events }) => events.announceFailed(services, why),
-  "report-takeover": (takeover, { events }) => events.announcerLost(takeover.services, takeover),
-  "report-not-delivering": ({ service, why }, { events }) => events.nodeNotDelivering(service, why),
-  "report-routes-refused": ({ peer, why }, { events }) => events.routesRefused(peer, why),
-  "report-conflict"({ services, conflict }, { events, metrics }) {
-    metrics.conflictFrames.inc({ ip: conflict.address });
-    events.addressConflict(services, conflict);
+  "run-dhcp": ({ own, pools }, { drivers }) => drivers.dhcp.call((dhcp) => dhcp.set(own, pools)),
+  "check-proxy"({ checks }, { drivers, memory }) {
+    memory.proxyChecks = checks;
+    drivers["proxy-checks"].call((proxyChecks) => proxyChecks.set(checks));
   },
 
-  "record-change"({ change }, { metrics, log }) {
+  "write-l2-status"({ service, addresses }, { drivers, memory }) {
+    memory.setLayer2Addresses(service, addresses);
+    drivers["layer2-statuses"].call((statuses) => statuses.set(service, addresses));
+  },
+  "write-bgp-status"({ service, peers }, { drivers, memory }) {
+    memory.setBgpPeers(service, peers);
+    drivers["bgp-statuses"].call((statuses) => statuses.servicePeers(service, peers));
+  },
+  "delete-old-statuses"(_, { drivers, memory }) {
+    memory.areStatusesComplete = true;
+    drivers["layer2-statuses"].call((statuses) => statuses.start());
+    drivers["bgp-statuses"].call((statuses) => statuses.start());
+  },
+  "report-assigned": ({ service, protocol }, { drivers }) =>
+    drivers.events.call((events) => events.nodeAssigned(service, protocol)),
+  "report-failure": ({ services, why }, { drivers }) =>
+    drivers.events.call((events) => events.announceFailed(services, why)),
+  "report-takeover": (takeover, { drivers }) =>
+    drivers.events.call((events) => events.announcerLost(takeover.services, takeover)),
+  "report-not-delivering": ({ service, why }, { drivers }) =>
+    drivers.events.call((events) => events.nodeNotDelivering(service, why)),
+  "report-routes-refused": ({ peer, why }, { drivers }) =>
+    drivers.events.call((events) => events.routesRefused(peer, why)),
+  "report-conflict"({ services, conflict }, { drivers }) {
+    drivers.metrics.call((metrics) => metrics.conflictFrames.inc({ ip: conflict.address }));
+    drivers.events.call((events) => events.addressConflict(services, conflict));
+  },
+
+  "record-change"({ change }, { drivers, log }) {
     const { kind, protocol, why } = change;
     log[kind === "conflict" || kind === "lost" ? "warn" : "info"](`address ${kind}`, {
       ...change,
       why: why.code,
     });
-    if (protocol === "layer2" && kind !== "conflict") metrics.moved(change);
+    if (protocol === "layer2" && kind !== "conflict")
+      drivers.metrics.call((metrics) => metrics.moved(change));
   },
-  "count-decision": (_, { metrics }) => metrics.updates.inc(),
-  "count-ring-verdicts": ({ count }, { metrics }) => metrics.ringVerdicts.inc(count),
-  "forget-address": ({ address }, { metrics }) => metrics.conflictFrames.remove({ ip: address }),
+  "count-decision": (_, { drivers }) => drivers.metrics.call((metrics) => metrics.updates.inc()),
+  "count-ring-verdicts": ({ count }, { drivers }) =>
+    drivers.metrics.call((metrics) => metrics.ringVerdicts.inc(count)),
+  "forget-address": ({ address }, { drivers }) =>
+    drivers.metrics.call((metrics) => metrics.conflictFrames.remove({ ip: address })),
   log: ({ level, message, fields }, { log }) => log[level](message, fields),
   "publish-measurements": ({ services }, { version }) => version.refresh(services),
 };

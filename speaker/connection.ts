@@ -20,7 +20,7 @@ export interface SpeakerDependencies {
   clock?: Clock;
   connect?: typeof connectKubernetes;
   dataPlaneOf?: typeof openDataPlane;
-  kernel?: Kernel;
+  openKernel?: () => Kernel;
 }
 
 /** A running speaker's connection to the cluster, with what it is observed by. */

@@ -77,13 +77,18 @@ async function speaker(nodes = ["node1", "node2", "node3"]) {
   const core = testSpeaker({}, { neighbourMacs: () => new Map([["192.168.1.13", "02:00:00:00:00:13"]]) });
   const inbox = new Inbox();
   end.signal.addEventListener("abort", () => inbox.close());
-  const outputs = openOutputs(connection, { dataPlane: dataPlane as never }, core, inbox.send);
+  const outputs = openOutputs(
+    connection,
+    { dataPlane: dataPlane as never, finished: end.signal },
+    core,
+    inbox.send,
+  );
   const configuration = new SpeakerConfiguration(connection, inbox.send);
   metrics.watch(core, outputs.bgp);
   void runLoop(core, inbox, clock, (action) => carryOut(action, outputs));
   // The test chooses when the caches count as complete.
   const unlessSynced = (event: SpeakerEvent) => event.type !== "synced" && inbox.send(event);
-  void sendClusterEvents(cluster, outputs.l2Statuses, configuration, unlessSynced);
+  void sendClusterEvents(cluster, outputs.incumbents, configuration, unlessSynced);
   // Lets all caches list and watch.
   await clock.advance(0);
   const pass = async (ms = 0) => {

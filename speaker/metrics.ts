@@ -1,3 +1,4 @@
+import type { Counter, Gauge } from "prom-client";
 import type {
   AddressChange,
   AddressTraffic,
@@ -9,6 +10,7 @@ import type { RingState } from "#core/membership/ring/mod.ts";
 import { hostPort } from "#core/net/mod.ts";
 import type { Speaker } from "#core/speaker/mod.ts";
 import { bfdPeerText } from "#core/speaker/mod.ts";
+import type { Supervised } from "#core/supervisor/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { ComponentMetrics } from "#server/metrics/mod.ts";
 import type { BgpSpeaker } from "./bgp/mod.ts";
@@ -44,10 +46,35 @@ export class SpeakerMetrics extends ComponentMetrics {
     "ARP and NDP frames in which another host claimed an address of this node",
     ["ip"],
   );
+  readonly featureFailures = this.counter(
+    "metallb_feature_failures_total",
+    "Times that an optional feature has stopped because of a bug",
+    ["feature"],
+  );
+  /** It is undefined while the base class adds the series of the process, so those are always served. */
+  private collector: Pick<Supervised<unknown>, "call"> | undefined;
 
   constructor({ node, version }: { node: string; version: string }) {
     super(version);
     this.#node = node;
+  }
+
+  /** An exception in a series that is added from now on stops that feature, and does not fail the scrape. */
+  collectThrough(feature: Pick<Supervised<unknown>, "call">): void {
+    this.collector = feature;
+  }
+
+  protected override live(name: string, help: string, labels: string[], fill: (gauge: Gauge) => void): void {
+    super.live(name, help, labels, collectedBy(this.collector, fill));
+  }
+
+  protected override liveCounter(
+    name: string,
+    help: string,
+    labels: string[],
+    fill: (counter: Counter) => void,
+  ): void {
+    super.liveCounter(name, help, labels, collectedBy(this.collector, fill));
   }
 
   /** Reads the current state at each scrape. */
@@ -64,7 +91,7 @@ export class SpeakerMetrics extends ComponentMetrics {
 
   /** The series of `--net-admin`. An address has them from its first packet on. */
   watchTraffic(
-    counters: { traffic: AddressTraffic[]; connections?: number },
+    counters: () => { traffic: AddressTraffic[]; connections?: number } | undefined,
     { parts, view }: Speaker,
   ): void {
     const node = this.#node;
@@ -90,7 +117,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     ] as const;
     for (const [name, help, field] of families) {
       this.liveCounter(`metallb_traffic_${name}_total`, help, ["ip", "node"], (counter) => {
-        for (const each of counters.traffic) counter.inc({ ip: each.address, node }, each[field]);
+        for (const each of counters()?.traffic ?? []) counter.inc({ ip: each.address, node }, each[field]);
       });
     }
     const read = (name: string, help: string, value: (state: NetAdminState) => number | undefined): void =>
@@ -101,7 +128,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     read(
       "metallb_traffic_drained_connections",
       "Connections that this node still serves while it is drained",
-      () => counters.connections,
+      () => counters()?.connections,
     );
     read(
       "metallb_traffic_rules_ok_bool",
@@ -317,4 +344,11 @@ function peerLabels(bgp: BgpSpeaker) {
 
 function total(messages: BgpMessageCounts): number {
   return Object.values(messages).reduce((sum: number, count: number) => sum + count, 0);
+}
+
+function collectedBy<Metric>(
+  collector: Pick<Supervised<unknown>, "call"> | undefined,
+  fill: (metric: Metric) => void,
+): (metric: Metric) => void {
+  return collector ? (metric) => collector.call(() => fill(metric)) : fill;
 }

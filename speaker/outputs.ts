@@ -1,30 +1,28 @@
-import { addressCount } from "#core/config/mod.ts";
 import type { Speaker, SpeakerEvent } from "#core/speaker/mod.ts";
 import { logLineOf } from "#core/supervisor/mod.ts";
 import { defaultGateways } from "#io/mod.ts";
-import { ownPod, sharedValue } from "#k8s/mod.ts";
+import { sharedValue } from "#k8s/mod.ts";
 import type { Outputs } from "./actions.ts";
-import { BgpSpeaker, openBgpStatuses, Routes } from "./bgp/mod.ts";
-import { ServiceEvents } from "./cluster/mod.ts";
-import type { Connection } from "./connection.ts";
-import { ProxyChecks } from "./delivery/mod.ts";
-import { DhcpPools } from "./dhcp/mod.ts";
-import { type Kernel, kernelAsker, LinuxKernel, Reconciler } from "./kernel/mod.ts";
-import { L2Statuses } from "./layer2/mod.ts";
-import { nodeAsker } from "./members/mod.ts";
-import { Counters } from "./traffic/mod.ts";
+import { BgpSpeaker, Routes } from "./bgp/mod.ts";
+import type { Connection, SpeakerDependencies } from "./connection.ts";
+import { DriverMemory } from "./driver_context.ts";
+import { Incumbents } from "./layer2/mod.ts";
+import { Rollout } from "./rollout_gate.ts";
+import { superviseDrivers } from "./supervised_drivers.ts";
+
+interface Given extends Pick<Outputs, "dataPlane" | "gossip">, Pick<SpeakerDependencies, "openKernel"> {
+  /** Aborts when the speaker has stopped. Some drivers still work after it has begun to stop. */
+  readonly finished: AbortSignal;
+}
 
 /** Opens what a speaker acts on. What they learn from the network is sent back as events. */
 export function openOutputs(
   connection: Connection,
-  { dataPlane, gossip, ...given }: Pick<Outputs, "dataPlane" | "gossip"> & { kernel?: Kernel },
+  { dataPlane, gossip, openKernel, finished }: Given,
   speaker: Speaker,
   send: (event: SpeakerEvent) => void,
 ): Outputs {
-  const { options, client, namespace, cluster, recorder, metrics, version, log, clock, signal } = connection;
-  const { nodeName: node, recordOnly } = options;
-  const kernel = given.kernel ?? new LinuxKernel(options.netAdmin?.routeProtocol ?? 0, clock);
-  const api = { client, namespace, log, clock, signal };
+  const { options, cluster, metrics, version, log } = connection;
 
   dataPlane?.onEvent((event) => {
     if (event.type === "feature-changed") {
@@ -41,69 +39,21 @@ export function openOutputs(
   if (dataPlane) gossip?.refuteAfter(() => dataPlane.ping());
   gossip?.onAnswer((node) => dataPlane?.send({ do: "answered", node }));
 
-  const bgpStatuses = openBgpStatuses({ ...api, options });
-  const bgp = new BgpSpeaker({
-    nodeName: node,
+  const bgp: BgpSpeaker = new BgpSpeaker({
+    nodeName: options.nodeName,
     onChange(sessions) {
       send({ type: "bgp-sessions", sessions, imports: bgp.imports() });
-      bgpStatuses?.sessions(sessions);
+      drivers["bgp-statuses"].call((statuses) => statuses.sessions(sessions));
     },
     log: (level, peer, message) => log[level](message, { protocol: "bgp", peer }),
   });
   const routes = new Routes(bgp, (services) => send({ type: "routes-progressed", services }));
 
-  const dhcp = new DhcpPools({
-    node,
-    log,
-    clock,
-    interfaces: () => speaker.view.interfaces ?? [],
-    changed: () => version.bump(),
-  });
-  const proxyChecks = new ProxyChecks({
-    nodeAddresses: () => [...(cluster.nodes.get(node)?.internalIPs ?? []), "127.0.0.1"],
-    found: (service, result) => send({ type: "proxy-check", service, result }),
-    signal,
-    clock,
-  });
-  const l2Statuses = new L2Statuses({
-    ...api,
-    node,
-    informer: cluster.l2Statuses,
-    isSplit: (service) => addressCount(cluster.services.get(service)?.annotations ?? {}) !== 1,
-    pod: ownPod(client, namespace, options.podName),
-    isRecordOnly: recordOnly,
-  });
-  const events = new ServiceEvents({
-    recorder,
-    node,
-    service: (key) => cluster.services.get(key),
-    peer: (name) => ({
-      namespace,
-      uid: [...cluster.peers.values()].find(({ metadata }) => metadata.name === name)?.metadata.uid,
-    }),
-    clock,
-  });
-  return {
-    dataPlane,
-    gossip,
-    askKernel: kernelAsker(kernel, send, connection),
-    askNode: nodeAsker(send, signal),
-    bgp,
-    routes,
-    reconciler: new Reconciler(kernel, {
-      send,
-      repairing: (area) => metrics.kernelRepairs.inc({ area }),
-      log,
-      clock,
-    }),
-    dhcp,
-    proxyChecks,
-    l2Statuses,
-    bgpStatuses,
-    counters: options.netAdmin && new Counters(connection, kernel, speaker, send),
-    events,
-    metrics,
-    version,
-    log,
-  };
+  const incumbents = new Incumbents(cluster.l2Statuses);
+  const rollout = new Rollout(connection, speaker, bgp);
+  const memory = new DriverMemory();
+  const essentials = { speaker, bgp, incumbents, rollout, memory, openKernel, send };
+  const drivers = superviseDrivers(connection, essentials, finished);
+  metrics.collectThrough(drivers.metrics);
+  return { dataPlane, gossip, bgp, routes, incumbents, rollout, drivers, memory, metrics, version, log };
 }

@@ -15,11 +15,12 @@ import type { Connection } from "./connection.ts";
 
 const checkEveryMs = 500;
 
-/**
- * Keeps a new speaker unready until it has the BGP sessions of its predecessor; `core/cluster/rollout.ts` has the rules. The
- * speaker announces as usual while it waits. Once the wait is over, it never begins again.
- */
-export class RolloutGate {
+function reasonToWaitFor(peer: string): string {
+  return `the BGP session with ${peer} is not established yet`;
+}
+
+/** Whether a new speaker still waits for BGP sessions. This is essential: it outlives a gate that fails, and decides without it. */
+export class Rollout {
   state: NonNullable<SpeakerState["rollout"]> = { isDone: false, awaitedPeers: [] };
 
   constructor(
@@ -28,20 +29,75 @@ export class RolloutGate {
     private readonly bgp: BgpSpeaker,
   ) {}
 
+  /**
+   * The reasons for `/readyz` while the gate is stopped. Nobody knows then which sessions the predecessor had, so the speaker
+   * waits for all of them. That may hold an update up until the Pod is annotated, but it cannot take the last route away.
+   */
+  waitingWithoutGate(): string[] {
+    if (this.state.isDone) return [];
+    const peers = this.mayWait() ? this.#peersWithoutRoutes() : [];
+    this.report(peers);
+    return peers.map(reasonToWaitFor);
+  }
+
+  #peersWithoutRoutes(): string[] {
+    const accepted = new Set(this.speaker.view.config.peers.map(({ name }) => name));
+    const names = Array.from(this.connection.cluster.peers.values(), ({ metadata }) => metadata.name);
+    const rejected = names.filter((name) => !accepted.has(name));
+    const down = this.bgp
+      .sessions()
+      .filter(({ state, pending = 0 }) => state !== "Established" || pending > 0);
+    return [...down.map(({ peer }) => peer), ...rejected].sort();
+  }
+
+  mayWait(): boolean {
+    const { options, cluster, namespace } = this.connection;
+    if (options.recordOnly || cluster.speakers.get(`${namespace}/${options.podName}`)?.skipsSessionWait)
+      return false;
+    // Speakers that cannot reach each other take an unready Pod for dead, so a second node would answer ARP for our addresses.
+    const { members, config } = this.speaker.view;
+    return config.l2Advertisements.length === 0 || members.list().some(({ by }) => by !== "pod");
+  }
+
+  report(awaitedPeers: string[]): void {
+    const state = { isDone: awaitedPeers.length === 0, awaitedPeers };
+    if (isEqual(state, this.state)) return;
+    this.state = state;
+    const { log, version } = this.connection;
+    if (!state.isDone)
+      log.info("the speaker becomes ready when it has its predecessor's BGP sessions", {
+        peers: awaitedPeers.join(),
+      });
+    version.bump();
+  }
+}
+
+/**
+ * Keeps a new speaker unready until it has the BGP sessions of its predecessor; `core/cluster/rollout.ts` has the rules. The
+ * speaker announces as usual while it waits. Once the wait is over, it never begins again.
+ */
+export class RolloutGate {
+  constructor(
+    private readonly connection: Connection,
+    private readonly speaker: Speaker,
+    private readonly bgp: BgpSpeaker,
+    private readonly rollout: Rollout,
+  ) {}
+
   /** The reasons for `/readyz`. Call this only after the speaker has taken its addresses. */
   waitingFor(): string[] {
-    const { isDone, awaitedPeers } = this.state;
+    const { isDone, awaitedPeers } = this.rollout.state;
     if (isDone) return [];
     const peers = awaitedPeers.length > 0 ? awaitedPeers : this.#missingSessions().map(({ peer }) => peer);
-    if (peers.length === 0) this.#report([]);
-    return peers.map((peer) => `the BGP session with ${peer} is not established yet`);
+    if (peers.length === 0) this.rollout.report([]);
+    return peers.map(reasonToWaitFor);
   }
 
   async run(): Promise<void> {
     const { clock, signal } = this.connection;
     while (this.speaker.view.phase !== "running" && !signal.aborted) await sleep(clock, checkEveryMs, signal);
-    if (signal.aborted || this.state.isDone) return;
-    if (this.#missingSessions().length === 0) this.#report([]);
+    if (signal.aborted || this.rollout.state.isDone) return;
+    if (this.#missingSessions().length === 0) this.rollout.report([]);
     else await this.#awaitSessions();
   }
 
@@ -64,7 +120,7 @@ export class RolloutGate {
     });
     await whenAnswered({ peers, sessions });
     const beganAt = clock.steady();
-    while (!signal.aborted && !this.state.isDone) {
+    while (!signal.aborted && !this.rollout.state.isDone) {
       // The status objects of a dead node still say "Established", but its Pod does not stay ready.
       const readyPods = [...cluster.speakers.values()].filter((pod) => pod.ready && pod.nodeName !== node);
       const readyNodes = new Set(readyPods.map(({ nodeName }) => nodeName));
@@ -78,7 +134,7 @@ export class RolloutGate {
           waitedMs: clock.steady() - beganAt,
         }),
       );
-      this.#report(awaited.map(({ peer }) => peer).sort());
+      this.rollout.report(awaited.map(({ peer }) => peer).sort());
       await sleep(clock, checkEveryMs, signal);
     }
     finished.abort();
@@ -86,7 +142,7 @@ export class RolloutGate {
 
   /** The sessions that are down or have routes left to send. A BGPPeer that this speaker rejects has no session, and counts too. */
   #missingSessions(): SessionIdentity[] {
-    if (!this.#mayWait()) return [];
+    if (!this.rollout.mayWait()) return [];
     const { options, cluster } = this.connection;
     const labels = cluster.nodes.get(options.nodeName)?.labels ?? {};
     const sessions = this.bgp.sessions();
@@ -101,26 +157,5 @@ export class RolloutGate {
       ...sessions.filter(({ state, pending = 0 }) => state !== "Established" || pending > 0),
       ...rejected,
     ];
-  }
-
-  #mayWait(): boolean {
-    const { options, cluster, namespace } = this.connection;
-    if (options.recordOnly || cluster.speakers.get(`${namespace}/${options.podName}`)?.skipsSessionWait)
-      return false;
-    // Speakers that cannot reach each other take an unready Pod for dead, so a second node would answer ARP for our addresses.
-    const { members, config } = this.speaker.view;
-    return config.l2Advertisements.length === 0 || members.list().some(({ by }) => by !== "pod");
-  }
-
-  #report(awaitedPeers: string[]): void {
-    const state = { isDone: awaitedPeers.length === 0, awaitedPeers };
-    if (isEqual(state, this.state)) return;
-    this.state = state;
-    const { log, version } = this.connection;
-    if (!state.isDone)
-      log.info("the speaker becomes ready when it has its predecessor's BGP sessions", {
-        peers: awaitedPeers.join(),
-      });
-    version.bump();
   }
 }

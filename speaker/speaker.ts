@@ -1,7 +1,7 @@
 import { momentOf } from "#clock/mod.ts";
 import type { SpeakerState } from "#core/cluster/mod.ts";
 import { Speaker } from "#core/speaker/mod.ts";
-import { createLogger, watchCpuLimit, watchMemoryLimit } from "#io/mod.ts";
+import { callAsync, createLogger } from "#io/mod.ts";
 import {
   ApiContact,
   connectKubernetes,
@@ -11,26 +11,33 @@ import {
   systemClock,
   watchForSpeaker,
 } from "#k8s/mod.ts";
-import { type Probes, startWithProbes } from "#server/speaker/mod.ts";
+import { type ProbeAnswer, type Probes, startWithProbes } from "#server/speaker/mod.ts";
 import { carryOut, type Outputs } from "./actions.ts";
-import { SpeakerConfiguration, sendClusterEvents, UninstallWatch } from "./cluster/mod.ts";
+import { SpeakerConfiguration, sendClusterEvents } from "./cluster/mod.ts";
 import type { Connection, SpeakerDependencies } from "./connection.ts";
 import { openDataPlane } from "./data_plane/mod.ts";
 import { kernelTables } from "./kernel/mod.ts";
-import { Prober } from "./layer2/mod.ts";
 import { Inbox, runLoop } from "./loop.ts";
 import { openMemberlist, ringSecret, watchOwnAddress } from "./members/mod.ts";
 import { SpeakerMetrics } from "./metrics.ts";
 import type { SpeakerOptions } from "./options.ts";
 import { openOutputs } from "./outputs.ts";
-import { RolloutGate } from "./rollout_gate.ts";
 import { serveSpeaker } from "./serving.ts";
 import { Version } from "./status.ts";
+import type { Drivers } from "./supervised_drivers.ts";
+import type { Counters } from "./traffic/mod.ts";
 
 /** Time for other nodes to take this node's addresses; they need a fraction of it. */
 const handoverGraceMs = 1_500;
 /** Time for BGP to end its sessions while BFD still runs. */
 const bfdGraceMs = 2_000;
+
+const probesStopped: ProbeAnswer = {
+  status: 503,
+  body: {
+    error: "this speaker's address probes have stopped because of a bug, and will start again after a pause",
+  },
+};
 
 export interface RunningSpeaker {
   /** Hands the addresses over, ends the sessions, then closes everything. */
@@ -65,17 +72,17 @@ async function start(
   const { parts, view } = speaker;
   const inbox = new Inbox();
   const { send } = inbox;
-  watchCpuLimit(connection, (millicores) => send({ type: "cpu-limit", millicores }));
+  const finished = new AbortController();
   const outputs: Outputs = openOutputs(
     connection,
-    { dataPlane, gossip, kernel: dependencies.kernel },
+    { dataPlane, gossip, openKernel: dependencies.openKernel, finished: finished.signal },
     speaker,
     send,
   );
+  const { drivers, rollout } = outputs;
   const configuration = new SpeakerConfiguration(connection, send);
   metrics.watch(speaker, outputs.bgp);
-  if (outputs.counters) metrics.watchTraffic(outputs.counters, speaker);
-  void outputs.counters?.run();
+  if (options.netAdmin) metrics.watchTraffic(() => countsOf(drivers), speaker);
   const loop = runLoop(
     speaker,
     inbox,
@@ -84,7 +91,7 @@ async function start(
     (isUrgent) => connection.version.bump(isUrgent),
   );
   // Not awaited, so that metrics and state are served even if the API server is unavailable.
-  void sendClusterEvents(cluster, outputs.l2Statuses, configuration, send);
+  void sendClusterEvents(cluster, outputs.incumbents, configuration, send);
   const changedAddress = watchOwnAddress(options.nodeName, options.memberlistAddress);
   onAnyChange(cluster.speakers, () => {
     const address = gossip && changedAddress(cluster.speakers.values());
@@ -94,24 +101,12 @@ async function start(
     dependencies.exit?.();
   });
 
-  const rollout = new RolloutGate(connection, speaker, outputs.bgp);
-  void rollout.run();
   const waitingFor = (): string[] => {
     if (!view.isSynced) return ["Services, nodes and configuration are not listed yet"];
     return parts.startup.isTakingOver(view)
       ? ["this node has not taken its addresses yet"]
-      : rollout.waitingFor();
+      : (drivers["rollout-gate"].call((gate) => gate.waitingFor()) ?? rollout.waitingWithoutGate());
   };
-  let isMemoryFull: true | undefined;
-  watchMemoryLimit(connection, (isFull) => {
-    isMemoryFull = isFull || undefined;
-    connection.version.bump();
-  });
-  const prober = new Prober({
-    interfaces: () => view.interfaces ?? [],
-    pools: () => configuration.config?.pools.flatMap(({ ranges }) => ranges) ?? [],
-    subnets: () => view.reported.last(options.nodeName)?.interfaces ?? [],
-  });
   const started = momentOf(clock);
   const served = await serveSpeaker(connection, {
     state: () => ({
@@ -120,30 +115,35 @@ async function start(
       startedMsAgo: Math.round(clock.steady() - started.steadyMs),
       reportedAt: clock.now(),
       rollout: rollout.state,
-      isMemoryFull,
+      isMemoryFull: drivers["memory-limit"].call(({ isFull }) => isFull) || undefined,
       issues: [...configuration.issues],
     }),
     tables: speaker.tables,
     sourceOf: (pod) => parts.egress.sourceOf(pod),
-    beforeScrape: async () => outputs.counters?.beforeScrape(),
+    beforeScrape: () => callAsync(drivers["traffic-counters"], (counters) => counters.beforeScrape()),
     waitingFor,
-    probe: recordOnly ? undefined : (request, signal) => prober.ask(request, signal),
+    probe: recordOnly
+      ? undefined
+      : async (request, signal) =>
+          (await callAsync(drivers["address-probes"], (prober) => prober.ask(request, signal))) ??
+          probesStopped,
   });
   probes.waitingFor = waitingFor;
-  const uninstall = options.netAdmin && new UninstallWatch(connection);
   log.info("speaker started", { version: options.version, port: served.port, recordOnly });
   return {
     async stop() {
       if (ended.signal.aborted) return;
       ended.abort();
+      metrics.stop();
+      const isUninstalled = () => callAsync(drivers["uninstall-watch"], (watch) => watch.isUninstalled());
       const removal = async (): Promise<void> => {
-        if (parts.kernel.leavesSomething(view) && (await uninstall?.isUninstalled()))
-          send({ type: "uninstalled" });
-        uninstall?.stop();
+        if (parts.kernel.leavesSomething(view) && (await isUninstalled())) send({ type: "uninstalled" });
       };
       await Promise.all([leave(speaker, outputs, inbox), removal(), connection.recorder.flush()]);
       inbox.close();
-      await Promise.all([loop.then(() => outputs.reconciler.stop()), served.stop()]);
+      const lastOrder = () => callAsync(drivers.kernel, ({ reconciler }) => reconciler.stop());
+      await Promise.all([loop.then(lastOrder), served.stop()]);
+      finished.abort();
       log.info("speaker stopped");
     },
   };
@@ -188,10 +188,11 @@ async function connectCluster(
 function stateOf(
   { options, contact }: Connection,
   { netAdmin, ...state }: SpeakerState,
-  { bgp, dhcp, gossip, counters, version }: Outputs,
+  { bgp, drivers, gossip, version }: Outputs,
 ): Omit<SpeakerState, "startedAt" | "issues"> {
   const { recordOnly, ignoreExcludeLabel, loadBalancerClass } = options;
   const denials = contact.denials();
+  const counters = countsOf(drivers);
   return {
     ...state,
     version: version.number,
@@ -204,7 +205,7 @@ function stateOf(
     traffic: counters?.traffic,
     trafficAt: counters?.readAt,
     sessions: bgp.sessionsWithRoutes(),
-    dhcp: dhcp.reports(),
+    dhcp: drivers.dhcp.call((dhcp) => dhcp.reports()) ?? [],
     readsDhcpIdentity: true,
     memberlist: gossip?.state(),
     cachedSince: contact.cachedSince,
@@ -212,15 +213,22 @@ function stateOf(
   };
 }
 
+function countsOf(drivers: Drivers): Pick<Counters, "traffic" | "readAt" | "connections"> | undefined {
+  return drivers["traffic-counters"].call(({ traffic, readAt, connections }) => ({
+    traffic,
+    readAt,
+    connections,
+  }));
+}
+
 /** Keeps answering until other nodes do. If no speaker takes part in handovers, the goodbye is enough. */
 async function leave(
   { parts, view }: Speaker,
-  { dataPlane, gossip, bgp, dhcp, metrics }: Outputs,
+  { dataPlane, gossip, bgp, drivers }: Outputs,
   inbox: Inbox,
 ): Promise<void> {
   inbox.send({ type: "stop" });
-  dhcp.stop();
-  metrics.stop();
+  drivers.dhcp.call((dhcp) => dhcp.stop());
   const canHandOver = view.members.list().some(({ state, isCapable }) => state === "alive" && isCapable);
   const bfdMs = parts.bfd.isWatching ? bfdGraceMs + bgp.gracefulShutdownMs : 0;
   await Promise.all([

@@ -29,7 +29,7 @@ export interface SpeakerServerOptions {
 }
 
 export interface ProbeAnswer {
-  readonly status: 200 | 409 | 422;
+  readonly status: 200 | 409 | 422 | 503;
   readonly body: object;
 }
 

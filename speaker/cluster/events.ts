@@ -4,16 +4,18 @@ import {
   announcedAddresses,
   EndpointIndex,
   onAnyChange,
+  type ServiceL2StatusView,
   type SpeakerCaches,
+  type StoredObject,
   whenAnswered,
 } from "#k8s/mod.ts";
-import type { L2Statuses } from "../layer2/mod.ts";
+import type { Incumbents } from "../layer2/mod.ts";
 import type { SpeakerConfiguration } from "./configuration.ts";
 
 /** Sends an event for each change in the cluster. Resolves when every cache is complete. */
 export async function sendClusterEvents(
   cluster: SpeakerCaches,
-  { incumbents }: L2Statuses,
+  incumbents: Incumbents<ServiceL2StatusView & StoredObject>,
   configuration: SpeakerConfiguration,
   send: (event: SpeakerEvent) => void,
 ): Promise<void> {

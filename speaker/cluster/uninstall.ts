@@ -42,6 +42,7 @@ export class UninstallWatch {
     await sleep(clock, controllersWithinMs, signal);
     const givesUpAt = clock.steady() + speakersWithinMs;
     while (this.#pods.size > 0) {
+      if (signal.aborted) return false;
       if ([...this.#pods.values()].includes("controller") || clock.steady() >= givesUpAt) return false;
       await sleep(clock, lookAgainMs, signal);
     }

@@ -11,6 +11,8 @@ export interface ProxyChecksOptions {
   /** Addresses on which this node's kube-proxy listens: the node's own, and loopback. */
   nodeAddresses(): readonly string[];
   found(service: string, result: ProxyCheckResult): void;
+  /** Watches the promise of the checks for exceptions. */
+  spawn?(task: Promise<void>): void;
   readonly signal: AbortSignal;
   readonly clock?: Clock;
 }
@@ -28,7 +30,9 @@ export class ProxyChecks {
   /** The whole set. */
   set(checks: readonly ProxyCheck[]): void {
     this.#wanted = new Map(checks.map((check) => [check.service, check]));
-    if (!this.#isRunning && checks.length > 0) void this.#run();
+    if (this.#isRunning || checks.length === 0) return;
+    const running = this.#run();
+    this.options.spawn?.(running);
   }
 
   async #run(): Promise<void> {

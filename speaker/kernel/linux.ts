@@ -30,6 +30,7 @@ import {
   defaultGateways,
   defaultInterfaces,
   deleteFlows,
+  type FeatureScope,
   hostRouteInterfaces,
   linkRoutes,
   type NetlinkWatch,
@@ -71,11 +72,15 @@ export class LinuxKernel {
   constructor(
     private readonly protocol: number,
     private readonly clock: Clock,
+    private readonly guard: FeatureScope["guard"] = (callback) => callback,
   ) {}
 
   async readTable(table: TableName): Promise<NftTable> {
     this.#tables.add(table);
-    this.#watches.nftables ??= watchNetlink("nftables", (bytes) => this.#tablesChanged(bytes));
+    this.#watches.nftables ??= watchNetlink(
+      "nftables",
+      this.guard((bytes) => this.#tablesChanged(bytes)),
+    );
     // `nft` needs 150 MiB to list a set that packets have filled. It skips the sets that a dry run flushes.
     const skipped = this.#socket("reading")
       .setsWithTimeout(table)

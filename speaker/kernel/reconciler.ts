@@ -16,7 +16,7 @@ import {
 } from "#core/kernel/mod.ts";
 import type { FoundAreas, KernelArea, KernelOrder, KernelResult, SpeakerEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { Logger } from "#io/mod.ts";
+import type { FeatureScope, Logger } from "#io/mod.ts";
 import type { Kernel } from "./linux.ts";
 
 const retryMs = 5_000;
@@ -30,6 +30,8 @@ interface Options {
   repairing(area: KernelArea): void;
   readonly log: Logger;
   readonly clock: Clock;
+  /** Without it, an exception in the background ends the process. */
+  readonly scope?: Pick<FeatureScope, "guard" | "spawn">;
 }
 
 export class Reconciler {
@@ -51,17 +53,18 @@ export class Reconciler {
     private readonly kernel: Kernel,
     private readonly options: Options,
   ) {
-    const { clock } = options;
+    const { clock, scope } = options;
     this.#next = new Deadline(clock, this.#stopped.signal, () => {
       for (const area of this.#noticed.union(this.#failed)) this.#known.delete(area);
       this.#noticedAt = clock.steady();
       this.#run();
     });
-    kernel.changed = (area) => {
+    const changed = (area: KernelArea): void => {
       if (!this.#areas().has(area)) return;
       this.#noticed.add(area);
       this.#next.within(Math.max(0, this.#noticedAt + readEveryMs - clock.steady()));
     };
+    kernel.changed = scope?.guard(changed) ?? changed;
   }
 
   set(order: KernelOrder): void {
@@ -73,13 +76,18 @@ export class Reconciler {
   /** The last order is still carried out. */
   async stop(): Promise<void> {
     this.#stopped.abort();
-    await this.#running;
-    this.kernel.close();
+    try {
+      await this.#running;
+    } finally {
+      this.kernel.close();
+    }
   }
 
   #run(): void {
     this.#isOutdated = true;
-    this.#running ??= this.#rounds();
+    if (this.#running) return;
+    this.#running = this.#rounds();
+    this.options.scope?.spawn(this.#running);
   }
 
   async #rounds(): Promise<void> {

@@ -4,7 +4,10 @@ import type { SpeakerAction, SpeakerEvent } from "#core/speaker/mod.ts";
 import type { Logger } from "#io/mod.ts";
 import type { Kernel } from "./linux.ts";
 
-type Request = Extract<SpeakerAction, { do: "resolve-neighbours" | "probe-paths" | "forget-flows" }>;
+export type KernelRequest = Extract<
+  SpeakerAction,
+  { do: "resolve-neighbours" | "probe-paths" | "forget-flows" }
+>;
 
 /** Core sends the next probes when it has the result. */
 const failedProbesPauseMs = 5_000;
@@ -16,7 +19,7 @@ export function kernelAsker(
   kernel: Kernel,
   send: (event: SpeakerEvent) => void,
   { log, clock, signal }: { log: Logger; clock: Clock; signal: AbortSignal },
-): (request: Request) => Promise<void> {
+): (request: KernelRequest) => Promise<void> {
   // One at a time: each walks the whole conntrack table, and a later one may reverse an earlier one.
   let forgetting = Promise.resolve();
   const forget = async (flows: readonly FlowSelection[]): Promise<void> => {

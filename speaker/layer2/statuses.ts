@@ -17,7 +17,7 @@ import {
   standsInForAnnotation,
   type WantedObject,
 } from "#k8s/mod.ts";
-import { Incumbents } from "./incumbents.ts";
+import type { Incumbents } from "./incumbents.ts";
 
 type Status = ServiceL2StatusView & StoredObject;
 
@@ -27,6 +27,7 @@ interface Options {
   readonly node: string;
   /** ServiceL2Status objects of all nodes. */
   readonly informer: Informer<Status>;
+  readonly incumbents: Incumbents<Status>;
   /** This speaker's Pod, which owns the objects. */
   pod(): Promise<PodReference | undefined>;
   /** Whether the Service asks for several addresses, so that other nodes announce it too. */
@@ -38,17 +39,15 @@ interface Options {
   readonly clock: Clock;
 }
 
-/** Keeps a ServiceL2Status for each Service that this node announces, and knows the last announcer of each Service. */
+/** Keeps a ServiceL2Status for each Service that this node announces. */
 export class L2Statuses {
   readonly #node: string;
   readonly #isSplit: Options["isSplit"];
-  readonly incumbents: Incumbents<Status>;
   readonly #written: ObjectReconciler | undefined;
 
-  constructor({ node, informer, pod, isRecordOnly, isSplit, ...options }: Options) {
+  constructor({ node, informer, incumbents, pod, isRecordOnly, isSplit, ...options }: Options) {
     this.#node = node;
     this.#isSplit = isSplit;
-    this.incumbents = new Incumbents(informer);
     if (isRecordOnly) return;
     const owner = labelValue(node);
     this.#written = new ObjectReconciler({
@@ -58,7 +57,7 @@ export class L2Statuses {
       index: {
         keyOf: (object) => (object as Partial<Status>).service,
         isForeign: (object) => (object as Status).owner !== owner,
-        foreignOf: (service) => this.incumbents.objectsOf(service).filter((each) => each.owner !== owner),
+        foreignOf: (service) => incumbents.objectsOf(service).filter((each) => each.owner !== owner),
       },
       project: serviceL2StatusView,
       creates: {

@@ -5,6 +5,7 @@ import { reason } from "#core/reason/mod.ts";
 import { Layer2Records } from "#core/speaker/layer2/records.ts";
 import { createInformer, resources, serviceL2StatusView } from "#k8s/mod.ts";
 import { keptLog, ManualClock, MemoryApi } from "#k8s/testing/mod.ts";
+import { Incumbents } from "./incumbents.ts";
 import { L2Statuses, wantedStatus } from "./statuses.ts";
 
 const namespace = "metallb-system";
@@ -35,11 +36,13 @@ function cluster() {
     const project = serviceL2StatusView;
     const informer = createInformer(api, { ...options, resource: resources.serviceL2Statuses, project });
     const pod = async () => ({ name: `speaker-${node}`, uid: `uid-${node}` });
-    const statuses = new L2Statuses({ ...options, node, informer, pod, isRecordOnly: false });
+    const incumbents = new Incumbents(informer);
+    const statuses = new L2Statuses({ ...options, node, informer, incumbents, pod, isRecordOnly: false });
     if (isComplete) statuses.start();
     const write = () => statuses.set(service, records.ofService(service));
     return {
       statuses,
+      incumbents,
       stop: () => ended.abort(),
       play(...events: Layer2Event[]) {
         records.apply(
@@ -68,7 +71,7 @@ describe("L2Statuses", () => {
       ReturnType<typeof start>,
     ];
     const seen: (string | undefined)[] = [];
-    c.statuses.incumbents.onChange((_, node) => seen.push(node));
+    c.incumbents.onChange((_, node) => seen.push(node));
     a.play(elected, sent);
     await clock.advance(2_000);
     a.play(lostElection("b"));
@@ -81,7 +84,7 @@ describe("L2Statuses", () => {
     expect(nodes()).toEqual(["b"]);
     expect(seen).toEqual(["a", "b"]);
     const known: unknown[] = [];
-    c.statuses.incumbents.onChange((...incumbent) => known.push(incumbent));
+    c.incumbents.onChange((...incumbent) => known.push(incumbent));
     expect(known).toEqual([[service, "b"]]);
   });
 

@@ -111,7 +111,7 @@ export class Pod {
         takeoverDelayMs: this.host.takeoverDelayMs ?? (this.host.hasNetAdmin ? "auto" : undefined),
         netAdmin: this.host.hasNetAdmin ? netAdmin : undefined,
       },
-      { kernel: kernelOf(this.host) },
+      { openKernel: () => kernelOf(this.host) },
     );
   }
 }

@@ -1,0 +1,46 @@
+import type { Layer2Address } from "#core/l2/announcement/mod.ts";
+import type { ProxyCheck, Speaker, SpeakerEvent } from "#core/speaker/mod.ts";
+import type { FeatureScope } from "#io/mod.ts";
+import type { ServiceL2StatusView, StoredObject } from "#k8s/mod.ts";
+import type { BgpSpeaker } from "./bgp/mod.ts";
+import type { Connection, SpeakerDependencies } from "./connection.ts";
+import type { Incumbents } from "./layer2/mod.ts";
+import type { Rollout } from "./rollout_gate.ts";
+
+/** What outlives the runs of the drivers. */
+export interface Essentials {
+  readonly speaker: Speaker;
+  readonly bgp: BgpSpeaker;
+  readonly incumbents: Incumbents<ServiceL2StatusView & StoredObject>;
+  readonly rollout: Rollout;
+  readonly memory: DriverMemory;
+  readonly openKernel: SpeakerDependencies["openKernel"];
+  send(event: SpeakerEvent): void;
+}
+
+/** What one run of a driver gets. Its clock and its `send` do nothing after the run has ended. */
+export interface DriverContext extends Essentials {
+  /** Its signal aborts when the run ends, and when the speaker begins to stop. */
+  readonly connection: Connection;
+  /** Its signal aborts when the run ends, and when the speaker has stopped. */
+  readonly scope: FeatureScope;
+}
+
+/** The current orders for those drivers that have no part in core to repeat them after a restart. */
+export class DriverMemory {
+  proxyChecks: readonly ProxyCheck[] = [];
+  /** The first decision is taken, so status objects that it did not confirm are outdated. */
+  areStatusesComplete = false;
+  readonly layer2Addresses = new Map<string, readonly Layer2Address[]>();
+  readonly bgpPeers = new Map<string, readonly string[]>();
+
+  setLayer2Addresses(service: string, addresses: readonly Layer2Address[]): void {
+    if (addresses.length > 0) this.layer2Addresses.set(service, addresses);
+    else this.layer2Addresses.delete(service);
+  }
+
+  setBgpPeers(service: string, peers: readonly string[]): void {
+    if (peers.length > 0) this.bgpPeers.set(service, peers);
+    else this.bgpPeers.delete(service);
+  }
+}

@@ -1,0 +1,184 @@
+/*
+ * A driver is supervised by being in this list. Its function creates it with fresh state, at the start and after each failure.
+ *
+ * While "kernel", "dhcp" or "dead-nodes" is stopped, core stops its part of the same name. That part sends all its orders again
+ * when the driver is back. The other drivers get their orders from `DriverMemory`, or need none.
+ */
+import { addressCount } from "#core/config/mod.ts";
+import { watchCpuLimit, watchMemoryLimit } from "#io/mod.ts";
+import { ownPod } from "#k8s/mod.ts";
+import { type BgpStatuses, openBgpStatuses } from "./bgp/mod.ts";
+import { ServiceEvents, UninstallWatch } from "./cluster/mod.ts";
+import { ProxyChecks } from "./delivery/mod.ts";
+import { DhcpPools } from "./dhcp/mod.ts";
+import type { DriverContext } from "./driver_context.ts";
+import { type Kernel, type KernelRequest, kernelAsker, LinuxKernel, Reconciler } from "./kernel/mod.ts";
+import { L2Statuses, Prober } from "./layer2/mod.ts";
+import { nodeAsker } from "./members/mod.ts";
+import type { SpeakerMetrics } from "./metrics.ts";
+import { RolloutGate } from "./rollout_gate.ts";
+import { Counters } from "./traffic/mod.ts";
+
+export const optionalDrivers = {
+  kernel,
+  "traffic-counters": trafficCounters,
+  "dead-nodes": deadNodes,
+  dhcp,
+  "proxy-checks": proxyChecks,
+  "layer2-statuses": layer2Statuses,
+  "bgp-statuses": bgpStatuses,
+  events,
+  metrics,
+  "address-probes": addressProbes,
+  "rollout-gate": rolloutGate,
+  "uninstall-watch": uninstallWatch,
+  "cpu-limit": cpuLimit,
+  "memory-limit": memoryLimit,
+} as const;
+
+interface KernelDriver {
+  readonly reconciler: Reconciler;
+  ask(request: KernelRequest): void;
+}
+
+/** While the driver is stopped, the kernel keeps its rules and routes. Rules that can harm end when their lease expires. */
+function kernel(context: DriverContext): KernelDriver {
+  const { connection, scope, send } = context;
+  const { metrics, log, clock } = connection;
+  const linux = openKernel(context);
+  const repairing = (area: string): void => metrics.kernelRepairs.inc({ area });
+  const reconciler = new Reconciler(linux, { send, repairing, log, clock, scope });
+  scope.defer(() => scope.spawn(reconciler.stop()));
+  const ask = kernelAsker(linux, send, connection);
+  return { reconciler, ask: (request) => scope.spawn(ask(request)) };
+}
+
+/** While the driver is stopped, the connections of a drained node are unknown, so the node is not shown as idle. */
+function trafficCounters(context: DriverContext): Counters | undefined {
+  const { connection, scope, speaker, send } = context;
+  if (!connection.options.netAdmin) return undefined;
+  const linux = openKernel(context);
+  scope.defer(() => linux.close());
+  const counters = new Counters(connection, linux, speaker, send);
+  scope.spawn(counters.run());
+  return counters;
+}
+
+function openKernel({ connection: { options, clock }, scope, openKernel }: DriverContext): Kernel {
+  return openKernel?.() ?? new LinuxKernel(options.netAdmin?.routeProtocol ?? 0, clock, scope.guard);
+}
+
+/** A question that was never asked gets no answer either. Core therefore counts no node as dead while this driver is stopped. */
+function deadNodes({ connection, scope, send }: DriverContext): ReturnType<typeof nodeAsker> {
+  return nodeAsker(send, { signal: connection.signal, spawn: scope.spawn });
+}
+
+/** A stopped driver releases no lease, so each address stays valid until its lease expires. */
+function dhcp({ connection, scope, speaker }: DriverContext): DhcpPools {
+  const { options, version, log, clock } = connection;
+  const pools = new DhcpPools({
+    node: options.nodeName,
+    log,
+    clock,
+    interfaces: () => speaker.view.interfaces ?? [],
+    changed: () => version.bump(),
+  });
+  scope.defer(() => pools.stop());
+  return pools;
+}
+
+/** Without a result, core waits for kube-proxy for a limited time, and then announces the Service anyway. */
+function proxyChecks({ connection, scope, memory, send }: DriverContext): ProxyChecks {
+  const { options, cluster, clock, signal } = connection;
+  const checks = new ProxyChecks({
+    nodeAddresses: () => [...(cluster.nodes.get(options.nodeName)?.internalIPs ?? []), "127.0.0.1"],
+    found: (service, result) => send({ type: "proxy-check", service, result }),
+    spawn: scope.spawn,
+    signal,
+    clock,
+  });
+  checks.set(memory.proxyChecks);
+  return checks;
+}
+
+/** While the driver is stopped, its objects stay as they are. All speakers still read the same last announcer from them. */
+function layer2Statuses({ connection, incumbents, memory }: DriverContext): L2Statuses {
+  const { options, client, namespace, cluster, log, clock, signal } = connection;
+  const statuses = new L2Statuses({
+    ...{ client, namespace, log, clock, signal, incumbents },
+    node: options.nodeName,
+    informer: cluster.l2Statuses,
+    isSplit: (service) => addressCount(cluster.services.get(service)?.annotations ?? {}) !== 1,
+    pod: ownPod(client, namespace, options.podName),
+    isRecordOnly: options.recordOnly,
+  });
+  for (const [service, addresses] of memory.layer2Addresses) statuses.set(service, addresses);
+  if (memory.areStatusesComplete) statuses.start();
+  return statuses;
+}
+
+function bgpStatuses({ connection, bgp, memory }: DriverContext): BgpStatuses | undefined {
+  const { options, client, namespace, log, clock, signal } = connection;
+  const statuses = openBgpStatuses({ options, client, namespace, log, clock, signal });
+  statuses?.sessions(bgp.sessions());
+  for (const [service, peers] of memory.bgpPeers) statuses?.servicePeers(service, peers);
+  if (memory.areStatusesComplete) statuses?.start();
+  return statuses;
+}
+
+/** Kubernetes events that occur while the driver is stopped are lost. */
+function events({ connection }: DriverContext): ServiceEvents {
+  const { options, namespace, cluster, recorder, clock } = connection;
+  return new ServiceEvents({
+    recorder,
+    node: options.nodeName,
+    service: (key) => cluster.services.get(key),
+    peer: (name) => ({
+      namespace,
+      uid: [...cluster.peers.values()].find(({ metadata }) => metadata.name === name)?.metadata.uid,
+    }),
+    clock,
+  });
+}
+
+/** The counters keep their values across a failure. The series of the process and of the stopped features are always served. */
+function metrics({ connection }: DriverContext): SpeakerMetrics {
+  return connection.metrics;
+}
+
+function addressProbes({ connection: { options }, speaker: { view } }: DriverContext): Prober {
+  return new Prober({
+    interfaces: () => view.interfaces ?? [],
+    pools: () => view.config.pools.flatMap(({ ranges }) => ranges),
+    subnets: () => view.reported.last(options.nodeName)?.interfaces ?? [],
+  });
+}
+
+/** While the gate is stopped, `Rollout.waitingWithoutGate` decides when the speaker is ready. */
+function rolloutGate({ connection, scope, speaker, bgp, rollout }: DriverContext): RolloutGate {
+  const gate = new RolloutGate(connection, speaker, bgp, rollout);
+  scope.spawn(gate.run());
+  return gate;
+}
+
+/** Without the watch, every stop counts as a restart, and the tables that open connections need stay in the kernel. */
+function uninstallWatch({ connection, scope }: DriverContext): UninstallWatch | undefined {
+  if (!connection.options.netAdmin) return undefined;
+  const watch = new UninstallWatch(connection);
+  scope.defer(() => watch.stop());
+  return watch;
+}
+
+/** While the driver is stopped, core goes on with the last limit that it was told. */
+function cpuLimit({ connection, send }: DriverContext): void {
+  watchCpuLimit(connection, (millicores) => send({ type: "cpu-limit", millicores }));
+}
+
+function memoryLimit({ connection }: DriverContext): { isFull: boolean } {
+  const memory = { isFull: false };
+  watchMemoryLimit(connection, (isFull) => {
+    memory.isFull = isFull;
+    connection.version.bump();
+  });
+  return memory;
+}
