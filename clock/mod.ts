@@ -43,6 +43,21 @@ export function sleep(clock: Clock, delayMs: number, signal: AbortSignal): Promi
   });
 }
 
+/**
+ * Throws the exception of a bug again in a timer of the clock, where no retry loop can mistake it for a failed request. The clock
+ * of an optional feature then stops that feature. With any other clock the process ends and prints the stack.
+ */
+export function escalate(clock: Pick<Clock, "after">, error: unknown): void {
+  clock.after(0, () => {
+    throw error;
+  });
+}
+
+/** For a promise that nobody awaits, in code that runs in both essential and optional features. See {@link escalate}. */
+export function escalateRejection(clock: Pick<Clock, "after">, task: Promise<unknown>): void {
+  task.catch((error: unknown) => escalate(clock, error));
+}
+
 /** Milliseconds before attempt `failures + 1`: 250 ms doubling to 15 s, minus up to half of it at random (jitter). */
 export function backoffMs(failures: number, random: number): number {
   const baseMs = 250;

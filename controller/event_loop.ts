@@ -25,27 +25,37 @@ export class EventLoop {
     this.#deadline = new Deadline(clock, signal, () => this.send({ type: "tick" }));
   }
 
-  /** Until the signal aborts. */
+  /** Calls the listener until the signal aborts. An exception of the listener ends the process. */
   subscribe(listener: Listener, signal?: AbortSignal): void {
     if (signal?.aborted) return;
     this.#listeners.add(listener);
     signal?.addEventListener("abort", () => this.#listeners.delete(listener), { once: true });
   }
 
+  /** Never throws, because the caller may be a retry loop, an HTTP request or an optional feature, which would all carry on. */
   send(event: ClusterEvent): void {
     this.#queue.push(event);
     if (this.#isRunning) return;
     this.#isRunning = true;
     try {
-      for (let next = this.#queue.shift(); next; next = this.#queue.shift()) {
-        const now = momentOf(this.#clock);
-        const changes = this.state.apply(next, now);
-        const tookMs = this.#clock.steady() - now.steadyMs;
-        for (const listener of this.#listeners) listener(changes, tookMs);
-      }
-    } finally {
+      this.#applyQueued();
       this.#isRunning = false;
-      this.#deadline.set(this.state.nextDeadline());
+    } catch (error) {
+      // The state may be half updated, so `#isRunning` stays set and no further event is applied. The process ends as soon as the
+      // caller returns.
+      queueMicrotask(() => {
+        throw error;
+      });
     }
+  }
+
+  #applyQueued(): void {
+    for (let next = this.#queue.shift(); next; next = this.#queue.shift()) {
+      const now = momentOf(this.#clock);
+      const changes = this.state.apply(next, now);
+      const tookMs = this.#clock.steady() - now.steadyMs;
+      for (const listener of this.#listeners) listener(changes, tookMs);
+    }
+    this.#deadline.set(this.state.nextDeadline());
   }
 }

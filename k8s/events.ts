@@ -1,5 +1,5 @@
 import type { CoreV1Event, V1ObjectReference } from "@kubernetes/client-node";
-import { type Clock, momentOf, systemClock } from "#clock/mod.ts";
+import { type Clock, escalateRejection, momentOf, systemClock } from "#clock/mod.ts";
 import { RateLimit, setNewest } from "#core/rate/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import { isoSeconds } from "#core/time/mod.ts";
@@ -144,9 +144,10 @@ export class EventRecorder {
 
   #runSender(): void {
     if (this.#senders++ === 0) this.#idle = Promise.withResolvers<void>();
-    this.#sendAll().finally(() => {
+    const sending = this.#sendAll().finally(() => {
       if (--this.#senders === 0) this.#idle.resolve();
     });
+    escalateRejection(this.#clock, sending);
   }
 
   async #sendAll(): Promise<void> {

@@ -1,4 +1,4 @@
-import { type Clock, systemClock } from "#clock/mod.ts";
+import { type Clock, escalate, escalateRejection, systemClock } from "#clock/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Logger } from "./logger.ts";
 import { type ReflectorSink, reflect } from "./reflector.ts";
@@ -16,6 +16,7 @@ export interface InformerOptions<T> extends ListOptions {
   log: Logger;
   /** Ends list and watch. */
   signal: AbortSignal;
+  /** An exception of a handler is escalated on this clock: it ends the process, or the optional feature that owns the clock. */
   clock?: Clock;
   /** Lists start only after this has resolved. */
   after?: Promise<unknown>;
@@ -40,12 +41,7 @@ export function createInformer<T>(
   const { resource, log, signal, clock = systemClock } = options;
   const store = new Store<T>(options);
   const run = () => reflect({ client, resource, sink: store, log, clock, signal });
-  (options.after ? options.after.then(run) : run()).catch((error: unknown) => {
-    log.error("the reflector crashed", {
-      resource: resource.plural,
-      error: String(error),
-    });
-  });
+  escalateRejection(clock, options.after ? options.after.then(run) : run());
   return store;
 }
 
@@ -67,8 +63,8 @@ class Store<T> implements ReflectorSink {
   /** Why the copy is not live: the last refusal or failure; undefined while it is live. */
   lastError: string | undefined;
   readonly #entries = new Map<string, Entry<T>>();
-  readonly #handlers: InformerHandler<T>[] = [];
-  readonly #connectionListeners: ((connected: boolean) => void)[] = [];
+  readonly #handlers = new Set<InformerHandler<T>>();
+  readonly #connectionListeners = new Set<(connected: boolean) => void>();
   readonly #firstList = Promise.withResolvers<void>();
   readonly #firstAnswer = Promise.withResolvers<void>();
   /** For each list that {@link selectMore} waits for: the objects of which the watch has told since. */
@@ -80,6 +76,7 @@ class Store<T> implements ReflectorSink {
   #waiting: { since: SteadyMs; resolve: () => void }[] = [];
   #relist = new AbortController();
   #rewatch = new AbortController();
+  #hasHandlerFailed = false;
 
   readonly #clock: Clock;
   readonly #hasServices: boolean;
@@ -138,14 +135,20 @@ class Store<T> implements ReflectorSink {
     for (const entry of this.#entries.values()) yield entry.value;
   }
 
-  subscribe(handler: InformerHandler<T>): void {
-    this.#handlers.push(handler);
-    for (const { key, value } of [...this.#entries.values()]) this.#notify(handler, value, undefined, key);
+  /** Calls the handler for each known object, and then for each change until the signal aborts. */
+  subscribe(handler: InformerHandler<T>, signal?: AbortSignal): void {
+    if (signal?.aborted) return;
+    this.#handlers.add(handler);
+    signal?.addEventListener("abort", () => this.#handlers.delete(handler), { once: true });
+    for (const { key, value } of [...this.#entries.values()])
+      this.#call(() => handler.changed(value, undefined, key));
   }
 
-  /** Calls back when {@link connected} changes. */
-  onConnection(listener: (connected: boolean) => void): void {
-    this.#connectionListeners.push(listener);
+  /** Calls back when {@link connected} changes, until the signal aborts. */
+  onConnection(listener: (connected: boolean) => void, signal?: AbortSignal): void {
+    if (signal?.aborted) return;
+    this.#connectionListeners.add(listener);
+    signal?.addEventListener("abort", () => this.#connectionListeners.delete(listener), { once: true });
   }
 
   /** Lists everything again, with another selector. */
@@ -236,7 +239,8 @@ class Store<T> implements ReflectorSink {
     // Most updates only change unused fields, such as a Node's heartbeat: they do not count as changes.
     if (before && Bun.deepEquals(previous, value)) return;
     entry.value = value;
-    for (const handler of this.#handlers) this.#notify(handler, value, previous, entry.key, managedFields);
+    for (const handler of this.#handlers)
+      this.#call(() => handler.changed(value, previous, entry.key, managedFields));
   }
 
   deleted(object: KubeObject): void {
@@ -251,36 +255,29 @@ class Store<T> implements ReflectorSink {
     const isConnected = problem === undefined;
     if (isConnected === this.connected) return;
     this.connected = isConnected;
-    for (const listener of this.#connectionListeners) listener(isConnected);
+    for (const listener of this.#connectionListeners) this.#call(() => listener(isConnected));
   }
 
   #remove(key: string): void {
     const entry = this.#entries.get(key);
     if (!entry) return;
     this.#entries.delete(key);
-    for (const handler of this.#handlers) {
-      try {
-        handler.removed(entry.value);
-      } catch (error) {
-        this.#handlerFailed(error);
-      }
-    }
+    for (const handler of this.#handlers) this.#call(() => handler.removed(entry.value));
     if (this.#hasServices) forgetKey(key);
   }
 
-  #notify(handler: InformerHandler<T>, ...change: Parameters<InformerHandler<T>["changed"]>): void {
+  /**
+   * The reflector would take a handler's exception for a broken watch, and retry. After an exception no handler is called again,
+   * because the state behind the handlers may be half updated.
+   */
+  #call(handler: () => void): void {
+    if (this.#hasHandlerFailed) return;
     try {
-      handler.changed(...change);
+      handler();
     } catch (error) {
-      this.#handlerFailed(error);
+      this.#hasHandlerFailed = true;
+      escalate(this.#clock, error);
     }
-  }
-
-  /** The other handlers are still called. */
-  #handlerFailed(error: unknown): void {
-    const { log, resource } = this.options;
-    const words = error instanceof Error ? error.stack : String(error);
-    log.error("a handler failed", { resource: resource.plural, error: words });
   }
 }
 

@@ -273,7 +273,7 @@ describe("createInformer()", () => {
     expect(log.lines.filter((line) => line.includes("spec.ports: expected a list"))).toHaveLength(2);
   });
 
-  test("a handler that throws is logged, and the others are called", async () => {
+  test("a handler's exception is thrown again outside the reflector, and no handler is called after it", async () => {
     const client = new FakeClient();
     client.lists.push({ items: [node("a", "1", "x")], resourceVersion: "5" });
     const clock = new ManualClock();
@@ -294,8 +294,9 @@ describe("createInformer()", () => {
     });
     informer.subscribe({ changed: (after) => calls.push(after), removed: () => {} });
     await settle();
-    expect(calls).toEqual(["a"]);
-    expect(log.lines.join("\n")).toContain("first handler broke");
+    await expect(clock.advance(0)).rejects.toThrow("first handler broke");
+    expect(calls).toEqual([]);
+    expect(log.lines).toEqual([]);
   });
 
   test("freshSince() lists again while the watch is open, and reports only changes", async () => {

@@ -1,4 +1,4 @@
-import type { Clock } from "#clock/mod.ts";
+import { type Clock, escalateRejection } from "#clock/mod.ts";
 import { RateLimit } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 
@@ -31,7 +31,7 @@ export class KeyedQueue {
   #pausedUntil: SteadyMs = 0;
   #isStopped = false;
 
-  /** `work` never rejects. */
+  /** `work` handles failed requests itself. If it rejects, that is a bug. */
   constructor(clock: Clock, limits: Limits, work: (key: string) => Promise<void>) {
     this.#clock = clock;
     this.#limits = limits;
@@ -103,9 +103,10 @@ export class KeyedQueue {
 
   #run(key: string): void {
     this.#running.add(key);
-    void this.#work(key).finally(() => {
+    const work = this.#work(key).finally(() => {
       this.#running.delete(key);
       this.#advance();
     });
+    escalateRejection(this.#clock, work);
   }
 }

@@ -1,5 +1,5 @@
 import type { V1Condition } from "@kubernetes/client-node";
-import { backoffMs, type Clock, sleep, systemClock } from "#clock/mod.ts";
+import { backoffMs, type Clock, escalateRejection, sleep, systemClock } from "#clock/mod.ts";
 import { isRecord } from "#core/schema/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { isoSeconds } from "#core/time/mod.ts";
@@ -192,7 +192,7 @@ export class ObjectReconciler {
       },
       removed: (before) => this.#forget(before),
     });
-    void this.#findOwner();
+    escalateRejection(clock, this.#findOwner());
   }
 
   async #findOwner(): Promise<void> {
@@ -279,7 +279,7 @@ export class ObjectReconciler {
     this.#learn(answer);
     if (!this.#informer.synced) return;
     this.#unconfirmed.set(answer.metadata.name, { answer, dueAt: this.#clock.steady() + confirmMs });
-    if (!this.#isConfirming) void this.#confirm();
+    if (!this.#isConfirming) escalateRejection(this.#clock, this.#confirm());
   }
 
   /**

@@ -12,6 +12,7 @@ import {
   type Informer,
   isOlderVersion,
   KubeError,
+  type KubeObject,
   resources,
   type VersionedService,
 } from "#k8s/mod.ts";
@@ -133,21 +134,20 @@ export class StatusWriter {
     const { service } = decision;
     const { namespace, name } = seen;
     this.#releases.claim(service, decision.addresses);
+    const patch = statusPatch(decision, seen);
+    let answer: KubeObject;
+    // Only the request is retried. An exception elsewhere is a bug, and ends the process.
     try {
-      const answer = await client.patch(
-        resources.services,
-        { namespace, name, subresource: "status" },
-        "merge",
-        statusPatch(decision, seen),
-        { fieldManager: statusFieldManager },
-      );
-      const { resourceVersion } = answer.metadata;
-      if (resourceVersion && services.get(service)) this.#remember(service, resourceVersion);
-      log.info("service updated", { service, ips: decision.addresses, pool: decision.pool });
-      this.#settle(service);
+      const target = { namespace, name, subresource: "status" } as const;
+      const options = { fieldManager: statusFieldManager };
+      answer = await client.patch(resources.services, target, "merge", patch, options);
     } catch (error) {
-      this.#fail(service, error);
+      return this.#fail(service, error);
     }
+    const { resourceVersion } = answer.metadata;
+    if (resourceVersion && services.get(service)) this.#remember(service, resourceVersion);
+    log.info("service updated", { service, ips: decision.addresses, pool: decision.pool });
+    this.#settle(service);
   }
 
   /** The watch delivers our own write, and queues the Service again if more is needed. Not so if a restore of etcd undid it. */

@@ -4,6 +4,7 @@ import { createInformer } from "../informer.ts";
 import type { Logger } from "../logger.ts";
 import type { PodReference } from "../own_pod.ts";
 import {
+  errorMessage,
   isOlderVersion,
   type KubeClient,
   KubeError,
@@ -226,7 +227,8 @@ export class LeaseElector {
       this.#failures = 0;
       return 0;
     } catch (error) {
-      return this.#ended.signal.aborted ? 0 : this.#failed(error);
+      if (!(error instanceof RequestFailure)) throw error;
+      return this.#ended.signal.aborted ? 0 : this.#failed(error.cause);
     }
   }
 
@@ -255,7 +257,7 @@ export class LeaseElector {
   async #look(): Promise<void> {
     const { signal } = this.#ended;
     const { seen } = this.#election;
-    const object = await this.#store.read(signal.aborted ? undefined : signal);
+    const object = await this.#store.read(signal.aborted ? undefined : signal).catch(failRequest);
     // The answer is newer than all that was known before the request, even if a restore of etcd lowered its version.
     this.#saw(object, { isLatest: this.#election.seen === seen });
   }
@@ -274,7 +276,7 @@ export class LeaseElector {
 
   #write(claim: election.Claim, until?: AbortSignal): Promise<string> {
     this.#election = election.unsure(this.#election);
-    return this.#store.write(claim, this.#owner, until);
+    return this.#store.write(claim, this.#owner, until).catch(failRequest);
   }
 
   #saw(object: KubeObject | undefined, { isLatest = false } = {}): void {
@@ -383,4 +385,11 @@ export class LeaseElector {
   #changed(): void {
     for (const listener of this.#listeners) listener();
   }
+}
+
+/** Only a failed request is retried. Any other exception is a bug in the election, and ends the process. */
+class RequestFailure extends Error {}
+
+function failRequest(cause: unknown): never {
+  throw new RequestFailure(errorMessage(cause), { cause });
 }
