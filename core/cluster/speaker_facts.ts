@@ -26,8 +26,8 @@ import type { SpeakerFacts } from "./types.ts";
  * An interface: length and UTF-8 of its name, the count of its prefixes; a prefix: 4 or 6, its length in bits, and as
  * many bytes of the address as these bits need. A MAC: 6 bytes. `standsInFor`, only with its flag: length and UTF-8.
  * `failingAddresses`, only with its flag: a count, and each as a prefix of full length. After the last flags,
- * `linkAddresses` and `blockedPaths` follow in that form. The message may end where the rest is empty. Older releases
- * end earlier; what a later one adds is ignored.
+ * `linkAddresses` and `blockedPaths` follow in that form, and then one byte with the flags of stopped features. The message
+ * may end where the rest is empty. Older releases end earlier; what a later one adds is ignored.
  */
 const version = 1;
 const flag = { isTruncated: 1, isAnswering: 2, standsInFor: 64, failingAddresses: 128 } as const;
@@ -48,6 +48,10 @@ const lastMarks = [
   ["drainsOnCordon", 64],
   ["alignsDelays", 128],
 ] as const;
+const stoppedMarks = [
+  ["isCheckStopped", 1],
+  ["areStandInsStopped", 2],
+] as const;
 export const speakerFactsBytesMax = 1_000;
 /** Linux: IFNAMSIZ, 16 with the closing zero. */
 const nameBytesMax = 15;
@@ -64,8 +68,11 @@ export type SpeakerFactsFault = "version" | "too-long" | "short" | "name" | "pre
 export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
   const absent = new TextEncoder().encode(facts.standsInFor);
   const lastFlags = bitsOf(lastMarks, facts);
-  // With the two counts before them.
-  const lastBytes = lastFlags > 0 ? 3 : 0;
+  const stoppedFlags = bitsOf(stoppedMarks, facts);
+  const hasLastFlags = lastFlags + stoppedFlags > 0;
+  // Each byte of flags has two counts before it.
+  const stoppedBytes = stoppedFlags > 0 ? 3 : 0;
+  const lastBytes = (hasLastFlags ? 3 : 0) + stoppedBytes;
   const interfaces = new Writer(
     speakerFactsBytesMax - headBytes - lastBytes - (absent.length > 0 ? absent.length + 2 : 0),
   );
@@ -109,17 +116,18 @@ export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
     .u8(listed.length)
     .bytes(interfaces.finish());
   const failing = facts.failingAddresses ?? [];
-  if (macs.length + absent.length + failing.length + lastFlags > 0 && writer.free > 0) writer.u8(macs.length);
+  const hasMore = macs.length + absent.length + failing.length > 0 || hasLastFlags;
+  if (hasMore && writer.free > 0) writer.u8(macs.length);
   for (const mac of macs) writer.bytes(macToBytes(mac));
   if (absent.length > 0) writer.u8(absent.length).bytes(absent);
-  const hasPaths = lastFlags > 0 && facts.linkAddresses && writer.free >= 4;
-  const links = hasPaths ? prefixList(facts.linkAddresses, writer.free - 3) : [];
-  const paths = hasPaths
-    ? [...links, ...prefixList(facts.blockedPaths ?? [], writer.free - 2 - links.length)]
-    : [];
-  const last = lastFlags > 0 ? [lastFlags, ...paths] : [];
+  const stopped = stoppedFlags > 0 ? [stoppedFlags] : [];
+  const room = writer.free - stopped.length;
+  const hasPaths = stoppedFlags > 0 || (lastFlags > 0 && facts.linkAddresses && room >= 4);
+  const links = hasPaths ? prefixList(facts.linkAddresses ?? [], room - 3) : [];
+  const paths = hasPaths ? [...links, ...prefixList(facts.blockedPaths ?? [], room - 2 - links.length)] : [];
+  const last = hasLastFlags ? [lastFlags, ...paths, ...stopped] : [];
   const fitting = prefixList(failing, writer.free - last.length);
-  if (facts.failingAddresses && (fitting.length > 1 || lastFlags > 0)) writer.bytes(Uint8Array.from(fitting));
+  if (facts.failingAddresses && (fitting.length > 1 || hasLastFlags)) writer.bytes(Uint8Array.from(fitting));
   writer.bytes(Uint8Array.from(last));
   return writer.finish();
 }
@@ -180,9 +188,13 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
     flags & flag.standsInFor ? new TextDecoder().decode(reader.bytes(reader.u8())) : undefined;
   const failing = flags & flag.failingAddresses ? readPrefixes(reader) : [];
   const lastFlags = reader.remaining > 0 ? reader.u8() : 0;
-  const hasPaths = reader.remaining > 0;
+  const hasLists = reader.remaining > 0;
   const [links, blocked] = [readPrefixes(reader), readPrefixes(reader)];
   if (!failing || !links || !blocked) return "prefix";
+  const stoppedFlags = reader.remaining > 0 ? reader.u8() : 0;
+  const last = marksIn(lastMarks, lastFlags);
+  // A speaker without NET_ADMIN sends empty lists only to reach the byte after them.
+  const hasPaths = hasLists && (stoppedFlags === 0 || last.hasNetAdmin);
   const addressOf = ({ address }: Prefix): string => formatAddress(address);
   return {
     interfaces,
@@ -191,7 +203,8 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
     flaps,
     isAnswering: (flags & flag.isAnswering) !== 0,
     ...marksIn(marks, flags),
-    ...marksIn(lastMarks, lastFlags),
+    ...last,
+    ...marksIn(stoppedMarks, stoppedFlags),
     ...(hasPaths && { linkAddresses: links.map(addressOf) }),
     ...(blocked.length > 0 && { blockedPaths: blocked.map(formatPrefix) }),
     ...(standsInFor !== undefined && { standsInFor }),

@@ -126,7 +126,7 @@ describe("SpeakerFacts as bytes", () => {
     expect(decodeSpeakerFacts(new Uint8Array(Buffer.from(hex, "hex")))).toBe(fault as never);
   });
 
-  test("of a later speaker may go on after the paths", () => {
+  test("of a later speaker may go on after the flags of stopped features", () => {
     const known = {
       ...facts,
       macs: ["02:00:00:00:00:01"],
@@ -135,8 +135,27 @@ describe("SpeakerFacts as bytes", () => {
       linkAddresses: ["192.168.1.11", "fd00::11"],
       blockedPaths: ["192.168.1.12/32", "fd00::/64"],
     };
-    const longer = new Uint8Array([...encodeSpeakerFacts(known), 7, 7, 7]);
+    const longer = new Uint8Array([...encodeSpeakerFacts(known), 0, 7, 7]);
     expect(decodeSpeakerFacts(longer)).toEqual(known);
+  });
+
+  test.each([
+    ["without NET_ADMIN", {}],
+    ["with NET_ADMIN", { hasNetAdmin: true, linkAddresses: ["192.168.1.11"] }],
+  ])("name the stopped features of a speaker %s, also in a full message", (_, more) => {
+    const stopped = { isCheckStopped: true, areStandInsStopped: true };
+    const known = { ...facts, macs: ["02:00:00:00:00:01"], failingAddresses: [], ...more, ...stopped };
+    expect(decodeSpeakerFacts(encodeSpeakerFacts(known))).toEqual(known);
+    const addresses = Array.from({ length: 99 }, (_, at) => `fd00::${at + 1}`);
+    const macs = Array(200).fill("02:00:00:00:00:01");
+    const interfaces = Array(200).fill(facts.interfaces[0]);
+    for (const much of [
+      { failingAddresses: addresses },
+      { blockedPaths: addresses },
+      { macs },
+      { interfaces },
+    ])
+      expect(decodeSpeakerFacts(encodeSpeakerFacts({ ...known, ...much }))).toMatchObject(stopped);
   });
 
   test("leave out failing addresses before paths, and paths before interfaces", () => {

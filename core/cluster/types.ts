@@ -99,6 +99,10 @@ export interface SpeakerFacts {
   readonly blockedPaths?: readonly string[];
   /** The node whose speaker restarts, and for which this one answers. */
   readonly standsInFor?: string;
+  /** Its delivery check has stopped because of a bug. It sends no packets for other nodes, and cannot stand in. */
+  readonly isCheckStopped?: true;
+  /** Its stand-ins have stopped because of a bug. It neither stands in nor listens for another stand-in's test answers. */
+  readonly areStandInsStopped?: true;
 }
 
 /**

@@ -35,6 +35,7 @@ export interface WorkerFeatureDefinition<Feature extends WorkerFeature> {
   create(scope: WorkerScope): Feature;
   /** Withdraws what the feature has told others. This is essential code, so it must not use the feature. */
   whenStopped?(now: SteadyMs): void;
+  whenRestarted?(now: SteadyMs): void;
 }
 
 interface Dependencies {
@@ -163,6 +164,7 @@ export class WorkerFeatures {
       report({ type: "drivers-stopped", thread: "worker", stopped: this.#supervisor.stopped() });
       if (this.#isWatched) socketsChanged();
       if (change.type === "stopped") definition?.whenStopped?.(clock.steady());
+      else definition?.whenRestarted?.(clock.steady());
     } catch (error) {
       // One feature may have failed while another one called it.
       this.#fatal ??= { error };

@@ -86,8 +86,8 @@ function selfCheck({
 }
 
 /**
- * While the check is stopped, the requests of other nodes get no result. That proves nothing to them, because only SYNs that
- * were reported as sent count against a node.
+ * While the check is stopped, the other nodes ask somebody else. A request that they send all the same gets no result. That proves
+ * nothing to them, because only SYNs that were reported as sent count against a node.
  */
 function deliveryCheck(essentials: Essentials): WorkerFeatureDefinition<DeliveryDriver> {
   const { clock, ring, facts, problems, report, socketsChanged } = essentials;
@@ -101,7 +101,9 @@ function deliveryCheck(essentials: Essentials): WorkerFeatureDefinition<Delivery
         socketsChanged: scope.essential(socketsChanged),
         now: () => clock.steady(),
       }),
-    whenStopped: (now) => facts.set({ failsCheck: undefined, failingAddresses: [] }, now),
+    whenStopped: (now) =>
+      facts.set({ isCheckStopped: true, failsCheck: undefined, failingAddresses: [] }, now),
+    whenRestarted: (now) => facts.set({ isCheckStopped: undefined }, now),
   };
 }
 
@@ -126,9 +128,10 @@ function standingIn(
       }),
     whenStopped(now) {
       // The elections then give the absent node's addresses to other nodes.
-      facts.set({ standsInFor: undefined }, now);
+      facts.set({ areStandInsStopped: true, standsInFor: undefined }, now);
       goOnLeaving(now);
     },
+    whenRestarted: (now) => facts.set({ areStandInsStopped: undefined }, now),
   };
 }
 

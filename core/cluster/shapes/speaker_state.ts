@@ -140,6 +140,12 @@ export const speakerFactsSchema = about(
       about("The addresses of other nodes that drop what it passes to them, as prefixes", list(text)),
     ),
     standsInFor: v.optional(about("The node whose speaker restarts, and for which this one answers", text)),
+    isCheckStopped: v.optional(
+      about("It checks no other node, because its delivery check has stopped", v.literal(true)),
+    ),
+    areStandInsStopped: v.optional(
+      about("It stands in for no other node, because that feature has stopped", v.literal(true)),
+    ),
   }),
 );
 export type SpeakerFactsState = v.InferOutput<typeof speakerFactsSchema>;
