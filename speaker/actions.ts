@@ -120,6 +120,7 @@ const handlers: {
       drivers.metrics.call((metrics) => metrics.moved(change));
   },
   "count-decision": (_, { drivers }) => drivers.metrics.call((metrics) => metrics.updates.inc()),
+  "count-feature-failure": ({ feature }, { metrics }) => metrics.featureFailures.inc({ feature }),
   "count-ring-verdicts": ({ count }, { drivers }) =>
     drivers.metrics.call((metrics) => metrics.ringVerdicts.inc(count)),
   "forget-address": ({ address }, { drivers }) =>

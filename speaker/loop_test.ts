@@ -197,13 +197,13 @@ describe("the loop", () => {
     for (const [index, address] of addresses.entries()) serve(`s${index}`, address);
     await pass(10);
     await send();
-    const own = new Set([...core.parts.layer2.records.values()].map(({ address }) => address));
+    const own = new Set([...core.view.layer2.values()].map(({ address }) => address));
     expect(own.size).toBeGreaterThan(400);
     expect(own.size).toBeLessThan(700);
     fail("node2");
     await pass(10);
     await send();
-    const moved = core.history.list().filter(({ kind }) => kind === "moved");
+    const moved = core.state().history.filter(({ kind }) => kind === "moved");
     expect(moved).toMatchObject([{ from: "node2", to: "node1", why: { code: "move.node-lost" } }]);
     expect(moved[0]?.count).toBe(addresses.length - own.size);
     expect([...own, ...(moved[0]?.addresses ?? [])].sort()).toEqual(addresses.sort());
@@ -221,7 +221,7 @@ describe("the loop", () => {
     await start();
     fail("node3");
     await pass(10);
-    const lost = () => core.history.list().filter(({ kind }) => kind === "lost");
+    const lost = () => core.state().history.filter(({ kind }) => kind === "lost");
     expect(lost()).toMatchObject([
       { from: "node3", addresses: ["192.0.2.1"], why: { code: "move.no-successor" } },
     ]);
@@ -284,7 +284,7 @@ describe("the loop", () => {
     for (let index = 1; index < 20; index++) serve(`s${index}`, `192.0.2.${index}`);
     await pass(10);
     await send();
-    const [{ address } = { address: "" }] = core.parts.layer2.records.values();
+    const [{ address } = { address: "" }] = core.view.layer2.values();
     const conflictWith = (other: string) =>
       report({
         ...{ type: "conflict", address, mac: other as never, ownMac: mac, interface: "eth0" },

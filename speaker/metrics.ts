@@ -79,20 +79,29 @@ export class SpeakerMetrics extends ComponentMetrics {
 
   /** Reads the current state at each scrape. */
   watch(speaker: Speaker, bgp: BgpSpeaker): void {
-    this.#announced(speaker.parts);
-    this.#layer2(speaker.parts);
-    this.#conflicts(speaker.parts);
+    // This series must also be served while the collection of the others has stopped.
+    super.live(
+      "metallb_feature_stopped",
+      "1 while an optional feature is stopped because of a bug",
+      ["feature"],
+      (gauge) => {
+        for (const { feature } of speaker.stoppedFeatures()) gauge.set({ feature }, 1);
+      },
+    );
+    this.#announced(speaker);
+    this.#layer2(speaker);
+    this.#conflicts(speaker);
     this.#delivery(speaker);
     this.#bgp(bgp);
-    this.#bfd(speaker.parts);
+    this.#bfd(speaker);
     this.#members(speaker.view.members);
-    this.#ring(() => speaker.parts.members.ring);
+    this.#ring(() => speaker.ask("membership", ({ ring }) => ring));
   }
 
   /** The series of `--net-admin`. An address has them from its first packet on. */
   watchTraffic(
     counters: () => { traffic: AddressTraffic[]; connections?: number } | undefined,
-    { parts, view }: Speaker,
+    speaker: Speaker,
   ): void {
     const node = this.#node;
     this.live(
@@ -100,7 +109,8 @@ export class SpeakerMetrics extends ComponentMetrics {
       "With metallb.io/serve-from: all-nodes, the part of a Service's new connections that this node serves",
       ["service", "node"],
       (gauge) => {
-        for (const [service, share] of parts.buckets.shares()) gauge.set({ service, node }, share);
+        const shares = speaker.ask("serve-from", (tables) => [...tables.shares()]);
+        for (const [service, share] of shares ?? []) gauge.set({ service, node }, share);
       },
     );
     const families = [
@@ -122,7 +132,8 @@ export class SpeakerMetrics extends ComponentMetrics {
     }
     const read = (name: string, help: string, value: (state: NetAdminState) => number | undefined): void =>
       this.live(name, help, ["node"], (gauge) => {
-        const current = view.netAdmin && value(view.netAdmin);
+        const { netAdmin } = speaker.view;
+        const current = netAdmin && value(netAdmin);
         if (current !== undefined) gauge.set({ node }, current);
       });
     read(
@@ -144,23 +155,23 @@ export class SpeakerMetrics extends ComponentMetrics {
   }
 
   /** A conflict's series appears with its first frame, and disappears when the conflict is over. */
-  #conflicts({ layer2 }: Speaker["parts"]): void {
+  #conflicts(speaker: Speaker): void {
     this.live(
       "metallb_speaker_address_conflicts",
       "Other hosts that claim an address which this node announces or is to announce",
       ["ip", "node", "phase"],
       (gauge) => {
-        for (const { address, phase } of layer2.records.conflicts())
+        for (const { address, phase } of speaker.ask("layer2", ({ records }) => records.conflicts()))
           gauge.inc({ ip: address, node: this.#node, phase });
       },
     );
   }
 
-  #delivery({ parts: { delivery }, view }: Speaker): void {
+  #delivery(speaker: Speaker): void {
     const node = this.#node;
     const help = "SYNs that were sent to check this node, by other nodes and by itself";
     this.liveCounter("metallb_speaker_delivery_syns_total", help, ["node"], (counter) =>
-      counter.inc({ node }, delivery.table.round.syns),
+      counter.inc({ node }, speaker.ask("delivery-check", ({ table }) => table.round.syns) ?? 0),
     );
     type Tried = { service: string; address: string; port?: number };
     const list = (name: string, help: string, read: () => readonly Tried[] | undefined): void =>
@@ -170,24 +181,27 @@ export class SpeakerMetrics extends ComponentMetrics {
     list(
       "metallb_speaker_delivery_failing",
       "1 while this node fails the delivery check as a whole; the labels say what was checked",
-      () => delivery.failures.node.failure && [delivery.failures.node.failure],
+      () => speaker.ask("delivery-check", ({ failures: { node } }) => node.failure && [node.failure]),
     );
     list(
       "metallb_speaker_service_failing",
       "1 for a Service that answers through another node, but not through this one",
-      () => delivery.failures.services,
+      () => speaker.ask("delivery-check", ({ failures }) => failures.services),
     );
     list(
       "metallb_speaker_service_unanswered",
       "1 for a checked Service that does not answer through this node, which is not the node's fault",
-      () => delivery.report(view).delivery?.unanswered?.filter(({ cause }) => !cause || cause === "refused"),
+      () =>
+        speaker
+          .ask("delivery-check", (check, view) => check.report(view).delivery)
+          ?.unanswered?.filter(({ cause }) => !cause || cause === "refused"),
     );
     this.live(
       "metallb_speaker_standing_in",
       "1 while this node answers for another, whose speaker restarts",
       ["node", "absent"],
       (gauge) => {
-        const absent = view.reported.last(node)?.standsInFor;
+        const absent = speaker.view.reported.last(node)?.standsInFor;
         if (absent !== undefined) gauge.set({ node, absent }, 1);
       },
     );
@@ -231,13 +245,13 @@ export class SpeakerMetrics extends ComponentMetrics {
     }
   }
 
-  #announced({ layer2, bgp }: Speaker["parts"]): void {
+  #announced(speaker: Speaker): void {
     const node = this.#node;
     const labels = ["ip", "node", "protocol", "service"];
     this.live("metallb_speaker_announced", "1 for each address this node announces", labels, (gauge) => {
       for (const { address, protocol, services, state } of [
-        ...layer2.records.list(),
-        ...bgp.records.list(),
+        ...speaker.ask("layer2", ({ records }) => records.list()),
+        ...speaker.ask("bgp", ({ records }) => records.list()),
       ]) {
         if (state !== "announced") continue;
         const ip = address.replace(address.includes(":") ? /\/128$/ : /\/32$/, "");
@@ -246,7 +260,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     });
   }
 
-  #layer2({ layer2 }: Speaker["parts"]): void {
+  #layer2(speaker: Speaker): void {
     const node = this.#node;
     const families = [
       ["requests_received", "ARP and NDP requests for announced addresses", "requests"],
@@ -260,7 +274,8 @@ export class SpeakerMetrics extends ComponentMetrics {
     for (const [name, help, field] of families) {
       for (const spelling of [`metallb_layer2_${name}`, `metallb_layer2_${name}_total`]) {
         this.liveCounter(spelling, help, ["ip", "node"], (counter) => {
-          for (const each of layer2.records.counters()) counter.inc({ ip: each.address, node }, each[field]);
+          for (const each of speaker.ask("layer2", ({ records }) => records.counters()))
+            counter.inc({ ip: each.address, node }, each[field]);
         });
       }
     }
@@ -299,13 +314,15 @@ export class SpeakerMetrics extends ComponentMetrics {
   }
 
   /** Named as in FRR's exporter, whose counters have no `_total`. */
-  #bfd({ bfd }: Speaker["parts"]): void {
+  #bfd(speaker: Speaker): void {
     const labels = ["peer", "vrf"];
     const sessions = () =>
-      bfd.list().map((session) => ({
-        session,
-        labels: { peer: bfdPeerText(session), vrf: session.vrf || "default" },
-      }));
+      speaker
+        .ask("bfd", (bfd) => bfd.list())
+        .map((session) => ({
+          session,
+          labels: { peer: bfdPeerText(session), vrf: session.vrf || "default" },
+        }));
     this.live("metallb_bfd_session_up", "1 while the BFD session is Up", labels, (gauge) => {
       for (const { labels, session } of sessions()) gauge.set(labels, session.state === "Up" ? 1 : 0);
     });

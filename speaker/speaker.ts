@@ -68,10 +68,10 @@ async function start(
   const gossip = await openMemberlist(options, log, secret);
   const dataPlane = await dataPlaneOf(options, log, secret);
 
-  const speaker = new Speaker({ ...options, namespace, hasDataPlane: dataPlane !== undefined }, kernelTables);
-  const { parts, view } = speaker;
   const inbox = new Inbox();
   const { send } = inbox;
+  const settings = { ...options, namespace, hasDataPlane: dataPlane !== undefined };
+  const speaker = new Speaker(settings, kernelTables, momentOf(clock), () => send({ type: "tick" }));
   const finished = new AbortController();
   const outputs: Outputs = openOutputs(
     connection,
@@ -102,8 +102,8 @@ async function start(
   });
 
   const waitingFor = (): string[] => {
-    if (!view.isSynced) return ["Services, nodes and configuration are not listed yet"];
-    return parts.startup.isTakingOver(view)
+    if (!speaker.view.isSynced) return ["Services, nodes and configuration are not listed yet"];
+    return speaker.ask("startup", (startup, view) => startup.isTakingOver(view))
       ? ["this node has not taken its addresses yet"]
       : (drivers["rollout-gate"].call((gate) => gate.waitingFor()) ?? rollout.waitingWithoutGate());
   };
@@ -118,8 +118,8 @@ async function start(
       isMemoryFull: drivers["memory-limit"].call(({ isFull }) => isFull) || undefined,
       issues: [...configuration.issues],
     }),
-    tables: speaker.tables,
-    sourceOf: (pod) => parts.egress.sourceOf(pod),
+    tables: () => speaker.tables,
+    sourceOf: (pod) => speaker.ask("egress", (egress) => egress.sourceOf(pod)),
     beforeScrape: () => callAsync(drivers["traffic-counters"], (counters) => counters.beforeScrape()),
     waitingFor,
     probe: recordOnly
@@ -137,7 +137,8 @@ async function start(
       metrics.stop();
       const isUninstalled = () => callAsync(drivers["uninstall-watch"], (watch) => watch.isUninstalled());
       const removal = async (): Promise<void> => {
-        if (parts.kernel.leavesSomething(view) && (await isUninstalled())) send({ type: "uninstalled" });
+        const leavesSomething = speaker.ask("kernel", (kernel, view) => kernel.leavesSomething(view));
+        if (leavesSomething && (await isUninstalled())) send({ type: "uninstalled" });
       };
       await Promise.all([leave(speaker, outputs, inbox), removal(), connection.recorder.flush()]);
       inbox.close();
@@ -223,16 +224,19 @@ function countsOf(drivers: Drivers): Pick<Counters, "traffic" | "readAt" | "conn
 
 /** Keeps answering until other nodes do. If no speaker takes part in handovers, the goodbye is enough. */
 async function leave(
-  { parts, view }: Speaker,
+  speaker: Speaker,
   { dataPlane, gossip, bgp, drivers }: Outputs,
   inbox: Inbox,
 ): Promise<void> {
   inbox.send({ type: "stop" });
   drivers.dhcp.call((dhcp) => dhcp.stop());
-  const canHandOver = view.members.list().some(({ state, isCapable }) => state === "alive" && isCapable);
-  const bfdMs = parts.bfd.isWatching ? bfdGraceMs + bgp.gracefulShutdownMs : 0;
+  const canHandOver = speaker.view.members
+    .list()
+    .some(({ state, isCapable }) => state === "alive" && isCapable);
+  const bfdMs = speaker.ask("bfd", (bfd) => bfd.isWatching) ? bfdGraceMs + bgp.gracefulShutdownMs : 0;
+  const standIn = speaker.ask("stand-ins", (standIns, view) => standIns.choose(view));
   await Promise.all([
-    dataPlane?.stop(Math.max(canHandOver ? handoverGraceMs : 0, bfdMs), parts["stand-ins"].choose(view)),
+    dataPlane?.stop(Math.max(canHandOver ? handoverGraceMs : 0, bfdMs), standIn),
     gossip?.leave(),
     bgp.stop("speaker shutting down").then(() => inbox.send({ type: "bgp-stopped" })),
   ]);

@@ -243,10 +243,12 @@ describe("architecture", () => {
 
   test("only the speaker's list imports a part, so no part can hold another", () => {
     const own = sources.filter(({ path }) => path.startsWith("core/speaker/"));
-    const parts = own.filter(({ code }) => /\bimplements Part\b/.test(code)).map(({ path }) => path);
+    const parts = own
+      .filter(({ code }) => / = (essential|optional)Part\(/.test(code))
+      .map(({ path }) => path);
     expect(parts).toContain("core/speaker/traffic/paths.ts");
     const importers = own.filter(({ imports }) => imports.some((target) => parts.includes(target)));
-    expect(importers.map(({ path }) => path)).toEqual(["core/speaker/speaker.ts"]);
+    expect(importers.map(({ path }) => path)).toEqual(["core/speaker/parts.ts"]);
   });
 
   test("the speaker's files and what they share with the controller import each other in no circle", () => {

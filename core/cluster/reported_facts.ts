@@ -1,4 +1,4 @@
-import { isEqual } from "#core/equal/mod.ts";
+import { Table } from "#core/table/mod.ts";
 import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import { assumedFacts } from "./nodes.ts";
 import type { SpeakerFacts } from "./types.ts";
@@ -33,25 +33,29 @@ export interface SpeakerStanding {
  * here; otherwise a damped node would get its addresses for a moment.
  */
 export class ReportedFacts {
-  /** Grows when received facts are news. */
-  revision = 0;
   readonly #node: string;
   readonly #reported = new Map<string, Reported>();
+  /** The facts as each node reported them last. */
+  readonly #received = new Table<SpeakerFacts>();
 
   constructor(node: string) {
     this.#node = node;
   }
 
+  get revision(): number {
+    return this.#received.revision;
+  }
+
   /** Stores reported facts; returns true if they changed. */
   receive(node: string, facts: SpeakerFacts): boolean {
-    const { awaitedSince, flaps = 0, stableSince, ...before } = this.#reported.get(node) ?? {};
+    const { awaitedSince, flaps = 0, stableSince } = this.#reported.get(node) ?? {};
     // Its own count may be lower than expected here, when earlier failures have expired.
     const isCounted = facts.flaps > 0 && facts.stableSince > (stableSince ?? Number.POSITIVE_INFINITY);
     const isAwaited = awaitedSince !== undefined && facts.flaps < flaps && !isCounted;
     this.#reported.set(node, isAwaited ? { facts, awaitedSince, flaps, stableSince } : { facts });
-    const isNews = awaitedSince !== undefined || !isEqual(before.facts, facts);
-    if (isNews) this.revision++;
-    return isNews;
+    // Unchanged facts are a change too if they were awaited, because they are valid again.
+    if (awaitedSince !== undefined) this.#received.touch(node);
+    return this.#received.put(node, facts) || awaitedSince !== undefined;
   }
 
   /**
@@ -76,6 +80,7 @@ export class ReportedFacts {
     if (node === this.#node) return known.facts;
     if (!isCapable) {
       this.#reported.delete(node);
+      this.#received.put(node, undefined);
       return undefined;
     }
     if (known.awaitedSince === undefined && known.facts) return known.facts;
@@ -94,7 +99,7 @@ export class ReportedFacts {
 
   /** As the node reported them last. */
   last(node: string): SpeakerFacts | undefined {
-    return this.#reported.get(node)?.facts;
+    return this.#received.get(node);
   }
 
   /** When the time of the next awaited speaker is over. */

@@ -87,8 +87,8 @@ interface Succession {
  * one pass over all Services.
  */
 export class Announcements {
-  /** Grows with each configuration and decision. */
-  revision = 0;
+  /** One record for each address saves memory. The elections write its rank, and layer 2 what this node does for it. */
+  readonly addresses = new KnownAddresses();
   readonly #options: AnnouncementsOptions;
   /** The Services with addresses. A row changes with the decision that follows a change of its Service. */
   readonly decided = new Table<true>(neverSame);
@@ -118,10 +118,7 @@ export class Announcements {
   #nodeAddresses = new NodeAddresses([]);
   #hasDecided = false;
 
-  constructor(
-    options: AnnouncementsOptions,
-    readonly addresses = new KnownAddresses(),
-  ) {
+  constructor(options: AnnouncementsOptions) {
     this.#options = options;
     const services = {
       groups: this.#groups,
@@ -147,7 +144,6 @@ export class Announcements {
 
   #readConfig(config: Config): void {
     this.#config = config;
-    this.revision++;
     this.#history.setDelays(endpointDelays(config));
     this.#allocated.setPools(config.pools);
     this.#allowedExternalIps = allowedExternalIps(config.pools);
@@ -395,7 +391,6 @@ export class Announcements {
     this.#marked.clear();
     this.#leftAddresses.clear();
     this.#hasDecided = true;
-    this.revision++;
     return { ...layer2, routes };
   }
 

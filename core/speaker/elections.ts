@@ -1,38 +1,49 @@
-import { electDhcpNode } from "#core/l2/election/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { Announcements } from "./announcements.ts";
 import type { EventOf } from "./events.ts";
-import type { KnownAddresses } from "./layer2/addresses.ts";
-import type { Handlers, Part, Results, View, Yields } from "./part.ts";
+import { essentialPart, type Handlers, type Inputs, type ViewOf, type Yields } from "./part.ts";
 import type { SpeakerSettings } from "./settings.ts";
+import type { ProvidedValues } from "./values.ts";
 
 /** After a decision, changes of Services wait, because the data plane's orders are compared as a whole. */
 const servicesPerPauseMs = 40;
 const pauseMaxMs = 250;
 
-/** What this node announces, at layer 2 and over BGP, and whose DHCP clients it runs. */
-export class Elections implements Part {
-  readonly from = "joining";
+const inputs = {
+  needs: ["config", "nodeFacts", "phase"],
+  consults: ["services", "members"],
+} as const satisfies Inputs;
+type ElectionsView = ViewOf<typeof inputs>;
+
+export const electionsPart = essentialPart({
+  inputs,
+  provides: ["announcements", "decision"],
+  from: "joining",
+  create: ({ settings }) => new Elections(settings),
+});
+
+/** What this node announces, at layer 2 and over BGP. */
+class Elections {
   readonly #announcements: Announcements;
   /** They say which addresses were announced, which is known only with the configuration. */
   readonly #earlyStatuses: EventOf<"l2-status">[] = [];
-  #decision: Results["decision"] = { revision: 0, services: new Set(), layer2: [], routes: [] };
+  #decision: ProvidedValues["decision"] = { services: new Set(), layer2: [], routes: [] };
+  #hasDecided = false;
   #isElecting = false;
   #pausedUntil: SteadyMs = -Infinity;
   #decideAt: SteadyMs = Infinity;
   #backups = "";
 
-  constructor(
-    { nodeName: node, ignoreExcludeLabel, loadBalancerClass, recordOnly }: SpeakerSettings,
-    addresses: KnownAddresses,
-  ) {
-    this.#announcements = new Announcements(
-      { node, ignoreExcludeLabel, loadBalancerClass, checksProxy: !recordOnly },
-      addresses,
-    );
+  constructor({ nodeName: node, ignoreExcludeLabel, loadBalancerClass, recordOnly }: SpeakerSettings) {
+    this.#announcements = new Announcements({
+      node,
+      ignoreExcludeLabel,
+      loadBalancerClass,
+      checksProxy: !recordOnly,
+    });
   }
 
-  readonly handles: Handlers = {
+  readonly handles: Handlers<ElectionsView> = {
     service: (_, { services }) => this.#announcements.follow({ services }),
     endpoints: (_, { services }) => this.#announcements.follow({ services }),
     incumbent: (_, { services }) => this.#announcements.follow({ services }),
@@ -43,7 +54,7 @@ export class Elections implements Part {
     "proxy-check": ({ service, result }) => this.#announcements.proxyChecked(service, result),
   };
 
-  results(): Partial<Results> {
+  results(): Pick<ProvidedValues, "announcements" | "decision"> {
     return { announcements: this.#announcements, decision: this.#decision };
   }
 
@@ -52,21 +63,15 @@ export class Elections implements Part {
     return Math.min(this.#decideAt, hasWork ? this.#pausedUntil : Infinity);
   }
 
-  *decide(view: View): Yields {
-    const { config, nodeFacts, phase, now, settings } = view;
+  *decide(view: ElectionsView): Yields {
+    const { config, nodeFacts, phase, now } = view;
     const announcements = this.#announcements;
-    const isConfigNew = view.changed("config");
-    const areNodesNew = view.changed("nodeFacts");
     announcements.follow({ config, nodeFacts });
-    if (this.#decision.revision === 0) this.#findAnnounced(view);
+    if (!this.#hasDecided) this.#findAnnounced(view);
+    this.#hasDecided = true;
     this.#isElecting = phase === "starting" || phase === "running";
     const { layer2 = [], routes = [], areBackupsChanged } = this.#isElecting ? announcements.decide(now) : {};
-    this.#decision = {
-      revision: this.#decision.revision + 1,
-      services: announcements.takeChanged(),
-      layer2,
-      routes,
-    };
+    this.#decision = { services: announcements.takeChanged(), layer2, routes };
     if (!this.#isElecting) return;
 
     if (areBackupsChanged) yield* this.#sendBackups();
@@ -75,16 +80,10 @@ export class Elections implements Part {
     this.#pausedUntil = now.steadyMs + Math.min(pauseMaxMs, pauseMs);
     // Elections read the wall clock, which counts whole milliseconds, and may be one behind when the timer fires.
     this.#decideAt = Math.max(now.steadyMs, announcements.nextDeadline()) + 1;
-    if (!isConfigNew && !areNodesNew && phase === "running") return;
-    const { pools, l2Advertisements } = config;
-    const own = pools.filter(
-      (pool) => electDhcpNode(pool, l2Advertisements, nodeFacts) === settings.nodeName,
-    );
-    if (!settings.recordOnly) yield { do: "run-dhcp", own, pools };
   }
 
   /** What was announced before this speaker started. MetalLB's speakers never probe, and old ones write no status. */
-  #findAnnounced({ members }: View): void {
+  #findAnnounced({ members }: ElectionsView): void {
     const statuses = this.#earlyStatuses.splice(0);
     for (const { service, addresses } of statuses) this.#announcements.wasAnnounced(service, addresses);
     if (statuses.length > 0 || !members.list().some(({ gossip, isCapable }) => gossip && !isCapable)) return;

@@ -26,6 +26,8 @@ export type SpeakerEvent =
   | { type: "tick" }
   /** The process stops: nothing more is decided. */
   | { type: "stop" }
+  /** The speaker sends this event to its own parts, with the changes of the last "record-change" actions. */
+  | { type: "addresses-changed"; changes: readonly AddressChange[] }
   // From the cluster
   /** Every cache is complete, and the configuration was sent. */
   | { type: "synced" }
@@ -165,9 +167,10 @@ export type SpeakerAction =
   /** For the history and the log. */
   | { do: "record-change"; change: AddressChange }
   | { do: "count-decision" }
+  | { do: "count-feature-failure"; feature: string }
   | { do: "count-ring-verdicts"; count: number }
   | { do: "forget-address"; address: string }
-  | { do: "log"; level: "info" | "warn"; message: string; fields?: Record<string, unknown> }
+  | { do: "log"; level: "info" | "warn" | "error"; message: string; fields?: Record<string, unknown> }
   /** Counters and round trips have changed. Reading them costs more, the more Services there are. */
   | { do: "publish-measurements"; services: number };
 

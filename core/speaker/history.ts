@@ -2,6 +2,7 @@ import type { AddressChange, HistoryEntry } from "#core/cluster/mod.ts";
 import { type Move, type ReportTables, rowKeys } from "#core/cluster/mod.ts";
 import { ComputedTable, Index, type Rows } from "#core/table/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
+import { type Handlers, optionalPart } from "./part.ts";
 
 /** Changes within this time after the last one join its entry. */
 const togetherMs = 2_000;
@@ -25,6 +26,8 @@ interface Entry {
   listed?: HistoryEntry | undefined;
 }
 
+export const historyPart = optionalPart({ inputs: { needs: [] }, create: () => new History() });
+
 /** The history of addresses, newest first: bounded, with related changes as one entry. */
 export class History {
   readonly #entries: Entry[] = [];
@@ -36,6 +39,12 @@ export class History {
     ["history", this.#tableOf(() => this.list(), rowKeys.history)],
     ["moves", this.#tableOf(() => this.#moves(), rowKeys.moves)],
   ];
+
+  readonly handles: Handlers = {
+    "addresses-changed": ({ changes }) => {
+      for (const change of changes) this.add(change);
+    },
+  };
 
   add(change: AddressChange): void {
     let entry = this.#entries.find((each) => belongsTo(each, change));

@@ -3,25 +3,40 @@ import { emptied, hasLease, isEmpty, type KernelState, withLease } from "#core/k
 import type { SteadyMs } from "#core/time/mod.ts";
 import { type Clients, clientsOf, withClients } from "#core/traffic/mod.ts";
 import { type EventOf, type FoundAreas, type KernelArea, log } from "./events.ts";
-import type { Handlers, Part, Results, View, Wishes, Yields } from "./part.ts";
+import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "./part.ts";
 import type { SpeakerSettings } from "./settings.ts";
 import { restartLimitMs } from "./traffic/times.ts";
+import type { AppliedState, KernelRequest, ProvidedValues } from "./values.ts";
 
 const renewEveryMs = 20_000;
 
 type Shares = ReadonlyMap<string, KernelState | undefined>;
 
+const noResults: ProvidedValues["kernelResults"] = { parts: {}, lacking: [] };
+
+const inputs = {
+  needs: ["kernel", "kernelReads", "found", "config", "interfaces", "nodes"],
+} as const satisfies Inputs;
+type KernelView = ViewOf<typeof inputs>;
+
+export const kernelPart = optionalPart({
+  inputs,
+  provides: { found: {}, applied: new Map(), kernelResults: noResults },
+  from: "waiting",
+  // Nothing is removed. The rules that can harm stop working by themselves, because their lease is no longer renewed.
+  whenStopped: { actions: () => [{ do: "set-kernel", wanted: {}, reads: [], revision: 0 }] },
+  create: ({ settings }) => new WantedKernel(settings),
+});
+
 /** Collects what the parts want in the kernel into one action, and tells them what came of it. */
-export class WantedKernel implements Part {
-  readonly from = "waiting";
+class WantedKernel {
   /** A lease outlasts the speaker by this time, in which other nodes may send packets here. */
   readonly #restartMs: number;
   #revision = 0;
   /** By revision, from the last one that the kernel was given. */
   readonly #ordered = new Map<number, Shares>();
-  readonly #applied = Object.assign(new Map<Wishes, { share: KernelState | undefined; error?: string }>(), {
-    revision: 0,
-  });
+  #applied: ReadonlyMap<string, AppliedState> = new Map();
+  #results = noResults;
   /** The shares with clients and lease. The driver does not compare a table that is the same object. */
   #completed = new WeakMap<KernelState, KernelState>();
   #areas: readonly KernelArea[] = [];
@@ -35,56 +50,57 @@ export class WantedKernel implements Part {
     this.#restartMs = Math.max(restartLimitMs, standInMs);
   }
 
-  readonly handles: Handlers = {
+  readonly handles: Handlers<KernelView> = {
     "kernel-found": ({ found }) => {
       this.#found = { ...this.#found, ...found };
     },
     kernel: (event, view) => this.#noteResults(event, view),
-    // The last word, unless the product then turns out to be uninstalled.
+    // These states stay in the kernel after shutdown, unless the product then turns out to be uninstalled.
     "bgp-stopped": (_, view) =>
       this.#isUninstalled ? [] : this.#want(leftBehind(view), [], view.now.steadyMs),
     uninstalled: (_, view) => {
       this.#isUninstalled = true;
-      const shares = sharesOf(view, ({ kernel }) => kernel && emptied(kernel));
+      const shares = sharesOf(view, ({ state }) => state && emptied(state));
       return this.#want(shares, [], this.#renewAt);
     },
   };
 
-  results(): Partial<Results> {
-    return { found: this.#found, applied: this.#applied };
+  results(): Pick<ProvidedValues, "found" | "applied" | "kernelResults"> {
+    return { found: this.#found, applied: this.#applied, kernelResults: this.#results };
   }
 
   nextDeadline(): SteadyMs {
     return this.#hasLease ? this.#renewAt : Infinity;
   }
 
-  decide(view: View): Yields {
-    const { config, interfaces = [], nodes, found, wishes, now } = view;
+  decide(view: KernelView): Yields {
+    const { config, interfaces = [], nodes, found, kernelReads, now } = view;
     let clients = this.#clients;
     if (found.links && view.changed("config", "interfaces", "nodes", "found")) {
       const internalIPs = [...nodes.values()].flatMap((node) => node.internalIPs);
       clients = clientsOf({ links: found.links, interfaces, config, internalIPs });
     }
-    const areas = [...new Set(wishes.values().flatMap(({ reads = [] }) => reads))];
+    const areas = [...new Set([...kernelReads.values()].flat())];
     const renewAt = now.steadyMs >= this.#renewAt ? now.steadyMs + renewEveryMs : this.#renewAt;
-    const shares = sharesOf(view, ({ kernel }) => kernel);
+    const shares = sharesOf(view, ({ state }) => state);
     return this.#want(shares, areas, renewAt, clients);
   }
 
-  leavesSomething(view: View): boolean {
+  leavesSomething(view: KernelView): boolean {
     return [...leftBehind(view).values()].some((state) => !isEmpty(state ?? {}));
   }
 
-  *#noteResults({ revision, parts }: EventOf<"kernel">, { wishes }: View): Yields {
+  *#noteResults({ revision, parts, lacking }: EventOf<"kernel">, { kernel }: KernelView): Yields {
+    this.#results = { parts, lacking };
     for (const earlier of this.#ordered.keys()) if (earlier < revision) this.#ordered.delete(earlier);
-    for (const [name, part] of wishes) {
-      const before = this.#applied.get(part);
-      const share = this.#ordered.get(revision)?.get(name);
+    for (const name of kernel.keys()) {
+      const before = this.#applied.get(name);
+      const state = this.#ordered.get(revision)?.get(name);
       const error = typeof parts[name] === "object" ? parts[name].error : undefined;
       if (error !== undefined && error !== before?.error)
         yield log("warn", "cannot change the kernel", { part: name, error });
-      if (share !== before?.share || error !== before?.error)
-        this.#applied.set(part, { share, error }).revision++;
+      if (state !== before?.state || error !== before?.error)
+        this.#applied = new Map(this.#applied).set(name, { state, error });
     }
   }
 
@@ -111,10 +127,13 @@ export class WantedKernel implements Part {
   }
 }
 
-function sharesOf({ wishes }: View, shareOf: (part: Wishes) => KernelState | undefined): Shares {
-  return new Map(wishes.entries().map(([name, part]) => [name, shareOf(part)]));
+function sharesOf(
+  { kernel }: KernelView,
+  stateOf: (request: KernelRequest) => KernelState | undefined,
+): Shares {
+  return new Map(Array.from(kernel, ([name, request]) => [name, stateOf(request)]));
 }
 
-function leftBehind(view: View): Shares {
-  return sharesOf(view, (part) => (part.leftBehind ? part.leftBehind(view.now.steadyMs) : part.kernel));
+function leftBehind(view: KernelView): Shares {
+  return sharesOf(view, (request) => request.leftBehind(view.now.steadyMs));
 }

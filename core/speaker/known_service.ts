@@ -1,5 +1,5 @@
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
-import type { Table } from "#core/table/mod.ts";
+import type { Rows, Table } from "#core/table/mod.ts";
 
 /** What three watches say about a Service, in any order. */
 export interface KnownService {
@@ -18,4 +18,17 @@ export function updateService(
 ): void {
   const row = { ...(services.get(key) ?? unknownService), ...change };
   services.put(key, row.view || row.endpoints.length > 0 || row.incumbent !== undefined ? row : undefined);
+}
+
+/** The blocks of cluster IPs that any Service uses. */
+export function clusterIpBlocksOf({
+  services,
+  otherBlocks,
+}: {
+  readonly services: Rows<KnownService>;
+  readonly otherBlocks: Rows<true>;
+}): string[] {
+  return [
+    ...new Set(services.values().flatMap(({ view }) => view?.clusterIpBlocks ?? [])).union(otherBlocks),
+  ];
 }

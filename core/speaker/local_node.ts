@@ -1,56 +1,58 @@
-import type { SpeakerInterface, SpeakerState } from "#core/cluster/mod.ts";
-import type { AnsweredInterface } from "./data_plane.ts";
 import { log } from "./events.ts";
-import type { Handlers, Part, View } from "./part.ts";
+import { essentialPart, type Handlers } from "./part.ts";
+import type { ProvidedValues } from "./values.ts";
 
-/** In the state, for an unusable interface. kube-ipvs0 has the addresses of all Services. */
-const addressesMax = 16;
+const provides = [
+  "interfaces",
+  "kernelAnswers",
+  "defaultGateways",
+  "faults",
+  "cpuLimitMillicores",
+  "isStopped",
+] as const;
+type NodeValues = { -readonly [Name in (typeof provides)[number]]: ProvidedValues[Name] };
 
-/** Shows this node, as the data plane reports it. */
-export class LocalNode implements Part {
-  #kernelAnswers: readonly AnsweredInterface[] = [];
-  #gateways: string[] = [];
+export const localNodePart = essentialPart({
+  inputs: { needs: [] },
+  provides,
+  create: () => new LocalNode(),
+});
+
+/** Stores what the data plane and the kernel have told this speaker about its own node. */
+class LocalNode {
+  readonly #node: NodeValues = {
+    interfaces: undefined,
+    kernelAnswers: [],
+    defaultGateways: [],
+    faults: [],
+    cpuLimitMillicores: undefined,
+    isStopped: false,
+  };
 
   readonly handles: Handlers = {
-    gateways: ({ gateways }) => {
-      this.#gateways = gateways;
+    interfaces: ({ interfaces }) => {
+      this.#node.interfaces = interfaces;
     },
     "kernel-answers": ({ interfaces }) => {
-      this.#kernelAnswers = interfaces;
+      this.#node.kernelAnswers = interfaces;
     },
-    "self-check": ({ faults }) =>
-      faults.length > 0 ? [log("warn", "the self-check fails", { faults })] : [],
+    gateways: ({ gateways }) => {
+      this.#node.defaultGateways = gateways;
+    },
+    "self-check": ({ faults }) => {
+      this.#node.faults = faults;
+      return faults.length > 0 ? [log("warn", "the self-check fails", { faults })] : [];
+    },
+    "cpu-limit": ({ millicores }) => {
+      this.#node.cpuLimitMillicores = millicores;
+    },
+    stop: () => {
+      this.#node.isStopped = true;
+    },
     problem: ({ message }) => [log("warn", message)],
   };
 
-  report(view: View): Partial<SpeakerState> {
-    return {
-      interfaces: this.#interfacesView(view),
-      prefixes: (view.interfaces ?? []).flatMap(({ name, prefixes = [] }) =>
-        prefixes.map((prefix) => ({ interface: name, prefix })),
-      ),
-      gateways: this.#gateways,
-    };
-  }
-
-  /** An excluded interface is listed only while the kernel answers for a Service's address on it. */
-  #interfacesView(view: View): SpeakerInterface[] {
-    const { interfaces = [] } = view;
-    const isOfLayer2 = (address: string): boolean => view.announcements.isOfLayer2(address);
-    const byName = new Map<string, SpeakerInterface>();
-    for (const { name, mac, isUsable, unusable, addresses: all } of interfaces)
-      byName.set(name, {
-        name,
-        mac,
-        isUsable,
-        unusable,
-        addresses: isUsable ? all : all.slice(0, addressesMax),
-      });
-    for (const each of this.#kernelAnswers) {
-      const answered = each.addresses.values().filter(isOfLayer2).take(addressesMax).toArray();
-      const known = byName.get(each.name) ?? { ...each, isUsable: false, addresses: answered };
-      if (answered.length > 0) byName.set(each.name, { ...known, answered });
-    }
-    return [...byName.values()];
+  results(): NodeValues {
+    return this.#node;
   }
 }

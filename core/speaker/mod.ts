@@ -2,7 +2,7 @@
  * The state of one speaker: events go in, and actions come out.
  *
  * ```ts
- * const speaker = new Speaker(settings, kernel);
+ * const speaker = new Speaker(settings, kernel, now, sendTick);
  * for (const action of speaker.apply({ type: "service", service: "shop/web", view }, now)) carryOut(action);
  * speaker.nextDeadline(now); // when to apply { type: "tick" }
  * ```
@@ -21,7 +21,6 @@ export type {
   SpeakerAction,
   SpeakerEvent,
 } from "./events.ts";
-export { History } from "./history.ts";
 export type { GossipMember, Members, SpeakerPod } from "./members/members.ts";
 export type { KernelTables, SpeakerSettings } from "./settings.ts";
 export { waitingDelayMs } from "./settings.ts";

@@ -1,160 +1,250 @@
-import { newsIn } from "#core/cluster/mod.ts";
+import { newsIn, type ReportTables, type SpeakerState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
+import type { KernelState } from "#core/kernel/mod.ts";
+import type { Supervised, Supervisor } from "#core/supervisor/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { SpeakerEvent } from "./events.ts";
-import { type Part, phases, type View, type Wishes, type Yields } from "./part.ts";
+import type { SpeakerAction, SpeakerEvent } from "./events.ts";
+import type { Actions, Part, PartDefinition, View } from "./part.ts";
+import type { SharedValues } from "./shared_values.ts";
+import {
+  type ProvidedValues,
+  phases,
+  type Requests,
+  serviceValues,
+  type ValueName,
+  type Values,
+} from "./values.ts";
 
-type Name = keyof View;
+type Instance = Part<View, keyof ProvidedValues> & Partial<Requests>;
 
-/** These may change hundreds of times a second. */
-const frequent = new Set<Name>(["services", "readyPods", "localPods", "announcements", "bgp"]);
-
-interface ViewReader {
-  wake(name: Name): void;
+/** What all parts of one speaker share. */
+export interface PartContext extends Pick<View, "now" | "settings" | "tables"> {
+  readonly values: SharedValues;
+  readonly supervisor: Supervisor;
+  /** The actions that the driver has yet to be given, in order. */
+  readonly actions: SpeakerAction[];
 }
 
-/** Finds the changes of a view. Each value is compared once, however many parts read it. */
-export class Changes {
-  /** The values that some part has read. */
-  readonly #watched = new Map<string, { readonly readers: Set<ViewReader>; version: unknown }>();
-
-  constructor(readonly view: View & { readonly wishes: { revision: number } }) {}
-
-  /** The view for one reader, which is woken when a value that it has read changes. */
-  viewFor(reader: ViewReader, changed?: View["changed"]): View {
-    const watch = (name: string) => ({
-      readers: new Set<ViewReader>(),
-      version: versionOf(this.view[name as Name]),
-    });
-    return new Proxy(this.view, {
-      get: (view, name: Name) => {
-        if (name === "changed") return changed;
-        if (name !== "now") this.#watched.getOrInsertComputed(name, watch).readers.add(reader);
-        return view[name];
-      },
-    });
-  }
-
-  /** A part that needed the Services only once must not decide for each of them ever after. */
-  forgetFrequent(reader: ViewReader): void {
-    for (const name of frequent) this.#watched.get(name)?.readers.delete(reader);
-  }
-
-  /** Wakes the readers of those values that have changed. A part that has just decided knows its own changes. */
-  find(names: Iterable<string> = this.#watched.keys(), decided?: RunningPart): void {
-    for (const name of names as Iterable<Name>) {
-      const watched = this.#watched.get(name);
-      const version = watched && versionOf(this.view[name]);
-      if (!watched || version === watched.version) continue;
-      watched.version = version;
-      for (const reader of watched.readers) if (reader !== decided) reader.wake(name);
-    }
-  }
-}
-
-/** Calls one part, and knows from what it has read when it must decide again. */
+/** Runs one part by its declaration: keeps its view current, knows when it must decide, and publishes what it provides. */
 export class RunningPart {
-  /** The versions at its last call of `changed`. */
-  readonly #asked = new Map<Name, unknown>();
-  readonly #noting: View;
+  readonly inputs: readonly ValueName[];
+  readonly #view: View;
+  readonly #needs: ReadonlySet<ValueName>;
   readonly #phases: ReadonlySet<string>;
+  /** Undefined while the part is turned off or suspended. An essential part has a handle that catches nothing. */
+  #handle: Pick<Supervised<Instance>, "call"> | undefined;
+  #supervised: Supervised<Instance> | undefined;
+  #hasStarted = false;
+  /** The needs that have changed since the part last asked about them. */
+  #unasked = new Set<ValueName>();
   #decidedAt: SteadyMs = -Infinity;
-  #wakesAt: SteadyMs = -Infinity;
+  /** When the part must decide because an input has changed. */
+  #wakesAt: SteadyMs = Infinity;
   #deadline: SteadyMs = Infinity;
-  #hasRun = true;
-  #wishes: Wishes = {};
-  #applied: unknown;
-  /** The names of its results. */
-  #published: readonly Name[] = [];
-  readonly #reporting: View;
+  #isIdle = false;
+  #canDecide = false;
+  #handlers: Instance["handles"];
+  #tables: ReportTables = [];
   #news: unknown;
   #mayHaveNews = true;
 
   constructor(
-    readonly part: Part,
-    private readonly changes: Changes,
+    readonly name: string,
+    readonly definition: PartDefinition,
+    private readonly context: PartContext,
   ) {
-    this.#phases = new Set(part.decide && phases.slice(phases.indexOf(part.from ?? "checking")));
-    const changed = (...names: Name[]): boolean => names.filter((name) => this.#isNew(name)).length > 0;
-    this.#noting = changes.viewFor(this, changed);
-    this.#reporting = changes.viewFor({
-      wake: () => {
-        this.#mayHaveNews = true;
-      },
+    const { inputs, from = "checking" } = definition;
+    const { now, settings, tables } = context;
+    this.inputs = [...inputs.needs, ...(inputs.consults ?? [])];
+    this.#needs = new Set(inputs.needs);
+    this.#phases = new Set(phases.slice(phases.indexOf(from)));
+    const changed = (...names: ValueName[]): boolean =>
+      names.filter((each) => this.#unasked.delete(each)).length > 0;
+    this.#view = { now, settings, tables, changed };
+    for (const input of this.inputs) this.#readInput(input);
+    // The kernel gets the parts' states in the order of their rows, so each row exists from the start.
+    this.#requestKernelState(undefined);
+    if (this.isEnabled) this.start();
+    else this.#publishResults(definition.fallbacks);
+  }
+
+  get isEnabled(): boolean {
+    return this.definition.isEnabled?.(this.context.settings) ?? true;
+  }
+
+  get isSuspended(): boolean {
+    return this.#handle === undefined && this.isEnabled;
+  }
+
+  get tables(): ReportTables {
+    return this.#tables;
+  }
+
+  start(): void {
+    if (!this.definition.fallbacks) {
+      const part = this.#create();
+      this.#handle = { call: (work) => work(part) };
+      return;
+    }
+    this.#supervised = this.context.supervisor.supervise({
+      name: this.name,
+      start: () => this.#create(),
+      stop: () => this.#stopAfterFailure(),
     });
+    this.#handle = this.#supervised;
   }
 
-  *handle(event: SpeakerEvent): Yields {
-    this.#hasRun = true;
-    yield* this.part.handles?.[event.type]?.(event as never, this.changes.view) ?? [];
+  /**
+   * Stops an optional part until {@link start}, because a feature that it requires has stopped. As when a speaker restarts, its
+   * kernel state stays, but the lease of the rules that can harm is no longer renewed.
+   */
+  suspend(): void {
+    if (!this.#supervised) return;
+    this.context.supervisor.release(this.#supervised);
+    if (this.#supervised.isRunning) {
+      this.#withdraw();
+      this.#requestKernelState(undefined);
+    }
+    this.#supervised = undefined;
+    this.#handle = undefined;
   }
 
-  *decide(): Yields {
-    this.#hasRun = true;
-    this.#decidedAt = this.changes.view.now.steadyMs;
+  /** Returns undefined if the part does not run, or if it is optional and `work` throws. */
+  call<Result>(work: (part: Instance, view: View) => Result): Result | undefined {
+    (this.#view as { now: View["now"] }).now = this.context.now;
+    return this.#handle?.call((part) => work(part, this.#view));
+  }
+
+  /** Returns whether the part has a handler for the event. */
+  handle(event: SpeakerEvent): boolean {
+    if (!this.#handlers?.[event.type]) return false;
+    this.#act((part, view) => part.handles?.[event.type]?.(event as never, view));
+    return true;
+  }
+
+  decide(): void {
+    this.#decidedAt = this.context.now.steadyMs;
     this.#wakesAt = Infinity;
-    this.#applied = this.changes.view.applied.get(this.part);
-    this.changes.forgetFrequent(this);
-    yield* this.part.decide?.(this.#noting) ?? [];
-    this.changes.find(this.#published, this);
-    this.publish();
+    this.#act((part, view) => part.decide?.(view));
   }
 
-  wake(name: Name): void {
-    // A part reads only the result of its own share.
-    if (name === "applied" && this.changes.view.applied.get(this.part) === this.#applied) return;
-    this.#wakesAt = Math.min(
-      this.#wakesAt,
-      this.#decidedAt + (frequent.has(name) ? (this.part.pauseMs ?? 0) : 0),
-    );
+  inputChanged(name: ValueName): void {
+    if (!this.#readInput(name)) return;
+    this.#mayHaveNews = true;
+    if (!this.#needs.has(name)) return;
+    this.#unasked.add(name);
+    const isOfServices = serviceValues.has(name);
+    if (isOfServices && this.#isIdle) return;
+    const pauseMs = isOfServices || name === "bgp" ? (this.definition.pauseMs ?? 0) : 0;
+    this.#wakesAt = Math.min(this.#wakesAt, this.#decidedAt + pauseMs);
   }
 
-  /** When it must decide because of a change, or `byTime` also because of its own deadline. */
-  dueAt(byTime: boolean): SteadyMs {
-    const at = byTime ? Math.min(this.#wakesAt, this.#deadline) : this.#wakesAt;
-    if (at === Infinity) return at;
-    const { config, phase, isStopped } = this.changes.view;
+  /** When the part must decide. */
+  dueAt(): SteadyMs {
+    const at = Math.min(this.#wakesAt, this.#deadline);
+    if (at === Infinity || !this.#canDecide) return Infinity;
+    const { config, phase, isStopped } = this.context.values.current;
     return config && !isStopped && this.#phases.has(phase) ? at : Infinity;
   }
 
-  /** Puts its results into the view, and wakes their readers. */
-  publish(): void {
-    if (!this.#hasRun) return;
-    this.#hasRun = false;
-    this.#mayHaveNews = true;
-    const { part } = this;
-    const { view } = this.changes;
-    const results: Partial<View> = part.results?.() ?? {};
-    this.#published = Object.keys(results) as Name[];
-    for (const name of this.#published)
-      if (!isEqual(view[name], results[name])) Reflect.set(view, name, results[name]);
-    const { kernel, reads, gateways, delaysStartMs } = part;
-    const wishes = { kernel, reads, gateways, delaysStartMs };
-    const areWishesNew = kernel !== this.#wishes.kernel || !isEqual(wishes, this.#wishes);
-    if (areWishesNew) view.wishes.revision++;
-    this.#wishes = wishes;
-    this.#deadline = part.nextDeadline?.() ?? Infinity;
-    this.changes.find(areWishesNew ? [...this.#published, "wishes"] : this.#published);
+  report(): Partial<SpeakerState> | undefined {
+    const report = this.call((part, view) => {
+      // Derived tables compute when they are read. That must happen here, where an exception stops the right part.
+      for (const [, table] of this.#tables) table.refresh();
+      return part.report?.(view) ?? {};
+    });
+    if (report || !this.isEnabled) return report;
+    return this.definition.whenStopped?.report?.(this.context.settings);
   }
 
-  /** Whether its report has changed since the last call. */
+  /** Returns whether the part's report has changed since the last call. */
   hasNews(): boolean {
-    const { part } = this;
-    if (!this.#mayHaveNews || !(part.report || part.news)) return false;
+    if (!this.#mayHaveNews) return false;
     this.#mayHaveNews = false;
     const before = this.#news;
-    this.#news = [part.report && newsIn(part.report(this.#reporting)), part.news?.(this.#reporting)];
+    this.#news = this.call((part, view) => [part.report && newsIn(part.report(view)), part.news?.(view)]);
     return !isEqual(before, this.#news);
   }
 
-  #isNew(name: Name): boolean {
-    const version = versionOf(this.#noting[name]);
-    const isNew = !this.#asked.has(name) || this.#asked.get(name) !== version;
-    this.#asked.set(name, version);
-    return isNew;
+  #create(): Instance {
+    const isRestart = this.#hasStarted;
+    this.#hasStarted = true;
+    (this.#view as { now: View["now"] }).now = this.context.now;
+    const part = this.definition.create(this.#view, isRestart) as Instance;
+    this.#unasked = new Set(this.#needs);
+    this.#wakesAt = -Infinity;
+    this.#canDecide = part.decide !== undefined;
+    this.#handlers = part.handles;
+    this.#tables = part.tables ?? [];
+    this.#publish(part);
+    return part;
   }
-}
 
-function versionOf(value: unknown): unknown {
-  return (value as { revision?: number } | undefined)?.revision ?? value;
+  /** The actions of a call that throws are dropped, because they may be half of a change. */
+  #act(work: (part: Instance, view: View) => Actions): void {
+    const actions = this.call((part, view) => {
+      const yielded = [...(work(part, view) ?? [])];
+      this.#publish(part);
+      return yielded;
+    });
+    for (const action of actions ?? []) this.context.actions.push(action);
+  }
+
+  /** Copies the current value into the view, and returns false if the change concerns only other parts. */
+  #readInput(name: ValueName): boolean {
+    const view = this.#view as unknown as Record<ValueName, unknown>;
+    const { current } = this.context.values;
+    const value = name === "applied" ? current.applied?.get(this.name) : current[name];
+    if (name === "applied" && value === view.applied) return false;
+    view[name] = value;
+    return true;
+  }
+
+  #publish(part: Instance): void {
+    this.#publishResults(part.results?.());
+    for (const name of this.definition.requests ?? []) {
+      if (name !== "kernel") this.context.values.request(name, this.name, part[name]);
+      // After a restart, the state that was declared for the stopped part stays until the new instance has one.
+      else if (part.kernel && part.kernel !== this.context.values.kernelStateOf(this.name))
+        this.#requestKernelState(part.kernel);
+    }
+    this.#deadline = part.nextDeadline?.() ?? Infinity;
+    this.#isIdle = part.isIdle ?? false;
+    this.#mayHaveNews = true;
+  }
+
+  #publishResults(results: Partial<ProvidedValues> | undefined): void {
+    for (const name of this.definition.provides)
+      this.context.values.set(name, results?.[name] as Values[typeof name]);
+  }
+
+  #requestKernelState(state: KernelState | undefined): void {
+    if (!this.definition.requests?.includes("kernel")) return;
+    const { values } = this.context;
+    const leftBehind = (now: SteadyMs): KernelState | undefined => {
+      const own = this.call(
+        (part) => part.kernel && { state: part.leftBehind ? part.leftBehind(now) : state },
+      );
+      return own ? own.state : values.kernelStateOf(this.name);
+    };
+    values.request("kernel", this.name, { state, leftBehind });
+  }
+
+  #stopAfterFailure(): void {
+    this.#withdraw();
+    const { kernel = "keep" } = this.definition.whenStopped ?? {};
+    if (kernel !== "keep") this.#requestKernelState(kernel);
+  }
+
+  #withdraw(): void {
+    const { definition, context } = this;
+    this.#canDecide = false;
+    this.#handlers = undefined;
+    this.#tables = [];
+    this.#mayHaveNews = true;
+    this.#publishResults(definition.fallbacks);
+    for (const name of definition.requests ?? [])
+      if (name !== "kernel") context.values.request(name, this.name, undefined);
+    context.actions.push(...(definition.whenStopped?.actions?.(context.settings) ?? []));
+  }
 }

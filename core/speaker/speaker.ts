@@ -1,154 +1,184 @@
 /*
- * One speaker: its state, and the list of its parts. Call `apply` with each event, carry out the actions that it returns,
- * and send "tick" at `nextDeadline`. Parts decide in a tick, so the changes of one turn of the event loop are decided together.
+ * One speaker. Call `apply` with each event, carry out the actions that it returns, and send "tick" at `nextDeadline`.
+ *
+ * An event goes to the parts that have a handler for it. Parts decide only in a tick, in one pass over the list in parts.ts, so
+ * the changes of one turn of the event loop are decided together.
  */
-
-import { assert } from "#core/bytes/mod.ts";
-import type { SpeakerState } from "#core/cluster/mod.ts";
-import { listsIn, type ReportTables } from "#core/cluster/mod.ts";
+import { listsIn, type ReportTables, type SpeakerState } from "#core/cluster/mod.ts";
+import { type FeatureChange, logLineOf, type StoppedFeature, Supervisor } from "#core/supervisor/mod.ts";
 import type { Moment, SteadyMs } from "#core/time/mod.ts";
-import { AcceptedRoutesPart } from "./bgp/accepted_routes.ts";
-import { BgpAnnouncer } from "./bgp/announcer.ts";
-import { BfdPeers } from "./bgp/bfd_peers.ts";
-import { Delivery } from "./delivery/delivery.ts";
-import { StandIns } from "./delivery/stand_ins.ts";
-import { Elections } from "./elections.ts";
-import type { SpeakerAction, SpeakerEvent } from "./events.ts";
-import { History } from "./history.ts";
-import { WantedKernel } from "./kernel.ts";
-import { KnownAddresses } from "./layer2/addresses.ts";
-import { Layer2Announcer } from "./layer2/announcer.ts";
-import { IsolationPart } from "./layer2/isolation.ts";
-import { LocalNode } from "./local_node.ts";
-import { Absences } from "./members/absences.ts";
-import { DeadNodes } from "./members/dead_nodes.ts";
-import { Membership } from "./members/membership.ts";
-import { Settling } from "./members/settling.ts";
-import { Takeover } from "./members/takeover.ts";
-import type { Part, View, Yields } from "./part.ts";
-import { Changes, RunningPart } from "./running_part.ts";
+import type { EventOf, SpeakerAction, SpeakerEvent } from "./events.ts";
+import type { PartDefinition } from "./part.ts";
+import { type PartName, parts } from "./parts.ts";
+import { type PartContext, RunningPart } from "./running_part.ts";
 import type { KernelTables, SpeakerSettings } from "./settings.ts";
-import { Startup } from "./startup.ts";
-import { applyEvent, KnownState } from "./state.ts";
-import { BucketTables } from "./traffic/bucket_tables.ts";
-import { DeadPods } from "./traffic/dead_pods.ts";
-import { Egress } from "./traffic/egress.ts";
-import { NetAdmin } from "./traffic/net_admin.ts";
-import { Paths } from "./traffic/paths.ts";
-import { Resets } from "./traffic/resets.ts";
-import { ReturnPaths } from "./traffic/return_paths.ts";
-import { Traffic } from "./traffic/traffic.ts";
+import { SharedValues } from "./shared_values.ts";
+import type { ValueName, Values } from "./values.ts";
 
-/** They decide in this order, and the kernel gets their shares in it. After a failure, traffic waits for the first shares. */
-function partsOf(settings: SpeakerSettings) {
-  // One record for each address saves memory. The elections write its place, and layer 2 what this node does for it.
-  const addresses = new KnownAddresses();
-  return {
-    node: new LocalNode(),
-    members: new Membership(settings),
-    "dead-nodes": new DeadNodes(),
-    absences: new Absences(),
-    settling: new Settling(),
-    "net-admin": new NetAdmin(settings),
-    elections: new Elections(settings, addresses),
-    "dead-pods": new DeadPods(),
-    probes: new Paths(settings),
-    buckets: new BucketTables(settings),
-    resets: new Resets(),
-    counters: new Traffic(settings),
-    takeover: new Takeover(settings),
-    layer2: new Layer2Announcer(settings, addresses),
-    isolation: new IsolationPart(),
-    bgp: new BgpAnnouncer(settings),
-    bfd: new BfdPeers(),
-    delivery: new Delivery(settings),
-    "stand-ins": new StandIns(),
-    "return-paths": new ReturnPaths(),
-    egress: new Egress(),
-    "accepted-routes": new AcceptedRoutesPart(),
-    kernel: new WantedKernel(settings),
-    startup: new Startup(),
-  } satisfies Record<string, Part>;
-}
-
-/** "kernel-found" cannot wait for a tick: the driver would restore a route whose link has gone. For "tried" a tick would be one more wake-up at rest. */
+/**
+ * The events after which the parts decide. "kernel-found" cannot wait for a tick, because the driver would restore a route whose
+ * link has gone. For "tried", a tick would be one more wake-up at rest.
+ */
 const decidingEvents = new Set<SpeakerEvent["type"]>(["tick", "synced", "settled", "kernel-found", "tried"]);
-/** A part that reads a later one's result needs another pass. The start needs most, because it goes through all phases. */
-const passesMax = 32;
-const stateNames = Object.keys(new KnownState());
+
+type Create<Name extends PartName> = (typeof parts)[Name]["create"];
+/** An optional part may be turned off or stopped, and then gives no answer. */
+type Answer<Name extends PartName, Result> = (typeof parts)[Name]["fallbacks"] extends undefined
+  ? Result
+  : Result | undefined;
 
 export class Speaker {
-  /** For the driver to read. */
-  readonly parts: ReturnType<typeof partsOf>;
-  readonly view: View;
-  readonly history = new History();
-  readonly tables: ReportTables;
-  readonly #changes: Changes;
-  readonly #running: readonly RunningPart[];
-  #hasNewFacts = false;
+  readonly #context: { -readonly [Name in keyof PartContext]: PartContext[Name] };
+  readonly #parts: RunningPart[] = [];
+  readonly #readers = new Map<ValueName, RunningPart[]>();
+  readonly #stoppedDrivers = new Map<string, readonly StoppedFeature[]>();
+  /** Set when a feature has stopped or started, until the parts have been told. */
+  #haveFeaturesChanged = true;
+  #hasFeatureNews = false;
+  #tables: ReportTables = [];
 
-  constructor(settings: SpeakerSettings, tables: KernelTables) {
-    this.parts = partsOf(settings);
-    const wishes = Object.assign(new Map<string, Part>(Object.entries(this.parts)), { revision: 0 });
-    // The parts add their results to it.
-    const view = Object.assign(new KnownState() as View, { settings, tables, wishes });
-    this.view = view;
-    this.#changes = new Changes(view);
-    this.#running = Array.from(wishes.values(), (part) => new RunningPart(part, this.#changes));
-    this.tables = [...wishes.values(), this.history].flatMap((each) => each.tables ?? []);
-    this.#publish();
+  /** `onFeatureChange` must send a tick, because a part can also fail while the driver asks it something between two events. */
+  constructor(
+    settings: SpeakerSettings,
+    tables: KernelTables,
+    now: Moment,
+    private readonly onFeatureChange: (change: FeatureChange) => void,
+  ) {
+    const supervisor = new Supervisor(
+      () => this.#context.now,
+      (change) => this.#featureChanged(change),
+    );
+    this.#context = { settings, tables, now, supervisor, values: new SharedValues(), actions: [] };
+    for (const [name, definition] of Object.entries<PartDefinition>(parts)) {
+      const part = new RunningPart(name, definition, this.#context);
+      this.#parts.push(part);
+      for (const input of part.inputs) this.#readers.getOrInsert(input, []).push(part);
+    }
+    this.#distributeChanges();
+  }
+
+  /** The current values of all parts, for the driver to read. */
+  get view(): Values {
+    return this.#context.values.current;
+  }
+
+  /** The long lists of `GET /api/v1/state`. It is a new array after a part has stopped or started. */
+  get tables(): ReportTables {
+    this.#distributeChanges();
+    return this.#tables;
   }
 
   apply(event: SpeakerEvent, now: Moment): SpeakerAction[] {
-    Object.assign(this.view, { now });
-    if (applyEvent(this.view, event)) this.#hasNewFacts = true;
-    const actions = [...this.#turn(event, now.steadyMs)];
-    for (const action of actions) if (action.do === "record-change") this.history.add(action.change);
-    return actions;
+    const { actions } = this.#context;
+    this.#context.now = now;
+    if (event.type === "drivers-stopped") this.#driversStopped(event);
+    if (event.type === "tick" && !this.view.isStopped) this.#context.supervisor.tick(now.steadyMs);
+    this.#distributeChanges();
+    this.#handle(event);
+    if (decidingEvents.has(event.type)) this.#decide(now.steadyMs);
+    const changes = actions.flatMap((action) => (action.do === "record-change" ? action.change : []));
+    if (changes.length > 0) this.#handle({ type: "addresses-changed", changes });
+    return actions.splice(0);
   }
 
   /** When to send "tick". */
   nextDeadline({ steadyMs }: Moment): SteadyMs {
-    this.#publish();
-    return Math.max(steadyMs, Math.min(...this.#running.map((each) => each.dueAt(true))));
+    let deadline = this.view.isStopped ? Infinity : this.#context.supervisor.nextDeadline();
+    for (const part of this.#parts) deadline = Math.min(deadline, part.dueAt());
+    return Math.max(steadyMs, deadline);
   }
 
-  /** Whether readers of its state should be woken. The controller acts on news of the members. Call it after {@link nextDeadline}. */
+  /** Calls a part for the driver, under supervision if the part is optional. */
+  ask<Name extends PartName, Result>(
+    name: Name,
+    question: (part: ReturnType<Create<Name>>, view: Parameters<Create<Name>>[0]) => Result,
+  ): Answer<Name, Result> {
+    const part = this.#parts.find((each) => each.name === name);
+    return part?.call(question as never) as Answer<Name, Result>;
+  }
+
+  /** The optional parts and drivers that have failed, and have not started again yet. */
+  stoppedFeatures(): StoppedFeature[] {
+    const all = [...this.#context.supervisor.stopped(), ...[...this.#stoppedDrivers.values()].flat()];
+    return [...new Map(all.map((each) => [each.feature, each])).values()];
+  }
+
+  /** Whether waiting readers of the state should get an answer. The controller acts on changes of the members, so those are urgent. */
   news(): "urgent" | "usual" | undefined {
-    const changed = this.#running.filter((each) => each.hasNews());
-    if (changed.length === 0) return undefined;
-    return changed.some(({ part }) => part === this.parts.members) ? "urgent" : "usual";
+    const changed = this.#parts.filter((part) => part.hasNews());
+    const hasFeatureNews = this.#hasFeatureNews;
+    this.#hasFeatureNews = false;
+    if (hasFeatureNews || changed.some(({ name }) => name === "membership")) return "urgent";
+    return changed.length > 0 ? "usual" : undefined;
   }
 
-  /** Its part of `GET /api/v1/state`, without the lists in {@link tables}. */
-  summary(now: Moment = this.view.now): SpeakerState {
-    Object.assign(this.view, { now });
-    this.#publish();
-    return Object.assign({}, ...this.#running.map(({ part }) => part.report?.(this.view)));
+  /** The fields of `GET /api/v1/state` that core knows, without the lists in {@link tables}. */
+  summary(now: Moment = this.#context.now): SpeakerState {
+    this.#context.now = now;
+    const reports = this.#parts.map((part) => part.report());
+    const stopped = this.stoppedFeatures();
+    return Object.assign({ stoppedFeatures: stopped.length > 0 ? stopped : undefined }, ...reports);
   }
 
   state(): SpeakerState {
     return { ...this.summary(), ...listsIn(this.tables) };
   }
 
-  *#turn(event: SpeakerEvent, now: SteadyMs): Yields {
-    for (const each of this.#running) if (each.part.handles?.[event.type]) yield* each.handle(event);
-    if (!decidingEvents.has(event.type)) return;
-    this.#publish();
-    for (let pass = 0, isDone = false; !isDone; pass++) {
-      assert(pass < passesMax, "the parts stop changing each other's results");
-      isDone = true;
-      for (const each of this.#running) {
-        if (each.dueAt(pass === 0) > now) continue;
-        isDone = false;
-        yield* each.decide();
-      }
-    }
+  #handle(event: SpeakerEvent): void {
+    for (const part of this.#parts) if (part.handle(event)) this.#distributeChanges();
   }
 
-  #publish(): void {
-    for (const each of this.#running) each.publish();
-    if (this.#hasNewFacts) this.#changes.find(stateNames);
-    this.#hasNewFacts = false;
+  #decide(now: SteadyMs): void {
+    const { phase } = this.view;
+    for (const part of this.#parts) {
+      if (part.dueAt() > now) continue;
+      part.decide();
+      this.#distributeChanges();
+    }
+    if (this.view.phase !== phase) this.#decide(now);
+  }
+
+  /** Tells each part which of its inputs have changed. */
+  #distributeChanges(): void {
+    for (const name of this.#context.values.takeChanged())
+      for (const reader of this.#readers.get(name) ?? []) reader.inputChanged(name);
+    if (!this.#haveFeaturesChanged) return;
+    this.#haveFeaturesChanged = false;
+    this.#followStoppedFeatures();
+    this.#distributeChanges();
+  }
+
+  /** Suspends the parts whose driver or required feature has stopped, and starts those for which that is over. */
+  #followStoppedFeatures(): void {
+    const drivers = new Set([...this.#stoppedDrivers.values()].flat().map(({ feature }) => feature));
+    const failed = new Set(this.stoppedFeatures().map(({ feature }) => feature));
+    for (const part of this.#parts) {
+      const { requires = [] } = part.definition;
+      const mustWait = drivers.has(part.name) || requires.some((name) => failed.has(name));
+      if (mustWait) part.suspend();
+      else if (part.isSuspended && !this.view.isStopped) part.start();
+    }
+    const suspended = this.#parts.filter(({ isSuspended }) => isSuspended).map(({ name }) => name);
+    this.#context.values.set("stoppedFeatures", new Set([...failed, ...suspended]));
+    this.#tables = this.#parts.flatMap(({ tables }) => tables);
+  }
+
+  #featureChanged(change: FeatureChange): void {
+    this.#context.actions.push({ do: "log", ...logLineOf(change) });
+    if (change.type === "stopped")
+      this.#context.actions.push({ do: "count-feature-failure", feature: change.feature });
+    this.#haveFeaturesChanged = true;
+    this.#hasFeatureNews = true;
+    this.onFeatureChange(change);
+  }
+
+  #driversStopped({ thread, stopped }: EventOf<"drivers-stopped">): void {
+    const before = this.#stoppedDrivers.get(thread) ?? [];
+    for (const { feature, failures } of stopped)
+      if (!before.some((each) => each.feature === feature && each.failures === failures))
+        this.#context.actions.push({ do: "count-feature-failure", feature });
+    this.#stoppedDrivers.set(thread, stopped);
+    this.#haveFeaturesChanged = true;
+    this.#hasFeatureNews = true;
   }
 }

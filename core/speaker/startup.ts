@@ -8,15 +8,28 @@
  */
 import type { SteadyMs } from "#core/time/mod.ts";
 import { log } from "./events.ts";
-import type { Handlers, Part, Results, SpeakerPhase, View, Yields } from "./part.ts";
+import { essentialPart, type Handlers, type Inputs, type ViewOf, type Yields } from "./part.ts";
+import type { ProvidedValues, SpeakerPhase } from "./values.ts";
 
-export class Startup implements Part {
-  readonly from = "waiting";
+const inputs = {
+  needs: ["phase", "isSynced", "isRingSettled", "reported", "nodeFacts", "decision", "startDelayMs"],
+  consults: ["announcements", "members", "nodes", "isStopped"],
+} as const satisfies Inputs;
+type StartupView = ViewOf<typeof inputs>;
+
+export const startupPart = essentialPart({
+  inputs,
+  provides: ["phase"],
+  from: "waiting",
+  create: () => new Startup(),
+});
+
+class Startup {
   #phase: SpeakerPhase = "waiting";
   #since: SteadyMs = 0;
   #endsAt: SteadyMs = Infinity;
 
-  readonly handles: Handlers = {
+  readonly handles: Handlers<StartupView> = {
     // Not earlier: the first routes are reported in between.
     tick: (_, { isStopped }) => {
       if (this.#phase !== "starting" || isStopped) return [];
@@ -25,8 +38,12 @@ export class Startup implements Part {
     },
   };
 
-  results(): Partial<Results> {
+  results(): Pick<ProvidedValues, "phase"> {
     return { phase: this.#phase };
+  }
+
+  get isIdle(): boolean {
+    return this.#phase !== "joining";
   }
 
   nextDeadline(): SteadyMs {
@@ -34,14 +51,14 @@ export class Startup implements Part {
   }
 
   /** Whether it has not taken its addresses yet. An update must not stop the next speaker, which may be its stand-in. */
-  isTakingOver({ members, reported, settings }: View): boolean {
+  isTakingOver({ members, reported, settings }: StartupView): boolean {
     if (this.#phase !== "starting" && this.#phase !== "running") return true;
     return members
       .list()
       .some(({ node, state }) => state === "alive" && reported.last(node)?.standsInFor === settings.nodeName);
   }
 
-  *decide(view: View): Yields {
+  *decide(view: StartupView): Yields {
     const { phase, now } = view;
     this.#endsAt = this.#endOf(view);
     if (now.steadyMs < this.#endsAt) return;
@@ -54,14 +71,13 @@ export class Startup implements Part {
       });
   }
 
-  #endOf(view: View): SteadyMs {
+  #endOf(view: StartupView): SteadyMs {
     const { phase, settings, now } = view;
     if (phase === "starting" || phase === "running") return Infinity;
     if (phase === "waiting")
       return view.isSynced && (view.isRingSettled || !settings.hasDataPlane) ? -Infinity : Infinity;
     if (!settings.hasDataPlane || !(settings.checksDelivery || settings.netAdmin)) return -Infinity;
-    if (phase === "checking")
-      return this.#since + Math.max(...view.wishes.values().map(({ delaysStartMs = 0 }) => delaysStartMs));
+    if (phase === "checking") return this.#since + Math.max(0, ...view.startDelayMs.values());
     const factsDueAt = view.reported.nextDeadline(now.steadyMs);
     return view.announcements.serviceCount > 0 && factsDueAt < Infinity ? factsDueAt : -Infinity;
   }

@@ -15,7 +15,7 @@ export interface SpeakerServerOptions {
   /** Called only for a response that holds the state. */
   state(): SpeakerState;
   /** They have the long lists of the state. Without them every answer is the whole state. */
-  readonly tables?: ReportTables;
+  readonly tables?: () => ReportTables;
   /** Resolves when the version is above `after`, after `timeoutMs`, or when the client disconnects. */
   waitForChange(after: number, timeoutMs: number, signal: AbortSignal, holdMs: number): Promise<void>;
   waitingFor?: Readiness;

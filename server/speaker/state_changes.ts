@@ -32,12 +32,16 @@ const rowsMax = 131_072;
 
 /** The speaker's side. A snapshot names this process and the revision of each table, so nothing is kept for a reader. */
 export class StateSnapshots {
-  readonly #run = crypto.randomUUID().slice(0, 8);
+  #run = "";
+  #tables: ReportTables | undefined;
 
-  constructor(private readonly tables: ReportTables) {}
+  constructor(private readonly currentTables: () => ReportTables) {}
 
   answer(state: SpeakerState, base: string | undefined): SpeakerState & v.InferOutput<typeof changesSchema> {
-    const { tables } = this;
+    const tables = this.currentTables();
+    // A feature that has stopped or started has other tables, to which the revisions of earlier snapshots do not apply.
+    if (tables !== this.#tables) this.#run = crypto.randomUUID().slice(0, 8);
+    this.#tables = tables;
     if (base === undefined) return { ...state, ...listsIn(tables) };
     const [run, ...revisions] = base.split(".");
     const changed = tables.map(([, table], index) =>

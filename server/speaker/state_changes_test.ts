@@ -41,7 +41,7 @@ function stateOf(times: readonly (number | null)[]): SpeakerState {
 /** Its tables get the rows of each state. */
 function newSpeaker() {
   const tables = reportLists.filter((list) => list !== "proofs").map((list) => [list, new Table()]);
-  const snapshots = new StateSnapshots(tables);
+  const snapshots = new StateSnapshots(() => tables);
   return {
     answer(state: SpeakerState, base: string) {
       for (const [list, table] of tables)

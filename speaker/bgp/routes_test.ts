@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
 import type { BgpRoute, RouteChange } from "#core/bgp/routes/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
-import { BgpAnnouncer } from "#core/speaker/bgp/announcer.ts";
+import { bgpPart } from "#core/speaker/bgp/announcer.ts";
 import { momentOf } from "#core/time/testing/mod.ts";
 import { settle } from "#k8s/testing/mod.ts";
 import { Routes } from "./routes.ts";
@@ -20,7 +20,7 @@ function change(service: string, after: BgpRoute[], before: BgpRoute[] = []): Ro
 /** The real BGP speaker; every peer leads to the same router, which sees all sessions. */
 function open(router = new FakeRouter(64513)) {
   const servicePeers = new Map<string, readonly string[]>();
-  const announcer = new BgpAnnouncer({ nodeName: "node1", recordOnly: false });
+  const announcer = bgpPart.create({ settings: { nodeName: "node1", recordOnly: false } });
   const routes = new Routes(speakerFor(router).speaker, (services) => {
     const actions = [
       ...announcer.handles["routes-progressed"]({ services }, { now: momentOf(0), phase: "running" }),

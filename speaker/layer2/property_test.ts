@@ -2,7 +2,6 @@ import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
 import type { Layer2Change, Layer2Entry } from "#core/l2/election/mod.ts";
 import { KnownAddresses } from "#core/speaker/layer2/addresses.ts";
-import { Layer2Announcer } from "#core/speaker/layer2/announcer.ts";
 import type { BackupAddress, DataPlaneEvent, OwnedAddress, SpeakerAction } from "#core/speaker/mod.ts";
 import { LonePart } from "#core/speaker/testing/mod.ts";
 import { momentOf } from "#core/time/testing/mod.ts";
@@ -153,13 +152,17 @@ class Network {
 class Speaker {
   readonly network = new Network();
   readonly #addresses = new KnownAddresses();
-  readonly #layer2 = new Layer2Announcer({ nodeName: "node1", recordOnly: false }, this.#addresses);
   readonly #members = { get: () => ({ state: "alive" }), isAlive: () => true, isCapable: () => true };
-  readonly #part = new LonePart(this.#layer2, { config: {}, members: this.#members });
+  readonly #part = new LonePart("layer2", {
+    config: {},
+    members: this.#members,
+    announcements: { addresses: this.#addresses, incumbentOf() {}, orphansOf: () => [] },
+  });
+  readonly #layer2 = this.#part.instance;
   #now = 0;
 
   #decided(layer2: Layer2Change[]): void {
-    this.#part.tick({ decision: { layer2 }, members: { ...this.#members } });
+    this.#part.tick({ decision: { layer2 } });
     this.#carryOut();
   }
 

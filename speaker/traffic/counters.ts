@@ -1,6 +1,6 @@
 import { sleep } from "#clock/mod.ts";
 import { type AddressTraffic, compareNames } from "#core/cluster/mod.ts";
-import { isAbsent, type NftTable } from "#core/kernel/mod.ts";
+import { isAbsent, type KernelState, type NftTable } from "#core/kernel/mod.ts";
 import type { Speaker, SpeakerEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import { addressesIn, checksIn, lacksCounters, trafficIn } from "#core/traffic/mod.ts";
@@ -41,11 +41,10 @@ export class Counters {
   async run(): Promise<void> {
     const { clock, signal, version } = this.options;
     for (; !signal.aborted; await sleep(clock, checkEveryMs, signal)) {
-      const drained = this.speaker.parts.counters.drainedAddresses(clock.steady());
+      const drained = this.speaker.ask("forwarding", (part) => part.drainedAddresses(clock.steady()));
+      const addressCount = this.speaker.ask("forwarding", (part) => part.addressCount) ?? 0;
       const before = this.traffic;
-      await this.#refresh(
-        Math.max(drained ? 0 : readEveryMs, this.speaker.parts.counters.addressCount * readEveryMsPerAddress),
-      );
+      await this.#refresh(Math.max(drained ? 0 : readEveryMs, addressCount * readEveryMsPerAddress));
       await this.#countFlows();
       if (!drained) this.#received.clear();
       const connections = drained && (await this.#connections(drained, this.#stillReceiving(before)));
@@ -60,10 +59,17 @@ export class Counters {
 
   async #refresh(ageMaxMs: number): Promise<void> {
     const { clock, log } = this.options;
-    // Until then the counters are those of the previous speaker.
-    const applied = this.speaker.view.applied.get(this.speaker.parts.counters);
+    const desired = this.speaker.ask("forwarding", ({ kernel }) => kernel);
+    // The counters are in that part's tables, which are removed while it is stopped.
+    if (!desired) {
+      this.traffic = [];
+      this.readAt = undefined;
+      return;
+    }
+    // Until the tables are applied, the counters are those of the previous speaker.
+    const applied = this.speaker.view.applied.get("forwarding");
     if (clock.steady() - this.#triedAt < ageMaxMs || !applied || applied.error) return;
-    this.#reading ??= this.#read()
+    this.#reading ??= this.#read(desired)
       .catch((error) => log.debug("cannot read the counters", { error: `${error}` }))
       .finally(() => {
         this.#reading = undefined;
@@ -72,9 +78,9 @@ export class Counters {
     await this.#reading;
   }
 
-  async #read(): Promise<void> {
+  async #read(desired: KernelState): Promise<void> {
     const tables: NftTable[] = [];
-    for (const [name, table] of this.speaker.parts.counters.kernel?.tables ?? [])
+    for (const [name, table] of desired.tables ?? [])
       if (!isAbsent(table)) tables.push(await this.kernel.readCounters(name, table));
     this.#uncounted = new Set(tables.filter(lacksCounters).flatMap(addressesIn));
     if (this.#uncounted.size > 0) return;
@@ -87,7 +93,7 @@ export class Counters {
 
   async #countFlows(): Promise<void> {
     const { clock, log } = this.options;
-    const { addresses } = this.speaker.parts.egress;
+    const addresses = this.speaker.ask("egress", (egress) => egress.addresses) ?? new Set<string>();
     if (addresses.size === 0 || clock.steady() < this.#flowsCountedAt + readEveryMs) return;
     this.#flowsCountedAt = clock.steady();
     try {

@@ -16,8 +16,8 @@ async function readOnce(counter) {
     drainedAddresses: () => new Set(),
   };
   const speaker = {
-    parts: { counters: part, egress: { addresses: new Set() } },
-    view: { applied: new Map([[part, {}]]) },
+    ask: (name, question) => (name === "forwarding" ? question(part) : undefined),
+    view: { applied: new Map([["forwarding", {}]]) },
   };
   const kernel = {
     readCounters: async () => table,

@@ -7,7 +7,6 @@ import { systemClock } from "#clock/mod.ts";
 import { view } from "#core/ipam/testing/mod.ts";
 import { difference, nftScript, withLease } from "#core/kernel/mod.ts";
 import { LonePart, netAdmin } from "#core/speaker/testing/mod.ts";
-import { DeadPods } from "#core/speaker/traffic/dead_pods.ts";
 import { LinuxKernel, Reconciler } from "#speaker/kernel/mod.ts";
 import { must } from "../e2e/support/run.ts";
 import { cost, median, table } from "./measure.ts";
@@ -35,10 +34,9 @@ const rows = [];
 for (const count of [1, 1_000]) {
   const keys = Array.from({ length: count }, (_, at) => `${at}`);
   await nft(proxyRules(count));
-  const part = new DeadPods();
   const announcements = { services: () => keys, addressesOf: (key) => [`10.88.${octets(key)}`] };
-  const lone = new LonePart(part, {
-    netAdmin,
+  const lone = new LonePart("dead-pods", {
+    settings: { netAdmin },
     config: { pools: [] },
     announcements,
     areDeadNodesKnown: true,
@@ -52,7 +50,7 @@ for (const count of [1, 1_000]) {
     });
     lone.play({ type: "endpoints", service, pods: [{ ports: [port], pods }] });
   }
-  const wanted = () => withLease(part.kernel, systemClock.steady() + 80_000);
+  const wanted = () => withLease(lone.instance.kernel, systemClock.steady() + 80_000);
   const install = async (...dead: string[]) => {
     done = Promise.withResolvers();
     lone.tick({ config: {}, deadNodes: new Set(dead) });

@@ -37,6 +37,8 @@ export const predictionsTexts = {
   "takeover.bypassed":
     "a faster failover would break connections, because the proxy on {node} bypasses nftables, as Cilium's does",
   "takeover.rules-fail": "a faster failover would break connections, because nft fails on {node}",
+  "takeover.feature-stopped":
+    "a faster failover would break connections, because the feature {feature} has stopped on {node}",
   "takeover.blocked":
     "a faster failover would break connections, because a switch, a firewall or an eBPF proxy drops the packets that {node} forwards",
   "takeover.other-speaker":

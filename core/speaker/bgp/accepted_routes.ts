@@ -6,16 +6,30 @@ import { formatAddress, formatPrefix, parseAddresses, parsePrefix } from "#core/
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { KernelArea } from "../events.ts";
-import { type Part, shareStatus, type View, type Yields } from "../part.ts";
-import { clusterIpBlocksOf } from "../state.ts";
+import { clusterIpBlocksOf } from "../known_service.ts";
+import { type Inputs, kernelStatus, optionalPart, type ViewOf, type Yields } from "../part.ts";
 
 /** For each peer, of the installed routes and of the refused ones. */
 const listedMax = 50;
 
+const inputs = {
+  needs: ["bgp", "found", "applied", "nodes", "services", "otherBlocks"],
+} as const satisfies Inputs;
+type AcceptedView = ViewOf<typeof inputs>;
+
+export const acceptedRoutesPart = optionalPart({
+  inputs,
+  requests: ["kernel", "kernelReads"],
+  pauseMs: 100,
+  requires: ["kernel"],
+  // The node may reach its clients only by these routes.
+  whenStopped: { kernel: "keep" },
+  create: () => new AcceptedRoutes(),
+});
+
 /** The routes that the node's BGPPeers may give it (`metallb.io/accept-routes`). */
-export class AcceptedRoutesPart implements Part {
-  readonly pauseMs = 100;
-  reads: readonly KernelArea[] = [];
+class AcceptedRoutes {
+  kernelReads: readonly KernelArea[] = [];
   #decideAt: SteadyMs = Infinity;
   #states: readonly AcceptedState[] = [];
   kernel: KernelState | undefined;
@@ -24,6 +38,10 @@ export class AcceptedRoutesPart implements Part {
   #inherited: readonly KernelRoute[] | undefined;
   #planWith: ((peers: readonly PeerImport[]) => RoutePlan) | undefined;
   #peers: readonly PeerImport[] = [];
+
+  get isIdle(): boolean {
+    return this.kernelReads.length === 0;
+  }
 
   report(): Partial<SpeakerState> {
     return { accepted: this.#states.length > 0 ? [...this.#states] : undefined };
@@ -38,23 +56,28 @@ export class AcceptedRoutesPart implements Part {
     return this.#planWith && this.#stateOf(this.#planWith(this.#peers.filter(({ restartMs }) => restartMs)));
   }
 
-  *decide(view: View): Yields {
+  *decide(view: AcceptedView): Yields {
     if (!view.bgp) return;
     const peers = view.bgp.imports ?? [];
-    const isInUse = view.netAdmin && (peers.length > 0 || !this.kernel || !isEmpty(this.kernel));
-    this.reads = isInUse ? ["routes"] : [];
+    const isInUse = view.settings.netAdmin && (peers.length > 0 || !this.kernel || !isEmpty(this.kernel));
+    this.kernelReads = isInUse ? ["routes"] : [];
     this.#decideAt = Infinity;
     const routes = isInUse ? view.found.routes : undefined;
     const plan =
       routes && !("error" in routes) ? this.#plan(peers, routes, view, view.now.steadyMs) : undefined;
-    const { isPending, error } = shareStatus(view, this);
+    const { isPending, error } = kernelStatus(view, this.kernel);
     // Only what the kernel has been given is reported.
     if (isPending || (isInUse && !routes)) return;
     const problem = routes && "error" in routes ? routes.error : error;
     yield* this.#report(peers.map((peer) => stateOf(peer, plan, this.#whyNot(peer, problem, view))));
   }
 
-  #plan(peers: readonly PeerImport[], { main, foreign }: FoundRoutes, view: View, now: SteadyMs): RoutePlan {
+  #plan(
+    peers: readonly PeerImport[],
+    { main, foreign }: FoundRoutes,
+    view: AcceptedView,
+    now: SteadyMs,
+  ): RoutePlan {
     // RFC 4724 §4.1: after our own restart the old routes stay until the routers have sent theirs.
     this.#startedAt ??= now;
     const awaitedMs = Math.max(
@@ -79,9 +102,9 @@ export class AcceptedRoutesPart implements Part {
   #whyNot(
     { peer, isOverLimit, limit }: PeerImport,
     problem: string | undefined,
-    view: View,
+    view: AcceptedView,
   ): Reason | undefined {
-    if (!view.netAdmin) return reason("accept.no-right", { peer });
+    if (!view.settings.netAdmin) return reason("accept.no-right", { peer });
     if (problem !== undefined) return reason("accept.failed", { peer, problem });
     return isOverLimit ? reason("accept.limit", { peer, limit }) : undefined;
   }
@@ -98,7 +121,7 @@ export class AcceptedRoutesPart implements Part {
   }
 }
 
-function clusterNetworks(view: View): ClusterNetworks {
+function clusterNetworks(view: AcceptedView): ClusterNetworks {
   return {
     pods: [...view.nodes.values()].flatMap(({ podCIDRs = [] }) =>
       podCIDRs.flatMap((text) => parsePrefix(text) ?? []),

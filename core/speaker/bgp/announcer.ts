@@ -3,15 +3,29 @@ import { isDraining, peersOf, type ReportTables } from "#core/cluster/mod.ts";
 import type { BgpPeer } from "#core/config/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { roundNodesMax } from "#core/traffic/mod.ts";
-import type { EventOf } from "../events.ts";
-import type { Handlers, Part, Results, View, Yields } from "../part.ts";
+import type { BgpView, EventOf } from "../events.ts";
+import { essentialPart, type Handlers, type Inputs, type ViewOf, type Yields } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
+import type { ProvidedValues } from "../values.ts";
+
+const inputs = {
+  needs: ["config", "nodes", "nodeFacts", "decision"],
+  consults: ["phase"],
+} as const satisfies Inputs;
+type AnnouncerView = ViewOf<typeof inputs>;
+
+export const bgpPart = essentialPart({
+  inputs,
+  provides: ["routes", "peers", "bgp"],
+  from: "starting",
+  create: ({ settings }) => new BgpAnnouncer(settings),
+});
 
 /** Gives the sessions their peers and routes, and records which routers were sent each route. */
-export class BgpAnnouncer implements Part {
-  readonly from = "starting";
+class BgpAnnouncer {
   #isDraining = false;
   #peers: readonly BgpPeer[] = [];
+  #sessions: BgpView | undefined;
   readonly records: BgpRecords;
   /** Services for which a `nodeAssigned` event was written. A session that comes back does not change the announcer. */
   readonly #assigned = new Set<string>();
@@ -20,16 +34,17 @@ export class BgpAnnouncer implements Part {
     this.records = new BgpRecords(nodeName, { isRecordOnly: recordOnly });
   }
 
-  readonly handles: Handlers = {
+  readonly handles: Handlers<AnnouncerView> = {
     "routes-progressed": (event, view) => this.#progressed(event, view),
-    "bgp-sessions": ({ sessions }) => {
-      const isRouting = sessions.some(({ state }) => state === "Established") || undefined;
+    "bgp-sessions": (event) => {
+      this.#sessions = event;
+      const isRouting = event.sessions.some(({ state }) => state === "Established") || undefined;
       return [{ do: "set-facts", facts: { isRouting } }];
     },
   };
 
-  results(): Partial<Results> {
-    return { routes: this.records, peers: this.#peers };
+  results(): Pick<ProvidedValues, "routes" | "peers" | "bgp"> {
+    return { routes: this.records, peers: this.#peers, bgp: this.#sessions };
   }
 
   get tables(): ReportTables {
@@ -37,15 +52,15 @@ export class BgpAnnouncer implements Part {
   }
 
   /** The driver reports the sessions. */
-  news({ bgp }: View): unknown {
-    return [this.records.revision, bgp?.sessions];
+  news(): unknown {
+    return [this.records.revision, this.#sessions?.sessions];
   }
 
   nextDeadline(): SteadyMs {
     return this.records.nextDeadline();
   }
 
-  *decide({ changed, settings, nodes, nodeFacts, config, decision, now }: View): Yields {
+  *decide({ changed, settings, nodes, nodeFacts, config, decision, now }: AnnouncerView): Yields {
     this.records.tick(now);
     const node = nodes.get(settings.nodeName) ?? { name: settings.nodeName, labels: {}, annotations: {} };
     // Only a round through all nodes finds the connections that a router has moved. Without one, a cordon moves none.
@@ -61,7 +76,7 @@ export class BgpAnnouncer implements Part {
       yield { do: "change-routes", changes: decision.routes };
   }
 
-  *#progressed({ services }: EventOf<"routes-progressed">, { now, phase }: View): Yields {
+  *#progressed({ services }: EventOf<"routes-progressed">, { now, phase }: AnnouncerView): Yields {
     for (const [service, routes] of services) {
       for (const change of this.records.setService(service, routes, {
         now,

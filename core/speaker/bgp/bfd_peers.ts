@@ -4,17 +4,22 @@ import { formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import type { BfdSessionSettings, BfdSessionStatus } from "../data_plane.ts";
 import { bfdPeerText } from "../data_plane.ts";
 import { type BfdState, log, type SpeakerAction } from "../events.ts";
-import type { Handlers, Part, View, Yields } from "../part.ts";
+import { essentialPart, type Handlers, type Inputs, type ViewOf, type Yields } from "../part.ts";
+
+const inputs = { needs: ["peers", "config", "bgp"] } as const satisfies Inputs;
+type BfdView = ViewOf<typeof inputs>;
+
+export const bfdPart = essentialPart({ inputs, create: () => new BfdPeers() });
 
 /**
  * Chooses the BGP peers that BFD watches, and reports BFD's state to BGP. The data plane runs the sessions. BGP does
  * not wait for them to come up, but goes down with them (RFC 5882 §3.2, §4.2).
  */
-export class BfdPeers implements Part {
+class BfdPeers {
   /** By key. Without `status` the data plane has not reported it yet. */
   #sessions = new Map<string, WantedSession & { status?: BfdSessionStatus }>();
 
-  readonly handles: Handlers = {
+  readonly handles: Handlers<BfdView> = {
     bfd: ({ sessions }) => this.#update(sessions),
     // Routers may take the end of BFD for a failure, so it ends after BGP.
     "bgp-stopped": () => this.#choose([]),
@@ -25,7 +30,7 @@ export class BfdPeers implements Part {
   }
 
   /** The BGP sessions know the addresses of unnumbered peers. */
-  decide({ peers, config, bgp, tables }: View): Yields {
+  decide({ peers, config, bgp, tables }: BfdView): Yields {
     const addresses = new Map(bgp?.sessions.map(({ peer, address }) => [peer, address]));
     const paths = { addressOf: (peer: string) => addresses.get(peer), isConnected: tables.isConnected };
     return this.#choose(wantedSessions(peers, config.bfdProfiles, paths));

@@ -3,7 +3,7 @@ import type { BfdProfile, BgpPeer } from "#core/config/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import type { BfdSessionSettings, BfdSessionStatus } from "../data_plane.ts";
 import { LonePart } from "../testing/mod.ts";
-import { BfdPeers, wantedSessions } from "./bfd_peers.ts";
+import { wantedSessions } from "./bfd_peers.ts";
 
 const profile: BfdProfile = {
   name: "fast",
@@ -43,10 +43,9 @@ function report(change: Partial<BfdSessionStatus> = {}): BfdSessionStatus {
 }
 
 function lab(peers: BgpPeer[] = [peer], profiles = [profile]) {
-  const watching = new BfdPeers();
-  const part = new LonePart(watching, {});
+  const part = new LonePart("bfd", {});
   const { actions } = part;
-  const bfd = Object.assign(watching, {
+  const bfd = Object.assign(part.instance, {
     setPeers: (peers, bfdProfiles) => part.tick({ peers, config: { bfdProfiles } }),
     setSessions: (sessions) => part.tick({ bgp: { sessions } }),
     update: (sessions) => part.play({ type: "bfd", sessions }),

@@ -38,7 +38,11 @@ export interface CheckingNodes {
   readonly routingBefore: readonly NodeFacts[];
 }
 
-export function checkingNodes({ nodeFacts, interfaces = [], settings }: View): CheckingNodes | undefined {
+export function checkingNodes({
+  nodeFacts,
+  interfaces = [],
+  settings,
+}: View<"nodeFacts" | "interfaces">): CheckingNodes | undefined {
   const own = nodeFacts.find(({ name }) => name === settings.nodeName);
   if (!own) return undefined;
   // Each node asks those that follow it by name, which spreads the work.

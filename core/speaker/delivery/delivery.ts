@@ -24,8 +24,9 @@ import { type Reason, reason } from "#core/reason/mod.ts";
 import { Cell, RowReader, Table } from "#core/table/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import { log } from "../events.ts";
-import type { Handlers, Part, Results, View, Yields } from "../part.ts";
+import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
+import type { ProvidedValues } from "../values.ts";
 import { checkingNodes, whyUncheckable } from "./check_paths.ts";
 import { listsOf, proofOf } from "./proofs.ts";
 import { type Router, routersOf } from "./router_paths.ts";
@@ -41,11 +42,39 @@ const firstCheckMaxMs = 2_500;
 /** A tenant chooses the text, and the speaker reports it. */
 const requestLengthMax = 40;
 
+// The tables behind `layer2` and `routes` say which check targets their changes affect.
+const inputs = {
+  needs: [
+    "decision",
+    "layer2",
+    "routes",
+    "bgp",
+    "nodeFacts",
+    "config",
+    "interfaces",
+    "cpuLimitMillicores",
+    "phase",
+  ],
+  consults: ["announcements"],
+} as const satisfies Inputs;
+type DeliveryView = ViewOf<typeof inputs>;
+
+export const deliveryCheckPart = optionalPart({
+  inputs,
+  provides: { standInChecks: [], answeredChecks: 0 },
+  requests: ["startDelayMs"],
+  // A failed check that nobody repeats would keep addresses away from this node for ever.
+  whenStopped: {
+    actions: () => [{ do: "set-facts", facts: { failsCheck: undefined, failingAddresses: [] } }],
+  },
+  create: ({ settings }) => new Delivery(settings),
+});
+
 /** Keeps the table of checks in line with the cluster, and reports what its rows say. The data plane sends the packets. */
-export class Delivery implements Part {
+class Delivery {
   readonly table: CheckTable = new CheckTable();
   readonly failures = new Failures();
-  delaysStartMs: number | undefined;
+  startDelayMs: number | undefined;
   readonly #isOn: boolean;
   readonly #clusterIps: readonly string[];
   readonly #proofs = new Table<readonly AddressProof[]>((a, b) =>
@@ -67,7 +96,7 @@ export class Delivery implements Part {
   };
   #lists = listsOf([], () => undefined);
   #nodeFacts: readonly NodeFacts[] = [];
-  #standInChecks: Results["standInChecks"] = [];
+  #standInChecks: ProvidedValues["standInChecks"] = [];
   #answeredChecks = 0;
   #updatedAt: SteadyMs = -Infinity;
   #sampledAt: SteadyMs = -Infinity;
@@ -82,15 +111,15 @@ export class Delivery implements Part {
     this.#clusterIps = clusterIpServices(settings.namespace);
   }
 
-  readonly handles: Handlers = {
+  readonly handles: Handlers<DeliveryView> = {
     tried: ({ id, tallies }, { now }) => this.table.result(id, tallies, now.steadyMs),
   };
 
-  results(): Partial<Results> {
+  results(): Pick<ProvidedValues, "standInChecks" | "answeredChecks"> {
     return { standInChecks: this.#standInChecks, answeredChecks: this.#answeredChecks };
   }
 
-  report({ nodeFacts }: View): Partial<SpeakerState> {
+  report({ nodeFacts }: DeliveryView): Partial<SpeakerState> {
     const { failure } = this.failures.node;
     const lists = {
       failingNodes: nodeFacts.flatMap(({ name, hasSpeaker, facts }) =>
@@ -116,7 +145,7 @@ export class Delivery implements Part {
     return Math.min(this.#updateAt(), this.#judgeAt, this.#isOn ? this.table.nextDeadline() : Infinity);
   }
 
-  *decide(view: View): Yields {
+  *decide(view: DeliveryView): Yields {
     const { table } = this;
     const now = view.now.steadyMs;
     const isFirst = this.#updatedAt === -Infinity;
@@ -140,7 +169,7 @@ export class Delivery implements Part {
     }
     table.tried.clear();
     if (table.revision !== this.#judged || this.#judgeAt <= now) yield* this.#judge(view);
-    this.delaysStartMs = view.phase === "checking" && this.#isChecking() ? firstCheckMaxMs : undefined;
+    this.startDelayMs = view.phase === "checking" && this.#isChecking() ? firstCheckMaxMs : undefined;
   }
 
   /** Until the first sample has been tried, and the elections have the result. */
@@ -151,7 +180,7 @@ export class Delivery implements Part {
     return this.#isOn && (!isKnown || this.table.rows.values().some(({ triedAt }) => triedAt === -Infinity));
   }
 
-  #follow(view: View): void {
+  #follow(view: DeliveryView): void {
     const { announcements, changed } = view;
     const now = view.now.steadyMs;
     const areNodesNew = changed("nodeFacts", "config", "interfaces");
@@ -161,8 +190,6 @@ export class Delivery implements Part {
     this.#wanted ??= new RowReader(announcements.decided, () =>
       this.table.rows.values().map(({ service }) => service),
     );
-    // Their tables say which rows are affected. Asking makes this part decide after their changes.
-    changed("layer2", "routes");
     const { routers, failing } = this.#sources;
     if (changed("bgp")) routers.set(routersOf(view, routers.get()));
     if (areNodesNew || services.size > 0) failing.replace(failingByService(view));
@@ -183,7 +210,7 @@ export class Delivery implements Part {
     if (isSampleOld) this.#sampleAt = Math.min(this.#sampleAt, this.#sampledAt + gapMs);
   }
 
-  #followNodes(view: View): void {
+  #followNodes(view: DeliveryView): void {
     const { nodeFacts, announcements, now } = view;
     const before = this.#sources.nodes;
     const nodes = checkingNodes(view);
@@ -208,7 +235,7 @@ export class Delivery implements Part {
     return Math.max(this.#updatedAt + update.gapMs, this.#wanted?.stale().size ? -Infinity : this.#sampleAt);
   }
 
-  #update(view: View): void {
+  #update(view: DeliveryView): void {
     const now = view.now.steadyMs;
     const { sample } = this.#sources;
     this.#updatedAt = now;
@@ -232,7 +259,7 @@ export class Delivery implements Part {
       this.#setRows(service, view);
   }
 
-  #setRows(service: string, view: View): void {
+  #setRows(service: string, view: DeliveryView): void {
     const { table } = this;
     const wanted =
       this.#wanted?.read(service, () => wantedRows(service, table.of(service), this.#sources, view)) ?? [];
@@ -247,7 +274,7 @@ export class Delivery implements Part {
     else this.#requests.delete(service);
   }
 
-  #prove(service: string, { now }: View): void {
+  #prove(service: string, { now }: DeliveryView): void {
     const earlier = this.#proofs.get(service) ?? [];
     const { facts } = this.#sources.nodes?.own ?? {};
     const rows = this.table.of(service).filter(({ role }) => role !== "cluster-ip");
@@ -276,7 +303,7 @@ export class Delivery implements Part {
       );
   }
 
-  *#judge(view: View): Yields {
+  *#judge(view: DeliveryView): Yields {
     const { table, failures } = this;
     const { announcements, now } = view;
     const sharersOf = (service: string): readonly string[] => announcements.groupOf(service)?.services ?? [];
@@ -310,7 +337,7 @@ export class Delivery implements Part {
     else yield log("info", "this node passes the delivery check again");
   }
 
-  #answeringSample({ announcements }: View): Results["standInChecks"] {
+  #answeringSample({ announcements }: DeliveryView): ProvidedValues["standInChecks"] {
     const services = [...this.#clusterIps, ...this.#sources.sample.tenants.keys()].filter((service) => {
       const { view, endpoints } = announcements.known(service);
       return view && !whyUncheckable({ view, endpoints }, this.settings.nodeName);
@@ -330,7 +357,7 @@ export class Delivery implements Part {
   }
 }
 
-function failingByService({ nodeFacts, announcements }: View): Map<string, string[]> {
+function failingByService({ nodeFacts, announcements }: DeliveryView): Map<string, string[]> {
   const failing = new Map<string, string[]>();
   for (const { failingAddresses = [] } of nodeFacts)
     for (const address of failingAddresses)

@@ -45,7 +45,7 @@ function cluster({
     events.forEach(apply);
     wait(900);
   };
-  const rows = () => [...speaker.parts.delivery.table.rows];
+  const rows = () => [...speaker.ask("delivery-check", ({ table }) => table.rows)];
   const sampled = () => rows().flatMap(({ tenant, service }) => (tenant ? service : []));
   const subnetOf = (node: string) => subnets[node] ?? "192.168.1";
   const addressOf = (node: string) => `${subnetOf(node)}.1${node.at(-1)}`;
@@ -135,8 +135,8 @@ function cluster({
   };
 }
 
-const isTakingOver = ({ parts, view }) => parts.startup.isTakingOver(view);
-const standInOf = ({ parts, view }) => parts["stand-ins"].choose(view);
+const isTakingOver = (speaker) => speaker.ask("startup", (part, view) => part.isTakingOver(view));
+const standInOf = (speaker) => speaker.ask("stand-ins", (part, view) => part.choose(view));
 /** These addresses do not answer through node1. */
 const dropping =
   (pattern: RegExp) =>

@@ -12,7 +12,7 @@ export interface Router {
 }
 
 /** Those of the established sessions; `before` if they are the same. The kernel has just resolved a new one. */
-export function routersOf({ bgp, tables }: View, before: readonly Router[]): readonly Router[] {
+export function routersOf({ bgp, tables }: View<"bgp">, before: readonly Router[]): readonly Router[] {
   const up = (bgp?.sessions ?? []).filter(({ state }) => state === "Established");
   const keyOf = ({ peer, address }: Omit<Router, "mac">): string => `${peer} ${address}`;
   if (up.map(keyOf).join() === before.map(keyOf).join()) return before;

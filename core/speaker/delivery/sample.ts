@@ -18,7 +18,10 @@ export class DeliverySample {
   /** Those that could not be checked, or never answered. They come last, in this order. */
   readonly #useless = new Set<string>();
 
-  choose({ announcements: source, settings }: View, isSilent: (service: string) => boolean): void {
+  choose(
+    { announcements: source, settings }: View<"announcements">,
+    isSilent: (service: string) => boolean,
+  ): void {
     const useless = this.#useless;
     const putLast = (service: string): void => {
       useless.delete(service);

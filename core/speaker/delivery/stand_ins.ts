@@ -2,17 +2,29 @@ import { isDeliveryKnown, type NodeFacts } from "#core/cluster/mod.ts";
 import { inTurns, type StandInRequest, type Target } from "#core/delivery/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
+import { isThrottled } from "../cpu_limit.ts";
 import { log } from "../events.ts";
-import type { Part, View, Yields } from "../part.ts";
-import { isThrottled } from "../state.ts";
+import { type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import { checkingNodes, checkOf } from "./check_paths.ts";
 import { chooseStandIn } from "./stand_in_choice.ts";
 
 /** The choice reads every address that this node announces. */
 const choiceGapMs = { least: 1_000, perService: 0.5 };
 
+const inputs = {
+  needs: ["nodeFacts", "watchers", "standInChecks", "cpuLimitMillicores", "layer2", "decision"],
+  consults: ["announcements", "interfaces"],
+} as const satisfies Inputs;
+type StandInsView = ViewOf<typeof inputs>;
+
+export const standInsPart = optionalPart({
+  inputs,
+  whenStopped: { actions: () => [{ do: "ask-in-advance", standIn: undefined }] },
+  create: () => new StandIns(),
+});
+
 /** Asks for a stand-in in advance, for the case that this speaker is killed. Only its watchers would notice that in time. */
-export class StandIns implements Part {
+class StandIns {
   #asked: StandInRequest | undefined;
   #chosenAt: SteadyMs = -Infinity;
   #chooseAt: SteadyMs = Infinity;
@@ -21,7 +33,7 @@ export class StandIns implements Part {
     return this.#chooseAt;
   }
 
-  *decide(view: View): Yields {
+  *decide(view: StandInsView): Yields {
     const { nodeFacts, watchers, settings, now } = view;
     const areNodesNew = view.changed("nodeFacts");
     if (
@@ -30,7 +42,7 @@ export class StandIns implements Part {
     )
       yield { do: "end-stand-in" };
     const isUrgent = view.changed("watchers", "standInChecks", "cpuLimitMillicores") || areNodesNew;
-    const isNews = view.changed("layer2", "announcements") || isUrgent;
+    const isNews = view.changed("layer2", "decision") || isUrgent;
     const gapMs = Math.max(
       choiceGapMs.least,
       isUrgent ? 0 : view.announcements.serviceCount * choiceGapMs.perService,
@@ -48,7 +60,7 @@ export class StandIns implements Part {
   }
 
   /** The speaker to ask when this one stops. With `watchers`: the one of them to ask in advance. */
-  choose(speaker: View, watchers?: readonly string[]): StandInRequest | undefined {
+  choose(speaker: StandInsView, watchers?: readonly string[]): StandInRequest | undefined {
     const { nodeFacts, standInChecks, announcements, layer2, settings } = speaker;
     const { standInMs: limitMs, hasDataPlane } = settings;
     const nodes = checkingNodes(speaker);

@@ -27,7 +27,7 @@ export function wantedRows(
   service: string,
   present: readonly CheckRow[],
   sources: RowSources,
-  view: View,
+  view: View<"announcements" | "layer2" | "routes">,
 ): WantedRow[] {
   const { announcements, layer2, routes, settings, now } = view;
   const { sample, routers, failing, routingBefore } = sources;
@@ -81,7 +81,11 @@ export function wantedRows(
   });
 }
 
-export function planOf(row: CheckRow, { nodes, routers }: RowSources, speaker: View): CheckPlan {
+export function planOf(
+  row: CheckRow,
+  { nodes, routers }: RowSources,
+  speaker: View<"announcements" | "layer2">,
+): CheckPlan {
   const { view, endpoints } = speaker.announcements.known(row.service);
   if (!view || !nodes || (nodes.isOnlyNode && row.role !== "leading")) return "no-sender";
   const why = whyUncheckable({ view, endpoints }, nodes.own.name);

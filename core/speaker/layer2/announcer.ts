@@ -11,8 +11,9 @@ import { type Reason, reason } from "#core/reason/mod.ts";
 import { type Moment, momentAt, type SteadyMs } from "#core/time/mod.ts";
 import type { BackupAddress, OwnedAddress } from "../data_plane.ts";
 import type { EventOf, SpeakerAction } from "../events.ts";
-import type { Handlers, Part, Results, View, Yields } from "../part.ts";
+import { essentialPart, type Handlers, type Inputs, type ViewOf, type Yields } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
+import type { ProvidedValues } from "../values.ts";
 import type { KnownAddresses } from "./addresses.ts";
 import { type Layer2Outcome, Layer2Records } from "./records.ts";
 import { SpeakerMacs } from "./speaker_macs.ts";
@@ -24,12 +25,24 @@ const eventStepMs = 1_000;
 /** fe80::/10 (RFC 4291 §2.4): announcements over IPv6 come from such an address. */
 const linkLocalText = /^fe[89ab][0-9a-f]:/;
 
+const inputs = {
+  needs: ["decision", "members", "held", "reunions"],
+  consults: ["announcements", "reported", "interfaces", "faults", "phase", "isStopped"],
+} as const satisfies Inputs;
+type Layer2View = ViewOf<typeof inputs>;
+
+export const layer2Part = essentialPart({
+  inputs,
+  provides: ["layer2"],
+  from: "starting",
+  create: ({ settings, announcements }) => new Layer2Announcer(settings, announcements.addresses),
+});
+
 /**
  * Feeds the results of elections and the events of the data plane to the records of this node's addresses, and turns
  * their changes into actions.
  */
-export class Layer2Announcer implements Part {
-  readonly from = "starting";
+class Layer2Announcer {
   readonly records: Layer2Records;
   readonly #node: string;
   /** Failures of other speakers: those that the data plane reported, and those that the election has taken into account. */
@@ -62,7 +75,7 @@ export class Layer2Announcer implements Part {
     this.records = new Layer2Records(nodeName, { isRecordOnly: recordOnly, addresses });
   }
 
-  readonly handles: Handlers = {
+  readonly handles: Handlers<Layer2View> = {
     taken: (event, view) => this.#apply([[event.address, this.#confirmation(event)]], view),
     announced: (event, view) => this.#apply([[event.address, this.#confirmation(event)]], view),
     released: (event, view) => this.#apply([[event.address, this.#confirmation(event)]], view),
@@ -97,7 +110,7 @@ export class Layer2Announcer implements Part {
       this.#lossesDecided === this.#lossesReported && !view.isStopped ? this.#findOrphans(view) : [],
   };
 
-  results(): Partial<Results> {
+  results(): Pick<ProvidedValues, "layer2"> {
     return { layer2: this.records };
   }
 
@@ -118,21 +131,22 @@ export class Layer2Announcer implements Part {
     return hasWork ? -Infinity : Math.min(this.records.nextDeadline(), this.#reassignAt);
   }
 
-  *decide(view: View): Yields {
+  *decide(view: Layer2View): Yields {
     const { now, members } = view;
     if (this.records.nextDeadline() <= now.steadyMs) yield* this.#report(this.records.tick(now), view);
     if (this.#reassignAt <= now.steadyMs) yield* this.#reassign();
     for (const node of this.#absentNodes) if (members.isAlive(node)) this.#speakerBack(node);
     if (this.#macs.excuseLiving((node) => members.isAlive(node))) yield* this.#macsChanged(view);
     const changes = view.changed("decision") ? view.decision.layer2 : [];
-    if (view.changed("members") || changes.length > 0) yield* this.#decided(changes, view);
+    const hasNewLosses = this.#lossesReported > this.#lossesDecided;
+    if (view.changed("members") || hasNewLosses || changes.length > 0) yield* this.#decided(changes, view);
     if (view.changed("held") || this.#areOrdersChanged) yield this.#order(view);
     yield* this.#backUp(changes);
     // After a partition both sides may have announced, so the remaining announcer sends its frames again.
     if (view.changed("reunions") && view.reunions > 0) yield* this.#announceAgain();
   }
 
-  *#decided(changes: readonly Layer2Change[], view: View): Yields {
+  *#decided(changes: readonly Layer2Change[], view: Layer2View): Yields {
     // Even the same orders make the data plane drop what it took over in vain.
     this.#areOrdersChanged ||= this.#lossesReported > this.#lossesDecided;
     this.#lossesDecided = this.#lossesReported;
@@ -145,7 +159,7 @@ export class Layer2Announcer implements Part {
     yield* this.#apply(leftover, view);
   }
 
-  *#annotated({ service, view: after, previous }: EventOf<"service">, view: View): Yields {
+  *#annotated({ service, view: after, previous }: EventOf<"service">, view: Layer2View): Yields {
     if (!after || !previous) return;
     const { addresses, announcedAgain } = serviceAnnotations;
     const isChanged = (name: string) => after.annotations[name] !== previous.annotations[name];
@@ -154,11 +168,14 @@ export class Layer2Announcer implements Part {
       yield* this.#announceAgain([...after.ingress, ...(after.externalIPs ?? [])]);
   }
 
-  #macsChanged(view: View): Yields {
+  #macsChanged(view: Layer2View): Yields {
     return this.#report(this.records.setSpeakerMacs(this.#macs.excused(), view.now), view);
   }
 
-  *#conflict({ address, mac, ownMac, interface: on, phase, at }: EventOf<"conflict">, view: View): Yields {
+  *#conflict(
+    { address, mac, ownMac, interface: on, phase, at }: EventOf<"conflict">,
+    view: Layer2View,
+  ): Yields {
     const isAlive = (node: string): boolean => view.members.isAlive(node);
     if (phase === "owned" && this.#macs.claimed(mac, address, isAlive, view.now.steadyMs))
       yield* this.#macsChanged(view);
@@ -196,7 +213,7 @@ export class Layer2Announcer implements Part {
   }
 
   /** Updates the ServiceL2Status and writes MetalLB's event. */
-  *#writeStatus(service: string, view: View): Yields {
+  *#writeStatus(service: string, view: Layer2View): Yields {
     const addresses = this.records.ofService(service);
     if (!addresses.some(({ state, standIn }) => state === "announced" && !standIn))
       for (const services of [this.#assigned, this.#displaced, this.#regained]) services.delete(service);
@@ -209,7 +226,7 @@ export class Layer2Announcer implements Part {
     yield { do: "write-l2-status", service, addresses };
   }
 
-  #eventsOf(change: Layer2Change, view: View): AddressEvent[] {
+  #eventsOf(change: Layer2Change, view: Layer2View): AddressEvent[] {
     const { now } = view;
     const { address, before, after } = change;
     const known = this.addresses.get(address);
@@ -264,13 +281,13 @@ export class Layer2Announcer implements Part {
     if (addresses.length + unwanted.length > 0) yield { do: "back-up", addresses, unwanted };
   }
 
-  *#findOrphans(view: View): Yields {
+  *#findOrphans(view: Layer2View): Yields {
     for (const node of this.#lostNodes) if (!view.members.isAlive(node)) yield* this.#orphansOf(node, view);
     this.#lostNodes.clear();
   }
 
   /** Addresses that only the failed node could announce: no other node takes them over, or would report the loss. */
-  *#orphansOf(from: string, view: View): Yields {
+  *#orphansOf(from: string, view: Layer2View): Yields {
     const { now } = view;
     this.#absentNodes.add(from);
     const at = view.members.get(from)?.lastHeardAt ?? now.wallMs;
@@ -288,12 +305,12 @@ export class Layer2Announcer implements Part {
     }
   }
 
-  *#apply(events: readonly AddressEvent[], view: View): Yields {
+  *#apply(events: readonly AddressEvent[], view: Layer2View): Yields {
     yield* this.#report(this.records.apply(events, view.now), view);
   }
 
   /** For an address that is held, the data plane goes on as before: with nothing, as a stand-in, or with its own answers. */
-  #order({ held }: View): SpeakerAction {
+  #order({ held }: Layer2View): SpeakerAction {
     const before = new Map(held.size > 0 ? this.#orders.map((order) => [order.address, order]) : []);
     const orders = this.records.orders();
     const whileHeld = (order: OwnedAddress, last = before.get(order.address)) =>
@@ -306,7 +323,7 @@ export class Layer2Announcer implements Part {
     return { do: "answer", addresses: this.#orders, losses: this.#lossesDecided };
   }
 
-  *#report({ areOrdersChanged, changes, updates }: Layer2Outcome, view: View): Yields {
+  *#report({ areOrdersChanged, changes, updates }: Layer2Outcome, view: Layer2View): Yields {
     this.#areOrdersChanged ||= areOrdersChanged;
     const services = new Set<string>();
     for (const { address, before, after } of updates) {
@@ -337,18 +354,18 @@ function isWithoutInterface({ code }: Reason): boolean {
 }
 
 /** The node is alive and takes part in handovers. A speaker that starts has nothing to hand over. */
-function canTake(node: string, { members, phase }: View): boolean {
+function canTake(node: string, { members, phase }: Layer2View): boolean {
   return phase !== "starting" && members.isAlive(node) && members.isCapable(node);
 }
 
 /** MetalLB's speakers do not report their MACs, but the kernel knows them from memberlist packets. */
-function isMetallbSpeaker(mac: string, { members, tables }: View): boolean {
+function isMetallbSpeaker(mac: string, { members, tables }: Layer2View): boolean {
   const others = members.list().filter(({ isCapable }) => !isCapable);
   const macs = others.length > 0 ? tables.neighbourMacs() : undefined;
   return others.some(({ address }) => macs?.get(address) === mac);
 }
 
-function usableInterfaces({ interfaces = [], faults }: View): NodeInterface[] {
+function usableInterfaces({ interfaces = [], faults }: Layer2View): NodeInterface[] {
   return interfaces
     .filter(({ isUsable }) => isUsable)
     .map(({ name, mac, addresses }) => ({

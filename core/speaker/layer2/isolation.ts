@@ -7,7 +7,7 @@ import type { Isolation } from "#core/l2/mod.ts";
 import { isLinkLocal, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { log } from "../events.ts";
-import type { Handlers, Part, View, Yields } from "../part.ts";
+import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 
 /** No node can have this name. */
 const gatewayName = "default gateway";
@@ -16,23 +16,28 @@ const gatewayPorts = [53, 443];
 const askEveryMs = 5_000;
 const answerWithinMs = 500;
 
-export class IsolationPart implements Part {
-  #gateways: readonly string[] = [];
+const inputs = {
+  needs: ["members", "config", "deadNodes", "reported"],
+  consults: ["defaultGateways"],
+} as const satisfies Inputs;
+type IsolationView = ViewOf<typeof inputs>;
+
+export const isolationPart = optionalPart({
+  inputs,
+  // The driver of that feature also asks the gateway. Without it, a working gateway would seem to be unreachable.
+  requires: ["dead-nodes"],
+  whenStopped: { actions: () => [{ do: "set-isolation", isolation: undefined }] },
+  create: () => new IsolationCheck(),
+});
+
+class IsolationCheck {
   /** Undefined while the node is not alone. */
   #askedAt: SteadyMs | undefined;
   #hasAnswer = false;
   #dueAt: SteadyMs = Infinity;
   #isolation: Isolation | undefined;
 
-  readonly handles: Handlers = {
-    gateways: ({ gateways }, { settings }) => {
-      const family = parseAddress(settings.memberlistAddress)?.family;
-      // A link-local address is reached whatever the routes say.
-      this.#gateways = gateways.filter((text) => {
-        const address = parseAddress(text);
-        return address && address.family === family && !isLinkLocal(address);
-      });
-    },
+  readonly handles: Handlers<IsolationView> = {
     "node-answered": ({ node }) => {
       if (node !== gatewayName) return;
       this.#hasAnswer = true;
@@ -44,7 +49,7 @@ export class IsolationPart implements Part {
     return this.#dueAt;
   }
 
-  *decide(view: View): Yields {
+  *decide(view: IsolationView): Yields {
     const now = view.now.steadyMs;
     if (!isAlone(view)) {
       this.#askedAt = undefined;
@@ -55,7 +60,7 @@ export class IsolationPart implements Part {
       this.#askedAt = now;
       this.#hasAnswer = false;
       // With a TTL of 1 no tunnel leads there.
-      const targets = this.#gateways.flatMap((address) =>
+      const targets = askedGateways(view).flatMap((address) =>
         gatewayPorts.map((port) => ({ address, port, ttl: 1 })),
       );
       if (targets.length > 0) yield { do: "ask-node", node: gatewayName, targets };
@@ -65,9 +70,10 @@ export class IsolationPart implements Part {
     if (isKnown) yield* this.#tell(this.#find(view));
   }
 
-  #find({ members, deadNodes, reported, tables }: View): Isolation | undefined {
+  #find(view: IsolationView): Isolation | undefined {
+    const { members, deadNodes, reported, tables } = view;
     const lost = members.list().filter(({ state }) => state === "dead");
-    const isGatewaySilent = this.#gateways.length > 0 && !this.#hasAnswer;
+    const isGatewaySilent = askedGateways(view).length > 0 && !this.#hasAnswer;
     // The network works, and only speakers are gone. With IPVS their nodes' kernels may answer ARP.
     if (!isGatewaySilent && !lost.every(({ node }) => deadNodes.has(node))) return undefined;
     // A speaker that has started during the fault has no facts of the others.
@@ -89,7 +95,16 @@ export class IsolationPart implements Part {
   }
 }
 
-function isAlone({ members, config }: View): boolean {
+function askedGateways({ defaultGateways, settings }: IsolationView): string[] {
+  const family = parseAddress(settings.memberlistAddress)?.family;
+  // A link-local address is reached whatever the routes say.
+  return defaultGateways.filter((text) => {
+    const address = parseAddress(text);
+    return address && address.family === family && !isLinkLocal(address);
+  });
+}
+
+function isAlone({ members, config }: IsolationView): boolean {
   if (config.l2Advertisements.length === 0) return false;
   const others = members.list();
   return others.some(({ state }) => state === "dead") && !others.some(({ node }) => members.isAlive(node));

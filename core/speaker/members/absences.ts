@@ -1,6 +1,6 @@
 import type { Absence, SpeakerState } from "#core/cluster/mod.ts";
 import { type Moment, momentAt } from "#core/time/mod.ts";
-import type { Part, View } from "../part.ts";
+import { type Inputs, optionalPart, type ViewOf } from "../part.ts";
 import { waitingDelayMs } from "../settings.ts";
 
 const absencesMax = 64;
@@ -13,15 +13,19 @@ interface KnownAbsence extends Pick<Absence, "node" | "isNodeDead"> {
   readonly ended?: Moment;
 }
 
+const inputs = { needs: ["members", "deadNodes", "isCutOff"] } as const satisfies Inputs;
+type AbsencesView = ViewOf<typeof inputs>;
+
+export const absencesPart = optionalPart({ inputs, from: "joining", create: () => new Absences() });
+
 /** Remembers when other nodes were gone. The controller makes incidents of it, also if it was gone itself. */
-export class Absences implements Part {
-  readonly from = "joining";
+class Absences {
   #ended: readonly KnownAbsence[] = [];
   readonly #open = new Map<string, KnownAbsence>();
   /** A node that boots answers before its speaker does. That is no second fault. */
   readonly #booting = new Set<string>();
 
-  report({ now }: View): Partial<SpeakerState> {
+  report({ now }: AbsencesView): Partial<SpeakerState> {
     const ageOf = ({ steadyMs }: Moment): number => Math.max(0, Math.round(now.steadyMs - steadyMs));
     const all = [...this.#ended, ...this.#open.values()].slice(-absencesMax);
     return {
@@ -34,7 +38,7 @@ export class Absences implements Part {
     };
   }
 
-  decide({ members, deadNodes, isCutOff, settings, now }: View): void {
+  decide({ members, deadNodes, isCutOff, settings, now }: AbsencesView): void {
     const delayMs = settings.takeoverDelayMs === "auto" ? waitingDelayMs : (settings.takeoverDelayMs ?? 0);
     for (const node of this.#open.keys()) if (!members.get(node)) this.#end(node, now);
     for (const { node, state, by, lastHeardAt = 0 } of members.list()) {

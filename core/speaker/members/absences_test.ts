@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { Absences } from "./absences.ts";
+import { absencesPart } from "./absences.ts";
 
 test("an absence begins with the last heartbeat, also if the takeover has waited", () => {
   const member = { node: "node2", state: "dead", by: "ring", lastHeardAt: 10_000 };
@@ -9,7 +9,7 @@ test("an absence begins with the last heartbeat, also if the takeover has waited
     deadNodes: new Set(["node2"]),
     now: { wallMs: 15_600, steadyMs: 15_600 },
   };
-  const absences = new Absences();
+  const absences = absencesPart.create(view);
   absences.decide(view);
   expect(absences.report(view).absences).toMatchObject([{ node: "node2", startedAt: 10_000 }]);
 });

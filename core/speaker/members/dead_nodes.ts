@@ -6,7 +6,8 @@
 
 import type { SteadyMs } from "#core/time/mod.ts";
 import { log, type SpeakerAction, type TcpTarget } from "../events.ts";
-import type { Handlers, Part, Results, View, Yields } from "../part.ts";
+import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
+import type { ProvidedValues } from "../values.ts";
 import { podsIn } from "./pods.ts";
 
 /** Between two questions to a node that answers, to one that has just ceased to, and to a dead one. */
@@ -29,12 +30,24 @@ interface AskedNode {
   isDead: boolean;
 }
 
-export class DeadNodes implements Part {
-  readonly from = "joining";
+const inputs = {
+  needs: ["members", "suspects", "isRingSettled"],
+  consults: ["readyPods", "deadPods", "announcements"],
+} as const satisfies Inputs;
+type DeadNodesView = ViewOf<typeof inputs>;
+
+export const deadNodesPart = optionalPart({
+  inputs,
+  provides: { deadNodes: new Set(), areDeadNodesKnown: true },
+  from: "joining",
+  create: () => new DeadNodes(),
+});
+
+class DeadNodes {
   readonly #asked = new Map<string, AskedNode>();
   #isStarted = false;
 
-  readonly handles: Handlers = {
+  readonly handles: Handlers<DeadNodesView> = {
     "node-answered": ({ node, target }, view) => {
       const asked = this.#asked.get(node);
       if (!asked) return;
@@ -50,7 +63,7 @@ export class DeadNodes implements Part {
     },
   };
 
-  results(): Partial<Results> {
+  results(): Pick<ProvidedValues, "deadNodes" | "areDeadNodesKnown"> {
     const isKnown = ({ absence, hasAnswered, isDead }: AskedNode) => !absence || isDead || hasAnswered;
     return {
       deadNodes: new Set(this.#asked.keys().filter((node) => this.#asked.get(node)?.isDead)),
@@ -62,7 +75,7 @@ export class DeadNodes implements Part {
     return Math.min(...this.#asked.values().map(({ askAt }) => askAt));
   }
 
-  *decide(view: View): Yields {
+  *decide(view: DeadNodesView): Yields {
     this.#isStarted = view.isRingSettled;
     if (this.#isStarted && view.changed("members", "suspects")) this.#follow(view);
     for (const [node, asked] of this.#asked) {
@@ -72,7 +85,7 @@ export class DeadNodes implements Part {
   }
 
   /** Asking suspects before the ring's verdict keeps a failover short. */
-  #follow({ members, suspects, now: { steadyMs: now } }: View): void {
+  #follow({ members, suspects, now: { steadyMs: now } }: DeadNodesView): void {
     const before = new Map(this.#asked);
     this.#asked.clear();
     for (const { node, address, state, by } of members.list()) {
@@ -93,7 +106,7 @@ export class DeadNodes implements Part {
   }
 
   /** A kubelet logs each such connection, and a Pod may, so they are asked only if memberlist's port is silent. */
-  #ask(node: string, asked: AskedNode, view: View): SpeakerAction {
+  #ask(node: string, asked: AskedNode, view: DeadNodesView): SpeakerAction {
     const { address, questions, isDead } = asked;
     const others =
       questions > 0 || isDead ? [{ address, port: kubeletPort }, podOn(node, view) ?? []].flat() : [];
@@ -104,7 +117,7 @@ export class DeadNodes implements Part {
 }
 
 /** A port of a Pod on that node, behind one of our addresses. A Pod without TCP answers by a refusal. */
-function podOn(node: string, { readyPods, deadPods, announcements }: View): TcpTarget | undefined {
+function podOn(node: string, { readyPods, deadPods, announcements }: DeadNodesView): TcpTarget | undefined {
   const former = deadPods.map(({ service, slice }) => [service, [slice]] as const);
   for (const [service, slices] of [...readyPods, ...former])
     for (const slice of announcements.addressesOf(service).length > 0 ? slices : []) {

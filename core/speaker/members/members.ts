@@ -1,4 +1,5 @@
 import type { NodeState } from "#core/membership/memberlist/mod.ts";
+import { Cell, ComputedTable, Table } from "#core/table/mod.ts";
 import { type Moment, momentAt, type SteadyMs, type WallMs } from "#core/time/mod.ts";
 
 export interface SpeakerPod {
@@ -73,37 +74,44 @@ const lateMs = 500;
  *    not every node believes it is alone.
  */
 export class Members {
-  revision = 0;
   readonly #node: string;
   /** MetalLB's "memberlist disabled": every known node counts as having a speaker. */
   readonly #isDisabled: boolean;
-  readonly #pods = new Map<
-    string,
-    { address: string; isReady: boolean; since: WallMs; hasOtherKey?: true }
-  >();
-  readonly #verdicts = new Map<string, RingVerdict>();
-  readonly #gossip = new Map<string, GossipMember>();
+  readonly #pods = new Table<{ address: string; isReady: boolean; since: WallMs; hasOtherKey?: true }>();
+  readonly #verdicts = new Table<RingVerdict>();
+  readonly #gossip = new Table<GossipMember>(Object.is);
   readonly #gossipSince = new WeakMap<GossipMember, SteadyMs>();
   /** Alive for memberlist and not for the ring, and when the ring's time to hear them ends. */
   readonly #awaited = new Map<string, SteadyMs>();
   /** The ring did not hear them in time. They are treated like MetalLB's speakers until it does. */
-  readonly #outsideRing = new Set<string>();
-  #isSettled = false;
+  readonly #outsideRing = new Table<true>();
+  readonly #isSettled = new Cell(false);
+  readonly #speakers = new ComputedTable<KnownSpeaker>(() => {
+    const nodes = new Set([...this.#pods.keys(), ...this.#gossip.keys()]);
+    const speakers = [...nodes].flatMap((node) => this.#speakerOn(node) ?? []);
+    return new Map(speakers.map((speaker) => [speaker.node, speaker]));
+  });
 
   constructor(node: string, { isDisabled = false } = {}) {
     this.#node = node;
     this.#isDisabled = isDisabled;
   }
 
+  get revision(): number {
+    return this.#speakers.revision;
+  }
+
+  get isSettled(): boolean {
+    return this.#isSettled.get();
+  }
+
   /** Every live speaker has had time to send a heartbeat. */
   settle(): void {
-    this.revision++;
-    this.#isSettled = true;
+    this.#isSettled.set(true);
   }
 
   /** Sets the speakers' current Pods. */
   setPods(pods: Iterable<SpeakerPod>, now: WallMs): void {
-    this.revision++;
     const present = new Set<string>();
     for (const pod of pods) {
       if (pod.nodeName === undefined || pod.podIP === undefined || pod.nodeName === this.#node) continue;
@@ -113,16 +121,17 @@ export class Members {
       const isSame = before?.address === pod.podIP && before.isReady === pod.ready;
       const hasOtherKey = pod.ready ? before?.hasOtherKey : undefined;
       if (!isSame)
-        this.#pods.set(pod.nodeName, { address: pod.podIP, isReady: pod.ready, since: now, hasOtherKey });
+        this.#pods.put(pod.nodeName, { address: pod.podIP, isReady: pod.ready, since: now, hasOtherKey });
       if (before && before.address !== pod.podIP) this.#forget(pod.nodeName, pod.podIP);
     }
-    for (const node of this.#pods.keys()) if (!present.has(node)) this.#pods.delete(node);
+    for (const node of this.#pods.keys()) if (!present.has(node)) this.#pods.put(node, undefined);
     for (const [node, member] of this.#gossip)
-      if (!present.has(node) && !isThere(member)) this.#gossip.delete(node);
+      if (!present.has(node) && !isThere(member)) this.#gossip.put(node, undefined);
     // The ring keeps a member that memberlist still has, and does not repeat its verdict when the next Pod is seen.
     for (const node of this.#verdicts.keys())
-      if (!present.has(node) && !this.#gossip.has(node)) this.#verdicts.delete(node);
-    for (const node of this.#outsideRing) if (!this.#gossip.has(node)) this.#outsideRing.delete(node);
+      if (!present.has(node) && !this.#gossip.has(node)) this.#verdicts.put(node, undefined);
+    for (const node of this.#outsideRing.keys())
+      if (!this.#gossip.has(node)) this.#outsideRing.put(node, undefined);
   }
 
   /**
@@ -131,26 +140,24 @@ export class Members {
    */
   updateFromRing(node: string, state: KnownSpeaker["state"], lastHeardAt: WallMs, since: Moment): boolean {
     const before = this.get(node)?.state;
-    this.revision++;
-    this.#verdicts.set(node, { state, since, lastHeardAt });
-    if (state !== "dead") this.#outsideRing.delete(node);
+    this.#verdicts.put(node, { state, since, lastHeardAt });
+    if (state !== "dead") this.#outsideRing.put(node, undefined);
     return before === "dead" && this.get(node)?.state === "alive";
   }
 
   /** The ring found the node dead, but its speaker has just answered on memberlist's port. */
   setOutsideRing(node: string, lastHeardAt: WallMs, since: Moment): void {
     this.updateFromRing(node, "dead", lastHeardAt, since);
-    if (this.#gossip.has(node)) this.#outsideRing.add(node);
+    if (this.#gossip.has(node)) this.#outsideRing.put(node, true);
   }
 
   /** Applies memberlist's state of a member; returns the same as {@link updateFromRing}. */
   updateFromMemberlist(member: GossipMember, now: Moment): boolean {
     const before = this.get(member.node)?.state;
     if (member.node !== this.#node) {
-      this.revision++;
-      this.#gossip.set(member.node, member);
+      this.#gossip.put(member.node, member);
       const pod = this.#pods.get(member.node);
-      if (pod && member.state === "alive") pod.hasOtherKey = undefined;
+      if (pod && member.state === "alive") this.#pods.put(member.node, { ...pod, hasOtherKey: undefined });
       this.#gossipSince.set(member, momentAt(member.since, now).steadyMs);
     }
     return before === "dead" && this.get(member.node)?.state === "alive";
@@ -158,10 +165,9 @@ export class Members {
 
   /** Returns whether that is news. Anybody can send such a message in the name of a member, so a member that is heard has none. */
   noteOtherKey(address: string): boolean {
-    const [node = "", pod] = this.#pods.entries().find(([, each]) => each.address === address) ?? [];
+    const [node = "", pod] = [...this.#pods].find(([, each]) => each.address === address) ?? [];
     if (!pod || pod.hasOtherKey || this.#gossip.get(node)?.state === "alive") return false;
-    pod.hasOtherKey = true;
-    this.revision++;
+    this.#pods.put(node, { ...pod, hasOtherKey: true });
     return true;
   }
 
@@ -178,8 +184,7 @@ export class Members {
       else if (steadyMs > endsAt + lateMs) this.#awaited.set(node, steadyMs + lateMs);
       else {
         this.#awaited.delete(node);
-        this.#outsideRing.add(node);
-        this.revision++;
+        this.#outsideRing.put(node, true);
         found.push(node);
       }
     }
@@ -223,6 +228,15 @@ export class Members {
   }
 
   get(node: string): KnownSpeaker | undefined {
+    return this.#speakers.get(node);
+  }
+
+  /** Sorted by the name of the node. */
+  list(): KnownSpeaker[] {
+    return [...this.#speakers.values()].sort((a, b) => (a.node < b.node ? -1 : 1));
+  }
+
+  #speakerOn(node: string): KnownSpeaker | undefined {
     const pod = this.#pods.get(node);
     const gossip = this.#gossip.get(node);
     // A node without a Pod has no speaker, unless memberlist reaches one there, whatever the API server reports.
@@ -239,11 +253,6 @@ export class Members {
     };
   }
 
-  list(): KnownSpeaker[] {
-    const nodes = new Set([...this.#pods.keys(), ...this.#gossip.keys()]);
-    return [...nodes].sort().flatMap((node) => this.get(node) ?? []);
-  }
-
   #liveness(node: string): Pick<KnownSpeaker, "state" | "since" | "lastHeardAt" | "by"> {
     const verdict = this.#verdicts.get(node);
     const gossip = this.#gossip.get(node);
@@ -252,7 +261,7 @@ export class Members {
     if (gossip) return { state: stateOf(gossip), since: gossip.since, by: "memberlist" };
     const { isReady = false, since = 0 } = this.#pods.get(node) ?? {};
     const hasContact = this.#verdicts.size > 0 || this.#gossip.size > 0;
-    const isBelieved = isReady && !(this.#isSettled && hasContact);
+    const isBelieved = isReady && !(this.isSettled && hasContact);
     return { state: isBelieved ? "alive" : "dead", since, by: "pod" };
   }
 
@@ -272,8 +281,8 @@ export class Members {
 
   /** The Pod was replaced, so verdicts about the old one are dropped, unless memberlist knows the new one already. */
   #forget(node: string, address: string): void {
-    this.#verdicts.delete(node);
-    if (this.#gossip.get(node)?.address !== address) this.#gossip.delete(node);
+    this.#verdicts.put(node, undefined);
+    if (this.#gossip.get(node)?.address !== address) this.#gossip.put(node, undefined);
   }
 
   /**

@@ -11,8 +11,9 @@ import type { RingState } from "#core/membership/ring/mod.ts";
 import { formatPrefix } from "#core/net/mod.ts";
 import { momentAt, type SteadyMs, type WallMs } from "#core/time/mod.ts";
 import { type EventOf, log, type SpeakerAction } from "../events.ts";
-import type { Handlers, Part, Results, View, Yields } from "../part.ts";
+import { essentialPart, type Handlers, type Inputs, type ViewOf, type Yields } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
+import type { ProvidedValues } from "../values.ts";
 import { Members } from "./members.ts";
 import { ringPeers } from "./ring_peers.ts";
 import { membersView, ringView } from "./ring_view.ts";
@@ -21,22 +22,48 @@ const messages = { alive: "speaker joined", dead: "speaker failed", left: "speak
 /** A node cannot fail twice within this time, because it must send a heartbeat in between. */
 const sameVerdictMs = 500;
 
+// The handlers change `members` and `reported`, and the decision derives `nodeFacts` from them.
+const inputs = {
+  needs: ["members", "reported", "nodes"],
+  consults: ["deadNodes", "announcements"],
+} as const satisfies Inputs;
+type MembershipView = ViewOf<typeof inputs>;
+
+const provides = [
+  "members",
+  "reported",
+  "nodeFacts",
+  "reunions",
+  "watchers",
+  "suspects",
+  "isCutOff",
+  "isRingSettled",
+] as const;
+
+export const membershipPart = essentialPart({
+  inputs,
+  provides,
+  from: "joining",
+  create: ({ settings }) => new Membership(settings),
+});
+
 /** The other speakers and their facts. It also tells the ring and memberlist what the other has found. */
-export class Membership implements Part {
-  readonly from = "joining";
+class Membership {
   ring: RingState<WallMs> | undefined;
   readonly #members: Members;
   readonly #reported: ReportedFacts;
   #nodeFacts: readonly NodeFacts[] = [];
   #factsDueAt: SteadyMs = Infinity;
   #reunions = 0;
+  #suspects: readonly string[] = [];
+  #isCutOff = false;
 
   constructor({ nodeName, isMemberlistDisabled }: SpeakerSettings) {
     this.#members = new Members(nodeName, { isDisabled: isMemberlistDisabled });
     this.#reported = new ReportedFacts(nodeName);
   }
 
-  readonly handles: Handlers = {
+  readonly handles: Handlers<MembershipView> = {
     settled: (_, view) => {
       this.#members.settle();
       return this.#review(view);
@@ -51,6 +78,12 @@ export class Membership implements Part {
     },
     member: (event, view) => this.#fromRing(event, view),
     gossip: (event, view) => this.#fromMemberlist(event, view),
+    suspects: ({ nodes }) => {
+      this.#suspects = nodes;
+    },
+    "cut-off": ({ isCutOff }) => {
+      this.#isCutOff = isCutOff;
+    },
     "other-key": ({ address }) => void this.#members.noteOtherKey(address),
     "ask-member": ({ node }) => [{ do: "ask-member", node }],
     facts: ({ node, facts: bytes }) => {
@@ -62,7 +95,7 @@ export class Membership implements Part {
     ring: (event, view) => this.#ringReported(event, view),
   };
 
-  results(): Partial<Results> {
+  results(): Pick<ProvidedValues, (typeof provides)[number]> {
     const { watchers = [] } = this.ring ?? {};
     return {
       members: this.#members,
@@ -70,10 +103,13 @@ export class Membership implements Part {
       nodeFacts: this.#nodeFacts,
       reunions: this.#reunions,
       watchers,
+      suspects: this.#suspects,
+      isCutOff: this.#isCutOff,
+      isRingSettled: this.#members.isSettled,
     };
   }
 
-  report({ deadNodes, settings }: View): Partial<SpeakerState> {
+  report({ deadNodes, settings }: MembershipView): Partial<SpeakerState> {
     const members = this.#members.list();
     const facts = this.#reported.last(settings.nodeName);
     return {
@@ -89,7 +125,7 @@ export class Membership implements Part {
     return Math.min(this.#members.nextDeadline(), this.#factsDueAt);
   }
 
-  *decide(view: View): Yields {
+  *decide(view: MembershipView): Yields {
     const { members, reported, nodes, now } = view;
     if (this.#members.nextDeadline() <= now.steadyMs) yield* this.#review(view);
     this.#nodeFacts = nodeFacts(nodes.values(), (name) => {
@@ -105,7 +141,7 @@ export class Membership implements Part {
     this.#factsDueAt = reported.nextDeadline(now.steadyMs);
   }
 
-  *#fromRing({ node, state, lastHeardAt, at, isAnswering }: EventOf<"member">, view: View): Yields {
+  *#fromRing({ node, state, lastHeardAt, at, isAnswering }: EventOf<"member">, view: MembershipView): Yields {
     if (isAnswering) {
       this.#members.setOutsideRing(node, lastHeardAt, momentAt(at, view.now));
       return yield* this.#review(view, [node]);
@@ -117,7 +153,7 @@ export class Membership implements Part {
     yield* this.#review(view);
   }
 
-  *#fromMemberlist({ member }: EventOf<"gossip">, view: View): Yields {
+  *#fromMemberlist({ member }: EventOf<"gossip">, view: MembershipView): Yields {
     if (this.#members.updateFromMemberlist(member, view.now)) this.#reunions++;
     const { state, by } = this.#members.get(member.node) ?? {};
     yield { do: "set-gone", nodes: this.#members.goneForMemberlist() };
@@ -126,7 +162,7 @@ export class Membership implements Part {
       yield { do: "confirm-alive", node: member.node };
   }
 
-  *#ringReported({ ring, isRefresh }: EventOf<"ring">, { announcements }: View): Yields {
+  *#ringReported({ ring, isRefresh }: EventOf<"ring">, { announcements }: MembershipView): Yields {
     const known = this.ring?.verdicts ?? [];
     // Each event converts its times by the wall clock, which may have been set in between.
     const fresh = ring.verdicts.filter(
@@ -137,7 +173,7 @@ export class Membership implements Part {
     if (isRefresh) yield { do: "publish-measurements", services: announcements.serviceCount };
   }
 
-  *#review({ now }: View, outsideRing: readonly string[] = []): Yields {
+  *#review({ now }: MembershipView, outsideRing: readonly string[] = []): Yields {
     for (const member of [...outsideRing, ...this.#members.review(now.steadyMs)]) {
       this.#reunions++;
       yield log("warn", "speaker is alive, but its heartbeats do not arrive", { member });

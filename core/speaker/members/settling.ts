@@ -5,7 +5,8 @@
 
 import { isEqual } from "#core/equal/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { Part, Results, View } from "../part.ts";
+import { type Inputs, optionalPart, type ViewOf } from "../part.ts";
+import type { ProvidedValues } from "../values.ts";
 
 /**
  * Paths that keep changing make the cluster wait for this many reset delays at most. They count again after they have been
@@ -13,8 +14,20 @@ import type { Part, Results, View } from "../part.ts";
  */
 const pathDelaysMax = 3;
 
-export class Settling implements Part {
-  readonly from = "joining";
+const inputs = {
+  needs: ["nodeFacts", "blockedPaths", "deadNodes", "isCutOff", "members"],
+} as const satisfies Inputs;
+type HoldDownView = ViewOf<typeof inputs>;
+
+export const holdDownPart = optionalPart({
+  inputs,
+  provides: { isSettled: true, settlingUntilMs: -Infinity },
+  from: "joining",
+  isEnabled: ({ netAdmin }) => Boolean(netAdmin?.resetDelayMs),
+  create: ({ settings }) => new Settling(settings.netAdmin?.resetDelayMs ?? 0),
+});
+
+class Settling {
   /** `--reset-delay` after a node has last gone or come, or a path between two. */
   #untilMs: SteadyMs = -Infinity;
   #isSettled = true;
@@ -24,7 +37,9 @@ export class Settling implements Part {
   #pathsChangedAt: SteadyMs = -Infinity;
   #ceilingAt: SteadyMs = -Infinity;
 
-  results(): Partial<Results> {
+  constructor(private readonly delayMs: number) {}
+
+  results(): Pick<ProvidedValues, "isSettled" | "settlingUntilMs"> {
     return { isSettled: this.#isSettled && !this.#isCutOff, settlingUntilMs: this.#untilMs };
   }
 
@@ -32,9 +47,8 @@ export class Settling implements Part {
     return this.#isSettled ? Infinity : this.#untilMs;
   }
 
-  decide({ nodeFacts, blockedPaths, deadNodes, isCutOff, members, settings, now }: View): void {
-    const delayMs = settings.netAdmin?.resetDelayMs;
-    if (!delayMs) return;
+  decide({ nodeFacts, blockedPaths, deadNodes, isCutOff, members, now }: HoldDownView): void {
+    const { delayMs } = this;
     // Such a node cannot tell whether the others are gone, so it waits until it hears them again.
     this.#isCutOff = isCutOff && members.list().length > 0;
     const living = nodeFacts.filter(({ hasSpeaker }) => hasSpeaker);

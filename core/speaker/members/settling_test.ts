@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
 import { netAdmin } from "../testing/mod.ts";
-import { Settling } from "./settling.ts";
+import { holdDownPart } from "./settling.ts";
 
 /** Returns until which second the cluster settles, after what node2 shows at that second. */
 function settling() {
-  const part = new Settling();
+  const part = holdDownPart.create({ settings: { netAdmin } });
   const at = (second: number, { isBlocked = false, hasSpeaker = true } = {}) => {
     const nodeFacts = [{ name: "node2", hasSpeaker, facts: { blockedPaths: isBlocked ? ["node3"] : [] } }];
     part.decide({ nodeFacts, settings: { netAdmin }, now: { steadyMs: second * 1_000 } } as never);

@@ -13,8 +13,8 @@ import type { SpeakerState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { log } from "../events.ts";
-import type { Part, View, Yields } from "../part.ts";
+import { log, type SpeakerAction } from "../events.ts";
+import { type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import { type SpeakerSettings, waitingDelayMs } from "../settings.ts";
 
 /** Longer than a takeover that waits, and than the next try after a failure of `nft`. */
@@ -25,17 +25,56 @@ export const rememberedMs = 600_000;
 /** A reason says why the node would cut connections. */
 type Verdict = "keeps" | Reason;
 
-export class Takeover implements Part {
+const certainReasons = new Set<Reason["code"]>(["takeover.no-module", "takeover.feature-stopped"]);
+/** A takeover resets connections unless all of these optional features run. */
+const connectionKeepingFeatures = new Set([
+  "kernel",
+  "dead-nodes",
+  "net-admin",
+  "path-probes",
+  "hold-down",
+  "forwarding-nodes",
+  "delayed-resets",
+  "forwarding",
+]);
+
+const inputs = {
+  needs: [
+    "netAdmin",
+    "pathProof",
+    "stoppedFeatures",
+    "nodeFacts",
+    "members",
+    "isCutOff",
+    "suspects",
+    "config",
+  ],
+} as const satisfies Inputs;
+type TakeoverView = ViewOf<typeof inputs>;
+
+export const takeoverDelayPart = optionalPart({
+  inputs,
+  whenStopped: {
+    actions: withdrawal,
+    report: (settings) => ({ takeover: takeoverOf(settings, whileStopped(settings)) }),
+  },
+  create: ({ settings }, isRestart) => new Takeover(settings, isRestart),
+});
+
+class Takeover {
   #own: Verdict | undefined;
   /** When the evidence against the own verdict has lasted long enough. */
   #changesAt: SteadyMs = Infinity;
   /** Of the other nodes. `untilMs` is Infinity while the node's speaker says so. */
   readonly #others = new Map<string, { keeps: boolean; untilMs: SteadyMs }>();
   #state: NonNullable<SpeakerState["takeover"]>;
-  #isAnyCutting = false;
+  #isAnyCutting: boolean;
 
-  constructor(settings: SpeakerSettings) {
-    this.#state = takeoverOf(settings, undefined);
+  /** After a restart of this part, the node's facts say that it resets connections, until other evidence has lasted. */
+  constructor(settings: SpeakerSettings, isRestart: boolean) {
+    this.#own = isRestart ? whileStopped(settings) : undefined;
+    this.#isAnyCutting = this.#own !== undefined;
+    this.#state = takeoverOf(settings, this.#own);
   }
 
   report(): Partial<SpeakerState> {
@@ -46,7 +85,7 @@ export class Takeover implements Part {
     return Math.min(this.#changesAt, ...this.#others.values().map(({ untilMs }) => untilMs));
   }
 
-  *decide(view: View): Yields {
+  *decide(view: TakeoverView): Yields {
     if (!view.settings.netAdmin) return;
     yield* this.#judge(evidenceIn(view), view.now.steadyMs);
     this.#remember(view);
@@ -73,8 +112,8 @@ export class Takeover implements Part {
       this.#changesAt = Infinity;
       return;
     }
-    // A speaker that starts during a fault has no earlier verdict to keep. Its kernel is no such fault.
-    const isCertain = keeps ? !this.#own : evidence.code === "takeover.no-module";
+    // A speaker that starts during a fault has no earlier verdict to keep. A missing kernel module or a stopped feature is no such fault.
+    const isCertain = keeps ? !this.#own : certainReasons.has(evidence.code);
     this.#changesAt = Math.min(this.#changesAt, isCertain ? now : now + evidenceLastsMs);
     if (now < this.#changesAt) return;
     this.#own = evidence;
@@ -85,7 +124,7 @@ export class Takeover implements Part {
     };
   }
 
-  #remember({ nodeFacts, members, settings, now: { steadyMs: now } }: View): void {
+  #remember({ nodeFacts, members, settings, now: { steadyMs: now } }: TakeoverView): void {
     const before = new Map(this.#others);
     this.#others.clear();
     for (const { name, facts } of nodeFacts) {
@@ -106,6 +145,22 @@ export class Takeover implements Part {
   }
 }
 
+function whileStopped({ netAdmin, nodeName: node }: SpeakerSettings): Reason | undefined {
+  return netAdmin && reason("takeover.feature-stopped", { node, feature: "takeover-delay" });
+}
+
+/** A node that cannot judge itself counts as one that resets connections, so that all nodes still use the same delay. */
+function withdrawal(settings: SpeakerSettings): SpeakerAction[] {
+  if (!settings.netAdmin) return [];
+  return [
+    {
+      do: "set-facts",
+      facts: { keepsConnections: undefined, cutsConnections: true, drainsOnCordon: undefined },
+    },
+    { do: "set-takeover-delay", delayMs: takeoverOf(settings, whileStopped(settings)).delayMs },
+  ];
+}
+
 /** The delay for the cluster's verdict. A speaker starts without one. */
 export function takeoverOf(
   { takeoverDelayMs: delayMs, netAdmin }: Pick<SpeakerSettings, "takeoverDelayMs" | "netAdmin">,
@@ -118,13 +173,15 @@ export function takeoverOf(
 }
 
 /** What this node shows at the moment; undefined if it cannot tell. */
-function evidenceIn(view: View): Verdict | undefined {
+function evidenceIn(view: TakeoverView): Verdict | undefined {
   const { netAdmin, nodeFacts, pathProof, settings } = view;
   const node = settings.nodeName;
-  if (!netAdmin?.keepConnectionsMs || !settings.netAdmin?.resetDelayMs) return reason("takeover.off");
-  if (netAdmin.lacksDup) return reason("takeover.no-module", { node });
-  if (netAdmin.ebpfProxy) return reason("takeover.bypassed", { node });
-  if (netAdmin.problem !== undefined) return reason("takeover.rules-fail", { node });
+  if (!settings.netAdmin?.keepConnectionsMs || !settings.netAdmin.resetDelayMs) return reason("takeover.off");
+  const feature = view.stoppedFeatures.values().find((name) => connectionKeepingFeatures.has(name));
+  if (feature !== undefined) return reason("takeover.feature-stopped", { node, feature });
+  if (netAdmin?.lacksDup) return reason("takeover.no-module", { node });
+  if (netAdmin?.ebpfProxy) return reason("takeover.bypassed", { node });
+  if (netAdmin?.problem !== undefined) return reason("takeover.rules-fail", { node });
   if (view.isCutOff || view.suspects.length > 0) return undefined;
   const unable = nodeFacts.find(({ hasSpeaker, facts }) => hasSpeaker && !facts?.hasNetAdmin);
   if (unable) return reason("takeover.other-speaker", { node: unable.name });

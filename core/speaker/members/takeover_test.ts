@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { LonePart, netAdmin } from "../testing/mod.ts";
-import { evidenceLastsMs, rememberedMs, Takeover, takeoverOf } from "./takeover.ts";
+import { evidenceLastsMs, rememberedMs, takeoverOf } from "./takeover.ts";
 
 const keeps = { hasNetAdmin: true, keepsConnections: true };
 const cuts = { hasNetAdmin: true, cutsConnections: true };
@@ -18,18 +18,23 @@ const nodes = (node2, node3, dead = "") => ({
 
 function speaker(given = {}, flags = {}) {
   const settings = { nodeName: "node1", netAdmin, takeoverDelayMs: "auto", ...flags };
-  const takeover = new Takeover(settings);
   const config = { l2Advertisements: [{}] };
-  const part = new LonePart(takeover, { settings, netAdmin, config, ...nodes(starting, starting), ...given });
+  const part = new LonePart("takeover-delay", {
+    settings,
+    netAdmin,
+    config,
+    ...nodes(starting, starting),
+    ...given,
+  });
   part.tick();
   return {
     /** The delay that the ring has after these changes have lasted for that time, and its reason. */
     after(changes = {}, ms = 0) {
       part.tick(changes);
-      part.tick({ now: { steadyMs: part.view.now.steadyMs + ms } });
+      part.tick({ now: { steadyMs: part.context.now.steadyMs + ms } });
       const { delayMs } =
         part.actions.findLast((each) => each.do === "set-takeover-delay") ?? takeoverOf(settings);
-      return `${delayMs} ${takeover.report().takeover.why.code.slice("takeover.".length)}`;
+      return `${delayMs} ${part.instance.report().takeover.why.code.slice("takeover.".length)}`;
     },
     facts: () => Object.assign({}, ...part.actions.map(({ facts }) => facts)),
   };

@@ -1,14 +1,18 @@
 import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { Config } from "#core/config/mod.ts";
+import { type FeatureChange, Supervisor } from "#core/supervisor/mod.ts";
 import { neverSame, Table } from "#core/table/mod.ts";
+import type { Moment } from "#core/time/mod.ts";
 import { Announcements } from "../announcements.ts";
 import type { SpeakerAction, SpeakerEvent } from "../events.ts";
 import { type KnownService, updateService } from "../known_service.ts";
-import type { Part, View } from "../part.ts";
-import { Changes, RunningPart } from "../running_part.ts";
+import type { PartDefinition } from "../part.ts";
+import { type PartName, parts } from "../parts.ts";
+import { type PartContext, RunningPart } from "../running_part.ts";
 import type { KernelTables, NetAdminSettings, SpeakerSettings } from "../settings.ts";
+import { SharedValues } from "../shared_values.ts";
 import { Speaker } from "../speaker.ts";
-import { applyEvent } from "../state.ts";
+import type { ValueName, Values } from "../values.ts";
 
 /** The defaults of the flags. */
 export const netAdmin: NetAdminSettings = {
@@ -21,57 +25,96 @@ export const netAdmin: NetAdminSettings = {
 };
 
 /** The speaker of node1, which starts without waiting for heartbeats. */
+const defaultSettings: SpeakerSettings = {
+  nodeName: "node1",
+  namespace: "metallb-system",
+  memberlistAddress: "192.168.1.11",
+  memberlistPort: 7946,
+  loadBalancerClass: "",
+  ignoreExcludeLabel: false,
+  recordOnly: false,
+  hasDataPlane: false,
+};
+const defaultTables: KernelTables = { neighbourMacs: () => new Map(), isConnected: () => true };
+const startOfTime: Moment = { wallMs: 0, steadyMs: 0 };
+
+/** The supervisor must not hide an exception from a test that does not expect one. */
+function failTest(change: FeatureChange): void {
+  if (change.type === "stopped") throw new Error(`The part ${change.feature} has thrown: ${change.stack}`);
+}
+
 export function testSpeaker(
   settings: Partial<SpeakerSettings> = {},
-  kernel: Partial<KernelTables> = {},
+  tables: Partial<KernelTables> = {},
+  onFeatureChange: (change: FeatureChange) => void = failTest,
 ): Speaker {
   return new Speaker(
-    {
-      nodeName: "node1",
-      namespace: "metallb-system",
-      memberlistAddress: "192.168.1.11",
-      memberlistPort: 7946,
-      loadBalancerClass: "",
-      ignoreExcludeLabel: false,
-      recordOnly: false,
-      hasDataPlane: false,
-      ...settings,
-    },
-    { neighbourMacs: () => new Map(), isConnected: () => true, ...kernel },
+    { ...defaultSettings, ...settings },
+    { ...defaultTables, ...tables },
+    startOfTime,
+    onFeatureChange,
   );
 }
 
-/** One part by itself. The test writes to its view what the other parts would. */
-export class LonePart {
-  readonly view: View;
-  readonly actions: SpeakerAction[] = [];
-  readonly #changes: Changes;
-  readonly #running: RunningPart;
+type Given = Partial<Values> & { now?: Moment; settings?: Partial<SpeakerSettings>; tables?: KernelTables };
 
-  constructor(part: Part, given: Partial<View>) {
-    const fixed = {
-      phase: "running" as const,
-      now: { wallMs: 0, steadyMs: 0 },
-      wishes: Object.assign(new Map<string, Part>(), { revision: 0 }),
-    };
-    const view = Object.assign({ ...testSpeaker().view, ...fixed }, given);
-    this.view = view;
-    this.#changes = new Changes(view);
-    this.#running = new RunningPart(part, this.#changes);
+/** Runs one part, beside the two that only store events. The test provides the values that the other parts would. */
+export class LonePart {
+  readonly actions: SpeakerAction[] = [];
+  readonly context: { -readonly [Name in keyof PartContext]: PartContext[Name] };
+  readonly #part: RunningPart;
+  readonly #all: RunningPart[];
+
+  constructor(part: PartName | PartDefinition, { settings: flags, tables = defaultTables, ...given }: Given) {
+    const settings = { ...defaultSettings, ...flags };
+    const values = new SharedValues();
+    const supervisor = new Supervisor(() => this.context.now, failTest);
+    this.context = { settings, tables, now: startOfTime, values, supervisor, actions: this.actions };
+    const defaults = Object.entries(testSpeaker(settings).view).filter(
+      ([name]) => !(name in values.requests),
+    );
+    const stores = (["cluster-objects", "local-node"] as const).map(
+      (name) => new RunningPart(name, parts[name], this.context),
+    );
+    this.#set({ ...Object.fromEntries(defaults), phase: "running", ...given });
+    this.#part =
+      typeof part === "string"
+        ? new RunningPart(part, parts[part], this.context)
+        : new RunningPart("lone", part, this.context);
+    this.#all = [...stores, this.#part];
+  }
+
+  get instance(): unknown {
+    return this.#part.call((part) => part);
   }
 
   play(event: SpeakerEvent): void {
-    applyEvent(this.view, event);
-    this.actions.push(...this.#running.handle(event));
+    const { config } = this.context.values.current;
+    for (const part of this.#all) {
+      part.handle(event);
+      // The test has given the configuration, so the part that stores events has none.
+      this.#set({ config });
+      this.#distributeChanges();
+    }
   }
 
   /** The part decides if it is due. */
-  tick(changes: Partial<View> = {}): void {
-    Object.assign(this.view, changes);
+  tick({ now = this.context.now, ...changes }: Given = {}): void {
+    this.context.now = now;
+    this.#set(changes);
     this.play({ type: "tick" });
-    this.#running.publish();
-    this.#changes.find();
-    if (this.#running.dueAt(true) <= this.view.now.steadyMs) this.actions.push(...this.#running.decide());
+    if (this.#part.dueAt() <= now.steadyMs) this.#part.decide();
+    this.#distributeChanges();
+  }
+
+  #set(values: Partial<Values>): void {
+    for (const [name, value] of Object.entries(values))
+      this.context.values.set(name as ValueName, value as never);
+  }
+
+  #distributeChanges(): void {
+    for (const name of this.context.values.takeChanged())
+      for (const part of this.#all) if (part.inputs.includes(name)) part.inputChanged(name);
   }
 }
 

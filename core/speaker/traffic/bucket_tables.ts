@@ -15,9 +15,9 @@ import {
   proxyDelayMs,
   shareOf,
 } from "#core/traffic/mod.ts";
-import { changedServices, type Part, type Results, type View } from "../part.ts";
+import { changedServices, hasNetAdmin, type Inputs, optionalPart, type ViewOf } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
-import { PassingNodes } from "./passing_nodes.ts";
+import type { ProvidedValues } from "../values.ts";
 import { rulesLimitMs, udpLearningMs } from "./times.ts";
 
 /** The other nodes that this one can pass packets to, and itself. */
@@ -26,17 +26,33 @@ interface Group {
   readonly gateways: ReadonlyMap<string, string | undefined>;
 }
 
+const inputs = {
+  needs: ["decision", "config", "nodeFacts", "paths", "passingNodes", "joiningNodes", "netAdmin", "applied"],
+  consults: ["announcements"],
+} as const satisfies Inputs;
+type BucketsView = ViewOf<typeof inputs>;
+
+export const serveFromPart = optionalPart({
+  inputs,
+  provides: { shared: new Set() },
+  requests: ["kernel", "usedGateways", "startDelayMs"],
+  isEnabled: hasNetAdmin,
+  requires: ["kernel"],
+  // The announcer then serves new connections itself, and the delayed resets find the existing ones on their nodes.
+  whenStopped: { kernel: bucketTables({ node: "", ports: [] }) },
+  create: ({ settings }) => new BucketTables(settings),
+});
+
 /**
  * This node's tables for the Services with `metallb.io/serve-from: all-nodes`. They depend on no history, so a speaker
  * that starts has the same as the others. A change of a Service costs its addresses, and one of a node all such Services.
  */
-export class BucketTables implements Part {
+class BucketTables {
   readonly #services = new Map<string, readonly PortRule[]>();
   /** Services that have lost the annotation, and until when their connections are still looked for. */
   readonly #ending = new Map<string, SteadyMs>();
   /** Services with a node whose first Pod is new, and when that changes. */
   readonly #young = new Map<string, SteadyMs>();
-  readonly #passing: PassingNodes;
   #nodes: readonly NodeFacts[] = [];
   /** By link. */
   readonly #groups = new Map<string, Group>();
@@ -44,16 +60,14 @@ export class BucketTables implements Part {
   #lacksDup = false;
   rules: BucketRules | undefined;
   kernel: KernelState | undefined;
-  gateways: ReadonlySet<string> | undefined;
+  usedGateways: ReadonlySet<string> | undefined;
   /** Traffic that this node attracts may belong to other nodes. */
-  delaysStartMs: number | undefined;
+  startDelayMs: number | undefined;
 
-  constructor(private readonly settings: SpeakerSettings) {
-    this.#passing = new PassingNodes(settings.nodeName);
-  }
+  constructor(private readonly settings: SpeakerSettings) {}
 
-  results(): Partial<Results> {
-    return { shared: this.#shared, passingNodes: this.#passing.names };
+  results(): Pick<ProvidedValues, "shared"> {
+    return { shared: this.#shared };
   }
 
   /**
@@ -84,21 +98,20 @@ export class BucketTables implements Part {
   }
 
   nextDeadline(): SteadyMs {
-    return Math.min(...this.#ending.values(), ...this.#young.values(), this.#passing.nextDeadline());
+    return Math.min(...this.#ending.values(), ...this.#young.values());
   }
 
-  decide(view: View): void {
-    if (!view.netAdmin) return;
-    const { paths, nodeFacts, now } = view;
-    this.delaysStartMs = rulesLimitMs;
+  decide(view: BucketsView): void {
+    const { paths, nodeFacts } = view;
+    this.startDelayMs = rulesLimitMs;
     // The previous speaker's buckets stay until this one has proved its paths.
-    if (!this.rules && view.phase === "checking" && view.probing.awaited.size > 0) return;
-    const areNodesNew = view.changed("paths", "deadNodes") || this.#passing.nextDeadline() <= now.steadyMs;
+    if (!view.passingNodes) return;
+    const areNodesNew = view.changed("nodeFacts", "paths", "passingNodes", "joiningNodes");
     if (areNodesNew) {
-      this.#nodes = this.#passing.among(nodeFacts, view.deadNodes, now.steadyMs);
+      this.#nodes = servingNodes(view);
       this.#groups.clear();
     }
-    const { lacksDup = false } = view.netAdmin;
+    const { lacksDup = false } = view.netAdmin ?? {};
     const isChanged = this.#updateServices(view, areNodesNew) || !this.rules || lacksDup !== this.#lacksDup;
     if (isChanged) {
       const ports = [...this.#services.values()].flat();
@@ -111,13 +124,13 @@ export class BucketTables implements Part {
       const byLink = new Map(this.#shared.values().map((address) => [paths.linkOf(address), address]));
       const of = (address: string) =>
         nodeFacts.flatMap(({ name }) => paths.possibleGateway(name, address) ?? []);
-      this.gateways = new Set(byLink.values().flatMap(of));
+      this.usedGateways = new Set(byLink.values().flatMap(of));
     }
-    if (this.#shared.size === 0 || view.applied.has(this)) this.delaysStartMs = undefined;
+    if (this.#shared.size === 0 || view.applied) this.startDelayMs = undefined;
   }
 
   /** Returns true if a rule has changed. */
-  #updateServices(view: View, areNodesNew: boolean): boolean {
+  #updateServices(view: BucketsView, areNodesNew: boolean): boolean {
     const known = this.#services;
     const open = new Set([...changedServices(view, known.keys()), ...(areNodesNew ? known.keys() : [])]);
     for (const [service, atMs] of [...this.#ending, ...this.#young])
@@ -137,7 +150,7 @@ export class BucketTables implements Part {
     return isChanged;
   }
 
-  #rulesOf(key: string, before: readonly PortRule[], view: View): PortRule[] {
+  #rulesOf(key: string, before: readonly PortRule[], view: BucketsView): PortRule[] {
     const { announcements, settings, config, now } = view;
     const isOn = (each: AnnouncedService) =>
       isServedFromAll(each, config.l2Advertisements, config.bgpAdvertisements);
@@ -181,7 +194,7 @@ export class BucketTables implements Part {
     });
   }
 
-  #groupFor(address: string, { paths, settings }: View): Group {
+  #groupFor(address: string, { paths, settings }: BucketsView): Group {
     return this.#groups.getOrInsertComputed(paths.linkOf(address), () => {
       const gateways = new Map(this.#nodes.map(({ name }) => [name, paths.gatewayTo(name, address)]));
       const nodes = this.#nodes.filter(
@@ -190,4 +203,15 @@ export class BucketTables implements Part {
       return { nodes: nodes.sort((a, b) => (a.name < b.name ? -1 : 1)), gateways };
     });
   }
+}
+
+/** This node and those that accept forwarded packets. A node that has just joined is listed without `passesOn`, so it has no weight yet. */
+function servingNodes({ nodeFacts, passingNodes, joiningNodes, settings }: BucketsView): NodeFacts[] {
+  return nodeFacts
+    .filter(({ name }) => name === settings.nodeName || passingNodes?.has(name))
+    .map((node) =>
+      node.facts && joiningNodes.has(node.name)
+        ? { ...node, facts: { ...node.facts, passesOn: undefined } }
+        : node,
+    );
 }

@@ -67,11 +67,11 @@ class Node1 {
   }
 
   get table() {
-    return this.order.wanted.buckets.tables.get("ip metallb_buckets");
+    return this.order.wanted["serve-from"].tables.get("ip metallb_buckets");
   }
 
   get rules() {
-    return this.speaker.parts.buckets.rules;
+    return this.speaker.ask("serve-from", ({ rules }) => rules);
   }
 
   get now() {
@@ -208,7 +208,7 @@ test("a speaker that starts announces only when its table is in place", () => {
   const found = { "ip metallb": noTable, "ip6 metallb": noTable };
   expect(own.play({ type: "kernel-found", found }).answers).toBe(0);
   expect(
-    own.play({ type: "kernel", revision: own.order.revision, parts: { buckets: "done" }, lacking: [] })
+    own.play({ type: "kernel", revision: own.order.revision, parts: { "serve-from": "done" }, lacking: [] })
       .answers,
   ).toBe(1);
 });

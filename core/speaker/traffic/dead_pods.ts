@@ -5,7 +5,8 @@ import { type Family, parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { deadPodTables, type PodPort, type SteeredPort, trialPorts } from "#core/traffic/mod.ts";
 import { podsIn, podsOn } from "../members/pods.ts";
-import { type Part, type Results, shareStatus, type View, type Yields } from "../part.ts";
+import { hasNetAdmin, type Inputs, kernelStatus, optionalPart, type ViewOf, type Yields } from "../part.ts";
+import type { ProvidedValues } from "../values.ts";
 
 /** kubernetes.io "Well-Known Labels": kube-proxy leaves such a Service alone. */
 const otherProxyLabel = "service.kubernetes.io/service-proxy-name";
@@ -17,11 +18,40 @@ const resetsMs = 10_000;
 const trialPauseMs = 60_000;
 const protocols = ["tcp", "udp", "sctp"] as const;
 
+const inputs = {
+  needs: [
+    "deadNodes",
+    "areDeadNodesKnown",
+    "netAdmin",
+    "isSettled",
+    "settlingUntilMs",
+    "applied",
+    "config",
+    "phase",
+    "readyPods",
+    "services",
+    "decision",
+  ],
+  consults: ["announcements"],
+} as const satisfies Inputs;
+type DeadPodsView = ViewOf<typeof inputs>;
+
+export const deadPodsPart = optionalPart({
+  inputs,
+  provides: { deadPods: [], deadPodsError: undefined },
+  requests: ["kernel"],
+  from: "joining",
+  pauseMs: 100,
+  isEnabled: hasNetAdmin,
+  requires: ["kernel"],
+  whenStopped: { kernel: deadPodTables([]) },
+  create: () => new DeadPods(),
+});
+
 /** While a node is dead and Kubernetes still lists its Pods as ready, sends the requests to our addresses to the other Pods. */
-export class DeadPods implements Part {
-  readonly from = "joining";
-  readonly pauseMs = 100;
+class DeadPods {
   kernel: KernelState | undefined;
+  isIdle = true;
   /** `untilMs` is Infinity while Kubernetes lists them. */
   #dead: { service: string; slice: ReadyPods; untilMs: SteadyMs }[] = [];
   #rules: Parameters<typeof deadPodTables> | undefined;
@@ -32,7 +62,7 @@ export class DeadPods implements Part {
   #trying = new Set<Family>();
   #failure: { error: string; retryAt: SteadyMs } | undefined;
 
-  results(): Partial<Results> {
+  results(): Pick<ProvidedValues, "deadPods" | "deadPodsError"> {
     return { deadPods: this.#dead, deadPodsError: this.#failure?.error };
   }
 
@@ -40,18 +70,19 @@ export class DeadPods implements Part {
     return this.#dead.reduce((at, { untilMs }) => Math.min(at, untilMs), this.#failure?.retryAt ?? Infinity);
   }
 
-  *decide(view: View): Yields {
+  *decide(view: DeadPodsView): Yields {
     const { netAdmin, deadNodes, isSettled } = view;
     // The previous speaker's rules stay until this one knows as much.
-    if (!netAdmin || (!this.kernel && !view.areDeadNodesKnown)) return;
-    const { isPending, error } = shareStatus(view, this);
-    const isOn = netAdmin.avoidsDeadNodes && !netAdmin.ebpfProxy;
+    if (!this.kernel && !view.areDeadNodesKnown) return;
+    const { isPending, error } = kernelStatus(view, this.kernel);
+    const isOn = view.settings.netAdmin?.avoidsDeadNodes && !netAdmin?.ebpfProxy;
     if (!isPending && this.#rules?.[0].length) {
       this.#failure = error === undefined ? undefined : { error, retryAt: view.now.steadyMs + trialPauseMs };
       this.#tried = this.#failure ? new Set() : this.#tried.union(this.#trying);
     }
     const untried = this.#untried(view);
-    this.#dead = isOn && deadNodes.size > 0 ? this.#findDead(view) : [];
+    this.isIdle = !isOn || deadNodes.size === 0;
+    this.#dead = this.isIdle ? [] : this.#findDead(view);
     const ports = [...Map.groupBy(this.#dead, ({ service }) => service)].flatMap(([key, dead]) => {
       const slices = [...(view.readyPods.get(key) ?? []), ...dead.map(({ slice }) => slice)];
       const service = view.services.get(key)?.view;
@@ -67,7 +98,7 @@ export class DeadPods implements Part {
   }
 
   /** All other rules are in place before a fault. These are installed once at the start, so that a missing module shows then. */
-  #untried({ config, phase, now }: View): Set<Family> {
+  #untried({ config, phase, now }: DeadPodsView): Set<Family> {
     if (this.#failure && now.steadyMs >= this.#failure.retryAt) this.#failure.retryAt = Infinity;
     if (phase !== "running" || Number.isFinite(this.#failure?.retryAt)) return new Set();
     return new Set(config.pools.flatMap(({ ranges }) => ranges.map(({ first }) => first.family))).difference(
@@ -75,7 +106,7 @@ export class DeadPods implements Part {
     );
   }
 
-  #findDead({ readyPods, deadNodes, announcements, settlingUntilMs, isSettled, now }: View) {
+  #findDead({ readyPods, deadNodes, announcements, settlingUntilMs, isSettled, now }: DeadPodsView) {
     const keptUntilMs = Math.max(now.steadyMs + proxyLagMs, isSettled ? 0 : settlingUntilMs + resetsMs);
     const listedOf = (service: string) =>
       readyPods.get(service)?.flatMap((slice) => podsOn(deadNodes, slice)) ?? [];

@@ -242,7 +242,7 @@ describe("there is no rule", () => {
   test("with a proxy that bypasses nftables", () => {
     const node = new Node1();
     for (const answeredChecks of [0, 1, 2]) {
-      Object.assign(node.speaker.view, { answeredChecks });
+      node.speaker.ask("net-admin", (_, view) => Object.assign(view, { answeredChecks }));
       node.play({ type: "checks-counted", count: 0 }).nowMs += bypassedAfterMs;
     }
     expect(node.play({ type: "checks-counted", count: 0 }).lose().table).toBe(noTable);

@@ -26,8 +26,16 @@ import {
   whyNoEgress,
   withoutPorts,
 } from "#core/traffic/mod.ts";
-import { type Handlers, type Part, shareStatus, type View, type Yields } from "../part.ts";
-import { clusterIpBlocksOf } from "../state.ts";
+import { clusterIpBlocksOf } from "../known_service.ts";
+import {
+  type Handlers,
+  hasNetAdmin,
+  type Inputs,
+  kernelStatus,
+  optionalPart,
+  type ViewOf,
+  type Yields,
+} from "../part.ts";
 
 /** One source address, with all Services that call out from it. */
 interface Source {
@@ -44,15 +52,47 @@ type Counts = ReadonlyMap<string, Pick<EgressState, "flows" | "answered">>;
 
 const allPorts: PortRange = { first: 1, last: 65_535 };
 
+const inputs = {
+  needs: [
+    "decision",
+    "services",
+    "localPods",
+    "otherBlocks",
+    "config",
+    "nodes",
+    "nodeFacts",
+    "found",
+    "applied",
+    "netAdmin",
+    "paths",
+    "passingNodes",
+    "deadNodes",
+    "isSettled",
+    "returnMarks",
+  ],
+  consults: ["announcements"],
+} as const satisfies Inputs;
+type EgressView = ViewOf<typeof inputs>;
+
+export const egressPart = optionalPart({
+  inputs,
+  requests: ["kernel", "usedGateways"],
+  from: "starting",
+  pauseMs: 100,
+  isEnabled: hasNetAdmin,
+  requires: ["kernel"],
+  // An outdated rule would give the Service's address to whichever Pod gets the same IP next.
+  whenStopped: { kernel: egressTables({ sources: [], replies: [], inside: [] }) },
+  create: (view) => new Egress(view),
+});
+
 /** `metallb.io/egress`: this node's Pods get their Service's address, and the replies for other nodes' Pods go there. */
-export class Egress implements Part {
-  readonly from = "starting";
-  readonly pauseMs = 100;
-  gateways: ReadonlySet<string> | undefined;
+class Egress {
+  usedGateways: ReadonlySet<string> | undefined;
   /** The Services that ask for it. */
   readonly #asking = new Set<string>();
-  /** None did at the last decision, which therefore read no Services. */
-  #isIdle = true;
+  /** Whether no Service asked for it at the last decision. */
+  isIdle = true;
   #rules: EgressRules | undefined;
   kernel: KernelState | undefined;
   #states: readonly EgressState[] = [];
@@ -60,7 +100,11 @@ export class Egress implements Part {
   /** By Pod: the rule for which its flows were last made to begin again. */
   #inForce: ReadonlyMap<string, PodRule> = new Map();
 
-  readonly handles: Handlers = {
+  constructor({ services }: EgressView) {
+    for (const [key, { view }] of services) if (asksForEgress(view ?? {})) this.#asking.add(key);
+  }
+
+  readonly handles: Handlers<EgressView> = {
     service: ({ service, view }) => {
       if (asksForEgress(view ?? {})) this.#asking.add(service);
       else this.#asking.delete(service);
@@ -88,17 +132,17 @@ export class Egress implements Part {
   }
 
   nextDeadline(): SteadyMs {
-    return this.#isIdle && this.#asking.size > 0 ? -Infinity : Infinity;
+    return this.isIdle && this.#asking.size > 0 ? -Infinity : Infinity;
   }
 
-  *decide(view: View): Yields {
-    this.#isIdle = this.#asking.size === 0;
-    if (!view.netAdmin || !view.found.links) return;
-    const { isPending, error } = shareStatus(view, this);
+  *decide(view: EgressView): Yields {
+    this.isIdle = this.#asking.size === 0;
+    if (!view.found.links) return;
+    const { isPending, error } = kernelStatus(view, this.kernel);
     const plan = new Plan();
     const all = this.#asking.size > 0 ? this.#sources(view) : [];
     for (const source of all) this.#planSource(source, view, plan);
-    this.gateways = plan.gateways;
+    this.usedGateways = plan.gateways;
     const rules: EgressRules = {
       sources: plan.sources,
       replies: all.map((source) => this.#replyRule(source, view)),
@@ -112,7 +156,7 @@ export class Egress implements Part {
   }
 
   /** A Pod of several Services gets the address of the first by name. */
-  #sources({ config, announcements }: View): Source[] {
+  #sources({ config, announcements }: EgressView): Source[] {
     const holdersOf = (address: string): AnnouncedService[] =>
       [...announcements.holdersOf(address)].flatMap((key) => announcements.announced(key) ?? []);
     const allowed = [...this.#asking].sort().flatMap((key) => {
@@ -136,10 +180,10 @@ export class Egress implements Part {
     );
   }
 
-  #planSource(source: Source, view: View, plan: Plan): void {
+  #planSource(source: Source, view: EgressView, plan: Plan): void {
     const { address, services, callers, slices, servicePorts } = source;
     const node = view.settings.nodeName;
-    const { error } = shareStatus(view, this);
+    const { error } = kernelStatus(view, this.kernel);
     if (!callers.includes(node)) return;
     const receivers = new Set(services.flatMap(([key]) => view.announcements.receiversOf(key, address)));
     const others = [...receivers].filter((name) => name !== node);
@@ -201,7 +245,7 @@ export class Egress implements Part {
     address: string,
     receiverCount: number,
     others: readonly string[],
-    { netAdmin, passingNodes, paths, nodeFacts }: View,
+    { netAdmin, passingNodes, paths, nodeFacts }: EgressView,
   ): Reason | undefined {
     if (netAdmin?.ebpfProxy) return reason("egress.bypassed", params);
     if (receiverCount === 0) return reason("egress.unannounced", params);
@@ -214,7 +258,7 @@ export class Egress implements Part {
   }
 
   /** With all slices, so that the first reply to a new Pod finds its way. */
-  #replyRule({ address, callers, slices, servicePorts }: Source, view: View): ReplyRule {
+  #replyRule({ address, callers, slices, servicePorts }: Source, view: EgressView): ReplyRule {
     const node = view.settings.nodeName;
     const gatewayTo = (name: string): string | undefined =>
       view.deadNodes.has(name) ? undefined : view.paths.gatewayTo(name, address);
@@ -266,7 +310,7 @@ class Plan {
   readonly gateways = new Set<string>();
 }
 
-function insideOf(view: View, pods: readonly string[]): AddressRange[] {
+function insideOf(view: EgressView, pods: readonly string[]): AddressRange[] {
   const hosts = view.nodeFacts.flatMap(({ addresses = [], facts }) => [
     ...addresses,
     ...(facts?.linkAddresses ?? []),
@@ -280,7 +324,7 @@ function insideOf(view: View, pods: readonly string[]): AddressRange[] {
 }
 
 /** None if the Pod network ignores `podCIDRs`, as Calico does: a node's range may then be the LAN. */
-function podRangesOf({ nodes, settings }: View, pods: readonly string[]): string[] {
+function podRangesOf({ nodes, settings }: EgressView, pods: readonly string[]): string[] {
   const isIn = (ranges: readonly string[], text: string): boolean => {
     const address = parseAddress(text);
     return ranges.map(parsePrefix).some((prefix) => prefix && address && prefixContains(prefix, address));

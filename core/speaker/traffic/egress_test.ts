@@ -166,16 +166,22 @@ describe("a Pod's rule", () => {
 
   test("goes when the Pod begins to terminate, and its flows only with the Pod", () => {
     const own = new Node1();
-    expect(own.speaker.parts.egress.sourceOf(pod)).toBe(address);
+    expect(own.speaker.ask("egress", (egress) => egress.sourceOf(pod))).toBe(address);
     own.play(podsOn(names, { local: { address: pod, isTerminating: true } }));
     expect([own.source, own.renewed]).toEqual([undefined, ["came"]]);
     own.play(podsOn(names.slice(1)));
-    expect([own.speaker.parts.egress.sourceOf(pod), own.renewed]).toEqual([undefined, ["came", "went"]]);
+    expect([own.speaker.ask("egress", (egress) => egress.sourceOf(pod)), own.renewed]).toEqual([
+      undefined,
+      ["came", "went"],
+    ]);
   });
 
   test("allows no destination if all entries of egress-to are wrong", () => {
     const own = new Node1(web({ annotations: { ...asks, "metallb.io/egress-to": "mail.example" } }));
-    expect([own.source, own.speaker.parts.egress.sourceOf(pod)]).toEqual([undefined, undefined]);
+    expect([own.source, own.speaker.ask("egress", (egress) => egress.sourceOf(pod))]).toEqual([
+      undefined,
+      undefined,
+    ]);
   });
 
   test("waits for a slice", () => {

@@ -1,52 +1,77 @@
-import type { NetAdminState } from "#core/cluster/mod.ts";
-import type { Handlers, Part, Results, View, Yields } from "../part.ts";
+import type { NetAdminState, SpeakerState } from "#core/cluster/mod.ts";
+import { type Handlers, hasNetAdmin, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
+import type { ProvidedValues } from "../values.ts";
 import { Bypass } from "./bypass.ts";
 
-/** Whether the speaker's rules are in place and in effect, so that other nodes may pass packets to this one. */
-export class NetAdmin implements Part {
-  #state: NetAdminState | undefined;
+/** The parts without whose rules this node cannot handle the packets that other nodes forward to it. */
+const receivingParts = ["forwarding", "path-probes", "delayed-resets"];
+
+const inputs = {
+  needs: ["kernelResults", "stoppedFeatures"],
+  consults: ["answeredChecks", "deadPodsError"],
+} as const satisfies Inputs;
+type NetAdminView = ViewOf<typeof inputs>;
+
+export const netAdminPart = optionalPart({
+  inputs,
+  provides: { netAdmin: undefined },
+  from: "waiting",
+  isEnabled: hasNetAdmin,
+  whenStopped: {
+    actions: () => [{ do: "set-facts", facts: { passesOn: undefined } }],
+    // Without this field the controller would conclude that the speaker lacks NET_ADMIN.
+    report: (settings) => ({ netAdmin: flagsOf(settings) }),
+  },
+  create: ({ settings }) => new NetAdmin(settings),
+});
+
+/** Tells the other nodes whether this node's rules are in place and in effect, so that they may forward packets to it. */
+class NetAdmin {
+  #state: NetAdminState;
   readonly #bypass = new Bypass();
-  #hadBuckets = false;
   #passesOn = false;
 
-  constructor({ netAdmin }: SpeakerSettings) {
-    this.#state = netAdmin && {
-      keepConnectionsMs: netAdmin.keepConnectionsMs,
-      resetDelayMs: netAdmin.resetDelayMs,
-      avoidsDeadNodes: netAdmin.avoidsDeadNodes || undefined,
-    };
+  constructor(settings: SpeakerSettings) {
+    this.#state = flagsOf(settings);
   }
 
-  readonly handles: Handlers = {
-    kernel: ({ parts, lacking }) => {
-      const lacksDup = lacking.includes("passing") || undefined;
-      this.#hadBuckets ||= parts.buckets !== undefined;
-      const results = [lacksDup ? "done" : parts.buckets, parts.counters, parts.probes, parts.resets];
-      return this.#change({ problem: results.find((each) => typeof each === "object")?.error, lacksDup });
-    },
-    "checks-counted": ({ count }, { now, answeredChecks }) => {
-      if (this.#state?.problem === undefined) this.#bypass.counted(count, answeredChecks, now.steadyMs);
-      return this.#change({ ebpfProxy: this.#bypass.isBypassed ? "a proxy" : undefined });
+  readonly handles: Handlers<NetAdminView> = {
+    "checks-counted": ({ count }, view) => {
+      if (this.#state.problem === undefined)
+        this.#bypass.counted(count, view.answeredChecks, view.now.steadyMs);
+      return this.#change({ ebpfProxy: this.#bypass.isBypassed ? "a proxy" : undefined }, view);
     },
   };
 
-  decide({ deadPodsError }: View): Yields {
-    return this.#change({ deadPodsError });
+  decide(view: NetAdminView): Yields {
+    const { parts, lacking } = view.kernelResults;
+    const lacksDup = lacking.includes("passing") || undefined;
+    const results = [lacksDup ? "done" : parts["serve-from"], ...receivingParts.map((name) => parts[name])];
+    return this.#change({ problem: results.find((each) => typeof each === "object")?.error, lacksDup }, view);
   }
 
-  results(): Pick<Results, "netAdmin"> {
+  results(): Pick<ProvidedValues, "netAdmin"> {
     return { netAdmin: this.#state };
   }
 
-  readonly report = this.results;
+  report({ deadPodsError }: NetAdminView): Partial<SpeakerState> {
+    return { netAdmin: { ...this.#state, deadPodsError } };
+  }
 
-  *#change(change: Partial<NetAdminState>): Yields {
-    if (!this.#state) return;
+  *#change(change: Partial<NetAdminState>, { kernelResults, stoppedFeatures }: NetAdminView): Yields {
     const state = { ...this.#state, ...change };
-    const passesOn = this.#hadBuckets && !(state.problem ?? state.ebpfProxy ?? state.lacksDup);
+    const isWorking = !(state.problem ?? state.ebpfProxy ?? state.lacksDup);
+    // A speaker that starts requests the rules of this part last, when it has probed its paths.
+    const hasRules = kernelResults.parts["serve-from"] !== undefined;
+    const passesOn = hasRules && isWorking && !receivingParts.some((name) => stoppedFeatures.has(name));
     if (passesOn !== this.#passesOn) yield { do: "set-facts", facts: { passesOn: passesOn || undefined } };
     this.#passesOn = passesOn;
     this.#state = state;
   }
+}
+
+function flagsOf({ netAdmin }: SpeakerSettings): NetAdminState {
+  const { keepConnectionsMs = 0, resetDelayMs, avoidsDeadNodes } = netAdmin ?? {};
+  return { keepConnectionsMs, resetDelayMs, avoidsDeadNodes: avoidsDeadNodes || undefined };
 }

@@ -1,48 +1,62 @@
-import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { restartLimitMs } from "./times.ts";
+import { hasNetAdmin, type Inputs, optionalPart, type ViewOf } from "../part.ts";
+import type { ProvidedValues } from "../values.ts";
+import { restartLimitMs, rulesLimitMs } from "./times.ts";
 
-/** A node that joins gets new connections only after this time: by then every other node looks for them there. */
+/** A node that joins gets new connections only after this time, when every other node has learnt to look for them there. */
 export const joinDelayMs = 2_000;
 
-/** The nodes that packets can be passed to: those whose rules are in place, also while their speaker restarts. */
-export class PassingNodes {
-  /** Infinity while its speaker says so. */
+const inputs = { needs: ["nodeFacts", "deadNodes", "probing", "phase"] } as const satisfies Inputs;
+type NodesView = ViewOf<typeof inputs>;
+
+export const forwardingNodesPart = optionalPart({
+  inputs,
+  provides: { passingNodes: new Set(), joiningNodes: new Set() },
+  isEnabled: hasNetAdmin,
+  requires: ["kernel"],
+  create: () => new PassingNodes(),
+});
+
+/** Knows the nodes that accept forwarded packets: those whose rules are in place, also while their speaker restarts. */
+class PassingNodes {
+  /** By node: until when it accepts packets. That is Infinity while its speaker says so. */
   readonly #untilMs = new Map<string, SteadyMs>();
   readonly #joiningUntilMs = new Map<string, SteadyMs>();
-  #isFirst = true;
+  #isKnown = false;
+  #waitsUntil: SteadyMs | undefined;
 
-  constructor(private readonly own: string) {}
-
-  /** Undefined before the first {@link among}. */
-  get names(): ReadonlySet<string> | undefined {
-    return this.#isFirst ? undefined : new Set(this.#untilMs.keys());
+  results(): Pick<ProvidedValues, "passingNodes" | "joiningNodes"> {
+    return {
+      passingNodes: this.#isKnown ? new Set(this.#untilMs.keys()) : undefined,
+      joiningNodes: new Set(this.#joiningUntilMs.keys()),
+    };
   }
 
   nextDeadline(): SteadyMs {
+    if (!this.#isKnown) return this.#waitsUntil ?? Infinity;
     return Math.min(...this.#untilMs.values(), ...this.#joiningUntilMs.values());
   }
 
-  /** With this node. One that has just joined is listed without `passesOn`, so that it has no weight yet. */
-  among(nodes: readonly NodeFacts[], dead: ReadonlySet<string>, now: SteadyMs): NodeFacts[] {
+  decide(view: NodesView): void {
+    if (!this.#isKnown && this.#awaitsProbes(view)) return;
+    const now = view.now.steadyMs;
     const before = new Map(this.#untilMs);
     this.#untilMs.clear();
-    for (const { name, hasSpeaker, facts, isShuttingDown } of nodes) {
-      const isGone = !hasSpeaker && (isShuttingDown || dead.has(name));
+    for (const { name, hasSpeaker, facts, isShuttingDown } of view.nodeFacts) {
+      const isGone = !hasSpeaker && (isShuttingDown || view.deadNodes.has(name));
       const lastMs = isGone ? now : Math.min(before.get(name) ?? now, now + restartLimitMs);
       const untilMs = hasSpeaker && facts?.passesOn ? Infinity : lastMs;
       if (untilMs <= now) continue;
       this.#untilMs.set(name, untilMs);
-      if (!before.has(name) && !this.#isFirst) this.#joiningUntilMs.set(name, now + joinDelayMs);
+      if (!before.has(name) && this.#isKnown) this.#joiningUntilMs.set(name, now + joinDelayMs);
     }
-    this.#isFirst = false;
+    this.#isKnown = true;
     for (const [name, untilMs] of this.#joiningUntilMs) if (untilMs <= now) this.#joiningUntilMs.delete(name);
-    return nodes
-      .filter(({ name }) => name === this.own || this.#untilMs.has(name))
-      .map((node) =>
-        node.facts && this.#joiningUntilMs.has(node.name)
-          ? { ...node, facts: { ...node.facts, passesOn: undefined } }
-          : node,
-      );
+  }
+
+  /** The previous speaker's forwarding rules stay until this one has probed its paths, or begins to announce. */
+  #awaitsProbes({ probing, phase, now }: NodesView): boolean {
+    this.#waitsUntil ??= now.steadyMs + rulesLimitMs;
+    return probing.awaited.size > 0 && phase !== "starting" && now.steadyMs < this.#waitsUntil;
   }
 }

@@ -10,18 +10,10 @@
 import { isServedFromAll, type NodeFacts } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { emptied, type KernelState } from "#core/kernel/mod.ts";
-import {
-  type Family,
-  formatPrefix,
-  hostPrefix,
-  type Prefix,
-  parseAddress,
-  prefixContains,
-} from "#core/net/mod.ts";
+import { type Family, formatPrefix, hostPrefix, type Prefix } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
   familyOf,
-  gatewayTo,
   linkOf,
   type Probe,
   pathTo,
@@ -33,13 +25,15 @@ import { log } from "../events.ts";
 import {
   changedServices,
   type Handlers,
-  type Part,
-  type ProvedPaths,
-  type Results,
-  type View,
+  hasNetAdmin,
+  type Inputs,
+  optionalPart,
+  type ViewOf,
   type Yields,
 } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
+import type { ProvidedValues } from "../values.ts";
+import { ProvedPaths } from "./proved_paths.ts";
 
 export const probesPerTurn = 16;
 export const turnMs = 1_000;
@@ -66,15 +60,34 @@ interface ProbedPath {
   doubts: number;
 }
 
-export class Paths implements Part, ProvedPaths {
-  /** Grows when {@link gatewayTo} may have other results. */
-  revision = 0;
+const inputs = {
+  needs: ["nodeFacts", "decision", "config", "usedGateways"],
+  consults: ["announcements", "phase", "isCutOff"],
+} as const satisfies Inputs;
+type ProbesView = ViewOf<typeof inputs>;
+
+export const pathProbesPart = optionalPart({
+  inputs,
+  provides: {
+    paths: ProvedPaths.none,
+    blockedPaths: [],
+    pathProof: undefined,
+    probing: { used: new Set(), awaited: new Set() },
+  },
+  requests: ["kernel"],
+  isEnabled: hasNetAdmin,
+  requires: ["kernel"],
+  whenStopped: { kernel: probeTables([]), actions: () => [{ do: "set-facts", facts: { blockedPaths: [] } }] },
+  create: ({ settings }) => new Paths(settings),
+});
+
+class Paths {
+  #proved = ProvedPaths.none;
   /** By gateway, beginning after this node, so that nodes have their turns at different times. */
   #paths = new Map<string, ProbedPath>();
   #nodes: ReadonlyMap<string, NodeFacts> = new Map();
   /** Those whose speaker returned no probes. After its update they have connections, so they stay open until a verdict. */
   #inherited: ReadonlySet<string> = new Set();
-  #own: NodeFacts | undefined;
   #subnets: readonly Prefix[] = [];
   /** By link: the Service that its probes are for. */
   readonly #targets = new Map<string, { service: string; address: string; port: number; isTcp: boolean }>();
@@ -95,16 +108,16 @@ export class Paths implements Part, ProvedPaths {
 
   constructor(private readonly settings: Pick<SpeakerSettings, "nodeName" | "takeoverDelayMs">) {}
 
-  readonly handles: Handlers = {
-    kernel: ({ parts: { probes }, lacking }) => {
+  readonly handles: Handlers<ProbesView> = {
+    kernel: ({ parts: { "path-probes": probes }, lacking }) => {
       if (probes) this.#rules = probes === "done" && !lacking.includes("passing") ? "done" : "failed";
     },
     "paths-probed": ({ returned }, { isCutOff }) => this.#probed(returned, isCutOff),
   };
 
-  results(): Partial<Results> {
+  results(): Pick<ProvidedValues, "paths" | "blockedPaths" | "pathProof" | "probing"> {
     return {
-      paths: this,
+      paths: this.#proved,
       blockedPaths: this.#blocked,
       pathProof: this.#proof(),
       probing: { used: this.#used, awaited: new Set(this.#rules === "failed" ? [] : this.#due) },
@@ -116,32 +129,7 @@ export class Paths implements Part, ProvedPaths {
     return this.#used.size > 0 ? this.kernel : this.kernel && emptied(this.kernel);
   }
 
-  gatewayTo(node: string, address: string): string | undefined {
-    const to = this.#nodes.get(node);
-    const gateway = to && this.#own && gatewayTo(to, this.#own, address);
-    if (!gateway || !returnsProbes(to)) return gateway;
-    return (this.#paths.get(gateway)?.isProved ?? this.#inherited.has(node)) ? gateway : undefined;
-  }
-
-  possibleGateway(node: string, address: string): string | undefined {
-    const to = this.#nodes.get(node);
-    return to && this.#own && pathTo(to, this.#own, address)?.gateway;
-  }
-
-  linkOf(address: string): string {
-    return linkOf(this.#subnets, address);
-  }
-
-  links(): { address: string; subnet: Prefix | undefined }[] {
-    const subnets = this.#subnets.toSorted((a, b) => b.length - a.length);
-    return Array.from(this.#targets.values(), ({ address }) => {
-      const parsed = parseAddress(address);
-      return { address, subnet: subnets.find((subnet) => parsed && prefixContains(subnet, parsed)) };
-    }).sort((a, b) => (b.subnet?.length ?? 0) - (a.subnet?.length ?? 0));
-  }
-
-  *decide(view: View): Yields {
-    if (!view.settings.netAdmin) return;
+  *decide(view: ProbesView): Yields {
     const subnets = this.#subnets;
     const areNodesNew = view.changed("nodeFacts");
     if (areNodesNew) this.#setNodes(view.nodeFacts);
@@ -154,7 +142,7 @@ export class Paths implements Part, ProvedPaths {
     if (this.#probesAll && view.phase === "running" && targets.length === 0 && this.#targets.size > 0)
       this.#provesAt = view.now.steadyMs + proxyLagMs;
     if (areNodesNew || !isEqual(targets, [...this.#targets.values()])) yield* this.#findPaths();
-    const used = new Set(view.wishes.values().flatMap(({ gateways }) => gateways ?? []));
+    const used = new Set(view.usedGateways.values().flatMap((gateways) => gateways.values()));
     this.#makeDue(used.difference(this.#used));
     this.#used = used;
     if (this.nextDeadline() <= view.now.steadyMs) yield* this.#probe(view.now.steadyMs);
@@ -174,7 +162,7 @@ export class Paths implements Part, ProvedPaths {
     return this.settings.takeoverDelayMs === "auto";
   }
 
-  #proof(): Results["pathProof"] {
+  #proof(): ProvidedValues["pathProof"] {
     if (this.#paths.size === 0) {
       const returning = [...this.#nodes.values()].filter(returnsProbes);
       return this.#targets.size > 0 && returning.length > 1 ? "no-path" : undefined;
@@ -201,10 +189,10 @@ export class Paths implements Part, ProvedPaths {
     // A firewall may have removed this node's own rules.
     if (this.#rules !== "done" || (isCutOff && returned.length === 0)) return;
     if (this.#turnAt >= (this.#provesAt ?? Infinity)) this.#provesAt = undefined;
-    const { revision } = this;
+    const before = sent.map(({ isProved }) => isProved);
     for (const path of sent)
       if (path.isProbed) yield* this.#count(path, returned.includes(path.probe.gateway));
-    if (this.revision !== revision) yield* this.#publish();
+    if (sent.some(({ isProved }, at) => isProved !== before[at])) yield* this.#publish();
   }
 
   *#count(path: ProbedPath, isBack: boolean): Yields {
@@ -215,7 +203,6 @@ export class Paths implements Part, ProvedPaths {
       if (!isBack || path.isProved === false) yield log(isBack ? "info" : "warn", message, { ...path.probe });
       path.isProved = isBack;
       path.doubts = 0;
-      this.revision++;
     }
     if (path.doubts > 0) this.#makeDue([path.probe.gateway]);
     else this.#due.delete(path.probe.gateway);
@@ -261,7 +248,7 @@ export class Paths implements Part, ProvedPaths {
   }
 
   /** Without a Service whose packets may ever be passed on, no probe is sent. */
-  #offer(service: string, { announcements, settings, config }: View): void {
+  #offer(service: string, { announcements, settings, config }: ProbesView): void {
     if (settings.netAdmin?.keepConnectionsMs === 0) {
       const found = announcements.announced(service);
       if (
@@ -274,9 +261,9 @@ export class Paths implements Part, ProvedPaths {
     const { port, protocol } = ports.find((each) => each.protocol === "TCP") ?? ports[0] ?? {};
     const isTcp = protocol === "TCP";
     for (const address of announcements.addressesOf(service)) {
-      const known = this.#targets.get(this.linkOf(address));
+      const known = this.#targets.get(linkOf(this.#subnets, address));
       if (port && (!known || (isTcp && !known.isTcp)))
-        this.#targets.set(this.linkOf(address), { service, address, port, isTcp });
+        this.#targets.set(linkOf(this.#subnets, address), { service, address, port, isTcp });
     }
   }
 
@@ -295,7 +282,6 @@ export class Paths implements Part, ProvedPaths {
         this.#paths.set(gateway, Object.assign(known ?? { doubts: 0 }, found, !isProbed && { doubts: 0 }));
       }
     for (const gateway of this.#due) if (!this.#paths.get(gateway)?.isProbed) this.#due.delete(gateway);
-    this.revision++;
     yield* this.#publish();
   }
 
@@ -309,6 +295,13 @@ export class Paths implements Part, ProvedPaths {
     this.#blocked = blockedPaths;
     // Its own facts come back from the data plane a moment later.
     const own = this.#nodes.get(this.settings.nodeName);
-    this.#own = own?.facts && { ...own, facts: { ...own.facts, blockedPaths } };
+    this.#proved = new ProvedPaths({
+      own: own?.facts && { ...own, facts: { ...own.facts, blockedPaths } },
+      nodes: this.#nodes,
+      subnets: this.#subnets,
+      addresses: Array.from(this.#targets.values(), ({ address }) => address),
+      results: new Map(this.#paths.entries().map(([gateway, { isProved }]) => [gateway, isProved])),
+      trusted: this.#inherited,
+    });
   }
 }

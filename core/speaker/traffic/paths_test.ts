@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { view } from "#core/ipam/testing/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import { LonePart, netAdmin } from "../testing/mod.ts";
-import { idleTurnMs, Paths, probesPerTurn, resultsToChange, turnMs } from "./paths.ts";
+import { idleTurnMs, probesPerTurn, resultsToChange, turnMs } from "./paths.ts";
 
 const address = "10.0.200.1";
 const ipOf = (at: number) => `10.0.0.${at}`;
@@ -20,29 +20,32 @@ const node = (at: number, facts = {}, more = {}) => ({
 });
 
 class Node1 {
-  readonly settings = { nodeName: "node1" };
-  readonly paths = new Paths(this.settings);
-  readonly part = new LonePart(this.paths, {
-    config: {},
-    settings: { netAdmin },
-    announcements: {
-      services: () => ["default/web"],
-      addressesOf: () => [address],
-      known: () => ({ view: view("web", { ingress: [address] }) }),
-      announced() {},
-    },
-  });
-  readonly actions = this.part.actions;
+  readonly part;
+  readonly actions;
   readonly nodes;
   nowMs = 0;
   blocked: string[] = [];
   drops = (_gateway: string) => false;
 
   constructor(count: number, settings = {}) {
-    Object.assign(this.settings, settings);
+    this.part = new LonePart("path-probes", {
+      config: {},
+      settings: { netAdmin, ...settings },
+      announcements: {
+        services: () => ["default/web"],
+        addressesOf: () => [address],
+        known: () => ({ view: view("web", { ingress: [address] }) }),
+        announced() {},
+      },
+    });
+    this.actions = this.part.actions;
     this.nodes = Array.from({ length: count }, (_, at) => node(at + 1));
     this.tick({ nodeFacts: this.nodes });
-    this.part.play({ type: "kernel", parts: { probes: "done" }, lacking: [] });
+    this.part.play({ type: "kernel", parts: { "path-probes": "done" }, lacking: [] });
+  }
+
+  get paths() {
+    return this.part.instance;
   }
 
   /** Returns the gateways of the probes that it has sent meanwhile. */
@@ -70,7 +73,7 @@ class Node1 {
   }
 
   use(gateways): void {
-    this.part.view.wishes.set("moves", { gateways }).revision++;
+    this.part.context.values.request("usedGateways", "forwarding", gateways);
     this.tick();
   }
 
@@ -81,7 +84,7 @@ class Node1 {
   }
 
   get open(): number {
-    return this.nodes.filter(({ name }) => this.paths.gatewayTo(name, address)).length;
+    return this.nodes.filter(({ name }) => this.paths.results().paths.gatewayTo(name, address)).length;
   }
 }
 
@@ -91,7 +94,7 @@ test("a path is closed until its probe returns, and then costs nothing while it 
   expect(own.wait(3_600_000)).toEqual([ipOf(2), ipOf(3)]);
   expect(own.open).toBe(2);
   own.use(new Set([ipOf(3)]));
-  expect(own.part.view.probing.awaited.has(ipOf(3))).toBe(true);
+  expect(own.paths.results().probing.awaited.has(ipOf(3))).toBe(true);
   expect(new Set(own.wait(10_000))).toEqual(new Set([ipOf(3)]));
 });
 
@@ -130,7 +133,7 @@ test("among 200 nodes, a gateway that another node reports is tried at once", ()
 test("a path is closed while the other node's probes fail", () => {
   const own = new Node1(3).useAll();
   own.tick({ nodeFacts: own.nodes.with(1, node(2, { blockedPaths: [`${ipOf(1)}/32`] })) });
-  expect(own.paths.gatewayTo("node2", address)).toBeUndefined();
+  expect(own.paths.results().paths.gatewayTo("node2", address)).toBeUndefined();
 });
 
 test("a blocked path that is not in use is tried now and then", () => {
@@ -157,17 +160,18 @@ test("a node whose older speaker is updated stays open until its probes fail", (
   own.drops = () => true;
   for (const facts of [{ linkAddresses: undefined }, { passesOn: undefined }, {}]) {
     own.tick({ nodeFacts: [node(1), node(2, facts)] });
-    expect(own.paths.gatewayTo("node2", address)).toBe(ipOf(2));
+    expect(own.paths.results().paths.gatewayTo("node2", address)).toBe(ipOf(2));
   }
   own.wait(3_000);
-  expect(own.paths.gatewayTo("node2", address)).toBeUndefined();
+  expect(own.paths.results().paths.gatewayTo("node2", address)).toBeUndefined();
 });
 
 test("a node that passes no Service's packets sends no probe, and reports no path", () => {
   const own = new Node1(3);
   own.drops = () => true;
   own.wait(5_000);
-  own.tick({ settings: { netAdmin: { keepConnectionsMs: 0 } }, config: {} });
+  own.part.context.settings.netAdmin = { keepConnectionsMs: 0 };
+  own.tick({ config: {} });
   expect(own.actions.at(-1)).toEqual({ do: "set-facts", facts: { blockedPaths: [] } });
   expect(own.wait(60_000)).toEqual([]);
 });
@@ -175,7 +179,7 @@ test("a node that passes no Service's packets sends no probe, and reports no pat
 test("a node that is cut off closes no path", () => {
   const own = new Node1(3).useAll();
   own.drops = () => true;
-  own.part.play({ type: "cut-off", isCutOff: true });
+  own.tick({ isCutOff: true });
   expect([own.wait(20_000).length > 0, own.open]).toEqual([true, 2]);
 });
 

@@ -1,15 +1,13 @@
 import { expect, test } from "bun:test";
 import { parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import { LonePart, netAdmin } from "../testing/mod.ts";
-import { Resets } from "./resets.ts";
 
 const beforeCut = { passingNodes: new Set(["node2"]), isSettled: true, deadNodes: new Set() };
 const inCut = { isSettled: false, isCutOff: true };
 
 /** What makes the round after each step. */
 function onRound(...steps) {
-  const resets = new Resets();
-  const part = new LonePart(resets, {
+  const part = new LonePart("delayed-resets", {
     settings: { nodeName: "node1", netAdmin },
     config: { pools: [{ ranges: [prefixToRange(parsePrefix("10.0.1.0/24"))] }] },
     nodeFacts: [{ name: "node2", facts: { knowsRounds: true } }],
@@ -17,7 +15,7 @@ function onRound(...steps) {
   });
   return steps.map((changes) => {
     part.tick(changes);
-    const rule = resets.kernel.tables.get("ip metallb_resets").chains.get("round").rules.at(-1);
+    const rule = part.instance.kernel.tables.get("ip metallb_resets").chains.get("round").rules.at(-1);
     if (!rule.includes("dup to 10.0.0.2")) return "nothing";
     return rule.endsWith("drop") ? "segment" : "copy";
   });
@@ -34,8 +32,7 @@ test("a node that had lost its round before the cut takes the first new one", ()
 });
 
 function lone(resetDelayMs = 5_000) {
-  const resets = new Resets();
-  const part = new LonePart(resets, {
+  const part = new LonePart("delayed-resets", {
     settings: { nodeName: "node1", netAdmin: { ...netAdmin, resetDelayMs } },
     config: { pools: [{ ranges: [prefixToRange(parsePrefix("10.0.1.0/24"))] }] },
     passingNodes: new Set(),
@@ -45,7 +42,7 @@ function lone(resetDelayMs = 5_000) {
   });
   return (steadyMs, isCutOff) => {
     part.tick({ now: { wallMs: 0, steadyMs }, isCutOff, settlingUntilMs: steadyMs + resetDelayMs });
-    return resets.kernel.tables.get("ip metallb_resets");
+    return part.instance.kernel.tables.get("ip metallb_resets");
   };
 }
 
@@ -69,8 +66,7 @@ test.each([
 });
 
 test("the delay of resets follows a CPU limit that changes", () => {
-  const resets = new Resets();
-  const part = new LonePart(resets, {
+  const part = new LonePart("delayed-resets", {
     ...beforeCut,
     settings: { nodeName: "node1", netAdmin },
     config: { pools: [{ ranges: [prefixToRange(parsePrefix("10.0.1.0/24"))] }] },
@@ -80,7 +76,10 @@ test("the delay of resets follows a CPU limit that changes", () => {
   const isLonger = [undefined, 100, 1_000].map((millicores) => {
     part.play({ type: "cpu-limit", millicores });
     part.tick({});
-    return resets.kernel.tables.get("ip metallb_resets").chains.get("remember").rules[0].includes("15000ms");
+    return part.instance.kernel.tables
+      .get("ip metallb_resets")
+      .chains.get("remember")
+      .rules[0].includes("15000ms");
   });
   expect(isLonger).toEqual([false, true, false]);
 });

@@ -5,7 +5,8 @@ import { isEmpty, type Routing } from "#core/kernel/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { type FoundLinks, type ReturnRules, returnPaths, returnRules } from "#core/traffic/mod.ts";
 import type { KernelArea } from "../events.ts";
-import { type Part, type Results, shareStatus, type View, type Yields } from "../part.ts";
+import { type Handlers, type Inputs, kernelStatus, optionalPart, type ViewOf, type Yields } from "../part.ts";
+import type { ProvidedValues } from "../values.ts";
 
 /** After a start, the previous speaker's rules stay for at most this time while sessions come up. */
 const sessionsWaitMs = 30_000;
@@ -14,11 +15,27 @@ const askEveryMs = 5_000;
 
 const bare = (address: string): string => address.replace(/%.*/, "");
 
+const inputs = {
+  needs: ["config", "interfaces", "found", "applied", "nodes", "bgp", "services"],
+} as const satisfies Inputs;
+type ReturnPathsView = ViewOf<typeof inputs>;
+
+export const returnPathsPart = optionalPart({
+  inputs,
+  provides: { returnMarks: [] },
+  requests: ["kernel", "kernelReads"],
+  from: "waiting",
+  pauseMs: 100,
+  requires: ["kernel"],
+  // Replies to clients would be lost without these rules.
+  whenStopped: { kernel: "keep" },
+  create: () => new ReturnPaths(),
+});
+
 /** The rules of `metallb.io/return-via`. Without NET_ADMIN it only reports strict `rp_filter`. */
-export class ReturnPaths implements Part {
-  readonly from = "waiting";
-  readonly pauseMs = 100;
-  reads: readonly KernelArea[] = [];
+class ReturnPaths {
+  kernelReads: readonly KernelArea[] = [];
+  isIdle = true;
   #decideAt: SteadyMs = Infinity;
   #state: ReturnPathState | undefined;
   /** Without these rules replies would be lost, so they have no lease. */
@@ -29,7 +46,16 @@ export class ReturnPaths implements Part {
   #unresolved = new Set<string>();
   #silent = new Set<string>();
 
-  results(): Partial<Results> {
+  readonly handles: Handlers = {
+    neighbours: (event) => {
+      const unresolved = new Set(event.unresolved.map(({ address }) => address));
+      this.#silent = unresolved.intersection(this.#unresolved);
+      this.#unresolved = unresolved;
+      this.#decideAt = -Infinity;
+    },
+  };
+
+  results(): Pick<ProvidedValues, "returnMarks"> {
     return { returnMarks: this.kernel?.marks ?? [] };
   }
 
@@ -41,15 +67,12 @@ export class ReturnPaths implements Part {
     return this.#decideAt;
   }
 
-  *decide(view: View): Yields {
-    const { interfaces = [], found, netAdmin } = view;
-    if (view.changed("unresolved")) {
-      const unresolved = new Set(view.unresolved.map(({ address }) => address));
-      this.#silent = unresolved.intersection(this.#unresolved);
-      this.#unresolved = unresolved;
-    }
-    const isInUse = netAdmin !== undefined && (isAnnotated(view) || !this.kernel || !isEmpty(this.kernel));
-    this.reads = isInUse ? ["links", "routes"] : interfaces.length > 1 ? ["links"] : [];
+  *decide(view: ReturnPathsView): Yields {
+    const { interfaces = [], found, settings } = view;
+    const isInUse =
+      settings.netAdmin !== undefined && (isAnnotated(view) || !this.kernel || !isEmpty(this.kernel));
+    this.kernelReads = isInUse ? ["links", "routes"] : interfaces.length > 1 ? ["links"] : [];
+    this.isIdle = !isInUse;
     this.#decideAt = Infinity;
     const all = {
       strictInterfaces:
@@ -65,7 +88,7 @@ export class ReturnPaths implements Part {
     yield* this.#check(state?.gateways ?? [], view.now.steadyMs);
   }
 
-  #plan(view: View, now: SteadyMs): Pick<ReturnPathState, "gateways" | "problem"> {
+  #plan(view: ReturnPathsView, now: SteadyMs): Pick<ReturnPathState, "gateways" | "problem"> {
     const numbers = view.settings.netAdmin?.returnNumbers;
     const { links, routes } = view.found;
     if (!links || !routes || !numbers) return {};
@@ -85,10 +108,10 @@ export class ReturnPaths implements Part {
     const wanted = returnRules(paths, links.strict, this.kernel?.policy ?? routes.policy, numbers);
     if ("error" in wanted) return { gateways: reported, problem: wanted.error };
     if (!isEqual(wanted, this.kernel)) this.kernel = wanted;
-    return { gateways: reported, problem: shareStatus(view, this).error };
+    return { gateways: reported, problem: kernelStatus(view, this.kernel).error };
   }
 
-  #awaitsSessions({ config, bgp }: View, found: Routing, now: SteadyMs): boolean {
+  #awaitsSessions({ config, bgp }: ReturnPathsView, found: Routing, now: SteadyMs): boolean {
     this.#waitsUntil ??= now + sessionsWaitMs;
     const peers = config.pools.flatMap(({ name, policy }) =>
       policy?.returnVia === "peer" ? peersOfPool(config, name) : [],
@@ -113,7 +136,7 @@ export class ReturnPaths implements Part {
   }
 }
 
-function isAnnotated({ config }: View): boolean {
+function isAnnotated({ config }: ReturnPathsView): boolean {
   return config.pools.some(({ policy }) => policy?.returnVia);
 }
 

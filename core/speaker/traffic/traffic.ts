@@ -13,8 +13,17 @@ import {
   trafficTables,
 } from "#core/traffic/mod.ts";
 import { type KernelArea, log } from "../events.ts";
-import { changedServices, type Handlers, type Part, type Results, type View, type Yields } from "../part.ts";
+import {
+  changedServices,
+  type Handlers,
+  hasNetAdmin,
+  type Inputs,
+  optionalPart,
+  type ViewOf,
+  type Yields,
+} from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
+import type { ProvidedValues } from "../values.ts";
 import { restartLimitMs, rulesLimitMs, udpLearningMs } from "./times.ts";
 
 /** An address that waits for the probe of its path, and for its rules. */
@@ -26,13 +35,43 @@ interface HeldAddress {
   share?: number;
 }
 
+const inputs = {
+  needs: [
+    "decision",
+    "config",
+    "phase",
+    "found",
+    "applied",
+    "shared",
+    "paths",
+    "probing",
+    "nodeFacts",
+    "members",
+    "deadNodes",
+    "isSettled",
+  ],
+  consults: ["announcements", "reported"],
+} as const satisfies Inputs;
+type TrafficView = ViewOf<typeof inputs>;
+
+export const forwardingPart = optionalPart({
+  inputs,
+  provides: { held: new Set() },
+  requests: ["kernel", "kernelReads", "usedGateways", "startDelayMs"],
+  isEnabled: hasNetAdmin,
+  requires: ["kernel"],
+  whenStopped: { kernel: trafficTables(noRules, false) },
+  create: ({ settings }) => new Traffic(settings),
+});
+
 /** The counters and the moves. An address is held back from the data plane until its rules are in place. */
-export class Traffic implements Part {
+class Traffic {
   /** Undefined until the first election. */
   kernel: KernelState | undefined;
-  gateways: ReadonlySet<string> | undefined;
-  reads: readonly KernelArea[] | undefined;
-  delaysStartMs: number | undefined;
+  usedGateways: ReadonlySet<string> | undefined;
+  /** The links show where clients come in. */
+  kernelReads: readonly KernelArea[] = ["links", ...trafficTableNames];
+  startDelayMs: number | undefined;
   readonly #node: string;
   readonly #announcers: RecentAnnouncers;
   readonly #counted = new Set<string>();
@@ -44,7 +83,7 @@ export class Traffic implements Part {
   #rules = noRules;
   readonly #shareNumbers = new WeakMap<KernelState, number>();
   #shareCount = 0;
-  #decision = 0;
+  #decision: ProvidedValues["decision"] | undefined;
   /** The rules of the previous speaker on this node: undefined until they are read, and empty after the next election. */
   #found: readonly AddressRule[] | undefined;
   /** Earlier announcers that have no speaker's Pod, so that nobody would notice their death; and since when. */
@@ -55,11 +94,9 @@ export class Traffic implements Part {
   constructor({ nodeName, netAdmin }: SpeakerSettings) {
     this.#node = nodeName;
     this.#announcers = new RecentAnnouncers(nodeName, netAdmin?.keepConnectionsMs ?? 0);
-    // The links show where clients come in.
-    this.reads = netAdmin && ["links", ...trafficTableNames];
   }
 
-  readonly handles: Handlers = {
+  readonly handles: Handlers<TrafficView> = {
     "announced-by": ({ node, addresses }, view) => {
       for (const address of addresses) this.#announcedBy(node, address, view);
     },
@@ -69,7 +106,7 @@ export class Traffic implements Part {
     },
   };
 
-  results(): Partial<Results> {
+  results(): Pick<ProvidedValues, "held"> {
     return { held: new Set(this.#held.keys()) };
   }
 
@@ -85,29 +122,27 @@ export class Traffic implements Part {
     return this.#decideAt;
   }
 
-  *decide(view: View): Yields {
-    if (!view.settings.netAdmin) return;
+  *decide(view: TrafficView): Yields {
     const tables = trafficTableNames.flatMap((name) => view.found[name] ?? []);
     if (tables.length === trafficTableNames.length) this.#found ??= tables.flatMap(movesIn);
-    if (this.#found) this.reads = ["links"];
-    this.delaysStartMs = this.#found ? undefined : rulesLimitMs;
+    if (this.#found) this.kernelReads = ["links"];
+    this.startDelayMs = this.#found ? undefined : rulesLimitMs;
     this.#shared = view.shared;
     if (view.changed("nodeFacts")) this.#nodes = new Map(view.nodeFacts.map((node) => [node.name, node]));
     if (view.phase === "checking") return;
 
     let isCountedChanged = false;
-    for (const change of view.decision.revision === this.#decision ? [] : view.decision.layer2) {
+    for (const change of this.#layer2Changes(view)) {
       const { address, after } = change;
       isCountedChanged ||= this.#counted.has(address) !== (after !== undefined);
       if (after) this.#counted.add(address);
       else this.#counted.delete(address);
       this.#follow(change, view);
     }
-    this.#decision = view.decision.revision;
     for (const rule of this.#found ?? []) this.#continue(rule, view);
     this.#found &&= [];
     this.#prune(view);
-    this.gateways = new Set(this.#gatewaysOfMoves(view));
+    this.usedGateways = new Set(this.#gatewaysOfMoves(view));
     this.#update(isCountedChanged ? [...this.#counted] : this.#rules.counted, view);
     yield* this.#release(view);
     const [first] = this.#held.values();
@@ -132,11 +167,19 @@ export class Traffic implements Part {
     return new Set(this.#counted.values().filter(isServed));
   }
 
-  #announcedBy(node: string, address: string, view: View): void {
+  /** An instance that starts late has missed the earlier rounds of elections, so its first changes are all results. */
+  #layer2Changes({ decision, announcements, phase }: TrafficView): readonly Layer2Change[] {
+    const before = this.#decision;
+    this.#decision = decision;
+    if (before || phase === "starting") return decision === before ? [] : decision.layer2;
+    return Array.from(announcements.layer2(), (after) => ({ address: after.address, after }));
+  }
+
+  #announcedBy(node: string, address: string, view: TrafficView): void {
     const now = view.now.steadyMs;
     const current = this.#announcers.current(address);
     // About itself this node knows better, and sooner.
-    if (!view.netAdmin || node === this.#node || node === current) return;
+    if (node === this.#node || node === current) return;
     if (this.kernel && !this.#counted.has(address)) return;
     const isOwn = isElected(address, view);
     if (current === this.#node && isOwn && this.#isNoNews(node, address, now)) return;
@@ -145,7 +188,7 @@ export class Traffic implements Part {
     if (this.kernel && (isOwn || this.#announcers.own(address))) this.#decideAt = now;
   }
 
-  #openPorts(view: View): readonly string[] {
+  #openPorts(view: TrafficView): readonly string[] {
     let isChanged = false;
     for (const service of changedServices(view, this.#open.keys())) {
       const ports = view.announcements.known(service).view?.ports.map(portKey) ?? [];
@@ -172,7 +215,7 @@ export class Traffic implements Part {
   }
 
   /** Holds the address if this node takes it from one that still answers. */
-  #follow({ address, before, after }: Layer2Change, view: View): void {
+  #follow({ address, before, after }: Layer2Change, view: TrafficView): void {
     const now = view.now.steadyMs;
     const announcers = this.#announcers;
     if (!after) announcers.forget(address);
@@ -193,7 +236,7 @@ export class Traffic implements Part {
   }
 
   /** Goes on with a move that began before this speaker started. */
-  #continue({ address, receivesUntilMs, passOn }: AddressRule, { nodeFacts }: View): void {
+  #continue({ address, receivesUntilMs, passOn }: AddressRule, { nodeFacts }: TrafficView): void {
     if (!this.#counted.has(address)) return;
     // An earlier release may have chosen another link.
     const next = nodeFacts.find(({ addresses = [], facts }) =>
@@ -213,7 +256,7 @@ export class Traffic implements Part {
     this.#announcers.setEarlier(address, [...later, ...found]);
   }
 
-  #prune({ members, deadNodes, isSettled, now: { steadyMs: now } }: View): void {
+  #prune({ members, deadNodes, isSettled, now: { steadyMs: now } }: TrafficView): void {
     const stopped = new Map<string, number>();
     this.#announcers.prune(now, (node) => {
       if (members.isAlive(node)) return !members.isCapable(node);
@@ -227,7 +270,7 @@ export class Traffic implements Part {
     this.#stopped = stopped;
   }
 
-  #update(counted: readonly string[], view: View): void {
+  #update(counted: readonly string[], view: TrafficView): void {
     const open = this.#openPorts(view);
     const rules = [...this.#announcers.moved()].flatMap((address) => this.#ruleOf(address, view) ?? []);
     const moved = isEqual(rules, this.#rules.moved) ? this.#rules.moved : rules;
@@ -239,7 +282,7 @@ export class Traffic implements Part {
     this.#shareNumbers.set(this.kernel, ++this.#shareCount);
   }
 
-  *#gatewaysOfMoves(view: View): Generator<string> {
+  *#gatewaysOfMoves(view: TrafficView): Generator<string> {
     const announcers = this.#announcers;
     for (const address of announcers.moved()) {
       const nodes = announcers.before(address).map(({ node }) => node);
@@ -248,7 +291,7 @@ export class Traffic implements Part {
     }
   }
 
-  #ruleOf(address: string, view: View): AddressRule | undefined {
+  #ruleOf(address: string, view: TrafficView): AddressRule | undefined {
     if (this.#shared.has(address)) return undefined;
     const receivesUntilMs = this.#announcers.own(address)?.untilMs;
     const passOn = this.#passOn(address, view);
@@ -257,7 +300,7 @@ export class Traffic implements Part {
     return { address, receivesUntilMs, announcer, passOn };
   }
 
-  #passOn(address: string, view: View): AddressRule["passOn"] {
+  #passOn(address: string, view: TrafficView): AddressRule["passOn"] {
     for (const { node, sinceMs, untilMs } of this.#announcers.before(address, (node) => this.#isUp(node))) {
       const gateway = view.paths.gatewayTo(node, address);
       if (gateway === undefined || view.deadNodes.has(node)) continue;
@@ -269,7 +312,7 @@ export class Traffic implements Part {
     return undefined;
   }
 
-  *#release(view: View): Yields {
+  *#release(view: TrafficView): Yields {
     for (const [address, held] of this.#held)
       if (!this.#mustWait(address, held, view)) this.#held.delete(address);
     const { size } = this.#held;
@@ -280,7 +323,7 @@ export class Traffic implements Part {
   }
 
   /** Once its path is known, an address waits only for rules that pass packets on, and until they have been tried. */
-  #mustWait(address: string, held: HeldAddress, view: View): boolean {
+  #mustWait(address: string, held: HeldAddress, view: TrafficView): boolean {
     const isListed = this.#announcers.before(address).some(({ node }) => node === held.from);
     if (!isListed || !this.#isUp(held.from) || this.#shared.has(address)) return false;
     if (held.share === undefined) {
@@ -288,16 +331,16 @@ export class Traffic implements Part {
       if (gateway && (!view.probing.used.has(gateway) || view.probing.awaited.has(gateway))) return true;
       held.share = this.#passOn(address, view) ? this.#shareCount : 0;
     }
-    return held.share > (this.#shareNumbers.get(view.applied.get(this)?.share ?? {}) ?? 0);
+    return held.share > (this.#shareNumbers.get(view.applied?.state ?? {}) ?? 0);
   }
 }
 
-function isElected(address: string, { announcements }: View): boolean {
+function isElected(address: string, { announcements }: TrafficView): boolean {
   return announcements.addresses.get(address)?.entry?.place === "first";
 }
 
 /** The others have found this node dead, and none has stood in for it. */
-function startsAfterFailover({ phase, reported, nodeFacts, settings: { nodeName } }: View): boolean {
+function startsAfterFailover({ phase, reported, nodeFacts, settings: { nodeName } }: TrafficView): boolean {
   if (phase !== "starting" || !reported.last(nodeName)?.flaps) return false;
   return nodeFacts.every(({ facts }) => facts?.standsInFor !== nodeName);
 }

@@ -89,7 +89,12 @@ class Node {
   }
 
   installed(revision = this.revision, counters = "done", lacking = []): this {
-    return this.play({ type: "kernel", revision, parts: { buckets: "done", counters }, lacking });
+    return this.play({
+      type: "kernel",
+      revision,
+      parts: { "serve-from": "done", forwarding: counters },
+      lacking,
+    });
   }
 
   get next(): string | undefined {
@@ -104,7 +109,7 @@ class Node {
   }
 }
 
-function ruleIn({ counters }): AddressRule | undefined {
+function ruleIn({ forwarding: counters }): AddressRule | undefined {
   const of = (set: string) => counters?.tables.get("ip metallb").sets.get(set)?.elements.get(address);
   const [next, announcer] = [of("gateways"), of("announcers")];
   const passOn = next && {
@@ -210,11 +215,13 @@ describe("a planned move", () => {
   });
 
   test("leaves connections on the drained node until its time is over", () => {
-    const { counters: traffic } = new Node("node1", only("node1"))
-      .play(...only("node2"))
-      .play(released("node2")).speaker.parts;
-    expect([hourMs, 1_000 + hourMs].map((at) => traffic.drainedAddresses(at)?.size)).toEqual([1, 0]);
-    expect(taking().speaker.parts.counters.drainedAddresses(1_000)).toBeUndefined();
+    const { speaker } = new Node("node1", only("node1")).play(...only("node2")).play(released("node2"));
+    expect(
+      [hourMs, 1_000 + hourMs].map(
+        (at) => speaker.ask("forwarding", (part) => part.drainedAddresses(at))?.size,
+      ),
+    ).toEqual([1, 0]);
+    expect(taking().speaker.ask("forwarding", (part) => part.drainedAddresses(1_000))).toBeUndefined();
   });
 });
 
@@ -291,7 +298,7 @@ test("other nodes may pass packets to this one only while its rules are in place
   expect(node.installed(undefined, { error: "nft failed" }).passesOn).toBeUndefined();
   expect([node.speaker.state().netAdmin.problem, node.installed().passesOn]).toEqual(["nft failed", true]);
   for (const answeredChecks of [0, 1, 2]) {
-    Object.assign(node.speaker.view, { answeredChecks });
+    node.speaker.ask("net-admin", (_, view) => Object.assign(view, { answeredChecks }));
     node.play({ type: "checks-counted", count: 0 }).wait(bypassedAfterMs);
   }
   expect(node.play({ type: "checks-counted", count: 0 }).passesOn).toBeUndefined();
@@ -358,6 +365,11 @@ describe("in any four moves between four nodes", () => {
 
 test("a failure of the rules that delay resets is reported", () => {
   const node = new Node("node1", only("node1")).installed();
-  node.play({ type: "kernel", states: new Map(), parts: { resets: { error: "nft failed" } }, lacking: [] });
+  node.play({
+    type: "kernel",
+    states: new Map(),
+    parts: { "delayed-resets": { error: "nft failed" } },
+    lacking: [],
+  });
   expect(node.speaker.state().netAdmin.problem).toBe("nft failed");
 });

@@ -5,7 +5,6 @@
  */
 import type { BfdProfile, BgpPeer } from "#core/config/mod.ts";
 import { familyBits, maskAddress, parseAddress } from "#core/net/mod.ts";
-import { BfdPeers } from "#core/speaker/bgp/bfd_peers.ts";
 import { LonePart } from "#core/speaker/testing/mod.ts";
 import { BgpSpeaker } from "#speaker/bgp/mod.ts";
 import { peerSettings } from "#speaker/bgp/peer_settings.ts";
@@ -23,8 +22,8 @@ const dataPlane = new DataPlane({
   gratuitousRefreshMs: 60_000,
   excludedInterfaces: [],
 });
-const bfd = new BfdPeers();
-const part = new LonePart(bfd, { tables: kernelTables });
+const part = new LonePart("bfd", { tables: kernelTables });
+const bfd = part.instance;
 const bgp = new BgpSpeaker({
   nodeName: "speaker",
   onChange: (sessions) => withBfd(() => part.tick({ bgp: { sessions } })),

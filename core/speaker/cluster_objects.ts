@@ -1,0 +1,64 @@
+import type { Config } from "#core/config/mod.ts";
+import type { LocalPod, NodeView, ReadyPods } from "#core/ipam/mod.ts";
+import { neverSame, Table } from "#core/table/mod.ts";
+import type { EventOf } from "./events.ts";
+import { type KnownService, updateService } from "./known_service.ts";
+import { essentialPart, type Handlers, type Inputs, type ViewOf } from "./part.ts";
+
+const inputs = { needs: [], consults: ["nodeFacts"] } as const satisfies Inputs;
+type ObjectsView = ViewOf<typeof inputs>;
+
+export const clusterObjectsPart = essentialPart({
+  inputs,
+  provides: ["config", "nodes", "services", "otherBlocks", "readyPods", "localPods", "isSynced"],
+  create: () => new ClusterObjects(),
+});
+
+/** Stores what the watches of the Kubernetes API have told this speaker. */
+class ClusterObjects {
+  readonly #objects = {
+    // The parts do not decide before the configuration has arrived, so their views need not allow for its absence.
+    config: undefined as unknown as Config,
+    nodes: new Table<NodeView>(),
+    services: new Table<KnownService>(neverSame),
+    otherBlocks: new Table<true>(),
+    readyPods: new Table<readonly ReadyPods[]>(),
+    localPods: new Table<readonly LocalPod[]>(),
+    isSynced: false,
+  };
+
+  readonly handles: Handlers<ObjectsView> = {
+    config: ({ config }) => {
+      this.#objects.config = config;
+    },
+    node: ({ name, view }) => {
+      this.#objects.nodes.put(name, view);
+    },
+    service: ({ service, view }) => updateService(this.#objects.services, service, { view }),
+    incumbent: (event, view) => this.#setIncumbent(event, view),
+    "cluster-ip-block": ({ block }) => {
+      this.#objects.otherBlocks.put(block, true);
+    },
+    endpoints: ({ service, endpoints, pods, local }) => {
+      updateService(this.#objects.services, service, { endpoints });
+      this.#objects.readyPods.put(service, pods?.length ? pods : undefined);
+      this.#objects.localPods.put(service, local?.length ? local : undefined);
+    },
+    synced: () => {
+      this.#objects.isSynced = true;
+    },
+  };
+
+  results() {
+    return this.#objects;
+  }
+
+  #setIncumbent({ service, node }: EventOf<"incumbent">, { nodeFacts }: ObjectsView): void {
+    const { services } = this.#objects;
+    const last = services.get(service)?.incumbent;
+    if (node === last) return;
+    // The status objects of a speaker are deleted with its Pod, perhaps before its stand-in has written its own.
+    if (node === undefined && nodeFacts.some(({ name, standIn }) => standIn && name === last)) return;
+    updateService(services, service, { incumbent: node });
+  }
+}

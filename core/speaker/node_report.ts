@@ -1,0 +1,47 @@
+import type { SpeakerInterface, SpeakerState } from "#core/cluster/mod.ts";
+import { type Inputs, optionalPart, type ViewOf } from "./part.ts";
+
+/** The most addresses that are reported for an unusable interface. kube-ipvs0 has the addresses of all Services. */
+const addressesMax = 16;
+
+const inputs = {
+  needs: [],
+  consults: ["interfaces", "kernelAnswers", "defaultGateways", "announcements", "decision"],
+} as const satisfies Inputs;
+type ReportView = ViewOf<typeof inputs>;
+
+export const nodeReportPart = optionalPart({ inputs, create: () => new NodeReport() });
+
+/** Shows this node in the speaker's state, as the data plane reports it. */
+class NodeReport {
+  report(view: ReportView): Partial<SpeakerState> {
+    return {
+      interfaces: this.#interfacesView(view),
+      prefixes: (view.interfaces ?? []).flatMap(({ name, prefixes = [] }) =>
+        prefixes.map((prefix) => ({ interface: name, prefix })),
+      ),
+      gateways: view.defaultGateways,
+    };
+  }
+
+  /** An excluded interface is listed only while the kernel answers for a Service's address on it. */
+  #interfacesView(view: ReportView): SpeakerInterface[] {
+    const { interfaces = [] } = view;
+    const isOfLayer2 = (address: string): boolean => view.announcements.isOfLayer2(address);
+    const byName = new Map<string, SpeakerInterface>();
+    for (const { name, mac, isUsable, unusable, addresses: all } of interfaces)
+      byName.set(name, {
+        name,
+        mac,
+        isUsable,
+        unusable,
+        addresses: isUsable ? all : all.slice(0, addressesMax),
+      });
+    for (const each of view.kernelAnswers) {
+      const answered = each.addresses.values().filter(isOfLayer2).take(addressesMax).toArray();
+      const known = byName.get(each.name) ?? { ...each, isUsable: false, addresses: answered };
+      if (answered.length > 0) byName.set(each.name, { ...known, answered });
+    }
+    return [...byName.values()];
+  }
+}

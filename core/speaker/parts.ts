@@ -1,0 +1,85 @@
+/** The list of the speaker's parts. ARCHITECTURE.md has a diagram that `bun run rendered` draws from it. */
+import { acceptedRoutesPart } from "./bgp/accepted_routes.ts";
+import { bgpPart } from "./bgp/announcer.ts";
+import { bfdPart } from "./bgp/bfd_peers.ts";
+import { clusterObjectsPart } from "./cluster_objects.ts";
+import { deliveryCheckPart } from "./delivery/delivery.ts";
+import { standInsPart } from "./delivery/stand_ins.ts";
+import { dhcpPart } from "./dhcp.ts";
+import { electionsPart } from "./elections.ts";
+import { historyPart } from "./history.ts";
+import { kernelPart } from "./kernel.ts";
+import { layer2Part } from "./layer2/announcer.ts";
+import { isolationPart } from "./layer2/isolation.ts";
+import { localNodePart } from "./local_node.ts";
+import { absencesPart } from "./members/absences.ts";
+import { deadNodesPart } from "./members/dead_nodes.ts";
+import { membershipPart } from "./members/membership.ts";
+import { holdDownPart } from "./members/settling.ts";
+import { takeoverDelayPart } from "./members/takeover.ts";
+import { nodeReportPart } from "./node_report.ts";
+import { startupPart } from "./startup.ts";
+import { serveFromPart } from "./traffic/bucket_tables.ts";
+import { deadPodsPart } from "./traffic/dead_pods.ts";
+import { egressPart } from "./traffic/egress.ts";
+import { netAdminPart } from "./traffic/net_admin.ts";
+import { forwardingNodesPart } from "./traffic/passing_nodes.ts";
+import { pathProbesPart } from "./traffic/paths.ts";
+import { delayedResetsPart } from "./traffic/resets.ts";
+import { returnPathsPart } from "./traffic/return_paths.ts";
+import { forwardingPart } from "./traffic/traffic.ts";
+import type { ValueName } from "./values.ts";
+
+/**
+ * The parts decide in this order, so a part comes after those whose values it needs. The kernel gets their desired states in the
+ * same order, so the rules that a failover waits for come first. Users see the name of an optional part when it has stopped.
+ */
+export const parts = {
+  "cluster-objects": clusterObjectsPart,
+  "local-node": localNodePart,
+  membership: membershipPart,
+  "dead-nodes": deadNodesPart,
+  absences: absencesPart,
+  "net-admin": netAdminPart,
+  elections: electionsPart,
+  "path-probes": pathProbesPart,
+  "hold-down": holdDownPart,
+  "dead-pods": deadPodsPart,
+  "forwarding-nodes": forwardingNodesPart,
+  "serve-from": serveFromPart,
+  "delayed-resets": delayedResetsPart,
+  forwarding: forwardingPart,
+  "takeover-delay": takeoverDelayPart,
+  layer2: layer2Part,
+  isolation: isolationPart,
+  bgp: bgpPart,
+  bfd: bfdPart,
+  dhcp: dhcpPart,
+  "delivery-check": deliveryCheckPart,
+  "stand-ins": standInsPart,
+  "return-paths": returnPathsPart,
+  egress: egressPart,
+  "accepted-routes": acceptedRoutesPart,
+  kernel: kernelPart,
+  "node-report": nodeReportPart,
+  history: historyPart,
+  startup: startupPart,
+};
+
+export type PartName = keyof typeof parts;
+
+/** The only values that a part may need from a later part. `parts_test.ts` fails for any other. */
+export const feedbackLoops: Readonly<Record<string, { values: readonly ValueName[]; why: string }>> = {
+  startup: {
+    values: ["phase"],
+    why: "Parts delay the start until they are ready, and each new phase lets more parts decide. The speaker repeats its pass at once when the phase changes. Phases only advance, so that happens at most three times.",
+  },
+  kernel: {
+    values: ["found", "applied", "kernelResults"],
+    why: "Parts request kernel state, and then need to know whether it is in place. This loop goes through the driver, so the answer arrives as a later event.",
+  },
+  "paths in use": {
+    values: ["usedGateways"],
+    why: "Only the paths that some part uses are probed regularly, and a part uses only paths whose probes return. The probes follow a change in the next tick.",
+  },
+};

@@ -1,0 +1,60 @@
+import type { NodeFacts } from "#core/cluster/mod.ts";
+import { type Prefix, parseAddress, prefixContains } from "#core/net/mod.ts";
+import { gatewayTo, linkOf, pathTo, returnsProbes } from "#core/traffic/mod.ts";
+
+export interface KnownPaths {
+  readonly own: NodeFacts | undefined;
+  readonly nodes: ReadonlyMap<string, NodeFacts>;
+  /** The subnets of this node. */
+  readonly subnets: readonly Prefix[];
+  /** One address of a Service for each link that has Services. */
+  readonly addresses: readonly string[];
+  /** By gateway: whether its probes return, if that is known. */
+  readonly results: ReadonlyMap<string, boolean | undefined>;
+  /** The nodes whose paths count as working until the probes have a result. */
+  readonly trusted: ReadonlySet<string>;
+}
+
+/** The paths over which this node can forward packets to other nodes, at one moment. */
+export class ProvedPaths {
+  static readonly none = new ProvedPaths({
+    own: undefined,
+    nodes: new Map(),
+    subnets: [],
+    addresses: [],
+    results: new Map(),
+    trusted: new Set(),
+  });
+
+  constructor(private readonly known: KnownPaths) {}
+
+  /** The next hop to a node for packets to that address, if the path's probes return. */
+  gatewayTo(node: string, address: string): string | undefined {
+    const { own, nodes, results, trusted } = this.known;
+    const to = nodes.get(node);
+    const gateway = to && own && gatewayTo(to, own, address);
+    if (!gateway || !returnsProbes(to)) return gateway;
+    return (results.get(gateway) ?? trusted.has(node)) ? gateway : undefined;
+  }
+
+  /** The next hop to a node, whether or not the path's probes return. */
+  possibleGateway(node: string, address: string): string | undefined {
+    const { own, nodes } = this.known;
+    const to = nodes.get(node);
+    return to && own && pathTo(to, own, address)?.gateway;
+  }
+
+  linkOf(address: string): string {
+    return linkOf(this.known.subnets, address);
+  }
+
+  /** An address of each link that has Services, with the node's subnet that holds it. Smaller subnets come first. */
+  links(): { address: string; subnet: Prefix | undefined }[] {
+    const subnets = this.known.subnets.toSorted((a, b) => b.length - a.length);
+    const links = this.known.addresses.map((address) => {
+      const parsed = parseAddress(address);
+      return { address, subnet: subnets.find((subnet) => parsed && prefixContains(subnet, parsed)) };
+    });
+    return links.sort((a, b) => (b.subnet?.length ?? 0) - (a.subnet?.length ?? 0));
+  }
+}

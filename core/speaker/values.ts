@@ -1,0 +1,188 @@
+/** The values that the speaker's parts provide to each other. Each part declares which of them it reads and provides (part.ts). */
+import type { BgpRecords, RouteChange } from "#core/bgp/routes/mod.ts";
+import type { NetAdminState, NodeFacts, ReportedFacts } from "#core/cluster/mod.ts";
+import type { BgpPeer, Config } from "#core/config/mod.ts";
+import type { LocalPod, NodeView, ReadyPods } from "#core/ipam/mod.ts";
+import type { KernelState } from "#core/kernel/mod.ts";
+import type { Layer2Change } from "#core/l2/election/mod.ts";
+import type { AddressText } from "#core/net/mod.ts";
+import type { Rows } from "#core/table/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+import type { ReturnRules } from "#core/traffic/mod.ts";
+import type { Announcements } from "./announcements.ts";
+import type { AnsweredInterface, InterfaceState, SelfCheckFault } from "./data_plane.ts";
+import type { BgpView, EventOf, FoundAreas, KernelArea } from "./events.ts";
+import type { KnownService } from "./known_service.ts";
+import type { Layer2Records } from "./layer2/records.ts";
+import type { Members } from "./members/members.ts";
+import type { ProvedPaths } from "./traffic/proved_paths.ts";
+
+/** startup.ts explains each phase. */
+export const phases = ["waiting", "joining", "checking", "starting", "running"] as const;
+export type SpeakerPhase = (typeof phases)[number];
+
+/** Each of these values has exactly one part that provides it. */
+export interface ProvidedValues {
+  // From the Kubernetes API
+  /** No part decides before the configuration has arrived, but an event handler may run earlier. */
+  readonly config: Config;
+  readonly nodes: Rows<NodeView>;
+  /** All Services that are watched, including those of other load balancers. */
+  readonly services: Rows<KnownService>;
+  /** The `clusterIpBlocks` of the Services that are not in {@link services}. */
+  readonly otherBlocks: Rows<true>;
+  /** The ready Pods of each Service. The table is empty without NET_ADMIN, as is {@link localPods}. */
+  readonly readyPods: Rows<readonly ReadyPods[]>;
+  /** All Pods of each Service that run on this node. */
+  readonly localPods: Rows<readonly LocalPod[]>;
+  /** Whether every watch has completed its first list. */
+  readonly isSynced: boolean;
+
+  // This node and this process
+  /** The interfaces that are not excluded by name. Undefined until the data plane has listed them. */
+  readonly interfaces: readonly InterfaceState[] | undefined;
+  /** The unusable interfaces with addresses for which the kernel answers ARP all the same. */
+  readonly kernelAnswers: readonly AnsweredInterface[];
+  readonly defaultGateways: string[];
+  readonly faults: readonly SelfCheckFault[];
+  /** Undefined while the container has no CPU limit. */
+  readonly cpuLimitMillicores: number | undefined;
+  /** Whether the process is shutting down. No part decides after that. */
+  readonly isStopped: boolean;
+  readonly phase: SpeakerPhase;
+
+  // The other speakers and their nodes
+  readonly members: Pick<Members, "get" | "isAlive" | "isCapable" | "list">;
+  readonly reported: Pick<ReportedFacts, "last" | "nextDeadline">;
+  readonly nodeFacts: readonly NodeFacts[];
+  /** The speakers that monitor this speaker's heartbeats. */
+  readonly watchers: readonly string[];
+  /** The speakers that this one monitors and that have missed two heartbeats. */
+  readonly suspects: readonly string[];
+  /** Whether this node hears neither the speakers that it monitors nor its gateway. */
+  readonly isCutOff: boolean;
+  /** Whether every live speaker has had time to send a heartbeat since this speaker started. */
+  readonly isRingSettled: boolean;
+  /** How often a speaker that had counted as dead has come back. */
+  readonly reunions: number;
+  /** The nodes that reply to no TCP connection attempt. */
+  readonly deadNodes: ReadonlySet<string>;
+  /** False while a speaker that has just started is still asking the nodes. */
+  readonly areDeadNodesKnown: boolean;
+  /** The Pods of dead nodes that kube-proxy may still choose, including those that Kubernetes has just removed. */
+  readonly deadPods: readonly { readonly service: string; readonly slice: ReadyPods }[];
+  /** Why the kernel refuses the rules that avoid those Pods. */
+  readonly deadPodsError: string | undefined;
+  /** Whether the hold-down after the last membership change is over (members/settling.ts). */
+  readonly isSettled: boolean;
+  readonly settlingUntilMs: SteadyMs;
+
+  // What this node announces
+  /** Answers questions about Services and elections. It is always the same object; {@link decision} signals its changes. */
+  readonly announcements: Omit<
+    Announcements,
+    "follow" | "wasAnnounced" | "proxyChecked" | "takeChanged" | "decide"
+  >;
+  /** What the last round of elections has changed. A part with a `pauseMs` may miss a round. */
+  readonly decision: {
+    readonly services: ReadonlySet<string>;
+    readonly layer2: readonly Layer2Change[];
+    readonly routes: readonly RouteChange[];
+  };
+  readonly layer2: Pick<Layer2Records, "get" | "values" | "ofService">;
+  readonly routes: Pick<BgpRecords, "isAnnounced" | "isSent">;
+  readonly peers: readonly BgpPeer[];
+  /** The BGP sessions. Undefined until they have been given their peers. */
+  readonly bgp: BgpView | undefined;
+
+  // The delivery check
+  /** The addresses by which a stand-in could check that this node still delivers traffic. */
+  readonly standInChecks: readonly { service: string; address: AddressText; isClusterIp: boolean }[];
+  /** How often a Service has answered the delivery check on its own address through this node. */
+  readonly answeredChecks: number;
+
+  // Forwarding between nodes, which needs NET_ADMIN
+  /** Whether this node's nftables rules are in effect. Undefined if nothing is known about them. */
+  readonly netAdmin: NetAdminState | undefined;
+  readonly paths: ProvedPaths;
+  /** The gateways whose paths are probed regularly, and those whose first result is awaited. */
+  readonly probing: Readonly<Record<"used" | "awaited", ReadonlySet<string>>>;
+  /** The addresses of other nodes from which the path probes do not return, as prefixes. */
+  readonly blockedPaths: readonly string[];
+  /** The result of all path probes together. Undefined while a result is awaited, or if no probe can be sent. */
+  readonly pathProof: "proved" | "blocked" | "no-path" | undefined;
+  /** The nodes that accept forwarded packets. Undefined until the paths to them have been probed. */
+  readonly passingNodes: ReadonlySet<string> | undefined;
+  /** Those of {@link passingNodes} that have just joined, and get no new connections yet. */
+  readonly joiningNodes: ReadonlySet<string>;
+  /** The addresses that several nodes serve because of `metallb.io/serve-from`. */
+  readonly shared: ReadonlySet<string>;
+  /** The addresses that wait for their nftables rules before they are announced. */
+  readonly held: ReadonlySet<string>;
+  readonly returnMarks: ReturnRules["marks"];
+
+  // The kernel
+  /** The content of the areas that parts have listed in {@link Requests.kernelReads}. */
+  readonly found: FoundAreas;
+  /** By part: the last desired state that the driver has tried to install. A part's view has only its own entry. */
+  readonly applied: ReadonlyMap<string, AppliedState>;
+  /** The driver's results for all parts, and the nftables features that the kernel lacks. */
+  readonly kernelResults: Pick<EventOf<"kernel">, "parts" | "lacking">;
+}
+
+export interface AppliedState {
+  readonly state: KernelState | undefined;
+  /** Why the state is not in place. */
+  readonly error?: string | undefined;
+}
+
+/** Any part may set these fields. The speaker collects each of them in a table, with one row for each part. */
+export interface Requests {
+  /**
+   * The part's desired kernel state, which must be the same object while nothing changes. While it is undefined, what the
+   * previous speaker has left in the kernel stays.
+   */
+  readonly kernel: KernelState | undefined;
+  /** The areas that the part needs in {@link ProvidedValues.found}. They are read again after each change. */
+  readonly kernelReads: readonly KernelArea[] | undefined;
+  /** The gateways that the part forwards packets to, or would forward to if their path probes returned. */
+  readonly usedGateways: ReadonlySet<string> | undefined;
+  /** Set while the part is not ready: the longest time for which the first announcement waits for it. */
+  readonly startDelayMs: number | undefined;
+}
+
+export interface KernelRequest {
+  readonly state: KernelState | undefined;
+  /** The state that must stay in the kernel from this speaker's shutdown until the next speaker runs. */
+  leftBehind(now: SteadyMs): KernelState | undefined;
+}
+
+export interface Values extends ProvidedValues {
+  readonly kernel: Rows<KernelRequest>;
+  readonly kernelReads: Rows<readonly KernelArea[]>;
+  readonly usedGateways: Rows<ReadonlySet<string>>;
+  readonly startDelayMs: Rows<number>;
+  /** The optional parts and drivers that have failed, followed by the parts that are stopped because they require one of those. */
+  readonly stoppedFeatures: ReadonlySet<string>;
+}
+
+export type ValueName = keyof Values;
+
+/** These values change with the Services, which can be hundreds of times a second. */
+export const serviceValues: ReadonlySet<ValueName> = new Set([
+  "services",
+  "otherBlocks",
+  "readyPods",
+  "localPods",
+  "decision",
+] as const);
+
+/** A new object counts as a change of these values. Their content is too large to compare, or is not plain data. */
+export const valuesComparedByIdentity: ReadonlySet<ValueName> = new Set([
+  "config",
+  "announcements",
+  "decision",
+  "bgp",
+  "paths",
+  "applied",
+] as const);
