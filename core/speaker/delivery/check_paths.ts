@@ -25,7 +25,7 @@ const searchedNodesMax = 32;
 /** If one of them has a fault too, the other decides. */
 const pathsMax = 2;
 
-/** This node and the other speakers that know the check, in the order in which they are asked. */
+/** This node and the other speakers that run the check, in the order in which they are asked. */
 export interface CheckingNodes {
   readonly own: NodeFacts;
   /** Also those of a bond's members, which some modes send from. */
@@ -50,6 +50,7 @@ export function checkingNodes({
     `${failsCheck ? 1 : 0}${name > own.name ? 0 : 1}${name}`;
   const all = nodeFacts
     .filter((node) => node !== own && node.hasSpeaker && !node.standIn && node.facts?.knowsDelivery)
+    .filter(({ facts }) => !facts?.isCheckStopped)
     .sort((a, b) => (turn(a) < turn(b) ? -1 : 1));
   return {
     own,

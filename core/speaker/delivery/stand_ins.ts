@@ -75,11 +75,18 @@ class StandIns {
         const check = view && checkOf({ view, endpoints }, address, { ...nodes, others: [other] });
         return check?.askers[0] ? [check.askers[0].target] : [];
       });
-    const { own, others, all } = nodes;
-    const candidates = watchers ? all.filter(({ name }) => watchers.includes(name)) : others;
+    const { own } = nodes;
+    const others = nodes.others.filter(runsStandIns);
+    const candidates = watchers
+      ? nodes.all.filter((node) => watchers.includes(node.name) && runsStandIns(node))
+      : others;
     // A speaker that was killed cannot say whether the test answers arrive.
     const observers = areAllNew ? (watchers ? others : [own]) : undefined;
     const chosen = chooseStandIn({ own, candidates, observers, targetsFrom }, layer2.values());
     return chosen && { ...chosen, limitMs, isThrottled: isThrottled(speaker) || undefined };
   }
+}
+
+function runsStandIns({ facts }: NodeFacts): boolean {
+  return !facts?.areStandInsStopped;
 }
