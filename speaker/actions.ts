@@ -53,7 +53,7 @@ const handlers: {
   "end-stand-in": toDataPlane,
   "set-facts": toDataPlane,
 
-  "set-kernel": (order, { drivers }) => drivers.kernel.call(({ reconciler }) => reconciler.set(order)),
+  "set-kernel": (order, { drivers }) => drivers.kernel.call((kernel) => kernel.set(order)),
   "resolve-neighbours": askKernel,
   "probe-paths": askKernel,
   "forget-flows": askKernel,

@@ -1,12 +1,5 @@
 import type { Logger } from "#io/mod.ts";
-import type {
-  ApiContact,
-  Clock,
-  connectKubernetes,
-  EventRecorder,
-  KubeClient,
-  SpeakerCaches,
-} from "#k8s/mod.ts";
+import type { ApiContact, Clock, connectKubernetes, KubeClient, SpeakerCaches } from "#k8s/mod.ts";
 import type { openDataPlane } from "./data_plane/mod.ts";
 import type { Kernel } from "./kernel/mod.ts";
 import type { SpeakerMetrics } from "./metrics.ts";
@@ -31,7 +24,6 @@ export interface Connection {
   /** MetalLB's namespace. */
   readonly namespace: string;
   readonly cluster: SpeakerCaches;
-  readonly recorder: EventRecorder;
   readonly metrics: SpeakerMetrics;
   readonly version: Version;
   readonly log: Logger;

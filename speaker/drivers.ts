@@ -5,8 +5,9 @@
  * when the driver is back. The other drivers get their orders from `DriverMemory`, or need none.
  */
 import { addressCount } from "#core/config/mod.ts";
+import type { KernelOrder } from "#core/speaker/mod.ts";
 import { watchCpuLimit, watchMemoryLimit } from "#io/mod.ts";
-import { ownPod } from "#k8s/mod.ts";
+import { EventRecorder, ownPod } from "#k8s/mod.ts";
 import { type BgpStatuses, openBgpStatuses } from "./bgp/mod.ts";
 import { ServiceEvents, UninstallWatch } from "./cluster/mod.ts";
 import { ProxyChecks } from "./delivery/mod.ts";
@@ -32,13 +33,15 @@ export const optionalDrivers = {
   "address-probes": addressProbes,
   "rollout-gate": rolloutGate,
   "uninstall-watch": uninstallWatch,
-  "cpu-limit": cpuLimit,
-  "memory-limit": memoryLimit,
+  "cpu-watch": cpuWatch,
+  "memory-watch": memoryWatch,
 } as const;
 
 interface KernelDriver {
-  readonly reconciler: Reconciler;
+  set(order: KernelOrder): void;
   ask(request: KernelRequest): void;
+  /** Resolves when the last order has been carried out. */
+  stop(): Promise<void>;
 }
 
 /** While the driver is stopped, the kernel keeps its rules and routes. Rules that can harm end when their lease expires. */
@@ -47,10 +50,14 @@ function kernel(context: DriverContext): KernelDriver {
   const { metrics, log, clock } = connection;
   const linux = openKernel(context);
   const repairing = (area: string): void => metrics.kernelRepairs.inc({ area });
-  const reconciler = new Reconciler(linux, { send, repairing, log, clock, scope });
+  const reconciler = new Reconciler(linux, { send, repairing, log, clock });
   scope.defer(() => scope.spawn(reconciler.stop()));
   const ask = kernelAsker(linux, send, connection);
-  return { reconciler, ask: (request) => scope.spawn(ask(request)) };
+  return {
+    set: (order) => reconciler.set(order),
+    ask: (request) => scope.spawn(ask(request)),
+    stop: () => reconciler.stop(),
+  };
 }
 
 /** While the driver is stopped, the connections of a drained node are unknown, so the node is not shown as idle. */
@@ -88,12 +95,11 @@ function dhcp({ connection, scope, speaker }: DriverContext): DhcpPools {
 }
 
 /** Without a result, core waits for kube-proxy for a limited time, and then announces the Service anyway. */
-function proxyChecks({ connection, scope, memory, send }: DriverContext): ProxyChecks {
+function proxyChecks({ connection, memory, send }: DriverContext): ProxyChecks {
   const { options, cluster, clock, signal } = connection;
   const checks = new ProxyChecks({
     nodeAddresses: () => [...(cluster.nodes.get(options.nodeName)?.internalIPs ?? []), "127.0.0.1"],
     found: (service, result) => send({ type: "proxy-check", service, result }),
-    spawn: scope.spawn,
     signal,
     clock,
   });
@@ -128,9 +134,9 @@ function bgpStatuses({ connection, bgp, memory }: DriverContext): BgpStatuses | 
 
 /** Kubernetes events that occur while the driver is stopped are lost. */
 function events({ connection }: DriverContext): ServiceEvents {
-  const { options, namespace, cluster, recorder, clock } = connection;
+  const { options, client, namespace, cluster, log, clock } = connection;
   return new ServiceEvents({
-    recorder,
+    recorder: new EventRecorder(client, { component: "metallb-speaker", host: options.nodeName, log, clock }),
     node: options.nodeName,
     service: (key) => cluster.services.get(key),
     peer: (name) => ({
@@ -141,9 +147,12 @@ function events({ connection }: DriverContext): ServiceEvents {
   });
 }
 
+type CountedMetrics = Pick<SpeakerMetrics, "updates" | "ringVerdicts" | "conflictFrames" | "moved">;
+
 /** The counters keep their values across a failure. The series of the process and of the stopped features are always served. */
-function metrics({ connection }: DriverContext): SpeakerMetrics {
-  return connection.metrics;
+function metrics({ connection }: DriverContext): CountedMetrics {
+  const { updates, ringVerdicts, conflictFrames } = connection.metrics;
+  return { updates, ringVerdicts, conflictFrames, moved: (change) => connection.metrics.moved(change) };
 }
 
 function addressProbes({ connection: { options }, speaker: { view } }: DriverContext): Prober {
@@ -170,11 +179,11 @@ function uninstallWatch({ connection, scope }: DriverContext): UninstallWatch | 
 }
 
 /** While the driver is stopped, core goes on with the last limit that it was told. */
-function cpuLimit({ connection, send }: DriverContext): void {
+function cpuWatch({ connection, send }: DriverContext): void {
   watchCpuLimit(connection, (millicores) => send({ type: "cpu-limit", millicores }));
 }
 
-function memoryLimit({ connection }: DriverContext): { isFull: boolean } {
+function memoryWatch({ connection }: DriverContext): { isFull: boolean } {
   const memory = { isFull: false };
   watchMemoryLimit(connection, (isFull) => {
     memory.isFull = isFull;

@@ -1,8 +1,8 @@
-import { afterEach, describe, expect, test } from "bun:test";
+import { afterEach, describe, expect, mock, spyOn, test } from "bun:test";
 import { encodeSpeakerFacts } from "#core/cluster/mod.ts";
 import type { DataPlaneAction, DataPlaneEvent, OwnedAddress, SpeakerEvent } from "#core/speaker/mod.ts";
 import { testSpeaker } from "#core/speaker/testing/mod.ts";
-import { type KubeObject, type ResourceType, resources, watchForSpeaker } from "#k8s/mod.ts";
+import { EventRecorder, type KubeObject, type ResourceType, resources, watchForSpeaker } from "#k8s/mod.ts";
 import { keptLog, ManualClock, MemoryApi } from "#k8s/testing/mod.ts";
 import { carryOut } from "./actions.ts";
 import { SpeakerConfiguration } from "./cluster/configuration.ts";
@@ -18,6 +18,7 @@ const mac = "02:00:00:00:00:01" as never;
 const ended: AbortController[] = [];
 afterEach(() => {
   for (const each of ended.splice(0)) each.abort();
+  mock.restore();
 });
 
 function configured(kind: string, name: string, spec: object): KubeObject {
@@ -60,17 +61,15 @@ async function speaker(nodes = ["node1", "node2", "node3"]) {
     onEvent() {},
   };
   const recorded: string[] = [];
-  const recorder = {
-    record: ({ name }: { name: string }, _: string, reason: string) =>
-      void recorded.push(`${reason} ${name}`),
-  };
+  spyOn(EventRecorder.prototype, "record").mockImplementation(
+    ({ name }, _, reason) => void recorded.push(`${reason} ${name}`),
+  );
   const metrics = new SpeakerMetrics({ node, version: "test" });
   const options = { nodeName: node, podName: "speaker-node1", recordOnly: false };
   const connection = {
     ...common,
     options,
     cluster,
-    recorder,
     metrics,
     version: new Version(clock),
   } as unknown as Connection;

@@ -65,7 +65,12 @@ export class SpeakerMetrics extends ComponentMetrics {
   }
 
   protected override live(name: string, help: string, labels: string[], fill: (gauge: Gauge) => void): void {
-    super.live(name, help, labels, collectedBy(this.collector, fill));
+    const collect = collectedBy(this.collector, fill);
+    super.live(name, help, labels, (gauge) => {
+      // A gauge without labels would otherwise report 0 while the feature is stopped.
+      gauge.remove({});
+      collect(gauge);
+    });
   }
 
   protected override liveCounter(

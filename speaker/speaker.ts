@@ -5,7 +5,6 @@ import { callAsync, createLogger } from "#io/mod.ts";
 import {
   ApiContact,
   connectKubernetes,
-  EventRecorder,
   onAnyChange,
   speakerSelector,
   systemClock,
@@ -115,7 +114,7 @@ async function start(
       startedMsAgo: Math.round(clock.steady() - started.steadyMs),
       reportedAt: clock.now(),
       rollout: rollout.state,
-      isMemoryFull: drivers["memory-limit"].call(({ isFull }) => isFull) || undefined,
+      isMemoryFull: drivers["memory-watch"].call(({ isFull }) => isFull) || undefined,
       issues: [...configuration.issues],
     }),
     tables: () => speaker.tables,
@@ -140,9 +139,10 @@ async function start(
         const leavesSomething = speaker.ask("kernel", (kernel, view) => kernel.leavesSomething(view));
         if (leavesSomething && (await isUninstalled())) send({ type: "uninstalled" });
       };
-      await Promise.all([leave(speaker, outputs, inbox), removal(), connection.recorder.flush()]);
+      const lastEvents = callAsync(drivers.events, (events) => events.flush());
+      await Promise.all([leave(speaker, outputs, inbox), removal(), lastEvents]);
       inbox.close();
-      const lastOrder = () => callAsync(drivers.kernel, ({ reconciler }) => reconciler.stop());
+      const lastOrder = () => callAsync(drivers.kernel, (kernel) => kernel.stop());
       await Promise.all([loop.then(lastOrder), served.stop()]);
       finished.abort();
       log.info("speaker stopped");
@@ -182,8 +182,7 @@ async function connectCluster(
     clock,
   });
   contact.monitor(Object.values(cluster), ask);
-  const recorder = new EventRecorder(client, { component: "metallb-speaker", host: node, log, clock });
-  return { options, client, contact, namespace, cluster, recorder, metrics, version, log, clock, signal };
+  return { options, client, contact, namespace, cluster, metrics, version, log, clock, signal };
 }
 
 function stateOf(

@@ -6,7 +6,7 @@ import type { SpeakerAction } from "#core/speaker/mod.ts";
 import type { Clock, EventRecorder } from "#k8s/mod.ts";
 
 interface Options {
-  readonly recorder: Pick<EventRecorder, "record">;
+  readonly recorder: Pick<EventRecorder, "record" | "flush">;
   readonly node: string;
   /** By `namespace/name`. */
   service(key: string): ServiceView | undefined;
@@ -83,6 +83,11 @@ export class ServiceEvents {
     const peer = { apiVersion: "metallb.io/v1beta2", kind: "BGPPeer", name, ...this.options.peer(name) };
     const event = why.code === "accept.limit" ? "routeLimitReached" : "routesNotInstalled";
     this.options.recorder.record(peer, "Warning", event, reasonText(why));
+  }
+
+  /** Resolves when all events so far have been written or dropped. */
+  flush(): Promise<void> {
+    return this.options.recorder.flush();
   }
 
   #record(service: string, type: "Normal" | "Warning", reason: string, message: string): void {

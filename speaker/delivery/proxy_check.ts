@@ -1,4 +1,5 @@
 import { connect } from "node:net";
+import { escalateRejection } from "#clock/mod.ts";
 import type { ProxyCheck, ProxyCheckResult } from "#core/speaker/mod.ts";
 import { type Clock, systemClock } from "#k8s/mod.ts";
 
@@ -11,8 +12,6 @@ export interface ProxyChecksOptions {
   /** Addresses on which this node's kube-proxy listens: the node's own, and loopback. */
   nodeAddresses(): readonly string[];
   found(service: string, result: ProxyCheckResult): void;
-  /** Watches the promise of the checks for exceptions. */
-  spawn?(task: Promise<void>): void;
   readonly signal: AbortSignal;
   readonly clock?: Clock;
 }
@@ -30,9 +29,8 @@ export class ProxyChecks {
   /** The whole set. */
   set(checks: readonly ProxyCheck[]): void {
     this.#wanted = new Map(checks.map((check) => [check.service, check]));
-    if (this.#isRunning || checks.length === 0) return;
-    const running = this.#run();
-    this.options.spawn?.(running);
+    if (!this.#isRunning && checks.length > 0)
+      escalateRejection(this.options.clock ?? systemClock, this.#run());
   }
 
   async #run(): Promise<void> {

@@ -275,11 +275,14 @@ export class LinuxKernel {
 
   /** It ends with the first change and begins again with the next reading, so a flood of routes costs nothing. */
   #watchNetwork(): void {
-    this.#watches.network ??= watchNetlink("network", () => {
-      this.#watches.network?.close();
-      this.#watches.network = undefined;
-      for (const area of ["links", "routes"] as const) this.changed(area);
-    });
+    this.#watches.network ??= watchNetlink(
+      "network",
+      this.guard(() => {
+        this.#watches.network?.close();
+        this.#watches.network = undefined;
+        for (const area of ["links", "routes"] as const) this.changed(area);
+      }),
+    );
   }
 }
 

@@ -4,7 +4,7 @@
  * It reads an area when it first needs it, when the kernel tells of a change, and after a failure. In between it knows
  * the area from its own transactions. A failure never stops the speaker: it is reported, and tried again.
  */
-import { type Clock, Deadline, sleep } from "#clock/mod.ts";
+import { type Clock, Deadline, escalateRejection, sleep } from "#clock/mod.ts";
 import {
   difference,
   type KernelState,
@@ -16,7 +16,7 @@ import {
 } from "#core/kernel/mod.ts";
 import type { FoundAreas, KernelArea, KernelOrder, KernelResult, SpeakerEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { FeatureScope, Logger } from "#io/mod.ts";
+import type { Logger } from "#io/mod.ts";
 import type { Kernel } from "./linux.ts";
 
 const retryMs = 5_000;
@@ -30,8 +30,6 @@ interface Options {
   repairing(area: KernelArea): void;
   readonly log: Logger;
   readonly clock: Clock;
-  /** Without it, an exception in the background ends the process. */
-  readonly scope?: Pick<FeatureScope, "guard" | "spawn">;
 }
 
 export class Reconciler {
@@ -53,18 +51,17 @@ export class Reconciler {
     private readonly kernel: Kernel,
     private readonly options: Options,
   ) {
-    const { clock, scope } = options;
+    const { clock } = options;
     this.#next = new Deadline(clock, this.#stopped.signal, () => {
       for (const area of this.#noticed.union(this.#failed)) this.#known.delete(area);
       this.#noticedAt = clock.steady();
       this.#run();
     });
-    const changed = (area: KernelArea): void => {
+    kernel.changed = (area) => {
       if (!this.#areas().has(area)) return;
       this.#noticed.add(area);
       this.#next.within(Math.max(0, this.#noticedAt + readEveryMs - clock.steady()));
     };
-    kernel.changed = scope?.guard(changed) ?? changed;
   }
 
   set(order: KernelOrder): void {
@@ -87,7 +84,7 @@ export class Reconciler {
     this.#isOutdated = true;
     if (this.#running) return;
     this.#running = this.#rounds();
-    this.options.scope?.spawn(this.#running);
+    escalateRejection(this.options.clock, this.#running);
   }
 
   async #rounds(): Promise<void> {
