@@ -30,6 +30,7 @@ import { type ProxyCheckResult, ProxyProofs } from "./delivery/proxy_proofs.ts";
 import { type KnownService, unknownService } from "./known_service.ts";
 import { KnownAddresses } from "./layer2/addresses.ts";
 import { Layer2Places } from "./layer2/places.ts";
+import { SkippedServices } from "./skipped_services.ts";
 
 /**
  * Time for a node with a new endpoint to announce its route, and for the routers to use it, before the node with the
@@ -118,10 +119,14 @@ export class Announcements {
   #nodeAddresses = new NodeAddresses([]);
   #hasDecided = false;
 
-  constructor(options: AnnouncementsOptions) {
+  constructor(
+    options: AnnouncementsOptions,
+    private readonly skipped = new SkippedServices(),
+  ) {
     this.#options = options;
     const services = {
       groups: this.#groups,
+      skipped,
       announced: (key: string) => this.announced(key),
       incumbentOf: (key: string) => this.incumbentOf(key),
       isUnproven: (key: string) => this.#isUnproven(key),
@@ -171,7 +176,13 @@ export class Announcements {
     if (isEverything || change === "any" || change.some(({ name }) => name === node)) this.#markAll();
   }
 
+  /** A Service that is skipped counts as deleted. */
   #readService(key: string, row: KnownService, arePoolsNew = false): void {
+    this.skipped.attempt([key], () => this.#setKnown(key, row, arePoolsNew));
+    if (this.skipped.has(key)) this.#setKnown(key, unknownService, false);
+  }
+
+  #setKnown(key: string, row: KnownService, arePoolsNew: boolean): void {
     const before = this.known(key);
     const isViewNew = arePoolsNew || row.view !== (this.#known.get(key)?.stored ?? before.view);
     const view = isViewNew ? this.#announcedView(key, row.view, before.view) : before.view;
@@ -382,7 +393,8 @@ export class Announcements {
     const isBgpInUse =
       this.#config.bgpAdvertisements.length > 0 || !this.#routes.isEmpty || this.#terminating.size > 0;
     for (const key of isBgpInUse ? this.#marked : []) {
-      const change = this.#routes.set(key, this.#bgp(key, node, now), now.steadyMs);
+      const announcement = this.skipped.attempt([key], () => this.#bgp(key, node, now)) ?? { routes: [] };
+      const change = this.#routes.set(key, announcement, now.steadyMs);
       if (change) routes.push(change);
     }
     for (const change of this.#routes.takeBatch(now.steadyMs)) routes.push(change);
@@ -391,7 +403,16 @@ export class Announcements {
     this.#marked.clear();
     this.#leftAddresses.clear();
     this.#hasDecided = true;
+    this.#dropSkipped();
     return { ...layer2, routes };
+  }
+
+  /** The next decision withdraws the addresses of the Services that have thrown in this one. */
+  #dropSkipped(): void {
+    for (const key of this.skipped.keys()) {
+      this.#terminating.delete(key);
+      if (this.#known.has(key)) this.#setKnown(key, unknownService, false);
+    }
   }
 
   #bgp(key: string, node: NodeFacts | undefined, now: Moment): BgpAnnouncement {

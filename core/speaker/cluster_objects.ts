@@ -1,7 +1,8 @@
 import type { Config } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { LocalPod, NodeView, ReadyPods } from "#core/ipam/mod.ts";
 import { neverSame, Table } from "#core/table/mod.ts";
-import type { EventOf } from "./events.ts";
+import { type EventOf, log } from "./events.ts";
 import { type KnownService, updateService } from "./known_service.ts";
 import { essentialPart, type Handlers, type Inputs, type ViewOf } from "./part.ts";
 
@@ -34,7 +35,17 @@ class ClusterObjects {
     node: ({ name, view }) => {
       this.#objects.nodes.put(name, view);
     },
-    service: ({ service, view }) => updateService(this.#objects.services, service, { view }),
+    service: ({ service, view, previous }) => {
+      updateService(this.#objects.services, service, { view });
+      const addresses = view?.unreadableIngress;
+      if (!addresses || isEqual(addresses, previous?.unreadableIngress)) return;
+      return [
+        log("warn", "the status of a Service has an invalid address, which is not announced", {
+          service,
+          addresses,
+        }),
+      ];
+    },
     incumbent: (event, view) => this.#setIncumbent(event, view),
     "cluster-ip-block": ({ block }) => {
       this.#objects.otherBlocks.put(block, true);

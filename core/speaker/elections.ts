@@ -1,8 +1,10 @@
+import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { Announcements } from "./announcements.ts";
 import type { EventOf } from "./events.ts";
 import { essentialPart, type Handlers, type Inputs, type ViewOf, type Yields } from "./part.ts";
 import type { SpeakerSettings } from "./settings.ts";
+import type { SkippedServices } from "./skipped_services.ts";
 import type { ProvidedValues } from "./values.ts";
 
 /** After a decision, changes of Services wait, because the data plane's orders are compared as a whole. */
@@ -19,7 +21,7 @@ export const electionsPart = essentialPart({
   inputs,
   provides: ["announcements", "decision"],
   from: "joining",
-  create: ({ settings }) => new Elections(settings),
+  create: ({ settings, skipped }) => new Elections(settings, skipped),
 });
 
 /** What this node announces, at layer 2 and over BGP. */
@@ -34,13 +36,19 @@ class Elections {
   #decideAt: SteadyMs = Infinity;
   #backups = "";
 
-  constructor({ nodeName: node, ignoreExcludeLabel, loadBalancerClass, recordOnly }: SpeakerSettings) {
-    this.#announcements = new Announcements({
-      node,
-      ignoreExcludeLabel,
-      loadBalancerClass,
-      checksProxy: !recordOnly,
-    });
+  constructor(
+    { nodeName: node, ignoreExcludeLabel, loadBalancerClass, recordOnly }: SpeakerSettings,
+    skipped: SkippedServices,
+  ) {
+    this.#announcements = new Announcements(
+      {
+        node,
+        ignoreExcludeLabel,
+        loadBalancerClass,
+        checksProxy: !recordOnly,
+      },
+      skipped,
+    );
   }
 
   readonly handles: Handlers<ElectionsView> = {
@@ -73,6 +81,8 @@ class Elections {
     const { layer2 = [], routes = [], areBackupsChanged } = this.#isElecting ? announcements.decide(now) : {};
     this.#decision = { services: announcements.takeChanged(), layer2, routes };
     if (!this.#isElecting) return;
+    // If every Service throws, the bug is in the elections and not in the Services, and it must not be swallowed.
+    assert(announcements.serviceCount > 0 || view.skipped.size <= 1, "the elections work for some Service");
 
     if (areBackupsChanged) yield* this.#sendBackups();
     yield* [{ do: "check-proxy", checks: announcements.proxyChecks() }, { do: "count-decision" }];

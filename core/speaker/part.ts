@@ -15,6 +15,7 @@ import type { KernelState } from "#core/kernel/mod.ts";
 import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import type { EventOf, SpeakerAction, SpeakerEvent } from "./events.ts";
 import type { KernelTables, SpeakerSettings } from "./settings.ts";
+import type { SkippedServices } from "./skipped_services.ts";
 import type { AppliedState, ProvidedValues, Requests, SpeakerPhase, ValueName, Values } from "./values.ts";
 
 /** The declared inputs of a part. */
@@ -32,6 +33,8 @@ export type View<Reads extends ValueName = never, Needs extends ValueName = neve
   readonly now: Moment;
   readonly settings: SpeakerSettings;
   readonly tables: KernelTables;
+  /** A part does its work for one Service through this, so that one bad object harms only itself. */
+  readonly skipped: SkippedServices;
   /** Returns whether one of these values has changed since the part last asked about it. It is true the first time. */
   readonly changed: (...names: Needs[]) => boolean;
 };

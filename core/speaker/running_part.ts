@@ -6,6 +6,7 @@ import type { SteadyMs } from "#core/time/mod.ts";
 import type { SpeakerAction, SpeakerEvent } from "./events.ts";
 import type { Actions, Part, PartDefinition, View } from "./part.ts";
 import type { SharedValues } from "./shared_values.ts";
+import { SkippedServices } from "./skipped_services.ts";
 import {
   type ProvidedValues,
   phases,
@@ -16,6 +17,9 @@ import {
 } from "./values.ts";
 
 type Instance = Part<View, keyof ProvidedValues> & Partial<Requests>;
+
+/** An optional part that throws for more Services than this has a bug of its own, and is stopped. */
+const skippedServicesMax = 16;
 
 /** What all parts of one speaker share. */
 export interface PartContext extends Pick<View, "now" | "settings" | "tables"> {
@@ -28,6 +32,7 @@ export interface PartContext extends Pick<View, "now" | "settings" | "tables"> {
 /** Runs one part by its declaration: keeps its view current, knows when it must decide, and publishes what it provides. */
 export class RunningPart {
   readonly inputs: readonly ValueName[];
+  readonly skipped: SkippedServices;
   readonly #view: View;
   readonly #needs: ReadonlySet<ValueName>;
   readonly #phases: ReadonlySet<string>;
@@ -60,7 +65,10 @@ export class RunningPart {
     this.#phases = new Set(phases.slice(phases.indexOf(from)));
     const changed = (...names: ValueName[]): boolean =>
       names.filter((each) => this.#unasked.delete(each)).length > 0;
-    this.#view = { now, settings, tables, changed };
+    this.skipped = definition.fallbacks
+      ? new SkippedServices(name, context.actions, skippedServicesMax)
+      : new SkippedServices(undefined, context.actions);
+    this.#view = { now, settings, tables, changed, skipped: this.skipped };
     for (const input of this.inputs) this.#readInput(input);
     // The kernel gets the parts' states in the order of their rows, so each row exists from the start.
     this.#requestKernelState(undefined);
@@ -162,7 +170,11 @@ export class RunningPart {
     if (!this.#mayHaveNews) return false;
     this.#mayHaveNews = false;
     const before = this.#news;
-    this.#news = this.call((part, view) => [part.report && newsIn(part.report(view)), part.news?.(view)]);
+    this.#news = this.call((part, view) => [
+      part.report && newsIn(part.report(view)),
+      part.news?.(view),
+      this.skipped.size,
+    ]);
     return !isEqual(before, this.#news);
   }
 
@@ -238,6 +250,7 @@ export class RunningPart {
 
   #withdraw(): void {
     const { definition, context } = this;
+    this.skipped.retryAll();
     this.#canDecide = false;
     this.#handlers = undefined;
     this.#tables = [];

@@ -21,6 +21,9 @@ import type { ValueName, Values } from "./values.ts";
  */
 const decidingEvents = new Set<SpeakerEvent["type"]>(["tick", "synced", "settled", "kernel-found", "tried"]);
 
+/** A controller accepts no longer list. */
+const reportedSkipsMax = 1_024;
+
 type Create<Name extends PartName> = (typeof parts)[Name]["create"];
 /** An optional part may be turned off or stopped, and then gives no answer. */
 type Answer<Name extends PartName, Result> = (typeof parts)[Name]["fallbacks"] extends undefined
@@ -74,6 +77,7 @@ export class Speaker {
     if (event.type === "drivers-stopped") this.#driversStopped(event);
     if (event.type === "tick" && !this.view.isStopped) this.#context.supervisor.tick(now.steadyMs);
     this.#distributeChanges();
+    this.#retrySkipped(event);
     this.#handle(event);
     if (decidingEvents.has(event.type)) this.#decide(now.steadyMs);
     const changes = actions.flatMap((action) => (action.do === "record-change" ? action.change : []));
@@ -117,11 +121,23 @@ export class Speaker {
     this.#context.now = now;
     const reports = this.#parts.map((part) => part.report());
     const stopped = this.stoppedFeatures();
-    return Object.assign({ stoppedFeatures: stopped.length > 0 ? stopped : undefined }, ...reports);
+    const skipped = this.#parts.flatMap((part) => part.skipped.list()).slice(0, reportedSkipsMax);
+    const failures = {
+      stoppedFeatures: stopped.length > 0 ? stopped : undefined,
+      skippedServices: skipped.length > 0 ? skipped : undefined,
+    };
+    return Object.assign(failures, ...reports);
   }
 
   state(): SpeakerState {
     return { ...this.summary(), ...listsIn(this.tables) };
+  }
+
+  #retrySkipped(event: SpeakerEvent): void {
+    if (event.type === "config") for (const { skipped } of this.#parts) skipped.retryAll();
+    if (event.type !== "service" && event.type !== "endpoints") return;
+    const isDeleted = event.type === "service" && !event.view;
+    for (const { skipped } of this.#parts) if (skipped.size > 0) skipped.retry(event.service, { isDeleted });
   }
 
   #handle(event: SpeakerEvent): void {

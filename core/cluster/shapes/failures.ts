@@ -14,5 +14,8 @@ export const stoppedFeatureSchema = v.object({
 export const skippedServiceSchema = v.object({
   service: about("The Service that is skipped, because handling it throws an exception", text),
   error: about("The message of the exception", text),
+  feature: v.optional(
+    about("Set if only this optional feature skips the Service, which is still announced", text),
+  ),
 });
 export type SkippedService = v.InferOutput<typeof skippedServiceSchema>;

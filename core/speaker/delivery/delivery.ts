@@ -17,6 +17,7 @@ import {
   Failures,
   isPassing,
   neighbourPort,
+  type WantedRow,
 } from "#core/delivery/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
@@ -153,7 +154,10 @@ class Delivery {
     this.#follow(view);
     if (this.#updateAt() <= now) this.#update(view);
     if (this.#isOn && (isFirst || table.nextDeadline() <= now)) {
-      const requests = table.tick(now, (row) => planOf(row, this.#sources, view));
+      const requests = table.tick(
+        now,
+        (row) => view.skipped.attempt([row.service], () => planOf(row, this.#sources, view)) ?? "no-sender",
+      );
       if (requests.length > 0) yield { do: "send-tries", requests };
     }
     for (const service of table.tried) this.#prove(service, view);
@@ -261,8 +265,8 @@ class Delivery {
 
   #setRows(service: string, view: DeliveryView): void {
     const { table } = this;
-    const wanted =
-      this.#wanted?.read(service, () => wantedRows(service, table.of(service), this.#sources, view)) ?? [];
+    const rowsOf = (): WantedRow[] => wantedRows(service, table.of(service), this.#sources, view);
+    const wanted = this.#wanted?.read(service, () => view.skipped.attempt([service], rowsOf)) ?? [];
     // Without the check, only a stand-in needs rows.
     table.set(service, this.#isOn ? wanted : wanted.filter(({ tenant }) => tenant), view.now.steadyMs);
     table.tried.add(service);

@@ -14,6 +14,7 @@ import { ElectionGroup, Electorate, elect, planSpread } from "#core/l2/election/
 import { exactInterface, matchesInterface } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { type Moment, momentAt, type SteadyMs, type WallMs } from "#core/time/mod.ts";
+import type { SkippedServices } from "../skipped_services.ts";
 import type { KnownAddress, KnownAddresses } from "./addresses.ts";
 
 /*
@@ -38,6 +39,7 @@ const noInterfaces: readonly string[] = [];
 /** What the elections need to know about Services. */
 export interface ServiceSource {
   readonly groups: AddressGroups;
+  readonly skipped: SkippedServices;
   announced(service: string): AnnouncedService | undefined;
   incumbentOf(service: string): string | undefined;
   /** Whether it is not proven yet that this node serves the Service. */
@@ -157,7 +159,7 @@ export class Layer2Places {
     const changes: Layer2Change[] = [];
     const { backupsVersion } = this.#decided;
     for (const [group, electionGroup] of this.#groupsToDecide(services).values())
-      this.#decideGroup(group, electionGroup, changes);
+      this.#services.skipped.attempt(group.services, () => this.#decideGroup(group, electionGroup, changes));
     for (const address of leftAddresses) {
       const known = this.#addresses.get(address);
       if (!known || this.#services.groups.isHeld(address)) continue;
@@ -182,7 +184,8 @@ export class Layer2Places {
       isSpreadTouched ||= this.#spread.size > 0;
       this.#decided.forget(key);
       if (!group || open.has(group.firstAddress)) continue;
-      const electionGroup = this.#electionGroup(group);
+      const electionGroup = this.#services.skipped.attempt(group.services, () => this.#electionGroup(group));
+      if (!electionGroup) continue;
       open.set(group.firstAddress, [group, electionGroup]);
       isSpreadTouched ||= electionGroup.policy.spreadBy !== undefined;
     }

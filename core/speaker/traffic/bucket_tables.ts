@@ -139,7 +139,8 @@ class BucketTables {
     // The loop also visits the Services that are added to the set meanwhile.
     for (const service of open) {
       const before = known.get(service) ?? [];
-      const after = this.#rulesOf(service, before, view);
+      const after = view.skipped.attempt([service], () => this.#rulesOf(service, before, view)) ?? [];
+      if (view.skipped.has(service)) for (const times of [this.#ending, this.#young]) times.delete(service);
       for (const { address } of [...before, ...after])
         for (const holder of view.announcements.holdersOf(address)) open.add(holder);
       if (isEqual(before, after)) continue;

@@ -86,7 +86,11 @@ class DeadPods {
     const ports = [...Map.groupBy(this.#dead, ({ service }) => service)].flatMap(([key, dead]) => {
       const slices = [...(view.readyPods.get(key) ?? []), ...dead.map(({ slice }) => slice)];
       const service = view.services.get(key)?.view;
-      return service ? steeredPorts(service, view.announcements.addressesOf(key), slices, deadNodes) : [];
+      const addresses = view.announcements.addressesOf(key);
+      return (
+        view.skipped.attempt([key], () => service && steeredPorts(service, addresses, slices, deadNodes)) ??
+        []
+      );
     });
     const mayReturn = ports.length > 0 && !isSettled;
     this.#trying = isOn && deadNodes.size === 0 ? untried : new Set();

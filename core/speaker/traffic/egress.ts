@@ -141,7 +141,10 @@ class Egress {
     const { isPending, error } = kernelStatus(view, this.kernel);
     const plan = new Plan();
     const all = this.#asking.size > 0 ? this.#sources(view) : [];
-    for (const source of all) this.#planSource(source, view, plan);
+    for (const source of all) {
+      const services = source.services.map(([key]) => key);
+      view.skipped.attempt(services, () => this.#planSource(source, view, plan));
+    }
     this.usedGateways = plan.gateways;
     const rules: EgressRules = {
       sources: plan.sources,
