@@ -26,7 +26,7 @@ import type { AddressText } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { neverSame, type Rows, Table } from "#core/table/mod.ts";
 import { type Moment, momentAt, type SteadyMs } from "#core/time/mod.ts";
-import { type ProxyCheckResult, ProxyProofs } from "./delivery/proxy_proofs.ts";
+import { type ProxyCheck, type ProxyCheckResult, ProxyProofs } from "./delivery/proxy_proofs.ts";
 import { type KnownService, unknownService } from "./known_service.ts";
 import { KnownAddresses } from "./layer2/addresses.ts";
 import { Layer2Places } from "./layer2/places.ts";
@@ -58,18 +58,6 @@ export interface AnnouncementChanges {
   readonly routes: readonly RouteChange[];
   /** {@link Announcements.backups} may have changed. */
   readonly areBackupsChanged: boolean;
-}
-
-/**
- * A check whether kube-proxy on this node serves a Service, by the health check port or by a connection to the Service.
- */
-export interface ProxyCheck {
-  /** `namespace/name`. */
-  readonly service: string;
-  readonly healthCheckNodePort?: number;
-  readonly address: string;
-  /** A TCP port of the Service, if it has one. */
-  readonly port?: number;
 }
 
 /** The nodes to which a node with terminating Pods leaves a Service. */

@@ -8,9 +8,9 @@
  * ```
  */
 
-export { Announcements, type ProxyCheck } from "./announcements.ts";
+export { Announcements } from "./announcements.ts";
 export * from "./data_plane.ts";
-export type { ProxyCheckResult } from "./delivery/proxy_proofs.ts";
+export type { ProxyCheck, ProxyCheckResult } from "./delivery/proxy_proofs.ts";
 export type {
   BfdState,
   FoundAreas,

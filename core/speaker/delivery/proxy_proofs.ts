@@ -1,5 +1,17 @@
 import type { SteadyMs } from "#core/time/mod.ts";
 
+/**
+ * A check whether kube-proxy on this node serves a Service, by the health check port or by a connection to the Service.
+ */
+export interface ProxyCheck {
+  /** `namespace/name`. */
+  readonly service: string;
+  readonly healthCheckNodePort?: number;
+  readonly address: string;
+  /** A TCP port of the Service, if it has one. */
+  readonly port?: number;
+}
+
 /** The state of a Service in this node's kube-proxy. */
 export type ProxyCheckResult =
   /** It sends traffic to an endpoint on this node. */
