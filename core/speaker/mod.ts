@@ -22,6 +22,8 @@ export type {
   SpeakerEvent,
 } from "./events.ts";
 export type { GossipMember, Members, SpeakerPod } from "./members/members.ts";
+export type { PartDefinition } from "./part.ts";
+export { feedbackLoops, parts } from "./parts.ts";
 export type { KernelTables, SpeakerSettings } from "./settings.ts";
 export { waitingDelayMs } from "./settings.ts";
 export { Speaker } from "./speaker.ts";
