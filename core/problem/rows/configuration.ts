@@ -189,6 +189,14 @@ export const configurationRows = {
     },
     remedy: correctValue,
   },
+  "dhcp.host-name-malformed": {
+    ...editable,
+    text: {
+      en: 'metallb.io/dhcp-host-name is "{value}", so it has no effect: a host name has 1 to 63 letters, digits and hyphens, with no hyphen at either end',
+      ko: 'metallb.io/dhcp-host-name 값이 "{value}"이므로 효과가 없습니다. 호스트 이름에는 영문자, 숫자, 하이픈으로 1~63자를 쓸 수 있으며 하이픈은 양 끝에 올 수 없습니다',
+    },
+    remedy: correctValue,
+  },
   "annotation.foreign-unmet": {
     ...editable,
     text: {

@@ -119,8 +119,6 @@ export const addressesTexts = {
   "dhcp.ended": 'pool "{pool}" no longer has a DHCP lease of {address}',
   "address.kept-sharing":
     "address {address} is kept for a moment, so that the Services that share it can be changed too: {details}",
-  "dhcp.host-name-malformed":
-    'metallb.io/dhcp-host-name is "{value}"; allowed are 1 to 63 letters, digits and hyphens, with no hyphen at either end',
   "dhcp.host-name": 'the DHCP client sends the host name "{hostName}"',
   "dhcp.host-name-taken":
     'the host name "{hostName}" of metallb.io/dhcp-host-name is not used, because Service {holder} has it; choose another',

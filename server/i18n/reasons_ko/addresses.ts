@@ -125,8 +125,6 @@ export const addressesKo = {
   "dhcp.ended": '"{pool}" 풀에 {address} 주소의 DHCP 임대가 더 이상 없습니다',
   "address.kept-sharing":
     "{address} 주소를 공유하는 다른 서비스도 변경할 수 있도록 이 주소를 잠시 유지합니다: {details}",
-  "dhcp.host-name-malformed":
-    'metallb.io/dhcp-host-name 값이 "{value}"입니다. 영문자, 숫자, 하이픈으로 1~63자를 쓸 수 있으며 하이픈은 양 끝에 올 수 없습니다',
   "dhcp.host-name": 'DHCP 클라이언트가 보내는 호스트 이름은 "{hostName}"입니다',
   "dhcp.host-name-taken":
     'metallb.io/dhcp-host-name의 호스트 이름 "{hostName}"은(는) {holder} 서비스가 쓰고 있어 사용하지 않습니다. 다른 이름을 지정하세요',
