@@ -121,7 +121,8 @@ test("encodeDumpRequest() is a netlink header and a zeroed ifinfomsg", () => {
 });
 
 test.skipIf(process.platform !== "linux")("LinkMonitor lists the interfaces of this machine", () => {
-  const { monitor, events } = LinkMonitor.open();
+  const monitor = new LinkMonitor();
+  const { events } = monitor.list();
   const names = events.flatMap((event) => (event.type === "link" ? [event.link.name] : []));
   expect(names).toContain("lo");
   expect(Array.isArray(monitor.read())).toBeTrue();

@@ -37,8 +37,11 @@ const types: Readonly<Record<string, string>> = {
 
 /** Reads by netlink. Fields that the data plane does not need come from sysfs, and are missing without it. */
 export function readInterfaces(): Interface[] {
-  const { monitor, events } = LinkMonitor.open();
+  const monitor = new LinkMonitor();
+  const { events, failure } = monitor.list();
   monitor.close();
+  // iproute2 also prints what it has got, with a warning.
+  if (failure) console.error(`Warning: the list of interfaces may be incomplete: ${failure}`);
   const links = events.flatMap((event) => (event.type === "link" ? [event.link] : []));
   const addresses = events.filter((event) => event.type === "address");
   const nameOf = (index: number | undefined) => links.find((link) => link.index === index)?.name;

@@ -14,6 +14,10 @@ import type { UsableLink } from "./port_protocol.ts";
 
 /** Events report every change; the rescan repairs the effects of a lost event. */
 const defaultRescanMs = 10_000;
+/** The pause after a failed listing. It doubles up to the interval of the rescan. */
+const firstRetryMs = 50;
+/** Single failures are normal on a node whose Pods come and go. */
+const failuresToReport = 5;
 /** fe80::/10 (RFC 4291 §2.4), as `formatAddress()` writes it. */
 const linkLocalText = /^fe[89ab][0-9a-f]:/;
 
@@ -21,9 +25,12 @@ const linkLocalText = /^fe[89ab][0-9a-f]:/;
 export class InterfaceWatch implements Source, Timed {
   readonly slackMs = checkSlackMs;
   readonly #excluded: RegExp | undefined;
-  #monitor: LinkMonitor;
+  readonly #monitor = new LinkMonitor();
   #table = new LinkTable();
   #nextRescanAt: SteadyMs;
+  /** The number of listings in a row that have failed. */
+  #failures = 0;
+  #hasLostEvents = false;
   #reported = "";
   #reportedAnswers = "[]";
   /** No event reports them, so they are read at each rescan. */
@@ -38,7 +45,6 @@ export class InterfaceWatch implements Source, Timed {
   ) {
     this.#excluded = compileExclusions(excluded);
     this.#nextRescanAt = now;
-    this.#monitor = LinkMonitor.open().monitor;
   }
 
   get fd(): number {
@@ -48,11 +54,13 @@ export class InterfaceWatch implements Source, Timed {
   serve(now: SteadyMs): void {
     const events = this.#monitor.read();
     if (events === "overrun") {
-      // Any interface may have been deleted and created again, even with the same name and index.
-      this.changed([], []);
-      this.#rebuild(this.#reopen(), now);
-      return;
-    }
+      this.#hasLostEvents = true;
+      // During a series of failures the pause applies, so that this thread does not spend its time on listings.
+      if (this.#failures === 0) this.tick(now);
+    } else this.#apply(events);
+  }
+
+  #apply(events: readonly LinkEvent[]): void {
     let isChanged = false;
     for (const event of events) {
       isChanged = this.#table.apply(event) || isChanged;
@@ -70,18 +78,24 @@ export class InterfaceWatch implements Source, Timed {
 
   /** Keeps its socket: while connections use up the descriptors of the process, it would get no other. */
   tick(now: SteadyMs): void {
-    this.#rebuild(this.#monitor.list() ?? this.#reopen(), now);
+    const { events, failure } = this.#monitor.list();
+    if (failure === undefined) this.#rebuild(events, now);
+    else this.#retryLater(events, failure, now);
   }
 
-  /** Lists everything on a new socket, because an overrun socket has lost events. */
-  #reopen(): LinkEvent[] {
-    this.close();
-    const { monitor, events } = LinkMonitor.open();
-    this.#monitor = monitor;
-    return events;
+  /** The known interfaces stay in use, and those that the listing has found are added. */
+  #retryLater(events: readonly LinkEvent[], failure: string, now: SteadyMs): void {
+    this.#apply(events);
+    this.#nextRescanAt = now + Math.min(this.rescanMs, firstRetryMs * 2 ** this.#failures);
+    if (++this.#failures === failuresToReport)
+      this.report({ type: "problem", message: `Cannot list all interfaces, and will try again: ${failure}` });
   }
 
   #rebuild(events: readonly LinkEvent[], now: SteadyMs): void {
+    // Any interface may have been deleted and created again, even with the same name and index.
+    if (this.#hasLostEvents) this.changed([], []);
+    this.#hasLostEvents = false;
+    this.#failures = 0;
     this.#nextRescanAt = now + this.rescanMs;
     this.#routes = linkRoutes();
     this.#table = new LinkTable();

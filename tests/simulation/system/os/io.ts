@@ -173,20 +173,23 @@ export class DatagramSocket extends BoundUdp implements Like<real.DatagramSocket
 export class LinkMonitor extends Readable<LinkEvent> implements Like<real.LinkMonitor> {
   #ipv6 = this.process.host.ipv6;
 
-  static open(): { monitor: LinkMonitor; events: LinkEvent[] } {
-    const monitor = new LinkMonitor();
-    monitor.process.host.linkMonitors.add(monitor.#changed);
-    return { monitor, events: monitor.list() };
+  constructor() {
+    super();
+    this.process.host.linkMonitors.add(this.#changed);
   }
 
   readonly #changed = (): void => {
     const { ipv6 } = this.process.host;
     if (ipv6 !== this.#ipv6) this.push({ type: "address-gone", index: eth0, address: this.#ipv6 });
     this.#ipv6 = ipv6;
-    for (const event of this.list()) this.push(event);
+    for (const event of this.#present()) this.push(event);
   };
 
-  list(): LinkEvent[] {
+  list(): { events: LinkEvent[] } {
+    return { events: this.#present() };
+  }
+
+  #present(): LinkEvent[] {
     const { mac, hasCarrier, address, ipv6, linkLocal } = this.process.host;
     const link = {
       index: eth0,
