@@ -84,6 +84,12 @@ export function errnoName(errno: number): string {
 
 export const { EINTR, EAGAIN, ENOENT, ENOMEM, EADDRINUSE, ENETDOWN, ENOBUFS, ETIMEDOUT, EINPROGRESS } =
   constants.errno;
+
+/** Whether the same call can succeed a moment later: a signal has interrupted it, or the kernel was short of memory. */
+export function isTemporary(errno: number): boolean {
+  return errno === EINTR || errno === EAGAIN || errno === ENOMEM || errno === ENOBUFS;
+}
+
 /** Values for Linux on x86-64 and arm64, with the names of the C headers. */
 export const SOCK_STREAM = 1;
 export const SOCK_DGRAM = 2;

@@ -15,6 +15,7 @@ export { EventFd } from "./eventfd.ts";
 export { groupsOf, Ipv6Groups } from "./ipv6_groups.ts";
 export { compileOnlyWhileBusy } from "./jit.ts";
 export { readKernelFile } from "./kernel_file.ts";
+export { withLastResult } from "./last_result.ts";
 export { errnoName, SystemError } from "./libc.ts";
 export { createLogger, type Logger, type LogLevel } from "./log.ts";
 export { MemoryBlock, type Region } from "./memory.ts";

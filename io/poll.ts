@@ -1,4 +1,4 @@
-import { EINTR, libc, SystemError } from "./libc.ts";
+import { isTemporary, libc, SystemError } from "./libc.ts";
 import { MemoryBlock, type Region } from "./memory.ts";
 
 const POLLIN = 0x1;
@@ -29,7 +29,7 @@ export class PollSet {
     const result = this.#libc.poll(this.#entries.pointer, this.#count, timeout);
     if (result !== -1) return;
     const errno = this.#libc.errno();
-    if (errno !== EINTR) throw new SystemError("wait for input", "poll", errno);
+    if (!isTemporary(errno)) throw new SystemError("wait for input", "poll", errno);
     for (let index = 0; index < this.#count; index++)
       this.#entries.view.setInt16(index * entryBytes + 6, 0, true);
   }

@@ -1,5 +1,7 @@
 import { expect, test } from "bun:test";
 import { EventFd, MemoryBlock, PollSet } from "./mod.ts";
+import { isReadable } from "./socket.ts";
+import { EINTR, ENOMEM, failCalls } from "./testing/mod.ts";
 
 test("PollSet reports which descriptor is ready, and an EventFd rings until it is silenced", () => {
   const [first, second] = [new EventFd(), new EventFd()];
@@ -42,4 +44,19 @@ test("MemoryBlock carves aligned regions that do not overlap, and no more than i
   expect(second.bytes).toEqual(new Uint8Array(5));
   expect(second.view.byteLength).toBe(5);
   expect(() => block.carve(2_000)).toThrow("Cannot carve 2000 bytes: 1984 are free");
+});
+
+test.each([
+  ["EINTR", EINTR],
+  ["ENOMEM", ENOMEM],
+])("a poll that fails with %s is repeated", (_, errno) => {
+  const bell = new EventFd();
+  bell.ring();
+  const poll = new PollSet();
+  poll.watch([bell.fd]);
+  using _failing = failCalls("poll", errno, 2);
+  poll.wait(0);
+  expect(poll.isReady(0)).toBeFalse();
+  expect(isReadable(bell.fd, 0)).toBeTrue();
+  bell.close();
 });

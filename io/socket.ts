@@ -4,8 +4,8 @@ import {
   AF_INET6,
   AF_NETLINK,
   check,
-  EINTR,
   IPPROTO_TCP,
+  isTemporary,
   libc,
   SOCK_CLOEXEC,
   SOCK_NONBLOCK,
@@ -140,7 +140,7 @@ function awaitEvents(fd: number, events: number, timeoutMs: number): boolean {
   value.view.setInt32(4, events, true);
   for (;;) {
     const result = libc().poll(value.pointer, 1, timeoutMs);
-    if (result === -1 && libc().errno() === EINTR) continue;
+    if (result === -1 && isTemporary(libc().errno())) continue;
     return check(result, "look at a socket", "poll") > 0;
   }
 }

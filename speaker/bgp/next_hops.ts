@@ -10,7 +10,7 @@ import {
   parseAddress,
   sameAddress,
 } from "#core/net/mod.ts";
-import { readKernelFile } from "#io/mod.ts";
+import { readKernelFile, withLastResult } from "#io/mod.ts";
 
 /** Our end of a connection. */
 export interface LocalEnd {
@@ -113,9 +113,10 @@ export interface InterfaceAddress {
 }
 
 /** All addresses of this network namespace; for each interface the best next hops first. */
-export function interfaceAddresses(): InterfaceAddress[] {
-  return [...ipv4Addresses(), ...ipv6Addresses(readKernelFile("/proc/self/net/if_inet6"))];
-}
+export const interfaceAddresses: () => InterfaceAddress[] = withLastResult(
+  () => [...ipv4Addresses(), ...ipv6Addresses(readKernelFile("/proc/self/net/if_inet6"))],
+  [],
+);
 
 /** In the kernel's order: primary before secondary. */
 function ipv4Addresses(): InterfaceAddress[] {

@@ -1,6 +1,6 @@
 import type { Endpoint } from "#core/membership/memberlist/mod.ts";
 import { RateLimit } from "#core/rate/mod.ts";
-import { muteSocket } from "#io/mod.ts";
+import { muteSocket, SystemError } from "#io/mod.ts";
 
 /** How often a send is repeated after the error of an earlier one. */
 const repeatsMax = 8;
@@ -77,14 +77,29 @@ export class Datagrams {
   #admit(): boolean {
     if (this.#isClosed || this.#unmute) return false;
     if (this.#limit.admit(performance.now())) return true;
-    // Bun's types do not declare the descriptor.
-    const { fd } = this.socket as unknown as { fd: number };
-    muteSocket(fd, true);
+    this.#setMuted(true);
+    this.#unmuteLater();
+    return false;
+  }
+
+  #unmuteLater(): void {
     this.#unmute = setTimeout(() => {
       this.#unmute = undefined;
-      muteSocket(fd, false);
+      if (!this.#setMuted(false)) this.#unmuteLater();
     }, windowMs);
-    return false;
+  }
+
+  /** Returns false if the kernel refuses the filter. A flood makes it likely that the kernel is short of memory. */
+  #setMuted(isMuted: boolean): boolean {
+    // Bun's types do not declare the descriptor.
+    const { fd } = this.socket as unknown as { fd: number };
+    try {
+      muteSocket(fd, isMuted);
+      return true;
+    } catch (error) {
+      if (error instanceof SystemError) return false;
+      throw error;
+    }
   }
 }
 

@@ -1,4 +1,5 @@
-import { expect, test } from "bun:test";
+import { expect, jest, test } from "bun:test";
+import { ENOMEM, failCalls } from "#io/testing/mod.ts";
 import { Datagrams } from "./datagrams.ts";
 
 const local = { address: "127.0.0.1", port: 0 };
@@ -38,3 +39,29 @@ test("send() returns why a datagram cannot be sent, and does not throw", async (
   sender.close();
   expect(sender.send(Uint8Array.of(1), { address: "127.0.0.1", port: 9 })).toBe("closed");
 });
+
+test.skipIf(process.platform !== "linux")(
+  "a flooded socket receives again, also if the kernel refuses its filter at first",
+  async () => {
+    jest.useFakeTimers();
+    using _ = { [Symbol.dispose]: () => jest.useRealTimers() };
+    const heard = Promise.withResolvers<void>();
+    const receiver = await Datagrams.open(local, ([byte]) => byte === 2 && heard.resolve());
+    const sender = await Datagrams.open(local, () => {});
+    const to = { address: "127.0.0.1", port: receiver.port };
+    for (let count = 0; count < 5_000 && jest.getTimerCount() === 0; count++) {
+      sender.send(Uint8Array.of(1), to);
+      await new Promise(setImmediate);
+    }
+    {
+      using refusal = failCalls("setsockopt", ENOMEM);
+      jest.advanceTimersByTime(1_000);
+      expect(refusal.failed).toBe(1);
+    }
+    jest.advanceTimersByTime(1_000);
+    sender.send(Uint8Array.of(2), to);
+    await heard.promise;
+    sender.close();
+    receiver.close();
+  },
+);

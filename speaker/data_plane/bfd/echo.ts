@@ -47,7 +47,9 @@ export class Echo {
     const link = this.#linkTo(interfaceIndex, source.length === 4 ? "ipv4" : "ipv6", now);
     if (!link) return;
     this.#linkOf.set(session, link);
-    link.add(session, destination, source);
+    const add = () => link.add(session, destination, source);
+    // Without its filter the session would miss its own packets. The peer's next control packet opens the link again.
+    if (!this.#changeFilter(add, now)) this.#close(link, now);
   }
 
   send(session: DrivenSession, sequence: number): boolean {
@@ -59,7 +61,7 @@ export class Echo {
     const link = this.#linkOf.get(session);
     if (!link) return;
     this.#linkOf.delete(session);
-    link.remove(session);
+    this.#changeFilter(() => link.remove(session), now);
     session.apply({ type: "echoPath", isOpen: false }, now);
     if (link.users().length === 0) this.#close(link, now);
   }
@@ -67,6 +69,15 @@ export class Echo {
   close(): void {
     for (const link of this.#open.values()) link.close();
     this.#open.clear();
+  }
+
+  /** Returns false if the kernel refuses the new filter, as it does when it is short of memory. */
+  #changeFilter(change: () => void, now: SteadyMs): boolean {
+    const attempt = (): boolean => {
+      change();
+      return true;
+    };
+    return this.problems.attempt(now, attempt, "Cannot filter BFD echo packets") ?? false;
   }
 
   #linkTo(index: number, family: "ipv4" | "ipv6", now: SteadyMs): EchoLink | undefined {
