@@ -15,10 +15,15 @@ export interface ApiContext extends Runtime {
   readonly namespace: string;
 }
 
+/** An optional feature must pass every promise that nobody awaits to `spawn`. Otherwise its rejection ends the process. */
+export interface Spawning {
+  spawn(task: Promise<unknown>): void;
+}
+
 /** A task that sends events to the loop, or acts on their results. */
 export interface Context extends ApiContext {
   /** The objects as stored, with their versions. Writes are based on them; decisions are based on `loop.state`. */
   readonly caches: ControllerCaches;
-  readonly loop: EventLoop;
+  readonly loop: Pick<EventLoop, "state" | "send" | "subscribe">;
   readonly credentials?: Credentials | undefined;
 }

@@ -1,20 +1,16 @@
 import { hostname } from "node:os";
-import { createLogger, watchMemoryLimit } from "#io/mod.ts";
+import { createLogger } from "#io/mod.ts";
 import { type Clock, connectKubernetes, systemClock, watchForController } from "#k8s/mod.ts";
 import { type Probes, startWithProbes } from "#server/controller/mod.ts";
 import { ApiWatch } from "./api_watch.ts";
 import type { Context } from "./context.ts";
-import { DeadPodMarks } from "./dead_pod_marks.ts";
 import { EventLoop } from "./event_loop.ts";
-import { IncidentKeeper } from "./incidents/mod.ts";
+import { type ControllerContext, Features, LastingData, replicaFeatures } from "./features/mod.ts";
 import { Leadership } from "./leader/leadership.ts";
 import { LeaderRole } from "./leader/role.ts";
 import { ControllerMetrics } from "./metrics.ts";
 import type { ControllerOptions } from "./options.ts";
-import { openServers } from "./servers.ts";
-import { Shadow } from "./shadow/mod.ts";
-import { nodeAnswers, speakerFetch } from "./speaker_link.ts";
-import { SpeakerPolls } from "./speaker_polls.ts";
+import { createWebhookServer, openServers } from "./servers.ts";
 import { watchObjects } from "./watch_objects.ts";
 
 export interface RunningController {
@@ -56,7 +52,13 @@ async function start(
   const ended = new AbortController();
   const runtime = { log, clock, signal: ended.signal };
   const loop = new EventLoop(runtime, { loadBalancerClass });
-  const metrics = new ControllerMetrics(version, loop, clock);
+  const features = new Features(runtime, (stoppedFeatures) =>
+    loop.send({ type: "ownFailures", pod: podName, stoppedFeatures }),
+  );
+  const metrics = new ControllerMetrics(version, loop.state, clock, (collect) =>
+    features.call("metrics", collect),
+  );
+  metrics.watchFeatures(features);
   const apiWatch = new ApiWatch(runtime, loop);
   metrics.watchContact(apiWatch.contact);
   const connection = await connect({
@@ -78,46 +80,33 @@ async function start(
     speakerLabels,
     after: leadership.start(),
   });
-  const context: Context = { ...api, caches, loop, credentials: connection.credentials };
+  const watching: Context = { ...api, caches, loop, credentials: connection.credentials };
+  const context: ControllerContext = {
+    ...watching,
+    ...{ options, podName, connection, leadership, metrics, apiWatch, features },
+    lasting: new LastingData(runtime, options.historyFile),
+    webhooks: createWebhookServer({ ...watching, options, metrics, features }),
+  };
 
   watchObjects(context);
   apiWatch.start(caches, connection.ask);
-  const polls = isShadow
-    ? undefined
-    : new SpeakerPolls(context, speakerFetch(), connection.bearerToken, options.marksDeadPods);
-  const isMarking = options.marksDeadPods && !isShadow && !options.isWebhookOnly;
-  const marks = isMarking
-    ? new DeadPodMarks(context, { podName, through: connection.through, answers: nodeAnswers })
-    : undefined;
-  const shadow = isShadow ? new Shadow(context) : undefined;
-  const role = new LeaderRole(context, options, leadership, metrics);
-  const incidents = new IncidentKeeper(context, leadership, !isShadow && !options.isWebhookOnly);
-  const servers = await openServers({
-    ...context,
-    options,
-    connection,
-    leadership,
-    metrics,
-    apiWatch,
-    polls,
-    marks,
-    shadow,
-    incidents,
-  });
+  const role = new LeaderRole(context, leadership);
+  features.start(replicaFeatures, context);
+  const servers = await openServers(context);
   probes.waitingFor = servers.waitingFor;
   log.info("controller started", { version, namespace: api.namespace, port: servers.port });
-  watchMemoryLimit(runtime, (isFull) =>
-    loop.send({ type: "fullController", name: isFull ? podName : undefined }),
-  );
   role.run();
-  void shadow?.run();
 
   return {
     port: servers.port,
     secureMetricsPort: servers.secureMetricsPort,
     async stop() {
       if (ended.signal.aborted) return;
-      await Promise.race([Promise.all([role.flush(), incidents.flush()]), Bun.sleep(flushMaxMs)]);
+      const flushed = Promise.allSettled([
+        features.call("events", (recorder) => recorder.flush()),
+        features.call("incidents", (keeper) => keeper.flush()),
+      ]);
+      await Promise.race([flushed, Bun.sleep(flushMaxMs)]);
       await leadership.stop();
       ended.abort();
       metrics.stop();

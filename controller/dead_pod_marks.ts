@@ -26,7 +26,7 @@ import {
   type StoredPod,
   sleep,
 } from "#k8s/mod.ts";
-import type { Context } from "./context.ts";
+import type { Context, Runtime, Spawning } from "./context.ts";
 
 /** Times the number of failures. */
 const retryMs = 250;
@@ -42,6 +42,8 @@ export interface MarksDependencies {
   readonly through: Connection["through"];
   /** Whether anything answers at a speaker's address right now. The speakers' reports may be late. */
   answers(address: string): Promise<boolean>;
+  /** Runs the task that restores the Pods' readiness, with a runtime that outlasts this object. */
+  spawnRestore(task: (runtime: Runtime) => Promise<void>): void;
 }
 
 /**
@@ -54,7 +56,7 @@ export class DeadPodMarks {
   readonly #watches = new Map<string, AbortController>();
 
   constructor(
-    private readonly context: Context,
+    private readonly context: Context & Spawning,
     private readonly dependencies: MarksDependencies,
   ) {
     context.loop.send({ type: "marking" });
@@ -69,7 +71,7 @@ export class DeadPodMarks {
   }
 
   #follow(): void {
-    const { loop, clock, signal } = this.context;
+    const { loop, clock, signal, spawn } = this.context;
     const { begun, ended } = this.#deaths.follow(loop.state, clock.steady());
     for (const node of ended) {
       this.#watches.get(node)?.abort();
@@ -78,8 +80,8 @@ export class DeadPodMarks {
     for (const death of begun) {
       const watch = new AbortController();
       this.#watches.set(death.node, watch);
-      void this.#watch(death, AbortSignal.any([signal, watch.signal]));
-      void this.#undoOnReturn(death);
+      spawn(this.#watch(death, AbortSignal.any([signal, watch.signal])));
+      this.dependencies.spawnRestore((runtime) => this.#undoOnReturn(death, runtime));
     }
     const { heldBack } = this.#deaths;
     if (!isEqual(heldBack, loop.state.latest("marking")?.heldBack ?? []))
@@ -165,8 +167,8 @@ export class DeadPodMarks {
   }
 
   /** Runs beside the marking, whose last write may arrive after the node's return. */
-  async #undoOnReturn(death: Death<StoredPod>): Promise<void> {
-    const { loop, clock, log, signal } = this.context;
+  async #undoOnReturn(death: Death<StoredPod>, { clock, log, signal }: Runtime): Promise<void> {
+    const { loop } = this.context;
     const { node } = death;
     const due = () => death.toUndo(loop.state, clock.steady());
     for (let failures = 0; !signal.aborted && clock.steady() < death.undoUntil; ) {

@@ -1,3 +1,4 @@
+import type { Gauge } from "prom-client";
 import type { Clock } from "#clock/mod.ts";
 import type { ClusterEvent, ClusterState, ValidatedConfiguration } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
@@ -10,7 +11,7 @@ import {
   speakerRows,
 } from "#core/report/mod.ts";
 import { ComponentMetrics } from "#server/controller/mod.ts";
-import type { EventLoop } from "./event_loop.ts";
+import type { Context } from "./context.ts";
 
 /** The events upon which addresses are decided. */
 const decidedEvents: ReadonlySet<ClusterEvent["type"]> = new Set([
@@ -41,19 +42,34 @@ export class ControllerMetrics extends ComponentMetrics {
 
   #loaded: ValidatedConfiguration | undefined;
 
-  constructor(version: string, loop: EventLoop, clock: Pick<Clock, "now">) {
+  /** `runOptional` runs the code that reads the state. If that fails, a scrape still gets the metrics about the process. */
+  constructor(
+    version: string,
+    state: ClusterState,
+    clock: Pick<Clock, "now">,
+    private readonly runOptional: (collect: () => void) => void,
+  ) {
     super(version);
-    const { state } = loop;
     this.#pools(state.book);
     this.#holders(state.book);
     this.#services(state, clock);
     this.#configuration(state);
-    this.live("metallb_controller_speakers", "Speakers by whether they answer", ["answers"], (gauge) => {
-      const speakers = speakerRows(state);
-      const answering = speakers.filter((speaker) => speaker.answers).length;
-      gauge.set({ answers: "true" }, answering);
-      gauge.set({ answers: "false" }, speakers.length - answering);
-    });
+    this.#collected(
+      "metallb_controller_speakers",
+      "Speakers by whether they answer",
+      ["answers"],
+      (gauge) => {
+        const speakers = speakerRows(state);
+        const answering = speakers.filter((speaker) => speaker.answers).length;
+        gauge.set({ answers: "true" }, answering);
+        gauge.set({ answers: "false" }, speakers.length - answering);
+      },
+    );
+  }
+
+  /** Keeps the metrics about events up to date. */
+  follow(loop: Context["loop"]): void {
+    if (loop.state.configuration) this.#configured(loop.state.configuration);
     loop.subscribe(({ event }, tookMs) => {
       if (decidedEvents.has(event.type)) this.#reconcile.observe(tookMs / 1_000);
       if (event.type === "configuration") this.#configured(event.configuration);
@@ -82,6 +98,14 @@ export class ControllerMetrics extends ComponentMetrics {
     this.#failedPools.set(pool, (this.#failedPools.get(pool) ?? new Set()).add(pending.code));
   }
 
+  #collected(name: string, help: string, labelNames: string[], fill: (gauge: Gauge) => void): void {
+    this.live(name, help, labelNames, (gauge) => {
+      // A gauge without labels would otherwise report 0 while the feature is stopped.
+      gauge.remove({});
+      this.runOptional(() => fill(gauge));
+    });
+  }
+
   /** A configuration was loaded; the series of deleted pools are removed. */
   #configured(configuration: ValidatedConfiguration): void {
     const { config, issues } = configuration;
@@ -106,12 +130,12 @@ export class ControllerMetrics extends ComponentMetrics {
       ["metallb_allocator_ipv6_addresses", "IPv6 addresses", ["ipv6"]],
     ] as const;
     for (const [name, what, counted] of families) {
-      this.live(`${name}_total`, `Usable ${what} of the pool`, ["pool"], (gauge) => {
+      this.#collected(`${name}_total`, `Usable ${what} of the pool`, ["pool"], (gauge) => {
         for (const { pool, total } of book.allocator.poolUses()) {
           gauge.set({ pool: pool.name }, Number(counted.reduce((sum, family) => sum + total[family], 0n)));
         }
       });
-      this.live(`${name}_in_use_total`, `Distinct ${what} of the pool in use`, ["pool"], (gauge) => {
+      this.#collected(`${name}_in_use_total`, `Distinct ${what} of the pool in use`, ["pool"], (gauge) => {
         for (const { pool, used } of book.allocator.poolUses()) {
           gauge.set(
             { pool: pool.name },
@@ -121,19 +145,19 @@ export class ControllerMetrics extends ComponentMetrics {
       });
     }
     for (const [state, help] of policyStates) {
-      this.live(`metallb_allocator_addresses_${state}`, help, ["pool"], (gauge) => {
+      this.#collected(`metallb_allocator_addresses_${state}`, help, ["pool"], (gauge) => {
         for (const use of book.allocator.poolUses()) {
           gauge.set({ pool: use.pool.name }, Number(use[state].ipv4) + Number(use[state].ipv6));
         }
       });
     }
-    this.live(
+    this.#collected(
       "metallb_allocator_holding_bool",
       "1 while every pool has vanished and Services keep their addresses",
       [],
       (gauge) => gauge.set(book.isHolding ? 1 : 0),
     );
-    this.live(
+    this.#collected(
       "metallb_allocator_services_allocated_total",
       "Services that hold an address of the pool",
       ["pool"],
@@ -145,7 +169,7 @@ export class ControllerMetrics extends ComponentMetrics {
 
   #holders(book: ServiceBook): void {
     const labels = ["pool", "namespace", "service"];
-    this.live(
+    this.#collected(
       "metallb_allocator_ip_addresses_in_use_total",
       "Addresses that the Service holds",
       labels,
@@ -161,7 +185,7 @@ export class ControllerMetrics extends ComponentMetrics {
 
   #services(state: ClusterState, clock: Pick<Clock, "now">): void {
     const { pending } = state.byStatus;
-    this.live(
+    this.#collected(
       "metallb_controller_services",
       "Services by state: announced, partial (some nodes or peers are missing), unannounced, pending, elsewhere (not announced on purpose)",
       ["state"],
@@ -173,7 +197,7 @@ export class ControllerMetrics extends ComponentMetrics {
         if (elsewhere > 0) gauge.set({ state: "elsewhere" }, elsewhere);
       },
     );
-    this.live(
+    this.#collected(
       "metallb_controller_service_health",
       "1 for each Service with an address: it answers, is announced and not checked, or is down",
       ["service", "health"],
@@ -182,7 +206,7 @@ export class ControllerMetrics extends ComponentMetrics {
           if (health) gauge.set({ service, health }, 1);
       },
     );
-    this.live(
+    this.#collected(
       "metallb_controller_service_phase",
       "1 for each Service that is down as planned: starting or paused",
       ["service", "phase"],
@@ -191,7 +215,7 @@ export class ControllerMetrics extends ComponentMetrics {
           if (phase) gauge.set({ service, phase }, 1);
       },
     );
-    this.live(
+    this.#collected(
       "metallb_controller_node_failure_seconds",
       "Forecast: for how long the node's failure would affect Services, by cause; +Inf: until it is back",
       ["node", "cause"],
@@ -201,10 +225,10 @@ export class ControllerMetrics extends ComponentMetrics {
             if (!isAccepted) gauge.set({ node, cause }, seconds);
       },
     );
-    this.live("metallb_controller_services_pending", "Services that wait for an address", [], (gauge) =>
+    this.#collected("metallb_controller_services_pending", "Services that wait for an address", [], (gauge) =>
       gauge.set(pending.size),
     );
-    this.live(
+    this.#collected(
       "metallb_controller_service_pending_oldest_seconds",
       "Age of the Service that has waited longest; 0 without one",
       [],
@@ -219,7 +243,7 @@ export class ControllerMetrics extends ComponentMetrics {
   }
 
   #configuration(state: ClusterState): void {
-    this.live(
+    this.#collected(
       "metallb_controller_config_rejected",
       "Objects of the configuration that are rejected now",
       ["kind"],

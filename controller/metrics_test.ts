@@ -2,7 +2,7 @@ import { afterEach, describe, expect, test } from "bun:test";
 import { announcement, configOf, TestCluster } from "#core/cluster/testing/mod.ts";
 import { ManualClock } from "#k8s/testing/mod.ts";
 import { EventLoop } from "./event_loop.ts";
-import { isFailure } from "./leader/allocation.ts";
+import { isFailure } from "./leader/allocation_events.ts";
 import { ControllerMetrics } from "./metrics.ts";
 
 let stop = () => {};
@@ -11,7 +11,8 @@ afterEach(() => stop());
 function start() {
   const clock = new ManualClock(60_000);
   const loop = new EventLoop({ clock, signal: new AbortController().signal }, { loadBalancerClass: "" });
-  const metrics = new ControllerMetrics("1.2.3", loop, clock);
+  const metrics = new ControllerMetrics("1.2.3", loop.state, clock, (collect) => collect());
+  metrics.follow(loop);
   stop = () => metrics.stop();
   loop.subscribe(({ decisions }) => {
     for (const decision of decisions) if (decision.events.some(isFailure)) metrics.failed(decision);

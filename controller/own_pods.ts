@@ -1,13 +1,13 @@
 import { Deadline } from "#clock/mod.ts";
 import { createInformer, type Logger, onAnyChange, ownPodView, podRefusalView, resources } from "#k8s/mod.ts";
-import type { Context } from "./context.ts";
+import type { Context, Spawning } from "./context.ts";
 
 const quiet: Logger = { debug() {}, info() {}, warn() {}, error() {} };
 const loadMaxMs = 1_500;
 const unusedMs = 300_000;
 
 /** For the console. Each call of the result keeps {@link watchOwnPods} going for a while, so it costs nothing at rest. */
-export function ownPodsOnDemand(context: Context): () => Promise<void> {
+export function ownPodsOnDemand(context: Context & Spawning): () => Promise<void> {
   let ended = new AbortController();
   let loaded: Promise<void> | undefined;
   const unused = new Deadline(context.clock, context.signal, () => {
@@ -18,10 +18,14 @@ export function ownPodsOnDemand(context: Context): () => Promise<void> {
   });
   return () => {
     unused.set(context.clock.steady() + unusedMs);
-    loaded ??= watchOwnPods(
+    if (loaded) return loaded;
+    const loading = watchOwnPods(
       { ...context, signal: AbortSignal.any([context.signal, ended.signal]) },
       loadMaxMs,
     );
+    context.spawn(loading);
+    // The supervisor reports a failure, and the page is shown without these Pods.
+    loaded = loading.catch(() => {});
     return loaded;
   };
 }
@@ -57,8 +61,8 @@ export async function watchOwnPods(
   };
   onAnyChange(pods, send);
   onAnyChange(refusals, send);
-  await new Promise((resolve) => {
+  await new Promise((resolve, reject) => {
     setTimeout(resolve, waitMaxMs).unref();
-    void Promise.all([pods.whenAnswered().then(send), refusals.whenAnswered()]).then(resolve);
+    Promise.all([pods.whenAnswered().then(send), refusals.whenAnswered()]).then(resolve, reject);
   });
 }

@@ -1,36 +1,13 @@
 import { selfSignedSource } from "#k8s/certificates/mod.ts";
-import { type Connection, PathAccess } from "#k8s/mod.ts";
+import { PathAccess } from "#k8s/mod.ts";
 import { createControllerServer, registryMetrics, serveConsole } from "#server/controller/mod.ts";
 import type { AdmissionPort } from "#server/ports.ts";
 import { serveSecureMetrics } from "#server/secure_metrics/mod.ts";
-import type { ApiWatch } from "./api_watch.ts";
 import { sharedSessionKey } from "./console/session_key.ts";
 import type { Context } from "./context.ts";
-import type { DeadPodMarks } from "./dead_pod_marks.ts";
-import { HistoryRecorder, openHistory } from "./history/mod.ts";
-import type { IncidentKeeper } from "./incidents/mod.ts";
-import type { Leadership } from "./leader/leadership.ts";
-import type { ControllerMetrics } from "./metrics.ts";
-import type { ControllerOptions } from "./options.ts";
-import type { Shadow } from "./shadow/mod.ts";
-import type { SpeakerPolls } from "./speaker_polls.ts";
+import type { ControllerContext } from "./features/mod.ts";
 import { Admission } from "./webhooks/admission.ts";
-import type { WebhookServerOptions } from "./webhooks/mod.ts";
 import { WebhookServer } from "./webhooks/mod.ts";
-
-/** Everything of a running controller that its servers show or use. */
-export interface ServerContext extends Context {
-  readonly options: ControllerOptions;
-  readonly connection: Connection;
-  readonly leadership: Leadership;
-  readonly metrics: ControllerMetrics;
-  readonly apiWatch: ApiWatch;
-  /** One of these reads the speakers' states. */
-  readonly polls: SpeakerPolls | undefined;
-  readonly shadow: Shadow | undefined;
-  readonly incidents: IncidentKeeper;
-  readonly marks?: DeadPodMarks;
-}
 
 /** The Secret that the controller's Role allows. */
 const secretNameDefault = "metallb-webhook-cert";
@@ -43,16 +20,14 @@ export interface Servers {
 }
 
 /** Everything that listens: the console with JSON API and /metrics, /metrics over HTTPS, and webhooks. */
-export async function openServers(context: ServerContext): Promise<Servers> {
-  const { options, connection, loop, metrics, shadow, log, clock } = context;
-  const history = new HistoryRecorder(context, openHistory(options.historyFile, log));
-  const webhooks = options.webhooks && !shadow ? openWebhooks(context, options.webhooks, history) : undefined;
+export async function openServers(context: ControllerContext): Promise<Servers> {
+  const { options, connection, loop, metrics, webhooks, log, clock } = context;
   const waitingFor = () => [
     ...(loop.state.configuration ? [] : ["the configuration is not listed yet"]),
     ...(webhooks?.isSettled === false ? ["the webhooks are not served yet"] : []),
   ];
   const secretName = options.webhooks?.secretName || secretNameDefault;
-  const sessionKey = sharedSessionKey(context, { secretName, isReadOnly: shadow !== undefined });
+  const sessionKey = sharedSessionKey(context, { secretName, isReadOnly: options.isShadow === true });
   const apps = createControllerServer({
     waitingFor,
     metrics: options.isPlainMetricsOff ? undefined : registryMetrics(metrics.registry),
@@ -62,7 +37,7 @@ export async function openServers(context: ServerContext): Promise<Servers> {
         import("#server/mod.ts"),
         import("./console/mod.ts"),
       ]);
-      return createConsole({ ...consoleOptions(context, history), sessionKey });
+      return createConsole({ ...consoleOptions(context), sessionKey });
     },
   });
   const place = { hostname: options.hostname, port: options.port, unixSocket: options.unixSocket };
@@ -78,37 +53,34 @@ export async function openServers(context: ServerContext): Promise<Servers> {
     shown: metrics.certificate("metrics"),
     log,
   });
-  void webhooks?.run();
   return {
     port: served.port,
     secureMetricsPort: secureMetrics?.port,
     waitingFor,
     async stop() {
-      await Promise.all([served.stop(), consoleOnly.stop(), secureMetrics?.stop()]);
+      await Promise.all([served.stop(), consoleOnly.stop(), secureMetrics?.stop(), webhooks?.stop()]);
     },
   };
 }
 
-function openWebhooks(
-  context: ServerContext,
-  options: WebhookServerOptions,
-  history: HistoryRecorder,
-): WebhookServer {
-  const { loop, leadership, metrics, namespace, clock } = context;
-  const admission = new Admission(loop.state, namespace, clock);
+/** Undefined if this controller serves no webhooks. The server listens once its feature has got a certificate. */
+export function createWebhookServer(
+  context: Context & Pick<ControllerContext, "options" | "metrics" | "features">,
+): WebhookServer | undefined {
+  const { options, loop, metrics, features, namespace, clock, log } = context;
+  if (!options.webhooks || options.isShadow) return undefined;
+  const admission = new Admission(loop.state, namespace, clock, (warn) =>
+    features.call("admission-warnings", warn),
+  );
   const review: AdmissionPort["review"] = (request) => {
     const { kind, name, username, isDryRun } = request;
     // Only the webhook learns who changes an object.
-    if (username !== undefined && !isDryRun) history.edits.recordWriter(kind, name, username, "webhook");
+    if (username !== undefined && !isDryRun)
+      features.call("history", ({ edits }) => edits.recordWriter(kind, name, username, "webhook"));
     return admission.review(request);
   };
-  return new WebhookServer(
-    options,
-    { ...context, client: leadership.client },
-    {
-      leadership,
-      admission: { review },
-      shown: metrics.certificate("webhooks"),
-    },
-  );
+  return new WebhookServer(options.webhooks, log, {
+    admission: { review },
+    shown: metrics.certificate("webhooks"),
+  });
 }

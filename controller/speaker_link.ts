@@ -85,30 +85,35 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
     const waitSeconds = !received || doubt.aborted ? 0 : options.waitSeconds();
     if (waitSeconds === 0) doubt = options.doubt();
     const until = waitSeconds === 0 ? [signal] : [signal, doubt];
+    const askedAt = clock.now();
+    let next: ReceivedState;
+    let changed: SpeakerState | undefined;
+    // Only a failed request or an unreadable answer is retried. An exception in what follows is a bug of the controller.
     try {
-      const askedAt = clock.now();
-      const next = await poll(options, received, { waitSeconds, holdMs }, until);
-      if (signal.aborted) return;
+      next = await poll(options, received, { waitSeconds, holdMs }, until);
       // A smaller version means that the speaker restarted.
       if (next.state.version !== received?.state.version)
-        answered(times.convert(next.state, askedAt, clock.now()));
-      const changedRows = next === received ? 0 : next.changedRows;
-      const before = received;
-      received = next;
-      failures = 0;
-      // The report that a node is dead follows that of its speaker at once.
-      const isFailing = options.isUrgent && lostIn(next.state).size > lostIn(before?.state).size;
-      const pauseMs = isFailing ? 0 : pauseAfter(next.state, options.isUrgent ? 0 : pauseMinMs);
-      await sleep(clock, pauseMs, signal);
-      const mayHold = changedRows > 0 && !isFailing && options.waitSeconds() === idleWaitSeconds;
-      holdMs = mayHold ? pauseMaxMs - pauseMs + (changedRows >= busyRowsMin ? busyPauseMs : 0) : 0;
+        changed = times.convert(next.state, askedAt, clock.now());
     } catch (error) {
       if (until.some(({ aborted }) => aborted)) continue;
       received = undefined;
       failures++;
       silent(words(error, options.podIP));
       await sleep(clock, Math.min(backoffMs(failures, clock.random()), retryMaxMs), signal);
+      continue;
     }
+    if (signal.aborted) return;
+    if (changed) answered(changed);
+    const changedRows = next === received ? 0 : next.changedRows;
+    const before = received;
+    received = next;
+    failures = 0;
+    // The report that a node is dead follows that of its speaker at once.
+    const isFailing = options.isUrgent && lostIn(next.state).size > lostIn(before?.state).size;
+    const pauseMs = isFailing ? 0 : pauseAfter(next.state, options.isUrgent ? 0 : pauseMinMs);
+    await sleep(clock, pauseMs, signal);
+    const mayHold = changedRows > 0 && !isFailing && options.waitSeconds() === idleWaitSeconds;
+    holdMs = mayHold ? pauseMaxMs - pauseMs + (changedRows >= busyRowsMin ? busyPauseMs : 0) : 0;
   }
 }
 

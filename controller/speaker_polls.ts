@@ -1,7 +1,7 @@
 import type { SpeakerPodView, SpeakerState } from "#core/cluster/mod.ts";
 import { silentSpeakers } from "#core/report/mod.ts";
 import { idleWaitSeconds } from "#server/speaker/mod.ts";
-import type { Context, Runtime } from "./context.ts";
+import type { Context, Runtime, Spawning } from "./context.ts";
 import { lostIn, pollSpeaker, type SpeakerFetch } from "./speaker_link.ts";
 
 interface Poll {
@@ -22,7 +22,7 @@ export class SpeakerPolls {
   #isWatched = false;
 
   constructor(
-    private readonly context: Runtime & Pick<Context, "loop">,
+    private readonly context: Runtime & Spawning & Pick<Context, "loop">,
     private readonly fetch: SpeakerFetch,
     private readonly token: () => Promise<string | undefined>,
     private readonly isUrgent = false,
@@ -30,6 +30,7 @@ export class SpeakerPolls {
     context.loop.subscribe(
       ({ event }) => event.type === "speakerPod" && this.#podChanged(event.pod, event.view),
     );
+    for (const { pod } of context.loop.state.speakers.all()) this.#podChanged(pod.name, pod);
   }
 
   /** While a console is open, polls are short, so that a speaker that hangs shows within seconds. */
@@ -46,8 +47,8 @@ export class SpeakerPolls {
     if (view?.podIP === undefined) return;
     const poll = { view, stop: new AbortController(), doubt: new AbortController(), isLoggedSilent: false };
     this.#polls.set(pod, poll);
-    const { clock, log, signal } = this.context;
-    pollSpeaker({
+    const { clock, signal, spawn } = this.context;
+    const polling = pollSpeaker({
       ...{ clock, fetch: this.fetch, token: this.token, podIP: view.podIP, isUrgent: this.isUrgent },
       signal: AbortSignal.any([signal, poll.stop.signal]),
       waitSeconds: () =>
@@ -57,7 +58,8 @@ export class SpeakerPolls {
       doubt: () => poll.doubt.signal,
       answered: (state) => this.#answered(poll, state),
       silent: (problem) => this.#silent(poll, problem),
-    }).catch((error: unknown) => log.error("polling a speaker ended", { pod, error: String(error) }));
+    });
+    spawn(polling);
   }
 
   #answered(poll: Poll, state: SpeakerState): void {
@@ -82,6 +84,13 @@ export class SpeakerPolls {
     log.warn("speaker does not answer", { node: nodeName, error: problem });
     poll.isLoggedSilent = true;
   }
+}
+
+/** While nothing reads the speakers' reports, the last ones must not count as current. */
+export function forgetReports(loop: Context["loop"]): void {
+  const problem = "the controller has stopped reading the speakers' reports because of a bug";
+  for (const { pod } of loop.state.speakers.all())
+    loop.send({ type: "speakerSilent", pod: pod.name, problem });
 }
 
 function askAtOnce(poll: Poll): void {

@@ -12,7 +12,7 @@ async function poll() {
   const states = new Map(["node1", "node2"].map((node) => [node, speakerState({ node })]));
   const answers = new Map<string, () => void>();
   const polls: string[] = [];
-  const runtime = { clock, log: keptLog(), signal: new AbortController().signal };
+  const runtime = { spawn() {}, clock, log: keptLog(), signal: new AbortController().signal };
   const loop = new EventLoop(runtime, { loadBalancerClass: "" });
   const fetch = (url, { signal }) =>
     new Promise((resolve, reject) => {

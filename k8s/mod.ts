@@ -34,6 +34,7 @@ export { ApiContact } from "./contact/mod.ts";
 export type { Credentials } from "./credentials.ts";
 export { EndpointIndex } from "./endpoint_index.ts";
 export { EventRecorder, type EventSubject } from "./events.ts";
+export { guardedInformer } from "./guarded_informer.ts";
 export { ConnectionPool } from "./http.ts";
 export { createInformer, type Informer } from "./informer.ts";
 export { isDefined } from "./is_defined.ts";

@@ -78,7 +78,7 @@ export function createConsole(options: ConsoleOptions): Hono {
     now: () => port.now(),
     isBehindTls: baseUrl?.protocol === "https:",
   });
-  const hub = new Hub(port);
+  const hub = new Hub(port, Date.now, options.fault);
   const app = new Hono<ConsoleEnv>();
   app.use(strictHeaders);
   app.use(compress());

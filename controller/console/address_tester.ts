@@ -5,8 +5,8 @@ import { isProbed, type ServiceDetail, serviceDetail } from "#core/report/mod.ts
 import { serviceToTest, type TestStep, testSteps } from "#core/setup/mod.ts";
 import { speakerSelector } from "#k8s/mod.ts";
 import { type ActionPort, type AddressTest, annotate, type Change } from "#server/ports.ts";
+import type { ControllerContext } from "../features/mod.ts";
 import { speakerPort } from "../options.ts";
-import type { ServerContext } from "../servers.ts";
 import { hasRight } from "./user_access.ts";
 
 const temporaryName = "metallb-address-test";
@@ -26,7 +26,7 @@ export class AddressTester {
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(
-    private readonly context: ServerContext,
+    private readonly context: ControllerContext,
     private readonly actions: ActionPort,
   ) {}
 

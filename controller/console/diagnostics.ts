@@ -10,7 +10,7 @@ import type {
   ProbeQuestion,
 } from "#server/ports.ts";
 import { makeBundle } from "../bundle/mod.ts";
-import type { ServerContext } from "../servers.ts";
+import type { ControllerContext } from "../features/mod.ts";
 import { mayCreatePools, SpeakerProbes } from "./speaker_probes.ts";
 import { hasRight } from "./user_access.ts";
 
@@ -20,7 +20,7 @@ const historyMax = 1_000;
  * {@link DiagnosticsPort} on a running controller: its speakers send the requests, and the user's token decides who may
  * start them.
  */
-export function diagnosticsPort(context: ServerContext, port: ConsolePort): DiagnosticsPort {
+export function diagnosticsPort(context: ControllerContext, port: ConsolePort): DiagnosticsPort {
   const { connection, loop, options } = context;
   const { as, namespace } = connection;
   const { state } = loop;

@@ -8,7 +8,7 @@ import {
   resources,
   sleep,
 } from "#k8s/mod.ts";
-import type { ApiContext } from "../context.ts";
+import type { ApiContext, Spawning } from "../context.ts";
 
 interface Watched {
   readonly events: Informer<EventView>;
@@ -31,7 +31,7 @@ export class ServiceEvents {
   readonly #watched = new Map<string, Watched>();
 
   constructor(
-    private readonly context: ApiContext,
+    private readonly context: ApiContext & Spawning,
     private readonly changed: () => void,
   ) {}
 
@@ -52,7 +52,7 @@ export class ServiceEvents {
   }
 
   #watch(service: string): Watched {
-    const { client, log, clock } = this.context;
+    const { client, log, clock, spawn } = this.context;
     const [namespace = "", name] = service.split("/");
     const ended = new AbortController();
     const signal = AbortSignal.any([this.context.signal, ended.signal]);
@@ -65,10 +65,10 @@ export class ServiceEvents {
     const loaded = Promise.race([events.whenAnswered(), sleep(clock, loadMaxMs, signal)]);
     // The first list is no news. Otherwise more open pages than watches would keep refreshing each other.
     let isShown = false;
-    void loaded.then(() => (isShown = true));
+    spawn(loaded.then(() => (isShown = true)));
     onAnyChange(events, () => isShown && this.changed());
     const watched = { events, loaded, ended, usedAt: clock.steady() };
-    void this.#endWhenUnused(service, watched, signal);
+    spawn(this.#endWhenUnused(service, watched, signal));
     return watched;
   }
 

@@ -21,7 +21,7 @@ import type {
   SetupPort,
   Suggestion,
 } from "#server/ports.ts";
-import type { ServerContext } from "../servers.ts";
+import type { ControllerContext } from "../features/mod.ts";
 import { AddressTester } from "./address_tester.ts";
 import { mayCreatePools, SpeakerProbes } from "./speaker_probes.ts";
 
@@ -40,7 +40,7 @@ export class Setup implements SetupPort {
   #scan: { at: SteadyMs; key: string; result: Promise<Scan> } | undefined;
 
   constructor(
-    private readonly context: ServerContext,
+    private readonly context: ControllerContext,
     private readonly port: Pick<ConsolePort, "recordWriter">,
     private readonly actions: ActionPort,
   ) {

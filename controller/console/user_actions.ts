@@ -73,7 +73,7 @@ export class UserActions implements ActionPort {
     private readonly connection: Pick<Connection, "as" | "namespace">,
     private readonly state: ClusterState,
     private readonly clock: Clock,
-    private readonly marks?: Pick<DeadPodMarks, "predict">,
+    private readonly marks?: { predict(node: string): ReturnType<DeadPodMarks["predict"]> | undefined },
   ) {}
 
   objects(): ObjectName[] {
@@ -90,7 +90,7 @@ export class UserActions implements ActionPort {
 
   async whatIf(node: string, event: NodeEvent): Promise<NodeOutcome> {
     // If the Pods cannot be listed, none would be marked.
-    const marked = event === "fails" ? await this.marks?.predict(node).catch(() => []) : undefined;
+    const marked = event === "fails" ? await this.marks?.predict(node)?.catch(() => []) : undefined;
     return (await this.#predict(eventOfNode(this.state, node, event))).nodeOutcome(node, marked);
   }
 

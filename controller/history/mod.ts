@@ -9,4 +9,4 @@
  */
 
 export { HistoryRecorder } from "./recorder.ts";
-export { openHistory } from "./store.ts";
+export { type HistoryStore, openHistory } from "./store.ts";

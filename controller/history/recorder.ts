@@ -5,7 +5,7 @@ import type { Decision } from "#core/ipam/mod.ts";
 import type { HistoryPage, HistoryQuery, HistorySubject } from "#core/report/mod.ts";
 import { remainingSenders, servicesBehind, silentSpeakers } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import type { Context, Runtime } from "../context.ts";
+import type { Context, Runtime, Spawning } from "../context.ts";
 import type { IncidentKeeper } from "../incidents/mod.ts";
 import { EditRecorder } from "./edits.ts";
 import { fullAt } from "./forecast.ts";
@@ -53,6 +53,7 @@ export class HistoryRecorder {
   #sessions: Map<string, SeenSession> | undefined;
   #silent: Map<string, number> | undefined;
   readonly edits: EditRecorder;
+  readonly #collecting: Deadline;
   /** The record whose outages the store has. */
   #copied: IncidentRecord | undefined;
   #burst: AllocationChange[] = [];
@@ -60,29 +61,36 @@ export class HistoryRecorder {
 
   readonly #listeners: (() => void)[] = [];
 
-  /** Records what the loop's events change, and the use of the pools at intervals. Closes the store at the end. */
+  /** Records what the loop's events change, and the use of the pools at intervals. */
   constructor(
     private readonly context: Runtime &
+      Spawning &
       Pick<Context, "loop" | "caches"> & {
-        incidents: Pick<IncidentKeeper, "record" | "seesCluster" | "onChange">;
+        incidents: Pick<IncidentKeeper, "record" | "seesCluster">;
       },
     readonly store: HistoryStore,
   ) {
-    const { loop, clock, signal, incidents } = context;
-    signal.addEventListener("abort", () => store.close(), { once: true });
-    const collecting = new Deadline(clock, signal, () => {
+    const { loop, clock, signal, incidents, spawn } = context;
+    // After a restart of this feature the Services are known already, and their addresses are no change.
+    if (loop.state.book.phase !== "adopting")
+      for (const { service, addresses } of loop.state.book.decisions())
+        this.#held.set(service, addresses.join(", "));
+    this.#collecting = new Deadline(clock, signal, () => {
       for (const report of loop.state.speakers.announcers.states()) this.#readHistory(report);
       this.#compareSessions();
       if (incidents.seesCluster) this.#compareSilent();
     });
-    incidents.onChange(() => collecting.within(0));
     loop.subscribe(({ event, services }) => {
       if (loop.state.book.phase !== "adopting")
         for (const service of services) this.#compareAddresses(service);
-      if ("pod" in event) collecting.within(collectMs);
+      if ("pod" in event) this.#collecting.within(collectMs);
     }, signal);
     this.edits = new EditRecorder(context, (entry) => this.#add(entry));
-    void this.#samplePools();
+    spawn(this.#samplePools());
+  }
+
+  incidentsChanged(): void {
+    this.#collecting.within(0);
   }
 
   query(query: HistoryQuery): HistoryPage {

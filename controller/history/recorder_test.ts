@@ -20,13 +20,14 @@ describe("HistoryRecorder", () => {
   let ended: AbortController;
   const start = (...objects) => {
     ended = new AbortController();
-    const runtime = { clock, log: keptLog(), signal: ended.signal };
+    const runtime = { spawn() {}, clock, log: keptLog(), signal: ended.signal };
     const loop = new EventLoop(runtime, { loadBalancerClass: "" });
     // Changes of objects are tested in edits_test.ts.
     const caches = watchForController({ ...runtime, client: new MemoryApi(), after: new Promise(() => {}) });
     const api = { ...runtime, loop, client: new MemoryApi(), namespace: "metallb-system" };
     const incidents = new IncidentKeeper(api, new Leadership(api, { podName: "controller" }), false);
     recorder = new HistoryRecorder({ ...runtime, loop, caches, incidents }, store);
+    incidents.onChange(() => recorder.incidentsChanged());
     cluster = new TestCluster(loop)
       .configure(pool, configOf("IPAddressPool", "wide", { addresses: ["10.0.0.0/16"] }), ...objects)
       .lead();

@@ -1,9 +1,16 @@
 import { Deadline } from "#clock/mod.ts";
-import type { StateChanges } from "#core/cluster/mod.ts";
-import { emptyRecord, type IncidentRecord, lookEveryMs, Observer, sightOf } from "#core/incidents/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { hasStoppedPolling, type StateChanges } from "#core/cluster/mod.ts";
+import {
+  emptyRecord,
+  endedAt,
+  type IncidentRecord,
+  lookEveryMs,
+  Observer,
+  sightOf,
+} from "#core/incidents/mod.ts";
+import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import { errorMessage, hasCode } from "#k8s/mod.ts";
-import type { Context } from "../context.ts";
+import type { Context, Spawning } from "../context.ts";
 import type { Leadership } from "../leader/leadership.ts";
 import { decode, encode, readStored, writeStored } from "./stored.ts";
 
@@ -24,20 +31,24 @@ export class IncidentKeeper {
   readonly #listeners: (() => void)[] = [];
   #shown = emptyRecord;
   #revision = 0;
+  #lookedAt: WallMs = 0;
   /** While most speakers are silent: whether the API server has answered since. */
   #doubt: { isAnswered: boolean } | undefined;
   #written: { record: IncidentRecord; text?: string } = { record: emptyRecord };
   #sync: Promise<void> = Promise.resolve();
   #syncFrom: SteadyMs = -Infinity;
 
+  /** `earlier` is the {@link closedRecord} of a keeper that has failed in this process. */
   constructor(
-    private readonly context: Omit<Context, "caches">,
+    private readonly context: Omit<Context, "caches"> & Spawning,
     private readonly leadership: Pick<Leadership, "leads" | "client" | "onChange" | "holders">,
     private readonly isStoring = true,
+    earlier: IncidentRecord = emptyRecord,
   ) {
-    const { loop, clock, signal } = context;
+    const { loop, clock, signal, spawn } = context;
+    if (earlier !== emptyRecord) this.#observer.learn(earlier, clock.now());
     this.#looking = new Deadline(clock, signal, () => this.#look());
-    this.#syncing = new Deadline(clock, signal, () => void this.#synchronise());
+    this.#syncing = new Deadline(clock, signal, () => spawn(this.#synchronise()));
     loop.subscribe((changes) => this.#changed(changes), signal);
     leadership.onChange(() => this.#syncSoon());
     this.#syncSoon();
@@ -47,8 +58,14 @@ export class IncidentKeeper {
     return this.#observer.record;
   }
 
-  /** False while this controller may be the one that is cut off. */
+  /** The record as of the last complete look, with nothing observed after that. */
+  closedRecord(): IncidentRecord {
+    return endedAt(this.record, this.#lookedAt);
+  }
+
+  /** False while this controller may be the one that is cut off, or does not poll the speakers. */
   get seesCluster(): boolean {
+    if (hasStoppedPolling(this.context.loop.state)) return false;
     const sight = sightOf(this.context.loop.state);
     return sight === "clear" || (sight === "doubtful" && this.#doubt?.isAnswered === true);
   }
@@ -75,9 +92,10 @@ export class IncidentKeeper {
     const now = Math.round(clock.now());
     if (sightOf(loop.state) !== "doubtful") this.#doubt = undefined;
     const isNewDoubt = !this.#doubt && sightOf(loop.state) === "doubtful";
-    if (isNewDoubt) void this.#askApiServer();
+    if (isNewDoubt) this.context.spawn(this.#askApiServer());
     else if (!this.seesCluster) observer.loseSight(now);
     else observer.observe(loop.state, now);
+    this.#lookedAt = now;
     this.#looking.within(isNewDoubt || observer.isWaiting ? lookGapMs : lookEveryMs);
     this.#publish();
   }
@@ -126,6 +144,7 @@ export class IncidentKeeper {
     const { text: found, resourceVersion } = await readStored(client, namespace);
     if (found !== this.#written.text) this.#learn(found);
     const { record } = this;
+    if (this.context.signal.aborted) return;
     if (leadership.leads && record !== this.#written.record) {
       const text = encode(record, Math.round(clock.now()), leadership.holders.own);
       this.#syncFrom = clock.steady() + syncGapMs.usual;

@@ -35,7 +35,7 @@ async function start(podName = "a") {
       },
   });
   const ended = new AbortController();
-  const runtime = { clock, log: keptLog(), signal: ended.signal, client, namespace };
+  const runtime = { spawn() {}, clock, log: keptLog(), signal: ended.signal, client, namespace };
   const loop = new EventLoop(runtime, { loadBalancerClass: "" });
   const leadership = new Leadership(runtime, { podName, election: { leaseMs: 30_000 } });
   const keeper = new IncidentKeeper({ ...runtime, loop }, leadership);

@@ -7,6 +7,7 @@ import {
   extended,
   type IncidentRecord,
   limits,
+  merged,
   recordSchema,
   trimmed,
 } from "#core/incidents/mod.ts";
@@ -60,6 +61,21 @@ export async function readStored(client: KubeClient, namespace: string): Promise
     text: (found?.binaryData as Record<string, string> | undefined)?.[format.key],
     resourceVersion: found?.metadata.resourceVersion,
   };
+}
+
+/**
+ * For a leader that has stopped observing. The record names no holder of the Lease, so that the next leader does not count this
+ * one's renewals as observed time.
+ */
+export async function closeStoredRecord(
+  client: KubeClient,
+  namespace: string,
+  closed: IncidentRecord,
+  now: WallMs,
+): Promise<void> {
+  const { text, resourceVersion } = await readStored(client, namespace);
+  const record = merged(decode(text), closed);
+  await writeStored(client, namespace, { text: encode(record, now, undefined), resourceVersion });
 }
 
 /** By server-side apply, for which RBAC can limit "create" to a name. */

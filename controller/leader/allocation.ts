@@ -1,95 +1,14 @@
-import { Deadline } from "#clock/mod.ts";
-import type { StateChanges } from "#core/cluster/mod.ts";
-import type { Decision, ServiceEvent } from "#core/ipam/mod.ts";
-import { reasonText } from "#core/reason/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
-import type { EventRecorder } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
-import type { ControllerMetrics } from "../metrics.ts";
-import { subjectOf } from "./configuration_events.ts";
-import { overwrittenEvent } from "./other_writers.ts";
 import type { StatusWriter } from "./status_writer.ts";
 
-/** The objects of one file arrive by several watches: a pool may arrive this much later than the Service that needs it. */
-const failureSettleMs = 1_000;
-
-/** Carries out the decisions about Services: their status, their events, and the log. */
-export class Allocation {
-  /** Failed allocations by Service, oldest first. Most of them are resolved before they are due. */
-  readonly #failures = new Map<string, { dueAt: SteadyMs; decision: Decision }>();
-  readonly #failuresDue: Deadline;
-  #wasHolding = false;
-
-  constructor(
-    private readonly context: Context,
-    private readonly writer: Pick<StatusWriter, "enqueue" | "forget">,
-    private readonly recorder: Pick<EventRecorder, "record">,
-    private readonly metrics: Pick<ControllerMetrics, "decided" | "failed">,
-  ) {
-    const { loop, clock, signal } = context;
-    this.#failuresDue = new Deadline(clock, signal, () => this.#reportFailures());
-    loop.subscribe((changes) => this.#carryOut(changes), signal);
-  }
-
-  #carryOut({ event, decisions }: StateChanges): void {
-    if (this.context.loop.state.book.phase !== "allocating") return;
-    if (event.type === "service" && !event.view) {
-      this.writer.forget(event.service);
-      this.#failures.delete(event.service);
-    }
-    if (event.type === "otherWriter" && event.why)
-      this.#record(event.service, {
-        type: "Warning",
-        reason: overwrittenEvent,
-        message: reasonText(event.why),
-      });
-    for (const decision of decisions) {
-      const { service, addresses, events, needsWrite } = decision;
-      if (needsWrite) this.writer.enqueue(service);
-      for (const one of events) if (!isFailure(one)) this.#record(service, one);
-      this.metrics.decided();
-      if (addresses.length > 0) this.#failures.delete(service);
-      else if (events.some(isFailure)) {
-        const { dueAt = this.context.clock.steady() + failureSettleMs } = this.#failures.get(service) ?? {};
-        this.#failures.set(service, { dueAt, decision });
-      }
-    }
-    this.#reportFailures();
-    this.#reportHolding();
-  }
-
-  #reportFailures(): void {
-    for (const [service, { dueAt, decision }] of this.#failures) {
-      if (this.context.clock.steady() < dueAt) break;
-      this.#failures.delete(service);
-      for (const event of decision.events.filter(isFailure)) this.#record(service, event);
-      this.metrics.failed(decision);
-    }
-    this.#failuresDue.set(this.#failures.values().next().value?.dueAt);
-  }
-
-  #reportHolding(): void {
-    const { loop, log, namespace } = this.context;
-    const { isHolding } = loop.state.book;
-    if (isHolding === this.#wasHolding) return;
-    this.#wasHolding = isHolding;
-    const message = isHolding
-      ? "All IPAddressPools are gone, with their CustomResourceDefinition or before this controller took over. Services keep the addresses they have, and none is given out, until the pools are restored"
-      : "There are IPAddressPools again: Services keep their addresses in them";
-    log[isHolding ? "error" : "info"](message);
-    const about = { apiVersion: "v1", kind: "Namespace", name: namespace };
-    if (isHolding) this.recorder.record(about, "Warning", "AllPoolsVanished", message);
-    else this.recorder.record(about, "Normal", "PoolsBack", message);
-  }
-
-  #record(service: string, { type, reason, message }: ServiceEvent): void {
-    const subject = subjectOf(this.context, "Service", service);
-    if (!subject) return;
-    this.context.log[type === "Warning" ? "warn" : "info"](message, { event: reason, service });
-    this.recorder.record(subject, type, reason, message);
-  }
-}
-
-export function isFailure({ reason }: ServiceEvent): boolean {
-  return reason === "AllocationFailed";
+/** Has the status of each Service written when its decision changes, until the context's signal aborts. */
+export function writeDecisions(
+  { loop, signal }: Context,
+  writer: Pick<StatusWriter, "enqueue" | "forget">,
+): void {
+  loop.subscribe(({ event, decisions }) => {
+    if (loop.state.book.phase !== "allocating") return;
+    if (event.type === "service" && !event.view) writer.forget(event.service);
+    for (const { service, needsWrite } of decisions) if (needsWrite) writer.enqueue(service);
+  }, signal);
 }

@@ -1,15 +1,16 @@
 import { describe, expect, test } from "bun:test";
 import { configOf, serviceOf } from "#core/cluster/testing/mod.ts";
 import { testContext } from "../testing/mod.ts";
-import { Allocation } from "./allocation.ts";
+import { writeDecisions } from "./allocation.ts";
+import { AllocationEvents } from "./allocation_events.ts";
 
 async function start(annotations: Record<string, string> = {}) {
   const { context, cluster, loop, clock, ended } = await testContext();
   const [events, enqueued, failed]: string[][] = [[], [], []];
   const views = new Map();
-  new Allocation(
+  writeDecisions(context, { enqueue: (key) => void enqueued.push(key), forget() {} });
+  new AllocationEvents(
     { ...context, caches: { services: views } },
-    { enqueue: (key) => void enqueued.push(key), forget() {} },
     { record: (about, type, reason) => void events.push(`${about.kind} ${about.name} ${type} ${reason}`) },
     { decided() {}, failed: ({ service }) => void failed.push(service) },
   );

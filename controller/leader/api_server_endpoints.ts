@@ -5,7 +5,7 @@ import type { ServiceView } from "#core/ipam/mod.ts";
 import { serviceKey } from "#core/ipam/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { ignoreMissing, resources, sleep } from "#k8s/mod.ts";
-import type { Context } from "../context.ts";
+import type { Context, Spawning } from "../context.ts";
 import type { ApiAnswer } from "./api_server_probe.ts";
 import { statusFieldManager } from "./status_writer.ts";
 
@@ -46,7 +46,7 @@ export class ApiServerEndpoints {
   #isRunning = false;
   #lastError = "";
 
-  constructor(private readonly context: Context) {
+  constructor(private readonly context: Context & Spawning) {
     const { caches, loop, namespace, signal } = context;
     for (const slice of caches.slices.values())
       if (slice.namespace === namespace && sliceSuffix.test(slice.name))
@@ -66,7 +66,7 @@ export class ApiServerEndpoints {
     if (serviceAnnotations.endpointsFrom.read(this.context.loop.state.book.view(service) ?? {}))
       this.#asking.add(service);
     else this.#asking.delete(service);
-    if (!this.#isRunning && this.#hasWork) void this.#run();
+    if (!this.#isRunning && this.#hasWork) this.context.spawn(this.#run());
   }
 
   get #hasWork(): boolean {

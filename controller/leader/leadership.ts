@@ -50,7 +50,7 @@ export class Leadership {
   readonly client: LeaderClient;
   readonly #elector: LeaseElector | undefined;
   readonly #sole = new AbortController();
-  readonly #changes: (() => void)[] = [];
+  readonly #changes = new Set<() => void>();
   #begin: (term: AbortSignal, since: SteadyMs) => void = () => {};
   #term: AbortSignal | undefined;
   #since: SteadyMs = 0;
@@ -89,9 +89,11 @@ export class Leadership {
     if (term && term === this.#term) begin(term, this.#since);
   }
 
-  /** Calls back when this replica starts or stops leading, or the leader changes. */
-  onChange(listener: () => void): void {
-    this.#changes.push(listener);
+  /** Calls back when this replica starts or stops leading, or the leader changes, until the signal aborts. */
+  onChange(listener: () => void, signal?: AbortSignal): void {
+    if (signal?.aborted) return;
+    this.#changes.add(listener);
+    signal?.addEventListener("abort", () => this.#changes.delete(listener), { once: true });
   }
 
   /** The Lease's holder if that is this replica, and the last other one. */

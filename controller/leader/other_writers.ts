@@ -4,7 +4,7 @@ import { splitServiceKey } from "#core/ipam/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { resources, sleep } from "#k8s/mod.ts";
-import type { Context } from "../context.ts";
+import type { Context, Spawning } from "../context.ts";
 import { statusFieldManager } from "./status_writer.ts";
 
 interface Contest {
@@ -36,7 +36,7 @@ export class OtherWriters {
 
   /** `resume` is called when a pause is over. */
   constructor(
-    private readonly context: Omit<Context, "caches" | "namespace">,
+    private readonly context: Omit<Context, "caches" | "namespace"> & Spawning,
     private readonly resume: (service: string) => void,
   ) {
     const { loop, signal } = context;
@@ -81,7 +81,7 @@ export class OtherWriters {
   #overwritten(service: string): void {
     const contest = this.#contests.getOrInsert(service, { overwrites: 0 });
     contest.cancel?.();
-    const { loop, clock, signal } = this.context;
+    const { loop, clock, signal, spawn } = this.context;
     contest.cancel = clock.after(quietMs, () => {
       this.#end(service);
       loop.send({ type: "otherWriter", service });
@@ -92,10 +92,10 @@ export class OtherWriters {
     if (!isOfStatus) this.#pause(service, contest);
     if (isRecent) return;
     contest.lookedUpAt = clock.steady();
-    contest.lookUp = Promise.race([
-      this.#identify(service, contest, isOfStatus),
-      sleep(clock, lookUpMaxMs, signal),
-    ]);
+    const identified = this.#identify(service, contest, isOfStatus);
+    spawn(identified);
+    // The status writer awaits this promise, and must not see this feature's exception.
+    contest.lookUp = Promise.race([identified.catch(() => {}), sleep(clock, lookUpMaxMs, signal)]);
   }
 
   /** The next write has to wait for this, because it removes the other writer from `managedFields`. */

@@ -16,7 +16,7 @@ function start(...ingressOwners: string[]) {
     ...ingressOwners.map((manager) => ({ manager, fieldsV1 })),
   ];
   const items = [{ apiVersion: "v1", kind: "Service", metadata: { name: "web", managedFields } }];
-  const runtime = { clock, log: keptLog(), signal: new AbortController().signal };
+  const runtime = { spawn() {}, clock, log: keptLog(), signal: new AbortController().signal };
   const loop = new EventLoop(runtime, { loadBalancerClass: "" });
   const resumed: string[] = [];
   const client = { list: async () => ({ items, resourceVersion: "1" }) };

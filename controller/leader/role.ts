@@ -1,15 +1,12 @@
 import type { SteadyMs } from "#core/time/mod.ts";
-import { type ControllerCaches, type EventRecorder, whenAllocatable } from "#k8s/mod.ts";
+import { type ControllerCaches, whenAllocatable } from "#k8s/mod.ts";
 import { Configuration } from "../configuration.ts";
-import type { Context } from "../context.ts";
+import { type ControllerContext, leaderFeatures, standbyFeatures } from "../features/mod.ts";
 import { provideMemberlistSecret } from "../memberlist_secret.ts";
-import type { ControllerMetrics } from "../metrics.ts";
-import type { ControllerOptions } from "../options.ts";
-import { followLeaderFindings } from "../reading/leader_findings.ts";
-import { ConfigurationEvents } from "./configuration_events.ts";
-import { startDuties } from "./duties.ts";
+import { writeDecisions } from "./allocation.ts";
 import { fence } from "./fence.ts";
 import type { Leadership } from "./leadership.ts";
+import { StatusWriter } from "./status_writer.ts";
 
 /**
  * Turns a standby into the leader and back. Before the first decision of a term, every copy that allocation depends on
@@ -20,19 +17,17 @@ export class LeaderRole {
   readonly #configuration: Configuration;
   /** Aborts when this replica stops being a standby. */
   #standby = new AbortController();
-  #recorder: EventRecorder | undefined;
 
   constructor(
-    private readonly context: Context,
-    private readonly options: ControllerOptions,
+    private readonly context: ControllerContext,
     private readonly leadership: Leadership,
-    private readonly metrics: ControllerMetrics,
   ) {
     this.#configuration = new Configuration(context);
   }
 
   run(): void {
-    const { context, options, leadership } = this;
+    const { context, leadership } = this;
+    const { options } = context;
     if (options.memberlistSecret && !options.isShadow)
       void provideMemberlistSecret(options.memberlistSecret, context);
     const complete = whenAllocatable(context.caches);
@@ -44,22 +39,19 @@ export class LeaderRole {
     });
   }
 
-  /** Resolves when the events of the last term are sent. */
-  async flush(): Promise<void> {
-    await this.#recorder?.flush();
-  }
-
   async #becomeLeader(signal: AbortSignal, since: SteadyMs): Promise<void> {
-    const { options, leadership, metrics } = this;
+    const { leadership } = this;
     const context = { ...this.context, client: leadership.client, signal };
-    const { caches, loop, log, clock } = context;
+    const { options, features, caches, loop, log, clock } = context;
     if (signal.aborted) return;
     await Promise.race([fresh(caches, since), aborted(signal)]);
     const mark = options.isWebhookOnly || signal.aborted ? undefined : leadership.fence;
     if (mark !== undefined) await fence(context, options.loadBalancerClass, mark);
     if (signal.aborted) return;
     this.#standby.abort();
-    this.#recorder = startDuties(context, options, this.#configuration, metrics, leadership);
+    const writer = statusWriterOf(context);
+    writeDecisions(context, writer);
+    features.start(leaderFeatures, { ...context, writer, configuration: this.#configuration });
     this.#configuration.start("leader");
     if (options.isWebhookOnly) return;
     loop.send({ type: "role", role: "leader" });
@@ -73,17 +65,27 @@ export class LeaderRole {
 
   /** A standby shows the leader's decisions and writes nothing. */
   #becomeStandby(): void {
-    const { context, options, leadership } = this;
+    const { context, leadership } = this;
     if (leadership.leads || context.signal.aborted) return;
     this.#standby.abort();
     this.#standby = new AbortController();
     const standby = { ...context, signal: AbortSignal.any([context.signal, this.#standby.signal]) };
-    new ConfigurationEvents(standby);
+    context.features.start(standbyFeatures, standby);
     this.#configuration.start("standby");
-    if (options.isWebhookOnly) return;
-    context.loop.send({ type: "role", role: "standby" });
-    if (!options.isShadow) followLeaderFindings(standby);
+    if (!context.options.isWebhookOnly) context.loop.send({ type: "role", role: "standby" });
   }
+}
+
+function statusWriterOf(context: ControllerContext): StatusWriter {
+  const { caches, loop, features, metrics } = context;
+  return new StatusWriter(
+    { ...context, services: caches.services, book: loop.state.book },
+    {
+      ready: (service) => features.call("other-writers", (writers) => writers.lookUp(service)),
+      isPaused: (service) => features.call("other-writers", (writers) => writers.isPaused(service)) ?? false,
+      failed: () => metrics.updateErrors.inc(),
+    },
+  );
 }
 
 /**

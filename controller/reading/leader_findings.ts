@@ -7,7 +7,13 @@ import { type PublishedReports, parsePublishedReports, reportsAnnotation } from 
 export function leaderFindings(state: ClusterState, published: PublishedReports | undefined): ClusterEvent[] {
   const writers = new Map(published?.otherWriters);
   const services = new Set([...state.otherWriters.keys(), ...writers.keys()]);
+  const failures = published && {
+    pod: published.by,
+    stoppedFeatures: published.stoppedFeatures,
+    skippedServices: published.skippedServices,
+  };
   return [
+    { type: "leaderFailures", failures },
     { type: "apiAddress", findings: published?.apiAddress ?? [] },
     ...Array.from(
       services,

@@ -18,7 +18,7 @@ import {
   type SpeakerMember,
   type SpeakerState,
 } from "#core/cluster/mod.ts";
-import { reasonSchema } from "#core/cluster/shapes/mod.ts";
+import { reasonSchema, skippedServiceSchema, stoppedFeatureSchema } from "#core/cluster/shapes/mod.ts";
 import { configurationStateAnnotations, serviceAnnotations } from "#core/config/mod.ts";
 import {
   addressesOnNodes,
@@ -70,6 +70,9 @@ const publishedSchema = v.object({
   isMarking: v.optional(v.boolean()),
   /** Dead nodes whose Pods stay ready because of the safety limit. */
   heldBack: v.optional(v.array(v.string())),
+  /** Those of the leader itself. */
+  stoppedFeatures: v.optional(v.array(stoppedFeatureSchema)),
+  skippedServices: v.optional(v.array(skippedServiceSchema)),
   hasMoreProofs: v.optional(v.boolean()),
   /** By Pod. */
   speakers: v.record(
@@ -110,8 +113,7 @@ export function publishedReports(state: ClusterState, by: string): string {
     .filter(({ key, isOverdue }) => isOverdue && isWaitingInVain(state, key))
     .map(({ key }) => key);
   const own = {
-    by,
-    denials: [...state.contact.denials],
+    ...aboutLeader(state, by),
     otherWriters: listed([...state.otherWriters]),
     apiAddress: listed(state.latest("apiAddress")?.findings),
     overdue: listed(overdue),
@@ -128,6 +130,19 @@ export function publishedReports(state: ClusterState, by: string): string {
     const text = encoded({ ...own, speakers });
     if (text.length <= bytesMax || count === 0) return text;
   }
+}
+
+/** The annotation's value while the speakers' reports cannot be published. A reader then relies on their status objects. */
+export function publishedFailures(state: ClusterState, by: string): string {
+  return encoded({ ...aboutLeader(state, by), speakers: {} });
+}
+
+function aboutLeader(state: ClusterState, by: string): Omit<PublishedReports, "speakers"> {
+  return {
+    by,
+    denials: [...state.contact.denials],
+    stoppedFeatures: listed(state.latest("ownFailures")?.stoppedFeatures),
+  };
 }
 
 /** As much as leads the reader to the same verdicts. And a speaker avoids only the nodes that it finds dead itself. */
@@ -214,6 +229,8 @@ function summaryOf(
     members: report.members,
     interfaces: conflictingInterfaces(state, report, macs),
     isMemoryFull: report.isMemoryFull,
+    stoppedFeatures: report.stoppedFeatures,
+    skippedServices: report.skippedServices?.slice(0, recordsMax),
     netAdmin: report.netAdmin,
     rollout: report.rollout?.awaitedPeers.length ? report.rollout : undefined,
     takeover: report.takeover,

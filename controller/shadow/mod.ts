@@ -7,5 +7,5 @@
  * for (const { service, kind, trace } of changes) console.log(service, kind, trace);
  * ```
  */
-export { Shadow } from "./shadow.ts";
+export { nothingCompared, Shadow } from "./shadow.ts";
 export { type Takeover, type TakeoverFacts, takeover } from "./takeover.ts";

@@ -34,6 +34,8 @@ const linesMax = 100;
 /** How many choices the report keeps. They are history, not current differences. */
 const choicesMax = 100;
 
+export const nothingCompared: ShadowReport = { services: 0, changes: [], elections: 0, otherAnnouncers: [] };
+
 /**
  * Compares the cluster after every change with the decisions that a controller would make if it took over now, and the
  * announcers with its own elections. It writes nothing. Each difference is logged once when it has lasted, and once
@@ -54,7 +56,7 @@ export class Shadow {
   readonly #listeners: (() => void)[] = [];
   readonly #reading: Deadline;
   readonly #comparing: Deadline;
-  report: ShadowReport = { services: 0, changes: [], elections: 0, otherAnnouncers: [] };
+  report = nothingCompared;
   /** The shortest pause before the next comparison. */
   #restMs = settleMs;
 

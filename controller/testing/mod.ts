@@ -10,6 +10,7 @@ export async function testContext() {
   const api = { client, clock, log: keptLog(), signal: ended.signal, namespace: "metallb-system" };
   const context = {
     ...api,
+    spawn: (task: Promise<unknown>) => void task,
     caches: watchForController(api),
     loop: new EventLoop(api, { loadBalancerClass: "" }),
   };

@@ -24,11 +24,15 @@ const predictionMaxMs = 200;
 
 /** Validates writes against the state, with the code that also validates stored objects. */
 export class Admission implements AdmissionPort {
-  /** `namespace`: whose configuration is read. */
+  /**
+   * `namespace`: whose configuration is read. `runOptional` runs the code for warnings, and returns undefined if that fails: a write
+   * is never refused because its effects cannot be predicted.
+   */
   constructor(
     private readonly state: ClusterState,
     private readonly namespace: string,
     private readonly clock: Pick<Clock, "steady">,
+    private readonly runOptional: (warn: () => string[]) => string[] | undefined = (warn) => warn(),
   ) {}
 
   review(request: AdmissionRequest): AdmissionResult | undefined {
@@ -43,8 +47,11 @@ export class Admission implements AdmissionPort {
     const issues = written
       ? validateResource(withSchemaIssues(written), configuration.resources, configuration.config)
       : validateRemoval(oldObject ?? { kind, metadata: { name: request.name } }, configuration.resources);
-    const effects = issues.length > 0 ? [] : this.#effects(request, configuration, written);
-    return { issues, warnings: [...(written ? fieldWarnings(written, namespace) : []), ...effects] };
+    const warnings = this.runOptional(() => [
+      ...(written ? fieldWarnings(written, namespace) : []),
+      ...(issues.length > 0 ? [] : this.#effects(request, configuration, written)),
+    ]);
+    return { issues, warnings: warnings ?? [] };
   }
 
   #reviewOtherNamespace({ operation, namespace }: AdmissionRequest): AdmissionResult {

@@ -7,7 +7,7 @@ import {
   resources,
   sleep,
 } from "#k8s/mod.ts";
-import type { ApiContext } from "../context.ts";
+import type { ApiContext, Spawning } from "../context.ts";
 
 /** An object with the CA that the API server trusts when it calls a webhook. */
 interface TrustingObject {
@@ -75,7 +75,7 @@ export class AuthorityInjection {
    * authority, so that the local certificate is out of date.
    */
   constructor(
-    private readonly context: ApiContext,
+    private readonly context: ApiContext & Spawning,
     private readonly isWriter: () => boolean,
     outdated: () => void,
   ) {
@@ -144,7 +144,7 @@ export class AuthorityInjection {
       }
       isRunning = false;
     };
-    return () => void run();
+    return () => this.context.spawn(run());
   }
 
   #wrong(object: Trusting): Trusting["places"] {

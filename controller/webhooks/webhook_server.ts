@@ -1,8 +1,8 @@
-import { backoffMs, sleep } from "#k8s/mod.ts";
+import { backoffMs, type Logger, sleep } from "#k8s/mod.ts";
 import type { AdmissionPort } from "#server/ports.ts";
 import { certificateFolder, TlsListener, type TlsPolicy } from "#server/tls/mod.ts";
 import { createWebhooks } from "#server/webhooks/mod.ts";
-import type { ApiContext } from "../context.ts";
+import type { ApiContext, Spawning } from "../context.ts";
 import { AuthorityInjection } from "./authority_injection.ts";
 import { CertificateSecret, type WebhookCertificate } from "./certificate_secret.ts";
 
@@ -23,10 +23,13 @@ export interface WebhookServerOptions {
   policy: TlsPolicy;
 }
 
-interface Hooks {
-  readonly admission: AdmissionPort;
+interface CertificateContext extends ApiContext, Spawning {
   /** Only the leader creates certificates and injects the CA. */
   readonly leadership: { readonly leads: boolean; onChange(listener: () => void): void };
+}
+
+interface Hooks {
+  readonly admission: AdmissionPort;
   /** Called with each new serving certificate, as PEM. */
   readonly shown?: (certPem: string) => void;
 }
@@ -48,18 +51,19 @@ export class WebhookServer {
   #shown: string | undefined;
   #injection: AuthorityInjection | undefined;
   #hasFailed = false;
+  #isStopped = false;
   /** Ends the current pause, because the certificate may have changed. */
   #again = new AbortController();
 
   constructor(
     private readonly options: WebhookServerOptions,
-    private readonly context: ApiContext,
+    private readonly log: Logger,
     private readonly hooks: Hooks,
   ) {
     const { hostname, port, unixSocket, policy } = options;
     const app = createWebhooks({
       admission: hooks.admission,
-      fault: context.log.error,
+      fault: log.error,
     });
     this.#listener = new TlsListener({
       ...{ hostname, port, unixSocket, policy, requestBytesMax },
@@ -75,18 +79,29 @@ export class WebhookServer {
     return this.#hasFailed || (this.#shown !== undefined && (this.#injection?.isDone ?? true));
   }
 
-  /** Runs until the signal aborts; failures are logged and retried. */
-  async run(): Promise<void> {
-    const { clock, signal, log } = this.context;
+  /** Lets the controller become ready although nothing keeps the certificate. */
+  stopWaiting(): void {
+    this.#hasFailed = true;
+  }
+
+  stop(): Promise<void> {
+    this.#isStopped = true;
+    return this.#listener.stop();
+  }
+
+  /** Runs until the signal aborts; failures are logged and retried. Afterwards the last certificate is still served. */
+  async keepCertificate(context: CertificateContext): Promise<void> {
+    const { clock, signal, log } = context;
     const { certificateDirectory } = this.options;
-    const next = certificateDirectory === undefined ? this.#own() : certificateFolder(certificateDirectory);
+    const next =
+      certificateDirectory === undefined ? this.#own(context) : certificateFolder(certificateDirectory);
     const checkMs = certificateDirectory === undefined ? ownCheckMs : fileCheckMs;
     for (let failures = 0; !signal.aborted; ) {
       this.#again = new AbortController();
       const pause = AbortSignal.any([signal, this.#again.signal]);
       try {
         const certificate = await next();
-        if (certificate) await this.#show(certificate);
+        if (certificate && !signal.aborted) await this.#show(certificate);
         failures = 0;
         await sleep(clock, certificate ? checkMs : standbyCheckMs, pause);
       } catch (error) {
@@ -96,21 +111,16 @@ export class WebhookServer {
         await sleep(clock, backoffMs(++failures, clock.random()), signal);
       }
     }
-    await this.#listener.stop();
   }
 
   /** Gets the certificate from the Secret and injects its CA. */
-  #own(): () => Promise<WebhookCertificate | undefined> {
-    const { leadership } = this.hooks;
+  #own(context: CertificateContext): () => Promise<WebhookCertificate | undefined> {
+    const { leadership } = context;
     const { serviceName, secretName } = this.options;
-    const secret = new CertificateSecret(
-      this.context,
-      secretName,
-      `${serviceName}.${this.context.namespace}.svc`,
-    );
+    const secret = new CertificateSecret(context, secretName, `${serviceName}.${context.namespace}.svc`);
     const again = () => this.#again.abort();
     const isWriter = () => leadership.leads;
-    const injection = new AuthorityInjection(this.context, isWriter, again);
+    const injection = new AuthorityInjection(context, isWriter, again);
     this.#injection = injection;
     leadership.onChange(again);
     return async () => {
@@ -123,8 +133,10 @@ export class WebhookServer {
   async #show(certificate: Pick<WebhookCertificate, "certPem" | "keyPem">): Promise<void> {
     if (certificate.certPem === this.#shown) return;
     await this.#listener.show(certificate);
+    // The controller may have stopped while the port was being opened.
+    if (this.#isStopped) return await this.#listener.stop();
     this.#shown = certificate.certPem;
     this.hooks.shown?.(certificate.certPem);
-    this.context.log.info("webhooks are served", { port: this.#listener.port });
+    this.log.info("webhooks are served", { port: this.#listener.port });
   }
 }

@@ -1,10 +1,11 @@
 import type { ConfigFinding } from "#core/config/mod.ts";
 import type { Decision, EndpointView, NodeView, ServiceView } from "#core/ipam/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
+import type { StoppedFeature } from "#core/supervisor/mod.ts";
 import type { ValidatedConfiguration } from "./configuration.ts";
 import type { EndpointAge } from "./endpoint_history.ts";
 import type { OwnPod, PodRefusal } from "./own_pods.ts";
-import type { Instant, MissingRight } from "./shapes/mod.ts";
+import type { Instant, MissingRight, SkippedService } from "./shapes/mod.ts";
 import type { ReportEvent } from "./speaker_reports.ts";
 import type { Workload } from "./workload.ts";
 
@@ -38,6 +39,8 @@ export type ClusterEvent =
   | { readonly type: "otherWriter"; readonly service: string; readonly why?: Reason }
   /** Only in predictions: the node's speaker and Pods are gone. */
   | { readonly type: "nodeFailure"; readonly node: string }
+  /** The feature that sends "marking" and "livingNodes" has stopped. */
+  | { readonly type: "markingStopped" }
   /** Time has passed. */
   | { readonly type: "tick" }
   | LatestEvent
@@ -59,6 +62,14 @@ export type LatestEvent =
     }
   /** The controller's Pod, while it has nearly reached its memory limit. */
   | { readonly type: "fullController"; readonly name: string | undefined }
+  /** A feature of this controller has stopped or has started again. It counts as a change of all facts, so that the feature catches up. */
+  | {
+      readonly type: "ownFailures";
+      readonly pod: string;
+      readonly stoppedFeatures: readonly StoppedFeature[];
+    }
+  /** What the leader has published about itself, for a standby or for the command line. */
+  | { readonly type: "leaderFailures"; readonly failures: ControllerFailures | undefined }
   /** Where these are ready, by their EndpointSlices. */
   | { readonly type: "apiServers"; readonly addresses: readonly string[] }
   | { readonly type: "controllers"; readonly nodes: readonly string[] }
@@ -67,6 +78,12 @@ export type LatestEvent =
   /** The workloads by Service. Only the command line sends this, because the controller may not read them. */
   | { readonly type: "workloads"; readonly byService: Readonly<Record<string, Workload>> }
   | { readonly type: "contact"; readonly contact: ApiStatus };
+
+export interface ControllerFailures {
+  readonly pod: string;
+  readonly stoppedFeatures?: readonly StoppedFeature[];
+  readonly skippedServices?: readonly SkippedService[];
+}
 
 /** This process's contact with the API server. */
 export interface ApiStatus {

@@ -8,8 +8,9 @@ export { byService, computed, computedFor, computedTable, type OfState } from ".
 export { egressFault, egressFaultKey, unansweredFlowsMin } from "./egress_faults.ts";
 export { alignedEnds, dampedUntilMs, dampingEnds, electionMoments, stableAtMs } from "./election_delays.ts";
 export { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
-export type { ApiStatus, ClusterEvent, StateChanges } from "./events.ts";
+export type { ApiStatus, ClusterEvent, ControllerFailures, StateChanges } from "./events.ts";
 export { allowedExternalIps, withExternalIps } from "./external_ips.ts";
+export { hasStoppedPolling, pollingFeature } from "./failures.ts";
 export { type AddressGroup, AddressGroups } from "./groups.ts";
 export { amountOf, memoryMinimumMi, memoryRecommendedMi } from "./memory.ts";
 export { newsIn, newsInProof } from "./news.ts";

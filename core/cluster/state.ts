@@ -247,7 +247,7 @@ export class ClusterState {
       isOverwritten = false,
     } = this.#store(event);
     const decided = due.length === 0 ? decisions : [...due, ...decisions];
-    const isSettled = event.type === "role" || this.#settleAt <= now.steadyMs;
+    const isSettled = event.type === "role" || event.type === "ownFailures" || this.#settleAt <= now.steadyMs;
     if (isSettled || areFactsChanged) this.#settled.set({});
     if (isSettled) this.#settleAt = Infinity;
     else if (
@@ -327,11 +327,19 @@ export class ClusterState {
       case "role":
         this.otherWriters.replace(new Map());
         this.#latest.put("apiAddress", undefined);
+        if (event.role === "leader") this.#latest.put("leaderFailures", undefined);
         this.#index.changed();
         return { decisions: event.role === "leader" ? book.startAllocating() : book.becomeStandby() };
       case "otherWriter":
         this.otherWriters.put(event.service, event.why);
         return { services: [event.service] };
+      case "ownFailures":
+        this.#latest.put(event.type, event);
+        return { areFactsChanged: true };
+      case "markingStopped":
+        this.#latest.put("marking", undefined);
+        this.#latest.put("livingNodes", undefined);
+        return {};
       case "nodeFailure":
         this.failedNodes.add(event.node);
         for (const record of this.services.values())

@@ -18,6 +18,7 @@ export {
   extended,
   type IncidentRecord,
   limits,
+  merged,
   type Outage,
   recordSchema,
   trimmed,

@@ -116,7 +116,9 @@ export class MemoryApi implements KubeClient {
     this.#admit(`patch ${target.subresource ? "status " : ""}${target.name}`, body);
     const before = await this.get(resource, target.name, target.namespace);
     const { status, ...rest } = body as Record<string, unknown>;
-    const patch = target.subresource ? { status } : rest;
+    // Unlike custom resources, a Service accepts annotations in a patch of its status.
+    const ofStatus = resource.kind === "Service" ? body : { status };
+    const patch = target.subresource ? ofStatus : rest;
     const isApplied = type === "apply" && target.subresource;
     const after = isApplied ? { ...before, status } : (merge(before, patch) as KubeObject);
     return this.put(resource, after);

@@ -1,5 +1,6 @@
 import { type Topic, topics } from "#core/report/shapes/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
+import type { Fault } from "../fault.ts";
 import type { ConsolePort } from "../ports/console.ts";
 
 /** `tick` asks every region to refresh once in a while, in case a change was missed. */
@@ -31,6 +32,7 @@ export class Hub {
   constructor(
     private readonly port: Pick<ConsolePort, "subscribe" | "watched">,
     private readonly now: () => WallMs = Date.now,
+    private readonly fault: Fault = console.error,
   ) {
     port.subscribe((topic) => this.#changed(topic));
   }
@@ -74,7 +76,14 @@ export class Hub {
     this.#number++;
     if (name !== "tick") this.#last.set(name, { number: this.#number, at: this.now() });
     const poke = this.#poke(name);
-    for (const listener of this.#listeners) listener(poke);
+    for (const listener of this.#listeners) {
+      // This runs in timers, where the exception of one stream would end the process.
+      try {
+        listener(poke);
+      } catch (error) {
+        this.fault("console: a live update failed", { error, stack: (error as Error).stack });
+      }
+    }
   }
 
   #poke(name: PokeName): Poke {

@@ -69,6 +69,30 @@ export class ComponentMetrics {
     });
   }
 
+  /** Metrics about optional features. `failures` counts the exceptions of each feature, by its name. */
+  watchFeatures(features: {
+    readonly failures: ReadonlyMap<string, number>;
+    stopped(): readonly { readonly feature: string }[];
+  }): void {
+    this.live(
+      "metallb_feature_stopped",
+      "1 while the optional feature is stopped because of a bug",
+      ["feature"],
+      (gauge) => {
+        for (const feature of features.failures.keys()) gauge.set({ feature }, 0);
+        for (const { feature } of features.stopped()) gauge.set({ feature }, 1);
+      },
+    );
+    this.liveCounter(
+      "metallb_feature_failures_total",
+      "Exceptions that have stopped the optional feature",
+      ["feature"],
+      (counter) => {
+        for (const [feature, count] of features.failures) counter.inc({ feature }, count);
+      },
+    );
+  }
+
   protected gauge(name: string, help: string, labelNames: string[] = []): Gauge {
     return new Gauge({ name, help, labelNames, registers: [this.registry] });
   }

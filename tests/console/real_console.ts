@@ -5,8 +5,7 @@ import { Configuration } from "#controller/configuration.ts";
 import { consoleOptions } from "#controller/console/mod.ts";
 import { sharedSessionKey } from "#controller/console/session_key.ts";
 import { EventLoop } from "#controller/event_loop.ts";
-import { HistoryRecorder, openHistory } from "#controller/history/mod.ts";
-import { IncidentKeeper } from "#controller/incidents/mod.ts";
+import { Features, LastingData, replicaFeatures } from "#controller/features/mod.ts";
 import { Leadership } from "#controller/leader/leadership.ts";
 import { SpeakerPolls } from "#controller/speaker_polls.ts";
 import { watchObjects } from "#controller/watch_objects.ts";
@@ -138,15 +137,6 @@ export async function openRealConsole(
       ...reported,
     });
   };
-  // Without nodes the test sends the speakers' events itself.
-  const polls = nodes === 0 ? undefined : new SpeakerPolls(context, fetch, async () => undefined);
-  await Promise.all(Object.values(caches).map((copy) => copy.whenAnswered()));
-  new Configuration(context).start("leader");
-  const leadership = new Leadership(common, { podName: "controller", election: undefined });
-  const incidents = new IncidentKeeper(context, leadership);
-  const history = new HistoryRecorder({ ...context, incidents }, openHistory(undefined, log));
-  loop.send({ type: "role", role: "leader" });
-  while (loop.state.speakers.announcers.states().length < nodes) await Bun.sleep(20);
   const connection = {
     ...{ client: api.client, namespace: ownNamespace },
     as: () => api.client,
@@ -161,12 +151,30 @@ export async function openRealConsole(
     logLevel: "none",
     version: "test",
   } as const;
+  const leadership = new Leadership(common, { podName: "controller", election: undefined });
+  const features = new Features(common, (stoppedFeatures) =>
+    loop.send({ type: "ownFailures", pod: "controller", stoppedFeatures }),
+  );
+  const lasting = new LastingData(common, undefined);
+  const controller = { ...context, connection, options, leadership, apiWatch, features, lasting };
+  const { metrics: _, ...others } = replicaFeatures;
+  const polls = {
+    ...replicaFeatures["speaker-polls"],
+    // Without nodes the test sends the speakers' events itself.
+    runsIf: () => nodes > 0,
+    start: (own) => new SpeakerPolls(own, fetch, async () => undefined),
+  };
+  await Promise.all(Object.values(caches).map((copy) => copy.whenAnswered()));
+  new Configuration(context).start("leader");
+  features.start({ ...others, "speaker-polls": polls }, controller);
+  loop.send({ type: "role", role: "leader" });
+  while (loop.state.speakers.announcers.states().length < nodes) await Bun.sleep(20);
   const app = createConsole({
-    ...consoleOptions({ ...context, connection, options, leadership, apiWatch, polls, incidents }, history),
+    ...consoleOptions(controller),
     sessionKey: sharedSessionKey(context, { secretName: "metallb-webhook-cert", isReadOnly: false }),
     version: "0.1.0",
   });
-  return { app, loop, stop: () => ended.abort() };
+  return { app, loop, features, stop: () => ended.abort() };
 }
 
 function stateOf(index: number, { nodes, hasBgp, hasProofs }: ClusterSize, announced: number): SpeakerState {

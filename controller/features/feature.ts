@@ -1,0 +1,77 @@
+import type { Topic } from "#core/report/mod.ts";
+import type { Connection, EventRecorder } from "#k8s/mod.ts";
+import type { ApiWatch } from "../api_watch.ts";
+import type { Configuration } from "../configuration.ts";
+import type { ServiceEvents } from "../console/service_events.ts";
+import type { Context, Spawning } from "../context.ts";
+import type { DeadPodMarks } from "../dead_pod_marks.ts";
+import type { HistoryRecorder } from "../history/mod.ts";
+import type { IncidentKeeper } from "../incidents/mod.ts";
+import type { Leadership } from "../leader/leadership.ts";
+import type { OtherWriters } from "../leader/other_writers.ts";
+import type { StatusWriter } from "../leader/status_writer.ts";
+import type { ControllerMetrics } from "../metrics.ts";
+import type { ControllerOptions } from "../options.ts";
+import type { Shadow } from "../shadow/mod.ts";
+import type { SpeakerPolls } from "../speaker_polls.ts";
+import type { WebhookServer } from "../webhooks/mod.ts";
+import type { LastingData } from "./lasting_data.ts";
+import type { Features } from "./supervision.ts";
+
+/** The essential parts of a running controller, which its optional features and its servers use. */
+export interface ControllerContext extends Context {
+  readonly options: ControllerOptions;
+  readonly podName: string;
+  readonly connection: Connection;
+  readonly leadership: Pick<
+    Leadership,
+    "leads" | "client" | "holders" | "view" | "setPublishError" | "onChange"
+  >;
+  readonly metrics: ControllerMetrics;
+  readonly apiWatch: ApiWatch;
+  readonly webhooks: WebhookServer | undefined;
+  readonly features: Features;
+  readonly lasting: LastingData;
+}
+
+/** Its client and its signal end with the leader's term. */
+export interface LeaderContext extends ControllerContext {
+  readonly configuration: Configuration;
+  readonly writer: StatusWriter;
+}
+
+/** What other code can call in an optional feature, by the feature's name. See `Features.call`. */
+export interface FeatureInterfaces {
+  "speaker-polls": SpeakerPolls;
+  "dead-node-pods": DeadPodMarks;
+  "pod-readiness-restore": Context & Spawning;
+  shadow: Shadow;
+  incidents: IncidentKeeper;
+  history: HistoryRecorder;
+  "console-updates": (topics: readonly Topic[]) => void;
+  "console-events": ServiceEvents;
+  "controller-pods": () => Promise<void>;
+  events: EventRecorder;
+  "other-writers": OtherWriters;
+  // These have no state. Their callers bring the code that runs under the feature's name.
+  metrics: unknown;
+  "admission-warnings": unknown;
+  "published-reports": unknown;
+}
+
+export interface Feature<Base extends ControllerContext, Instance = unknown> {
+  /** Default: it always runs. */
+  runsIf?(context: Base): boolean;
+  /**
+   * Starts a run with fresh state. The context's clock, loop, caches and leadership pass exceptions to the supervisor, and their
+   * timers and subscriptions end with the run. After a restart the loop sends an event with `areFactsChanged` and `isSettled`.
+   */
+  start(context: Base & Spawning): Instance;
+  /** Withdraws what would mislead users while the feature is stopped. `failed` is undefined if `start` threw. */
+  whenStopped?(context: Base, failed: Instance | undefined): void | Promise<void>;
+}
+
+/** By the name that users see in `status`, in the log and in metrics. */
+export type FeatureList<Base extends ControllerContext> = {
+  readonly [Name in keyof FeatureInterfaces]?: Feature<Base, FeatureInterfaces[Name]>;
+} & Readonly<Record<string, Feature<Base>>>;

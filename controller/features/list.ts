@@ -1,0 +1,204 @@
+/*
+ * The controller's optional features. Leader election, the watches, the configuration, allocation and the status of Services are
+ * essential, and work with all of these stopped. A feature that is added to a list is supervised.
+ */
+
+import type { Topic } from "#core/report/mod.ts";
+import { watchMemoryLimit } from "#io/mod.ts";
+import type { EventRecorder } from "#k8s/mod.ts";
+import { followChanges } from "../console/live_updates.ts";
+import { ServiceEvents } from "../console/service_events.ts";
+import { DeadPodMarks } from "../dead_pod_marks.ts";
+import { HistoryRecorder } from "../history/mod.ts";
+import { closeStoredRecord, IncidentKeeper } from "../incidents/mod.ts";
+import { startEvents } from "../leader/allocation_events.ts";
+import { ApiServerEndpoints } from "../leader/api_server_endpoints.ts";
+import { ConfigurationEvents } from "../leader/configuration_events.ts";
+import { writeConfigurationState } from "../leader/configuration_state.ts";
+import { writeConfigurationStatus } from "../leader/configuration_status.ts";
+import { OtherWriters } from "../leader/other_writers.ts";
+import { writePoolStatus } from "../leader/pool_status.ts";
+import { ownPodsOnDemand } from "../own_pods.ts";
+import { followLeaderFindings, leaderFindings } from "../reading/leader_findings.ts";
+import { Shadow } from "../shadow/mod.ts";
+import { nodeAnswers, speakerFetch } from "../speaker_link.ts";
+import { forgetReports, SpeakerPolls } from "../speaker_polls.ts";
+import type { ControllerContext, FeatureList, LeaderContext } from "./feature.ts";
+
+/** These run on every replica. */
+export const replicaFeatures: FeatureList<ControllerContext> = {
+  metrics: { start: ({ metrics, loop }) => metrics.follow(loop) },
+  "speaker-polls": {
+    runsIf: ({ options }) => !options.isShadow,
+    start(context) {
+      const { connection, options, lasting } = context;
+      const polls = new SpeakerPolls(context, speakerFetch(), connection.bearerToken, options.marksDeadPods);
+      polls.watched(lasting.isConsoleOpen);
+      return polls;
+    },
+    whenStopped: ({ loop }) => forgetReports(loop),
+  },
+  // This is a feature of its own, so that Pods get their readiness back although the next feature has stopped.
+  "pod-readiness-restore": { runsIf: setsPodsNotReady, start: (context) => context },
+  "dead-node-pods": {
+    runsIf: setsPodsNotReady,
+    start: (context) =>
+      new DeadPodMarks(context, {
+        podName: context.podName,
+        through: context.connection.through,
+        answers: nodeAnswers,
+        spawnRestore: (task) => context.features.call("pod-readiness-restore", (own) => own.spawn(task(own))),
+      }),
+    whenStopped: ({ loop }) => loop.send({ type: "markingStopped" }),
+  },
+  shadow: {
+    runsIf: ({ options }) => options.isShadow === true,
+    start(context) {
+      const shadow = new Shadow(context);
+      shadow.onChange(() => updateConsole(context, "services"));
+      context.spawn(shadow.run());
+      return shadow;
+    },
+    whenStopped: ({ loop }) => forgetReports(loop),
+  },
+  incidents: {
+    start(context) {
+      const { leadership, features, lasting } = context;
+      const keeper = new IncidentKeeper(context, leadership, changesCluster(context), lasting.incidents);
+      keeper.onChange(() => {
+        features.call("history", (history) => history.incidentsChanged());
+        updateConsole(context, "history");
+      });
+      return keeper;
+    },
+    async whenStopped(context, keeper) {
+      const { leadership, lasting, namespace, clock } = context;
+      if (keeper) lasting.incidents = keeper.closedRecord();
+      if (leadership.leads && changesCluster(context))
+        await closeStoredRecord(leadership.client, namespace, lasting.incidents, Math.round(clock.now()));
+    },
+  },
+  history: {
+    start(context) {
+      const incidents = {
+        get record() {
+          return incidentRecord(context);
+        },
+        get seesCluster() {
+          return context.features.call("incidents", (keeper) => keeper.seesCluster) ?? false;
+        },
+      };
+      const history = new HistoryRecorder({ ...context, incidents }, context.lasting.history);
+      history.onChange(() => updateConsole(context, "history"));
+      return history;
+    },
+  },
+  "console-updates": { start: followChanges },
+  "console-events": {
+    start: (context) => new ServiceEvents(context, () => updateConsole(context, "services")),
+  },
+  "controller-pods": {
+    // In shadow mode the Pods are those of MetalLB.
+    runsIf: ({ options }) => !options.isShadow,
+    start: ownPodsOnDemand,
+    whenStopped: ({ loop }) => loop.send({ type: "ownPods", controllers: [], refusals: [] }),
+  },
+  "memory-watch": {
+    start(context) {
+      const { loop, podName } = context;
+      watchMemoryLimit(context, (isFull) =>
+        loop.send({ type: "fullController", name: isFull ? podName : undefined }),
+      );
+    },
+    whenStopped: ({ loop }) => loop.send({ type: "fullController", name: undefined }),
+  },
+  "admission-warnings": { runsIf: servesWebhooks, start() {} },
+  "webhook-certificate": {
+    runsIf: servesWebhooks,
+    start(context) {
+      const { webhooks, leadership, spawn } = context;
+      if (webhooks) spawn(webhooks.keepCertificate({ ...context, client: leadership.client }));
+    },
+    whenStopped: ({ webhooks }) => webhooks?.stopWaiting(),
+  },
+};
+
+/** These run while this replica leads. */
+export const leaderFeatures: FeatureList<LeaderContext> = {
+  "other-writers": {
+    runsIf: changesCluster,
+    start: (context) => new OtherWriters(context, (service) => resumeWrite(context, service)),
+    whenStopped(context) {
+      const { loop } = context;
+      for (const service of [...loop.state.otherWriters.keys()]) loop.send({ type: "otherWriter", service });
+      // The feature may have paused these writes.
+      for (const { service, needsWrite } of loop.state.book.decisions())
+        if (needsWrite) resumeWrite(context, service);
+    },
+  },
+  events: { start: startEvents },
+  "published-reports": { runsIf: changesCluster, start() {} },
+  "configuration-state": {
+    start: writeConfigurationState,
+    // The published reports stay in the object, so `metallb status` must learn from the Lease that they are out of date.
+    whenStopped: ({ leadership }) =>
+      leadership.setPublishError(new Error("its feature configuration-state has stopped because of a bug")),
+  },
+  "configuration-events": { start: (context) => new ConfigurationEvents(context, recorderOf(context)) },
+  "api-server-endpoints": {
+    runsIf: changesCluster,
+    start: (context) => new ApiServerEndpoints(context),
+    // The EndpointSlices stay, as they do while no controller runs.
+    whenStopped: ({ loop }) => loop.send({ type: "apiAddress", findings: [] }),
+  },
+  "pool-status": {
+    runsIf: changesCluster,
+    start: (context) => writePoolStatus(context, recorderOf(context)),
+  },
+  "configuration-status": {
+    runsIf: changesCluster,
+    start: (context) => writeConfigurationStatus(context, context.configuration),
+  },
+};
+
+/** These run while another replica leads, and in shadow mode. */
+export const standbyFeatures: FeatureList<ControllerContext> = {
+  "configuration-log": { start: (context) => new ConfigurationEvents(context) },
+  "leader-findings": {
+    runsIf: changesCluster,
+    start: followLeaderFindings,
+    whenStopped({ loop }) {
+      for (const event of leaderFindings(loop.state, undefined)) loop.send(event);
+    },
+  },
+};
+
+/** While the feature is stopped, the record shows that time as not observed. */
+export function incidentRecord({ features, lasting }: ControllerContext): IncidentKeeper["record"] {
+  return features.call("incidents", (keeper) => keeper.record) ?? lasting.incidents;
+}
+
+function changesCluster({ options }: ControllerContext): boolean {
+  return !options.isShadow && !options.isWebhookOnly;
+}
+
+function setsPodsNotReady(context: ControllerContext): boolean {
+  return context.options.marksDeadPods === true && changesCluster(context);
+}
+
+function servesWebhooks({ webhooks }: ControllerContext): boolean {
+  return webhooks !== undefined;
+}
+
+/** The status writer is essential, so it runs outside the feature, where an exception ends the process. */
+function resumeWrite({ writer }: LeaderContext, service: string): void {
+  queueMicrotask(() => writer.enqueue(service));
+}
+
+function updateConsole({ features }: ControllerContext, topic: Topic): void {
+  features.call("console-updates", (notify) => notify([topic]));
+}
+
+function recorderOf({ features }: ControllerContext): Pick<EventRecorder, "record"> {
+  return { record: (...event) => features.call("events", (recorder) => recorder.record(...event)) };
+}
