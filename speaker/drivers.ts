@@ -7,7 +7,7 @@
 import { addressCount } from "#core/config/mod.ts";
 import type { KernelOrder } from "#core/speaker/mod.ts";
 import { watchCpuLimit, watchMemoryLimit } from "#io/mod.ts";
-import { EventRecorder, ownPod } from "#k8s/mod.ts";
+import { EventRecorder, guardedInformer, ownPod } from "#k8s/mod.ts";
 import { type BgpStatuses, openBgpStatuses } from "./bgp/mod.ts";
 import { ServiceEvents, UninstallWatch } from "./cluster/mod.ts";
 import { ProxyChecks } from "./delivery/mod.ts";
@@ -108,12 +108,12 @@ function proxyChecks({ connection, memory, send }: DriverContext): ProxyChecks {
 }
 
 /** While the driver is stopped, its objects stay as they are. All speakers still read the same last announcer from them. */
-function layer2Statuses({ connection, incumbents, memory }: DriverContext): L2Statuses {
+function layer2Statuses({ connection, scope, incumbents, memory }: DriverContext): L2Statuses {
   const { options, client, namespace, cluster, log, clock, signal } = connection;
   const statuses = new L2Statuses({
     ...{ client, namespace, log, clock, signal, incumbents },
     node: options.nodeName,
-    informer: cluster.l2Statuses,
+    informer: guardedInformer(cluster.l2Statuses, scope),
     isSplit: (service) => addressCount(cluster.services.get(service)?.annotations ?? {}) !== 1,
     pod: ownPod(client, namespace, options.podName),
     isRecordOnly: options.recordOnly,
