@@ -23,7 +23,7 @@ export interface Outputs {
   readonly drivers: Drivers;
   readonly memory: DriverMemory;
   /** Only the counter of failures is used directly. The other metrics are among the drivers. */
-  readonly metrics: Pick<SpeakerMetrics, "featureFailures">;
+  readonly metrics: Pick<SpeakerMetrics, "countFailure">;
   readonly version: Version;
   readonly log: Logger;
 }
@@ -120,7 +120,7 @@ const handlers: {
       drivers.metrics.call((metrics) => metrics.moved(change));
   },
   "count-decision": (_, { drivers }) => drivers.metrics.call((metrics) => metrics.updates.inc()),
-  "count-feature-failure": ({ feature }, { metrics }) => metrics.featureFailures.inc({ feature }),
+  "count-feature-failure": ({ feature }, { metrics }) => metrics.countFailure(feature),
   "count-ring-verdicts": ({ count }, { drivers }) =>
     drivers.metrics.call((metrics) => metrics.ringVerdicts.inc(count)),
   "forget-address": ({ address }, { drivers }) =>

@@ -46,17 +46,23 @@ export class SpeakerMetrics extends ComponentMetrics {
     "ARP and NDP frames in which another host claimed an address of this node",
     ["ip"],
   );
-  readonly featureFailures = this.counter(
-    "metallb_feature_failures_total",
-    "Times that an optional feature has stopped because of a bug",
-    ["feature"],
-  );
+  /** A feature has its series from its first failure on. */
+  readonly #featureFailures = new Map<string, number>();
   /** It is undefined while the base class adds the series of the process, so those are always served. */
   private collector: Pick<Supervised<unknown>, "call"> | undefined;
 
   constructor({ node, version }: { node: string; version: string }) {
     super(version);
     this.#node = node;
+  }
+
+  /** Call this before {@link collectThrough}, so that these series are served while the others have stopped. */
+  watchStoppedFeatures(speaker: Speaker): void {
+    this.watchFeatures({ failures: this.#featureFailures, stopped: () => speaker.stoppedFeatures() });
+  }
+
+  countFailure(feature: string): void {
+    this.#featureFailures.set(feature, (this.#featureFailures.get(feature) ?? 0) + 1);
   }
 
   /** An exception in a series that is added from now on stops that feature, and does not fail the scrape. */
@@ -84,15 +90,6 @@ export class SpeakerMetrics extends ComponentMetrics {
 
   /** Reads the current state at each scrape. */
   watch(speaker: Speaker, bgp: BgpSpeaker): void {
-    // This series must also be served while the collection of the others has stopped.
-    super.live(
-      "metallb_feature_stopped",
-      "1 while an optional feature is stopped because of a bug",
-      ["feature"],
-      (gauge) => {
-        for (const { feature } of speaker.stoppedFeatures()) gauge.set({ feature }, 1);
-      },
-    );
     this.#announced(speaker);
     this.#layer2(speaker);
     this.#conflicts(speaker);

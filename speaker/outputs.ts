@@ -54,6 +54,7 @@ export function openOutputs(
   const memory = new DriverMemory();
   const essentials = { speaker, bgp, incumbents, rollout, memory, openKernel, send };
   const drivers = superviseDrivers(connection, essentials, finished);
+  metrics.watchStoppedFeatures(speaker);
   metrics.collectThrough(drivers.metrics);
   return { dataPlane, gossip, bgp, routes, incumbents, rollout, drivers, memory, metrics, version, log };
 }
