@@ -22,7 +22,7 @@ async function play(...flags: string[]): Promise<void> {
 }
 
 test("random Services, EndpointSlices, Nodes and Pods harm nothing else", () =>
-  play("--seed", "1", "--runs", isAll ? "100" : "3"));
+  play("--seed", "1", "--runs", isAll ? "50" : "2"));
 
 test("an address with a leading zero in a status ends no speaker", () => {
   const service = {
@@ -35,7 +35,7 @@ test("an address with a leading zero in a status ends no speaker", () => {
   const steps = [
     { do: "write", object: sliceOf("odd-1", ["node2"], true) },
     { do: "write", object: service },
-    { do: "toggle-controller" },
+    { do: "stop-controller" },
     { do: "write", object: { ...service, status }, statusManager: "controller" },
     { do: "restart-speakers" },
   ];

@@ -18,7 +18,7 @@ import {
   unicastAddress,
 } from "./texts.ts";
 
-export const serviceNames = ["odd-1", "odd-2", "odd-3", "constructor"];
+export const serviceNames = ["constructor", ...Array.from({ length: 11 }, (_, at) => `odd-${at + 1}`)];
 
 const { constantFrom: oneOf } = fc;
 const maybe = <Value>(arbitrary: fc.Arbitrary<Value>) => fc.option(arbitrary, { nil: undefined, freq: 2 });
@@ -128,8 +128,8 @@ function service(name: string): fc.Arbitrary<object> {
   const features = fc.subarray([
     ["metallb.io/egress", "true"],
     ["metallb.io/serve-from", "all-nodes"],
-    ["metallb.io/ip-allocated-from-pool", "lan"],
   ]);
+  const allocated = mostly(object({ "metallb.io/ip-allocated-from-pool": "lan" }));
   const rangesAnnotation = object({
     "service.beta.kubernetes.io/load-balancer-source-ranges": few(sourceRange).map((all) => all.join()),
   });
@@ -139,10 +139,11 @@ function service(name: string): fc.Arbitrary<object> {
       arbitrary: merged(
         withSpec(
           [loadBalancer, proxied, clusterIpFields(name)],
+          allocated,
           features.map(Object.fromEntries),
           rarely(rangesAnnotation),
         ),
-        object({ status: maybe(object({ loadBalancer: object({ ingress: mostly(few(ingress)) }) })) }),
+        object({ status: mostly(object({ loadBalancer: object({ ingress: mostly(few(ingress)) }) })) }),
       ),
     },
     withSpec([object({ type: maybe(oneOf("ClusterIP", "NodePort")) }), proxied, clusterIpFields(name)]),

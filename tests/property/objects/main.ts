@@ -35,17 +35,13 @@ await import("../../simulation/system/os/process.ts");
 const { play } = await import("./play.ts");
 const { steps } = await import("./steps.ts");
 const { replaceGlobals } = await import("../../simulation/system/os/globals.ts");
-const realSetImmediate = setImmediate;
 replaceGlobals();
 
 let stepCount = 0;
 
-/** Each run has its own turn of the real event loop, so that the last one can be collected. */
 async function check(played): Promise<void> {
   stepCount += played.length;
-  const failure = await new Promise((resolve) =>
-    realSetImmediate(() => resolve(play(played, options.trace && console.log))),
-  );
+  const failure = await play(played, options.trace && console.log);
   if (failure)
     throw new Error(`breaks ${failure.invariant} at ${failure.atMs / 1_000} s: ${failure.message}`);
 }

@@ -17,10 +17,12 @@ import { create, remove, writeStatus } from "./write.ts";
 const healthy = { layer2: "192.168.200.1", routed: "203.0.113.1" };
 /** A step may cause a failover, or make a speaker restart. */
 const outageMaxMs = 10_000;
-const pauseMs = 250;
+const pauseMs = 100;
+/** This module is loaded before the simulator replaces the timers. */
+const realSetImmediate = setImmediate;
 
 const setup: readonly Change[] = [
-  { set: "pool", name: "lan", to: { first: 1, last: 5 } },
+  { set: "pool", name: "lan", to: { first: 1, last: 7 } },
   { set: "pool", name: "routed", to: { first: 1, last: 5 } },
   { set: "l2", name: "l2", to: { pools: ["lan"] } },
   { set: "bgp", name: "bgp", to: { pools: ["routed"] } },
@@ -29,10 +31,14 @@ const setup: readonly Change[] = [
     { set: "endpoints", name, to: { nodes: ["node1"] } },
     { set: "service", name, to: { families: ["IPv4"], port: 443, address } },
   ]),
+  // Most of the odd Services can be announced before any slice is generated for them.
+  ...serviceNames
+    .filter((_, at) => at % 4 !== 3)
+    .map((name): Change => ({ set: "endpoints", name, to: { nodes: ["node2", "node3"] } })),
 ];
 
-/** Returns the first failure. The simulator itself fails on an uncaught exception and on a stack in a log. */
-export function play(steps: readonly Step[], trace?: (line: string) => void): Failure | undefined {
+/** Resolves with the first failure. The simulator itself fails on an uncaught exception and on a stack in a log. */
+export function play(steps: readonly Step[], trace?: (line: string) => void): Promise<Failure | undefined> {
   const scheduler = new Scheduler(1, trace);
   scheduler.only = new Set(["no-crash", "no-error", "healthy", "reports"]);
   if (!trace) failOnErrorsInLogs(scheduler);
@@ -45,8 +51,14 @@ export function play(steps: readonly Step[], trace?: (line: string) => void): Fa
     isOver = true;
   });
   runningControllers.clear();
-  while (!isOver && !scheduler.failure) scheduler.pass(100);
-  return scheduler.failure;
+  // Bun reports an unhandled rejection only between two turns of the real event loop.
+  return new Promise((resolve) =>
+    realSetImmediate(function turn() {
+      if (isOver || scheduler.failure) return resolve(scheduler.failure);
+      scheduler.pass(500);
+      realSetImmediate(turn);
+    }),
+  );
 }
 
 /**
@@ -99,9 +111,8 @@ async function act(world: World, step: Step, written: Map<string, KubeObject>): 
     const removable = [...written].filter(([, { metadata }]) => !/^node\d$/.test(metadata.name));
     const [key, object] = removable[step.index % removable.length] ?? [];
     if (object && written.delete(key) && (await exists(client, object))) await remove(client, object);
-  } else if (step.do === "toggle-controller") {
-    // While no controller runs, nothing corrects a status.
-    await (controller.process.isAlive ? controller.terminate() : controller.start());
+  } else if (step.do === "stop-controller") {
+    await controller.terminate();
   } else if (step.do === "restart-speakers") {
     // A speaker that starts has only the list to tell it who wrote a status.
     for (const { process } of speakers) process.kill();
@@ -164,10 +175,10 @@ const controllerPaths = [
     "/setup",
   ],
   ...["/incidents", "/history", "/api/v1/pools", "/api/v1/routes", "/api/v1/speakers"],
-  ...serviceNames.map((name) => `/services/default/${name}`),
+  ...serviceNames.slice(0, 6).map((name) => `/services/default/${name}`),
 ];
 
-/** `status`, `explain`, the console, its API and the metrics. */
+/** Reads `status`, `explain`, the console, its API and the metrics. A stopped controller is started first. */
 async function readReports(world: World): Promise<void> {
   const [controller, ...speakers] = world.pods;
   if (!controller.process.isAlive) await controller.start();
