@@ -315,7 +315,8 @@ function tableLines(columns: ColumnOf<TextKey>[], rows: string[][], translate: T
 export function unwrittenLine(state: ClusterState, decision: Decision, translate: Translate): string {
   const { service, addresses } = decision;
   const wanted = addresses.join(", ") || translate("nothing");
-  const seen = writtenAddresses(state, service).join(", ") || translate("nothing");
+  const unreadable = state.book.view(service)?.unreadableIngress ?? [];
+  const seen = [...writtenAddresses(state, service), ...unreadable].join(", ") || translate("nothing");
   return translate("unwrittenOne", { service, wanted, seen });
 }
 

@@ -154,6 +154,8 @@ export function whyNotYet(state: ClusterState, node: string, service: string, ad
 
 /** Why no node announces a Service that has addresses: the reason that a speaker reports, or else the expected one. */
 export function whyUnannounced(state: ClusterState, service: string): Reason {
+  const [unreadable] = state.book.view(service)?.unreadableIngress ?? [];
+  if (unreadable !== undefined) return reason("service.status-unreadable", { text: unreadable });
   const cause = causeOf(state, service);
   if ("code" in cause) return withAnsweringInterface(state, cause);
   const { node, address } = cause;

@@ -64,6 +64,20 @@ const fine = (...problems) => ({
   page: [true, undefined],
 });
 
+test("a Service that is not announced because its status is unreadable has that as its reason", () => {
+  const cluster = running([lan, l2]);
+  const view = {
+    ...cluster.state.book.view("default/web"),
+    ingress: [],
+    unreadableIngress: ["192.0.002.1"],
+    hasIrregularIngress: true,
+  };
+  const { state } = cluster.send({ type: "service", service: "default/web", view });
+  const { subject, why } = overview(state).problems.find(({ code }) => code === "service.unannounced");
+  expect(subject).toEqual({ kind: "Service", name: "default/web" });
+  expect(reasonText(why)).toContain('has "192.0.002.1", which is not a valid address');
+});
+
 describe("every surface says the same about", () => {
   const strict = { returnPath: { strictInterfaces: ["eth0"] } };
   test("strict rp_filter towards the router: down on all nodes, a warning on one", () => {
