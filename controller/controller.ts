@@ -11,6 +11,7 @@ import { LeaderRole } from "./leader/role.ts";
 import { ControllerMetrics } from "./metrics.ts";
 import type { ControllerOptions } from "./options.ts";
 import { createWebhookServer, openServers } from "./servers.ts";
+import { skipReporter } from "./skipped_services.ts";
 import { watchObjects } from "./watch_objects.ts";
 
 export interface RunningController {
@@ -51,7 +52,10 @@ async function start(
   const log = createLogger({ level: options.logLevel, component: "controller" });
   const ended = new AbortController();
   const runtime = { log, clock, signal: ended.signal };
-  const loop = new EventLoop(runtime, { loadBalancerClass });
+  const loop: EventLoop = new EventLoop(runtime, {
+    loadBalancerClass,
+    onSkipped: skipReporter(runtime, (event) => loop.send(event)),
+  });
   const features = new Features(runtime, (stoppedFeatures) =>
     loop.send({ type: "ownFailures", pod: podName, stoppedFeatures }),
   );

@@ -142,6 +142,7 @@ function aboutLeader(state: ClusterState, by: string): Omit<PublishedReports, "s
     by,
     denials: [...state.contact.denials],
     stoppedFeatures: listed(state.latest("ownFailures")?.stoppedFeatures),
+    skippedServices: listed([...state.skipped.rows.values()].slice(0, recordsMax)),
   };
 }
 

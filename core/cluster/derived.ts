@@ -1,5 +1,6 @@
 /** Functions of a state, as derived tables. Each state has its own, from their first use. */
 import { ComputedTable, DerivedTable, type Rows } from "#core/table/mod.ts";
+import { sharedErrors } from "./skipped_services.ts";
 import type { ClusterState, ServiceRecord } from "./state.ts";
 
 /** Of the results of {@link computedFor}. Requests choose the arguments. */
@@ -7,23 +8,37 @@ const argumentsMax = 256;
 
 export type OfState<Value> = (state: ClusterState) => Value;
 
-/** A row for each of our Services. Of the state's indexes it may read what concerns the Service, or one that shares its address. */
+let tableCount = 0;
+
+/**
+ * A row for each of our Services. Of the state's indexes it may read what concerns the Service, or one that shares its address.
+ * If `rowOf` throws, that Service has no row and is reported as skipped.
+ */
 export function byService<Row>(
   rowOf: (state: ClusterState, record: ServiceRecord) => Row | undefined,
   countedBy?: (row: Row) => unknown,
 ): OfState<DerivedTable<Row>> {
+  const step = `table-${++tableCount}`;
   return once((state) => {
-    const { ownServices } = state;
+    const { ownServices, skipped } = state;
     return new DerivedTable(
       ownServices,
-      (key) => rowOf(state, ownServices.get(key) as ServiceRecord),
+      (key) => skipped.attempt(step, key, () => rowOf(state, ownServices.get(key) as ServiceRecord)),
       countedBy,
     );
   });
 }
 
 export function computedTable<Row>(rowsOf: OfState<ReadonlyMap<string, Row>>): OfState<Rows<Row>> {
-  return once((state) => new ComputedTable(() => rowsOf(state)));
+  const sharedRowsOf: typeof rowsOf = (state) => {
+    try {
+      return rowsOf(state);
+    } catch (error) {
+      if (error instanceof Error) sharedErrors.add(error);
+      throw error;
+    }
+  };
+  return once((state) => new ComputedTable(() => sharedRowsOf(state)));
 }
 
 /** One value. While it stays equal, it stays the same object. */

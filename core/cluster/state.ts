@@ -30,6 +30,7 @@ import type { OwnPod } from "./own_pods.ts";
 import { nextStart, startMaxMs } from "./phases.ts";
 import { dnsServices, servingNodes } from "./services.ts";
 import type { Instant } from "./shapes/mod.ts";
+import { allocationStep, ServiceSkips } from "./skipped_services.ts";
 import { type ReportEvent, SpeakerReports } from "./speaker_reports.ts";
 
 /** "partial": announced, but not by every node or to every peer. */
@@ -71,6 +72,8 @@ export interface StateOptions {
   readonly loadBalancerClass: string;
   /** The state is not watched over time, so nothing waits for a grace period. */
   readonly isSnapshot?: boolean;
+  /** Handling this Service has thrown an exception, see {@link ClusterState.skipped}. */
+  readonly onSkipped?: (service: string, error: unknown) => void;
 }
 
 /** How long conditions may last before they count. */
@@ -132,6 +135,7 @@ export class ClusterState {
   readonly contested = new Table<Instant>();
   /** A prediction shares those of the real state. */
   readonly nodeVerdicts: Table<NodeVerdict>;
+  readonly skipped: ServiceSkips;
   readonly failedNodes = new Set<string>();
   readonly #book: ServiceBook;
   readonly #groups = new AddressGroups();
@@ -160,6 +164,7 @@ export class ClusterState {
     this.options = options;
     this.basis = basis;
     this.now = now;
+    this.skipped = new ServiceSkips(basis ? undefined : options.onSkipped);
     this.#moments = new Moments(now.wallMs);
     this.#latest.put("contact", {
       type: "contact",
@@ -259,8 +264,8 @@ export class ClusterState {
       this.#settleAt = Math.min(this.#settleAt, at);
     }
     const changed = new Set<string>();
-    for (const service of [...services, ...this.#agedEndpoints()]) this.#update(service, changed);
-    for (const { service } of decided) this.#update(service, changed);
+    for (const service of [...services, ...this.#agedEndpoints(), ...decided.map(({ service }) => service)])
+      this.skipped.attempt("record", service, () => this.#update(service, changed));
     return { event, decisions: decided, services: changed, areFactsChanged, isOverwritten, isSettled };
   }
 
@@ -296,16 +301,9 @@ export class ClusterState {
     switch (event.type) {
       case "service":
         return this.#storeService(event.service, event.view);
-      case "endpoints": {
-        const { service, endpoints, ready, pods, ports } = event;
-        const record = this.#record(service);
-        if (!this.basis && book.phase !== "adopting")
-          this.endpointHistory.changed(service, record.endpoints, endpoints);
-        if (ready === 0 && record.endpointsReady > 0) record.lastNodes = [...servingNodes(record.endpoints)];
-        else if (ready > 0 && record.lastNodes) record.lastNodes = undefined;
-        Object.assign(record, { endpoints, endpointsReady: ready, pods, ports });
-        return { services: [service] };
-      }
+      case "endpoints":
+        this.skipped.attempt("endpoints", event.service, () => this.#storeEndpoints(event));
+        return { services: [event.service] };
       case "endpointAges":
         this.endpointHistory.restore(event.ages, this.now);
         return { areFactsChanged: true };
@@ -367,6 +365,21 @@ export class ClusterState {
     }
   }
 
+  #storeEndpoints({
+    service,
+    endpoints,
+    ready,
+    pods,
+    ports,
+  }: Extract<ClusterEvent, { type: "endpoints" }>): void {
+    const record = this.#record(service);
+    if (!this.basis && this.book.phase !== "adopting")
+      this.endpointHistory.changed(service, record.endpoints, endpoints);
+    if (ready === 0 && record.endpointsReady > 0) record.lastNodes = [...servingNodes(record.endpoints)];
+    else if (ready > 0 && record.lastNodes) record.lastNodes = undefined;
+    Object.assign(record, { endpoints, endpointsReady: ready, pods, ports });
+  }
+
   #storeOverdue(records: readonly ServiceRecord[]): Stored {
     for (const record of records) record.isOverdue = true;
     return { services: records.map(({ key }) => key) };
@@ -383,10 +396,17 @@ export class ClusterState {
     if (!isEqual(usedBy(view), usedBy(previous))) this.#index.changed();
     if (!view) {
       this.otherWriters.put(service, undefined);
+      this.skipped.clear(allocationStep, service);
       return { services, decisions: book.remove(service) };
     }
     const wasAsDecided = book.decision(service)?.needsWrite === false;
     const decisions = book.upsert(view, service);
+    const skipped = book.skipped(service);
+    if (skipped) {
+      this.skipped.add(allocationStep, service, skipped.error);
+      return { services, decisions };
+    }
+    this.skipped.clear(allocationStep, service);
     // When the type changes, the API server itself clears the status.
     const isEdit =
       previous?.type === view.type &&
@@ -459,6 +479,7 @@ export class ClusterState {
       if (this.ownServices.has(service)) this.ownServices.touch(service);
       changed.add(service);
     }
+    if (!status) this.skipped.clearReportSteps(key);
     if (!this.book.view(key) && record.endpoints.length === 0) this.#services.delete(key);
   }
 

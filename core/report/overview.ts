@@ -30,7 +30,7 @@ export function overview(state: ClusterState): Overview {
       total: assigned + pending.size,
       assigned,
       pending: pending.size,
-      reachable: assigned - verdicts.count("down") - starting - paused,
+      reachable: verdicts.count("answers") + verdicts.count("announced"),
       starting: starting || undefined,
       paused: paused || undefined,
       answering: verdicts.count("answers"),

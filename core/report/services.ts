@@ -60,7 +60,10 @@ export function servicePage(
   // Equal entries stay in the order of their names.
   const order = orders[query.sort]?.(state, upShares);
   if (order) wanted.sort((a, b) => (descending ? -1 : 1) * order(a, b));
-  return { ...pageOf(wanted, query, ({ key }) => serviceRow(state, key) as ServiceRow), counts };
+  const page = pageOf(wanted, query, ({ key }) =>
+    state.skipped.attempt("list", key, () => serviceRow(state, key)),
+  );
+  return { ...page, rows: page.rows.filter((row) => row !== undefined), counts };
 }
 
 /** Names, addresses and pools are lower case already. */

@@ -32,6 +32,8 @@
  * - Time is an argument: call `tick(now)` before anything else that happens at a later time, and again at
  *   `nextDeadline()`; it returns decisions like any other call. Without it cool-downs never end.
  * - `recordedIn(pool)`: the value that the IPAddressPool's annotation `metallb.io/reserved-by-services` should have.
+ * - A Service that cannot be read without an exception is skipped, see `skipped(key)`. Any other exception is passed on,
+ *   because the allocator may be half updated.
  * - `heldPools`: names of IPAddressPools that were rejected, or that may have been deleted by accident. A Service keeps
  *   its address from such a pool, but gets no new one.
  * - `lostPools`: the same for pools that were lost with their kind. Without any other pool the book `isHolding`.
@@ -42,19 +44,19 @@
  */
 
 import { assert } from "#core/bytes/mod.ts";
-import { type Pool, serviceAnnotations } from "#core/config/mod.ts";
-import { type IpAddress, parseAddresses } from "#core/net/mod.ts";
+import { annotationsAsLabels, type Pool, serviceAnnotations, unknownAnnotations } from "#core/config/mod.ts";
+import { type IpAddress, parseAddress, parseAddresses } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { Allocator } from "../allocator.ts";
 import { addTo } from "../cool_down.ts";
 import type { Opening } from "../types.ts";
 import { addressesAfterMove } from "./assign.ts";
 import { begin, type Converged, claimantOf, converge, differs, finish, sameDecision } from "./converge.ts";
-import type { ConvergeContext, Phase } from "./draft.ts";
+import { type ConvergeContext, Draft, type Phase } from "./draft.ts";
 import { externalIpsOf, withExternal } from "./external_ips.ts";
 import { PoolsInForce } from "./pools_in_force.ts";
 import { RecordedReservations } from "./recorded_reservations.ts";
-import { familiesOf, sameRequest, sharingOf } from "./request.ts";
+import { familiesOf, requestOf, sameRequest, sharingOf } from "./request.ts";
 import { serviceKey } from "./service_key.ts";
 import { lacksRequiredFamily, type Settled } from "./settle.ts";
 import { SharingGrace } from "./sharing_grace.ts";
@@ -90,6 +92,8 @@ export class ServiceBook {
   /** While it does not allocate, by address: Services that could not keep all addresses of their status. */
   readonly #unadopted = new Map<string, Set<string>>();
   readonly #entries = new Map<string, Entry>();
+  /** Services that could not be read, with the exception. They have no entry, and their addresses are reserved. */
+  readonly #skipped = new Map<string, { readonly error: unknown }>();
   readonly #namespaces = new Map<string, Labels>();
   readonly #waiting = new WaitingList();
   readonly #pools: PoolsInForce;
@@ -186,6 +190,52 @@ export class ServiceBook {
 
   /** A caller that keeps the key too passes its copy, which saves memory. */
   upsert(view: ServiceView, key: string = serviceKey(view)): Decision[] {
+    try {
+      this.#readAlone(view, key);
+    } catch (error) {
+      return this.#skip(view, key, error);
+    }
+    if (!this.#skipped.delete(key)) return this.#upsert(view, key);
+    // The Service takes its addresses back before the waiting ones can choose.
+    const unreserved = this.#setExternal(key, []);
+    const own = this.#upsert(view, key);
+    return this.#phase === "allocating" ? [...own, ...this.#reconsider([], unreserved)] : own;
+  }
+
+  /** Set while the Service is skipped. It keeps its status, and is read again when it changes. */
+  skipped(service: string): { readonly error: unknown } | undefined {
+    return this.#skipped.get(service);
+  }
+
+  /** Reads everything that a decision reads of the Service, and changes nothing. An exception here harms no other Service. */
+  #readAlone(view: ServiceView, key: string): void {
+    externalIpsOf(view, view.ingress);
+    const known = this.#entries.get(key);
+    if (known?.decision && sameRequest(known.view, view)) return;
+    const context = this.#context(key);
+    const claimant = claimantOf(view, context);
+    if (view.type !== "LoadBalancer") return;
+    unknownAnnotations("Service", view.annotations);
+    annotationsAsLabels("Service", view);
+    const families = familiesOf(view);
+    if (!("code" in families)) requestOf(new Draft(view, this.allocator, context, claimant), families);
+  }
+
+  #skip(view: ServiceView, key: string, error: unknown): Decision[] {
+    // A write of the last decision may still be under way, so its addresses are reserved too.
+    const texts = new Set([
+      ...view.ingress,
+      ...(view.externalIPs ?? []),
+      ...(this.decision(key)?.addresses ?? []),
+    ]);
+    const addresses = [...texts].flatMap((text) => parseAddress(text) ?? []);
+    this.#skipped.set(key, { error });
+    const openings = [...this.allocator.release(key, { coolDown: false }), ...this.#forget(key)];
+    openings.push(...this.#setExternal(key, addresses));
+    return this.#phase === "allocating" ? this.#reconsider([], openings) : [];
+  }
+
+  #upsert(view: ServiceView, key: string): Decision[] {
     const known = this.#entries.get(key);
     // The Service was deleted and recreated in between, so the new one does not get the addresses of the old one.
     const openings = known && known.view.uid !== view.uid ? [...this.#forget(key)] : [];
@@ -211,6 +261,7 @@ export class ServiceBook {
   /** Removes a Service; the returned decisions concern others. */
   remove(service: string): Decision[] {
     const view = this.view(service);
+    this.#skipped.delete(service);
     const openings = this.#forget(service);
     return this.#phase === "allocating"
       ? this.#reconsider([], openings)
