@@ -55,8 +55,10 @@ async function start(
   const loop: EventLoop = new EventLoop(runtime, {
     loadBalancerClass,
     onSkipped: skipReporter(runtime, (event) => loop.send(event)),
+    // The next run of the feature reads all reports again.
+    onReportsDropped: (error) => features.fail(isShadow ? "shadow" : "speaker-polls", error),
   });
-  const features = new Features(runtime, (stoppedFeatures) =>
+  const features: Features = new Features(runtime, (stoppedFeatures) =>
     loop.send({ type: "ownFailures", pod: podName, stoppedFeatures }),
   );
   const metrics = new ControllerMetrics(version, loop.state, clock, (collect) =>

@@ -1,6 +1,11 @@
 import type { Gauge } from "prom-client";
 import type { Clock } from "#clock/mod.ts";
-import type { ClusterEvent, ClusterState, ValidatedConfiguration } from "#core/cluster/mod.ts";
+import {
+  type ClusterEvent,
+  type ClusterState,
+  hasStoppedPolling,
+  type ValidatedConfiguration,
+} from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { Decision, ServiceBook } from "#core/ipam/mod.ts";
 import {
@@ -202,6 +207,8 @@ export class ControllerMetrics extends ComponentMetrics {
       "1 for each Service with an address: it answers, is announced and not checked, or is down",
       ["service", "health"],
       (gauge) => {
+        // Without the speakers' reports every Service would count as down, and fire an alert.
+        if (hasStoppedPolling(state)) return;
         for (const [service, { health }] of serviceVerdicts(state))
           if (health) gauge.set({ service, health }, 1);
       },
@@ -225,7 +232,8 @@ export class ControllerMetrics extends ComponentMetrics {
             if (!isAccepted) gauge.set({ node, cause }, seconds);
       },
     );
-    this.#collected("metallb_controller_services_pending", "Services that wait for an address", [], (gauge) =>
+    // The alert MetalLBControllerAbsent fires without this series, so it is also served while collection has stopped.
+    this.live("metallb_controller_services_pending", "Services that wait for an address", [], (gauge) =>
       gauge.set(pending.size),
     );
     this.#collected(

@@ -1,10 +1,12 @@
 import { afterEach, expect, mock, spyOn, test } from "bun:test";
-import { announcement, speakerState } from "#core/cluster/testing/mod.ts";
+import { announcement, configOf, speakerState } from "#core/cluster/testing/mod.ts";
+import { TrafficHistory } from "#core/cluster/traffic_history.ts";
 import { Observer } from "#core/incidents/mod.ts";
 import { healthOf } from "#core/report/service_verdicts.ts";
 import { resources } from "#k8s/mod.ts";
 import { decode, readStored } from "../incidents/stored.ts";
 import { runningController } from "../testing/running_controller.ts";
+import { Admission } from "../webhooks/admission.ts";
 import { leaderFeatures, replicaFeatures } from "./list.ts";
 
 let running: Awaited<ReturnType<typeof runningController>>;
@@ -59,7 +61,7 @@ test("a Service gets its address while no optional feature can start", async () 
   ]);
   const metrics = await running.metrics();
   expect(metrics).toContain('metallb_feature_stopped{feature="metrics"} 1');
-  expect(metrics).not.toMatch(/^metallb_controller_services_pending /m);
+  expect(metrics).not.toMatch(/^metallb_allocator_holding_bool /m);
 });
 
 test.each([
@@ -101,4 +103,41 @@ test("while the speakers are not polled, nothing shows as announced and no repor
   expect(healthOf(loop.state, "default/web")).toBe("down");
   expect(await published()).toMatchObject({ stoppedFeatures: [{ feature: "speaker-polls" }] });
   expect((await published()).speakers).toEqual({});
+});
+
+test("an exception while a speaker's report is stored stops the polls, and not allocation", async () => {
+  running = await runningController();
+  const { loop, clock, addService } = running;
+  const announcements = [announcement(await addService("web"))];
+  const report = { type: "speakerState", pod: "one", state: speakerState({ node: "node1", announcements }) };
+  loop.send({ type: "speakerPod", pod: "one", view: { name: "one", nodeName: "node1", ready: true } });
+  loop.send(report);
+  spyOn(TrafficHistory.prototype, "add").mockImplementationOnce(planted);
+  loop.send({ ...report, state: { ...report.state, version: 2 } });
+  expect([stopped(), healthOf(loop.state, "default/web")]).toEqual([["speaker-polls"], "down"]);
+  expect(await addService("other")).toBe("192.0.2.2");
+  await clock.advance(2_000);
+  loop.send(report);
+  expect([stopped(), healthOf(loop.state, "default/web")]).toEqual([[], "announced"]);
+});
+
+test("a write is admitted without warnings if predicting its effects throws", async () => {
+  const context = contextOf(replicaFeatures.metrics);
+  running = await runningController();
+  const { features, loop, clock } = context();
+  features.start({ "admission-warnings": { start() {} } }, context());
+  const admission = new Admission(loop.state, "metallb-system", clock, (warn) =>
+    features.call("admission-warnings", warn),
+  );
+  const review = (range: string) =>
+    admission.review({
+      ...{ operation: "CREATE", kind: "IPAddressPool", namespace: "metallb-system", name: "new" },
+      object: configOf("IPAddressPool", "new", { addresses: [range] }),
+    });
+  spyOn(loop.state, "after").mockImplementation(planted);
+  expect([review("198.51.100.0/28"), stopped()]).toEqual([
+    { issues: [], warnings: [] },
+    ["admission-warnings"],
+  ]);
+  expect(review("192.0.2.0/28").issues).toHaveLength(1);
 });

@@ -35,6 +35,14 @@ export class AnnouncerIndex {
     return { addresses, services };
   }
 
+  /** Also works after an exception has interrupted {@link set}. */
+  clear(): void {
+    for (const index of [this.#nodes, this.#layer2, this.#routed, this.#missing, this.#conflicts])
+      index.clear();
+    this.#reports.replace(new Map());
+    this.#index.changed();
+  }
+
   /** Adds the addresses whose conflicts have started, changed or ended. */
   #indexConflicts(changed: Set<string>): void {
     const before = this.#conflicts;

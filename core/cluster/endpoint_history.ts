@@ -93,6 +93,13 @@ export class EndpointHistory {
     return due;
   }
 
+  /** All endpoints count as old from now on, as they do after a start. */
+  clear(): void {
+    this.#since.clear();
+    this.#unstamped = [];
+    this.#arrivals = [];
+  }
+
   /** The endpoints that a delay still holds back, the oldest first. */
   young(): EndpointAge[] {
     if (this.#delays.length === 0) return [];

@@ -47,8 +47,8 @@ const unchanged: ReportedChanges = { addresses: new Set(), services: new Set() }
 /** The speakers' Pods, and what each speaker reports. */
 export class SpeakerReports {
   readonly announcers = new AnnouncerIndex();
-  readonly #moves = new MoveHistory();
-  readonly #traffic = new TrafficHistory();
+  #moves = new MoveHistory();
+  #traffic = new TrafficHistory();
   /** Changes with every report. */
   readonly measured = new Index();
   readonly #speakers = new Table<ReportingSpeaker>((a, b) => isEqual(newsOf(a), newsOf(b)));
@@ -73,6 +73,15 @@ export class SpeakerReports {
   /** When the Pod of a speaker that had reported its interfaces was last deleted. */
   get deletedAt(): Instant {
     return this.#deletedAt.get();
+  }
+
+  /** Keeps only the Pods. */
+  dropReports(): void {
+    for (const { node, pod, addedAt } of this.all()) this.#speakers.put(pod.name, { node, pod, addedAt });
+    this.announcers.clear();
+    this.#moves = new MoveHistory();
+    this.#traffic = new TrafficHistory();
+    this.measured.changed();
   }
 
   apply(event: ReportEvent, now: Instant): ReportedChanges & { areFactsChanged: boolean } {

@@ -74,6 +74,11 @@ export interface StateOptions {
   readonly isSnapshot?: boolean;
   /** Handling this Service has thrown an exception, see {@link ClusterState.skipped}. */
   readonly onSkipped?: (service: string, error: unknown) => void;
+  /**
+   * Storing what only the report needs has thrown an exception. The speakers' reports and the endpoints' ages have been dropped, and
+   * must be read again. Without this callback the exception is passed on.
+   */
+  readonly onReportsDropped?: (error: unknown) => void;
 }
 
 /** How long conditions may last before they count. */
@@ -115,6 +120,13 @@ export const noConfig: Config = {
   bfdProfiles: [],
 };
 const none: readonly never[] = [];
+/** The events that reach the book. Allocation depends on no other. */
+const allocationEvents: ReadonlySet<ClusterEvent["type"]> = new Set([
+  "service",
+  "namespace",
+  "configuration",
+  "role",
+] as const);
 
 export class ClusterState {
   readonly options: StateOptions;
@@ -250,7 +262,7 @@ export class ClusterState {
       services = none,
       areFactsChanged = false,
       isOverwritten = false,
-    } = this.#store(event);
+    } = allocationEvents.has(event.type) ? this.#store(event) : this.#storeOptional(() => this.#store(event));
     const decided = due.length === 0 ? decisions : [...due, ...decisions];
     const isSettled = event.type === "role" || event.type === "ownFailures" || this.#settleAt <= now.steadyMs;
     if (isSettled || areFactsChanged) this.#settled.set({});
@@ -263,8 +275,9 @@ export class ClusterState {
       const at = now.steadyMs + (areFactsChanged ? settleMs.facts : settleMs.others);
       this.#settleAt = Math.min(this.#settleAt, at);
     }
+    const { services: aged = none } = this.#storeOptional(() => ({ services: [...this.#agedEndpoints()] }));
     const changed = new Set<string>();
-    for (const service of [...services, ...this.#agedEndpoints(), ...decided.map(({ service }) => service)])
+    for (const service of [...services, ...aged, ...decided.map(({ service }) => service)])
       this.skipped.attempt("record", service, () => this.#update(service, changed));
     return { event, decisions: decided, services: changed, areFactsChanged, isOverwritten, isSettled };
   }
@@ -275,6 +288,23 @@ export class ClusterState {
     for (const event of [...this.#asEvents(), { type: "role", role: "leader" } as const, ...events])
       copy.apply(event, this.now);
     return copy;
+  }
+
+  /** An exception may leave the indexes of the reports half updated, so they are emptied. The book is not affected. */
+  #storeOptional(store: () => Stored): Stored {
+    const { onReportsDropped } = this.options;
+    try {
+      return store();
+    } catch (error) {
+      // A prediction shares these indexes with the real state.
+      if (!onReportsDropped || this.basis) throw error;
+      this.speakers.dropReports();
+      this.endpointHistory.clear();
+      this.nodeVerdicts.replace(new Map());
+      this.contested.replace(new Map());
+      onReportsDropped(error);
+      return { services: [...this.ownServices.keys()], areFactsChanged: true };
+    }
   }
 
   /** Endpoints that were listed at the start count as old, as for a speaker. */
