@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import type { ClusterReading } from "#controller/mod.ts";
 import { jsonText } from "./layout.ts";
+import { exitOnUncaughtException } from "./uncaught.ts";
 
 export interface Flags {
   kubeconfig?: string;
@@ -80,6 +81,7 @@ export async function printReading(
   version: string,
   render: (reading: ClusterReading) => Promise<string>,
 ): Promise<void> {
+  exitOnUncaughtException();
   const { readCluster } = await import("#controller/mod.ts");
   const { kubeconfig, namespace, lbClass } = flags;
   const reading = await readCluster({ kubeconfig, namespace, loadBalancerClass: lbClass, version, limitMs });

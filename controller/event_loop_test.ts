@@ -6,6 +6,8 @@ async function runBesideController(script: string) {
     import { assert } from "#core/bytes/mod.ts";
     import { Allocator } from "#core/ipam/allocator.ts";
     import { runningController } from "./testing/running_controller.ts";
+    import { exitOnUncaughtException } from "../cli/uncaught.ts";
+    exitOnUncaughtException();
     const { addService, loop, clock } = await runningController();
     ${script}
     await clock.advance(1_000);

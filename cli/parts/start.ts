@@ -1,10 +1,12 @@
 import type { Command } from "commander";
 import { compileOnlyWhileBusy, createLogger, type LogLevel } from "#io/mod.ts";
+import { exitOnUncaughtException } from "../uncaught.ts";
 
 type Running = { stop(): Promise<void> };
 
 /** Starts a part. An error is written to its log, where administrators look first, and ends the process. */
 export async function startPart(command: Command, start: () => Promise<Running>): Promise<void> {
+  exitOnUncaughtException();
   compileOnlyWhileBusy();
   try {
     stopOnSignal(await start());
