@@ -3,7 +3,7 @@ import { isFinding, poolAround } from "#core/config/mod.ts";
 import { formatAddress, parseAddress } from "#core/net/mod.ts";
 import { problemLink } from "#core/problem/mod.ts";
 import type { ServiceExplanation } from "#core/report/mod.ts";
-import { serviceDetail, servicePage } from "#core/report/mod.ts";
+import { bugsConcerning, serviceDetail, servicePage } from "#core/report/mod.ts";
 import { egressText, explanationOf, remedyAfter, type Words } from "#server/mod.ts";
 import { printable, table } from "../layout.ts";
 import { type AnnounceFailures, lastFailureOf } from "./announce_failures.ts";
@@ -68,12 +68,16 @@ function explainAddress(reading: Reading, address: string, words: Wording): Expl
   const pool = poolAround(state.config.pools, address);
   const place = pool ? translate("ofPool", { pool: pool.name }) : translate("noPool");
   const holders = new Set([...servicesOf(reading, address), ...state.groups.holdersOf(address)]);
-  const external = (parsed ? state.book.allocator.reservations.externalUsers(parsed) : []).filter(
+  const reserving = parsed ? state.book.allocator.reservations.externalUsers(parsed) : [];
+  const external = reserving.filter(
     (service) =>
       !holders.has(service) &&
       state.book.view(service)?.externalIPs?.some((text) => addressIn(text) === address),
   );
-  const all = [...holders, ...external].flatMap((service) => explainService(reading, service, words) ?? []);
+  const skipped = reserving.filter((service) => state.book.skipped(service));
+  const all = [...holders, ...external, ...skipped].flatMap(
+    (service) => explainService(reading, service, words) ?? [],
+  );
   const notes = external.map((service) => translate("notAnnounced", { service, address }) + place);
   if (all.length === 0) return notFound(notes.join("\n") || translate("noAddress", { address }) + place);
   return {
@@ -86,8 +90,17 @@ function explainAddress(reading: Reading, address: string, words: Wording): Expl
 function explainService(reading: Reading, service: string, words: Wording) {
   const { translate } = words;
   const { state } = reading;
-  const detail = state.services.get(service)?.status && serviceDetail(state, service);
-  if (!detail) return undefined;
+  const detail =
+    state.services.get(service)?.status &&
+    state.skipped.attempt("explain", service, () => serviceDetail(state, service));
+  const bugs = bugsConcerning(state, service);
+  const bugNotes = bugs.flatMap(({ why, text }) =>
+    why ? printable(`! ${words.reason(why)} (${text})`) : [],
+  );
+  if (!detail) {
+    const isSkipped = bugs.some(({ why }) => why?.params.service === service);
+    return isSkipped ? { text: bugNotes.join("\n"), data: { service, notes: bugNotes } } : undefined;
+  }
   const unwritten = state.book.decision(service);
   const notes = unwritten?.needsWrite
     ? [`${translate("unwritten")}:`, `  ${unwrittenLine(state, unwritten, translate)}`]
@@ -97,6 +110,7 @@ function explainService(reading: Reading, service: string, words: Wording) {
   notes.push(...unknownLines(reading, translate).map((line) => `${translate("unknown")}: ${line}`));
   if (reading.hasMoreProofs && detail.unchecked?.code === "proof.waiting")
     notes.push(translate("moreProofs"));
+  notes.push(...bugNotes);
   const explanation = explanationOf(detail, words);
   return {
     text: explainText(explanation, { notes, isFresh: reading.isFresh }, words),

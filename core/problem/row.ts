@@ -31,6 +31,8 @@ export const problemKinds = [
   "egress",
   "own-pod",
   "own-memory",
+  "feature-stopped",
+  "service-skipped",
 ] as const;
 export type ProblemKind = (typeof problemKinds)[number];
 

@@ -1,6 +1,7 @@
 import type { ProblemRow } from "./row.ts";
 import { addressRows } from "./rows/addresses.ts";
 import { bgpRows } from "./rows/bgp.ts";
+import { bugRows } from "./rows/bugs.ts";
 import { clusterRows } from "./rows/cluster.ts";
 import { configurationRows } from "./rows/configuration.ts";
 import { egressRows } from "./rows/egress.ts";
@@ -16,6 +17,7 @@ import { serviceRows } from "./rows/services.ts";
 const rows = {
   ...clusterRows,
   ...ownPodRows,
+  ...bugRows,
   ...nodeRows,
   ...safetyLimitRows,
   ...serviceRows,

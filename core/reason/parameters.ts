@@ -20,7 +20,7 @@ export type ParameterKind =
   | "plain"
   | "private";
 
-const plain = `absent address advertisement announcer asked by character cidr class count duration family first from full
+const plain = `absent address advertisement announcer asked by character cidr class count duration family feature first from full
   gateway having held hostName interface interfaces lacking length limit mac manager node nodePort nodes ours owner ownMac peer peers percent plain
   point port prefix present protocol proxy range reference second served server subnet subnets successor text to total type
   until used value wanted winner`;

@@ -21,6 +21,7 @@ const pool = (inUse: string, total = "100x20"): Series => ({
   'metallb_allocator_addresses_total{pool="a",instance="c2"}': total,
 });
 const peer = `${target},peer="192.0.2.1",vrf="default"`;
+const egress = `${target},feature="egress"`;
 const peerLabels = { ...labels, peer: "192.0.2.1", vrf: "default" };
 const announced = (node: string, service = "default/web", protocol = "layer2") =>
   `metallb_speaker_announced{ip="192.0.2.9",node="${node}",protocol="${protocol}",service="${service}",instance="${node}"}`;
@@ -272,6 +273,21 @@ export const alertCases: readonly AlertCase[] = [
     firing: { 'metallb_tls_certificate_not_after_seconds{use="webhooks",instance="c1"}': "1000000x100" },
     labels: { instance: "c1", use: "webhooks" },
     quiet: { 'metallb_tls_certificate_not_after_seconds{use="webhooks",instance="c1"}': "2000000x100" },
+  },
+  {
+    alert: "MetalLBFeatureStopped",
+    at: "5m",
+    firing: { [`metallb_feature_stopped{${egress}}`]: "0 1x10" },
+    labels: { ...labels, feature: "egress" },
+    quiet: { [`metallb_feature_stopped{${egress}}`]: "0 0 0 0 0 1" },
+  },
+  {
+    alert: "MetalLBFeatureStopped",
+    at: "40m",
+    // It runs at every scrape, but has failed in between.
+    firing: { [`metallb_feature_failures_total{${egress}}`]: "0x15 1x10 2x20" },
+    labels: { ...labels, feature: "egress" },
+    quiet: { [`metallb_feature_failures_total{${egress}}`]: "0x15 1x30" },
   },
   {
     alert: "MetalLBVersionSkew",

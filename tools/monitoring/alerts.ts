@@ -244,6 +244,16 @@ const health: readonly Alert[] = [
       "Renew the certificate in the folder of the flag --*-cert-dir; those that MetalLB creates renew themselves.",
   },
   {
+    name: "MetalLBFeatureStopped",
+    severity: "warning",
+    // The first pauses are shorter than a scrape interval, so the gauge alone misses a feature that fails again and again.
+    expr: "metallb_feature_stopped == 1 or increase(metallb_feature_failures_total[30m]) > 1.5",
+    for: "1m",
+    summary: `A bug has stopped the optional feature {{ $labels.feature }} in {{ or $labels.pod $labels.instance }}`,
+    description:
+      "Addresses are still allocated and announced, and the feature starts again after a pause. metallb status names the node. Please report the bug with the stack trace from the Pod's log.",
+  },
+  {
     name: "MetalLBVersionSkew",
     severity: "info",
     expr: "count(count by (version) (metallb_build_info)) > 1",

@@ -118,6 +118,11 @@ export const koreanAlerts: Readonly<Record<string, { summary: string; descriptio
     summary: `${where}: {{ $labels.use }} 인증서가 {{ $value | humanizeDuration }} 뒤에 만료됩니다`,
     description: "--*-cert-dir 폴더의 인증서를 갱신하세요. MetalLB가 만든 인증서는 자동으로 갱신됩니다.",
   },
+  MetalLBFeatureStopped: {
+    summary: "{{ or $labels.pod $labels.instance }}: {{ $labels.feature }} 부가 기능이 버그로 중지되었습니다",
+    description:
+      "주소 할당과 광고는 계속되며 기능은 잠시 뒤 다시 시작됩니다. 노드는 metallb status에 나옵니다. 파드 로그의 스택 트레이스와 함께 버그를 제보해 주세요.",
+  },
   MetalLBVersionSkew: {
     summary: "버전 {{ $value }}개가 실행 중입니다",
     description: "업그레이드 중에는 정상입니다. 멈췄는지는 kubectl rollout status로 확인하세요.",

@@ -19,7 +19,7 @@ test.each(Object.entries(monitoringFiles()))("%s matches the tables", async (nam
 test("every alert has a unique name and a test case", () => {
   const names = alerts.map(({ name }) => name);
   expect(new Set(names).size).toBe(names.length);
-  expect(alertCases.map(({ alert }) => alert)).toEqual(names);
+  expect([...new Set(alertCases.map(({ alert }) => alert))]).toEqual(names);
 });
 
 test("every text for users has a Korean translation", () => {

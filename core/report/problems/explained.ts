@@ -7,6 +7,7 @@ import { problemTable, type Subject } from "#core/problem/mod.ts";
 import { isSilenced } from "../objects.ts";
 import type { Detected, Detector } from "./detected.ts";
 import { grouped, inOrder, problemKey } from "./detected.ts";
+import { bugProblems } from "./of_bugs.ts";
 import { configurationDetectors } from "./of_configuration.ts";
 import { egressProblems } from "./of_egress.ts";
 import { nodeDetectors } from "./of_nodes.ts";
@@ -25,6 +26,8 @@ const detectors: readonly Detector[] = [
   (state: ClusterState) => inOrder(stuckDeletions(state)),
   serviceProblems,
   egressProblems,
+  // This one is last, because the others may skip a Service while they compute.
+  bugProblems,
 ].map(computed);
 
 /** A problem that no other explains, with those that it explains. */

@@ -7,7 +7,9 @@ import {
   compareNames,
   effectOfMissingRight,
   graceMs,
+  hasStoppedPolling,
   type MissingRight,
+  pollingFeature,
   servingNodes,
 } from "#core/cluster/mod.ts";
 import { isProblemCode, type Subject } from "#core/problem/mod.ts";
@@ -22,6 +24,7 @@ import { sharedMacs } from "../shared_macs.ts";
 import { whyNotPassing } from "../shares.ts";
 import { downNodes, membership, namedNodes, nodesWithReadyPod, silentSpeakers } from "../speakers.ts";
 import { type Detected, type Detector, grouped, inOrder, problemOf } from "./detected.ts";
+import { featureSubject } from "./of_bugs.ts";
 import { announcingNodes, unreachableServices } from "./reach.ts";
 
 export const nodeDetectors: readonly Detector[] = [
@@ -89,6 +92,14 @@ function ofSpeakers(state: ClusterState): Detected[] {
   const withKeyFault = new Set(keys.flatMap(({ node, others }) => [node, ...others]));
   const found = [
     ...silentSpeakers(state).map(({ node: name, problem: text, at: since }): Detected => {
+      if (hasStoppedPolling(state))
+        return {
+          code: "speaker.silent",
+          subject: node(name),
+          text,
+          since,
+          causes: [featureSubject(pollingFeature)],
+        };
       const hint = ready.has(name) ? reason("speaker.ready-but-silent") : undefined;
       const why = dead.has(name) ? reason("node.down", { node: name }) : hint;
       return {

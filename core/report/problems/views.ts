@@ -25,7 +25,9 @@ export const problems: OfState<Problem[]> = computed((state) => {
       const isOneReason =
         first.subject.kind === "Service" && causes.every(({ why }) => isEqual(why, first.why));
       const count = countOf(causes);
-      if (count <= foldAbove && !isOneReason) return alike.map((all) => problemOf(state, all, 1));
+      // There are few features, and an admin needs the name of each.
+      const isListed = count <= foldAbove || problemTable[first.code].kind === "feature-stopped";
+      if (isListed && !isOneReason) return alike.map((all) => problemOf(state, all, 1));
       return problemOf(state, [first, ...alike.flat().slice(1)], count);
     })
     .sort((a, b) => bySeverity(a, b) || harmOf(b) - harmOf(a));

@@ -3232,6 +3232,18 @@ spec:
       for: 1h
       labels:
         severity: warning
+    - alert: MetalLBFeatureStopped
+      annotations:
+        description: Addresses are still allocated and announced, and the feature
+          starts again after a pause. metallb status names the node. Please report
+          the bug with the stack trace from the Pod's log.
+        summary: A bug has stopped the optional feature {{ $labels.feature }} in {{
+          or $labels.pod $labels.instance }}
+      expr: metallb_feature_stopped == 1 or increase(metallb_feature_failures_total[30m])
+        > 1.5
+      for: 1m
+      labels:
+        severity: warning
     - alert: MetalLBVersionSkew
       annotations:
         description: This is normal during an upgrade. kubectl rollout status shows

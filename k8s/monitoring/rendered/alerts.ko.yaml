@@ -225,6 +225,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: {{ $labels.use }} 인증서가 {{ $value | humanizeDuration }} 뒤에 만료됩니다"
           description: --*-cert-dir 폴더의 인증서를 갱신하세요. MetalLB가 만든 인증서는 자동으로 갱신됩니다.
+      - alert: MetalLBFeatureStopped
+        expr: metallb_feature_stopped == 1 or increase(metallb_feature_failures_total[30m]) > 1.5
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ or $labels.pod $labels.instance }}: {{ $labels.feature }} 부가 기능이 버그로 중지되었습니다"
+          description: 주소 할당과 광고는 계속되며 기능은 잠시 뒤 다시 시작됩니다. 노드는 metallb status에 나옵니다. 파드 로그의 스택 트레이스와 함께 버그를 제보해 주세요.
       - alert: MetalLBVersionSkew
         expr: count(count by (version) (metallb_build_info)) > 1
         for: 30m

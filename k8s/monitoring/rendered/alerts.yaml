@@ -225,6 +225,14 @@ groups:
         annotations:
           summary: The {{ $labels.use }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
           description: Renew the certificate in the folder of the flag --*-cert-dir; those that MetalLB creates renew themselves.
+      - alert: MetalLBFeatureStopped
+        expr: metallb_feature_stopped == 1 or increase(metallb_feature_failures_total[30m]) > 1.5
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: A bug has stopped the optional feature {{ $labels.feature }} in {{ or $labels.pod $labels.instance }}
+          description: Addresses are still allocated and announced, and the feature starts again after a pause. metallb status names the node. Please report the bug with the stack trace from the Pod's log.
       - alert: MetalLBVersionSkew
         expr: count(count by (version) (metallb_build_info)) > 1
         for: 30m
