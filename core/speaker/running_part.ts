@@ -48,7 +48,8 @@ export class RunningPart {
   #deadline: SteadyMs = Infinity;
   #isIdle = false;
   #canDecide = false;
-  #handlers: Instance["handles"];
+  #reports = false;
+  #handledEvents: readonly string[] = [];
   #tables: ReportTables = [];
   #news: unknown;
   #mayHaveNews = true;
@@ -88,6 +89,10 @@ export class RunningPart {
     return this.#tables;
   }
 
+  get handledEvents(): readonly string[] {
+    return this.#handledEvents;
+  }
+
   start(): void {
     if (!this.definition.fallbacks) {
       const part = this.#create();
@@ -123,11 +128,8 @@ export class RunningPart {
     return this.#handle?.call((part) => work(part, this.#view));
   }
 
-  /** Returns whether the part has a handler for the event. */
-  handle(event: SpeakerEvent): boolean {
-    if (!this.#handlers?.[event.type]) return false;
+  handle(event: SpeakerEvent): void {
     this.#act((part, view) => part.handles?.[event.type]?.(event as never, view));
-    return true;
   }
 
   decide(): void {
@@ -170,11 +172,10 @@ export class RunningPart {
     if (!this.#mayHaveNews) return false;
     this.#mayHaveNews = false;
     const before = this.#news;
-    this.#news = this.call((part, view) => [
-      part.report && newsIn(part.report(view)),
-      part.news?.(view),
-      this.skipped.size,
-    ]);
+    const news =
+      this.#reports &&
+      this.call((part, view) => [part.report && newsIn(part.report(view)), part.news?.(view)]);
+    this.#news = this.skipped.size > 0 ? [news, this.skipped.size] : news;
     return !isEqual(before, this.#news);
   }
 
@@ -186,7 +187,8 @@ export class RunningPart {
     this.#unasked = new Set(this.#needs);
     this.#wakesAt = -Infinity;
     this.#canDecide = part.decide !== undefined;
-    this.#handlers = part.handles;
+    this.#handledEvents = Object.keys(part.handles ?? {});
+    this.#reports = part.report !== undefined || part.news !== undefined;
     this.#tables = part.tables ?? [];
     this.#publish(part);
     return part;
@@ -252,7 +254,7 @@ export class RunningPart {
     const { definition, context } = this;
     this.skipped.retryAll();
     this.#canDecide = false;
-    this.#handlers = undefined;
+    this.#handledEvents = [];
     this.#tables = [];
     this.#mayHaveNews = true;
     this.#publishResults(definition.fallbacks);

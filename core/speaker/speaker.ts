@@ -34,6 +34,8 @@ export class Speaker {
   readonly #context: { -readonly [Name in keyof PartContext]: PartContext[Name] };
   readonly #parts: RunningPart[] = [];
   readonly #readers = new Map<ValueName, RunningPart[]>();
+  /** By the type of an event: the running parts that have a handler for it. */
+  #handlers = new Map<string, RunningPart[]>();
   readonly #stoppedDrivers = new Map<string, readonly StoppedFeature[]>();
   /** Set when a feature has stopped or started, until the parts have been told. */
   #haveFeaturesChanged = true;
@@ -141,7 +143,10 @@ export class Speaker {
   }
 
   #handle(event: SpeakerEvent): void {
-    for (const part of this.#parts) if (part.handle(event)) this.#distributeChanges();
+    for (const part of this.#handlers.get(event.type) ?? []) {
+      part.handle(event);
+      this.#distributeChanges();
+    }
   }
 
   #decide(now: SteadyMs): void {
@@ -177,6 +182,9 @@ export class Speaker {
     const suspended = this.#parts.filter(({ isSuspended }) => isSuspended).map(({ name }) => name);
     this.#context.values.set("stoppedFeatures", new Set([...failed, ...suspended]));
     this.#tables = this.#parts.flatMap(({ tables }) => tables);
+    this.#handlers = new Map();
+    for (const part of this.#parts)
+      for (const type of part.handledEvents) this.#handlers.getOrInsert(type, []).push(part);
   }
 
   #featureChanged(change: FeatureChange): void {

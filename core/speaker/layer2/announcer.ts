@@ -27,7 +27,7 @@ const linkLocalText = /^fe[89ab][0-9a-f]:/;
 
 const inputs = {
   needs: ["decision", "members", "held", "reunions"],
-  consults: ["announcements", "reported", "interfaces", "faults", "phase", "isStopped"],
+  consults: ["announcements", "reported", "interfaces", "faults", "phase"],
 } as const satisfies Inputs;
 type Layer2View = ViewOf<typeof inputs>;
 
@@ -105,9 +105,6 @@ class Layer2Announcer {
       }
     },
     service: (event, view) => this.#annotated(event, view),
-    // The search takes an election for each address of the failed node, so it comes in the tick after the takeover.
-    tick: (_, view) =>
-      this.#lossesDecided === this.#lossesReported && !view.isStopped ? this.#findOrphans(view) : [],
   };
 
   results(): Pick<ProvidedValues, "layer2"> {
@@ -133,6 +130,9 @@ class Layer2Announcer {
 
   *decide(view: Layer2View): Yields {
     const { now, members } = view;
+    // The search takes an election for each address of the failed node, so it comes in the decision after the takeover.
+    if (this.#lostNodes.size > 0 && this.#lossesDecided === this.#lossesReported)
+      yield* this.#findOrphans(view);
     if (this.records.nextDeadline() <= now.steadyMs) yield* this.#report(this.records.tick(now), view);
     if (this.#reassignAt <= now.steadyMs) yield* this.#reassign();
     for (const node of this.#absentNodes) if (members.isAlive(node)) this.#speakerBack(node);

@@ -91,7 +91,7 @@ export class LonePart {
   play(event: SpeakerEvent): void {
     const { config } = this.context.values.current;
     for (const part of this.#all) {
-      part.handle(event);
+      if (part.handledEvents.includes(event.type)) part.handle(event);
       // The test has given the configuration, so the part that stores events has none.
       this.#set({ config });
       this.#distributeChanges();
