@@ -74,7 +74,7 @@ test("a Service that is not announced because its status is unreadable has that 
   };
   const { state } = cluster.send({ type: "service", service: "default/web", view });
   const { subject, why } = overview(state).problems.find(({ code }) => code === "service.unannounced");
-  expect(subject).toEqual({ kind: "Service", name: "default/web" });
+  expect(subject).toBe("default/web");
   expect(reasonText(why)).toContain('has "192.0.002.1", which is not a valid address');
 });
 
