@@ -26,7 +26,12 @@ interface Entry {
   listed?: HistoryEntry | undefined;
 }
 
-export const historyPart = optionalPart({ inputs: { needs: [] }, create: () => new History() });
+export const historyPart = optionalPart({
+  inputs: { needs: [] },
+  // The controller cannot read a state that lacks this list.
+  whenStopped: { report: () => ({ moves: [] }) },
+  create: () => new History(),
+});
 
 /** The history of addresses, newest first: bounded, with related changes as one entry. */
 export class History {
