@@ -97,7 +97,7 @@ test("an annotation chooses the host name, unless it is malformed or another Ser
     ["mail", "web"],
   ]);
   expect([choose("a.b"), hostNames(book)]).toEqual([
-    [expect.stringContaining("allowed are 1 to 63")],
+    [expect.stringContaining("a host name has 1 to 63")],
     ["mail", "web"],
   ]);
 });
