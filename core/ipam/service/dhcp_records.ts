@@ -61,7 +61,10 @@ export function dhcpRecordsOf(pool: Pool, book: ServiceBook, facts: DhcpFacts): 
   return Object.fromEntries(records);
 }
 
-/** The stored records whose address is in use or reserved, and one for each Service that waits for a lease. */
+/**
+ * The stored records whose address is in use or reserved, and one for each Service that waits for a lease. A skipped Service still
+ * uses its address, although the allocator does not list it as the holder.
+ */
 function neededRecords(pool: Pool, book: ServiceBook, facts: DhcpFacts): Map<string, DhcpRecord> {
   const stored = pool.dhcp?.clients ?? restoredRecords(pool, book, facts);
   const held = new Set<string>(book.allocator.heldIn(pool.name).map(({ address }) => formatAddress(address)));
@@ -76,7 +79,8 @@ function neededRecords(pool: Pool, book: ServiceBook, facts: DhcpFacts): Map<str
   const records = new Map(
     Object.entries(stored).filter(
       ([service, { lease }]) =>
-        waiting.has(service) || (lease && (held.has(lease.address) || reserved.has(service))),
+        waiting.has(service) ||
+        (lease && (held.has(lease.address) || reserved.has(service) || book.skipped(service))),
     ),
   );
   for (const service of waiting) {

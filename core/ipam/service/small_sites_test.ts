@@ -305,6 +305,16 @@ describe("a DHCP pool", () => {
     expect(state(book).a1).toBe("10.0.9.7 (d)");
   });
 
+  test("keeps the lease of a Service that is skipped because of a bug", () => {
+    const book = leased();
+    const unreadable = view("a1", { ingress: [lease.address] });
+    book.upsert(Object.defineProperty(unreadable, "labels", { get: () => undefined.labels }));
+    expect([book.skipped("default/a1"), store(book, { lease }).records]).toMatchObject([
+      { error: expect.any(TypeError) },
+      { "default/a1": { lease } },
+    ]);
+  });
+
   test("ends a lease with the last Service that shares it", () => {
     const book = leased();
     apply(book, view("b2", { ...asks({ "allow-shared-ip": "key" }), ports: [] }));
