@@ -7,7 +7,6 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { installLoader } from "./system/os/loader.ts";
 import type { Failure } from "./system/os/scheduler.ts";
 import { plantedFaults, plantedMixUps } from "./system/planted.ts";
-import type { Outcome } from "./system/play.ts";
 import type { Scenario, Size } from "./system/scenario.ts";
 import { formatScenario, readScenario } from "./system/scenario_file.ts";
 import { shrink } from "./system/shrink.ts";
@@ -63,12 +62,11 @@ if (options.work)
 const { play } = await import("./system/play.ts");
 const { scenarioOf, flowScenarioOf, previewScenarioOf } = await import("./system/scenario.ts");
 const { replaceGlobals } = await import("./system/os/globals.ts");
-const realSetImmediate = setImmediate;
 replaceGlobals();
 
 const total = { runs: 0, failures: 0, steps: 0, virtualMs: 0 };
 for (const [name, scenario] of scenarios()) {
-  const { failure, steps, virtualMs } = await playAlone(scenario, options.trace && console.log);
+  const { failure, steps, virtualMs } = await play(scenario, options.trace && console.log);
   total.runs++;
   total.steps += steps;
   total.virtualMs += virtualMs;
@@ -100,15 +98,10 @@ function* scenarios(): Generator<[name: string, Scenario]> {
       ];
 }
 
-/** In its own turn of the real event loop, so that the last run can be collected. */
-function playAlone(scenario: Scenario, trace?: (line: string) => void): Promise<Outcome> {
-  return new Promise((resolve) => realSetImmediate(() => resolve(play(scenario, trace))));
-}
-
 async function shrinkAndSave(scenario: Scenario, failure: Failure): Promise<void> {
   let last = failure;
   const smallest = await shrink(scenario, async (candidate) => {
-    const { failure: found } = await playAlone(candidate);
+    const { failure: found } = await play(candidate);
     if (found?.invariant === failure.invariant) last = found;
     return last === found;
   });

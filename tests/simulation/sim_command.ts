@@ -13,13 +13,13 @@ export interface SimCommand {
   sim(...flags: (string | number)[]): Promise<{ output: string; exitCode: number }>;
 }
 
-export function simCommand(): SimCommand {
+export function simCommand(script = "main.ts"): SimCommand {
   const folder = mkdtempSync(join(tmpdir(), "mlbt-sim-"));
   afterAll(() => rmSync(folder, { recursive: true }));
   return {
     folder,
     async sim(...flags) {
-      const child = Bun.spawn([process.execPath, join(import.meta.dir, "main.ts"), ...flags.map(String)], {
+      const child = Bun.spawn([process.execPath, join(import.meta.dir, script), ...flags.map(String)], {
         // In runs this short, the last tier of the JIT costs more than it saves.
         env: { ...process.env, TMPDIR: folder, BUN_JSC_useFTLJIT: "0", BUN_JSC_numberOfGCMarkers: "1" },
       });

@@ -7,6 +7,7 @@ import { watchProofs } from "./invariants/proofs.ts";
 import { watchRequests } from "./invariants/requests.ts";
 import { checkTables } from "./invariants/tables.ts";
 import { watchTenants } from "./invariants/tenants.ts";
+import { takeRejections } from "./os/globals.ts";
 import { Lan } from "./os/lan.ts";
 import { runningControllers } from "./os/loader.ts";
 import { type Failure, Scheduler } from "./os/scheduler.ts";
@@ -21,6 +22,13 @@ export interface Outcome {
   readonly virtualMs: number;
 }
 
+/** Says what happens in a run. `startPods` resolves when the product has started, and the cluster is correct. */
+export type Director = (
+  world: World,
+  scenario: Scenario,
+  startPods: () => Promise<Invariants>,
+) => Promise<void>;
+
 /** Pods start at random within this time. */
 const startWithinMs = 2_000;
 /** A new leader waits this long for a pool that went before it led (docs/addresses.md). */
@@ -32,24 +40,53 @@ const annotatedMs = 40_000;
 const tablesEveryMs = 4_700;
 
 /** Plays a scenario up to its end or its first failure. `trace` gets the logs and all that happens. */
-export function play(scenario: Scenario, trace?: (line: string) => void): Outcome {
+export async function play(
+  scenario: Scenario,
+  trace?: (line: string) => void,
+  direct: Director = playEpisodes,
+): Promise<Outcome> {
+  // This turn also lets the last run be collected.
+  await takeRejections();
   const scheduler = new Scheduler(scenario.seed, trace);
   const lan = new Lan(scheduler);
   let isOver = false;
   lan.kernel.after(0, async () => {
-    await direct(lan, scenario).catch((error) => scheduler.crash(error));
+    await start(lan, scenario, direct).catch((error) => scheduler.crash(error));
     isOver = true;
   });
   runningControllers.clear();
   while (!isOver && !scheduler.failure) {
     scheduler.pass(100);
-    if (scheduler.nowMs % tablesEveryMs === 0) checkTables(scheduler.fail);
+    if (scheduler.nowMs % tablesEveryMs === 0) withoutBugs(() => checkTables(scheduler.fail));
   }
-  return { failure: scheduler.failure, steps: scheduler.step, virtualMs: scheduler.nowMs };
+  const { failure, step, nowMs } = scheduler;
+  // A rejection would have ended its process, so it comes before whatever has gone wrong since.
+  const [rejected] = (await takeRejections()).map((error) => ({
+    invariant: "no-crash",
+    message: `a promise that nobody awaits threw ${error instanceof Error ? error.stack : error}`,
+    ...{ step, atMs: nowMs },
+  }));
+  return { failure: rejected ?? failure, steps: step, virtualMs: nowMs };
 }
 
-async function direct(lan: Lan, scenario: Scenario): Promise<void> {
+function withoutBugs(work: () => void): void {
+  const { bugs } = globalThis;
+  if (bugs) bugs.isSuspended = true;
+  work();
+  if (bugs) bugs.isSuspended = false;
+}
+
+function start(lan: Lan, scenario: Scenario, direct: Director): Promise<void> {
   const world = new World(lan, scenario);
+  // Following every call of every feature costs time.
+  const mayThrow =
+    direct !== playEpisodes || scenario.episodes.flat().some(({ fault }) => fault === "exceptions");
+  globalThis.bugs = mayThrow ? world.injector : undefined;
+  return direct(world, scenario, () => startCluster(world, scenario));
+}
+
+async function startCluster(world: World, scenario: Scenario): Promise<Invariants> {
+  const { lan } = world;
   for (const node of world.nodes) node.hasNetAdmin = scenario.hasNetAdmin ?? scenario.hasFlows === true;
   for (const node of world.nodes) node.takeoverDelayMs = scenario.takeoverDelayMs;
   // Without them, no node can try an address outside the LAN's subnet.
@@ -57,6 +94,7 @@ async function direct(lan: Lan, scenario: Scenario): Promise<void> {
     scenario.isPreviewed || scenario.episodes.flat().some(({ fault }) => fault === "answers-through");
   await world.install(scenario.clusterIps, scenario.hasNodeAddresses ?? needsAddresses);
   for (const pod of world.pods) pod.marksDeadPods = scenario.marksPods;
+  for (const pod of world.pods) pod.drainsOnCordon = scenario.drainsOnCordon;
   if (scenario.marksPods) await watchMarks(world);
   const invariants = new Invariants(world);
   for (const change of scenario.setup) await world.operator.apply(change);
@@ -69,6 +107,15 @@ async function direct(lan: Lan, scenario: Scenario): Promise<void> {
   );
   await invariants.recover();
   invariants.forgetPast();
+  return invariants;
+}
+
+async function playEpisodes(
+  world: World,
+  scenario: Scenario,
+  startPods: () => Promise<Invariants>,
+): Promise<void> {
+  const invariants = await startPods();
   const endFlows = scenario.hasFlows && watchFlows(world, invariants.addresses, invariants.announcers.client);
   const endRequests =
     scenario.hasFlows && watchRequests(world, invariants.addresses, invariants.announcers.client);
@@ -143,7 +190,11 @@ async function annotate(world: World, invariants: Invariants, annotating: Annota
   }
 }
 
-async function act(world: World, { addresses, announcers }: Invariants, action: Action): Promise<void> {
+export async function act(
+  world: World,
+  { addresses, announcers }: Invariants,
+  action: Action,
+): Promise<void> {
   const { scheduler, operator, disturbances } = world;
   await Bun.sleep(action.atMs);
   scheduler.trace("operator", JSON.stringify(action));

@@ -26,6 +26,8 @@ export interface Scenario {
   readonly takeoverDelayMs?: number;
   /** The controllers mark the Pods of the Service `web`. */
   readonly marksPods?: boolean;
+  /** With NET_ADMIN and `marksPods`, this completes the recommended settings. */
+  readonly drainsOnCordon?: true;
   /** No episode may move an address. */
   readonly isSteady?: boolean;
   /** Applied before the product starts. */
@@ -73,6 +75,7 @@ function faultScenarioOf(seed: number, size: Size): Scenario {
   const second = new Dice(randomFrom(~seed));
   const third = new Dice(randomFrom(seed ^ 0x5555_5555));
   const fourth = new Dice(randomFrom(seed ^ 0x0f0f_0f0f));
+  const fifth = new Dice(randomFrom(seed ^ 0x00ff_00ff));
   const strangerHas = third.chance(0.25) ? poolStems.lan.map((stem) => `${stem}${third.between(2, 3)}`) : [];
   return {
     seed,
@@ -85,7 +88,7 @@ function faultScenarioOf(seed: number, size: Size): Scenario {
     episodes: Array.from({ length: episodes }, () =>
       fourth.chance(0.1)
         ? [{ atMs: 0, ...new Author(fourth, nodes, controllers).membershipFault() }]
-        : withOtherBalancer(withRivals(author.episode(), second), third),
+        : withExceptions(withOtherBalancer(withRivals(author.episode(), second), third), nodes, fifth),
     ),
   };
 }
@@ -139,6 +142,27 @@ function withOtherBalancer(actions: Action[], dice: Dice): Action[] {
     return { atMs, fault: "other-balancer", service, isAppended: dice.chance(0.3), forMs: 0 };
   });
   return [...actions, ...writes].sort((a, b) => a.atMs - b.atMs);
+}
+
+/** Optional features throw on one node or on all: once, for a long time, or again and again. */
+function withExceptions(actions: Action[], nodes: number, dice: Dice): Action[] {
+  if (actions.length === 1 || !dice.chance(0.35)) return actions;
+  const bug = {
+    ...(dice.chance(0.4) && { nodes: [`node${dice.between(1, nodes)}`] }),
+    share: { features: dice.pick([0.1, 0.3, 1]), entries: dice.pick([0.3, 1]) },
+    choice: dice.between(0, 1_000),
+  };
+  const { times, forMs } = dice.pick([
+    { times: 1, forMs: 1 },
+    { times: 1, forMs: dice.between(3_000, 25_000) },
+    { times: dice.between(2, 4), forMs: dice.between(1, 1_500) },
+  ]);
+  const firstAtMs = dice.pick(actions).atMs;
+  const exceptions = Array.from({ length: times }, (_, turn): Action => {
+    // The supervisor's pause doubles, from 2 s on.
+    return { atMs: firstAtMs + 2_500 * (2 ** turn - 1), fault: "exceptions", ...bug, forMs };
+  });
+  return [...actions, ...exceptions].sort((a, b) => a.atMs - b.atMs);
 }
 
 const services = ["web", "dns", "mail", "git", "db", "vpn"];

@@ -14,6 +14,7 @@ const schema = v.strictObject({
   hasNodeAddresses: v.optional(v.boolean()),
   takeoverDelayMs: v.optional(v.number()),
   marksPods: v.optional(v.boolean()),
+  drainsOnCordon: v.optional(v.literal(true)),
   isSteady: v.optional(v.boolean()),
   isPreviewed: v.optional(v.boolean()),
   annotatings: v.optional(v.array(v.object({ kind: v.string(), annotation: v.string(), value: v.string() }))),

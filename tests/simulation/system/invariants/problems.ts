@@ -102,7 +102,7 @@ export function reachedServices(
   });
 }
 
-function readStatus({ controlPlane }: World) {
+export function readStatus({ controlPlane }: World) {
   return processWithToken("status", controlPlane, adminToken).run(async () => {
     const options = {
       namespace: "metallb-system",

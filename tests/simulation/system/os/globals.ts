@@ -30,8 +30,17 @@ export function replaceGlobals(): void {
   });
   Math.random = () => currentProcess().random();
   Object.assign(crypto, { getRandomValues, randomUUID });
-  for (const event of ["unhandledRejection", "uncaughtException"])
-    process.on(event, (error) => currentProcess().scheduler.crash(error));
+  process.on("uncaughtException", (error) => currentProcess().scheduler.crash(error));
+  process.on("unhandledRejection", (error) => rejections.push(error));
+}
+
+const realSetImmediate = setImmediate;
+const rejections: unknown[] = [];
+
+/** Lets the real event loop turn once, and returns the unhandled rejections since the last call. Bun reports them only then. */
+export async function takeRejections(): Promise<unknown[]> {
+  await new Promise((resolve) => realSetImmediate(resolve));
+  return rejections.splice(0);
 }
 
 /** As in Bun and Node, a delay that is out of range means 1 ms. */

@@ -3,6 +3,7 @@ import { constants } from "node:os";
 import type { LinkEvent } from "#core/l2/mod.ts";
 import { formatAddress, macToBytes } from "#core/net/mod.ts";
 import * as real from "#io/mod.ts";
+import { isOnlyOfSimulatedBugs } from "../bugs/injector.ts";
 import { gatewayAddress, type UdpPacket } from "./lan.ts";
 import { type Like, Readable } from "./poll.ts";
 import { currentProcess } from "./process.ts";
@@ -35,7 +36,8 @@ export const createLogger: typeof real.createLogger = (options) => {
   const write = (line: string) => {
     scheduler.trace(name, line.slice(line.indexOf('"msg":') + '"msg":'.length, -2));
     // A stack in the log is an exception that the program caught only to stay alive.
-    if (line.includes("\\n    at ")) scheduler.fail("no-crash", `${name} logged ${line}`);
+    if (line.includes("\\n    at ") && !isOnlyOfSimulatedBugs(line))
+      scheduler.fail("no-crash", `${name} logged ${line}`);
   };
   return real.createLogger({ ...options, write });
 };

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
+import { bugEdits, withBackgroundHooks } from "../bugs/edits.ts";
 
 const root = join(import.meta.dir, "../../../..");
 
@@ -53,7 +54,7 @@ const adaptations: readonly Edit[] = [
 export function installLoader(planted: readonly Edit[]): void {
   const edited = new Map<string, string>();
   const read = (file: string) => edited.get(file) ?? readFileSync(join(root, file), "utf8");
-  for (const { file, find, replace } of [...planted, ...adaptations]) {
+  for (const { file, find, replace } of [...planted, ...adaptations, ...bugEdits]) {
     const before = read(file);
     edited.set(file, before.replace(find, replace));
     if (read(file) === before) throw new Error(`Cannot edit ${file} for the simulator: it has no ${find}`);
@@ -64,7 +65,7 @@ export function installLoader(planted: readonly Edit[]): void {
     setup(build) {
       build.onLoad({ filter: new RegExp(`^${RegExp.escape(root)}/(${files.join("|")})$`) }, ({ path }) => ({
         loader: "ts",
-        contents: redirect(read(relative(root, path))),
+        contents: withBackgroundHooks(relative(root, path), redirect(read(relative(root, path)))),
       }));
     },
   });

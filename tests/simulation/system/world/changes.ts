@@ -47,7 +47,7 @@ export interface Settings {
   };
   endpoints: { nodes: string[] };
   node: { zone: string; isDrained?: boolean; isExcluded?: boolean };
-  pool: { first: number; last: number };
+  pool: { first: number; last: number; more?: Record<string, string> };
   l2: {
     pools: string[];
     zone?: string;
@@ -57,7 +57,13 @@ export interface Settings {
     servesFromAll?: boolean;
   };
   bgp: { pools: string[]; zone?: string; community?: string; localPref?: number; servesFromAll?: boolean };
-  peer: { holdSeconds: number; zone?: string; hasBfd?: boolean; isGraceful?: boolean };
+  peer: {
+    holdSeconds: number;
+    zone?: string;
+    hasBfd?: boolean;
+    isGraceful?: boolean;
+    more?: Record<string, string>;
+  };
   invalid: Record<string, never>;
   /** A pool that no Service uses. It conflicts with the others that have one of its blocks. */
   rival: { blocks: number[] };
@@ -125,9 +131,14 @@ export const objectOf: { readonly [K in Kind]: (name: string, settings: Settings
     },
   }),
   pool: (name, range) =>
-    configObject("IPAddressPool", name, {
-      addresses: poolAddresses(name, range).map((all) => `${all[0]}-${all.at(-1)}`),
-    }),
+    configObject(
+      "IPAddressPool",
+      name,
+      {
+        addresses: poolAddresses(name, range).map((all) => `${all[0]}-${all.at(-1)}`),
+      },
+      range.more,
+    ),
   l2: (name, { pools, zone, failback, endpointDelay, isSpread, servesFromAll }) =>
     configObject(
       "L2Advertisement",
@@ -150,13 +161,22 @@ export const objectOf: { readonly [K in Kind]: (name: string, settings: Settings
       },
       annotations({ "serve-from": servesFromAll && "all-nodes" }),
     ),
-  peer(name, { holdSeconds, zone, hasBfd, isGraceful }) {
+  peer(name, { holdSeconds, zone, hasBfd, isGraceful, more }) {
     const { address, asn } = routers[name as keyof typeof routers];
-    return configObject("BGPPeer", name, {
-      ...{ myASN: clusterAsn, peerASN: asn, peerAddress: address, dualStackAddressFamily: true },
-      ...{ holdTime: `${holdSeconds}s`, enableGracefulRestart: isGraceful ?? false, ...nodeSelectors(zone) },
-      ...(hasBfd && { bfdProfile: "bfd" }),
-    });
+    return configObject(
+      "BGPPeer",
+      name,
+      {
+        ...{ myASN: clusterAsn, peerASN: asn, peerAddress: address, dualStackAddressFamily: true },
+        ...{
+          holdTime: `${holdSeconds}s`,
+          enableGracefulRestart: isGraceful ?? false,
+          ...nodeSelectors(zone),
+        },
+        ...(hasBfd && { bfdProfile: "bfd" }),
+      },
+      more,
+    );
   },
   invalid(name) {
     const [kind = "", spec = {}] = invalidObjects[name] ?? [];

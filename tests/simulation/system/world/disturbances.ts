@@ -10,6 +10,8 @@ export const recoveryMs = {
   links: 4_000,
   /** Passed packets were dropped. The takeover delay changes back when the probes have returned for 10 s. */
   takeover: 11_000,
+  /** Optional features have started again. They repeat their writes, and the takeover delay changes back after 10 s. */
+  features: 15_000,
   /** Nodes disagreed about the time, and so about the end of flap damping or of a failback delay. */
   clocks: 4_000,
   /** BGP sessions may have ended. An attempt to connect and the pause after it take up to 10 s each. */

@@ -1,5 +1,6 @@
 import { resources } from "#k8s/mod.ts";
 import { ownNamespace } from "../../objects.ts";
+import { type Exceptions, throwInFeatures } from "../bugs/fault.ts";
 import { checkProblems } from "../invariants/problems.ts";
 import { type Cut, gatewayAddress, type Host, type Noise } from "../os/lan.ts";
 import type { ApiFault } from "./api.ts";
@@ -57,6 +58,8 @@ interface Parameters {
   replace: OfPod;
   /** Only the main thread stops. */
   stall: OfPod;
+  /** Optional features throw. */
+  exceptions: Exceptions;
   /** This is no fault. An admin runs `metallb status`, whose output goes to the trace. */
   status: object;
   "router-restart": { router: string };
@@ -221,6 +224,7 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
     pod?.process?.main.pause(forMs);
     return last("copies", "links");
   }),
+  exceptions: throwInFeatures,
   status: checkProblems,
   async "router-restart"({ routers }, fault, last) {
     const router = routers.find(({ host }) => host.name === fault.router);

@@ -23,6 +23,7 @@ export class Pod {
   name = "";
   process: Process | undefined;
   marksDeadPods: boolean | undefined;
+  drainsOnCordon: true | undefined;
   #running: Promise<{ stop(): Promise<void> }> | undefined;
   #generation = 0;
   #exists = false;
@@ -109,7 +110,7 @@ export class Pod {
         ...{ memberlistAddress: address, memberlistPort: 7946, secretKeyPath },
         ...{ checksDelivery: true, standInMs: 60_000 },
         takeoverDelayMs: this.host.takeoverDelayMs ?? (this.host.hasNetAdmin ? "auto" : undefined),
-        netAdmin: this.host.hasNetAdmin ? netAdmin : undefined,
+        netAdmin: this.host.hasNetAdmin ? { ...netAdmin, drainsOnCordon: this.drainsOnCordon } : undefined,
       },
       { openKernel: () => kernelOf(this.host) },
     );

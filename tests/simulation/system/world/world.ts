@@ -1,5 +1,6 @@
 import { type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
 import { configObject, readManifest, resourceOf } from "../../objects.ts";
+import { Injector } from "../bugs/injector.ts";
 import { Host, type Lan } from "../os/lan.ts";
 import type { Scheduler } from "../os/scheduler.ts";
 import { Api, apiPort } from "./api.ts";
@@ -29,6 +30,7 @@ export class World {
   readonly routers: readonly Router[];
   readonly stranger: Stranger;
   readonly disturbances = new Disturbances();
+  readonly injector = new Injector();
 
   constructor(
     readonly lan: Lan,
