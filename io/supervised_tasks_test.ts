@@ -52,3 +52,13 @@ test("a stopped feature is not started again after its signal has aborted", asyn
   expect(scopes).toHaveLength(1);
   expect(supervisor.stopped()).toEqual([]);
 });
+
+test("every cleanup runs when a run fails, also after one that throws", () => {
+  const { scopes, supervisor } = setUp();
+  const done = [];
+  scopes[0].defer(() => done.push("socket"));
+  scopes[0].defer(bug);
+  scopes[0].guard(bug)();
+  expect(done).toEqual(["socket"]);
+  expect(supervisor.stopped()).toMatchObject([{ failures: 1 }]);
+});

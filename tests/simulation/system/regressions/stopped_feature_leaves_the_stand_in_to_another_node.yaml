@@ -1,0 +1,17 @@
+seed: 1
+nodes: 3
+controllers: 1
+restMs: 0
+isSteady: true
+setup:
+  - { set: pool, name: lan, to: { first: 1, last: 2 } }
+  - { set: l2, name: l2, to: { pools: [lan] } }
+  - { set: endpoints, name: web, to: { nodes: [node1, node2, node3] } }
+  - { set: service, name: web, to: { families: [IPv4, IPv6], port: 443 } }
+episodes:
+  - - { atMs: 0, fault: exceptions, features: [worker stand-ins], nodes: [node1], forMs: 8000 }
+    - { atMs: 3000, fault: replace, component: speaker, node: node3, forMs: 3000 }
+  - - { atMs: 0, fault: exceptions, features: [worker delivery-check], nodes: [node3], forMs: 8000 }
+    - { atMs: 3000, fault: replace, component: speaker, node: node2, forMs: 3000 }
+  - - { atMs: 0, fault: exceptions, features: [worker stand-ins], nodes: [node2], forMs: 8000 }
+    - { atMs: 3000, fault: replace, component: speaker, node: node1, forMs: 3000 }
