@@ -1,4 +1,5 @@
 import { Command, InvalidArgumentError, Option, type ParseOptionsResult } from "commander";
+import { trueOrFalse } from "./flag_table.ts";
 
 export const logLevels = ["all", "debug", "info", "warn", "error", "none"] as const;
 
@@ -95,14 +96,7 @@ export function everyAddress(): string {
   }
 }
 
-/** A flag as in Go: `--name` sets it, `--name=false` clears it. The values are those of `strconv.ParseBool`. */
+/** A flag that `--name` sets and `--name=false` clears. */
 export function boolean(name: string, description: string, standard = false): Option {
-  return new Option(`${name} [yes]`, description)
-    .default(standard)
-    .preset("true")
-    .argParser((text: string) => {
-      if (/^(1|t|T|true|TRUE|True)$/.test(text)) return true;
-      if (/^(0|f|F|false|FALSE|False)$/.test(text)) return false;
-      throw new InvalidArgumentError(`The value must be true or false, not "${text}".`);
-    });
+  return new Option(`${name} [yes]`, description).default(standard).preset("true").argParser(trueOrFalse);
 }

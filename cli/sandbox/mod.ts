@@ -2,7 +2,7 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import type { SandboxError, SandboxOptions } from "#sandbox/mod.ts";
 import { leaseMs } from "../parts/controller.ts";
 import { logLevels, port } from "../parts/flags.ts";
-import { standInMs } from "../parts/speaker.ts";
+import { speakerFlags } from "../parts/speaker_flags.ts";
 import { commandName } from "../translate.ts";
 import type { AgentFlags } from "./agent.ts";
 import { translate } from "./texts.ts";
@@ -25,7 +25,7 @@ export function sandboxCommand(version: string): Command {
     .option(
       "--stand-in-time <duration>",
       "How long another speaker answers for a node whose speaker is down. With 0s, the addresses of a killed speaker move",
-      (text) => `${standInMs(text)}ms`,
+      (text) => `${speakerFlags.standInMs.parse(text)}ms`,
     )
     .option("--node-prefix <name>", "Name the nodes <name>1, <name>2, …", "node")
     .option("--lan <prefix>", "IPv4 subnet of the nodes, the router and the client", "192.168.1.0/24")

@@ -40,7 +40,7 @@ export interface NetAdminSettings {
   readonly resetDelayMs: number;
   readonly answersPing: boolean;
   readonly avoidsDeadNodes: boolean;
-  readonly drainsOnCordon?: true;
+  readonly drainsOnCordon?: boolean;
   /** Marks the routes and rules that the speaker installs. */
   readonly routeProtocol: number;
   readonly returnNumbers: ReturnNumbers;

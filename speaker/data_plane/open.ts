@@ -32,7 +32,7 @@ export async function openDataPlane(
     gratuitousRefreshMs: gratuitousRefreshMs(options.gratuitousRefresh ?? "60s"),
     refreshesBothFrames: options.refreshesBothFrames,
     excludedInterfaces: excluded.patterns,
-    drainsOnCordon: options.netAdmin?.drainsOnCordon,
+    drainsOnCordon: options.netAdmin?.drainsOnCordon || undefined,
     hasNetAdmin: options.netAdmin && true,
   });
 }
