@@ -4,7 +4,6 @@ import { bfdPorts, echoEtherTypes, singleHopTtl } from "./packet.ts";
 const ethernetBytes = 14;
 const udpBytes = 8;
 const protocolUdp = 17;
-const dontFragment = 0x4000;
 /** Class selector 6, "network control" (RFC 4594 §3.1), as for control packets. */
 const trafficClass = 48 << 2;
 
@@ -29,31 +28,55 @@ export interface EchoEnds {
  * header | source port u16, destination port u16, length u16, checksum u16 | payload
  */
 export function echoFrame({ ownMac, peerMac, ownAddress }: EchoEnds, payload: Uint8Array): Uint8Array {
-  const isIpv4 = ownAddress.length === 4;
-  const { etherType, headerBytes } = isIpv4 ? families.ipv4 : families.ipv6;
+  const { etherType, headerBytes } = ownAddress.length === 4 ? families.ipv4 : families.ipv6;
   const udpLength = udpBytes + payload.length;
   const frame = new Writer(ethernetBytes + headerBytes + udpLength)
     .bytes(peerMac)
     .bytes(ownMac)
     .u16(etherType);
-  // RFC 791: version and length, class, length | identification, flags | TTL, protocol, checksum
-  // RFC 8200: version, class, flow | payload length, next header, hop limit
-  if (isIpv4) {
-    frame.u16(0x4500 | trafficClass).u16(headerBytes + udpLength);
-    frame.u32(dontFragment).u8(singleHopTtl).u8(protocolUdp).u16(0);
-  } else {
-    frame.u32((6 << 28) | (trafficClass << 20));
-    frame.u16(udpLength).u8(protocolUdp).u8(singleHopTtl);
-  }
-  const addressesAt = frame.length;
-  const udpAt = frame.bytes(ownAddress).bytes(ownAddress).length;
+  if (ownAddress.length === 4) writeIpv4(frame, ownAddress, udpLength);
+  else writeIpv6(frame, ownAddress, udpLength);
   // RFC 5881 §4 does not define the source port of Echo packets.
-  const bytes = frame.u16(bfdPorts.echo).u16(bfdPorts.echo).u16(udpLength).u16(0).bytes(payload).finish();
-  if (isIpv4) frame.patchU16(addressesAt - 2, ~foldChecksum(addToChecksum(0, bytes, ethernetBytes, udpAt)));
-  // RFC 768, RFC 8200 §8.1: covers the addresses, the length and the protocol; never zero.
-  const sum = addToChecksum(udpLength + protocolUdp, bytes, addressesAt, bytes.length);
-  frame.patchU16(udpAt + 6, ~foldChecksum(sum) & 0xffff || 0xffff);
-  return frame.finish();
+  const udp = new Writer(udpLength)
+    .u16(bfdPorts.echo)
+    .u16(bfdPorts.echo)
+    .u16(udpLength)
+    .u16(0)
+    .bytes(payload);
+  udp.patchU16(6, udpChecksum(ownAddress, udp.finish()));
+  return frame.bytes(udp.finish()).finish();
+}
+
+/** RFC 791: version and length, class, length | identification, flags | TTL, protocol, checksum | source | destination */
+function writeIpv4(frame: Writer, address: Uint8Array, udpLength: number): void {
+  const dontFragment = 0x4000;
+  const header = new Writer(families.ipv4.headerBytes)
+    .u8(0x45)
+    .u8(trafficClass)
+    .u16(families.ipv4.headerBytes + udpLength)
+    .u16(0)
+    .u16(dontFragment)
+    .u8(singleHopTtl)
+    .u8(protocolUdp)
+    .u16(0)
+    .bytes(address)
+    .bytes(address);
+  const bytes = header.finish();
+  header.patchU16(10, ~foldChecksum(addToChecksum(0, bytes, 0, bytes.length)) & 0xffff);
+  frame.bytes(header.finish());
+}
+
+/** RFC 8200: version, class, flow | payload length, next header, hop limit | source | destination */
+function writeIpv6(frame: Writer, address: Uint8Array, udpLength: number): void {
+  frame.u32(((6 << 28) | (trafficClass << 20)) >>> 0);
+  frame.u16(udpLength).u8(protocolUdp).u8(singleHopTtl).bytes(address).bytes(address);
+}
+
+/** RFC 768, RFC 8200 §8.1: covers the addresses, the length and the protocol; never zero. */
+function udpChecksum(address: Uint8Array, udp: Uint8Array): number {
+  const twice = 2 * addToChecksum(0, address, 0, address.length);
+  const sum = addToChecksum(twice + udp.length + protocolUdp, udp, 0, udp.length);
+  return ~foldChecksum(sum) & 0xffff || 0xffff;
 }
 
 export interface SeenFrame {
