@@ -6,6 +6,7 @@ import {
   describeNotification,
   type NotificationMessage,
   notificationOf,
+  type SubcodeName,
 } from "../codec/mod.ts";
 import type { Event, PeerEndEvent, StopEvent } from "./event.ts";
 import { refusedAsOf } from "./open_check.ts";
@@ -14,6 +15,7 @@ import {
   type FsmAction,
   type Restart,
   type Session,
+  type StateName,
   type Step,
   withJitter,
 } from "./session.ts";
@@ -157,11 +159,16 @@ const messageCodes: Readonly<Record<string, number>> = {
   RouteRefreshMsg: 5,
 };
 
+const unexpectedSubcodes: Readonly<Partial<Record<StateName, SubcodeName<"Finite State Machine Error">>>> = {
+  OpenSent: "Receive Unexpected Message in OpenSent State",
+  OpenConfirm: "Receive Unexpected Message in OpenConfirm State",
+  Established: "Receive Unexpected Message in Established State",
+};
+
 /** Any other event in a state with a connection: Finite State Machine Error, with RFC 6608's subcode and data. */
 function failUnexpected(session: Session, event: Event, context: Context): Step {
   const code = messageCodes[event.type];
-  const state = session.state as "OpenSent" | "OpenConfirm" | "Established";
-  const subcode = code ? (`Receive Unexpected Message in ${state} State` as const) : "Unspecified Error";
+  const subcode = (code !== undefined && unexpectedSubcodes[session.state]) || "Unspecified Error";
   const data = code === undefined ? new Uint8Array(0) : Uint8Array.of(code);
   const detail = `${event.type} in state ${session.state}`;
   return failWith(session, bgpError("Finite State Machine Error", subcode, detail, data), context);
