@@ -55,11 +55,9 @@ export interface Cooling {
  * costs at most O(log n), in a /64 as in a /28.
  */
 export class AddressBlock {
-  /** Addresses that can be allocated: without those that the pool avoids or excludes. */
-  size: bigint;
-  /** Reserved addresses that no Service holds. */
-  reservedFree = 0;
-  coolingCount = 0;
+  #size: bigint;
+  #reservedFree = 0;
+  #coolingCount = 0;
   readonly #records = new Map<bigint, AddressUse>();
   readonly #shared = new Map<string, SharedAddresses>();
   /** The `sharingId` of each shared address: that of its first holder. */
@@ -74,11 +72,25 @@ export class AddressBlock {
     readonly pool: PoolState,
   ) {
     this.#frontier = range.first.value;
-    this.size = this.#count(range);
+    this.#size = this.#count(range);
+  }
+
+  /** The number of addresses that can be allocated, without those that the pool avoids or excludes. */
+  get size(): bigint {
+    return this.#size;
+  }
+
+  /** The number of reserved addresses that no Service holds. */
+  get reservedFree(): number {
+    return this.#reservedFree;
+  }
+
+  get coolingCount(): number {
+    return this.#coolingCount;
   }
 
   get excludedCount(): bigint {
-    return this.#count(this.range) - this.size;
+    return this.#count(this.range) - this.#size;
   }
 
   at(value: bigint): AddressUse | undefined {
@@ -110,7 +122,7 @@ export class AddressBlock {
     const held = [...this.held()];
     const before = new Set(held.filter(({ address }) => this.excludes(address.value)));
     this.#excluded = own;
-    this.size = this.#count(this.range) - own.reduce((sum, range) => sum + this.#count(range), 0n);
+    this.#size = this.#count(this.range) - own.reduce((sum, range) => sum + this.#count(range), 0n);
     // Addresses that can be allocated again may be anywhere, so the next search starts from the beginning, once.
     this.#frontier = this.range.first.value;
     this.#givenBack = new MinHeap();
@@ -150,20 +162,20 @@ export class AddressBlock {
 
   /** Adds the record to this block, or notes its first holder. */
   take(record: AddressUse): void {
-    if (record.reservedFor) this.reservedFree--;
+    if (record.reservedFor) this.#reservedFree--;
     this.#records.set(record.address.value, record);
   }
 
   /** The last holder released the address. */
   giveBack(record: AddressUse): void {
-    if (record.reservedFor) this.reservedFree++;
+    if (record.reservedFor) this.#reservedFree++;
     this.#forgetFree(record);
   }
 
   reserve(record: AddressUse, services: readonly string[] | undefined): void {
     if (record.holdings.length === 0) {
-      if (services && !record.reservedFor) this.reservedFree++;
-      if (!services && record.reservedFor) this.reservedFree--;
+      if (services && !record.reservedFor) this.#reservedFree++;
+      if (!services && record.reservedFor) this.#reservedFree--;
     }
     record.reservedFor = services;
     if (services) this.#records.set(record.address.value, record);
@@ -179,8 +191,8 @@ export class AddressBlock {
   }
 
   cool(record: AddressUse, cooling: Cooling | undefined): void {
-    if (cooling && !record.cooling) this.coolingCount++;
-    if (!cooling && record.cooling) this.coolingCount--;
+    if (cooling && !record.cooling) this.#coolingCount++;
+    if (!cooling && record.cooling) this.#coolingCount--;
     record.cooling = cooling;
     if (cooling) this.#records.set(record.address.value, record);
     else this.#forgetFree(record);

@@ -189,7 +189,7 @@ function count(record: AddressUse, holding: Holding, change: 1 | -1): void {
   const pool = record.block?.pool;
   pool?.namespaces?.count(record, holding.service, change);
   const isCounted = holding.addresses.some((other) => other !== record && other.block?.pool === pool);
-  if (pool && !isCounted) pool.services += change;
+  if (!isCounted) pool?.countService(change);
 }
 
 function newRecord(address: IpAddress, block: AddressBlock | undefined, pool: string): AddressUse {

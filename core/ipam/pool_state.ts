@@ -21,11 +21,11 @@ export interface AddressOffer {
 export class PoolState {
   pool: Pool;
   /** Held addresses that are not excluded. */
-  readonly used: Record<Family, number> = { ipv4: 0, ipv6: 0 };
+  readonly #used: Record<Family, number> = { ipv4: 0, ipv6: 0 };
   /** Held addresses that are excluded now. */
-  readonly keptExcluded: Record<Family, number> = { ipv4: 0, ipv6: 0 };
+  readonly #keptExcluded: Record<Family, number> = { ipv4: 0, ipv6: 0 };
   /** Services with at least one address here. */
-  services = 0;
+  #services = 0;
   #blocks: readonly AddressBlock[] = [];
   #order: ReadonlyMap<AddressBlock, number> = new Map();
   /** Earlier blocks are full, so the search starts at these. */
@@ -70,8 +70,8 @@ export class PoolState {
       for (const held of changed) {
         const { family } = held.address;
         const change = block.excludes(held.address.value) ? 1 : -1;
-        this.keptExcluded[family] += change;
-        this.used[family] -= change;
+        this.#keptExcluded[family] += change;
+        this.#used[family] -= change;
       }
       affected.push(...changed);
       this.reopen(block);
@@ -88,8 +88,13 @@ export class PoolState {
 
   /** Counts one held address more or less. */
   countHeld({ block, address }: AddressUse, change: 1 | -1): void {
-    const counts = block?.excludes(address.value) ? this.keptExcluded : this.used;
+    const counts = block?.excludes(address.value) ? this.#keptExcluded : this.#used;
     counts[address.family] += change;
+  }
+
+  /** Counts one Service more or less that has an address of this pool. */
+  countService(change: 1 | -1): void {
+    this.#services += change;
   }
 
   /** An address of the block was released. */
@@ -109,7 +114,7 @@ export class PoolState {
 
   /** `orphans`: held addresses that have left the pool. */
   use(orphans: Iterable<AddressUse>): PoolUse {
-    const kept = { ...this.keptExcluded };
+    const kept = { ...this.#keptExcluded };
     for (const { address } of orphans) kept[address.family]++;
     return {
       pool: this.pool,
@@ -118,12 +123,12 @@ export class PoolState {
         ipv4: this.pool.dhcp ? BigInt(limits.leasesMax) : this.total("ipv4"),
         ipv6: this.total("ipv6"),
       },
-      used: { ...this.used },
+      used: { ...this.#used },
       reserved: this.#sum((block) => block.reservedFree),
       cooling: this.#sum((block) => block.coolingCount),
       excluded: { ipv4: this.total("ipv4", "excludedCount"), ipv6: this.total("ipv6", "excludedCount") },
       kept,
-      services: this.services,
+      services: this.#services,
       quotas: this.namespaces?.list() ?? [],
     };
   }
@@ -227,7 +232,7 @@ export class PoolState {
       return this.step("blocked", "prefix.unknown", { interface: prefix.interface });
     }
     const name = familyNames[family];
-    const used = this.used[family];
+    const used = this.#used[family];
     let reserved = 0;
     let cooling = 0;
     for (const block of this.#blocks) {
