@@ -1,14 +1,16 @@
 import { problemMessages } from "#core/problem/mod.ts";
+import { acceptedRoutesTexts } from "./accepted_routes.ts";
 import { actionsTexts } from "./actions.ts";
 import { addressesTexts } from "./addresses.ts";
 import { announcementsTexts } from "./announcements.ts";
 import { predictionsTexts } from "./predictions.ts";
 import { returnPathsTexts } from "./return_paths.ts";
 import { rightsTexts } from "./rights.ts";
-import { routingTexts } from "./routing.ts";
+import { routeProgressTexts } from "./route_progress.ts";
 import { ruleTexts } from "./rules.ts";
 import { schemaTexts } from "./schema.ts";
 import { statesTexts } from "./states.ts";
+import { steeringTexts } from "./steering.ts";
 
 /**
  * All reasons of this product, in English. Codes are `subject.claim`; a message has the fault and the allowed values.
@@ -21,7 +23,9 @@ export const reasonTexts = {
   ...actionsTexts,
   ...returnPathsTexts,
   ...rightsTexts,
-  ...routingTexts,
+  ...steeringTexts,
+  ...acceptedRoutesTexts,
+  ...routeProgressTexts,
   ...ruleTexts,
   ...statesTexts,
   ...schemaTexts,

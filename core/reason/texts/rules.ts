@@ -123,6 +123,8 @@ export const ruleTexts = {
   "rule.peer-secret-no-password": 'Secret "{name}" has no key "password"',
   "rule.peer-password-long":
     "the password has {bytes} bytes; TCP MD5 (RFC 2385) takes at most {passwordBytesMax} on Linux",
+  "rule.annotation-number": "{text} is not allowed; write a whole number from {least} to {most}",
+  "rule.annotation-flag": "{text} is neither true nor false",
   "rule.annotation-duration": "{text} is not allowed; allowed are 0s to {most}",
   "rule.connection-mode": "{text} is neither active nor passive nor both",
   "rule.ttl-security": "{text} is neither true nor false",

@@ -1,15 +1,17 @@
 import { problemMessages } from "#core/problem/mod.ts";
 import type { ReasonCode } from "#core/reason/mod.ts";
+import { acceptedRoutesKo } from "./accepted_routes.ts";
 import { actionsKo } from "./actions.ts";
 import { addressesKo } from "./addresses.ts";
 import { announcementsKo } from "./announcements.ts";
 import { predictionsKo } from "./predictions.ts";
 import { returnPathsKo } from "./return_paths.ts";
 import { rightsKo } from "./rights.ts";
-import { routingKo } from "./routing.ts";
+import { routeProgressKo } from "./route_progress.ts";
 import { rulesKo } from "./rules.ts";
 import { schemaKo } from "./schema.ts";
 import { statesKo } from "./states.ts";
+import { steeringKo } from "./steering.ts";
 
 /**
  * The sentences of `#core/reason` in Korean, with the same placeholders. A particle never follows a placeholder
@@ -23,7 +25,9 @@ export const reasonsKo: Readonly<Record<ReasonCode, string>> = {
   ...actionsKo,
   ...returnPathsKo,
   ...rightsKo,
-  ...routingKo,
+  ...steeringKo,
+  ...acceptedRoutesKo,
+  ...routeProgressKo,
   ...rulesKo,
   ...statesKo,
   ...schemaKo,

@@ -122,6 +122,8 @@ export const rulesKo = {
   "rule.peer-secret-no-password": 'Secret "{name}"에 키 "password"가 없습니다',
   "rule.peer-password-long":
     "비밀번호가 {bytes}바이트입니다. 리눅스의 TCP MD5(RFC 2385)는 {passwordBytesMax}바이트까지 받습니다",
+  "rule.annotation-number": "{text} 값은 쓸 수 없습니다. {least}부터 {most}까지의 정수를 쓰세요",
+  "rule.annotation-flag": "{text} 값은 true도 false도 아닙니다",
   "rule.annotation-duration": "{text} 값은 쓸 수 없습니다. 0s~{most} 사이의 값을 쓰십시오",
   "rule.connection-mode": "{text} 값은 active, passive, both 중 하나가 아닙니다",
   "rule.ttl-security": "{text} 값은 true도 false도 아닙니다",
