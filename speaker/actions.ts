@@ -1,3 +1,6 @@
+/*
+ * Carries out the actions that the speaker's core returns, by handing each one to its driver.
+ */
 import type { DataPlaneAction, SpeakerAction } from "#core/speaker/mod.ts";
 import type { Logger } from "#io/mod.ts";
 import type { BgpSpeaker, Routes } from "./bgp/mod.ts";
@@ -11,7 +14,7 @@ import type { Rollout } from "./rollout_gate.ts";
 import type { Version } from "./status.ts";
 import type { Drivers } from "./supervised_drivers.ts";
 
-/** What a speaker acts on. One that only records has no data plane or memberlist. */
+/** The drivers on which a speaker acts. A speaker that only records has no data plane and no memberlist. */
 export interface Outputs {
   readonly dataPlane?: DataPlane;
   readonly gossip?: Gossip;
@@ -19,7 +22,7 @@ export interface Outputs {
   readonly routes: Routes;
   readonly incumbents: Essentials["incumbents"];
   readonly rollout: Rollout;
-  /** Everything that is optional. */
+  /** The optional drivers, which run under supervision. */
   readonly drivers: Drivers;
   readonly memory: DriverMemory;
   /** Only the counter of failures is used directly. The other metrics are among the drivers. */
@@ -66,7 +69,8 @@ const handlers: {
   "set-bfd-state": ({ address, vrf, state }, { bgp }) => bgp.bfdChanged(address, vrf, state),
 
   join({ addresses }, { gossip }) {
-    // It listens only from now on: others elect a member, so it must not be one while it waits for the API server.
+    // memberlist listens only from now on. Others elect any member, so this speaker must not be one while it waits for
+    // the API server.
     void gossip?.start();
     gossip?.setSeeds(addresses);
   },

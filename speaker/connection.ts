@@ -1,3 +1,6 @@
+/*
+ * The objects that all drivers of a speaker share.
+ */
 import type { Logger } from "#io/mod.ts";
 import type { ApiContact, Clock, connectKubernetes, KubeClient, SpeakerCaches } from "#k8s/mod.ts";
 import type { openDataPlane } from "./data_plane/mod.ts";
@@ -6,7 +9,7 @@ import type { SpeakerMetrics } from "./metrics.ts";
 import type { SpeakerOptions } from "./options.ts";
 import type { Version } from "./status.ts";
 
-/** What tests replace: the clock, the connection to the API server, the data plane, the kernel. */
+/** The dependencies that tests replace. */
 export interface SpeakerDependencies {
   /** Ends the process at once, so that the kubelet starts it again. */
   exit?: () => void;
@@ -16,12 +19,12 @@ export interface SpeakerDependencies {
   openKernel?: () => Kernel;
 }
 
-/** A running speaker's connection to the cluster, with what it is observed by. */
+/** A running speaker's connection to the Kubernetes API, with its options, log, metrics and clock. */
 export interface Connection {
   readonly options: SpeakerOptions;
   readonly client: KubeClient;
   readonly contact: ApiContact;
-  /** MetalLB's namespace. */
+  /** The namespace in which metallb-ts runs. */
   readonly namespace: string;
   readonly cluster: SpeakerCaches;
   readonly metrics: SpeakerMetrics;

@@ -1,3 +1,7 @@
+/*
+ * What the optional drivers of the speaker are given (drivers.ts). A driver that fails is created again, so one run of
+ * a driver lasts from its creation until its failure or the speaker's shutdown.
+ */
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import type { ProxyCheck, Speaker, SpeakerEvent } from "#core/speaker/mod.ts";
 import type { FeatureScope } from "#io/mod.ts";
@@ -7,7 +11,7 @@ import type { Connection, SpeakerDependencies } from "./connection.ts";
 import type { Incumbents } from "./layer2/mod.ts";
 import type { Rollout } from "./rollout_gate.ts";
 
-/** What outlives the runs of the drivers. */
+/** The objects that outlive the runs of the drivers. */
 export interface Essentials {
   readonly speaker: Speaker;
   readonly bgp: BgpSpeaker;
@@ -26,10 +30,10 @@ export interface DriverContext extends Essentials {
   readonly scope: FeatureScope;
 }
 
-/** The current orders for those drivers that have no part in core to repeat them after a restart. */
+/** Remembers the latest commands for the drivers that have no part in core that would repeat them after a restart. */
 export class DriverMemory {
   proxyChecks: readonly ProxyCheck[] = [];
-  /** The first decision is taken, so status objects that it did not confirm are outdated. */
+  /** The first decision has been made, so status objects that it did not confirm are outdated. */
   areStatusesComplete = false;
   readonly layer2Addresses = new Map<string, readonly Layer2Address[]>();
   readonly bgpPeers = new Map<string, readonly string[]>();

@@ -1,8 +1,9 @@
 /*
- * A driver is supervised by being in this list. Its function creates it with fresh state, at the start and after each failure.
+ * The optional drivers of the speaker's main thread. A driver does the I/O for one feature. It is supervised by being
+ * in this list: its function creates it with fresh state, at the start and after each failure.
  *
- * While "kernel", "dhcp" or "dead-nodes" is stopped, core stops its part of the same name. That part sends all its orders again
- * when the driver is back. The other drivers get their orders from `DriverMemory`, or need none.
+ * While "kernel", "dhcp" or "dead-nodes" is stopped, core stops its part of the same name. That part sends all its
+ * commands again when the driver is back. The other drivers get their commands from `DriverMemory`, or need none.
  */
 import { addressCount } from "#core/config/mod.ts";
 import type { KernelOrder } from "#core/speaker/mod.ts";
@@ -44,7 +45,10 @@ interface KernelDriver {
   stop(): Promise<void>;
 }
 
-/** While the driver is stopped, the kernel keeps its rules and routes. Rules that can harm end when their lease expires. */
+/**
+ * While the driver is stopped, the kernel keeps its rules and routes. Rules that can do harm stop acting when they time
+ * out.
+ */
 function kernel(context: DriverContext): KernelDriver {
   const { connection, scope, send } = context;
   const { metrics, log, clock } = connection;
@@ -80,7 +84,7 @@ function deadNodes({ connection, scope, send }: DriverContext): ReturnType<typeo
   return nodeAsker(send, { signal: connection.signal, spawn: scope.spawn });
 }
 
-/** A stopped driver releases no lease, so each address stays valid until its lease expires. */
+/** A stopped driver releases no DHCP lease, so each address stays valid until its lease expires. */
 function dhcp({ connection, scope, speaker }: DriverContext): DhcpPools {
   const { options, version, log, clock } = connection;
   const pools = new DhcpPools({

@@ -1,3 +1,7 @@
+/*
+ * The event loop of the speaker. It feeds events to the speaker's core one by one, carries out the resulting actions,
+ * and sends a tick when the core's next deadline passes.
+ */
 import { type Clock, Deadline, momentOf } from "#clock/mod.ts";
 import type { Speaker, SpeakerAction, SpeakerEvent } from "#core/speaker/mod.ts";
 
@@ -26,7 +30,7 @@ export class Inbox {
   }
 }
 
-/** Applies each event and carries out its actions, until the inbox is closed. */
+/** Runs until the inbox is closed. `onStateChange` is called when the state that the speaker reports has changed. */
 export async function runLoop(
   speaker: Speaker,
   inbox: Inbox,

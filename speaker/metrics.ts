@@ -15,7 +15,7 @@ import type { WallMs } from "#core/time/mod.ts";
 import { ComponentMetrics } from "#server/metrics/mod.ts";
 import type { BgpSpeaker } from "./bgp/mod.ts";
 
-/** A speaker's metrics. */
+/** The Prometheus metrics of a speaker. Most of them are read from its current state at each scrape. */
 export class SpeakerMetrics extends ComponentMetrics {
   readonly #node: string;
   readonly takeovers = this.histogram(
@@ -48,7 +48,10 @@ export class SpeakerMetrics extends ComponentMetrics {
   );
   /** A feature has its series from its first failure on. */
   readonly #featureFailures = new Map<string, number>();
-  /** It is undefined while the base class adds the series of the process, so those are always served. */
+  /**
+   * The supervised feature that fills the series. It is undefined while the base class adds the series of the process,
+   * so those are always served.
+   */
   private collector: Pick<Supervised<unknown>, "call"> | undefined;
 
   constructor({ node, version }: { node: string; version: string }) {
@@ -100,7 +103,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     this.#ring(() => speaker.ask("membership", ({ ring }) => ring));
   }
 
-  /** The series of `--net-admin`. An address has them from its first packet on. */
+  /** Adds the series of `--net-admin`. An address has them from its first packet on. */
   watchTraffic(
     counters: () => { traffic: AddressTraffic[]; connections?: number } | undefined,
     speaker: Speaker,
@@ -150,7 +153,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     );
   }
 
-  /** This node took an address over, or gave it up. */
+  /** Counts that this node took an address over, or gave it up. */
   moved({ why, from, tookMs }: AddressChange): void {
     this.announcerChanges.inc({ cause: why.code });
     if (from !== undefined && tookMs !== undefined) this.takeovers.observe(tookMs / 1000);
@@ -315,7 +318,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     }
   }
 
-  /** Named as in FRR's exporter, whose counters have no `_total`. */
+  /** The series are named as in FRR's exporter, whose counters have no `_total`. */
   #bfd(speaker: Speaker): void {
     const labels = ["peer", "vrf"];
     const sessions = () =>

@@ -8,18 +8,18 @@ export interface SpeakerOptions extends Omit<SpeakerSettings, "namespace" | "has
   podName: string;
   /** Address the HTTP server listens on. */
   host: string;
-  /** Undefined: no TCP port (`--port=0`). 0: any free port. */
+  /** The TCP port of the HTTP server. Undefined means none (`--port=0`), and 0 means any free port. */
   port: number | undefined;
   unixSocket?: string;
   /** Label selector of the speakers' Pods. */
   memberlistLabels?: string;
-  /** The WAN profile in place of the LAN one. */
+  /** Whether memberlist uses its WAN timings in place of those for a LAN. */
   isMemberlistWan?: boolean;
-  /** Replaces both profiles if the file exists. */
+  /** A file with memberlist settings, which replace both sets of timings if it exists. */
   memberlistSettingsFile?: string;
   /** Folder with the file `secretkey`; without it heartbeats are not protected. */
   secretKeyPath?: string;
-  /** The Secret mounted there. Default: memberlist. */
+  /** The name of the Secret that is mounted at `secretKeyPath`. The default is "memberlist". */
   memberlistSecretName?: string;
   /** MetalLB's `excludel2.yaml`: interfaces on which nothing is announced. Default: the path in MetalLB's manifests. */
   excludedInterfacesFile?: string;

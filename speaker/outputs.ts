@@ -15,7 +15,7 @@ interface Given extends Pick<Outputs, "dataPlane" | "gossip">, Pick<SpeakerDepen
   readonly finished: AbortSignal;
 }
 
-/** Opens what a speaker acts on. What they learn from the network is sent back as events. */
+/** Creates the drivers on which a speaker acts, and connects them so that what they learn reaches its core as events. */
 export function openOutputs(
   connection: Connection,
   { dataPlane, gossip, openKernel, finished }: Given,
@@ -31,7 +31,7 @@ export function openOutputs(
       return;
     }
     if (event.type === "interfaces") send({ type: "gateways", gateways: defaultGateways() });
-    // Thousands of addresses have the same interfaces.
+    // Thousands of addresses have the same interfaces, so their events share one list to save memory.
     send(event.type === "announced" ? { ...event, interfaces: sharedValue(event.interfaces) } : event);
   });
   gossip?.onChange(({ member }) => send({ type: "gossip", member }));

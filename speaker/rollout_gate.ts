@@ -1,3 +1,7 @@
+/*
+ * Keeps a rolling update from taking down all BGP sessions. A new speaker stays unready until it has the sessions that
+ * its predecessor on the node had, so Kubernetes does not yet replace the next speaker.
+ */
 import { sleep } from "#clock/mod.ts";
 import { isSessionAwaited, type SessionIdentity, type SpeakerState } from "#core/cluster/mod.ts";
 import { selectsNode } from "#core/config/mod.ts";
@@ -19,7 +23,10 @@ function reasonToWaitFor(peer: string): string {
   return `the BGP session with ${peer} is not established yet`;
 }
 
-/** Whether a new speaker still waits for BGP sessions. This is essential: it outlives a gate that fails, and decides without it. */
+/**
+ * Records whether a new speaker still waits for BGP sessions. It outlives a {@link RolloutGate} that fails, and then
+ * decides alone.
+ */
 export class Rollout {
   state: NonNullable<SpeakerState["rollout"]> = { isDone: false, awaitedPeers: [] };
 

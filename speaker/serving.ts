@@ -10,7 +10,7 @@ interface Endpoints extends Omit<SpeakerServerOptions, "version" | "waitForChang
   beforeScrape(): Promise<void>;
 }
 
-/** Serves state, metrics and health checks. */
+/** Starts the speaker's HTTP servers, which serve its state, metrics and health checks. */
 export async function serveSpeaker(
   { options, client, namespace, metrics, version, log, clock }: Connection,
   { beforeScrape, ...endpoints }: Endpoints,

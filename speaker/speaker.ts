@@ -26,7 +26,7 @@ import { Version } from "./status.ts";
 import type { Drivers } from "./supervised_drivers.ts";
 import type { Counters } from "./traffic/mod.ts";
 
-/** Time for other nodes to take this node's addresses; they need a fraction of it. */
+/** The time for other nodes to take this node's addresses at shutdown. They need only a fraction of it. */
 const handoverGraceMs = 1_500;
 /** Time for BGP to end its sessions while BFD still runs. */
 const bfdGraceMs = 2_000;
@@ -43,7 +43,10 @@ export interface RunningSpeaker {
   stop(): Promise<void>;
 }
 
-/** Runs one node's speaker: connects the cluster and the network to the loop around `core/speaker`, and serves its state. */
+/**
+ * Runs one node's speaker. It connects the Kubernetes API and the network to the event loop around `core/speaker`, and
+ * serves the speaker's state.
+ */
 export function runSpeaker(
   options: SpeakerOptions,
   dependencies: SpeakerDependencies = {},
@@ -95,7 +98,7 @@ async function start(
   onAnyChange(cluster.speakers, () => {
     const address = gossip && changedAddress(cluster.speakers.values());
     if (!address) return;
-    // It hears no other speaker any more, and would answer for addresses that they have taken over.
+    // The speaker hears no other speaker any more, and would answer for addresses that they have taken over.
     log.error("the node has another address; the speaker ends, to be started again with it", { address });
     dependencies.exit?.();
   });
@@ -221,7 +224,10 @@ function countsOf(drivers: Drivers): Pick<Counters, "traffic" | "readAt" | "conn
   }));
 }
 
-/** Keeps answering until other nodes do. If no speaker takes part in handovers, the goodbye is enough. */
+/**
+ * Shuts the announcements down. The node keeps answering ARP and NDP until other nodes do, if any of them takes part in
+ * handovers.
+ */
 async function leave(
   speaker: Speaker,
   { dataPlane, gossip, bgp, drivers }: Outputs,

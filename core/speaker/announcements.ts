@@ -1,3 +1,10 @@
+/*
+ * Decides what this node announces: its rank in the layer 2 election of each address, and its BGP routes. The part
+ * "elections" feeds this class with changes, and the other parts use it to look up Services and their addresses.
+ *
+ * A Service is identified by its key, `namespace/name`. Services that share an address form a group, and are decided
+ * together. The incumbent of a Service is the node that announced it last.
+ */
 import type { BgpAnnouncement, RouteChange } from "#core/bgp/routes/mod.ts";
 import { announceBgp, NodeRoutes } from "#core/bgp/routes/mod.ts";
 import type { AddressGroup, AnnouncedService, NodeFacts } from "#core/cluster/mod.ts";
@@ -39,11 +46,11 @@ import { SkippedServices } from "./skipped_services.ts";
 const routeOverlapMs = 2_000;
 
 export interface AnnouncementsOptions {
-  /** This node. */
+  /** The name of this node. */
   readonly node: string;
   readonly ignoreExcludeLabel: boolean;
   readonly loadBalancerClass?: string;
-  /** The caller runs {@link Announcements.proxyChecks}; otherwise a new endpoint counts as served at once. */
+  /** Whether the caller runs {@link Announcements.proxyChecks}. Otherwise a new endpoint counts as served at once. */
   readonly checksProxy?: boolean;
 }
 
@@ -53,6 +60,7 @@ interface Sources {
   readonly nodeFacts?: readonly NodeFacts[];
 }
 
+/** The result of {@link Announcements.decide}. */
 export interface AnnouncementChanges {
   readonly layer2: readonly Layer2Change[];
   readonly routes: readonly RouteChange[];
@@ -63,7 +71,7 @@ export interface AnnouncementChanges {
 /** The nodes to which a node with terminating Pods leaves a Service. */
 interface Succession {
   readonly successors: ReadonlySet<string>;
-  /** When another node will have had its endpoint for long enough, epoch ms, or Infinity. */
+  /** When the next node will have had its endpoint for long enough to be a successor, or Infinity. */
   readonly nextAtMs: SteadyMs;
   /** This node withdrew its routes, though its Pods still serve. */
   readonly hasLeft?: boolean;
@@ -76,12 +84,15 @@ interface Succession {
  * one pass over all Services.
  */
 export class Announcements {
-  /** One record for each address saves memory. The elections write its rank, and layer 2 what this node does for it. */
+  /** The records of all addresses. The elections and the layer 2 announcer share one record per address, to save memory. */
   readonly addresses = new KnownAddresses();
   readonly #options: AnnouncementsOptions;
   /** The Services with addresses. A row changes with the decision that follows a change of its Service. */
   readonly decided = new Table<true>(neverSame);
-  /** The rows of the source as last read. They are the same objects, unless the status has other addresses than are announced. */
+  /**
+   * The Services as last read. If a status has addresses that are not announced, `view` omits them, and `stored` has
+   * the original.
+   */
   readonly #known = new Map<string, KnownService & { readonly stored?: ServiceView }>();
   #source: Rows<KnownService> = new Table();
   #sourceRevision = 0;
@@ -98,8 +109,9 @@ export class Announcements {
   readonly #routes = new NodeRoutes();
   /** Services whose Pods on this node are terminating, so that their routes depend on other nodes. */
   readonly #terminating = new Map<string, Succession>();
-  /** Services whose Pods call out. Their routes depend on the node that has those. */
+  /** The Services whose Pods use egress. Their routes depend on which nodes have those Pods. */
   readonly #callingOut = new Set<string>();
+  /** The Services that must be decided again. */
   readonly #marked = new Set<string>();
   /** Addresses that a Service may have given up. */
   readonly #leftAddresses = new Set<string>();
@@ -183,7 +195,10 @@ export class Announcements {
     } else if (!isPending(before.view) || !isPending(view)) this.#changed.add(key);
   }
 
-  /** With the addresses that the controller gave out. Other types have no class; a pool may allow their external IPs. */
+  /**
+   * Returns the Service with only the addresses that may be announced: those that the controller has allocated, and the
+   * external IPs that a pool allows. Only Services of the type LoadBalancer have a class.
+   */
   #announcedView(
     key: string,
     stored: ServiceView | undefined,
@@ -223,13 +238,13 @@ export class Announcements {
     return changed;
   }
 
-  /** A node has announced these addresses of the Service, or all of them, so the next one need not probe. */
+  /** Records that some node has announced these addresses of the Service, or all, so the next node needs no ARP probe. */
   wasAnnounced(key: string, addresses?: readonly string[]): void {
     for (const address of this.#groups.addressesOf(key)) {
       if (addresses && !addresses.includes(address)) continue;
       const known = this.addresses.of(address);
       known.wasAnnounced = true;
-      // As its backup this node would have probed for it.
+      // As the address's backup node, this node would have sent ARP probes for it.
       if (known.entry?.place === "second" && known.entry.isProbed) this.#markGroup(key);
     }
   }
@@ -251,11 +266,12 @@ export class Announcements {
     return this.#groups.groupOf(key);
   }
 
+  /** Returns the Services that use the address. */
   holdersOf(address: string): ReadonlySet<string> {
     return this.#groups.holdersOf(address);
   }
 
-  /** Also a Service that is not announced. */
+  /** Returns what is known about a Service, even if it is not announced. */
   known(key: string): KnownService {
     return this.#known.get(key) ?? unknownService;
   }
@@ -289,8 +305,8 @@ export class Announcements {
   }
 
   /**
-   * The layer 2 announcer of a Service, whatever this node's place is, or why there is none; undefined for a Service
-   * without an address. It costs a pass over the nodes, so call it for single Services only.
+   * Returns the layer 2 announcer of a Service, or why there is none. The result is undefined for a Service without an
+   * address. It costs a pass over the nodes, so do not call it for all Services.
    */
   announcerOf(key: string): { readonly node: string } | { readonly blocked: Reason } | undefined {
     const { winner, blocked } = this.#layer2.electionOf(key) ?? {};
@@ -303,7 +319,10 @@ export class Announcements {
     return this.#layer2.electionOf(holder, address)?.winnerWithout(this.#options.node);
   }
 
-  /** The nodes to which the network sends the packets for that address of the Service. For single Services only. */
+  /**
+   * Returns the nodes to which the network sends the packets for an address of the Service. It costs a pass over the
+   * nodes.
+   */
   receiversOf(key: string, address: string): string[] {
     const routing = this.#nodes.filter((node) => node.hasSpeaker && this.isRoutedBy(key, node));
     return [this.#layer2.electionOf(key, address)?.winner ?? [], routing.map(({ name }) => name)].flat();
@@ -318,7 +337,7 @@ export class Announcements {
     );
   }
 
-  /** Whether this node may announce the Service, at layer 2 or over BGP. For single Services only. */
+  /** Whether this node may announce the Service, at layer 2 or over BGP. It costs a pass over the nodes. */
   isCandidate(key: string): boolean {
     const { node: name, ignoreExcludeLabel } = this.#options;
     const [service, node] = [this.announced(key), this.#nodes.find((each) => each.name === name)];
@@ -328,7 +347,10 @@ export class Announcements {
     return this.#layer2.electionOf(key)?.precedes(name, undefined) ?? false;
   }
 
-  /** The checks to repeat on this node until {@link proxyChecked} or a limit ends them. */
+  /**
+   * Returns the checks of whether this node's service proxy already serves a new local endpoint. The caller repeats
+   * them until {@link proxyChecked} or a time limit ends them.
+   */
   proxyChecks(): ProxyCheck[] {
     return [...this.#proofs.services()].flatMap((service) => {
       const { healthCheckNodePort, ingress = [], ports = [] } = this.known(service).view ?? {};
@@ -344,7 +366,10 @@ export class Announcements {
     if (this.#proofs.checked(service, waits ? "serves-one-family" : result)) this.#markGroup(service);
   }
 
-  /** Whether another node has served the Service for a while, and goes on. Then clients lose nothing while this one waits. */
+  /**
+   * Whether another node has served the Service for a while, and still does. Clients then lose nothing while this one
+   * waits.
+   */
   #hasOlderNode(key: string): boolean {
     const since = this.#history.of(key);
     const oldAtMs = (since?.get(this.#options.node) ?? Infinity) - routeOverlapMs;
@@ -395,7 +420,7 @@ export class Announcements {
     return { ...layer2, routes };
   }
 
-  /** The next decision withdraws the addresses of the Services that have thrown in this one. */
+  /** Forgets the Services that have caused an exception, so that the next decision withdraws their addresses. */
   #dropSkipped(): void {
     for (const key of this.skipped.keys()) {
       this.#terminating.delete(key);
@@ -444,7 +469,7 @@ export class Announcements {
     return { successors, nextAtMs: momentAt(Math.min(...young), now).steadyMs };
   }
 
-  /** Whether a Service has the address, and an L2Advertisement its pool. */
+  /** Whether a Service has the address, and an L2Advertisement selects its pool. */
   isOfLayer2(address: string): boolean {
     const [holder] = this.#config.l2Advertisements.length > 0 ? this.#groups.holdersOf(address) : [];
     const view = holder === undefined ? undefined : this.known(holder).view;
@@ -452,7 +477,7 @@ export class Announcements {
     return pool !== undefined && this.#config.l2Advertisements.some((each) => selectsPool(each, pool));
   }
 
-  /** The Service with its pool; undefined if it has no address. */
+  /** Returns the Service with its pool and endpoints, or undefined if it has no address. */
   announced(key: string): AnnouncedService | undefined {
     const { view, endpoints } = this.known(key);
     if (view?.type !== "LoadBalancer" || view.ingress.length === 0) return undefined;
@@ -467,7 +492,7 @@ export class Announcements {
     );
   }
 
-  /** The first endpoint on this node needs a proof, except for endpoints that existed when the speaker started. */
+  /** Requires a proxy check for the first endpoint on this node, unless the endpoint existed when the speaker started. */
   #updateProof(key: string, before: readonly EndpointView[], after: readonly EndpointView[]): void {
     const { node, checksProxy = false } = this.#options;
     if (!checksProxy || !this.#hasDecided || !this.#mayBeLocal(key)) return;

@@ -1,3 +1,7 @@
+/*
+ * The part "cluster-objects" of the speaker. It stores what the watches of the Kubernetes API report (the
+ * configuration, Nodes, Services and endpoints), and provides that to the other parts.
+ */
 import type { Config } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { LocalPod, NodeView, ReadyPods } from "#core/ipam/mod.ts";
@@ -15,7 +19,6 @@ export const clusterObjectsPart = essentialPart({
   create: () => new ClusterObjects(),
 });
 
-/** Stores what the watches of the Kubernetes API have told this speaker. */
 class ClusterObjects {
   readonly #objects = {
     // The parts do not decide before the configuration has arrived, so their views need not allow for its absence.
@@ -68,7 +71,8 @@ class ClusterObjects {
     const { services } = this.#objects;
     const last = services.get(service)?.incumbent;
     if (node === last) return;
-    // The status objects of a speaker are deleted with its Pod, perhaps before its stand-in has written its own.
+    // A speaker's status objects are deleted with its Pod, perhaps before its stand-in (the speaker that answers for it
+    // during the restart) has written its own.
     if (node === undefined && nodeFacts.some(({ name, standIn }) => standIn && name === last)) return;
     updateService(services, service, { incumbent: node });
   }

@@ -1,4 +1,8 @@
-/** What the data plane is told, and what it reports. It runs in another thread, so all values survive structured clone. */
+/**
+ * The messages between the speaker's main thread and its data plane. The data plane is the worker thread that does the
+ * time-critical work: ARP and NDP, the heartbeat ring (the fast failure detector), BFD, and the packets of the delivery
+ * check. Every message must survive a structured clone.
+ */
 
 import type { DiscardReason, SessionState } from "#core/bfd/mod.ts";
 import type { SpeakerFacts } from "#core/cluster/mod.ts";
@@ -9,34 +13,36 @@ import type { Family, Mac } from "#core/net/mod.ts";
 import type { StoppedFeature } from "#core/supervisor/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 
-/** An IPv4 or IPv6 address as text; reports repeat the text. */
+/** An address for which this node answers ARP or NDP. */
 export interface OwnedAddress {
+  /** An IPv4 or IPv6 address as text. Events repeat the same text. */
   address: string;
-  /** Exact names; empty means every usable interface. */
+  /** The exact names of the interfaces to answer on. An empty list means every usable interface. */
   interfaces: readonly string[];
-  /** Probed for before it is answered, because no speaker had it before (RFC 5227 §2.1.1, RFC 4862 §5.4). */
+  /** ARP probes are sent first, because no speaker has had the address before (RFC 5227 §2.1.1, RFC 4862 §5.4). */
   isProbed?: boolean;
-  /** Handover: this node answers until the given one claims the address, at most 10 s. */
+  /** During a handover, the next announcing node. This node answers until that one does, for at most 10 s. */
   yieldingTo?: string;
-  /** Standing in: the MAC to answer with, by the interface's name. */
+  /** If this node answers on behalf of a restarting speaker, that node's MAC address for each local interface. */
   macs?: Readonly<Record<string, Mac>>;
 }
 
-/** An address that this node takes over at once when the ring finds that `behind` failed or left. */
+/** An address that this node takes over at once when the heartbeat ring finds that the node `behind` has failed or left. */
 export interface BackupAddress {
   address: string;
   interfaces: readonly string[];
   behind: string;
-  /** As of an {@link OwnedAddress}. */
+  /** ARP probes are sent first, as for an {@link OwnedAddress}. */
   isProbed?: boolean | undefined;
 }
 
+/** Another speaker in the heartbeat ring. */
 export interface HeartbeatPeer {
   node: string;
   /** IPv4 or IPv6 text. */
   address: string;
   port: number;
-  /** `topology.kubernetes.io/zone` of its node: watchers are chosen from different zones. */
+  /** The node's `topology.kubernetes.io/zone`. A speaker's monitoring nodes are chosen from different zones. */
   zone?: string;
 }
 
@@ -47,15 +53,16 @@ export interface InterfaceState {
   mac: Mac;
   isUp: boolean;
   hasCarrier: boolean;
-  /** Up, with carrier and broadcast, in no bridge or bond, not NOARP, not excluded by name. */
+  /** The interface is up, has carrier and broadcast, is in no bridge or bond, is not NOARP, and is not excluded by name. */
   isUsable: boolean;
-  /** Why it is not usable. */
+  /** Why the interface is not usable. */
   unusable?: UnusableReason;
   addresses: string[];
   /** The IPv6 /64s that are neither deprecated nor stale, the newest first; absent if there are none. */
   prefixes?: string[];
 }
 
+/** An interface that the speaker does not use, but for whose addresses the kernel answers ARP. */
 export type AnsweredInterface = Pick<InterfaceState, "name" | "mac" | "unusable" | "addresses">;
 
 export interface AddressCounters {
@@ -68,42 +75,44 @@ export interface AddressCounters {
   gratuitousAt?: WallMs;
 }
 
-/** Requests on the interface are not answered, and a new socket did not help. */
+/** The speaker's self-test has found that requests on an interface are not answered, and a new socket did not help. */
 export interface SelfCheckFault {
   interface: string;
   family: Family;
   why: string;
 }
 
+/** A command of the main thread to the data plane. */
 export type DataPlaneAction =
   /**
-   * All addresses that this node answers for; new ones are announced. `losses`: how many `member` reports of failed and
-   * left nodes the decision has taken into account. Addresses taken over because of a later one stay.
+   * Sets all addresses that this node answers for, and announces the new ones. `losses` is the number of "member"
+   * events about failed or departed nodes that the decision has taken into account. Addresses that were taken over
+   * because of a later event stay.
    */
   | { do: "answer"; addresses: OwnedAddress[]; losses: number }
   /** New and changed addresses for which this node is the backup, and those for which it no longer is. */
   | { do: "back-up"; addresses: BackupAddress[]; unwanted: string[] }
   /** Repeats the gratuitous burst, after a partition. */
   | { do: "announce-again"; addresses: string[] }
-  /** The nodes that take over from this one, those with the most addresses first. They learn first of its failure. */
+  /** The nodes that take over from this one, those with the most addresses first. They learn of its failure first. */
   | { do: "set-backups"; nodes: string[] }
   /** The heartbeat endpoints of all other speakers. */
   | { do: "set-ring"; peers: HeartbeatPeer[] }
   /** All speakers that memberlist reports dead or left. */
   | { do: "set-gone"; nodes: string[] }
   | { do: "set-takeover-delay"; delayMs: number }
-  /** Undefined: this node reaches another again. */
+  /** Says that this node reaches no other node. Undefined means that it reaches one again. */
   | { do: "set-isolation"; isolation: Isolation | undefined }
-  /** The speaker has answered an `ask-member`. */
+  /** That node's speaker has answered an "ask-member". */
   | { do: "answered"; node: string }
   /** All sessions. A session stays up if only its intervals change. */
   | { do: "set-bfd-sessions"; sessions: BfdSessionSettings[] }
-  /** One round of the delivery check. Each request is answered by "tried", unless a message is lost. */
+  /** Sends one batch of requests of the delivery check. Each request gets one result event, unless a message is lost. */
   | { do: "send-tries"; requests: readonly CheckRequest[] }
-  /** The stand-in for the case that this speaker is killed. */
+  /** Asks another speaker in advance to answer for this node in case this speaker is killed. */
   | { do: "ask-in-advance"; standIn: StandInRequest | undefined }
   | { do: "end-stand-in" }
-  /** Those of this node's facts that the main thread knows. One that is left out stays as it is. */
+  /** Sets facts that this speaker publishes to the others. A fact that is left out keeps its value. */
   | {
       do: "set-facts";
       facts: Pick<
@@ -119,11 +128,12 @@ export type DataPlaneAction =
       >;
     };
 
+/** A report of the data plane to the main thread. */
 export type DataPlaneEvent =
   | { type: "ready" }
   /**
-   * Sent once after the first "set-ring", when every live speaker has had time to send a heartbeat. Before that, a
-   * node that just started may seem to be alone, and must own nothing.
+   * Sent once after the first "set-ring", when every live speaker has had time to send a heartbeat. Before that, a node
+   * that has just started may seem to be alone, and must announce nothing.
    */
   | { type: "settled"; at: WallMs }
   /** All interfaces that are not excluded by name, after each change. */
@@ -131,8 +141,9 @@ export type DataPlaneEvent =
   /** Unusable and excluded interfaces, with those of their addresses for which the kernel answers ARP on a usable one. */
   | { type: "kernel-answers"; interfaces: AnsweredInterface[] }
   /**
-   * The first gratuitous frame of an address was sent; repeated for each further interface or MAC. No interfaces: the
-   * address is probed for again, and not answered meanwhile.
+   * The first gratuitous frame for an address was sent. The event is repeated for each further interface or MAC. An
+   * empty list of interfaces means that ARP probes are being sent again, and that the address is not answered
+   * meanwhile.
    */
   | { type: "announced"; address: string; interfaces: { name: string; mac: Mac }[]; at: WallMs }
   /** A speaker failed, left or is back. `lastHeardAt` is the time of its last heartbeat. */
@@ -142,14 +153,14 @@ export type DataPlaneEvent =
       state: "alive" | "dead" | "left";
       lastHeardAt: WallMs;
       at: WallMs;
-      /** It is dead only for the ring, and has just answered on memberlist's port. Nothing was taken over. */
+      /** The speaker's heartbeats are missing, but it has just answered on memberlist's port. Nothing was taken over. */
       isAnswering?: true;
     }
-  /** This speaker's heartbeats are missing: ask it on memberlist's port. */
+  /** That node's heartbeats are missing, so the main thread should ask it on memberlist's port. */
   | { type: "ask-member"; node: string }
-  /** All that this speaker watches and that have missed two heartbeats, after each change. */
+  /** All nodes that this speaker monitors and that have missed two heartbeats, after each change. */
   | { type: "suspects"; nodes: string[] }
-  /** Whether this node hears neither the speakers that it watches nor its gateway, after each change. */
+  /** Whether this node hears neither the speakers that it monitors nor its gateway, after each change. */
   | { type: "cut-off"; isCutOff: boolean }
   /** That node hands these addresses over, or its ServiceL2Status has begun to name them. */
   | { type: "announced-by"; node: string; addresses: readonly string[] }
@@ -158,21 +169,21 @@ export type DataPlaneEvent =
   /** A speaker's description of itself, for `decodeSpeakerFacts`; also this node's own, when it changes. */
   | { type: "facts"; node: string; facts: Uint8Array }
   /**
-   * A backup address was taken over because `from` failed. `loss` counts like `losses` of "answer": the next one with
-   * as many losses should contain the address.
+   * A backup address was taken over because the node `from` has failed. `loss` is the number of that failure, counted
+   * like `losses` of "answer". The next "answer" with as many losses should contain the address.
    */
   | { type: "taken"; address: string; from: string; loss: number; at: WallMs }
   /** An address that was handed over is no longer answered. */
   | { type: "released"; address: string; to: string; why: "claimed" | "limit"; at: WallMs }
   /**
-   * Another host uses an owned address; at most once a second for each address and host. "probe": it answered before
-   * the address was announced.
+   * Another host uses an address of this node. It is reported at most once a second for each address and host. The
+   * phase "probe" means that the host answered before the address was announced.
    */
   | {
       type: "conflict";
       address: string;
       mac: Mac;
-      /** Of this node's interface. */
+      /** The MAC address of this node's interface. */
       ownMac: Mac;
       interface: string;
       phase: "probe" | "owned";
@@ -183,16 +194,16 @@ export type DataPlaneEvent =
   | { type: "tried"; id: number; tallies: readonly Tally[] }
   /** Counters that changed, each at most twice a second. Those of gratuitous frames may wait up to 10 s. */
   | { type: "counters"; addresses: AddressCounters[] }
-  /** Sessions: a new state at once, new counters at most twice a second. */
+  /** The BFD sessions. A new state is reported at once, and new counters at most twice a second. */
   | { type: "bfd"; sessions: BfdSessionStatus[] }
   /** All optional features of one thread's drivers that are stopped, after each change. */
   | { type: "drivers-stopped"; thread: "main" | "worker"; stopped: readonly StoppedFeature[] }
-  /** A system problem, such as an interface that cannot be opened. The rate is limited. */
+  /** A problem of the system, such as an interface that cannot be opened. These events are rate-limited. */
   | { type: "problem"; message: string };
 
-/** One BFD session that the main thread wants. A change of the fields below the line does not restart it. */
+/** One BFD session that the main thread wants. A change of the fields from `transmitIntervalMs` on does not restart it. */
 export interface BfdSessionSettings {
-  /** Unique on the node; reports name it. */
+  /** An identifier that is unique on the node, and that the session's status repeats. */
   key: string;
   /** IPv4 or IPv6 text. */
   address: string;
@@ -208,15 +219,15 @@ export interface BfdSessionSettings {
   transmitIntervalMs: number;
   receiveIntervalMs: number;
   detectMultiplier: number;
-  /** For multihop sessions. */
+  /** The lowest TTL that a multihop session accepts. */
   minimumTtl: number;
   passiveMode: boolean;
-  /** Only for one hop, and not with a link-local peer: routers do not forward link-local packets. */
+  /** Echo works only over one hop, and not with a link-local peer, because routers do not forward link-local packets. */
   echoMode: boolean;
   echoIntervalMs: number;
 }
 
-/** Since the session began. */
+/** The counters of a BFD session since it began. */
 export interface BfdCounters {
   controlIn: number;
   controlOut: number;
@@ -229,7 +240,7 @@ export interface BfdCounters {
   discarded: number;
 }
 
-/** The state of a session. */
+/** The state of a BFD session. */
 export interface BfdSessionStatus {
   key: string;
   state: SessionState;
@@ -237,7 +248,7 @@ export interface BfdSessionStatus {
   /** Start of the current state. */
   since: WallMs;
   localDiscr: number;
-  /** 0: unknown. */
+  /** The peer's discriminator, or 0 if it is unknown. */
   remoteDiscr: number;
   /** RFC 5880 §4.1 Diag of each side as text; absent for "No Diagnostic". */
   diagnostic?: string;
@@ -246,7 +257,7 @@ export interface BfdSessionStatus {
   transmitIntervalMs?: number;
   /** How long the peer may be silent; absent while it is silent. */
   detectionTimeMs?: number;
-  /** Of Echo packets; absent while none come back. */
+  /** The interval of Echo packets; absent while none come back. */
   echoIntervalMs?: number;
   /** When and why the session last left the state Up. */
   lastDown?: { at: WallMs; why: string };
@@ -256,6 +267,7 @@ export interface BfdSessionStatus {
   counters: BfdCounters;
 }
 
+/** Formats a BFD peer as its address, followed by `%interface` if it has one. */
 export function bfdPeerText({
   address,
   interface: through,

@@ -1,3 +1,7 @@
+/*
+ * The part "dhcp" of the speaker. For each pool that gets its addresses by DHCP, it elects the node that runs the DHCP
+ * clients, and tells the driver which pools are this node's.
+ */
 import { electDhcpNode } from "#core/l2/election/mod.ts";
 import { type Inputs, optionalPart, type ViewOf, type Yields } from "./part.ts";
 
@@ -11,7 +15,6 @@ export const dhcpPart = optionalPart({
   create: () => new DhcpElection(),
 });
 
-/** Elects the node that runs the DHCP clients of each pool. */
 class DhcpElection {
   *decide({ config: { pools, l2Advertisements }, nodeFacts, settings }: ViewOf<typeof inputs>): Yields {
     const own = pools.filter(

@@ -1,3 +1,7 @@
+/*
+ * The part "elections" of the speaker. It decides what this node announces at layer 2 and over BGP. The class
+ * `Announcements` makes the decisions; this file feeds it with changes, and limits how often it runs.
+ */
 import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { Announcements } from "./announcements.ts";
@@ -7,7 +11,10 @@ import type { SpeakerSettings } from "./settings.ts";
 import type { SkippedServices } from "./skipped_services.ts";
 import type { ProvidedValues } from "./values.ts";
 
-/** After a decision, changes of Services wait, because the data plane's orders are compared as a whole. */
+/**
+ * After a decision, changes of Services wait 1 ms for every 40 Services, because the data plane compares its whole list
+ * of addresses each time.
+ */
 const servicesPerPauseMs = 40;
 const pauseMaxMs = 250;
 
@@ -24,10 +31,9 @@ export const electionsPart = essentialPart({
   create: ({ settings, skipped }) => new Elections(settings, skipped),
 });
 
-/** What this node announces, at layer 2 and over BGP. */
 class Elections {
   readonly #announcements: Announcements;
-  /** They say which addresses were announced, which is known only with the configuration. */
+  /** The ServiceL2Status events that arrived before the configuration, without which their addresses are unknown. */
   readonly #earlyStatuses: EventOf<"l2-status">[] = [];
   #decision: ProvidedValues["decision"] = { services: new Set(), layer2: [], routes: [] };
   #hasDecided = false;
@@ -88,11 +94,14 @@ class Elections {
     yield* [{ do: "check-proxy", checks: announcements.proxyChecks() }, { do: "count-decision" }];
     const pauseMs = Math.floor(announcements.serviceCount / servicesPerPauseMs);
     this.#pausedUntil = now.steadyMs + Math.min(pauseMaxMs, pauseMs);
-    // Elections read the wall clock, which counts whole milliseconds, and may be one behind when the timer fires.
+    // Elections read the wall clock, which counts whole milliseconds, and may be 1 ms behind when the timer fires.
     this.#decideAt = Math.max(now.steadyMs, announcements.nextDeadline()) + 1;
   }
 
-  /** What was announced before this speaker started. MetalLB's speakers never probe, and old ones write no status. */
+  /**
+   * Finds the addresses that were announced before this speaker started, and so need no ARP probe. MetalLB's speakers
+   * never probe, and old ones write no status, so all addresses count as announced if such a speaker is running.
+   */
   #findAnnounced({ members }: ElectionsView): void {
     const statuses = this.#earlyStatuses.splice(0);
     for (const { service, addresses } of statuses) this.#announcements.wasAnnounced(service, addresses);
@@ -100,7 +109,7 @@ class Elections {
     for (const service of this.#announcements.services()) this.#announcements.wasAnnounced(service);
   }
 
-  /** A member that finds this node dead informs its backups first. */
+  /** Publishes this node's backup nodes. A speaker that finds this node dead informs them first. */
   *#sendBackups(): Yields {
     const nodes = this.#announcements.backups();
     if (nodes.join() !== this.#backups) yield { do: "set-backups", nodes };

@@ -1,3 +1,7 @@
+/*
+ * The inputs and outputs of the speaker's core. Drivers report what has happened as events, and carry out the actions
+ * that the core returns.
+ */
 import type { PeerImport } from "#core/bgp/accepted/mod.ts";
 import type { PeerProgress, RouteChange } from "#core/bgp/routes/mod.ts";
 import type { AddressChange, Conflict } from "#core/cluster/mod.ts";
@@ -34,6 +38,7 @@ export type SpeakerEvent =
   /** Without `view` the object was deleted. */
   | { type: "node"; name: string; view?: NodeView }
   | { type: "service"; service: string; view?: ServiceView; previous?: ServiceView }
+  /** A Service that the speaker does not otherwise track has a cluster IP in this block of addresses. */
   | { type: "cluster-ip-block"; block: string }
   | {
       type: "endpoints";
@@ -44,35 +49,41 @@ export type SpeakerEvent =
     }
   /** The Pods of all speakers. */
   | { type: "pods"; pods: readonly SpeakerPod[] }
-  /** The last announcer, by the Service's ServiceL2Status objects. */
+  /** The node that announced the Service last, according to its ServiceL2Status objects. */
   | { type: "incumbent"; service: string; node: string | undefined }
   /** A ServiceL2Status says that these addresses were announced. MetalLB's and those of older releases name none. */
   | { type: "l2-status"; service: string; addresses: readonly string[] | undefined }
-  /** After "stop": no speaker will follow. */
+  /** The product is being uninstalled, so no speaker will follow. This event comes after "stop". */
   | { type: "uninstalled" }
   // From the kernel
   /** The CPU limit of the container has changed. Undefined means that it has none. */
   | { type: "cpu-limit"; millicores: number | undefined }
-  /** Areas that "set-kernel" asked for, at first and after each change. */
+  /** The contents of the kernel areas that "set-kernel" asked for, at first and after each change. */
   | { type: "kernel-found"; found: FoundAreas }
-  /** The result of a "set-kernel", and of each later try. `lacking`: the features of chains that the kernel goes without. */
+  /**
+   * The result of a "set-kernel", and of each retry. `lacking` names the optional features that the kernel does not
+   * support.
+   */
   | {
       type: "kernel";
       revision: number;
       parts: Readonly<Record<string, KernelResult>>;
       lacking: readonly string[];
     }
+  /** The result of "resolve-neighbours": the next hops that have no MAC address. */
   | { type: "neighbours"; unresolved: readonly NextHop[] }
   /** The result of "probe-paths": the gateways whose probes came back. */
   | { type: "paths-probed"; returned: readonly string[] }
   /** How many packets of the delivery check the rules have seen, at each reading of the counters. */
   | { type: "checks-counted"; count: number }
-  /** By address that Pods on this node call out from. */
+  /** The conntrack entries of egress connections, for each source address that Pods on this node use. */
   | { type: "flows-counted"; counts: ReadonlyMap<string, { flows: number; answered: number }> }
   // From the network
   | { type: "gossip"; member: GossipMember }
+  /** A memberlist peer at this address uses another encryption key. */
   | { type: "other-key"; address: string }
   | { type: "node-answered"; node: string; target: TcpTarget }
+  /** The node's default gateways. */
   | { type: "gateways"; gateways: string[] }
   | { type: "proxy-check"; service: string; result: ProxyCheckResult }
   /** The progress of these Services' routes may have changed. */
@@ -84,6 +95,7 @@ export type SpeakerEvent =
 
 export type EventOf<Type extends SpeakerEvent["type"]> = Extract<SpeakerEvent, { type: Type }>;
 
+/** A port to which the speaker connects, to learn whether a node or a gateway is reachable. */
 export interface TcpTarget {
   readonly address: string;
   readonly port: number;
@@ -91,13 +103,14 @@ export interface TcpTarget {
   readonly ttl?: number;
 }
 
+/** The state of the BGP sessions, as the driver reports it. */
 export interface BgpView {
   /** The address of an unnumbered peer is found by its session. */
   readonly sessions: ReturnFacts["sessions"];
   readonly imports?: readonly PeerImport[];
 }
 
-/** What can be read of the kernel, each as a whole. */
+/** The areas of the kernel that parts can ask for, each of which is read as a whole. */
 export interface FoundAreas {
   readonly [table: TableName]: NftTable | undefined;
   readonly routes?: FoundRoutes | { readonly error: string };
@@ -105,10 +118,13 @@ export interface FoundAreas {
 }
 export type KernelArea = keyof FoundAreas;
 
+/** The content of a "set-kernel" action. */
 export interface KernelOrder {
-  /** By part. */
+  /** The desired kernel state of each part. */
   readonly wanted: Readonly<Record<string, KernelState>>;
+  /** The areas that the driver should read and watch. */
   readonly reads: readonly KernelArea[];
+  /** A number that the driver repeats in its result. */
   readonly revision: number;
 }
 
@@ -121,8 +137,8 @@ export interface ServiceRoute {
 }
 
 /**
- * RFC 5880 §6.2 as a client sees it. The peer sends `adminDown`, which does not mean that the path failed (RFC 5882
- * §4.2).
+ * The state of a BFD session as BGP sees it (RFC 5880 §6.2). `adminDown` does not mean that the path has failed (RFC
+ * 5882 §4.2).
  */
 export type BfdState = "up" | "down" | "adminDown";
 
@@ -133,7 +149,7 @@ export type SpeakerAction =
   | ({ do: "set-kernel" } & KernelOrder)
   | { do: "resolve-neighbours"; hops: readonly NextHop[] }
   | { do: "probe-paths"; probes: readonly Probe[] }
-  /** Deletes their conntrack entries. */
+  /** Deletes the conntrack entries of these flows. */
   | { do: "forget-flows"; flows: readonly FlowSelection[] }
   // BGP
   | { do: "set-peers"; peers: readonly BgpPeer[]; isDraining: boolean }
@@ -144,7 +160,7 @@ export type SpeakerAction =
   | { do: "probe-rarely"; isRare: boolean }
   | { do: "declare-dead"; node: string }
   | { do: "confirm-alive"; node: string }
-  /** Connects to each. One that accepts or refuses leads to "node-answered". */
+  /** Connects to each target. A target that accepts or refuses the connection leads to "node-answered". */
   | { do: "ask-node"; node: string; targets: readonly TcpTarget[] }
   | { do: "ask-member"; node: string }
   // DHCP and kube-proxy
@@ -154,7 +170,7 @@ export type SpeakerAction =
   // Status objects and events
   | { do: "write-l2-status"; service: string; addresses: readonly Layer2Address[] }
   | { do: "write-bgp-status"; service: string; peers: readonly string[] }
-  /** The first decision is taken, so objects of an earlier run that it did not confirm are outdated. */
+  /** The first decision has been made, so the status objects of an earlier run that it did not confirm are outdated. */
   | { do: "delete-old-statuses" }
   | { do: "report-assigned"; service: string; protocol: "layer2" | "bgp" }
   | { do: "report-failure"; services: readonly string[]; why: Reason }
@@ -163,7 +179,7 @@ export type SpeakerAction =
   | { do: "report-routes-refused"; peer: string; why: Reason }
   | { do: "report-conflict"; services: readonly string[]; conflict: Conflict }
   // Metrics, the log and readers of the state
-  /** For the history and the log. */
+  /** Adds the change to the history and the log. */
   | { do: "record-change"; change: AddressChange }
   | { do: "count-decision" }
   | { do: "count-feature-failure"; feature: string }
@@ -173,6 +189,7 @@ export type SpeakerAction =
   /** Counters and round trips have changed. Reading them costs more, the more Services there are. */
   | { do: "publish-measurements"; services: number };
 
+/** Returns an action that writes a log line. */
 export function log(
   level: "info" | "warn",
   message: string,

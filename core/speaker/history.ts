@@ -1,3 +1,6 @@
+/*
+ * The part "history" of the speaker. It keeps the recent changes of this node's addresses for the console and the API.
+ */
 import type { AddressChange, HistoryEntry } from "#core/cluster/mod.ts";
 import { type Move, type ReportTables, rowKeys } from "#core/cluster/mod.ts";
 import { ComputedTable, Index, type Rows } from "#core/table/mod.ts";
@@ -18,11 +21,11 @@ interface Entry {
   readonly id: number;
   readonly startedAt: WallMs;
   last: AddressChange;
-  /** The newest last. */
+  /** The addresses, the newest last. */
   readonly addresses: Set<string>;
   count: number;
   tookMs: number | undefined;
-  /** Undefined after a change. */
+  /** The cached row of this entry, which is undefined after a change. */
   listed?: HistoryEntry | undefined;
 }
 

@@ -1,3 +1,10 @@
+/*
+ * The part "kernel" of the speaker. It collects the nftables tables and routes that the other parts want into one
+ * "set-kernel" action for the driver, and tells the parts the result.
+ *
+ * It also renews the rule timeout. Rules that could do harm without a speaker act only while the nftables set `lease`
+ * has an element, and that element expires unless a speaker renews it.
+ */
 import { isEqual } from "#core/equal/mod.ts";
 import { emptied, hasLease, isEmpty, type KernelState, withLease } from "#core/kernel/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
@@ -10,6 +17,7 @@ import type { AppliedState, KernelRequest, ProvidedValues } from "./values.ts";
 
 const renewEveryMs = 20_000;
 
+/** The desired kernel state of each part, by the part's name. */
 type Shares = ReadonlyMap<string, KernelState | undefined>;
 
 const noResults: ProvidedValues["kernelResults"] = { parts: {}, lacking: [] };
@@ -23,21 +31,24 @@ export const kernelPart = optionalPart({
   inputs,
   provides: { found: {}, applied: new Map(), kernelResults: noResults },
   from: "waiting",
-  // Nothing is removed. The rules that can harm stop working by themselves, because their lease is no longer renewed.
+  // Nothing is removed. The rules that can do harm stop acting by themselves, because their timeout is no longer
+  // renewed.
   whenStopped: { actions: () => [{ do: "set-kernel", wanted: {}, reads: [], revision: 0 }] },
   create: ({ settings }) => new WantedKernel(settings),
 });
 
-/** Collects what the parts want in the kernel into one action, and tells them what came of it. */
 class WantedKernel {
-  /** A lease outlasts the speaker by this time, in which other nodes may send packets here. */
+  /** The rules outlast the speaker by this time, in which other nodes may still forward packets to this one. */
   readonly #restartMs: number;
   #revision = 0;
-  /** By revision, from the last one that the kernel was given. */
+  /** The states that were sent to the driver by revision, beginning with the last one that has a result. */
   readonly #ordered = new Map<number, Shares>();
   #applied: ReadonlyMap<string, AppliedState> = new Map();
   #results = noResults;
-  /** The shares with clients and lease. The driver does not compare a table that is the same object. */
+  /**
+   * Caches each state with its client interfaces and rule timeout filled in, because the driver skips the comparison of
+   * a table that is the same object.
+   */
   #completed = new WeakMap<KernelState, KernelState>();
   #areas: readonly KernelArea[] = [];
   #found: FoundAreas = {};
@@ -86,6 +97,7 @@ class WantedKernel {
     return this.#want(shares, areas, renewAt, clients);
   }
 
+  /** Whether any rules or routes would stay in the kernel after shutdown. */
   leavesSomething(view: KernelView): boolean {
     return [...leftBehind(view).values()].some((state) => !isEmpty(state ?? {}));
   }
@@ -112,7 +124,7 @@ class WantedKernel {
     this.#clients = clients;
     if (isSame && !(isRenewed && this.#hasLease) && isEqual(reads, this.#areas)) return;
     this.#ordered.set(++this.#revision, shares);
-    // What is no longer watched would be out of date when it is needed again.
+    // An area that is no longer watched is dropped, because it would be out of date when it is needed again.
     this.#found = Object.fromEntries(reads.map((area) => [area, this.#found[area]])) as FoundAreas;
     this.#areas = reads;
     this.#renewAt = renewAt;

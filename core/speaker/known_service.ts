@@ -1,16 +1,17 @@
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
 import type { Rows, Table } from "#core/table/mod.ts";
 
-/** What three watches say about a Service, in any order. */
+/** What the speaker knows about a Service from three watches, whose events may arrive in any order. */
 export interface KnownService {
   readonly view: ServiceView | undefined;
   readonly endpoints: readonly EndpointView[];
-  /** Its last announcer, from the ServiceL2Status. */
+  /** The node that announced the Service last, according to its ServiceL2Status. */
   readonly incumbent: string | undefined;
 }
 
 export const unknownService: KnownService = { view: undefined, endpoints: [], incumbent: undefined };
 
+/** Merges a change into a Service's row, and deletes the row when nothing is known any more. */
 export function updateService(
   services: Table<KnownService>,
   key: string,
@@ -20,7 +21,7 @@ export function updateService(
   services.put(key, row.view || row.endpoints.length > 0 || row.incumbent !== undefined ? row : undefined);
 }
 
-/** The blocks of cluster IPs that any Service uses. */
+/** Returns the address blocks that contain the cluster IPs of all Services. */
 export function clusterIpBlocksOf({
   services,
   otherBlocks,

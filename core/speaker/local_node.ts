@@ -1,3 +1,7 @@
+/*
+ * The part "local-node" of the speaker. It stores what the drivers report about this node, such as its interfaces,
+ * gateways and CPU limit, and provides that to the other parts.
+ */
 import { log } from "./events.ts";
 import { essentialPart, type Handlers } from "./part.ts";
 import type { ProvidedValues } from "./values.ts";
@@ -18,7 +22,6 @@ export const localNodePart = essentialPart({
   create: () => new LocalNode(),
 });
 
-/** Stores what the data plane and the kernel have told this speaker about its own node. */
 class LocalNode {
   readonly #node: NodeValues = {
     interfaces: undefined,

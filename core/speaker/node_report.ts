@@ -1,3 +1,7 @@
+/*
+ * The part "node-report" of the speaker. It adds this node's interfaces, IPv6 prefixes and default gateways to the
+ * state that the speaker reports to the controller.
+ */
 import type { SpeakerInterface, SpeakerState } from "#core/cluster/mod.ts";
 import { type Inputs, optionalPart, type ViewOf } from "./part.ts";
 
@@ -12,7 +16,6 @@ type ReportView = ViewOf<typeof inputs>;
 
 export const nodeReportPart = optionalPart({ inputs, create: () => new NodeReport() });
 
-/** Shows this node in the speaker's state, as the data plane reports it. */
 class NodeReport {
   report(view: ReportView): Partial<SpeakerState> {
     return {

@@ -65,7 +65,9 @@ export interface Part<PartView = never, Provides extends keyof ProvidedValues = 
 
 // biome-ignore lint/suspicious/noConfusingVoidType: a method without actions returns nothing
 export type Actions = Iterable<SpeakerAction> | void;
+/** The actions that a part's generator method yields. */
 export type Yields = Generator<SpeakerAction, void>;
+/** A part's event handlers, by the type of the event. */
 export type Handlers<PartView = View> = {
   readonly [Type in SpeakerEvent["type"]]?: (event: EventOf<Type>, view: PartView) => Actions;
 };
@@ -91,6 +93,7 @@ type Implementation<
   ([Provides] extends [never] ? unknown : { results: unknown }) &
   Pick<Requests, Requested> & { readonly [Name in Exclude<keyof Requests, Requested>]?: never };
 
+/** The declarations that only an optional part has. */
 export interface OptionalTraits {
   /** A part that the settings turn off is never created. Its readers get the fallback values. */
   isEnabled?(settings: SpeakerSettings): boolean;
@@ -116,6 +119,7 @@ export interface PartDefinition<Instance = unknown, PartView = unknown>
   create(view: PartView, isRestart: boolean): Instance;
 }
 
+/** Declares a part whose exception ends the process. */
 export function essentialPart<
   Declared extends Inputs,
   Instance extends Implementation<Declared, Provides, Requested>,
@@ -127,6 +131,7 @@ export function essentialPart<
   return { ...declaration, provides: declaration.provides ?? [], fallbacks: undefined };
 }
 
+/** Declares a part whose exception stops only that part. */
 export function optionalPart<
   Declared extends Inputs,
   Instance extends Implementation<Declared, Provides, Requested>,
@@ -148,8 +153,8 @@ export function hasNetAdmin({ netAdmin }: SpeakerSettings): boolean {
 }
 
 /**
- * The Services that the last round of elections has changed. With a new configuration it returns all Services, and also the
- * `known` ones, which may have lost their address.
+ * Returns the Services that the last decision of the elections has changed. After a change of the configuration, it
+ * returns all Services, and also the `known` ones, which may have lost their address.
  */
 export function changedServices(
   view: View<"announcements", "decision" | "config">,
@@ -159,7 +164,7 @@ export function changedServices(
   return view.changed("config") ? new Set([...view.announcements.services(), ...known]) : services;
 }
 
-/** Whether the driver has yet to try the part's desired kernel state, and why the last one is not in place. */
+/** Returns whether the driver has yet to try the part's desired kernel state, and why the last attempt failed. */
 export function kernelStatus(
   { applied }: View<"applied">,
   desired: KernelState | undefined,

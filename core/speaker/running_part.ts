@@ -1,3 +1,8 @@
+/*
+ * Runs one part of the speaker (part.ts) according to its declaration. It keeps the part's view of its inputs current,
+ * knows when the part must decide, publishes what the part provides, and applies the fallbacks when an optional part
+ * stops.
+ */
 import { newsIn, type ReportTables, type SpeakerState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { KernelState } from "#core/kernel/mod.ts";
@@ -29,7 +34,6 @@ export interface PartContext extends Pick<View, "now" | "settings" | "tables"> {
   readonly actions: SpeakerAction[];
 }
 
-/** Runs one part by its declaration: keeps its view current, knows when it must decide, and publishes what it provides. */
 export class RunningPart {
   readonly inputs: readonly ValueName[];
   readonly skipped: SkippedServices;
@@ -108,8 +112,8 @@ export class RunningPart {
   }
 
   /**
-   * Stops an optional part until {@link start}, because a feature that it requires has stopped. As when a speaker restarts, its
-   * kernel state stays, but the lease of the rules that can harm is no longer renewed.
+   * Stops an optional part until {@link start}, because a feature that it requires has stopped. As when a speaker
+   * restarts, its kernel state stays, but the timeout of the rules that can do harm is no longer renewed.
    */
   suspend(): void {
     if (!this.#supervised) return;

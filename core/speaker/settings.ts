@@ -2,46 +2,56 @@ import type { IpAddress } from "#core/net/mod.ts";
 import type { ReturnNumbers } from "#core/traffic/mod.ts";
 import type { RingSettings } from "./members/ring_peers.ts";
 
-/** `--takeover-delay=auto` begins with it. With the ring's 0.6 s, it is about the time that MetalLB needs. */
+/**
+ * The failover delay with which `--takeover-delay=auto` begins. With the 0.6 s that failure detection takes, it is
+ * about the time that MetalLB needs.
+ */
 export const waitingDelayMs = 5_000;
 
+/** The flags of the speaker that its core reads. */
 export interface SpeakerSettings extends RingSettings {
-  /** The product's own. */
+  /** The namespace in which metallb-ts runs. */
   readonly namespace: string;
   readonly loadBalancerClass: string;
   readonly ignoreExcludeLabel: boolean;
-  /** Decides and shows everything, but sends nothing on the network. */
+  /** The speaker decides and reports everything, but sends nothing on the network. */
   readonly recordOnly: boolean;
-  /** Without a data plane there are no heartbeats to wait for. */
+  /** Whether the worker thread for ARP, NDP and heartbeats runs. Without it, there are no heartbeats to wait for. */
   readonly hasDataPlane: boolean;
-  /** Other speakers are asked to check that this node delivers. */
+  /** Whether other speakers are asked to check that this node delivers traffic to Pods. */
   readonly checksDelivery?: boolean;
-  /** How long another speaker answers for this node after its speaker has stopped; 0 or absent: not at all. */
+  /**
+   * How long another speaker answers ARP and NDP for this node after its speaker has stopped. 0 or absent turns that
+   * off.
+   */
   readonly standInMs?: number;
-  /** A silent speaker fails this much later. The same on all nodes. members/takeover.ts has the rule for "auto". */
+  /**
+   * The failover delay: how much later an unreachable speaker counts as failed. It must be the same on all nodes. The
+   * part "takeover-delay" has the rule for "auto".
+   */
   readonly takeoverDelayMs?: number | "auto";
-  /** Undefined without `--net-admin`. */
+  /** The settings of `--net-admin`, or undefined without that flag. */
   readonly netAdmin?: NetAdminSettings;
 }
 
-/** Tables of the kernel that are too large to send with events, and rarely needed. */
+/** Looks up kernel data that is too large to send with events, and rarely needed. */
 export interface KernelTables {
-  /** By address. */
+  /** Returns the MAC addresses in the neighbour table, by IP address. */
   neighbourMacs(): ReadonlyMap<string, string>;
-  /** The address is in the subnet of one of the node's interfaces. */
+  /** Whether the address is in the subnet of one of the node's interfaces. */
   isConnected(address: IpAddress): boolean;
 }
 
 /** The flags that need `--net-admin`. */
 export interface NetAdminSettings {
-  /** For how long after a move connections are kept. */
+  /** How long connections are forwarded after an address has moved. */
   readonly keepConnectionsMs: number;
-  /** For how long the connections of a missing node wait for its return. */
+  /** How long TCP resets are held back, so that the connections of an unreachable node survive if it returns. */
   readonly resetDelayMs: number;
   readonly answersPing: boolean;
   readonly avoidsDeadNodes: boolean;
   readonly drainsOnCordon?: boolean;
-  /** Marks the routes and rules that the speaker installs. */
+  /** The protocol number that identifies the routes and routing rules that the speaker installs. */
   readonly routeProtocol: number;
   readonly returnNumbers: ReturnNumbers;
 }

@@ -5,19 +5,20 @@ import type { KernelArea } from "./events.ts";
 import { type KernelRequest, type ValueName, type Values, valuesComparedByIdentity } from "./values.ts";
 
 /**
- * Holds the current values of all parts, and tells which have changed. A value is either replaced when it changes, or is backed
- * by a table and shows that table's `revision`.
+ * Holds the current values that the speaker's parts provide to each other (values.ts), and tracks which have changed. A
+ * value is either replaced when it changes, or is backed by a table and exposes that table's `revision`.
  */
 export class SharedValues {
-  /** The parts fill it while they are created. */
+  /** The current values. The parts fill them in while they are created. */
   readonly current = {} as Values;
+  /** What the parts request, in tables with one row for each part. */
   readonly requests = {
     kernel: new Table<KernelRequest>((a, b) => a.state === b.state),
     kernelReads: new Table<readonly KernelArea[]>(),
     usedGateways: new Table<ReadonlySet<string>>(),
     startDelayMs: new Table<number>(),
   };
-  /** By name: the value as it was last set, or its revision at that time. */
+  /** Each value as it was last set, or its revision at that time. */
   readonly #versions = new Table<unknown>(neverSame);
   #takenRevision = 0;
 

@@ -4,11 +4,11 @@ import type { SpeakerAction } from "./events.ts";
 const errorLengthMax = 500;
 
 /**
- * Contains the exceptions that single Services cause in one part. The part leaves such a Service out until the Service, its
- * endpoints or the configuration change, and goes on with the others.
+ * Keeps an exception that a single Service causes from stopping a whole part of the speaker. The part leaves that
+ * Service out until the Service, its endpoints or the configuration change, and continues with the others.
  */
 export class SkippedServices {
-  /** By Service: the message of the exception. */
+  /** The message of each skipped Service's exception. */
   readonly #errors = new Map<string, string>();
   /** The Services whose stack is in the log. They stay here through retries, so that busy endpoints do not fill the log. */
   readonly #logged = new Set<string>();

@@ -16,12 +16,12 @@ import { SharedValues } from "./shared_values.ts";
 import type { ValueName, Values } from "./values.ts";
 
 /**
- * The events after which the parts decide. "kernel-found" cannot wait for a tick, because the driver would restore a route whose
- * link has gone. For "tried", a tick would be one more wake-up at rest.
+ * The events after which the parts decide. "kernel-found" cannot wait for a tick, because the driver would restore a
+ * route whose link has gone. For the results of the delivery check, a tick would be one more wake-up at rest.
  */
 const decidingEvents = new Set<SpeakerEvent["type"]>(["tick", "synced", "settled", "kernel-found", "tried"]);
 
-/** A controller accepts no longer list. */
+/** The controller accepts no longer list of skipped Services. */
 const reportedSkipsMax = 1_024;
 
 type Create<Name extends PartName> = (typeof parts)[Name]["create"];
@@ -34,7 +34,7 @@ export class Speaker {
   readonly #context: { -readonly [Name in keyof PartContext]: PartContext[Name] };
   readonly #parts: RunningPart[] = [];
   readonly #readers = new Map<ValueName, RunningPart[]>();
-  /** By the type of an event: the running parts that have a handler for it. */
+  /** The running parts that have a handler for each type of event. */
   #handlers = new Map<string, RunningPart[]>();
   readonly #stoppedDrivers = new Map<string, readonly StoppedFeature[]>();
   /** Set when a feature has stopped or started, until the parts have been told. */
@@ -109,7 +109,10 @@ export class Speaker {
     return [...new Map(all.map((each) => [each.feature, each])).values()];
   }
 
-  /** Whether waiting readers of the state should get an answer. The controller acts on changes of the members, so those are urgent. */
+  /**
+   * Returns whether the reported state has changed since the last call, so that waiting readers should get an answer.
+   * Changes of the members are urgent, because the controller acts on them.
+   */
   news(): "urgent" | "usual" | undefined {
     const changed = this.#parts.filter((part) => part.hasNews());
     const hasFeatureNews = this.#hasFeatureNews;

@@ -1,10 +1,15 @@
 /*
- * The phases of a speaker. The previous announcers go on answering until the fourth.
+ * The part "startup" of the speaker. It leads a new speaker through the phases below, so that it announces nothing
+ * before it is ready. The previous announcing nodes keep answering until the phase "starting".
  *
- * waiting    until the caches are complete and the live speakers are known; otherwise this node and its backup would both answer
- * joining    until their facts tell which speakers can check this node, and which take packets from it
- * checking   until no part delays the start, so that the node takes no address before its proxy and its rules work
- * starting   the first decision, about addresses that were most likely announced before; it lasts until the next tick
+ * - waiting: The caches are filling, and the live speakers are not known yet. If the speaker announced now, this node
+ *   and its backup node would both answer.
+ * - joining: The speaker waits for the other speakers' facts, which say who can run the delivery check for this node,
+ *   and who accepts forwarded packets.
+ * - checking: Other parts delay the start until the node's service proxy and nftables rules work.
+ * - starting: The speaker makes its first decision, about addresses that were most likely announced before. This lasts
+ *   until the next tick.
+ * - running: The speaker works normally.
  */
 import type { SteadyMs } from "#core/time/mod.ts";
 import { log } from "./events.ts";
@@ -30,7 +35,7 @@ class Startup {
   #endsAt: SteadyMs = Infinity;
 
   readonly handles: Handlers<StartupView> = {
-    // Not earlier: the first routes are reported in between.
+    // The phase ends only in the next tick, because the first routes are reported in between.
     tick: (_, { isStopped }) => {
       if (this.#phase !== "starting" || isStopped) return [];
       this.#phase = "running";
@@ -50,7 +55,10 @@ class Startup {
     return this.#phase === "starting" ? -Infinity : this.#endsAt;
   }
 
-  /** Whether it has not taken its addresses yet. An update must not stop the next speaker, which may be its stand-in. */
+  /**
+   * Whether this speaker has yet to take its addresses. A rolling update must not stop the next speaker until then,
+   * because that one may still be answering on this node's behalf.
+   */
   isTakingOver({ members, reported, settings }: StartupView): boolean {
     if (this.#phase !== "starting" && this.#phase !== "running") return true;
     return members

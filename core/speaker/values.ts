@@ -17,7 +17,7 @@ import type { Layer2Records } from "./layer2/records.ts";
 import type { Members } from "./members/members.ts";
 import type { ProvedPaths } from "./traffic/proved_paths.ts";
 
-/** startup.ts explains each phase. */
+/** The phases of a speaker's start, which startup.ts explains. */
 export const phases = ["waiting", "joining", "checking", "starting", "running"] as const;
 export type SpeakerPhase = (typeof phases)[number];
 
@@ -44,6 +44,7 @@ export interface ProvidedValues {
   /** The unusable interfaces with addresses for which the kernel answers ARP all the same. */
   readonly kernelAnswers: readonly AnsweredInterface[];
   readonly defaultGateways: string[];
+  /** The interfaces on which the speaker's self-test finds that ARP or NDP is not answered. */
   readonly faults: readonly SelfCheckFault[];
   /** Undefined while the container has no CPU limit. */
   readonly cpuLimitMillicores: number | undefined;
@@ -53,7 +54,9 @@ export interface ProvidedValues {
 
   // The other speakers and their nodes
   readonly members: Pick<Members, "get" | "isAlive" | "isCapable" | "list">;
+  /** What each speaker last said about its node. */
   readonly reported: Pick<ReportedFacts, "last" | "nextDeadline">;
+  /** Each Node object combined with the state and the facts of its speaker. */
   readonly nodeFacts: readonly NodeFacts[];
   /** The speakers that monitor this speaker's heartbeats. */
   readonly watchers: readonly string[];
@@ -73,7 +76,7 @@ export interface ProvidedValues {
   readonly deadPods: readonly { readonly service: string; readonly slice: ReadyPods }[];
   /** Why the kernel refuses the rules that avoid those Pods. */
   readonly deadPodsError: string | undefined;
-  /** Whether the hold-down after the last membership change is over (members/settling.ts). */
+  /** Whether the hold-down is over. That is the time after a membership change in which speakers do not yet act on it. */
   readonly isSettled: boolean;
   readonly settlingUntilMs: SteadyMs;
 
@@ -83,7 +86,7 @@ export interface ProvidedValues {
     Announcements,
     "follow" | "wasAnnounced" | "proxyChecked" | "takeChanged" | "decide"
   >;
-  /** What the last round of elections has changed. A part with a `pauseMs` may miss a round. */
+  /** What the last decision of the elections has changed. A part with a `pauseMs` may miss a decision. */
   readonly decision: {
     readonly services: ReadonlySet<string>;
     readonly layer2: readonly Layer2Change[];
@@ -96,7 +99,10 @@ export interface ProvidedValues {
   readonly bgp: BgpView | undefined;
 
   // The delivery check
-  /** The addresses by which a stand-in could check that this node still delivers traffic. */
+  /**
+   * The addresses by which a speaker that answers on this node's behalf could check that this node still delivers
+   * traffic.
+   */
   readonly standInChecks: readonly { service: string; address: AddressText; isClusterIp: boolean }[];
   /** How often a Service has answered the delivery check on its own address through this node. */
   readonly answeredChecks: number;
@@ -104,6 +110,7 @@ export interface ProvidedValues {
   // Forwarding between nodes, which needs NET_ADMIN
   /** Whether this node's nftables rules are in effect. Undefined if nothing is known about them. */
   readonly netAdmin: NetAdminState | undefined;
+  /** The next hops by which packets can be forwarded to other nodes. */
   readonly paths: ProvedPaths;
   /** The gateways whose paths are probed regularly, and those whose first result is awaited. */
   readonly probing: Readonly<Record<"used" | "awaited", ReadonlySet<string>>>;
@@ -113,23 +120,25 @@ export interface ProvidedValues {
   readonly pathProof: "proved" | "blocked" | "no-path" | undefined;
   /** The nodes that accept forwarded packets. Undefined until the paths to them have been probed. */
   readonly passingNodes: ReadonlySet<string> | undefined;
-  /** Those of {@link passingNodes} that have just joined, and get no new connections yet. */
+  /** The nodes of {@link passingNodes} that have just joined, and get no new connections yet. */
   readonly joiningNodes: ReadonlySet<string>;
   /** The addresses that several nodes serve because of `metallb.io/serve-from`. */
   readonly shared: ReadonlySet<string>;
   /** The addresses that wait for their nftables rules before they are announced. */
   readonly held: ReadonlySet<string>;
+  /** The nftables statements that set the packet mark for each return path (`metallb.io/return-via`). */
   readonly returnMarks: ReturnRules["marks"];
 
   // The kernel
   /** The content of the areas that parts have listed in {@link Requests.kernelReads}. */
   readonly found: FoundAreas;
-  /** By part: the last desired state that the driver has tried to install. A part's view has only its own entry. */
+  /** For each part, the last desired state that the driver has tried to install. A part's view has only its own entry. */
   readonly applied: ReadonlyMap<string, AppliedState>;
   /** The driver's results for all parts, and the nftables features that the kernel lacks. */
   readonly kernelResults: Pick<EventOf<"kernel">, "parts" | "lacking">;
 }
 
+/** A desired kernel state that the driver has tried to install. */
 export interface AppliedState {
   readonly state: KernelState | undefined;
   /** Why the state is not in place. */
@@ -151,12 +160,14 @@ export interface Requests {
   readonly startDelayMs: number | undefined;
 }
 
+/** A part's desired kernel state, while the speaker runs and after it has stopped. */
 export interface KernelRequest {
   readonly state: KernelState | undefined;
   /** The state that must stay in the kernel from this speaker's shutdown until the next speaker runs. */
   leftBehind(now: SteadyMs): KernelState | undefined;
 }
 
+/** Everything that a part can read: the provided values, and the collected requests of all parts. */
 export interface Values extends ProvidedValues {
   readonly kernel: Rows<KernelRequest>;
   readonly kernelReads: Rows<readonly KernelArea[]>;

@@ -1,4 +1,8 @@
-/** Which nodes serve a Service with `metallb.io/serve-from: all-nodes`. Speakers and the report both ask here. */
+/*
+ * Chooses the nodes that serve a Service with `metallb.io/serve-from: all-nodes`, and their weights. The clients of
+ * such a Service are divided into hash buckets, and a node owns buckets in proportion to its weight (buckets.ts). The
+ * speakers and the status report both use these functions, so they agree.
+ */
 import {
   type AnnouncedService,
   type Cluster,
@@ -16,12 +20,12 @@ import type { BucketNode } from "./buckets.ts";
 
 export type Advertisements = Pick<Config, "l2Advertisements" | "bgpAdvertisements">;
 
-/** A node's proxy may need this long for its first Pod. */
+/** The time that a node's service proxy may need to install the rules for the node's first Pod of a Service. */
 export const proxyDelayMs = 2_000;
 
 /**
- * The nodes of `group` that may have connections to the address, with their weights for one of its `holders`. The group
- * is the nodes that can pass packets to one another.
+ * Returns the nodes that may have connections to an address, with their weights for `service`. `holders` are all
+ * Services on that address, and `group` has the nodes that can forward packets to one another.
  */
 export function bucketNodesOf(
   service: AnnouncedService,
@@ -34,7 +38,10 @@ export function bucketNodesOf(
   return keepersOf(holders, group.nodes).map(({ node }) => ({ node, weight: weights.get(node) ?? 0 }));
 }
 
-/** The same without weights. A Pod that is not ready, or terminates, may still have connections. */
+/**
+ * Returns the nodes that may have connections to an address, each with the weight 0. `holders` are all Services on that
+ * address. A Pod that is terminating or not ready still counts, because it may have connections.
+ */
 export function keepersOf(holders: readonly AnnouncedService[], nodes: readonly NodeFacts[]): BucketNode[] {
   const withPods = new Set(holders.flatMap(({ endpoints }) => endpoints.map(({ nodeName }) => nodeName)));
   const areAllLocal = holders.length > 0 && holders.every(isLocal);
@@ -55,7 +62,7 @@ function weightsOf(
       !whyNodeIsExcluded(node, ignoreExcludeLabel) &&
       ads.some(({ nodeSelectors }) => matchesAnySelector(nodeSelectors, node.labels)),
   );
-  // As in the election, each of these serves only if no other node can.
+  // As in the layer 2 election, a node with one of these handicaps serves only if no other node can.
   const handicaps: ((node: NodeFacts) => boolean)[] = [
     (node) => failsFor(node, view.ingress),
     (node) => node.failsCheck === true,

@@ -1,7 +1,10 @@
 /*
- * The nftables tables of `metallb.io/serve-from: all-nodes`. One lookup leads from a port to the chain of its nodes,
- * and one from the flow's hash to a node. Ports with the same nodes share a chain. The tables are apart from those
- * with the counters, which are listed at each scrape.
+ * The nftables tables for `metallb.io/serve-from: all-nodes`. They forward each packet to the node that owns the
+ * client's hash bucket; forwarding.ts explains how.
+ *
+ * One lookup leads from the Service port to a chain, and a second one from the flow's hash to a node. Ports with the
+ * same nodes share a chain. These tables are separate from those with the traffic counters, which are listed at each
+ * scrape.
  */
 import { sha256 } from "#core/bytes/mod.ts";
 import { checkHopLimit } from "#core/delivery/mod.ts";
@@ -33,6 +36,7 @@ import {
   words,
 } from "./pass_on.ts";
 
+/** The input of {@link bucketTables}: this node's name, and the Service ports that all nodes serve. */
 export interface BucketRules {
   readonly node: string;
   readonly ports: readonly PortRule[];
@@ -41,18 +45,20 @@ export interface BucketRules {
 /** The ports of one Service on one address. */
 export interface PortRule {
   readonly address: string;
-  /** As `portKey` writes them. */
+  /** The ports in the format of {@link portKey}. */
   readonly ports: readonly string[];
   readonly table: BucketTable;
+  /** UDP flows that are seen until this time count as existing ones, which another node may be serving. */
   readonly learnsUdpUntilMs: SteadyMs;
 }
 
+/** The nodes among which the clients of a port are divided. */
 export interface BucketTable {
-  /** The same for equal tables. */
+  /** A hash of the other fields, so that equal tables share their chains. */
   readonly name: string;
-  /** This node has no gateway. */
+  /** Each node with the next hop that leads to it. The local node has no next hop. */
   readonly bucketNodes: readonly (BucketNode & { readonly gateway: string | undefined })[];
-  /** `sessionAffinity: ClientIP`: the client's port is not hashed. */
+  /** The Service has `sessionAffinity: ClientIP`, so the client's port is not hashed. */
   readonly isSticky: boolean;
 }
 
@@ -61,23 +67,23 @@ export function bucketTable(bucketNodes: BucketTable["bucketNodes"], isSticky: b
   return { name: `t${digest.subarray(0, 8).toHex()}`, bucketNodes, isSticky };
 }
 
+/** Formats a protocol and port as an nftables concatenation, such as `tcp . 80`. */
 export function portKey({ protocol, port }: { readonly protocol: string; readonly port: number }): string {
   return `${protocol.toLowerCase()} . ${port}`;
 }
 
-/** docs/kernel.md says why. */
+/** The chain's priority is explained in docs/kernel.md. */
 const priority = -121;
 const maps = ["home", "first", "next"] as const;
-/** In the kernel, where speakers of other releases find them. */
 const mapSuffixes = { home: "owner", first: "first", next: "next" } as const;
 
-/** Where an ICMP error quotes the client's address and port, in bits from its own header. */
+/** The positions at which an ICMP error quotes the client's address and port, in bits from the ICMP header. */
 const quoted = {
   ipv4: ["@th,192,32", "@th,240,16"],
   ipv6: ["@th,256,128", "@th,400,16"],
 } as const;
 
-/** The maps of `previous` are used again, because each has hundreds of elements. */
+/** Builds the tables for IPv4 and IPv6. The maps of `previous` are reused, because each has hundreds of elements. */
 export function bucketTables(rules: BucketRules, previous?: KernelState): KernelState {
   return familyTables("metallb_buckets", (family) => {
     const before = previous?.tables?.get(`${words[family].ip} metallb_buckets`);
@@ -91,7 +97,7 @@ function tableOf(family: Family, { node, ports }: BucketRules, previous = noTabl
   const byAddress = [...Map.groupBy(ports, ({ address }) => address)];
   const sets: Record<string, NftSet> = {
     ...clientSets,
-    // Speakers of 0.3.0 put elements with a timeout into these two.
+    // These two maps keep the flag `timeout`, because speakers of release 0.3.0 add elements with a timeout.
     ports: nftSet(
       `type ${type} . inet_proto . inet_service : verdict; flags timeout;`,
       ports.flatMap(({ address, ports, table }) =>
@@ -135,9 +141,9 @@ function commonChains(family: Family): Record<string, NftChain> {
     unknown: {
       rules: [
         `${isLeaseOver} accept`,
-        // The delivery check is about this node.
+        // A packet of the delivery check tests this very node, so it is not forwarded.
         `${ttl} ${checkHopLimit} accept`,
-        // A lookup during a change may find nothing. The second one finds the new chain.
+        // A lookup may find nothing while the map is being changed. The second lookup then finds the new chain.
         ...[1, 2].map(() => `${ip} daddr . meta l4proto . th dport vmap @ports`),
         `${isIcmpError(family)} ${ip} daddr vmap @errors`,
       ],

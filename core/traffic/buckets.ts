@@ -1,20 +1,23 @@
 /*
- * A flow's hash chooses a bucket, and each bucket has a node that serves it. Every node has a draw for each bucket, which
- * depends only on its name (rendezvous hashing). So all speakers get the same table, and a change moves only the buckets
- * that must move.
+ * Divides the clients of a Service among nodes. The hash of a flow selects one of 512 buckets, and each bucket has an
+ * owner: the node that accepts its new connections.
+ *
+ * Every node has a pseudo-random number for each bucket, its draw, which depends only on the node's name. The lowest
+ * draw, divided by the node's weight, wins (rendezvous hashing). All speakers therefore compute the same owners, and a
+ * change moves only the buckets that must move.
  */
 import { assert, murmurFinalizer, sha256 } from "#core/bytes/mod.ts";
 
-/** With three nodes a share is typically 1.3 points off. */
+/** With this many buckets and three nodes, a node's share is typically 1.3 percentage points from the ideal. */
 export const bucketCount = 512;
 
-/** A node that may have connections. With the weight 0 it gets no new ones. */
+/** A node that may have connections. A node with the weight 0 gets no new ones. */
 export interface BucketNode {
   readonly node: string;
   readonly weight: number;
 }
 
-/** The node that gets the new connections of each bucket; undefined if no node has a weight. */
+/** Returns the owner of each bucket. The owners are undefined if no node has a weight. */
 export function bucketHomes(bucketNodes: readonly BucketNode[]): (string | undefined)[] {
   const homes = new Array<string | undefined>(bucketCount).fill(undefined);
   const best = new Float64Array(bucketCount).fill(Infinity);
@@ -30,15 +33,17 @@ export function bucketHomes(bucketNodes: readonly BucketNode[]): (string | undef
   return homes;
 }
 
-/** The part of the buckets that the node has, from 0 to 1. */
+/** Returns the fraction of the buckets that the node owns, from 0 to 1. */
 export function shareOf(homes: readonly (string | undefined)[], node: string): number {
   return homes.filter((home) => home === node).length / bucketCount;
 }
 
 /**
- * For each bucket, where this node looks for a connection that it does not know: the nodes are asked in the order of
- * their draws, so a former home comes early. `first` is undefined if that is this node, and `next` if it is the last.
- * The order does not depend on weights, so speakers that disagree about the nodes cannot make a loop.
+ * Returns, for each bucket, where the node `own` forwards a packet for which it has no conntrack entry. The packet
+ * visits the nodes in the order of their draws, so a former owner comes early.
+ *
+ * `first` is the first node in that order, or undefined if that is `own`. `next` is the node after `own`, or undefined
+ * if there is none. The order does not depend on weights, so speakers that disagree about them cannot create a loop.
  */
 export function searchOrder(
   bucketNodes: readonly BucketNode[],
@@ -63,7 +68,10 @@ export function searchOrder(
 const knownMax = 2_048;
 const known = new Map<string, Float64Array>();
 
-/** Exponentially distributed, with one draw from each 512th of the distribution: that halves the error of the shares. */
+/**
+ * Returns a node's draw for each bucket. The draws are exponentially distributed, with one from each 512th of the
+ * distribution, which halves the error of the nodes' shares.
+ */
 function drawsOf(node: string): Float64Array {
   const found = known.get(node);
   if (found) return found;

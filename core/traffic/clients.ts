@@ -1,9 +1,10 @@
 /*
- * Which packets are a client's, for all rules. Those of the node's Pods are not: their replies must come back through
- * this node. Nor are those that a bridge only forwards, which `br_netfilter` shows to nftables as if they were routed.
+ * Decides which packets come from clients outside the node. The speaker's nftables rules act only on those. Packets of
+ * the node's own Pods are excluded, because their replies must come back through this node. So are packets that merely
+ * cross a bridge, which `br_netfilter` shows to nftables as if they were routed.
  *
- * Pod networks name their interfaces freely, and need not use the Node's `podCIDRs`. So an interface counts if something
- * shows that it leads out of the node, and every other one is left alone.
+ * Pod networks name their interfaces freely, and need not use the Node's `podCIDRs`. An interface therefore counts only
+ * if something shows that it leads out of the node.
  */
 import type { Config, NodeNetwork } from "#core/config/mod.ts";
 import { type KernelState, type NftSet, type NftTable, nftSet, type TableName } from "#core/kernel/mod.ts";
@@ -19,32 +20,36 @@ import {
 } from "#core/net/mod.ts";
 import { familyOf, words } from "./pass_on.ts";
 
-/** All interfaces, also those on which nothing is announced. */
+/** The node's interfaces as read from the kernel, including those on which nothing is announced. */
 export interface FoundLinks {
   readonly subnets: NodeNetwork["interfaces"];
-  /** Without link-local and loopback addresses. */
+  /** The node's addresses, except link-local and loopback addresses. */
   readonly addresses: readonly { readonly name: string; readonly mac: Mac; readonly address: string }[];
-  /** Those with strict `rp_filter`, those of the default route, and those with a route to a single host on the link. */
+  /** The interfaces with strict `rp_filter`. */
   readonly strict: readonly string[];
+  /** The interfaces with a default route. */
   readonly defaults: readonly string[];
+  /** The interfaces with an on-link route to a single host. */
   readonly toHosts: readonly string[];
-  /** Of all default routes. */
+  /** The gateways of all default routes. */
   readonly gateways: readonly string[];
 }
 
+/** The input of {@link clientsOf}. */
 export interface ClientFacts {
   readonly links: FoundLinks;
-  /** As the data plane lists them, which includes those without an address. */
+  /** The interfaces as the ARP and NDP responder lists them, including those without an address. */
   readonly interfaces: readonly { readonly name: string; readonly mac: Mac; readonly isUsable: boolean }[];
   readonly config: Pick<Config, "pools" | "peers" | "l2Advertisements">;
-  /** Of all nodes. */
+  /** The InternalIP addresses of all nodes. */
   readonly internalIPs: readonly string[];
 }
 
+/** How the rules recognise the packets of clients. */
 export interface Clients {
-  /** Where they come in, each with the node's addresses, its own first. */
+  /** The interfaces on which clients arrive. Each has the node's addresses, beginning with the interface's own. */
   readonly interfaces: ReadonlyMap<string, readonly string[]>;
-  /** What they send to. */
+  /** The MAC addresses to which clients send. */
   readonly macs: readonly Mac[];
 }
 
@@ -56,7 +61,7 @@ export function clientsOf(facts: ClientFacts): Clients {
       .filter((prefix) => !isLinkLocalPrefix(prefix) && prefix.length < familyBits(prefix.address.family))
       .map((prefix) => ({ name, range: prefixToRange(prefix) })),
   );
-  // A VLAN or an unnumbered uplink has no address. Nor has a Pod's own interface, but it has a route to that Pod.
+  // A VLAN or an unnumbered uplink has no address. A Pod's interface has none either, but has a route to its Pod.
   const used = new Set([...[...subnets, ...links.addresses].map(({ name }) => name), ...links.toHosts]);
   const names = new Set([
     ...links.defaults,
@@ -82,12 +87,12 @@ export function clientsOf(facts: ClientFacts): Clients {
   };
 }
 
-/** Names go into a script, and the kernel's have 15 bytes at most. */
+/** Interface names are written into an nft script, so they must need no escaping. Linux allows 15 bytes. */
 function isPlainName(name: string): boolean {
   return /^[!-~]{1,15}$/.test(name) && !/["\\*]/.test(name);
 }
 
-/** Nodes, routers and pools. */
+/** Returns addresses that are known to be outside the node's Pod network: those of nodes, routers and pools. */
 function outsideRanges({ links, config, internalIPs }: ClientFacts): AddressRange[] {
   const hosts = [
     ...[...internalIPs, ...links.gateways].flatMap((text) => parseAddress(text) ?? []),
@@ -99,19 +104,23 @@ function outsideRanges({ links, config, internalIPs }: ClientFacts): AddressRang
   return [...hosts.map((first) => ({ first, last: first })), ...config.pools.flatMap(({ ranges }) => ranges)];
 }
 
-/** The table needs {@link clientSets}. The second rule matches only on Ethernet. */
+/**
+ * Returns rules that leave the chain with `verdict` unless the packet comes from a client. The table must have {@link
+ * clientSets}. The second rule matches only on Ethernet.
+ */
 export function unlessFromClient(verdict: "accept" | "return"): string[] {
   return [`iifname != @interfaces ${verdict}`, `ether daddr != @macs ${verdict}`];
 }
 
-/** {@link withClients} fills them. Until then they keep what they have. */
+/** The sets that {@link withClients} fills. Until it does, they keep the elements that they have in the kernel. */
 export const clientSets = { interfaces: nftSet("type ifname;"), macs: nftSet("type ether_addr;") };
 
-/** A table may have it as `own_addresses`: an address of the node for each of the clients' interfaces. */
+/** Declares the map `own_addresses`, which has an address of the node for each interface on which clients arrive. */
 export function ownAddresses(family: Family): NftSet {
   return nftSet(`type ifname : ${words[family].type};`);
 }
 
+/** Fills in the clients' interfaces and the node's addresses in every table that has {@link clientSets}. */
 export function withClients(state: KernelState, clients: Clients | undefined): KernelState {
   if (!clients || !state.tables) return state;
   const filled = (table: NftTable, name: TableName): NftTable => {

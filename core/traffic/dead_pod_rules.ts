@@ -1,6 +1,7 @@
 /*
- * The tables that keep requests away from a dead node's Pods, until Kubernetes gives that node up. They choose a Pod
- * before kube-proxy does; the first NAT chain that binds a connection wins. Whatever they do not match is left to it.
+ * The nftables tables that keep requests away from a dead node's Pods until Kubernetes stops listing them as ready. The
+ * rules choose a working Pod before kube-proxy can choose one, because the first NAT chain that translates a connection
+ * wins. Packets that they do not match are left to kube-proxy.
  */
 import {
   isLeaseOver,
@@ -21,16 +22,19 @@ import { familyOf, familyTables, unlessUnknown, words } from "./pass_on.ts";
 import { dummyAddresses } from "./probe.ts";
 import { interval } from "./return_rules.ts";
 
-/** One port of one address, with Pods on both living and dead nodes. Addresses are in their canonical form. */
+/**
+ * A Service port for which the speaker chooses the Pod, because it has Pods on both living and dead nodes. Addresses
+ * are in their canonical form.
+ */
 export interface SteeredPort {
   readonly address: string;
   readonly protocol: "tcp" | "udp" | "sctp";
   readonly port: number;
   readonly living: readonly PodPort[];
   readonly dead: readonly PodPort[];
-  /** `sessionAffinity: ClientIP`. */
+  /** The Service has `sessionAffinity: ClientIP`. */
   readonly isSticky: boolean;
-  /** `loadBalancerSourceRanges`; undefined: every client. */
+  /** The Service's `loadBalancerSourceRanges`. Undefined admits every client. */
   readonly sources: readonly AddressRange[] | undefined;
 }
 
@@ -39,16 +43,17 @@ export interface PodPort {
   readonly port: number;
 }
 
-/** docs/kernel.md says why. */
+/** The priorities are explained in docs/kernel.md. */
 const priorities = { prerouting: -104, forward: -1, forwarded: 99, postrouting: 101 } as const;
 /**
- * kube-proxy's default for "masquerade this". In iptables mode only such packets pass a FORWARD policy of DROP. If one of
- * ours does not, its repetition is left to kube-proxy, and later ones get the mark with which that one passed.
+ * The packet mark with which kube-proxy requests masquerading by default. In iptables mode, only packets with it pass a
+ * FORWARD policy of DROP. If the firewall drops one of our packets, the retransmission is left to kube-proxy, and later
+ * packets get the packet mark with which that one passed.
  */
 const masqueradeMark = "0x4000";
 const hasPorts = "meta l4proto { tcp, udp, sctp }";
 
-/** `mayReturn`: the dead Pods keep the connections that they have. */
+/** Builds the tables. If the dead nodes `mayReturn`, existing connections to their Pods are not reset. */
 export function deadPodTables(ports: readonly SteeredPort[], mayReturn = false): KernelState {
   return familyTables("metallb_dead_pods", (family) => {
     const ours = ports.filter(({ address }) => familyOf(address) === family);
@@ -56,7 +61,7 @@ export function deadPodTables(ports: readonly SteeredPort[], mayReturn = false):
   });
 }
 
-/** Ports that need every kind of rule, and match no packet. */
+/** Returns dummy ports that need every kind of rule and match no packet, to test whether the kernel accepts the rules. */
 export function trialPorts(family: Family): SteeredPort[] {
   const address = dummyAddresses[family];
   const pods = [{ address, port: 1 }];
@@ -87,9 +92,9 @@ function tableOf(family: Family, ports: readonly SteeredPort[], mayReturn: boole
       `type ${front} . ${type};`,
       ports.flatMap((port) => port.dead.map((pod) => `${keyOf(port)} . ${pod.address}`)),
     ),
-    // As long as Kubernetes' default affinity.
+    // The clients for which kube-proxy has chosen a dead Pod. The timeout is Kubernetes' default for session affinity.
     stuck: nftSet(`type ${front} . ${type}; flags dynamic, timeout; timeout 3h; size 65535;`),
-    // The connections whose first packet we have sent to a Pod, until it has passed the firewall.
+    // The connections whose first packet these rules have sent to a Pod, until that packet has passed the firewall.
     chosen: nftSet(
       `type ${front} . ${type} . inet_service; flags dynamic, timeout; timeout 10s; size 65535;`,
     ),
@@ -153,7 +158,7 @@ function commonChains(family: Family, mayReturn: boolean): Record<string, NftCha
       rules: [
         `${isLeaseOver} accept`,
         `${front} . ${ip} saddr . th sport @chosen accept`,
-        // A Pod is left to kube-proxy until that has chosen a dead one for it.
+        // A request from a Pod is left to kube-proxy until kube-proxy has chosen a dead Pod for it.
         `${front} . ${ip} saddr @stuck ${front} vmap @choices`,
         ...unlessFromClient("accept"),
         `${front} vmap @choices`,
@@ -171,7 +176,8 @@ function commonChains(family: Family, mayReturn: boolean): Record<string, NftCha
     to_dead_pod: {
       rules: [
         `${isLeaseOver} accept`,
-        // kube-proxy has chosen. Conntrack forgets a first packet that is dropped, so its repetition gets another choice.
+        // kube-proxy has chosen a dead Pod. Conntrack forgets a dropped first packet, so the retransmission gets a new
+        // choice.
         `ct status & confirmed == 0 ${hasPorts} update @stuck { ${original} . ${ip} saddr } drop`,
         ...(mayReturn ? unlessUnknown : []),
         "goto refuse",
@@ -184,7 +190,7 @@ function commonChains(family: Family, mayReturn: boolean): Record<string, NftCha
         `${isChosen} delete @chosen { ${connection} } meta mark & ${masqueradeMark} == 0 add @proxy_mark { meta mark & 0 : meta mark }`,
       ],
     },
-    // For a kube-proxy that has another mark.
+    // This chain masquerades the connections if kube-proxy is configured with another packet mark.
     postrouting: {
       hook: { type: "nat", name: "postrouting", priority: priorities.postrouting },
       rules: [`${isLeaseOver} accept`, `ct status dnat ${hasPorts} ${original} @steered masquerade`],
@@ -193,8 +199,11 @@ function commonChains(family: Family, mayReturn: boolean): Record<string, NftCha
 }
 
 /**
- * Only kube-proxy knows a sticky client's Pod, so it goes on choosing for such a client until it has chosen a dead one.
- * In iptables mode it checks the source ranges after this rule. Undefined if they admit no client of this family.
+ * Returns the rule that chooses a Pod for a port, or undefined if the source ranges admit no client of this family. The
+ * rule checks the source ranges itself, because kube-proxy in iptables mode would check them too late.
+ *
+ * With session affinity, only kube-proxy knows a client's Pod. It therefore keeps choosing for such a client until it
+ * has chosen a dead Pod.
  */
 function choiceRule(family: Family, port: SteeredPort): string | undefined {
   const { isSticky, sources } = port;

@@ -1,9 +1,12 @@
-/** Which Services' Pods call out from the Service's address (`metallb.io/egress`). Speakers and the report both ask here. */
+/*
+ * Decides whether a Service may use `metallb.io/egress`, which gives the outgoing connections of its Pods the Service's
+ * address as their source. The speakers and the status report both use these functions, so they agree.
+ */
 import type { AnnouncedService } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { families, familyOf } from "./pass_on.ts";
 
-/** For a Service that asks for it. `holders`: all Services on its addresses. */
+/** Returns why a Service that asks for egress cannot have it, if so. `holders` are all Services on its addresses. */
 export function whyNoEgress(
   { view, pool, callers, ownAddresses }: AnnouncedService,
   holders: readonly AnnouncedService[],
@@ -17,7 +20,7 @@ export function whyNoEgress(
   return other && reason("egress.shared", { service });
 }
 
-/** Its first of each family. */
+/** Returns the source addresses for egress: the Service's first address of each IP family. */
 export function sourceAddresses({ view }: AnnouncedService): string[] {
   return families.flatMap((family) => view.ingress.find((each) => familyOf(each) === family) ?? []);
 }

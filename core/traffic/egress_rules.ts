@@ -1,7 +1,9 @@
 /*
- * The nftables tables of `metallb.io/egress`. A Pod's own node translates its source, and sends straight out. The reply
- * comes to whichever node announces the address. That node passes it on as it does buckets (pass_on.ts): its home is
- * the node whose slice has the port. The search finds connections from before a change of the slices.
+ * The nftables tables for `metallb.io/egress`, which gives the outgoing connections of Pods their Service's address.
+ *
+ * A Pod's own node applies SNAT and sends the packet straight out. The reply arrives at whichever node announces the
+ * address. That node forwards it (forwarding.ts) to the node whose source port range, or slice, contains the port. If
+ * that node has no conntrack entry because the slices have changed, the reply visits the other nodes.
  */
 import {
   isLeaseOver,
@@ -27,41 +29,44 @@ import {
 import { interval } from "./return_rules.ts";
 import type { PortRange } from "./slices.ts";
 
+/** The input of {@link egressTables}. */
 export interface EgressRules {
   readonly sources: readonly SourceRule[];
   readonly replies: readonly ReplyRule[];
-  /** The cluster's Pods, Services and nodes. */
+  /** The addresses of the cluster's Pods, Services and nodes. Connections to them are not translated. */
   readonly inside: readonly AddressRange[];
 }
 
-/** For Pods on this node. */
+/** Gives the outgoing connections of some Pods on this node a Service's address as their source. */
 export interface SourceRule {
   readonly address: string;
   readonly pods: readonly string[];
-  /** Undefined: they stay as they are. */
+  /** The source ports to use. Undefined leaves the ports unchanged. */
   readonly ports: PortRange | undefined;
-  /** Replies come to this node alone, so they need no port to find it. */
+  /** Protocols without ports are translated too. That is possible if all replies arrive at this node. */
   readonly isAnyProtocol: boolean;
-  /** Undefined: all. */
+  /** The destinations to which the rule applies. Undefined means all. */
   readonly destinations: readonly AddressRange[] | undefined;
   /** The statement that sends a packet to the gateway of `metallb.io/return-via`. */
   readonly setMark: string | undefined;
 }
 
+/** Forwards the replies that arrive for a Service's address to the node that has the connection. */
 export interface ReplyRule {
   readonly address: string;
-  /** Of the Services on it. */
+  /** The ports of the Services on the address. Packets to them are requests, and not replies. */
   readonly servicePorts: readonly number[];
-  /** Of the other nodes. */
+  /** The source port ranges of the other nodes, each with the next hop to its node. */
   readonly slices: readonly (PortRange & { readonly gateway: string })[];
-  /** The gateways to the first node in the order of search, if that comes before this node, and to the one after this. */
+  /** The next hop to the first node in the search order, unless that is this node. */
   readonly first: string | undefined;
+  /** The next hop to the node after this one in the search order. */
   readonly next: string | undefined;
 }
 
-/** docs/kernel.md says why. */
+/** The priorities are explained in docs/kernel.md. */
 const priorities = { replies: -123, gateway: 399, postrouting: 90 } as const;
-/** Where an ICMP error quotes the source port, in bits from its own header. */
+/** The position at which an ICMP error quotes the source port, in bits from the ICMP header. */
 const quotedPort = { ipv4: "@th,224,16", ipv6: "@th,384,16" } as const;
 const hasPorts = "meta l4proto { tcp, udp }";
 
@@ -83,7 +88,7 @@ interface TablePart {
   readonly chains: Record<string, NftChain>;
 }
 
-/** A node without such a Pod has none of this. */
+/** Returns the SNAT rules, or nothing if no Pod on this node uses egress. */
 function ofSources(
   family: Family,
   sources: readonly SourceRule[],
@@ -93,7 +98,7 @@ function ofSources(
   const listed = (ranges: readonly AddressRange[]): string[] =>
     mergeRanges(ranges.filter(({ first }) => first.family === family)).map(interval);
   const chains: Record<string, NftChain> = {};
-  /** A map from each Pod to a chain with its rule. */
+  /** Returns the elements of a map from each Pod to a chain with its rule, and adds those chains. */
   const byPod = (kind: string, statementOf: (source: SourceRule) => string | undefined) =>
     sources.flatMap((source) => {
       const [statement, destinations] = [
@@ -121,18 +126,18 @@ function ofSources(
     `${ip} saddr != @pods accept`,
     `${isLeaseOver} accept`,
     "ct status dnat accept",
-    // IPVS has changed the destination without a word to conntrack.
+    // IPVS changes the destination without recording that in conntrack.
     `ct original ${ip} daddr @inside accept`,
     `${ip} daddr @inside accept`,
-    // Whoever on the LAN sends with a Pod's address is no Pod.
+    // A host on the LAN may send with a Pod's address, and must not get the Service's address.
     "iifname @interfaces accept",
   ];
   chains.postrouting = {
     hook: { type: "nat", name: "postrouting", priority: priorities.postrouting },
     rules: [
       ...unlessOutward,
-      // A Pod network need not use the Nodes' podCIDRs. It then has a tunnel, or routes by way of the nodes.
-      // Only the next hop can be seen here, so a default route by way of a node counts too (docs/egress.md).
+      // A Pod network need not use the Nodes' podCIDRs. It then has a tunnel, or routes through the nodes. Only the
+      // next hop is visible here, so a default route through a node counts too (docs/egress.md).
       "oifname != @interfaces accept",
       `rt ${ip} nexthop @inside accept`,
       `${ip} saddr vmap @sources`,
@@ -174,7 +179,7 @@ function ofReplies(family: Family, all: readonly ReplyRule[]): TablePart[] {
         `${isIcmpError(family)} ${ip} daddr vmap @errors`,
       ],
     },
-    // A reply begins nothing.
+    // A reply never opens a connection.
     take_new: { rules: [] },
   };
   for (const rule of replies) {

@@ -1,6 +1,7 @@
 /**
- * What a speaker with NET_ADMIN does to traffic: it counts packets, and after a move it passes the packets of older
- * connections on to the node that knows them. With `metallb.io/serve-from` it passes new ones on too.
+ * The nftables rules and routes of a speaker with NET_ADMIN, as data. They count traffic, keep connections open when an
+ * address moves, spread connections over all nodes, avoid dead Pods, and implement egress and return paths. Start with
+ * forwarding.ts, which explains how nodes forward packets to one another.
  *
  * ```ts
  * const announcers = new RecentAnnouncers("node2", 3_600_000);

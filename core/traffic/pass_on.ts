@@ -1,26 +1,53 @@
 /*
- * How nodes pass packets to one another, as nftables rules. Only the node that accepted a connection has its conntrack
- * entry. So a packet that a node does not know goes to the home node of its bucket, which takes it if it begins
- * a connection. Otherwise it visits the other nodes in turn, until one knows it. The last returns it home.
+ * Connection forwarding: the nftables rules with which nodes forward packets to the node that has their connection.
  *
- * With `metallb.io/serve-from` a port has many buckets (bucket_rules.ts). An address that has moved is one bucket: its
- * home is the announcer, and its order of search is the list of earlier announcers (rules.ts).
+ * The problem. kube-proxy chooses a Pod for the first packet of a connection, and only that node's conntrack table
+ * remembers the choice. When the Service's address moves to another node, the next packet arrives where nobody knows
+ * it. The new node gives it to some Pod, and that Pod resets the connection.
  *
- * The TTL says where on this way a packet is. Each hop takes one; docs/kernel.md has the picture.
+ * Why the obvious ways fail. Copying the conntrack entries is not enough, because the Pod's replies still go through
+ * the old node. Forwarding everything to the old node would keep new connections there too, so the node could never be
+ * drained. And remembering only the previous node loses connections at the second move.
+ *
+ * The method. Every packet has an owner, the node that accepts new connections. A node without a conntrack entry for a
+ * packet forwards it to the owner, which keeps it if it opens a connection. Any other packet visits the remaining nodes
+ * in a fixed search order until one has the entry. If none has, the last node returns it to the owner. There is no
+ * tunnel header, so the TTL records how far the packet has come, and also ends any loop.
+ *
+ * An example. A client connects while node A announces 192.0.2.1. The address moves to B and then to C, so C is the
+ * owner, and the search order is B, A. The client's next segment takes this way:
+ *
+ *     client ──TTL 64──► C ──TTL 22──► B ──TTL 21──► A ──► Pod
+ *
+ * C sets the TTL to 23, and each hop lowers it by one. A has the entry, and sends the replies straight to the client.
+ * If A had no entry either, it would set the TTL to 8 and return the segment to C, which would leave it to kube-proxy.
+ * A SYN stays at C, so no new connection depends on A or B. docs/kernel.md lists the meaning of every TTL.
+ *
+ * Three features use these rules, each with its own owner and search order:
+ * - After a move, the owner is the announcing node, and the earlier announcers follow (traffic_rules.ts).
+ * - With `metallb.io/serve-from`, each hash bucket of clients has an owner and an order (bucket_rules.ts).
+ * - With `metallb.io/egress`, the owner of a reply is the node whose port range contains its port (egress_rules.ts).
  */
 import { type KernelState, type NftChain, type NftSet, type NftTable, nftSet } from "#core/kernel/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 
-/** A client's packet has more, unless the client is 40 hops away. */
+/** The TTL that a packet gets on its way to the owner. A client's packet has more, unless the client is 40 hops away. */
 export const passedTtl = 24;
 const atHomeTtl = passedTtl - 1;
-/** Of a packet that no node knows. It leaves enough hops for the way to a Pod. */
+/** The TTL of a packet that no node knows and that returns to the owner. It leaves enough hops to reach a Pod. */
 export const returnedTtl = 8;
-/** Of a packet that is back from its round through all nodes (reset_rules.ts). Clients begin with 64, 128 or 255. */
+/**
+ * The TTL of a TCP segment that is back from the search through all nodes of the cluster (reset_rules.ts). No client's
+ * packet has it, because clients begin with 64, 128 or 255.
+ */
 export const roundEndTtl = 160;
+/** The largest number of nodes that such a search can visit. */
 export const roundNodesMax = 32;
 
-/** A stray TCP segment leaves an entry if its Pod does not answer. That entry is no connection of this node. */
+/**
+ * Rules that accept the packets of connections that this node has. A TCP segment from the middle of a foreign
+ * connection leaves a conntrack entry if its Pod does not answer, so such an entry does not count.
+ */
 export const unlessUnknown: readonly string[] = [
   "ct status seen-reply accept",
   "ct status confirmed meta l4proto != tcp accept",
@@ -29,6 +56,7 @@ export const unlessUnknown: readonly string[] = [
 
 export const families = ["ipv4", "ipv6"] as const;
 
+/** The nftables keywords that differ between IPv4 and IPv6. */
 export const words = {
   ipv4: { ip: "ip", type: "ipv4_addr", ttl: "ip ttl", icmp: "icmp", tooBig: [] },
   ipv6: { ip: "ip6", type: "ipv6_addr", ttl: "ip6 hoplimit", icmp: "icmpv6", tooBig: ["packet-too-big"] },
@@ -38,34 +66,39 @@ export function familyOf(address: string): Family {
   return address.includes(":") ? "ipv6" : "ipv4";
 }
 
-/** A table of that name for each family. */
+/** Returns one nftables table with that name for each IP family. */
 export function familyTables(name: string, tableOf: (family: Family) => NftTable): KernelState {
   return { tables: new Map(families.map((family) => [`${words[family].ip} ${name}`, tableOf(family)])) };
 }
 
-/** No other table may take such a packet for a client's: it would begin its round again. */
+/**
+ * Matches a TCP segment that is visiting all nodes (reset_rules.ts). No other table may treat it as a client's packet,
+ * because its search would then begin again.
+ */
 export function isOnRound(family: Family): string {
   return `${words[family].ttl} ${roundEndTtl}-${roundEndTtl + roundNodesMax - 1}`;
 }
 
 /**
- * Where a packet's bucket leads, each as `dup to … drop`. The copy is not tracked, and the original is dropped before
- * conntrack stores it. If the lookup finds no node, neither happens, and the next rule applies.
+ * The nftables statements that forward a packet, each of the form `dup to … drop`. The copy is not tracked, and the
+ * original is dropped before conntrack stores it. If a statement finds no node, the next rule applies.
  */
 export interface BucketLookups {
+  /** Forwards to the owner. */
   readonly home: string;
-  /** The first node in the order of search, and the one after this node. */
+  /** Forwards to the first node in the search order. */
   readonly first: string;
+  /** Each forwards to the node after this one in the search order. */
   readonly next: readonly string[];
 }
 
-/** For a packet that this node does not know. The table needs {@link takeNewChain} as `take_new`. */
+/** Returns the rules for a packet without a conntrack entry. The table must have {@link takeNewChain} as `take_new`. */
 export function passOnRules(family: Family, { home, first, next }: BucketLookups): string[] {
   const { ttl } = words[family];
   return [
     `${isOnRound(family)} accept`,
     `${ttl} > ${passedTtl} ${ttl} set ${passedTtl} ${home}`,
-    // A sender may take this node for the home a moment before this one learns which UDP flows are old.
+    // Another node may regard this one as the owner a moment before this one learns which UDP flows are old.
     `meta l4proto udp ${ttl} ${atHomeTtl} ${home}`,
     `${ttl} >= ${atHomeTtl} jump take_new`,
     `${ttl} >= ${atHomeTtl} ${ttl} set ${atHomeTtl} ${first}`,
@@ -75,9 +108,10 @@ export function passOnRules(family: Family, { home, first, next }: BucketLookups
 }
 
 /**
- * A passed packet leaves through the hook `output`, where IPVS would choose a Pod for it at the priority -98. For that
- * step the first four bits of its destination are inverted; newer kernels refuse a write of the protocol.
- * A raw write changes no checksum, and the second undoes the first.
+ * Returns chains that hide forwarded packets from IPVS. Such a packet leaves through the hook `output`, where IPVS
+ * would choose a Pod for it at the priority -98. The first four bits of its destination are therefore inverted before
+ * that step, and restored after it. The protocol cannot be used for this, because newer kernels refuse to change it. A
+ * raw write changes no checksum.
  */
 export function pastIpvsChains(family: Family): Record<string, NftChain> {
   const firstByte = family === "ipv4" ? "@nh,128,8" : "@nh,192,8";
@@ -95,8 +129,8 @@ export function isIcmpError(family: Family): string {
 }
 
 /**
- * A packet that begins a connection gets the verdict `take`, and any other returns. UDP has no first packet, so a flow
- * counts as old if it is seen while its address is in the set `learning_udp`.
+ * Returns a chain that gives the verdict `take` to a packet that opens a connection, and returns for any other. UDP has
+ * no SYN, so a flow counts as an old one if it is seen while its address is in the set `learning_udp`.
  */
 export function takeNewChain(family: Family, take: string): NftChain {
   const { ip } = words[family];
@@ -112,7 +146,10 @@ export function takeNewChain(family: Family, take: string): NftChain {
   };
 }
 
-/** The old UDP flows, for as long as conntrack would remember them. If the set is full, further flows count as new. */
+/**
+ * Declares the set of old UDP flows, which keeps them as long as conntrack would. If it is full, further flows count as
+ * new.
+ */
 export function udpFlows(family: Family): NftSet {
   const end = `${words[family].type} . inet_service`;
   return nftSet(`type ${end} . ${end}; flags dynamic, timeout; timeout 2m; size 65535;`);

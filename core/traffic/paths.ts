@@ -1,4 +1,7 @@
-/** The path on which one node passes an address's packets to another. Speakers and the report both ask here. */
+/*
+ * Finds the next hop by which one node forwards the packets for a Service's address to another node. The speakers and
+ * the status report both use these functions, so they agree.
+ */
 import type { NodeFacts, SpeakerFacts } from "#core/cluster/mod.ts";
 import {
   formatAddress,
@@ -10,17 +13,22 @@ import {
   prefixContains,
 } from "#core/net/mod.ts";
 
+/** A direct link between a sending and a receiving node. */
 export interface PassingPath {
-  /** The receiver's address. A router in between would send the packets back to the announcer. */
+  /**
+   * The receiving node's address. It must be on-link, because a router would send the packets back to the announcing
+   * node.
+   */
   readonly gateway: string;
-  /** The sender's own. */
+  /** The sending node's own address on that link. */
   readonly sender: string | undefined;
   readonly subnet: Prefix | undefined;
 }
 
 /**
- * The address's own link comes first: there a passed packet meets the receiver's `rp_filter` as the client's did.
- * Then comes the link of the receiver's InternalIP, and then any other that both nodes have.
+ * Chooses the path for packets to the address `text`. The link of that address is preferred, because there the
+ * receiver's `rp_filter` treats a forwarded packet like the client's. Then comes the link of the receiver's InternalIP,
+ * and then any other link that both nodes have.
  */
 export function pathTo(to: NodeFacts, from: NodeFacts, text: string): PassingPath | undefined {
   const address = parseAddress(text);
@@ -43,7 +51,7 @@ export function pathTo(to: NodeFacts, from: NodeFacts, text: string): PassingPat
   return { gateway: formatAddress(gateway), sender: sender && formatAddress(sender), subnet };
 }
 
-/** The next hop, unless a probe between the two nodes has failed in either direction. */
+/** Returns the next hop from one node to the other, unless a path probe between them has failed in either direction. */
 export function gatewayTo(to: NodeFacts, from: NodeFacts, address: string): string | undefined {
   const path = pathTo(to, from, address);
   return path && !isBlocked(from.facts, path.gateway) && !isBlocked(to.facts, path.sender)
@@ -51,7 +59,7 @@ export function gatewayTo(to: NodeFacts, from: NodeFacts, address: string): stri
     : undefined;
 }
 
-/** Whether the node's probes to that address of another node fail. */
+/** Whether a node reports that its path probes to `gateway`, an address of another node, are lost. */
 export function isBlocked(facts: SpeakerFacts | undefined, gateway = ""): boolean {
   return (facts?.blockedPaths ?? []).some((text) => {
     const [prefix, address] = [parsePrefix(text), parseAddress(gateway)];
@@ -59,16 +67,23 @@ export function isBlocked(facts: SpeakerFacts | undefined, gateway = ""): boolea
   });
 }
 
-/** Older speakers and those without NET_ADMIN do not. Packets are passed to them without a proof. */
+/**
+ * Whether the node sends path probes back. Older speakers and those without NET_ADMIN do not, so their paths are not
+ * tested.
+ */
 export function returnsProbes({ facts }: NodeFacts): boolean {
   return facts?.linkAddresses !== undefined;
 }
 
+/** Returns the subnets to which a node is directly connected. */
 export function subnetsIn(facts: SpeakerFacts | undefined): Prefix[] {
   return facts?.interfaces.flatMap(({ connected }) => connected) ?? [];
 }
 
-/** Addresses with the same result have the same paths from nodes with these subnets. */
+/**
+ * Returns a key for the link of an address. Addresses with the same key have the same paths from a node with these
+ * subnets.
+ */
 export function linkOf(subnets: readonly Prefix[], text: string): string {
   const address = parseAddress(text);
   const holding = subnets.filter((subnet) => address && prefixContains(subnet, address));

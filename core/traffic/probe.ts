@@ -1,14 +1,17 @@
 /*
- * The probe of a path. To the switch and to both kernels it is a client's SYN that a node passes on: it is for a
+ * The path probe, a packet that tests whether the network carries forwarded packets from one node to another. This file
+ * has its format and the nftables rules that send and return it.
+ *
+ * To the switch and to both kernels, a path probe looks like a client's SYN that a node forwards: it is addressed to a
  * Service, and its source is not the sender's address. The receiver's kernel returns it, so a busy or restarting
- * speaker loses none, and no proxy or Pod ever sees one.
+ * speaker loses none, and no proxy or Pod ever sees one. The numbers in the diagram are TTLs.
  *
  *     sender's speaker ──lo──► prerouting ──23──► prerouting, routing, input
  *     sender's speaker ◄──lo── prerouting ◄───4───────────────────────────┘
  *
- * The rules are the same on every node, because the SYN's data has what they need:
+ * The rules are the same on every node, because the SYN's payload has everything that they need:
  *
- *     mark u32 | gateway | sender | the Service's address | its port u16
+ *     magic number u32 | gateway | sender | the Service's address | its port u16
  */
 import { Writer } from "#core/bytes/mod.ts";
 import { encodeSegment, ethernetBytes, noMac, tcpFlag } from "#core/delivery/mod.ts";
@@ -17,20 +20,22 @@ import { addressToBytes, type Family, parseAddress } from "#core/net/mod.ts";
 import { familyOf, familyTables, passedTtl, pastIpvsChains, words } from "./pass_on.ts";
 
 export interface Probe {
+  /** The address of the receiving node. */
   readonly gateway: string;
+  /** The address of the sending node, to which the probe returns. */
   readonly sender: string;
-  /** Of a Service. A proxy in IPVS mode takes only such packets. */
+  /** The address and port of a Service, because kube-proxy in IPVS mode accepts only such packets. */
   readonly address: string;
   readonly port: number;
 }
 
 /** The dummy addresses of RFC 7600 and RFC 9780, which no host has. */
 export const dummyAddresses = { ipv4: "192.0.0.8", ipv6: "100:0:0:1::1" } as const;
-/** Discard (RFC 863). */
+/** The source port of path probes, which is that of the Discard protocol (RFC 863). */
 export const probePort = 9;
 const mark = 0x6d6c_6270;
 const returningTtl = 5;
-/** With the option MSS. */
+/** The size of the TCP header with the MSS option. */
 const tcpBytes = 24;
 /** Sizes and offsets in bytes. */
 const layouts = {
@@ -38,10 +43,10 @@ const layouts = {
   ipv6: { headerBytes: 40, addressBytes: 16, ttlAt: 7, destinationAt: 24 },
 } as const;
 
-/** docs/kernel.md says why. */
+/** The priorities are explained in docs/kernel.md. */
 const priorities = { raw: -301, prerouting: -122, input: -390 } as const;
 
-/** A frame for the loopback interface. */
+/** Returns the Ethernet frame that the speaker sends on the loopback interface. */
 export function encodeProbe(probe: Probe): Uint8Array {
   return encodeSegment({
     sourceMac: noMac,
@@ -67,6 +72,7 @@ export function isReturned(probe: Probe, frame: Uint8Array): boolean {
   );
 }
 
+/** Builds the tables that send and return path probes, for the given IP families. */
 export function probeTables(wanted: readonly Family[]): KernelState {
   return familyTables("metallb_paths", (family) => (wanted.includes(family) ? tableOf(family) : noTable));
 }
@@ -77,7 +83,8 @@ function tableOf(family: Family): NftTable {
   const bits = 8 * addressBytes;
   const [gateway, sender] = [0, 1].map((at) => `@th,${8 * (tcpBytes + 4) + at * bits},${bits}`);
   const port = `@th,${8 * (tcpBytes + 4) + 3 * bits},16`;
-  // In halves: nft would list the whole as `ip daddr`, and refuse its own listing.
+  // The destination is copied in halves, because nft would list the whole as `ip daddr`, and then refuse its own
+  // listing.
   const noteDestination = [0, bits / 2]
     .map(
       (at) =>
@@ -89,7 +96,8 @@ function tableOf(family: Family): NftTable {
   return nftTable(
     {},
     {
-      // A probe that came while this table was missing has left an entry with the proxy's NAT, which all later ones would match.
+      // A probe that arrived while this table was missing has left a conntrack entry with the proxy's NAT. All later
+      // probes would match that entry, so they are not tracked.
       raw: {
         hook: { type: "filter", name: "prerouting", priority: priorities.raw },
         rules: [`${isProbe} notrack`],
@@ -106,7 +114,8 @@ function tableOf(family: Family): NftTable {
           `${ttl} < ${returningTtl} ${toItsDestination}`,
           `${ip} saddr != ${dummyAddresses[family]} drop`,
           `${ttl} != ${passedTtl - 1} drop`,
-          // The sender sees in the data where it was going. From here on it is for the node itself.
+          // The payload records the destination for the sender to check. The probe is then addressed to this node
+          // itself.
           `${noteDestination} ${ip} daddr set ${gateway} tcp dport set ${probePort}`,
         ],
       },
@@ -115,7 +124,7 @@ function tableOf(family: Family): NftTable {
         feature: "passing",
         hook: { type: "filter", name: "input", priority: priorities.input },
         rules: [
-          // It returns to the Service's port, which a firewall between the nodes has open.
+          // The probe returns to the Service's port, because a firewall between the nodes has that port open.
           `${isProbe} tcp dport set ${port} ${ip} saddr set ${ip} daddr ${ip} daddr set ${sender} ${ttl} set ${returningTtl} ${toItsDestination}`,
         ],
       },

@@ -1,7 +1,7 @@
 /*
- * Only the node that accepted a connection has its conntrack entry, so only that node can serve it. Every speaker
- * therefore keeps, for each address, the nodes that announced it: the latest first, and each node once. A node passes a
- * packet that it does not know to the next one in this list.
+ * Remembers which nodes have announced each address, because they may still have its connections. The list has the
+ * latest node first, and each node once. A node forwards a packet for which it has no conntrack entry to the next node
+ * in the list; forwarding.ts explains why and how.
  *
  *     moves            list       a packet of a connection that A accepted
  *     A → B            B A        B → A
@@ -9,17 +9,19 @@
  *     A → B → C → B    B C A      B → C → A
  *     A → B → A        A B        A
  *
- * A client may still send to an earlier announcer, which then passes the packet to the first in the list. From there it
- * moves down, and the last node returns it to the first for good. So it cannot loop while the speakers agree. They differ
- * for a moment after a move, and perhaps for good after a partition. Then the packet's TTL ends a loop.
+ * A client may still send to an earlier announcer, which then forwards the packet to the first node in the list. From
+ * there the packet moves down the list, and the last node returns it to the first, where it stays. It therefore cannot
+ * loop while the speakers have the same list. Their lists differ for a moment after a move, and perhaps permanently
+ * after a partition. The packet's TTL then ends the loop.
  */
 import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 
 export interface EarlierAnnouncer {
   readonly node: string;
-  /** When it gave the address up, and when its connections are no longer kept. */
+  /** When the node gave the address up. */
   readonly sinceMs: SteadyMs;
+  /** When packets are no longer forwarded to the node. */
   readonly untilMs: SteadyMs;
 }
 
@@ -27,7 +29,7 @@ export class RecentAnnouncers {
   readonly #current = new Map<string, string>();
   readonly #earlier = new Map<string, readonly EarlierAnnouncer[]>();
 
-  /** `keptMs`: for how long after a move a node stays in the list. */
+  /** `node` is the local node, and `keptMs` is how long a node stays in the list after a move. */
   constructor(
     private readonly node: string,
     private readonly keptMs: number,
@@ -37,12 +39,12 @@ export class RecentAnnouncers {
     return this.#current.get(address);
   }
 
-  /** The addresses with an earlier announcer. */
+  /** Returns the addresses that have an earlier announcer. */
   moved(): Iterable<string> {
     return this.#earlier.keys();
   }
 
-  /** The node announces the address from now on. */
+  /** Records that the node announces the address from now on. */
   announced(address: string, node: string, nowMs: SteadyMs): void {
     const previous = this.#current.get(address);
     if (previous === node) return;
@@ -71,14 +73,14 @@ export class RecentAnnouncers {
     this.#earlier.delete(address);
   }
 
-  /** This node's entry, if it gave the address up. */
+  /** Returns the local node's entry, if it is an earlier announcer of the address. */
   own(address: string): EarlierAnnouncer | undefined {
     return this.#earlier.get(address)?.find(({ node }) => node === this.node);
   }
 
   /**
-   * The nodes that announced it before this one, the latest first. Empty if this node is not in the list. Nodes that may
-   * pass nothing on come last.
+   * Returns the nodes that announced the address before the local node, the latest first. The result is empty if the
+   * local node is not in the list. Nodes that may be unable to forward packets come last.
    */
   before(address: string, passesOn: (node: string) => boolean = () => true): readonly EarlierAnnouncer[] {
     const earlier = (this.#earlier.get(address) ?? []).toSorted(

@@ -1,17 +1,40 @@
 /*
- * A stray segment belongs to a connection that this node does not know. The proxy gives it to a Pod, which answers with a
- * reset unless conntrack had merely forgotten the connection. These tables drop that reset for a while. Conntrack keeps no
- * entry whose only reply is a reset, so the client's retransmission starts afresh.
+ * The nftables tables that delay TCP resets, and that search all nodes for a connection that this node does not know.
  *
- * The first second needs no word from the speaker, so a failover does not wait for `nft`, and a router may be faster than
- * the ring. Meanwhile the speaker can fill the set `settling`.
+ * The problem. When a node is unreachable for two seconds, its traffic moves to another node within one. The next
+ * segment of each of its connections then arrives at a node without a conntrack entry. kube-proxy gives the segment to
+ * some Pod, which answers with a reset. The client gives up, although the connection still exists on the node that is
+ * about to return.
  *
- * The retransmission then makes one round through all nodes, which finds the connection whatever has moved it. Its TTL
- * counts the nodes that are left, so it ends where it began. While the cluster settles, every stray segment does so at once,
- * because the next retransmission may be seconds away.
+ * Why the obvious ways fail. A slower failover keeps new connections waiting. Dropping all segments without a conntrack
+ * entry breaks the connections that conntrack has merely forgotten, and leaves the clients of a dead node without a
+ * reset. And the speaker cannot install a rule when the fault begins, because a router may move the traffic before the
+ * speaker knows of the fault.
  *
- * Anybody can send stray segments, so they are remembered at a limited rate. Above it the reset is dropped, and the
- * retransmission tries again. Only rounds that find nothing are limited: a connection that was found needs one for each packet.
+ * The method. The segment goes to a Pod as usual, but the Pod's reset is dropped for a while. Conntrack keeps no entry
+ * whose only reply is a reset, so the client's retransmission starts afresh. The rules drop a reset for one second by
+ * themselves. In that second the speaker can begin a hold-down, during which all such resets are dropped.
+ *
+ * The retransmission then makes a cluster search: each node forwards it to the next one, until a node has the
+ * connection. Its TTL counts the nodes that are left, so the search ends where it began. During a hold-down, every
+ * segment without an entry makes the search at once, because the next retransmission may be seconds away.
+ *
+ * An example with the nodes A, B and C, which announce an address over BGP. A has the connection:
+ *
+ *     0.0 s  A becomes unreachable. At 0.6 s, the router starts sending the connection to B.
+ *     0.8 s  A retransmission reaches B, and a Pod refuses it. B drops the reset.
+ *     2.0 s  A returns, but its BGP session is not up yet.
+ *     3.2 s  The next retransmission reaches B, which sets its TTL to 160 + 3 nodes. It arrives at C with 162, and at A
+ *            with 161. A has the entry, and the connection continues.
+ *
+ * If A does not return, the search comes back to B with the TTL 160. After the hold-down, the client gets its reset.
+ *
+ * Anybody can send segments without a connection, so they are remembered at a limited rate. Above that rate the reset
+ * is dropped, and the retransmission tries again. Only searches that find nothing are limited, because a connection
+ * that was found needs a search for each packet.
+ *
+ * The names in the kernel are shared with other releases. The set `settling` is filled during a hold-down, the set
+ * `strays` has the flows without a conntrack entry, and the chain `round` makes the cluster search.
  */
 import { checkHopLimit } from "#core/delivery/mod.ts";
 import {
@@ -29,37 +52,48 @@ import { clientSets, unlessFromClient } from "./clients.ts";
 import { familyOf, familyTables, isOnRound, roundEndTtl, unlessUnknown, words } from "./pass_on.ts";
 import { interval } from "./return_rules.ts";
 
+/** The input of {@link resetTables}. */
 export interface ResetRules {
-  /** Of all pools, merged. */
+  /** The merged address ranges of all pools. */
   readonly ranges: readonly AddressRange[];
-  /** Until then no stray segment gets a reset. */
+  /** Until this time, no segment without a conntrack entry gets a reset. */
   readonly settlingUntilMs: SteadyMs;
-  /** In place of the first second, if the speaker may need longer to fill `settling`. 15 s at most, or `recent` could fill. */
+  /**
+   * How long a reset is dropped without a hold-down, if the speaker may need more than the default of one second to
+   * begin one. It must not exceed 15 s, or the set `recent` could overflow.
+   */
   readonly firstDelayMs?: number;
-  /** The first that has the address applies. */
+  /** The first search whose subnet contains the Service's address applies. */
   readonly rounds: readonly StrayRound[];
-  /** The other nodes seem dead, but may be back before the speaker knows. So a copy makes the round, at once. */
+  /**
+   * The other nodes seem dead, but may be back before the speaker knows. The segment is therefore handled here, and a
+   * copy of it makes the search at once.
+   */
   readonly sendsCopy?: boolean;
 }
 
+/** This node's step in the search through all nodes, for the addresses of one link. */
 export interface StrayRound {
-  /** Of the addresses; undefined: all of the gateway's family. */
+  /** The subnet of the Service addresses. Undefined means all addresses of the gateway's IP family. */
   readonly subnet: Prefix | undefined;
-  /** To the next node. */
+  /** The address of the next node. */
   readonly gateway: string;
-  /** With this one. */
+  /** The number of nodes in the search, including this one. */
   readonly nodes: number;
 }
 
-/** docs/kernel.md says why. */
+/** The priorities are explained in docs/kernel.md. */
 const priorities = { prerouting: -119, postrouting: 119 } as const;
 const isSettling = "meta mark & 0 @settling";
-/** Each admits its burst plus its rate times its timeout. Together that is 59,000 elements, so `seen` is never full. */
+/**
+ * Each limit admits its burst plus its rate times the timeout. Together that is 59,000 elements, so `seen` is never
+ * full.
+ */
 const remembered = {
   long: "limit rate 50/second burst 5000 packets",
   briefly: "limit rate 2000/second burst 15000 packets",
 } as const;
-/** It covers the first six retransmissions on a LAN. */
+/** This timeout covers the first six retransmissions on a LAN. */
 const briefly = "timeout 15s";
 const tooManyFailedRounds = "limit rate over 100/second burst 5000 packets";
 
@@ -77,11 +111,12 @@ function tableOf(family: Family, rules: ResetRules): NftTable {
   const sets = {
     pools: nftSet(`type ${type}; flags interval;`, pools),
     settling: nftSet("type mark; flags timeout;", [["0", { untilMs: settlingUntilMs }]]),
-    // A retransmission gets the same reset, after 2 minutes at most. In the connection's next fault the number is another.
+    // The sequence numbers of the resets that were dropped. A retransmission causes the same reset, after 2 minutes at
+    // most. In the connection's next fault, the number is a different one.
     seen: filledByPackets("typeof tcp sequence", "3m"),
     recent: filledByPackets("typeof tcp sequence", "1s"),
     strays: filledByPackets(`type ${type} . inet_service . ${type}`, "3m"),
-    // Addresses with too many failed rounds. Their segments begin no round before a Pod has refused them.
+    // The addresses with too many failed searches. Their segments begin no search before a Pod has refused them.
     flooded: filledByPackets(`type ${type}`, "1s", 4_096),
     // The bare ACKs of the delivery check, which needs their resets.
     checks: filledByPackets(`type ${type} . inet_service . ${type}`, "1s"),
@@ -124,7 +159,8 @@ function tableOf(family: Family, rules: ResetRules): NftTable {
     postrouting: {
       hook: { type: "filter", name: "postrouting", priority: priorities.postrouting },
       rules: [
-        // No proxy translates a stray FIN or reset. Routed back to the LAN, it would begin round after round.
+        // No proxy translates a FIN or reset without a conntrack entry. If it were routed back to the LAN, it would
+        // begin one search after another.
         `${ttl} ${roundEndTtl - 1} ${ip} daddr @pools oifname @interfaces drop`,
         // RFC 9293 §3.10.7.1: the reset that refuses a SYN has the flag ACK too.
         `tcp flags & (rst | ack) == rst ${ip} saddr @pools goto delay`,
@@ -137,7 +173,7 @@ function tableOf(family: Family, rules: ResetRules): NftTable {
         `${reply} @checks accept`,
         "tcp sequence != @seen goto remember",
         "tcp sequence @recent drop",
-        // A lookup during a change may find nothing, so there are two.
+        // A lookup may find nothing while the set is being changed, so there are two.
         ...[1, 2].map(() => `${isSettling} drop`),
       ],
     },

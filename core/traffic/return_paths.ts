@@ -1,4 +1,7 @@
-/** By which next hops the replies from each pool leave this node (`metallb.io/return-via`). */
+/*
+ * Chooses the next hops by which the replies from each pool's addresses leave this node. The annotation
+ * `metallb.io/return-via` names fixed gateways, or the BGP peers to which the pool is advertised.
+ */
 import type { BgpSessionRow, ReturnGateway } from "#core/cluster/mod.ts";
 import {
   type BgpAdvertisement,
@@ -26,11 +29,12 @@ export interface ReturnPath {
   readonly nextHops: readonly NextHop[];
 }
 
+/** What {@link returnPaths} needs to know about this node. */
 export interface ReturnFacts {
   readonly labels: Labels;
   readonly interfaces: NodeNetwork["interfaces"];
   readonly sessions: readonly Pick<BgpSessionRow, "peer" | "address" | "state" | "vrf" | "families">[];
-  /** Only read for a pool whose advertisements select Services. */
+  /** Lists the Services. It is called only for a pool whose advertisements select Services. */
   services(): Iterable<{
     readonly labels: Labels;
     readonly ingress: readonly string[];
@@ -42,7 +46,7 @@ interface Candidate extends Gateway {
   readonly peer?: string;
 }
 
-/** `gateways` is what the speaker reports. */
+/** Returns the paths to install, and the gateways that the speaker reports in its status. */
 export function returnPaths(
   config: Config,
   facts: ReturnFacts,
@@ -72,7 +76,7 @@ interface Part {
 }
 
 function partsOf(config: Config, pool: Pool, family: Family, facts: ReturnFacts): Part[] {
-  // The usable ones include those of a former prefix.
+  // The usable ranges include those of a former IPv6 prefix.
   const ranges = [...pool.ranges, ...usableRanges(pool)].filter(({ first }) => first.family === family);
   const via = pool.policy?.returnVia ?? [];
   if (ranges.length === 0) return [];
@@ -91,7 +95,7 @@ function partsOf(config: Config, pool: Pool, family: Family, facts: ReturnFacts)
         return gateway ? { ...gateway, peer } : [];
       });
   const here = bgpAdvertisementsOf(config, pool.name, facts.labels);
-  // Pods also call out from nodes that advertise nothing.
+  // With egress, Pods also open connections from nodes that advertise nothing.
   const all = here.length === 0 && pool.policy?.egressSlices ? bgpAdvertisementsOf(config, pool.name) : here;
   if (all.every(({ serviceSelectors }) => serviceSelectors.length === 0))
     return [{ ranges, candidates: peersOf(all) }];

@@ -1,15 +1,17 @@
 /*
- * Return paths as routes, rules and an nftables table.
+ * Turns return paths (`metallb.io/return-via`) into routes, routing rules and an nftables table, which send the replies
+ * from a Service's address through a chosen gateway.
  *
- * A reply gets the Service's address back only after routing, so conntrack recognises it, and nftables marks it. Rules
- * send a marked packet to a table with one default route, unless `main` has a closer route. Each set of next hops has
- * its own table, and the mark is that table's offset. So no reply is without its route during a change.
+ * A reply gets the Service's address back only after routing, so a routing rule cannot match that address. Instead,
+ * nftables recognises the reply by its conntrack entry, and sets a packet mark. Routing rules send a marked packet to a
+ * table with one default route, unless `main` has a more specific route. Each set of next hops has its own table, and
+ * the packet mark is that table's offset. No reply is therefore without its route during a change.
  *
- * Strict `rp_filter` looks up the way back when a request arrives. That lookup ignores the mark, unless the node has
- * `src_valid_mark`, which is not ours to set. It does use three bits of the DSCP. So a request has them set while it is
- * routed, and its mark holds what they were.
+ * Strict `rp_filter` looks up the way back when a request arrives. That lookup ignores the packet mark unless the node
+ * has the sysctl `src_valid_mark`, which the speaker must not set. The lookup does use three bits of the DSCP. A
+ * request therefore has these bits set while it is routed, and its packet mark stores their original value.
  *
- * With `metallb.io/egress` the directions are the other way round. A flow's first packet is marked in egress_rules.ts.
+ * With `metallb.io/egress`, the directions are reversed. egress_rules.ts sets the packet mark of a flow's first packet.
  */
 
 import { isEqual } from "#core/equal/mod.ts";
@@ -39,29 +41,33 @@ import { words } from "./pass_on.ts";
 import { dummyAddresses } from "./probe.ts";
 import type { ReturnPath } from "./return_paths.ts";
 
+/** The routing tables, rule priorities and packet mark bits that the speaker may use. They come from its flags. */
 export interface ReturnNumbers {
-  /** Our tables follow this one. */
+  /** The speaker's routing tables have the numbers after this one. */
   readonly table: number;
-  /** Our rules have this priority and the next. */
+  /** The speaker's routing rules have this priority and the next one. */
   readonly priority: number;
-  /** Adjacent bits, at least four. The highest marks a request, and the others number the tables. */
+  /** At least four adjacent bits of the packet mark. The highest identifies a request, and the others select a table. */
   readonly markMask: number;
 }
 
 export interface ReturnRules extends KernelState {
-  /** For other tables: the statement that sends a packet by the path of these addresses. */
+  /** For use in other nftables tables: the statement that sends a packet by the return path of these addresses. */
   readonly marks: readonly { readonly ranges: readonly AddressRange[]; readonly setMark: string }[];
 }
 
 const returnTablesMax = 255;
 /** DSCPs that end in 111 are for local use (RFC 2474 §6). */
 const dscpBits = 7;
-/** Cilium has values in all other bits, and these say which. They are clear in our marks, so we match none of its. */
+/**
+ * Cilium uses these bits to say what the rest of a packet mark means. They are clear in our marks, so the two never
+ * match.
+ */
 const foreignBits = 0x0f00;
-/** After kube-proxy's chains and the usual firewalls. */
+/** This priority comes after kube-proxy's chains and the usual firewalls. */
 const lastPriority = 400;
 
-/** Tables that `found` has keep their numbers. */
+/** Builds the kernel state for the paths. Routing tables that already exist in `found` keep their numbers. */
 export function returnRules(
   paths: readonly ReturnPath[],
   strictInterfaces: readonly string[],
@@ -95,7 +101,7 @@ export function returnRules(
     replies.push(`${isOfPath} ${setMark} accept`);
     calls.push(`ct status snat ${isEgress} ${setMark} accept`);
     const strict = nextHops.filter((hop) => family === "ipv4" && strictInterfaces.includes(hop.interface));
-    // The probe of a path stands for a request, but conntrack does not know it.
+    // A path probe imitates a request, but has no conntrack entry.
     for (const match of [isOfPath, `ip saddr ${dummyAddresses.ipv4}`])
       requests.push(...strict.map((hop) => `iifname "${hop.interface}" ${match} goto set_dscp`));
     answers.push(...strict.map((hop) => `iifname "${hop.interface}" ${isEgress} goto set_dscp`));
@@ -112,7 +118,7 @@ export function returnRules(
       hook: { type: "filter", name: "prerouting", priority: lastPriority },
       rules: [isReply, ...calls, ...requests],
     },
-    // Replies of Pods on the host network, and the node's ICMP errors.
+    // This chain handles the replies of Pods on the host network, and the node's ICMP errors.
     output: { hook: { type: "route", name: "output", priority: lastPriority }, rules: [isReply] },
     ...(strictHops.length > 0 && dscpChains(numbers.markMask)),
   };
@@ -147,10 +153,11 @@ function dscpChains(mask: number): Record<string, NftChain> {
   };
 }
 
+/** Assigns a routing table to each set of next hops, and collects the routes and rules. */
 class Plan {
   readonly routes: KernelRoute[] = [];
   readonly rules: RoutingRule[] = [];
-  /** The numbers that a mark can stand for. */
+  /** The routing tables that a packet mark can select. */
   readonly tables: readonly number[];
   isFull = false;
 
@@ -190,12 +197,12 @@ class Plan {
   }
 }
 
-/** As `nft` lists it. */
+/** Formats an address range as `nft` lists it. */
 export function interval({ first, last }: AddressRange): string {
   return first.value === last.value ? formatAddress(first) : `${formatAddress(first)}-${formatAddress(last)}`;
 }
 
-/** `keep` is the expression for the bits of other programs. */
+/** Splits the mask of the packet mark. `keep` is the nftables expression for the bits of other programs. */
 function bitsOf(mask: number): { lowestBit: number; requestBit: number; compared: number; keep: string } {
   const compared = (mask | foreignBits) >>> 0;
   return {
@@ -210,7 +217,7 @@ function hex(value: number): string {
   return `0x${value.toString(16)}`;
 }
 
-/** The statement that sends a packet to the gateway of that address, if it has one. */
+/** Returns the nftables statement that sends a packet by the return path of an address, if the address has one. */
 export function markOf(marks: ReturnRules["marks"], text: string): string | undefined {
   const address = parseAddress(text);
   return marks.find(({ ranges }) => ranges.some((range) => address && rangeContains(range, address)))

@@ -1,7 +1,10 @@
 /*
- * The tables that count the traffic of each address, and keep connections after a move. There is one for each family,
- * because `dup` exists only there. The chains never change: what differs between addresses is in sets, so a packet costs
- * the same with any number of them.
+ * The speaker's main nftables tables, named `metallb`. They count the traffic of each Service address, answer ping,
+ * reject closed ports, and forward connections after an address has moved (forwarding.ts explains how).
+ *
+ * There is one table for each IP family, because `dup` does not exist in `inet` tables. The chains never change.
+ * Whatever differs between addresses is in sets, so a packet costs the same with any number of them. In the names of
+ * the sets, "passing" means forwarding.
  */
 import type { AddressTraffic } from "#core/cluster/mod.ts";
 import { checkHopLimit } from "#core/delivery/mod.ts";
@@ -34,28 +37,32 @@ import {
   words,
 } from "./pass_on.ts";
 
-/** Addresses are in their canonical form. The kernel ends each rule by itself at its time. */
+/** The input of {@link trafficTables}. Addresses are in their canonical form. */
 export interface TrafficRules {
   /** The addresses of all Services. */
   readonly counted: readonly string[];
-  /** Their ports, each as `address . protocol . number`. */
+  /** The ports of all Services, each as `address . protocol . number`. */
   readonly open: readonly string[];
   readonly moved: readonly AddressRule[];
-  /** Then a TCP segment that was in a loop counts as a stray one, and finds its node by a round (reset_rules.ts). */
+  /** Resets are delayed, so a TCP segment in a forwarding loop is not dropped, but searches all nodes (reset_rules.ts). */
   readonly delaysResets?: boolean;
 }
 
+/** How this node forwards the packets for an address that has moved. The kernel ends each rule by itself at its time. */
 export interface AddressRule {
   readonly address: string;
-  /** Until then other nodes may pass packets on to this one. */
+  /** Until this time, other nodes may forward packets to this one. */
   readonly receivesUntilMs?: SteadyMs;
-  /** The gateway to the announcer. It gets unknown packets that clients still send here, or that have nowhere else to go. */
+  /**
+   * The next hop to the announcing node. It gets the packets without a conntrack entry that clients still send here, or
+   * that no node knows.
+   */
   readonly announcer?: string;
-  /** Until `untilMs`, packets of connections that this node does not know go to the gateway. */
+  /** Until `untilMs`, packets without a conntrack entry go to this next hop, which leads to an earlier announcer. */
   readonly passOn?: {
     readonly gateway: string;
     readonly untilMs: SteadyMs;
-    /** UDP has no first packet, so a flow counts as old if it is seen until then. Undefined: UDP is not passed on. */
+    /** A UDP flow counts as an old one if it is seen before this time. If it is undefined, UDP is not forwarded. */
     readonly learnsUdpUntilMs?: SteadyMs;
   };
 }
@@ -64,10 +71,10 @@ export const noRules: TrafficRules = { counted: [], open: [], moved: [] };
 
 export const trafficTableNames: readonly TableName[] = ["ip metallb", "ip6 metallb"];
 
-/** docs/kernel.md says why. */
+/** The priorities are explained in docs/kernel.md. */
 const priorities = { prerouting: -120, ping: -105, forward: 10, postrouting: 120 } as const;
 
-/** The driver does not compare a chain that is the same object. */
+/** The chains are cached, because the kernel driver skips the comparison of a chain that is the same object. */
 const chainsByFamily = new Map<Family, Record<string, NftChain>>();
 
 export function trafficTables(rules: TrafficRules, answersPing: boolean): KernelState {
@@ -97,7 +104,7 @@ function trafficTable(family: Family, rules: TrafficRules, answersPing: boolean)
     passed: counters,
     addresses,
     open: nftSet(`type ${type} . inet_proto . inet_service;`, ours(rules.open)),
-    // A node stays in the list for longer than those before it.
+    // A node stays in the list of announcers for longer than the nodes that announced before it.
     passing: timed(type, ({ receivesUntilMs, passOn }) => ({ untilMs: receivesUntilMs ?? passOn?.untilMs })),
     passing_udp: timed(type, ({ passOn }) =>
       passOn?.learnsUdpUntilMs === undefined ? {} : { untilMs: passOn.untilMs },
@@ -121,7 +128,7 @@ function trafficTable(family: Family, rules: TrafficRules, answersPing: boolean)
   return nftTable(sets, answersPing && ping ? { ...chains, ping } : chains);
 }
 
-/** A lookup in a set with counters counts the packet. */
+/** A lookup in a set with counters counts the packet, so some rules consist of a lookup alone. */
 function chainsOf(family: Family): Record<string, NftChain> {
   const { ip, ttl, icmp } = words[family];
   const sendBy = (map: "gateways" | "announcers"): string =>
@@ -156,7 +163,7 @@ function chainsOf(family: Family): Record<string, NftChain> {
         ...unlessFromClient("return"),
         // A new connection stays where it arrives, so that it never depends on these rules.
         ...["meta l4proto != udp", `${ttl} > ${passedTtl}`].map((mayBeNew) => `${mayBeNew} jump take_new`),
-        // It is in a loop, because the speakers disagree.
+        // The packet is in a loop, because the speakers disagree about the earlier announcers.
         `${ttl} ${returnedTtl + 1} goto looped`,
         ...passOnRules(family, {
           home: sendBy("announcers"),
@@ -198,7 +205,10 @@ function chainsOf(family: Family): Record<string, NftChain> {
   };
 }
 
-/** The moves in a table that was found, without their rules for UDP and their announcer, which the speaker knows anew. */
+/**
+ * Returns the forwarding rules in a table that was read from the kernel. The times for UDP and the next hop to the
+ * announcing node are left out, because the speaker works them out again.
+ */
 export function movesIn({ sets }: NftTable): AddressRule[] {
   const moved = new Map<string, AddressRule>();
   for (const [address, { untilMs }] of sets.get("announcers")?.elements ?? [])
@@ -219,12 +229,12 @@ export function addressesIn({ sets }: NftTable): string[] {
   return [...(sets.get("received")?.elements?.keys() ?? [])];
 }
 
-/** How many packets of the delivery check a table that was found has seen. */
+/** Returns how many packets of the delivery check a table that was read from the kernel has counted. */
 export function checksIn({ sets }: NftTable): number {
   return sets.get("checked")?.elements?.get("0")?.counter?.packets ?? 0;
 }
 
-/** The addresses that had traffic, in a table that was found. */
+/** Returns the counters of the addresses that had traffic, from a table that was read from the kernel. */
 export function trafficIn(table: NftTable): AddressTraffic[] {
   return addressesIn(table).flatMap((address) => {
     const counted = (set: string) =>

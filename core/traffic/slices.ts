@@ -1,7 +1,9 @@
 /*
- * Each node has a slice of the source ports, the same for all addresses of a pool. So two nodes never give one port to
- * connections to the same server, and a reply's port names its node. Nodes have their slices before they have Pods, so
- * that a new Pod waits for no controller.
+ * Divides the source ports among the nodes for `metallb.io/egress`, with which Pods on several nodes open connections
+ * from one Service address. Each node has its own port range, called a slice, for all addresses of a pool.
+ *
+ * Two nodes therefore never use the same port towards a server, and the port of a reply identifies its node. Nodes get
+ * their slices before they have Pods, so that a new Pod does not wait for the controller.
  */
 import { type PortSlice, sliceCounts } from "#core/config/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
@@ -14,12 +16,17 @@ export interface PortRange {
 const lowestPort = 1_024;
 const portCount = 65_536 - lowestPort;
 const slicesMax = Math.max(...sliceCounts);
-/** Longer than conntrack and servers remember a closed connection or an idle flow. */
+/**
+ * How long a freed slice stays unused. It is longer than conntrack and servers remember a closed connection or idle
+ * flow.
+ */
 export const sliceRestMs = 180_000;
 
 /**
- * A node keeps its slice. One is always spare for a new node: if need be, all are halved, and the upper halves rest. In
- * a cluster with too many nodes for that, only the `callers` have one: the nodes with Pods that call out.
+ * Assigns a slice to each node, starting from the assignment `before`. A node keeps its slice. There are always more
+ * slices than nodes: if necessary, all slices are halved, and the upper halves stay unused for {@link sliceRestMs}. If
+ * the cluster has too many nodes for that, only the `callers` get a slice, which are the nodes with Pods that use
+ * egress.
  */
 export function dealSlices(
   before: readonly PortSlice[],
@@ -46,7 +53,7 @@ export function dealSlices(
   });
 }
 
-/** By node. */
+/** Returns the port range of each node. */
 export function portsOfSlices(slices: readonly PortSlice[]): Map<string, PortRange> {
   const size = portCount / slices.length;
   return new Map(
@@ -57,7 +64,7 @@ export function portsOfSlices(slices: readonly PortSlice[]): Map<string, PortRan
   );
 }
 
-/** NAT takes one range, so this is the widest part without a Service's port. */
+/** Returns the widest part of a range that contains none of the `taken` ports, because SNAT accepts only one range. */
 export function withoutPorts({ first, last }: PortRange, taken: readonly number[]): PortRange | undefined {
   const inside = taken.filter((port) => port >= first && port <= last).sort((a, b) => a - b);
   const gaps = [first - 1, ...inside].map((below, at) => ({

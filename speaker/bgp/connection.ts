@@ -1,3 +1,6 @@
+/*
+ * The TCP connection of a BGP session, as a stream of bytes with flow control.
+ */
 import type { IpAddress } from "#core/net/mod.ts";
 import { setTcpMd5, tcpUnacknowledged } from "#io/mod.ts";
 

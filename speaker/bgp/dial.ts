@@ -1,3 +1,7 @@
+/*
+ * Opens the TCP connection to a BGP peer. If the peer does not answer, it makes test connections to find the likely
+ * cause, such as a wrong TCP MD5 password or TTL security, and explains that to the user.
+ */
 import { formatAddress, hostPort, parseAddress } from "#core/net/mod.ts";
 import { type DialOptions, dialTcp, SystemError } from "#io/mod.ts";
 import { type Connection, TcpConnection } from "./connection.ts";
@@ -111,6 +115,7 @@ function failureText(error: unknown, { address, port, sourceAddress }: PeerTarge
   return `TCP connection to ${hostPort(formatAddress(address), port)}${from}: ${withCause(error, causes)}`;
 }
 
+/** Formats a system error as its code, followed by its likely cause if `causes` has one. */
 export function withCause(error: unknown, causes: Readonly<Record<string, string>>): string {
   if (!(error instanceof SystemError)) return String(error);
   return causes[error.code] ? `${error.code} (${causes[error.code]})` : error.code;
@@ -144,7 +149,10 @@ export const lowTtlText =
   "the router answers with a TTL below 255, and metallb.io/ttl-security drops such packets: turn on TTL security (GTSM) for this node on the router too, or look for another router in between";
 const notListeningText = "nothing listens there: the connection is refused";
 
-/** `unsigned`: the answer of the BGP port without our password; `host`: that of another port. */
+/**
+ * Explains unanswered SYNs. `unsigned` is the answer of the BGP port without our password, and `host` that of another
+ * port.
+ */
 export function silenceText(hasPassword: boolean, unsigned: Answer, host: Answer): string | undefined {
   if (unsigned === "accepts")
     return "the router accepts connections without a password, but one is set here: it likely has no TCP MD5 password for this node";

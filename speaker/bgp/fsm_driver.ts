@@ -49,7 +49,8 @@ export interface FsmOwner {
 export type RouteAction = Exclude<FsmAction, { type: "connect" | "send" | "disconnect" }>;
 
 /**
- * Drives one state machine with one connection: turns TCP events, timers and calls of its session into events of the FSM.
+ * Drives one BGP state machine (RFC 4271 §8) with its TCP connection. It turns socket events, timers and calls from the
+ * peer's session into events of the state machine, and carries out the resulting actions.
  */
 export class FsmDriver {
   readonly #timer: Deadline;
@@ -79,7 +80,7 @@ export class FsmDriver {
     return this.#connection !== undefined && !this.#connection.isBlocked;
   }
 
-  /** Undefined while there is none. */
+  /** The TCP connection, if there is one. */
   get connection(): Connection | undefined {
     return this.#connection;
   }
@@ -176,7 +177,10 @@ export class FsmDriver {
     );
   }
 
-  /** At attempts 1, 2, 4, 8 and so on, so that a host that never answers is not probed forever. */
+  /**
+   * Whether to look for the cause of silence. That is done at attempts 1, 2, 4, 8 and so on, to spare a host that never
+   * answers.
+   */
   #mayLook(): boolean {
     return !this.#isSilenceExplained && (this.#attempts & (this.#attempts - 1)) === 0;
   }

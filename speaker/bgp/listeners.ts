@@ -1,3 +1,6 @@
+/*
+ * Accepts the BGP connections that routers open to this node, and hands each one to the session of its peer.
+ */
 import { ceaseNotification, encodeMessage } from "#core/bgp/mod.ts";
 import { type Family, formatAddress, hostPort, type IpAddress, sameAddress } from "#core/net/mod.ts";
 import { hasIndex, listenTcp, requireTtl, setTcpMd5, tcpEnds } from "#io/mod.ts";
@@ -8,7 +11,7 @@ import type { PeerSession } from "./peer_session.ts";
 
 /** Where to listen for incoming connections. */
 export interface ListenAt {
-  /** Unspecified: any of the family. */
+  /** The local address. The unspecified address means any address of its family. */
   readonly address: IpAddress;
   readonly port: number;
   /** VRF device. */
@@ -22,7 +25,7 @@ export interface Accepted {
   /** Interface index for a link-local peer. */
   readonly scopeId?: number;
   readonly local: IpAddress;
-  /** RFC 5082 §3. */
+  /** Makes the kernel drop segments with a TTL below 255 (RFC 5082 §3). */
   requireTtl(): void;
 }
 

@@ -1,3 +1,7 @@
+/*
+ * Chooses the next hops that a BGP session advertises, from the addresses of the interface that has our end of its
+ * connection.
+ */
 import { networkInterfaces } from "node:os";
 import { type AddressFamily, familyOf, type Negotiated, type NextHops } from "#core/bgp/mod.ts";
 import {
@@ -25,8 +29,8 @@ export function localEnd(address: IpAddress, device?: string): LocalEnd {
 }
 
 /**
- * The same end later. Addresses that remain keep their order, so that next hops change only if they must. Undefined if
- * the node has lost the address itself.
+ * Returns the same end with the interface's current addresses, or undefined if the node has lost the connection's own
+ * address. Addresses that remain keep their order, so that next hops change only if they must.
  */
 export function laterEnd(
   { address, besides }: LocalEnd,

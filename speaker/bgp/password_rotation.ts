@@ -5,7 +5,7 @@ import type { PeerTarget } from "./peer_settings.ts";
 export type AcceptsPassword = (peer: PeerTarget) => Promise<boolean>;
 
 const lookMs = 250;
-/** The router may change its password a moment later; then it is asked once in a while. */
+/** The router may change its password a moment later, so a new connection is tried after this time, and then regularly. */
 const firstAskMs = 1_000;
 const askEveryMs = 2_000;
 /**
@@ -13,9 +13,10 @@ const askEveryMs = 2_000;
  */
 const graceMs = 1_000;
 
+/** The input and the callbacks of {@link rotatePassword}. */
 export interface Rotation {
   readonly connection: Connection;
-  /** With the new password. */
+  /** The peer, with the new password. */
   readonly target: PeerTarget;
   readonly acceptsPassword: AcceptsPassword;
   /** Sends a message that the peer must acknowledge. */

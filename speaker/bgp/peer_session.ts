@@ -51,7 +51,10 @@ function oversizedText(prefix: Prefix): string {
   return `route ${formatPrefix(prefix)} is not announced to this peer: ${room}; use fewer communities`;
 }
 
-/** One peer: its routes, its session, and their state for users. */
+/**
+ * The BGP session with one peer: its state machine, the routes that it sends and receives, and the problems that users
+ * see.
+ */
 export class PeerSession implements PairPeer {
   readonly journal = new Journal();
   readonly ribIn = new AdjRibIn();

@@ -1,3 +1,6 @@
+/*
+ * Turns a BGPPeer into the parameters of its BGP session, and decides which changes need a new session.
+ */
 import { ipv4Unicast, ipv6Unicast, type SessionParameters, unicastOf } from "#core/bgp/mod.ts";
 import type { BgpPeer } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";

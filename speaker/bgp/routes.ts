@@ -8,7 +8,7 @@ import type { BgpSpeaker } from "./speaker.ts";
 /** By Service, `namespace/name`. */
 type Progress = ReadonlyMap<string, readonly ServiceRoute[]>;
 
-/** The routes of this node's Services: passes each change to the BGP sessions, and knows the state of each route. */
+/** Gives the BGP sessions the routes of this node's Services, and reports how far each route has got towards each peer. */
 export class Routes {
   readonly #table = new RouteTable();
   /** Prefixes of each Service. */

@@ -22,7 +22,7 @@ import { openRouterLink, UnnumberedLink } from "./unnumbered.ts";
 import { type PeerMetrics, peerMetrics, routeGroups, routeProgress, sessionRow } from "./views.ts";
 
 export interface BgpSpeakerOptions {
-  /** The router ID of IPv6 sessions without a configured one is derived from it. */
+  /** The node's name. IPv6 sessions without a configured router ID derive theirs from it. */
   readonly nodeName: string;
   /** A session, a prefix counter or an error changed; called at most once per turn of the event loop. */
   readonly onChange?: (sessions: Omit<BgpSessionRow, "node">[]) => void;
@@ -45,10 +45,10 @@ export type BgpDependencies = Partial<typeof system>;
 /** How soon routes follow a change of the node's addresses. */
 const addressesEveryMs = 1_000;
 
-/** For each peer: one that connects by itself can flap a hundred times a second. */
+/** The limit of log lines for each peer, because a peer that connects by itself can flap a hundred times a second. */
 const logLinesPerMinute = 60;
 
-/** All BGP sessions of this node. */
+/** Runs all BGP sessions of this node. It starts and stops them as the peers change, and gives them their routes. */
 export class BgpSpeaker {
   readonly #options: BgpSpeakerOptions;
   readonly #dependencies: typeof system;
@@ -149,6 +149,7 @@ export class BgpSpeaker {
     return [...this.#sessions.values()].map((each) => ({ ...sessionRow(each), routes: routeGroups(each) }));
   }
 
+  /** Returns the routes received from the peers that have `metallb.io/accept-routes`. */
   imports(): PeerImport[] {
     return [...this.#sessions.values()]
       .filter(({ settings }) => settings.routeImport)

@@ -24,13 +24,13 @@ interface Dependencies {
 /** Routers restart and sessions flap; this must not delete and recreate the objects of thousands of Services. */
 const lossDelayMs = 5_000;
 
-/** This node's ServiceBGPStatus and BGPSessionState objects. */
+/** Writes this node's ServiceBGPStatus and BGPSessionState objects. */
 export class BgpStatuses {
   readonly #node: string;
   readonly #services: ObjectReconciler;
   readonly #sessions: ObjectReconciler;
   readonly #clock: Clock;
-  /** As written, by Service. */
+  /** The peers in each Service's object, as last written. */
   readonly #written = new Map<string, readonly string[]>();
   /** Services that lost a peer, with their remaining peers. */
   readonly #losses = new Map<string, { peers: readonly string[]; readonly cancel: () => void }>();
@@ -114,7 +114,7 @@ function bgpStatus({ state, isWaiting }: Omit<BgpSessionRow, "node">): string {
   return isWaiting ? "Idle" : "Active";
 }
 
-/** Undefined for a speaker that only records, because it announces nothing. */
+/** Returns the writer, or undefined for a speaker that only records, because it announces nothing. */
 export function openBgpStatuses(dependencies: Dependencies): BgpStatuses | undefined {
   return dependencies.options.recordOnly ? undefined : new BgpStatuses(dependencies);
 }

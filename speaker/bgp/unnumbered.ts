@@ -1,3 +1,7 @@
+/*
+ * Finds the router of an unnumbered BGP peer, which is configured by its interface alone. The node and the router learn
+ * each other's link-local address from IPv6 Router Advertisements.
+ */
 import { readFileSync } from "node:fs";
 import type { TimeSource } from "#clock/mod.ts";
 import {

@@ -1,3 +1,6 @@
+/*
+ * Converts the state of a BGP session into what users see: the console's rows, the progress of each route, and metrics.
+ */
 import {
   type AdjRibIn,
   type AdjRibOut,
@@ -119,7 +122,10 @@ function addressText({ interface: device = "" }: PeerSettings, address: IpAddres
     : formatAddress(address);
 }
 
-/** Undefined if the prefix is not meant for the peer. */
+/**
+ * Returns whether a route has been sent to the peer, or why not. It is undefined if the prefix is not meant for the
+ * peer.
+ */
 export function routeProgress(session: PeerSession, prefix: Prefix): PeerProgress | undefined {
   const state = session.ribOut.stateOf(prefix);
   return state && { peer: session.settings.name, ...progress(session, state, prefix.address.family) };
@@ -128,6 +134,7 @@ export function routeProgress(session: PeerSession, prefix: Prefix): PeerProgres
 /** Prefixes listed in each group; the console shows pages and counts the rest. */
 const shownPrefixes = 1_000;
 
+/** Returns the peer's routes, grouped by their attributes and progress. */
 export function routeGroups(session: PeerSession): BgpRouteGroup[] {
   return session.ribOut.groups(shownPrefixes).map(({ state, ...group }) => ({
     ...progress(session, state, group.family),

@@ -1,3 +1,7 @@
+/*
+ * Helpers for reading the configuration on one node: when it may have changed, and which validation errors (issues)
+ * concern that node.
+ */
 import { drainAnnotation, parseDrain } from "#core/cluster/mod.ts";
 import { type BgpPeer, type ConfigIssue, overridePeers, selectsNode } from "#core/config/mod.ts";
 import type { NodeView } from "#core/ipam/mod.ts";
@@ -28,7 +32,10 @@ export function onConfigChange(cluster: SpeakerCaches, nodeName: string, listene
   });
 }
 
-/** Issues of objects that concern the node. As in MetalLB since 0.16, peers and BGP advertisements may not. */
+/**
+ * Returns the issues that concern the node. As in MetalLB since 0.16, those of peers and BGP advertisements that do not
+ * select the node are left out.
+ */
 export function issuesOn(
   nodeName: string,
   cluster: SpeakerCaches,
@@ -47,7 +54,7 @@ export function issuesOn(
   });
 }
 
-/** Issues in the node's own annotations. */
+/** Returns the issues in the node's own annotations. */
 export function issuesOfNode(node: NodeView, peers: readonly BgpPeer[]): ConfigIssue[] {
   const { issues } = overridePeers(peers, node);
   const drain = parseDrain(node.annotations ?? {});

@@ -15,13 +15,17 @@ import type { Connection } from "../connection.ts";
 import { issuesOfNode, issuesOn, onConfigChange } from "./config_objects.ts";
 import { HeldConfiguration } from "./held_configuration.ts";
 
-/** Reads the configuration objects, once for all changes of one turn, and sends the configuration in force on this node. */
+/**
+ * Parses the configuration objects for this node, and sends the result to the speaker's core. All changes in one turn
+ * of the event loop are read together. Rejected objects are reported in the log, the metrics and the
+ * ConfigurationState.
+ */
 export class SpeakerConfiguration {
   readonly #held: HeldConfiguration<ConfigKind, ConfigObject>;
   readonly #nextRead: Deadline;
   readonly #state: ConfigurationStateWriter;
   config: Config | undefined;
-  /** Rejected objects that concern this node. */
+  /** The validation errors of the rejected objects that concern this node. */
   issues: readonly ConfigIssue[] = [];
 
   constructor(
@@ -76,7 +80,7 @@ export class SpeakerConfiguration {
     this.send({ type: "config", config });
   }
 
-  /** The existing objects, and those that stay for a while after all pools vanished. */
+  /** Returns the existing objects, and those that are remembered because their CustomResourceDefinition was deleted. */
   #objects(): ReturnType<typeof configObjects> {
     const { cluster, clock, log, metrics } = this.connection;
     const wasHolding = this.#held.isHolding;

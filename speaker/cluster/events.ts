@@ -12,7 +12,10 @@ import {
 import type { Incumbents } from "../layer2/mod.ts";
 import type { SpeakerConfiguration } from "./configuration.ts";
 
-/** Sends an event for each change in the cluster. Resolves when every cache is complete. */
+/**
+ * Turns each change of a watched Kubernetes object into an event for the speaker's core. It resolves when every cache
+ * is complete.
+ */
 export async function sendClusterEvents(
   cluster: SpeakerCaches,
   incumbents: Incumbents<ServiceL2StatusView & StoredObject>,
@@ -22,7 +25,7 @@ export async function sendClusterEvents(
   cluster.services.subscribe({
     changed(view, previous, service) {
       send({ type: "service", service, view, previous });
-      // A status may come before its Service. One that names no addresses may be about earlier ones.
+      // A status may arrive before its Service. A status that names no addresses may be about earlier ones.
       for (const addresses of incumbents.objectsOf(service).map(announcedAddresses))
         if (addresses) send({ type: "l2-status", service, addresses });
     },

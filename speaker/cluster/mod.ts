@@ -1,4 +1,7 @@
-/** Between the API server and the speaker's loop: changes of objects become its events, and it writes Kubernetes' events. */
+/**
+ * Connects the speaker to the Kubernetes API. Changes of objects become events for its core, and it writes Kubernetes
+ * Events.
+ */
 export { SpeakerConfiguration } from "./configuration.ts";
 export { sendClusterEvents } from "./events.ts";
 export { ServiceEvents } from "./service_events.ts";

@@ -24,8 +24,8 @@ const lossRefillMs = 1_000;
 type Takeover = Extract<SpeakerAction, { do: "report-takeover" }>;
 
 /**
- * Events on Services: `nodeAssigned` and `announceFailed` as in MetalLB, plus `announcerLost`, `nodeNotDelivering` and `addressConflict`.
- * They are written only after a change.
+ * Writes the speaker's Kubernetes Events. Services get `nodeAssigned` and `announceFailed` as in MetalLB, and also
+ * `announcerLost`, `nodeNotDelivering` and `addressConflict`. An Event is written only after a change.
  */
 export class ServiceEvents {
   readonly #conflicts = new RateLimit({ capacity: 1, refillMs: conflictRepeatMs, keysMax: 4_096 });
@@ -55,7 +55,7 @@ export class ServiceEvents {
     this.#record(service, "Warning", "nodeNotDelivering", reasonText(why));
   }
 
-  /** This node took over. It may be the one that is cut off, so the message blames nobody. */
+  /** This node took an address over. It may itself be the isolated one, so the message blames nobody. */
   announcerLost(services: readonly string[], { address, from, tookMs }: Takeover): void {
     const { node, clock } = this.options;
     const seconds = (tookMs / 1000).toFixed(2);
@@ -78,7 +78,7 @@ export class ServiceEvents {
     for (const service of services) this.#record(service, "Warning", "addressConflict", message);
   }
 
-  /** The one event that is on a BGPPeer. */
+  /** This node did not install a peer's routes. It is the only Event that is written on a BGPPeer. */
   routesRefused(name: string, why: Reason): void {
     const peer = { apiVersion: "metallb.io/v1beta2", kind: "BGPPeer", name, ...this.options.peer(name) };
     const event = why.code === "accept.limit" ? "routeLimitReached" : "routesNotInstalled";

@@ -9,10 +9,13 @@ import type { InterfaceState } from "#core/speaker/mod.ts";
 import { PacketSocket, SystemError, sendFrame, udpPortFilter, waitingFrames } from "#io/mod.ts";
 
 const etherTypeIpv4 = 0x0800;
-/** In one turn, so that a flood does not block the thread. */
+/** At most this many frames are read at once, so that a flood does not block the thread. */
 const framesMax = 512;
 
-/** DHCP on one interface. It is a packet socket, because the node's own DHCP client may have port 68. */
+/**
+ * Sends and receives DHCP messages on one interface. It uses a packet socket, because the node's own DHCP client may
+ * have port 68.
+ */
 export class DhcpLink {
   readonly #socket: PacketSocket;
 
@@ -31,7 +34,7 @@ export class DhcpLink {
     if (errno !== 0) throw new SystemError(`send on ${this.on.name}`, "send", errno);
   }
 
-  /** The replies since the last call, to any client. */
+  /** Yields the replies that have arrived since the last call, for any client. */
   *replies(): Generator<DhcpReply> {
     for (const frame of waitingFrames(this.#socket, framesMax)) {
       const reply = decodeDhcpReply(frame);

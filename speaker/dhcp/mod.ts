@@ -30,7 +30,7 @@ export class DhcpPools {
     return [...this.#pools.values()].flatMap((clients) => clients.reports);
   }
 
-  /** Releases nothing: another speaker goes on with the leases. */
+  /** Stops the clients without releasing their DHCP leases, because another speaker continues to renew them. */
   stop(): void {
     for (const clients of this.#pools.values()) clients.stop();
   }

@@ -20,12 +20,15 @@ export interface DhcpOptions {
 
 /** The main thread cannot wait for a packet socket. It is open, and read at this rate, only while a reply is awaited. */
 const readEveryMs = 100;
-/** In one turn, so that a takeover of many leases does not overrun a small router. */
+/** At most this many requests are sent at once, so that a takeover of many leases does not overrun a small router. */
 const requestsMax = 10;
-/** Smaller differences between the two clocks are not passed on, so that an unchanged lease is reported unchanged. */
+/** Smaller changes of the offset between the two clocks are ignored, so that an unchanged lease is reported unchanged. */
 const clockStepMs = 5_000;
 
-/** The DHCP clients of one pool. */
+/**
+ * Runs the DHCP clients of one pool with `metallb.io/dhcp`. Each Service has its own client, with its own MAC address.
+ * The reports tell the controller each client's DHCP lease or problem.
+ */
 export class PoolClients {
   readonly #clients = new Map<Mac, DhcpClient>();
   readonly #nextTurn: Deadline;
@@ -44,7 +47,7 @@ export class PoolClients {
     return this.#reports;
   }
 
-  /** Without `records` the clients stay as they are. */
+  /** Sets the interface's name pattern and the clients that should run. Without `records`, the clients stay as they are. */
   set(pattern: string, records: DhcpRecords | undefined): void {
     this.#pattern = pattern;
     if (!records) return;

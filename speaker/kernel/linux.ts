@@ -1,4 +1,7 @@
-/** The only place where the speaker starts `nft`, `ip` and `conntrack`. */
+/*
+ * Reads and changes the node's nftables tables, routes and conntrack entries. This is the only file in which the
+ * speaker runs `nft`, `ip` and `conntrack`.
+ */
 import { networkInterfaces } from "node:os";
 import type { Clock } from "#clock/mod.ts";
 import { assert } from "#core/bytes/mod.ts";
@@ -41,7 +44,7 @@ import {
 } from "#io/mod.ts";
 import { ProbeSocket } from "./probes.ts";
 
-/** What the simulator puts in its place. */
+/** The interface of {@link LinuxKernel}, which the simulator also implements. */
 export type Kernel = Pick<LinuxKernel, keyof LinuxKernel>;
 
 const linkLocalOrLoopback = /^(fe[89ab].:|127\.|::1$)/;
@@ -52,7 +55,7 @@ const flowFlags = {
   replySource: "--reply-src",
   replyDestination: "--reply-dst",
 } as const;
-/** The BGP sessions wait meanwhile. */
+/** Conntrack entries are deleted in batches of this size, because the BGP sessions wait during a batch. */
 const deletionsAtOnce = 500;
 const ipFlags = { ipv4: "-4", ipv6: "-6" } as const;
 
@@ -64,7 +67,7 @@ export class LinuxKernel {
   readonly #watches: Partial<Record<"nftables" | "network", NetlinkWatch>> = {};
   /** The tables of the transaction whose messages are arriving. */
   readonly #touched = new Set<string>();
-  /** The table that our `nft` is changing, until a transaction has been put down to it. */
+  /** The table that our own `nft` is changing, until the kernel has reported that transaction. */
   #expected: TableName | undefined;
   readonly #sockets = new Map<string, NftablesSocket>();
   #probes: ProbeSocket | undefined;
@@ -93,7 +96,7 @@ export class LinuxKernel {
     return { ...found, sets: new Map(found.sets.entries().filter(([name]) => name !== listedSet)) };
   }
 
-  /** The table with only its sets that count, whose keys are addresses or marks. No program is started. */
+  /** Reads only the table's sets that have counters, whose keys are addresses or packet marks. No program is started. */
   async readCounters(name: TableName, table: NftTable): Promise<NftTable> {
     const sets = new Map<string, NftSet>();
     for (const [setName, set] of table.sets) {
@@ -148,7 +151,10 @@ export class LinuxKernel {
     };
   }
 
-  /** A dry run changes nothing. A command of `ip` that fails does not stop the others. */
+  /**
+   * Applies a transaction, or only checks it if `isDryRun` is set. A command of `ip` that fails does not stop the
+   * others.
+   */
   async apply(transaction: Transaction, isDryRun = false): Promise<void> {
     if ("family" in transaction) {
       await run(
@@ -174,7 +180,10 @@ export class LinuxKernel {
     }
   }
 
-  /** Whether the kernel knows the next hop's MAC. It is asked to find out, as it would for a packet. */
+  /**
+   * Whether the kernel knows the next hop's MAC address. The kernel is also told to resolve it, as it would for a
+   * packet.
+   */
   async isResolved({ address, interface: name }: NextHop): Promise<boolean> {
     const listed = await run(["ip", "-json", "neighbour", "show", "to", address, "dev", name, "nud", "all"]);
     const [{ state = [], lladdr } = {}]: { state?: string[]; lladdr?: string }[] = JSON.parse(listed || "[]");
@@ -184,7 +193,7 @@ export class LinuxKernel {
     return lladdr !== undefined;
   }
 
-  /** Open TCP connections and UDP flows to these addresses. */
+  /** Counts the open TCP connections and UDP flows to these addresses. */
   async countConnections(addresses: ReadonlySet<string>): Promise<number> {
     let count = 0;
     for (const family of Object.keys(ipFlags))
@@ -194,7 +203,7 @@ export class LinuxKernel {
     return count;
   }
 
-  /** Those that were given this source address. */
+  /** Counts the flows that SNAT has given this source address. */
   async countFlowsFrom(address: string): Promise<{ flows: number; answered: number }> {
     const counts = { flows: 0, answered: 0 };
     await eachFlow(["--family", familyOf(address), "--reply-dst", address], ({ isAnswered }) => {
@@ -204,10 +213,12 @@ export class LinuxKernel {
     return counts;
   }
 
+  /** Deletes the selected conntrack entries. */
   async forgetFlows(selections: readonly FlowSelection[]): Promise<void> {
     const lines: string[] = [];
     const flows: Flow[] = [];
-    // Each selection costs a walk through the whole table. A dead node has one for each address and Pod, so those share a walk.
+    // Each selection costs a walk through the whole table. A dead node causes one for each address and Pod, so those
+    // share a walk.
     const { toPods = [], others = [] } = Object.groupBy(
       selections,
       ({ protocol, destination, replySource, ...rest }) =>
@@ -239,7 +250,7 @@ export class LinuxKernel {
       await run(["conntrack", "--load-file", "-"], lines.map((line) => `--delete ${line}\n`).join(""));
   }
 
-  /** Returns the gateways whose probes came back. */
+  /** Sends path probes, and returns the gateways whose probes came back. */
   async probe(probes: readonly Probe[]): Promise<string[]> {
     this.#probes ??= new ProbeSocket(this.clock);
     return this.#probes.probe(probes);
@@ -273,7 +284,7 @@ export class LinuxKernel {
     }
   }
 
-  /** It ends with the first change and begins again with the next reading, so a flood of routes costs nothing. */
+  /** The watch ends with the first change and begins again with the next reading, so a flood of routes costs nothing. */
   #watchNetwork(): void {
     this.#watches.network ??= watchNetlink(
       "network",
@@ -286,7 +297,7 @@ export class LinuxKernel {
   }
 }
 
-/** Line by line, because the table may be too large to hold. */
+/** Reads the conntrack table line by line, because it may be too large to hold in memory. */
 async function eachFlow(filter: readonly string[], take: (flow: Flow) => void): Promise<void> {
   let rest = "";
   for await (const piece of outputOf(["conntrack", "--dump", ...filter])) {

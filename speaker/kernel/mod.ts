@@ -1,4 +1,7 @@
-/** The one driver of nftables, routing rules and routes. `core/kernel` has the data, and `core/speaker/part.ts` its sources. */
+/**
+ * The driver for nftables, routing rules and routes. The speaker's parts declare the state that they want, in the types
+ * of `core/kernel`.
+ */
 export { type Kernel, LinuxKernel } from "./linux.ts";
 export { Reconciler } from "./reconciler.ts";
 export { type KernelRequest, kernelAsker } from "./requests.ts";

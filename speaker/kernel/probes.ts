@@ -9,17 +9,21 @@ import {
   waitingFrames,
 } from "#io/mod.ts";
 
-/** The socket is read after each of these pauses. What came back waits there, however busy this thread is. */
+/** The socket is read after each of these pauses. Returned probes wait in its buffer, however busy this thread is. */
 const pausesMs = [2, 18, 230];
 
-/** Sends probes of paths, and collects them, on the loopback interface. `core/traffic/probe.ts` has their way. */
+/**
+ * Sends path probes, which test whether packets can be forwarded to another node, and collects those that return. Both
+ * happen on the loopback interface; nftables rules carry the probes to the other node and back
+ * (`core/traffic/probe.ts`).
+ */
 export class ProbeSocket {
   readonly #socket = new PacketSocket("lo", loopbackIndex, everyEtherType, sourcePortFilter(probePort));
   readonly #closed = new AbortController();
 
   constructor(private readonly clock: Clock) {}
 
-  /** Returns the gateways whose probes came back. One that cannot be sent counts as lost. */
+  /** Returns the gateways whose probes came back. A probe that cannot be sent counts as lost. */
   async probe(probes: readonly Probe[]): Promise<string[]> {
     const awaited = new Set(probes);
     for (const probe of probes) sendFrame(this.#socket, encodeProbe(probe));

@@ -1,8 +1,10 @@
 /*
- * Makes the kernel what core wants, one transaction at a time. What changes meanwhile goes into the next round.
+ * Brings the kernel's nftables tables and routes into the state that the speaker's core wants, one transaction at a
+ * time. Changes that arrive meanwhile go into the next pass.
  *
- * It reads an area when it first needs it, when the kernel tells of a change, and after a failure. In between it knows
- * the area from its own transactions. A failure never stops the speaker: it is reported, and tried again.
+ * An area is one nftables table, the routes, or the links. It is read when it is first needed, when the kernel reports
+ * a change, and after a failure. In between, the reconciler knows it from its own transactions. A failure never stops
+ * the speaker: it is reported, and the change is tried again.
  */
 import { type Clock, Deadline, escalateRejection, sleep } from "#clock/mod.ts";
 import {
@@ -20,13 +22,13 @@ import type { Logger } from "#io/mod.ts";
 import type { Kernel } from "./linux.ts";
 
 const retryMs = 5_000;
-/** News of changes leads to a reading at most this often: another program may make them without end. */
+/** Change notifications lead to a reading at most this often, because another program may cause them continuously. */
 const readEveryMs = 1_000;
 const unusable: NftTable = { ...noTable, isUnusable: true };
 
 interface Options {
   send(event: SpeakerEvent): void;
-  /** Something of ours had been changed there. */
+  /** Called when another program has changed the speaker's rules or routes in that area. */
   repairing(area: KernelArea): void;
   readonly log: Logger;
   readonly clock: Clock;
@@ -36,11 +38,14 @@ export class Reconciler {
   #order: KernelOrder = { wanted: {}, reads: [], revision: 0 };
   readonly #tables = new Map<TableName, NftTable>();
   #routing: KernelState = {};
-  /** The areas that need no reading now. Those that the kernel has told of, or that failed, need one soon. */
+  /** The areas that need no reading now. */
   readonly #known = new Set<KernelArea>();
+  /** The areas for which the kernel has reported a change. */
   readonly #noticed = new Set<KernelArea>();
+  /** The areas whose reading or change has failed. */
   readonly #failed = new Set<KernelArea>();
   #noticedAt: SteadyMs = -Infinity;
+  /** The optional nftables features that the kernel does not support. */
   readonly #lacking: string[] = [];
   readonly #stopped = new AbortController();
   readonly #next: Deadline;
@@ -70,7 +75,7 @@ export class Reconciler {
     this.#run();
   }
 
-  /** The last order is still carried out. */
+  /** Resolves when the last desired state has been applied. */
   async stop(): Promise<void> {
     this.#stopped.abort();
     try {
@@ -113,7 +118,7 @@ export class Reconciler {
     return new Set([...this.#order.reads, ...tables, ...(hasRoutes ? (["routes"] as const) : [])]);
   }
 
-  /** Returns those that core reads. */
+  /** Reads the areas whose content is unknown, and returns those that core has asked for. */
   async #readUnknown(): Promise<FoundAreas> {
     const found: [KernelArea, FoundAreas[KernelArea]][] = [];
     for (const area of this.#areas().difference(this.#known)) {
@@ -199,7 +204,7 @@ export class Reconciler {
     return errors;
   }
 
-  /** Whether the kernel lacks a feature of the table, and has the rest. */
+  /** Finds the table's optional features that the kernel lacks, by dry runs. Returns whether it has found a new one. */
   async #findLacking(name: TableName, table: NftTable): Promise<boolean> {
     const all = [...new Set(table.chains.values().flatMap(({ feature }) => (feature ? [feature] : [])))];
     const works = async (feature?: string): Promise<boolean> => {

@@ -9,18 +9,21 @@ export type KernelRequest = Extract<
   { do: "resolve-neighbours" | "probe-paths" | "forget-flows" }
 >;
 
-/** Core sends the next probes when it has the result. */
+/** The pause after path probes could not be sent. Without it, core would send the next ones at once. */
 const failedProbesPauseMs = 5_000;
 const forgetAttemptsMax = 3;
 const forgetPauseMs = 1_000;
 
-/** What the speaker asks of the kernel once, beside its wanted state. A failure stops nothing. */
+/**
+ * Returns the function that carries out one-time requests to the kernel: resolving next hops, sending path probes and
+ * deleting conntrack entries. Results are sent as events, and a failure never stops the speaker.
+ */
 export function kernelAsker(
   kernel: Kernel,
   send: (event: SpeakerEvent) => void,
   { log, clock, signal }: { log: Logger; clock: Clock; signal: AbortSignal },
 ): (request: KernelRequest) => Promise<void> {
-  // One at a time: each walks the whole conntrack table, and a later one may reverse an earlier one.
+  // Deletions run one at a time, because each walks the whole conntrack table, and their order matters.
   let forgetting = Promise.resolve();
   const forget = async (flows: readonly FlowSelection[]): Promise<void> => {
     for (let attempt = 0; attempt < forgetAttemptsMax && !signal.aborted; attempt++)

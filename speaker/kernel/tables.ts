@@ -3,6 +3,7 @@ import { type IpAddress, parsePrefix, prefixContains } from "#core/net/mod.ts";
 import type { KernelTables } from "#core/speaker/mod.ts";
 import { neighbourMacs, withLastResult } from "#io/mod.ts";
 
+/** Lets the speaker's core look up the kernel's neighbour table and the node's subnets. */
 export const kernelTables: KernelTables = { neighbourMacs, isConnected };
 
 const interfaces = withLastResult(networkInterfaces, {});

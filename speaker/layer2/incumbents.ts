@@ -2,7 +2,10 @@ import type { Informer, ServiceL2StatusView } from "#k8s/mod.ts";
 
 type Listener = (service: string, node: string | undefined) => void;
 
-/** The last announcer of each Service, from the ServiceL2Status objects of all nodes. */
+/**
+ * Tracks the incumbent of each Service: the node that announced it last, according to the ServiceL2Status objects of
+ * all nodes.
+ */
 export class Incumbents<View extends ServiceL2StatusView> {
   /** Most Services have one object, so there is a list only for several. */
   readonly #byService = new Map<string, View | View[]>();
@@ -18,7 +21,7 @@ export class Incumbents<View extends ServiceL2StatusView> {
     });
   }
 
-  /** Calls back with the Service and its last announcer for the known ones, and after each change. */
+  /** Calls the listener at once for each known Service and its incumbent, and again after each change. */
   onChange(listener: Listener): void {
     this.#listeners.push(listener);
     for (const [service, objects] of this.#byService) listener(service, incumbentOf(objects));

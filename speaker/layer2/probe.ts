@@ -26,7 +26,7 @@ import type { ProbeAnswer } from "#server/speaker/mod.ts";
 
 const requestsMax = 3;
 const requestEveryMs = 400;
-/** Time after the first answer for other hosts with the same address. */
+/** How long to wait after the first answer for other hosts with the same address. */
 const othersMs = 200;
 const limitMs = 2_000;
 const scannedMax = 64;
@@ -63,9 +63,10 @@ const requestForm = `{"kind": "arp" or "ndp", "address": "192.0.2.1", "interface
 const familyOf = { arp: "ipv4", ndp: "ipv6", tcp: undefined } as const;
 
 /**
- * Finds out which host has an address of a pool (ARP or NDP), or whether one of its TCP ports accepts connections, as
- * seen from this node. A scan finds out which of a few addresses of the node's own subnet are in use. One probe at a
- * time, with at most three requests for an address within two seconds.
+ * Runs the network diagnostics that the console asks of this node. It finds out which host has an address of a pool
+ * (ARP or NDP), or whether one of its TCP ports accepts connections. A scan finds out which of a few addresses in the
+ * node's own subnet are in use. It runs one probe at a time, with at most three requests for an address within two
+ * seconds.
  */
 export class Prober {
   #isBusy = false;

@@ -71,7 +71,7 @@ export class L2Statuses {
     });
   }
 
-  /** All Services were set once: deletes outdated objects from an earlier run of this speaker. */
+  /** Deletes outdated objects from an earlier run of this speaker. Call it when every Service has been set once. */
   start(): void {
     this.#written?.deleteUnwanted();
   }
@@ -83,8 +83,9 @@ export class L2Statuses {
 }
 
 /**
- * The existing object stays while this node starts to announce, or while another takes over. So the other speakers
- * always know the last announcer.
+ * Returns the ServiceL2Status that this node should have for a Service, or undefined for none. "keep" leaves the
+ * existing object while this node starts to announce or another takes over, so that the other speakers always know the
+ * last announcer.
  */
 export function wantedStatus(
   service: string,

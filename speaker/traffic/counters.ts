@@ -13,19 +13,22 @@ const readEveryMs = 15_000;
 const readEveryMsPerAddress = 10;
 /** A scrape gets figures of at most this age. */
 const freshMs = 1_000;
-/** A drained node is in use for this long after the last packet that a router sent to it. */
+/** A drained node counts as in use for this long after the last packet that a router sent to it. */
 const routedWithinMs = 15_000;
 
-/** What the kernel has counted. Figures that cannot be read stay as they are. */
+/**
+ * Reads the kernel's counters regularly: the traffic of each Service address, the flows of egress, and the connections
+ * that a drained node still serves. Figures that cannot be read keep their last value.
+ */
 export class Counters {
   traffic: AddressTraffic[] = [];
   readAt: WallMs | undefined;
-  /** Those that the node still serves, if it is drained. */
+  /** The number of connections that the node still serves, if it is being drained. */
   connections: number | undefined;
   #reading: Promise<void> | undefined;
   #flowsCountedAt: SteadyMs = -Infinity;
   #triedAt: SteadyMs = -Infinity;
-  /** While drained, by address: its count of packets, and when that last grew. */
+  /** While the node is being drained, the packet count of each address, and when it last grew. */
   readonly #received = new Map<string, { packets: number; grewAt: SteadyMs }>();
   /** The kernel has no counters for these addresses, so only conntrack can tell whether they are in use. */
   #uncounted: ReadonlySet<string> = new Set();
@@ -37,7 +40,7 @@ export class Counters {
     private readonly send: (event: SpeakerEvent) => void,
   ) {}
 
-  /** Until the speaker stops. */
+  /** Runs until the speaker stops. */
   async run(): Promise<void> {
     const { clock, signal, version } = this.options;
     for (; !signal.aborted; await sleep(clock, checkEveryMs, signal)) {
@@ -85,7 +88,7 @@ export class Counters {
     this.#uncounted = new Set(tables.filter(lacksCounters).flatMap(addressesIn));
     if (this.#uncounted.size > 0) return;
     this.send({ type: "checks-counted", count: tables.reduce((sum, table) => sum + checksIn(table), 0) });
-    // Unchanged counters are news too: the traffic has ended.
+    // Unchanged counters are reported too, because they show that the traffic has ended.
     this.traffic = tables.flatMap(trafficIn).sort((a, b) => compareNames(a.address, b.address));
     this.readAt = this.options.clock.now();
     this.options.version.refresh(0);

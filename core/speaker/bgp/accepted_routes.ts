@@ -1,3 +1,7 @@
+/*
+ * The part "accepted-routes" of the speaker. It installs in the kernel the routes that BGP peers send to this node, as
+ * far as `metallb.io/accept-routes` allows them, and reports which routes were installed or refused.
+ */
 import { type ClusterNetworks, type PeerImport, planRoutes, type RoutePlan } from "#core/bgp/accepted/mod.ts";
 import type { AcceptedState, SpeakerState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
@@ -9,7 +13,7 @@ import type { KernelArea } from "../events.ts";
 import { clusterIpBlocksOf } from "../known_service.ts";
 import { type Inputs, kernelStatus, optionalPart, type ViewOf, type Yields } from "../part.ts";
 
-/** For each peer, of the installed routes and of the refused ones. */
+/** The report lists at most this many installed routes for each peer, and as many refused ones. */
 const listedMax = 50;
 
 const inputs = {
@@ -27,7 +31,6 @@ export const acceptedRoutesPart = optionalPart({
   create: () => new AcceptedRoutes(),
 });
 
-/** The routes that the node's BGPPeers may give it (`metallb.io/accept-routes`). */
 class AcceptedRoutes {
   kernelReads: readonly KernelArea[] = [];
   #decideAt: SteadyMs = Infinity;
@@ -51,7 +54,7 @@ class AcceptedRoutes {
     return this.#decideAt;
   }
 
-  /** The routes of peers without graceful restart end with their sessions. */
+  /** Returns the routes that stay after shutdown. Those of peers without graceful restart end with their sessions. */
   leftBehind(): KernelState | undefined {
     return this.#planWith && this.#stateOf(this.#planWith(this.#peers.filter(({ restartMs }) => restartMs)));
   }

@@ -1,3 +1,7 @@
+/*
+ * The part "bgp" of the speaker. It tells the BGP driver which peers to connect to and which routes to send. It records
+ * which routers have been sent each route, and turns that into status objects and Kubernetes events.
+ */
 import { BgpRecords } from "#core/bgp/routes/mod.ts";
 import { isDraining, peersOf, type ReportTables } from "#core/cluster/mod.ts";
 import type { BgpPeer } from "#core/config/mod.ts";
@@ -21,7 +25,6 @@ export const bgpPart = essentialPart({
   create: ({ settings }) => new BgpAnnouncer(settings),
 });
 
-/** Gives the sessions their peers and routes, and records which routers were sent each route. */
 class BgpAnnouncer {
   #isDraining = false;
   #peers: readonly BgpPeer[] = [];
@@ -51,7 +54,7 @@ class BgpAnnouncer {
     return this.records.tables;
   }
 
-  /** The driver reports the sessions. */
+  /** The sessions are included although the driver reports them, so that their changes wake the readers of the state. */
   news(): unknown {
     return [this.records.revision, this.#sessions?.sessions];
   }
@@ -63,7 +66,8 @@ class BgpAnnouncer {
   *decide({ changed, settings, nodes, nodeFacts, config, decision, now }: AnnouncerView): Yields {
     this.records.tick(now);
     const node = nodes.get(settings.nodeName) ?? { name: settings.nodeName, labels: {}, annotations: {} };
-    // Only a round through all nodes finds the connections that a router has moved. Without one, a cordon moves none.
+    // Only a search through all nodes finds the connections that a router has moved to another node. If the cluster is
+    // too large for that search, a cordon does not drain the node.
     const own =
       nodeFacts.length <= roundNodesMax ? nodeFacts.find(({ name }) => name === node.name) : undefined;
     const wasDraining = this.#isDraining;

@@ -1,3 +1,8 @@
+/*
+ * The part "bfd" of the speaker. It chooses the BGP peers that get a BFD session, and reports the sessions' states to
+ * BGP. The worker thread runs the sessions. BGP does not wait for them to come up, but goes down with them (RFC 5882
+ * §3.2, §4.2).
+ */
 import type { BfdSessionRow, SpeakerState } from "#core/cluster/mod.ts";
 import type { BfdProfile, BgpPeer } from "#core/config/mod.ts";
 import { formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
@@ -11,12 +16,8 @@ type BfdView = ViewOf<typeof inputs>;
 
 export const bfdPart = essentialPart({ inputs, create: () => new BfdPeers() });
 
-/**
- * Chooses the BGP peers that BFD watches, and reports BFD's state to BGP. The data plane runs the sessions. BGP does
- * not wait for them to come up, but goes down with them (RFC 5882 §3.2, §4.2).
- */
 class BfdPeers {
-  /** By key. Without `status` the data plane has not reported it yet. */
+  /** The sessions by key. `status` is absent until the data plane has reported it. */
   #sessions = new Map<string, WantedSession & { status?: BfdSessionStatus }>();
 
   readonly handles: Handlers<BfdView> = {
@@ -55,7 +56,7 @@ class BfdPeers {
     }
   }
 
-  /** In the order of the BGPPeers, without sessions that have not been reported yet. */
+  /** Lists the sessions in the order of the BGPPeers, except those that have not been reported yet. */
   list(): BfdSessionRow[] {
     return [...this.#sessions.values()].flatMap(({ settings, peers, status }) => {
       if (!status) return [];

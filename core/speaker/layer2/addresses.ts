@@ -5,19 +5,19 @@ import type { Moment, SteadyMs } from "#core/time/mod.ts";
 /** All that a speaker knows about one address at layer 2. */
 export interface KnownAddress {
   readonly address: string;
-  /** This node's place in its election; undefined if no Service uses it. */
+  /** This node's result in the address's election, or undefined if no Service uses the address. */
   entry: Layer2Entry | undefined;
-  /** A node has announced it since a Service got it. All others are probed for. */
+  /** Some node has announced the address since a Service got it. Otherwise ARP probes are sent first. */
   wasAnnounced: boolean;
-  /** When this node lost its election. It tracks the winner for a while, to hand over to the right node. */
+  /** When this node lost the election. It tracks the winner for a while, to hand the address over to the right node. */
   givenUpAtMs: SteadyMs | undefined;
-  /** Since when it has no announcer, epoch ms, and the last one. */
+  /** If the address has no announcing node: the last one, and since when. */
   lost: { readonly from?: string; readonly at: Moment } | undefined;
-  /** Set while this node announces it, should do so, or recently did. */
+  /** The state of the announcement, while this node announces the address, should do so, or recently did. */
   record: Layer2Address | undefined;
 }
 
-/** The record of each address of the cluster's Services. */
+/** The layer 2 records of the addresses of all Services. */
 export class KnownAddresses {
   readonly #known = new Map<string, KnownAddress>();
 

@@ -1,3 +1,8 @@
+/*
+ * The part "layer2" of the speaker. It feeds the election results and the events of the data plane (the thread that
+ * answers ARP and NDP) into the state of each address. It turns the resulting changes into commands for the data plane,
+ * ServiceL2Status objects and Kubernetes events.
+ */
 import type { AddressChange, ReportTables, SpeakerState } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
 import {
@@ -20,7 +25,7 @@ import { SpeakerMacs } from "./speaker_macs.ts";
 
 type AddressEvent = readonly [address: string, event: Layer2Event];
 
-/** The times of events have whole seconds, and this node's event must be newer than the other node's. */
+/** The timestamps of Kubernetes events have whole seconds, and this node's event must be newer than the other node's. */
 const eventStepMs = 1_000;
 /** fe80::/10 (RFC 4291 §2.4): announcements over IPv6 come from such an address. */
 const linkLocalText = /^fe[89ab][0-9a-f]:/;
@@ -38,31 +43,27 @@ export const layer2Part = essentialPart({
   create: ({ settings, announcements }) => new Layer2Announcer(settings, announcements.addresses),
 });
 
-/**
- * Feeds the results of elections and the events of the data plane to the records of this node's addresses, and turns
- * their changes into actions.
- */
 class Layer2Announcer {
   readonly records: Layer2Records;
   readonly #node: string;
-  /** Failures of other speakers: those that the data plane reported, and those that the election has taken into account. */
+  /** The number of failures of other speakers that the data plane has reported, and that the election has considered. */
   #lossesReported = 0;
   #lossesDecided = 0;
-  /** Failed speakers whose addresses were not yet searched for those without a successor. */
+  /** The failed speakers that have yet to be checked for addresses that no other node can announce. */
   readonly #lostNodes = new Set<string>();
-  /** Those that were searched. */
+  /** The failed speakers that have been checked. */
   readonly #absentNodes = new Set<string>();
-  /** The last orders. */
+  /** The addresses that the data plane was last told to answer for. */
   #orders: OwnedAddress[] = [];
-  /** Changes that went to the history. */
+  /** The number of changes that went to the history. */
   #recorded = 0;
-  /** Handovers end one by one, even thousands at once; the data plane gets one order for all of them. */
+  /** Handovers end one by one, even if there are thousands. The data plane gets one command for all of them. */
   #areOrdersChanged = false;
   /** Services for which a `nodeAssigned` event was written. */
   readonly #assigned = new Set<string>();
-  /** Those of them that another node has announced since, as during a short outage of this one. */
+  /** The assigned Services that another node has announced since, for example during a short outage of this one. */
   readonly #displaced = new Set<string>();
-  /** Those that are back, and when their `nodeAssigned` is written again. */
+  /** The displaced Services that are back. Their `nodeAssigned` event is written again at `#reassignAt`. */
   readonly #regained = new Set<string>();
   #reassignAt: SteadyMs = Infinity;
   readonly #macs = new SpeakerMacs();
@@ -89,13 +90,13 @@ class Layer2Announcer {
       const { macs = [] } = view.reported.last(node) ?? {};
       return this.#macs.set(node, macs) ? this.#macsChanged(view) : [];
     },
-    // The data plane may have taken over from it already.
+    // The data plane may already have taken over the addresses of that node.
     member: ({ node, state, isAnswering }) => {
       if (state === "alive" || isAnswering) return;
       this.#lossesReported++;
       this.#lostNodes.add(node);
     },
-    // A node that was cut off learns only so that it was replaced.
+    // This is the only way in which a node that was isolated learns that another node replaced it.
     incumbent: ({ service, node }, { now }) => {
       if (node === undefined || !this.#assigned.has(service)) return;
       if (node !== this.#node) this.#displaced.add(service);
@@ -147,7 +148,7 @@ class Layer2Announcer {
   }
 
   *#decided(changes: readonly Layer2Change[], view: Layer2View): Yields {
-    // Even the same orders make the data plane drop what it took over in vain.
+    // Even an unchanged command makes the data plane drop the addresses that it took over needlessly.
     this.#areOrdersChanged ||= this.#lossesReported > this.#lossesDecided;
     this.#lossesDecided = this.#lossesReported;
     const events = changes.flatMap((change) => this.#eventsOf(change, view));
@@ -189,7 +190,7 @@ class Layer2Announcer {
       yield { do: "report-conflict", services: record.services, conflict: shownConflict(conflict) };
   }
 
-  /** It announces again the addresses that only it can announce. */
+  /** A speaker that has returned announces again the addresses that only it can announce. */
   #speakerBack(node: string): void {
     this.#absentNodes.delete(node);
     for (const known of this.addresses.values()) if (known.lost?.from === node) known.lost = undefined;
@@ -254,7 +255,7 @@ class Layer2Announcer {
   #confirmation(event: EventOf<"taken" | "announced" | "released">): Layer2Event {
     if (event.type === "announced") return { type: "sent", on: event.interfaces, at: event.at };
     const { entry, record } = this.addresses.get(event.address) ?? {};
-    // The handover may have got another target while the event was under way; no second event would follow.
+    // The handover may have got another target while the event was under way, and no second event would follow.
     if (event.type === "released") return { type: "released", to: record?.to ?? event.to };
     const {
       services = [],
@@ -286,7 +287,7 @@ class Layer2Announcer {
     this.#lostNodes.clear();
   }
 
-  /** Addresses that only the failed node could announce: no other node takes them over, or would report the loss. */
+  /** Records the loss of the addresses that only the failed node could announce, because no node will take them over. */
   *#orphansOf(from: string, view: Layer2View): Yields {
     const { now } = view;
     this.#absentNodes.add(from);
@@ -309,7 +310,10 @@ class Layer2Announcer {
     yield* this.#report(this.records.apply(events, view.now), view);
   }
 
-  /** For an address that is held, the data plane goes on as before: with nothing, as a stand-in, or with its own answers. */
+  /**
+   * Tells the data plane which addresses to answer for. An address that waits for its forwarding rules stays as it was:
+   * unanswered, answered on behalf of another node, or answered for this node.
+   */
   #order({ held }: Layer2View): SpeakerAction {
     const before = new Map(held.size > 0 ? this.#orders.map((order) => [order.address, order]) : []);
     const orders = this.records.orders();
@@ -353,7 +357,7 @@ function isWithoutInterface({ code }: Reason): boolean {
   return code === "state.no-interface" || code === "state.no-such-interface";
 }
 
-/** The node is alive and takes part in handovers. A speaker that starts has nothing to hand over. */
+/** Whether the node is alive and takes part in handovers. A speaker that is starting has nothing to hand over. */
 function canTake(node: string, { members, phase }: Layer2View): boolean {
   return phase !== "starting" && members.isAlive(node) && members.isCapable(node);
 }

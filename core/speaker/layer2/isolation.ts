@@ -1,6 +1,9 @@
 /*
- * Tells the data plane that this node reaches no other, so that it gives way (core/l2/giving_way.ts). Of two such nodes the
- * working one should stay. ARP cannot tell which that is, because it needs no route, so the gateway is asked by TCP.
+ * The part "isolation" of the speaker. It tells the data plane when this node reaches no other node. The data plane
+ * then stops answering ARP and NDP for an address if another speaker answers for it (core/l2/giving_way.ts).
+ *
+ * If two nodes cannot reach each other, the one that still works should keep the addresses. ARP cannot tell which one
+ * that is, because it needs no route. This part therefore connects to the default gateway by TCP.
  */
 import { isEqual } from "#core/equal/mod.ts";
 import type { Isolation } from "#core/l2/mod.ts";
@@ -9,9 +12,9 @@ import type { SteadyMs } from "#core/time/mod.ts";
 import { log } from "../events.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 
-/** No node can have this name. */
+/** The gateway is asked like a node, under a name that no node can have. */
 const gatewayName = "default gateway";
-/** A refusal is an answer too. A firewall that drops closed ports mostly has one of these open to its LAN. */
+/** A refused connection is an answer too. A firewall that drops packets to closed ports usually has one of these open. */
 const gatewayPorts = [53, 443];
 const askEveryMs = 5_000;
 const answerWithinMs = 500;
@@ -59,7 +62,7 @@ class IsolationCheck {
     if (this.#askedAt === undefined || now >= this.#askedAt + askEveryMs) {
       this.#askedAt = now;
       this.#hasAnswer = false;
-      // With a TTL of 1 no tunnel leads there.
+      // A TTL of 1 keeps the packet from reaching the gateway through a tunnel.
       const targets = askedGateways(view).flatMap((address) =>
         gatewayPorts.map((port) => ({ address, port, ttl: 1 })),
       );

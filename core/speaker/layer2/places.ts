@@ -1,3 +1,18 @@
+/*
+ * Tracks this node's rank in the layer 2 election of every address. The first node announces the address, and the
+ * second is its backup node. Services that share an address form a group, which is elected together.
+ *
+ * A speaker cannot repeat 10,000 elections after each change, so it remembers its rank in each, and finds those that a
+ * change can affect. The function `elect` decides; this file only chooses when to call it.
+ *
+ * - A change of a Service affects its group.
+ * - A node that gets worse affects the groups in which it is this node's backup, or one of the two nodes before it.
+ * - A node that gets better also affects the groups in which it overtakes this node or its backup.
+ * - Services with several addresses depend on all nodes. Bounded spread, which limits how many addresses a node gets,
+ *   depends on all nodes and all groups.
+ * - A stand-in, which answers for a node whose speaker restarts, needs the winner of every group. Any change of a node
+ *   then affects them all.
+ */
 import type { AddressGroup, AddressGroups, AnnouncedService, NodeFacts } from "#core/cluster/mod.ts";
 import { electionMoments, sharedLinks } from "#core/cluster/mod.ts";
 import type { L2Advertisement } from "#core/config/mod.ts";
@@ -17,23 +32,13 @@ import { type Moment, momentAt, type SteadyMs, type WallMs } from "#core/time/mo
 import type { SkippedServices } from "../skipped_services.ts";
 import type { KnownAddress, KnownAddresses } from "./addresses.ts";
 
-/*
- * A speaker cannot repeat 10,000 elections after each change, so it keeps its place in each and finds those that a
- * change can affect. `elect` decides; this file only chooses when to call it.
- *
- * - A change of a Service affects its group.
- * - A node that gets worse affects the groups in which it is this node's backup, or one of the two nodes before it.
- * - A node that gets better also affects the groups in which it overtakes this node or its backup.
- * - Bounded spread and Services with several addresses depend on all nodes, and bounded spread on all groups.
- * - A node that stands in for another needs the winner of every group, so any change of a node affects them all.
- */
 
 const backupsMax = 32;
 /** How long the winner of a lost election is tracked. A handover takes 10 s at most, and starts again with a new winner. */
 const trackedMs = 30_000;
-/** If the two clocks part by more between two decisions, the wall clock was set. */
+/** If the wall clock and the steady clock diverge by more than this between two decisions, the wall clock was set. */
 const clockStepMs = 500;
-/** Most entries have none, and share this list. */
+/** Most entries have no interfaces, and share this list. */
 const noInterfaces: readonly string[] = [];
 
 /** What the elections need to know about Services. */
@@ -42,11 +47,11 @@ export interface ServiceSource {
   readonly skipped: SkippedServices;
   announced(service: string): AnnouncedService | undefined;
   incumbentOf(service: string): string | undefined;
-  /** Whether it is not proven yet that this node serves the Service. */
+  /** Whether this node still waits for its service proxy to serve the Service's new local endpoint. */
   isUnproven(service: string): boolean;
 }
 
-/** This node's place in every layer 2 election. {@link tick} finds the groups to decide, {@link decide} decides them. */
+/** This node's rank in every layer 2 election. {@link tick} finds the groups to decide, and {@link decide} decides them. */
 export class Layer2Places {
   readonly #node: string;
   readonly #services: ServiceSource;
@@ -58,11 +63,12 @@ export class Layer2Places {
   #advertisements: readonly L2Advertisement[] = [];
   #electorate = new Electorate({ nodes: [], ignoreExcludeLabel: false });
   #now: Moment = { wallMs: 0, steadyMs: 0 };
-  /** As of the last decision. */
+  /** The nodes and the time at the last decision. */
   #previous = { electorate: this.#electorate, nowMs: 0 };
   #spread: ReadonlyMap<string, SpreadPlace> = new Map();
-  /** Since the last decision: the nodes that changed, and whether nodes or advertisements were set. */
+  /** The nodes that have changed since the last decision. */
   readonly #changed = new Set<string>();
+  /** Whether the nodes or the advertisements were set since the last decision. */
   #isRefreshed = false;
   /** The node that this one stands in for, with the links between them. */
   #absent: { node: string; links: ReturnType<typeof sharedLinks> } | undefined;
@@ -130,7 +136,7 @@ export class Layer2Places {
     return momentAt(this.#deadlines.next ?? Infinity, this.#now).steadyMs;
   }
 
-  /** Called before a decision: returns the Services whose place depends on changed nodes or on the time. */
+  /** Returns the Services whose rank depends on changed nodes or on the time. Call it before each decision. */
   tick(now: Moment): { isEverything: boolean; touched: ReadonlySet<string> } {
     const { wallMs, steadyMs } = now;
     const setByMs = wallMs - this.#now.wallMs - (steadyMs - this.#now.steadyMs);
@@ -139,7 +145,7 @@ export class Layer2Places {
     if (this.#electorate.areExtrasInForce)
       for (const { name } of this.#deadlines.take(wallMs)) this.#changed.add(name);
     if (this.#isRefreshed || isSet) this.#deadlines.set(this.#electorate.nodes, this.#advertisements, wallMs);
-    // The kept results have times of the wall clock as it was.
+    // The stored results contain times of the wall clock before it was set.
     let isEverything = isSet;
     const touched = new Set<string>();
     for (const name of this.#changed) {
@@ -175,7 +181,7 @@ export class Layer2Places {
     return { layer2: changes, areBackupsChanged: this.#decided.backupsVersion !== backupsVersion };
   }
 
-  /** The groups of the Services, and those that bounded spread moves because of them; by their first address. */
+  /** Returns the groups of the Services, and those that bounded spread moves because of them, by their first address. */
   #groupsToDecide(services: Iterable<string>): Map<string, [AddressGroup, ElectionGroup]> {
     const open = new Map<string, [AddressGroup, ElectionGroup]>();
     let isSpreadTouched = this.#isRefreshed || this.#changed.size > 0;
@@ -228,13 +234,13 @@ export class Layer2Places {
     return elect(group, electorate, nowMs, this.#spread.get(group.firstAddress));
   }
 
-  /** Adds its changes to the list. */
+  /** Elects a group, and appends the results that have changed to `changes`. */
   #decideGroup(group: AddressGroup, electionGroup: ElectionGroup, changes: Layer2Change[]): void {
     const isUnproven = group.services.some((service) => this.#services.isUnproven(service));
     const parts = this.#elect(electionGroup).map((election) => {
       let place = election.placeOf(this.#node);
-      // Such a node takes no part: the others already count on it, and the old announcer answers until this node does.
-      // Bounded spread includes it, so that all nodes get the same result.
+      // A node that waits for its proxy does not announce yet. The others already regard it as the winner, and the old
+      // announcer answers until this node does. Bounded spread includes it, so that all nodes get the same result.
       if (isUnproven && place.place !== "none")
         place = { place: "none", why: reason("announce.serving-unproven", { node: this.#node }) };
       for (const address of election.addresses) {
@@ -277,7 +283,10 @@ export class Layer2Places {
     return { address, after, before: isFirst && wasFarBehind ? this.#withWinner(before, result) : before };
   }
 
-  /** On each link, the first of the absent node's interfaces that the advertisements allow. */
+  /**
+   * If the winner is the node that this one stands in for, returns its MAC address on each link: that of the first
+   * interface that the advertisements allow.
+   */
   #standInFor(election: Layer2Election): StandingIn | undefined {
     if (!this.#absent || election.winner !== this.#absent.node) return undefined;
     const { node, links } = this.#absent;
@@ -338,7 +347,7 @@ export class Layer2Places {
     return { ...before, winner: others.find((each) => each !== undefined && each !== this.#node) };
   }
 
-  /** The Services of groups in which a change of the other node may change this node's place. */
+  /** Yields the Services of the groups in which a change of the named node may change this node's rank. */
   *#touchedBy(name: string): Generator<string> {
     for (const { group } of this.#decided.dependingOn(name)) yield* group.services;
     for (const { group } of this.#decided.split) yield* group.services;
@@ -351,7 +360,7 @@ export class Layer2Places {
   }
 }
 
-/** This node's place in one election. */
+/** This node's rank in one election. */
 interface Result {
   readonly group: AddressGroup;
   readonly election: Layer2Election;
@@ -376,9 +385,9 @@ function sameEntry(a: Layer2Entry, b: Layer2Entry): boolean {
 /** The result for a group. */
 interface DecidedGroup {
   readonly group: AddressGroup;
-  /** In its first election. */
+  /** This node's rank in the group's first election. */
   readonly place: Place;
-  /** Set if it has several elections, which depend on every node. */
+  /** The results of all elections, if the group has several. These depend on every node. */
   readonly parts: readonly { readonly place: Place; readonly addresses: readonly string[] }[] | undefined;
   /** Kept only with bounded spread, where a change of any group can move this one. */
   readonly spreadGroup: ElectionGroup | undefined;
@@ -386,13 +395,14 @@ interface DecidedGroup {
 
 /**
  * The decided groups, indexed by the nodes that the result depends on. If two nodes come before this one, only a change
- * of these two can improve its place, so a node that fails or returns affects few groups.
+ * of these two can improve its rank, so a node that fails or returns affects few groups.
  */
 class DecidedGroups {
   readonly #byService = new Map<string, DecidedGroup>();
   readonly #byNode = new Map<string, Set<DecidedGroup>>();
   /** The groups in which this node is first or second: any node that improves can change these. */
   readonly near = new Set<DecidedGroup>();
+  /** The groups with several elections. */
   readonly split = new Set<DecidedGroup>();
   /** Incremented with every change of {@link addressesByBackup}. */
   backupsVersion = 0;

@@ -1,3 +1,7 @@
+/*
+ * Stores the layer 2 state of each address that this node announces, and derives from it what the data plane should
+ * answer for and what the speaker reports. The state machine itself is in core/l2/announcement.
+ */
 import type {
   AddressChange,
   AddressRecord,
@@ -16,16 +20,17 @@ import { type KnownAddress, KnownAddresses } from "./addresses.ts";
 
 type Announcement = SpeakerState["announcements"][number];
 
-/** The result of some events. */
+/** The effect of some events on the records. */
 export interface Layer2Outcome {
-  /** {@link Layer2Records.orders} changed. */
+  /** Whether the result of {@link Layer2Records.orders} has changed. */
   readonly areOrdersChanged: boolean;
-  /** For the history. */
+  /** The changes that belong in the history. */
   readonly changes: readonly AddressChange[];
   /** Changed records, before and after. */
   readonly updates: readonly Layer2Update[];
 }
 
+/** The record of an address before and after a change. */
 export interface Layer2Update {
   readonly address: string;
   readonly before: Layer2Address | undefined;
@@ -34,13 +39,13 @@ export interface Layer2Update {
 
 const noOutcome: Layer2Outcome = { areOrdersChanged: false, changes: [], updates: [] };
 
-/** The state of this node's addresses at layer 2. Takes events and returns the resulting orders and changes. */
+/** The state of this node's addresses at layer 2. Its methods take events, and return what has changed. */
 export class Layer2Records {
   readonly #addresses: KnownAddresses;
-  /** By address, the newest last. */
+  /** The records by address, the newest last. */
   readonly #records = new Table<Layer2Address>(Object.is);
   readonly #counters = new Table<AddressCounters>(neverSame);
-  /** Their addresses by Service. A row also changes with the state of one of these. */
+  /** The addresses of each Service. A row also changes with the state of one of these addresses. */
   readonly #byService = new Table<readonly string[]>(neverSame);
   readonly #rows = this.#derive(rowOf);
   readonly #announcements = this.#derive((record) =>
@@ -57,7 +62,7 @@ export class Layer2Records {
     ["addresses", this.#rows],
     ["announcements", this.#announcements],
   ];
-  /** At or before the earliest deadline; stored because it is read after each event. */
+  /** A time at or before the earliest deadline. It is stored, because it is read after each event. */
   #nextDeadline: SteadyMs = Infinity;
   #situation: Omit<Parameters<typeof transition>[2], "now">;
 
@@ -145,7 +150,7 @@ export class Layer2Records {
     }
   }
 
-  /** Call it at {@link nextDeadline}. */
+  /** Applies the changes that depend on time. Call it at {@link nextDeadline}. */
   tick(now: Moment): Layer2Outcome {
     const outcome = this.#recheck((record) => nextDeadline(record) <= now.steadyMs, now);
     this.#nextDeadline = this.values().reduce(

@@ -1,19 +1,23 @@
 import { isEqual } from "#core/equal/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 
-/** Longer than a node needs to give way, or to be in the ring again. */
+/** How long a failed speaker may keep answering. A node needs less to stop answering, or to rejoin the heartbeat ring. */
 const patienceMs = 20_000;
 
 /**
- * The MACs whose frames are no conflict: two speakers may answer for a moment. A speaker that counts as failed and keeps
- * answering is like any other host. Each method returns whether {@link excused} has changed.
+ * Tracks the MAC addresses of the other speakers. Their ARP and NDP frames are not reported as address conflicts,
+ * because two speakers may answer for a moment during a move. A speaker that counts as failed but keeps answering is
+ * treated like any other host. Each method that returns a boolean says whether the result of {@link excused} has
+ * changed.
  */
 export class SpeakerMacs {
   readonly #macs = new Map<string, readonly string[]>();
-  /** By failed speaker and address: its first claim. */
+  /** For each failed speaker and address, when it first claimed the address. */
   readonly #claims = new Map<string, Map<string, SteadyMs>>();
+  /** The failed speakers that have kept answering for too long. */
   readonly #rivals = new Set<string>();
 
+  /** Returns the MAC addresses whose frames are not conflicts. */
   excused(): Set<string> {
     return new Set(this.#macs.entries().flatMap(([node, macs]) => (this.#rivals.has(node) ? [] : macs)));
   }
@@ -24,7 +28,7 @@ export class SpeakerMacs {
     return true;
   }
 
-  /** The MAC has claimed an address that this node announces. */
+  /** Records that the MAC address has claimed an IP address that this node announces. */
   claimed(mac: string, address: string, isAlive: (node: string) => boolean, now: SteadyMs): boolean {
     const [node] = this.#macs.entries().find(([, macs]) => macs.includes(mac)) ?? [];
     if (node === undefined || isAlive(node) || this.#rivals.has(node)) return false;
@@ -33,6 +37,7 @@ export class SpeakerMacs {
     return true;
   }
 
+  /** Forgets the claims of the speakers that are alive again. */
   excuseLiving(isAlive: (node: string) => boolean): boolean {
     const before = this.#rivals.size;
     for (const node of this.#claims.keys()) {

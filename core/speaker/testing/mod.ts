@@ -1,3 +1,6 @@
+/*
+ * Helpers for unit tests, which run a whole speaker, a single part or the announcements alone, without any driver.
+ */
 import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { Config } from "#core/config/mod.ts";
 import { type FeatureChange, Supervisor } from "#core/supervisor/mod.ts";
@@ -118,7 +121,7 @@ export class LonePart {
   }
 }
 
-/** The announcements by themselves. The test writes to their sources. */
+/** Runs the announcements without a speaker. The test sets their inputs directly. */
 export class LoneAnnouncements extends Announcements {
   readonly #services = new Table<KnownService>(neverSame);
 

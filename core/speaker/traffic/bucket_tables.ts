@@ -1,3 +1,7 @@
+/*
+ * The part "serve-from" of the speaker. For Services with `metallb.io/serve-from: all-nodes`, it divides the clients
+ * into hash buckets, and requests the nftables rules that forward each bucket to the node that owns it.
+ */
 import { assert } from "#core/bytes/mod.ts";
 import { type AnnouncedService, isServedFromAll, type NodeFacts } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
@@ -20,7 +24,7 @@ import type { SpeakerSettings } from "../settings.ts";
 import type { ProvidedValues } from "../values.ts";
 import { rulesLimitMs, udpLearningMs } from "./times.ts";
 
-/** The other nodes that this one can pass packets to, and itself. */
+/** This node, and the nodes on one link to which it can forward packets. */
 interface Group {
   readonly nodes: readonly NodeFacts[];
   readonly gateways: ReadonlyMap<string, string | undefined>;
@@ -44,24 +48,24 @@ export const serveFromPart = optionalPart({
 });
 
 /**
- * This node's tables for the Services with `metallb.io/serve-from: all-nodes`. They depend on no history, so a speaker
- * that starts has the same as the others. A change of a Service costs its addresses, and one of a node all such Services.
+ * Keeps this node's bucket tables. They depend on no history, so a speaker that starts computes the same tables as the
+ * others. A changed Service recomputes those of its addresses, and a changed node recomputes all.
  */
 class BucketTables {
   readonly #services = new Map<string, readonly PortRule[]>();
-  /** Services that have lost the annotation, and until when their connections are still looked for. */
+  /** The Services that have lost the annotation, and until when their connections are still searched for. */
   readonly #ending = new Map<string, SteadyMs>();
-  /** Services with a node whose first Pod is new, and when that changes. */
+  /** The Services for which some node's first Pod is too new to get connections, and when that ends. */
   readonly #young = new Map<string, SteadyMs>();
   #nodes: readonly NodeFacts[] = [];
-  /** By link. */
+  /** The group of each link. */
   readonly #groups = new Map<string, Group>();
   #shared: ReadonlySet<string> = new Set();
   #lacksDup = false;
   rules: BucketRules | undefined;
   kernel: KernelState | undefined;
   usedGateways: ReadonlySet<string> | undefined;
-  /** Traffic that this node attracts may belong to other nodes. */
+  /** The speaker waits for these rules at its start, because the traffic that it attracts may belong to other nodes. */
   startDelayMs: number | undefined;
 
   constructor(private readonly settings: SpeakerSettings) {}
@@ -71,8 +75,9 @@ class BucketTables {
   }
 
   /**
-   * Without a speaker nothing follows the other nodes' Pods. So this node takes the new connections itself, as it does
-   * without the annotation, and only looks for the old ones elsewhere. Sticky clients would lose their Pod by that.
+   * Returns the rules that stay after shutdown. Without a speaker, nothing keeps track of the other nodes' Pods. This
+   * node therefore accepts new connections itself, and forwards only existing ones. Ports with session affinity are
+   * left unchanged, because their clients would lose their Pod.
    */
   leftBehind(now: SteadyMs): KernelState | undefined {
     if (!this.rules || this.#lacksDup) return this.kernel;
@@ -86,7 +91,7 @@ class BucketTables {
     return bucketTables({ ...this.rules, ports }, this.kernel);
   }
 
-  /** This node's share of each Service's first address, if it has one. */
+  /** Yields, for each Service, the fraction of the buckets of its first address that this node owns, if it owns any. */
   *shares(): Generator<[service: string, share: number]> {
     const known = new Map<string, number>();
     for (const [service, [first]] of this.#services) {
@@ -104,7 +109,7 @@ class BucketTables {
   decide(view: BucketsView): void {
     const { paths, nodeFacts } = view;
     this.startDelayMs = rulesLimitMs;
-    // The previous speaker's buckets stay until this one has proved its paths.
+    // The previous speaker's buckets stay until this one has probed its paths.
     if (!view.passingNodes) return;
     const areNodesNew = view.changed("nodeFacts", "paths", "passingNodes", "joiningNodes");
     if (areNodesNew) {
@@ -179,7 +184,7 @@ class BucketTables {
       const found = isOn(service)
         ? bucketNodesOf(service, sharing, { ...settings, nodes }, config, now.wallMs)
         : keepersOf(sharing, nodes);
-      // Others may see this node's first Pod sooner. Then it must pass their packets on; one table does that for all.
+      // Other nodes may see this node's first Pod sooner, and send packets here. A table of all nodes forwards those.
       const bucketNodes = found.some(({ node }) => node === settings.nodeName) ? found : keepersOf([], nodes);
       assert(
         bucketNodes.every(({ node }) => node === settings.nodeName || gateways.get(node)),
@@ -206,7 +211,10 @@ class BucketTables {
   }
 }
 
-/** This node and those that accept forwarded packets. A node that has just joined is listed without `passesOn`, so it has no weight yet. */
+/**
+ * Returns this node and those that accept forwarded packets. A node that has just joined is listed without the fact
+ * `passesOn` (it forwards packets), so it has no weight yet.
+ */
 function servingNodes({ nodeFacts, passingNodes, joiningNodes, settings }: BucketsView): NodeFacts[] {
   return nodeFacts
     .filter(({ name }) => name === settings.nodeName || passingNodes?.has(name))

@@ -1,3 +1,7 @@
+/*
+ * The part "dead-pods" of the speaker. While a node is dead and Kubernetes still lists its Pods as ready, this part
+ * requests nftables rules that send the requests for our addresses to the other Pods.
+ */
 import { isEqual } from "#core/equal/mod.ts";
 import type { ReadyPods, ServiceView } from "#core/ipam/mod.ts";
 import type { FlowSelection, KernelState } from "#core/kernel/mod.ts";
@@ -10,11 +14,14 @@ import type { ProvidedValues } from "../values.ts";
 
 /** kubernetes.io "Well-Known Labels": kube-proxy leaves such a Service alone. */
 const otherProxyLabel = "service.kubernetes.io/service-proxy-name";
-/** kube-proxy may choose a Pod for this long after Kubernetes has given it up. */
+/** kube-proxy may still choose a Pod for this long after Kubernetes has stopped listing it as ready. */
 const proxyLagMs = 5_000;
-/** A Pod that is marked is given up before its connections are reset. TCP sends again after 6 and 13 s. */
+/**
+ * How long the rules outlast the hold-down. A Pod that the controller sets NotReady leaves the endpoints before its
+ * connections are reset, and TCP retransmits after 6 and 13 s.
+ */
 const resetsMs = 10_000;
-/** After rules have failed. */
+/** The pause before rules that the kernel has refused are tested again. */
 const trialPauseMs = 60_000;
 const protocols = ["tcp", "udp", "sctp"] as const;
 
@@ -48,16 +55,16 @@ export const deadPodsPart = optionalPart({
   create: () => new DeadPods(),
 });
 
-/** While a node is dead and Kubernetes still lists its Pods as ready, sends the requests to our addresses to the other Pods. */
 class DeadPods {
   kernel: KernelState | undefined;
+  /** Whether the part is turned off, or no node is dead. */
   isIdle = true;
-  /** `untilMs` is Infinity while Kubernetes lists them. */
+  /** The Pods on dead nodes. `untilMs` is Infinity while Kubernetes lists them as ready. */
   #dead: { service: string; slice: ReadyPods; untilMs: SteadyMs }[] = [];
   #rules: Parameters<typeof deadPodTables> | undefined;
-  /** The UDP flows that were made to choose again, as `address pod`. */
+  /** The UDP flows whose conntrack entries were deleted, as `address pod`. */
   #forgotten = new Set<string>();
-  /** The families whose rules the kernel has taken, and those that it is given for a trial now. */
+  /** The IP families whose rules the kernel has accepted, and those that are being tested now. */
   #tried = new Set<Family>();
   #trying = new Set<Family>();
   #failure: { error: string; retryAt: SteadyMs } | undefined;
@@ -72,7 +79,7 @@ class DeadPods {
 
   *decide(view: DeadPodsView): Yields {
     const { netAdmin, deadNodes, isSettled } = view;
-    // The previous speaker's rules stay until this one knows as much.
+    // The previous speaker's rules stay until this one knows which nodes are dead.
     if (!this.kernel && !view.areDeadNodesKnown) return;
     const { isPending, error } = kernelStatus(view, this.kernel);
     const isOn = view.settings.netAdmin?.avoidsDeadNodes && !netAdmin?.ebpfProxy;
@@ -101,7 +108,10 @@ class DeadPods {
     } else if (!mayReturn && !isPending && error === undefined) yield* this.#forgetFlows(ports);
   }
 
-  /** All other rules are in place before a fault. These are installed once at the start, so that a missing module shows then. */
+  /**
+   * Returns the IP families whose rules have yet to be tested. These rules are needed only in a fault, so they are
+   * installed once at the start, to reveal a missing kernel module early.
+   */
   #untried({ config, phase, now }: DeadPodsView): Set<Family> {
     if (this.#failure && now.steadyMs >= this.#failure.retryAt) this.#failure.retryAt = Infinity;
     if (phase !== "running" || Number.isFinite(this.#failure?.retryAt)) return new Set();
@@ -125,7 +135,10 @@ class DeadPods {
     return [...former, ...listed];
   }
 
-  /** UDP has no reset. A flow would stay with its dead Pod for as long as it sends. */
+  /**
+   * Deletes the conntrack entries of UDP flows to dead Pods. UDP has no reset, so a flow would stay there as long as it
+   * sends.
+   */
   *#forgetFlows(ports: readonly SteeredPort[]): Yields {
     const all = new Map<string, FlowSelection>();
     for (const { protocol, address: destination, dead } of ports) {
@@ -139,10 +152,16 @@ class DeadPods {
   }
 }
 
-/** Source ranges times ports of one Service. With more, kube-proxy chooses, and a first packet to a dead Pod is dropped. */
+/**
+ * The limit for the source ranges times the ports of one Service. Above it, kube-proxy chooses the Pod, and a first
+ * packet to a dead Pod is dropped.
+ */
 const rangesMax = 4_096;
 
-/** Under the policy Local a node sends nothing to another node's Pods. */
+/**
+ * Returns the ports with both living and dead Pods. With the traffic policy Local, no request goes to another node's
+ * Pods.
+ */
 function steeredPorts(
   view: ServiceView,
   addresses: readonly string[],

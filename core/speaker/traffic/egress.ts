@@ -1,3 +1,8 @@
+/*
+ * The part "egress" of the speaker, which implements `metallb.io/egress`. It requests the nftables rules that give the
+ * outgoing connections of this node's Pods their Service's address, and those that forward replies to the nodes of
+ * other Pods.
+ */
 import type { AnnouncedService, EgressState, SpeakerState } from "#core/cluster/mod.ts";
 import { asksForEgress, egressDestinations } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
@@ -37,12 +42,13 @@ import {
   type Yields,
 } from "../part.ts";
 
-/** One source address, with all Services that call out from it. */
+/** One source address, with all Services whose Pods use it for egress. */
 interface Source {
   readonly address: string;
   readonly services: readonly (readonly [key: string, service: AnnouncedService])[];
-  /** The nodes with their Pods, sorted. */
+  /** The nodes that have Pods of these Services, sorted. */
   readonly callers: readonly string[];
+  /** The source port range of each node. */
   readonly slices: ReadonlyMap<string, PortRange>;
   readonly servicePorts: readonly number[];
 }
@@ -86,18 +92,17 @@ export const egressPart = optionalPart({
   create: (view) => new Egress(view),
 });
 
-/** `metallb.io/egress`: this node's Pods get their Service's address, and the replies for other nodes' Pods go there. */
 class Egress {
   usedGateways: ReadonlySet<string> | undefined;
-  /** The Services that ask for it. */
+  /** The Services that have the annotation. */
   readonly #asking = new Set<string>();
-  /** Whether no Service asked for it at the last decision. */
+  /** Whether no Service had the annotation at the last decision. */
   isIdle = true;
   #rules: EgressRules | undefined;
   kernel: KernelState | undefined;
   #states: readonly EgressState[] = [];
   #counts: Counts = new Map();
-  /** By Pod: the rule for which its flows were last made to begin again. */
+  /** For each Pod, the rule to which its conntrack entries were last adjusted. */
   #inForce: ReadonlyMap<string, PodRule> = new Map();
 
   constructor({ services }: EgressView) {
@@ -114,18 +119,18 @@ class Egress {
     },
   };
 
-  /** For the Services with Pods on this node. */
+  /** Reports the state of the Services that have Pods on this node. */
   report(): Partial<SpeakerState> {
     const states = this.#states.map((each) => ({ ...each, ...this.#counts.get(each.address) }));
     return { egress: states.length > 0 ? states : undefined };
   }
 
-  /** Those that Pods on this node call out from. */
+  /** The source addresses that Pods on this node use. */
   get addresses(): ReadonlySet<string> {
     return new Set(this.#rules?.sources.map(({ address }) => address));
   }
 
-  /** The address that a Pod on this node calls out from, once its rule is in the kernel. */
+  /** Returns the source address of a Pod on this node, once its rule is in the kernel. */
   sourceOf(pod: string): string | undefined {
     const rule = this.#inForce.get(pod);
     return rule?.isPaused ? undefined : rule?.address;
@@ -196,7 +201,8 @@ class Egress {
     const ports = callers.length > 1 && slice ? withoutPorts(slice, servicePorts) : undefined;
     const onLinks = view.found.links?.addresses.flatMap((each) => (each.name === "lo" ? [] : each.address));
     const own = new Set([...(onLinks ?? []), ...(view.nodes.get(node)?.internalIPs ?? [])]);
-    // A call can wait for its reply, but not take back a wrong source address.
+    // An existing rule stays during a hold-down. A connection can wait for its reply, but not take back a wrong source
+    // address.
     const isKept = !view.isSettled && this.addresses.has(address);
     for (const [key, service] of services) {
       const destinations = egressDestinations(service.view);
@@ -220,11 +226,12 @@ class Egress {
           state.why ??= reason("egress.two-services", { ...params, pod, other: first.service });
         else if (!first) {
           plan.pods.set(pod, { address, service: key, isPaused: whyNot !== undefined });
-          // Its address is free again before Kubernetes says so. The connections that it has go on.
+          // The address of a terminating Pod is free again before Kubernetes says so. Its existing connections
+          // continue.
           if (!isTerminating) pods.push(pod);
         }
       }
-      // Another Service on the address may have given them their rule.
+      // Another Service on the address may have given these Pods their rule.
       const { length } = listed.filter(
         (pod) => !pod.isTerminating && plan.pods.get(pod.address)?.address === address,
       );
@@ -242,7 +249,10 @@ class Egress {
     }
   }
 
-  /** Every node that may receive a reply must be able to pass it to this one. */
+  /**
+   * Returns why replies would be lost, if so. Every node that may receive a reply must be able to forward it to this
+   * one.
+   */
   #whyNoReplies(
     params: { service: string; node: string },
     address: string,
@@ -260,7 +270,7 @@ class Egress {
     return announcer === undefined ? undefined : reason("egress.no-path", { ...params, announcer });
   }
 
-  /** With all slices, so that the first reply to a new Pod finds its way. */
+  /** The rule has the port ranges of all nodes, so that even the first reply to a new Pod finds its way. */
   #replyRule({ address, callers, slices, servicePorts }: Source, view: EgressView): ReplyRule {
     const node = view.settings.nodeName;
     const gatewayTo = (name: string): string | undefined =>
@@ -284,6 +294,7 @@ class Egress {
     };
   }
 
+  /** Deletes the conntrack entries that contradict the current rules, so that those flows begin again. */
   *#renewFlows({ pods, sources }: Plan, inside: readonly AddressRange[]): Yields {
     const inForce = new Map<string, PodRule>();
     for (const { address, pods, destinations } of sources)
@@ -305,14 +316,16 @@ class Egress {
   }
 }
 
+/** Collects the results of one decision. */
 class Plan {
   readonly sources: SourceRule[] = [];
   readonly states: EgressState[] = [];
-  /** By address, with those that terminate. */
+  /** The Pods by their address, including terminating ones. */
   readonly pods = new Map<string, { address: string; service: string; isPaused: boolean }>();
   readonly gateways = new Set<string>();
 }
 
+/** Returns the addresses of the cluster's Pods, Services and nodes. */
 function insideOf(view: EgressView, pods: readonly string[]): AddressRange[] {
   const hosts = view.nodeFacts.flatMap(({ addresses = [], facts }) => [
     ...addresses,
@@ -326,7 +339,10 @@ function insideOf(view: EgressView, pods: readonly string[]): AddressRange[] {
   return mergeRanges(prefixes.flatMap((text) => parsePrefix(text) ?? []).map(prefixToRange));
 }
 
-/** None if the Pod network ignores `podCIDRs`, as Calico does: a node's range may then be the LAN. */
+/**
+ * Returns the Nodes' `podCIDRs`, or none if the Pod network ignores them, as Calico does. They may then overlap the
+ * LAN.
+ */
 function podRangesOf({ nodes, settings }: EgressView, pods: readonly string[]): string[] {
   const isIn = (ranges: readonly string[], text: string): boolean => {
     const address = parseAddress(text);

@@ -1,3 +1,7 @@
+/*
+ * The part "net-admin" of the speaker. It finds out whether this node's nftables rules are installed and in effect. If
+ * so, it publishes the fact `passesOn`, which tells the other nodes that they may forward packets to this one.
+ */
 import type { NetAdminState, SpeakerState } from "#core/cluster/mod.ts";
 import { type Handlers, hasNetAdmin, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
@@ -26,7 +30,6 @@ export const netAdminPart = optionalPart({
   create: ({ settings }) => new NetAdmin(settings),
 });
 
-/** Tells the other nodes whether this node's rules are in place and in effect, so that they may forward packets to it. */
 class NetAdmin {
   #state: NetAdminState;
   readonly #bypass = new Bypass();
@@ -62,7 +65,7 @@ class NetAdmin {
   *#change(change: Partial<NetAdminState>, { kernelResults, stoppedFeatures }: NetAdminView): Yields {
     const state = { ...this.#state, ...change };
     const isWorking = !(state.problem ?? state.ebpfProxy ?? state.lacksDup);
-    // A speaker that starts requests the rules of this part last, when it has probed its paths.
+    // A starting speaker requests the rules of "serve-from" last, when it has probed its paths.
     const hasRules = kernelResults.parts["serve-from"] !== undefined;
     const passesOn = hasRules && isWorking && !receivingParts.some((name) => stoppedFeatures.has(name));
     if (passesOn !== this.#passesOn) yield { do: "set-facts", facts: { passesOn: passesOn || undefined } };

@@ -1,9 +1,16 @@
+/*
+ * The part "forwarding-nodes" of the speaker. It keeps the list of nodes that accept forwarded packets. Those are the
+ * nodes that report working rules (the fact `passesOn`), including nodes whose speaker is restarting.
+ */
 import type { SteadyMs } from "#core/time/mod.ts";
 import { hasNetAdmin, type Inputs, optionalPart, type ViewOf } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
 import { restartLimitMs, rulesLimitMs } from "./times.ts";
 
-/** A node that joins gets new connections only after this time, when every other node has learnt to look for them there. */
+/**
+ * A node that joins gets new connections only after this time, when every other node has learnt to search for them
+ * there.
+ */
 export const joinDelayMs = 2_000;
 
 const inputs = { needs: ["nodeFacts", "deadNodes", "probing", "phase"] } as const satisfies Inputs;
@@ -17,9 +24,8 @@ export const forwardingNodesPart = optionalPart({
   create: () => new PassingNodes(),
 });
 
-/** Knows the nodes that accept forwarded packets: those whose rules are in place, also while their speaker restarts. */
 class PassingNodes {
-  /** By node: until when it accepts packets. That is Infinity while its speaker says so. */
+  /** Until when each node accepts forwarded packets. The time is Infinity while its speaker reports working rules. */
   readonly #untilMs = new Map<string, SteadyMs>();
   readonly #joiningUntilMs = new Map<string, SteadyMs>();
   #isKnown = false;

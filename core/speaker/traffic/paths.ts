@@ -1,10 +1,11 @@
 /*
- * Which paths to other nodes carry passed packets. Each path is probed when it appears, when it comes into use, and
- * in turn with the others while it is in use. Without use, a proved path costs nothing, unless the takeover delay rests on it.
+ * The part "path-probes" of the speaker. It tests which paths to other nodes carry forwarded packets, which a switch or
+ * firewall may drop as spoofed. A path is probed when it appears, when it comes into use, and regularly while it is in
+ * use. An unused path that works is not probed again, unless `--takeover-delay=auto` depends on it.
  *
- * The turn has a fixed size, so the cluster's cost grows with the number of nodes. Most faults are a node's own, and
- * are still found in seconds: a node that loses probes tries all its paths, and all nodes try a gateway that one of
- * them reports as blocked.
+ * The regular probes are sent in batches of a fixed size, so the cluster's cost grows only linearly with the number of
+ * nodes. Most faults concern a single node, and are still found in seconds: a node that loses probes tests all its
+ * paths in use, and all nodes test a gateway that one of them reports as blocked.
  */
 
 import { isServedFromAll, type NodeFacts } from "#core/cluster/mod.ts";
@@ -35,28 +36,34 @@ import type { SpeakerSettings } from "../settings.ts";
 import type { ProvidedValues } from "../values.ts";
 import { ProvedPaths } from "./proved_paths.ts";
 
+/** The number of paths in each regular batch of probes. */
 export const probesPerTurn = 16;
+/** The interval between batches while some path is in use. */
 export const turnMs = 1_000;
-/** While no path is in use, only blocked ones have a turn, or all with `--takeover-delay=auto`. */
+/**
+ * The interval between batches while no path is in use. They test only blocked paths, or all with
+ * `--takeover-delay=auto`.
+ */
 export const idleTurnMs = 10_000;
-/** A proxy in eBPF lets the probes of the first Service pass until it has that Service. */
+/** An eBPF proxy lets the probes for the first Service through until it has learnt of that Service. */
 const proxyLagMs = 1_500;
-/** So many results in a row change a verdict. A probe counts as lost after 250 ms. */
+/** This many consecutive results change whether a path counts as working. A probe counts as lost after 250 ms. */
 export const resultsToChange = 8;
+/** After this many consecutive unexpected results, the other paths are probed too. */
 const resultsToTryAll = 3;
-/** What the socket's buffer holds. */
+/** The socket's buffer holds this many probes. */
 const probesAtOnceMax = 256;
-/** What a node's facts hold. With more, it passes nothing on their links. */
+/** A speaker's facts can list this many blocked gateways. With more, it reports their whole subnets as blocked. */
 const blockedMax = 16;
 
 interface ProbedPath {
   probe: Probe;
   subnet: Prefix | undefined;
-  /** The other node's speaker runs, and has its rules. Otherwise the verdict stays as it is. */
+  /** Whether the other node's speaker runs and has its rules. Otherwise the path is not probed, and keeps its state. */
   isProbed: boolean;
-  /** Undefined until it is known. */
+  /** Whether the probes return. It is undefined until that is known. */
   isProved?: boolean;
-  /** Results in a row that contradict the verdict. */
+  /** The number of consecutive results that contradict `isWorking`. */
   doubts: number;
 }
 
@@ -83,13 +90,16 @@ export const pathProbesPart = optionalPart({
 
 class Paths {
   #proved = ProvedPaths.none;
-  /** By gateway, beginning after this node, so that nodes have their turns at different times. */
+  /** The paths by gateway. The order begins after this node, so that the nodes probe a given gateway at different times. */
   #paths = new Map<string, ProbedPath>();
   #nodes: ReadonlyMap<string, NodeFacts> = new Map();
-  /** Those whose speaker returned no probes. After its update they have connections, so they stay open until a verdict. */
+  /**
+   * The nodes whose speaker was too old to return probes. They have connections when it is upgraded, so their paths
+   * count as working until the probes have a result.
+   */
   #inherited: ReadonlySet<string> = new Set();
   #subnets: readonly Prefix[] = [];
-  /** By link: the Service that its probes are for. */
+  /** For each link, the Service to which its probes are addressed. */
   readonly #targets = new Map<string, { service: string; address: string; port: number; isTcp: boolean }>();
   #used: ReadonlySet<string> = new Set();
   #blocked: readonly string[] = [];
@@ -98,12 +108,12 @@ class Paths {
   readonly #families = new Set<Family>();
   kernel: KernelState | undefined;
   #rules: "awaited" | "done" | "failed" = "awaited";
-  /** Those whose verdict is in doubt. They are probed without a pause. */
+  /** The gateways whose state is in doubt. They are probed without a pause. */
   readonly #due = new Set<string>();
   #sent: readonly ProbedPath[] = [];
   #turnAt: SteadyMs = -Infinity;
   #nextInTurn = 0;
-  /** Set until the results of a turn at this time have come. */
+  /** The paths must be probed again at this time. It is cleared when the results of such a batch have arrived. */
   #provesAt: SteadyMs | undefined;
 
   constructor(private readonly settings: Pick<SpeakerSettings, "nodeName" | "takeoverDelayMs">) {}
@@ -124,7 +134,10 @@ class Paths {
     };
   }
 
-  /** Other nodes go on probing until they learn that this speaker has left. */
+  /**
+   * The rules stay after shutdown if paths are in use, because other nodes keep probing until they learn of the
+   * shutdown.
+   */
   leftBehind(): KernelState | undefined {
     return this.#used.size > 0 ? this.kernel : this.kernel && emptied(this.kernel);
   }
@@ -182,7 +195,7 @@ class Paths {
     if (this.#sent.length > 0) yield { do: "probe-paths", probes: this.#sent.map(({ probe }) => probe) };
   }
 
-  /** `returned`: the gateways whose probes came back. A node that is cut off learns nothing about single paths. */
+  /** Takes the gateways whose probes have `returned`. An isolated node learns nothing about single paths. */
   *#probed(returned: readonly string[], isCutOff: boolean): Yields {
     const sent = this.#sent;
     this.#sent = [];
@@ -247,7 +260,10 @@ class Paths {
     if (wanted && !isEqual(wanted, this.kernel)) this.kernel = wanted;
   }
 
-  /** Without a Service whose packets may ever be passed on, no probe is sent. */
+  /**
+   * Makes the Service the target of the probes on its link, if a better one is not known. Only a Service whose packets
+   * may be forwarded qualifies, and without a target no probe is sent.
+   */
   #offer(service: string, { announcements, settings, config }: ProbesView): void {
     if (settings.netAdmin?.keepConnectionsMs === 0) {
       const found = announcements.announced(service);
@@ -293,7 +309,7 @@ class Paths {
     const blockedPaths = [...new Set(texts)];
     if (!isEqual(blockedPaths, this.#blocked)) yield { do: "set-facts", facts: { blockedPaths } };
     this.#blocked = blockedPaths;
-    // Its own facts come back from the data plane a moment later.
+    // This node's own facts come back from the data plane only a moment later.
     const own = this.#nodes.get(this.settings.nodeName);
     this.#proved = new ProvedPaths({
       own: own?.facts && { ...own, facts: { ...own.facts, blockedPaths } },

@@ -2,6 +2,7 @@ import type { NodeFacts } from "#core/cluster/mod.ts";
 import { type Prefix, parseAddress, prefixContains } from "#core/net/mod.ts";
 import { gatewayTo, linkOf, pathTo, returnsProbes } from "#core/traffic/mod.ts";
 
+/** The input of {@link ProvedPaths}. A gateway is the address of another node, used as the next hop. */
 export interface KnownPaths {
   readonly own: NodeFacts | undefined;
   readonly nodes: ReadonlyMap<string, NodeFacts>;
@@ -9,13 +10,13 @@ export interface KnownPaths {
   readonly subnets: readonly Prefix[];
   /** One address of a Service for each link that has Services. */
   readonly addresses: readonly string[];
-  /** By gateway: whether its probes return, if that is known. */
+  /** For each gateway, whether its path probes return, if that is known. */
   readonly results: ReadonlyMap<string, boolean | undefined>;
   /** The nodes whose paths count as working until the probes have a result. */
   readonly trusted: ReadonlySet<string>;
 }
 
-/** The paths over which this node can forward packets to other nodes, at one moment. */
+/** A snapshot of the paths over which this node can forward packets to other nodes, according to its path probes. */
 export class ProvedPaths {
   static readonly none = new ProvedPaths({
     own: undefined,
@@ -28,7 +29,7 @@ export class ProvedPaths {
 
   constructor(private readonly known: KnownPaths) {}
 
-  /** The next hop to a node for packets to that address, if the path's probes return. */
+  /** Returns the next hop to a node for packets to that address, if the path's probes return. */
   gatewayTo(node: string, address: string): string | undefined {
     const { own, nodes, results, trusted } = this.known;
     const to = nodes.get(node);
@@ -37,13 +38,14 @@ export class ProvedPaths {
     return (results.get(gateway) ?? trusted.has(node)) ? gateway : undefined;
   }
 
-  /** The next hop to a node, whether or not the path's probes return. */
+  /** Returns the next hop to a node, whether or not the path's probes return. */
   possibleGateway(node: string, address: string): string | undefined {
     const { own, nodes } = this.known;
     const to = nodes.get(node);
     return to && own && pathTo(to, own, address)?.gateway;
   }
 
+  /** Returns a key that is equal for addresses on the same link, which have the same paths. */
   linkOf(address: string): string {
     return linkOf(this.known.subnets, address);
   }

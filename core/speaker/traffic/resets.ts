@@ -1,3 +1,8 @@
+/*
+ * The part "delayed-resets" of the speaker. It requests the nftables rules that hold back TCP resets for connections
+ * without a conntrack entry on this node, and that search the other nodes for those connections. It decides how long
+ * resets are held back, and which node is next in the search. core/traffic/reset_rules.ts explains the method.
+ */
 import { isEqual } from "#core/equal/mod.ts";
 import type { KernelState } from "#core/kernel/mod.ts";
 import { mergeRanges } from "#core/net/mod.ts";
@@ -6,7 +11,7 @@ import { isThrottled } from "../cpu_limit.ts";
 import { hasNetAdmin, type Inputs, optionalPart, type ViewOf } from "../part.ts";
 import { rulesLimitMs } from "./times.ts";
 
-/** At 100m with 200 addresses, the rules came 2 s late, and 14 s after a return. */
+/** How late a speaker with a CPU limit may be. With 100m and 200 addresses, its rules came up to 14 s late. */
 const throttledLateMs = 15_000;
 const backoffMaxMs = 30_000;
 
@@ -36,17 +41,25 @@ export const delayedResetsPart = optionalPart({
   create: () => new Resets(),
 });
 
-/** Delays the resets of connections that this node does not know, and looks for these connections on the other nodes. */
 class Resets {
-  /** It stays while the speaker restarts, because the other nodes' rounds lead through this one. */
+  /** The rules stay while the speaker restarts, because the other nodes' searches lead through this node. */
   kernel: KernelState | undefined;
-  /** After a boot this node may not know which one has had its addresses, and would reset that one's connections. */
+  /**
+   * The speaker waits for these rules at its start. After a boot, it may not know which node has had its addresses, and
+   * would reset that node's connections.
+   */
   startDelayMs: number | undefined;
   #rules: ResetRules | undefined;
-  /** From a cut until the cluster has settled. The return needs the same rounds at once, and a busy speaker is late with them. */
+  /**
+   * True from the start of an isolation until the hold-down ends. The previous searches are kept in that time, because
+   * they are needed as soon as the node returns, and a busy speaker would install them too late.
+   */
   #keepsRounds = false;
   #currentRounds: readonly StrayRound[] = [];
-  /** TCP's pauses double, so the first retransmission after a cut may take as long again. It must make its round. */
+  /**
+   * Clients back off exponentially, so the first retransmission after an isolation may take as long as the isolation
+   * did. Resets are held back until then.
+   */
   readonly #cut = { sinceMs: Infinity, retransmittedByMs: -Infinity };
 
   decide(view: ResetsView): void {
@@ -58,7 +71,8 @@ class Resets {
     this.#keepsRounds = !view.isSettled && (this.#keepsRounds || view.isCutOff);
     const kept = this.#keepsRounds && this.#rules?.rounds.length ? this.#rules.rounds : undefined;
     if (view.changed("nodeFacts", "passingNodes", "paths")) this.#currentRounds = this.#rounds(view);
-    // Clients come back before this node knows that it is back, and on a busy node its rules take over a second.
+    // Clients return before this node knows that it is reachable again, and a busy node needs over a second for new
+    // rules.
     const isLongCut = view.isCutOff && view.deadNodes.size > 0;
     const afterCutMs = isLongCut ? Math.min(settings.resetDelayMs, throttledLateMs) : undefined;
     const [cut, now] = [this.#cut, view.now.steadyMs];
@@ -77,7 +91,7 @@ class Resets {
     this.kernel = resetTables(rules);
   }
 
-  /** Nodes follow each other by name. */
+  /** Returns the search for each link. It visits the nodes in the order of their names. */
   #rounds({ nodeFacts, passingNodes, paths, settings: { nodeName: node } }: ResetsView): StrayRound[] {
     const others = nodeFacts
       .flatMap(({ name, facts }) => (facts?.knowsRounds && passingNodes?.has(name) ? name : []))

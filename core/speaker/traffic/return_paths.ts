@@ -1,3 +1,8 @@
+/*
+ * The part "return-paths" of the speaker, which implements `metallb.io/return-via`. It requests the routes and rules
+ * that send replies through a pool's gateways, and checks that those gateways answer ARP or NDP. Without NET_ADMIN, it
+ * only reports interfaces with strict `rp_filter`.
+ */
 import type { ReturnGateway, ReturnPathState, SpeakerState } from "#core/cluster/mod.ts";
 import { peersOfPool } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
@@ -10,7 +15,7 @@ import type { ProvidedValues } from "../values.ts";
 
 /** After a start, the previous speaker's rules stay for at most this time while sessions come up. */
 const sessionsWaitMs = 30_000;
-/** It is longer than ARP and NDP try. */
+/** The interval between checks of the gateways. It is longer than the kernel's ARP and NDP retries take. */
 const askEveryMs = 5_000;
 
 const bare = (address: string): string => address.replace(/%.*/, "");
@@ -32,18 +37,18 @@ export const returnPathsPart = optionalPart({
   create: () => new ReturnPaths(),
 });
 
-/** The rules of `metallb.io/return-via`. Without NET_ADMIN it only reports strict `rp_filter`. */
 class ReturnPaths {
   kernelReads: readonly KernelArea[] = [];
   isIdle = true;
   #decideAt: SteadyMs = Infinity;
   #state: ReturnPathState | undefined;
-  /** Without these rules replies would be lost, so they have no lease. */
+  /** These rules have no rule timeout, because replies would be lost without them. */
   kernel: ReturnRules | undefined;
   #waitsUntil: SteadyMs | undefined;
   #askAt: SteadyMs = -Infinity;
-  /** Gateways without a MAC at the last check, and at the last two. */
+  /** The gateways that had no MAC address at the last check. */
   #unresolved = new Set<string>();
+  /** The gateways that had no MAC address at the last two checks. */
   #silent = new Set<string>();
 
   readonly handles: Handlers = {
@@ -123,7 +128,10 @@ class ReturnPaths {
     return true;
   }
 
-  /** A gateway is silent if it has no MAC at two checks in a row. A BGP peer has its session for that. */
+  /**
+   * Asks the kernel to resolve the gateways. BGP peers are left out, because their sessions show that they are
+   * reachable.
+   */
   *#check(gateways: readonly ReturnGateway[], now: SteadyMs): Yields {
     const hops = gateways.flatMap(({ address, interface: name, peer }) =>
       name === undefined || peer !== undefined ? [] : { address: bare(address), interface: name },
@@ -140,6 +148,7 @@ function isAnnotated({ config }: ReturnPathsView): boolean {
   return config.pools.some(({ policy }) => policy?.returnVia);
 }
 
+/** Returns the interfaces that have strict `rp_filter` and no default route. They drop requests from remote clients. */
 function strictBesideDefault(
   names: readonly string[],
   { strict, defaults }: FoundLinks,

@@ -1,6 +1,12 @@
-/** A node whose speaker is gone still forwards packets, unless it is shutting down or dead. */
+/*
+ * Time limits that several parts of connection forwarding share.
+ */
+/** How long a node without a speaker is assumed to keep forwarding packets, unless it is shutting down or dead. */
 export const restartLimitMs = 30_000;
-/** An address, and a speaker that starts, wait for rules no longer than this. The old announcer answers for 10 s at most. */
+/**
+ * The longest time for which a moving address or a starting speaker waits for nftables rules. It must be below the 10 s
+ * for which the old announcing node keeps answering in a handover.
+ */
 export const rulesLimitMs = 5_000;
-/** Only UDP flows that send within this time after a change are passed on, so that later ones depend on no other node. */
+/** Only UDP flows that send within this time after a change are forwarded, so that later flows depend on no other node. */
 export const udpLearningMs = 10_000;

@@ -1,3 +1,11 @@
+/*
+ * The part "forwarding" of the speaker. It tracks which nodes have announced each layer 2 address, and requests the
+ * nftables rules that forward existing connections to them after a move. core/traffic/forwarding.ts explains the
+ * method. The same tables also count the traffic of each address.
+ *
+ * When this node takes an address from a node that still answers, the announcement is delayed until the rules are in
+ * place. Otherwise the first packets would arrive too early, and their connections would be reset.
+ */
 import type { NodeFacts } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { emptied, type KernelState } from "#core/kernel/mod.ts";
@@ -26,12 +34,12 @@ import type { SpeakerSettings } from "../settings.ts";
 import type { ProvidedValues } from "../values.ts";
 import { restartLimitMs, rulesLimitMs, udpLearningMs } from "./times.ts";
 
-/** An address that waits for the probe of its path, and for its rules. */
+/** An address whose announcement waits for a path probe and for its rules. */
 interface HeldAddress {
-  /** The node that still serves it. */
+  /** The node that still serves the address. */
   readonly from: string;
   readonly untilMs: SteadyMs;
-  /** The number of the first share that has its rules; undefined while the path is probed. */
+  /** The number of the first ruleset that has the address's rules. It is undefined while the path is being probed. */
   share?: number;
 }
 
@@ -64,29 +72,28 @@ export const forwardingPart = optionalPart({
   create: ({ settings }) => new Traffic(settings),
 });
 
-/** The counters and the moves. An address is held back from the data plane until its rules are in place. */
 class Traffic {
-  /** Undefined until the first election. */
+  /** The desired kernel state, which is undefined until the first election. */
   kernel: KernelState | undefined;
   usedGateways: ReadonlySet<string> | undefined;
-  /** The links show where clients come in. */
+  /** The links are read to find the interfaces on which clients arrive. */
   kernelReads: readonly KernelArea[] = ["links", ...trafficTableNames];
   startDelayMs: number | undefined;
   readonly #node: string;
   readonly #announcers: RecentAnnouncers;
   readonly #counted = new Set<string>();
   #nodes: ReadonlyMap<string, NodeFacts> = new Map();
-  /** The addresses that have buckets, and need no list of announcers. */
+  /** The addresses that all nodes serve by hash buckets. They need no list of announcers. */
   #shared: ReadonlySet<string> = new Set();
-  /** By Service: the ports on its addresses. */
+  /** For each Service, the ports on its addresses. */
   readonly #open = new Map<string, readonly string[]>();
   #rules = noRules;
   readonly #shareNumbers = new WeakMap<KernelState, number>();
   #shareCount = 0;
   #decision: ProvidedValues["decision"] | undefined;
-  /** The rules of the previous speaker on this node: undefined until they are read, and empty after the next election. */
+  /** The rules of the previous speaker on this node. They are undefined until read, and empty after the next election. */
   #found: readonly AddressRule[] | undefined;
-  /** Earlier announcers that have no speaker's Pod, so that nobody would notice their death; and since when. */
+  /** The earlier announcers without a speaker Pod, whose death nobody would notice, and since when they have none. */
   #stopped = new Map<string, SteadyMs>();
   readonly #held = new Map<string, HeldAddress>();
   #decideAt: SteadyMs = Infinity;
@@ -100,7 +107,7 @@ class Traffic {
     "announced-by": ({ node, addresses }, view) => {
       for (const address of addresses) this.#announcedBy(node, address, view);
     },
-    // Until then this node's rules stay as they are: the next announcer may not have its own yet.
+    // This node's rules stay unchanged until the handover ends, because the next announcer may not have its own yet.
     released: ({ address, to }, view) => {
       if (!isElected(address, view)) this.#announcedBy(to, address, view);
     },
@@ -110,7 +117,7 @@ class Traffic {
     return { held: new Set(this.#held.keys()) };
   }
 
-  /** The tables stay during a move, and while nodes share a Service. */
+  /** The tables stay after shutdown while connections are being forwarded, and while all nodes serve some Service. */
   leftBehind(now: SteadyMs): KernelState | undefined {
     const isMoving = this.#rules.moved.some(
       ({ receivesUntilMs = now, passOn }) => Math.max(receivesUntilMs, passOn?.untilMs ?? now) > now,
@@ -152,12 +159,12 @@ class Traffic {
     );
   }
 
-  /** How many addresses are counted. */
+  /** The number of addresses whose traffic is counted. */
   get addressCount(): number {
     return this.#counted.size;
   }
 
-  /** If this node is drained: the addresses whose connections it may still serve, also while they are idle. */
+  /** If this node is being drained, returns the addresses for which it may still have connections, including idle ones. */
   drainedAddresses(now: SteadyMs): Set<string> | undefined {
     if (!this.#nodes.get(this.#node)?.isDraining) return undefined;
     const isServed = (address: string): boolean =>
@@ -167,7 +174,10 @@ class Traffic {
     return new Set(this.#counted.values().filter(isServed));
   }
 
-  /** An instance that starts late has missed the earlier rounds of elections, so its first changes are all results. */
+  /**
+   * Returns the changed election results. An instance that starts late has missed earlier ones, so it first gets all
+   * results.
+   */
   #layer2Changes({ decision, announcements, phase }: TrafficView): readonly Layer2Change[] {
     const before = this.#decision;
     this.#decision = decision;
@@ -178,7 +188,7 @@ class Traffic {
   #announcedBy(node: string, address: string, view: TrafficView): void {
     const now = view.now.steadyMs;
     const current = this.#announcers.current(address);
-    // About itself this node knows better, and sooner.
+    // This node learns of its own announcements sooner from its elections.
     if (node === this.#node || node === current) return;
     if (this.kernel && !this.#counted.has(address)) return;
     const isOwn = isElected(address, view);
@@ -202,19 +212,22 @@ class Traffic {
     return isChanged ? [...this.#open.values()].flat() : this.#rules.open;
   }
 
-  /** Its speaker is alive, or another stands in for it. */
+  /** Whether the node's speaker is alive, or another speaker answers on its behalf while it restarts. */
   #isUp(node: string): boolean {
     return this.#nodes.get(node)?.hasSpeaker ?? false;
   }
 
-  /** A stand-in hands over too, but had no connections. And one move is told of several times. */
+  /**
+   * Whether a report of a move adds nothing. One move is reported several times. And a stand-in, which answered for
+   * this node during its restart, hands addresses back without having had their connections.
+   */
   #isNoNews(from: string, address: string, now: SteadyMs): boolean {
     if (this.#nodes.get(from)?.facts?.standsInFor === this.#node) return true;
     const [last] = this.#announcers.before(address);
     return last?.node === from && now < last.sinceMs + udpLearningMs;
   }
 
-  /** Holds the address if this node takes it from one that still answers. */
+  /** Records an election that this node has won, and delays the announcement if it takes the address from another node. */
   #follow({ address, before, after }: Layer2Change, view: TrafficView): void {
     const now = view.now.steadyMs;
     const announcers = this.#announcers;
@@ -222,11 +235,12 @@ class Traffic {
     if (after?.place !== "first" || before?.place === "first") return;
     const current = announcers.current(address);
     const incumbents = after.services.map((service) => view.announcements.incumbentOf(service));
-    // While this node waited for its proxy, the others counted on it. So the winner without it may never have announced.
+    // While this node waited for its proxy, the others regarded it as the winner. The runner-up may never have
+    // announced.
     const hasWaited = before?.whyIneligible?.code === "announce.serving-unproven";
     const known =
       (hasWaited && current) || (before?.winner ?? current ?? incumbents.find(Boolean) ?? this.#node);
-    // The backup may not have been able to write its status.
+    // The backup node may have been unable to write its ServiceL2Status.
     const from =
       (known === this.#node && startsAfterFailover(view) && view.announcements.backupOf(address)) || known;
     announcers.announced(address, from, now);
@@ -235,7 +249,7 @@ class Traffic {
       this.#held.set(address, { from, untilMs: now + rulesLimitMs });
   }
 
-  /** Goes on with a move that began before this speaker started. */
+  /** Continues the forwarding for a move that happened before this speaker started. */
   #continue({ address, receivesUntilMs, passOn }: AddressRule, { nodeFacts }: TrafficView): void {
     if (!this.#counted.has(address)) return;
     // An earlier release may have chosen another link.
@@ -304,7 +318,7 @@ class Traffic {
     for (const { node, sinceMs, untilMs } of this.#announcers.before(address, (node) => this.#isUp(node))) {
       const gateway = view.paths.gatewayTo(node, address);
       if (gateway === undefined || view.deadNodes.has(node)) continue;
-      // A UDP flow does not end when its Pod does: it would be passed on to nowhere for as long as it sends.
+      // A UDP flow does not end with its Pod. It would be forwarded to a node without a Pod for as long as it sends.
       const isServed = view.announcements.isServedBy(address, node) && !this.#nodes.get(node)?.failsCheck;
       const learnsUdpUntilMs = isServed ? Math.min(sinceMs + udpLearningMs, untilMs) : undefined;
       return { gateway, untilMs, learnsUdpUntilMs };
@@ -322,7 +336,7 @@ class Traffic {
       yield log("warn", "nft takes too long; announcing without its rules may cut connections");
   }
 
-  /** Once its path is known, an address waits only for rules that pass packets on, and until they have been tried. */
+  /** An address waits until its path has been probed. If it has forwarding rules, it then waits for the kernel's result. */
   #mustWait(address: string, held: HeldAddress, view: TrafficView): boolean {
     const isListed = this.#announcers.before(address).some(({ node }) => node === held.from);
     if (!isListed || !this.#isUp(held.from) || this.#shared.has(address)) return false;
@@ -339,7 +353,7 @@ function isElected(address: string, { announcements }: TrafficView): boolean {
   return announcements.addresses.get(address)?.entry?.place === "first";
 }
 
-/** The others have found this node dead, and none has stood in for it. */
+/** Whether this speaker is starting after the others have declared its node failed, with no stand-in answering for it. */
 function startsAfterFailover({ phase, reported, nodeFacts, settings: { nodeName } }: TrafficView): boolean {
   if (phase !== "starting" || !reported.last(nodeName)?.flaps) return false;
   return nodeFacts.every(({ facts }) => facts?.standsInFor !== nodeName);

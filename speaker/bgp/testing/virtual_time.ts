@@ -1,3 +1,6 @@
+/*
+ * Helpers for tests, which run a BGP speaker on virtual time (`jest.useFakeTimers()`) against routers in memory.
+ */
 import { jest } from "bun:test";
 import { systemClock } from "#clock/mod.ts";
 import { type BgpMessage, describeMessage, type Route } from "#core/bgp/mod.ts";
@@ -7,7 +10,6 @@ import { settle } from "#k8s/testing/mod.ts";
 import { type BgpDependencies, BgpSpeaker, type PeerSettings } from "../mod.ts";
 import type { FakeRouter } from "./fake_router.ts";
 
-// For tests: a speaker on virtual time (`jest.useFakeTimers()`) whose routers are in memory.
 
 export async function pass(ms: number): Promise<void> {
   const step = 500;
