@@ -8,25 +8,25 @@ import type { Speaker, SpeakerAction, SpeakerEvent } from "#core/speaker/mod.ts"
 /** The events that wait for the speaker's loop, in the order in which they happened. */
 export class Inbox {
   readonly #events: SpeakerEvent[] = [];
-  #news = Promise.withResolvers<void>();
+  #arrival = Promise.withResolvers<void>();
   #isClosed = false;
 
   readonly send = (event: SpeakerEvent): void => {
     if (this.#isClosed) return;
     this.#events.push(event);
-    this.#news.resolve();
+    this.#arrival.resolve();
   };
 
   /** Waits for events, and returns all that have arrived; none after {@link close}. */
   async receive(): Promise<SpeakerEvent[]> {
-    this.#news = Promise.withResolvers();
-    if (this.#events.length === 0 && !this.#isClosed) await this.#news.promise;
+    this.#arrival = Promise.withResolvers();
+    if (this.#events.length === 0 && !this.#isClosed) await this.#arrival.promise;
     return this.#events.splice(0);
   }
 
   close(): void {
     this.#isClosed = true;
-    this.#news.resolve();
+    this.#arrival.resolve();
   }
 }
 
@@ -36,7 +36,7 @@ export async function runLoop(
   inbox: Inbox,
   clock: Clock,
   carryOut: (action: SpeakerAction) => void,
-  onNews?: (isUrgent: boolean) => void,
+  onStateChange?: (isUrgent: boolean) => void,
 ): Promise<void> {
   const closed = new AbortController();
   const deadline = new Deadline(clock, closed.signal, () => inbox.send({ type: "tick" }));
@@ -45,7 +45,7 @@ export async function runLoop(
     const time = momentOf(clock);
     const at = speaker.nextDeadline(time);
     const news = speaker.news();
-    if (news) onNews?.(news === "urgent");
+    if (news) onStateChange?.(news === "urgent");
     // An earlier timer stays, so that a stream of events cannot put the tick off.
     if (at !== Infinity) deadline.within(Math.ceil(at - time.steadyMs));
   }

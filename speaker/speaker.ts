@@ -51,8 +51,8 @@ export function runSpeaker(
   options: SpeakerOptions,
   dependencies: SpeakerDependencies = {},
 ): Promise<RunningSpeaker> {
-  const place = { hostname: "127.0.0.1", port: options.healthPort };
-  return startWithProbes(place, (probes) => start(options, dependencies, probes));
+  const healthEndpoint = { hostname: "127.0.0.1", port: options.healthPort };
+  return startWithProbes(healthEndpoint, (probes) => start(options, dependencies, probes));
 }
 
 async function start(

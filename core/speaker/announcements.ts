@@ -110,9 +110,9 @@ export class Announcements {
   /** Services whose Pods on this node are terminating, so that their routes depend on other nodes. */
   readonly #terminating = new Map<string, Succession>();
   /** The Services whose Pods use egress. Their routes depend on which nodes have those Pods. */
-  readonly #callingOut = new Set<string>();
+  readonly #usingEgress = new Set<string>();
   /** The Services that must be decided again. */
-  readonly #marked = new Set<string>();
+  readonly #undecided = new Set<string>();
   /** Addresses that a Service may have given up. */
   readonly #leftAddresses = new Set<string>();
   #nodes: readonly NodeFacts[] = [];
@@ -155,7 +155,7 @@ export class Announcements {
     for (const [key, row] of this.#source)
       if (row.view?.externalIPs || row !== this.#known.get(key)) this.#readService(key, row, true);
     this.#layer2.setAdvertisements(config.l2Advertisements);
-    this.#markAll();
+    this.#invalidateAll();
   }
 
   #readNodes(nodes: readonly NodeFacts[]): void {
@@ -165,15 +165,15 @@ export class Announcements {
     this.#nodes = nodes;
     // The routes of a node that fails the delivery check depend on all other nodes.
     const { failsCheck, failingAddresses = [] } = nodes.find(({ name }) => name === node) ?? {};
-    if (failsCheck) this.#markAll();
+    if (failsCheck) this.#invalidateAll();
     for (const address of [...failures, ...failingAddresses])
-      for (const service of this.holdersOf(address)) this.#markGroup(service);
-    for (const service of this.#callingOut) this.#marked.add(service);
+      for (const service of this.holdersOf(address)) this.#invalidateGroup(service);
+    for (const service of this.#usingEgress) this.#undecided.add(service);
     if (change === "any") this.#nodeAddresses = new NodeAddresses(nodes);
     else if (change.length + failures.length === 0) return;
     const isEverything = this.#layer2.setNodes(new Electorate({ nodes, ignoreExcludeLabel }), change);
-    for (const service of this.#terminating.keys()) this.#marked.add(service);
-    if (isEverything || change === "any" || change.some(({ name }) => name === node)) this.#markAll();
+    for (const service of this.#terminating.keys()) this.#undecided.add(service);
+    if (isEverything || change === "any" || change.some(({ name }) => name === node)) this.#invalidateAll();
   }
 
   /** A Service that is skipped counts as deleted. */
@@ -191,7 +191,7 @@ export class Announcements {
     if (isViewNew) this.#viewChanged(key, before.view, view);
     if (row.endpoints !== before.endpoints) this.#endpointsChanged(key, before.endpoints, row.endpoints);
     if (row.incumbent !== before.incumbent) {
-      if (this.#layer2.dependsOnIncumbents) this.#markGroup(key);
+      if (this.#layer2.dependsOnIncumbents) this.#invalidateGroup(key);
     } else if (!isPending(before.view) || !isPending(view)) this.#changed.add(key);
   }
 
@@ -216,14 +216,14 @@ export class Announcements {
     if (!before && view?.externalTrafficPolicy === "Cluster") this.#proofs.drop(key);
     const addresses = view?.type === "LoadBalancer" ? view.ingress : [];
     if (addresses.length === 0 && !before?.ingress.length) return;
-    for (const touched of this.#groups.set(key, addresses)) this.#marked.add(touched);
+    for (const touched of this.#groups.set(key, addresses)) this.#undecided.add(touched);
   }
 
   #endpointsChanged(key: string, before: readonly EndpointView[], after: readonly EndpointView[]): void {
     this.#history.changed(key, before, after);
     if (before.some(({ isTerminating }) => isTerminating)) this.#readyAgain.changed(key, before, after);
-    this.#updateProof(key, before, after);
-    this.#markGroup(key);
+    this.#updateProxyCheck(key, before, after);
+    this.#invalidateGroup(key);
   }
 
   get hasChanged(): boolean {
@@ -245,7 +245,7 @@ export class Announcements {
       const known = this.addresses.of(address);
       known.wasAnnounced = true;
       // As the address's backup node, this node would have sent ARP probes for it.
-      if (known.entry?.place === "second" && known.entry.isProbed) this.#markGroup(key);
+      if (known.entry?.place === "second" && known.entry.isProbed) this.#invalidateGroup(key);
     }
   }
 
@@ -363,7 +363,7 @@ export class Announcements {
 
   proxyChecked(service: string, result: ProxyCheckResult): void {
     const waits = result === "serves" && this.addressesOf(service).length > 1 && this.#hasOlderNode(service);
-    if (this.#proofs.checked(service, waits ? "serves-one-family" : result)) this.#markGroup(service);
+    if (this.#proofs.checked(service, waits ? "serves-one-family" : result)) this.#invalidateGroup(service);
   }
 
   /**
@@ -379,7 +379,7 @@ export class Announcements {
   }
 
   get hasUndecided(): boolean {
-    return this.#marked.size > 0;
+    return this.#undecided.size > 0;
   }
 
   /** When to decide again without another change. */
@@ -394,26 +394,26 @@ export class Announcements {
   }
 
   decide(now: Moment): AnnouncementChanges {
-    for (const service of this.#history.tick(now, this.#mayBeLocal)) this.#markGroup(service);
-    for (const service of this.#readyAgain.tick(now)) this.#marked.add(service);
-    for (const service of this.#proofs.tick(now.steadyMs)) this.#markGroup(service);
+    for (const service of this.#history.tick(now, this.#mayBeLocal)) this.#invalidateGroup(service);
+    for (const service of this.#readyAgain.tick(now)) this.#undecided.add(service);
+    for (const service of this.#proofs.tick(now.steadyMs)) this.#invalidateGroup(service);
     for (const [service, { nextAtMs }] of this.#terminating)
-      if (nextAtMs <= now.steadyMs) this.#marked.add(service);
+      if (nextAtMs <= now.steadyMs) this.#undecided.add(service);
     const { isEverything, touched } = this.#layer2.tick(now);
-    if (isEverything) this.#markAll();
+    if (isEverything) this.#invalidateAll();
     const node = this.#nodes.find(({ name }) => name === this.#options.node);
     const routes: RouteChange[] = [];
     const isBgpInUse =
       this.#config.bgpAdvertisements.length > 0 || !this.#routes.isEmpty || this.#terminating.size > 0;
-    for (const key of isBgpInUse ? this.#marked : []) {
+    for (const key of isBgpInUse ? this.#undecided : []) {
       const announcement = this.skipped.attempt([key], () => this.#bgp(key, node, now)) ?? { routes: [] };
       const change = this.#routes.set(key, announcement, now.steadyMs);
       if (change) routes.push(change);
     }
     for (const change of this.#routes.takeBatch(now.steadyMs)) routes.push(change);
-    for (const key of touched) this.#marked.add(key);
-    const layer2 = this.#layer2.decide(this.#marked, this.#leftAddresses);
-    this.#marked.clear();
+    for (const key of touched) this.#undecided.add(key);
+    const layer2 = this.#layer2.decide(this.#undecided, this.#leftAddresses);
+    this.#undecided.clear();
     this.#leftAddresses.clear();
     this.#hasDecided = true;
     this.#dropSkipped();
@@ -432,8 +432,8 @@ export class Announcements {
     const previous = this.#terminating.get(key);
     this.#terminating.delete(key);
     const service = this.announced(key);
-    if (service?.callers) this.#callingOut.add(key);
-    else this.#callingOut.delete(key);
+    if (service?.callers) this.#usingEgress.add(key);
+    else this.#usingEgress.delete(key);
     if (!service || !node) return { routes: [] };
     if (this.#isUnproven(key))
       return { routes: [], blocked: reason("announce.serving-unproven", { node: node.name }) };
@@ -493,7 +493,7 @@ export class Announcements {
   }
 
   /** Requires a proxy check for the first endpoint on this node, unless the endpoint existed when the speaker started. */
-  #updateProof(key: string, before: readonly EndpointView[], after: readonly EndpointView[]): void {
+  #updateProxyCheck(key: string, before: readonly EndpointView[], after: readonly EndpointView[]): void {
     const { node, checksProxy = false } = this.#options;
     if (!checksProxy || !this.#hasDecided || !this.#mayBeLocal(key)) return;
     if (!isServedOn(after, node)) this.#proofs.drop(key);
@@ -507,12 +507,12 @@ export class Announcements {
     return this.#proofs.isPending(key) && this.known(key).view?.externalTrafficPolicy === "Local";
   }
 
-  #markGroup(key: string): void {
-    for (const member of this.#groups.groupOf(key)?.services ?? []) this.#marked.add(member);
+  #invalidateGroup(key: string): void {
+    for (const member of this.#groups.groupOf(key)?.services ?? []) this.#undecided.add(member);
   }
 
-  #markAll(): void {
-    for (const key of this.#groups.services()) this.#marked.add(key);
+  #invalidateAll(): void {
+    for (const key of this.#groups.services()) this.#undecided.add(key);
   }
 }
 

@@ -18,7 +18,7 @@ import type { AppliedState, KernelRequest, ProvidedValues } from "./values.ts";
 const renewEveryMs = 20_000;
 
 /** The desired kernel state of each part, by the part's name. */
-type Shares = ReadonlyMap<string, KernelState | undefined>;
+type DesiredStates = ReadonlyMap<string, KernelState | undefined>;
 
 const noResults: ProvidedValues["kernelResults"] = { parts: {}, lacking: [] };
 
@@ -42,7 +42,7 @@ class WantedKernel {
   readonly #restartMs: number;
   #revision = 0;
   /** The states that were sent to the driver by revision, beginning with the last one that has a result. */
-  readonly #ordered = new Map<number, Shares>();
+  readonly #sent = new Map<number, DesiredStates>();
   #applied: ReadonlyMap<string, AppliedState> = new Map();
   #results = noResults;
   /**
@@ -54,7 +54,7 @@ class WantedKernel {
   #found: FoundAreas = {};
   #clients: Clients | undefined;
   #renewAt: SteadyMs = -Infinity;
-  #hasLease = false;
+  #hasRuleTimeout = false;
   #isUninstalled = false;
 
   constructor({ standInMs = 0 }: SpeakerSettings) {
@@ -71,8 +71,8 @@ class WantedKernel {
       this.#isUninstalled ? [] : this.#want(leftBehind(view), [], view.now.steadyMs),
     uninstalled: (_, view) => {
       this.#isUninstalled = true;
-      const shares = sharesOf(view, ({ state }) => state && emptied(state));
-      return this.#want(shares, [], this.#renewAt);
+      const states = desiredStatesOf(view, ({ state }) => state && emptied(state));
+      return this.#want(states, [], this.#renewAt);
     },
   };
 
@@ -81,7 +81,7 @@ class WantedKernel {
   }
 
   nextDeadline(): SteadyMs {
-    return this.#hasLease ? this.#renewAt : Infinity;
+    return this.#hasRuleTimeout ? this.#renewAt : Infinity;
   }
 
   decide(view: KernelView): Yields {
@@ -93,8 +93,8 @@ class WantedKernel {
     }
     const areas = [...new Set([...kernelReads.values()].flat())];
     const renewAt = now.steadyMs >= this.#renewAt ? now.steadyMs + renewEveryMs : this.#renewAt;
-    const shares = sharesOf(view, ({ state }) => state);
-    return this.#want(shares, areas, renewAt, clients);
+    const states = desiredStatesOf(view, ({ state }) => state);
+    return this.#want(states, areas, renewAt, clients);
   }
 
   /** Whether any rules or routes would stay in the kernel after shutdown. */
@@ -104,10 +104,10 @@ class WantedKernel {
 
   *#noteResults({ revision, parts, lacking }: EventOf<"kernel">, { kernel }: KernelView): Yields {
     this.#results = { parts, lacking };
-    for (const earlier of this.#ordered.keys()) if (earlier < revision) this.#ordered.delete(earlier);
+    for (const earlier of this.#sent.keys()) if (earlier < revision) this.#sent.delete(earlier);
     for (const name of kernel.keys()) {
       const before = this.#applied.get(name);
-      const state = this.#ordered.get(revision)?.get(name);
+      const state = this.#sent.get(revision)?.get(name);
       const error = typeof parts[name] === "object" ? parts[name].error : undefined;
       if (error !== undefined && error !== before?.error)
         yield log("warn", "cannot change the kernel", { part: name, error });
@@ -116,36 +116,41 @@ class WantedKernel {
     }
   }
 
-  *#want(shares: Shares, reads: readonly KernelArea[], renewAt: SteadyMs, clients = this.#clients): Yields {
-    const before = this.#ordered.get(this.#revision);
-    const isSame = shares.entries().every(([name, state]) => state === before?.get(name));
+  *#want(
+    states: DesiredStates,
+    reads: readonly KernelArea[],
+    renewAt: SteadyMs,
+    clients = this.#clients,
+  ): Yields {
+    const before = this.#sent.get(this.#revision);
+    const isSame = states.entries().every(([name, state]) => state === before?.get(name));
     const isRenewed = renewAt !== this.#renewAt || !isEqual(clients, this.#clients);
     if (isRenewed) this.#completed = new WeakMap();
     this.#clients = clients;
-    if (isSame && !(isRenewed && this.#hasLease) && isEqual(reads, this.#areas)) return;
-    this.#ordered.set(++this.#revision, shares);
+    if (isSame && !(isRenewed && this.#hasRuleTimeout) && isEqual(reads, this.#areas)) return;
+    this.#sent.set(++this.#revision, states);
     // An area that is no longer watched is dropped, because it would be out of date when it is needed again.
     this.#found = Object.fromEntries(reads.map((area) => [area, this.#found[area]])) as FoundAreas;
     this.#areas = reads;
     this.#renewAt = renewAt;
     const wanted: Record<string, KernelState> = {};
-    for (const [name, state] of shares)
+    for (const [name, state] of states)
       if (state)
         wanted[name] = this.#completed.getOrInsertComputed(state, () =>
           withLease(withClients(state, clients), renewAt + this.#restartMs),
         );
-    this.#hasLease = Object.values(wanted).some(hasLease);
+    this.#hasRuleTimeout = Object.values(wanted).some(hasLease);
     yield { do: "set-kernel", wanted, reads, revision: this.#revision };
   }
 }
 
-function sharesOf(
+function desiredStatesOf(
   { kernel }: KernelView,
   stateOf: (request: KernelRequest) => KernelState | undefined,
-): Shares {
+): DesiredStates {
   return new Map(Array.from(kernel, ([name, request]) => [name, stateOf(request)]));
 }
 
-function leftBehind(view: KernelView): Shares {
-  return sharesOf(view, (request) => request.leftBehind(view.now.steadyMs));
+function leftBehind(view: KernelView): DesiredStates {
+  return desiredStatesOf(view, (request) => request.leftBehind(view.now.steadyMs));
 }

@@ -1,5 +1,6 @@
 /**
- * The state of one speaker: events go in, and actions come out.
+ * The decisions of one speaker, without any I/O: events go in, and actions come out. The speaker consists of parts, one
+ * for each feature. part.ts explains what a part is, and parts.ts lists them.
  *
  * ```ts
  * const speaker = new Speaker(settings, kernel, now, sendTick);

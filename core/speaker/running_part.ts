@@ -55,8 +55,8 @@ export class RunningPart {
   #reports = false;
   #handledEvents: readonly string[] = [];
   #tables: ReportTables = [];
-  #news: unknown;
-  #mayHaveNews = true;
+  #lastReport: unknown;
+  #mayReportHaveChanged = true;
 
   constructor(
     readonly name: string,
@@ -144,7 +144,7 @@ export class RunningPart {
 
   inputChanged(name: ValueName): void {
     if (!this.#readInput(name)) return;
-    this.#mayHaveNews = true;
+    this.#mayReportHaveChanged = true;
     if (!this.#needs.has(name)) return;
     this.#unasked.add(name);
     const isOfServices = serviceValues.has(name);
@@ -172,15 +172,15 @@ export class RunningPart {
   }
 
   /** Returns whether the part's report has changed since the last call. */
-  hasNews(): boolean {
-    if (!this.#mayHaveNews) return false;
-    this.#mayHaveNews = false;
-    const before = this.#news;
+  hasReportChanged(): boolean {
+    if (!this.#mayReportHaveChanged) return false;
+    this.#mayReportHaveChanged = false;
+    const before = this.#lastReport;
     const news =
       this.#reports &&
       this.call((part, view) => [part.report && newsIn(part.report(view)), part.news?.(view)]);
-    this.#news = this.skipped.size > 0 ? [news, this.skipped.size] : news;
-    return !isEqual(before, this.#news);
+    this.#lastReport = this.skipped.size > 0 ? [news, this.skipped.size] : news;
+    return !isEqual(before, this.#lastReport);
   }
 
   #create(): Instance {
@@ -228,7 +228,7 @@ export class RunningPart {
     }
     this.#deadline = part.nextDeadline?.() ?? Infinity;
     this.#isIdle = part.isIdle ?? false;
-    this.#mayHaveNews = true;
+    this.#mayReportHaveChanged = true;
   }
 
   #publishResults(results: Partial<ProvidedValues> | undefined): void {
@@ -260,7 +260,7 @@ export class RunningPart {
     this.#canDecide = false;
     this.#handledEvents = [];
     this.#tables = [];
-    this.#mayHaveNews = true;
+    this.#mayReportHaveChanged = true;
     this.#publishResults(definition.fallbacks);
     for (const name of definition.requests ?? [])
       if (name !== "kernel") context.values.request(name, this.name, undefined);

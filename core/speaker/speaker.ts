@@ -39,7 +39,7 @@ export class Speaker {
   readonly #stoppedDrivers = new Map<string, readonly StoppedFeature[]>();
   /** Set when a feature has stopped or started, until the parts have been told. */
   #haveFeaturesChanged = true;
-  #hasFeatureNews = false;
+  #hasUnreportedFeatureChange = false;
   #tables: ReportTables = [];
 
   /** `onFeatureChange` must send a tick, because a part can also fail while the driver asks it something between two events. */
@@ -114,10 +114,10 @@ export class Speaker {
    * Changes of the members are urgent, because the controller acts on them.
    */
   news(): "urgent" | "usual" | undefined {
-    const changed = this.#parts.filter((part) => part.hasNews());
-    const hasFeatureNews = this.#hasFeatureNews;
-    this.#hasFeatureNews = false;
-    if (hasFeatureNews || changed.some(({ name }) => name === "membership")) return "urgent";
+    const changed = this.#parts.filter((part) => part.hasReportChanged());
+    const hasFeatureChanged = this.#hasUnreportedFeatureChange;
+    this.#hasUnreportedFeatureChange = false;
+    if (hasFeatureChanged || changed.some(({ name }) => name === "membership")) return "urgent";
     return changed.length > 0 ? "usual" : undefined;
   }
 
@@ -195,7 +195,7 @@ export class Speaker {
     if (change.type === "stopped")
       this.#context.actions.push({ do: "count-feature-failure", feature: change.feature });
     this.#haveFeaturesChanged = true;
-    this.#hasFeatureNews = true;
+    this.#hasUnreportedFeatureChange = true;
     this.onFeatureChange(change);
   }
 
@@ -206,6 +206,6 @@ export class Speaker {
         this.#context.actions.push({ do: "count-feature-failure", feature });
     this.#stoppedDrivers.set(thread, stopped);
     this.#haveFeaturesChanged = true;
-    this.#hasFeatureNews = true;
+    this.#hasUnreportedFeatureChange = true;
   }
 }

@@ -19,23 +19,23 @@ export interface BucketNode {
 
 /** Returns the owner of each bucket. The owners are undefined if no node has a weight. */
 export function bucketHomes(bucketNodes: readonly BucketNode[]): (string | undefined)[] {
-  const homes = new Array<string | undefined>(bucketCount).fill(undefined);
+  const owners = new Array<string | undefined>(bucketCount).fill(undefined);
   const best = new Float64Array(bucketCount).fill(Infinity);
   for (const { node, weight } of bucketNodes.filter(({ weight }) => weight > 0))
     drawsOf(node).forEach((draw, bucket) => {
       if (draw / weight >= (best[bucket] as number)) return;
-      [homes[bucket], best[bucket]] = [node, draw / weight];
+      [owners[bucket], best[bucket]] = [node, draw / weight];
     });
   assert(
-    homes.includes(undefined) !== bucketNodes.some(({ weight }) => weight > 0),
+    owners.includes(undefined) !== bucketNodes.some(({ weight }) => weight > 0),
     "every bucket has a home if a node has a weight",
   );
-  return homes;
+  return owners;
 }
 
 /** Returns the fraction of the buckets that the node owns, from 0 to 1. */
-export function shareOf(homes: readonly (string | undefined)[], node: string): number {
-  return homes.filter((home) => home === node).length / bucketCount;
+export function shareOf(owners: readonly (string | undefined)[], node: string): number {
+  return owners.filter((home) => home === node).length / bucketCount;
 }
 
 /**
@@ -65,15 +65,15 @@ export function searchOrder(
   };
 }
 
-const knownMax = 2_048;
-const known = new Map<string, Float64Array>();
+const cachedDrawsMax = 2_048;
+const cachedDraws = new Map<string, Float64Array>();
 
 /**
  * Returns a node's draw for each bucket. The draws are exponentially distributed, with one from each 512th of the
  * distribution, which halves the error of the nodes' shares.
  */
 function drawsOf(node: string): Float64Array {
-  const found = known.get(node);
+  const found = cachedDraws.get(node);
   if (found) return found;
   const seed = new DataView(sha256(new TextEncoder().encode(node)).buffer).getUint32(0);
   const draws = new Float64Array(bucketCount);
@@ -89,7 +89,7 @@ function drawsOf(node: string): Float64Array {
     draws.every((draw) => draw > 0 && draw < Infinity),
     "a draw lies between the ends of the order of search",
   );
-  if (known.size >= knownMax) known.clear();
-  known.set(node, draws);
+  if (cachedDraws.size >= cachedDrawsMax) cachedDraws.clear();
+  cachedDraws.set(node, draws);
   return draws;
 }

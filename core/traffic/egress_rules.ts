@@ -74,8 +74,8 @@ export function egressTables({ sources, replies, inside }: EgressRules): KernelS
   return familyTables("metallb_egress", (family) => {
     const isOurs = ({ address }: { address: string }): boolean => familyOf(address) === family;
     const parts = [
-      ...ofReplies(family, replies.filter(isOurs)),
-      ...ofSources(family, sources.filter(isOurs), inside),
+      ...replyRulesOf(family, replies.filter(isOurs)),
+      ...sourceRulesOf(family, sources.filter(isOurs), inside),
     ];
     const sets = Object.assign({ ...clientSets, lease: leaseSet }, ...parts.map(({ sets }) => sets));
     const chains = Object.assign({}, ...parts.map(({ chains }) => chains));
@@ -89,7 +89,7 @@ interface TablePart {
 }
 
 /** Returns the SNAT rules, or nothing if no Pod on this node uses egress. */
-function ofSources(
+function sourceRulesOf(
   family: Family,
   sources: readonly SourceRule[],
   inside: readonly AddressRange[],
@@ -160,7 +160,7 @@ function ofSources(
   return [{ sets, chains }];
 }
 
-function ofReplies(family: Family, all: readonly ReplyRule[]): TablePart[] {
+function replyRulesOf(family: Family, all: readonly ReplyRule[]): TablePart[] {
   const { ip, type, ttl } = words[family];
   const replies = all.filter(({ slices, first, next }) => slices.length > 0 || (first ?? next));
   if (replies.length === 0) return [];
@@ -183,8 +183,8 @@ function ofReplies(family: Family, all: readonly ReplyRule[]): TablePart[] {
     take_new: { rules: [] },
   };
   for (const rule of replies) {
-    chains[nameOf(rule)] = passingChain(family, rule, "th dport");
-    chains[`${nameOf(rule)}_errors`] = passingChain(family, rule, quotedPort[family]);
+    chains[nameOf(rule)] = forwardingChain(family, rule, "th dport");
+    chains[`${nameOf(rule)}_errors`] = forwardingChain(family, rule, quotedPort[family]);
   }
   const mapTo = (suffix: string) =>
     nftSet(
@@ -198,14 +198,14 @@ function ofReplies(family: Family, all: readonly ReplyRule[]): TablePart[] {
   return [{ sets: { addresses, replies: mapTo(""), errors: mapTo("_errors") }, chains }];
 }
 
-function passingChain(
+function forwardingChain(
   family: Family,
   { servicePorts, slices, first, next }: ReplyRule,
   port: string,
 ): NftChain {
   const to = (gateway: string | undefined): string => (gateway ? `dup to ${gateway} drop` : "continue");
-  const homes = slices.map((slice) => `${rangeText(slice)} : ${slice.gateway}`).join(", ");
-  const home = to(homes && `${port} map { ${homes} }`);
+  const owners = slices.map((slice) => `${rangeText(slice)} : ${slice.gateway}`).join(", ");
+  const home = to(owners && `${port} map { ${owners} }`);
   return {
     feature: "passing",
     rules: [

@@ -33,7 +33,7 @@ import type { Family } from "#core/net/mod.ts";
 
 /** The TTL that a packet gets on its way to the owner. A client's packet has more, unless the client is 40 hops away. */
 export const passedTtl = 24;
-const atHomeTtl = passedTtl - 1;
+const atOwnerTtl = passedTtl - 1;
 /** The TTL of a packet that no node knows and that returns to the owner. It leaves enough hops to reach a Pod. */
 export const returnedTtl = 8;
 /**
@@ -99,9 +99,9 @@ export function passOnRules(family: Family, { home, first, next }: BucketLookups
     `${isOnRound(family)} accept`,
     `${ttl} > ${passedTtl} ${ttl} set ${passedTtl} ${home}`,
     // Another node may regard this one as the owner a moment before this one learns which UDP flows are old.
-    `meta l4proto udp ${ttl} ${atHomeTtl} ${home}`,
-    `${ttl} >= ${atHomeTtl} jump take_new`,
-    `${ttl} >= ${atHomeTtl} ${ttl} set ${atHomeTtl} ${first}`,
+    `meta l4proto udp ${ttl} ${atOwnerTtl} ${home}`,
+    `${ttl} >= ${atOwnerTtl} jump take_new`,
+    `${ttl} >= ${atOwnerTtl} ${ttl} set ${atOwnerTtl} ${first}`,
     ...next.map((lookup) => `${ttl} > ${returnedTtl + 1} ${lookup}`),
     `${ttl} set ${returnedTtl} ${home}`,
   ];

@@ -33,7 +33,8 @@ export interface Probe {
 export const dummyAddresses = { ipv4: "192.0.0.8", ipv6: "100:0:0:1::1" } as const;
 /** The source port of path probes, which is that of the Discard protocol (RFC 863). */
 export const probePort = 9;
-const mark = 0x6d6c_6270;
+const magicNumber = 0x6d6c_6270;
+const magicNumberBytes = 4;
 const returningTtl = 5;
 /** The size of the TCP header with the MSS option. */
 const tcpBytes = 24;
@@ -55,7 +56,7 @@ export function encodeProbe(probe: Probe): Uint8Array {
     destination: bytesOf(probe.address),
     sourcePort: probePort,
     destinationPort: probe.port,
-    sequence: mark,
+    sequence: magicNumber,
     acknowledgment: 0,
     flags: tcpFlag.syn,
     data: dataOf(probe),
@@ -81,17 +82,20 @@ function tableOf(family: Family): NftTable {
   const { ip, ttl } = words[family];
   const { addressBytes, destinationAt } = layouts[family];
   const bits = 8 * addressBytes;
-  const [gateway, sender] = [0, 1].map((at) => `@th,${8 * (tcpBytes + 4) + at * bits},${bits}`);
-  const port = `@th,${8 * (tcpBytes + 4) + 3 * bits},16`;
-  // The destination is copied in halves, because nft would list the whole as `ip daddr`, and then refuse its own
-  // listing.
-  const noteDestination = [0, bits / 2]
-    .map(
-      (at) =>
-        `@th,${8 * (tcpBytes + 4) + 2 * bits + at},${bits / 2} set @nh,${8 * destinationAt + at},${bits / 2}`,
-    )
+  // The positions of the payload's fields, in bits from the TCP header.
+  const gatewayAt = 8 * (tcpBytes + magicNumberBytes);
+  const senderAt = gatewayAt + bits;
+  const addressAt = senderAt + bits;
+  const portAt = addressAt + bits;
+  const gateway = `@th,${gatewayAt},${bits}`;
+  const sender = `@th,${senderAt},${bits}`;
+  const port = `@th,${portAt},16`;
+  // The destination is copied in halves, because nft would list the whole as `ip daddr`, and then refuse its own listing.
+  const half = bits / 2;
+  const noteDestination = [0, half]
+    .map((offset) => `@th,${addressAt + offset},${half} set @nh,${8 * destinationAt + offset},${half}`)
     .join(" ");
-  const isProbe = `tcp sport ${probePort} @th,${8 * tcpBytes},32 0x${mark.toString(16)}`;
+  const isProbe = `tcp sport ${probePort} @th,${8 * tcpBytes},32 0x${magicNumber.toString(16)}`;
   const toItsDestination = `dup to ${ip} daddr drop`;
   return nftTable(
     {},
@@ -133,7 +137,7 @@ function tableOf(family: Family): NftTable {
 }
 
 function dataOf({ gateway, sender, address, port }: Probe): Uint8Array {
-  const writer = new Writer(6 + 3 * layouts.ipv6.addressBytes).u32(mark);
+  const writer = new Writer(6 + 3 * layouts.ipv6.addressBytes).u32(magicNumber);
   for (const text of [gateway, sender, address]) writer.bytes(bytesOf(text));
   return writer.u16(port).finish();
 }

@@ -84,7 +84,7 @@ export interface StrayRound {
 
 /** The priorities are explained in docs/kernel.md. */
 const priorities = { prerouting: -119, postrouting: 119 } as const;
-const isSettling = "meta mark & 0 @settling";
+const isInHoldDown = "meta mark & 0 @settling";
 /**
  * Each limit admits its burst plus its rate times the timeout. Together that is 59,000 elements, so `seen` is never
  * full.
@@ -95,7 +95,7 @@ const remembered = {
 } as const;
 /** This timeout covers the first six retransmissions on a LAN. */
 const briefly = "timeout 15s";
-const tooManyFailedRounds = "limit rate over 100/second burst 5000 packets";
+const tooManyFailedSearches = "limit rate over 100/second burst 5000 packets";
 
 export function resetTables(rules: ResetRules): KernelState {
   return familyTables("metallb_resets", (family) => tableOf(family, rules));
@@ -132,7 +132,7 @@ function tableOf(family: Family, rules: ResetRules): NftTable {
       ? [`${ip} daddr != @flooded ${begin} ${ttl} set ${roundEndTtl} accept`]
       : [
           `${flow} @strays update @strays { ${flow} } ${begin} drop`,
-          `${isSettling} ${ip} daddr != @flooded add @strays { ${flow} ${briefly} } ${begin} drop`,
+          `${isInHoldDown} ${ip} daddr != @flooded add @strays { ${flow} ${briefly} } ${begin} drop`,
         ];
     const inSubnet = subnet ? `${ip} daddr ${formatPrefix(subnet)} ` : "";
     return [`${isOnRound(family)} dup to ${gateway} drop`, ...beginnings].map((rule) => inSubnet + rule);
@@ -151,7 +151,7 @@ function tableOf(family: Family, rules: ResetRules): NftTable {
       rules: [
         `${isLeaseOver} accept`,
         ...unlessFromClient("accept"),
-        `${ttl} ${roundEndTtl} ${tooManyFailedRounds} delete @strays { ${flow} } update @flooded { ${ip} daddr timeout 250ms }`,
+        `${ttl} ${roundEndTtl} ${tooManyFailedSearches} delete @strays { ${flow} } update @flooded { ${ip} daddr timeout 250ms }`,
         `${ttl} ${roundEndTtl} accept`,
         ...rounds.filter(({ gateway }) => familyOf(gateway) === family).flatMap(toNextNode),
       ],
@@ -174,7 +174,7 @@ function tableOf(family: Family, rules: ResetRules): NftTable {
         "tcp sequence != @seen goto remember",
         "tcp sequence @recent drop",
         // A lookup may find nothing while the set is being changed, so there are two.
-        ...[1, 2].map(() => `${isSettling} drop`),
+        ...[1, 2].map(() => `${isInHoldDown} drop`),
       ],
     },
     remember: {

@@ -79,8 +79,8 @@ export function returnRules(
   const sets: Record<string, NftSet> = {};
   const replies: string[] = [];
   const requests: string[] = [];
-  const calls: string[] = [];
-  const answers: string[] = [];
+  const egressRequests: string[] = [];
+  const egressReplies: string[] = [];
   const marks: ReturnRules["marks"][number][] = [];
   const strictHops: NextHop[] = [];
   for (const same of Map.groupBy(paths, ({ family, nextHops }) =>
@@ -99,12 +99,12 @@ export function returnRules(
     const setMark = `meta mark set ${keep} | ${hex(mark)}`;
     marks.push({ ranges, setMark });
     replies.push(`${isOfPath} ${setMark} accept`);
-    calls.push(`ct status snat ${isEgress} ${setMark} accept`);
+    egressRequests.push(`ct status snat ${isEgress} ${setMark} accept`);
     const strict = nextHops.filter((hop) => family === "ipv4" && strictInterfaces.includes(hop.interface));
     // A path probe imitates a request, but has no conntrack entry.
     for (const match of [isOfPath, `ip saddr ${dummyAddresses.ipv4}`])
       requests.push(...strict.map((hop) => `iifname "${hop.interface}" ${match} goto set_dscp`));
-    answers.push(...strict.map((hop) => `iifname "${hop.interface}" ${isEgress} goto set_dscp`));
+    egressReplies.push(...strict.map((hop) => `iifname "${hop.interface}" ${isEgress} goto set_dscp`));
     strictHops.push(...strict);
   }
   if (strictHops.length > 0)
@@ -113,10 +113,10 @@ export function returnRules(
     return { error: `--return-mark-mask has room for ${plan.tables.length} sets of gateways of each family` };
   const isReply = "ct direction reply goto replies";
   const chains = {
-    replies: { rules: [...replies, ...answers] },
+    replies: { rules: [...replies, ...egressReplies] },
     prerouting: {
       hook: { type: "filter", name: "prerouting", priority: lastPriority },
-      rules: [isReply, ...calls, ...requests],
+      rules: [isReply, ...egressRequests, ...requests],
     },
     // This chain handles the replies of Pods on the host network, and the node's ICMP errors.
     output: { hook: { type: "route", name: "output", priority: lastPriority }, rules: [isReply] },

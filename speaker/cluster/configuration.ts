@@ -65,13 +65,13 @@ export class SpeakerConfiguration {
     };
     const { config, issues: all } = parseConfig(objects, this.config);
     const issues = [...issuesOn(node, cluster, all), ...(own ? issuesOfNode(own, config.peers) : [])];
-    const isNews = !Bun.deepEquals(issues, this.issues);
+    const haveIssuesChanged = !Bun.deepEquals(issues, this.issues);
     this.config = config;
     this.issues = issues;
     metrics.configLoaded.set(1);
     metrics.configStale.set(issues.length > 0 ? 1 : 0);
     if (issues.length > 0) metrics.updateErrors.inc();
-    if (isNews) {
+    if (haveIssuesChanged) {
       this.connection.version.bump();
       for (const issue of issues) log.warn("configuration object rejected", { ...issue });
       if (issues.length === 0) log.info("every configuration object is in effect");

@@ -88,11 +88,11 @@ export class Reconciler {
   #run(): void {
     this.#isOutdated = true;
     if (this.#running) return;
-    this.#running = this.#rounds();
+    this.#running = this.#reconcile();
     escalateRejection(this.options.clock, this.#running);
   }
 
-  async #rounds(): Promise<void> {
+  async #reconcile(): Promise<void> {
     const { send, clock } = this.options;
     while (this.#isOutdated) {
       const found = await this.#readUnknown();
@@ -112,9 +112,9 @@ export class Reconciler {
   }
 
   #areas(): Set<KernelArea> {
-    const shares = Object.values(this.#order.wanted);
-    const tables = shares.flatMap(({ tables }) => [...(tables?.keys() ?? [])]);
-    const hasRoutes = shares.some(({ main, policy }) => main ?? policy);
+    const states = Object.values(this.#order.wanted);
+    const tables = states.flatMap(({ tables }) => [...(tables?.keys() ?? [])]);
+    const hasRoutes = states.some(({ main, policy }) => main ?? policy);
     return new Set([...this.#order.reads, ...tables, ...(hasRoutes ? (["routes"] as const) : [])]);
   }
 
@@ -185,12 +185,12 @@ export class Reconciler {
   }
 
   /** Returns the first error of each area. */
-  async #apply(share: KernelState): Promise<Map<KernelArea, string>> {
+  async #apply(state: KernelState): Promise<Map<KernelArea, string>> {
     const tables = new Map(
-      share.tables?.entries().map(([name, table]) => [name, withoutFeatures(table, this.#lacking)]),
+      state.tables?.entries().map(([name, table]) => [name, withoutFeatures(table, this.#lacking)]),
     );
     const errors = new Map<KernelArea, string>();
-    for (const transaction of difference({ ...this.#routing, tables: this.#tables }, { ...share, tables })) {
+    for (const transaction of difference({ ...this.#routing, tables: this.#tables }, { ...state, tables })) {
       const area = "table" in transaction ? transaction.table : "routes";
       // A table's steps build on each other, but one gateway must not stop the others.
       if (errors.has(area) && isTable(area)) continue;
@@ -199,7 +199,7 @@ export class Reconciler {
         .catch((error) => errors.set(area, errors.get(area) ?? messageOf(error)));
     }
     for (const [name, table] of tables) if (!errors.has(name)) this.#tables.set(name, table);
-    const { main = this.#routing.main, policy = this.#routing.policy } = share;
+    const { main = this.#routing.main, policy = this.#routing.policy } = state;
     if (!errors.has("routes")) this.#routing = { main, policy };
     return errors;
   }

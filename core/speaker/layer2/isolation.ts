@@ -76,9 +76,9 @@ class IsolationCheck {
   #find(view: IsolationView): Isolation | undefined {
     const { members, deadNodes, reported, tables } = view;
     const lost = members.list().filter(({ state }) => state === "dead");
-    const isGatewaySilent = askedGateways(view).length > 0 && !this.#hasAnswer;
+    const isGatewayUnreachable = askedGateways(view).length > 0 && !this.#hasAnswer;
     // The network works, and only speakers are gone. With IPVS their nodes' kernels may answer ARP.
-    if (!isGatewaySilent && !lost.every(({ node }) => deadNodes.has(node))) return undefined;
+    if (!isGatewayUnreachable && !lost.every(({ node }) => deadNodes.has(node))) return undefined;
     // A speaker that has started during the fault has no facts of the others.
     const neighbours = tables.neighbourMacs();
     const macs = lost.flatMap(

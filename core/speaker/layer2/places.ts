@@ -32,7 +32,6 @@ import { type Moment, momentAt, type SteadyMs, type WallMs } from "#core/time/mo
 import type { SkippedServices } from "../skipped_services.ts";
 import type { KnownAddress, KnownAddresses } from "./addresses.ts";
 
-
 const backupsMax = 32;
 /** How long the winner of a lost election is tracked. A handover takes 10 s at most, and starts again with a new winner. */
 const trackedMs = 30_000;

@@ -107,7 +107,7 @@ export class Layer2Records {
       }
       if (after === before) continue;
       this.#set(this.#addresses.of(address), after);
-      if (isNews(before, after)) outcome.updates.push({ address, before, after });
+      if (hasVisibleChange(before, after)) outcome.updates.push({ address, before, after });
     }
     return outcome;
   }
@@ -207,7 +207,7 @@ export class Layer2Records {
     if (!after || after.state === "withdrawn") this.#counters.put(address, undefined);
     if (after) this.#nextDeadline = Math.min(this.#nextDeadline, nextDeadline(after));
     else this.#addresses.prune(known);
-    if (!isNews(before, after)) return;
+    if (!hasVisibleChange(before, after)) return;
     for (const service of new Set([...(before?.services ?? []), ...(after?.services ?? [])])) {
       const addresses = new Set(this.#byService.get(service)).add(address);
       if (!after?.services.includes(service)) addresses.delete(address);
@@ -261,7 +261,7 @@ function announcementOf(
   };
 }
 
-function isNews(a: Layer2Address | undefined, b: Layer2Address | undefined): boolean {
+function hasVisibleChange(a: Layer2Address | undefined, b: Layer2Address | undefined): boolean {
   return (
     a?.state !== b?.state ||
     a?.why !== b?.why ||

@@ -34,7 +34,7 @@ const inputs = {
   needs: ["decision", "config", "nodeFacts", "paths", "passingNodes", "joiningNodes", "netAdmin", "applied"],
   consults: ["announcements"],
 } as const satisfies Inputs;
-type BucketsView = ViewOf<typeof inputs>;
+type ServeFromView = ViewOf<typeof inputs>;
 
 export const serveFromPart = optionalPart({
   inputs,
@@ -44,23 +44,23 @@ export const serveFromPart = optionalPart({
   requires: ["kernel"],
   // The announcer then serves new connections itself, and the delayed resets find the existing ones on their nodes.
   whenStopped: { kernel: bucketTables({ node: "", ports: [] }) },
-  create: ({ settings }) => new BucketTables(settings),
+  create: ({ settings }) => new ServeFrom(settings),
 });
 
 /**
  * Keeps this node's bucket tables. They depend on no history, so a speaker that starts computes the same tables as the
  * others. A changed Service recomputes those of its addresses, and a changed node recomputes all.
  */
-class BucketTables {
+class ServeFrom {
   readonly #services = new Map<string, readonly PortRule[]>();
   /** The Services that have lost the annotation, and until when their connections are still searched for. */
   readonly #ending = new Map<string, SteadyMs>();
   /** The Services for which some node's first Pod is too new to get connections, and when that ends. */
-  readonly #young = new Map<string, SteadyMs>();
+  readonly #awaitingProxy = new Map<string, SteadyMs>();
   #nodes: readonly NodeFacts[] = [];
   /** The group of each link. */
   readonly #groups = new Map<string, Group>();
-  #shared: ReadonlySet<string> = new Set();
+  #addresses: ReadonlySet<string> = new Set();
   #lacksDup = false;
   rules: BucketRules | undefined;
   kernel: KernelState | undefined;
@@ -71,7 +71,7 @@ class BucketTables {
   constructor(private readonly settings: SpeakerSettings) {}
 
   results(): Pick<ProvidedValues, "shared"> {
-    return { shared: this.#shared };
+    return { shared: this.#addresses };
   }
 
   /**
@@ -103,10 +103,10 @@ class BucketTables {
   }
 
   nextDeadline(): SteadyMs {
-    return Math.min(...this.#ending.values(), ...this.#young.values());
+    return Math.min(...this.#ending.values(), ...this.#awaitingProxy.values());
   }
 
-  decide(view: BucketsView): void {
+  decide(view: ServeFromView): void {
     const { paths, nodeFacts } = view;
     this.startDelayMs = rulesLimitMs;
     // The previous speaker's buckets stay until this one has probed its paths.
@@ -121,31 +121,32 @@ class BucketTables {
     if (isChanged) {
       const ports = [...this.#services.values()].flat();
       this.#lacksDup = lacksDup;
-      this.#shared = new Set(ports.map(({ address }) => address));
+      this.#addresses = new Set(ports.map(({ address }) => address));
       this.rules = { node: this.settings.nodeName, ports };
       this.kernel = bucketTables({ ...this.rules, ports: lacksDup ? [] : ports }, this.kernel);
     }
     if (isChanged || areNodesNew) {
-      const byLink = new Map(this.#shared.values().map((address) => [paths.linkOf(address), address]));
+      const byLink = new Map(this.#addresses.values().map((address) => [paths.linkOf(address), address]));
       const of = (address: string) =>
         nodeFacts.flatMap(({ name }) => paths.possibleGateway(name, address) ?? []);
       this.usedGateways = new Set(byLink.values().flatMap(of));
     }
-    if (this.#shared.size === 0 || view.applied) this.startDelayMs = undefined;
+    if (this.#addresses.size === 0 || view.applied) this.startDelayMs = undefined;
   }
 
   /** Returns true if a rule has changed. */
-  #updateServices(view: BucketsView, areNodesNew: boolean): boolean {
+  #updateServices(view: ServeFromView, areNodesNew: boolean): boolean {
     const known = this.#services;
     const open = new Set([...changedServices(view, known.keys()), ...(areNodesNew ? known.keys() : [])]);
-    for (const [service, atMs] of [...this.#ending, ...this.#young])
+    for (const [service, atMs] of [...this.#ending, ...this.#awaitingProxy])
       if (atMs <= view.now.steadyMs) open.add(service);
     let isChanged = false;
     // The loop also visits the Services that are added to the set meanwhile.
     for (const service of open) {
       const before = known.get(service) ?? [];
       const after = view.skipped.attempt([service], () => this.#rulesOf(service, before, view)) ?? [];
-      if (view.skipped.has(service)) for (const times of [this.#ending, this.#young]) times.delete(service);
+      if (view.skipped.has(service))
+        for (const times of [this.#ending, this.#awaitingProxy]) times.delete(service);
       for (const { address } of [...before, ...after])
         for (const holder of view.announcements.holdersOf(address)) open.add(holder);
       if (isEqual(before, after)) continue;
@@ -156,7 +157,7 @@ class BucketTables {
     return isChanged;
   }
 
-  #rulesOf(key: string, before: readonly PortRule[], view: BucketsView): PortRule[] {
+  #rulesOf(key: string, before: readonly PortRule[], view: ServeFromView): PortRule[] {
     const { announcements, settings, config, now } = view;
     const isOn = (each: AnnouncedService) =>
       isServedFromAll(each, config.l2Advertisements, config.bgpAdvertisements);
@@ -168,7 +169,7 @@ class BucketTables {
     );
     const isWanted = holders.flat().some(isOn);
     const endsAtMs = this.#ending.get(key) ?? now.steadyMs + (settings.netAdmin?.keepConnectionsMs ?? 0);
-    for (const times of [this.#ending, this.#young]) times.delete(key);
+    for (const times of [this.#ending, this.#awaitingProxy]) times.delete(key);
     if (!service || (!isWanted && (before.length === 0 || endsAtMs <= now.steadyMs))) return [];
     if (!isWanted) this.#ending.set(key, endsAtMs);
     const leftMs = Array.from(
@@ -176,7 +177,7 @@ class BucketTables {
       (since) => since + proxyDelayMs - now.wallMs,
     );
     if (leftMs.some((ms) => ms > 0))
-      this.#young.set(key, now.steadyMs + Math.min(...leftMs.filter((ms) => ms > 0)) + 1);
+      this.#awaitingProxy.set(key, now.steadyMs + Math.min(...leftMs.filter((ms) => ms > 0)) + 1);
 
     return service.view.ingress.map((address, at): PortRule => {
       const { nodes, gateways } = this.#groupFor(address, view);
@@ -200,7 +201,7 @@ class BucketTables {
     });
   }
 
-  #groupFor(address: string, { paths, settings }: BucketsView): Group {
+  #groupFor(address: string, { paths, settings }: ServeFromView): Group {
     return this.#groups.getOrInsertComputed(paths.linkOf(address), () => {
       const gateways = new Map(this.#nodes.map(({ name }) => [name, paths.gatewayTo(name, address)]));
       const nodes = this.#nodes.filter(
@@ -215,7 +216,7 @@ class BucketTables {
  * Returns this node and those that accept forwarded packets. A node that has just joined is listed without the fact
  * `passesOn` (it forwards packets), so it has no weight yet.
  */
-function servingNodes({ nodeFacts, passingNodes, joiningNodes, settings }: BucketsView): NodeFacts[] {
+function servingNodes({ nodeFacts, passingNodes, joiningNodes, settings }: ServeFromView): NodeFacts[] {
   return nodeFacts
     .filter(({ name }) => name === settings.nodeName || passingNodes?.has(name))
     .map((node) =>

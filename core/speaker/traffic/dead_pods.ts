@@ -22,7 +22,7 @@ const proxyLagMs = 5_000;
  */
 const resetsMs = 10_000;
 /** The pause before rules that the kernel has refused are tested again. */
-const trialPauseMs = 60_000;
+const retestPauseMs = 60_000;
 const protocols = ["tcp", "udp", "sctp"] as const;
 
 const inputs = {
@@ -65,8 +65,8 @@ class DeadPods {
   /** The UDP flows whose conntrack entries were deleted, as `address pod`. */
   #forgotten = new Set<string>();
   /** The IP families whose rules the kernel has accepted, and those that are being tested now. */
-  #tried = new Set<Family>();
-  #trying = new Set<Family>();
+  #tested = new Set<Family>();
+  #testing = new Set<Family>();
   #failure: { error: string; retryAt: SteadyMs } | undefined;
 
   results(): Pick<ProvidedValues, "deadPods" | "deadPodsError"> {
@@ -84,10 +84,10 @@ class DeadPods {
     const { isPending, error } = kernelStatus(view, this.kernel);
     const isOn = view.settings.netAdmin?.avoidsDeadNodes && !netAdmin?.ebpfProxy;
     if (!isPending && this.#rules?.[0].length) {
-      this.#failure = error === undefined ? undefined : { error, retryAt: view.now.steadyMs + trialPauseMs };
-      this.#tried = this.#failure ? new Set() : this.#tried.union(this.#trying);
+      this.#failure = error === undefined ? undefined : { error, retryAt: view.now.steadyMs + retestPauseMs };
+      this.#tested = this.#failure ? new Set() : this.#tested.union(this.#testing);
     }
-    const untried = this.#untried(view);
+    const untested = this.#untested(view);
     this.isIdle = !isOn || deadNodes.size === 0;
     this.#dead = this.isIdle ? [] : this.#findDead(view);
     const ports = [...Map.groupBy(this.#dead, ({ service }) => service)].flatMap(([key, dead]) => {
@@ -100,8 +100,8 @@ class DeadPods {
       );
     });
     const mayReturn = ports.length > 0 && !isSettled;
-    this.#trying = isOn && deadNodes.size === 0 ? untried : new Set();
-    ports.push(...[...this.#trying].flatMap(trialPorts));
+    this.#testing = isOn && deadNodes.size === 0 ? untested : new Set();
+    ports.push(...[...this.#testing].flatMap(trialPorts));
     if (!isEqual([ports, mayReturn], this.#rules)) {
       this.#rules = [ports, mayReturn];
       this.kernel = deadPodTables(ports, mayReturn);
@@ -112,11 +112,11 @@ class DeadPods {
    * Returns the IP families whose rules have yet to be tested. These rules are needed only in a fault, so they are
    * installed once at the start, to reveal a missing kernel module early.
    */
-  #untried({ config, phase, now }: DeadPodsView): Set<Family> {
+  #untested({ config, phase, now }: DeadPodsView): Set<Family> {
     if (this.#failure && now.steadyMs >= this.#failure.retryAt) this.#failure.retryAt = Infinity;
     if (phase !== "running" || Number.isFinite(this.#failure?.retryAt)) return new Set();
     return new Set(config.pools.flatMap(({ ranges }) => ranges.map(({ first }) => first.family))).difference(
-      this.#tried,
+      this.#tested,
     );
   }
 

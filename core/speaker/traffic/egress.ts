@@ -276,7 +276,7 @@ class Egress {
     const gatewayTo = (name: string): string | undefined =>
       view.deadNodes.has(name) ? undefined : view.paths.gatewayTo(name, address);
     const [only, ...more] = callers;
-    const homes =
+    const owners =
       only !== undefined && only !== node && more.length === 0 ? [[only, allPorts] as const] : [...slices];
     const [before, after] = [
       callers.filter((name) => name < node),
@@ -285,7 +285,7 @@ class Egress {
     return {
       address,
       servicePorts,
-      slices: homes.flatMap(([name, ports]) => {
+      slices: owners.flatMap(([name, ports]) => {
         const gateway = gatewayTo(name);
         return gateway ? { ...ports, gateway } : [];
       }),

@@ -33,7 +33,7 @@ export const netAdminPart = optionalPart({
 class NetAdmin {
   #state: NetAdminState;
   readonly #bypass = new Bypass();
-  #passesOn = false;
+  #canForward = false;
 
   constructor(settings: SpeakerSettings) {
     this.#state = flagsOf(settings);
@@ -68,8 +68,8 @@ class NetAdmin {
     // A starting speaker requests the rules of "serve-from" last, when it has probed its paths.
     const hasRules = kernelResults.parts["serve-from"] !== undefined;
     const passesOn = hasRules && isWorking && !receivingParts.some((name) => stoppedFeatures.has(name));
-    if (passesOn !== this.#passesOn) yield { do: "set-facts", facts: { passesOn: passesOn || undefined } };
-    this.#passesOn = passesOn;
+    if (passesOn !== this.#canForward) yield { do: "set-facts", facts: { passesOn: passesOn || undefined } };
+    this.#canForward = passesOn;
     this.#state = state;
   }
 }

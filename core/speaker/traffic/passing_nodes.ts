@@ -21,10 +21,10 @@ export const forwardingNodesPart = optionalPart({
   provides: { passingNodes: new Set(), joiningNodes: new Set() },
   isEnabled: hasNetAdmin,
   requires: ["kernel"],
-  create: () => new PassingNodes(),
+  create: () => new ForwardingNodes(),
 });
 
-class PassingNodes {
+class ForwardingNodes {
   /** Until when each node accepts forwarded packets. The time is Infinity while its speaker reports working rules. */
   readonly #untilMs = new Map<string, SteadyMs>();
   readonly #joiningUntilMs = new Map<string, SteadyMs>();

@@ -56,15 +56,15 @@ const probesAtOnceMax = 256;
 /** A speaker's facts can list this many blocked gateways. With more, it reports their whole subnets as blocked. */
 const blockedMax = 16;
 
-interface ProbedPath {
+interface PathState {
   probe: Probe;
   subnet: Prefix | undefined;
   /** Whether the other node's speaker runs and has its rules. Otherwise the path is not probed, and keeps its state. */
   isProbed: boolean;
   /** Whether the probes return. It is undefined until that is known. */
-  isProved?: boolean;
+  isWorking?: boolean;
   /** The number of consecutive results that contradict `isWorking`. */
-  doubts: number;
+  contradictions: number;
 }
 
 const inputs = {
@@ -85,19 +85,19 @@ export const pathProbesPart = optionalPart({
   isEnabled: hasNetAdmin,
   requires: ["kernel"],
   whenStopped: { kernel: probeTables([]), actions: () => [{ do: "set-facts", facts: { blockedPaths: [] } }] },
-  create: ({ settings }) => new Paths(settings),
+  create: ({ settings }) => new PathProbes(settings),
 });
 
-class Paths {
-  #proved = ProvedPaths.none;
+class PathProbes {
+  #snapshot = ProvedPaths.none;
   /** The paths by gateway. The order begins after this node, so that the nodes probe a given gateway at different times. */
-  #paths = new Map<string, ProbedPath>();
+  #paths = new Map<string, PathState>();
   #nodes: ReadonlyMap<string, NodeFacts> = new Map();
   /**
    * The nodes whose speaker was too old to return probes. They have connections when it is upgraded, so their paths
    * count as working until the probes have a result.
    */
-  #inherited: ReadonlySet<string> = new Set();
+  #trusted: ReadonlySet<string> = new Set();
   #subnets: readonly Prefix[] = [];
   /** For each link, the Service to which its probes are addressed. */
   readonly #targets = new Map<string, { service: string; address: string; port: number; isTcp: boolean }>();
@@ -110,11 +110,11 @@ class Paths {
   #rules: "awaited" | "done" | "failed" = "awaited";
   /** The gateways whose state is in doubt. They are probed without a pause. */
   readonly #due = new Set<string>();
-  #sent: readonly ProbedPath[] = [];
-  #turnAt: SteadyMs = -Infinity;
-  #nextInTurn = 0;
+  #sent: readonly PathState[] = [];
+  #batchAt: SteadyMs = -Infinity;
+  #nextInBatch = 0;
   /** The paths must be probed again at this time. It is cleared when the results of such a batch have arrived. */
-  #provesAt: SteadyMs | undefined;
+  #reprobeAt: SteadyMs | undefined;
 
   constructor(private readonly settings: Pick<SpeakerSettings, "nodeName" | "takeoverDelayMs">) {}
 
@@ -127,9 +127,9 @@ class Paths {
 
   results(): Pick<ProvidedValues, "paths" | "blockedPaths" | "pathProof" | "probing"> {
     return {
-      paths: this.#proved,
+      paths: this.#snapshot,
       blockedPaths: this.#blocked,
-      pathProof: this.#proof(),
+      pathProof: this.#overallResult(),
       probing: { used: this.#used, awaited: new Set(this.#rules === "failed" ? [] : this.#due) },
     };
   }
@@ -151,9 +151,10 @@ class Paths {
     const changed = changedServices(view, targeted);
     const isAnew = !isEqual(subnets, this.#subnets) || targeted.some((service) => changed.has(service));
     if (isAnew) this.#targets.clear();
-    for (const service of isAnew ? view.announcements.services() : changed) this.#offer(service, view);
+    for (const service of isAnew ? view.announcements.services() : changed)
+      this.#considerTarget(service, view);
     if (this.#probesAll && view.phase === "running" && targets.length === 0 && this.#targets.size > 0)
-      this.#provesAt = view.now.steadyMs + proxyLagMs;
+      this.#reprobeAt = view.now.steadyMs + proxyLagMs;
     if (areNodesNew || !isEqual(targets, [...this.#targets.values()])) yield* this.#findPaths();
     const used = new Set(view.usedGateways.values().flatMap((gateways) => gateways.values()));
     this.#makeDue(used.difference(this.#used));
@@ -164,34 +165,34 @@ class Paths {
   nextDeadline(): SteadyMs {
     if (this.#rules !== "done" || this.#sent.length > 0) return Infinity;
     if (this.#due.size > 0) return -Infinity;
-    if (this.#used.size > 0) return this.#turnAt + turnMs;
-    if (this.#provesAt !== undefined && this.#turnAt < this.#provesAt)
-      return Math.max(this.#provesAt, this.#turnAt + turnMs);
-    const hasTurns = this.#blocked.length > 0 || (this.#probesAll && this.#paths.size > 0);
-    return hasTurns ? this.#turnAt + idleTurnMs : Infinity;
+    if (this.#used.size > 0) return this.#batchAt + turnMs;
+    if (this.#reprobeAt !== undefined && this.#batchAt < this.#reprobeAt)
+      return Math.max(this.#reprobeAt, this.#batchAt + turnMs);
+    const hasBatches = this.#blocked.length > 0 || (this.#probesAll && this.#paths.size > 0);
+    return hasBatches ? this.#batchAt + idleTurnMs : Infinity;
   }
 
   get #probesAll(): boolean {
     return this.settings.takeoverDelayMs === "auto";
   }
 
-  #proof(): ProvidedValues["pathProof"] {
+  #overallResult(): ProvidedValues["pathProof"] {
     if (this.#paths.size === 0) {
       const returning = [...this.#nodes.values()].filter(returnsProbes);
       return this.#targets.size > 0 && returning.length > 1 ? "no-path" : undefined;
     }
     const results = [...this.#paths.values()]
       .filter(({ isProbed }) => isProbed)
-      .map(({ isProved }) => isProved);
+      .map(({ isWorking }) => isWorking);
     if (results.includes(false)) return "blocked";
-    return results.length > 0 && this.#due.size === 0 && this.#provesAt === undefined ? "proved" : undefined;
+    return results.length > 0 && this.#due.size === 0 && this.#reprobeAt === undefined ? "proved" : undefined;
   }
 
   *#probe(now: SteadyMs): Yields {
     const probed = [...this.#paths.values()].filter(({ isProbed }) => isProbed);
-    const inTurn = now >= this.#turnAt + turnMs ? this.#turn(probed, now) : [];
+    const batch = now >= this.#batchAt + turnMs ? this.#nextBatch(probed, now) : [];
     const due = probed.filter(({ probe }) => this.#due.has(probe.gateway));
-    this.#sent = [...new Set([...inTurn, ...due])].slice(0, probesAtOnceMax);
+    this.#sent = [...new Set([...batch, ...due])].slice(0, probesAtOnceMax);
     if (this.#sent.length > 0) yield { do: "probe-paths", probes: this.#sent.map(({ probe }) => probe) };
   }
 
@@ -201,33 +202,34 @@ class Paths {
     this.#sent = [];
     // A firewall may have removed this node's own rules.
     if (this.#rules !== "done" || (isCutOff && returned.length === 0)) return;
-    if (this.#turnAt >= (this.#provesAt ?? Infinity)) this.#provesAt = undefined;
-    const before = sent.map(({ isProved }) => isProved);
+    if (this.#batchAt >= (this.#reprobeAt ?? Infinity)) this.#reprobeAt = undefined;
+    const before = sent.map(({ isWorking }) => isWorking);
     for (const path of sent)
       if (path.isProbed) yield* this.#count(path, returned.includes(path.probe.gateway));
-    if (sent.some(({ isProved }, at) => isProved !== before[at])) yield* this.#publish();
+    if (sent.some(({ isWorking }, at) => isWorking !== before[at])) yield* this.#publish();
   }
 
-  *#count(path: ProbedPath, isBack: boolean): Yields {
-    path.doubts = isBack === path.isProved ? 0 : path.doubts + 1;
-    if (path.doubts === resultsToTryAll) this.#makeDue(isBack ? this.#paths.keys() : this.#used);
-    if (path.doubts >= resultsToChange || (isBack && path.isProved === undefined)) {
+  *#count(path: PathState, isBack: boolean): Yields {
+    path.contradictions = isBack === path.isWorking ? 0 : path.contradictions + 1;
+    if (path.contradictions === resultsToTryAll) this.#makeDue(isBack ? this.#paths.keys() : this.#used);
+    if (path.contradictions >= resultsToChange || (isBack && path.isWorking === undefined)) {
       const message = isBack ? "a path carries passed packets again" : "a path drops passed packets";
-      if (!isBack || path.isProved === false) yield log(isBack ? "info" : "warn", message, { ...path.probe });
-      path.isProved = isBack;
-      path.doubts = 0;
+      if (!isBack || path.isWorking === false)
+        yield log(isBack ? "info" : "warn", message, { ...path.probe });
+      path.isWorking = isBack;
+      path.contradictions = 0;
     }
-    if (path.doubts > 0) this.#makeDue([path.probe.gateway]);
+    if (path.contradictions > 0) this.#makeDue([path.probe.gateway]);
     else this.#due.delete(path.probe.gateway);
   }
 
-  #turn(probed: readonly ProbedPath[], now: SteadyMs): ProbedPath[] {
+  #nextBatch(probed: readonly PathState[], now: SteadyMs): PathState[] {
     const all = probed.filter(
-      ({ probe, isProved }) => !isProved || this.#probesAll || this.#used.has(probe.gateway),
+      ({ probe, isWorking }) => !isWorking || this.#probesAll || this.#used.has(probe.gateway),
     );
-    const first = this.#nextInTurn % Math.max(1, all.length);
-    this.#nextInTurn = first + probesPerTurn;
-    this.#turnAt = now;
+    const first = this.#nextInBatch % Math.max(1, all.length);
+    this.#nextInBatch = first + probesPerTurn;
+    this.#batchAt = now;
     return [...all.slice(first), ...all.slice(0, first)].slice(0, probesPerTurn);
   }
 
@@ -241,9 +243,9 @@ class Paths {
     this.#nodes = new Map(
       [...sorted.slice(at + 1), ...sorted.slice(0, at + 1)].map((each) => [each.name, each]),
     );
-    const isInherited = (node: NodeFacts): boolean =>
-      this.#inherited.has(node.name) || (subnetsIn(node.facts).length > 0 && !returnsProbes(node));
-    this.#inherited = new Set(nodes.filter(isInherited).map(({ name }) => name));
+    const isTrusted = (node: NodeFacts): boolean =>
+      this.#trusted.has(node.name) || (subnetsIn(node.facts).length > 0 && !returnsProbes(node));
+    this.#trusted = new Set(nodes.filter(isTrusted).map(({ name }) => name));
     const facts = this.#nodes.get(this.settings.nodeName)?.facts;
     this.#subnets = subnetsIn(facts);
     const blocked = new Set(
@@ -264,7 +266,7 @@ class Paths {
    * Makes the Service the target of the probes on its link, if a better one is not known. Only a Service whose packets
    * may be forwarded qualifies, and without a target no probe is sent.
    */
-  #offer(service: string, { announcements, settings, config }: ProbesView): void {
+  #considerTarget(service: string, { announcements, settings, config }: ProbesView): void {
     if (settings.netAdmin?.keepConnectionsMs === 0) {
       const found = announcements.announced(service);
       if (
@@ -295,14 +297,17 @@ class Paths {
         const found = { probe: { gateway, sender, address, port }, subnet, isProbed };
         const known = before.get(gateway);
         if (known?.isProbed !== isProbed) this.#due.add(gateway);
-        this.#paths.set(gateway, Object.assign(known ?? { doubts: 0 }, found, !isProbed && { doubts: 0 }));
+        this.#paths.set(
+          gateway,
+          Object.assign(known ?? { contradictions: 0 }, found, !isProbed && { contradictions: 0 }),
+        );
       }
     for (const gateway of this.#due) if (!this.#paths.get(gateway)?.isProbed) this.#due.delete(gateway);
     yield* this.#publish();
   }
 
   *#publish(): Yields {
-    const failed = [...this.#paths.values()].filter(({ isProved }) => isProved === false);
+    const failed = [...this.#paths.values()].filter(({ isWorking }) => isWorking === false);
     const texts = failed.map(({ probe: { gateway }, subnet }) =>
       subnet && failed.length > blockedMax ? formatPrefix(subnet) : hostPrefix(gateway),
     );
@@ -311,13 +316,13 @@ class Paths {
     this.#blocked = blockedPaths;
     // This node's own facts come back from the data plane only a moment later.
     const own = this.#nodes.get(this.settings.nodeName);
-    this.#proved = new ProvedPaths({
+    this.#snapshot = new ProvedPaths({
       own: own?.facts && { ...own, facts: { ...own.facts, blockedPaths } },
       nodes: this.#nodes,
       subnets: this.#subnets,
       addresses: Array.from(this.#targets.values(), ({ address }) => address),
-      results: new Map(this.#paths.entries().map(([gateway, { isProved }]) => [gateway, isProved])),
-      trusted: this.#inherited,
+      results: new Map(this.#paths.entries().map(([gateway, { isWorking }]) => [gateway, isWorking])),
+      trusted: this.#trusted,
     });
   }
 }

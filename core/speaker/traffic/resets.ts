@@ -38,10 +38,10 @@ export const delayedResetsPart = optionalPart({
   isEnabled: hasNetAdmin,
   requires: ["kernel"],
   whenStopped: { kernel: resetTables({ ranges: [], rounds: [], settlingUntilMs: -Infinity }) },
-  create: () => new Resets(),
+  create: () => new DelayedResets(),
 });
 
-class Resets {
+class DelayedResets {
   /** The rules stay while the speaker restarts, because the other nodes' searches lead through this node. */
   kernel: KernelState | undefined;
   /**
@@ -54,13 +54,13 @@ class Resets {
    * True from the start of an isolation until the hold-down ends. The previous searches are kept in that time, because
    * they are needed as soon as the node returns, and a busy speaker would install them too late.
    */
-  #keepsRounds = false;
-  #currentRounds: readonly StrayRound[] = [];
+  #keepsSearches = false;
+  #currentSearches: readonly StrayRound[] = [];
   /**
    * Clients back off exponentially, so the first retransmission after an isolation may take as long as the isolation
    * did. Resets are held back until then.
    */
-  readonly #cut = { sinceMs: Infinity, retransmittedByMs: -Infinity };
+  readonly #isolation = { sinceMs: Infinity, retransmittedByMs: -Infinity };
 
   decide(view: ResetsView): void {
     const settings = view.settings.netAdmin;
@@ -68,23 +68,26 @@ class Resets {
     const isOn = settings.resetDelayMs > 0 && !view.netAdmin?.ebpfProxy;
     this.startDelayMs = isOn && !view.applied ? rulesLimitMs : undefined;
     const isLate = isThrottled(view);
-    this.#keepsRounds = !view.isSettled && (this.#keepsRounds || view.isCutOff);
-    const kept = this.#keepsRounds && this.#rules?.rounds.length ? this.#rules.rounds : undefined;
-    if (view.changed("nodeFacts", "passingNodes", "paths")) this.#currentRounds = this.#rounds(view);
+    this.#keepsSearches = !view.isSettled && (this.#keepsSearches || view.isCutOff);
+    const kept = this.#keepsSearches && this.#rules?.rounds.length ? this.#rules.rounds : undefined;
+    if (view.changed("nodeFacts", "passingNodes", "paths")) this.#currentSearches = this.#searches(view);
     // Clients return before this node knows that it is reachable again, and a busy node needs over a second for new
     // rules.
-    const isLongCut = view.isCutOff && view.deadNodes.size > 0;
-    const afterCutMs = isLongCut ? Math.min(settings.resetDelayMs, throttledLateMs) : undefined;
-    const [cut, now] = [this.#cut, view.now.steadyMs];
-    if (!view.isCutOff && cut.sinceMs < now)
-      cut.retransmittedByMs = now + Math.min(now - cut.sinceMs, backoffMaxMs);
-    cut.sinceMs = view.isCutOff ? Math.min(cut.sinceMs, now) : Infinity;
+    const isLongIsolation = view.isCutOff && view.deadNodes.size > 0;
+    const afterIsolationMs = isLongIsolation ? Math.min(settings.resetDelayMs, throttledLateMs) : undefined;
+    const [isolation, now] = [this.#isolation, view.now.steadyMs];
+    if (!view.isCutOff && isolation.sinceMs < now)
+      isolation.retransmittedByMs = now + Math.min(now - isolation.sinceMs, backoffMaxMs);
+    isolation.sinceMs = view.isCutOff ? Math.min(isolation.sinceMs, now) : Infinity;
     const rules: ResetRules = {
       ranges: isOn ? mergeRanges(view.config.pools.flatMap(({ ranges }) => ranges)) : [],
-      settlingUntilMs: Math.max(view.settlingUntilMs + (isLate ? throttledLateMs : 0), cut.retransmittedByMs),
-      firstDelayMs: isLate ? throttledLateMs : afterCutMs,
-      rounds: isOn && settings.keepConnectionsMs > 0 ? (kept ?? this.#currentRounds) : [],
-      sendsCopy: view.isCutOff && kept && !isEqual(kept, this.#currentRounds),
+      settlingUntilMs: Math.max(
+        view.settlingUntilMs + (isLate ? throttledLateMs : 0),
+        isolation.retransmittedByMs,
+      ),
+      firstDelayMs: isLate ? throttledLateMs : afterIsolationMs,
+      rounds: isOn && settings.keepConnectionsMs > 0 ? (kept ?? this.#currentSearches) : [],
+      sendsCopy: view.isCutOff && kept && !isEqual(kept, this.#currentSearches),
     };
     if (isEqual(rules, this.#rules)) return;
     this.#rules = rules;
@@ -92,7 +95,7 @@ class Resets {
   }
 
   /** Returns the search for each link. It visits the nodes in the order of their names. */
-  #rounds({ nodeFacts, passingNodes, paths, settings: { nodeName: node } }: ResetsView): StrayRound[] {
+  #searches({ nodeFacts, passingNodes, paths, settings: { nodeName: node } }: ResetsView): StrayRound[] {
     const others = nodeFacts
       .flatMap(({ name, facts }) => (facts?.knowsRounds && passingNodes?.has(name) ? name : []))
       .sort();

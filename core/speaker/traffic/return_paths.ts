@@ -49,12 +49,12 @@ class ReturnPaths {
   /** The gateways that had no MAC address at the last check. */
   #unresolved = new Set<string>();
   /** The gateways that had no MAC address at the last two checks. */
-  #silent = new Set<string>();
+  #unreachable = new Set<string>();
 
   readonly handles: Handlers = {
     neighbours: (event) => {
       const unresolved = new Set(event.unresolved.map(({ address }) => address));
-      this.#silent = unresolved.intersection(this.#unresolved);
+      this.#unreachable = unresolved.intersection(this.#unresolved);
       this.#unresolved = unresolved;
       this.#decideAt = -Infinity;
     },
@@ -107,7 +107,7 @@ class ReturnPaths {
     });
     const judged = gateways.map(
       (each): ReturnGateway =>
-        !each.peer && this.#silent.has(bare(each.address)) ? { ...each, isSilent: true } : each,
+        !each.peer && this.#unreachable.has(bare(each.address)) ? { ...each, isSilent: true } : each,
     );
     const reported = judged.length > 0 ? judged : undefined;
     const wanted = returnRules(paths, links.strict, this.kernel?.policy ?? routes.policy, numbers);

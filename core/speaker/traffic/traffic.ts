@@ -35,12 +35,12 @@ import type { ProvidedValues } from "../values.ts";
 import { restartLimitMs, rulesLimitMs, udpLearningMs } from "./times.ts";
 
 /** An address whose announcement waits for a path probe and for its rules. */
-interface HeldAddress {
+interface DelayedAddress {
   /** The node that still serves the address. */
   readonly from: string;
   readonly untilMs: SteadyMs;
   /** The number of the first ruleset that has the address's rules. It is undefined while the path is being probed. */
-  share?: number;
+  ruleset?: number;
 }
 
 const inputs = {
@@ -60,7 +60,7 @@ const inputs = {
   ],
   consults: ["announcements", "reported"],
 } as const satisfies Inputs;
-type TrafficView = ViewOf<typeof inputs>;
+type ForwardingView = ViewOf<typeof inputs>;
 
 export const forwardingPart = optionalPart({
   inputs,
@@ -69,10 +69,10 @@ export const forwardingPart = optionalPart({
   isEnabled: hasNetAdmin,
   requires: ["kernel"],
   whenStopped: { kernel: trafficTables(noRules, false) },
-  create: ({ settings }) => new Traffic(settings),
+  create: ({ settings }) => new Forwarding(settings),
 });
 
-class Traffic {
+class Forwarding {
   /** The desired kernel state, which is undefined until the first election. */
   kernel: KernelState | undefined;
   usedGateways: ReadonlySet<string> | undefined;
@@ -84,18 +84,18 @@ class Traffic {
   readonly #counted = new Set<string>();
   #nodes: ReadonlyMap<string, NodeFacts> = new Map();
   /** The addresses that all nodes serve by hash buckets. They need no list of announcers. */
-  #shared: ReadonlySet<string> = new Set();
+  #bucketAddresses: ReadonlySet<string> = new Set();
   /** For each Service, the ports on its addresses. */
   readonly #open = new Map<string, readonly string[]>();
   #rules = noRules;
-  readonly #shareNumbers = new WeakMap<KernelState, number>();
-  #shareCount = 0;
+  readonly #rulesetNumbers = new WeakMap<KernelState, number>();
+  #rulesetCount = 0;
   #decision: ProvidedValues["decision"] | undefined;
   /** The rules of the previous speaker on this node. They are undefined until read, and empty after the next election. */
   #found: readonly AddressRule[] | undefined;
   /** The earlier announcers without a speaker Pod, whose death nobody would notice, and since when they have none. */
   #stopped = new Map<string, SteadyMs>();
-  readonly #held = new Map<string, HeldAddress>();
+  readonly #delayed = new Map<string, DelayedAddress>();
   #decideAt: SteadyMs = Infinity;
 
   constructor({ nodeName, netAdmin }: SpeakerSettings) {
@@ -103,7 +103,7 @@ class Traffic {
     this.#announcers = new RecentAnnouncers(nodeName, netAdmin?.keepConnectionsMs ?? 0);
   }
 
-  readonly handles: Handlers<TrafficView> = {
+  readonly handles: Handlers<ForwardingView> = {
     "announced-by": ({ node, addresses }, view) => {
       for (const address of addresses) this.#announcedBy(node, address, view);
     },
@@ -114,7 +114,7 @@ class Traffic {
   };
 
   results(): Pick<ProvidedValues, "held"> {
-    return { held: new Set(this.#held.keys()) };
+    return { held: new Set(this.#delayed.keys()) };
   }
 
   /** The tables stay after shutdown while connections are being forwarded, and while all nodes serve some Service. */
@@ -122,19 +122,19 @@ class Traffic {
     const isMoving = this.#rules.moved.some(
       ({ receivesUntilMs = now, passOn }) => Math.max(receivesUntilMs, passOn?.untilMs ?? now) > now,
     );
-    return isMoving || this.#shared.size > 0 ? this.kernel : this.kernel && emptied(this.kernel);
+    return isMoving || this.#bucketAddresses.size > 0 ? this.kernel : this.kernel && emptied(this.kernel);
   }
 
   nextDeadline(): SteadyMs {
     return this.#decideAt;
   }
 
-  *decide(view: TrafficView): Yields {
+  *decide(view: ForwardingView): Yields {
     const tables = trafficTableNames.flatMap((name) => view.found[name] ?? []);
     if (tables.length === trafficTableNames.length) this.#found ??= tables.flatMap(movesIn);
     if (this.#found) this.kernelReads = ["links"];
     this.startDelayMs = this.#found ? undefined : rulesLimitMs;
-    this.#shared = view.shared;
+    this.#bucketAddresses = view.shared;
     if (view.changed("nodeFacts")) this.#nodes = new Map(view.nodeFacts.map((node) => [node.name, node]));
     if (view.phase === "checking") return;
 
@@ -152,7 +152,7 @@ class Traffic {
     this.usedGateways = new Set(this.#gatewaysOfMoves(view));
     this.#update(isCountedChanged ? [...this.#counted] : this.#rules.counted, view);
     yield* this.#release(view);
-    const [first] = this.#held.values();
+    const [first] = this.#delayed.values();
     this.#decideAt = Math.min(
       first?.untilMs ?? Infinity,
       Math.min(...this.#stopped.values()) + restartLimitMs,
@@ -168,7 +168,7 @@ class Traffic {
   drainedAddresses(now: SteadyMs): Set<string> | undefined {
     if (!this.#nodes.get(this.#node)?.isDraining) return undefined;
     const isServed = (address: string): boolean =>
-      this.#shared.has(address) ||
+      this.#bucketAddresses.has(address) ||
       this.#announcers.current(address) === this.#node ||
       (this.#announcers.own(address)?.untilMs ?? now) > now;
     return new Set(this.#counted.values().filter(isServed));
@@ -178,27 +178,27 @@ class Traffic {
    * Returns the changed election results. An instance that starts late has missed earlier ones, so it first gets all
    * results.
    */
-  #layer2Changes({ decision, announcements, phase }: TrafficView): readonly Layer2Change[] {
+  #layer2Changes({ decision, announcements, phase }: ForwardingView): readonly Layer2Change[] {
     const before = this.#decision;
     this.#decision = decision;
     if (before || phase === "starting") return decision === before ? [] : decision.layer2;
     return Array.from(announcements.layer2(), (after) => ({ address: after.address, after }));
   }
 
-  #announcedBy(node: string, address: string, view: TrafficView): void {
+  #announcedBy(node: string, address: string, view: ForwardingView): void {
     const now = view.now.steadyMs;
     const current = this.#announcers.current(address);
     // This node learns of its own announcements sooner from its elections.
     if (node === this.#node || node === current) return;
     if (this.kernel && !this.#counted.has(address)) return;
     const isOwn = isElected(address, view);
-    if (current === this.#node && isOwn && this.#isNoNews(node, address, now)) return;
+    if (current === this.#node && isOwn && this.#isRedundant(node, address, now)) return;
     this.#announcers.announced(address, node, now);
     if (isOwn) this.#announcers.announced(address, this.#node, now);
     if (this.kernel && (isOwn || this.#announcers.own(address))) this.#decideAt = now;
   }
 
-  #openPorts(view: TrafficView): readonly string[] {
+  #openPorts(view: ForwardingView): readonly string[] {
     let isChanged = false;
     for (const service of changedServices(view, this.#open.keys())) {
       const ports = view.announcements.known(service).view?.ports.map(portKey) ?? [];
@@ -221,14 +221,14 @@ class Traffic {
    * Whether a report of a move adds nothing. One move is reported several times. And a stand-in, which answered for
    * this node during its restart, hands addresses back without having had their connections.
    */
-  #isNoNews(from: string, address: string, now: SteadyMs): boolean {
+  #isRedundant(from: string, address: string, now: SteadyMs): boolean {
     if (this.#nodes.get(from)?.facts?.standsInFor === this.#node) return true;
     const [last] = this.#announcers.before(address);
     return last?.node === from && now < last.sinceMs + udpLearningMs;
   }
 
   /** Records an election that this node has won, and delays the announcement if it takes the address from another node. */
-  #follow({ address, before, after }: Layer2Change, view: TrafficView): void {
+  #follow({ address, before, after }: Layer2Change, view: ForwardingView): void {
     const now = view.now.steadyMs;
     const announcers = this.#announcers;
     if (!after) announcers.forget(address);
@@ -245,12 +245,12 @@ class Traffic {
       (known === this.#node && startsAfterFailover(view) && view.announcements.backupOf(address)) || known;
     announcers.announced(address, from, now);
     announcers.announced(address, this.#node, now);
-    if (from !== this.#node && !this.#held.has(address))
-      this.#held.set(address, { from, untilMs: now + rulesLimitMs });
+    if (from !== this.#node && !this.#delayed.has(address))
+      this.#delayed.set(address, { from, untilMs: now + rulesLimitMs });
   }
 
   /** Continues the forwarding for a move that happened before this speaker started. */
-  #continue({ address, receivesUntilMs, passOn }: AddressRule, { nodeFacts }: TrafficView): void {
+  #continue({ address, receivesUntilMs, passOn }: AddressRule, { nodeFacts }: ForwardingView): void {
     if (!this.#counted.has(address)) return;
     // An earlier release may have chosen another link.
     const next = nodeFacts.find(({ addresses = [], facts }) =>
@@ -270,7 +270,7 @@ class Traffic {
     this.#announcers.setEarlier(address, [...later, ...found]);
   }
 
-  #prune({ members, deadNodes, isSettled, now: { steadyMs: now } }: TrafficView): void {
+  #prune({ members, deadNodes, isSettled, now: { steadyMs: now } }: ForwardingView): void {
     const stopped = new Map<string, number>();
     this.#announcers.prune(now, (node) => {
       if (members.isAlive(node)) return !members.isCapable(node);
@@ -284,7 +284,7 @@ class Traffic {
     this.#stopped = stopped;
   }
 
-  #update(counted: readonly string[], view: TrafficView): void {
+  #update(counted: readonly string[], view: ForwardingView): void {
     const open = this.#openPorts(view);
     const rules = [...this.#announcers.moved()].flatMap((address) => this.#ruleOf(address, view) ?? []);
     const moved = isEqual(rules, this.#rules.moved) ? this.#rules.moved : rules;
@@ -293,10 +293,10 @@ class Traffic {
     if (this.kernel && isSame) return;
     this.#rules = { counted, open, moved, delaysResets: Boolean(view.settings.netAdmin?.resetDelayMs) };
     this.kernel = trafficTables(this.#rules, view.settings.netAdmin?.answersPing ?? false);
-    this.#shareNumbers.set(this.kernel, ++this.#shareCount);
+    this.#rulesetNumbers.set(this.kernel, ++this.#rulesetCount);
   }
 
-  *#gatewaysOfMoves(view: TrafficView): Generator<string> {
+  *#gatewaysOfMoves(view: ForwardingView): Generator<string> {
     const announcers = this.#announcers;
     for (const address of announcers.moved()) {
       const nodes = announcers.before(address).map(({ node }) => node);
@@ -305,16 +305,16 @@ class Traffic {
     }
   }
 
-  #ruleOf(address: string, view: TrafficView): AddressRule | undefined {
-    if (this.#shared.has(address)) return undefined;
+  #ruleOf(address: string, view: ForwardingView): AddressRule | undefined {
+    if (this.#bucketAddresses.has(address)) return undefined;
     const receivesUntilMs = this.#announcers.own(address)?.untilMs;
-    const passOn = this.#passOn(address, view);
+    const passOn = this.#forwardingOf(address, view);
     if (receivesUntilMs === undefined) return passOn && { address, passOn };
     const announcer = view.paths.gatewayTo(this.#announcers.current(address) ?? "", address);
     return { address, receivesUntilMs, announcer, passOn };
   }
 
-  #passOn(address: string, view: TrafficView): AddressRule["passOn"] {
+  #forwardingOf(address: string, view: ForwardingView): AddressRule["passOn"] {
     for (const { node, sinceMs, untilMs } of this.#announcers.before(address, (node) => this.#isUp(node))) {
       const gateway = view.paths.gatewayTo(node, address);
       if (gateway === undefined || view.deadNodes.has(node)) continue;
@@ -326,35 +326,40 @@ class Traffic {
     return undefined;
   }
 
-  *#release(view: TrafficView): Yields {
-    for (const [address, held] of this.#held)
-      if (!this.#mustWait(address, held, view)) this.#held.delete(address);
-    const { size } = this.#held;
-    for (const [address, { untilMs }] of this.#held)
-      if (untilMs <= view.now.steadyMs) this.#held.delete(address);
-    if (this.#held.size < size)
+  *#release(view: ForwardingView): Yields {
+    for (const [address, delayed] of this.#delayed)
+      if (!this.#mustWait(address, delayed, view)) this.#delayed.delete(address);
+    const { size } = this.#delayed;
+    for (const [address, { untilMs }] of this.#delayed)
+      if (untilMs <= view.now.steadyMs) this.#delayed.delete(address);
+    if (this.#delayed.size < size)
       yield log("warn", "nft takes too long; announcing without its rules may cut connections");
   }
 
   /** An address waits until its path has been probed. If it has forwarding rules, it then waits for the kernel's result. */
-  #mustWait(address: string, held: HeldAddress, view: TrafficView): boolean {
-    const isListed = this.#announcers.before(address).some(({ node }) => node === held.from);
-    if (!isListed || !this.#isUp(held.from) || this.#shared.has(address)) return false;
-    if (held.share === undefined) {
-      const gateway = view.paths.possibleGateway(held.from, address);
+  #mustWait(address: string, delayed: DelayedAddress, view: ForwardingView): boolean {
+    const isListed = this.#announcers.before(address).some(({ node }) => node === delayed.from);
+    if (!isListed || !this.#isUp(delayed.from) || this.#bucketAddresses.has(address)) return false;
+    if (delayed.ruleset === undefined) {
+      const gateway = view.paths.possibleGateway(delayed.from, address);
       if (gateway && (!view.probing.used.has(gateway) || view.probing.awaited.has(gateway))) return true;
-      held.share = this.#passOn(address, view) ? this.#shareCount : 0;
+      delayed.ruleset = this.#forwardingOf(address, view) ? this.#rulesetCount : 0;
     }
-    return held.share > (this.#shareNumbers.get(view.applied?.state ?? {}) ?? 0);
+    return delayed.ruleset > (this.#rulesetNumbers.get(view.applied?.state ?? {}) ?? 0);
   }
 }
 
-function isElected(address: string, { announcements }: TrafficView): boolean {
+function isElected(address: string, { announcements }: ForwardingView): boolean {
   return announcements.addresses.get(address)?.entry?.place === "first";
 }
 
 /** Whether this speaker is starting after the others have declared its node failed, with no stand-in answering for it. */
-function startsAfterFailover({ phase, reported, nodeFacts, settings: { nodeName } }: TrafficView): boolean {
+function startsAfterFailover({
+  phase,
+  reported,
+  nodeFacts,
+  settings: { nodeName },
+}: ForwardingView): boolean {
   if (phase !== "starting" || !reported.last(nodeName)?.flaps) return false;
   return nodeFacts.every(({ facts }) => facts?.standsInFor !== nodeName);
 }

@@ -10,7 +10,6 @@ import { settle } from "#k8s/testing/mod.ts";
 import { type BgpDependencies, BgpSpeaker, type PeerSettings } from "../mod.ts";
 import type { FakeRouter } from "./fake_router.ts";
 
-
 export async function pass(ms: number): Promise<void> {
   const step = 500;
   for (let at = 0; at < ms; at += step) {

@@ -151,8 +151,8 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     seed: 1,
     hasFlows: true,
     file: "core/speaker/traffic/paths.ts",
-    find: "!isProved || this.#probesAll || this.#used.has(probe.gateway)",
-    replace: "!isProved",
+    find: "!isWorking || this.#probesAll || this.#used.has(probe.gateway)",
+    replace: "!isWorking",
   },
   /** The next announcer does not wait for its rules. */
   "announced-before-its-rules": {
@@ -160,7 +160,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     seed: 6,
     hasFlows: true,
     file: "core/speaker/traffic/traffic.ts",
-    find: "new Set(this.#held.keys())",
+    find: "new Set(this.#delayed.keys())",
     replace: "new Set()",
   },
   /** A node is dead as soon as its speaker is gone. */
