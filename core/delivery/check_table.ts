@@ -1,12 +1,35 @@
 /*
- * The rows of one node, and the scheduler of their trials. In order of priority it tries:
+ * The delivery check finds a node that attracts a Service's traffic but does not deliver it to a Pod, for example because
+ * its kube-proxy or its firewall is broken. Such a node still sends heartbeats and answers ARP, so no failure detector
+ * notices it.
  *
- * 1. the whole sample, when an address that answered looks as if this node dropped it;
- * 2. in each interval a canary of each family, and one leading row in turn;
- * 3. the rows that a user has asked for, and then those that are due by their state. Namespaces take turns.
+ * The obvious check, in which a node connects to the Service itself, fails twice. A locally generated packet takes another
+ * path through the kernel than a client's packet. And a timeout does not say whether the node or the application is at
+ * fault, although moving the address helps only in the first case. The checked node therefore asks another speaker, the
+ * checking node, to send a TCP SYN for the Service to the checked node's MAC address. If no SYN-ACK comes back, the checked
+ * node also sends SYNs through a comparison node. It fails only if the Service answers there, and not here.
  *
- * The budget: a row gets about one trial in an interval at most. The rows that do not lead are slower in a larger cluster, so all
- * nodes together try an address as often as three nodes would.
+ * For example, node1 announces 192.0.2.1 and has lost its proxy rules:
+ *
+ * 1. node2 sends one SYN through node1. No reply comes within 250 ms.
+ * 2. node3 sends 4 SYNs through node1, while node1 sends 4 through node3. Only the latter are answered.
+ * 3. The same happens with 16 SYNs each way. The count is now 0 to 20, so the address fails on node1, after less than a
+ *    second.
+ * 4. node1 meanwhile checks its sample of Services, to learn whether the whole node is broken (whole_node.ts). It publishes
+ *    its failures (failures.ts), and the election moves the address.
+ *
+ * Had the Pods been down, the count would have been 0 to 0, and nothing would have moved.
+ *
+ * A check target (target.ts) is one address of a Service on one path. A check attempt is one test of a target, such as steps
+ * 1 to 3, and each of its steps is part of a batch (batch.ts). This file holds the targets of one node, and schedules their
+ * attempts in this order of priority:
+ *
+ * 1. The whole sample, when an address that used to answer looks as if this node dropped its packets.
+ * 2. In each interval, a canary for each IP family, which is usually a cluster IP, and one of the leading targets in turn.
+ * 3. The targets that a user has asked for, and then those that are due. Namespaces take turns.
+ *
+ * A target gets at most about one attempt in each interval. Targets that do not lead are checked less often in a larger
+ * cluster, so that all nodes together check an address as often as three nodes would.
  */
 import type { SteadyMs } from "#core/time/mod.ts";
 import { CpuBudget } from "./cpu_budget.ts";
@@ -30,21 +53,29 @@ import { replyWithinMs } from "./sender.ts";
 import { inTurns, namespaceOf } from "./turns.ts";
 import type { CheckPlan, Tally, TrialResult } from "./types.ts";
 
+/** How many of the nodes that announce an address over BGP check it at the full rate. Their targets have the role "leading". */
 export const leadingMax = 3;
-/** For the two messages of a round, on top of the time for the replies. */
+/** The timeout of a batch: the time for the replies, and 150 ms for the request to the checking node and its result. */
 const roundMs = replyWithinMs + 150;
-/** Between two trials of a row. It also bounds what a tenant can ask for. */
+/** The minimum time between two attempts on one target. It also limits how often a user can request a check. */
 const soonestMs = 1_000;
-/** Proxies get the rules of a new Service at different times, and the slowest node must not fail for that. */
+/** A new Service cannot fail for this long, because the nodes' proxies get its rules at different times. */
 const graceMs = 15_000;
-/** A proxy that has stopped is found by the Services that change, once their old Pods are gone. */
+/**
+ * A Service is checked often for this long after a change. A proxy that has stopped updating fails once the old Pods are
+ * gone.
+ */
 const changedMs = 5_000;
-/** Rows that begin in each interval, and in the steps between, and trials at a time. */
+/** How many attempts may begin at the start of an interval and in each step within it, and how many may run at once. */
 const most = { interval: 80, step: 16, running: 128 };
-/** Trials by ARP or NDP in one interval. Every host on the link receives their requests. */
+/** The limit of attempts by ARP or NDP in one interval, because every host on the link receives their requests. */
 const broadcastsMax = 4;
+/** Urgent targets do not wait for the next interval. Their attempts begin in steps that are at least this far apart. */
 const stepMs = 250;
-/** On top of the state's patience. A router seldom fails for one address alone. */
+/**
+ * A working router's target may be delayed this much longer than others, because a router seldom fails for one address
+ * alone.
+ */
 const routerPatienceMs = 60_000;
 
 interface Running {
@@ -53,15 +84,19 @@ interface Running {
   parts: (RoundPart | undefined)[];
 }
 
+/** The check targets of this node, and the scheduler of their attempts. */
 export class CheckTable {
-  /** Grows when a row comes, goes or changes its state, but not for the first answer outside the sample. */
+  /**
+   * Increases when a target is added or removed, or changes its state. The first answer of a node or link target outside the
+   * sample does not count.
+   */
   revision = 0;
-  /** The Services with a trial that has ended. Whoever reads it empties it. */
+  /** The Services for which an attempt has ended. The reader clears the set. */
   readonly tried = new Set<string>();
-  /** This node's index among all speakers, and their number. */
+  /** This node's index among all speakers, and their number. They give the node its time slot. */
   place = { index: 0, count: 1 };
   readonly rows = new Set<CheckRow>();
-  /** Those in the sample, and those that do not simply answer. Verdicts need no others. */
+  /** The targets that decisions depend on: those in the sample, standby targets, and those with a past or present fault. */
   readonly notable = new Set<CheckRow>();
   readonly #byService = new Map<string, readonly CheckRow[]>();
   readonly #running = new Map<CheckRow, Running>();
@@ -69,7 +104,7 @@ export class CheckTable {
   #roundEndsAt: SteadyMs = Infinity;
   #intervalAt: SteadyMs = -Infinity;
   #steppedAt: SteadyMs = -Infinity;
-  /** When a row is due that does not wait for the interval. */
+  /** When the next urgent target is due. */
   #promptAt: SteadyMs = Infinity;
   #intervals = 0;
   #broadcasts = 0;
@@ -84,7 +119,10 @@ export class CheckTable {
     return this.#byService.get(service) ?? [];
   }
 
-  /** The rows before the first {@link tick} are tried at once, and their Services do not count as new. */
+  /**
+   * Replaces the targets of a Service. Targets that are set before the first {@link tick} are checked at once, and get no
+   * grace period.
+   */
   set(service: string, wanted: readonly WantedRow[], now: SteadyMs): void {
     const before = this.of(service);
     const isFirst = this.#steppedAt === -Infinity;
@@ -113,7 +151,10 @@ export class CheckTable {
     if (rows.length + before.length > 0) this.revision++;
   }
 
-  /** The Service or its endpoints changed, a user has asked, or there is another reason for doubt. */
+  /**
+   * Brings a Service's next attempts forward, because it or its endpoints changed, a user asked, or its last result is in
+   * doubt.
+   */
   hurry(service: string, why: "changed" | "asked" | "doubted", now: SteadyMs): void {
     for (const row of this.of(service)) {
       if (why === "asked" && row.role === "standby") continue;
@@ -126,6 +167,7 @@ export class CheckTable {
     }
   }
 
+  /** Takes the reply counts for the request with this `id`. */
   result(id: number, tallies: readonly Tally[], now: SteadyMs): void {
     if (this.round.result(id, tallies)) this.#roundEndsAt = now;
   }
@@ -135,7 +177,7 @@ export class CheckTable {
     return this.rows.size > 0 ? Math.min(this.#intervalAt, this.#stepAt()) : Infinity;
   }
 
-  /** Ends the current round and begins the next. Call it at {@link nextDeadline}. */
+  /** Ends the current batch, and returns the requests of the next one. Call it at {@link nextDeadline}. */
   tick(now: SteadyMs, planOf: (row: CheckRow) => CheckPlan): CheckRequest[] {
     const begin = (row: CheckRow | undefined, depth?: Depth): void => {
       if (!row || this.#running.has(row)) return;
@@ -154,15 +196,15 @@ export class CheckTable {
     if (isInterval) for (const row of this.#routine(now)) begin(row);
     if (isInterval || now >= this.#stepAt()) for (const row of this.#due(isInterval, now)) begin(row);
     this.#roundEndsAt = now + roundMs;
-    // A busy sender leaves the last tries out.
+    // The sample comes first, because a busy sender leaves out the last packets.
     const all = [...this.#running].sort(([a], [b]) => Number(!a.tenant) - Number(!b.tenant));
     const parts = all.flatMap(([, { parts }]) => parts.filter((part) => part !== undefined));
-    // A part's messages cost as much as a try.
+    // The messages for one part cost about as much as one more packet.
     for (const { syns, acks } of parts) this.#cpu?.spend(1 + syns + acks, now);
     return this.round.begin(parts);
   }
 
-  /** How many more trials the CPU limit allows. */
+  /** Returns how many more attempts the CPU limit allows. */
   #affordable(now: SteadyMs): number {
     return (this.#cpu?.trials(now) ?? Infinity) - this.#running.size;
   }
@@ -171,7 +213,10 @@ export class CheckTable {
     return Math.max(this.#promptAt, this.#steppedAt + stepMs, this.#cpu?.refilledAt ?? -Infinity);
   }
 
-  /** A canary must reach a Pod on another node, or it misses a fault of the routes. Where no cluster IP does, a Service is tried too. */
+  /**
+   * Starts an interval, and yields the targets that are checked in every interval. A canary must reach a Pod on another
+   * node, or it misses a fault of the routes. If no cluster IP does, one of the sampled Services is checked too.
+   */
   *#routine(now: SteadyMs): Generator<CheckRow | undefined> {
     this.#intervalAt = now + checkIntervalMs;
     this.#intervals++;
@@ -195,7 +240,7 @@ export class CheckTable {
     );
   }
 
-  /** Namespaces take turns, and each one's row that has waited longest is next. */
+  /** Picks a namespace in turn, and returns its target that has waited longest. */
   #next(rows: readonly CheckRow[], now: SteadyMs): CheckRow | undefined {
     const free = rows.filter(
       (row) => !this.#running.has(row) && this.#after(row, soonestMs, row.triedAt) <= now,
@@ -256,7 +301,7 @@ export class CheckTable {
     row.pods = plan.pods;
     const isYoung = now < row.graceEndsAt;
     const depth = wanted ?? (isYoung ? "known-silent" : rowStates[row.state].depth);
-    // The node that sent last does so until it misses: another name would cost a write.
+    // The last checking node is kept until an attempt misses, because its name is reported, and a change costs a write.
     const sticky = plan.askers.findIndex(({ node }) => node === row.last?.by);
     return yield* nodeTrial(isYoung ? { ...plan, references: [] } : plan, {
       depth,
@@ -292,15 +337,18 @@ export class CheckTable {
     );
     if (isPrompt(row)) this.#promptAt = Math.min(this.#promptAt, row.dueAt);
     if (row.state === before) return;
-    if (before !== "new" || row.state !== "answers" || row.tenant || row.path === "router") this.revision++;
+    const isFirstAnswer = before === "new" && row.state === "answers";
+    if (!isFirstAnswer || row.tenant || row.path === "router") this.revision++;
     if (isPassing(row) === wasPassing) return;
-    // The routers' rows need the port that answers.
+    // A router's target needs the port that answers, so it is checked again.
     for (const other of row.path === "node" ? this.#beside(row) : [])
       if (other.path === "router") this.#bringForward(other, this.#after(other, 0, now));
-    // What has happened to one address may have happened to all. But a tenant's Service that stops says nothing about others.
+    // A recovery, or a fault of a link or router, may apply to all addresses. One Service that stops answering says nothing
+    // about others.
     const isCommon =
       before === "down" || isFailing({ state: before }) || (row.path !== "node" && row.state === "stopping");
-    for (const other of isCommon ? this.rows : [])
+    if (!isCommon) return;
+    for (const other of this.rows)
       if (
         rowStates[other.state].depth === rowStates[before].depth &&
         other.state !== "unproven" &&
@@ -325,7 +373,10 @@ export class CheckTable {
     return this.of(row.service).filter((other) => other !== row && other.address === row.address);
   }
 
-  /** The time of a trial within the budget. The nodes that do not lead take turns, each in its own slot. */
+  /**
+   * Returns when the target's next attempt is due, about `gapMs` after `from`. Nodes that do not lead use their own time
+   * slots.
+   */
   #after({ role }: CheckRow, gapMs: number, from: SteadyMs): SteadyMs {
     const { index, count } = this.place;
     if (role === "leading" || role === "cluster-ip" || count <= leadingMax) return from + gapMs;
@@ -334,21 +385,25 @@ export class CheckTable {
   }
 }
 
+/** Returns whether an attempt has been requested for the target, and has not ended yet. */
 export function isAsked({ askedAt, triedAt }: CheckRow): boolean {
   return askedAt > triedAt;
 }
 
+/** An urgent target does not wait for the next interval. */
 function isPrompt(row: CheckRow): boolean {
   const hasNews = row.last?.why !== undefined && row.dueAt < row.triedAt + rowStates.unproven.gapMs[1];
   return row.path !== "link" && (rowStates[row.state].patienceMs === 0 || isAsked(row) || hasNews);
 }
 
+/** Returns when the target becomes overdue. The scheduler takes the earliest first. */
 function lateAt({ dueAt, state, path }: CheckRow): SteadyMs {
   return (
     dueAt + rowStates[state].patienceMs + (path === "router" && state === "answers" ? routerPatienceMs : 0)
   );
 }
 
+/** Returns the time from the target's last attempt to its next one. */
 function gapOf(row: CheckRow, now: SteadyMs): number {
   const { state, role, unknowns, since, graceEndsAt } = row;
   const [least, most] = rowStates[state].gapMs;

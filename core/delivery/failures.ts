@@ -1,3 +1,4 @@
+/* Turns the states of the delivery check's targets (target.ts) into the failures that move addresses away from this node. */
 import type { SteadyMs } from "#core/time/mod.ts";
 import { Hold } from "./hold.ts";
 import { neighbourPort } from "./messages.ts";
@@ -6,24 +7,25 @@ import { inTurns, namespaceOf } from "./turns.ts";
 import type { DeliveryFailure } from "./types.ts";
 import { wholeNodeFailures } from "./whole_node.ts";
 
-/** So many IPv6 addresses fit into the speaker's facts beside a few interfaces. */
+/** This many IPv6 addresses fit into the facts that a speaker sends to the others, beside a few interfaces. */
 const failedServicesMax = 48;
-/** A node that hears no requests for more addresses fails as a whole. No tenant can cause that. */
+/** A node that misses the ARP or NDP requests for more addresses than this fails as a whole. No tenant can cause that. */
 const deafMax = 7;
-/** In a rolling update, one node's proxy may follow the endpoints some seconds late. This includes the first hold. */
+/** In a rolling update, one node's proxy may follow the endpoints some seconds late. This time includes the first damping. */
 const updateMs = 15_000;
 
-/** What the election reads from the rows. Each failure stays until its row has passed for a while. */
+/** The failures that the election reads. Each one stays until its target has passed the check for a while. */
 export class Failures {
+  /** The failure of the whole node, which moves all of its addresses. */
   readonly node = new Hold();
-  /** Their namespaces take turns in the list. */
+  /** The failures of single Services. The list is limited, so namespaces take turns in it. */
   services: readonly DeliveryFailure[] = [];
-  /** Those that are a problem: all but the ones that have just begun, soon after a change of their Service. */
+  /** The failures that are shown as problems: all except those that have just begun, soon after a change of their Service. */
   reported: readonly DeliveryFailure[] = [];
-  /** Those that move away. */
+  /** The addresses that should move to another node. */
   addresses: readonly string[] = [];
 
-  /** `sharersOf`: all Services that have one announcer with this one. */
+  /** `sharersOf` returns all Services that must have the same announcing node as the given one. */
   update(all: Iterable<CheckRow>, sharersOf: (service: string) => readonly string[], now: SteadyMs): void {
     const rows: CheckRow[] = [];
     for (const row of all) {
@@ -31,11 +33,11 @@ export class Failures {
       row.hold?.update(failureOf(row), now);
       if (row.hold || row.tenant) rows.push(row);
     }
-    // A row that can no longer be tried is no evidence, whatever it has shown before.
+    // A target that can no longer be checked is no evidence, whatever it has shown before.
     const sample = rows.filter(({ tenant, last }) => tenant && !last?.why);
     const evidence = wholeNodeFailures(sample, this.node.failure ? this.node.since : now).filter(failureOf);
     const deaf = rows.filter((row) => row.path === "link" && isFailing(row));
-    // The event goes to this Service, where the tenant finds it.
+    // The Kubernetes event goes to this target's Service, so a user's Service is preferred to a cluster IP.
     const shown = evidence.find(({ role }) => role !== "cluster-ip") ?? evidence[0] ?? deaf[deafMax];
     this.node.update(shown && failureOf(shown), now);
 
@@ -50,8 +52,8 @@ export class Failures {
     this.services = inTurns(held, ({ service }) => namespaceOf(service)).slice(0, failedServicesMax);
     const isUpdating = ({ hold, changedAt }: CheckRow): boolean =>
       hold !== undefined && hold.since - changedAt < updateMs && now - hold.since < updateMs;
-    const passing = new Set(rows.filter(isUpdating).map(({ hold }) => hold?.failure));
-    this.reported = this.services.filter((each) => !passing.has(each));
+    const transient = new Set(rows.filter(isUpdating).map(({ hold }) => hold?.failure));
+    this.reported = this.services.filter((each) => !transient.has(each));
     this.addresses = [...new Set(this.services.filter(moves).map(({ serviceAddress }) => serviceAddress))];
   }
 }

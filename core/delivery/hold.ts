@@ -1,23 +1,29 @@
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { DeliveryFailure } from "./types.ts";
 
-/** What failed must pass for this long before it gets addresses again; twice as long after each relapse. */
+/** How long the check must pass before addresses return. The time doubles with each relapse. */
 const holdMs = { first: 5_000, max: 320_000 };
-/** A failure after this time is no relapse. */
+/** A failure counts as a relapse if it comes within this time after the last one. */
 const relapseMs = 600_000;
 
-/** Keeps the failure of a node or of one Service for a while after its end, so that addresses do not flap. */
+/**
+ * Flap damping for the delivery check: keeps the failure of a node or of one Service in effect for a while after it has
+ * ended.
+ */
 export class Hold {
+  /** The failure that is in effect. */
   failure: DeliveryFailure | undefined;
+  /** When the last failure began. */
   since: SteadyMs = -Infinity;
   #holdMs = holdMs.first;
   #failingAt: SteadyMs = -Infinity;
 
-  /** Another failure would be a relapse. */
+  /** Returns whether another failure would count as a relapse. */
   isRecent(now: SteadyMs): boolean {
     return now - this.#failingAt < relapseMs;
   }
 
+  /** Takes the latest check result: a failure, or undefined if the check passes. */
   update(current: DeliveryFailure | undefined, now: SteadyMs): void {
     if (!current) {
       if (now - this.#failingAt >= this.#holdMs) this.failure = undefined;

@@ -3,11 +3,16 @@ import type { Trial } from "./round.ts";
 import type { LinkCheck } from "./types.ts";
 
 /**
- * A client's first step: another node asks for the address by ARP or NDP. If no answer comes, both nodes ask at the same time.
- * This node fails if the other hears its request, while it does not hear the other's. That can still be tried after
- * the address has left, so it returns only when the fault is over.
+ * One attempt of the delivery check on the link, which tests a client's first step: another node asks for the address by ARP
+ * or NDP. If no answer comes, both nodes send a request at the same time. This node fails if the other node receives its
+ * request, while it does not receive the other node's. That test still works after the address has moved away, so the
+ * address returns only when the fault is over.
  *
- * `isLinkProven`: other frames pass between the nodes. Otherwise their subnets may only look the same.
+ * - `turn` selects the first neighbour to ask.
+ * - `isAnnounced` is true if this node announces the address.
+ * - `isInDoubt` is true if the last attempt did not pass, so that both nodes send at once.
+ * - `isLinkConfirmed` is true if other frames are known to pass between the nodes. Otherwise their subnets may only look the
+ *   same.
  */
 export function* linkTrial(
   { neighbours }: LinkCheck,

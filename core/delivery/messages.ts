@@ -1,42 +1,53 @@
+/*
+ * The messages that speakers exchange for the delivery check (check_table.ts) and for stand-ins (stand_in.ts), and their
+ * wire format. The heartbeat ring carries them.
+ */
 import { Reader, ShortReadError, Writer } from "#core/bytes/mod.ts";
 import { type Mac, macFromBytes, macToBytes } from "#core/net/mod.ts";
 import type { AnswerTest } from "./stand_in.ts";
 import type { Tally, Target, Tries } from "./types.ts";
 
-/** Of the ring's data messages; 1 and 2 are the handover's. Older speakers ignore it. */
+/** The topic of these messages among the ring's data messages. Handovers use 1 and 2. Older speakers ignore this topic. */
 export const deliveryTopic = 3;
-/** With these, the longest message fits into the 1,000 bytes that the ring carries. */
+/** The limit of destinations in one message. With it, the longest message fits into the 1,000 bytes that the ring carries. */
 export const triesMax = 5;
-/** In place of a target's port: ask for its address by ARP or NDP. An older speaker sends nothing, as the try has no SYNs. */
+/**
+ * This value in place of a TCP port means an ARP or NDP request. An older speaker sends nothing for it, because no SYNs are
+ * requested.
+ */
 export const neighbourPort = 0;
 const macsMax = 12;
-/** These fit beside the three tries of a request for a stand-in. */
+/** The limit of test answers in a request for a stand-in. This many fit beside the request's three destinations. */
 export const testAnswersMax = 4;
 
 /**
- * Big-endian: kind u8 | number u32 | count u8 | items | test, which only a request for a stand-in may have.
+ * A message between two speakers. The format is big-endian, and only a request for a stand-in may have a test:
  *
- *     tries   syns u8 | acks u8 | port u16 | address text | from text | count u8 | MACs
- *     tally   sent u8 | answered u8 | refused u8 | elsewhere u8; after the last one, flags u8 for each, which older releases lack
- *     frame   an item is one byte
- *     test    observer text | count u8 | for each answer: address text | from text | MAC | observer's MAC
- *     text    length u8 | UTF-8
+ *     message  kind u8 | number u32 | count u8 | items | test
+ *     packets  syns u8 | acks u8 | port u16 | address text | from text | count u8 | MACs
+ *     replies  sent u8 | answered u8 | refused u8 | elsewhere u8; after the last item, flags u8 for each, which older releases lack
+ *     frame    an item is one byte
+ *     test     observer text | count u8 | for each answer: address text | from text | MAC | observer's MAC
+ *     text     length u8 | UTF-8
  */
 export type DeliveryMessage =
-  /** Send these to me. */
+  /** Asks the receiver to send these packets, which test the asking node. */
   | { readonly kind: "check"; readonly number: number; readonly tries: readonly Tries[] }
-  /** Repeats the number of the check. */
+  /** Reports the replies to those packets. It repeats the `number` of the check. */
   | { readonly kind: "result"; readonly number: number; readonly tallies: readonly Tally[] }
-  /** Answer for me for `number` milliseconds at most, while one of these gets a reply. In advance: once I fall silent. */
+  /**
+   * Asks the receiver to answer ARP and NDP for the sender, for at most `number` milliseconds and while one of these packets
+   * gets a reply. A request "in-advance" takes effect only when the sender's heartbeats stop.
+   */
   | {
       readonly kind: "stand-in" | "in-advance";
       readonly number: number;
       readonly tries: readonly Tries[];
       readonly test?: AnswerTest;
     }
-  /** Say when you listen for this frame, and when it arrives. */
+  /** Asks the receiver to listen for this frame, which is a stand-in's test answer. */
   | { readonly kind: "listen"; readonly number: number; readonly frame: Uint8Array }
-  /** Both repeat the number of `listen`. */
+  /** The receiver of "listen" has started to listen, or has received the frame. Both repeat the `number` of "listen". */
   | { readonly kind: "listening" | "heard"; readonly number: number };
 
 const kinds = ["check", "result", "stand-in", "listen", "listening", "heard", "in-advance"] as const;
@@ -60,7 +71,7 @@ export function encodeDelivery(message: DeliveryMessage): Uint8Array {
   return writer.finish();
 }
 
-/** Undefined if it is malformed, or of a later release. */
+/** Returns undefined if the message is malformed, or of a kind that only a later release knows. */
 export function decodeDelivery(bytes: Uint8Array): DeliveryMessage | undefined {
   const reader = new Reader(bytes);
   try {

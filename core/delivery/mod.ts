@@ -1,11 +1,14 @@
 /**
- * Whether a node delivers the traffic of Services. A node cannot check itself, so it asks another speaker to send it a
- * SYN, as a client would. The same check tells a stand-in that a node still works while its speaker restarts.
+ * The delivery check tests whether a node delivers the traffic of Services to their Pods. A node cannot check itself, so it
+ * asks another speaker to send it a TCP SYN, as a client would. Start with `check_table.ts`, which explains the algorithm.
+ *
+ * The same packets tell a stand-in that a node still works. A stand-in is a speaker that answers ARP and NDP on behalf of
+ * another node while that node's speaker restarts (`stand_in.ts`).
  *
  * ```ts
  * const table = new CheckTable();
- * table.set("default/web", [{ address: "192.0.2.1", path: "node", role: "leading", tenant: "default" }], now);
- * for (const { id, by, tries } of table.tick(now, planOf)) send(by, id, tries); // later: table.result(id, tallies, now)
+ * table.set("default/web", [{ address: "192.0.2.1", path: "node", role: "leading", voter: "default" }], now);
+ * for (const { id, by, packets } of table.tick(now, planOf)) send(by, id, packets); // later: table.result(id, replies, now)
  * ```
  */
 export { AdvanceRequests, advanceRepeatMs } from "./advance_requests.ts";

@@ -1,31 +1,41 @@
 /*
- * Whether an address answers through this node. Nearly always the first SYN is answered, and that is the end.
+ * One attempt of the delivery check (check_table.ts): does a Service's address answer a TCP SYN that another node sends
+ * through this node? Nearly always the first SYN is answered, which ends the attempt.
  *
- * Otherwise each round sends as many SYNs through this node as through a reference node, at the same time. A single
- * SYN-ACK through this node clears it. It fails once the references have had 20. If both reach the same Pods, each
- * SYN-ACK is as likely to come through either, whatever the loss and however many Pods are down or overloaded. So a
- * node that works fails one trial in a million at worst.
+ * Otherwise each retry sends as many SYNs through this node as through a comparison node, at the same time. A single SYN-ACK
+ * through this node passes the check. The node fails once 20 SYN-ACKs have come through comparison nodes, and none through
+ * it. If both nodes reach the same Pods, each SYN-ACK is equally likely to come through either, whatever the loss and
+ * however many Pods are down or overloaded. A node that works therefore fails at most one attempt in 2^20, or about one in a
+ * million.
  *
- * If nodes reach different Pods, this node's Pod alone may be down or overloaded. Half of the tries are then bare ACKs.
- * The Pod's kernel resets those in any case, which shows that the node delivers.
+ * If the nodes reach different Pods, this node's Pod alone may be down or overloaded. Half of the packets are then bare
+ * ACKs. The Pod's kernel answers those with a reset in any case, which shows that the node delivers.
  */
+import { assert } from "#core/bytes/mod.ts";
 import type { RoundPart, Trial } from "./round.ts";
 import { sourcePortCount } from "./sender.ts";
 import type { Path, ServiceCheck, Tally, Target, TrialResult } from "./types.ts";
 
 const roundsMax = 8;
-/** Of a later round. A Service that answers through no node never gets a full one. */
+/**
+ * The number of SYNs in a retry until a comparison node has answered. A Service that answers through no node never gets
+ * more.
+ */
 const fewSyns = 4;
-/** To the node port while the address is tried, and the other way round. */
+/** The number of SYNs that go to the node port while the Service's address is tested, and the other way round. */
 const sideSyns = 2;
-/** Of a burst. Any network loses a single packet now and then. */
+/** A burst counts as lossy if it loses this many SYNs. Any network loses a single packet now and then. */
 const lostMin = 2;
 /** The weight that earlier bursts keep with each new one. */
 const fading = 0.85;
 
 /**
- * `syns`: of the first round, which is compared with a reference only if `isCompared`. `rounds`: without any answer, after
- * which a port is silent; in two of them both references have a turn. `passes`: of the references, for the node to fail.
+ * How thorough an attempt is. "burst" measures the loss first, and "alarm" follows the suspicion that the whole node fails.
+ *
+ * - `syns` is the number of SYNs in the first step, which uses a comparison node only if `isCompared`.
+ * - `steps` is the number of steps without any answer after which the port counts as silent. Two steps reach both comparison
+ *   nodes.
+ * - `passes` is the number of answers through comparison nodes that make this node fail.
  */
 const depths = {
   routine: { syns: 1, isCompared: false, rounds: 3, passes: 20 },
@@ -36,19 +46,20 @@ const depths = {
 } as const;
 export type Depth = keyof typeof depths;
 
+/** What an attempt knows when it begins. */
 export interface TrialStart {
   readonly depth: Depth;
-  /** The trial begins with its port and its way. */
+  /** The previous result. The attempt begins with the same port, and with the node port if that was needed. */
   readonly last: TrialResult | undefined;
-  /** Chooses the first asker and reference. */
+  /** Selects the first checking node and the first comparison node. */
   readonly turn: number;
-  /** A reference has answered, and this node has not. */
+  /** Called when the Service has answered through a comparison node, and not yet through this node. */
   suspect(): void;
 }
 
 type Way = ServiceCheck["ports"][number] & { readonly usesNodePort: boolean };
 
-/** If a port answers through no node, the Service's next port is tried. */
+/** Runs one attempt for an address. If a port answers through no node, the attempt goes on with the Service's next port. */
 export function* nodeTrial(check: ServiceCheck, start: TrialStart): Trial {
   const { last } = start;
   const measured = start.depth === "burst" ? yield* measure(check, start) : undefined;
@@ -67,14 +78,18 @@ export function* nodeTrial(check: ServiceCheck, start: TrialStart): Trial {
     if (found?.result !== "silent") return found ?? { result: "unknown" };
     silent.push(found);
   }
-  const first = silent[0] as TrialResult;
+  const [first] = silent;
+  assert(first, "a check has at least one port");
   const allClosed: TrialResult = check.hasOtherPorts ? { ...first, refusal: "rejected" } : first;
   return (
     silent.find(({ nodePort }) => nodePort) ?? silent.find(({ refusal }) => refusal !== "closed") ?? allClosed
   );
 }
 
-/** How many SYNs of a burst are lost; undefined if all are. An empty try shows whether a node with Pods hears this one. */
+/**
+ * Measures how many SYNs of a burst are lost, and returns undefined if all are. A request without SYNs goes to each node
+ * with Pods, because its result shows that the node can reach this one.
+ */
 function* measure(
   { ports, askers, podNodes, own: self }: ServiceCheck,
   { last, turn }: TrialStart,
@@ -87,9 +102,9 @@ function* measure(
     const [own, side, ...heard] = yield [ours, beside, ...podNodes.map((by) => ({ ...ours, by, syns: 0 }))];
     if (!own?.sent) continue;
     if (own.answered === 0) break;
-    // With direct server return or a tunnel, the asker misses replies that a client gets.
+    // With direct server return or a tunnel, the checking node misses replies that a client gets.
     let lost = own.elsewhere > 0 || side?.elsewhere ? 0 : own.sent - own.answered;
-    // A policy of this node's Pods sees the asker's address, and may drop only that. It admits the node itself.
+    // A network policy for this node's Pods may drop only the checking node's address. It always admits the node itself.
     const again = lost >= lostMin && ownPart(self, port.port, sourcePortCount);
     const [second] = again ? yield [again] : [];
     if (second && second.answered + second.elsewhere === sourcePortCount) lost = 0;
@@ -101,7 +116,10 @@ function* measure(
   return undefined;
 }
 
-/** A network policy never keeps a node from its own Pods, so a reset is the Pod's. */
+/**
+ * The only node of a cluster checks itself. A network policy never blocks a node from its own Pods, so a reset comes from
+ * the Pod.
+ */
 function* tryAlone({ own }: ServiceCheck, port: number): Trial<TrialResult | undefined> {
   let found: TrialResult | undefined;
   for (const syns of [1, fewSyns]) {
@@ -117,7 +135,7 @@ function ownPart(own: Target | undefined, port: number, syns: number): RoundPart
   return own && { by: undefined, target: { ...own, port }, syns, acks: 0 };
 }
 
-/** Undefined if replies take another way, so that the node port must be tried. */
+/** Tests one port. Returns undefined if replies take another path, so that the node port must be tested instead. */
 function* tryPort(check: ServiceCheck, way: Way, start: TrialStart): Trial<TrialResult | undefined> {
   const { askers, references, hasOwnPods } = check;
   const { port, usesNodePort } = way;
@@ -130,7 +148,8 @@ function* tryPort(check: ServiceCheck, way: Way, start: TrialStart): Trial<Trial
     const asker = askers[(start.turn + round) % askers.length] as Path;
     const isCompared = round > 0 || depth.isCompared;
     const reference = isCompared ? (kept ?? references[(start.turn + round) % references.length]) : undefined;
-    const size = round === 0 ? depth.syns : passes > 0 ? sourcePortCount : fewSyns;
+    const retrySize = passes > 0 ? sourcePortCount : fewSyns;
+    const size = round === 0 ? depth.syns : retrySize;
     const acks = hasOwnPods ? Math.floor(size / 2) : 0;
     const ours = { ...partOf(asker, way, size - acks), acks };
     const theirs = reference && { ...partOf(reference, way, size), by: undefined };
@@ -142,7 +161,7 @@ function* tryPort(check: ServiceCheck, way: Way, start: TrialStart): Trial<Trial
     if (!own?.sent && round >= askers.length) break;
     if (!own?.sent) continue;
     if (answersTo(ours, own) > 0) {
-      // The node port hides a fault of the address, so it is kept only while replies take another way.
+      // The node port hides a fault of the address, so it is used again only while replies take another path.
       const isNeeded = !side?.sent || side.elsewhere + own.elsewhere > 0;
       const result = missing.size > 0 && !isRouted(ours) ? "lossy" : "answers";
       return { result, port, by: asker.node, usesNodePort: isRouted(ours) && isNeeded };
@@ -157,13 +176,13 @@ function* tryPort(check: ServiceCheck, way: Way, start: TrialStart): Trial<Trial
     if (nodePort?.elsewhere || (own.elsewhere > 0 && !check.isLocal)) return undefined;
     if (own.elsewhere > 0) silent = { result: "unknown" };
     else if (nodePort?.answered && own.refused === 0) silent = { ...silent, nodePort: way.nodePort };
-    // A busy sender may have left tries out.
+    // A busy sender may have left packets out.
     const passed = Math.min(theirs && compared ? answersTo(theirs, compared) : 0, own.sent);
-    // The other reference may have the same fault as this node.
+    // A comparison node that answers is kept, because the other one may have the same fault as this node.
     kept = passed > 0 ? reference : undefined;
     if (passed > 0 && passes === 0) start.suspect();
     passes += passed;
-    // The fault may be one asker's, so the other has its say, unless it keeps silent.
+    // The fault may be that of one checking node, so a second one must miss too, unless it reports no result.
     const isAgreed = missing.size >= Math.min(askers.length, depth.passes) || round >= roundsMax - 2;
     if (kept && passes >= depth.passes && isAgreed) {
       const { address, port: tried } = ours.target;
@@ -192,7 +211,7 @@ function isRouted({ target }: Pick<Path, "target">): boolean {
   return target.macs.length === 0;
 }
 
-/** The reply to a routed SYN may take any way. */
+/** Counts the answers that passed the checked node. The reply to a routed SYN may take any path. */
 function answersTo(part: RoundPart, { answered, elsewhere }: Tally): number {
   return answered + (isRouted(part) ? elsewhere : 0);
 }

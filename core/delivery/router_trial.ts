@@ -1,13 +1,16 @@
 import type { RoundPart, Trial } from "./round.ts";
 import type { RouterCheck, Tally, Target } from "./types.ts";
 
-/** Fewer than a burst, for which the sender takes new ports. */
+/** The number of SYNs in the retry. It is smaller than a burst, for which the sender would open new source ports. */
 const synsInDoubt = 3;
 
 /**
- * BGP does not tell whether a router uses a route, so a SYN goes to its MAC. If the router forwards it, a node replies, or the SYN
- * comes back to this one. Silence is the router's fault only if, at the same time, the Service answers and the router
- * forwards a SYN to another node: a firewall may refuse to route within the LAN.
+ * One attempt of the delivery check through a BGP router: does the router forward a Service's traffic? BGP does not tell
+ * whether a router uses a route, so this node sends a SYN for the Service to the router's MAC address. If the router
+ * forwards it, a node replies, or the SYN comes back to this node.
+ *
+ * A missing reply is the router's fault only if, at the same time, the Service answers directly and the router forwards a
+ * SYN to another node. The second condition is needed because a firewall may refuse to route within the LAN.
  */
 export function* routerTrial({ toNode, asker }: RouterCheck, port: number): Trial {
   const part = (target: Target, syns: number, by?: string): RoundPart => ({ by, target, syns, acks: 0 });

@@ -1,15 +1,25 @@
-/* One row of the table of checks: an address of a Service, on one path that clients take. */
+/*
+ * A check target is what the delivery check (check_table.ts) tests: one address of a Service, on one path that clients take.
+ * This file has the state machine of a target. Each check result moves it to a state, which says how soon and how thoroughly
+ * it is checked next.
+ */
 import type { AddressText } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Hold } from "./hold.ts";
 import type { Depth } from "./node_trial.ts";
 import type { ServiceCheck, TrialResult } from "./types.ts";
 
-/** The rounds that follow a fault take another second, or more if a reference fails too. */
+/**
+ * The interval of the routine attempts. The retries after a fault take another second, or more if a comparison node fails
+ * too.
+ */
 export const checkIntervalMs = 1_250;
-/** A fault is reported after this time, so that a Pod's restart is not, nor a router that installs a route. */
+/**
+ * A fault is reported once it has lasted this long, so that a Pod's restart or a router that installs a route causes no
+ * report.
+ */
 export const confirmMs = 10_000;
-/** After so many trials without a result, the last one is not shown any more. */
+/** After this many attempts in a row without a result, the last result is no longer shown. */
 export const unknownsMax = 3;
 
 export type RowState =
@@ -26,13 +36,15 @@ export type RowState =
 type Known = Exclude<TrialResult["result"], "unknown">;
 
 interface StateRules {
+  /** The next state for each check result. */
   readonly on: Readonly<Record<Known, RowState>>;
-  /** Follows if the same result still comes after this time. */
+  /** The state that follows if the same result still comes after this time. */
   readonly confirmed?: readonly [RowState, afterMs: number];
+  /** How thorough the next attempt is. */
   readonly depth: Depth;
-  /** Until the next trial: half of the time for which the result has been the same, within these limits. */
+  /** The time until the next attempt is half of the time for which the result has been the same, within these limits. */
   readonly gapMs: readonly [least: number, most: number];
-  /** When many rows are due, it comes after those that are less late than this. With 0 it does not wait for the next interval. */
+  /** How long an attempt may be delayed when many are due. With 0 it does not even wait for the next interval. */
   readonly patienceMs: number;
 }
 
@@ -45,64 +57,83 @@ const usual = {
 } as const;
 const lossy = { ...usual, lossy: "partly" } as const;
 
+/** The state machine of a target. */
 // biome-ignore format: a table
 export const rowStates: Readonly<Record<RowState, StateRules>> = {
   new:      { depth: "routine",       gapMs: [1_000, 60_000],  patienceMs: 0,      on: { ...usual, unproven: "new" }, confirmed: ["unproven", 2_000] },
-  /** It cannot be tried, or has never answered: a policy may admit only clients. */
+  /** The target cannot be checked, or has never answered. That is no fault, because a network policy may admit only clients. */
   unproven: { depth: "known-silent",  gapMs: [1_000, 60_000],  patienceMs: 60_000, on: usual },
   answers:  { depth: "routine",       gapMs: [30_000, 30_000], patienceMs: 5_000,  on: usual },
+  /** Some SYNs have been lost. If that lasts, the target answers "partly", and it is "recovering" when the loss has ended. */
   losing:   { depth: "burst",         gapMs: [3_500, 3_500],   patienceMs: 0,      on: usual, confirmed: ["partly", confirmMs] },
   partly:   { depth: "burst",         gapMs: [20_000, 20_000], patienceMs: 10_000, on: { ...lossy, answers: "mending" } },
   mending:  { depth: "burst",         gapMs: [2_500, 2_500],   patienceMs: 0,      on: { ...lossy, answers: "mending" }, confirmed: ["answers", 4_000] },
+  /** The target has just stopped answering through all nodes. */
   stopping: { depth: "known-silent",  gapMs: [2_500, 30_000],  patienceMs: 0,      on: { ...usual, answers: "losing" }, confirmed: ["down", confirmMs] },
-  /** It answers through no node. */
+  /** The target has answered through no node for so long that it is reported. */
   down:     { depth: "known-silent",  gapMs: [5_000, 20_000],  patienceMs: 30_000, on: { ...usual, silent: "down" } },
-  /** It answers through another node. */
+  /** The target answers through another node, but not through this one. */
   failed:   { depth: "known-failing", gapMs: [1_000, 10_000],  patienceMs: 10_000, on: usual, confirmed: ["stuck", confirmMs] },
-  /** The same for so long that the address has left, if it can. */
+  /** The target has failed for so long that the address has moved, if it can. */
   stuck:    { depth: "known-failing", gapMs: [1_000, 10_000],  patienceMs: 10_000, on: { ...usual, fails: "stuck" } },
 };
 
+/** The description of a target that this node should check. */
 export interface WantedRow {
   readonly address: AddressText;
-  /** Through this node to a Pod, and the two ways to this node: by ARP or NDP, and through a router. */
+  /**
+   * "node" leads through this node to a Pod. The other two lead to this node: "link" by ARP or NDP, and "router" through a
+   * BGP peer.
+   */
   readonly path: "node" | "link" | "router";
   /** The router's BGPPeer. */
   readonly peer?: string;
   /**
-   * "leading": this node announces the address at layer 2, or is among the first three that do so over BGP. Only these rows say
-   * that a Service is down. "following": it is one of the other announcers. "standby": it may announce the address later.
+   * Why this node checks the address:
+   *
+   * - "cluster-ip": it is a cluster IP that shows whether the whole node works.
+   * - "leading": this node announces it at layer 2, or is among the first three nodes that do so over BGP. Only these
+   *   targets report that a Service is down.
+   * - "following": this node is one of the other nodes that announce it over BGP.
+   * - "standby": this node may announce it later.
    */
   readonly role: "cluster-ip" | "leading" | "following" | "standby";
-  /** Set if it is in the sample, which judges the whole node: the namespace, or a Service that can harm no other namespace. */
+  /**
+   * Set if the target is in the sample of Services by which the whole node is judged. Targets with the same value share one
+   * vote. It is the namespace, or the Service itself if that can harm no other namespace.
+   */
   readonly tenant: string | undefined;
 }
 
+/** A target with its state and its history. A time of -Infinity means never. */
 export interface CheckRow extends WantedRow {
-  /** `namespace/name`. */
+  /** The Service, as `namespace/name`. */
   readonly service: string;
   state: RowState;
-  /** Since when the result is the same. */
+  /** When the present result was first seen. */
   since: SteadyMs;
   last: TrialResult | undefined;
-  /** Trials in a row without a result, and trials that did not pass. */
+  /** The number of attempts in a row that had no result. */
   unknowns: number;
+  /** The number of all attempts that did not pass. It selects the next checking node. */
   misses: number;
-  /** When it last answered, and when the Service last changed. */
+  /** When the target last answered. */
   passedAt: SteadyMs;
+  /** When the Service or its endpoints last changed. */
   changedAt: SteadyMs;
-  /** It cannot fail before. */
+  /** The target cannot fail before this time. */
   graceEndsAt: SteadyMs;
-  /** When the last trial began that has ended. */
+  /** The start of the last attempt that has ended. */
   triedAt: SteadyMs;
   dueAt: SteadyMs;
-  /** When a user asked for a trial, or the address came to this node. */
+  /** When a user asked for an attempt, or the address came to this node. */
   askedAt: SteadyMs;
-  /** It answered just before its present state, and the Service has not changed in between. */
+  /** The target answered just before its present state, and the Service has not changed in between. */
   hasStopped: boolean;
-  /** While it answers partly. It follows only large changes, because each costs a write. */
+  /** The loss while the target answers partly. It follows only large changes, because each change costs a write. */
   lostPercent: number | undefined;
   pods: ServiceCheck["pods"] | undefined;
+  /** Set once the target has failed on this node. It keeps the failure in effect for a while. */
   hold: Hold | undefined;
 }
 
@@ -128,9 +159,9 @@ export function newRow(service: string, wanted: WantedRow, graceEndsAt: SteadyMs
   };
 }
 
-/** Applies a trial's finding. */
+/** Moves the target to its next state after an attempt. */
 export function advance(row: CheckRow, found: TrialResult, now: SteadyMs): void {
-  // A policy may admit the node itself, and not the one that has joined.
+  // The node has checked itself until now. A network policy may admit it, but not the node that has joined.
   if (row.last?.isOwn && !found.isOwn) row.passedAt = -Infinity;
   const result = resultOf(row, found, now);
   row.unknowns = result === "unknown" ? row.unknowns + 1 : 0;
@@ -138,21 +169,22 @@ export function advance(row: CheckRow, found: TrialResult, now: SteadyMs): void 
   if (result === "unknown") return;
   const { on, confirmed } = rowStates[row.state];
   const next = found.why ? "unproven" : on[result];
-  // Only a leading row is worth a burst.
+  // Only a leading target is worth the bursts that measure loss.
   const state =
     rowStates[next].depth === "burst" && (row.role !== "leading" || row.path !== "node") ? "answers" : next;
   if (state !== row.state || found.why !== row.last?.why) {
     row.since = now;
     row.hasStopped = row.passedAt > row.changedAt;
   }
-  row.state = state === row.state && confirmed && now - row.since >= confirmed[1] ? confirmed[0] : state;
+  const [confirmedState, afterMs] = confirmed ?? [state, Infinity];
+  row.state = state === row.state && now - row.since >= afterMs ? confirmedState : state;
   row.last = found;
   if (found.why && found.why !== "no-sender") row.hold = undefined;
   if (isPassing(row)) row.passedAt = now;
   const percent = found.loss ? 5 * Math.round((20 * found.loss.lost) / found.loss.sent) : 0;
+  const isSimilarLoss = row.lostPercent !== undefined && Math.abs(percent - row.lostPercent) <= 10;
   if (row.state !== "partly" && row.state !== "mending") row.lostPercent = undefined;
-  else if (row.state === "partly" && found.loss && !(Math.abs(percent - Number(row.lostPercent)) <= 10))
-    row.lostPercent = percent;
+  else if (row.state === "partly" && found.loss && !isSimilarLoss) row.lostPercent = percent;
   if (result === "unproven" && !found.why) row.passedAt = -Infinity;
 }
 
@@ -161,7 +193,7 @@ function resultOf(
   found: TrialResult,
   now: SteadyMs,
 ): TrialResult["result"] {
-  // Clients have the MAC in their caches, and a move may cut their connections. So a fault of ARP must last first.
+  // Clients have the MAC in their caches, and a move may break their connections. A fault of ARP must therefore last first.
   const hasLasted =
     isFailing({ state }) || ((state === "stopping" || state === "down") && now - since >= confirmMs);
   if (path === "link" && found.result === "fails" && !hasLasted) return "silent";
@@ -172,6 +204,7 @@ function resultOf(
   return found.result === "fails" && !isFailing({ state }) && isDoubtful ? "unproven" : found.result;
 }
 
+/** Returns whether the target answers, even if it loses some SYNs. */
 export function isPassing({ state }: CheckRow): boolean {
   return state === "answers" || rowStates[state].depth === "burst";
 }
@@ -180,6 +213,7 @@ export function isIpv6({ address }: CheckRow): boolean {
   return address.includes(":");
 }
 
+/** Returns whether the target fails through this node while it answers through another. */
 export function isFailing({ state }: Pick<CheckRow, "state">): boolean {
   return state === "failed" || state === "stuck";
 }

@@ -1,8 +1,10 @@
+/* Encodes and decodes the raw TCP segments of the delivery check, together with their IP and Ethernet headers. */
 import { addToChecksum, foldChecksum, Reader, Writer } from "#core/bytes/mod.ts";
 import { type Mac, macFromBytes, macToBytes } from "#core/net/mod.ts";
 
-/** RFC 9293 §3.1. */
+/** The TCP control bits of RFC 9293 §3.1. */
 export const tcpFlag = { syn: 0x02, reset: 0x04, ack: 0x10 } as const;
+/** The length of an Ethernet header. */
 export const ethernetBytes = 14;
 
 /** A TCP segment in an Ethernet frame. Addresses have 4 or 16 bytes. */
@@ -16,23 +18,27 @@ export interface Segment {
   readonly sequence: number;
   readonly acknowledgment: number;
   readonly flags: number;
-  /** The TTL or hop limit; by default {@link hopLimit}. */
+  /** The TTL or hop limit. The default is {@link hopLimit}. */
   readonly hops?: number;
-  /** Only of one that is sent. */
+  /** The payload of a segment that is sent. The decoders leave it out. */
   readonly data?: Uint8Array;
 }
 
 const etherType = { ipv4: 0x0800, ipv6: 0x86dd } as const;
 const headerBytes = { ipv4: 20, ipv6: 40, tcp: 20 } as const;
 const tcp = 6;
-/** No client's packet arrives with it: systems start at 64, 128 or 255. So the traffic counters can leave ours out. */
+/**
+ * The TTL of the check's packets, by which the traffic counters leave them out. Clients start at 64, 128 or 255, so none
+ * arrives with it.
+ */
 export const hopLimit = 77;
-/** In place of a MAC that is not known. */
+/** The placeholder for a MAC address that is not known. */
 export const noMac: Mac = "00:00:00:00:00:00";
 const dontFragment = 0x4000;
 /** A SYN looks like a client's, because firewalls drop those without this option: MSS 1220 (RFC 9293 §3.7.1). */
 const mssOption = Uint8Array.of(2, 4, 0x04, 0xc4);
 
+/** Returns the whole Ethernet frame. */
 export function encodeSegment(segment: Segment): Uint8Array {
   const { source, destination, hops = hopLimit } = segment;
   const body = tcpBytes(segment);
@@ -50,7 +56,10 @@ export function encodeSegment(segment: Segment): Uint8Array {
   return frame.bytes(body).finish();
 }
 
-/** Undefined for other frames, and for those with IP options or extension headers. Checksums may be left to the card. */
+/**
+ * Decodes an Ethernet frame. Returns undefined unless it is TCP without IP options or extension headers. Checksums are not
+ * verified, because they may be offloaded to the network card.
+ */
 export function decodeSegment(frame: Uint8Array): Segment | undefined {
   if (frame.length < ethernetBytes + headerBytes.ipv4 + headerBytes.tcp) return undefined;
   const reader = new Reader(frame);
@@ -81,7 +90,7 @@ function tcpFields(reader: Reader) {
   };
 }
 
-/** The same for a TCP header alone. */
+/** Decodes a bare TCP header, as a local socket delivers it. The addresses are left empty. */
 export function decodeLocal(header: Uint8Array): Segment | undefined {
   if (header.length < headerBytes.tcp) return undefined;
   const none = new Uint8Array(0);
@@ -94,7 +103,7 @@ export function decodeLocal(header: Uint8Array): Segment | undefined {
   };
 }
 
-/** The same for an IP packet from an interface without MACs. */
+/** Decodes an IP packet from an interface without MAC addresses, such as a tunnel. */
 export function decodeTunnelled(packet: Uint8Array): Segment | undefined {
   const type = (packet[0] ?? 0) >> 4 === 4 ? etherType.ipv4 : etherType.ipv6;
   const frame = new Writer(ethernetBytes + packet.length).bytes(macToBytes(noMac)).bytes(macToBytes(noMac));
@@ -108,7 +117,7 @@ function tcpBytes(segment: Segment): Uint8Array {
   const header = new Writer(length).u16(segment.sourcePort).u16(segment.destinationPort);
   header.u32(segment.sequence).u32(segment.acknowledgment);
   header.u8(((length - data.length) / 4) << 4).u8(flags);
-  // Window, checksum, urgent pointer.
+  // These are the window, the checksum and the urgent pointer.
   header.u16(0xffff).u16(0).u16(0).bytes(options).bytes(data);
   const pseudoHeader = addToChecksum(tcp + length, source, 0, source.length);
   return withChecksum(header.finish(), 16, addToChecksum(pseudoHeader, destination, 0, destination.length));

@@ -1,22 +1,24 @@
+/* Sends the TCP SYNs and bare ACKs of the delivery check (check_table.ts), and matches the replies to them. */
 import { assert } from "#core/bytes/mod.ts";
 import { addressToBytes, type IpAddress, type Mac, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { hopLimit, noMac, type Segment, tcpFlag } from "./segment.ts";
 import type { Tally, Target, Tries } from "./types.ts";
 
-/** Tries for one target that can be under way at once. Each needs its own port, so that the proxy picks a Pod anew. */
+/** How many packets to one destination can be in flight. Each needs its own source port, so that the proxy picks a Pod anew. */
 export const sourcePortCount = 16;
+/** A packet counts as lost if no reply comes within this time. */
 export const replyWithinMs = 250;
-/** Bounds what other speakers can make this one send. */
+/** The limit of packets in flight. It bounds what other speakers can make this one send. */
 const openMax = 512;
-/** Each sends a reset, while the thread's other work waits. */
+/** The limit of timeouts in one tick. Each sends a reset, while the thread's other work waits. */
 const endsPerTick = 32;
-/** So many tries for one target are sent only after one got no answer. */
+/** This many packets for one destination are sent only after an earlier one got no answer. */
 const burstMin = 4;
-/** A reset that the node makes itself arrives with it, or with more. */
+/** A reset that the checked node generates itself arrives with this TTL or a higher one. */
 const linuxTtl = 64;
 
-/** This node's end of a try. */
+/** The local address, ports and interface from which packets are sent. */
 export interface Source {
   readonly address: Uint8Array;
   readonly ports: readonly number[];
@@ -24,12 +26,13 @@ export interface Source {
   readonly link?: { readonly name: string; readonly mac: Mac };
 }
 
+/** The sockets that a {@link Sender} uses. */
 export interface SenderLinks {
-  /** Undefined if this node cannot send there. */
+  /** Returns undefined if this node cannot send to the destination. */
   sourceFor(target: Target, address: IpAddress): Source | undefined;
-  /** Later tries get other ports. Replies to the present ones are still heard, until the next call. */
+  /** Gives later packets new source ports. Replies to the present ports are still received until the next call. */
   renewPorts(): void;
-  /** Returns the time after it: a busy node may get to it long after the `now` of its turn. */
+  /** Sends a segment, and returns the current time. On a busy node that may be long after the caller's `now`. */
   send(segment: Segment, source: Source): SteadyMs;
 }
 
@@ -49,11 +52,11 @@ interface Try {
 }
 
 /**
- * Sends tries and counts the replies. Each try ends with a reset, answered or not: the application never sees a
- * connection, and the node's conntrack forgets which Pod it chose.
+ * Sends packets and counts the replies. A reset follows each packet, whether it was answered or not. The application
+ * therefore never sees a connection, and the node's conntrack forgets which Pod it chose.
  */
 export class Sender {
-  /** By the number that a reply repeats; the oldest first. */
+  /** The packets in flight, oldest first, by the sequence number that a reply repeats. */
   readonly #open = new Map<number, Try>();
   #portTurn = 0;
   #renewedAt: SteadyMs = -Infinity;
@@ -63,7 +66,10 @@ export class Sender {
     private readonly random: () => number,
   ) {}
 
-  /** Calls back with a tally for each of `all`, once every try has its reply or its time is over. */
+  /**
+   * Sends the packets. Calls `done` with the reply counts for each entry of `all`, once every packet has a reply or has
+   * timed out.
+   */
   run(all: readonly Tries[], now: SteadyMs, done: Batch["done"]): void {
     // IPVS remembers the Pod of each port in spite of a reset, and may send it there although the Pod is gone.
     if (now - this.#renewedAt >= replyWithinMs && all.some(({ syns, acks }) => syns + acks >= burstMin)) {
@@ -98,7 +104,7 @@ export class Sender {
     return Infinity;
   }
 
-  /** Ends the tries whose time is over. First pass on the replies that have arrived, or they count as lost. */
+  /** Ends the packets that have timed out. Call {@link receive} for all waiting replies first, or they count as lost. */
   tick(now: SteadyMs): void {
     for (const [key, open] of this.#open.entries().take(endsPerTick))
       if (open.endsAt <= now) this.#end(key, open, now);
@@ -134,7 +140,10 @@ export class Sender {
     return tally;
   }
 
-  /** In turn. A second SYN from the port of an open try belongs to the same connection, and gets no SYN-ACK. */
+  /**
+   * Returns the unused source ports in rotation. A second SYN from a port in use belongs to the same connection, and gets no
+   * SYN-ACK.
+   */
   #freePorts({ ports }: Source, { address, port, macs }: Target): number[] {
     const first = this.#portTurn % ports.length;
     const free = new Set([...ports.slice(first), ...ports.slice(0, first)]);
@@ -151,7 +160,7 @@ export class Sender {
     if (--batch.open === 0) batch.done(batch.tallies, now);
   }
 
-  /** 1 to 2^30 - 1: a small integer for the runtime. */
+  /** Keys are between 1 and 2^30 - 1, which the runtime stores as small integers. */
   #unusedKey(): number {
     let key = 1 + Math.floor(this.random() * (2 ** 30 - openMax - 1));
     while (this.#open.has(key)) key++;

@@ -3,24 +3,25 @@ import type { SteadyMs } from "#core/time/mod.ts";
 import type { Tally, Target } from "./types.ts";
 
 /*
- * While a speaker restarts, its node's kernel goes on forwarding. So another speaker, the stand-in, answers ARP and NDP
- * with that node's MACs, and no connection is cut.
+ * While a speaker restarts, its node's kernel goes on forwarding traffic. Another speaker, the stand-in, therefore answers
+ * ARP and NDP with that node's MAC addresses, so that no address moves and no connection breaks.
  *
- * 1. The speaker that stops asks one other speaker (StandInSearch). For the case that it is killed, it has left a
- *    request in advance (advance_requests.ts).
- * 2. That one checks the node (StandIn). After the first reply it sends test answers to an observer, because a switch with
- *    ARP or ND inspection drops such answers. When they have arrived, it names the node in its own facts.
- * 3. Every election counts the node as if it had a speaker, for as long as these facts say so. The speaker says goodbye.
- * 4. The facts change again when the speaker is back, when the node no longer replies, or when the time is over.
+ * 1. The speaker that stops asks one other speaker (StandInSearch). In case it is killed, it has also left a request in
+ *    advance (advance_requests.ts).
+ * 2. The asked speaker sends TCP SYNs through the node to see that it still works (StandIn). After the first reply it sends
+ *    test answers to an observer, because a switch with ARP or ND inspection drops answers that name another host's MAC.
+ *    When they have arrived, it names the node in its facts, which are the data that each speaker publishes to all others.
+ * 3. Every election counts the node as if it had a speaker, for as long as these facts say so. The stopping speaker leaves.
+ * 4. The facts change again when the speaker is back, when the node no longer replies, or when the time limit has passed.
  *
- * One speaker owns the decision, so all others agree, and it ends with that speaker.
+ * One speaker owns the decision, so all others agree, and the decision ends if that speaker does.
  */
 
-/** An answer as the stand-in would send it, but to the observer. */
+/** An ARP or NDP answer as the stand-in would send it, but addressed to the observer. */
 export interface TestAnswer {
-  /** One that the absent node announces, so the answer is true. */
+  /** An address that the absent speaker's node announces, so that the answer is true. */
   readonly address: string;
-  /** The absent node's. */
+  /** The MAC address of the absent speaker's node. */
   readonly mac: Mac;
   /** The stand-in's interface. */
   readonly from: string;
@@ -28,42 +29,48 @@ export interface TestAnswer {
   readonly to: Mac;
 }
 
+/** The test of whether the switch lets a stand-in's answers through. */
 export interface AnswerTest {
   /** The node whose speaker says whether the answers arrive. */
   readonly observer: string;
-  /** One for each link and family. */
+  /** One answer for each link and IP family. */
   readonly answers: readonly TestAnswer[];
 }
 
+/** A speaker's request that another one stand in for it. */
 export interface StandInRequest {
-  /** The other node. */
+  /** The other node: the stand-in on the side that asks, and the absent speaker's node on the side of the stand-in. */
   readonly node: string;
-  /** The node works while one of them gets a reply. */
+  /** The absent speaker's node works while a SYN to one of these destinations gets a reply. */
   readonly targets: readonly Target[];
+  /** How long the stand-in answers at most. */
   readonly limitMs: number;
-  /** Absent while a speaker is of a release that has no such test. */
+  /** Absent while some speaker runs a release that has no such test. */
   readonly test?: AnswerTest;
-  /** The speakers have a small CPU limit, so each message may take some hundred milliseconds. It is not sent. */
+  /** The speakers have a small CPU limit, so each message may take some hundred milliseconds. This field is not sent. */
   readonly isThrottled?: boolean;
 }
 
-/** As in the ring, so that a node that goes down is given up as fast as after a crash. */
+/** The stand-in gives up after this many heartbeat intervals without a reply, as the heartbeat ring does. */
 const silentIntervals = 4;
-/** A speaker that is back must be known to all others before the facts change; they would move its addresses. */
+/**
+ * The stand-in goes on this long after the speaker is back. Nodes that do not know of its return yet would move its
+ * addresses.
+ */
 const overlapMs = 2_000;
-/** The ring's verdict follows the silence within this time, unless the speaker is alive. */
+/** The ring declares a failure within this many intervals after heartbeats stop. If it does not, the speaker is alive. */
 const verdictIntervals = 10;
-/** Of each test answer. One may be lost, and a switch counts each as a violation. */
+/** How often each test answer is sent at most. One may be lost, and a switch counts each as a violation. */
 const sendsMax = 2;
 
-/** This speaker's standing in for another. */
+/** The state of this speaker while it stands in for another one, or prepares to. */
 export class StandIn {
   #heardAt: SteadyMs;
   #checkAt: SteadyMs;
   #limitAt: SteadyMs;
   #endsAt: SteadyMs;
   hasReplied = false;
-  /** Those that have replied since the last check. */
+  /** The destinations that have replied since the last check. */
   readonly #replying = new Set<Target | undefined>();
   /** How often each test answer that has not arrived was sent, by its index. */
   readonly #unheard: Map<number, number>;
@@ -91,8 +98,8 @@ export class StandIn {
   }
 
   /**
-   * A test answer was sent as often as allowed, and the observer has not got it although it has replied since. An observer
-   * that is only busy replies to nothing.
+   * True if a test answer was sent as often as allowed, and the observer has not received it although it has replied since.
+   * An observer that is only busy replies to nothing.
    */
   get isDropped(): boolean {
     return this.#isDropped && this.#unheard.size > 0;
@@ -103,7 +110,7 @@ export class StandIn {
     return this.#unheard.values().some((sends) => sends > 0);
   }
 
-  /** The indexes of the test answers that the observer should listen for. None for a node that may be dead. */
+  /** The indexes of the test answers that the observer should listen for. The list is empty while the node may be dead. */
   get untested(): number[] {
     return this.hasReplied && !this.isDropped ? [...this.#unheard.keys()] : [];
   }
@@ -114,8 +121,8 @@ export class StandIn {
   }
 
   /**
-   * The observer listens for this test answer. True if it is to be sent now. `wasSpent`: it was asked after the last
-   * sending, so it would have got that answer first.
+   * Notes that the observer listens for this test answer, and returns true if the answer should be sent now. `wasSpent` is
+   * true if the observer was asked after the last transmission, so that it would have received that answer first.
    */
   listening(index: number, wasSpent: boolean): boolean {
     if (!this.untested.includes(index)) return false;
@@ -128,18 +135,22 @@ export class StandIn {
     return true;
   }
 
+  /** Notes that the observer has received this test answer. */
   heard(index: number): void {
     if (this.#unheard.get(index)) this.#unheard.delete(index);
   }
 
-  /** Of the next check. While one replies, the others get no SYNs; the first is a cluster IP, if there is one. */
+  /**
+   * Returns the destinations of the next check. While one replies, the others get no SYNs. The first is a cluster IP, if
+   * there is one.
+   */
   takeTargets(): readonly Target[] {
     const replying = this.request.targets.find((target) => this.#replying.has(target));
     this.#replying.clear();
     return replying ? [replying] : this.request.targets;
   }
 
-  /** Any reply counts. A refusal comes from the application, and a move would not help. */
+  /** Takes the result of a check. Any reply counts, because a reset comes from the application, and a move would not help. */
   result({ answered, refused, elsewhere }: Tally, now: SteadyMs, target?: Target): void {
     if (answered + refused + elsewhere === 0) return;
     this.#heardAt = now;
@@ -147,12 +158,12 @@ export class StandIn {
     this.#replying.add(target);
   }
 
-  /** The request is repeated, or a speaker that has just returned stops again. */
+  /** Restarts the time limit, because the request was repeated, or a speaker that has just returned stops again. */
   askedAgain(now: SteadyMs): void {
     this.#endsAt = this.#limitAt = now + this.request.limitMs;
   }
 
-  /** The ring's verdict. A speaker that comes back and crashes again gets no more time by that. */
+  /** The ring has declared the speaker failed. A speaker that comes back and crashes again gets no more time by that. */
   speakerFailed(): void {
     this.#endsAt = this.#limitAt;
   }
@@ -182,10 +193,13 @@ export class StandIn {
 const askEveryMs = 100;
 const askMs = 600;
 const throttledAskMs = 2_000;
-/** For the stand-in's facts to reach all speakers before the goodbye does, also if a datagram is lost. */
+/** The time for the stand-in's facts to reach all speakers before this speaker's goodbye does, even if a datagram is lost. */
 const spreadMs = 400;
 
-/** A stopping speaker's search for a stand-in. It puts the goodbye off by a second at most, unless it is throttled. */
+/**
+ * A stopping speaker's search for a stand-in. It delays the speaker's goodbye by at most a second, unless its CPU is
+ * throttled.
+ */
 export class StandInSearch {
   static readonly limitMs: number = throttledAskMs + spreadMs;
   #askAt: SteadyMs;

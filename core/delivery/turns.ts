@@ -1,4 +1,7 @@
-/** The first item of each tenant, then the second of each, and so on. A tenant with many cannot crowd out another. */
+/*
+ * Reorders the items: the first of each group, then the second of each, and so on. When the list is then cut to a limit, a
+ * namespace with many items cannot crowd out another.
+ */
 export function inTurns<Item>(items: Iterable<Item>, tenantOf: (item: Item) => string): Item[] {
   const turns: Item[][] = [];
   const tenants = Map.groupBy(items, tenantOf);
@@ -12,6 +15,7 @@ export function inTurns<Item>(items: Iterable<Item>, tenantOf: (item: Item) => s
   return turns.flat();
 }
 
+/** Returns the namespace of a key of the form `namespace/name`. */
 export function namespaceOf(service: string): string {
   return service.slice(0, service.indexOf("/"));
 }

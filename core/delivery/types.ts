@@ -1,92 +1,112 @@
+/*
+ * The types of the delivery check, which check_table.ts explains. In short, a checking node sends TCP SYNs for a Service
+ * through this node, and this node sends the same SYNs through a comparison node if they get no answer.
+ */
 import type { Mac } from "#core/net/mod.ts";
 
-/** Where a SYN goes, so that it passes one node. */
+/** Where a SYN is sent, so that it passes through one particular node. */
 export interface Target {
   readonly address: string;
   readonly port: number;
   /**
-   * The node's MACs if the address is a Service's: the frame goes to the first, and the reply must come from one of
-   * them. Empty if the address is the node's own, with a node port; the packet is then routed.
+   * The node's MAC addresses if `address` is a Service's. The frame goes to the first, and the reply must come from one of
+   * them. The list is empty if `address` is the node's own and `port` is a node port, and the packet is then routed.
    */
   readonly macs: readonly Mac[];
   /** The sender's interface if there are MACs, and its address otherwise. */
   readonly from: string;
-  /** The MAC is a router's, which may send the SYN back. Only for a node's own tries: messages leave it out. */
+  /**
+   * The MAC is a router's, which may send the SYN back. Only a node's own packets have this field, and messages leave it
+   * out.
+   */
   readonly isRouter?: true;
-  /** A Service's address without MACs: the SYN passes the sender's own proxy. Messages leave this out too. */
+  /** The SYN goes to a Service's address through the sender's own proxy. Messages leave this field out too. */
   readonly isOwn?: true;
 }
 
+/** How many packets to send to one destination. */
 export interface Tries {
   readonly target: Target;
   readonly syns: number;
-  /** A bare ACK is answered by the Pod's kernel with a reset, also when the application accepts nothing. */
+  /** The number of bare ACKs. The Pod's kernel answers each with a reset, even if the application accepts nothing. */
   readonly acks: number;
 }
 
-/** What came back. The rest of the tries got no reply. */
+/** The replies to the packets for one destination. The remaining packets got no reply. */
 export interface Tally {
-  /** 0: the sender has no such interface or address. */
+  /** The number of packets sent. It is 0 if the sender has no such interface or address. */
   sent: number;
-  /** SYN-ACKs. */
+  /** The number of SYN-ACKs. */
   answered: number;
-  /** Resets. */
+  /** The number of resets. */
   refused: number;
   /**
-   * Replies from another MAC: the node passed the packet on unchanged, or its proxy uses direct server return. Also
-   * SYN-ACKs that came through a tunnel.
+   * The number of replies from another MAC, which means that the node forwarded the packet unchanged, or that its proxy uses
+   * direct server return. SYN-ACKs that came through a tunnel count too.
    */
   elsewhere: number;
-  /** The node has forwarded the reset of a SYN. So that came from the Pod, and not from a policy that rejects the sender. */
+  /**
+   * The node has forwarded the reset for a SYN. The reset therefore came from the Pod, and not from a policy that rejects
+   * the sender.
+   */
   isClosed?: true;
-  /** While it asked by ARP or NDP, the sender heard another speaker's request for the address. */
+  /** While the sender asked by ARP or NDP, it received another speaker's request for the same address. */
   hasHeard?: true;
 }
 
-/** A way to check one node from another. Its targets have the first of the Service's ports. */
+/**
+ * A path between this node and another one, on which one of them checks the other. Its destinations have the Service's first
+ * port.
+ */
 export interface Path {
   /** The other node. */
   readonly node: string;
   readonly target: Target;
-  /** Tried too if the target does not reply, and instead if replies come from elsewhere. */
+  /** The node port, which is tested too if `destination` does not reply, and instead of it if replies take another path. */
   readonly nodePort?: Target;
 }
 
-/** How a router is checked that was sent the route for an address. */
+/** The plan for checking a BGP router that was sent the route for an address. */
 export interface RouterCheck {
-  /** Through the router to another node. */
+  /** A destination that leads through the router to another node, and shows that the router forwards at all. */
   readonly toNode: Target;
+  /** The path from a checking node, which shows that the Service answers. */
   readonly asker: Path;
 }
 
-/** The nodes that can ask for an address by ARP or NDP; at least one. `own` is the same request from this node. */
+/** The plan for checking that this node answers ARP or NDP for an address. */
 export interface LinkCheck {
+  /** The nodes that can send the request. There is at least one. `own` is the same request from this node. */
   readonly neighbours: readonly (Path & { readonly own: Target })[];
 }
 
-/** How this node is checked for one address of a Service. */
+/** The plan for checking that this node delivers the traffic for one address of a Service. */
 export interface ServiceCheck {
-  /** TCP; at least one. */
+  /** The TCP ports to test. There is at least one. */
   readonly ports: readonly { readonly port: number; readonly nodePort?: number }[];
-  /** Those of another protocol, or too many. */
+  /** The Service also has ports that are not tested, because they have another protocol or are too many. */
   readonly hasOtherPorts: boolean;
-  /** externalTrafficPolicy Local. */
+  /** The Service has `externalTrafficPolicy: Local`. */
   readonly isLocal: boolean;
   /** Two nodes may send the check to different Pods, so a difference between them may be a Pod's fault. */
   readonly hasOwnPods: boolean;
   /**
-   * "all-here": under the policy Cluster, this node has all Pods. A network policy then sees the asker's address, while other
-   * nodes translate it to one that the policy may admit. "all-on-asker": with direct server return their replies stay inside
-   * the asker, where it does not hear them. "shared": every node reaches the same Pods, and some are on other nodes.
+   * Where the Service's Pods run.
+   *
+   * - "all-here": the policy is Cluster, and this node has all Pods. A network policy then sees the checking node's address,
+   *   while other nodes translate it to one that the policy may admit.
+   * - "all-on-checker": the checking node has all Pods. With direct server return, their replies stay inside that node,
+   *   where its sockets do not see them.
+   * - "shared": every node reaches the same Pods, and some are on other nodes.
    */
   readonly pods: "all-here" | "all-on-asker" | "shared" | "other";
-  /** Other nodes to whose Pods this one sends. */
+  /** The other nodes to whose Pods this node sends traffic. */
   readonly podNodes: readonly string[];
-  /** From this node itself, if it is the only node, or has some of the Pods. */
+  /** The destination for SYNs from this node itself. It is set if this is the only node, or has some of the Pods. */
   readonly own?: Target;
-  /** From the nodes that check this one. None if it is the only node. */
+  /** The paths from the checking nodes to this node. The list is empty if this is the only node. */
   readonly askers: readonly Path[];
-  /** To the nodes that this one is compared with. */
+  /** The paths from this node to the comparison nodes. */
   readonly references: readonly Path[];
 }
 
@@ -94,15 +114,16 @@ export interface ServiceCheck {
 export interface DeliveryFailure {
   readonly service: string;
   readonly serviceAddress: string;
-  /** What was tried: the Service's address, or the node's with a node port. */
+  /** The address that was tested: the Service's, or the node's if `port` is a node port. */
   readonly address: string;
   readonly port: number;
   /** The node that sent the SYNs. */
   readonly by: string;
-  /** The node that passed. */
+  /** The comparison node, through which the Service answered. */
   readonly reference: string;
 }
 
+/** Why a target cannot be checked. "no-sender" means that no other node can send the packets. */
 export type WhyUnchecked =
   | "off"
   | "no-tcp"
@@ -111,27 +132,32 @@ export type WhyUnchecked =
   | "affinity"
   | "not-pods"
   | "no-sender";
+/** How a target is checked, or why it is not. */
 export type CheckPlan = ServiceCheck | RouterCheck | LinkCheck | WhyUnchecked;
 
-/** What a trial has found. */
+/** The outcome of one check attempt. */
 export interface TrialResult {
   /**
-   * "silent": also through other nodes. "fails": only through this node. "unproven": nothing answers, but clients may still
-   * get through. "unknown": nothing new was learned.
+   * "answers" and "lossy" pass, the latter with some SYNs lost. The other values mean:
+   *
+   * - "silent": the target does not answer, and it does not through other nodes either.
+   * - "fails": the target answers through another node, but not through this one.
+   * - "unconfirmed": nothing answers, but clients may still get through.
+   * - "unknown": the attempt has shown nothing new.
    */
   readonly result: "answers" | "lossy" | "silent" | "fails" | "unproven" | "unknown";
   readonly why?: WhyUnchecked;
   readonly port?: number;
-  /** The node whose SYN was answered. */
+  /** The checking node that sent the SYNs. */
   readonly by?: string;
   readonly usesNodePort?: boolean;
-  /** The node has tried by itself, which says nothing about the network. */
+  /** The node has checked itself, which says nothing about the network. */
   readonly isOwn?: true;
   /** Set if this node port answers, so that only the address does not. */
   readonly nodePort?: number;
-  /** Resets came back. "closed": for every port of the Service, and from its Pods. */
+  /** Set if resets came back. "closed" means that they came from the Pods, and for every port of the Service. */
   readonly refusal?: "closed" | "rejected";
-  /** Of the last bursts. `apart`: the nodes with Pods that did not hear this one. */
+  /** The loss in the last bursts. `apart` lists the nodes with Pods that this node could not reach. */
   readonly loss?: { readonly lost: number; readonly sent: number; readonly apart: readonly string[] };
   readonly failure?: Omit<DeliveryFailure, "service" | "serviceAddress">;
 }

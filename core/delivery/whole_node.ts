@@ -3,13 +3,18 @@ import type { SteadyMs } from "#core/time/mod.ts";
 import { type CheckRow, isFailing, isIpv6, isPassing } from "./row.ts";
 
 /*
- * A node that fails as a whole loses the addresses of all namespaces, so no tenant may be able to cause that, or to
- * prevent it. The evidence is the cluster IPs of the API server and of our webhook.
+ * Decides from the delivery check's results whether this node is broken as a whole, and not only for single Services.
  *
- * One of them is not enough: a network policy or a firewall may admit it only through the node that has its Pod. And it
- * may never have answered through a healthy node, so it counts only if it stopped, or if nothing answers at all.
+ * Such a node loses the addresses of all namespaces, so no tenant may be able to cause that decision, or to prevent it. The
+ * main evidence is therefore two cluster IPs that no tenant controls: those of the API server and of our webhook. A sample
+ * of other Services votes too, with one vote for each namespace.
+ *
+ * One cluster IP is not enough, because a network policy or a firewall may admit it only through the node that has its Pod.
+ * It may also never have answered through a healthy node, so it counts only if it has stopped answering, or if nothing
+ * answers at all.
  */
 
+/** The Service of the Kubernetes API server. */
 export const apiService = "default/kubernetes";
 
 /**
@@ -23,7 +28,10 @@ export function clusterIpServices(ownNamespace: string): string[] {
 /** Failures that are further apart have different causes, and do not add up to a fault of the node. */
 const sameCauseMs = 10_000;
 
-/** The failures that show a fault of the whole node at that time, in one family or both; empty if there is none. */
+/**
+ * Returns the sampled targets that show a fault of the whole node at that time, in one IP family or both. It is empty
+ * without such a fault.
+ */
 export function wholeNodeFailures(all: readonly CheckRow[], at: SteadyMs): CheckRow[] {
   const isAnyPassing = all.some(isPassing);
   const families = [...Map.groupBy(all, isIpv6).values()];
@@ -37,9 +45,10 @@ function failuresOfFamily(all: readonly CheckRow[], isAnyPassing: boolean, at: S
   const isFresh = ({ hasStopped, since }: CheckRow): boolean => hasStopped && at - since <= sameCauseMs;
   const failing = all
     .filter((row) => isFailing(row) && (isFresh(row) || !isAnyPassing))
-    // One policy for the whole cluster would make them all fail.
+    // One network policy for the whole cluster would make all Services fail whose Pods are on this node.
     .filter((row) => isClusterIp(row) || row.pods !== "all-here");
-  // No reference reaches a Pod on a broken node. So the webhook's silence counts beside a failure of the other cluster IP.
+  // No comparison node reaches a Pod on a broken node, so a webhook that stops answering counts if the other cluster IP
+  // fails.
   const isOwnSilent = (row: CheckRow): boolean =>
     row.pods === "all-here" && row.last?.result === "silent" && isFresh(row);
   if (failing.some(isClusterIp)) failing.push(...all.filter(isClusterIp).filter(isOwnSilent));
@@ -47,7 +56,7 @@ function failuresOfFamily(all: readonly CheckRow[], isAnyPassing: boolean, at: S
   if (tenants.size < 2) return [];
   const clusterIps = failing.filter(isClusterIp).length;
   if (clusterIps >= 2) return failing;
-  // The other one may not need what broke: the API server needs no route to a Pod.
+  // The other cluster IP may not need what broke, as the API server needs no route to a Pod. The majority of votes decides.
   if (clusterIps === 1) return tenants.size > tenantsOf(passing).difference(tenants).size ? failing : [];
   // Some Pod networks do not serve cluster IPs to the LAN. Then all namespaces must agree.
   const areClusterIpsServed = all.some((row) => isClusterIp(row) && row.passedAt > -Infinity);
