@@ -1,3 +1,7 @@
+/*
+ * The periodic traffic of the heartbeat ring (failure_detector.ts): the heartbeats to the nodes that monitor this one, and
+ * the probes by which a node asks another member to acknowledge that it is alive.
+ */
 import { setNewest } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Member, Roster, Self } from "./members.ts";
@@ -7,17 +11,17 @@ import { watchersOf } from "./watch.ts";
 import type { MessageOf, Post } from "./wire.ts";
 
 const openMax = 512;
-/** Weight of a new round trip in the average, as TCP has it (RFC 6298 §2.3). */
+/** The weight of a new round trip time in the average, as in TCP (RFC 6298 §2.3). */
 const roundTripWeight = 1 / 8;
 
 interface OpenProbe {
   readonly member: Member;
   readonly askedAt: SteadyMs;
-  /** Set when another member asked for this probe with `probe-for`; `token` is from its request. */
+  /** Set if another member asked for this probe with `probe-for`. The `token` is from its request. */
   readonly errand?: { readonly by: Member; readonly token: number };
 }
 
-/** Asks members whether they live, directly or through others, and answers such questions. */
+/** Sends probes to members, directly or through other members, and acknowledges their probes. */
 export class Probes {
   readonly #open = new Map<number, OpenProbe>();
   #token = 0;
@@ -35,8 +39,8 @@ export class Probes {
   }
 
   /**
-   * The last probes before a verdict: one direct, the others through `helpers` other members, or direct if there are
-   * too few.
+   * Sends the last probes before a member is declared dead. One is direct. The others go through `helpers` other members, or
+   * are direct too if there are too few of those.
    */
   verify(target: Member, helpers: number, now: SteadyMs): void {
     const others = this.roster.living().filter((each) => each !== target && !each.watch.suspicion);
@@ -58,6 +62,7 @@ export class Probes {
     this.post.send(by, { kind: "ack", token, target, boot, digest: this.roster.digest });
   }
 
+  /** Probes a member on behalf of another one. */
   askFor(by: Member, { token, target, boot }: MessageOf<"probe-for">, now: SteadyMs): void {
     const member = this.roster.byId(target);
     if (member?.standing?.boot !== boot) return;
@@ -65,7 +70,7 @@ export class Probes {
     this.post.send(member, { kind: "probe", token: own, digest: this.roster.digest });
   }
 
-  /** The member for which another member answered, if the answer is for an open probe. */
+  /** Handles an acknowledgment. If it answers an open probe indirectly, the result is the member that it shows to be alive. */
   answered(from: Member, { token, target, boot }: MessageOf<"ack">, now: SteadyMs): Member | undefined {
     const question = this.#open.get(token);
     if (question?.member.id !== target || question.member.standing?.boot !== boot) return undefined;
@@ -94,17 +99,20 @@ export class Probes {
   }
 }
 
-/** For this long after a change in the ring, members outside it are probed each interval, later once per `rareMs`. */
+/** For this long after a change in the ring, members outside it are probed in each interval, and later once in `rareMs`. */
 const recentMs = 60_000;
 const rareMs = 1_000;
-/** Probes at a time to members outside the ring: an isolated node is back within seconds in a cluster of any size. */
+/**
+ * The limit of probes at a time to members outside the ring. An isolated node is back within seconds in a cluster of any
+ * size.
+ */
 const askedMax = 8;
-/** Extra probes per interval after the start, until the node knows who is alive. */
+/** The number of extra probes in each interval after the start, until the node knows who is alive. */
 const askedAtStart = 5;
 
 /**
- * Keeps probing members outside the ring (dead or not seen yet), so that a partition heals. Only the members that would
- * watch a node probe it, which limits the traffic.
+ * Keeps probing the members outside the ring, which are dead or have not been seen yet, so that a partition heals. Only the
+ * members that would monitor a node probe it, which limits the traffic.
  */
 class Outside {
   #turn = 0;
@@ -133,13 +141,13 @@ class Outside {
     this.#ask(this.#list, Math.min(askedMax, Math.ceil(this.#list.length / 8)), now);
   }
 
-  /** Members that never sent anything, nearest first. */
+  /** Returns the members whose status is unknown, nearest first. */
   #unknown(): Member[] {
     const others = [...this.roster.walk("after", this.roster.ownId)];
     return others.flatMap((each) => (each && !each.standing ? [each] : []));
   }
 
-  /** Members outside the ring, up to the fifth living one before this node. */
+  /** Returns the members outside the ring that this node would monitor: those up to the fifth living one before it. */
   #own(): Member[] {
     const own: Member[] = [];
     let passed = 0;
@@ -159,19 +167,20 @@ class Outside {
   }
 }
 
-/** Interval of the random probes, which measure the round trip and compare the digests. */
+/** The interval of the probes to random members, which measure the round trip time and compare the members' digests. */
 const randomProbeMs = 1_000;
-/** Where all watch each other, the heartbeats compare all digests. */
+/** The same interval in a ring so small that all members monitor each other. There the heartbeats compare all digests. */
 const smallRingProbeMs = 10_000;
-/** A new run counts as joining for this long after its last datagram. */
+/** A newly started speaker counts as joining for this long after its last datagram. */
 const joiningMs = 3_000;
 const backupsRepeatMs = 5_000;
+/** The limit of backup nodes in a list. A backup node takes over addresses when this node fails, so it is notified first. */
 export const backupsMax = 32;
 
-/** Each interval: sends heartbeats to the watchers, and probes members that are silent or not in the ring. */
+/** In each interval, sends heartbeats to the monitoring nodes, and probes members that are overdue or outside the ring. */
 export class Heartbeat {
   readonly #outside: Outside;
-  /** Computed once for each version of the roster. */
+  /** A cache that is computed once for each version of the roster. `isWhole` is true if all members are in the ring. */
   #ring: { version: number; watchers: readonly Member[]; isWhole: boolean } | undefined;
   #beatNumber = 0;
   #nextBeatAt: SteadyMs = Infinity;
@@ -196,7 +205,7 @@ export class Heartbeat {
     return this.#nextBeatAt;
   }
 
-  /** Sends heartbeats only while there are peers. */
+  /** Starts or stops the heartbeats, which are sent only while there are peers. */
   peersChanged(now: SteadyMs): void {
     this.#backupsSentAt.clear();
     if (this.context.roster.size === 0) this.stop();
@@ -222,8 +231,8 @@ export class Heartbeat {
       awareness.worse(now);
       watch.shift(lateMs, now);
     }
-    // At multiples of the interval. A speaker's clock starts at the wall time, so on nodes with NTP the heartbeats of an
-    // interval leave and arrive together, and the CPU sleeps in between. Missed ones are not sent later.
+    // Heartbeats leave at multiples of the interval. A speaker's clock starts at the wall time, so on nodes with NTP they
+    // leave and arrive together, and the CPU sleeps in between. Missed heartbeats are not sent later.
     this.#nextBeatAt = (isLate ? now : now - (now % timing.intervalMs)) + timing.intervalMs;
     awareness.tick(now);
     this.#beat(lateMs, now);
@@ -251,7 +260,7 @@ export class Heartbeat {
     }
   }
 
-  /** Members that join get heartbeats too: otherwise two new ones would wait for each other forever. */
+  /** Joining members get heartbeats too, because two new members would otherwise wait for each other forever. */
   #watchers(now: SteadyMs): readonly Member[] {
     const { roster, self } = this.context;
     if (this.#ring?.version !== roster.version)
@@ -275,7 +284,7 @@ export class Heartbeat {
   #sendBackups(watcher: Member, now: SteadyMs): void {
     const { roster, post } = this.context;
     const sentAt = this.#backupsSentAt.get(watcher) ?? -Infinity;
-    // A watcher that never received a list of backups needs no empty one.
+    // A node that has never had backups need not send an empty list.
     if (now - sentAt < backupsRepeatMs || !this.#hadBackups) return;
     this.#backupsSentAt.set(watcher, now);
     post.send(watcher, {

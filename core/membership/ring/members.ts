@@ -1,3 +1,8 @@
+/*
+ * What this node knows about the members of the heartbeat ring (failure_detector.ts): a Member for each other speaker, the
+ * Roster of all of them in ring order, and Self for this node. A run is the lifetime of one speaker process, and its `boot`
+ * number identifies it. Facts are the opaque bytes that each speaker publishes about itself.
+ */
 import { assert, murmurFinalizer } from "#core/bytes/mod.ts";
 import { setNewest } from "#core/rate/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
@@ -13,15 +18,16 @@ import {
   stateOrder,
 } from "./wire.ts";
 
+/** Returns whether `next` is newer than `present`. The higher incarnation wins, and then the later state. */
 export function supersedes(next: Standing, present: Standing | undefined): boolean {
   if (!present) return true;
   if (next.incarnation !== present.incarnation) return next.incarnation > present.incarnation;
   const rise = stateOrder.indexOf(next.state) - stateOrder.indexOf(present.state);
-  // Two boots with the same incarnation: the clock went back. Any order will do if all members use the same one.
+  // Two runs have the same incarnation if the clock went back. Any order will do if all members use the same one.
   return rise !== 0 ? rise > 0 : next.boot > present.boot;
 }
 
-/** A 32-bit hash of the standing; the hashes of several members are combined by XOR. */
+/** Returns a 32-bit hash of a member's status. A digest is the XOR of the hashes of several members. */
 export function standingHash(
   id: NodeId,
   { boot, incarnation, state }: Standing,
@@ -42,24 +48,24 @@ function mix(hash: number, word: number): number {
   return murmurFinalizer(h);
 }
 
-/** A target that has been silent for too long. */
+/** The state of a monitored node whose heartbeats have timed out. */
 interface Suspicion {
   readonly since: SteadyMs;
   nextAccusationAt: SteadyMs;
-  /** When the verdict is due, once the last probes are sent; Infinity before. */
+  /** When the node will be declared dead. It is Infinity until the last probes have been sent. */
   verdictAt: SteadyMs;
 }
 
 interface Watched {
   isTarget: boolean;
-  /** When this node took it over from dead watchers without a recent sign of life from it. */
+  /** When this node began to monitor the member without having a recent sign of life from it. */
   adoptedAt: SteadyMs;
   suspicion: Suspicion | undefined;
-  /** Other watchers that receive nothing from it, and when they reported that. */
+  /** The other monitoring nodes that receive nothing from the member, and when they reported that. */
   accusers: Map<string, SteadyMs> | undefined;
 }
 
-/** A run of a speaker that is not trusted yet. */
+/** A run of a speaker that is not trusted yet, because it has not sent enough heartbeats in a row. */
 export interface UnprovenRun {
   readonly boot: Boot;
   readonly window: ReplayWindow;
@@ -74,47 +80,53 @@ export class Member {
   zone: string | undefined;
   /** Undefined until the member is trusted or another member reports it. */
   standing: Standing | undefined;
+  /** The newest facts that are known of the member. */
   facts: { readonly boot: Boot; readonly version: number; readonly bytes: Uint8Array } | undefined;
-  /** Earlier runs, newest first: their datagrams are refused, because they may be replays. */
+  /** The member's earlier runs, newest first. Their datagrams are refused, because they may be replays. */
   retiredBoots: readonly Boot[] = [];
   /** The run that was trusted before the member was missing from the list for a while. */
   provenBoot: Boot = 0;
   newRun: UnprovenRun | undefined;
   window = new ReplayWindow();
-  /** Its run that answered this run of ours. */
+  /** The member's run that has addressed a datagram to this node's present run. */
   freshBoot: Boot = 0;
-  /** Sequence number of the last datagram sent to it. */
+  /** The sequence number of the last datagram that was sent to the member. */
   sequence = 0;
 
+  /** When the last sign of life came from the member itself. */
   heardAt: SteadyMs = -Infinity;
-  /** memberlist reports it dead or left. */
+  /** memberlist reports that the member is dead or has left. */
   isGoneForMemberlist = false;
-  /** When another watcher last vouched for it. */
+  /** When the member was last known to be alive through another member. */
   vouchedAt: SteadyMs = -Infinity;
-  /** Until when its last answer on memberlist's port counts. It is no sign of life in the ring, and delays no verdict. */
+  /**
+   * Until when the member's last answer on memberlist's port counts. It is no sign of life in the ring, and delays no
+   * decision.
+   */
   answersUntil: SteadyMs = -Infinity;
-  /** The members to notify first when it is found dead. */
+  /** The members to notify first when this member is declared dead. */
   backups: readonly NodeId[] = [];
+  /** The times at which the member was declared dead, for flap damping. */
   lostAt: readonly SteadyMs[] = [];
-  /** A death that another member reported, not confirmed yet. */
+  /** A death that another member has reported, and that this member may still refute. */
   unconfirmedDeath:
     | { readonly standing: Standing; readonly silentMs: number; readonly until: SteadyMs }
     | undefined;
-  /** When it was last sent its own standing or a greeting; limits how often. */
+  /** When the member was last sent its own status or a greeting. It limits the rate of those. */
   remindedAt: SteadyMs = -Infinity;
-  /** When it was last told of a rejected datagram. */
+  /** When the member was last told of a rejected datagram. */
   rejectedAt: SteadyMs = -Infinity;
 
-  /** For {@link Watch}. */
+  /** The state of {@link FailureDetector} for this member. */
   readonly watch: Watched = {
     isTarget: false,
     adoptedAt: -Infinity,
     suspicion: undefined,
     accusers: undefined,
   };
-  /** For {@link Sync}: beats in a row whose digest differed, and when the two may compare again. */
+  /** The state of {@link Sync}: the number of differing digests in a row, and when the two nodes may compare again. */
   readonly sync = { mismatches: 0, nextAt: -Infinity, waitMs: 0 };
-  /** Shown in the console and in metrics, not used for decisions. */
+  /** Values for the console and the metrics, which no decision uses. {@link RingMemberState} explains them. */
   readonly stats = {
     roundTripMs: undefined as number | undefined,
     awareness: 0,
@@ -136,7 +148,10 @@ export class Member {
     return this.freshBoot || this.standing?.boot || this.newRun?.boot || 0;
   }
 
-  /** An answer may come from a new run, which has no addresses yet. */
+  /**
+   * Returns whether the member answers on memberlist's port. A new run's answer does not count, because it has no addresses
+   * yet.
+   */
   isAnswering(now: SteadyMs): boolean {
     return now < this.answersUntil && !this.newRun;
   }
@@ -148,7 +163,7 @@ export class Member {
 
 const retiredBootsMax = 16;
 
-/** Replaces the standing. If it belongs to another run, the earlier run is retired and its state is reset. */
+/** Replaces a member's status. If the status belongs to another run, the earlier run is retired and its state is reset. */
 export function setStanding(member: Member, next: Standing): void {
   const before = member.standing;
   member.standing = next;
@@ -165,7 +180,7 @@ export function setStanding(member: Member, next: Standing): void {
   member.vouchedAt = -Infinity;
 }
 
-/** Kept of a member that is no longer listed, so that replays are still recognised when it returns. */
+/** What is kept of a member that is no longer listed, so that replays are still recognised when it returns. */
 type MemberSnapshot = Pick<Member, "provenBoot" | "window" | "retiredBoots" | "sequence">;
 
 /** Another speaker, as the main thread lists it. */
@@ -174,16 +189,16 @@ export interface RingPeer {
   readonly zone?: string | undefined;
 }
 
-/** Number of ring segments whose digests are compared: about 16 members each in a cluster of 1,000. */
+/** The number of ring segments whose digests are compared. Each has about 16 members in a cluster of 1,000. */
 export const stretchCount = 64;
 const stretchSize = idsEnd / stretchCount;
 const snapshotsMax = 1_024;
 
-/** All members in ring order, which of them count as alive, and digests of what is known about them. */
+/** All other members in ring order, and digests by which two nodes can tell whether they know the same about them. */
 export class Roster {
   readonly #byNode = new Map<string, Member>();
   readonly #byId = new Map<NodeId, Member>();
-  /** By id, ascending. */
+  /** The members in ascending order of their ids. */
   #order: Member[] = [];
   readonly #snapshots = new Map<string, MemberSnapshot>();
   readonly #stretches = new Uint32Array(stretchCount);
@@ -191,11 +206,11 @@ export class Roster {
   #digest = 0;
   #unknown = 0;
   #gone: ReadonlySet<string> = new Set();
-  /** First sequence number for a new member: above all that a forgotten member was sent. */
+  /** The first sequence number for a new member. It is above all that were sent to a forgotten member. */
   #sequenceFloor = 0;
   /** Increases with every change of the ring's members. */
   version = 0;
-  /** Until this node has settled, members that it has not seen yet count as alive. */
+  /** During this node's startup, members that it has not seen yet count as alive. */
   areUnknownPresumed = true;
 
   readonly ownId: NodeId;
@@ -229,12 +244,12 @@ export class Roster {
     return this.#byId.get(id);
   }
 
-  /** In ring order. */
+  /** Returns the members in ring order. */
   members(): readonly Member[] {
     return this.#order;
   }
 
-  /** Replaces the list of the other speakers; true when one was added or removed. */
+  /** Replaces the list of the other speakers. Returns true if one was added or removed. */
   setPeers(peers: readonly RingPeer[]): boolean {
     const wanted = new Map(peers.map((peer) => [peer.node, peer]));
     wanted.delete(this.ownNode);
@@ -266,7 +281,7 @@ export class Roster {
     for (const member of this.#order) member.isGoneForMemberlist = this.#gone.has(member.node);
   }
 
-  /** Replaces the standing and updates the counts and digests. */
+  /** Replaces a member's status, and updates the counts and digests. */
   setStanding(member: Member, standing: Standing): void {
     assert(this.isListed(member), "a member that is forgotten gets no standing, and is in no digest");
     if (!member.standing) this.#unknown--;
@@ -285,7 +300,7 @@ export class Roster {
     this.#digest = (this.#digest ^ before ^ after) >>> 0;
   }
 
-  /** The ids that segment number `stretch` covers. */
+  /** Returns the range of ids that a segment covers. */
   arcOf(stretch: number): Arc {
     return { from: stretch * stretchSize, to: (stretch + 1) * stretchSize - 1 };
   }
@@ -302,7 +317,7 @@ export class Roster {
     return member.isAlive || (this.areUnknownPresumed && !member.standing);
   }
 
-  /** Members after or before an id in ring order, each once. This node itself appears as undefined. */
+  /** Yields the members after or before an id in ring order, each once. This node itself appears as undefined. */
   *walk(way: "after" | "before", id: NodeId): Generator<Member | undefined> {
     const step = way === "after" ? 1 : -1;
     const order = this.#order;
@@ -336,7 +351,7 @@ export class Roster {
     return low;
   }
 
-  /** The member's standing in the form that is sent to others; empty if unknown. */
+  /** Returns the member's status in the form that is sent to others. The list is empty if the status is unknown. */
   reportsOf(member: Member, silentMs = 0): StandingReport[] {
     const { id, standing, facts } = member;
     return standing ? [{ id, ...standing, factsVersion: facts?.version ?? 0, silentMs }] : [];
@@ -383,7 +398,7 @@ export class Self {
   readonly id: NodeId;
   zone: string | undefined;
   state: "alive" | "left" = "alive";
-  /** Another member knows this run. Before that there is nothing to refute. */
+  /** Another member knows this run. Until then there is no failure report to refute. */
   isIntroduced = false;
   incarnation: number;
   #factsVersion: number;
@@ -393,7 +408,7 @@ export class Self {
   constructor(
     readonly node: string,
     public boot: Boot,
-    /** Epoch ms of the start: higher than the last run's incarnation, unless the clock went back. */
+    /** The start time is higher than the last run's incarnation, unless the clock went back. */
     startedAt: WallMs,
     roster: Roster,
   ) {
@@ -425,6 +440,7 @@ export class Self {
     this.#rehash();
   }
 
+  /** Raises the incarnation above that of a report, which refutes the report. */
   raiseAbove(incarnation: number): void {
     assert(incarnation >= this.incarnation, "the incarnation only rises");
     this.incarnation = incarnation + 1;

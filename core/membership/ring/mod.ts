@@ -1,10 +1,13 @@
 /**
- * The speakers watch each other in a ring. Each sends heartbeats to five others; these find it dead after four silent
- * intervals, agree on it, and notify all members.
+ * The heartbeat ring is the speakers' fast failure detector. Each speaker sends heartbeats to five others, its monitoring
+ * nodes. After four intervals without a heartbeat, they agree that the speaker has failed, and notify all members.
  *
- * - `wire.ts`: the messages, and their bytes; `proof.ts`: which datagrams are trusted;
- * - `members.ts`: what this node knows about the others; `standings.ts`: which reports of others it accepts;
- * - `heartbeat.ts` sends; `receiver.ts` receives; `watch.ts` finds failed members; `news.ts` spreads changes and repairs gaps.
+ * - `failure_detector.ts` explains and implements the algorithm. Start there.
+ * - `heartbeat.ts` sends the periodic messages, and `receiver.ts` handles the messages that arrive.
+ * - `wire.ts` has the format of the messages, and `trust.ts` decides which datagrams are trusted.
+ * - `members.ts` holds what this node knows about the others, and `status_updates.ts` decides which of their reports it
+ *   accepts.
+ * - `dissemination.ts` spreads changes to all members, and repairs what was lost.
  *
  * ```ts
  * const ring = new Ring({ node: "node1", boot, intervalMs: 150, startedAt, random });

@@ -1,3 +1,8 @@
+/*
+ * How every member of the heartbeat ring (failure_detector.ts) learns of a change: a member's new status, or the new facts
+ * that it publishes about itself. Dissemination pushes each change to all members once, and Sync repairs what was lost on
+ * the way.
+ */
 import { setNewest } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { type Member, type Roster, type Self, stretchCount, supersedes } from "./members.ts";
@@ -12,21 +17,19 @@ import {
   standingsMax,
 } from "./wire.ts";
 
-/**
- * Up to this many members get news directly. Above, it takes two hops: there are as many groups as members in a group.
- */
+/** Up to this many members get a change directly. In a larger ring it takes two hops, through about √n groups of √n members. */
 const directMax = 32;
-/** Relays in each group: one may have failed together with the member that the news is about. */
+/** Each group has two relays, because one may have failed together with the member that the change is about. */
 const relaysPerGroup = 2;
-/** News for the same relay within this time is sent together. */
+/** A relay combines the changes that reach it within this time. */
 const relayGapMs = 10;
 const relayedMax = 4_096;
 
 /** Spreads state changes and facts of members to all members. */
 export class News {
-  /** Standings that this node spreads at the given time, unless another member does so first. */
+  /** The members whose status this node will spread at the given time, unless another member does so first. */
   readonly #outbox = new Map<NodeId, number>();
-  /** Keys of the news already relayed, so that none circulates forever. */
+  /** The keys of the changes that were already relayed, so that none circulates forever. */
   readonly #relayed = new Map<string, true>();
   #queue: { arc: Arc; standings: StandingReport[]; from: Member }[] = [];
   #relayFreeAt: SteadyMs = -Infinity;
@@ -51,21 +54,23 @@ export class News {
     if (this.#queue.length > 0 && this.#relayFreeAt <= now) this.#relayQueued(now);
   }
 
-  /** Sends to all living members, in one hop or two. */
+  /** Sends the reports to all living members, in one hop or two. */
   spread(standings: readonly StandingReport[]): void {
     for (const part of chunks(standings, standingsMax))
       this.fanOut((arc) => ({ kind: "verdict", arc, standings: part }));
   }
 
-  /** Spreads at `dueAt`, unless the news arrives from another member before. */
+  /** Spreads a member's status at `dueAt`, unless it arrives from another member before. */
   spreadAt(id: NodeId, dueAt: SteadyMs): void {
     this.#outbox.set(id, Math.min(this.#outbox.get(id) ?? Infinity, dueAt));
   }
 
+  /** Cancels {@link spreadAt}, because another member has spread the status. */
   isSpread(id: NodeId): void {
     this.#outbox.delete(id);
   }
 
+  /** Sends a message to all living members. `make` gets the range of members that the receiver should relay it to, if any. */
   fanOut(make: (arc: Arc | undefined) => RingMessage): void {
     const living = this.roster.living();
     if (living.length <= directMax) {
@@ -80,7 +85,7 @@ export class News {
     }
   }
 
-  /** Relays to the members of the arc: at once, or together with news that follows closely. */
+  /** Relays reports to the members of the arc, either at once or together with changes that follow closely. */
   relay(arc: Arc, standings: readonly StandingReport[], from: Member, now: SteadyMs): void {
     const isNew = (each: StandingReport) => this.#isFirst(`${each.id} ${each.incarnation} ${each.state}`);
     const first = standings.filter(isNew);
@@ -130,17 +135,17 @@ function chunks<T>(list: readonly T[], size: number): T[][] {
 }
 
 const syncWaitMaxMs = 30_000;
-/** Facts requested at a time, so that the answers fit into the receive buffer of the socket. */
+/** How many members' facts are requested at a time, so that the answers fit into the receive buffer of the socket. */
 const factsPerQuestion = 32;
 const factsAnswerMs = 100;
 
 /**
- * Repairs losses. Each heartbeat carries one digest of everything that its sender knows about the members. If it
- * differs twice in a row, the two members compare the digests of 64 segments of the ring, then the standings in the
- * segments that differ, and request newer facts from each other.
+ * The anti-entropy protocol, which repairs lost messages. Each heartbeat carries one digest of everything that its sender
+ * knows about the members. If the digest differs twice in a row, the two members compare the digests of 64 segments of the
+ * ring. They then exchange the statuses in the segments that differ, and request newer facts from each other.
  */
 export class Sync {
-  /** Facts of which another member has a newer version, and which member. */
+  /** The facts of which another member has a newer version, and that member. */
   readonly #wanted = new Map<NodeId, { version: number; from: Member }>();
   #asked = new Set<NodeId>();
   #askedAt: SteadyMs = -Infinity;
@@ -153,7 +158,7 @@ export class Sync {
   ) {}
 
   /**
-   * Compares a member's digest with our own. `isUrgent`: this node has just started and cannot wait for a second
+   * Compares a member's digest with our own. `isUrgent` is true if this node has just started, and cannot wait for a second
    * mismatch.
    */
   compare(member: Member, digest: number, isUrgent: boolean, now: SteadyMs): void {
@@ -164,7 +169,7 @@ export class Sync {
     }
     if (++member.sync.mismatches < 2 && !isUrgent) return;
     if (now < member.sync.nextAt) return;
-    // Some differences last, such as different lists of speakers: back off instead of sending a datagram each time.
+    // Some differences last, such as different lists of speakers, so the comparisons back off exponentially.
     member.sync.waitMs = Math.min(Math.max(2 * member.sync.waitMs, this.timing.intervalMs), syncWaitMaxMs);
     member.sync.nextAt = now + member.sync.waitMs;
     this.post.send(member, { kind: "digest", stretches: this.roster.stretches });
@@ -185,7 +190,7 @@ export class Sync {
     }
   }
 
-  /** Sends the standings that are newer here than in the list that the other sent. */
+  /** Sends the statuses that are newer here than in the list that the member has sent. */
   answerStandings(member: Member, { arc, standings }: MessageOf<"standings">): void {
     const listed = new Map(standings.map((each) => [each.id, each]));
     const better = this.#known(arc).filter((own) => {
@@ -219,7 +224,7 @@ export class Sync {
       if (this.#asked.size === factsPerQuestion) break;
       this.#asked.add(id);
       perMember.getOrInsert(from, []).push(id);
-      // Requested only once: if the answer is lost, the next digest mismatch brings it up again.
+      // Facts are requested only once. If the answer is lost, the next digest mismatch brings them up again.
       this.#wanted.delete(id);
     }
     for (const [member, members] of perMember) this.post.send(member, { kind: "ask-facts", members });
@@ -249,7 +254,7 @@ export class Sync {
     }
   }
 
-  /** Sorted by id; includes this node. */
+  /** Returns the statuses of the members in the arc, including this node, sorted by id. */
   #known(arc: Arc): StandingReport[] {
     const others = this.roster.within(arc).flatMap((each) => this.roster.reportsOf(each));
     const { id } = this.self;

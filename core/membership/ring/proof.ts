@@ -1,3 +1,8 @@
+/*
+ * The replay protection of the heartbeat ring. An HMAC shows that a speaker made a datagram, but not that the datagram is
+ * fresh. Each datagram therefore has a sequence number, and names the runs of its sender and its receiver. A run is the
+ * lifetime of one speaker process, and its random `boot` number identifies it.
+ */
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Member } from "./members.ts";
 import { beatsToBelieve } from "./timing.ts";
@@ -37,11 +42,11 @@ export class ReplayWindow {
 /**
  * How far a datagram is trusted.
  *
- * - `nothing`: a duplicate, a replay of an earlier run, or sent after the goodbye;
- * - `misdirected`: addressed to another run of this node: a replay, or the sender does not know this run yet;
- * - `unproven`: addressed to this run, by a run that has not sent five heartbeats in a row yet;
- * - `proven`: the fifth heartbeat in a row, or the first of a run that was trusted before;
- * - `known`: from the trusted run.
+ * - "nothing": it is a duplicate or a replay of an earlier run, or was sent after its sender had left.
+ * - "misdirected": it is addressed to another run of this node. It is a replay, or the sender does not know this run yet.
+ * - "unproven": it is addressed to this run, by a run that has not sent five heartbeats in a row yet.
+ * - "proven": it is the fifth heartbeat in a row, or the first of a run that was trusted before.
+ * - "known": it comes from the sender's trusted run.
  */
 export type Trust = "nothing" | "misdirected" | "unproven" | "proven" | "known";
 
@@ -56,7 +61,7 @@ export function assess(member: Member, datagram: Datagram, ownBoot: Boot, now: S
 
 function assessKnown(member: Member, { boot, sequence, message }: Datagram, now: SteadyMs): Trust {
   if (!member.window.accept(sequence)) return "nothing";
-  // After its goodbye a process only hands over addresses; everything else is late.
+  // After its goodbye a process only hands over addresses. Every other message is a late one.
   if (member.standing?.state === "left") return message.kind === "data" ? "known" : "nothing";
   member.freshBoot = boot;
   if (isSignOfLife(message, member)) member.heardAt = now;
@@ -66,9 +71,9 @@ function assessKnown(member: Member, { boot, sequence, message }: Datagram, now:
 }
 
 /**
- * Where datagrams pass in one direction only, both sides must lose each other, or they would elect differently. So a
- * probe does not count: members send it to those they hold dead. A member that memberlist has lost may only be able to
- * send, and must answer.
+ * Where datagrams pass in one direction only, both sides must lose each other, or they would elect different nodes. A probe
+ * therefore does not count, because members also probe those that they consider dead. A member that memberlist has lost may
+ * only be able to send, so only its acknowledgments count.
  */
 function isSignOfLife({ kind }: RingMessage, member: Member): boolean {
   return member.isGoneForMemberlist ? kind === "ack" : kind !== "probe";

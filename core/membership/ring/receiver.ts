@@ -8,12 +8,16 @@ import type { Losses } from "./standings.ts";
 import { watchersOf } from "./watch.ts";
 import type { Boot, Datagram, MessageOf, RingMessage } from "./wire.ts";
 
-/** Kinds that a sender may use before it knows this run of ours; it gets a greeting in reply. */
+/** The kinds of message that get a greeting in reply if their sender does not know this node's present run. */
 const greeted: ReadonlySet<RingMessage["kind"]> = new Set(["beat", "probe", "data"]);
 
-/** Handles received datagrams, with one handler for each kind of message. */
+/**
+ * Handles the datagrams that the heartbeat ring (failure_detector.ts) receives, with one handler for each kind of message. A
+ * run is the lifetime of one speaker process, and trust.ts decides which runs are trusted.
+ */
 export class Receiver {
   #welcomedIncarnation: number | undefined;
+  /** The number of datagrams received. */
   count = 0;
 
   constructor(
@@ -49,8 +53,8 @@ export class Receiver {
   }
 
   /**
-   * The sender does not know this run, or the datagram is a replay. The greeting names our run; only a live sender can
-   * use it.
+   * The sender does not know this run, or the datagram is a replay. The greeting is a probe that names our run, which only a
+   * live sender can make use of.
    */
   #greet(from: Member, { boot, message }: Datagram, now: SteadyMs): void {
     const { self, timing, post, roster } = this.context;
@@ -68,12 +72,12 @@ export class Receiver {
     const isHigher = incarnation > (from.standing?.incarnation ?? -1);
     if (trust !== "unproven" && isHigher) standings.set(from, { boot, incarnation, state: "alive" }, now);
     if (trust === "proven" && isHigher) this.#spreadInTurn(from, now);
-    // Its clock went back: it has to raise its incarnation above that of its last run.
+    // The member's clock went back, so it has to raise its incarnation above that of its last run.
     if (trust === "proven" && !isHigher) standings.remind(from, now);
     this.#compare(from, beat.digest, now);
   }
 
-  /** All watchers notice the same change. The first one in the ring spreads it; the next one only if that fails. */
+  /** All monitoring nodes notice the same change. The first one in the ring spreads it, and the next one only if that fails. */
   #spreadInTurn(member: Member, now: SteadyMs): void {
     const { roster, self, news, timing } = this.context;
     const watchers = watchersOf(roster, member, self.zone);
@@ -155,7 +159,10 @@ export class Receiver {
     welcome: (_, { flaps }, now) => this.#welcomed(flaps, now),
   };
 
-  /** Each return has its own incarnation, and counts even if the watchers restarted and forgot the earlier ones. */
+  /**
+   * Handles the flap count that a monitoring node sends after this node's return. Each return has its own incarnation, and
+   * counts even if the monitoring nodes have restarted and forgotten the earlier ones.
+   */
   #welcomed(flaps: number, now: SteadyMs): void {
     const { incarnation } = this.context.self;
     const isNew = flaps > 0 && incarnation !== this.#welcomedIncarnation;

@@ -11,18 +11,21 @@ import { type Boot, type Datagram, Post, payloadBytesMax, type RingAction } from
 
 export interface RingOptions {
   readonly node: string;
+  /** The random number that identifies this run of the speaker's process. */
   readonly boot: Boot;
-  /** 50, 100, 150 or 300: the profile. */
+  /** The time between heartbeats: 50, 100, 150 or 300. */
   readonly intervalMs: number;
+  /** The extra time before a member is declared dead (`--takeover-delay`). */
   readonly takeoverDelayMs?: number;
   readonly startedAt: WallMs;
-  /** In [0, 1). */
+  /** Returns a number in [0, 1). */
   readonly random: () => number;
 }
 
+/** The components of a ring, which the heartbeat sender and the receiver share. */
 export type RingContext = ReturnType<typeof buildContext>;
 
-/** The state that the classes of a ring share; each uses only those before it. */
+/** Each component uses only those before it. */
 function buildContext({ node, boot, intervalMs, takeoverDelayMs, startedAt, random }: RingOptions) {
   const timing = timingOf(intervalMs, takeoverDelayMs);
   const awareness = new Awareness();
@@ -38,17 +41,18 @@ function buildContext({ node, boot, intervalMs, takeoverDelayMs, startedAt, rand
   return { timing, random, awareness, roster, self, post, probes, witness, news, standings, sync, watch };
 }
 
-/** When goodbyes are sent, in ms after the first. They are repeated because a lost one is never requested. */
+/** When the goodbye is sent, in ms after the first time. It is repeated because nobody requests a lost one. */
 const goodbyesMs = [0, 30, 90] as const;
 
-/** MetalLB's speakers never confirm that they know this one: after this time it stops waiting for them. */
+/** MetalLB's speakers never confirm that they know this one, so this node stops waiting for a confirmation after this time. */
 const introductionMs = 10_000;
 
 /**
- * The ring of watchers: which speakers are alive, and the facts and messages that they exchange.
+ * This node's member of the heartbeat ring, the speakers' fast failure detector (failure_detector.ts). It finds out which
+ * speakers are alive, and carries their messages and their facts, which are the bytes that each publishes about itself.
  *
- * Deterministic: time is an argument, datagrams arrive authenticated, and the result is a list of
- * actions to carry out in order. Pass in all datagrams that wait in the socket before calling {@link tick}.
+ * The class is deterministic. Time is an argument, datagrams arrive authenticated, and the result is a list of actions to
+ * carry out in order. Pass in all datagrams that wait in the socket before calling {@link tick}.
  */
 export class Ring {
   readonly #context: RingContext;
@@ -57,7 +61,7 @@ export class Ring {
   readonly #receiver: Receiver;
   /** When the first peers were listed. */
   #listedAt: SteadyMs | undefined;
-  /** Undefined before the first peers, Infinity once it has settled. */
+  /** When the startup ends at the latest. It is undefined before the first peers are listed, and Infinity after the startup. */
   #settlesAt: SteadyMs | undefined;
   #goodbyesAt: SteadyMs[] = [];
 
@@ -68,7 +72,7 @@ export class Ring {
     this.#receiver = new Receiver(this.#context, this.#losses);
   }
 
-  /** Infinity when there are no peers. */
+  /** Returns when to call {@link tick}, or Infinity if there are no peers. */
   nextDeadline(): SteadyMs {
     const { watch, news, standings } = this.#context;
     return Math.min(
@@ -91,8 +95,8 @@ export class Ring {
   }
 
   /**
-   * Others may count this node as failed and announce its addresses: it has just started and no member has confirmed
-   * this run, or it receives nothing from all members that it considers alive.
+   * Returns whether others may count this node as failed, and announce its addresses. That is so if it has just started and
+   * no member has confirmed its run, or if it receives nothing from any member that it considers alive.
    */
   mayCountAsFailed(now: SteadyMs): boolean {
     const { roster, self, timing } = this.#context;
@@ -102,17 +106,18 @@ export class Ring {
     return living.length > 0 && living.every(({ heardAt }) => now - heardAt >= timing.silenceMs);
   }
 
+  /** Neither a monitored node nor the default gateway answers. */
   get isCutOff(): boolean {
     return this.#context.watch.isCutOff;
   }
 
-  /** The last sign of life of a member that this node watches; Infinity for any other. */
+  /** Returns the last sign of life of a member that this node monitors, and Infinity for any other. */
   heardAt(node: string): SteadyMs {
     const member = this.#context.roster.get(node);
     return member?.watch.isTarget ? Math.max(member.lastSignAt, member.watch.adoptedAt) : Infinity;
   }
 
-  /** The members that this node watches, and that have missed two heartbeats. A verdict follows after four. */
+  /** Returns the monitored nodes that have missed two heartbeats. They are declared dead after four. */
   suspects(now: SteadyMs): string[] {
     const { watch, timing } = this.#context;
     const nodes: string[] = [];
@@ -121,7 +126,7 @@ export class Ring {
     return nodes;
   }
 
-  /** All other speakers that the cluster lists. One that is missing from the list is forgotten, without a verdict. */
+  /** Sets all other speakers that the cluster lists. A member that is not in the list is forgotten, and not declared dead. */
   setPeers(peers: readonly RingPeer[], now: SteadyMs): RingAction[] {
     const { roster, self, timing, watch } = this.#context;
     if (roster.setPeers(peers) && self.state === "alive") this.#heartbeat.peersChanged(now);
@@ -140,22 +145,22 @@ export class Ring {
     this.#context.watch.reconsider();
   }
 
-  /** Zone of this node. Watchers are spread over zones. */
+  /** Sets this node's topology zone. Monitoring nodes are spread over zones. */
   setZone(zone: string | undefined): void {
     this.#context.self.zone = zone;
     this.#context.roster.version++;
   }
 
   /**
-   * The nodes that take over from this one, most addresses first. A watcher that finds this node dead notifies them
-   * first.
+   * Sets the nodes that take over from this one, with the most addresses first. A monitoring node that declares this node
+   * dead notifies them first.
    */
   setBackups(nodes: readonly string[], now: SteadyMs): RingAction[] {
     this.#heartbeat.setBackups(nodes);
     return this.#done(now);
   }
 
-  /** Facts about this node, at most {@link payloadBytesMax} bytes; every member gets them. */
+  /** Publishes this node's facts to every member. They have at most {@link payloadBytesMax} bytes. */
   setFacts(facts: Uint8Array, now: SteadyMs): RingAction[] {
     if (facts.length > payloadBytesMax)
       throw new RangeError(`Cannot say ${facts.length} bytes of facts: ${payloadBytesMax} fit`);
@@ -175,7 +180,7 @@ export class Ring {
     return this.#done(now);
   }
 
-  /** Whether this node's link has a carrier. Without one it accuses no other member. */
+  /** Sets whether this node's link has a carrier. Without one, the node reports no other member as failed. */
   setCarrier(hasCarrier: boolean, now: SteadyMs): RingAction[] {
     const { watch } = this.#context;
     watch.hasCarrier = hasCarrier;
@@ -183,7 +188,7 @@ export class Ring {
     return this.#done(now);
   }
 
-  /** The nodes that memberlist reports dead or left. They stay alive here only while they answer probes. */
+  /** Sets the nodes that memberlist reports dead or left. They stay alive in the ring only while they answer probes. */
   setGone(nodes: readonly string[], now: SteadyMs): RingAction[] {
     const { roster, watch } = this.#context;
     roster.setGone(nodes);
@@ -191,7 +196,7 @@ export class Ring {
     return this.#done(now);
   }
 
-  /** The answer to `ask-witness`. */
+  /** Takes the answer to the action `ask-gateway`. */
   witness(answer: WitnessAnswer, now: SteadyMs): RingAction[] {
     const { witness, watch } = this.#context;
     witness.answered(answer, now);
@@ -199,7 +204,7 @@ export class Ring {
     return this.#done(now);
   }
 
-  /** The answer to `ask-member`. */
+  /** Takes the answer to the action `ask-member`. */
   answered(node: string, now: SteadyMs): void {
     const { roster, timing } = this.#context;
     const member = roster.get(node);
@@ -230,8 +235,8 @@ export class Ring {
   }
 
   /**
-   * Sends the goodbyes of a node that stops: to the backups first, then to all members, repeatedly. After that only
-   * `tell()` sends.
+   * Tells the others that this speaker stops: the backup nodes first, and then all members, repeatedly. Heartbeats end, but
+   * {@link send} still works.
    */
   leave(now: SteadyMs): RingAction[] {
     const { self, roster, post } = this.#context;
@@ -247,7 +252,7 @@ export class Ring {
     return this.tick(now);
   }
 
-  /** For a process that exits before all goodbyes are sent: returns the remaining ones at once. */
+  /** Returns the remaining goodbyes at once, for a process that exits before all of them are due. */
   lastWords(): RingAction[] {
     for (const _ of this.#goodbyesAt.splice(0)) this.#sayGoodbye();
     return this.#context.post.take();
@@ -298,7 +303,7 @@ export class Ring {
   #settle(now: SteadyMs): void {
     const { roster, post, self } = this.#context;
     if (this.#settlesAt === undefined || this.#settlesAt === Infinity) return;
-    // A member that does not know this node yet announces its addresses: two nodes would answer.
+    // The startup waits until others know this node. A member that does not would announce its addresses too.
     const isKnown = self.isIntroduced || roster.living().length === 0;
     if (now < this.#settlesAt && (roster.unknownCount > 0 || !isKnown)) return;
     this.#settlesAt = Infinity;

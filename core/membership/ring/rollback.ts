@@ -1,10 +1,11 @@
 /*
- * A virtual machine that is reverted to a memory snapshot repeats its sequence numbers, or continues a run that has ended.
- * The receiver cannot tell these datagrams from replays, and must reject them. Only the sender can tell the difference.
+ * Lets a speaker rejoin the heartbeat ring after its virtual machine was reverted to a memory snapshot. Such a speaker
+ * repeats its sequence numbers, or continues a run (a lifetime of its process) that has ended. The receiver cannot tell
+ * these datagrams from replays, and must reject them. Only the sender can tell the difference.
  *
- * The receiver therefore answers with the highest number that it has seen. If the sender has not used that number yet,
- * its memory was rolled back, and it joins as a new run. A replay changes nothing: its answer names a number that the
- * sender has used, or is addressed to a run that no longer exists. The same holds for a replay of the answer.
+ * The receiver therefore answers with the highest number that it has seen. If the sender has not used that number yet, its
+ * memory was rolled back, and it joins as a new run. A replay changes nothing: its answer names a number that the sender has
+ * used, or is addressed to a run that no longer exists. The same holds for a replay of the answer.
  */
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Member } from "./members.ts";

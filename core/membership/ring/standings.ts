@@ -1,3 +1,8 @@
+/*
+ * Applies changes to the status (alive, dead or left) of the heartbeat ring's members, whether this node has detected them
+ * (failure_detector.ts) or another member reports them. As in SWIM, a member refutes a false report of its death by raising
+ * its incarnation number.
+ */
 import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { type Member, type Roster, type Self, supersedes } from "./members.ts";
@@ -8,12 +13,12 @@ import { type Finding, watchersOf } from "./watch.ts";
 import type { Post, Standing, StandingReport } from "./wire.ts";
 
 /**
- * A count that causes flap damping is kept for this long after the last loss. That covers this node's longest damping and
- * an overlapping one of another node, which must end together (core/cluster/election_delays.ts).
+ * A count that causes flap damping is kept for this long after the last failure. That covers this node's longest damping and
+ * an overlapping one of another node, which must end together.
  */
 const dampedCountKeptMs = 2 * flapWindowMs;
 
-/** How often others found this node dead within {@link flapWindowMs}, as its watchers report. */
+/** How often others have declared this node dead within {@link flapWindowMs}, as its monitoring nodes report it. */
 export class Losses {
   #at: readonly SteadyMs[] = [];
 
@@ -23,7 +28,10 @@ export class Losses {
     return this.#at.length;
   }
 
-  /** Takes the count of one watcher. All watchers count the same losses, so the highest count is used, not the sum. */
+  /**
+   * Takes the count of one monitoring node. All of them count the same failures, so the highest count is used, and not the
+   * sum.
+   */
   reported(count: number, isNewLoss: boolean, now: SteadyMs): void {
     const recent = this.#recent(now);
     const added = Math.max(count - recent.length, isNewLoss ? 1 : 0);
@@ -54,22 +62,22 @@ const verdictsMax = 32;
 /** Incarnations and versions start at epoch ms. Near the end of their 48 bits a refutation would wrap to 0. */
 const plausibleMax = 2 ** 47;
 
-/** How a standing reached this node. */
+/** How a status reached this node. */
 type Channel =
-  /** As news: a verdict or a return. */
+  /** Another member has spread it as a change, such as a death or a return. */
   | "news"
   /**
-   * In a comparison of all that another member knows. That member may have been cut off, and be wrong about those it
-   * lost.
+   * It came up in a comparison of all that another member knows. That member may have been isolated, and be wrong about the
+   * members that it lost.
    */
   | "comparison";
 
 /**
- * Receives reports about members, decides which to accept, and publishes the changes. A false death heals here: the
- * accused member receives the report, raises its incarnation, and spreads it.
+ * Receives reports about members, decides which to accept, and publishes the changes. A false death heals here: the member
+ * receives the report about itself, raises its incarnation, and spreads its new status.
  */
 export class Standings {
-  /** Members that another member reported as dead, not confirmed yet. */
+  /** The members that another member has reported as dead, and that still have time to refute it. */
   readonly #unconfirmedDeaths = new Set<Member>();
   /** The last deaths, newest first. */
   verdicts: readonly Verdict[] = [];
@@ -105,7 +113,7 @@ export class Standings {
     }
   }
 
-  /** Stores a standing without further checks, and publishes the change. */
+  /** Stores a status without further checks, and tells the driver of a change. */
   set(member: Member, standing: Standing, now: SteadyMs, silentMs = 0): void {
     const { state: before, boot } = member.standing ?? {};
     this.roster.setStanding(member, standing);
@@ -129,7 +137,7 @@ export class Standings {
       this.post.put({ type: "facts", node, facts: facts.bytes });
   }
 
-  /** Handles a report about a member. True if it was new and accepted. */
+  /** Handles a report about a member. Returns true if it was new and was accepted. */
   learn(report: StandingReport, from: Member, channel: Channel, now: SteadyMs): boolean {
     if (Math.max(report.incarnation, report.factsVersion) > plausibleMax) return false;
     if (report.id === this.self.id) {
@@ -142,7 +150,7 @@ export class Standings {
     // A new run is trusted because of its heartbeats, or because members that received those report it; never because
     // of its own report.
     if (member === from && boot !== member.standing?.boot) return false;
-    // The one that found it dead may be of 0.3.0, or may have missed the answer.
+    // The reporting member may run release 0.3.0, which lacks this flag, or may have missed the answer.
     const isAnswering = state === "dead" && (report.isAnswering || member.isAnswering(now));
     const standing: Standing = { boot, incarnation, state, ...(isAnswering && { isAnswering }) };
     const isDeathOfLiving = state === "dead" && member.isAlive && member.standing?.boot === boot;
@@ -157,7 +165,10 @@ export class Standings {
     return true;
   }
 
-  /** Publishes the deaths that this node found: to the backups of the dead node first, then locally, then to all members. */
+  /**
+   * Publishes the deaths that this node has detected: to the dead node's backup nodes first, then locally, then to all
+   * members.
+   */
   publish(findings: readonly Finding[], now: SteadyMs): void {
     if (findings.length === 0) return;
     const fallen = new Set(findings.map(({ member }) => member));
@@ -184,7 +195,7 @@ export class Standings {
     this.verdicts = [verdict, ...this.verdicts].slice(0, verdictsMax);
   }
 
-  /** Sends a member its own standing, so that it can refute a false death. */
+  /** Sends a member its own status, so that it can refute a false death. */
   remind(member: Member, now: SteadyMs): void {
     if (!member.standing || now - member.remindedAt < this.timing.intervalMs / 4) return;
     member.remindedAt = now;
@@ -195,6 +206,7 @@ export class Standings {
     );
   }
 
+  /** Returns how often the member was declared dead within {@link flapWindowMs}. */
   flaps(member: Member, now: SteadyMs): number {
     return member.lostAt.filter((at) => now - at < flapWindowMs).length;
   }
@@ -237,7 +249,7 @@ export class Standings {
     if (facts) this.news.fanOut((arc) => ({ kind: "facts", arc, member, boot, version, facts }));
   }
 
-  /** Only the watchers count how often a member was lost; they report it when the member is back. */
+  /** Tells a member that is back how often it was declared dead. Only its monitoring nodes do so. */
   #welcome(member: Member, now: SteadyMs): void {
     if (!watchersOf(this.roster, member, this.self.zone).includes(undefined)) return;
     this.post.send(member, { kind: "welcome", flaps: this.flaps(member, now) });

@@ -1,49 +1,52 @@
-/** A watcher accuses a target after this many silent intervals. */
+/* The constants and timeouts of the heartbeat ring, which failure_detector.ts explains. */
+/* A monitoring node suspects a member after this many intervals without a sign of life. */
 export const silentIntervals = 4;
-/** This many heartbeats in a row prove that a path works. */
+/** A newly started speaker is trusted after this many heartbeats in a row. */
 export const beatsToBelieve = 5;
-/** Watchers of each node. In a ring of up to six members, all watch each other. */
+/** The number of nodes that monitor each node. In a ring of up to six members, all monitor each other. */
 export const watchersPerNode = 5;
 
-/** Every wait of the ring, in ms, from the interval of the heartbeats. */
+/** All timeouts of the ring. They are derived from the interval of the heartbeats. */
 export type Timing = ReturnType<typeof timingOf>;
 
 export function timingOf(intervalMs: number, takeoverDelayMs = 0) {
   const silenceMs = silentIntervals * intervalMs;
   return {
     intervalMs,
-    /** A target without a sign of life for this long is accused. */
+    /** A monitored node without a sign of life for this long is suspected, and reported to its other monitoring nodes. */
     silenceMs,
-    /** `--takeover-delay`: the accusation comes this much later. */
+    /** The suspicion starts this much later (`--takeover-delay`). */
     takeoverDelayMs,
-    /** After this much silence a target is probed; after `doubtMs` a watcher in doubt asks its witness. */
+    /** A monitored node is probed after this long without a sign of life. */
     probeMs: 1.5 * intervalMs,
+    /**
+     * If most monitored nodes have given no sign of life for this long, this node doubts its own link, and asks its gateway.
+     */
     doubtMs: 2.5 * intervalMs,
-    /** A target taken over from dead watchers is accused if it does not answer within this time. */
+    /** A member that this node has just begun to monitor is suspected if it does not answer within this time. */
     adoptionMs: 2 * intervalMs,
-    /** How long an accuser waits for other watchers to agree or to object. */
+    /** How long a node that suspects a member waits for other monitoring nodes to agree or to object. */
     aloneMs: 2 * intervalMs,
-    /** How long the last probes before a verdict may take. */
+    /** How long the last probes may take before a member is declared dead. */
     verifyMs: Math.min(50, intervalMs / 2),
     /** If a timer fires later than this, this node was not listening. */
     lateMs: intervalMs / 2,
-    /**
-     * The longest wait after a start: one heartbeat, the heartbeats that prove a path, and the silence of a dead member.
-     */
+    /** The longest startup: one heartbeat, the heartbeats that make a run trusted, and the timeout for a dead member. */
     settleMs: (1 + beatsToBelieve + silentIntervals) * intervalMs,
+    /** How long an answer of the gateway counts. */
     witnessValidMs: silenceMs,
     /**
-     * Between these times of silence a target is asked on memberlist's port. The end is for a verdict that lacks a witness,
-     * and the takeover delay adds to it.
+     * Between these two times without a sign of life, a monitored node is also asked on memberlist's port. The late end is
+     * for a decision that waits because the gateway does not answer. The failover delay adds to it.
      */
     askFromMs: 2 * intervalMs,
     askUntilMs: 20 * intervalMs,
-    /** How long its answer counts. If it fails within this time and before the verdict, memberlist has to find that. */
+    /** How long an answer on memberlist's port counts. If the member fails within this time, memberlist has to detect that. */
     answerValidMs: 2.5 * intervalMs,
   };
 }
 
-/** Losses are counted over this time. */
+/** A member's failures are counted over this time. */
 export const flapWindowMs = 10 * 60_000;
-/** Flap damping starts with this many losses within {@link flapWindowMs}. */
+/** Flap damping starts with this many failures within {@link flapWindowMs}. */
 export const dampedFromFlaps = 3;

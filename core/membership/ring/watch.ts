@@ -1,3 +1,31 @@
+/*
+ * The heartbeat ring detects a failed speaker in less than a second, so that another node can take over its addresses.
+ *
+ * Heartbeats from every node to every other would cost n² datagrams in each interval. And a timeout on one node cannot tell
+ * whether the sender has failed, the path between the two is lossy, or the receiver itself is isolated or short of CPU. A
+ * wrong guess makes two nodes answer for one address. The speakers are therefore ordered in a ring by the hashes of their
+ * names, and each sends heartbeats to only five successors, its monitoring nodes. A timeout is only a suspicion, which must
+ * pass three tests:
+ *
+ * - A second monitoring node must report the same failure. One that still receives heartbeats vetoes the report.
+ * - A node that gets no second report, or that has lost most of the nodes that it monitors, must show that its own link
+ *   works. Its default gateway must answer. The gateway may have failed too, so memberlist's report of the same failure also
+ *   counts.
+ * - A last set of probes, direct and through other members, must go unanswered.
+ *
+ * For example, with heartbeats every 150 ms, node3 loses power just after its heartbeat at time 0:
+ *
+ *     300 ms  node4 and node5, two of its monitoring nodes, probe it. They repeat that in each interval.
+ *     600 ms  Four heartbeats are missing. Both suspect node3, and send a failure report to the other monitoring nodes.
+ *     601 ms  node4 has node5's report, which makes a quorum of two. It probes node3 directly and through two other members.
+ *     651 ms  No acknowledgment has come. node4 declares node3 dead, and tells its backup nodes and then all members.
+ *
+ * If only the path from node3 to node4 had failed, node5 would have answered node4's report at 600 ms with a veto. If
+ * node4's own switch port had failed, its gateway would not have answered, and it would have declared nobody dead.
+ *
+ * "Dead" here means only that the speaker is unreachable. Its node and its Pods may still work.
+ * core/cluster/node_verdicts.ts explains how the cluster decides that a node is dead.
+ */
 import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Probes } from "./heartbeat.ts";
@@ -5,15 +33,16 @@ import type { Member, Roster, Self } from "./members.ts";
 import { type Timing, watchersPerNode } from "./timing.ts";
 import type { MessageOf, Post } from "./wire.ts";
 
-/** How many members are considered, to find other zones. It also limits how many targets a node can have. */
+/** How many successors are considered, in order to find other zones. It also limits how many members one node monitors. */
 const reach = 3 * watchersPerNode;
 
 /** A position in the ring: a member, or undefined for this node itself. */
 type Place = Member | undefined;
 
 /**
- * The watchers of a position: five of the next fifteen members in the ring, spread over as many zones as possible; all
- * others in a ring of up to six. `isIn` decides who counts as alive.
+ * Returns the monitoring nodes of a member, or of this node if `place` is undefined. They are five of the next fifteen
+ * members in the ring, spread over as many zones as possible, or all others in a ring of up to six. In the result, undefined
+ * stands for this node. `isIn` decides who counts as alive.
  */
 export function watchersOf(
   roster: Roster,
@@ -35,7 +64,7 @@ export function watchersOf(
   return watchers;
 }
 
-/** The members that this node watches: those that have it among their watchers. */
+/** Returns the members that this node monitors. */
 export function targetsOf(
   roster: Roster,
   ownZone: string | undefined,
@@ -66,9 +95,9 @@ function spread(places: readonly Place[], zoneOf: (place: Place) => string | und
 }
 
 /**
- * How unhealthy this node itself is, like Lifeguard's local health: 0 is healthy. It rises when own timers run late and
- * when a veto shows that others received what this node missed for more than two intervals. It falls by one for each
- * second without either. The higher it is, the longer this node waits before it accuses others.
+ * This node's local health, as in memberlist's Lifeguard extension, where 0 is healthy. The level rises when the node's
+ * timers run late, and when a veto shows that it has missed heartbeats for more than two intervals. It falls by one for each
+ * second without either. The higher the level, the longer this node waits before it suspects others.
  */
 export class Awareness {
   #level = 0;
@@ -90,19 +119,19 @@ export class Awareness {
     this.#betterAt = this.#level > 0 ? now + recoveryMs : Infinity;
   }
 
-  /** Extra time before an accusation: two intervals at most. */
+  /** Returns the extra time before a member is suspected, which is two intervals at most. */
   patienceMs(intervalMs: number): number {
     return (this.#level * intervalMs) / 4;
   }
 }
 
-/** As memberlist's AwarenessMaxMultiplier. */
+/** The same limit as memberlist's AwarenessMaxMultiplier. */
 const levelMax = 8;
 const recoveryMs = 1_000;
 
 /**
- * The default gateway's answer about this node's own link: it answered, it did not, or there is no gateway. Without a
- * gateway only the link's carrier counts.
+ * The result of asking the default gateway, which tests this node's own link: the gateway "confirms" it, stays "silent", or
+ * is "absent" because the node has none. Without a gateway, only the link's carrier counts.
  */
 export type WitnessAnswer = "confirms" | "silent" | "absent";
 
@@ -140,39 +169,38 @@ export class Witness {
   }
 }
 
-/** How often an isolated node without targets asks its gateway. No failover waits for the answer. */
+/** How often an isolated node that monitors nobody asks its gateway. No failover waits for the answer. */
 const isolatedAskEveryMs = 2_000;
 
-/** Helpers for the last probes: more if no other watcher agrees. */
+/** The number of members that relay the last probes. More are used if no other monitoring node agrees. */
 const helpersOfMany = 2;
 const helpersOfOne = 5;
 
-/** A member that this node found dead, and how. */
+/** A member that this node has declared dead, and the evidence. */
 export interface Finding {
   readonly member: Member;
-  /** Other watchers that received nothing from it either. */
+  /** The other monitoring nodes that have reported the same failure. */
   readonly accusers: readonly string[];
-  /** True if the verdict relied on the witness. */
+  /** True if the decision relied on the gateway's answer. */
   readonly hasWitness: boolean;
   readonly silentMs: number;
 }
 
 /**
- * Decides which of this node's targets are dead.
+ * Decides which of the nodes that this node monitors are dead.
  *
- *   heard ──4 intervals of silence──► accused ──second accuser, or alone for 2 intervals──► probed for the last time
- *     ▲                                  │          confirmed by the witness                       │         │
- *     └──────── beat, ack, veto ─────────┴──────────── ack, direct or through another ─────────────┘    50 ms, dead
- *
- * The witness is the gateway. It may have failed with the target, so memberlist's report of the death counts as well.
+ *   alive ──4 intervals of silence──► suspected ──second failure report, or alone for──► probed for the last time
+ *     ▲                                  │         2 intervals and the gateway answers        │         │
+ *     └────── heartbeat, ack, veto ──────┴─────────── ack, direct or through another ─────────┘    50 ms, dead
  */
 export class Watch {
   #targets: Member[] = [];
+  /** The roster's version for which the monitored nodes were computed. -1 forces a new computation. */
   #targetsOf = -1;
   #nextAt: SteadyMs = -Infinity;
-  /** False while this node's own link is down: then the silence is not the others' fault. */
+  /** False while this node's own link is down. Missing heartbeats are then not the others' fault. */
   hasCarrier = true;
-  /** Neither a target nor the witness answers. This lasts until one of them does, even if no target is left. */
+  /** Neither a monitored node nor the gateway answers. This lasts until one of them does, even if no monitored node is left. */
   isCutOff = false;
 
   constructor(
@@ -189,7 +217,7 @@ export class Watch {
     return this.#targets;
   }
 
-  /** The targets that have missed more than two heartbeats. */
+  /** Returns the monitored nodes that have missed more than two heartbeats. */
   silentTargets(now: SteadyMs): Member[] {
     return this.#targets.filter((target) => now - this.#silenceBegan(target) >= this.timing.doubtMs);
   }
@@ -198,12 +226,12 @@ export class Watch {
     return this.#targetsOf === this.roster.version ? this.#nextAt : -Infinity;
   }
 
-  /** Call this after any message that may change a verdict. */
+  /** Makes the next tick look for failures. Call it after any message that may change a decision. */
   reconsider(): void {
     this.#nextAt = -Infinity;
   }
 
-  /** Discounts time in which this node was not listening: the others were not silent. */
+  /** Discounts time in which this node was not listening, because the others were not silent then. */
   shift(byMs: number, now: SteadyMs): void {
     const later = (at: SteadyMs) => Math.min(at + byMs, now);
     for (const target of this.#targets) {
@@ -214,7 +242,7 @@ export class Watch {
     }
   }
 
-  /** Probes the targets without a recent sign of life. */
+  /** Probes the monitored nodes that have given no recent sign of life. */
   tick(now: SteadyMs): void {
     const { probeMs, askFromMs, askUntilMs, takeoverDelayMs } = this.timing;
     for (const target of this.#targets) {
@@ -228,17 +256,18 @@ export class Watch {
     this.reconsider();
   }
 
+  /** Handles another node's failure report. It is vetoed if this node still receives heartbeats, and counted otherwise. */
   accuse(by: Member, { target: id, boot }: MessageOf<"accuse">, now: SteadyMs): void {
     const target = this.roster.byId(id);
     if (target?.standing?.boot !== boot) return;
-    // The target is dead or left already, and the accuser missed the news.
+    // The member is already dead or has left, and the reporting node has missed that change.
     if (!target.isAlive) {
       this.post.send(by, { kind: "verdict", arc: undefined, standings: this.roster.reportsOf(target) });
       return;
     }
     const ageMs = now - target.heardAt;
     if (ageMs < this.timing.silenceMs) {
-      // The veto goes to all its watchers, because their accusations may not reach this node.
+      // The veto goes to all monitoring nodes, because their own failure reports may not reach this node.
       for (const doubter of new Set([by, ...this.#otherWatchers(target)]))
         this.post.send(doubter, { kind: "veto", target: id, boot, ageMs });
     } else {
@@ -248,22 +277,23 @@ export class Watch {
     }
   }
 
+  /** Handles another node's statement that it has received a sign of life from a suspected member. */
   veto({ target: id, boot, ageMs }: MessageOf<"veto">, now: SteadyMs): void {
     const target = this.roster.byId(id);
     if (target?.standing?.boot !== boot) return;
     target.stats.vetoes++;
     const heardAt = now - ageMs;
-    // If others received one heartbeat more, the network may have lost it; if more than that, this node is probably at
-    // fault.
+    // If others have received one more heartbeat, the network may have lost it. If they have received more, this node is
+    // probably at fault.
     if (heardAt - target.lastSignAt > 2 * this.timing.intervalMs) this.awareness.worse(now);
     target.vouchedAt = Math.max(target.vouchedAt, heardAt);
     this.reconsider();
   }
 
-  /** Accuses and verifies silent targets, and returns those found dead. The caller publishes them. */
+  /** Suspects and probes the nodes that have timed out, and returns those that are now dead. The caller publishes them. */
   findFailures(now: SteadyMs): Finding[] {
     this.#adopt(now);
-    // This node and the targets that it hears are no majority: more likely they are the ones that are cut off.
+    // If most monitored nodes are missing, it is more likely that this node is on the isolated side.
     const isInDoubt = this.silentTargets(now).length * 2 > this.#targets.length;
     if (isInDoubt) this.witness.ask(now);
     else if (this.isCutOff) this.witness.ask(now, isolatedAskEveryMs);
@@ -285,14 +315,14 @@ export class Watch {
     return found;
   }
 
-  /** Takes the next step against a target past its deadline; true when it is found dead. */
+  /** Takes the next step for a member that has timed out. Returns true when the member is dead. */
   #press(target: Member, now: SteadyMs): boolean {
     const { intervalMs, aloneMs, verifyMs } = this.timing;
     const otherWatchers = this.#otherWatchers(target);
     if (!target.watch.suspicion) {
       target.watch.suspicion = { since: now, nextAccusationAt: now, verdictAt: Infinity };
       target.stats.accusations++;
-      // The members behind it in the ring may have lost all their watchers, too.
+      // The members before it in the ring may have lost all their monitoring nodes too.
       this.#targetsOf = -1;
     }
     const { suspicion } = target.watch;
@@ -321,7 +351,7 @@ export class Watch {
   #clear(target: Member): void {
     if (!target.watch.suspicion) return;
     target.watch.suspicion = undefined;
-    // This node no longer has to watch the members behind it.
+    // This node no longer has to monitor the members before it.
     this.#targetsOf = -1;
   }
 
@@ -339,7 +369,10 @@ export class Watch {
     return { member, accusers, hasWitness, silentMs: now - this.#silenceBegan(member) };
   }
 
-  /** Takes over targets whose watchers are dead or suspected, and probes each at once. */
+  /**
+   * Recomputes the monitored nodes, including those whose monitoring nodes are dead or suspected. A new one without a recent
+   * heartbeat is probed at once.
+   */
   #adopt(now: SteadyMs): void {
     if (this.#targetsOf === this.roster.version) return;
     this.#targetsOf = this.roster.version;
@@ -366,12 +399,11 @@ export class Watch {
     this.#targets = next;
   }
 
-  /** The other watchers of a target. */
   #otherWatchers(target: Member): Member[] {
     return watchersOf(this.roster, target, this.self.zone).filter((each) => each !== undefined);
   }
 
-  /** Accusers since the last sign of life that this node had, within `silenceMs`. */
+  /** Returns the nodes that have reported the failure within `silenceMs`, and after the member's last sign of life. */
   #accusers(target: Member, now: SteadyMs): string[] {
     const since = Math.max(target.lastSignAt, now - this.timing.silenceMs);
     return [...(target.watch.accusers ?? [])].filter(([, at]) => at >= since).map(([node]) => node);

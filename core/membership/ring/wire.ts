@@ -1,8 +1,12 @@
+/*
+ * The messages of the heartbeat ring (failure_detector.ts) and their format in UDP datagrams. The end of the file has the
+ * actions by which the ring tells its driver what to send and what has changed.
+ */
 import { Reader, ShortReadError, sha256, Writer } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Member, Self } from "./members.ts";
 
-/** One run of a speaker's process: 48 random bits, never 0. */
+/** Identifies one run of a speaker's process. It has 48 random bits, and is never 0. */
 export type Boot = number;
 
 /**
@@ -12,7 +16,7 @@ export type Boot = number;
  */
 export type NodeId = number;
 
-/** Above every {@link NodeId}. */
+/** The upper bound of {@link NodeId}, which no id reaches. */
 export const idsEnd = 2 ** 48;
 
 export function nodeId(name: string): NodeId {
@@ -20,33 +24,40 @@ export function nodeId(name: string): NodeId {
   return digest.subarray(0, 6).reduce((id, byte) => id * 256 + byte, 0);
 }
 
+/** A member is "dead" if others have declared it failed, and has "left" if it said goodbye. */
 export type MemberState = "alive" | "dead" | "left";
 
 /**
- * The state of a member. Only the member itself raises its incarnation: it starts with the start time, and rises above
- * that of any false report, so any two standings of a member have an order.
+ * The status of a member. Only the member itself raises its incarnation, which begins as its start time, and rises above
+ * that of any false report. Any two statuses of a member therefore have an order.
  */
 export interface Standing {
   readonly boot: Boot;
   readonly incarnation: number;
   readonly state: MemberState;
-  /** It is dead only for the ring: at the verdict it answered on memberlist's port. No part of the order, or of a digest. */
+  /**
+   * The member is dead only for the ring, because it still answered on memberlist's port. The order and the digests ignore
+   * this.
+   */
   readonly isAnswering?: true;
 }
 
-/** A standing as it is sent to others. */
+/** A member's status as it is sent to others. */
 export interface StandingReport extends Standing {
   readonly id: NodeId;
-  /** Version of the facts that the sender has about the member, 0 for none. */
+  /** The version of the member's facts that the sender has, or 0 for none. */
   readonly factsVersion: number;
-  /** Time since the last sign of life if the member is dead; 0 otherwise. */
+  /** The time since the last sign of life if the member is dead, and 0 otherwise. */
   readonly silentMs: number;
 }
 
 /** The later state wins: within one incarnation a living member can die, and a goodbye is final. */
 export const stateOrder: readonly MemberState[] = ["alive", "dead", "left"];
 
-/** A segment of the ring, both ends included. The receiver relays the news to its members. */
+/**
+ * A range of the ring's ids, with both ends included. In a change, it asks the receiver to relay it to the members in the
+ * range.
+ */
 export interface Arc {
   readonly from: NodeId;
   readonly to: NodeId;
@@ -62,7 +73,7 @@ export type MessageOf<Kind extends MessageKind> = { readonly kind: Kind } & Valu
 class BadFieldError extends Error {}
 
 interface Format<Value> {
-  /** If it is fixed. Such a message is encoded without a buffer for the longest datagram. */
+  /** The length, if it is fixed. Such a message is encoded without a buffer for the longest datagram. */
   readonly bytes?: number;
   write(writer: Writer, value: Value): void;
   read(reader: Reader): Value;
@@ -95,7 +106,7 @@ const state: Format<MemberState> = {
   read: (reader) => known(stateOrder[reader.u8()]),
 };
 
-/** The two ends; `from` above `to` means no arc. */
+/** An arc is written as its two ends. A `from` above `to` means no arc. */
 const arc: Format<Arc | undefined> = {
   write: (writer, value) => writer.u48(value?.from ?? 1).u48(value?.to ?? 0),
   read(reader) {
@@ -111,7 +122,7 @@ function known<Value>(value: Value | undefined): Value {
   return value;
 }
 
-/** Count u16, and the items. The count is checked against the remaining bytes before anything is allocated. */
+/** A list is a u16 count and the items. The count is checked against the remaining bytes before anything is allocated. */
 function listOf<Item>({ bytes = 0, write, read }: Format<Item>): Format<readonly Item[]> {
   return {
     write(writer, items) {
@@ -125,7 +136,7 @@ function listOf<Item>({ bytes = 0, write, read }: Format<Item>): Format<readonly
   };
 }
 
-/** The fields in the order in which they are listed. */
+/** A struct is its fields, in the order in which they are listed. */
 function struct<Value>(fields: { [Key in keyof Value]: Format<Value[Key]> }): Format<Value> {
   const keys = Object.keys(fields) as (keyof Value)[];
   return {
@@ -146,7 +157,10 @@ const reports = listOf(
   struct({ id: u48, boot: u48, incarnation: u48, factsVersion: u48, state, silentMs: ms }),
 );
 
-/** If one is answering, 6 bytes follow with a bit for each, the first in the lowest. Speakers of 0.3.0 ignore them. */
+/**
+ * If any member has `isAnswering`, 6 bytes follow the list, with a bit for each entry, lowest first. Release 0.3.0 ignores
+ * them.
+ */
 const standings: Format<readonly StandingReport[]> = {
   write(writer, all) {
     reports.write(writer, all);
@@ -162,20 +176,20 @@ const standings: Format<readonly StandingReport[]> = {
   },
 };
 
-/** Written out, because nearly every datagram is one. */
+/** The heartbeat's codec is written out for speed, because nearly every datagram is one. */
 const beat: Format<Record<"number" | "incarnation" | "lateMs" | "awareness" | "digest", number>> = {
   bytes: 17,
   write: (writer, { number, incarnation, lateMs, awareness, digest }) =>
     writer.u32(number).u48(incarnation).u16(clamp(lateMs)).u8(awareness).u32(digest),
   read: (reader) => ({
-    // Increases by one with each interval.
+    // The number increases by one with each interval.
     number: reader.u32(),
     incarnation: reader.u48(),
-    // How late the sending loop was: this shows a process that is alive but overloaded.
+    // The lateness of the sending loop shows a process that is alive but overloaded.
     lateMs: reader.u16(),
-    // How unhealthy the sender is, 0 (healthy) to 8: see `Awareness`.
+    // The sender's local health goes from 0 (healthy) to 8. See `Awareness`.
     awareness: reader.u8(),
-    // Of all that the sender knows about the members: see `standingHash`.
+    // The digest covers all that the sender knows about the members. See `statusHash`.
     digest: reader.u32(),
   }),
 };
@@ -185,26 +199,27 @@ const beat: Format<Record<"number" | "incarnation" | "lateMs" | "awareness" | "d
  * it knows, and kinds it does not know, so later versions can add both.
  */
 const messageTable = {
-  /** A sign of life to a watcher. */
+  /** A heartbeat to a monitoring node. */
   beat: { code: 1, ...beat },
+  /** The goodbye of a speaker that stops. */
   leave: { code: 2, ...struct({ incarnation: u48, arc }) },
-  /** To the other watchers: the sender receives nothing from the target. */
+  /** Tells the other monitoring nodes that the sender receives nothing from the member `target`. */
   accuse: { code: 3, ...struct({ target: u48, boot: u48, silentMs: ms }) },
-  /** To the accuser: the sender received something from the target, `ageMs` ago. */
+  /** Objects to a failure report, because the sender received something from the member `ageMs` ago. */
   veto: { code: 4, ...struct({ target: u48, boot: u48, ageMs: ms }) },
   /** Asks for an `ack`. */
   probe: { code: 5, ...struct({ token: u32, digest: u32 }) },
-  /** Asks the receiver to probe the target. */
+  /** Asks the receiver to probe the member `target`. */
   "probe-for": { code: 6, ...struct({ token: u32, target: u48, boot: u48 }) },
-  /** The target is alive: the sender itself, or the member that it was asked to probe. */
+  /** Says that `target` is alive, which is the sender itself or the member that it was asked to probe. */
   ack: { code: 7, ...struct({ token: u32, target: u48, boot: u48, digest: u32 }) },
-  /** State changes of members. */
+  /** Changes of members' statuses. */
   verdict: { code: 8, ...struct({ arc, standings }) },
   /** Facts that a member's run publishes about itself. */
   facts: { code: 9, ...struct({ arc, member: u48, boot: u48, version: u48, facts: opaque }) },
   /** A message of another part of the speaker, which the ring only delivers. */
   data: { code: 10, ...struct({ topic: u8, payload: opaque }) },
-  /** To the watchers: the members to notify first, in this order, when the sender is found dead. */
+  /** Tells the monitoring nodes which members to notify first, in this order, when the sender is declared dead. */
   backups: { code: 11, ...struct({ backups: listOf(u48) }) },
   /** The digests of all segments of the ring, to find where two members differ. */
   digest: { code: 12, ...struct({ stretches: listOf(u32) }) },
@@ -212,7 +227,7 @@ const messageTable = {
   standings: { code: 13, ...struct({ arc: requiredArc, isReply: flag, standings }) },
   /** Requests the facts of these members. */
   "ask-facts": { code: 14, ...struct({ members: listOf(u48) }) },
-  /** To a member that is back: how often it was lost lately. */
+  /** Tells a member that is back how often it was declared dead lately. */
   welcome: { code: 15, ...struct({ flaps: count }) },
   /** The sender has rejected a datagram as a replay. It has seen sequence numbers up to `highest` from the receiver's run. */
   rejected: { code: 16, ...struct({ highest: u32, standings }) },
@@ -222,36 +237,38 @@ const messageTable = {
 export interface Datagram {
   readonly node: string;
   readonly boot: Boot;
-  /** The run of the receiver that it is addressed to, 0 if unknown; other runs refuse it. */
+  /** The receiver's run that the datagram is addressed to, or 0 if that is unknown. Other runs refuse the datagram. */
   readonly receiverBoot: Boot;
   /** Increases by one with each datagram from this boot to this receiver, and starts at 1. */
   readonly sequence: number;
   readonly message: RingMessage;
 }
 
+/** Why a datagram cannot be decoded. */
 export type DatagramFault =
   | "short"
   | "not-of-the-ring"
   | "other-version"
-  /** From a newer speaker; not an error. */
+  /** The datagram comes from a newer speaker, which is not an error. */
   | "unknown-kind"
   | "bad-name"
   | "bad-field";
 
 const magic = 0x6d6c;
-/** Version 1 was the plain heartbeats of the first release. */
+/** Version 1 is an older format with plain heartbeats. */
 const version = 2;
 const nameBytesMax = 253;
 const headerBytesMax = 23 + nameBytesMax;
-/** The driver appends a proof of {@link proofBytes} bytes to an encoded datagram. */
+/** The length of the HMAC that the driver appends to an encoded datagram. */
 export const proofBytes = 32;
-/** Including the proof: fits an Ethernet frame behind any IPv4 or IPv6 header. */
+/** The longest datagram, including its HMAC. It fits into an Ethernet frame behind any IPv4 or IPv6 header. */
 export const datagramBytesMax = 1_400;
-/** Opaque bytes in facts or in a `data` message: what fits beside the longest name. */
+/** The limit of opaque bytes in facts or in a `data` message. This many fit beside the longest node name. */
 export const payloadBytesMax = 1_000;
 const bodyBytesMax = datagramBytesMax - proofBytes - headerBytesMax;
-/** Entries in one datagram, beside an arc, a flag, their count and their bits. */
+/** How many statuses fit into one datagram, beside an arc, a flag, their count and their bits. */
 export const standingsMax = Math.floor((bodyBytesMax - 21) / standingBytes);
+/** How many node ids fit into one datagram. */
 export const idsMax = Math.floor((bodyBytesMax - 2) / 6);
 
 const kindByCode = new Map(
@@ -260,11 +277,11 @@ const kindByCode = new Map(
 /** One type for all rows: TypeScript cannot see that a message meets the row of its own kind. */
 const rows: Record<MessageKind, Format<object> & { code: number }> = messageTable;
 
-/** Offset of the lower 32 bits of the receiver's boot. */
+/** The offset of the lower 32 bits of the receiver's boot, which the socket's filter matches during a flood. */
 export const receiverBootWordAt = 12;
 
 const nameDecoder = new TextDecoder();
-/** A speaker always sends the same name. */
+/** The encoded name is cached, because a speaker always sends the same one. */
 let lastName = { node: "", bytes: new Uint8Array(0) };
 
 /**
@@ -320,7 +337,7 @@ function decode(reader: Reader): Datagram | DatagramFault {
 
 /** What the driver has to do, in this order. */
 export type RingAction =
-  /** Encode it, add the proof, and send it to the node's endpoint. */
+  /** Encode the datagram, append its HMAC, and send it to the node's endpoint. */
   | { readonly type: "send"; readonly to: string; readonly datagram: Datagram }
   /** A member's state changed. `lastHeardAt` is the last sign of life. */
   | {
@@ -336,21 +353,23 @@ export type RingAction =
   | { readonly type: "data"; readonly node: string; readonly topic: number; readonly payload: Uint8Array }
   /** The number of times that others found this node dead lately has changed. */
   | { readonly type: "flaps"; readonly count: number }
-  /** Ask the default gateway whether this node's own link works, and answer with `Ring.witness()`. */
+  /** Ask the default gateway whether this node's own link works, and answer with `Ring.gatewayAnswered()`. */
   | { readonly type: "ask-witness" }
-  /** Ask this silent member on memberlist's port, and pass an answer to `Ring.answered()`. */
+  /** Ask a member whose heartbeats are missing on memberlist's port, and pass an answer to `Ring.answered()`. */
   | { readonly type: "ask-member"; readonly node: string }
-  /** Sent once: every living member had the time to send something, or others vouched for it. */
+  /**
+   * The startup is over: every living member has had time to send something, or others have vouched for it. This comes once.
+   */
   | { readonly type: "settled" };
 
-/** Collects the actions of a turn, and numbers the datagrams. */
+/** Collects the actions that one call of the ring returns, and numbers the datagrams. */
 export class Post {
   #actions: RingAction[] = [];
   sentCount = 0;
 
   constructor(private readonly self: Self) {}
 
-  /** Addressed to the known run of the receiver, unless another is given. */
+  /** Queues a message. It is addressed to the receiver's known run, unless another is given. */
   send(to: Member, message: RingMessage, receiverBoot: Boot = to.receiverBoot): void {
     this.sentCount++;
     const { node, boot } = this.self;

@@ -1,4 +1,4 @@
-/** Shared by tests: a member of the ring under manual control. */
+/** Helpers for the tests of the heartbeat ring: one member on virtual time, and builders for the messages that it receives. */
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
   nodeId,
@@ -13,7 +13,7 @@ import type { Datagram, MessageKind, MessageOf, RingMessage, StandingReport } fr
 export const intervalMs = 100;
 export const wholeRing = { from: 0, to: 2 ** 48 - 1 };
 
-/** The run of node7 is 7. */
+/** Returns the boot number that a node has in tests, such as 7 for node7. */
 export const bootOf = (node: string): number => Number(node.slice(4));
 
 export function reportOf(node: string, change: Partial<StandingReport> = {}): StandingReport {
@@ -35,17 +35,17 @@ export function verdictOf(...standings: StandingReport[]): MessageOf<"verdict"> 
 /** node1 on virtual time. The other members send only what the test makes them send. */
 export class TestRing {
   readonly ring = new Ring({ node: "node1", boot: 1, intervalMs, startedAt: 10, random: () => 0.5 });
-  /** In ring order, starting after node1. */
+  /** The other nodes in ring order, starting after node1. */
   readonly others: string[];
   actions: (RingAction & { readonly at: SteadyMs })[] = [];
   now = 1_000;
   gateway: WitnessAnswer = "confirms";
-  /** Of node1's last heartbeat; the others repeat it, and so agree with node1. */
+  /** The digest of node1's last heartbeat. The others repeat it, and so agree with node1. */
   digest = 0;
   #sequence = 0;
   readonly #beats = new Map<string, number>();
 
-  /** Has just started, and has heard from nobody. */
+  /** Creates a node that has just started, and has heard from nobody. */
   constructor(size: number) {
     const distance = (node: string): number => (nodeId(node) - nodeId("node1") + 2 ** 48) % 2 ** 48;
     this.others = Array.from({ length: size - 1 }, (_, index) => `node${index + 2}`)
@@ -55,7 +55,7 @@ export class TestRing {
     this.list(this.others);
   }
 
-  /** Has settled among living members, which all sent their last heartbeat now, at 1,000 ms. */
+  /** Creates a node whose startup is over. All other members are alive, and have sent their last heartbeat now, at 1,000 ms. */
   static among(size: number): TestRing {
     const own = new TestRing(size);
     for (const node of own.others) own.prove(node);
@@ -96,7 +96,7 @@ export class TestRing {
     this.receive(node, { kind: "beat", ...fields, ...change }, header);
   }
 
-  /** The heartbeats after which a run is trusted. */
+  /** Sends the five heartbeats after which a run is trusted. */
   prove(node: string, boot = bootOf(node), incarnation = 10): void {
     for (let count = 0; count < 5; count++) this.beat(node, { incarnation }, { boot });
   }
@@ -133,7 +133,7 @@ export class TestRing {
       }));
   }
 
-  /** Sorted. */
+  /** Returns the sorted names of the nodes that were sent this kind of message. */
   receivers(kind: MessageKind): string[] {
     return this.sent(kind)
       .map(({ to }) => to)
@@ -152,7 +152,7 @@ export class TestRing {
     );
   }
 
-  /** Such as "node2 dead at 1450". */
+  /** Returns the changes of members as texts, such as "node2 dead at 1450". */
   changes(): string[] {
     return this.actionsOf("member").map(({ node, state, at }) => `${node} ${state} at ${at}`);
   }
