@@ -1,4 +1,7 @@
-/** Which Services can be checked, and how one node's SYN gets to another. */
+/*
+ * Plans the delivery check (core/delivery/check_table.ts) from what is known about the cluster: which Services can be
+ * checked, which nodes send TCP SYNs through this node, and through which comparison nodes this node sends its own.
+ */
 import { type AnnouncedService, isReadyOn, type NodeFacts, sharedLinks } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
 import {
@@ -20,24 +23,26 @@ import {
 } from "#core/net/mod.ts";
 import type { View } from "../part.ts";
 
-/** So that the cost of a trial does not grow with the cluster. */
+/** Only this many other nodes are considered, so that the cost of an attempt does not grow with the cluster. */
 const searchedNodesMax = 32;
-/** If one of them has a fault too, the other decides. */
+/** The number of checking nodes, and of comparison nodes. If one of them has a fault too, the other decides. */
 const pathsMax = 2;
 
 /** This node and the other speakers that run the check, in the order in which they are asked. */
 export interface CheckingNodes {
   readonly own: NodeFacts;
-  /** Also those of a bond's members, which some modes send from. */
+  /** This node's MAC addresses, including those of a bond's members, which some bonding modes send from. */
   readonly ownMacs: readonly Mac[];
+  /** All other nodes that run the check. */
   readonly all: readonly NodeFacts[];
   readonly isOnlyNode?: boolean;
-  /** The first of them. */
+  /** The first of them, from which the paths are chosen. */
   readonly others: readonly NodeFacts[];
-  /** Those with a BGP session whose names come before this node's. */
+  /** The nodes with a BGP session whose names come before this node's. */
   readonly routingBefore: readonly NodeFacts[];
 }
 
+/** Returns undefined while this node's own Node object is unknown. */
 export function checkingNodes({
   nodeFacts,
   interfaces = [],
@@ -45,7 +50,7 @@ export function checkingNodes({
 }: View<"nodeFacts" | "interfaces">): CheckingNodes | undefined {
   const own = nodeFacts.find(({ name }) => name === settings.nodeName);
   if (!own) return undefined;
-  // Each node asks those that follow it by name, which spreads the work.
+  // Each node asks the nodes that follow it by name, which spreads the work. Nodes that fail the check come last.
   const turn = ({ name, failsCheck }: NodeFacts): string =>
     `${failsCheck ? 1 : 0}${name > own.name ? 0 : 1}${name}`;
   const all = nodeFacts
@@ -62,14 +67,15 @@ export function checkingNodes({
   };
 }
 
-/** They are tried one after the other. */
+/** How many of a Service's TCP ports are tested at most. They are tested one after the other. */
 const portsMax = 8;
 
 export type CheckedService = Pick<AnnouncedService, "view" | "endpoints">;
 
 /**
- * Undefined if a SYN from a node would be answered as a client's is: the Service has a TCP port and a ready endpoint, and
- * takes any source. With session affinity and a choice of endpoints, all SYNs of one node may stick to one that is dead.
+ * Returns why a Service cannot be checked, or undefined if a SYN from a node would be answered as a client's is. For that,
+ * the Service needs a TCP port and a ready endpoint, and must accept any source. With session affinity and a choice of
+ * endpoints, all SYNs of one node may stick to one that is dead.
  */
 export function whyUncheckable({ view, endpoints }: CheckedService, node: string): WhyUnchecked | undefined {
   const isLocal = view.externalTrafficPolicy === "Local";
@@ -93,7 +99,10 @@ export function whyUncheckable({ view, endpoints }: CheckedService, node: string
   return view.hasSessionAffinity && choices > 1 ? "affinity" : undefined;
 }
 
-/** Undefined if there are other nodes, and none can send to this one. */
+/**
+ * Plans the check of one address through this node. Returns undefined if there are other nodes, but none can send to this
+ * one.
+ */
 export function checkOf(
   { view, endpoints }: CheckedService,
   address: AddressText,
@@ -101,7 +110,7 @@ export function checkOf(
 ): ServiceCheck | undefined {
   const tcp = view.ports.filter(({ protocol }) => protocol === "TCP").slice(0, portsMax);
   const serving = endpoints.filter(({ canServe }) => canServe);
-  // All ports are tried on the same paths, which depend on whether there is a node port.
+  // All ports are tested on the same paths, which depend on whether there is a node port.
   const ports = tcp
     .filter(({ nodePort }) => !nodePort === !tcp[0]?.nodePort)
     .map(({ port, nodePort }) => ({ port, nodePort }));
@@ -113,7 +122,7 @@ export function checkOf(
     firstPaths(nodes, (other) => targetsOf(front, other, own, ownMacs));
   const trusted = askersAmong(withoutAllPods);
   const askers = trusted.length > 0 ? trusted : askersAmong(others);
-  // So a Service that answers through one node of many is found, from neighbour to neighbour.
+  // Nodes on which the address fails come last. A Service that answers through one node of many is then found step by step.
   const fails = ({ failingAddresses }: NodeFacts): number => (failingAddresses?.has(address) ? 1 : 0);
   const references = firstPaths(
     others.toSorted((a, b) => fails(a) - fails(b)),
@@ -145,7 +154,10 @@ export function checkOf(
   };
 }
 
-/** Undefined unless other nodes share a subnet that has the address, on an interface that `isUsed`. */
+/**
+ * Plans the check by ARP or NDP. Returns undefined unless other nodes share the address's subnet on an interface that
+ * `isUsed`.
+ */
 export function linkCheckOf(
   address: AddressText,
   { own, ownMacs, others }: CheckingNodes,
@@ -169,7 +181,7 @@ export function linkCheckOf(
   return neighbours.length > 0 ? { neighbours } : undefined;
 }
 
-/** Paths on a shared link come first: they pass the node as a client's packets do. */
+/** Paths on a shared link are preferred, because they pass through the node as a client's packets do. */
 function firstPaths(nodes: readonly NodeFacts[], targetsFor: (node: NodeFacts) => Target[]): Path[] {
   const [direct, routed]: [Path[], Path[]] = [[], []];
   for (const node of nodes) {
@@ -180,7 +192,10 @@ function firstPaths(nodes: readonly NodeFacts[], targetsFor: (node: NodeFacts) =
   return direct.length > 0 ? direct : routed.slice(0, pathsMax);
 }
 
-/** The Service's address by the node's MAC, then the node port; each only if it is possible. */
+/**
+ * Returns the possible destinations from one node to another: the Service's address at the node's MAC, and then the node
+ * port.
+ */
 function targetsOf(
   { address, port, nodePort }: { address: AddressText; port: number; nodePort: number | undefined },
   from: NodeFacts,

@@ -1,3 +1,8 @@
+/*
+ * The speaker's part for the delivery check, which tests whether this node delivers each Service's traffic to a Pod.
+ * core/delivery/check_table.ts explains the algorithm. This part connects it to the cluster: it chooses the check targets,
+ * asks the data plane to send the packets, and publishes the results and failures. The API calls a check result a proof.
+ */
 import {
   type AddressProof,
   failureChange,
@@ -34,13 +39,16 @@ import { type Router, routersOf } from "./router_paths.ts";
 import { DeliverySample, sampleMax } from "./sample.ts";
 import { planOf, type RowSources, wantedRows } from "./wanted_rows.ts";
 
-/** Between two updates of the rows, and the Services of one. A failover must not wait for them. */
+/**
+ * The minimum time between two updates of the targets, and the limit of Services in one. A failover must not wait for an
+ * update.
+ */
 const update = { gapMs: 250, servicesMax: 1_000 };
-/** Until the sample is chosen again in a cluster with more Services than it holds: after a change, and at rest. */
+/** When the sample is chosen again in a cluster with more Services than it holds: after a change, and without one. */
 const sampleGapMs = { changed: 5_000, atRest: 60_000 };
-/** A Service with many closed ports must not keep a speaker that starts from announcing. */
+/** The first check delays the start by at most this long, because a Service with many closed ports takes long to check. */
 const firstCheckMaxMs = 2_500;
-/** A tenant chooses the text, and the speaker reports it. */
+/** The value of `metallb.io/probe` is cut to this length, because a user chooses it and the speaker reports it. */
 const requestLengthMax = 40;
 
 // The tables behind `layer2` and `routes` say which check targets their changes affect.
@@ -64,29 +72,30 @@ export const deliveryCheckPart = optionalPart({
   inputs,
   provides: { standInChecks: [], answeredChecks: 0 },
   requests: ["startDelayMs"],
-  // A failed check that nobody repeats would keep addresses away from this node for ever.
+  // A failure that nobody checks again would keep addresses away from this node forever.
   whenStopped: {
     actions: () => [{ do: "set-facts", facts: { failsCheck: undefined, failingAddresses: [] } }],
   },
   create: ({ settings }) => new Delivery(settings),
 });
 
-/** Keeps the table of checks in line with the cluster, and reports what its rows say. The data plane sends the packets. */
+/** Keeps the check targets in line with the cluster, and reports their results. */
 class Delivery {
   readonly table: CheckTable = new CheckTable();
   readonly failures = new Failures();
   startDelayMs: number | undefined;
   readonly #isOn: boolean;
   readonly #clusterIps: readonly string[];
+  /** The check results of each Service. A result that differs only in its time is no change here. */
   readonly #proofs = new Table<readonly AddressProof[]>((a, b) =>
     isEqual(a.map(newsInProof), b.map(newsInProof)),
   );
-  /** The same as rows of the report, where a new time is a change. */
+  /** The same results as rows of the speaker's report, where a new time is a change. */
   readonly #proofRows = new Table<AddressProof>();
   readonly tables: ReportTables;
-  /** By Service: the last value of `metallb.io/probe`. */
+  /** The last value of each Service's annotation `metallb.io/probe`, which requests a check. */
   readonly #requests = new Map<string, string>();
-  /** Finds the Services whose rows may be others now. */
+  /** Finds the Services whose targets may have changed. */
   #wanted: RowReader | undefined;
   readonly #sources: RowSources = {
     sample: new DeliverySample(),
@@ -176,7 +185,7 @@ class Delivery {
     this.startDelayMs = view.phase === "checking" && this.#isChecking() ? firstCheckMaxMs : undefined;
   }
 
-  /** Until the first sample has been tried, and the elections have the result. */
+  /** True until the first sample has been checked, and the elections have the result. */
   #isChecking(): boolean {
     const { failsCheck, failingAddresses = [] } = this.#sources.nodes?.own.facts ?? {};
     const isKnown =
@@ -206,7 +215,7 @@ class Delivery {
         continue;
       isSampleOld = true;
       this.table.hurry(service, "changed", now);
-      // Other nodes know failures by address. Another Service may get this one, or begin to share it, at once.
+      // Other nodes know failures by address. Another Service may get this address at once, or begin to share it.
       if (rows.some(({ hold }) => hold?.failure)) this.#setRows(service, view);
       if (this.failures.services.length > 0) this.#judgeAt = now;
     }
@@ -267,7 +276,7 @@ class Delivery {
     const { table } = this;
     const rowsOf = (): WantedRow[] => wantedRows(service, table.of(service), this.#sources, view);
     const wanted = this.#wanted?.read(service, () => view.skipped.attempt([service], rowsOf)) ?? [];
-    // Without the check, only a stand-in needs rows.
+    // If the check is off, only the sample is kept, because a stand-in needs it.
     table.set(service, this.#isOn ? wanted : wanted.filter(({ tenant }) => tenant), view.now.steadyMs);
     table.tried.add(service);
     const request = serviceAnnotations.probe
@@ -307,6 +316,7 @@ class Delivery {
       );
   }
 
+  /** Derives the failures from the targets' states, and publishes what has changed. */
   *#judge(view: DeliveryView): Yields {
     const { table, failures } = this;
     const { announcements, now } = view;
@@ -324,7 +334,7 @@ class Delivery {
     for (const each of failure ? [] : failures.services) {
       if (known.has(each.service)) continue;
       known.add(each.service);
-      // A shared address moves if these fail too.
+      // A shared address moves if the other Services fail too.
       for (const sharer of sharersOf(each.service)) table.hurry(sharer, "doubted", now.steadyMs);
       const { address, port, reference } = each;
       const why = reason(port === neighbourPort ? "delivery.deaf" : "delivery.service-failed", {
@@ -341,6 +351,10 @@ class Delivery {
     else yield log("info", "this node passes the delivery check again");
   }
 
+  /**
+   * Returns the sampled addresses by which a stand-in, which answers for this node while its speaker restarts, could check
+   * the node.
+   */
   #answeringSample({ announcements }: DeliveryView): ProvidedValues["standInChecks"] {
     const services = [...this.#clusterIps, ...this.#sources.sample.tenants.keys()].filter((service) => {
       const { view, endpoints } = announcements.known(service);

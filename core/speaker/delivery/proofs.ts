@@ -1,4 +1,7 @@
-/** The rows, as the speaker reports them. */
+/*
+ * Converts the delivery check's targets (core/delivery/target.ts) into what the speaker reports to the controller: one check
+ * result for each announced address, which the API calls a proof, and the lists of addresses with a problem.
+ */
 import type { AddressProof, SpeakerState } from "#core/cluster/mod.ts";
 import {
   type CheckRow,
@@ -15,15 +18,21 @@ import type { Moment } from "#core/time/mod.ts";
 /** Controllers accept no longer lists. */
 const listedMax = 1_024;
 
+/** What a reported result depends on besides the targets. */
 export interface ProofContext {
+  /** The result that was last reported for the address. */
   readonly before: AddressProof | undefined;
+  /** The address is in one of this node's subnets. */
   readonly isOnLink: boolean;
   /** The value of the Service's annotation `metallb.io/probe`. */
   readonly request: string | undefined;
   readonly now: Moment;
 }
 
-/** From all rows of an address that this node announces. While they are in doubt, the last proof stays. */
+/**
+ * Combines all targets of an address that this node announces into one result. While they are in doubt, the last result
+ * stays.
+ */
 export function proofOf(
   rows: readonly CheckRow[],
   { before, isOnLink, request, now }: ProofContext,
@@ -84,17 +93,18 @@ function resultOf(row: CheckRow): AddressProof["result"] {
 }
 
 function routerResultOf(row: CheckRow): "forwards" | "drops" | "unknown" {
-  return isPassing(row) && row.unknowns < unknownsMax
-    ? "forwards"
-    : row.state === "down"
-      ? "drops"
-      : "unknown";
+  if (isPassing(row) && row.unknowns < unknownsMax) return "forwards";
+  return row.state === "down" ? "drops" : "unknown";
 }
 
 type Lists = Required<
   Omit<NonNullable<SpeakerState["delivery"]>, "failure" | "failingNodes" | "failedServices">
 >;
 
+/**
+ * Lists the addresses that do not answer, lose some SYNs or have never answered, and the routers that forward nothing for a
+ * pool.
+ */
 export function listsOf(rows: readonly CheckRow[], poolOf: (service: string) => string | undefined): Lists {
   const leading = rows.filter(
     ({ role, path, state }) => role === "leading" && path !== "router" && state !== "answers",

@@ -1,10 +1,11 @@
 import type { SteadyMs } from "#core/time/mod.ts";
 
 /**
- * A check whether kube-proxy on this node serves a Service, by the health check port or by a connection to the Service.
+ * A check of whether kube-proxy on this node serves a Service. It uses the health check port, or a connection to the
+ * Service.
  */
 export interface ProxyCheck {
-  /** `namespace/name`. */
+  /** The Service, as `namespace/name`. */
   readonly service: string;
   readonly healthCheckNodePort?: number;
   readonly address: string;
@@ -14,39 +15,45 @@ export interface ProxyCheck {
 
 /** The state of a Service in this node's kube-proxy. */
 export type ProxyCheckResult =
-  /** It sends traffic to an endpoint on this node. */
+  /** kube-proxy sends traffic to an endpoint on this node. */
   | "serves"
-  /** The same, but kube-proxy programs each family on its own, and only one of them has the health check port. */
+  /**
+   * kube-proxy does so for one IP family. It programs each family on its own, and only one of them has the health check
+   * port.
+   */
   | "serves-one-family"
-  /** It has not programmed the endpoint yet. */
+  /** kube-proxy has not programmed the endpoint yet. */
   | "not-yet"
-  /** Nothing answers the check: the cluster uses another proxy, without health check ports. */
+  /** Nothing answers the check, because the cluster uses another proxy that has no health check ports. */
   | "unknown";
 
-/** Less than the 10 s for which the old announcer keeps answering. */
+/**
+ * How long a Service waits at most with each result. All are below the 10 s for which the old announcing node keeps
+ * answering.
+ */
 const waitsMs: Record<ProxyCheckResult, number> = {
   serves: 0,
-  // From that answer on. kube-proxy pauses for 1 s between two changes of a family's rules.
+  // This time starts with that result. kube-proxy pauses for 1 s between two changes of a family's rules.
   "serves-one-family": 1_500,
   "not-yet": 8_000,
   unknown: 2_000,
 };
 
 interface Proof {
-  /** Undefined until the next decision, which knows the time. */
+  /** The start of the wait. It is undefined until the next tick, which knows the time. */
   sinceMs?: SteadyMs;
   result: ProxyCheckResult;
 }
 
 /**
- * The Services with externalTrafficPolicy Local whose first endpoint on this node is so new that kube-proxy may not
- * have programmed it. The node takes no traffic for them until a check succeeds. After a limit it does so anyway,
- * because the check itself may be what fails.
+ * The Services with `externalTrafficPolicy: Local` that wait for kube-proxy, because their first endpoint on this node is so
+ * new that it may not be programmed yet. The node takes no traffic for them until a check succeeds. After a time limit it
+ * does so anyway, because the check itself may be what fails.
  */
 export class ProxyProofs {
   readonly #pending = new Map<string, Proof>();
 
-  /** In insertion order. */
+  /** Returns the waiting Services, oldest first. */
   services(): IterableIterator<string> {
     return this.#pending.keys();
   }
@@ -55,6 +62,7 @@ export class ProxyProofs {
     return this.#pending.size > 0 && this.#pending.has(service);
   }
 
+  /** Makes a Service wait for a successful check. */
   require(service: string): void {
     this.#pending.set(service, { result: "not-yet" });
   }
@@ -63,7 +71,7 @@ export class ProxyProofs {
     this.#pending.delete(service);
   }
 
-  /** Applies a check's result; returns true if the Service no longer waits, or has another limit. */
+  /** Applies a check's result. Returns true if the Service no longer waits, or has another time limit. */
   checked(service: string, result: ProxyCheckResult): boolean {
     const proof = this.#pending.get(service);
     if (!proof || proof.result === result) return false;

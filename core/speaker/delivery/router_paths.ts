@@ -1,17 +1,25 @@
+/*
+ * Finds the BGP routers that the delivery check tests, and the packets' path through them (core/delivery/router_attempt.ts).
+ */
 import { sharedLinks } from "#core/cluster/mod.ts";
 import type { Target } from "#core/delivery/mod.ts";
 import { type Mac, parseAddress, prefixContains } from "#core/net/mod.ts";
 import type { View } from "../part.ts";
 import type { CheckingNodes } from "./check_paths.ts";
 
+/** The router of an established BGP session. */
 export interface Router {
+  /** The name of the BGPPeer. */
   readonly peer: string;
   readonly address: string;
-  /** Known only for an IPv4 session. */
+  /** The router's MAC address, which is known only for an IPv4 session. */
   readonly mac: Mac | undefined;
 }
 
-/** Those of the established sessions; `before` if they are the same. The kernel has just resolved a new one. */
+/**
+ * Returns the routers of the established sessions, or `before` if they are the same. The kernel has just resolved a new
+ * router's MAC.
+ */
 export function routersOf({ bgp, tables }: View<"bgp">, before: readonly Router[]): readonly Router[] {
   const up = (bgp?.sessions ?? []).filter(({ state }) => state === "Established");
   const keyOf = ({ peer, address }: Omit<Router, "mac">): string => `${peer} ${address}`;
@@ -20,7 +28,10 @@ export function routersOf({ bgp, tables }: View<"bgp">, before: readonly Router[
   return up.map(({ peer, address }) => ({ peer, address, mac: macs.get(address) }));
 }
 
-/** Through the router to a port of another node on its link, in the family of `like`. */
+/**
+ * Returns a destination that leads through the router to a port of another node on its link, in the IP family of the address
+ * `like`. A reply from there shows that the router forwards packets within the LAN at all.
+ */
 export function routerTarget(
   { address: router, mac }: Router,
   like: string,

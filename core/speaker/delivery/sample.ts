@@ -2,22 +2,27 @@ import { inTurns, namespaceOf } from "#core/delivery/mod.ts";
 import type { View } from "../part.ts";
 import { whyUncheckable } from "./check_paths.ts";
 
+/** The largest number of Services in the sample. */
 export const sampleMax = 16;
-/** Services that one choice looks at. */
+/** How many Services one choice looks at. */
 const searchedMax = 256;
 
 /**
- * The few Services by which a node is judged as a whole, whoever announces them. Namespaces take turns, so a tenant with
- * thousands of Services takes nothing from another.
+ * The few Services by which the delivery check judges whether this node works as a whole, whichever node announces them.
+ * Namespaces take turns, so that a tenant with thousands of Services cannot crowd out another.
  */
 export class DeliverySample {
-  /** By Service; see `WantedRow.tenant`. */
+  /**
+   * The sampled Services, each with the name under which it votes: its namespace, or its own name if there is only one
+   * namespace.
+   */
   tenants: ReadonlyMap<string, string> = new Map();
-  /** Whether some Service has an address of the family, by whether it is IPv6. */
+  /** The IP families in which some Service has an address: true for IPv6, and false for IPv4. */
   families: ReadonlySet<boolean> = new Set();
-  /** Those that could not be checked, or never answered. They come last, in this order. */
+  /** The Services that could not be checked, or have never answered. They are chosen last, in this order. */
   readonly #useless = new Set<string>();
 
+  /** Chooses the sample again, and prefers its present members. `isSilent` says whether a Service has never answered. */
   choose(
     { announcements: source, settings }: View<"announcements">,
     isSilent: (service: string) => boolean,
@@ -29,7 +34,7 @@ export class DeliverySample {
     };
     const familiesOf = (service: string): boolean[] =>
       source.addressesOf(service).map((each) => each.includes(":"));
-    // Equal for Services that take the same way through a node.
+    // The kind is equal for Services that take the same path through a node.
     const kindOf = (service: string): string =>
       `${source.known(service).view?.externalTrafficPolicy} ${familiesOf(service)}`;
     const isCheckable = (key: string): boolean => {

@@ -1,3 +1,7 @@
+/*
+ * Chooses this node's stand-in: the speaker that answers ARP and NDP on its behalf while its own speaker restarts
+ * (core/delivery/stand_in.ts).
+ */
 import { assert } from "#core/bytes/mod.ts";
 import { type NodeFacts, type SharedLink, sharedLinks } from "#core/cluster/mod.ts";
 import { type AnswerTest, type StandInRequest, type Target, testAnswersMax } from "#core/delivery/mod.ts";
@@ -6,13 +10,16 @@ import { type Prefix, parseAddress, prefixContains } from "#core/net/mod.ts";
 
 const targetsMax = 3;
 
+/** The nodes to choose from. */
 export interface StandInChoice {
   readonly own: NodeFacts;
-  /** In the order of preference. */
+  /** The possible stand-ins, in the order of preference. */
   readonly candidates: readonly NodeFacts[];
-  /** The same. Undefined: the stand-in's answers are not tested. */
+  /**
+   * The nodes that could confirm that a stand-in's test answers pass the switch, in the same order. Undefined means no test.
+   */
   readonly observers: readonly NodeFacts[] | undefined;
-  /** The addresses that answer that speaker through this node. */
+  /** Returns the destinations by which the other node could check that this node still delivers traffic. */
   targetsFrom(other: NodeFacts): IteratorObject<Target>;
 }
 
@@ -22,7 +29,7 @@ interface Example {
   readonly link: SharedLink;
 }
 
-/** A speaker that can answer for all that this node announces, and check the node meanwhile. */
+/** Returns the request to the first speaker that can answer for all of this node's addresses, and check the node meanwhile. */
 export function chooseStandIn(
   { own, candidates, observers, targetsFrom }: StandInChoice,
   records: readonly Layer2Address[],
@@ -46,8 +53,8 @@ export function chooseStandIn(
 }
 
 /**
- * One for each link and family. Undefined unless the other node is on a link on which each address is announced: on that
- * of its subnet, if there is one.
+ * Returns one example for each link and IP family. The result is undefined unless the other node is on a link on which each
+ * address is announced. That must be the link of the address's subnet, if there is one.
  */
 function examplesOf(
   other: NodeFacts,
@@ -70,7 +77,7 @@ function examplesOf(
   return [...examples.values()];
 }
 
-/** With the first observer that is on all the links. */
+/** Plans the test with the first observer that is on all the links. */
 function testOf(
   standIn: NodeFacts,
   examples: readonly Example[],

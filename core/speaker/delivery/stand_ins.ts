@@ -1,3 +1,7 @@
+/*
+ * The speaker's part that arranges a stand-in: another speaker that answers ARP and NDP on behalf of this node while this
+ * speaker restarts, so that no address moves (core/delivery/stand_in.ts).
+ */
 import { isDeliveryKnown, type NodeFacts } from "#core/cluster/mod.ts";
 import { inTurns, type StandInRequest, type Target } from "#core/delivery/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
@@ -8,7 +12,10 @@ import { type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts"
 import { checkingNodes, checkOf } from "./check_paths.ts";
 import { chooseStandIn } from "./stand_in_choice.ts";
 
-/** The choice reads every address that this node announces. */
+/**
+ * The minimum time between two choices. It grows with the number of Services, because a choice reads every announced
+ * address.
+ */
 const choiceGapMs = { least: 1_000, perService: 0.5 };
 
 const inputs = {
@@ -23,7 +30,10 @@ export const standInsPart = optionalPart({
   create: () => new StandIns(),
 });
 
-/** Asks for a stand-in in advance, for the case that this speaker is killed. Only its watchers would notice that in time. */
+/**
+ * Asks for a stand-in in advance, in case this speaker is killed. Only the nodes that receive its heartbeats would notice
+ * that in time.
+ */
 class StandIns {
   #asked: StandInRequest | undefined;
   #chosenAt: SteadyMs = -Infinity;
@@ -59,7 +69,10 @@ class StandIns {
     this.#chooseAt = Infinity;
   }
 
-  /** The speaker to ask when this one stops. With `watchers`: the one of them to ask in advance. */
+  /**
+   * Chooses the speaker to ask when this one stops. Given the monitoring nodes, it chooses the one of them to ask in
+   * advance.
+   */
   choose(speaker: StandInsView, watchers?: readonly string[]): StandInRequest | undefined {
     const { nodeFacts, standInChecks, announcements, layer2, settings } = speaker;
     const { standInMs: limitMs, hasDataPlane } = settings;
@@ -67,7 +80,7 @@ class StandIns {
     const areAllNew = nodeFacts.every(({ hasSpeaker, facts }) => !hasSpeaker || facts?.failingAddresses);
     if (!nodes || !limitMs || !hasDataPlane || !isDeliveryKnown(nodeFacts) || (watchers && !areAllNew))
       return undefined;
-    // Cluster IPs may never answer, and a tenant may delete its Services.
+    // Both kinds are mixed, because cluster IPs may never answer, and a tenant may delete its Services.
     const mixed = inTurns(standInChecks, ({ isClusterIp }) => String(isClusterIp));
     const targetsFrom = (other: NodeFacts): IteratorObject<Target> =>
       mixed.values().flatMap(({ service, address }) => {

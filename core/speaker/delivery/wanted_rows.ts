@@ -1,4 +1,8 @@
-/** Which rows this node has for a Service, and how each is tried. */
+/*
+ * Decides which targets the delivery check (core/delivery/check_table.ts) has on this node for a Service, and how each is
+ * checked. A target is one address on one path: through this node to a Pod, by ARP or NDP to this node, or through a BGP
+ * router.
+ */
 
 import type { NodeFacts } from "#core/cluster/mod.ts";
 import {
@@ -14,15 +18,18 @@ import { type CheckingNodes, checkOf, linkCheckOf, whyUncheckable } from "./chec
 import { type Router, routerTarget } from "./router_paths.ts";
 import type { DeliverySample } from "./sample.ts";
 
+/** What the targets depend on besides the speaker's values. */
 export interface RowSources {
   readonly sample: DeliverySample;
   readonly routers: Cell<readonly Router[]>;
+  /** The nodes with a BGP session whose names come before this node's. */
   readonly routingBefore: Cell<readonly NodeFacts[] | undefined>;
-  /** By Service: each of its addresses that fails, once for each such node. */
+  /** Each Service's addresses that fail the check on some node, once for each such node. */
   readonly failing: Table<readonly string[]>;
   nodes: CheckingNodes | undefined;
 }
 
+/** Returns the targets that the Service should have now. `present` are those that it has. */
 export function wantedRows(
   service: string,
   present: readonly CheckRow[],
@@ -81,6 +88,7 @@ export function wantedRows(
   });
 }
 
+/** Returns the plan for the target's next attempt, or the reason why it cannot be checked. */
 export function planOf(
   row: CheckRow,
   { nodes, routers }: RowSources,

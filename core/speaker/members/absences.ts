@@ -1,11 +1,17 @@
+/*
+ * The speaker's part that remembers when other speakers or their nodes were gone, and reports these absences. The controller
+ * builds its incidents from them, even for a time in which it was down itself.
+ */
 import type { Absence, SpeakerState } from "#core/cluster/mod.ts";
 import { type Moment, momentAt } from "#core/time/mod.ts";
 import { type Inputs, optionalPart, type ViewOf } from "../part.ts";
 import { waitingDelayMs } from "../settings.ts";
 
 const absencesMax = 64;
-/** The last heartbeat, the verdict on the speaker and that on its node belong to one fault if they are this close.
- * A node that hears nobody takes longer for its verdicts. */
+/**
+ * The last heartbeat, the speaker's failure and the node's death belong to one fault if they are this close together. An
+ * isolated node takes longer to decide on each.
+ */
 const sameFaultMs = { usual: 5_000, cutOff: 15_000 };
 
 interface KnownAbsence extends Pick<Absence, "node" | "isNodeDead"> {
@@ -18,11 +24,13 @@ type AbsencesView = ViewOf<typeof inputs>;
 
 export const absencesPart = optionalPart({ inputs, from: "joining", create: () => new Absences() });
 
-/** Remembers when other nodes were gone. The controller makes incidents of it, also if it was gone itself. */
 class Absences {
   #ended: readonly KnownAbsence[] = [];
   readonly #open = new Map<string, KnownAbsence>();
-  /** A node that boots answers before its speaker does. That is no second fault. */
+  /**
+   * The nodes that were dead, and whose speaker is not back yet. A booting node answers before its speaker, which is no
+   * second fault.
+   */
   readonly #booting = new Set<string>();
 
   report({ now }: AbsencesView): Partial<SpeakerState> {

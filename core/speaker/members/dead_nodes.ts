@@ -1,7 +1,13 @@
 /*
- * The ring and memberlist know of speakers. A speaker that was killed, hangs or is updated leaves its node and its Pods
- * working, and so does a closed port. So when a speaker falls silent, its node's kernel is asked by TCP, on several ports
- * and through a Pod. A refusal is an answer too. The node is dead only if nothing answers.
+ * The speaker's part that tells a dead node from a node whose speaker alone is gone.
+ *
+ * The heartbeat ring and memberlist know only of speakers. A speaker that was killed, hangs or is being updated leaves its
+ * node and its Pods working, and so does a blocked port. When a speaker becomes unreachable, this part therefore opens TCP
+ * connections to its node: to memberlist's port, to the kubelet and to a Pod. A refused connection is an answer too. The
+ * node is dead only if nothing answers.
+ *
+ * This is one speaker's view. core/cluster/node_verdicts.ts explains all the steps by which the cluster decides that a node
+ * is dead.
  */
 
 import type { SteadyMs } from "#core/time/mod.ts";
@@ -10,20 +16,23 @@ import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } fr
 import type { ProvidedValues } from "../values.ts";
 import { podsIn } from "./pods.ts";
 
-/** Between two questions to a node that answers, to one that has just ceased to, and to a dead one. */
+/** The time between two TCP probes of a node that answers, of one that has just stopped answering, and of a dead one. */
 const askEveryMs = { answering: 250, silent: 50, dead: 1_000 } as const;
-/** The silence of a dead node. It is short if the speaker's heartbeats have been missing all along. */
+/** How long a node must leave probes unanswered to be dead. The time is short if its heartbeats have been missing all along. */
 const silenceMs = { afterHeartbeats: 150, alone: 500 } as const;
-/** A thread without CPU asks nothing, so the time alone is no evidence. */
+/** A thread without CPU time sends no probes, so the time alone is no evidence. */
 const questionsMin = 3;
 const kubeletPort = 10_250;
 
 interface AskedNode {
   address: string;
-  /** Undefined while its speaker is only a suspect. */
+  /**
+   * "failed" if the ring has declared the speaker dead, "other" if it is gone for another reason, and undefined while it is
+   * only suspected.
+   */
   absence: "failed" | "other" | undefined;
   askAt: SteadyMs;
-  /** Since the last answer. */
+  /** The number of probes since the last answer. */
   questions: number;
   silentSince: SteadyMs;
   hasAnswered: boolean;
@@ -56,7 +65,7 @@ class DeadNodes {
         questions: 0,
         askAt: view.now.steadyMs + askEveryMs.answering,
       });
-      // A node that boots answers before its kubelet has said that the old Pods are gone.
+      // A booting node answers before its kubelet has reported that the old Pods are gone, so it stays dead until then.
       if (!asked.isDead || (!target.isPod && podOn(node, view))) return;
       asked.isDead = false;
       return [log("info", "node answers again", { member: node })];
@@ -84,7 +93,7 @@ class DeadNodes {
     }
   }
 
-  /** Asking suspects before the ring's verdict keeps a failover short. */
+  /** Updates the list of nodes to probe. Probing suspects before the ring declares them dead keeps a failover short. */
   #follow({ members, suspects, now: { steadyMs: now } }: DeadNodesView): void {
     const before = new Map(this.#asked);
     this.#asked.clear();
@@ -105,7 +114,7 @@ class DeadNodes {
     asked.isDead = true;
   }
 
-  /** A kubelet logs each such connection, and a Pod may, so they are asked only if memberlist's port is silent. */
+  /** A kubelet logs each such connection, and a Pod may too, so they are probed only if memberlist's port does not answer. */
   #ask(node: string, asked: AskedNode, view: DeadNodesView): SpeakerAction {
     const { address, questions, isDead } = asked;
     const others =
@@ -116,7 +125,7 @@ class DeadNodes {
   }
 }
 
-/** A port of a Pod on that node, behind one of our addresses. A Pod without TCP answers by a refusal. */
+/** Returns a port of a Pod on that node, behind one of our addresses. A Pod without TCP answers by refusing the connection. */
 function podOn(node: string, { readyPods, deadPods, announcements }: DeadNodesView): TcpTarget | undefined {
   const former = deadPods.map(({ service, slice }) => [service, [slice]] as const);
   for (const [service, slices] of [...readyPods, ...former])

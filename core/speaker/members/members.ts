@@ -1,7 +1,12 @@
+/*
+ * Combines the speakers' Pods and the two failure detectors, the heartbeat ring and memberlist, into one list of the other
+ * speakers.
+ */
 import type { NodeState } from "#core/membership/memberlist/mod.ts";
 import { Cell, ComputedTable, Table } from "#core/table/mod.ts";
 import { type Moment, momentAt, type SteadyMs, type WallMs } from "#core/time/mod.ts";
 
+/** What is needed of a speaker's Pod. */
 export interface SpeakerPod {
   readonly nodeName?: string;
   readonly podIP?: string;
@@ -14,37 +19,39 @@ export interface GossipMember {
   readonly address: string;
   readonly port: number;
   readonly state: NodeState;
-  /** Start of the current state. */
+  /** When the current state began. */
   readonly since: WallMs;
   readonly incarnation: number;
-  /** Versions of memberlist's protocol: minimum, maximum and current. */
+  /** The minimum, maximum and current version of memberlist's protocol. */
   readonly protocol: readonly number[];
-  /** One of our speakers: 1; absent for MetalLB's. */
+  /** 1 for one of our speakers, and absent for MetalLB's. */
   readonly capability?: number;
+  /** The UDP port of the speaker's heartbeat ring. */
   readonly fastPort?: number;
-  /** Of the last direct probe. */
+  /** The round trip time of the last direct probe. */
   readonly rttMs?: number;
-  /** The members that suspect it, while it is suspect. */
+  /** The members that suspect this one, while its state is "suspect". */
   readonly accusers?: readonly string[];
 }
 
+/** Another speaker, as all sources together show it. */
 export interface KnownSpeaker {
   readonly node: string;
   readonly address: string;
   readonly state: "alive" | "dead" | "left";
-  /** Start of the current state. */
+  /** When the current state began. */
   readonly since: WallMs;
-  /** Time of the last heartbeat; undefined if there was none. */
+  /** The time of the last heartbeat, if there was one. */
   readonly lastHeardAt?: WallMs;
   /** The source of the state. */
   readonly by: "ring" | "memberlist" | "pod";
   /** See {@link Members.isCapable}. */
   readonly isCapable: boolean;
-  /** Its messages do not fit this speaker's secret. */
+  /** The speaker's messages cannot be read with this speaker's secret. */
   readonly hasOtherKey?: true;
-  /** Of memberlist's last probe. */
+  /** The round trip time of memberlist's last probe. */
   readonly roundTripMs?: number;
-  /** Memberlist's view, even if it does not decide. */
+  /** memberlist's view of the speaker, even if another source decides its state. */
   readonly gossip?: GossipMember;
 }
 
@@ -55,8 +62,8 @@ interface RingVerdict {
 }
 
 /**
- * Time for the ring to hear a speaker of ours that memberlist reports alive. One that starts joins both at once, and the
- * ring trusts it after 1.8 s at the longest interval.
+ * How long the ring has to receive heartbeats from one of our speakers that memberlist reports alive. A starting speaker
+ * joins both at once, and the ring trusts it after 1.8 s at the longest interval.
  */
 export const ringGraceMs = 3_000;
 /** If this thread wakes later than this, the ring's report may still be unread, and gets this much time. */
@@ -66,12 +73,13 @@ const lateMs = 500;
  * The speakers of the cluster. Their Pods and memberlist show which speakers exist. Whether one is alive comes from the
  * first of these sources that knows it:
  *
- * 1. The ring of watchers: it is seconds faster, and its heartbeats prove that the answering thread runs.
- * 2. memberlist: the only source for MetalLB's speakers, and for ours if the ring's port is blocked. A port that closes
- *    looks like a failure to the ring, but the speaker answers in memberlist: before the verdict, or by refuting it.
- * 3. Its Pod: a speaker that neither source knows is alive while its Pod is ready. Once all speakers had time to send a
- *    heartbeat and at least one was received, it is dead instead. If none was ever received, the Pods decide, so that
- *    not every node believes it is alone.
+ * 1. The heartbeat ring is seconds faster, and its heartbeats prove that the thread that answers ARP and NDP runs.
+ * 2. memberlist is the only source for MetalLB's speakers, and for ours if the ring's port is blocked. A newly blocked port
+ *    looks like a failure to the ring, but the speaker answers in memberlist, either before it is declared dead or by
+ *    refuting that.
+ * 3. A speaker that neither source knows is alive while its Pod is ready. Once all speakers have had time to send a
+ *    heartbeat and at least one was received, it is dead instead. If none was ever received, the Pods decide, so that not
+ *    every node believes it is alone.
  */
 export class Members {
   readonly #node: string;
@@ -81,9 +89,9 @@ export class Members {
   readonly #verdicts = new Table<RingVerdict>();
   readonly #gossip = new Table<GossipMember>(Object.is);
   readonly #gossipSince = new WeakMap<GossipMember, SteadyMs>();
-  /** Alive for memberlist and not for the ring, and when the ring's time to hear them ends. */
+  /** The speakers that are alive for memberlist but not for the ring, and until when their heartbeats are awaited. */
   readonly #awaited = new Map<string, SteadyMs>();
-  /** The ring did not hear them in time. They are treated like MetalLB's speakers until it does. */
+  /** The speakers whose heartbeats did not arrive in time. They are treated like MetalLB's speakers until heartbeats arrive. */
   readonly #outsideRing = new Table<true>();
   readonly #isSettled = new Cell(false);
   readonly #speakers = new ComputedTable<KnownSpeaker>(() => {
@@ -105,7 +113,7 @@ export class Members {
     return this.#isSettled.get();
   }
 
-  /** Every live speaker has had time to send a heartbeat. */
+  /** Notes that the ring's startup is over, so that every live speaker has had time to send a heartbeat. */
   settle(): void {
     this.#isSettled.set(true);
   }
@@ -135,8 +143,8 @@ export class Members {
   }
 
   /**
-   * Applies a verdict of the ring of watchers. Returns true if the node was dead and is alive again: after a partition,
-   * both sides may have announced its addresses.
+   * Applies a change of state from the heartbeat ring. Returns true if the node was dead and is alive again. After a
+   * partition, both sides may then have announced its addresses.
    */
   updateFromRing(node: string, state: KnownSpeaker["state"], lastHeardAt: WallMs, since: Moment): boolean {
     const before = this.get(node)?.state;
@@ -163,7 +171,10 @@ export class Members {
     return before === "dead" && this.get(member.node)?.state === "alive";
   }
 
-  /** Returns whether that is news. Anybody can send such a message in the name of a member, so a member that is heard has none. */
+  /**
+   * Notes that a message from this address did not fit the secret, and returns whether that is new. Anybody can send such a
+   * message in the name of a member, so it is ignored for a member that memberlist reports alive.
+   */
   noteOtherKey(address: string): boolean {
     const [node = "", pod] = [...this.#pods].find(([, each]) => each.address === address) ?? [];
     if (!pod || pod.hasOtherKey || this.#gossip.get(node)?.state === "alive") return false;
@@ -172,7 +183,8 @@ export class Members {
   }
 
   /**
-   * Call it after each update and at {@link nextDeadline}. Returns the speakers that are outside the ring from now on.
+   * Returns the speakers whose heartbeats are no longer awaited, so that memberlist decides on them from now on. Call it
+   * after each update and at {@link nextDeadline}.
    */
   review(steadyMs: SteadyMs): string[] {
     for (const node of this.#awaited.keys()) if (!this.#isAwaited(node)) this.#awaited.delete(node);
@@ -191,7 +203,6 @@ export class Members {
     return found;
   }
 
-  /** Infinity for none. */
   nextDeadline(): SteadyMs {
     return Math.min(...Array.from(this.#awaited, ([node, at]) => (this.#isSuspect(node) ? Infinity : at)));
   }
@@ -218,7 +229,7 @@ export class Members {
     return verdict !== undefined && !this.#isSuperseded(verdict, gossip);
   }
 
-  /** Whether the ring of watchers knows every other speaker to be alive. */
+  /** Whether the heartbeat ring knows every other speaker to be alive. */
   get areAllInRing(): boolean {
     const isInRing = (node: string): boolean => this.#verdicts.get(node)?.state === "alive";
     return (
@@ -231,7 +242,7 @@ export class Members {
     return this.#speakers.get(node);
   }
 
-  /** Sorted by the name of the node. */
+  /** Returns the other speakers, sorted by the names of their nodes. */
   list(): KnownSpeaker[] {
     return [...this.#speakers.values()].sort((a, b) => (a.node < b.node ? -1 : 1));
   }
@@ -274,7 +285,10 @@ export class Members {
     return !verdict || verdict.state === "dead" || this.#isSuperseded(verdict, gossip);
   }
 
-  /** The wait neither begins nor ends then. Nor does it begin anew: a node behind a firewall is suspected at each probe. */
+  /**
+   * The wait for heartbeats neither begins nor ends while memberlist suspects a node. Nor does it begin anew, because a node
+   * behind a firewall is suspected at each probe.
+   */
   #isSuspect(node: string): boolean {
     return this.#gossip.get(node)?.state === "suspect";
   }

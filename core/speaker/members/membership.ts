@@ -1,3 +1,8 @@
+/*
+ * The speaker's part that knows which other speakers are alive, and holds the facts that each publishes about itself. It
+ * takes the events of both failure detectors, the heartbeat ring and memberlist, and tells each detector what the other has
+ * found.
+ */
 import {
   decodeSpeakerFacts,
   type NodeFacts,
@@ -47,7 +52,6 @@ export const membershipPart = essentialPart({
   create: ({ settings }) => new Membership(settings),
 });
 
-/** The other speakers and their facts. It also tells the ring and memberlist what the other has found. */
 class Membership {
   ring: RingState<WallMs> | undefined;
   readonly #members: Members;
@@ -148,7 +152,7 @@ class Membership {
     }
     yield log("info", messages[state], { member: node, state });
     if (this.#members.updateFromRing(node, state, lastHeardAt, momentAt(at, view.now))) this.#reunions++;
-    // So MetalLB's speakers learn of a failure as fast as ours.
+    // Through memberlist, MetalLB's speakers learn of a failure as fast as ours.
     if (state === "dead") yield { do: "declare-dead", node };
     yield* this.#review(view);
   }
@@ -181,7 +185,7 @@ class Membership {
     yield this.#probeRate();
   }
 
-  /** A ring that misses heartbeats may need memberlist's verdict. */
+  /** memberlist probes rarely while the ring covers all speakers. A ring that misses heartbeats may need its confirmation. */
   #probeRate(): SpeakerAction {
     return { do: "probe-rarely", isRare: this.#members.areAllInRing && !this.ring?.hasSilentTarget };
   }

@@ -1,7 +1,11 @@
+/* Reads the Pods of an EndpointSlice from their compact form, a text such as "10.0.1.5 node1,10.0.2.7 node2". */
 import type { ReadyPods } from "#core/ipam/mod.ts";
 import { formatAddress, parseAddress } from "#core/net/mod.ts";
 
-/** Whoever may write an EndpointSlice chooses these texts, and they go into a script. */
+/**
+ * Returns the address and node of each Pod. Addresses are parsed and formatted again, because whoever may write an
+ * EndpointSlice chooses these texts, and they go into a script.
+ */
 export function podsIn({ pods }: ReadyPods): { address: string; node: string }[] {
   return pods.split(",").flatMap((pod) => {
     const [text = "", node = ""] = pod.split(" ");
@@ -10,7 +14,7 @@ export function podsIn({ pods }: ReadyPods): { address: string; node: string }[]
   });
 }
 
-/** The slice with only the Pods on these nodes, unless it has none. */
+/** Returns the slice with only the Pods on these nodes, or an empty list if it has no such Pod. */
 export function podsOn(nodes: ReadonlySet<string>, slice: ReadyPods): ReadyPods[] {
   const pods = slice.pods.split(",").filter((pod) => nodes.has(pod.split(" ")[1] ?? ""));
   return pods.length > 0 ? [{ ...slice, pods: pods.join() }] : [];

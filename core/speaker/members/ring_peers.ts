@@ -1,21 +1,23 @@
+/* Builds the list of speakers that the heartbeat ring, the fast failure detector, exchanges heartbeats with. */
 import type { NodeView } from "#core/ipam/mod.ts";
 import type { HeartbeatPeer } from "../data_plane.ts";
 import type { Members } from "./members.ts";
 
+/** The speaker's settings that say where it listens. */
 export interface RingSettings {
   readonly nodeName: string;
-  /** Address by which the other speakers reach this one. */
+  /** The address at which the other speakers reach this one. */
   readonly memberlistAddress: string;
-  /** Port of memberlist; heartbeats use the next one. */
+  /** The port of memberlist. Heartbeats use the next one. */
   readonly memberlistPort: number;
-  /** As in MetalLB: without a bind address, or without labels. */
+  /** As in MetalLB, memberlist is disabled without a bind address or without labels. */
   readonly isMemberlistDisabled?: boolean;
 }
 
-/** kubernetes.io "Well-Known Labels": watchers are chosen from different zones. */
+/** The well-known label of Kubernetes. A node's monitoring nodes are chosen from different zones. */
 const zoneLabel = "topology.kubernetes.io/zone";
 
-/** The members of the ring: every speaker with a Pod, and this node, whose zone counts too. */
+/** Returns the members of the ring: every known speaker, and this node, whose zone counts too. */
 export function ringPeers(
   options: RingSettings,
   members: Pick<Members, "list">,

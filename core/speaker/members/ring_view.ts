@@ -1,11 +1,13 @@
+/* Converts the state of the heartbeat ring and the list of speakers into the fields of the speaker's API. */
 import type { RingSummary, SpeakerMember } from "#core/cluster/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { KnownSpeaker } from "./members.ts";
 
 /**
- * The ring as shown to users. Its port counts as blocked if all speakers had time to send a heartbeat, others of ours
- * are alive, and most of them are not reached over the ring. If fewer are missing, the problem is on their side.
+ * Returns the ring as it is shown to users. Its port counts as blocked if all speakers have had time to send a heartbeat,
+ * other speakers of ours are alive, and most of them are not reached over the ring. If fewer are missing, the problem is on
+ * their side.
  */
 export function ringView(
   ring: RingState<WallMs>,
@@ -31,7 +33,10 @@ export function ringView(
   };
 }
 
-/** The members, with the ring's round trips if it has them: these are measured on the thread that answers. */
+/**
+ * Returns the members as they are shown to users. The ring's round trip times are preferred, because the thread that answers
+ * ARP measures them.
+ */
 export function membersView(
   members: readonly KnownSpeaker[],
   ring: RingState<WallMs> | undefined,

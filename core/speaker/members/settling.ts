@@ -1,6 +1,10 @@
 /*
- * A node that falls silent is mostly back within seconds, and after its return the speakers need a moment to agree. What
- * cannot be undone waits for that: a reset, the end of a UDP flow, a call from the wrong source address.
+ * The speaker's part that runs the hold-down: the time after a node has left or joined, or a path between nodes has changed,
+ * in which the speaker does not yet act on the change. It lasts for `--reset-delay`.
+ *
+ * An unreachable node is usually back within seconds, and after its return the speakers need a moment to agree. Whatever
+ * cannot be undone therefore waits for the end of the hold-down: a TCP reset, the end of a UDP flow, or an outgoing
+ * connection from another source address.
  */
 
 import { isEqual } from "#core/equal/mod.ts";
@@ -9,8 +13,8 @@ import { type Inputs, optionalPart, type ViewOf } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
 
 /**
- * Paths that keep changing make the cluster wait for this many reset delays at most. They count again after they have been
- * stable for as long. A node has no such ceiling: each of its short faults would cut its connections.
+ * Paths that keep changing prolong the hold-down for this many reset delays at most. They count again after they have been
+ * stable for as long. A node has no such ceiling, because each of its short faults would then break its connections.
  */
 const pathDelaysMax = 3;
 
@@ -28,7 +32,7 @@ export const holdDownPart = optionalPart({
 });
 
 class Settling {
-  /** `--reset-delay` after a node has last gone or come, or a path between two. */
+  /** The end of the hold-down. */
   #untilMs: SteadyMs = -Infinity;
   #isSettled = true;
   #isCutOff = false;
@@ -49,7 +53,7 @@ class Settling {
 
   decide({ nodeFacts, blockedPaths, deadNodes, isCutOff, members, now }: HoldDownView): void {
     const { delayMs } = this;
-    // Such a node cannot tell whether the others are gone, so it waits until it hears them again.
+    // An isolated node cannot tell whether the others are gone, so it waits until it hears them again.
     this.#isCutOff = isCutOff && members.list().length > 0;
     const living = nodeFacts.filter(({ hasSpeaker }) => hasSpeaker);
     const nodes = [living.map(({ name }) => name), deadNodes, this.#isCutOff];

@@ -1,13 +1,18 @@
 /*
- * A takeover after 0.6 s cuts the connections of a node that is back a second later, unless the other nodes delay their resets
- * and pass packets on. So `--takeover-delay=auto` waits as long as MetalLB does, except where both are known to work.
+ * The speaker's part that chooses the failover delay (`--takeover-delay`), which is the extra time before an unreachable
+ * speaker is declared failed.
  *
- * Each speaker judges its own node, and puts the verdict into its facts. The proof is that its probes return: they need the rules
- * of both nodes, the switch, and a proxy that leaves the packets to nftables. All speakers take over at once if some node keeps
- * connections and none cuts them. Only then does a cordon count as a drain, too.
+ * A failover after 0.6 s breaks the connections of a node that is back a second later, unless the other nodes delay their
+ * TCP resets and forward its packets. `--takeover-delay=auto` therefore waits as long as MetalLB does, except where both are
+ * known to work.
  *
- * A fault must not change that. So a verdict stands while there is no evidence, other evidence has to last, and the speakers
- * remember the verdict of a node that is dead or whose speaker restarts.
+ * Each speaker judges whether its own node keeps connections, and publishes that verdict to the others. The evidence is that
+ * its path probes return, because they need the rules of both nodes, the switch, and a proxy that leaves the packets to
+ * nftables. All speakers fail over without delay if some node keeps connections and none breaks them. Only then does a
+ * cordon count as a drain too.
+ *
+ * A fault must not change the delay. A verdict therefore stands while there is no evidence, contrary evidence has to last,
+ * and the speakers remember the verdict of a node that is dead or whose speaker restarts.
  */
 import type { SpeakerState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
@@ -17,12 +22,14 @@ import { log, type SpeakerAction } from "../events.ts";
 import { type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import { type SpeakerSettings, waitingDelayMs } from "../settings.ts";
 
-/** Longer than a takeover that waits, and than the next try after a failure of `nft`. */
+/**
+ * How long contrary evidence must last to change a verdict. It is longer than a delayed failover, and than a retry of `nft`.
+ */
 export const evidenceLastsMs = 10_000;
-/** Longer than a reboot. */
+/** How long an absent node's verdict is remembered. It is longer than a reboot. */
 export const rememberedMs = 600_000;
 
-/** A reason says why the node would cut connections. */
+/** A node keeps connections, or a reason says why it would break them. */
 type Verdict = "keeps" | Reason;
 
 const certainReasons = new Set<Reason["code"]>(["takeover.no-module", "takeover.feature-stopped"]);
@@ -65,7 +72,7 @@ class Takeover {
   #own: Verdict | undefined;
   /** When the evidence against the own verdict has lasted long enough. */
   #changesAt: SteadyMs = Infinity;
-  /** Of the other nodes. `untilMs` is Infinity while the node's speaker says so. */
+  /** The verdicts of the other nodes. `untilMs` is Infinity while the node's speaker is alive and publishes one. */
   readonly #others = new Map<string, { keeps: boolean; untilMs: SteadyMs }>();
   #state: NonNullable<SpeakerState["takeover"]>;
   #isAnyCutting: boolean;
@@ -161,7 +168,7 @@ function withdrawal(settings: SpeakerSettings): SpeakerAction[] {
   ];
 }
 
-/** The delay for the cluster's verdict. A speaker starts without one. */
+/** Returns the failover delay for the cluster's verdict, and the reason for it. A speaker starts without a verdict. */
 export function takeoverOf(
   { takeoverDelayMs: delayMs, netAdmin }: Pick<SpeakerSettings, "takeoverDelayMs" | "netAdmin">,
   verdict: Verdict | undefined,
@@ -172,7 +179,7 @@ export function takeoverOf(
   return { delayMs: waitingDelayMs, why: verdict ?? reason(netAdmin ? "takeover.untried" : "takeover.off") };
 }
 
-/** What this node shows at the moment; undefined if it cannot tell. */
+/** Returns the verdict that the present evidence supports, or undefined if this node cannot tell. */
 function evidenceIn(view: TakeoverView): Verdict | undefined {
   const { netAdmin, nodeFacts, pathProof, settings } = view;
   const node = settings.nodeName;
@@ -186,7 +193,7 @@ function evidenceIn(view: TakeoverView): Verdict | undefined {
   const unable = nodeFacts.find(({ hasSpeaker, facts }) => hasSpeaker && !facts?.hasNetAdmin);
   if (unable) return reason("takeover.other-speaker", { node: unable.name });
   if (pathProof === "blocked") return reason("takeover.blocked", { node });
-  // Over BGP each node may have a subnet of its own. Then no packet is passed on, and no address is taken over.
+  // Over BGP each node may have a subnet of its own. Then no packet is forwarded, and no address is taken over.
   const isRouted = pathProof === "no-path" && view.config.l2Advertisements.length === 0;
   return pathProof === "proved" || isRouted ? "keeps" : undefined;
 }
