@@ -2,16 +2,22 @@ import { withoutCommonEnds } from "#core/cluster/mod.ts";
 import type { OwnedAddress } from "#core/speaker/mod.ts";
 import type { Command } from "./protocol.ts";
 
-/** Addresses per message: the worker takes some milliseconds to read a thousand, and answers nothing meanwhile. */
+/**
+ * The limit of addresses in one message. The worker takes some milliseconds to read a thousand, and answers nothing
+ * meanwhile.
+ */
 const pieceMax = 16;
 
-/** Keeps the last set that was sent, and splits the difference to a new one into messages. */
+/**
+ * Tells the worker thread which addresses to answer ARP and NDP for. It keeps the last set that was sent, and splits the
+ * difference to a new set into small messages.
+ */
 export class AnswerPieces {
   #sent: readonly OwnedAddress[] = [];
 
   /**
-   * Returns at least one message, even without a difference: it makes the worker drop addresses that it took over by
-   * itself.
+   * Returns the messages for a new set. There is at least one even without a difference, because it makes the worker drop
+   * addresses that it took over by itself. `losses` is the number of speakers' failures that the main thread knows of.
    */
   take(addresses: readonly OwnedAddress[], losses: number): Extract<Command, { do: "answer" }>[] {
     const { before, after } = withoutCommonEnds(this.#sent, addresses, isSame);
@@ -31,7 +37,7 @@ export class AnswerPieces {
   }
 }
 
-/** `isProbed` counts for new addresses only. */
+/** `isProbed` is not compared, because it matters only for new addresses. */
 function isSame(before: OwnedAddress | undefined, after: OwnedAddress): boolean {
   if (before === after) return true;
   return (

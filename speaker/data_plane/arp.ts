@@ -16,11 +16,14 @@ import {
 import { arpFilter, widenedArpFilter } from "#io/mod.ts";
 import { askerMac, type PortProtocol } from "./port_protocol.ts";
 
-/** Each is overwritten by the next call. */
+/** These frames are reused, so each is overwritten by the next call. */
 const question = arpProbe(askerMac, 0);
 const probe = arpProbe(askerMac, 0);
 
-/** IPv4: requests are broadcast, so there is no group to join. */
+/**
+ * How the worker answers and announces IPv4 addresses by ARP. Requests are broadcast, so there is no multicast group to
+ * join.
+ */
 export const arp: PortProtocol = {
   family: "ipv4",
   etherType: etherTypeArp,

@@ -8,7 +8,10 @@ import type { Command, WorkerData, WorkerOptions, WorkerReport } from "./protoco
 /** The worker ends within milliseconds of its grace period; after this it is terminated. */
 const stopLimitMs = 1_000;
 
-/** The main thread's side of the data-plane worker. */
+/**
+ * The main thread's handle on the data plane: the worker thread that answers ARP and NDP, sends heartbeats and runs BFD. It
+ * starts and stops the worker, sends it commands, and passes its reports on.
+ */
 export class DataPlane {
   readonly #worker: Worker;
   readonly #port: MessagePort;
@@ -50,13 +53,13 @@ export class DataPlane {
     });
   }
 
-  /** Subscribes to all reports, in order; returns the function that unsubscribes. */
+  /** Subscribes to all reports, in order. Returns the function that unsubscribes. */
   onEvent(listener: (report: WorkerReport) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  /** Resolves when the worker has answered; never if it hangs. */
+  /** Resolves when the worker has answered, and never if it hangs. */
   ping(): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     const unsubscribe = this.onEvent(({ type }) => type === "ready" && resolve());
@@ -64,7 +67,7 @@ export class DataPlane {
     return promise.then(unsubscribe);
   }
 
-  /** After {@link stop} only BFD sessions are still set: the worker waits for the last one to end. */
+  /** Sends a command. After {@link stop}, only BFD sessions are still set, because the worker waits for the last one to end. */
   send(action: DataPlaneAction): void {
     if (this.#isStopping && action.do !== "set-bfd-sessions") return;
     this.#post(action.do === "answer" ? this.#answerPieces.take(action.addresses, action.losses) : [action]);

@@ -1,10 +1,13 @@
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Timed } from "./loop.ts";
 
-/** How often to check whether all addresses were taken over; each claim also wakes the loop. */
+/** How often to check whether other nodes have taken over all addresses. Each of their announcements also wakes the loop. */
 const lookIntervalMs = 20;
 
-/** The time between the goodbye and the end: until no address is answered, or the grace period is over. */
+/**
+ * The last phase of the worker's shutdown. After the speaker has told the others that it leaves, it goes on answering ARP
+ * and NDP until `isDone`, or until the grace period is over. Then this class calls `end`.
+ */
 export class Ending implements Timed {
   #endsAt: SteadyMs = Infinity;
   #lookAt: SteadyMs = Infinity;

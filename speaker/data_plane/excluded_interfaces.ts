@@ -1,3 +1,4 @@
+/* Parses MetalLB's file `excludel2.yaml`, which lists the interfaces on which no address is announced. */
 import { nearestName } from "#core/schema/mod.ts";
 import { decodeText, readYaml } from "#k8s/yaml/mod.ts";
 
@@ -5,7 +6,8 @@ const key = "announcedInterfacesToExclude";
 const allowed = `allowed is "${key}:" with a list of regular expressions, such as "^docker.*"`;
 
 /**
- * Converts the expressions to JavaScript's syntax. Throws an Error that names the file, the entry and what is allowed.
+ * Returns the file's regular expressions in JavaScript's syntax. Throws an Error that names the file, the entry and what is
+ * allowed.
  */
 export function parseExcludedInterfaces(file: string | Uint8Array, path: string): string[] {
   return listOf(file, path).map((pattern, index) => {
@@ -53,7 +55,7 @@ function problemOf(pattern: string): string | undefined {
   const unknown = /\\[pPQEC]|\[:(?!(?:alpha|digit|alnum|lower|upper|space|word|xdigit):\])/.exec(pattern);
   if (unknown) return `"${unknown[0]}" is not understood here`;
   try {
-    // Alone, because "a)(b" would compile inside the group that joins it with the others.
+    // Each pattern is compiled alone, because "a)(b" would compile inside the group that joins it with the others.
     new RegExp(translate(pattern));
     return undefined;
   } catch (error) {

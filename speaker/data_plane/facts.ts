@@ -5,8 +5,9 @@ import type { SteadyMs } from "#core/time/mod.ts";
 import type { UsableLink } from "./port_protocol.ts";
 
 /**
- * This node's description of itself for all other speakers. Each change is sent at once, so that a node whose cable is
- * pulled loses its addresses even if the ring still reaches it over another interface.
+ * This node's facts: the description of itself that it publishes to all other speakers, such as its interfaces and its
+ * state. Each change is sent at once, so that a node whose cable is pulled loses its addresses even if the heartbeat ring
+ * still reaches it over another interface.
  */
 export class Facts {
   #facts: SpeakerFacts;
@@ -40,7 +41,10 @@ export class Facts {
     this.set({ interfaces: useful, macs, linkAddresses: this.#facts.hasNetAdmin && linkAddresses }, now);
   }
 
-  /** How often the ring recently lost this node. A new loss restarts the time for which it has been stable. */
+  /**
+   * Sets how often others have recently declared this node dead. A new failure restarts the time for which it has been
+   * stable.
+   */
   setFlaps(flaps: number, epochSeconds: number, now: SteadyMs): void {
     const stableSince = flaps > this.#facts.flaps ? epochSeconds : this.#facts.stableSince;
     this.set({ flaps, stableSince }, now);

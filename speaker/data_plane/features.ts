@@ -1,3 +1,8 @@
+/*
+ * Isolates the optional features of the data-plane worker, such as the delivery check. An exception in one of them stops
+ * only that feature, which is started again later, while ARP, NDP, BFD and the heartbeats go on. optional_features.ts lists
+ * the features.
+ */
 import { momentOf, type TimeSource } from "#clock/mod.ts";
 import type { DeliveryMessage } from "#core/delivery/mod.ts";
 import type { Link } from "#core/l2/mod.ts";
@@ -15,12 +20,12 @@ export interface WorkerFeature extends Timed {
   setLinks?(usable: readonly UsableLink[], all: readonly Link[]): void;
   /** Handles a message from another speaker. */
   receive?(node: string, message: DeliveryMessage, now: SteadyMs): void;
-  /** Follows what the ring reports about the other speakers. */
+  /** Follows what the heartbeat ring reports about the other speakers. */
   observe?(event: DataPlaneEvent, now: SteadyMs): void;
   close?(): void;
 }
 
-/** What one run of a feature gets for the calls that cross its border. The wrappers do nothing after the run has ended. */
+/** Wrappers for the calls between one instance of a feature and other code. They do nothing once that instance has stopped. */
 export interface WorkerScope {
   /** Wraps a callback that the feature gives to other code. An exception in it stops the feature. */
   guard<Args extends unknown[]>(callback: (...args: Args) => void): (...args: Args) => void;
@@ -30,6 +35,7 @@ export interface WorkerScope {
   ): (...args: Args) => Result | undefined;
 }
 
+/** How a feature is created, and what happens when it stops or starts again. */
 export interface WorkerFeatureDefinition<Feature extends WorkerFeature> {
   readonly name: string;
   create(scope: WorkerScope): Feature;
@@ -83,7 +89,7 @@ export class WorkerFeatures {
     return supervised;
   }
 
-  /** The deadlines of each feature, followed by those of the restarts. */
+  /** Returns the timers of all features, followed by the timer for their restarts. */
   timed(): Timed[] {
     const restarts: Timed = {
       nextDeadline: () => {
@@ -177,7 +183,7 @@ export class WorkerFeatures {
   }
 }
 
-/** The loop asks in every turn, so the two questions allocate nothing. */
+/** The loop reads the deadline and the slack in every turn, so neither allocates anything. */
 function timedOf(supervised: Supervised<WorkerFeature>): Timed {
   const deadlineOf = (feature: WorkerFeature): SteadyMs => feature.nextDeadline();
   const slackOf = (feature: WorkerFeature): number | undefined => feature.slackMs;

@@ -3,7 +3,7 @@ import { udpSampleRate } from "#io/mod.ts";
 import type { Timed } from "./loop.ts";
 import type { Problems } from "./problems.ts";
 
-/** This many rejected datagrams within the window are a flood: far more than misconfigured peers send. */
+/** This many rejected datagrams within the window are a flood. Misconfigured peers send far fewer. */
 const floodDatagrams = 512;
 const windowMs = 250;
 /** How often to check whether a flood is over. */
@@ -30,6 +30,7 @@ export class FloodGuard implements Timed {
     return this.#reviewAt !== Infinity;
   }
 
+  /** Counts a datagram that the socket's owner has rejected. */
   rejected(now: SteadyMs): void {
     if (!this.#isFlooded && now - this.#countedSince > windowMs) this.#restartCount(now);
     if (++this.#rejected >= floodDatagrams && !this.#isFlooded) this.#set(true, now);

@@ -17,10 +17,14 @@ import { type Ports, protocols } from "./ports.ts";
 import type { Problems } from "./problems.ts";
 
 const frameBytesMax = 2_048;
-/** Frames that are read at once after a pause. It ends the reading during a flood. */
+/** The limit of frames that are read at once after a pause. It ends the reading during a flood. */
 const waitingMax = 4_096;
 
-/** Reads and writes frames: requests and answers, announcements, probes. */
+/**
+ * Receives and sends the worker's ARP and NDP frames: it answers requests for this node's addresses, and sends gratuitous
+ * announcements and ARP probes. A port is one protocol's socket on one interface, and a rival is another host that uses an
+ * address.
+ */
 export class Frames {
   readonly #defences = new RateLimit({ capacity: 1, refillMs: defendIntervalMs, keysMax: 1_024 });
   readonly #block = new MemoryBlock(2 * frameBytesMax);
@@ -33,11 +37,11 @@ export class Frames {
     private readonly reports: Layer2Reports,
     private readonly problems: Problems,
     private readonly ports: Ports,
-    /** Another host uses an address, or probes for it. */
+    /** Called when another host uses one of the addresses, or probes for it. */
     private readonly conflict: (rival: Rival, port: Port, now: SteadyMs) => void,
   ) {}
 
-  /** Runs for every request and allocates nothing. */
+  /** Reads and handles the waiting frames. It runs for every request, and allocates nothing. */
   serve(port: Port, framesMax: number, isProbing: boolean, now: SteadyMs): void {
     for (let count = 0; count < framesMax; count++) {
       const length = this.#receive(port, now);
@@ -46,7 +50,10 @@ export class Frames {
     }
   }
 
-  /** Serves the frames that arrived during a pause. Before any is answered, `claimed` gets the claims among them. */
+  /**
+   * Serves the frames that arrived while this thread was paused. Before any is answered, `claimed` gets each other host that
+   * has used one of the addresses.
+   */
   catchUp(port: Port, claimed: (rival: Rival) => void, now: SteadyMs): void {
     const { protocol } = port;
     const frame = this.#received.bytes;
@@ -83,14 +90,19 @@ export class Frames {
     return this.reports.announced(entry, port);
   }
 
-  /** Announces the address again, at most every ten seconds, and keeps it (RFC 5227 §2.4, option c). True if it did. */
+  /**
+   * Defends the address by announcing it again, at most every ten seconds (RFC 5227 §2.4, option c). Returns true if it did.
+   */
   defend(port: Port, entry: Owned, now: SteadyMs): boolean {
     const isDue = this.#defences.admit(now, `${entry.address} ${port.name}`);
     if (isDue) this.announce(port, entry, now);
     return isDue;
   }
 
-  /** Neighbours may have this node's MAC for an address that it leaves to a rival. */
+  /**
+   * Announces the other host's MAC for an address that this node leaves to it, because neighbours may have cached this
+   * node's.
+   */
   announceRival(port: Port, { entry, mac }: Rival, now: SteadyMs): void {
     const ofRival: Owned = { ...entry, macs: new Map([[port.name, macToBytes(mac)]]) };
     for (const write of port.protocol.announcement) {
@@ -110,7 +122,7 @@ export class Frames {
     return this.#sendWritten(port, frame.length, what, now);
   }
 
-  /** The frame's length; 0 if there is none, and less if the port is broken. */
+  /** Returns the frame's length, 0 if there is no frame, and a negative number if the socket is broken. */
   #receive(port: Port, now: SteadyMs): number {
     const length = port.socket.receive(this.#received);
     if (length < 0) {

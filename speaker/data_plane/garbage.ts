@@ -5,8 +5,9 @@ const intervalMs = 20_000;
 /** A full collection is due when the heap has grown by this much since the last one. */
 const growthMaxBytes = 2 * 1024 * 1024;
 
+/** The thread's heap, which tests replace. */
 export interface Heap {
-  /** As of the last collection. */
+  /** Returns the size of the heap after the last collection. */
   bytes(): number;
   collect(isFull: boolean): void;
 }
@@ -17,9 +18,9 @@ const ownHeap: Heap = {
 };
 
 /**
- * Starts garbage collections. Bun does that from its event loop, to which this thread never returns; without them it
- * keeps megabytes of garbage at rest. Most run beside the loop, and free only young objects. A full one stops the loop, for
- * about 10 ms with 3,000 addresses.
+ * Starts the worker thread's garbage collections. Bun does that from its event loop, to which this thread never returns, so
+ * it would keep megabytes of garbage. Most collections run beside the loop, and free only young objects. A full one stops
+ * the loop for about 10 ms with 3,000 addresses, so it runs only if `mayStop`.
  */
 export class GarbageTimer implements Timed {
   readonly slackMs = checkSlackMs;

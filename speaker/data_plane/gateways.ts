@@ -6,10 +6,13 @@ import type { Frames } from "./frames.ts";
 import type { Port } from "./port.ts";
 import type { Ports } from "./ports.ts";
 
-/** A node may have thousands of routes. */
+/** How often the routing table is read at most, because a node may have thousands of routes. */
 const readEveryMs = 5_000;
 
-/** Tells the default gateways the MAC of an address that has moved. */
+/**
+ * Tells the default gateways the MAC of an address that has moved, by an ARP or NDP request for the gateway that has this
+ * address as its sender. A router that ignores gratuitous announcements still learns from such a request.
+ */
 export class Gateways {
   readonly schedule = new GatewaySchedule<Owned>();
   #routes: readonly DefaultRoute[] = [];
@@ -18,7 +21,7 @@ export class Gateways {
   constructor(
     private readonly ports: Ports,
     private readonly frames: Frames,
-    /** Undefined: there is nothing to tell any more. */
+    /** Returns the MAC to tell, or undefined if there is nothing to tell any more. */
     private readonly macOf: (entry: Owned, port: Port) => Mac | undefined,
   ) {}
 

@@ -12,7 +12,7 @@ import { ipv4Setting, LinkMonitor, linkRoutes } from "#io/mod.ts";
 import { checkSlackMs, type Source, type Timed } from "./loop.ts";
 import type { UsableLink } from "./port_protocol.ts";
 
-/** Events report every change; the rescan repairs the effects of a lost event. */
+/** Netlink events report every change. The periodic rescan repairs the effects of a lost event. */
 const defaultRescanMs = 10_000;
 /** The pause after a failed listing. It doubles up to the interval of the rescan. */
 const firstRetryMs = 50;
@@ -33,7 +33,7 @@ export class InterfaceWatch implements Source, Timed {
   #hasLostEvents = false;
   #reported = "";
   #reportedAnswers = "[]";
-  /** No event reports them, so they are read at each rescan. */
+  /** The routes of each interface. No event reports them, so they are read at each rescan. */
   #routes: ReturnType<typeof linkRoutes> = new Map();
 
   constructor(
@@ -64,7 +64,8 @@ export class InterfaceWatch implements Source, Timed {
     let isChanged = false;
     for (const event of events) {
       isChanged = this.#table.apply(event) || isChanged;
-      // Reported even if the interface is already back: a socket on a deleted interface receives nothing.
+      // The deletion is reported even if the interface is already back, because a socket on a deleted interface receives
+      // nothing.
       if (event.type === "link-gone") this.#reportChange();
     }
     // The routes of an address go with it.
@@ -76,7 +77,7 @@ export class InterfaceWatch implements Source, Timed {
     return this.#nextRescanAt;
   }
 
-  /** Keeps its socket: while connections use up the descriptors of the process, it would get no other. */
+  /** Lists all interfaces again. The netlink socket is reused, because the process may have run out of file descriptors. */
   tick(now: SteadyMs): void {
     const { events, failure } = this.#monitor.list();
     if (failure === undefined) this.#rebuild(events, now);
@@ -104,7 +105,10 @@ export class InterfaceWatch implements Source, Timed {
     this.#reportKernelAnswers();
   }
 
-  /** Only at a rescan: no event reports `arp_ignore`, and kube-proxy adds thousands of addresses one by one. */
+  /**
+   * Reports the addresses on unusable interfaces for which the kernel itself answers ARP. This is done only at a rescan,
+   * because no event reports `arp_ignore`, and kube-proxy adds thousands of addresses one by one.
+   */
   #reportKernelAnswers(): void {
     const links = this.#table
       .links()
@@ -146,7 +150,7 @@ export class InterfaceWatch implements Source, Timed {
     return { ...link, connected, addresses, linkLocal };
   }
 
-  /** Undefined for excluded interfaces: those of Pods come and go all the time. */
+  /** Returns undefined for excluded interfaces, because those of Pods come and go all the time. */
   #state(link: Link): InterfaceState | undefined {
     const unusable = unusableReason(link, this.#excluded);
     if (unusable === "excluded") return undefined;

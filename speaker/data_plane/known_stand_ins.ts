@@ -2,8 +2,11 @@ import { decodeSpeakerFacts } from "#core/cluster/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 
 /**
- * Knows which nodes have a stand-in, from the facts of the live speakers. This is essential even where stand-ins are stopped:
- * a backup must not take addresses that the election leaves on their node.
+ * Knows which nodes have a stand-in, which is another speaker that answers ARP and NDP for a node while its own speaker
+ * restarts. Each live speaker publishes in its facts which node it stands in for.
+ *
+ * This class is essential even where the stand-in feature is stopped, because a backup node must not take over addresses
+ * that the election leaves on their node.
  */
 export class KnownStandIns {
   /** The node that each live speaker stands in for. */

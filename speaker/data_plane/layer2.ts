@@ -1,3 +1,11 @@
+/*
+ * The layer 2 logic of the data-plane worker. The main thread runs the election, and tells this file which addresses to
+ * answer for. The worker takes over a failed node's addresses by itself if this node is their backup, so that a failover
+ * does not wait for the main thread.
+ *
+ * An entry is one such address. A port is the ARP or NDP socket of one interface. A rival is another host that uses an
+ * address.
+ */
 import type { TimeSource } from "#clock/mod.ts";
 import {
   announcedMac,
@@ -26,35 +34,36 @@ import { Ports } from "./ports.ts";
 import type { Problems } from "./problems.ts";
 import type { AnswerPiece } from "./protocol.ts";
 
-/** Frames read, and addresses announced and probed, per interface and turn. */
+/** How many frames are read, and how many addresses are announced and probed, on each interface in one turn of the loop. */
 const turnBudget = 64;
 
 /**
- * After this many conflicts in a row, a node that just started or was cut off gets a second to receive the other
- * speakers' facts.
+ * A node that has just started or was isolated reports a conflict only after this many in a row. That gives it a second to
+ * learn the other speakers' MACs.
  */
 const unknownConflictsMax = 3;
 
-/** After a pause, the main thread catches up with addresses that other nodes have taken meanwhile. */
+/** After this thread was paused, the main thread gets this long to learn of addresses that other nodes have taken meanwhile. */
 const catchUpMs = 1_000;
 
+/** What {@link Layer2} needs from the worker. */
 export interface Layer2Options {
   clock: TimeSource;
   report: (report: DataPlaneEvent) => void;
   problems: Problems;
   timing: GratuitousTiming;
   messenger: Messenger;
-  /** Others may count this node as failed and announce its addresses. */
+  /** Returns whether other nodes may count this one as failed, and announce its addresses. */
   mayCountAsFailed(now: SteadyMs): boolean;
-  /** The set of sockets changed. */
+  /** Called when the set of sockets has changed. */
   portsChanged: () => void;
-  /** In [0, 1). */
+  /** Returns a number in [0, 1). */
   random: () => number;
 }
 
 /**
- * Answers and announces the addresses of this node on the usable interfaces, and detects other hosts that use them. New
- * addresses are probed first; others are taken over from a node, or handed over to one.
+ * Answers and announces the addresses of this node on the usable interfaces, and detects other hosts that use them. A new
+ * address is probed for first. Others are taken over from a node, or handed over to one.
  */
 export class Layer2 implements Timed {
   readonly #reports: Layer2Reports;
@@ -65,7 +74,7 @@ export class Layer2 implements Timed {
   readonly handover: Handover;
   readonly ports: Ports;
   readonly #gateways: Gateways;
-  /** An address that is left to a rival is held in {@link #probing}. */
+  /** Gives addresses up to a rival while this node is isolated. Such an address is held in {@link #probing}. */
   readonly #givingWay = new GivingWay<Owned>({
     ask: (entry, now) => {
       for (const port of this.ports.all) if (port.carries(entry)) this.#frames.ask(port, entry, now);
@@ -74,10 +83,14 @@ export class Layer2 implements Timed {
     announce: (entry, now) => this.#takeOver(entry, now),
   });
   readonly #backup = new Map<string, BackupAddress>();
-  /** Taken over before the main thread decided so, with the number of the loss. */
+  /**
+   * The addresses that were taken over before the main thread decided so, each with the value of {@link #losses} at that
+   * time.
+   */
   readonly #taken = new Map<Owned, number>();
-  /** Being probed for, and never announced by any node. */
+  /** The addresses that are being probed for, and that no node has ever announced. */
   readonly #unused = new Set<Owned>();
+  /** The number of times that another speaker has failed or left. */
   #losses = 0;
   #doubtUntil: SteadyMs = -Infinity;
   #isLeaving = false;
@@ -129,7 +142,7 @@ export class Layer2 implements Timed {
     }
   }
 
-  /** Adds or updates backup addresses, and removes others. */
+  /** Changes the set of addresses that this node takes over when their announcing node fails. */
   backUp(wanted: readonly BackupAddress[], unwanted: readonly string[]): void {
     for (const address of unwanted) this.#backup.delete(address);
     for (const each of wanted) this.#backup.set(each.address, each);
@@ -146,7 +159,10 @@ export class Layer2 implements Timed {
     this.#probing.retry(now);
   }
 
-  /** A speaker failed or left: takes over the addresses for which this node is the backup, unless they stay on its node. */
+  /**
+   * Handles a speaker that has failed or left. This node takes over the addresses for which it is the backup, unless a
+   * stand-in answers for that node while its speaker restarts.
+   */
   lost(node: string, why: "dead" | "left", now: SteadyMs, { hasStandIn = false } = {}): void {
     this.#losses++;
     if (this.#isLeaving) return;
@@ -247,7 +263,7 @@ export class Layer2 implements Timed {
     return now < this.#doubtUntil || this.options.mayCountAsFailed(now);
   }
 
-  /** Looks for a request after each address: that costs a fraction of sending its frames. */
+  /** Looks for a request after each address, which costs a fraction of sending the address's frames. */
   #announceDue(port: Port, now: SteadyMs): void {
     for (const entry of port.schedule.takeDue(now, turnBudget)) {
       const singleFrames = port.schedule.singleFramesOf(entry);
@@ -319,7 +335,7 @@ export class Layer2 implements Timed {
   }
 
   #offered(entry: Owned, from: string, now: SteadyMs): void {
-    // A node that was silent learns only so, and without the API server, which node has had its address.
+    // Without the API server, this is the only way for a node that was unreachable to learn which node has had its address.
     this.options.report({ type: "announced-by", node: from, addresses: [entry.address] });
     // The host that answered the probe is the node that hands the address over.
     if (this.#probing.has(entry)) this.#takeOver(entry, now);
@@ -383,7 +399,7 @@ export class Layer2 implements Timed {
     this.#gateways.schedule.start(entry);
   }
 
-  /** A stand-in moves nothing. After a pause, another node may have the address until the probes say otherwise. */
+  /** A stand-in changes no MAC. After a pause, another node may have the address until the probes say otherwise. */
   #macForGateway(entry: Owned, port: Port): Mac | undefined {
     if (!entry.isAnswered) return this.#givingWay.rivalOf(entry);
     return this.#isDisputed(entry) && !entry.macs && !this.#probing.has(entry) ? port.macText : undefined;
@@ -432,7 +448,7 @@ export class Layer2 implements Timed {
     return true;
   }
 
-  /** Whether another host may be using the address. */
+  /** Returns whether this node alone should answer for the address, so that another host's use of it is a conflict. */
   #isDisputed(entry: Owned): boolean {
     return this.owned.findBytes(entry.bytes) === entry && entry.isAnswered && !this.handover.isShared(entry);
   }
@@ -447,7 +463,7 @@ export class Layer2 implements Timed {
   }
 }
 
-/** This node stands in for another, and the frame is of that node's old or new speaker. */
+/** Returns true if this node is a stand-in for another, and the frame comes from that node's old or new speaker. */
 function isAbsentNode({ entry, mac }: Rival, port: Port): boolean {
   return entry.macs !== undefined && mac === macFromBytes(announcedMac(entry, port));
 }

@@ -5,7 +5,7 @@ import { RateLimit } from "#core/rate/mod.ts";
 import type { AddressCounters, DataPlaneEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 
-/** For each address. */
+/** The minimum time between two reports of an address's counters. */
 const countersIntervalMs = 500;
 /** Nobody waits for the count of gratuitous frames, so with thousands of addresses one report covers a whole burst. */
 const gratuitousIntervalPerAddressMs = 4;
@@ -14,7 +14,10 @@ const gratuitousIntervalMaxMs = 10_000;
 const countersAtOnce = 32;
 const pieceIntervalMs = 2;
 
-/** Hosts reported for one address in an interval: a single host can send from any number of MACs. */
+/**
+ * The limit of conflicting hosts that are reported for one address in an interval. One host can send from any number of
+ * MACs.
+ */
 const rivalsMax = 8;
 const rivalsLimit = { capacity: rivalsMax, refillMs: conflictIntervalMs / rivalsMax };
 
@@ -24,7 +27,10 @@ interface Place {
   readonly mac: Mac;
 }
 
-/** Reports on the owned addresses to the main thread: each event once, counters at most twice a second. */
+/**
+ * Reports to the main thread what happens to the addresses that this node answers ARP and NDP for: announcements, conflicts
+ * and counters. Each event is reported once, and counters at most twice a second.
+ */
 export class Layer2Reports {
   readonly #conflicts = new RateLimit({ capacity: 1, refillMs: conflictIntervalMs, keysMax: 1_024 });
   readonly #rivals = new WeakMap<Owned, RateLimit>();
@@ -41,13 +47,16 @@ export class Layer2Reports {
     private readonly report: (report: DataPlaneEvent) => void,
   ) {}
 
-  /** A counter of the address changed. */
+  /** Notes that a counter of the address has changed. */
   counted(entry: Owned, frames: "requests" | "gratuitous" = "requests"): void {
     this.#counted.add(entry);
     this.#hasRequests ||= frames === "requests";
   }
 
-  /** Reports each interface and MAC once, with all interfaces so far. Returns true for the first one. */
+  /**
+   * Reports the first announcement on each interface and MAC, with all interfaces so far. Returns true for the very first
+   * one.
+   */
   announced(entry: Owned, port: { index: number; name: string; macText: Mac }): boolean {
     const before = this.#announcedOn.get(entry) ?? [];
     for (const { index, mac } of before) if (index === port.index && mac === port.macText) return false;
@@ -69,7 +78,7 @@ export class Layer2Reports {
     return (this.#announcedOn.get(entry)?.length ?? 0) > 0;
   }
 
-  /** Another host uses the address. */
+  /** Reports that another host uses the address. */
   conflict(
     entry: Owned,
     mac: Mac,
@@ -91,7 +100,7 @@ export class Layer2Reports {
     });
   }
 
-  /** The address is not answered for now. */
+  /** Reports that the address is not answered for now. */
   silenced(entry: Owned): void {
     if (!this.#announcedOn.delete(entry)) return;
     this.report({ type: "announced", address: entry.address, interfaces: [], at: this.clock.now() });

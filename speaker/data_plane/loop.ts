@@ -1,3 +1,4 @@
+/* The event loop of the data-plane worker thread, and the two interfaces by which the worker's components join it. */
 import type { TimeSource } from "#clock/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { PollSet } from "#io/mod.ts";
@@ -8,21 +9,21 @@ export interface Source {
   serve(now: SteadyMs): void;
 }
 
-/** The slack of periodic checks: the longest interval of the heartbeats. */
+/** How long a periodic check may wait for a turn that happens anyway. It is the longest interval of the heartbeats. */
 export const checkSlackMs = 300;
 
-/** State with deadlines. */
+/** A component with deadlines. The loop calls `tick` when the next one is reached. */
 export interface Timed {
-  /** Infinity for none. */
+  /** Returns Infinity if there is none. */
   nextDeadline(): SteadyMs;
   tick(now: SteadyMs): void;
-  /** How long a deadline may wait for a turn that happens anyway, which saves a wake-up. Default 0. */
+  /** How long a deadline may wait for a turn that happens anyway, which saves a wake-up. The default is 0. */
   readonly slackMs?: number;
 }
 
 /**
- * One thread, blocked in poll(2) until a descriptor is readable or the nearest deadline is reached. Each turn reads
- * first and then handles deadlines, so that a speaker whose heartbeat waits in a socket is not considered silent.
+ * Blocks the thread in poll(2) until a descriptor is readable or the nearest deadline is reached. Each turn reads first and
+ * then handles deadlines, so that a speaker whose heartbeat waits in a socket is not considered unreachable.
  */
 export class Loop {
   readonly #poll = new PollSet();
@@ -30,7 +31,7 @@ export class Loop {
   #listSources: () => readonly Source[] = () => [];
   #isStale = true;
   isRunning = true;
-  /** Known after a turn in which nothing expired. */
+  /** The next wake-up. It is known after a turn in which no deadline was reached. */
   #wakeAt: SteadyMs | undefined;
 
   /** `woken` is called at the start of each turn, before anything is read. */

@@ -1,5 +1,6 @@
 /**
- * The data plane: the parts of a speaker that must be on time, in a worker thread.
+ * The data plane is the speaker's worker thread. It does what must be on time: ARP and NDP, the heartbeats, BFD, and the
+ * packets of the delivery check. It carries no traffic of Services. Start with `worker.ts`.
  *
  * ```ts
  * const dataPlane = new DataPlane(options);

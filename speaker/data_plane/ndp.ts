@@ -19,7 +19,10 @@ import { askerMac, type PortProtocol } from "./port_protocol.ts";
 /** One nonce for all probes of this process is enough to recognize them (RFC 7527 §4.1). */
 const ownNonce = crypto.getRandomValues(new Uint8Array(nonceBytes));
 
-/** IPv6: solicitations go to the solicited-node group, announcements come from the link-local address. */
+/**
+ * How the worker answers and announces IPv6 addresses by NDP. Solicitations go to the solicited-node multicast group, and
+ * announcements come from the link-local address.
+ */
 export const ndp: PortProtocol = {
   family: "ipv6",
   etherType: etherTypeIpv6,

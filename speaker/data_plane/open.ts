@@ -8,7 +8,10 @@ import { heartbeatKey } from "./heartbeat_key.ts";
 
 const refreshMinMs = 1_000;
 
-/** Starts the data plane; undefined if announcements are only recorded. Rejects invalid settings. */
+/**
+ * Starts the data plane, the worker thread that answers ARP and NDP and sends heartbeats, from the speaker's options.
+ * Returns undefined if announcements are only recorded, and rejects invalid settings.
+ */
 export async function openDataPlane(
   options: SpeakerOptions,
   log: Logger,
@@ -37,7 +40,7 @@ export async function openDataPlane(
   });
 }
 
-/** A Go duration; 0 means never. Throws an Error that names the allowed values. */
+/** Parses `--gratuitous-refresh`, which is a Go duration, or 0 for never. Throws an Error that names the allowed values. */
 export function gratuitousRefreshMs(text: string): number {
   const ms = parseDuration(text);
   if (ms === 0) return Infinity;

@@ -1,4 +1,7 @@
-/** The worker's optional features: how each is connected to the essential code, and what happens while it is stopped. */
+/*
+ * The optional features of the data-plane worker: how each is connected to the essential code, and what happens while it is
+ * stopped. An exception in an optional feature stops only that feature (features.ts).
+ */
 
 import type { TimeSource } from "#clock/mod.ts";
 import type { Messenger } from "#core/l2/mod.ts";
@@ -18,6 +21,7 @@ import type { WorkerOptions } from "./protocol.ts";
 import type { RingDriver } from "./ring/ring_driver.ts";
 import { SelfCheck } from "./self_check.ts";
 
+/** The essential components of the worker, which the optional features use. */
 export interface Essentials {
   readonly options: WorkerOptions;
   readonly clock: TimeSource;
@@ -38,6 +42,7 @@ export interface CommandedFeatures {
   readonly standIns: Supervised<StandInDriver>;
 }
 
+/** Starts all optional features under the supervisor. */
 export function addOptionalFeatures(features: WorkerFeatures, essentials: Essentials): CommandedFeatures {
   features.add(selfCheck(essentials));
   const standIns = features.add(standingIn(essentials, () => delivery));
@@ -86,8 +91,8 @@ function selfCheck({
 }
 
 /**
- * While the check is stopped, the other nodes ask somebody else. A request that they send all the same gets no result. That proves
- * nothing to them, because only SYNs that were reported as sent count against a node.
+ * While the delivery check is stopped, the other nodes ask somebody else to send their SYNs. A request that they send all
+ * the same gets no result. That does no harm, because only SYNs that were reported as sent count against a node.
  */
 function deliveryCheck(essentials: Essentials): WorkerFeatureDefinition<DeliveryDriver> {
   const { clock, ring, facts, problems, report, socketsChanged } = essentials;
@@ -107,7 +112,10 @@ function deliveryCheck(essentials: Essentials): WorkerFeatureDefinition<Delivery
   };
 }
 
-/** A stand-in checks the absent node with the sockets of the delivery check. Without them it gets no reply, and gives up. */
+/**
+ * A stand-in answers ARP and NDP for a node whose speaker restarts. It checks that node with the sockets of the delivery
+ * check, so without them it gets no reply, and gives up.
+ */
 function standingIn(
   { options, ring, layer2, facts, problems, goOnLeaving }: Essentials,
   delivery: () => Supervised<DeliveryDriver>,

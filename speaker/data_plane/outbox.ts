@@ -2,10 +2,13 @@ import type { SteadyMs } from "#core/time/mod.ts";
 import type { Timed } from "./loop.ts";
 import type { WorkerReport } from "./protocol.ts";
 
-/** No request is answered while a message is copied. */
+/** The limit of reports in one message, because no ARP request is answered while a message is copied. */
 const reportsMax = 16;
 
-/** Sends reports to the main thread, in order. The announcements of one turn share a message, and so a wake-up. */
+/**
+ * Sends the worker's reports to the main thread, in order. The reports of announcements in one turn of the loop share a
+ * message, and so a wake-up. Any other report is sent at once.
+ */
 export class Outbox implements Timed {
   #waiting: WorkerReport[] = [];
 

@@ -24,7 +24,10 @@ const promptFilterMax = 256;
 const filterDelayMs = 500;
 const filterDelayMaxMs = 5_000;
 
-/** One protocol on one usable interface: its packet socket, its addresses, and the schedule of its announcements. */
+/**
+ * ARP or NDP on one usable interface: the packet socket, its BPF filter for this node's addresses, its multicast groups, and
+ * the schedule of its gratuitous announcements. It has nothing to do with a TCP or UDP port.
+ */
 export class Port implements Source, PortLink {
   readonly index: number;
   readonly name: string;
@@ -34,20 +37,21 @@ export class Port implements Source, PortLink {
   #link: UsableLink;
   mac: Uint8Array;
   linkLocal: Uint8Array;
-  /** The program that the kernel should be running. */
+  /** The BPF program that the kernel should be running. */
   filter: Uint8Array;
-  /** The addresses changed since the filter was built; some requests may be blocked. */
+  /** The addresses have changed since the filter was built. */
   #isFilterStale = false;
+  /** The last exact filter blocks the requests for an address that has been added since. */
   #isFilterShort = false;
   #isWidened = false;
   #filterAt: SteadyMs = Infinity;
   #filterLatestAt: SteadyMs = Infinity;
-  /** Since the last call of {@link refilter}. */
+  /** The addresses have changed since the last call of {@link refilter}. */
   #hasChanged = false;
-  /** Sees every valid frame; set by {@link listenToAll}. */
+  /** Receives every valid frame while {@link listenToAll} is in effect. */
   listener: ((frame: Uint8Array, now: SteadyMs) => void) | undefined;
 
-  /** Opens the socket; it receives nothing before {@link refilter}. Throws a SystemError. */
+  /** Opens the socket, which receives nothing before {@link refilter}. Throws a SystemError. */
   constructor(
     readonly protocol: PortProtocol,
     link: UsableLink,
@@ -77,7 +81,7 @@ export class Port implements Source, PortLink {
     return this.#link.connected;
   }
 
-  /** The sender of its requests; unspecified if the interface has no address. */
+  /** The source address of this port's requests. It is the unspecified address if the interface has none. */
   get ownAddress(): IpAddress {
     const { family } = this.protocol;
     const { linkLocal = "", addresses } = this.#link;
@@ -111,7 +115,7 @@ export class Port implements Source, PortLink {
     if (group) this.groups.add(group);
   }
 
-  /** The filter is not rebuilt: extra requests only cost time. */
+  /** Removes an address. The filter is not rebuilt at once, because extra requests only cost time. */
   exclude(entry: Owned): void {
     if (entry.family !== this.protocol.family) return;
     this.#isFilterStale = this.#hasChanged = true;
@@ -156,6 +160,7 @@ export class Port implements Source, PortLink {
     return this.groups.isPending ? -Infinity : Math.min(this.schedule.nextDeadline(), this.#filterAt);
   }
 
+  /** Returns whether the address is announced on this interface, and by this protocol. */
   carries(owned: Owned): boolean {
     return owned.family === this.protocol.family && isOnInterface(owned, this.name);
   }

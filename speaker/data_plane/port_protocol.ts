@@ -1,9 +1,13 @@
+/*
+ * The interface that ARP (arp.ts) and NDP (ndp.ts) both implement, so that the rest of the worker treats them alike. A port
+ * is the socket of one of these protocols on one network interface.
+ */
 import type { Link, Owned, OwnedTable, Rival } from "#core/l2/mod.ts";
 import type { Family, Mac, Prefix } from "#core/net/mod.ts";
 
-/** A usable interface. */
+/** An interface on which addresses can be announced. */
 export interface UsableLink extends Link {
-  /** Networks that are reached on it without a router. */
+  /** The networks that are reached on it without a router. */
   readonly connected: readonly Prefix[];
   readonly addresses: readonly string[];
   /** Its IPv6 link-local address as text, if it has one that duplicate address detection has confirmed. */
@@ -15,11 +19,11 @@ export interface PortLink {
   readonly name: string;
   readonly macText: Mac;
   readonly mac: Uint8Array;
-  /** 16 bytes; all zero if there is none. */
+  /** The 16 bytes of the IPv6 link-local address. They are all zero if there is none. */
   readonly linkLocal: Uint8Array;
 }
 
-/** Sender of the self-check's requests: a MAC from the range for documentation (RFC 7042 §2.1.2). */
+/** The sender of the self-check's requests. This MAC is from the range for documentation (RFC 7042 §2.1.2). */
 export const askerMac: Mac = "00:00:5e:00:53:01";
 
 type FindRival = (
@@ -33,16 +37,22 @@ type FindRival = (
 export interface PortProtocol {
   readonly family: Family;
   readonly etherType: number;
-  /** Length of every frame that is sent. */
+  /** The length of every frame that is sent. */
   readonly frameBytes: number;
   /** Whether a usable interface can run the protocol. */
   serves(link: UsableLink): boolean;
+  /** Builds the socket's BPF filter, which passes the frames about these addresses. */
   filter(interfaceIndex: number, owned: readonly Owned[] | "all"): Uint8Array;
-  /** Also passes the requests for addresses that were added since `filter` was built. Takes no time to build. */
+  /**
+   * Returns a filter that also passes the requests for addresses that were added since `filter` was built. It takes no time
+   * to build.
+   */
   widened(interfaceIndex: number, filter: Uint8Array): Uint8Array;
-  /** The multicast group for requests; undefined if they are broadcast. */
+  /** Returns the multicast group for requests, or undefined if they are broadcast. */
   group(owned: Owned): Uint8Array | undefined;
-  /** Returns the requested address and writes the answer to `reply`; "invalid": not a frame of the protocol. */
+  /**
+   * Returns the requested address, and writes the answer to `reply`. "invalid" means that the frame is not of this protocol.
+   */
   respond(
     frame: Uint8Array,
     length: number,
@@ -56,8 +66,8 @@ export interface PortProtocol {
   readonly rivalProbe: FindRival;
   /** Each function writes one frame of an announcement. */
   readonly announcement: readonly ((link: PortLink, owned: Owned, into: Uint8Array) => void)[];
-  /** A probe for the address. */
+  /** Returns a probe, which finds out whether another host uses the address. */
   probe(link: PortLink, owned: Owned): Uint8Array;
-  /** A request for the address as a neighbour would send it, valid until the next call. For the self-check only. */
+  /** Returns a request for the address as a neighbour would send it, for the self-check. It is valid until the next call. */
   question(link: PortLink, owned: Owned): Uint8Array;
 }

@@ -13,10 +13,12 @@ import { Port } from "./port.ts";
 import type { PortProtocol, UsableLink } from "./port_protocol.ts";
 import type { Problems } from "./problems.ts";
 
+/** The protocols that get a socket on each interface. */
 export const protocols: readonly PortProtocol[] = [arp, ndp];
 /** Joining a group takes 0.1 ms if the interface has 10,000, because the kernel walks all of them. */
 const groupsAtOnce = 8;
 
+/** The callbacks of the ports' owner. */
 export interface PortsUser {
   serve(port: Port, now: SteadyMs): void;
   /** A port opened, or its MAC or link-local address changed. */
@@ -26,9 +28,12 @@ export interface PortsUser {
   changed(): void;
 }
 
-/** One {@link Port} for each protocol on each usable interface, as interfaces come, change and go. */
+/**
+ * The worker's ARP and NDP sockets. It keeps one {@link Port} open for each protocol on each usable interface, as interfaces
+ * come, change and go.
+ */
 export class Ports {
-  /** A snapshot: ports may open and close while the caller walks it. */
+  /** The open ports. The list is replaced and never changed, so ports may open and close while a caller walks it. */
   all: readonly Port[] = [];
   #links: readonly UsableLink[] = [];
   #spare = new SpareInterfaces([]);
@@ -45,7 +50,7 @@ export class Ports {
     return this.all.includes(port);
   }
 
-  /** Protocols without a port on an interface that should have one. */
+  /** Returns the interfaces and protocols that should have a port, but have none. */
   missing(): { link: UsableLink; protocol: PortProtocol }[] {
     const missing = [];
     for (const link of this.#links)
@@ -101,7 +106,7 @@ export class Ports {
     for (const port of this.all) port.exclude(entry);
   }
 
-  /** After addresses were added or removed: renews filters and joins the first groups. */
+  /** Renews the filters and joins the first multicast groups. Call it after addresses were added or removed. */
   listen(now: SteadyMs): void {
     for (const port of this.all) this.#listen(port, now);
   }

@@ -3,7 +3,10 @@ import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { SystemError } from "#io/mod.ts";
 
-/** Reports system problems, each message at most once in ten seconds: a link that is down can fail a thousand sends. */
+/**
+ * Reports the worker's problems with the system to the main thread. Each message is sent at most once in ten seconds,
+ * because a link that is down can fail a thousand sends.
+ */
 export class Problems {
   readonly #limit = new RateLimit({ capacity: 1, refillMs: 10_000, keysMax: 256 });
 
@@ -13,7 +16,7 @@ export class Problems {
     if (this.#limit.admit(now, message)) this.send({ type: "problem", message });
   }
 
-  /** Reports a failed system call with its effect, and then returns undefined. */
+  /** Runs `work`. If a system call fails in it, this reports the error with its `effect`, and returns undefined. */
   attempt<Result>(now: SteadyMs, work: () => Result, effect?: string): Result | undefined {
     try {
       return work();

@@ -8,54 +8,69 @@ import type { StandInRequest } from "#core/delivery/mod.ts";
 import type { DataPlaneAction, DataPlaneEvent, OwnedAddress } from "#core/speaker/mod.ts";
 import type { FeatureChange } from "#core/supervisor/mod.ts";
 
+/** A message from the main thread to the worker. */
 export type Command =
   | Exclude<DataPlaneAction, { do: "answer" }>
   | ({ do: "answer" } & AnswerPiece)
   /** The worker answers with `ready`. */
   | { do: "ping" }
   /**
-   * Asks for the stand-in, says goodbye to the other speakers, answers until every address is claimed or `graceMs` have
-   * passed, then closes every socket and ends.
+   * The worker asks for the stand-in, which will answer for this node while its speaker restarts, and says goodbye to the
+   * other speakers. It answers until other nodes announce every address or `graceMs` have passed, and then closes every
+   * socket and ends.
    */
   | { do: "stop"; graceMs: number; standIn?: StandInRequest };
 
-/** The worker has no log of its own, so the main thread logs the changes of its features. */
+/**
+ * A message from the worker to the main thread. The worker has no log of its own, so it also reports changes of its
+ * features.
+ */
 export type WorkerReport = DataPlaneEvent | { type: "feature-changed"; change: FeatureChange };
 
-/** "answer" crosses as the difference to the one before, and in pieces, so that requests are answered in between. */
+/**
+ * A change of the addresses that the worker answers ARP and NDP for. A large change is sent in pieces, so that requests are
+ * answered in between.
+ */
 export interface AnswerPiece {
   wanted: OwnedAddress[];
   unwanted: string[];
   isLast: boolean;
+  /**
+   * The number of speakers' failures that the main thread knows of. The worker keeps what it has taken over after later
+   * ones.
+   */
   losses: number;
 }
 
-/** Settings of the worker. */
+/** The settings of the worker. */
 export interface WorkerOptions {
   node: string;
-  /** Address and UDP port for heartbeats. */
+  /** The address and UDP port for heartbeats. */
   heartbeatAddress: string;
   heartbeatPort: number;
-  /** 32 bytes; heartbeats are authenticated with it (HMAC-SHA-256). */
+  /** The 32 bytes that authenticate heartbeats (HMAC-SHA-256). */
   heartbeatKey: Uint8Array;
   heartbeatIntervalMs: number;
   takeoverDelayMs?: number;
-  /** Its first facts must have it, or a cordoned node would get its addresses back for a moment. */
+  /**
+   * A cordon counts as a drain. The first facts that the node publishes must say so, or it would get its addresses back for
+   * a moment.
+   */
   drainsOnCordon?: true;
-  /** Interval between announcements of an address, so that switches do not forget it; Infinity: never. */
+  /** The interval between announcements of an address, so that switches do not forget it. Infinity means never. */
   gratuitousRefreshMs: number;
   refreshesBothFrames?: boolean;
-  /** Interfaces never used for announcing, as regular expressions (metallb-excludel2). */
+  /** Regular expressions for the interfaces on which nothing is announced (metallb-excludel2). */
   excludedInterfaces: string[];
   hasNetAdmin?: true;
-  /** Interval between listings of all interfaces; 10 s by default. */
+  /** The interval between listings of all interfaces. The default is 10 s. */
   rescanMs?: number;
 }
 
 /** The `workerData` of the worker. */
 export interface WorkerData {
   options: WorkerOptions;
-  /** Its side of the channel. */
+  /** The worker's end of the message channel. */
   port: MessagePort;
   /** The eventfd that is signalled after each command. */
   bell: number;

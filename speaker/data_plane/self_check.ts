@@ -7,23 +7,24 @@ import type { Port } from "./port.ts";
 import type { Ports } from "./ports.ts";
 
 const intervalMs = 1_000;
-/** Consecutive failures of one interface and protocol before they are reported; each one replaces the socket. */
+/** A fault of one interface and protocol is reported after this many failures in a row. Each failure replaces the socket. */
 const failuresMax = 3;
-/** Addresses checked per port and run; the next run continues with the others. */
+/** How many addresses are checked in one run. The next run continues with the others. */
 const triedAtOnce = 16;
 /** Reading the kernel's groups takes milliseconds if there are thousands. */
 const groupsIntervalMs = 10_000;
 const manyGroups = 1_000;
 const manyGroupsIntervalMs = 60_000;
-/** Enough for requests of RFC 826 and RFC 4861. */
+/** This is enough for the requests of RFC 826 and RFC 4861. */
 const frameBytesMax = 256;
 /** SKF_AD_PKTTYPE and SKF_AD_IFINDEX, as the kernel sets them for a broadcast frame on the interface. */
 const broadcastTo = (index: number) => ({ 4: 1, 8: index });
 
+/** What the self-check needs from the worker. A port is the ARP or NDP socket of one interface. */
 export interface SelfCheckUser {
-  /** Persistent faults changed; an empty list means that there are none. */
+  /** Called when the persistent faults have changed. An empty list means that there are none. */
   changed(faults: SelfCheckFault[], now: SteadyMs): void;
-  /** No interface carries the address, so it is not the socket's fault. */
+  /** Called for an address that no interface carries, which is not a socket's fault. */
   uncarried(entry: Owned, now: SteadyMs): void;
   /** Replaces the port's socket. */
   reopen(port: Port, now: SteadyMs): void;
@@ -33,21 +34,21 @@ export interface SelfCheckUser {
 }
 
 /**
- * Checks each second that owned addresses are answered: the socket belongs to the interface with this name and MAC and
- * runs the right filter; requests pass that filter and are answered; their multicast groups are joined. A socket that
- * fails is replaced, and persistent faults are reported.
+ * Checks each second that this node would answer ARP and NDP for its addresses. Each socket must belong to the interface
+ * with the expected name and MAC, and must run the right filter. Requests must pass that filter and get an answer, and their
+ * multicast groups must be joined. A socket that fails is replaced, and persistent faults are reported.
  *
- * This covers everything between the network driver and this thread. It does not cover a switch that drops frames,
- * because a node does not receive its own broadcasts.
+ * This covers everything between the network driver and this thread. It does not cover a switch that drops frames, because a
+ * node does not receive its own broadcasts.
  */
 export class SelfCheck implements Timed {
   readonly slackMs = checkSlackMs;
   readonly #reply = new Uint8Array(frameBytesMax);
-  /** By interface and protocol, with the number of failures in a row. */
+  /** The present faults by interface and protocol, with the number of failures in a row. */
   #failures = new Map<string, SelfCheckFault & { count: number }>();
   #dueAt: SteadyMs;
   #groupsAt: SteadyMs;
-  /** Continues where the last run stopped. */
+  /** The position at which the last run stopped. */
   #cursor: Iterator<Owned> | undefined;
   #reported: SelfCheckFault[] = [];
 

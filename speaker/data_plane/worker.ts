@@ -1,6 +1,7 @@
-/**
- * Entry point of the data-plane worker, also in the compiled binary. It connects the parts to one loop, which blocks
- * this thread until the main thread stops it.
+/*
+ * The entry point of the data-plane worker, the speaker's thread for everything that must be on time: ARP and NDP, the
+ * heartbeat ring, BFD and the packets of the delivery check. It connects these components to one loop, which blocks this
+ * thread until the main thread stops it.
  */
 
 import { receiveMessageOnPort, workerData } from "node:worker_threads";
@@ -49,7 +50,7 @@ const layer2 = new Layer2({
   portsChanged: watch,
   random: Math.random,
 });
-// Addresses are taken over in the same turn as the ring's verdict.
+// Addresses are taken over in the same turn in which the ring declares their node dead.
 ring.onVerdict = (node, why, now) =>
   layer2.lost(node, why, now, { hasStandIn: knownStandIns.hasStandIn(node) });
 ring.onMessage = (node, topic, payload, now) => {
@@ -85,7 +86,7 @@ const ending = new Ending(
   () => layer2.isSilent && bfd.isSilent,
   () => loop.stop(),
 );
-/** It is set from the command to stop until the goodbye. */
+/** This is set from the command to stop until the goodbye, while the speaker searches for a stand-in. */
 let leaving: { graceMs: number } | undefined;
 const { delivery, standIns } = addOptionalFeatures(features, {
   ...{ options, clock, ring, layer2, bfd, facts, problems },
@@ -142,7 +143,7 @@ bfd.close();
 port.close();
 
 function watch(): void {
-  // Requests first: those that arrived before another node's claim, or a command, are still answered.
+  // ARP and NDP requests come first, so that those that arrived before another node's claim or a command are still answered.
   loop.watch(() => [
     ...layer2.ports.all,
     commands,
@@ -168,7 +169,7 @@ function reportOfRing(event: DataPlaneEvent): void {
   report(event);
 }
 
-/** One command per turn, so that requests are answered between the pieces of a large change. */
+/** Reads one command in each turn, so that requests are answered between the pieces of a large change. */
 function readCommands(now: SteadyMs): void {
   bell.silence();
   const received: { message: Command } | undefined = receiveMessageOnPort(port);

@@ -5,12 +5,13 @@ import { type Clock, systemClock } from "#k8s/mod.ts";
 
 const intervalMs = 50;
 const timeoutMs = 500;
-/** Maximum number of parallel checks. */
+/** The maximum number of parallel checks. */
 const concurrencyMax = 32;
 
 export interface ProxyChecksOptions {
-  /** Addresses on which this node's kube-proxy listens: the node's own, and loopback. */
+  /** Returns the addresses on which this node's kube-proxy listens: the node's own, and loopback. */
   nodeAddresses(): readonly string[];
+  /** Called with the result of each check. */
   found(service: string, result: ProxyCheckResult): void;
   readonly signal: AbortSignal;
   readonly clock?: Clock;
@@ -26,7 +27,7 @@ export class ProxyChecks {
 
   constructor(private readonly options: ProxyChecksOptions) {}
 
-  /** The whole set. */
+  /** Replaces the set of Services to check. */
   set(checks: readonly ProxyCheck[]): void {
     this.#wanted = new Map(checks.map((check) => [check.service, check]));
     if (!this.#isRunning && checks.length > 0)

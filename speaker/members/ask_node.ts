@@ -1,10 +1,13 @@
 import type { SpeakerAction, SpeakerEvent } from "#core/speaker/mod.ts";
 import { type FeatureScope, mayAnswerTcp } from "#io/mod.ts";
 
-/** Less than the time after which Linux repeats a SYN, so that one question is one packet. */
+/** This is less than the time after which Linux repeats a SYN, so that one probe is one packet. */
 const timeoutMs = 900;
 
-/** Asks the kernel of another node whether it is there. */
+/**
+ * Returns a handler that tests whether another node is alive, by TCP connections to the given ports. It sends an event for
+ * each port at which the node's kernel answers, even with a refusal.
+ */
 export function nodeAsker(
   send: (event: SpeakerEvent) => void,
   { signal, spawn }: Pick<FeatureScope, "signal" | "spawn">,

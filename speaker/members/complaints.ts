@@ -1,8 +1,12 @@
+/*
+ * Collects the problems that memberlist, the gossip protocol among the speakers, has with its peers, such as a wrong key or
+ * a blocked port. They are logged, and the API lists them under `memberlist.complaints`.
+ */
 import type { Endpoint, FaultCode, MemberlistAction, WireFault } from "#core/membership/memberlist/mod.ts";
 import { RateLimit } from "#core/rate/mod.ts";
 import type { Moment, SteadyMs, WallMs } from "#core/time/mod.ts";
 
-/** A problem that keeps a peer, or this node, out of the ring. */
+/** The kind of problem that keeps a peer, or this node, out of memberlist. */
 export type ComplaintCode =
   | FaultCode
   | "refused"
@@ -12,12 +16,13 @@ export type ComplaintCode =
   | "unreachable"
   | "cannot-listen";
 
+/** One kind of problem with one peer. */
 export interface Complaint {
   readonly peer: string;
   readonly code: ComplaintCode;
   /** A message for users, with what to check. */
   readonly text: string;
-  /** Last occurrence. */
+  /** The time of the last occurrence. */
   readonly at: WallMs;
   readonly count: number;
 }
@@ -49,7 +54,7 @@ const keyFaults: readonly FaultCode[] = ["cannot-decrypt", "not-encrypted", "une
 /** A bounded list of current problems, each logged once a minute. */
 export class Complaints {
   readonly #byKey = new Map<string, Complaint & { seenAt: SteadyMs; loggedAt: SteadyMs | undefined }>();
-  /** With more senders than the list holds, each complaint looks new. */
+  /** Limits the log lines. With more senders than the list holds, each complaint would look new. */
   readonly #lines = new RateLimit({ capacity: complaintsMax, refillMs: logEveryMs / complaintsMax });
 
   constructor(
@@ -87,7 +92,7 @@ export class Complaints {
     const at = now.steadyMs;
     const before = this.#byKey.get(key);
     const complaint = { peer, code, text, at: now.wallMs, count: (before?.count ?? 0) + 1 };
-    // A member that is not up yet is no problem until the next try fails too.
+    // A member that is not up yet is no problem until the next attempt fails too.
     const isNews = code !== "unreachable" || complaint.count > 1;
     const isDue =
       isNews && at - (before?.loggedAt ?? Number.NEGATIVE_INFINITY) >= logEveryMs && this.#lines.admit(at);

@@ -9,10 +9,10 @@ const windowDatagramsMax = 500;
 const windowMs = 1_000;
 
 /**
- * The ring's UDP socket.
+ * The UDP socket of memberlist, the gossip protocol among the speakers.
  *
- * On Bun, an ICMP "port unreachable" caused by one peer is reported by the next send as ECONNREFUSED, whichever peer
- * that is for, and that datagram is lost. Each error is reported once, so the send is repeated until it succeeds.
+ * On Bun, an ICMP "port unreachable" caused by one peer is reported by the next send as ECONNREFUSED, whichever peer that is
+ * for, and that datagram is lost. Each error is reported once, so the send is repeated until it succeeds.
  */
 export class Datagrams {
   readonly #limit = new RateLimit({ capacity: windowDatagramsMax, refillMs: windowMs / windowDatagramsMax });

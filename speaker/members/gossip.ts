@@ -24,16 +24,16 @@ import { Seeds } from "./seeds.ts";
 import { Streams } from "./streams.ts";
 
 interface GossipOptions {
-  /** `spec.nodeName`: MetalLB matches members with nodes by it. */
+  /** The node's name (`spec.nodeName`), by which MetalLB matches members with nodes. */
   readonly node: string;
   /** The address to bind to, also sent to the other members. */
   readonly address: string;
-  /** UDP and TCP; MetalLB's is 7946. */
+  /** The UDP and TCP port. MetalLB uses 7946. */
   readonly port: number;
   readonly settings: MemberlistSettings;
   /** If absent, messages are not encrypted, and a warning is logged. */
   readonly cipher?: Cipher;
-  /** UDP port of the ring of watchers, sent to our other speakers. */
+  /** The UDP port of the heartbeat ring, which is sent to our other speakers. */
   readonly fastPort: number;
   readonly log: Logger;
 }
@@ -41,12 +41,13 @@ interface GossipOptions {
 const rebindAfterMs = 5000;
 /** MetalLB also takes a second for its goodbye. */
 const leaveLimitMs = 1000;
-/** Datagrams that are kept during a pause, about as many as a socket keeps. */
+/** How many datagrams are kept during a pause. A socket keeps about as many. */
 const unreadMax = 256;
 
 /**
- * This node's member of the memberlist ring: adds UDP, TCP, time and randomness to {@link Memberlist}, which decides.
- * External problems (a port in use, a peer with another key) become a {@link Complaint}, never an exception.
+ * The driver of memberlist, the gossip protocol by which MetalLB's speakers and ours detect failures. It adds UDP, TCP, time
+ * and randomness to {@link Memberlist}, which decides. An external problem, such as a port in use or a peer with another
+ * key, becomes a {@link Complaint}, and never an exception.
  */
 export class Gossip {
   readonly #address: string;
@@ -111,7 +112,7 @@ export class Gossip {
     this.#wake = new Deadline(systemClock, undefined, () => this.#tick());
   }
 
-  /** Resolves when it listens, or when that fails: then it tries again every five seconds. */
+  /** Resolves when the member listens, or when that fails. It then tries again every five seconds. */
   async start(): Promise<void> {
     if (this.#phase !== "new") return;
     this.#phase = "binding";
@@ -126,12 +127,15 @@ export class Gossip {
     this.#join();
   }
 
-  /** The ring of watchers found the node dead: informs MetalLB's speakers at once. */
+  /** Tells MetalLB's speakers at once that the heartbeat ring has declared the node dead. */
   declareDead(node: string): void {
     if (this.#phase === "listening") this.#do(this.#machine.declareDead(node, systemClock.steady()));
   }
 
-  /** The ring of watchers receives its heartbeats: a suspicion is delayed, and the node is asked to refute it. */
+  /**
+   * Notes that the heartbeat ring still hears a suspected node. The suspicion is delayed, and the node is asked to refute
+   * it.
+   */
   confirmAlive(node: string): void {
     if (this.#phase === "listening") this.#do(this.#machine.confirmAlive(node, systemClock.steady()));
   }
@@ -151,8 +155,8 @@ export class Gossip {
   }
 
   /**
-   * After an accusation this member pauses until `proveAlive` resolves, and only then sends its refutation. Otherwise a
-   * speaker whose worker thread hangs would get its addresses back.
+   * When others report this member as failed, it pauses until `proveAlive` resolves, and only then sends its refutation.
+   * Otherwise a speaker whose worker thread hangs would get its addresses back.
    */
   refuteAfter(proveAlive: () => Promise<void>): void {
     this.#proveAlive = proveAlive;
@@ -172,7 +176,7 @@ export class Gossip {
       .sort((a, b) => (a.node < b.node ? -1 : 1));
   }
 
-  /** There is one listener. */
+  /** Sets the only listener for changes of members. */
   onChange(listener: (change: { member: GossipMember }) => void): void {
     this.#onChange = listener;
   }
@@ -223,7 +227,7 @@ export class Gossip {
       return;
     }
     if (this.#phase !== "binding") {
-      // Stopped in the meantime.
+      // The member was stopped in the meantime.
       this.stop();
       return;
     }
@@ -265,7 +269,7 @@ export class Gossip {
     this.#arm();
   }
 
-  /** Tries the members that are due, and schedules the next try. */
+  /** Joins the seeds that are due, and schedules the next attempt. */
   #join(): void {
     if (!this.#isActive) return;
     const members = new Set<string>();
@@ -363,7 +367,7 @@ export class Gossip {
   }
 }
 
-/** Every state that the speaker serves lists all members. */
+/** Decoded metadata is cached, because every state that the speaker serves lists all members. */
 const decoded = new WeakMap<Uint8Array, ReturnType<typeof decodeMetadata>>();
 
 /** Converts a member for users and other threads. */

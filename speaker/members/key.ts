@@ -1,3 +1,4 @@
+/* The encryption of memberlist's traffic: the keys that MetalLB derives from the speakers' secret, and the cipher. */
 import { createCipheriv, createDecipheriv, createHash, randomFillSync } from "node:crypto";
 import { type Cipher, Keyring } from "#core/membership/memberlist/mod.ts";
 
@@ -11,7 +12,7 @@ export function gossipKey(secret: Uint8Array): Uint8Array {
   return new Uint8Array(Buffer.concat([secret, digestOfNothing]).subarray(0, 32));
 }
 
-/** For every version of MetalLB: from 0.16.2 on, the key is the secret's SHA-256. */
+/** Returns a cipher that works with every version of MetalLB. From 0.16.2 on, the key is the secret's SHA-256. */
 export function gossipCipher(secret: Uint8Array): Cipher {
   return new Keyring(new AesGcm(gossipKey(secret)), new AesGcm(createHash("sha256").update(secret).digest()));
 }
@@ -19,7 +20,7 @@ export function gossipCipher(secret: Uint8Array): Cipher {
 const nonceBytes = 12;
 const tagBytes = 16;
 
-/** AES-GCM (NIST SP 800-38D) with a random nonce for each message. A key of 16, 24 or 32 bytes. */
+/** AES-GCM (NIST SP 800-38D) with a random nonce for each message. The key has 16, 24 or 32 bytes. */
 export class AesGcm implements Cipher {
   readonly #algorithm: "aes-128-gcm" | "aes-192-gcm" | "aes-256-gcm";
 

@@ -1,5 +1,6 @@
 /**
- * A member of the memberlist ring, which may contain both MetalLB's speakers and ours. Runs on the main thread.
+ * The driver of memberlist, the gossip protocol by which both MetalLB's speakers and ours detect failures. It runs on the
+ * main thread.
  *
  * ```ts
  * const gossip = new Gossip({ node, address, port: 7946, settings: lanSettings, … });

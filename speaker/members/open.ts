@@ -1,3 +1,4 @@
+/* Creates the speaker's member of memberlist, the gossip protocol, from its flags and its optional settings file. */
 import { readFile } from "node:fs/promises";
 import {
   lanSettings,
@@ -10,7 +11,7 @@ import type { SpeakerOptions } from "../options.ts";
 import { Gossip } from "./gossip.ts";
 import { gossipCipher } from "./key.ts";
 
-/** Undefined if memberlist is disabled, or announcements are only recorded. */
+/** Returns undefined if memberlist is disabled, or if announcements are only recorded. The caller starts the member. */
 export async function openMemberlist(
   options: SpeakerOptions,
   log: Logger,
@@ -36,7 +37,7 @@ export async function openMemberlist(
 /** Where MetalLB's manifests mount the ConfigMap `metallb-memberlist-config`. */
 export const settingsFile = "/etc/metallb/memberlist/config.json";
 
-/** The file's settings if it exists, else the WAN or the LAN profile. An invalid file stops the start. */
+/** Returns the file's settings if it exists, and otherwise the WAN or the LAN profile. An invalid file stops the start. */
 export async function gossipSettings(path: string, isWan: boolean): Promise<MemberlistSettings> {
   let text: string;
   try {

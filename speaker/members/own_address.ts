@@ -1,8 +1,11 @@
 import type { SpeakerPod } from "#core/speaker/mod.ts";
 
 /**
- * The other speakers send to the address of this speaker's Pod. Returns a function that is called with all Pods, and
- * gives that address if it has changed. A bind address that the Pod never had was chosen by the user.
+ * Detects that the node's IP address has changed under a running speaker. The other speakers send to the address of its Pod,
+ * so it would no longer receive anything.
+ *
+ * Returns a function that takes all speaker Pods, and returns this Pod's new address if it is no longer the bound one. A
+ * bind address that the Pod never had was chosen by the user, and is left alone.
  */
 export function watchOwnAddress(
   node: string,

@@ -10,9 +10,9 @@ const lookEveryMs = 1_000;
 type Settings = Pick<SpeakerOptions, "secretKeyPath" | "memberlistSecretName">;
 
 /**
- * The secret that all speakers share: the file `secretkey` in the folder where its Secret is mounted. At the first
- * start the folder is empty until the controller has created the Secret; then the speaker waits for it and reads it
- * from the API. Undefined without a folder, or if Secrets may not be read.
+ * Reads the secret that all speakers share for memberlist and the heartbeat ring. It is the file `secretkey` in the folder
+ * where the Secret is mounted. At the first start, the folder is empty until the controller has created the Secret, so the
+ * speaker waits for it and reads it from the API. Returns undefined without a folder, or if Secrets may not be read.
  */
 export async function ringSecret(
   { secretKeyPath: folder, memberlistSecretName: name = "memberlist" }: Settings,
@@ -35,7 +35,7 @@ export async function ringSecret(
   }
   while (!signal.aborted) {
     try {
-      // A list with one name, which the speakers' role allows.
+      // The speakers' role allows a list with one name.
       const { items } = await client.list(resources.secrets, {
         namespace,
         fieldSelector: `metadata.name=${name}`,

@@ -3,7 +3,7 @@ import type { SteadyMs } from "#core/time/mod.ts";
 /** MetalLB tries once a minute. Here the first tries come sooner; the pauses grow to a minute. */
 const firstWaitMs = 5000;
 const longestWaitMs = 60_000;
-/** One member lists all others, so more tries at a time would only add load. */
+/** The limit of joins at a time. One member lists all others, so more would only add load. */
 const atATimeMax = 3;
 /** A new speaker joins by itself. With more speakers than this, the others give it time, and do not all call it at once. */
 const promptMax = 8;
@@ -14,13 +14,16 @@ interface Seed {
   isBeingTried: boolean;
 }
 
-/** Addresses of other speakers, and when to try each of them. Time and randomness are arguments. */
+/**
+ * The seeds are the addresses of the other speakers, through which this one joins memberlist, the gossip protocol. This
+ * class schedules the attempts to join each of them, with a randomized backoff.
+ */
 export class Seeds {
   #seeds = new Map<string, Seed>();
 
   constructor(private readonly random: () => number) {}
 
-  /** A new address is tried at once at the start, and in a small cluster. */
+  /** Replaces the addresses. A new one is tried at once at the start, and in a small cluster. */
   set(addresses: Iterable<string>, now: SteadyMs): void {
     const waitMs = this.#seeds.size > promptMax ? firstWaitMs * (1 + this.random()) : 0;
     const fresh = (): Seed => ({ failures: 0, nextAt: now + waitMs, isBeingTried: false });
@@ -31,7 +34,7 @@ export class Seeds {
     return this.#seeds.has(address);
   }
 
-  /** Infinity if there is nothing to try. */
+  /** Returns Infinity if there is nothing to try. */
   nextDeadline(isMember: (address: string) => boolean): SteadyMs {
     let deadline = Infinity;
     for (const [address, { isBeingTried, nextAt }] of this.#seeds)
@@ -39,7 +42,7 @@ export class Seeds {
     return this.#tried() >= atATimeMax ? Infinity : deadline;
   }
 
-  /** Addresses to try now; call {@link tried} for each. */
+  /** Returns the addresses to try now. Call {@link tried} for each. */
   due(now: SteadyMs, isMember: (address: string) => boolean): string[] {
     const due = [...this.#seeds].filter(
       ([address, { isBeingTried, nextAt }]) => !isBeingTried && nextAt <= now && !isMember(address),
@@ -54,7 +57,7 @@ export class Seeds {
     return chosen;
   }
 
-  /** Waits 5 to 10 s before the next try, then 10 to 20 s, …, 60 to 120 s. */
+  /** Ends an attempt. The next one comes after 5 to 10 s, then after 10 to 20 s, and so on up to 60 to 120 s. */
   tried(address: string, hasJoined: boolean, now: SteadyMs): void {
     const seed = this.#seeds.get(address);
     if (!seed) return;

@@ -13,18 +13,23 @@ export interface StreamsOptions {
   readonly timeoutMs: number;
   /** Handles the message of an incoming stream; the result is sent back and the stream closed. */
   answer(message: StreamMessage, from: Endpoint): Uint8Array | undefined;
+  /** Called when an incoming stream cannot be decoded. */
   fault(fault: WireFault, from: Endpoint): void;
 }
 
-/** Incoming streams at a time; memberlist takes 128 full exchanges at once. */
+/** The limit of incoming connections at a time. hashicorp/memberlist takes 128 full exchanges at once. */
 export const incomingMax = 64;
+/** The limit of outgoing connections at a time. */
 export const outgoingMax = 16;
-/** Of all incoming streams together: a message can only be authenticated when it is complete. */
+/** The limit for all incoming streams together, because a message can only be authenticated when it is complete. */
 const incomingBytesMax = 8 * 1024 * 1024;
 
-/** The ring's TCP: one message in each direction per connection, bounded in size, time and number. */
+/**
+ * The TCP connections of memberlist, the gossip protocol among the speakers. Each carries one message in each direction, and
+ * they are bounded in size, time and number.
+ */
 export class Streams {
-  /** With the bytes that each has sent, oldest first. */
+  /** The incoming connections, oldest first, with the number of bytes that each has sent. */
   readonly #incoming = new Map<Socket, number>();
   readonly #outgoing = new Set<Socket>();
   #server: Server | undefined;
@@ -35,7 +40,7 @@ export class Streams {
     const server = createServer((socket) => this.#accept(socket));
     this.#server = server;
     return new Promise((resolve, reject) => {
-      // It stays, so that a later error is ignored.
+      // The listener stays, so that a later error is ignored.
       server.on("error", reject);
       server.listen({ host: address, port, exclusive: true }, resolve);
     });

@@ -1,3 +1,7 @@
+/*
+ * The sockets of BFD's Echo function (RFC 5880 §6.4), in which a system tests a path with packets that its peer forwards
+ * back to it.
+ */
 import {
   bfdPorts,
   decodeEchoPacket,
@@ -16,7 +20,7 @@ import type { Source } from "../loop.ts";
 import type { Problems } from "../problems.ts";
 import type { DrivenSession } from "./session.ts";
 
-/** The Echo function of all sessions. The link of a session is known after the peer's first packet. */
+/** Sends and receives the Echo packets of all sessions. The link of a session is known after the peer's first packet. */
 export class Echo {
   readonly #open = new Map<string, EchoLink>();
   readonly #linkOf = new Map<DrivenSession, EchoLink>();
@@ -40,7 +44,7 @@ export class Echo {
     }
   }
 
-  /** The peer sent a control packet, which shows the link and addresses to use. */
+  /** Notes a control packet from the peer, which shows the link and the addresses to use. */
   peerSeen(session: DrivenSession, { interfaceIndex, source, destination }: Datagram, now: SteadyMs): void {
     const before = this.#linkOf.get(session);
     if (before && before.index !== interfaceIndex) this.forget(session, now);
@@ -56,7 +60,7 @@ export class Echo {
     return this.#linkOf.get(session)?.send(session, sequence) ?? false;
   }
 
-  /** The session ended, or no longer uses Echo. */
+  /** Removes a session that has ended, or no longer uses Echo. */
   forget(session: DrivenSession, now: SteadyMs): void {
     const link = this.#linkOf.get(session);
     if (!link) return;
@@ -105,7 +109,7 @@ export class Echo {
 }
 
 const turnBudget = 256;
-/** Sent with 255 and forwarded once (RFC 5881 §5). */
+/** An Echo packet is sent with a TTL of 255, and forwarded once (RFC 5881 §5). */
 const leastTtl = 254;
 
 /** A session whose Echo packets use a link: the addresses of both ends, and the peer's MAC once it is known. */
@@ -116,8 +120,8 @@ interface EchoUser {
 }
 
 /**
- * Echo packets of one family on one interface: sent to the peer's MAC but addressed to this node, so that the peer
- * forwards them back. The kernel would neither send nor accept them, so whole frames are used.
+ * The Echo socket of one IP family on one interface. Its packets are sent to the peer's MAC but addressed to this node, so
+ * that the peer forwards them back. The kernel would neither send nor accept them, so whole frames are used.
  */
 export class EchoLink implements Source {
   readonly index: number;
@@ -221,8 +225,9 @@ function lastWord(address: Uint8Array): number {
 }
 
 /**
- * Returns the Echo packets that peers send to an IPv6 address of this node. FRR does the same, because its IPv6 echoes
- * do not rely on forwarding. Only for peers with a session, and only once: a returned packet has a lower hop limit.
+ * Returns the Echo packets that peers send to an IPv6 address of this node. FRR does the same, because its IPv6 echoes do
+ * not rely on forwarding. Only peers with a session are served, and each packet only once, because a returned packet has a
+ * lower hop limit.
  */
 export class EchoMirror implements Source {
   readonly #socket: DatagramSocket;

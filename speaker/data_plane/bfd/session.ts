@@ -1,3 +1,4 @@
+/* Connects the state machine of one BFD session (core/bfd) to its sending socket, and keeps its counters. */
 import type { TimeSource } from "#clock/mod.ts";
 import {
   type BfdContext,
@@ -28,7 +29,10 @@ import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import { isForwarding } from "#io/mod.ts";
 import type { Sender } from "./sockets.ts";
 
-/** At 50 ms, three ticks lie within the jitter. */
+/**
+ * Periodic packets leave at multiples of this, so that sessions share wake-ups. At an interval of 50 ms, three lie within the
+ * jitter.
+ */
 export const tickMs = 4;
 
 const contextAt = (now: SteadyMs): BfdContext => ({ now, random: Math.random, tickMs });
@@ -36,14 +40,14 @@ const contextAt = (now: SteadyMs): BfdContext => ({ now, random: Math.random, ti
 /** What a session needs from its driver. */
 export interface BfdSessionDriver {
   /**
-   * Called after a change. Urgent: the state changed, so the main thread is informed at once; otherwise a counter or
-   * interval.
+   * Called after a change. It is urgent if the session's state has changed, which the main thread must learn at once, and
+   * not if only a counter or an interval has.
    */
   readonly changed: (session: DrivenSession, isUrgent: boolean) => void;
   readonly sendEcho: (session: DrivenSession, sequence: number) => boolean;
 }
 
-/** One session with its socket and counts. */
+/** One running BFD session. */
 export class DrivenSession {
   readonly counters: BfdCounters = {
     controlIn: 0,
@@ -54,7 +58,7 @@ export class DrivenSession {
     down: 0,
     discarded: 0,
   };
-  /** Undefined if any address of this node will do. */
+  /** The local address of the session, or undefined if any address of this node will do. */
   readonly localBytes: Uint8Array | undefined;
   /** Identifies this session's Echo packets. */
   readonly echoSecret = crypto.getRandomValues(new Uint32Array(1))[0] ?? 0;
@@ -134,7 +138,7 @@ export class DrivenSession {
     this.#carryOut(transition(this.#session, event, contextAt(now)), now);
   }
 
-  /** Sends AdminDown, so that the peer does not see a failure; returns until when to repeat it (RFC 5880 §6.8.16). */
+  /** Sends AdminDown, so that the peer does not see a failure. Returns until when to repeat it (RFC 5880 §6.8.16). */
   leave(now: SteadyMs): number {
     this.apply({ type: "disable" }, now);
     return now + toMs(remoteDetectionTime(this.#session));
@@ -182,11 +186,15 @@ export function sessionParameters(settings: BfdSessionSettings, address: IpAddre
   };
 }
 
+/** Returns whether this node sends Echo packets in the session. */
 export function sendsEcho(settings: BfdSessionSettings, address: IpAddress): boolean {
   return settings.echoMode && allowsEcho(settings, address);
 }
 
-/** Not over several hops (RFC 5883 §3), nor with link-local addresses, which are not forwarded (RFC 4291 §2.5.6). */
+/**
+ * Echo works neither over several hops (RFC 5883 §3) nor with link-local addresses, which are not forwarded (RFC 4291
+ * §2.5.6).
+ */
 function allowsEcho({ isMultihop }: BfdSessionSettings, address: IpAddress): boolean {
   return !isMultihop && !isLinkLocal(address);
 }

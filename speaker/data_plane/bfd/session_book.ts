@@ -3,11 +3,13 @@ import { type Datagram, hasIndex } from "#io/mod.ts";
 import type { DrivenSession } from "./session.ts";
 import type { ReceiverKind } from "./sockets.ts";
 
-/** The sessions, indexed by everything that identifies them (RFC 5880 §6.3). */
+/**
+ * The BFD sessions, indexed by everything that identifies them, so that a received packet finds its session (RFC 5880 §6.3).
+ */
 export class SessionBook {
   readonly #byKey = new Map<string, DrivenSession>();
   readonly #byDiscriminator = new Map<number, DrivenSession>();
-  /** By port, VRF and the peer's address. */
+  /** The sessions by UDP port, VRF and the peer's address. */
   readonly #bySender = new Map<string, DrivenSession[]>();
 
   get size(): number {
@@ -44,7 +46,7 @@ export class SessionBook {
     );
   }
 
-  /** RFC 5880 §6.8.1: unique, not zero, and hard to guess. */
+  /** Returns a discriminator that is unique, not zero, and hard to guess (RFC 5880 §6.8.1). */
   freeDiscriminator(): number {
     for (;;) {
       const [discr = 0] = crypto.getRandomValues(new Uint32Array(1));
@@ -75,6 +77,7 @@ export class SessionBook {
   }
 }
 
+/** Returns which receiving socket a session's packets arrive on. */
 export function kindOf({ settings: { address, isMultihop, vrf = "" } }: DrivenSession): ReceiverKind {
   return { family: address.includes(":") ? "ipv6" : "ipv4", isMultihop, vrf };
 }

@@ -12,14 +12,14 @@ import { DrivenSession, sendsEcho, sessionParameters, tickMs } from "./session.t
 import { kindOf, SessionBook } from "./session_book.ts";
 import { type Receiver, Receivers, Sender } from "./sockets.ts";
 
-/** At most one message about packets from unknown senders in this time. */
+/** Packets from unknown senders are reported at most once in this time. */
 const strangersIntervalMs = 10_000;
 /**
  * From this many expected packets per tick, the sockets are read at each tick and no longer wake the thread: a wake-up
  * costs more than a packet. A failure is then found up to a tick later.
  */
 const batchPacketsMin = 2;
-/** Of reports about counters and intervals; a change of state is reported at once. */
+/** The minimum time between reports of counters and intervals. A change of state is reported at once. */
 const countersIntervalMs = 500;
 /** Reporting a session costs as much as several of its packets, so many sessions are reported less often. */
 const intervalPerSessionMs = 10;
@@ -39,7 +39,7 @@ export class BfdSessions implements Timed {
   #mirror: EchoMirror | undefined;
   /** No session has an earlier deadline. */
   #nearest = Infinity;
-  /** When the sockets are read next; Infinity while they wake the thread. */
+  /** When the sockets are read next. It is Infinity while they wake the thread. */
   #readAt: SteadyMs = Infinity;
   #strangersAfter = -Infinity;
 

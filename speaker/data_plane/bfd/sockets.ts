@@ -1,3 +1,4 @@
+/* The UDP sockets for BFD control packets: the shared ones that receive, and one for each session that sends. */
 import { bfdPorts, singleHopTtl, sourcePorts, yourDiscriminatorAt } from "#core/bfd/mod.ts";
 import { type Family, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import type { BfdSessionSettings } from "#core/speaker/mod.ts";
@@ -16,14 +17,15 @@ import { FloodGuard } from "../flood_guard.ts";
 import type { Source } from "../loop.ts";
 import type { Problems } from "../problems.ts";
 
-/** Which sessions a port is for. */
+/** Which sessions a receiving socket is for. */
 export interface ReceiverKind {
   readonly family: Family;
   readonly isMultihop: boolean;
-  /** "": none. */
+  /** The name of the VRF, or "" for none. */
   readonly vrf: string;
 }
 
+/** The callbacks of the receiving sockets' owner. */
 export interface ReceiversUser {
   /** Returns false if the datagram was discarded. */
   received(receiver: Receiver, datagram: Datagram, now: SteadyMs): boolean;
@@ -33,12 +35,15 @@ export interface ReceiversUser {
   changed(): void;
 }
 
-/** Datagrams read per turn. After a pause, each session's packet must be read before it counts as silent. */
+/**
+ * How many datagrams are read in one turn of the loop. After a pause, each session's packet must be read before it times
+ * out.
+ */
 const turnBudget = 1_024;
 /** How soon a port used by another program is tried again. */
 const reopenPortMs = 5_000;
 
-/** UDP 3784 or 4784 of one family, in one VRF. */
+/** The socket that receives on UDP port 3784 or 4784, for one IP family in one VRF. */
 export class Receiver implements Source {
   readonly portMinimumTtl: number;
   readonly #socket: DatagramSocket;
@@ -84,7 +89,7 @@ export class Receiver implements Source {
   }
 }
 
-/** The ports that the current sessions need; one that cannot be opened is tried again. */
+/** The receiving sockets that the current sessions need. One that cannot be opened is tried again. */
 export class Receivers {
   #open = new Map<string, Receiver>();
   #wanted: readonly ReceiverKind[] = [];

@@ -17,6 +17,7 @@ import type { Problems } from "../problems.ts";
 import { Questions } from "./questions.ts";
 import { DeliverySockets } from "./sockets.ts";
 
+/** What the driver needs from the worker thread. */
 export interface DeliveryDependencies {
   readonly messenger: Messenger;
   readonly problems: Problems;
@@ -25,15 +26,21 @@ export interface DeliveryDependencies {
   now(): SteadyMs;
 }
 
-/** By then the round of a request is over. */
+/** A request that has waited this long is dropped, because its result would come too late. */
 const waitMaxMs = 2 * replyWithinMs;
 
-/** Sends the tries of the delivery check, for the main thread and for other nodes. */
+/**
+ * Sends the packets of the delivery check (core/delivery/check_table.ts), which tests whether a node delivers a Service's
+ * traffic. It runs on the worker thread, and serves the requests of both this speaker's main thread and other speakers.
+ */
 export class DeliveryDriver implements WorkerFeature {
   private readonly sockets: DeliverySockets;
   readonly sender: Sender;
   private readonly questions: Questions;
-  /** One begins in each turn. On a busy node, all at once would hold up heartbeats, BFD and ARP for seconds. */
+  /**
+   * The queued requests. One begins in each turn of the loop, because all at once would delay heartbeats, BFD and ARP on a
+   * busy node.
+   */
   #waiting: Parameters<Sender["run"]>[] = [];
 
   constructor(private readonly dependencies: DeliveryDependencies) {
@@ -61,6 +68,7 @@ export class DeliveryDriver implements WorkerFeature {
     this.questions.setLinks([]);
   }
 
+  /** Handles another speaker's request for packets, or its result for one of ours. */
   receive(node: string, message: DeliveryMessage, now: SteadyMs): void {
     const { number } = message;
     if (message.kind === "result")
@@ -79,7 +87,7 @@ export class DeliveryDriver implements WorkerFeature {
 
   tick(now: SteadyMs): void {
     this.questions.tick(now);
-    // If this thread was held up, its own delay would count against the node that it checks.
+    // Waiting replies are read first, or a delay of this thread would count against the node that it checks.
     if (this.sender.nextDeadline() <= now) this.sockets.readBacklog(now);
     this.sender.tick(now);
     this.#waiting = this.#waiting.filter(([, askedAt]) => now - askedAt < waitMaxMs);
@@ -87,6 +95,7 @@ export class DeliveryDriver implements WorkerFeature {
     if (this.sender.nextDeadline() === Infinity) this.sockets.rest();
   }
 
+  /** Carries out the main thread's requests, either here or by passing them to the node that should send the packets. */
   send(requests: readonly CheckRequest[], now: SteadyMs): void {
     for (const { id, by, tries } of requests) {
       if (by !== undefined) this.#send(by, { kind: "check", number: id, tries }, now);

@@ -16,9 +16,9 @@ import type { UsableLink } from "../port_protocol.ts";
 import type { Problems } from "../problems.ts";
 import { sourceOn } from "./sockets.ts";
 
-/** Questions at a time, and frames that are read in one turn. */
+/** The limit of open requests, and of frames that are read in one turn. */
 const openMax = 64;
-/** The request is repeated twice, because the other node may not have listened yet. */
+/** Each request is sent three times, because the other node may not have been listening yet. */
 const requests = 3;
 
 interface Listener extends Source {
@@ -38,7 +38,10 @@ interface Question {
   done(now: SteadyMs): void;
 }
 
-/** Asks for addresses by ARP or NDP. A socket is opened at its first question, and between questions it receives nothing. */
+/**
+ * Sends the ARP and NDP requests of the delivery check, which test whether another node answers for an address, and counts
+ * the replies. A socket is opened for its first request, and its filter passes nothing while no request is open.
+ */
 export class Questions {
   listeners: readonly Listener[] = [];
   readonly #open = new Set<Question>();
@@ -49,7 +52,7 @@ export class Questions {
     private readonly socketsChanged: () => void,
   ) {}
 
-  /** The questions on a link that has gone get no result. */
+  /** Sets the usable interfaces. The requests on an interface that has gone get no result. */
   setLinks(links: readonly UsableLink[]): void {
     this.#links = links;
     const gone = this.listeners.filter(({ link }) => !links.some(({ index }) => index === link.index));
@@ -58,7 +61,7 @@ export class Questions {
     this.listeners = this.listeners.filter((each) => !gone.includes(each));
   }
 
-  /** Calls back once each target has its answer, or its time is over. */
+  /** Asks for each destination's address. Calls `reply` once all requests have been answered or have timed out. */
   ask(targets: readonly Target[], now: SteadyMs, reply: (tallies: Tally[], now: SteadyMs) => void): void {
     let open = 1;
     const done = (at: SteadyMs): void => (--open === 0 ? reply(tallies, at) : undefined);
@@ -129,7 +132,7 @@ export class Questions {
     question.done(now);
   }
 
-  /** Only the members of an address's group hear its solicitations. Most questions end before that matters. */
+  /** Only the members of an address's multicast group receive its solicitations. Most requests end before that matters. */
   #changeGroup({ address, listener: { groups } }: Question, change: "add" | "drop", now: SteadyMs): void {
     if (address.family === "ipv4") return;
     groups[change](solicitedNodeGroup(addressToBytes(address)));

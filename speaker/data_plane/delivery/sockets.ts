@@ -1,3 +1,4 @@
+/* The raw sockets on which the delivery check sends its TCP segments and receives the replies (core/delivery/sender.ts). */
 import {
   decodeLocal,
   decodeSegment,
@@ -37,11 +38,12 @@ import type { UsableLink } from "../port_protocol.ts";
 import type { Problems } from "../problems.ts";
 
 const frameBytesMax = 128;
-/** Frames read per interface and turn. */
+/** How many frames are read from each interface in one turn of the loop. */
 const turnBudget = 64;
-/** More than the replies to all tries that can be under way. */
+/** This is more than the replies to all packets that can be in flight. */
 const backlogMax = 1_024;
 
+/** The callbacks of the sockets' owner. */
 export interface SocketsUser {
   receive(segment: Segment, now: SteadyMs): void;
   /** The set of file descriptors changed. */
@@ -61,16 +63,16 @@ interface Replies {
 }
 
 /**
- * The sockets of the delivery check. They are opened at the first try, on every usable interface and every tunnel: a
- * routed reply may come on any.
+ * The sockets are opened when the first packet is sent. There is one on every usable interface and every tunnel, because a
+ * routed reply may come on any of them.
  */
 export class DeliverySockets implements SenderLinks {
   readonly #ports = new Map<Family, TcpProbePorts>();
-  /** Tries from them may still be under way. */
+  /** The previous source ports, from which packets may still be in flight. */
   #earlierPorts: TcpProbePorts[] = [];
-  /** By the interface's name. */
+  /** The packet sockets, by the name of their interface. */
   readonly #sockets = new Map<string, Observer>();
-  /** Only while the node tries a Service itself. */
+  /** The sockets for local replies, which are open only while the node checks a Service itself. */
   readonly #local = new Map<Family, LocalTcpReplies>();
   readonly #block = new MemoryBlock(2 * frameBytesMax);
   readonly #received = this.#block.carve(frameBytesMax);
@@ -91,7 +93,7 @@ export class DeliverySockets implements SenderLinks {
     }));
   }
 
-  /** Also what has arrived since the loop's poll, and what a turn's budget has left. */
+  /** Reads all waiting replies, including those that have arrived since the loop's poll or exceeded a turn's budget. */
   readBacklog(now: SteadyMs): void {
     for (const observer of this.#observers()) this.#serve(observer, backlogMax, now);
   }
@@ -140,7 +142,7 @@ export class DeliverySockets implements SenderLinks {
     return this.#local.size === 0;
   }
 
-  /** No try is under way. */
+  /** Closes the sockets for local replies. Call it when no packet is in flight. */
   rest(): void {
     if (this.isResting) return;
     for (const socket of this.#local.values()) socket.close();
@@ -215,7 +217,7 @@ export class DeliverySockets implements SenderLinks {
   }
 }
 
-/** An address of the interface in one of its subnets; in that of the destination, if it has one there. */
+/** Returns the interface's source address for a destination. An address in the destination's subnet is preferred. */
 export function sourceOn(
   { connected, addresses }: UsableLink,
   destination: IpAddress,

@@ -1,3 +1,7 @@
+/*
+ * A stand-in is a speaker that answers ARP and NDP on behalf of another node while that node's speaker restarts.
+ * core/delivery/stand_in.ts explains the protocol, and this file runs it on the worker thread.
+ */
 import { decodeSpeakerFacts } from "#core/cluster/mod.ts";
 import {
   AdvanceRequests,
@@ -19,6 +23,7 @@ import type { Problems } from "../problems.ts";
 import type { WorkerOptions } from "../protocol.ts";
 import type { TestAnswers } from "./test_answers.ts";
 
+/** What the driver needs from the worker thread. */
 export interface StandInDependencies {
   readonly messenger: Messenger;
   readonly answers: TestAnswers;
@@ -26,14 +31,14 @@ export interface StandInDependencies {
   readonly sendTries: Sender["run"];
   /** Tells all speakers which node this one answers for. */
   setStandsInFor(node: string | undefined, now: SteadyMs): void;
-  /** The search for this speaker's own stand-in is over. */
+  /** Continues the shutdown when the search for this speaker's own stand-in is over. */
   goOnLeaving(now: SteadyMs): void;
-  /** The last sign of life of a speaker; Infinity if this one does not watch it. */
+  /** Returns the last sign of life of a speaker, or Infinity if this node does not monitor it. */
   heardAt(node: string): SteadyMs;
   takeoverDelayMs(): number;
 }
 
-/** Connects stand-ins to the worker's loop: this speaker's standing in for another, and its search for its own. */
+/** Exchanges the messages for both roles: this speaker as another node's stand-in, and its search for a stand-in of its own. */
 export class StandInDriver implements WorkerFeature {
   readonly #answers: TestAnswers;
   readonly #requests: AdvanceRequests;
@@ -51,11 +56,12 @@ export class StandInDriver implements WorkerFeature {
     this.#requests = new AdvanceRequests(options.heartbeatIntervalMs, dependencies.heardAt);
   }
 
-  /** The repetition of a request waits for the next heartbeat. */
+  /** How late the next deadline may be served. The repetition of a request can wait for the next heartbeat. */
   get slackMs(): number {
     return this.#own?.repeatAt === this.nextDeadline() ? this.options.heartbeatIntervalMs : 0;
   }
 
+  /** Stops standing in for the other node. */
   end(now: SteadyMs): void {
     const standIn = this.#standIn;
     if (standIn?.isUnconfirmed) {
@@ -68,7 +74,7 @@ export class StandInDriver implements WorkerFeature {
     this.dependencies.setStandsInFor(undefined, now);
   }
 
-  /** Replaces the earlier request. */
+  /** Asks another speaker to stand in if this one's heartbeats stop. The request replaces the earlier one. */
   askInAdvance(request: StandInRequest | undefined, now: SteadyMs): void {
     const earlier = this.#own?.request.node;
     if (earlier !== undefined && earlier !== request?.node)
@@ -77,25 +83,26 @@ export class StandInDriver implements WorkerFeature {
     if (request) this.#ask("in-advance", request, now);
   }
 
-  /** Returns whether it looks for a stand-in, so that the goodbye has to wait. */
+  /** Starts the shutdown. Returns true if the speaker searches for a stand-in, so that its goodbye has to wait. */
   leave(request: StandInRequest | undefined, now: SteadyMs): boolean {
     this.#isLeaving = true;
     this.#search = request && new StandInSearch(request, now);
     return this.#search !== undefined;
   }
 
+  /** Follows the other speakers' facts and states. */
   observe(event: DataPlaneEvent, now: SteadyMs): void {
     if (event.type === "facts") {
       const facts = decodeSpeakerFacts(event.facts);
       const absent = typeof facts === "string" ? undefined : facts.standsInFor;
       if (absent === this.options.node) this.#search?.accepted(now);
-      // Its main thread withdraws the request too, but later.
+      // The main thread of a node that fails the delivery check withdraws its request too, but later.
       if (typeof facts !== "string" && facts.failsCheck) this.#requests.forget(event.node);
     } else if (event.type === "member") {
       if (event.state !== "alive") this.#requests.forget(event.node);
       if (event.node !== this.#standIn?.request.node) return;
       if (event.state === "alive") this.#standIn.speakerBack(now);
-      // Its speaker runs, or it is too late: the backups have taken the addresses.
+      // Either the node's speaker still runs, or it is too late, because the backup nodes have taken the addresses.
       else if (event.isAnswering || !this.#standIn.isAccepted) this.end(now);
       else if (event.state === "dead") this.#standIn.speakerFailed();
     }

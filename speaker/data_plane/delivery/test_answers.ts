@@ -1,3 +1,8 @@
+/*
+ * A stand-in answers ARP and NDP with another node's MAC address while that node's speaker restarts. A switch with ARP or ND
+ * inspection drops such answers, so the stand-in first sends test answers to an observing speaker
+ * (core/delivery/stand_in.ts).
+ */
 import type { TestAnswer } from "#core/delivery/mod.ts";
 import { sameMacBytes, unaskedAnswer } from "#core/l2/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
@@ -8,7 +13,7 @@ import type { Port } from "../port.ts";
 import type { Ports } from "../ports.ts";
 import type { Problems } from "../problems.ts";
 
-/** A throttled stand-in may need over a second to send its answer. */
+/** How long the observer listens. A stand-in whose CPU is throttled may need over a second to send its answer. */
 const listenMs = 2_000;
 /** Bounds what other speakers can make this one wait for. */
 const awaitedMax = 64;
@@ -35,7 +40,7 @@ export class TestAnswers {
     if (port && frame) sendFrame(port.socket, frame);
   }
 
-  /** Calls back if the frame arrives soon, and unchanged. False if this node cannot receive it. */
+  /** Calls `heard` if the frame arrives soon and unchanged. Returns false if this node cannot receive it. */
   listenFor(frame: Uint8Array, now: SteadyMs, heard: Awaited["heard"]): boolean {
     // VLANs of one interface have the same MAC.
     const ports = this.ports.all.filter(
@@ -58,12 +63,12 @@ export class TestAnswers {
   }
 
   #receive(received: Uint8Array, now: SteadyMs): void {
-    // On a busy node it may have waited in the socket for longer than this one meant to listen.
+    // The deadline is not checked, because on a busy node the frame may have waited in the socket for longer.
     for (const { frame, heard } of this.#awaited)
       if (frame.every((byte, at) => byte === received[at])) heard(now);
   }
 
-  /** Undefined if this node cannot answer there. */
+  /** Builds a test answer's frame, and finds its interface. Returns undefined if this node cannot answer there. */
   prepare({ address: text, mac, from, to }: TestAnswer): { port: Port; frame: Uint8Array } | undefined {
     const address = parseAddress(text);
     const port = this.ports.all.find(

@@ -1,11 +1,11 @@
 import { datagramBytesMax } from "#core/membership/ring/mod.ts";
 
-/** HMAC-SHA-256 (RFC 2104), whole. */
+/** The length of an untruncated HMAC-SHA-256 (RFC 2104). */
 export const authenticatorBytes = 32;
 const blockBytes = 64;
 
 /**
- * Proves that the sender of a datagram has the key: the last 32 bytes are the HMAC of the bytes before them.
+ * Authenticates the datagrams of the heartbeat ring. The last 32 bytes of a datagram are the HMAC of the bytes before them.
  *
  * The HMAC is two calls of the runtime's SHA-256 on buffers that start with the padded key. `createHmac()` makes a native
  * object for each datagram, and takes five times as long in a thread that has just woken up.
@@ -25,14 +25,14 @@ export class Authenticator {
     }
   }
 
-  /** Writes payload and proof into `into`, and returns their length. */
+  /** Writes the payload and its HMAC into `into`, and returns their length. */
   seal(payload: Uint8Array, into: Uint8Array): number {
     into.set(payload);
     into.set(this.#hmac(payload), payload.length);
     return payload.length + authenticatorBytes;
   }
 
-  /** Returns the payload; undefined if the proof is missing or made with another key. */
+  /** Returns the payload, or undefined if the HMAC is missing or was made with another key. */
   open(datagram: Uint8Array): Uint8Array | undefined {
     const length = datagram.length - authenticatorBytes;
     if (length < 0 || length > datagramBytesMax) return undefined;
@@ -40,7 +40,7 @@ export class Authenticator {
     return crypto.timingSafeEqual(this.#hmac(payload), datagram.subarray(length)) ? payload : undefined;
   }
 
-  /** Valid until the next call. */
+  /** The result is valid until the next call. */
   #hmac(payload: Uint8Array): Uint8Array {
     this.#inner.set(payload, blockBytes);
     Bun.SHA256.hash(this.#inner.subarray(0, blockBytes + payload.length), this.#innerHash);

@@ -1,3 +1,7 @@
+/*
+ * A node that misses other speakers' heartbeats cannot tell whether they have failed or its own link has. It therefore sends
+ * an ARP or NDP request to its default gateway (core/membership/ring/failure_detector.ts).
+ */
 import { decodeArp, decodeNdp, ndpType, neighbourRequest } from "#core/l2/mod.ts";
 import type { WitnessAnswer } from "#core/membership/ring/mod.ts";
 import {
@@ -25,8 +29,8 @@ import type { Problems } from "../problems.ts";
 export type OwnLink = Pick<InterfaceState, "name" | "index" | "mac" | "addresses">;
 
 /**
- * The interfaces to the ring, and whether one of them has a carrier. These are the interfaces with the ring's address,
- * or all usable ones if it listens on every address.
+ * Returns the interfaces that lead to the other speakers, and whether one of them has a carrier. These are the interfaces
+ * with the heartbeat ring's address, or all usable ones if it listens on every address.
  */
 export function ownLinks(
   interfaces: readonly InterfaceState[],
@@ -45,13 +49,13 @@ export function ownLinks(
 /** A request to the gateway on one interface, and how to recognize the answer. */
 export interface Question {
   readonly etherType: number;
-  /** Accepts only frames about the gateway. */
+  /** A socket filter that accepts only frames about the gateway. */
   readonly filter: Uint8Array;
   readonly frame: Uint8Array;
   isAnswer(frame: Uint8Array): boolean;
 }
 
-/** Undefined if the interface has no address to ask from. */
+/** Builds the request. Returns undefined if the interface has no address to send it from. */
 export function questionFor(gateway: string, link: OwnLink): Question | undefined {
   const target = parseAddress(gateway);
   if (!target) return undefined;

@@ -33,16 +33,19 @@ import { RingReports } from "./ring_reports.ts";
 const turnBudget = 256;
 
 /**
- * Connects {@link Ring} to the worker's loop, its socket, its key and the gateway. Heartbeats prove that the loop runs,
- * and so that this worker answers; they say nothing about the main thread.
+ * Connects the heartbeat ring, the speakers' fast failure detector, to the worker's loop, its UDP socket, its key and the
+ * gateway. Heartbeats prove that the loop runs, and so that this worker answers ARP and NDP. They say nothing about the main
+ * thread.
  *
- * After a death, {@link onVerdict} runs first, then the report is sent, then the news to the other
- * speakers. If this node found the death itself, it has informed the dead node's backups before all of that.
+ * After a death, {@link onVerdict} runs first. Then the main thread is told, and then the other speakers. If this node
+ * detected the death itself, it has informed the dead node's backup nodes before all of that.
  */
 export class RingDriver implements Source, Timed {
+  /** Called for a message that another speaker has sent with {@link send}. */
   onMessage?: (node: string, kind: number, payload: Uint8Array, now: SteadyMs) => void;
   /** Called when a node died or left, before this is reported. */
   onVerdict?: (node: string, why: "dead" | "left", now: SteadyMs) => void;
+  /** Called when the number of this node's recent failures, which flap damping uses, has changed. */
   onFlaps?: (count: number, now: SteadyMs) => void;
   readonly #socket: UdpSocket;
   readonly #authenticator: Authenticator;
@@ -92,7 +95,7 @@ export class RingDriver implements Source, Timed {
     return this.#socket.fd;
   }
 
-  /** The port that it listens on; chosen by the kernel if the setting is 0. */
+  /** The port that the driver listens on. The kernel chooses it if the setting is 0. */
   get port(): number {
     return this.#socket.port;
   }
@@ -152,7 +155,7 @@ export class RingDriver implements Source, Timed {
     this.#carryOut(this.#ring.setFacts(facts, now), now);
   }
 
-  /** Sets this node's interfaces after each change: without a carrier it accuses no other node. */
+  /** Sets this node's interfaces after each change. Without a carrier, the node reports no other node as failed. */
   setInterfaces(interfaces: readonly InterfaceState[], now: SteadyMs): void {
     const { links, hasCarrier } = ownLinks(interfaces, this.options.heartbeatAddress);
     this.#witness.setLinks(links);
@@ -234,7 +237,7 @@ export class RingDriver implements Source, Timed {
     this.#reports.changed(now);
   }
 
-  /** For what happens several times a second, and mostly changes nothing that is reported. */
+  /** Carries out actions that occur several times a second, and mostly change nothing that is reported. */
   #carryOutRoutine(actions: readonly RingAction[], now: SteadyMs): void {
     for (const action of actions) {
       this.#carryOutOne(action, now);

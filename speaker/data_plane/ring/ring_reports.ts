@@ -3,18 +3,18 @@ import type { RingMessage, RingState } from "#core/membership/ring/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 
-/** Minimum time between two reports. */
+/** The minimum time between two reports. */
 const gapMs = 500;
 /** How often values that change all the time, such as round trips, are reported. */
 const refreshMs = 10_000;
 
-/** Reports changes of the ring's state to the main thread. */
+/** Reports the heartbeat ring's state from the worker thread to the main thread, when it has changed and at a limited rate. */
 export class RingReports {
   #dueAt: SteadyMs = Infinity;
   #lookedAt: SteadyMs = -Infinity;
   #reportedAt: SteadyMs = -Infinity;
   #reported = "";
-  /** Some awareness is above 0; it returns there without a message of its own. */
+  /** Some node's local health (`awareness`) is above 0. It returns to 0 without a message of its own. */
   #isRecovering = false;
 
   constructor(
@@ -26,16 +26,20 @@ export class RingReports {
     return this.#dueAt;
   }
 
-  /** Something may have changed. */
+  /** Schedules a look at the state, because something may have changed. */
   changed(now: SteadyMs): void {
     this.#dueAt = Math.min(this.#dueAt, Math.max(now, this.#lookedAt + gapMs));
   }
 
-  /** A message was sent or received. Those of a healthy ring only change the values that are refreshed. */
+  /**
+   * Notes a message that was sent or received. The messages of a healthy ring change only the values that are refreshed
+   * anyway.
+   */
   exchanged(message: RingMessage, now: SteadyMs): void {
     if (!isRoutine(message) || this.#isRecovering || now - this.#reportedAt >= refreshMs) this.changed(now);
   }
 
+  /** Reports the state if it has changed, or if a refresh is due. Call it at {@link nextDeadline}. */
   look(state: RingState, now: SteadyMs): void {
     this.#dueAt = Infinity;
     this.#lookedAt = now;
