@@ -1,3 +1,7 @@
+/*
+ * Carries out `--mark-dead-pods`: reads the Pods of a dead node, sets them NotReady through the API server, and restores their
+ * readiness if the node returns. The decisions are made in core/pod_readiness. Flags and log messages call this "marking" a Pod.
+ */
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { apiService } from "#core/delivery/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
@@ -28,7 +32,7 @@ import {
 } from "#k8s/mod.ts";
 import type { Context, Runtime, Spawning } from "./context.ts";
 
-/** Times the number of failures. */
+/** The pause before a retry is this time multiplied by the number of failures. */
 const retryMs = 250;
 const undoEveryMs = 100;
 /** A node that returns renews its Lease a moment before the speakers hear it. */
@@ -39,6 +43,7 @@ const writeLimitMs = 1_500;
 
 export interface MarksDependencies {
   readonly podName: string;
+  /** Creates a client that reaches the API server at a given address and port. */
   readonly through: Connection["through"];
   /** Whether anything answers at a speaker's address right now. The speakers' reports may be late. */
   answers(address: string): Promise<boolean>;
@@ -52,7 +57,7 @@ export interface MarksDependencies {
  */
 export class DeadPodMarks {
   readonly #deaths = new Deaths<StoredPod>();
-  /** Aborted when the node no longer counts as dead. */
+  /** The task for each dead node, which is aborted when the node no longer counts as dead. */
   readonly #watches = new Map<string, AbortController>();
 
   constructor(
@@ -63,7 +68,7 @@ export class DeadPodMarks {
     context.loop.subscribe(({ areFactsChanged }) => areFactsChanged && this.#follow(), context.signal);
   }
 
-  /** Those that would be marked if the node died now. */
+  /** The Pods that would be set NotReady if the node died now. */
   async predict(node: string): Promise<StoredPod[]> {
     return this.#choose(await workloadsOn(node, this.context.client, this.context.loop.state)).map(
       ({ pod }) => pod,
@@ -106,7 +111,7 @@ export class DeadPodMarks {
     loop.send({ type: "livingNodes", nodes: [...(loop.state.latest("livingNodes")?.nodes ?? []), node] });
   }
 
-  /** True if the kubelet lives. */
+  /** Checks the node repeatedly and sets its Pods NotReady. Resolves with true if its kubelet turns out to be alive. */
   async #markUntilAlive(death: Death<StoredPod>, signal: AbortSignal): Promise<boolean> {
     const { clock, log } = this.context;
     const { node } = death;
@@ -133,7 +138,7 @@ export class DeadPodMarks {
     return false;
   }
 
-  /** The events follow the last mark. */
+  /** Writes all Pods first and records the Kubernetes events afterwards, so that events delay no write. */
   async #markAll(
     client: KubeClient,
     death: Death<StoredPod>,
@@ -166,7 +171,7 @@ export class DeadPodMarks {
     if (errors.length > 0) throw errors[0];
   }
 
-  /** Runs beside the marking, whose last write may arrive after the node's return. */
+  /** Runs concurrently with the task that sets Pods NotReady, whose last write may arrive after the node's return. */
   async #undoOnReturn(death: Death<StoredPod>, { clock, log, signal }: Runtime): Promise<void> {
     const { loop } = this.context;
     const { node } = death;
@@ -184,7 +189,7 @@ export class DeadPodMarks {
       if (pods > 0) log.info("took the marks off the Pods of a node that is back", { node, pods });
       if (error && failures++ === 0)
         log.warn("cannot take a mark off; the kubelet will", { node, error: String(error) });
-      // The admission policy of an earlier release refuses it.
+      // The admission policy of an earlier release refuses this write.
       if (hasCode(error, 422)) return;
     }
   }
@@ -200,7 +205,10 @@ export class DeadPodMarks {
     return address !== undefined && (await this.dependencies.answers(address));
   }
 
-  /** A connection to a dead API server hangs, and its cluster IP leads there for some seconds more. */
+  /**
+   * A client for an API server that is not on a dead node. A connection to a dead one hangs, and the cluster IP still leads there
+   * for some seconds.
+   */
   #livingApi(): KubeClient {
     const { loop, caches, client } = this.context;
     const { servingAddresses = "", port } = caches.slices.get(apiService) ?? {};
@@ -237,7 +245,7 @@ async function renewalOf(client: KubeClient, node: string): Promise<unknown> {
   return Object(items[0]?.spec).renewTime;
 }
 
-/** One write that fails stops no other. Resolves with the errors. */
+/** Writes the items concurrently, and resolves with the errors. A failed write does not stop the others. */
 async function writeEach<Item>(
   items: readonly Item[],
   write: (item: Item) => Promise<void>,
@@ -251,7 +259,10 @@ async function writeEach<Item>(
   return errors;
 }
 
-/** Resolves with the Pod's new version. Undefined: the Pod is gone, or its kubelet or the other replica has written it since. */
+/**
+ * Changes the Pod's Ready condition, and resolves with its new version. The result is undefined if the Pod is gone, or if its
+ * kubelet or another replica has written it since.
+ */
 async function setReady(client: KubeClient, pod: StoredPod, fields: object): Promise<string | undefined> {
   const { namespace, name, resourceVersion } = pod;
   const conditions = pod.conditions.map((each) => (each.type === "Ready" ? { ...each, ...fields } : each));

@@ -6,15 +6,15 @@ interface Known<Value> {
   readonly hasLasted: boolean;
 }
 
-/** Result of {@link Lasting.set}. */
+/** The result of {@link SustainedConditions.set}. */
 export interface LastingChanges<Value> {
-  /** Values that have lasted long enough, each with the time since when. */
+  /** The values that have lasted long enough, each with the time of its start. */
   readonly lasting: (Value & { since: WallMs })[];
-  /** Those of them that were not in the last result. */
+  /** The values in `lasting` that were not in the previous result. */
   readonly started: Value[];
-  /** Values of the last result that are gone. */
+  /** The values of the previous result that are gone. */
   readonly ended: Value[];
-  /** When the next of the others will have lasted long enough. */
+  /** When the next of the remaining values will have lasted long enough. */
   readonly nextAt: SteadyMs | undefined;
 }
 
@@ -27,7 +27,7 @@ export class Lasting<Value> {
     private readonly durationMsOf: (value: Value) => number,
   ) {}
 
-  /** `values` are all current ones. */
+  /** Takes all values that are present now. */
   set(values: readonly Value[], now: Moment): LastingChanges<Value> {
     const known = new Map<string, Known<Value>>();
     const lasting: (Value & { since: WallMs })[] = [];

@@ -1,3 +1,7 @@
+/*
+ * The controller's HTTP connection to one speaker. It reads the speaker's report by long polling: the speaker holds each request
+ * open until its state changes, and then sends only what has changed.
+ */
 import { connect } from "node:net";
 import type { SpeakerState } from "#core/cluster/mod.ts";
 import { ReportTimes } from "#core/cluster/mod.ts";
@@ -15,21 +19,22 @@ import { parseSpeakerState } from "#server/controller/mod.ts";
 import { baseHeader, idleWaitSeconds, type ReceivedState, receiveState } from "#server/speaker/mod.ts";
 import { speakerPort } from "./options.ts";
 
+/** Sends a GET request to a speaker. Tests and the simulator replace it. */
 export type SpeakerFetch = (
   url: string,
   init: { headers: Record<string, string>; signal: AbortSignal },
 ) => Promise<Response>;
 
-/** Requests over the network. */
+/** Creates the {@link SpeakerFetch} that uses the real network, and reuses its connections. */
 export function speakerFetch(): SpeakerFetch {
   const pool = new ConnectionPool();
   return (url, init) => pool.fetch(url, { method: "GET", ...init });
 }
 
-/** It delays the marks of a dead node's Pods. A node that lives answers on a LAN within a millisecond. */
+/** Setting a dead node's Pods NotReady is delayed by this time. A live node answers on a LAN within a millisecond. */
 const answerWithinMs = 20;
 
-/** A refusal is an answer too. */
+/** Whether the host's kernel answers a TCP SYN on the speaker's port. A refused connection is an answer too. */
 export function nodeAnswers(host: string): Promise<boolean> {
   const socket = connect({ host, port: speakerPort });
   return new Promise<boolean>((resolve) => {
@@ -40,26 +45,30 @@ export function nodeAnswers(host: string): Promise<boolean> {
   }).finally(() => socket.destroy());
 }
 
+/** The speaker to poll, and the callbacks that receive the results. */
 export interface LinkOptions {
-  /** The controller acts on a node's death, so it asks again at once. */
+  /** Whether the controller acts on a node's death. It then polls again at once when a speaker has lost another. */
   isUrgent?: boolean;
   podIP: string;
   fetch: SpeakerFetch;
   clock: Clock;
   token(): Promise<string | undefined>;
-  /** Seconds that a speaker may hold a request open. With more speakers it is longer. */
+  /** How many seconds the speaker may hold a request open. The time grows with the number of speakers. */
   waitSeconds(): number;
-  /** Aborts when the waiting request should be replaced by one that is answered at once; then returns a new signal. */
+  /**
+   * Returns a signal that aborts when the waiting request should be replaced by one that is answered at once. After that, the
+   * function returns a new signal.
+   */
   doubt(): AbortSignal;
   answered(state: SpeakerState): void;
-  /** The speaker does not answer; `problem` is a sentence. */
+  /** Called when a poll fails. `problem` is a sentence for users. */
   silent(problem: string): void;
   signal: AbortSignal;
 }
 
-/** Added to the time that the speaker may hold the request. */
+/** A request times out this long after the time for which the speaker may hold it. */
 const graceMs = 1_000;
-/** Between two readings. Each walks through the lists that have changed, so a large state is read less often. */
+/** The pause between two polls. Each answer is compared with the lists before it, so a large report is read less often. */
 const pauseMinMs = 100;
 const pauseMaxMs = 1_000;
 const pausePerAddressMs = 1;
@@ -108,7 +117,7 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
     const before = received;
     received = next;
     failures = 0;
-    // The report that a node is dead follows that of its speaker at once.
+    // A speaker reports that a node is dead just after it has reported the loss of that node's speaker.
     const isFailing = options.isUrgent && lostIn(next.state).size > lostIn(before?.state).size;
     const pauseMs = isFailing ? 0 : pauseAfter(next.state, options.isUrgent ? 0 : pauseMinMs);
     await sleep(clock, pauseMs, signal);
@@ -117,6 +126,7 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
   }
 }
 
+/** The nodes whose speakers this report lists as failed or as having left. */
 export function lostIn(state: SpeakerState | undefined): Set<string> {
   return new Set(state?.members.filter((member) => member.state !== "alive").map(({ node }) => node));
 }
@@ -161,7 +171,9 @@ async function poll(
   }
 }
 
-/** Stores once what rows have in common: an address is in two lists, and nearly all have the same interfaces and reason. */
+/**
+ * Saves memory by storing equal values once: an address is in two lists, and nearly all rows have the same interfaces and reason.
+ */
 function compact(state: SpeakerState): SpeakerState {
   const records = new Map(state.addresses?.map((row) => [row.address, row]));
   for (const row of records.values())

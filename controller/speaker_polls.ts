@@ -7,7 +7,7 @@ import { lostIn, pollSpeaker, type SpeakerFetch } from "./speaker_link.ts";
 interface Poll {
   readonly view: SpeakerPodView;
   readonly stop: AbortController;
-  /** Aborted to ask the speaker at once whether it is still there. */
+  /** Aborting this controller makes the poll ask at once whether the speaker is still there. */
   doubt: AbortController;
   isLoggedSilent: boolean;
 }
@@ -15,9 +15,9 @@ interface Poll {
 /** The limit of polls per second for all speakers together while a console is open. */
 const pollsPerSecond = 20;
 
-/** Polls every speaker from the start of its Pod to its end, and sends its states to the loop. */
+/** Polls every speaker for its report for as long as its Pod exists, and sends the results to the controller's event loop. */
 export class SpeakerPolls {
-  /** By the Pod's name. */
+  /** The polls, by the name of the speaker's Pod. */
   readonly #polls = new Map<string, Poll>();
   #isWatched = false;
 
@@ -86,7 +86,7 @@ export class SpeakerPolls {
   }
 }
 
-/** While nothing reads the speakers' reports, the last ones must not count as current. */
+/** Declares every speaker unreachable after the polls have stopped, so that the last reports do not count as current. */
 export function forgetReports(loop: Context["loop"]): void {
   const problem = "the controller has stopped reading the speakers' reports because of a bug";
   for (const { pod } of loop.state.speakers.all())

@@ -14,14 +14,17 @@ import type { Context, Spawning } from "../context.ts";
 import type { Leadership } from "../leader/leadership.ts";
 import { decode, encode, readStored, writeStored } from "./stored.ts";
 
-/** Between two looks while the cluster changes. */
+/** The time between two observations while the cluster changes. */
 const lookGapMs = 1_000;
-/** Between two writes, and after RBAC has refused one. */
+/** The time between two writes of the record, and the time after RBAC has refused one. */
 const syncGapMs = { usual: 10_000, refused: 600_000 };
 /** A leader that dies may not have written what it saw in its last seconds. */
 const unwrittenMs = 15_000;
 
-/** Every replica observes the cluster, so that a standby misses nothing when the leader dies. The leader stores the record. */
+/**
+ * Records outages and faults of nodes, and keeps that record in a ConfigMap. Every replica of the controller observes the
+ * cluster, so that a standby misses nothing when the leader dies. Only the leader writes the record.
+ */
 export class IncidentKeeper {
   /** Why the record cannot be read or written. */
   storeError: string | undefined;
@@ -32,13 +35,13 @@ export class IncidentKeeper {
   #shown = emptyRecord;
   #revision = 0;
   #lookedAt: WallMs = 0;
-  /** While most speakers are silent: whether the API server has answered since. */
+  /** This is set while at least half of the speakers are unreachable, and says whether the API server has answered since. */
   #doubt: { isAnswered: boolean } | undefined;
   #written: { record: IncidentRecord; text?: string } = { record: emptyRecord };
   #sync: Promise<void> = Promise.resolve();
   #syncFrom: SteadyMs = -Infinity;
 
-  /** `earlier` is the {@link closedRecord} of a keeper that has failed in this process. */
+  /** `earlier` is the {@link closedRecord} of a recorder that has failed in this process. */
   constructor(
     private readonly context: Omit<Context, "caches"> & Spawning,
     private readonly leadership: Pick<Leadership, "leads" | "client" | "onChange" | "holders">,
@@ -58,12 +61,12 @@ export class IncidentKeeper {
     return this.#observer.record;
   }
 
-  /** The record as of the last complete look, with nothing observed after that. */
+  /** The record as of the last complete observation, with every ongoing span ended there. */
   closedRecord(): IncidentRecord {
     return endedAt(this.record, this.#lookedAt);
   }
 
-  /** False while this controller may be the one that is cut off, or does not poll the speakers. */
+  /** This is false while the controller may be isolated, or does not poll the speakers. */
   get seesCluster(): boolean {
     if (hasStoppedPolling(this.context.loop.state)) return false;
     const sight = sightOf(this.context.loop.state);
@@ -74,7 +77,7 @@ export class IncidentKeeper {
     this.#listeners.push(listener);
   }
 
-  /** At shutdown: stores until when this controller has observed. */
+  /** Stores until when this controller has observed. Call it at shutdown. */
   async flush(): Promise<void> {
     this.#written = { ...this.#written, record: emptyRecord };
     if (this.isStoring && this.leadership.leads && !this.storeError) await this.#synchronise();

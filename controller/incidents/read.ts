@@ -5,7 +5,10 @@ import { leaseName } from "../leader/leadership.ts";
 import { isHeld } from "../reading/read_cluster.ts";
 import { decode, readStored } from "./stored.ts";
 
-/** For a command, which reaches only the API server. What was open at the last write lasts while its writer leads. */
+/**
+ * Reads the stored record of incidents for a command, which reaches only the API server. An outage that was ongoing at the last
+ * write still counts as ongoing while the controller that wrote it holds the leader Lease.
+ */
 export async function readIncidents({
   client,
   namespace,

@@ -1,4 +1,4 @@
-/** The record of incidents in the API server: gzipped JSON in a ConfigMap. */
+/** Reads and writes the record of incidents, which is stored as gzipped JSON in a ConfigMap. */
 import { gunzipSync, gzipSync } from "node:zlib";
 import * as v from "valibot";
 import {
@@ -14,21 +14,30 @@ import {
 import type { WallMs } from "#core/time/mod.ts";
 import { ignoreMissing, type KubeClient, resources } from "#k8s/mod.ts";
 
+/** The name of the ConfigMap. */
 export const recordName = "metallb-incidents";
 /** Another format gets another key and field manager, so no release overwrites what it cannot read. */
 const format = { key: "format-1.json.gz", fieldManager: "metallb-incidents-1" };
+/** The limit of the compressed record. */
 export const storedBytesMax = 256 * 1024;
 const jsonBytesMax = 16 * 1024 * 1024;
 
-/** `by`: the holder of the Lease that wrote it `at` that time. While it renews the Lease, nothing else has happened. */
+/**
+ * The record was written `at` that time `by` that holder of the leader Lease. The leader writes every change, so nothing new has
+ * happened for as long as it renews the Lease without writing.
+ */
 const storedSchema = v.object({ ...recordSchema.entries, at: v.number(), by: v.optional(v.string()) });
 
+/** The record as the ConfigMap holds it. */
 export interface Stored {
-  /** Base64. Both are undefined if there is no record yet. */
+  /** The compressed record in base64. Both fields are undefined if there is no record yet. */
   readonly text?: string;
   readonly resourceVersion?: string;
 }
 
+/**
+ * Compresses the record as of the time `at`, and drops outages until it fits. `by` is the writer's identity in the leader Lease.
+ */
 export function encode(record: IncidentRecord, at: WallMs, by: string | undefined): string {
   const ended = endedAt(record, at);
   for (
@@ -43,7 +52,10 @@ export function encode(record: IncidentRecord, at: WallMs, by: string | undefine
   }
 }
 
-/** Throws if it is unreadable. `leader`: a holder of the Lease, and until when it has written what it saw. */
+/**
+ * Parses a stored record, and throws if it is unreadable. `leader` is a holder of the leader Lease, with the time until which it
+ * is known to have written all that it saw.
+ */
 export function decode(text: string | undefined, leader?: { holder: string; until: WallMs }): IncidentRecord {
   if (text === undefined) return emptyRecord;
   try {
@@ -64,8 +76,8 @@ export async function readStored(client: KubeClient, namespace: string): Promise
 }
 
 /**
- * For a leader that has stopped observing. The record names no holder of the Lease, so that the next leader does not count this
- * one's renewals as observed time.
+ * Ends the stored record for a leader that has stopped observing. The record then names no holder of the Lease, so that the next
+ * leader does not count this one's renewals as observed time.
  */
 export async function closeStoredRecord(
   client: KubeClient,
@@ -78,7 +90,7 @@ export async function closeStoredRecord(
   await writeStored(client, namespace, { text: encode(record, now, undefined), resourceVersion });
 }
 
-/** By server-side apply, for which RBAC can limit "create" to a name. */
+/** Writes the record by server-side apply, because RBAC can then limit "create" to one name. */
 export async function writeStored(
   client: KubeClient,
   namespace: string,

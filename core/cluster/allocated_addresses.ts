@@ -2,27 +2,30 @@ import { isUnresolved, type Pool, prefixOf } from "#core/config/mod.ts";
 import { onRemovalAnnotation, poolAnnotation, type ServiceView } from "#core/ipam/mod.ts";
 import { type AddressText, addressOfText, type IpAddress, rangeContains } from "#core/net/mod.ts";
 
-/** What is known of the earlier addresses of a Service. */
+/** The addresses that a Service had earlier. */
 interface Past {
-  /** Those that were the controller's, the newest first; undefined if another program wrote the first status seen. */
+  /**
+   * The addresses that the controller had allocated, the newest first. Undefined if another program wrote the first status seen.
+   */
   readonly allocated: readonly string[] | undefined;
-  /** Those of that first status. */
+  /** The addresses in that first status of another program. */
   readonly foreign: readonly string[];
 }
 
-/** Twice the addresses that a Service can have. */
+/** This limit is twice the number of addresses that a Service can have. */
 const rememberedMax = 64;
 const none: readonly string[] = [];
 
 /**
- * Tells the controller's addresses in the status of a Service from those of other programs, such as the load balancer
- * of K3s. The controller allocates only from pools, and adopts an address of a pool that it finds in a status. So an
- * address outside the pools is its own only if the Service had it before it left its pool.
+ * Separates the controller's addresses in the status of a Service from those of other programs, such as the load balancer of K3s.
+ * The controller allocates only from pools, and adopts an address of a pool that it finds in a status. So an address outside the
+ * pools is the controller's only if the Service had it before it was removed from its pool.
  *
- * A speaker that starts has not seen that past. It relies on the status's field manager, which only a list delivers.
+ * A speaker that has just started has not seen that history. It relies on the status's field manager, which only a list request
+ * returns.
  */
 export class AllocatedAddresses {
-  /** Only of Services whose present addresses do not tell it. */
+  /** The history of each Service whose current addresses are not enough to derive it. */
   readonly #pasts = new Map<string, Past>();
   #pools: readonly Pool[] = [];
 
@@ -30,7 +33,7 @@ export class AllocatedAddresses {
     this.#pools = pools;
   }
 
-  /** The Service with only the controller's addresses. `previous` is the last result. */
+  /** Returns the Service with only the controller's addresses in its status. `previous` is the last result for this key. */
   filter(
     key: string,
     view: ServiceView | undefined,

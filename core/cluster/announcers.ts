@@ -9,18 +9,18 @@ type Announcement = SpeakerState["announcements"][number];
 
 const none: readonly never[] = [];
 
-/** Who announces what, merged from the states of all speakers that answer. */
+/** Merges the reports of all reachable speakers, to look up which nodes announce an address or a Service, over layer 2 or BGP. */
 export class AnnouncerIndex {
   readonly #nodes = new Map<string, ReportedRows>();
   readonly #reports = new Table<SpeakerState>((a, b) => isEqual(newsIn(a), newsIn(b)));
   readonly #index = new Index();
-  /** The nodes that report an address, that sent a route for a Service, and that miss something for a Service. */
+  /** The nodes that report each address, that have sent a route for each Service, and that fail to announce each Service. */
   readonly #layer2 = new Map<string, readonly string[]>();
   readonly #routed = new Map<string, readonly string[]>();
   readonly #missing = new Map<string, readonly string[]>();
   #conflicts = new Map<string, (AddressConflict & { node: string })[]>();
 
-  /** Replaces the node's state; undefined: its speaker does not answer. */
+  /** Replaces the node's report, or removes it if `state` is undefined. Returns the addresses and Services that this affects. */
   set(node: string, state: SpeakerState | undefined): ReportedChanges {
     const before = this.#reports.get(node);
     const rows = this.#nodes.getOrInsertComputed(node, () => new ReportedRows());
@@ -35,7 +35,7 @@ export class AnnouncerIndex {
     return { addresses, services };
   }
 
-  /** Also works after an exception has interrupted {@link set}. */
+  /** Empties the index. This also works after an exception has interrupted {@link set}. */
   clear(): void {
     for (const index of [this.#nodes, this.#layer2, this.#routed, this.#missing, this.#conflicts])
       index.clear();
@@ -56,7 +56,10 @@ export class AnnouncerIndex {
     addChangedKeys(changed, before, this.#conflicts, isSameConflicts);
   }
 
-  /** Counters and the long lists are current, but derived tables do not follow them here. */
+  /**
+   * The reports of all reachable speakers. Their counters and per-address lists are current, but a change of those does not make
+   * derived tables recompute.
+   */
   states(): SpeakerState[] {
     return [...this.#reports.values()];
   }
@@ -80,7 +83,7 @@ export class AnnouncerIndex {
     return [...this.#index.read(this.#conflicts).values()].flat();
   }
 
-  /** Oldest first. */
+  /** The conflicts of one address, the oldest first. */
   conflictsOf(address: string): readonly (AddressConflict & { node: string })[] {
     return this.#index.read(this.#conflicts).get(address) ?? none;
   }
@@ -98,13 +101,13 @@ export class AnnouncerIndex {
   }
 
   /**
-   * The nodes that get the address's traffic, the latest first; not those that probe for it or hand it over. A stand-in
-   * answers for another node, also until that one is back.
+   * The nodes that get the address's traffic, the latest first, without those that still probe for it or hand it over. A stand-in
+   * answers on behalf of a node whose speaker restarts, so that node is listed in its place.
    */
   answeringFor(address: string): string[] {
     const reporting = this.#index.read(this.#layer2).get(address) ?? none;
     const only = reporting.length === 1 && this.#nodes.get(reporting[0] as string)?.layer2.get(address);
-    // The map asks for every address, and nearly all have one plain announcer.
+    // The console's map calls this for every address, and nearly all addresses have a single ordinary announcing node.
     if (only && only.interfaces.length > 0 && (only.yieldingTo ?? only.standsInFor) === undefined)
       return [...reporting];
     if (reporting.length === 0) return [];
@@ -120,7 +123,7 @@ export class AnnouncerIndex {
     return this.#index.read(this.#routed).get(service) ?? none;
   }
 
-  /** Where the Service should be announced and is not. */
+  /** The nodes that should announce the Service and do not, each with the reason. */
   missingOf(service: string): Missing[] {
     // A node without a router is configured that way. If no node has one, the report finds that by itself.
     return (this.#index.read(this.#missing).get(service) ?? none)
@@ -129,7 +132,7 @@ export class AnnouncerIndex {
   }
 }
 
-/** The time of a host's last frame does not count. */
+/** Compares conflicts without the time of the other host's last frame. */
 function isSameConflicts(a: readonly AddressConflict[], b: readonly AddressConflict[]): boolean {
   const timeless = (conflict: AddressConflict): object => ({ ...conflict, lastAt: undefined });
   return isEqual(a.map(timeless), b.map(timeless));

@@ -1,4 +1,7 @@
-/** Lists of addresses keep their order, so after a small change only a short part needs to be compared by key. */
+/**
+ * Returns both lists without the items that they share at their start and at their end. Lists of addresses keep their order, so
+ * after a small change only a short part remains to be compared by key.
+ */
 export function withoutCommonEnds<Item>(
   before: readonly Item[],
   after: readonly Item[],

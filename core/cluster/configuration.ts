@@ -1,3 +1,7 @@
+/*
+ * Validates the configuration objects (pools, advertisements, peers and so on) for the cluster state and for previews of a
+ * change.
+ */
 import {
   type Config,
   type ConfigIssue,
@@ -10,18 +14,18 @@ import type { NodeView } from "#core/ipam/mod.ts";
 
 /** The configuration's objects, and the result of their validation. */
 export interface ValidatedConfiguration {
-  /** As stored, accepted or not. */
+  /** The objects as they are stored, whether accepted or rejected. */
   readonly resources: ConfigResources;
-  /** In force. */
+  /** The configuration that is in effect. */
   readonly config: Config;
   readonly issues: readonly ConfigIssue[];
-  /** Pools that are rejected or have just vanished: Services keep their addresses from them. */
+  /** The pools that are rejected or have just vanished. Services keep their addresses from these pools. */
   readonly heldPools: ReadonlySet<string>;
-  /** Those of them that were deleted together with their CustomResourceDefinition. */
+  /** The held pools that were deleted together with their CustomResourceDefinition. */
   readonly lostPools: ReadonlySet<string>;
 }
 
-/** A rejected object stays in force in the version that `previous` has. */
+/** Validates all objects. A rejected object stays in effect in the version that `previous` has. */
 export function validateConfiguration(
   objects: ConfigResources,
   nodes: readonly NodeView[],
@@ -34,7 +38,7 @@ export function validateConfiguration(
   return { resources, config, issues, heldPools, lostPools: new Set() };
 }
 
-/** The configuration after an object was written, or without `object` deleted. */
+/** The configuration after one object is written, or is deleted if `object` is undefined. */
 export function configurationAfter(
   before: ValidatedConfiguration,
   nodes: readonly NodeView[],

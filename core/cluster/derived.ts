@@ -1,18 +1,23 @@
-/** Functions of a state, as derived tables. Each state has its own, from their first use. */
+/**
+ * Defines cached functions of the cluster state, which are recomputed only when something that they have read changes. Each state
+ * gets its own cache at the first call.
+ */
 import { ComputedTable, DerivedTable, type Rows } from "#core/table/mod.ts";
 import { sharedErrors } from "./skipped_services.ts";
 import type { ClusterState, ServiceRecord } from "./state.ts";
 
-/** Of the results of {@link computedFor}. Requests choose the arguments. */
+/** The most results that one {@link computedFor} caches. HTTP requests choose the arguments, so a limit is needed. */
 const argumentsMax = 256;
 
+/** A function that derives a value from the cluster state. */
 export type OfState<Value> = (state: ClusterState) => Value;
 
 let tableCount = 0;
 
 /**
- * A row for each of our Services. Of the state's indexes it may read what concerns the Service, or one that shares its address.
- * If `rowOf` throws, that Service has no row and is reported as skipped.
+ * Defines a table with a row for each Service that this load balancer serves. From the state's indexes, `rowOf` may read only
+ * what concerns its Service, or one that shares its address. If `rowOf` throws, that Service has no row and is reported as
+ * skipped.
  */
 export function byService<Row>(
   rowOf: (state: ClusterState, record: ServiceRecord) => Row | undefined,
@@ -29,6 +34,7 @@ export function byService<Row>(
   });
 }
 
+/** Defines a table whose rows all come from one call of `rowsOf`. */
 export function computedTable<Row>(rowsOf: OfState<ReadonlyMap<string, Row>>): OfState<Rows<Row>> {
   const sharedRowsOf: typeof rowsOf = (state) => {
     try {
@@ -41,13 +47,13 @@ export function computedTable<Row>(rowsOf: OfState<ReadonlyMap<string, Row>>): O
   return once((state) => new ComputedTable(() => sharedRowsOf(state)));
 }
 
-/** One value. While it stays equal, it stays the same object. */
+/** Defines a single cached value. It stays the same object for as long as recomputing gives an equal one. */
 export function computed<Value>(compute: OfState<Value>): OfState<Value> {
   const table = computedTable((state) => new Map([["", compute(state)]]));
   return (state) => table(state).get("") as Value;
 }
 
-/** One value for each key. `compute` must give the same for all arguments with that key. */
+/** Defines a cached value for each argument. `compute` must give the same result for all arguments with the same key. */
 export function computedFor<Argument, Value>(
   keyOf: (state: ClusterState, argument: Argument) => string,
   compute: (state: ClusterState, argument: Argument) => Value,

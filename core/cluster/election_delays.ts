@@ -16,7 +16,7 @@ import type { NodeFacts, SpeakerFacts } from "./types.ts";
 /** Flap damping starts with this many failures within ten minutes. */
 const dampedFromFlaps = 3;
 const dampingFirstMs = 60_000;
-/** The ring must keep a damped node's count of failures for twice this time (core/membership/ring/standings.ts). */
+/** The heartbeat ring must keep a damped node's count of failures for twice this time (core/membership/ring). */
 const dampingMaxMs = 600_000;
 /** This limit applies only while a speaker without `alignsDelays` runs. */
 const unalignedDampingMaxMs = 3_600_000;
@@ -66,7 +66,7 @@ export function alignedEnds(
   return new Map(periods.flatMap(({ names, endsAt }) => names.map((name) => [name, endsAt] as const)));
 }
 
-/** When time alone improves a node's election rank. */
+/** The times at which a node's flap damping or failback delay ends, so that elections must run again without any event. */
 export function electionMoments(
   nodes: readonly NodeFacts[],
   advertisements: readonly L2Advertisement[],

@@ -6,6 +6,7 @@ import { servingNodes } from "./services.ts";
 /** Since when a node has had an endpoint of a Service. */
 export type EndpointAge = [service: string, node: string, sinceMs: WallMs];
 
+/** A node has got an endpoint of a Service, after having none. */
 interface Arrival {
   readonly service: string;
   readonly node: string;
@@ -14,28 +15,29 @@ interface Arrival {
   next: Arrival | undefined;
 }
 
-/** The longest `metallb.io/endpoint-delay`; beyond it the age makes no difference. */
+/** The longest allowed `metallb.io/endpoint-delay`. Beyond this time, an endpoint's age makes no difference. */
 const rememberedMs = 60_000;
-/** More arrivals than this are worth a wake-up to forget them; fewer go with the next decision. */
+/** More arrivals than this are worth a wake-up to forget them. Fewer are forgotten at the next tick. */
 const lingeringMax = 256;
 const noTime: Moment = { wallMs: -Infinity, steadyMs: -Infinity };
 const noNodes: ReadonlySet<string> = new Set();
 
-/** The values of `metallb.io/endpoint-delay`, ms. */
+/** The `metallb.io/endpoint-delay` of each L2Advertisement, in milliseconds. */
 export function endpointDelays({ l2Advertisements }: Config): number[] {
   return l2Advertisements.map(({ policy }) => policy?.endpointDelayMs ?? 0);
 }
 
 /**
- * Since when each node has had an endpoint of a Service without a gap, as seen by this process, because EndpointSlices
- * have no times. Endpoints that existed when it started count as old, so that a restart moves no address.
+ * Remembers since when each node has had an endpoint of a Service without a gap. `metallb.io/endpoint-delay` needs this, because
+ * it lets a node with a new endpoint wait before it gets the address, and EndpointSlices have no times. Endpoints that existed
+ * when this process started count as old, so that a restart moves no address.
  */
 export class EndpointHistory {
-  /** By Service: a chain with one for each node. */
+  /** For each Service, a linked list with one arrival for each node. */
   readonly #since = new Map<string, Arrival>();
-  /** Seen since the last decision; the next one sets the time. */
+  /** The arrivals since the last tick. The next tick sets their time. */
   #unstamped: Arrival[] = [];
-  /** Oldest first. */
+  /** The arrivals of the last minute, the oldest first. */
   #arrivals: Arrival[] = [];
   #delays: readonly number[] = [];
   #now = noTime;
@@ -59,8 +61,9 @@ export class EndpointHistory {
   }
 
   /**
-   * By node; without old endpoints. Elections run on the wall clock, so the ages are counted back from its time at the
-   * last {@link tick}. Rounded down, so that a delay that has passed here has passed there.
+   * Since when each node has had an endpoint of the Service, without the old endpoints. Elections run on the wall clock, so the
+   * ages are counted back from its time at the last {@link tick}. They are rounded down, so that a delay that has passed here has
+   * also passed for the election.
    */
   of(service: string): ReadonlyMap<string, WallMs> | undefined {
     const { wallMs, steadyMs } = this.#now;
@@ -71,8 +74,8 @@ export class EndpointHistory {
   }
 
   /**
-   * Advances to `now`, epoch ms, and returns the Services with an endpoint that has passed a delay since the last
-   * call. Without a delay, new endpoints are remembered only for Services that may be `Local`.
+   * Advances to `now`, and returns the Services with an endpoint that has passed a delay since the last call. Without a delay,
+   * new endpoints are remembered only for Services whose externalTrafficPolicy may be `Local`.
    */
   tick(now: Moment, mayBeLocal: (service: string) => boolean = () => true): Set<string> {
     const due = new Set<string>();
@@ -116,7 +119,7 @@ export class EndpointHistory {
       this.#remember({ service, node, since: noTime, next: undefined }, momentAt(sinceMs, now));
   }
 
-  /** When the next endpoint passes a delay, or many have become old. */
+  /** When the next {@link tick} is due: an endpoint passes a delay, or many arrivals can be forgotten. */
   get next(): SteadyMs | undefined {
     const moments = this.#delays.flatMap((delay) => {
       const next = this.#arrivals[this.#after(this.#now.steadyMs - delay)];
@@ -147,7 +150,7 @@ export class EndpointHistory {
     return each;
   }
 
-  /** It may have left its chain already. */
+  /** Removes the arrival from its Service's list, if it is still there. */
   #unlink(arrival: Arrival | undefined): void {
     if (!arrival) return;
     const { service, next } = arrival;
@@ -158,7 +161,7 @@ export class EndpointHistory {
     if (each) each.next = next;
   }
 
-  /** Index of the first arrival after the moment. */
+  /** The index of the first arrival after the moment. */
   #after(moment: SteadyMs): number {
     let [low, high] = [0, this.#arrivals.length];
     while (low < high) {

@@ -1,3 +1,4 @@
+/** The events that change the cluster state, and the description of what one event has changed. */
 import type { ConfigFinding } from "#core/config/mod.ts";
 import type { Decision, EndpointView, NodeView, ServiceView } from "#core/ipam/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
@@ -16,53 +17,57 @@ export type ClusterEvent =
       readonly type: "endpoints";
       readonly service: string;
       readonly endpoints: readonly EndpointView[];
-      /** How many can serve. */
+      /** The number of endpoints that can serve. */
       readonly ready: number;
-      /** For each slice with few of these: `pod node`, separated by commas. */
+      /** For each slice with only a few such endpoints: their `pod node` pairs, separated by commas. */
       readonly pods?: readonly string[];
-      /** The names of the Service's ports that these serve. */
+      /** The names of the Service's ports that these endpoints serve. */
       readonly ports?: readonly string[];
     }
-  /** For a process that reads the cluster once: what the leader has seen. */
+  /** The ages of new endpoints, as the leader has published them. Only a process that reads the cluster once needs them. */
   | { readonly type: "endpointAges"; readonly ages: readonly EndpointAge[] }
+  /** The Services that the leader has seen waiting too long for an announcement. */
   | { readonly type: "overdue"; readonly services: readonly string[] }
-  /** For a snapshot: since when these wait for their first ready Pod. */
+  /** Since when each of these Services has waited for its first ready Pod, as the leader has published it. */
   | { readonly type: "starting"; readonly services: readonly (readonly [string, number])[] }
   | { readonly type: "node"; readonly name: string; readonly view?: NodeView }
   | { readonly type: "namespace"; readonly name: string; readonly labels?: Readonly<Record<string, string>> }
   | { readonly type: "configuration"; readonly configuration: ValidatedConfiguration }
-  /** The findings in the status of a pool. */
+  /** The configuration warnings that are stored in the status of a pool. */
   | { readonly type: "storedFindings"; readonly pool: string; readonly findings: readonly ConfigFinding[] }
-  /** All lists are complete. A leader allocates; a standby takes the addresses from the Services' status. */
+  /** The first list of every kind is complete. A leader allocates addresses, and a standby takes them from the Services' status. */
   | { readonly type: "role"; readonly role: "leader" | "standby" }
-  /** Another program keeps undoing what we write to the Service; without `why` it has stopped. */
+  /** Another program keeps undoing what the controller writes to the Service. Without `why`, it has stopped doing so. */
   | { readonly type: "otherWriter"; readonly service: string; readonly why?: Reason }
-  /** Only in predictions: the node's speaker and Pods are gone. */
+  /** The node's speaker and Pods are gone. Only predictions use this event. */
   | { readonly type: "nodeFailure"; readonly node: string }
-  /** The feature that sends "marking" and "livingNodes" has stopped. */
+  /** The feature that sets the Pods of dead nodes NotReady has stopped, so its events no longer apply. */
   | { readonly type: "markingStopped" }
   /** Time has passed. */
   | { readonly type: "tick" }
   | LatestEvent
   | ReportEvent;
 
-/** Each replaces the last one of its type, which `ClusterState.latest` returns. */
+/** The events of which only the last one of each type matters. `ClusterState.latest` returns that one. */
 export type LatestEvent =
-  /** All that the leader has found about Services with `metallb.io/endpoints-from`. */
+  /** The problems that the leader has found with Services that have `metallb.io/endpoints-from`. */
   | {
       readonly type: "apiAddress";
       readonly findings: readonly { readonly service: string; readonly why: Reason }[];
     }
-  /** The speakers find these dead, but their kubelets write to the API server. */
+  /** The nodes that the speakers find dead, although their kubelets still write to the API server. */
   | { readonly type: "livingNodes"; readonly nodes: readonly string[] }
   | {
       readonly type: "ownPods";
       readonly controllers: readonly OwnPod[];
       readonly refusals: readonly PodRefusal[];
     }
-  /** The controller's Pod, while it has nearly reached its memory limit. */
+  /** The name of the controller's Pod while it is close to its memory limit. */
   | { readonly type: "fullController"; readonly name: string | undefined }
-  /** A feature of this controller has stopped or has started again. It counts as a change of all facts, so that the feature catches up. */
+  /**
+   * A feature of this controller has stopped or has started again. This counts as a change of all facts, so that a restarted
+   * feature catches up.
+   */
   | {
       readonly type: "ownFailures";
       readonly pod: string;
@@ -70,15 +75,20 @@ export type LatestEvent =
     }
   /** What the leader has published about itself, for a standby or for the command line. */
   | { readonly type: "leaderFailures"; readonly failures: ControllerFailures | undefined }
-  /** Where these are ready, by their EndpointSlices. */
+  /** The addresses of the ready API servers, according to their EndpointSlices. */
   | { readonly type: "apiServers"; readonly addresses: readonly string[] }
+  /** The nodes that run a ready controller. */
   | { readonly type: "controllers"; readonly nodes: readonly string[] }
-  /** The controllers run with `--mark-dead-pods`. The safety limit keeps the Pods of the `heldBack` nodes ready. */
+  /**
+   * The controllers set the Pods of dead nodes NotReady (`--mark-dead-pods`). The safety limit keeps the Pods of the `heldBack`
+   * nodes ready.
+   */
   | { readonly type: "marking"; readonly heldBack?: readonly string[] }
   /** The workloads by Service. Only the command line sends this, because the controller may not read them. */
   | { readonly type: "workloads"; readonly byService: Readonly<Record<string, Workload>> }
   | { readonly type: "contact"; readonly contact: ApiStatus };
 
+/** What a controller has stopped or skipped because of a bug. */
 export interface ControllerFailures {
   readonly pod: string;
   readonly stoppedFeatures?: readonly StoppedFeature[];
@@ -87,27 +97,30 @@ export interface ControllerFailures {
 
 /** This process's contact with the API server. */
 export interface ApiStatus {
-  /** The watch of Services, without any delay. */
+  /** Whether the watch of Services is connected. This field changes without a grace period. */
   readonly api: { readonly connected: boolean; readonly since: Instant };
-  /** Since when the local copies may be out of date, and the error. */
+  /** Since when the local copies may be out of date. `problem` is the error. */
   readonly cachedSince?: Instant;
   readonly problem?: string;
-  /** Since when it has accepted connections without answering. Only checked while a console is open. */
+  /** Since when the API server has accepted connections without answering. This is checked only while a console is open. */
   readonly hangsSince?: Instant;
+  /** The requests that RBAC has refused. */
   readonly denials: readonly MissingRight[];
 }
 
 /** The results of one event. */
 export interface StateChanges {
   readonly event: ClusterEvent;
-  /** New decisions with their events, for the leader to carry out. */
+  /** The new allocation decisions, for the leader to carry out. */
   readonly decisions: readonly Decision[];
   /** Services whose object, decision, endpoints or announcers changed. */
   readonly services: ReadonlySet<string>;
-  /** Nodes, the configuration, or what speakers say about their nodes changed: that may concern every Service. */
+  /**
+   * Whether nodes, the configuration, or the speakers' reports about nodes have changed. Such a change may concern every Service.
+   */
   readonly areFactsChanged: boolean;
-  /** `ClusterState.settledServices` has caught up. */
+  /** Whether `ClusterState.settledServices` has caught up with the changes. */
   readonly isSettled: boolean;
-  /** The event's Service was as decided, and somebody has changed its status or removed our annotation. */
+  /** Whether somebody else has changed the status or the pool annotation that the controller had written to the event's Service. */
   readonly isOverwritten: boolean;
 }

@@ -1,3 +1,4 @@
+/** Lets speakers announce a Service's `spec.externalIPs`, once the controller has allowed them. */
 import type { Pool } from "#core/config/mod.ts";
 import { type ExternalAddresses, poolAnnotation, type ServiceView } from "#core/ipam/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
@@ -13,7 +14,7 @@ export function allowedExternalIps(pools: readonly Pool[]): Map<string, External
   );
 }
 
-/** The Service of any type as it is announced: as a LoadBalancer that has the allowed external IPs in its status. */
+/** Presents a Service of any type as a LoadBalancer that has the allowed external IPs in its status. */
 export function withExternalIps(view: ServiceView, allowed: ExternalAddresses | undefined): ServiceView {
   if (!allowed) return view;
   const own = view.type === "LoadBalancer" ? view.ingress : [];

@@ -1,9 +1,10 @@
+/** Tells whether a bug has stopped the controller's polling of the speakers, so that their silence is not blamed on them. */
 import type { ClusterState } from "./state.ts";
 
-/** The controller's feature without which nothing is known about announcements. */
+/** The name of the controller's optional feature that polls the speakers. Without it, nothing is known about announcements. */
 export const pollingFeature = "speaker-polls";
 
-/** Whether the speakers are silent only because this controller does not ask them. */
+/** Whether the speakers' reports are missing only because this controller does not ask for them. */
 export function hasStoppedPolling(state: ClusterState): boolean {
   return (
     state.latest("ownFailures")?.stoppedFeatures.some(({ feature }) => feature === pollingFeature) ?? false

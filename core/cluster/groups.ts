@@ -1,11 +1,12 @@
+/** Finds the addresses and Services that one node must announce together. */
 import { isEqual } from "#core/equal/mod.ts";
 import { type AddressText, addressOfText, compareAddress } from "#core/net/mod.ts";
 
 /** Addresses and Services connected by a shared address or a dual-stack Service, which therefore have one announcer. */
 export interface AddressGroup {
-  /** Ascending. */
+  /** The addresses, in ascending order. */
   readonly addresses: readonly AddressText[];
-  /** `namespace/name`, ascending. */
+  /** The Services as `namespace/name`, in ascending order. */
   readonly services: readonly string[];
   /** The address that the election hashes: the lowest of the Services' first addresses, IPv4 before IPv6. */
   readonly firstAddress: AddressText;
@@ -15,8 +16,8 @@ const noAddresses: readonly AddressText[] = [];
 const noServices: ReadonlySet<string> = new Set();
 
 /**
- * The Services of each address. The group of a Service is found by walking only that group, so the cost of a change
- * does not grow with the number of all Services.
+ * Indexes the Services of each address. The group of a Service is found by walking only that group, so the cost of a change does
+ * not grow with the number of all Services.
  */
 export class AddressGroups {
   readonly #addressesOf = new Map<string, readonly AddressText[]>();

@@ -8,7 +8,7 @@ export const memoryRecommendedMi = { controller: 128, speaker: 160 } as const;
 /** The smallest accepted limits. They hold a container's data, but the kernel may evict its code again and again. */
 export const memoryMinimumMi = { controller: 64, speaker: 80, speakerWithNetAdmin: 100 } as const;
 
-/** Of a Kubernetes quantity, such as 100Mi or 50m. */
+/** Converts a Kubernetes quantity, such as 100Mi or 50m, to a plain number. */
 export function amountOf(quantity: string): number {
   const [, digits, prefix = "", binary] = quantity.match(/^(.*?)(?:([mkKMGTPE])(i)?)?$/) ?? [];
   const power = prefix === "m" ? -1 : " KMGTPE".indexOf(prefix.toUpperCase());

@@ -5,10 +5,13 @@ import type { WallMs } from "#core/time/mod.ts";
 const stepMs = 500;
 const setBack = "set back";
 
-/** The time as a table: whoever has asked about a moment that was still to come reads again when it has passed. */
+/**
+ * Lets derived tables depend on the time. A row that asks whether a future moment has passed is recomputed once it has, and every
+ * row that was told "yes" is recomputed if the clock is set back.
+ */
 export class Moments {
   readonly #table = new Table<never>();
-  /** By step: the first of its moments that is awaited. */
+  /** The earliest moment in each step that a row waits for. */
   readonly #awaited = new Map<string, WallMs>();
 
   constructor(private now: WallMs) {}

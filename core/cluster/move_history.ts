@@ -6,8 +6,8 @@ const movesMax = 500;
 const sameMoveMs = 3_000;
 
 /**
- * The moves that speakers report, newest first. A move that two nodes report, or one speaker reports again, is listed
- * once. If only one of the reports has a duration, that report is kept.
+ * The recent moves of addresses between nodes, as the speakers report them, the newest first. A move that two nodes report, or
+ * that one speaker reports again, is listed once. If only one of the reports has a duration, that report is kept.
  */
 export class MoveHistory {
   readonly #moves: Move[] = [];

@@ -1,3 +1,7 @@
+/*
+ * Reduces a speaker's report to the fields whose change matters. Counters and round-trip times change all the time, even in an
+ * idle cluster. Comparing reports without them avoids needless answers to polls and needless recomputation.
+ */
 import { reportLists } from "./report_lists.ts";
 import type { AddressProof, SpeakerState } from "./shapes/mod.ts";
 
@@ -25,7 +29,7 @@ const steadyParts: {
     ]),
 };
 
-/** A report without its long lists, and without what changes at rest, such as counters and round trips. */
+/** The report without its per-address lists, which are compared row by row, and without the fields that change all the time. */
 export function newsIn(report: Partial<SpeakerState>): object {
   const news: Record<string, unknown> = {};
   for (const name of Object.keys(report) as (keyof SpeakerState)[]) {
@@ -35,7 +39,7 @@ export function newsIn(report: Partial<SpeakerState>): object {
   return news;
 }
 
-/** A new time, or the first answer by ARP, is no news. */
+/** A result of the delivery check without its time and without `isResolved`, whose changes do not matter. */
 export function newsInProof(proof: AddressProof): AddressProof {
   return { ...proof, at: 0, isResolved: true };
 }

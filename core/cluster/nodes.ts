@@ -1,3 +1,10 @@
+/*
+ * Derives what elections and BGP routes need to know about each node, from its Node object and from the facts that its speaker
+ * reports. Speakers and the controller use these same functions, so that they all reach the same result.
+ *
+ * In the delivery check, a speaker verifies that another node delivers traffic to a Pod. A stand-in is a speaker that answers ARP
+ * and NDP on behalf of a node whose speaker restarts.
+ */
 import { type BgpPeer, matchesAnySelector, nodeAnnotations, overridePeers } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { NodeView } from "#core/ipam/mod.ts";
@@ -7,14 +14,15 @@ import type { NodeFacts, NodeOwnAddress, SpeakerFacts } from "./types.ts";
 
 const excludeLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
 
-/** What elections and routes know about the nodes: their objects, and what is known of their speakers. */
+/** Combines each Node object with what is known about its speaker. */
 export function nodeFacts(
   views: Iterable<NodeView>,
   speakerOf: (node: string) => Pick<NodeFacts, "hasSpeaker" | "facts">,
 ): NodeFacts[] {
   const all = Array.from(views, (node) => ({ node, ...speakerOf(node.name) }));
   const living = all.filter(({ hasSpeaker }) => hasSpeaker);
-  // Nobody has asked for this move, so it must cut no connection. And all speakers must elect the same node.
+  // Nobody has asked for the move that a cordon causes, so it must break no connection. All speakers must also elect the same
+  // node.
   const isCordonDrain =
     living.every(({ facts }) => facts?.drainsOnCordon) && living.some(({ facts }) => facts?.keepsConnections);
   const nodes = all.map(({ node, ...speaker }): NodeFacts => {
@@ -34,14 +42,14 @@ export function nodeFacts(
   return isDeliveryKnown(nodes) ? withDelivery(nodes) : nodes;
 }
 
-/** Whether every live speaker knows the delivery check and stand-ins. Any other would elect another node. */
+/** Whether every live speaker supports the delivery check and stand-ins. A speaker without them would elect another node. */
 export function isDeliveryKnown(nodes: readonly NodeFacts[]): boolean {
   return allSpeakersHave(nodes, "knowsDelivery");
 }
 
 function withDelivery(nodes: readonly NodeFacts[]): NodeFacts[] {
   const living = nodes.filter(({ hasSpeaker }) => hasSpeaker);
-  // Two may stand in for one node if the withdrawal of a request was lost. Every process must pick the same.
+  // Two speakers may stand in for one node if the withdrawal of a request was lost. Every process must pick the same one.
   const standing = living
     .filter(({ facts }) => facts?.standsInFor)
     .sort((a, b) => (a.name < b.name ? 1 : -1));
@@ -64,7 +72,7 @@ export function failsFor({ failingAddresses }: NodeFacts, addresses: readonly st
   return failingAddresses !== undefined && addresses.some((address) => failingAddresses.has(address));
 }
 
-/** The addresses for which a node has begun or ceased to fail. {@link nodeChange} leaves that out. */
+/** The addresses for which a node has begun or ceased to fail the delivery check. {@link nodeChange} ignores these changes. */
 export function failureChange(before: readonly NodeFacts[], after: readonly NodeFacts[]): string[] {
   const pairsOf = (nodes: readonly NodeFacts[]): Set<string> =>
     new Set(
@@ -77,7 +85,7 @@ export function failureChange(before: readonly NodeFacts[], after: readonly Node
   );
 }
 
-/** For one of our speakers whose facts have not arrived: it may have any interface, and turns no rule off. */
+/** The facts to assume for one of our speakers until its own arrive. It may have any interface, and disables no election rule. */
 export function assumedFacts(stableSince: number): SpeakerFacts {
   return {
     interfaces: [],
@@ -105,6 +113,7 @@ export function peersOf(
   );
 }
 
+/** Whether the Node's drain annotation asks it to hand its addresses over. */
 export function isDraining({ annotations = {} }: Pick<NodeView, "annotations">): boolean {
   const drain = parseDrain(annotations);
   return "isDraining" in drain && drain.isDraining;
@@ -131,14 +140,14 @@ export class NodeAddresses {
         });
   }
 
-  /** Undefined if none of them is a node's. */
+  /** Returns the given addresses that belong to a node, or undefined if none does. */
   ownAmong(addresses: readonly string[]): NodeOwnAddress[] | undefined {
     if (!addresses.some((address) => this.#ownAddresses.has(address))) return undefined;
     return addresses.flatMap((address) => this.#ownAddresses.get(address) ?? []);
   }
 }
 
-/** Why the node must not announce: it would draw the traffic of another node. */
+/** Why the node must not announce a Service: one of its addresses belongs to another node, whose traffic it would attract. */
 export function whyAddressIsForeign(
   ownAddresses: readonly NodeOwnAddress[] | undefined,
   node: string,
@@ -149,10 +158,10 @@ export function whyAddressIsForeign(
   );
 }
 
-/** Annotation of a Node whose addresses other nodes should announce, as long as there are others that can. */
+/** The annotation of a Node whose addresses other nodes should announce, as long as there are others that can. */
 export const drainAnnotation = nodeAnnotations.drain.name;
 
-/** Whether the Node should be drained; a message if the annotation's value is not allowed, which drains nothing. */
+/** Reads the drain annotation. An invalid value drains nothing, and gives an error message. */
 export function parseDrain(
   annotations: Readonly<Record<string, string>>,
 ): { readonly isDraining: boolean } | { readonly wrong: string } {
@@ -183,6 +192,7 @@ function usableInterfaces(facts: SpeakerFacts, named: readonly string[]): Speake
     : facts.interfaces.filter(({ name }) => matchesInterface(named, name));
 }
 
+/** Whether the speaker may have a usable interface among those that an advertisement names. An empty list names all. */
 export function hasInterface(facts: SpeakerFacts, named: readonly string[]): boolean {
   return facts.isTruncated || usableInterfaces(facts, named).length > 0;
 }
@@ -199,8 +209,8 @@ export function unroutedAddress(
 }
 
 /**
- * The nodes whose speaker, condition or facts changed, if nothing else did; "any" if a node was added, removed,
- * relabelled or renumbered, which may change every election.
+ * The nodes whose speaker, condition or facts have changed. The result is "any" if a node was added, removed, relabelled or
+ * renumbered, which may change every election.
  */
 export function nodeChange(
   before: readonly NodeFacts[],
@@ -225,7 +235,7 @@ export function nodeChange(
   return changed;
 }
 
-/** Whether both have the same effect on every election. What `withDelivery` reads has its effect through the node. */
+/** Whether both have the same effect on every election. The facts about the delivery check are compared through `NodeFacts`. */
 function sameFacts(a: SpeakerFacts | undefined, b: SpeakerFacts | undefined): boolean {
   if (a === b) return true;
   return (

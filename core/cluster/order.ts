@@ -1,9 +1,9 @@
-/** By UTF-16 units, so that the order is the same in every locale. */
+/** Compares two strings by UTF-16 code units, so that the order is the same in every locale. */
 export function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** The same, but a number within a name counts by its value: `edge-2` comes before `edge-10`. */
+/** Compares like {@link compareText}, but a number within a name counts by its value: `edge-2` comes before `edge-10`. */
 export function compareNames(a: string, b: string): number {
   let at = 0;
   while (at < a.length && a.charCodeAt(at) === b.charCodeAt(at)) at++;

@@ -1,16 +1,18 @@
+/** The Pods of the controller and the speakers as Kubernetes describes them, so that problems can say why one does not run. */
 import type { WallMs } from "#core/time/mod.ts";
 import type { ComponentName } from "./rights.ts";
 
-/** What Kubernetes says of the container of a controller or a speaker. */
+/** The status of the container of a controller or a speaker. */
 export interface OwnContainer {
   readonly part: ComponentName;
-  /** Of its Pod. */
+  /** When the container's Pod was created. */
   readonly createdAt: WallMs;
   readonly image: string;
   readonly memoryLimit?: string;
   readonly isRunning: boolean;
   readonly restarts: number;
   readonly waiting?: { readonly reason: string; readonly message: string };
+  /** How the container last terminated. */
   readonly lastEnd?: {
     readonly reason: string;
     readonly message: string;
@@ -19,6 +21,7 @@ export interface OwnContainer {
   };
 }
 
+/** A Pod of the controller or of a speaker. */
 export interface OwnPod {
   readonly name: string;
   readonly nodeName?: string;
@@ -27,11 +30,11 @@ export interface OwnPod {
   readonly container?: OwnContainer;
 }
 
-/** The API server has refused to create a Pod. The event of that outlasts the fault. */
+/** The API server has refused to create one of these Pods. The Kubernetes event that says so may outlast the fault. */
 export interface PodRefusal {
   readonly part: ComponentName;
   readonly namespace: string;
-  /** As kubectl names it: `daemonset/speaker`. */
+  /** The Pod's owner, as kubectl names it: `daemonset/speaker`. */
   readonly workload: string;
   readonly message: string;
   readonly at: WallMs;

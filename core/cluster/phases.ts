@@ -1,4 +1,7 @@
-/** A Service may have no ready Pod on purpose. That is no problem and no outage. */
+/**
+ * The phases in which a Service has no ready Pod on purpose, which is neither a problem nor an outage. A Service is "starting"
+ * while it waits for its first ready Pod. It is "paused" while it has no Pods and its annotation says that this is intended.
+ */
 
 import { isIgnored, pausingCode } from "#core/config/mod.ts";
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
@@ -7,17 +10,21 @@ import type { WallMs } from "#core/time/mod.ts";
 export const servicePhases = ["starting", "paused"] as const;
 export type ServicePhase = (typeof servicePhases)[number];
 
-/** After this time without a ready Pod a Service is down. */
+/** A starting Service counts as down after this time without a ready Pod. */
 export const startMaxMs = 300_000;
 
+/** What is known about the Pods of one Service. */
 export interface PodFacts {
   readonly endpoints: readonly EndpointView[];
   readonly endpointsReady: number;
-  /** Since when it waits for its first ready Pod, after its creation or a pause. Infinity during the pause. */
+  /** Since when the Service has waited for its first ready Pod, after its creation or a pause. It is Infinity during a pause. */
   readonly startsAt?: WallMs;
 }
 
-/** The next `startsAt`. `isNew`: this process has not had the Service before. */
+/**
+ * The new value of `startsAt` after a change of the Service or its endpoints. `isNew` says that this process first sees the
+ * Service.
+ */
 export function nextStart(
   pods: PodFacts,
   view: ServiceView,
@@ -31,6 +38,7 @@ export function nextStart(
   return pods.startsAt !== Infinity ? pods.startsAt : mayPause ? now : undefined;
 }
 
+/** The Service's phase, or undefined if it has a ready Pod or should have one. */
 export function phaseOf(
   time: { isPast(at: WallMs): boolean },
   { startsAt, endpointsReady }: PodFacts,

@@ -1,16 +1,21 @@
-/** The lists of a speaker's report that grow with the Services. They are tables in the speaker, and are sent row by row. */
+/**
+ * The lists in a speaker's report that grow with the number of Services. The speaker keeps them as tables, and sends the
+ * controller only the rows that have changed. The list `proofs` has the results of the delivery check.
+ */
 import type { Rows } from "#core/table/mod.ts";
 import type { SpeakerState } from "./shapes/mod.ts";
 
 export const reportLists = ["addresses", "announcements", "routes", "history", "moves", "proofs"] as const;
 export type ReportList = (typeof reportLists)[number];
 export type ReportRow<Name extends ReportList> = NonNullable<SpeakerState[Name]>[number];
+/** The rows of some or all of these lists. */
 export type ReportLists = { [Name in ReportList]?: ReportRow<Name>[] };
-/** Several tables may feed one list. */
+/** The speaker's tables, each with the name of the list that it feeds. Several tables may feed one list. */
 export type ReportTables = readonly {
   [Name in ReportList]: readonly [Name, Rows<ReportRow<Name>>];
 }[ReportList][];
 
+/** The key that identifies a row within each list. */
 export const rowKeys: { readonly [Name in ReportList]: (row: ReportRow<Name>) => string } = {
   addresses: ({ address }) => address,
   announcements: ({ address }) => address,
@@ -20,7 +25,7 @@ export const rowKeys: { readonly [Name in ReportList]: (row: ReportRow<Name>) =>
   proofs: ({ service, address }) => `${service} ${address}`,
 };
 
-/** All rows, or for each table those with the given keys. */
+/** Builds the lists from the tables. `keys` can limit each table, by its position, to some of its rows. */
 export function listsIn(
   tables: ReportTables,
   keys: readonly (Iterable<string> | undefined)[] = [],

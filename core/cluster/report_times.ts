@@ -1,18 +1,19 @@
 import type { WallMs } from "#core/time/mod.ts";
 import type { SpeakerState } from "./shapes/mod.ts";
 
-/** Clocks that differ by less count as equal. */
+/** Clocks that differ by less than this count as equal. */
 const toleranceMs = 500;
 
 /**
- * Puts the times of one speaker's start and absences on the controller's clock, by their ages. A time that can be right stays, so
- * that all controllers record the same. Each is converted once, because every answer has another delay.
+ * Converts the times in one speaker's reports to the controller's clock: when the speaker started, and when it could not reach
+ * other speakers (its absences). The conversion uses the ages that the report gives. A time that is plausible stays unchanged, so
+ * that all controllers record the same one. Each time is converted only once, because every answer has a different delay.
  */
 export class ReportTimes {
   #known = new Map<WallMs, WallMs>();
   #offsetMs = 0;
 
-  /** The report was made between `askedAt` and `answeredAt`. */
+  /** Returns the report with converted times. The speaker made it between `askedAt` and `answeredAt`. */
   convert(report: SpeakerState, askedAt: WallMs, answeredAt: WallMs): SpeakerState {
     const { reportedAt, startedAt, startedMsAgo, absences } = report;
     if (reportedAt === undefined) return report;

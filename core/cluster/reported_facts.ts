@@ -3,34 +3,36 @@ import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import { assumedFacts } from "./nodes.ts";
 import type { SpeakerFacts } from "./types.ts";
 
-/** Time for one of our speakers to send its facts after it was found alive. */
+/** How long one of our speakers has to send its facts after it was found alive. */
 export const factsGraceMs = 3_000;
 
 interface Reported {
   facts?: SpeakerFacts;
-  /** Since when it is alive without having sent its facts; undefined while the last facts are valid. */
+  /** Since when the speaker has been alive without sending its facts. It is undefined while the last facts are valid. */
   awaitedSince?: SteadyMs;
-  /** Its failures including the last one, which it learns of only when it is back. */
+  /** The number of the speaker's failures including the last one, which it learns of only when it is back. */
   flaps?: number;
-  /** As it reported before its last failure. */
+  /** The `stableSince` that the speaker reported before its last failure. */
   stableSince?: number | undefined;
 }
 
+/** What the failure detectors know about a speaker. */
 export interface SpeakerStanding {
   readonly isAlive: boolean;
-  /** The ring or memberlist declared it dead. */
+  /** Whether the heartbeat ring or memberlist has declared the speaker dead. */
   readonly hasFailed?: boolean;
+  /** Whether the speaker is one of ours, and so can send facts. MetalLB's speakers cannot. */
   readonly isCapable: boolean;
 }
 
 /**
- * The facts that the speakers report about themselves, this node's own included. A new or returning speaker of ours
- * counts as just started until its facts arrive. Otherwise each restart would disable all extras of the election for a
- * moment, or give an address back that a failback policy holds.
+ * Keeps the facts that the speakers report about themselves for elections, such as their interfaces and recent failures. This
+ * node's own facts are included. A new or returning speaker of ours counts as just started until its facts arrive. Otherwise each
+ * restart would disable the election extensions for a moment, or return an address that a failback policy holds back.
  *
- * The ring does not repeat unchanged facts, so the last ones become valid again if no new ones arrive in time. A failed
- * speaker learns of its failure from the others when it is back. Until its facts include that failure, it is added
- * here; otherwise a damped node would get its addresses for a moment.
+ * The heartbeat ring does not repeat unchanged facts, so the last ones become valid again if no new ones arrive in time. A failed
+ * speaker learns of its failure from the others when it is back. Until its facts include that failure, this class adds it.
+ * Otherwise a node under flap damping would get its addresses for a moment.
  */
 export class ReportedFacts {
   readonly #node: string;
@@ -49,7 +51,7 @@ export class ReportedFacts {
   /** Stores reported facts; returns true if they changed. */
   receive(node: string, facts: SpeakerFacts): boolean {
     const { awaitedSince, flaps = 0, stableSince } = this.#reported.get(node) ?? {};
-    // Its own count may be lower than expected here, when earlier failures have expired.
+    // The speaker's own count may be lower than expected here, because earlier failures may have expired.
     const isCounted = facts.flaps > 0 && facts.stableSince > (stableSince ?? Number.POSITIVE_INFINITY);
     const isAwaited = awaitedSince !== undefined && facts.flaps < flaps && !isCounted;
     this.#reported.set(node, isAwaited ? { facts, awaitedSince, flaps, stableSince } : { facts });
@@ -69,7 +71,7 @@ export class ReportedFacts {
     const known = this.#reported.get(node) ?? {};
     this.#reported.set(node, known);
     if (!isAlive) {
-      // Its facts are no longer valid when it is back, until it sends them again.
+      // When the speaker is back, its facts are not valid until it sends them again.
       if (node !== this.#node) known.awaitedSince = Number.POSITIVE_INFINITY;
       if (hasFailed && known.facts) {
         known.flaps ??= known.facts.flaps + 1;
@@ -91,18 +93,18 @@ export class ReportedFacts {
       return facts;
     }
     const stableSince = Math.floor((wallMs - (steadyMs - awaitedSince)) / 1000);
-    // After a reboot its rules are gone.
+    // The node may have rebooted and lost its nftables rules, so it must not get forwarded packets yet.
     return facts
       ? { ...facts, passesOn: undefined, stableSince, flaps: Math.max(facts.flaps, flaps) }
       : this.#assumed(stableSince);
   }
 
-  /** As the node reported them last. */
+  /** The facts exactly as the node last reported them. */
   last(node: string): SpeakerFacts | undefined {
     return this.#received.get(node);
   }
 
-  /** When the time of the next awaited speaker is over. */
+  /** When the next wait for a speaker's facts ends. */
   nextDeadline(nowMs: SteadyMs): SteadyMs {
     let next = Infinity;
     for (const { awaitedSince = Number.NEGATIVE_INFINITY } of this.#reported.values()) {
@@ -112,7 +114,7 @@ export class ReportedFacts {
     return next;
   }
 
-  /** If this speaker reports no facts there is no ring, and no other speaker is awaited. */
+  /** If this speaker reports no facts itself, there is no heartbeat ring, and no other speaker's facts are awaited. */
   #assumed(stableSince: number): SpeakerFacts | undefined {
     if (this.#reported.get(this.#node)?.facts === undefined) return undefined;
     return assumedFacts(stableSince);

@@ -1,3 +1,7 @@
+/*
+ * Indexes one speaker's report by address and by Service, and finds which of them each new report changes. A "proof" is the API's
+ * name for a result of the delivery check, which tests whether traffic for an address reaches a Pod.
+ */
 import { isEqual } from "#core/equal/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { newsInProof } from "./news.ts";
@@ -25,15 +29,15 @@ export interface ReportedChanges {
 
 const none: readonly never[] = [];
 
-/** What one speaker reports, by address and by Service. A new report costs the rows that differ. */
+/** The rows of one speaker's current report. Storing a new report takes time only for the rows that differ. */
 export class ReportedRows {
   readonly layer2 = new Map<string, Announcement>();
-  /** By Service: how many of its routes were sent to a router. */
+  /** For each Service, the number of its routes that were sent to a router. */
   readonly routed = new Map<string, number>();
   missing: ReadonlyMap<string, readonly Missing[]> = new Map();
-  /** The proofs in which a router drops the address. */
+  /** The check results in which a router drops the traffic for the address. */
   readonly dropped = new Set<AddressProof>();
-  /** By Service. Most have one, which needs no list. */
+  /** The check results by Service. Most Services have one, which needs no list. */
   readonly #proofs = new Map<string, AddressProof | AddressProof[]>();
   #report: SpeakerState | undefined;
   #down: readonly Missing[] = none;
@@ -42,7 +46,7 @@ export class ReportedRows {
     return this.#report?.recordOnly === true;
   }
 
-  /** Undefined if the speaker reports no proofs at all. */
+  /** The Service's check results, or undefined if the speaker reports none at all. */
   proofsOf(service: string): readonly AddressProof[] | undefined {
     return this.#report?.proofs && this.#listed(service);
   }
@@ -84,7 +88,7 @@ export class ReportedRows {
     return Array.isArray(found) ? found : [found];
   }
 
-  /** Older speakers, and states read from status objects, also list the peers whose session is down with a route. */
+  /** In older speakers' reports, and in those built from status objects, a route also lists the peers whose session is down. */
   #setRoutes(
     before: SpeakerState | undefined,
     after: SpeakerState | undefined,
@@ -120,7 +124,7 @@ export class ReportedRows {
 
 type Difference<Row> = Readonly<Record<"gone" | "added", readonly Row[]>>;
 
-/** A report lists its changed rows first. The others are the objects of the report before, in their order. */
+/** A report lists its changed rows first. The remaining rows are the same objects as in the previous report, in the same order. */
 function difference<Row>(before: readonly Row[] = none, after: readonly Row[] = none): Difference<Row> {
   if (before === after) return { gone: none, added: none };
   const gone: Row[] = [];
@@ -132,7 +136,7 @@ function difference<Row>(before: readonly Row[] = none, after: readonly Row[] = 
   return { gone: gone.reverse(), added: after.slice(0, end) };
 }
 
-/** A Service's problem names the first, whatever the order of the report. */
+/** The sessions are sorted by peer, because a Service's problem names the first one and must not depend on the report's order. */
 function sessionsDown({ node, sessions }: SpeakerState): Missing[] {
   return sessions
     .filter(({ state }) => state !== "Established")
@@ -167,13 +171,14 @@ function missingOfRecord(
   return state === "pending" || state === "blocked" ? [{ node, protocol, why }] : none;
 }
 
+/** The reason to show for a BGP session that is not established. */
 export function whyDown({ peer, lastError }: Session): Reason {
   return lastError
     ? reason("bgp.session-failing", { peer, error: lastError.text })
     : reason("bgp.session-down", { peer });
 }
 
-/** Counters do not count. */
+/** Compares two announcements without their counters. */
 function isSameAnnouncement(a: Announcement, b: Announcement): boolean {
   const isSameOutput = a.interfaces.length > 0 === b.interfaces.length > 0;
   return (
@@ -185,6 +190,7 @@ function isSameAnnouncement(a: Announcement, b: Announcement): boolean {
   );
 }
 
+/** Adds to `changed` each key that only one of the maps has, or whose values differ. */
 export function addChangedKeys<Value>(
   changed: Set<string>,
   before: ReadonlyMap<string, Value>,

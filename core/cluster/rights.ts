@@ -1,8 +1,9 @@
+/** Says what stops working when the controller or a speaker lacks an RBAC permission. */
 import type { ReasonCode } from "#core/reason/mod.ts";
 
 export type ComponentName = "controller" | "speaker";
 
-/** The resources of the configuration besides pools. */
+/** The plural names of the configuration's resources other than IPAddressPools. */
 export const otherConfigResources: readonly string[] = [
   "l2advertisements",
   "bgpadvertisements",
@@ -17,7 +18,7 @@ interface Effect {
   readonly severity: "critical" | "warning";
 }
 
-/** `verbs`: reading (get, list, watch), writing, any, or one verb. */
+/** In `verbs`, "read" stands for get, list and watch, and "write" for every other verb. */
 type Row = readonly [
   part: ComponentName | "any",
   verbs: "read" | "write" | "any" | "get",
@@ -76,6 +77,7 @@ const rows: readonly Row[] = [
 
 const reads: ReadonlySet<string> = new Set(["get", "list", "watch"]);
 
+/** What it means for users that the API server refuses this verb on this resource, and how severe that is. */
 export function effectOfMissingRight(part: ComponentName, verb: string, resource: string): Effect {
   const kind = reads.has(verb) ? "read" : "write";
   const found = rows.find(

@@ -69,6 +69,7 @@ export function nextEstablishedOn(
     .sort();
 }
 
+/** The fields that say to which router a BGP session leads. */
 export type SessionIdentity = Pick<BgpSessionRow, "peer" | "address" | "vrf">;
 
 /** What a new speaker knows about one BGPPeer whose session it lacks. */

@@ -1,9 +1,13 @@
+/*
+ * Answers the questions about a Service that decide who announces it: which nodes have its endpoints, and which advertisements
+ * select it. Egress means that the Service's Pods use its address as the source of their outgoing connections.
+ */
 import { asksForEgress, matchesAnySelector, type Pool, serviceAnnotations } from "#core/config/mod.ts";
 import type { EndpointView } from "#core/ipam/mod.ts";
 import type { NodeAddresses } from "./nodes.ts";
 import type { AnnouncedService } from "./types.ts";
 
-/** The input of elections and routes. Speakers and the report both make it here, so that they get the same result. */
+/** Builds the input of elections and routes for one Service. Speakers and the controller both use it, so that they agree. */
 export function announcedServiceOf(
   service: string,
   { view, pool, endpoints }: Pick<AnnouncedService, "view" | "pool" | "endpoints">,
@@ -25,18 +29,18 @@ export function announcedServiceOf(
   };
 }
 
-/** The node with all Pods that call out from these Services' address. Their source ports then stay as they are. */
+/** The node that runs all egress Pods of these Services, if there is just one. Their source ports then need no translation. */
 export function onlyCaller(services: readonly AnnouncedService[]): string | undefined {
   const [first, ...others] = services.flatMap(({ callers = [] }) => callers);
   return others.every((node) => node === first) ? first : undefined;
 }
 
-/** Its Pods may need replies to become ready, so it is announced before they are. */
+/** Whether the Service has Pods that use egress. They may need replies to become ready, so it is announced before they are. */
 export function hasCaller({ callers = [] }: AnnouncedService): boolean {
   return callers.length > 0;
 }
 
-/** Nodes with an endpoint that can serve; `terminating` makes no difference, as in MetalLB. */
+/** The nodes with an endpoint that can serve. As in MetalLB, a terminating endpoint counts too. */
 export function servingNodes(endpoints: readonly EndpointView[]): Set<string> {
   const nodes = new Set<string>();
   for (const endpoint of endpoints)
@@ -44,7 +48,7 @@ export function servingNodes(endpoints: readonly EndpointView[]): Set<string> {
   return nodes;
 }
 
-/** Nodes with a ready endpoint, not one that only serves until its Pod is gone. */
+/** The nodes with a ready endpoint. A terminating endpoint does not count. */
 export function readyNodes(endpoints: readonly EndpointView[]): Set<string> {
   return servingNodes(endpoints.filter(({ isTerminating }) => !isTerminating));
 }
@@ -61,19 +65,22 @@ export function podsByNode(endpoints: readonly EndpointView[]): Map<string, numb
   return ipv4;
 }
 
+/** Whether any endpoint of the Service can serve. */
 export function hasEndpoint({ endpoints }: AnnouncedService): boolean {
   return endpoints.some(isServing);
 }
 
+/** Whether the node has an endpoint that can serve, even a terminating one. */
 export function isServedOn(endpoints: readonly EndpointView[], node: string): boolean {
   return endpoints.some((each) => each.nodeName === node && isServing(each));
 }
 
+/** Whether the node has an endpoint that can serve and is not terminating. */
 export function isReadyOn(endpoints: readonly EndpointView[], node: string): boolean {
   return endpoints.some((each) => each.nodeName === node && isServing(each) && !each.isTerminating);
 }
 
-/** Under externalTrafficPolicy Local: the node has endpoints, and all of them are terminating. */
+/** Whether the Service has externalTrafficPolicy Local, and all of its serving endpoints on the node are terminating. */
 export function isTerminatingOn({ view, endpoints }: AnnouncedService, node: string): boolean {
   return view.externalTrafficPolicy === "Local" && isServedOn(endpoints, node) && !isReadyOn(endpoints, node);
 }
@@ -102,7 +109,10 @@ export function matchingAdvertisements<Advertisement extends Selection>(
   return matching.length === advertisements.length ? advertisements : matching;
 }
 
-/** `metallb.io/serve-from: all-nodes`. A node's own address stays with that node. */
+/**
+ * Whether the Service or one of its advertisements has `metallb.io/serve-from: all-nodes`, which spreads its connections over all
+ * nodes. A node's own address always stays with that node.
+ */
 export function isServedFromAll(
   service: AnnouncedService,
   ...advertisements: readonly (readonly (Selection & { readonly serveFrom?: string })[])[]
@@ -127,7 +137,7 @@ export function selectsPool(
   return ipAddressPoolSelectors === undefined;
 }
 
-/** The cluster's DNS, as kubeadm, K3s and Talos, Kubespray, RKE2 and OpenShift name it. */
+/** The Service of the cluster's DNS, as kubeadm, K3s and Talos, Kubespray, RKE2 and OpenShift name it. */
 export const dnsServices: readonly string[] = [
   "kube-system/kube-dns",
   "kube-system/coredns",

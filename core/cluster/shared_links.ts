@@ -5,13 +5,17 @@ import type { SpeakerFacts } from "./types.ts";
 /** A subnet that two nodes have, with the interface of each. */
 export interface SharedLink {
   readonly prefix: Prefix;
+  /** The names of the sending and the receiving interface. */
   readonly from: string;
   readonly to: string;
-  /** Of the interface `to`. */
+  /** The MAC of the interface `to`. */
   readonly mac: Mac;
 }
 
-/** Where one node can send frames to another. Empty unless the other node's facts pair each interface with its MAC. */
+/**
+ * The links on which one node can send Ethernet frames directly to another. The list is empty if the receiving node's release
+ * does not report a MAC for each interface.
+ */
 export function sharedLinks(from: SpeakerFacts | undefined, to: SpeakerFacts | undefined): SharedLink[] {
   if (!from || !to?.knowsDelivery) return [];
   const links: SharedLink[] = [];

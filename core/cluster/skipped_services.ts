@@ -1,3 +1,4 @@
+/** Contains a bug that one Service triggers: that Service is skipped and reported, and the other Services are not affected. */
 import { type Rows, Table } from "#core/table/mod.ts";
 import type { SkippedService } from "./shapes/mod.ts";
 
@@ -10,7 +11,7 @@ export const sharedErrors: WeakSet<Error> = new WeakSet();
 
 /** The Services whose handling has thrown an exception in this process. Each step is attempted again when the Service changes. */
 export class ServiceSkips {
-  /** By step and Service. */
+  /** The failures, by step and Service. */
   readonly #rows = new Table<SkippedService>();
   /** The steps that have failed, by Service. Derived tables can consult this map without depending on it. */
   readonly #steps = new Map<string, Set<string>>();
@@ -22,7 +23,7 @@ export class ServiceSkips {
     return this.#rows;
   }
 
-  /** Returns undefined if `work` throws. */
+  /** Runs one step for a Service. If `work` throws, the Service is recorded as skipped, and the result is undefined. */
   attempt<Result>(step: string, service: string, work: () => Result): Result | undefined {
     try {
       const result = work();
@@ -50,7 +51,7 @@ export class ServiceSkips {
     this.#rows.put(`${step} ${service}`, undefined);
   }
 
-  /** For a Service that the report no longer shows. */
+  /** Forgets the failures of all steps but allocation, for a Service that is no longer shown. */
   clearReportSteps(service: string): void {
     for (const step of this.#steps.get(service) ?? []) if (step !== allocationStep) this.clear(step, service);
   }

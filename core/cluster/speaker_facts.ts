@@ -1,3 +1,4 @@
+/** Encodes and decodes the facts that a speaker tells the other speakers about itself, such as its interfaces and features. */
 import { Reader, ShortReadError, Writer } from "#core/bytes/mod.ts";
 import {
   addressFromBytes,
@@ -23,15 +24,18 @@ import type { SpeakerFacts } from "./types.ts";
  *     |   1   | flags | stableSince   | flaps | count |  interfaces   | count |  MACs   | standsInFor | failingAddresses | flags |
  *     +-------+-------+---------------+-------+-------+--- - - - - ---+-------+--- - ---+--- - - - - -+--- - - - - - - --+-------+
  *
- * An interface: length and UTF-8 of its name, the count of its prefixes; a prefix: 4 or 6, its length in bits, and as
- * many bytes of the address as these bits need. A MAC: 6 bytes. `standsInFor`, only with its flag: length and UTF-8.
- * `failingAddresses`, only with its flag: a count, and each as a prefix of full length. After the last flags,
- * `linkAddresses` and `blockedPaths` follow in that form, and then one byte with the flags of stopped features. The message
- * may end where the rest is empty. Older releases end earlier; what a later one adds is ignored.
+ * - An interface is the length and the UTF-8 of its name, the count of its prefixes, and the prefixes.
+ * - A prefix is the number 4 or 6, its length in bits, and as many bytes of the address as these bits need.
+ * - A MAC has 6 bytes.
+ * - `standsInFor` is a length and UTF-8. It is present only if its flag is set.
+ * - `failingAddresses` is a count and that many prefixes of full length. It is present only if its flag is set.
+ *
+ * After the last flags, `linkAddresses` and `blockedPaths` follow as a count and prefixes, and then one byte with the flags of
+ * stopped features. The message may end where the rest is empty. Older releases end it earlier, and ignore what later ones add.
  */
 const version = 1;
 const flag = { isTruncated: 1, isAnswering: 2, standsInFor: 64, failingAddresses: 128 } as const;
-/** Fields that are true or absent. */
+/** The bits of the fields that are either true or absent, in each of the three bytes of flags. */
 const marks = [
   ["ranksReadiness", 4],
   ["knowsDelivery", 8],
@@ -58,12 +62,16 @@ const nameBytesMax = 15;
 const headBytes = 9;
 const macBytes = 6;
 
-/** `version`: another format; `short`: ends too early; `name`, `prefix`: not what the format allows. */
+/**
+ * Why decoding failed. "version" is an unknown format, "short" a message that ends too early, and "name" and "prefix" an invalid
+ * interface name or prefix.
+ */
 export type SpeakerFactsFault = "version" | "too-long" | "short" | "name" | "prefix";
 
 /**
- * Data that does not fit is left out: for interfaces and prefixes `isTruncated` is set, MACs are only cut short. Failing
- * addresses get the room that is left, because tenants can cause them.
+ * Encodes the facts in at most {@link speakerFactsBytesMax} bytes, and leaves out what does not fit. If interfaces or prefixes
+ * are left out, `isTruncated` is set. The list of MACs is only shortened. Failing addresses get the room that is left, because
+ * tenants can cause them.
  */
 export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
   const absent = new TextEncoder().encode(facts.standsInFor);
@@ -97,7 +105,7 @@ export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
     listed.push(index);
   }
   const free = interfaces.free - 1;
-  // Without the MAC of an interface that is left out, so that the others keep their places.
+  // The MAC of an omitted interface is omitted too, so that the other MACs still match their interfaces by position.
   const all = (facts.macs ?? []).filter(
     (_, index) => !facts.knowsDelivery || index >= facts.interfaces.length || listed.includes(index),
   );
@@ -132,7 +140,7 @@ export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
   return writer.finish();
 }
 
-/** A count, and as many of them as fit into the room, with the count. */
+/** Encodes a count and as many of the prefixes as fit into `room` bytes, which include the count. */
 function prefixList(texts: readonly string[], room: number): number[] {
   const bytes = [0];
   for (const prefix of texts.slice(0, 255).flatMap((text) => parsePrefix(hostPrefix(text)) ?? [])) {
@@ -219,7 +227,7 @@ function readName(bytes: Uint8Array): string | undefined {
   return name.includes("\ufffd") ? undefined : name;
 }
 
-/** Empty at the end of the message. */
+/** Reads a count and that many prefixes. The list is empty at the end of the message, and undefined if a prefix is invalid. */
 function readPrefixes(reader: Reader): Prefix[] | undefined {
   const prefixes: Prefix[] = [];
   for (let left = reader.remaining > 0 ? reader.u8() : 0; left > 0; left--) {

@@ -1,3 +1,7 @@
+/*
+ * The part of the cluster state that holds the speakers' Pods and their latest reports. A speaker is "silent" while it does not
+ * answer the controller's polls.
+ */
 import { isEqual } from "#core/equal/mod.ts";
 import { Cell, Index, Table } from "#core/table/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
@@ -10,14 +14,15 @@ import type { ReportedChanges } from "./reported_rows.ts";
 import type { Instant, SpeakerState } from "./shapes/mod.ts";
 import { TrafficHistory } from "./traffic_history.ts";
 
+/** The fields of a speaker's Pod that the controller uses. */
 export interface SpeakerPodView extends OwnPod {
   readonly namespace?: string;
   readonly podIP?: string;
-  /** Its arguments have `--ignore-exclude-lb`. Only used for a speaker that does not report its flags. */
+  /** Whether the Pod's arguments have `--ignore-exclude-lb`. This is used only for a speaker that does not report its flags. */
   readonly ignoresExcludeLabel?: true;
 }
 
-/** `pod` is the Pod's name. */
+/** A speaker's Pod has changed, the speaker has sent a report, or a poll has failed. `pod` is the Pod's name. */
 export type ReportEvent =
   | { readonly type: "speakerPod"; readonly pod: string; readonly view?: SpeakerPodView }
   | { readonly type: "speakerState"; readonly pod: string; readonly state: SpeakerState }
@@ -28,17 +33,17 @@ export type ReportEvent =
       readonly since?: Instant;
     };
 
-/** One speaker's Pod, from its creation to its deletion. */
+/** What the controller knows about one speaker, from the creation of its Pod to its deletion. */
 export interface ReportingSpeaker {
   readonly node: string;
   readonly pod: SpeakerPodView;
   readonly addedAt: Instant;
-  /** Its last report, also while it is silent. */
+  /** The speaker's last report, which is kept while the speaker does not answer. */
   readonly state?: SpeakerState;
   readonly lastSeen?: Instant;
-  /** Since when it reports each, by `egressFaultKey`. */
+  /** Since when the speaker has reported each fault of egress, by `egressFaultKey`. */
   readonly egressFaults?: ReadonlyMap<string, Instant>;
-  /** Since when it does not answer, and the error. */
+  /** Since when the speaker has not answered, and the error. */
   readonly silent?: { readonly at: Instant; readonly problem: string };
 }
 
@@ -49,7 +54,7 @@ export class SpeakerReports {
   readonly announcers = new AnnouncerIndex();
   #moves = new MoveHistory();
   #traffic = new TrafficHistory();
-  /** Changes with every report. */
+  /** A derived value that reads through this index is recomputed after every report, even if only counters have changed. */
   readonly measured = new Index();
   readonly #speakers = new Table<ReportingSpeaker>((a, b) => isEqual(newsOf(a), newsOf(b)));
   readonly #deletedAt = new Cell<WallMs>(-Infinity);
@@ -75,7 +80,7 @@ export class SpeakerReports {
     return this.#deletedAt.get();
   }
 
-  /** Keeps only the Pods. */
+  /** Forgets all reports, and keeps only the Pods. */
   dropReports(): void {
     for (const { node, pod, addedAt } of this.all()) this.#speakers.put(pod.name, { node, pod, addedAt });
     this.announcers.clear();
@@ -134,7 +139,7 @@ function speakerAfter(
   return { ...known, node: state.node, state, lastSeen: now, silent: undefined, egressFaults };
 }
 
-/** The last report of a silent speaker may no longer be true. */
+/** The speaker's current report. It is undefined while the speaker does not answer, because the last one may no longer be true. */
 export function reportOf(speaker: ReportingSpeaker | undefined): SpeakerState | undefined {
   return speaker?.silent ? undefined : speaker?.state;
 }

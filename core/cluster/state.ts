@@ -1,9 +1,10 @@
 /*
- * Everything that a process knows about the cluster: the parsed objects, the allocations, and what each speaker reports.
+ * Everything that the controller, or a command, knows about the cluster: the parsed objects, the allocated addresses, and what
+ * each speaker reports.
  *
- * It changes only in `apply`, one event at a time. Its facts are in tables, and what is derived from them (core/report) follows
- * their changes. The row of a Service stands for all that the book and the indexes have about it.
- * `after` applies events to a copy, which is how changes are predicted.
+ * The state changes only in `apply`, one event at a time. Its facts are in tables, so that what is derived from them
+ * (core/report) is recomputed only where they change. A Service's row in `ownServices` is touched whenever the allocations or an
+ * index change for that Service. `after` applies events to a copy, which is how the effect of a change is predicted.
  */
 
 import type { Config, ConfigFinding } from "#core/config/mod.ts";
@@ -33,55 +34,57 @@ import type { Instant } from "./shapes/mod.ts";
 import { allocationStep, ServiceSkips } from "./skipped_services.ts";
 import { type ReportEvent, SpeakerReports } from "./speaker_reports.ts";
 
-/** "partial": announced, but not by every node or to every peer. */
+/**
+ * How far a Service has got. "pending" means that it has no address, and "partial" that some node or peer lacks the announcement.
+ */
 export type ServiceStatus = "pending" | "unannounced" | "partial" | "announced";
 
-/** What is known of a Service besides its object and its decision, which the book has. */
+/** What is known about a Service besides its object and its allocation decision, which `ClusterState.allocations` has. */
 export interface ServiceRecord {
   readonly key: string;
   endpoints: readonly EndpointView[];
   endpointsReady: number;
-  /** As in the event `endpoints`. */
+  /** `pods` and `ports` are those of the last event `endpoints`. */
   pods?: readonly string[];
   ports?: readonly string[];
-  /** Undefined: it needs no address from this load balancer. */
+  /** The status is undefined if the Service needs no address from this load balancer. */
   status: ServiceStatus | undefined;
   since: Instant;
-  /** It has been unannounced or partial for longer than `graceMs.passing`. */
+  /** Whether the Service has been unannounced or partial for longer than `graceMs.passing`. */
   isOverdue?: boolean;
-  /** Since when it has its present addresses. */
+  /** Since when the Service has had its current addresses. */
   addressesSince?: Instant;
-  /** Since when it has a status. */
+  /** Since when this load balancer has served the Service. */
   ownSince?: Instant;
-  /** While it has no ready Pod: the nodes of the last ones. */
+  /** The nodes of the Service's last ready Pods. This is set only while it has none. */
   lastNodes?: readonly string[];
-  /** See phases.ts. */
+  /** Since when the Service has waited for its first ready Pod, or Infinity while it is paused. */
   startsAt?: WallMs;
   /** Orders the Services by when they got their status. */
   order: number;
 }
 
-/** Both lists have the same order. */
+/** All Services and their allocation decisions, in the same order. */
 interface SettledServices {
   readonly decisions: readonly Decision[];
   readonly views: readonly ServiceView[];
 }
 
 export interface StateOptions {
-  /** `--lb-class`; empty: Services without a class. */
+  /** The value of `--lb-class`. An empty string selects the Services without a class. */
   readonly loadBalancerClass: string;
-  /** The state is not watched over time, so nothing waits for a grace period. */
+  /** Whether the cluster is read only once, as by a command. Nothing then waits for a grace period. */
   readonly isSnapshot?: boolean;
-  /** Handling this Service has thrown an exception, see {@link ClusterState.skipped}. */
+  /** Called when handling this Service has thrown an exception. See {@link ClusterState.skipped}. */
   readonly onSkipped?: (service: string, error: unknown) => void;
   /**
-   * Storing what only the report needs has thrown an exception. The speakers' reports and the endpoints' ages have been dropped, and
-   * must be read again. Without this callback the exception is passed on.
+   * Called when storing data that allocation does not need has thrown an exception. The speakers' reports and the endpoints' ages
+   * have been dropped, and must be read again. Without this callback, the exception is rethrown.
    */
   readonly onReportsDropped?: (error: unknown) => void;
 }
 
-/** How long conditions may last before they count. */
+/** The grace periods: how long each condition may last before it is reported as a problem. */
 export const graceMs = {
   /** An address that was just allocated is not announced yet. */
   unannounced: 5_000,
@@ -97,7 +100,7 @@ export const graceMs = {
   deletion: 10_000,
   /** After this time nothing is "about to" be announced any more. */
   passing: 15_000,
-  /** A speaker that starts probes its paths, and one that counts flows has done so twice. */
+  /** A speaker that starts has probed its paths after this time, and has counted its egress connections twice. */
   egress: 45_000,
   /** A kill for lack of memory is shown for this long, unless the Pod is replaced. */
   killed: 3_600_000,
@@ -112,6 +115,7 @@ const settleMs = { facts: 500, others: 2_000 };
 /** Grace periods that end within this time share one tick. */
 const tickStepMs = 500;
 
+/** The empty configuration, which applies until the real one is read. */
 export const noConfig: Config = {
   pools: [],
   l2Advertisements: [],
@@ -120,7 +124,7 @@ export const noConfig: Config = {
   bfdProfiles: [],
 };
 const none: readonly never[] = [];
-/** The events that reach the book. Allocation depends on no other. */
+/** The events that affect allocation. An exception in any other event must not end the process. */
 const allocationEvents: ReadonlySet<ClusterEvent["type"]> = new Set([
   "service",
   "namespace",
@@ -128,26 +132,28 @@ const allocationEvents: ReadonlySet<ClusterEvent["type"]> = new Set([
   "role",
 ] as const);
 
+/** The cluster as one process knows it. Change it with {@link ClusterState.apply}. */
 export class ClusterState {
   readonly options: StateOptions;
   /** The real state, if this one is a prediction. */
   readonly basis: ClusterState | undefined;
   readonly speakers: SpeakerReports;
-  /** A prediction shares that of the real state, and takes its own new endpoints for old ones. */
+  /** A prediction shares the history of the real state, and treats its own new endpoints as old ones. */
   readonly endpointHistory: EndpointHistory;
-  /** The Services that have a status. */
+  /** The Services that this load balancer serves. */
   readonly ownServices = new Table<ServiceRecord>(Object.is);
   readonly nodes = new Table<NodeView>();
   readonly namespaces = new Table<Readonly<Record<string, string>>>();
-  /** By pool. */
+  /** The configuration warnings in the status of each pool. */
   readonly storedFindings = new Table<readonly ConfigFinding[]>();
-  /** By Service. */
+  /** The Services whose status another program keeps overwriting, each with the evidence. */
   readonly otherWriters = new Table<Reason>();
   /** Since when several nodes answer for an address. */
   readonly contested = new Table<Instant>();
-  /** A prediction shares those of the real state. */
+  /** Whether each node is alive. A prediction shares the verdicts of the real state. */
   readonly nodeVerdicts: Table<NodeVerdict>;
   readonly skipped: ServiceSkips;
+  /** The nodes that a prediction assumes to have failed. */
   readonly failedNodes = new Set<string>();
   readonly #book: ServiceBook;
   readonly #groups = new AddressGroups();
@@ -158,10 +164,10 @@ export class ClusterState {
     partial: new Set(),
     announced: new Set(),
   };
-  /** For the four above. */
+  /** Tracks the reads of the four fields above, which are modified in place. */
   readonly #index = new Index();
   readonly #configuration = new Cell<ValidatedConfiguration | undefined>(undefined, Object.is);
-  /** By type. */
+  /** The last event of each type. */
   readonly #latest = new Table<LatestEvent>();
   readonly #settled = new Cell<Partial<SettledServices>>({}, Object.is);
   readonly #moments: Moments;
@@ -200,17 +206,17 @@ export class ClusterState {
     return this.#index.read(this.#groups);
   }
 
-  /** Also those of other types and classes, whose changes no derived table follows. */
+  /** All Services, including those of other types and classes, whose changes make no derived table recompute. */
   get services(): ReadonlyMap<string, ServiceRecord> {
     return this.#index.read(this.#services);
   }
 
-  /** In the order in which they got their status. */
+  /** The Services of each status, in the order in which they got it. */
   get byStatus(): Readonly<Record<ServiceStatus, ReadonlySet<ServiceRecord>>> {
     return this.#index.read(this.#byStatus);
   }
 
-  /** All Services. They follow changes with a delay, so that what checks them all runs once for many changes. */
+  /** All Services. This list follows changes with a delay, so that a check of all Services runs once for many changes. */
   get settledServices(): SettledServices {
     const settled = this.#settled.get();
     const decisions = settled.decisions ?? [...this.#book.decisions()];
@@ -226,7 +232,7 @@ export class ClusterState {
     return this.latest("contact")?.contact as ApiStatus;
   }
 
-  /** Undefined until every kind is listed. */
+  /** The configuration is undefined until every kind of object has been listed. */
   get configuration(): ValidatedConfiguration | undefined {
     return this.#configuration.get();
   }
@@ -235,6 +241,7 @@ export class ClusterState {
     return this.configuration?.config ?? noConfig;
   }
 
+  /** Whether a grace period that began at `since` is over. In a snapshot it always is. */
   hasLasted(since: Instant, durationMs: number): boolean {
     return this.options.isSnapshot === true || this.isPast(since + durationMs);
   }
@@ -290,7 +297,7 @@ export class ClusterState {
     return copy;
   }
 
-  /** An exception may leave the indexes of the reports half updated, so they are emptied. The book is not affected. */
+  /** An exception may leave the indexes of the reports half updated, so they are emptied. Allocations are not affected. */
   #storeOptional(store: () => Stored): Stored {
     const { onReportsDropped } = this.options;
     try {
@@ -472,7 +479,7 @@ export class ClusterState {
     return { services: [...services, ...holders], areFactsChanged };
   }
 
-  /** The order in which a snapshot reads the reports says nothing about the past. */
+  /** A snapshot ignores the previous verdicts, because the order in which it reads the reports says nothing about the past. */
   #judgeNodes(): void {
     const { speakers, nodeVerdicts, options, now } = this;
     const withPod = new Set(speakers.all().map(({ node }) => node));
@@ -532,7 +539,7 @@ export class ClusterState {
     );
     // Only a controller knows whether a Pod was ready before.
     record.startsAt = options.isSnapshot && at !== Infinity && at !== before ? undefined : at;
-    // Its announcement is due only now.
+    // The Service has stopped starting or pausing, so its announcement is due only from now on.
     if (before !== undefined && at === undefined) this.#beginGrace(record);
     const leftMs = (record.startsAt ?? Infinity) + startMaxMs - now.wallMs;
     if (at !== before && leftMs > 0 && leftMs < Infinity) this.#tickAfter(leftMs);
@@ -571,5 +578,5 @@ export class ClusterState {
   }
 }
 
-/** What storing an event has changed at first hand. */
+/** What storing an event has changed directly, before the Services' records are updated. */
 type Stored = Partial<Omit<StateChanges, "services"> & { services: readonly string[] }>;

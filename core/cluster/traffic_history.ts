@@ -1,13 +1,14 @@
 import type { WallMs } from "#core/time/mod.ts";
 import type { Instant, SpeakerState } from "./shapes/mod.ts";
 
+/** The resolution of the traffic history: each value covers this time. */
 export const trafficStepMs = 10_000;
 const stepsShown = 60;
 /** Nodes read their counters at different times, so the newest steps are not complete yet. */
 const steps = stepsShown + 6;
 const keptMs = steps * trafficStepMs;
 
-/** Bytes of one node or address in each step: received, then sent. Step `n` is at `n % steps`. */
+/** The bytes of one node or address in each step, first received and then sent. Step `n` is stored at `n % steps`. */
 interface Series {
   readonly bytes: Float32Array;
   newest: number;
@@ -26,13 +27,13 @@ const readingsAfterRelease = 2;
 
 /** The last ten minutes of traffic for each node and address, from the differences of the speakers' counters. */
 export class TrafficHistory {
-  /** By `node NAME` and by address. Only those with traffic. */
+  /** The series of each node (as `node NAME`) and of each address that has had traffic. */
   readonly #series = new Map<string, Series>();
   readonly #readings = new Map<string, Reading>();
-  /** Nothing is known of the time before. */
+  /** The start of the history. Nothing is known about earlier traffic. */
   #since: WallMs = Number.POSITIVE_INFINITY;
 
-  /** `before` is the same speaker's previous report. */
+  /** Adds the traffic between two successive reports of the same speaker. */
   add(
     before: SpeakerState | undefined,
     { node, startedAt, traffic = [], trafficAt: to }: SpeakerState,
@@ -81,8 +82,8 @@ export class TrafficHistory {
   }
 
   /**
-   * Bits per second in each step, oldest first, up to the last step that all of `reporting` have counted. Undefined until there
-   * are two.
+   * Bits per second in each step, the oldest first, up to the last step that all `reporting` nodes have counted. The result is
+   * undefined until there are two steps.
    */
   seriesOf(
     subject: { node: string } | { addresses: readonly string[]; since?: Instant },

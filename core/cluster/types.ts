@@ -1,3 +1,10 @@
+/*
+ * The inputs from which every speaker computes the same elections and routes: Services, nodes, and the facts that each speaker
+ * reports about itself.
+ *
+ * In the delivery check, a speaker verifies that another node delivers traffic to a Pod. A stand-in is a speaker that answers ARP
+ * and NDP on behalf of a node whose speaker restarts.
+ */
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
 import type { Mac, Prefix } from "#core/net/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
@@ -5,108 +12,128 @@ import type { WallMs } from "#core/time/mod.ts";
 /** A Service with addresses, and the facts that decide which nodes may announce it. `announcedServiceOf` makes one. */
 export interface AnnouncedService {
   readonly view: ServiceView;
-  /** Pool of its addresses. */
+  /** The pool of the Service's addresses. */
   readonly pool: string;
   readonly endpoints: readonly EndpointView[];
-  /** Since when a node has had one of them; without nodes that have had theirs for more than a minute. */
+  /** Since when each node has had an endpoint. Nodes that have had one for more than a minute are left out. */
   readonly endpointsSince: ReadonlyMap<string, WallMs> | undefined;
-  /** Those of its addresses that are a node's own. No other node announces the Service. */
+  /** The Service's addresses that are also a node's own. No other node then announces the Service. */
   readonly ownAddresses: readonly NodeOwnAddress[] | undefined;
-  /** If it asks for egress and its pool allows that: the nodes with its Pods, ready or not. */
+  /** The nodes with the Service's Pods, ready or not. This is set only if the Service asks for egress and its pool allows that. */
   readonly callers?: readonly string[];
 }
 
+/** An InternalIP of a node that a Service also uses. */
 export interface NodeOwnAddress {
   readonly address: string;
-  /** Nearly always one; sorted. */
+  /** The nodes that have this address, sorted. There is nearly always just one. */
   readonly nodes: readonly string[];
 }
 
 /** The nodes at the moment of a decision. */
 export interface Cluster {
   readonly nodes: readonly NodeFacts[];
-  /** `--ignore-exclude-lb`: nodes with the exclude label may announce. */
+  /** Whether nodes with the exclude label may announce (`--ignore-exclude-lb`). */
   readonly ignoreExcludeLabel: boolean;
 }
 
+/** What an election knows about one node. */
 export interface NodeFacts {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly networkUnavailable: boolean;
-  /** Its InternalIPs. */
+  /** The node's InternalIPs. */
   readonly addresses?: readonly string[];
-  /** A speaker on it is alive, as the other speakers see it. */
+  /** Whether a speaker on the node is alive, as the other speakers see it. */
   readonly hasSpeaker: boolean;
-  /** `metallb.io/drain` on the Node, or a cordon that counts as a drain. */
+  /** Whether the Node has `metallb.io/drain`, or a cordon that counts as a drain. */
   readonly isDraining?: boolean;
-  /** Facts that its speaker reports; absent for MetalLB's speakers and for one that the ring does not reach. */
+  /** The facts that the node's speaker reports. They are absent for MetalLB's speakers, and until heartbeats arrive. */
   readonly facts?: SpeakerFacts;
   /** Kubernetes knows that the machine is going down. */
   readonly isShuttingDown?: boolean;
-  /** It fails the delivery check as a whole, and all speakers know what that means. */
+  /** Whether the whole node fails the delivery check. This is set only if all speakers support the check. */
   readonly failsCheck?: boolean;
-  /** It fails the check for these, and all speakers know what that means. Never empty. */
+  /** The addresses for which the node fails the delivery check, if all speakers support that. The set is never empty. */
   readonly failingAddresses?: ReadonlySet<string>;
-  /** Its speaker restarts, and this node answers for it. It counts as having a speaker. */
+  /** The node that answers on behalf of this one while its speaker restarts. This node then counts as having a speaker. */
   readonly standIn?: string;
 }
 
 /**
- * Facts that a speaker reports about itself to all others, over the ring. Elections use them only while every live
- * speaker reports its own.
+ * The facts that a speaker reports about itself to all others, over the heartbeat ring. Elections use them only while every live
+ * speaker reports its own. Older releases lack the optional fields that they do not support.
  */
 export interface SpeakerFacts {
-  /** The usable ones: up, with carrier, not excluded. */
+  /** The usable interfaces, which are up, have a carrier and are not excluded, with their connected subnets. */
   readonly interfaces: readonly { readonly name: string; readonly connected: readonly Prefix[] }[];
-  /** The message was too short for all of them, so the node may have any interface and any route. */
+  /** Whether the message was too short for all interfaces. The node may then have any interface and any route. */
   readonly isTruncated: boolean;
-  /** Since when it has run without a failure, epoch seconds by its own clock. */
+  /** Since when the speaker has run without a failure, in seconds since 1970 by its own clock. */
   readonly stableSince: number;
-  /** Failures within ten minutes, as reported by its watchers. A count that causes flap damping is kept for longer. */
+  /**
+   * The speaker's failures within ten minutes, as its monitoring nodes report them. A count that causes flap damping is kept for
+   * longer.
+   */
   readonly flaps: number;
-  /** False while its self-check fails. */
+  /** This field is false while the speaker's self-check fails. */
   readonly isAnswering: boolean;
-  /** Its elections put ready endpoints before terminating ones; absent in older releases. */
+  /** The speaker's elections rank ready endpoints before terminating ones. */
   readonly ranksReadiness?: true;
-  /** In its elections, overlapping delays of several nodes end together. Older releases lack this field. */
+  /** In the speaker's elections, overlapping delays of several nodes end together. */
   readonly alignsDelays?: true;
-  /** MACs of the interfaces on which it may announce, with `knowsDelivery` one for each; then those of bonds' members. */
+  /**
+   * The MACs of the interfaces on which the speaker may announce, followed by those of bonds' members. With `knowsDelivery`, each
+   * interface has one, in the same order.
+   */
   readonly macs?: readonly Mac[];
-  /** It checks other nodes, and knows the following fields; absent in older releases. */
+  /** The speaker supports the delivery check and stand-ins. */
   readonly knowsDelivery?: true;
-  /** It fails the delivery check as a whole, or did a short while ago. */
+  /** The whole node fails the delivery check, or did a short while ago. */
   readonly failsCheck?: true;
-  /** The same for single addresses; absent in older releases, where any failure is one of the whole node. */
+  /**
+   * The addresses for which the node fails the delivery check. In releases without this field, any failure is one of the whole
+   * node.
+   */
   readonly failingAddresses?: readonly string[];
-  /** One of its BGP sessions is established. */
+  /** One of the speaker's BGP sessions is established. */
   readonly isRouting?: true;
-  /** It has NET_ADMIN, and knows `metallb.io/serve-from`. */
+  /** The speaker has NET_ADMIN, and supports `metallb.io/serve-from`. */
   readonly hasNetAdmin?: true;
-  /** It has NET_ADMIN, and knows `metallb.io/egress`. */
+  /** The speaker has NET_ADMIN, and supports `metallb.io/egress`. */
   readonly knowsEgress?: true;
-  /** It has NET_ADMIN, and knows the TTLs of a stray segment's round through all nodes. */
+  /**
+   * The speaker has NET_ADMIN, and understands the TTLs with which a TCP segment without a conntrack entry is forwarded from node
+   * to node.
+   */
   readonly knowsRounds?: true;
-  /** Its rules are in place, so other nodes may pass packets to it. */
+  /** The speaker's nftables rules are in place, so other nodes may forward packets to it. */
   readonly passesOn?: true;
-  /** Whether it keeps the connections of an address that it takes over. Both are absent until it knows. */
+  /**
+   * Whether existing connections survive or break when this node takes an address over. Both fields are absent until that is
+   * known.
+   */
   readonly keepsConnections?: true;
   readonly cutsConnections?: true;
-  /** It has `--drain-on-cordon`, and knows of no node that cuts connections. */
+  /** The speaker has `--drain-on-cordon`, and knows of no node on which connections would break. */
   readonly drainsOnCordon?: true;
-  /** With NET_ADMIN: an address of its own in each subnet. It returns the probes of paths; absent in older releases. */
+  /** One address of the node in each of its subnets, at which it returns path probes. Only a speaker with NET_ADMIN has them. */
   readonly linkAddresses?: readonly string[];
-  /** The addresses of other nodes from which its probes do not return, as prefixes. */
+  /** The addresses of other nodes from which this speaker's path probes do not return, as prefixes. */
   readonly blockedPaths?: readonly string[];
   /** The node whose speaker restarts, and for which this one answers. */
   readonly standsInFor?: string;
-  /** Its delivery check has stopped because of a bug. It sends no packets for other nodes, and cannot stand in. */
+  /** The speaker's delivery check has stopped because of a bug. It sends no packets for other nodes, and cannot stand in. */
   readonly isCheckStopped?: true;
-  /** Its stand-ins have stopped because of a bug. It neither stands in nor listens for another stand-in's test answers. */
+  /**
+   * The speaker's stand-in feature has stopped because of a bug. It neither stands in nor listens for another stand-in's test
+   * replies.
+   */
   readonly areStandInsStopped?: true;
 }
 
 /**
- * How long a record is kept after the node stopped announcing: the ServiceL2Status stays until the next announcer has
- * written its own, and the record shows where the address went.
+ * How long a speaker keeps an address's record after it has stopped announcing it. The ServiceL2Status then stays until the next
+ * announcing node has written its own, and the record shows where the address went.
  */
 export const withdrawnMs = 15_000;

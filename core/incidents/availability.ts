@@ -1,3 +1,6 @@
+/*
+ * Computes from the record of incidents when a Service, a namespace or the whole cluster was up, partly down, down or unobserved.
+ */
 import { type ClusterState, servicePhases } from "#core/cluster/mod.ts";
 import { namespaceOf } from "#core/delivery/mod.ts";
 import type { Availability, PastQuery } from "#core/report/mod.ts";
@@ -6,7 +9,7 @@ import { cachedBySelection } from "./incidents.ts";
 import { type IncidentRecord, isBlinding, type PlannedSpan } from "./record.ts";
 import type { Span } from "./spans.ts";
 
-/** Where spans overlap, the first of these counts. */
+/** Where spans of several states overlap, the state that comes first in this list applies. */
 const states = ["down", "partly", ...servicePhases, "unknown", "up"] as const;
 type State = (typeof states)[number];
 
@@ -19,7 +22,7 @@ function plannedFor(all: readonly PlannedSpan[], { service, namespaces }: PastQu
   );
 }
 
-/** Each time at which the state changes, the earliest first. */
+/** The times at which the state of the queried Services changes, the earliest first. */
 const changesOf = cachedBySelection(({ observed, faults, unknownUntil, planned = [] }, outages, query) => {
   const { service, namespaces, since } = query;
   const { starting = [], paused = [] } = Object.groupBy(plannedFor(planned, query), ({ kind }) => kind);
@@ -40,7 +43,7 @@ const changesOf = cachedBySelection(({ observed, faults, unknownUntil, planned =
   };
   const edges = states.flatMap((state) =>
     spans[state]
-      // One Service's changes are not cached, so they need not serve a longer time.
+      // The changes of a single Service are not cached, so the spans before this query's start can be left out.
       .filter(({ endedAt }) => service === undefined || endedAt >= since)
       .flatMap(({ startedAt, endedAt }) => [
         { at: startedAt, state, step: 1 },
@@ -59,7 +62,10 @@ const changesOf = cachedBySelection(({ observed, faults, unknownUntil, planned =
   return changes;
 });
 
-/** The periods from `query.since` or the record's start to now, without gaps. Before `createdAt` the Service is never up. */
+/**
+ * Divides the time from `query.since`, or from the start of the record, until now into periods without gaps, and sums them by
+ * state. Before `createdAt`, the Service's creation, it never counts as up.
+ */
 export function availabilityOf(
   record: IncidentRecord,
   query: PastQuery,
@@ -84,14 +90,14 @@ export function availabilityOf(
   const recent = changes.slice(changes.findLastIndex(({ at }) => at <= since));
   for (const [index, { at, state }] of recent.entries()) {
     const [from, to] = [Math.max(since, at), Math.min(now, recent[index + 1]?.at ?? now)];
-    // One that was deleted and created again keeps its earlier outages.
+    // A Service that was deleted and created again keeps its earlier outages.
     add(from, Math.min(to, createdAt), state === "down" || state === "partly" ? state : "absent");
     add(Math.max(from, createdAt), to, state);
   }
   return found;
 }
 
-/** In the last day, of the Services that had an outage. */
+/** For each Service with an outage in the last 24 hours: the share of its observed time in which it was up, from 0 to 1. */
 export function upSharesOf(record: IncidentRecord, { book }: ClusterState, now: WallMs): Map<string, number> {
   const since = now - 86_400_000;
   const services = new Set(

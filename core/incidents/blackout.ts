@@ -1,25 +1,32 @@
-/** When all nodes are off, nobody is left to report it. What shows it afterwards is that every speaker is younger than the last observation. */
+/**
+ * Detects afterwards that the whole cluster was off. During a power cut, no process is left to report it. The next controller
+ * sees that every speaker started after the last recorded observation. If every node also has a new boot ID, the nodes were off
+ * ("all-off"). Otherwise only the speakers have restarted ("all-speakers").
+ */
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { serviceVerdicts } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Fault, IncidentRecord } from "./record.ts";
 import { expectedSpeakers } from "./verdicts.ts";
 
-/** An update replaces the only controller and a few speakers within this time. */
+/** An update replaces the only controller and a few speakers within this time, so a shorter gap is no blackout. */
 const updateMs = 20_000;
-/** Nodes that booted longer before a controller ran may have done so in turn. */
+/** Nodes that booted longer than this before a controller ran may have been rebooted one after another. */
 const togetherMs = 600_000;
-/** A controller that loses its power has stored its sight up to so long before. */
+/** A controller that loses power has stored its observations at most this long before. */
 const unstoredMs = 30_000;
 
-/** For one time of observation, which began at `seesFrom`. */
+/** Checks whether a blackout came before one period of observation, which began at `observesFrom`. */
 export class BlackoutWatch {
   #firstStart: WallMs = Infinity;
   #found: Fault["blackout"];
 
   constructor(private readonly seesFrom: WallMs) {}
 
-  /** What is new. The stored record, the reports and the boot IDs arrive in any order. */
+  /**
+   * Returns the fault and the outages to add to the record, or undefined if nothing new is known. Call it repeatedly, because the
+   * stored record, the speakers' reports and the boot IDs arrive in any order.
+   */
   look(
     state: ClusterState,
     { observed, boots = [] }: IncidentRecord,

@@ -1,4 +1,23 @@
-/** Incidents are not stored. The evidence about a node may come after its outages, and a tenant's have only the tenant's outages. */
+/**
+ * Groups the recorded outages into incidents, so that an admin sees one entry for each cause.
+ *
+ * One failed node can take fifty Services down, and one Pod in a crash loop can take its Service down fifty times. The obvious
+ * way is to open an incident when an outage begins, and to add the outages that overlap with it. That fails for three reasons.
+ * Unrelated outages overlap too. The cause is often known last: an isolated controller learns of a node's fault only after it has
+ * ended. And a tenant may see only the outages of its own namespaces. Incidents are therefore never stored. They are computed for
+ * each query from the record, and each outage goes to the first of these that fits:
+ *
+ * - a fault of a node that the Service depended on, or of the network, if the outage began during the fault or up to 15 s after
+ *   it;
+ * - the drain of such a node, or the node's fault during that drain;
+ * - a wave, in which more than five Services get the same problem, each within 30 s of the one before;
+ * - the other outages with the same problem and subject, until there is a pause of five minutes.
+ *
+ * For example, node2 is unreachable from 10:00:00 to 10:01:25. The Service web, whose only Pod runs there, is down from 10:00:01
+ * to 10:01:30, and again from 10:01:35 while the Pod restarts. Both outages belong to the fault of node2, because the second one
+ * begins 10 s after it. At 10:00:40 an admin deletes the advertisement of the Service mail. That outage overlaps with the fault,
+ * but an edit explains it, so it is a second incident.
+ */
 import { namespaceOf } from "#core/delivery/mod.ts";
 import type { Incident, IncidentQuery, OutageRow, PastQuery } from "#core/report/mod.ts";
 import { incidentCause } from "#core/report/shapes/mod.ts";
@@ -13,14 +32,17 @@ import {
 } from "./record.ts";
 import { chainsBy, covers, lastOf, type Span } from "./spans.ts";
 
-/** An outage can begin so long after a node is back, while its Pods and its proxy start. */
+/** An outage can begin this long after a node is back, while its Pods and its kube-proxy start. */
 const aftermathMs = 15_000;
-/** Outages with one cause are one incident until there is such a pause. */
+/** Outages with the same cause are one incident until there is a pause of this length. */
 const flappingMs = 300_000;
-/** If more Services get the same problem by themselves at about the same time, there is a common cause. */
+/** If more Services than this get the same problem, each within the gap of the one before, they have a common cause. */
 const common = { servicesAbove: 5, gapMs: 30_000 };
 
-/** Caches a function of the outages that a query selects. */
+/**
+ * Wraps a function of the outages that a query selects. Its result is cached for each record and set of namespaces. A query for a
+ * single Service is computed each time.
+ */
 export function cachedBySelection<Value>(
   derive: (record: IncidentRecord, outages: readonly Outage[], query: PastQuery) => Value,
 ): (record: IncidentRecord, query: PastQuery) => Value {
@@ -38,7 +60,7 @@ export function cachedBySelection<Value>(
   };
 }
 
-/** Those that last, and then the latest or the worst. */
+/** The incidents that match the query. Ongoing ones come first, followed by the latest or, with `isWorstFirst`, the worst. */
 export function incidentsOf(record: IncidentRecord, query: PastQuery & Partial<IncidentQuery>): Incident[] {
   const { service, since, id, kind = "all", search } = query;
   const found = allIncidents(record, { ...query, service: undefined })
@@ -74,7 +96,7 @@ function mentions(incident: Incident, text: string): boolean {
   return names.some((name) => name?.includes(text));
 }
 
-/** The time that all Services have lost. A partial outage counts half. */
+/** The total downtime of an incident's Services, in milliseconds. A partial outage counts half. */
 function harmOf({ isMaintenance, endedAt, outages }: Incident): number {
   if (isMaintenance) return -1;
   if (endedAt === undefined) return Infinity;
@@ -86,10 +108,11 @@ const allIncidents = cachedBySelection((record, outages, { namespaces }): Incide
   const during = (node: string, { startedAt, startWithinMs = 0 }: Outage): Fault | undefined =>
     faults.get(node)?.findLast((fault) => covers(fault, startedAt, startWithinMs, aftermathMs));
   const drains = record.planned?.filter(({ kind }) => kind === "drained") ?? [];
-  // A drain that begins after the fault is the admin's answer to it.
+  // Only a drain that began before the fault explains it. A later drain is the admin's response to the fault.
   const drainOf = (node: string | undefined, at: WallMs, withinMs = 0): PlannedSpan | undefined =>
     drains.find((drain) => drain.name === node && covers(drain, at, withinMs));
-  // While a node boots its Pods are in no EndpointSlice, so an outage may have the node only from the Service's previous one.
+  // While a node boots, its Pods are in no EndpointSlice. An outage without a node then takes that of the Service's previous
+  // outage.
   const previous = new Map<string, { node: string; endedAt: WallMs }>();
   const byFault = Map.groupBy(
     outages.toSorted((a, b) => a.startedAt - b.startedAt),
@@ -101,7 +124,7 @@ const allIncidents = cachedBySelection((record, outages, { namespaces }): Incide
       const fault = causes ? undefined : (during(node, outage) ?? during("", outage));
       const drain = fault ? undefined : drainOf(outage.node, startedAt, outage.startWithinMs);
       if (drain) return faults.get(node)?.find((each) => covers(drain, each.startedAt)) ?? drain;
-      // Two nodes may stay apart for days.
+      // Two nodes may be unable to reach each other for days, so such a split explains only the outages soon after its start.
       return fault?.isPartial && startedAt - fault.startedAt > flappingMs ? undefined : fault;
     },
   );
@@ -124,6 +147,7 @@ const allIncidents = cachedBySelection((record, outages, { namespaces }): Incide
   );
 });
 
+/** Groups the outages that no fault or drain explains: first into waves, and then by problem and subject. */
 function byCause(outages: readonly Outage[]): Outage[][] {
   const starts = outages
     .filter(({ about }) => about.startsWith("Service/"))
@@ -181,10 +205,12 @@ function incidentOf(
   };
 }
 
+/** The API shows an ongoing span without an end, where the record has Infinity. */
 function shown<Item extends Span>(item: Item): Omit<Item, "endedAt"> & { endedAt?: WallMs } {
   return { ...item, endedAt: item.endedAt < Infinity ? item.endedAt : undefined };
 }
 
+/** The duration of an outage or an incident in milliseconds. An ongoing one is counted until `now`. */
 export function lengthOf(
   { startedAt, endedAt }: Pick<OutageRow, "startedAt" | "endedAt">,
   now: WallMs,

@@ -1,6 +1,6 @@
 /**
- * What was down, for how long, and why. An observer follows the report and fills a record of outages, faults of nodes and
- * observed time. Incidents and availability are functions of that record.
+ * Records what was down, for how long, and why. An observer follows the health of Services and nodes, and fills a record of outages,
+ * faults of nodes and observed time. Incidents, which group outages by cause, and availability are computed from that record.
  *
  * ```ts
  * observer.observe(state, now);

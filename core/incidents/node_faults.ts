@@ -1,6 +1,11 @@
 /*
- * The past of the nodes. Each speaker reports when other nodes were gone, also for a time that no controller saw. These claims are
- * weighed as those about the present are (core/cluster/node_verdicts.ts). Nodes that accuse each other without a verdict were split.
+ * Finds the past and ongoing faults of nodes in the speakers' absences. An absence is a speaker's failure report with times: it
+ * says from when to when another speaker was unreachable. Speakers keep their absences, so these also cover a time in which no
+ * controller ran.
+ *
+ * Overlapping reports about one node are a suspected fault. The fault is confirmed if the reports form a quorum
+ * (core/cluster/quorum.ts). If nodes report each other and neither side has a quorum, the network was split. The header of
+ * core/cluster/node_verdicts.ts says how this module relates to the others that decide about a dead node.
  */
 import type { Absence, SpeakerState } from "#core/cluster/mod.ts";
 import { witnessesAgainst } from "#core/cluster/mod.ts";
@@ -10,16 +15,17 @@ import { type Chain, chainsBy, covers, type Span, spanOf } from "./spans.ts";
 
 /** The reports of all speakers about one fault arrive within this time. */
 export const reportedMs = 4_000;
-/** Speakers differ by so much in when they last heard each other. */
+/** Speakers differ by up to this time in when they last heard each other. */
 const spreadMs = 1_000;
-/** After a split, a report that arrives late may still show which node was cut off. */
+/** For this long after a split, a late report may still show which node was isolated. */
 const lateReportMs = 30_000;
 
+/** The speaker on `reporter` could not reach the speaker on `node` during this span. */
 interface Claim extends Pick<Absence, "node" | "isNodeDead">, Span {
   readonly witness: string;
 }
 
-/** The claims about one node that overlap. */
+/** The overlapping failure reports about one node. */
 interface Episode extends Span {
   readonly node: string;
   readonly claims: Chain<Claim>;
@@ -28,11 +34,14 @@ interface Episode extends Span {
 
 export interface NodeFaults {
   readonly faults: Fault[];
-  /** The parts of these in which the node answered nothing, and not only its speaker was gone. */
+  /** The parts of the faults in which the whole node was unreachable, and not only its speaker. */
   readonly silences: (Span & { readonly node: string })[];
 }
 
-/** `known`: the faults that were found earlier, when other speakers may have reported. */
+/**
+ * Finds the faults in the speakers' current reports. `known` has the faults that were found earlier. A node's reports from the
+ * time of its own known fault are ignored, because the speakers that contradicted them may have restarted since.
+ */
 export function nodeFaults(
   reports: readonly SpeakerState[],
   known: readonly Fault[],
@@ -59,6 +68,7 @@ export function nodeFaults(
     }),
   );
   const byNode = Map.groupBy(episodes, ({ node }) => node);
+  // Finds the opposite suspicion: the one about the reporting node, at the same time.
   const against = (claim: Claim): Episode | undefined => {
     const isMutual = ({ witness, startedAt }: Claim): boolean =>
       witness === claim.node && began(claim, startedAt);
@@ -81,11 +91,11 @@ export function nodeFaults(
       const observers = reports.flatMap((each) =>
         each.absences && each.startedAt < endedAt ? each.node : [],
       );
-      // A controller that is cut off hears only its own node's speaker, and holds the last reports of the others for a while.
       const needsTwo = endedAt === Infinity && observers.length > 1;
       return witnessesAgainst(node, { accusersOf, observers, needsTwo }).length > 0;
     }),
   );
+  // A bystander is a speaker that neither reported a node nor was reported, so it still reached both sides of a split.
   const hasBystander = ({ startedAt }: Episode): boolean => {
     const during = episodes.filter((each) => covers(each, startedAt, reportedMs));
     // Every speaker reports a node that had failed before, which does not involve the speaker in this fault.
@@ -125,6 +135,10 @@ function began(fault: Span, claimedAt: WallMs): boolean {
   return covers(fault, claimedAt, spreadMs);
 }
 
+/**
+ * The stored kinds are "cut-off" (the node kept running, but was isolated), "silent" (the node answered nothing) and "speaker"
+ * (only its speaker was gone).
+ */
 function faultOf({ node, claims, startedAt, endedAt }: Episode, reports: readonly SpeakerState[]): Fault {
   const own = endedAt < Infinity ? reports.find((report) => report.node === node) : undefined;
   const isSameRun = own !== undefined && own.startedAt < startedAt;
@@ -135,6 +149,7 @@ function faultOf({ node, claims, startedAt, endedAt }: Episode, reports: readonl
   return withMoves({ kind, nodes: [node], startedAt, endedAt }, reports);
 }
 
+/** Adds to a fault how many layer 2 addresses other nodes took over from the node, and how long the slowest failover took. */
 export function withMoves(fault: Fault, reports: readonly SpeakerState[]): Fault {
   const [node] = fault.nodes;
   const moves = reports.flatMap(({ node: by, history = [], clockOffsetMs = 0 }) =>
@@ -148,8 +163,9 @@ export function withMoves(fault: Fault, reports: readonly SpeakerState[]): Fault
 }
 
 /**
- * Whether a change is only the view of a speaker that was cut off: it had then lost a node which has no fault in the record, or has
- * none yet. After its return it gives back addresses that it never had.
+ * Whether a speaker was isolated when it reported a move of an address, so that the move happened only in its own view. That is
+ * the case if it had lost a node for which the record has no fault, or none yet. `from` is the node that the address left. Just
+ * after its return, an isolated speaker also reports that it gives back addresses that it never really had.
  */
 export function wasCutOff(
   { faults }: IncidentRecord,

@@ -1,3 +1,7 @@
+/*
+ * Turns the current health of Services and nodes into a record of the past: outages, faults of nodes, planned work, and the time
+ * during which this controller was observing. Time that nobody observed is shown as unknown, and never as up.
+ */
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { isDraining } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
@@ -22,44 +26,51 @@ import {
 import type { Span } from "./spans.ts";
 import { causeOf, isGuess, timeOf } from "./verdicts.ts";
 
-/** At rest. A process that has missed two looks was paused, and has seen nothing. */
+/** How often to call `observe` while nothing changes. A process that has missed two calls was paused, and has observed nothing. */
 export const lookEveryMs = 5_000;
-/** A controller needs so long to notice that it is cut off, because its polls wait for a change. */
+/** A controller needs this long to notice that it is isolated, because its long polls wait for a change. */
 const unnoticedMs = 13_000;
-/** Afterwards it hears from every speaker within this time. */
+/** A controller that starts or reconnects hears from every speaker within this time. */
 const sightMs = 5_000;
-/** The speakers hear a node that returns before the controller does. A guess for less than this time is no gap. */
+/**
+ * The speakers hear a returning node before the controller does. An outage that stays unconfirmed for less than this time
+ * therefore leaves no gap in the observed time.
+ */
 const guessMs = 2 * sightMs;
-/** The reports of two speakers may disagree for so long, as in a handover. */
+/** A Service must be down for this long to have an outage. The reports of two speakers may briefly disagree, as in a handover. */
 const confirmMs = 3_000;
-/** For so long after a node's fault, endpoints still show which Pods it had, and it can be the cause of a new outage. */
+/** For this long after a node's fault, endpoints still show which Pods the node had, and the fault can cause a new outage. */
 const recentMs = 90_000;
 /** A node may stay cordoned for weeks. A drain evicts its Pods within this time. */
 const evictedMs = 1_800_000;
 const heartbeatMs = 1_000;
-/** A Service that becomes ours later than this after its creation had another type or class. */
+/** If a Service first needs an address from us later than this after its creation, it had another type or class before. */
 const newServiceMs = 60_000;
 
+/** A Service that is down, or loses a share of its requests. */
 interface Suffering {
   verdict: Harm;
   readonly seenAt: WallMs;
-  /** Since when it has another cause than its outage names. */
+  /** Since when the Service has had another cause than the one that its outage names. */
   otherCauseAt?: WallMs;
-  /** Undefined until it has lasted. */
+  /** The outage is undefined until the Service has been affected for `confirmMs`. */
   outage?: Outage;
 }
 
-/** Fills the record. Call `observe` soon after changes of the state and while `isWaiting`, and otherwise after {@link lookEveryMs}. */
+/**
+ * Fills the record of incidents. Call `observe` soon after each change of the state, frequently while `isWaiting` is true, and
+ * otherwise every {@link observeEveryMs}.
+ */
 export class Observer {
-  /** The same object while nothing has happened. */
+  /** The record stays the same object until something happens. */
   record: IncidentRecord = emptyRecord;
-  /** Something will be decided by time alone. */
+  /** Whether a decision is pending that needs only more time, and no further event. */
   isWaiting = true;
   #past = emptyRecord;
   #lasting = emptyRecord;
   readonly #suffering = new Map<string, Suffering>();
   #ofNodes: NodeFaults = { faults: [], silences: [] };
-  /** The harm of each Service that has one, as of this revision of the verdicts. */
+  /** The harm of each affected Service, as of `#revision` of the Services' verdicts. */
   readonly #harms = new Map<string, Harm>();
   #revision = -1;
   #blackout: BlackoutWatch | undefined;
@@ -69,12 +80,13 @@ export class Observer {
   #lookedAt: WallMs = Infinity;
   #guessesFrom: WallMs = Infinity;
 
-  /** Adds what another controller has seen. */
+  /** Merges entries into the record, such as those that another controller has stored. */
   learn(record: Partial<IncidentRecord>, now: WallMs): void {
     this.#past = trimmed(merged(this.#past, record), now);
     this.record = merged(this.#past, this.#lasting);
   }
 
+  /** Ends the observed time, because this controller may be isolated. What it saw in the seconds before it noticed is discarded. */
   loseSight(now: WallMs): void {
     const lasting = this.#lasting;
     this.#seesFrom = Infinity;
@@ -155,7 +167,7 @@ export class Observer {
     this.learn(ended, now);
   }
 
-  /** Returns the Services of other types that became ours since that time. */
+  /** Reads the changed verdicts. Returns the Services of another type or class that we have begun to serve since that time. */
   #followChanges(state: ClusterState, since: WallMs, now: WallMs): IncidentRecord["unknownUntil"] {
     const verdicts = serviceVerdicts(state);
     const changed = verdicts.changedSince(this.#revision) ?? [
@@ -192,7 +204,9 @@ export class Observer {
     );
   }
 
-  /** The faults that nobody reports as lasting any more. The speakers have the end of an absence, unless they have restarted. */
+  /**
+   * The faults that no speaker reports as ongoing any more. The speakers know when an absence ended, unless they have restarted.
+   */
   #vanished(now: WallMs): Fault[] {
     const keyOf = (fault: Fault): string => `${nodeOf(fault)} ${fault.startedAt}`;
     const reported = new Set(this.#ofNodes.faults.filter(({ endedAt }) => endedAt === Infinity).map(keyOf));
@@ -201,7 +215,7 @@ export class Observer {
       .map((fault) => ({ ...fault, endedAt: now, isOpen: fault.kind !== "not-delivering" || undefined }));
   }
 
-  /** Returns the outages that have ended. */
+  /** Starts and updates the outages of the affected Services, and returns the outages that have ended. */
   #followVerdicts(state: ClusterState, verdicts: ReadonlyMap<string, Harm>, now: WallMs): Outage[] {
     const ended: Outage[] = [];
     for (const [service, { verdict, outage }] of this.#suffering) {
@@ -243,13 +257,19 @@ export class Observer {
     return ended;
   }
 
-  /** A Service that is not announced has its problem only after a grace period. */
+  /**
+   * When the Service was first affected. An unannounced Service gets its problem only after a grace period, so that is earlier
+   * than now.
+   */
   #seenAt({ services }: ClusterState, service: string, now: WallMs): WallMs {
     const { status, since = now } = services.get(service) ?? {};
     return status === "unannounced" && now - since < recentMs ? Math.max(this.#seesFrom, since) : now;
   }
 
-  /** A Service with all its Pods on a silent node was down, also if that was too short for a verdict, or took the controller too. */
+  /**
+   * The outages of the Services whose Pods were all on an unreachable node. They were down even if the fault was too short for a
+   * verdict, or also affected the controller.
+   */
   #stranded(
     state: ClusterState,
     { node, startedAt, endedAt }: NodeFaults["silences"][number],

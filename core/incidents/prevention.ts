@@ -1,3 +1,7 @@
+/*
+ * Links past incidents to the failure forecast, which names the weaknesses that make a node's failure costly, such as a Service
+ * whose Pods all run on one node.
+ */
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { type ForecastCause, type Incident, isStillExposed } from "#core/report/mod.ts";
 
@@ -7,11 +11,12 @@ const causesByCode: Readonly<Record<string, ForecastCause>> = {
   "pods.on-dead-node": "dead-pods",
 };
 
+/** Whether an outage with this problem code is caused by a weakness that the forecast can name. */
 export function isForecastCode(code: string): boolean {
   return code in causesByCode;
 }
 
-/** Adds the causes that would let it happen again. Without a state nothing is known to be mended. */
+/** Adds to the incident the weaknesses that would let it happen again. Without a state, none of them is known to be fixed. */
 export function withPreventable(incident: Incident, state?: ClusterState): Incident {
   const { outages, fault, isUnobserved } = incident;
   const causes = outages.flatMap(({ service, code, later = [] }) =>

@@ -1,6 +1,7 @@
 /*
- * What is kept of the past. Every replica of the controller fills its own record, and merges the stored one into it.
- * Spans that overlap are one, so a merge can be repeated, in any order.
+ * The record of incidents: the outages of Services, the faults of nodes, and the time that a controller has observed. Each
+ * replica of the controller fills its own record, and merges the stored one into it. Overlapping spans become one, so a merge can
+ * be repeated, in any order. The field names and the kinds of faults are stored, and must stay readable for other releases.
  */
 import * as v from "valibot";
 import { instant, text } from "#core/cluster/shapes/mod.ts";
@@ -10,6 +11,10 @@ import { blackoutKinds, faultKinds, faultSchema, outageSchema } from "#core/repo
 import type { WallMs } from "#core/time/mod.ts";
 import { type Chain, chains, chainsBy, covers, lastOf, type Span, spanOf } from "./spans.ts";
 
+/**
+ * How much a record keeps: the age of entries, and the number of outages (in all, and for each Service), of planned spans, of
+ * entries in each other list, and of later causes of one outage.
+ */
 export const limits = {
   ageMs: 30 * 86_400_000,
   outages: 10_000,
@@ -18,29 +23,34 @@ export const limits = {
   others: 1_000,
   laterCauses: 3,
 } as const;
-/** What one controller saw last, and the next one saw first, is one outage if so little time lies between. */
+/** An outage that one controller saw last and the next one saw first is one outage if at most this time lies between. */
 const handoverMs = 30_000;
+/** A controller that is in contact with the cluster notices a node's fault within this time. */
 const noticedMs = 6_000;
+/** A split and a node's isolation that begin within this time are the same fault. */
 const sameStartMs = 2_000;
+/** A controller may learn this much later that a span has ended. */
 const lagMs = 10_000;
-/** From the first answer of a node that boots until a controller has seen its new boot ID. */
+/** The longest time from the first answer of a booting node until a controller has seen its new boot ID. */
 const bootMs = 120_000;
 
 const span = { startedAt: instant, endedAt: instant, isOpen: v.optional(v.boolean()) };
 
-/** Format 1. A later release may add optional fields. */
+/** The stored record in format 1. A later release may add optional fields. */
 export const recordSchema = v.object({
+  /** The spans in which a controller was observing the cluster. */
   observed: v.array(v.object(span)),
+  /** The faults of nodes and of the network. The kind "cut-off" means isolated, and "silent" means unreachable. */
   faults: v.array(
     v.object({
       ...faultSchema.entries,
       kind: v.picklist(faultKinds),
       endedAt: instant,
-      /** A controller knew of it while it lasted. */
+      /** Whether a controller knew of the fault while it lasted. */
       isSeen: v.optional(v.boolean()),
-      /** It is stored as a split, because 0.5.0 refuses a record with another kind. */
+      /** Set if all nodes or all speakers were off. Such a fault is stored as a split, because 0.5.0 refuses unknown kinds. */
       blackout: v.optional(v.picklist(blackoutKinds)),
-      /** Of a split: some node still reached all others. */
+      /** Whether some node still reached all others during a split. */
       isPartial: v.optional(v.boolean()),
     }),
   ),
@@ -48,19 +58,22 @@ export const recordSchema = v.object({
     v.object({
       ...outageSchema.entries,
       endedAt: instant,
-      /** The subject of the problem, as `Kind/name`. Services with the same Pods have the same. */
+      /** The subject of the problem, as `Kind/name`. Services with the same Pods have the same subject. */
       about: text,
-      /** The objects whose edit can have caused it. `Kind/` is any of the kind. */
+      /** The objects whose edit can have caused the outage. `Kind/` stands for any object of that kind. */
       causes: v.optional(v.array(text)),
-      /** A node that it depended on, and that had a fault. */
+      /** A node that the Service depended on, and that had a fault or was drained. */
       node: v.optional(text),
     }),
   ),
-  /** Until then nothing is known of a Service or a namespace: its outages did not fit, or it was not ours. */
+  /**
+   * The time until which nothing is known about a Service or a namespace, because its outages did not fit into the record, or
+   * because we did not serve it.
+   */
   unknownUntil: v.array(v.tuple([text, instant])),
-  /** A Service's phase, or a node's drain. */
+  /** The spans in which a Service was starting or paused, or a node was drained. */
   planned: v.optional(v.array(v.object({ kind: text, name: text, ...span }))),
-  /** Each node's last two boot IDs. `seenAt`: when a controller first saw it. */
+  /** The last two boot IDs of each node, and when a controller first saw each. */
   boots: v.optional(v.array(v.object({ node: text, id: text, seenAt: instant }))),
 });
 export type IncidentRecord = Readonly<v.InferOutput<typeof recordSchema>>;
@@ -71,6 +84,7 @@ export type NodeBoot = NonNullable<IncidentRecord["boots"]>[number];
 
 export const emptyRecord: IncidentRecord = { observed: [], faults: [], outages: [], unknownUntil: [] };
 
+/** Returns the record with the given entries added. Entries that describe the same outage or fault become one. */
 export function merged(
   record: IncidentRecord,
   {
@@ -116,7 +130,7 @@ function joined(all: readonly PlannedSpan[], openMs: number): PlannedSpan[] {
   ).map((chain) => ({ ...chain[0], ...spanOf(chain) }));
 }
 
-/** The oldest first. */
+/** The last two boots of each node, the oldest first. */
 function lastTwoOf(boots: readonly NodeBoot[]): NodeBoot[] {
   const inOrder = boots.toSorted((a, b) => a.seenAt - b.seenAt);
   const first = grouped(inOrder, ({ node, id }) => `${node} ${id}`).map(([boot]) => boot);
@@ -125,24 +139,30 @@ function lastTwoOf(boots: readonly NodeBoot[]): NodeBoot[] {
     .sort((a, b) => a.seenAt - b.seenAt);
 }
 
-/** A new speaker proves no reboot, because it may have been killed. Only the node's last fault before a new boot ID is one. */
+/**
+ * Whether the fault was a reboot. A new speaker does not prove one, because the old speaker may have been killed. Only a node's
+ * last fault before a new boot ID counts.
+ */
 function hasRebooted(fault: Fault, all: readonly Fault[], boots: readonly NodeBoot[]): boolean {
   const [, boot] = fault.kind === "silent" ? boots.filter(({ node }) => node === nodeOf(fault)) : [];
   if (!boot || !covers(fault, boot.seenAt, 0, bootMs)) return false;
   return fault === all.findLast((each) => nodeOf(each) === boot.node && each.startedAt < boot.seenAt);
 }
 
-/** Empty for a fault of the network. */
+/** The node that had the fault, or an empty string for a split of the network. */
 export function nodeOf({ kind, nodes: [node = ""] }: Fault): string {
   return kind === "split" ? "" : node;
 }
 
-/** Nothing is known of its time. A controller that learns of a fault only afterwards was cut off with the node. */
+/**
+ * Whether outages during this fault may have gone unseen. That holds for a complete split, and for a fault that the controller
+ * learned of only afterwards, because it was then isolated together with the node.
+ */
 export function isBlinding({ kind, isSeen, isPartial, startedAt, endedAt }: Fault): boolean {
   return kind === "split" ? !isPartial : !isSeen && endedAt - startedAt > noticedMs;
 }
 
-/** One node that was cut off looks like a split until most speakers have reported. */
+/** Whether a split was really the isolation of one node, which looks like a split until most speakers have reported. */
 function isExplained({ kind, nodes, startedAt }: Fault, all: readonly Fault[]): boolean {
   return (
     kind === "split" &&
@@ -156,7 +176,7 @@ function isExplained({ kind, nodes, startedAt }: Fault, all: readonly Fault[]): 
 }
 
 function oneOutage(chain: Chain<Outage>): Outage {
-  // Of equal ends the last counts, so the most exact one comes last.
+  // `lastOf` takes the last of several equal ends, so the most exact end is sorted last.
   const { endedAt, isOpen, endWithinMs } = lastOf(
     chain.toSorted((a, b) => (b.endWithinMs ?? 0) - (a.endWithinMs ?? 0)),
     lagMs,
@@ -187,7 +207,10 @@ function latest(marks: IncidentRecord["unknownUntil"]): IncidentRecord["unknownU
   return [...new Map(marks.toSorted((a, b) => a[1] - b[1]))];
 }
 
-/** Within the limits. Namespaces take turns, and so do their Services, so one that flaps loses only its own outages. */
+/**
+ * Returns the record within its {@link limits}. Outages are kept round-robin by namespace and by Service, so a Service that flaps
+ * displaces only its own outages. The time of a dropped outage becomes unknown.
+ */
 export function trimmed(
   record: IncidentRecord,
   now: WallMs,
@@ -233,12 +256,15 @@ export function trimmed(
   };
 }
 
-/** The record as it stands if the observation stops at that time. */
+/** Returns the record as it stands if the observation stops at that time: each ongoing span ends there, with `isOpen` set. */
 export function endedAt(record: IncidentRecord, at: WallMs): IncidentRecord {
   return withEnds(record, Infinity, at);
 }
 
-/** The reverse: whoever ended it `at` that time is known to have seen no change `until` a later one. */
+/**
+ * Reverses {@link endedAt}: the controller that ended the record `at` that time is known to have seen no change `until` a later
+ * one.
+ */
 export function extended(record: IncidentRecord, at: WallMs, until: WallMs): IncidentRecord {
   return withEnds(record, at, Math.max(at, until));
 }

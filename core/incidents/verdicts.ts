@@ -1,4 +1,7 @@
-/** What the live pages say, as the observer needs it. */
+/**
+ * Interprets the cluster's current health for the observer of incidents: whether this controller's view can be trusted, what
+ * caused a Service's outage, and when clients noticed it.
+ */
 import { activeNodes, type ClusterState, type ReportingSpeaker } from "#core/cluster/mod.ts";
 import type { Subject } from "#core/problem/mod.ts";
 import { type Detected, deadNodes, type Harm, reportedProofs, serviceRow } from "#core/report/mod.ts";
@@ -6,8 +9,8 @@ import type { WallMs } from "#core/time/mod.ts";
 import type { Outage } from "./record.ts";
 
 /**
- * A controller that is cut off finds every speaker silent, and every Service down. "doubtful": it sees the cluster only
- * if it still reaches the API server.
+ * How well this controller sees the cluster. An isolated controller finds every speaker unreachable and every Service down, and
+ * must not record that. "doubtful" means that its view can be trusted only if it still reaches the API server.
  */
 export function sightOf(state: ClusterState): "clear" | "doubtful" | "blind" {
   const all = expectedSpeakers(state);
@@ -29,12 +32,18 @@ export function expectedSpeakers(state: ClusterState): ReportingSpeaker[] {
   return all.filter(({ node }) => active.has(node));
 }
 
-/** Only the controller has lost the announcer, as behind a firewall. The other speakers hear it, so clients may too. */
+/**
+ * Whether a Service looks down only because the controller cannot reach its announcing node, as behind a firewall. The other
+ * speakers still hear that node, so clients may reach it too.
+ */
 export function isGuess({ nodeVerdicts }: ClusterState, { cause: { code, subject } }: Harm): boolean {
   return code === "speaker.silent" && nodeVerdicts.get(subject.name)?.state === "unreported";
 }
 
-/** `faulty`: the nodes that have just had a fault. `drained`: those that are being drained. */
+/**
+ * The fields of an outage that describe its cause. `faulty` has the nodes that have just had a fault, and `drained` those that
+ * are being drained.
+ */
 export function causeOf(
   state: ClusterState,
   service: string,
@@ -55,7 +64,7 @@ export function causeOf(
       : undefined;
   const node = about.kind === "Node" ? about.name : (nodes.find((each) => faulty.has(each)) ?? evicting);
   const isOfPods = cause.code === "announce.no-endpoints" || /^(delivery|pods)\./.test(cause.code);
-  // A deleted object is no cause in the report, because it is not there.
+  // The report cannot name a deleted object as a cause, so any object of its kind is a candidate.
   const deleted = (missingKinds[cause.code] ?? []).map((kind) => ({ kind, name: "" }));
   return {
     code: cause.code,
@@ -78,7 +87,7 @@ const missingKinds: Partial<Record<Detected["code"], readonly Subject["kind"][]>
   "service.pending": ["IPAddressPool"],
 };
 
-/** Equal for Services with the same Pods. */
+/** A subject that is equal for all Services that select the same Pods. */
 function podsOf({ book }: ClusterState, service: string): string {
   const { namespace, selector = {} } = book.view(service) ?? {};
   const labels = Object.entries(selector).sort().join().slice(0, 256);
@@ -89,12 +98,12 @@ function textOf({ kind, name }: Subject): string {
   return `${kind}/${name}`;
 }
 
-/** From a change to the verdict, for what objects or heartbeats show, and for what only the delivery check finds. */
+/** The longest time from a change to its verdict: if objects or heartbeats show it, and if only the delivery check finds it. */
 const lagMs = { reports: 5_000, tries: 60_000 };
-/** A trial ends so long after its first SYN. */
+/** An attempt of the delivery check ends this long after its first SYN. */
 const trialMs = 2_000;
 
-/** When the verdict began or ended at the client. `seenAt`: when it did in the report. */
+/** Estimates when an outage began or ended for clients, and how exact that is. `seenAt` is when the controller saw the change. */
 export function timeOf(
   state: ClusterState,
   service: string,

@@ -1,25 +1,33 @@
+/*
+ * The timeline of one dead node: when the controller sets the node's Pods NotReady, when it stops because the kubelet turns out
+ * to be alive, and when it restores the Pods' readiness because the node is back.
+ */
 import type { ClusterState } from "#core/cluster/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { ChosenPod, NodePod } from "./pods.ts";
 
-/** Between two looks at the Pods and the Lease. */
+/** How often the controller reads the Pods and the node Lease of a dead node. */
 export const lookEveryMs = 2_000;
-/** By then Kubernetes has given the node up. */
+/** After this time, Kubernetes has set the Pods NotReady by itself. */
 const watchedMs = 60_000;
 /**
- * Kubernetes may give a node up 30 s after its death, and leaves no trace of that on a Pod that has our mark. The speakers may
- * have used some of those seconds.
+ * Readiness is restored only within this time. Kubernetes may declare a node unreachable 30 s after its death, and leaves no
+ * trace of that on a Pod that is already NotReady. The speakers may have needed some of those 30 s to detect the death.
  */
 const undoWithinMs = 20_000;
 
+/** A write by which this controller has set a Pod NotReady. */
 export interface Mark<Pod> {
-  /** As it was before the mark. */
+  /** The Pod as it was before the write. */
   readonly pod: Pod;
-  /** The version that the mark made. Any later write leaves the Pod to its kubelet. */
+  /** The version that the write produced. After any later write, the Pod's readiness is left to its kubelet. */
   readonly resourceVersion: string;
 }
 
-/** One death of a node, as one controller sees it: when each Pod is marked, and when the marks come off. */
+/**
+ * One death of a node, as one controller sees it. The controller starts at `terms.startsAt`, and changes no Pod unless
+ * `terms.maySetNotReady` is true.
+ */
 export class Death<Pod extends NodePod> {
   readonly watchedUntil: SteadyMs;
   readonly undoUntil: SteadyMs;
@@ -39,7 +47,10 @@ export class Death<Pod extends NodePod> {
     this.#lateAt = foundAt + terms.resetDelayMs;
   }
 
-  /** The kubelet lives if it has renewed its Lease or made a Pod ready since an earlier look. */
+  /**
+   * Takes the node's Pods and the renewal time of its Lease, as just read. The kubelet is alive if it has renewed the Lease or
+   * made a Pod ready since an earlier check.
+   */
   look(pods: readonly Pod[], renewal: unknown): "kubelet-lives" | "silent" {
     this.#looks++;
     for (const { uid, isReady } of pods) if (!isReady) this.#notReady.add(uid);
@@ -47,14 +58,14 @@ export class Death<Pod extends NodePod> {
     return this.#renewals.add(renewal).size > 1 || isUndone ? "kubelet-lives" : "silent";
   }
 
-  /** `lookedAt`: when the look began, and so when the node was last known to be silent. */
+  /** The Pods to set NotReady now. `checkedAt` is when the check began, and so when the node was last known to be unreachable. */
   toMark(choices: readonly ChosenPod<Pod>[], isAnswering: boolean, lookedAt: SteadyMs): Pod[] {
     if (!this.terms.mayMark || isAnswering) return [];
     return choices.filter(({ waits }) => !waits || lookedAt >= this.#lateAt).map(({ pod }) => pod);
   }
 
   nextLookAt(lookedAt: SteadyMs, now: SteadyMs): SteadyMs {
-    // The second look finds the other replica's marks, before a living kubelet undoes them.
+    // The second check follows at once, to see the Pods that another replica has set NotReady before a live kubelet reverts that.
     if (this.#looks < 2) return now;
     return Math.min(now + lookEveryMs, lookedAt < this.#lateAt ? this.#lateAt : Infinity);
   }
@@ -64,8 +75,9 @@ export class Death<Pod extends NodePod> {
     this.#notReady.add(mark.pod.uid);
   }
 
+  /** The writes to revert now, because the node is back. */
   toUndo(state: ClusterState, now: SteadyMs): Mark<Pod>[] {
-    // Its speaker must be heard: a node that boots answers before its kubelet has said that the old Pods are gone.
+    // The node's speaker must be heard: a booting node answers before its kubelet has reported that the old Pods are gone.
     const verdict = state.nodeVerdicts.get(this.node)?.state;
     return now < this.undoUntil && (verdict === "alive" || verdict === "unreported") ? [...this.#marks] : [];
   }

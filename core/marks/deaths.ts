@@ -4,16 +4,19 @@ import { Death } from "./death.ts";
 import type { NodePod } from "./pods.ts";
 import { nodesToMark } from "./safety_limit.ts";
 
-/** After a fault of the network, the speakers find each other one by one. */
+/** No Pod is changed for this long after a fault of the network, because the speakers find each other again one by one. */
 const networkPauseMs = 5_000;
-/** See `NodesToMark.mustYield`. */
+/** How long a controller waits if `DeadNodesWithinLimit.mustYield` is set. */
 const yieldMs = 1_000;
-/** A node that lived while the speakers found it dead is left to Kubernetes for this long. */
+/** A node whose kubelet was alive while the speakers found it dead is left to Kubernetes for this long. */
 const distrustMs = 600_000;
 /** The default of `--reset-delay`, for speakers that report none. */
 const usualResetDelayMs = 5_000;
 
-/** Which nodes count as dead, and the brakes that outlast one death. */
+/**
+ * Tracks the dead nodes whose Pods the controller sets NotReady, and creates a {@link NodeDeath} for each new one. It also keeps
+ * the safeguards that outlast one death: the pause after a fault of the network, and the nodes that were wrongly found dead.
+ */
 export class Deaths<Pod extends NodePod> {
   nodes: ReadonlySet<string> = new Set();
   /** The dead nodes whose Pods stay ready because of the safety limit. */
@@ -22,6 +25,7 @@ export class Deaths<Pod extends NodePod> {
   #isNetworkFault = false;
   #pausedUntil: SteadyMs = -Infinity;
 
+  /** Reads the current verdicts about the nodes. Returns the new deaths, and the nodes that no longer count as dead. */
   follow(state: ClusterState, now: SteadyMs): { begun: Death<Pod>[]; ended: ReadonlySet<string> } {
     const { dead, heldBack, isNetworkFault, mustYield } = nodesToMark(state);
     if (this.#isNetworkFault) this.#pausedUntil = now + networkPauseMs;
@@ -37,6 +41,7 @@ export class Deaths<Pod extends NodePod> {
     return { begun, ended };
   }
 
+  /** Leaves the node's next deaths to Kubernetes, because its kubelet turned out to be alive. */
   distrust(node: string, now: SteadyMs): void {
     this.#distrustedUntil.set(node, now + distrustMs);
   }

@@ -1,12 +1,13 @@
 /**
- * Kubernetes marks a dead node's Pods as not ready after 50 s, and every proxy, ingress and mesh follows that mark. The speakers
- * have the evidence after half a second. This decides which nodes are dead enough, which of their Pods get the mark and when,
- * and when it comes off.
+ * Kubernetes sets a dead node's Pods NotReady after 50 s, and only then do proxies, ingresses and meshes stop sending them
+ * requests. The speakers detect the death after half a second, so with `--mark-dead-pods` the controller does it sooner. This
+ * package decides for which nodes that is safe, which Pods are set NotReady and when, and when their readiness is restored.
+ * The header of core/cluster/node_verdicts.ts says how a node comes to count as dead.
  *
  * ```ts
  * for (const death of deaths.follow(state, now).begun) {
  *   const choices = podsToMark(state, workloadsOn(death.node), deaths.nodes, annotationsOfNamespace);
- *   for (const pod of death.toMark(choices, false, now)) death.marked(mark(pod));
+ *   for (const pod of death.toMark(choices, false, now)) death.marked(setNotReady(pod));
  * }
  * ```
  */

@@ -1,3 +1,7 @@
+/*
+ * Selects the Pods of a dead node that the controller sets NotReady, so that proxies stop sending requests to them. A Pod is
+ * selected only if that helps, which needs ready Pods on other nodes, and if it does no harm should the node return at once.
+ */
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { podAnnotations } from "#core/config/mod.ts";
 import { inTurns } from "#core/delivery/mod.ts";
@@ -5,57 +9,63 @@ import { type EndpointView, type ServiceView, serviceKey } from "#core/ipam/mod.
 
 type TextsByName = Readonly<Record<string, string>>;
 
+/** What the selection needs to know about a Pod on the dead node. */
 export interface NodePod {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
   readonly labels: TextsByName;
   readonly annotations: TextsByName;
-  /** And not being deleted. */
+  /** Whether the Pod is ready and is not being deleted. */
   readonly isReady: boolean;
-  /** By any replica. */
+  /** Whether any replica of the controller has set the Pod NotReady. */
   readonly isMarked: boolean;
-  /** The kind of its controller. */
+  /** The kind of the Pod's owner, such as ReplicaSet. */
   readonly owner: string | undefined;
   readonly ownerUid: string | undefined;
   readonly hasVolumeClaim: boolean;
   /**
-   * It is privileged, or may write to a directory of its node. That is true of Longhorn's manager and of Rook's daemons,
-   * whose operators take a Pod that is not ready for a failed node or disk.
+   * Whether the Pod is privileged, or may write to a directory of its node. That is true of Longhorn's manager and of Rook's
+   * daemons, whose operators treat a NotReady Pod as a failed node or disk.
    */
   readonly changesNode: boolean;
 }
 
 export interface DaemonSetView {
   readonly uid: string;
-  /** It may have old Pods, and replaces them by itself. */
+  /** Whether the DaemonSet may have old Pods, and replaces them by itself. */
   readonly isRollingOut: boolean;
-  /** Its new Pods have this in the label `pod-template-generation`. */
+  /** The value of the label `pod-template-generation` on the DaemonSet's new Pods. */
   readonly templateGeneration: string | undefined;
 }
 
+/** The objects that the controller has read for one dead node. */
 export interface Workloads<Pod> {
   readonly node: string;
   readonly pods: readonly Pod[];
-  /** Empty without the right to list them. */
+  /** The list is empty if the controller may not list DaemonSets. */
   readonly daemonSets: readonly DaemonSetView[];
-  /** Of the {@link unwatchedServices}. */
+  /** The EndpointSlices of the {@link unwatchedServices}. */
   readonly slices?: readonly { readonly service?: string; readonly endpoints: readonly EndpointView[] }[];
 }
 
+/** A Pod that will be set NotReady. */
 export interface ChosenPod<Pod> {
   readonly pod: Pod;
-  /** Its mark could do harm in a short fault, so it waits for the reset delay. */
+  /** Setting this Pod NotReady could do harm in a short fault, so it waits for as long as speakers hold back TCP resets. */
   readonly waits: boolean;
 }
 
-/** Of the condition and the event. The admission policy allows no other. */
+/** The reason in the Pod's Ready condition and in the event. The admission policy allows no other. */
 export const markReason = "MetalLBNodeDead";
 const dnsPort = 53;
-/** No tenant can put a Service there, and so get ahead of the others. */
+/** The namespaces of the cluster's DNS. No tenant can create a Service there to get ahead of the others. */
 const dnsNamespaces = ["kube-system", "openshift-dns"];
 
-/** Those of the dead nodes' Pods that others can replace. The cluster's DNS comes first, and then the namespaces take turns. */
+/**
+ * The dead node's Pods that Pods on other nodes can replace, in the order of writing: first the cluster's DNS, and then
+ * round-robin by namespace. `annotationsOf` returns the annotations of a namespace.
+ */
 export function podsToMark<Pod extends NodePod>(
   state: ClusterState,
   workloads: Workloads<Pod>,
@@ -69,7 +79,7 @@ export function podsToMark<Pod extends NodePod>(
       .flatMap((each) => each?.endpoints ?? [])
       .filter(({ nodeName = "" }) => !dead.has(nodeName));
   const chosen = workloads.pods.flatMap((pod): ChosenPod<Pod> | [] => {
-    // Without memberlist, the speakers find each other by their Pods.
+    // A speaker's Pod stays ready, because without memberlist the speakers find each other by their Pods.
     if (!pod.isReady || state.speakers.get(pod.name) || !isWanted(pod, annotationsOf(pod.namespace)))
       return [];
     const services = servicesOf(pod);
@@ -88,7 +98,10 @@ export function podsToMark<Pod extends NodePod>(
   return [...new Set([...chosen.filter(isDns), ...inTurns(chosen, ({ pod }) => pod.namespace)])];
 }
 
-/** A Service with a ready Pod has an endpoint. If the state lacks it, the cluster is so large that only our Services' slices are watched. */
+/**
+ * The Services of these Pods whose EndpointSlices must be listed first. A Service with a ready Pod has an endpoint. If the state
+ * lacks it, the cluster is so large that the controller watches only the slices of the Services that it serves.
+ */
 export function unwatchedServices(state: ClusterState, pods: readonly NodePod[]): Set<string> {
   const services = pods
     .filter(({ isReady }) => isReady)
@@ -107,15 +120,16 @@ function followsMarks({ clusterIPs, publishesNotReady }: ServiceView): boolean {
   return clusterIPs.length > 0 && !publishesNotReady;
 }
 
-/** Otherwise no living node sends a request to the dead node's Pods. */
+/** Whether other nodes send this Service's requests to the dead node's Pods at all. */
 function crossesNodes({ isInternalLocal, type, externalIPs, externalTrafficPolicy }: ServiceView): boolean {
   const isExposed = type !== "ClusterIP" || externalIPs !== undefined;
   return !isInternalLocal || (isExposed && externalTrafficPolicy === "Cluster");
 }
 
 /**
- * With a policy Local the node has no other Pod, and its kube-proxy gets the mark only when it is back. It then drops requests until
- * its next sync. Or kube-proxy moves the Pod's UDP flows for good. A DNS flow is one query.
+ * Whether a Pod that is briefly NotReady harms the Service. With a traffic policy Local, the node has no other Pod, and its
+ * kube-proxy sees the change only when the node is back. It then drops requests until its next sync. With UDP, kube-proxy moves
+ * the Pod's flows for good. That does not matter for DNS, where a flow is one query.
  */
 function suffersFromMark({ isInternalLocal, externalTrafficPolicy, ports }: ServiceView): boolean {
   const isLocal = isInternalLocal || externalTrafficPolicy === "Local";
@@ -123,9 +137,10 @@ function suffersFromMark({ isInternalLocal, externalTrafficPolicy, ports }: Serv
 }
 
 /**
- * A DaemonSet deletes an old Pod that is not ready, whatever `maxUnavailable` says. A Deployment deletes no more Pods for a mark,
- * but a rollout or a scale-down may take the marked Pod instead of a broken one. The other endpoints show whether Pods are broken,
- * coming or going, which is also all that we know of other owners.
+ * Whether the Pod's owner would delete it for being NotReady. A DaemonSet deletes an old Pod that is not ready, whatever
+ * `maxUnavailable` says. A Deployment deletes no additional Pods, but a rollout or a scale-down may take this Pod instead of a
+ * broken one. The other endpoints show whether Pods are broken, starting or terminating, which is also all that is known about
+ * other owners.
  */
 function riskOfDeletion(
   { ownerUid, labels }: NodePod,
@@ -146,7 +161,7 @@ function isReady({ canServe, isTerminating }: EndpointView): boolean {
   return canServe && !isTerminating;
 }
 
-/** Whether all ready Pods that the Service has on the node are among the marked ones. */
+/** Whether all ready Pods that the Service has on the node are among the `selected` ones. */
 export function isSpared(
   state: ClusterState,
   service: string,
@@ -164,6 +179,7 @@ function selects({ selector }: ServiceView, { labels }: NodePod): boolean {
   return wanted.length > 0 && wanted.every(([name, value]) => labels[name] === value);
 }
 
+/** The Pod's annotation decides, or else its namespace's. By default, only stateless Pods of ReplicaSets and DaemonSets qualify. */
 function isWanted(pod: NodePod, annotations: TextsByName | undefined): boolean {
   const { markWhenDead } = podAnnotations;
   const isReplaceable =

@@ -1,11 +1,12 @@
 /*
- * When more than half of the active nodes look dead, a fault of the network is more likely than so many failures. The
- * controller may then be on the isolated side, so it sets no Pod NotReady.
+ * The safety limit for setting Pods NotReady. When more than half of the active nodes look dead, a fault of the network is more
+ * likely than so many failures. The controller may then be on the isolated side, so it changes no Pod. Active nodes are those
+ * that have a speaker and are not switched off.
  */
 import { activeNodes, type ClusterState, isDead } from "#core/cluster/mod.ts";
 
 interface NodesToMark {
-  /** This set is empty while the safety limit applies. */
+  /** The dead nodes whose Pods may be set NotReady. This set is empty while the safety limit applies. */
   readonly dead: ReadonlySet<string>;
   /** Whether the safety limit applies. */
   readonly isNetworkFault: boolean;
@@ -18,6 +19,7 @@ interface NodesToMark {
   readonly mustYield: boolean;
 }
 
+/** The nodes whose verdict is dead, after applying the safety limit. */
 export function nodesToMark(state: ClusterState): NodesToMark {
   const withPod = state.speakers.all().map(({ node }) => node);
   const dead = new Set(withPod.filter((node) => isDead(state.nodeVerdicts.get(node))).sort());

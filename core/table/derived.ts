@@ -1,7 +1,10 @@
-/** Tables that are functions of other tables. They compute when they are read, so they cost nothing while nobody looks. */
+/** Tables that are functions of other tables. They compute only when they are read, so a table without readers costs nothing. */
 import { RowReader, type Rows, Table } from "./table.ts";
 
-/** A row for each key of `source` for which `rowOf` has one. */
+/**
+ * A table with the row `rowOf(key)` for each key of `source`, unless that is undefined. A row is recomputed only when something
+ * that it has read changes.
+ */
 export class DerivedTable<Row> extends Table<Row> {
   protected override readonly isDerived = true;
   readonly #reader: RowReader;
@@ -28,7 +31,7 @@ export class DerivedTable<Row> extends Table<Row> {
     }
   }
 
-  /** The rows for which `countedBy` gives that value. */
+  /** The number of rows for which `countedBy` returns this value. */
   count(value: unknown): number {
     return this.size === 0 ? 0 : (this.#counts.get(value) ?? 0);
   }
@@ -40,7 +43,7 @@ export class DerivedTable<Row> extends Table<Row> {
   }
 }
 
-/** All rows come from one function. Its readers still see only the rows that differ. */
+/** A table whose rows all come from one call of `rowsOf`. Its readers still see only the rows that differ as changed. */
 export class ComputedTable<Row> extends Table<Row> {
   protected override readonly isDerived = true;
   readonly #reader = new RowReader();

@@ -1,6 +1,6 @@
 /**
- * The way to follow a change: tables of rows by key, whose readers ask what has changed since they last looked. A derived table
- * notes what each of its rows has read, and recomputes only the rows that a change affects.
+ * Incremental computation. A table has rows by key, and its readers ask which keys have changed since a revision. A derived table
+ * records what each of its rows has read, and recomputes only the rows that a change affects.
  *
  * ```ts
  * const pods = new Table<number>();

@@ -1,39 +1,43 @@
 /*
- * A table does not know its readers. It keeps the keys of its recent changes, and each reader keeps the revision that it has seen.
- * So a write costs nothing but itself, and a reader that is dropped, such as a prediction, leaves nothing behind.
+ * Tables of rows by key that remember their changes, and the tracking of reads that tells a derived table what to recompute.
+ *
+ * A table does not know its readers. It keeps the keys of its recent changes, and each reader keeps the revision that it has
+ * seen. A write therefore notifies nobody, and a reader that is dropped, such as a prediction, leaves nothing behind.
  */
 import { isEqual } from "#core/equal/mod.ts";
 
-/** A table remembers so many changed keys more than it has rows. */
+/** A table remembers as many changed keys as it has rows, plus this number. */
 const spareChanges = 512;
-/** If more rows have read the same thing, all are taken to have read it. That keeps the notes small. */
+/** If more rows than this have read the same key, all rows are assumed to depend on it. That limits the memory for dependencies. */
 const notedRowsMax = 256;
 
-/** Grows with each change of a table that is not derived. */
+/** This counter grows with each change of a table that is not derived. */
 let changeCount = 0;
-/** Whose reads are being noted. */
+/** The reader and the row that are being computed. Each read of a table is recorded as their dependency. */
 let reading: { readonly reader: RowReader; readonly key: string } | undefined;
 
-/** For a table whose rows stand for more than they hold, so that each `put` is a change. */
+/** A comparison for a table whose rows stand for more data than they hold, so that each `put` is a change. */
 export function neverSame(): boolean {
   return false;
 }
 
+/** A table without the methods that write. */
 export type Rows<Row> = Omit<Table<Row>, "put" | "touch" | "replace">;
 
+/** A map from keys to rows that can tell which keys have changed since a revision. Writing an equal row is no change. */
 export class Table<Row> {
   protected readonly rows = new Map<string, Row>();
   protected readonly isDerived: boolean = false;
   #revision = 0;
-  /** The changes after `#forgotten`, the oldest first. */
+  /** The keys and revisions of the changes after the revision `#forgotten`, the oldest first. */
   #changedKeys: string[] = [];
   #changedAt: number[] = [];
   #forgotten = 0;
 
-  /** `isSame` may ignore fields, such as counters. They are then stored, but are no change. */
+  /** `isSame` may ignore fields, such as counters. Their new values are then stored, but do not count as a change. */
   constructor(private readonly isSame: (a: NoInfer<Row>, b: NoInfer<Row>) => boolean = isEqual) {}
 
-  /** Undefined deletes the row. True if that was a change. */
+  /** Stores the row, or deletes it if `row` is undefined. Returns whether that was a change. */
   put(key: string, row: Row | undefined): boolean {
     const before = this.rows.get(key);
     const isSame = before === undefined || row === undefined ? before === row : this.isSame(before, row);
@@ -48,7 +52,7 @@ export class Table<Row> {
     for (const [key, row] of all) this.put(key, row);
   }
 
-  /** For a row that was changed in place. */
+  /** Records a change of a row that was modified in place. */
   touch(key: string): void {
     if (!this.isDerived) changeCount++;
     this.#changedKeys.push(key);
@@ -70,7 +74,7 @@ export class Table<Row> {
     return this.#revision;
   }
 
-  /** The keys of new, changed and deleted rows. Undefined if that revision is too old: any row may have changed. */
+  /** The keys of new, changed and deleted rows. The result is undefined if the revision is too old, so any row may have changed. */
   changedSince(revision: number): Set<string> | undefined {
     this.refresh();
     if (revision < this.#forgotten) return undefined;
@@ -111,7 +115,7 @@ export class Table<Row> {
   }
 }
 
-/** A table of one row. */
+/** A single value whose reads and changes are tracked like those of a table's row. */
 export class Cell<Value> {
   readonly #table: Table<Value>;
 
@@ -130,8 +134,9 @@ export class Cell<Value> {
 }
 
 /**
- * Stands for data that is changed in place, such as an index by address. Its owner also touches the rows that a change concerns.
- * So a derived row need not follow it, and any other reader follows it as a whole.
+ * Tracks reads of data that is modified in place, such as an index by address. The data's owner calls `changed`, and also touches
+ * the table rows that the change concerns. A row of a `DerivedTable` therefore does not depend on the index, and any other reader
+ * depends on it as a whole.
  */
 export class Index {
   readonly #table = new Table<never>();
@@ -146,21 +151,25 @@ export class Index {
   }
 }
 
+/** What a reader has read from one table. */
 interface Notes {
   revision: number;
-  /** Rows have read the row with their own key. */
+  /** Whether rows have read the row with their own key. These common reads need no entry in `readers`. */
   isJoined: boolean;
-  /** By the key that was read, or undefined for the whole table: the rows that did. */
+  /** The rows that have read each key. The key undefined stands for the whole table. */
   readonly readers: Map<string | undefined, Set<string> | "all">;
 }
 
-/** Notes what is read for each key of a table, and finds the keys to read again. Without a table its only key is "". */
+/**
+ * Records which rows of other tables the computation for each key reads, and finds the keys whose results are out of date.
+ * Without a table of `keys`, its only key is "".
+ */
 export class RowReader {
   readonly #notes = new Map<Rows<unknown>, Notes>();
   readonly #stale = new Set<string>();
   #lookedAt = -1;
 
-  /** `known`: the keys that the caller has results for. */
+  /** `known` returns the keys for which the caller has results. */
   constructor(
     readonly keys?: Rows<unknown>,
     private readonly known: () => Iterable<string> = () => [],
@@ -169,7 +178,7 @@ export class RowReader {
     else this.#stale.add("");
   }
 
-  /** A key stays in it until it is read again. */
+  /** The keys whose results are out of date. A key stays in this set until it is passed to {@link read}. */
   stale(): ReadonlySet<string> {
     if (this.#lookedAt === changeCount) return this.#stale;
     untracked(() => {
@@ -181,6 +190,7 @@ export class RowReader {
     return this.#stale;
   }
 
+  /** Runs the computation for one key, and records what it reads. */
   read<Result>(key: string, compute: (key: string) => Result): Result {
     const outer = reading;
     if (!this.keys) this.#notes.clear();
@@ -222,6 +232,7 @@ export class RowReader {
   }
 }
 
+/** Runs `read` without recording its reads as dependencies of the row that is being computed. */
 export function untracked<Result>(read: () => Result): Result {
   const outer = reading;
   reading = undefined;

@@ -1,3 +1,4 @@
+/** The schemas in which a speaker reports the state of each address, conflicts with other hosts, and the history of changes. */
 import * as v from "valibot";
 import type { Reason } from "#core/reason/mod.ts";
 import type { Moment } from "#core/time/mod.ts";
@@ -52,6 +53,7 @@ export const addressRecordSchema = v.object({
 });
 export type AddressRecord = Readonly<v.InferOutput<typeof addressRecordSchema>>;
 
+/** A conflict: a host that is no speaker uses one of our addresses. */
 export const conflictSchema = about(
   "A host other than a speaker uses an address that a node announces or should announce",
   v.object({

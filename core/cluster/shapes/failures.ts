@@ -1,4 +1,4 @@
-/** The bugs that a process has contained instead of ending. */
+/** The schemas for bugs that a process has contained without ending: stopped optional features, and skipped Services. */
 
 import * as v from "valibot";
 import type { StoppedFeature } from "#core/supervisor/mod.ts";

@@ -1,4 +1,7 @@
-/** The fields that shapes are made of. Their limits keep a broken speaker from filling the controller's memory. */
+/**
+ * The building blocks of the schemas for speakers' reports and the API. Their size limits keep a broken speaker from filling the
+ * controller's memory.
+ */
 
 import * as v from "valibot";
 import { isReasonCode, type Reason } from "#core/reason/mod.ts";
@@ -16,6 +19,7 @@ export function about<Schema extends v.GenericSchema>(description: string, schem
   return v.pipe(schema, v.description(description)) as v.GenericSchema as Schema;
 }
 
+/** An array with at most `lengthMax` items. */
 export function list<Item>(
   item: v.GenericSchema<unknown, Item>,
   lengthMax = 1_024,
@@ -23,14 +27,16 @@ export function list<Item>(
   return v.pipe(v.array(item), v.maxLength(lengthMax));
 }
 
-/** The same schema; its type has no methods that change the list. */
+/** Returns the same schema, typed as a read-only array. */
 export function readonly<Item>(
   schema: v.GenericSchema<unknown, Item[]>,
 ): v.GenericSchema<unknown, readonly Item[]> {
   return schema;
 }
 
-/** Entries for a type that is declared in a room without schemas. The compiler reports a missing or different field. */
+/**
+ * The schema entries for a type that is declared in a package without schemas. The compiler reports a missing or different field.
+ */
 export type EntriesOf<Type> = { [Name in keyof Required<Type>]: v.GenericSchema<unknown, Type[Name]> };
 
 export const text = v.pipe(
@@ -39,7 +45,7 @@ export const text = v.pipe(
   // A shortened message may end inside a character, and no link can hold that.
   v.transform((each) => each.toWellFormed()),
 );
-/** For rows that the controller makes itself, which need no limit. */
+/** A list of strings without a length limit, for rows that the controller makes itself. */
 export const texts = v.array(text);
 export const count = v.pipe(v.number(), v.integer(), v.minValue(0));
 export const flag = v.boolean();
@@ -55,6 +61,7 @@ export const protocol = v.picklist(["layer2", "bgp"]);
 /** Stands for a reason that only a newer speaker knows. */
 export const unknownReason: Reason = { code: "state.other", params: {} };
 
+/** Why something was decided: a code, and the parameters of its text. */
 export const reasonSchema = v.pipe(
   v.object({
     code: about("Such as `pool.exhausted`", text),

@@ -1,3 +1,4 @@
+/** The schema in which a speaker reports that an address has moved from one node to another. */
 import * as v from "valibot";
 import type { Conflict } from "./address_record.ts";
 import { about, durationMs, instant, reasonSchema, text } from "./fields.ts";

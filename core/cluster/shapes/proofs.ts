@@ -1,3 +1,7 @@
+/*
+ * The schema in which a speaker reports the results of the delivery check. That check sends a TCP SYN for a Service through a
+ * node, to verify that the node delivers traffic to a Pod. The API calls a result a "proof".
+ */
 import * as v from "valibot";
 import { about, count, flag, instant, list, text } from "./fields.ts";
 
@@ -19,18 +23,18 @@ const results = [
   "off",
 ] as const;
 
-/** What the delivery check has found for an address that the node announces. */
+/** The result of the delivery check for one address that the node announces. */
 export const addressProofSchema = v.object({
   service: text,
   address: text,
-  /** Of a SYN through this node, or why none is sent. One that only a newer speaker knows proves nothing. */
+  /** The outcome of a SYN through this node, or why none is sent. A value that only a newer speaker knows confirms nothing. */
   result: v.fallback(v.picklist(results), "no-sender"),
   port: v.optional(count),
-  /** The node that sent it. */
+  /** The node that sent the SYN. */
   by: v.optional(text),
-  /** The address is in a subnet of the node, so its neighbours take this way. */
+  /** Whether the address is in a subnet of the node, so that its neighbours reach it directly. */
   isOnLink: v.optional(flag),
-  /** Another node asked for it by ARP or NDP, and got this node's MAC. */
+  /** Whether another node asked for the address by ARP or NDP, and got this node's MAC. */
   isResolved: v.optional(flag),
   routers: v.optional(
     list(
@@ -38,9 +42,9 @@ export const addressProofSchema = v.object({
     ),
   ),
   since: about("Since when the results are the same", instant),
-  /** The last try with other results. */
+  /** The time of the last attempt that had a different result. */
   after: v.optional(instant),
-  /** The last try. It is not published, because it changes at rest. */
+  /** The time of the last attempt. The leader does not publish it, because it changes all the time. */
   at: v.optional(instant),
   /** The value of `metallb.io/probe` that was last served, and when. */
   probe: v.optional(v.object({ request: text, at: instant })),

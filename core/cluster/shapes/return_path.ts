@@ -1,3 +1,7 @@
+/*
+ * The schema in which a speaker reports its return paths: the gateways through which replies to clients leave the node
+ * (`metallb.io/return-via`).
+ */
 import * as v from "valibot";
 import { about, addressesMax, flag, list, text } from "./fields.ts";
 

@@ -1,3 +1,4 @@
+/** The schemas in which a speaker reports its BGP and BFD sessions, the routes that it sends, and the routes that it accepts. */
 import * as v from "valibot";
 import {
   about,
@@ -28,7 +29,7 @@ export const routeGroupSchema = about(
       "`queued`: about to be sent; `withheld`: the session cannot carry it; `down`: there is no session",
       v.picklist(["sent", "queued", "withheld", "down"]),
     ),
-    /** Absent for `sent`. */
+    /** Why the routes are not sent. This field is absent in the state `sent`. */
     why: v.optional(reasonSchema),
     family,
     nextHops: about("Empty without a session. A link-local one can follow the global one", list(text, 64)),
@@ -121,7 +122,7 @@ export const sessionSchema = v.object({
     v.picklist(["Idle", "Connect", "Active", "OpenSent", "OpenConfirm", "Established"]),
   ),
   since: about("Start of the present state", instant),
-  /** Older speakers do not report it. */
+  /** Older speakers do not report this field. */
   downSince: v.optional(about("Since when there is no session, regardless of later attempts", instant)),
   uptimeMs: v.optional(about("Of the last established session", durationMs)),
   holdTimeMs: v.optional(durationMs),
@@ -146,9 +147,9 @@ export const sessionSchema = v.object({
       v.picklist(["up", "down", "adminDown"]),
     ),
   ),
-  /** The controller takes it from `bfd` of the speaker's state. */
+  /** The controller fills this field from `bfd` of the speaker's report. */
   bfdSession: v.optional(bfdSessionSchema),
-  /** The controller takes it from `returnPath` of the speaker's state. */
+  /** The controller fills this field from `returnPath` of the speaker's report. */
   returnPools: v.optional(
     about("Pools whose replies leave by this peer (`metallb.io/return-via`)", list(text, addressesMax)),
   ),

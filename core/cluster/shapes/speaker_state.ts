@@ -1,3 +1,13 @@
+/*
+ * The schema of the report that a speaker gives the controller, and of its parts. The field names are released, and some use
+ * older words:
+ *
+ * - `watchers` are the nodes that monitor this one in the heartbeat ring, and `targets` are the nodes that this one monitors.
+ * - `accusers` are the nodes that reported a failure, and `accusations` counts this speaker's own failure reports.
+ * - `hasWitness` says that the gateway answered, so the reporting node was not isolated itself.
+ * - `proofs` are the results of the delivery check, which verifies that a node delivers traffic to a Pod.
+ * - `passesOn` and `knowsRounds` are about forwarding packets to other nodes, and `cutsConnections` means that connections break.
+ */
 import * as v from "valibot";
 import { type ConfigIssue, dhcpProblems } from "#core/config/mod.ts";
 import type { DhcpReport } from "#core/ipam/mod.ts";
@@ -73,12 +83,12 @@ export const memberSchema = v.object({
 });
 export type SpeakerMember = v.InferOutput<typeof memberSchema>;
 
-/** A time in which a speaker had lost another. It starts at the last heartbeat, and has no end while it lasts. */
+/** A period in which this speaker could not reach another. It starts at the last heartbeat, and has no end while it lasts. */
 const absenceSchema = v.object({
   node: text,
   startedAt: instant,
   endedAt: v.optional(instant),
-  /** The ages of both by the steady clock, when the report was made. */
+  /** How long before the report the absence started and ended, measured on the steady clock. */
   startedMsAgo: v.optional(durationMs),
   endedMsAgo: v.optional(durationMs),
   isNodeDead: memberSchema.entries.isNodeDead,
@@ -238,6 +248,7 @@ export const issueSchema = about(
   } satisfies EntriesOf<ConfigIssue>),
 );
 
+/** A DHCP lease. */
 export const leaseSchema = v.object({ address: text, server: text, expiresAt: instant });
 
 const dhcpReportSchema: v.GenericSchema<unknown, DhcpReport> = v.object({
@@ -249,31 +260,32 @@ const dhcpReportSchema: v.GenericSchema<unknown, DhcpReport> = v.object({
 } satisfies EntriesOf<DhcpReport>);
 
 const missingRightSchema = v.object({
-  /** As in a Role: `list`. */
+  /** The verb as a Role names it, such as `list`. */
   verb: text,
-  /** Plural, with the subresource: `services/status`. */
+  /** The plural name of the resource, with its subresource, such as `services/status`. */
   resource: text,
   since: instant,
   /** The API server's message. */
   message: text,
 });
+/** A request that the API server has refused for lack of an RBAC permission. */
 export type MissingRight = v.InferOutput<typeof missingRightSchema>;
 
 const { why: _why, ...issueWithoutReason } = issueSchema.entries;
 
 /** A speaker's answer to `GET /api/v1/state`. Older speakers lack some of the optional fields. */
 export const speakerStateSchema = v.object({
-  /** Increases with every change; `?after=N` waits for a larger one. */
+  /** This number increases with every change. A request with `?after=N` waits for a larger one. */
   version: count,
   node: text,
   pod: text,
   build: text,
   startedAt: instant,
   startedMsAgo: v.optional(durationMs),
-  /** By the speaker's clock, like all times in the report. */
+  /** When the report was made. Like all times in the report, it is on the speaker's clock. */
   reportedAt: v.optional(instant),
   recordOnly: flag,
-  /** The flags that change what it announces. */
+  /** The flags that change what the speaker announces. */
   flags: v.optional(v.object({ ignoreExcludeLabel: flag, loadBalancerClass: text })),
   /** State of each address that this node announces, should announce or recently announced. */
   addresses: v.optional(list(addressRecordSchema, 2 * addressesMax)),
@@ -288,13 +300,16 @@ export const speakerStateSchema = v.object({
   sessions: list(v.omit(sessionSchema, ["node"])),
   /** The wait of a new speaker for its predecessor's BGP sessions. Older speakers do not wait. */
   rollout: v.optional(v.object({ isDone: flag, awaitedPeers: list(text) })),
-  /** A change of the counters alone does not end a long poll. Absent: a speaker without BFD. */
+  /** The BFD sessions, unless the speaker has no BFD. A change of their counters alone does not end a long poll. */
   bfd: v.optional(list(bfdSessionSchema)),
   accepted: v.optional(list(acceptedSchema)),
   members: list(memberSchema, nodesMax),
   absences: v.optional(list(absenceSchema)),
   moves: list(moveSchema, movesMax),
-  /** The message says more than a reason that only a newer speaker knows, so the reason is not read. */
+  /**
+   * The validation errors. Their reasons are not read, because the message says more than a reason that only a newer speaker
+   * knows.
+   */
   issues: list(v.object(issueWithoutReason), issuesMax),
   /** Next hops of the node's default routes, which no pool should contain. */
   gateways: v.optional(list(text, 64)),
@@ -302,7 +317,7 @@ export const speakerStateSchema = v.object({
   prefixes: v.optional(list(v.object({ interface: text, prefix: text }), addressesMax)),
   /** The DHCP clients that this node runs. */
   dhcp: v.optional(list(dhcpReportSchema, addressesMax)),
-  /** Its DHCP clients send the identifier and the host name that the controller has stored. */
+  /** Whether the speaker's DHCP clients send the identifier and the host name that the controller has stored. */
   readsDhcpIdentity: v.optional(flag),
   netAdmin: v.optional(netAdminSchema),
   takeover: v.optional(takeoverSchema),
@@ -313,10 +328,10 @@ export const speakerStateSchema = v.object({
   /** When `traffic` was read. */
   trafficAt: v.optional(instant),
   conflicts: v.optional(list(conflictSchema, addressesMax)),
-  /** The API server has been away since then, and the speaker uses its last known state. */
+  /** Since when the API server has been unreachable. The speaker then uses its last known state. */
   cachedSince: v.optional(instant),
   denials: v.optional(list(missingRightSchema)),
-  /** Its container has nearly reached its memory limit. */
+  /** Whether the speaker's container is close to its memory limit. */
   isMemoryFull: v.optional(v.boolean()),
   stoppedFeatures: v.optional(list(stoppedFeatureSchema)),
   skippedServices: v.optional(list(skippedServiceSchema)),
@@ -325,22 +340,23 @@ export const speakerStateSchema = v.object({
   facts: v.optional(speakerFactsSchema),
   ring: v.optional(ringSchema),
   delivery: v.optional(deliverySchema),
-  /** For each address that it announces and has tried. Absent if the delivery check is off. */
+  /** The check result for each address that the node announces and has checked. The list is absent if the delivery check is off. */
   proofs: v.optional(list(addressProofSchema, 2 * addressesMax)),
 });
 
+/** A speaker's report. */
 export interface SpeakerState extends v.InferOutput<typeof speakerStateSchema> {
-  /** The controller adds it: by how much its own clock is ahead. */
+  /** How far the controller's clock is ahead of the speaker's. The controller adds this field. */
   clockOffsetMs?: number;
-  /** For whoever asks the speaker; the controller does not read it. */
+  /** The state of memberlist, for an admin who queries the speaker directly. The controller does not read it. */
   memberlist?: MemberlistState;
 }
 
-/** One speaker's part in memberlist. */
+/** One speaker's view of memberlist, the gossip protocol by which MetalLB's speakers detect failures. */
 export interface MemberlistState {
   readonly isListening: boolean;
   readonly address: string;
-  /** UDP and TCP. */
+  /** The port, for both UDP and TCP. */
   readonly port: number;
   readonly isEncrypted: boolean;
   /** 0 is healthy; each point more makes this speaker wait one more probe before it suspects another. */
@@ -352,9 +368,10 @@ export interface MemberlistState {
     readonly state: "alive" | "suspect" | "dead" | "left";
     readonly since: Instant;
     readonly incarnation: number;
-    /** Absent for MetalLB's speakers. */
+    /** This field is absent for MetalLB's speakers. */
     readonly capability?: number;
     readonly rttMs?: number;
+    /** The nodes that have reported this member as failed. */
     readonly accusers?: readonly string[];
   }[];
   /** Why this speaker cannot reach another: a different key, a blocked port, a name already in use. */
@@ -365,7 +382,7 @@ export interface MemberlistState {
     readonly at: Instant;
     readonly count: number;
   }[];
-  /** How often it had to refute a suspicion about itself. */
+  /** How often this speaker had to refute a suspicion about itself. */
   readonly refutations: number;
   readonly datagramsSent: number;
   readonly datagramsReceived: number;

@@ -1,3 +1,7 @@
+/*
+ * The schemas in which a speaker reports on the features that need NET_ADMIN: traffic counters, forwarding of connections after a
+ * move ("passing on"), the failover delay, and egress from a Service's address.
+ */
 import * as v from "valibot";
 import { about, count, durationMs, reasonSchema, text } from "./fields.ts";
 

@@ -1,3 +1,4 @@
+/** Builders of objects and reports for tests. Each has valid defaults that its argument overrides. */
 import type { Resource } from "#core/config/mod.ts";
 import type { ServiceView } from "#core/ipam/mod.ts";
 import { addressTexts, view } from "#core/ipam/testing/mod.ts";
@@ -52,7 +53,7 @@ export function announcement(address: string, since = 1): SpeakerState["announce
   };
 }
 
-/** Of a healthy node with these interfaces. */
+/** The facts of a healthy node with these interfaces. */
 export function facts(...names: string[]): SpeakerFactsState {
   const interfaces = names.map((name) => ({ name, connected: [] }));
   return { interfaces, isTruncated: false, stableSince: 0, flaps: 0, isAnswering: true };

@@ -1,8 +1,9 @@
+/** Helpers for tests that count and verify the work of derived tables. */
 import { isEqual } from "#core/equal/mod.ts";
 import { ComputedTable, DerivedTable } from "../derived.ts";
 import { RowReader } from "../table.ts";
 
-/** How many rows, and how many whole values, were computed during the work. */
+/** Counts how many rows, and how many whole values, are computed while `work` runs. */
 export function countWork(work: () => void): { rows: number; values: number } {
   const counts = { rows: 0, values: 0 };
   const { read } = RowReader.prototype;
@@ -24,7 +25,7 @@ export function countWork(work: () => void): { rows: number; values: number } {
 
 type Derived = DerivedTable<unknown> | ComputedTable<unknown>;
 
-/** From now on, each derived table that is read is added to the result. */
+/** Returns a set to which each derived table is added when it is read from now on. */
 export function collectDerivedTables(): Set<Derived> {
   const tables = new Set<Derived>();
   for (const { prototype } of [DerivedTable, ComputedTable]) {
@@ -37,7 +38,7 @@ export function collectDerivedTables(): Set<Derived> {
   return tables;
 }
 
-/** The first row that a full recomputation does not give. */
+/** Returns the first row that differs from a full recomputation of the table. */
 export function wrongRow(table: Derived): { key: string; kept: unknown; computed: unknown } | undefined {
   const all =
     table instanceof ComputedTable
