@@ -156,7 +156,7 @@ function publishedMember(
   const isCutOff = verdict?.state === "cut-off" || nodeVerdicts.get(report.node)?.state === "cut-off";
   const isNodeDead = isDead(verdict) ? member.isNodeDead : undefined;
   const isNeeded =
-    verdict?.witnesses.slice(0, verdict.state === "failed" ? 2 : 1).includes(report.node) ||
+    verdict?.quorum.slice(0, verdict.state === "failed" ? 2 : 1).includes(report.node) ||
     (isCutOff && member.state === "dead") ||
     (isNodeDead && avoidsDeadNodes(report));
   return isNeeded || member.hasOtherKey ? { ...member, isNodeDead } : undefined;

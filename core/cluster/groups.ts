@@ -1,4 +1,5 @@
 /** Finds the addresses and Services that one node must announce together. */
+import { assert } from "#core/bytes/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { type AddressText, addressOfText, compareAddress } from "#core/net/mod.ts";
 
@@ -100,6 +101,7 @@ export class AddressGroups {
     const holders = this.#servicesOf.get(address);
     if (holders === service) this.#servicesOf.delete(address);
     if (!(holders instanceof Set)) return;
+    assert(holders.size > 1, "only a shared address has a set of Services");
     holders.delete(service);
     const [last] = holders;
     if (holders.size === 1 && last !== undefined) this.#servicesOf.set(address, last);

@@ -1,6 +1,5 @@
 /** What is known about the cluster: its objects, what each speaker reports, and the facts about nodes. */
 
-export { activeNodes } from "./active_nodes.ts";
 export { AllocatedAddresses } from "./allocated_addresses.ts";
 export { withoutCommonEnds } from "./common_ends.ts";
 export { configurationAfter, type ValidatedConfiguration, validateConfiguration } from "./configuration.ts";
@@ -14,7 +13,7 @@ export { hasStoppedPolling, pollingFeature } from "./failures.ts";
 export { type AddressGroup, AddressGroups } from "./groups.ts";
 export { amountOf, memoryMinimumMi, memoryRecommendedMi } from "./memory.ts";
 export { newsIn, newsInProof } from "./news.ts";
-export { isDead, witnessesAgainst } from "./node_verdicts.ts";
+export { isDead } from "./node_verdicts.ts";
 export {
   allSpeakersHave,
   areExtrasInForce,
@@ -37,6 +36,7 @@ export { compareNames, compareText } from "./order.ts";
 export type { OwnContainer, OwnPod, PodRefusal } from "./own_pods.ts";
 export { phaseOf, type ServicePhase, servicePhases } from "./phases.ts";
 export { anyPort, portKey } from "./ports.ts";
+export { activeNodes, countsTowardSafetyLimit, isMajority, pastQuorum } from "./quorum.ts";
 export {
   listsIn,
   type ReportList,

@@ -1,3 +1,4 @@
+import { assert } from "#core/bytes/mod.ts";
 import { firstIndex } from "#core/config/mod.ts";
 import type { Move } from "./shapes/mod.ts";
 
@@ -31,6 +32,7 @@ export class MoveHistory {
     this.#byAddress.set(move.address, [move, ...(this.#byAddress.get(move.address) ?? [])]);
     const oldest = this.#moves[movesMax];
     if (oldest) this.#remove(oldest);
+    assert(this.#moves.length <= movesMax, "the history of moves stays within its limit");
   }
 
   #remove(move: Move): void {

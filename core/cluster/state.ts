@@ -7,6 +7,7 @@
  * index change for that Service. `after` applies events to a copy, which is how the effect of a change is predicted.
  */
 
+import { assert } from "#core/bytes/mod.ts";
 import type { Config, ConfigFinding } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import {
@@ -20,7 +21,7 @@ import {
 import type { Reason } from "#core/reason/mod.ts";
 import { Cell, Index, Table } from "#core/table/mod.ts";
 import type { Moment, SteadyMs, WallMs } from "#core/time/mod.ts";
-import { activeNodes } from "./active_nodes.ts";
+import { activeNodes } from "./quorum.ts";
 import type { ValidatedConfiguration } from "./configuration.ts";
 import { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 import type { ApiStatus, ClusterEvent, LatestEvent, StateChanges } from "./events.ts";
@@ -229,7 +230,9 @@ export class ClusterState {
   }
 
   get contact(): ApiStatus {
-    return this.latest("contact")?.contact as ApiStatus;
+    const event = this.latest("contact");
+    assert(event, "the constructor has stored the first contact");
+    return event.contact;
   }
 
   /** The configuration is undefined until every kind of object has been listed. */
@@ -506,8 +509,10 @@ export class ClusterState {
     if (status) this.#followStart(record);
     if (status !== record.status) {
       this.ownServices.put(key, status && record);
-      if (record.status) this.#byStatus[record.status].delete(record);
-      else record.ownSince = this.now.wallMs;
+      if (record.status) {
+        const wasListed = this.#byStatus[record.status].delete(record);
+        assert(wasListed, "a Service is listed under its status");
+      } else record.ownSince = this.now.wallMs;
       if (status) this.#byStatus[status].add(record);
       Object.assign(record, { status, order: ++this.#statusChanges });
       this.#beginGrace(record);

@@ -1,3 +1,4 @@
+import { assert } from "#core/bytes/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Instant, SpeakerState } from "./shapes/mod.ts";
 
@@ -109,6 +110,7 @@ export class TrafficHistory {
   }
 
   #spread(key: string, from: Instant, to: Instant, amounts: readonly [number, number]): void {
+    assert(from < to, "traffic is spread over a positive time");
     const series = this.#series.get(key) ?? { bytes: new Float32Array(2 * steps), newest: stepOf(to) };
     this.#series.set(key, series);
     const { bytes } = series;

@@ -3,7 +3,7 @@
  * sees that every speaker started after the last recorded observation. If every node also has a new boot ID, the nodes were off
  * ("all-off"). Otherwise only the speakers have restarted ("all-speakers").
  */
-import type { ClusterState } from "#core/cluster/mod.ts";
+import { type ClusterState, isMajority } from "#core/cluster/mod.ts";
 import { serviceVerdicts } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Fault, IncidentRecord } from "./record.ts";
@@ -40,7 +40,7 @@ export class BlackoutWatch {
     if (
       startedAt === -Infinity ||
       this.#firstStart < startedAt ||
-      reports.length * 2 <= expectedSpeakers(state).length
+      !isMajority(reports.length, expectedSpeakers(state).length)
     )
       return undefined;
     const nodes = reports.map(({ node }) => node);

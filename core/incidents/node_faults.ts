@@ -8,7 +8,7 @@
  * core/cluster/node_verdicts.ts says how this module relates to the others that decide about a dead node.
  */
 import type { Absence, SpeakerState } from "#core/cluster/mod.ts";
-import { witnessesAgainst } from "#core/cluster/mod.ts";
+import { pastQuorum } from "#core/cluster/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { type Fault, type IncidentRecord, limits } from "./record.ts";
 import { type Chain, chainsBy, covers, type Span, spanOf } from "./spans.ts";
@@ -79,7 +79,7 @@ export function nodeFaults(
   const convicted = new Set<Episode | undefined>(
     episodes.filter((episode) => {
       const { node, claims, accusers, startedAt, endedAt } = episode;
-      const accusersOf = (witness: string): readonly string[] => {
+      const reportersOf = (witness: string): readonly string[] => {
         const claim = claims.find((each) => each.witness === witness) ?? {
           node,
           witness,
@@ -91,8 +91,7 @@ export function nodeFaults(
       const observers = reports.flatMap((each) =>
         each.absences && each.startedAt < endedAt ? each.node : [],
       );
-      const needsTwo = endedAt === Infinity && observers.length > 1;
-      return witnessesAgainst(node, { accusersOf, observers, needsTwo }).length > 0;
+      return pastQuorum(node, { reportersOf, observers }, { isOngoing: endedAt === Infinity }).length > 0;
     }),
   );
   // A bystander is a speaker that neither reported a node nor was reported, so it still reached both sides of a split.

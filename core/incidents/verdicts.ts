@@ -2,7 +2,7 @@
  * Interprets the cluster's current health for the observer of incidents: whether this controller's view can be trusted, what
  * caused a Service's outage, and when clients noticed it.
  */
-import { activeNodes, type ClusterState, type ReportingSpeaker } from "#core/cluster/mod.ts";
+import { activeNodes, type ClusterState, isMajority, type ReportingSpeaker } from "#core/cluster/mod.ts";
 import type { Subject } from "#core/problem/mod.ts";
 import { type Detected, deadNodes, type Harm, reportedProofs, serviceRow } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
@@ -18,7 +18,7 @@ export function sightOf(state: ClusterState): "clear" | "doubtful" | "blind" {
   if (!state.configuration || state.book.phase === "adopting") return "blind";
   if (silent === 0 || silent * 2 < all.length) return "clear";
   const dead = all.filter(({ node }) => deadNodes(state).has(node)).length;
-  return dead * 2 > all.length ? "blind" : "doubtful";
+  return isMajority(dead, all.length) ? "blind" : "doubtful";
 }
 
 /**

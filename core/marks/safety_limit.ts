@@ -3,7 +3,7 @@
  * likely than so many failures. The controller may then be on the isolated side, so it changes no Pod. Active nodes are those
  * that have a speaker and are not switched off.
  */
-import { activeNodes, type ClusterState, isDead } from "#core/cluster/mod.ts";
+import { activeNodes, type ClusterState, countsTowardSafetyLimit, isDead, isMajority } from "#core/cluster/mod.ts";
 
 interface NodesToMark {
   /** The dead nodes whose Pods may be set NotReady. This set is empty while the safety limit applies. */
@@ -25,7 +25,7 @@ export function nodesToMark(state: ClusterState): NodesToMark {
   const dead = new Set(withPod.filter((node) => isDead(state.nodeVerdicts.get(node))).sort());
   const active = [...activeNodes(state)].sort();
   const failing = active.filter((node) => looksDead(state, node, active.length));
-  const isNetworkFault = 2 * failing.length > active.length;
+  const isNetworkFault = isMajority(failing.length, active.length);
   return {
     dead: isNetworkFault ? new Set() : dead,
     isNetworkFault,
@@ -38,12 +38,10 @@ export function nodesToMark(state: ClusterState): NodesToMark {
 export function wouldExceedSafetyLimit(state: ClusterState, dyingNode: string): boolean {
   const active = [...activeNodes(state)];
   const failing = active.filter((node) => node === dyingNode || looksDead(state, node, active.length));
-  return 2 * failing.length > active.length;
+  return isMajority(failing.length, active.length);
 }
 
 function looksDead({ nodeVerdicts }: ClusterState, node: string, activeCount: number): boolean {
   const verdict = nodeVerdicts.get(node);
-  // Among more than three nodes, a single speaker that reports all others as dead has the fault itself.
-  const reportsMin = activeCount > 3 ? 2 : 1;
-  return isDead(verdict) || (verdict?.accusers.length ?? 0) >= reportsMin;
+  return isDead(verdict) || countsTowardSafetyLimit(verdict?.reportedDeadBy.length ?? 0, activeCount);
 }
