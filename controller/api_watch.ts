@@ -12,8 +12,8 @@ const askEveryMs = 1_000;
 const answerMaxMs = 1_500;
 
 /**
- * Tells the loop whether the API server answers, and which rights are missing. The watches of a server that hangs look
- * alive for a while, so requests are needed to detect it. They are only sent while a console is open.
+ * Tells the event loop whether the API server answers, and which RBAC permissions are missing. The watches of a server that hangs
+ * look alive for a while, so requests are needed to detect it. They are sent only while a console is open.
  */
 export class ApiWatch {
   readonly contact: ApiContact;

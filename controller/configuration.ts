@@ -12,10 +12,10 @@ import {
 } from "#k8s/mod.ts";
 import type { Context } from "./context.ts";
 
-/** The value of `metallb.io/rejected-change` that each object should have, by its uid; null: none. */
+/** The value of the annotation `metallb.io/rejected-change` that each object should have, by its uid. Null means no annotation. */
 export type Marks = ReadonlyMap<string, string | null>;
 
-/** Validates the configuration's objects after each change, and sends the result to the loop. */
+/** Validates the configuration objects after each change, and sends the result to the event loop. */
 export class Configuration {
   readonly #context: Context;
   readonly #vanished = new VanishedObjects<ConfigObject>();
@@ -40,7 +40,10 @@ export class Configuration {
     watch(caches.nodes, ({ labels }) => labels);
   }
 
-  /** What the leader writes on the objects, so that all others accept the same ones. Empty on a standby. */
+  /**
+   * The annotations that the leader writes on rejected objects, so that all processes accept the same versions. A standby has
+   * none.
+   */
   get marks(): Marks {
     return this.#marks;
   }
@@ -79,8 +82,8 @@ export class Configuration {
   }
 
   /**
-   * The leader reads its marks as if they were written already. So it validates what the others will validate, and a
-   * write that is late or refused does not change its result.
+   * The leader reads the objects as if its annotations were written already. It thus validates what the others will validate, and
+   * a write that is late or refused does not change its result.
    */
   #markedObjects(): Record<ConfigKind, ConfigObject[]> {
     const objects = configObjects(this.#context.caches);

@@ -1,3 +1,4 @@
+/** Starts and stops the controller process. */
 import { hostname } from "node:os";
 import { createLogger } from "#io/mod.ts";
 import { type Clock, connectKubernetes, systemClock, watchForController } from "#k8s/mod.ts";
@@ -15,7 +16,7 @@ import { skipReporter } from "./skipped_services.ts";
 import { watchObjects } from "./watch_objects.ts";
 
 export interface RunningController {
-  /** The port of console and /metrics, also if `port` was 0. */
+  /** The actual port of the console and /metrics, even if the option `port` was 0. */
   readonly port: number;
   /** The port of /metrics over HTTPS, if enabled. */
   readonly secureMetricsPort: number | undefined;
@@ -32,8 +33,8 @@ interface Dependencies {
 const flushMaxMs = 2_000;
 
 /**
- * Connects everything to the loop: watches and speakers send events, the leader writes the changes, the servers show the
- * state. Resolves as soon as the console is served, even while the API server is away.
+ * Connects everything to the event loop: watches and speakers send events, the leader writes the changes, and the servers show
+ * the state. Resolves as soon as the console is served, even while the API server is unreachable.
  */
 export function runController(
   options: ControllerOptions,

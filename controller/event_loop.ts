@@ -2,14 +2,15 @@ import { Deadline, momentOf } from "#clock/mod.ts";
 import { type ClusterEvent, ClusterState, type StateChanges } from "#core/cluster/mod.ts";
 import type { Runtime } from "./context.ts";
 
-/** `tookMs`: the time to apply the event. */
+/** `tookMs` is the time that applying the event took. */
 type Listener = (changes: StateChanges, tookMs: number) => void;
 
 /**
- * The controller's one loop. Watches, polls and timers send events; each is applied to the state, and then every
- * listener carries out its part of the changes. Listeners may send further events, which wait for their turn.
+ * The controller's event loop. Watches, polls and timers send events. Each is applied to the state, and then every listener
+ * carries out its part of the changes. Listeners may send further events, which wait for their turn.
  *
- * It runs inside `send`, and not as a task of its own: the state is then never behind the copies that writes are based on.
+ * The loop runs inside `send`, and not as a task of its own. The state is therefore never behind the informers' caches, on which
+ * writes are based.
  */
 export class EventLoop {
   readonly state: ClusterState;

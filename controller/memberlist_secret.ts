@@ -14,9 +14,9 @@ const lookAgainMs = 5_000;
 const looksMax = 12;
 
 /**
- * Creates the key of the speakers' ring if there is none; an existing Secret is never changed. The format is MetalLB's:
- * data key `secretkey`, base64 without padding of 16 random bytes. Every replica may try, because only one create
- * succeeds.
+ * Creates the Secret with the key for memberlist and the heartbeat ring if there is none. An existing Secret is never changed.
+ * The format is MetalLB's: the data key `secretkey` has 16 random bytes in base64 without padding. Every replica may try, because
+ * only one create succeeds.
  */
 export async function provideMemberlistSecret(options: Options, context: ApiContext): Promise<void> {
   const { log, clock, signal } = context;

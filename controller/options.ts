@@ -1,3 +1,4 @@
+/** The controller's options. */
 import type { LogLevel } from "#io/mod.ts";
 import type { ConsoleTls } from "#server/controller/mod.ts";
 import type { SecureMetricsSettings } from "#server/secure_metrics/mod.ts";
@@ -6,17 +7,17 @@ import type { WebhookServerOptions } from "./webhooks/mod.ts";
 
 /** Options of `metallb controller`; cli/parts/controller.ts sets them from flags and METALLB_* variables. */
 export interface ControllerOptions {
-  /** Default: the Pod's service account. */
+  /** The path of a kubeconfig. By default, the Pod's service account is used. */
   kubeconfig?: string;
   /** The namespace of the configuration and the speakers. Default: the Pod's. */
   namespace?: string;
   /** Address on which console, JSON API and /metrics listen. */
   hostname: string;
-  /** Undefined: no TCP port is opened (`--port=0`). 0: any free port. */
+  /** The TCP port. If it is undefined (`--port=0`), none is opened. The value 0 takes any free port. */
   port: number | undefined;
-  /** The console serves TLS on its port; undefined: plain HTTP, perhaps behind a proxy with TLS. */
+  /** The console's TLS settings. Without them it serves plain HTTP, perhaps behind a proxy with TLS. */
   consoleTls?: ConsoleTls;
-  /** A port with the console and the JSON API alone, for a proxy; undefined: none. */
+  /** An additional port with only the console and the JSON API, for a proxy. */
   consolePort?: number;
   /** The console's address behind a proxy, perhaps with a path. */
   consoleUrl?: string;
@@ -24,35 +25,36 @@ export interface ControllerOptions {
   consoleLogoutUrl?: string;
   /** A Unix socket that serves the same pages. */
   unixSocket?: string;
-  /** The Pod's name; the host of its events. */
+  /** The Pod's name, which its events give as their host. */
   podName?: string;
   /** The name of the controller's Deployment. */
   deployment?: string;
   /** Selects the speakers' Pods. Default: the labels of the manifests. */
   speakerLabels?: string;
-  /** `--lb-class`: only Services of this class are served; empty: only Services that name none. */
+  /** Only Services of this class are served (`--lb-class`). An empty string selects the Services without a class. */
   loadBalancerClass: string;
-  /** Port of /livez and /readyz alone; 0: none. */
+  /** A port with only /livez and /readyz. The value 0 opens none. */
   healthPort?: number;
-  /** /metrics over HTTPS for clients with the right to read it; undefined: not served. */
+  /** The settings for serving /metrics over HTTPS to authorised clients. */
   secureMetrics?: SecureMetricsSettings;
   /** `--plain-metrics=false`: the HTTP port does not serve /metrics. */
   isPlainMetricsOff?: boolean;
   /**
-   * The Secret with the key of the speakers' ring, created if missing; undefined: the controller does not create it.
+   * The Secret with the speakers' key for memberlist and the heartbeat ring. If this is set, the controller creates a missing
+   * one.
    */
   memberlistSecret?: { secretName: string; deployment?: string };
-  /** Undefined: no webhooks are served (`--webhook-mode disabled`). */
+  /** The webhook server's settings. They are undefined with `--webhook-mode disabled`. */
   webhooks?: WebhookServerOptions;
   /** `--webhook-mode onlywebhook`: validates writes, and changes neither pools nor Services. */
   isWebhookOnly?: boolean;
-  /** How replicas elect the one that writes; undefined: there is one replica. */
+  /** How replicas elect the one that writes. This is undefined if there is just one replica. */
   leaderElection?: LeaderElection;
   /** `--shadow`: compares its own decisions with the cluster, shows the differences, and writes nothing. */
   isShadow?: boolean;
-  /** `--mark-dead-pods`. */
+  /** Whether the controller sets the Pods of dead nodes NotReady (`--mark-dead-pods`). */
   marksDeadPods?: boolean;
-  /** SQLite file of the console's history, on a volume; undefined: kept in memory. */
+  /** The SQLite file of the console's history, on a volume. Without it, the history is kept in memory. */
   historyFile?: string;
   logLevel: LogLevel;
   version: string;

@@ -1,3 +1,4 @@
+/** Watches the controller's own Pods, so that problems can say why a controller or a speaker does not run. */
 import { Deadline } from "#clock/mod.ts";
 import { createInformer, type Logger, onAnyChange, ownPodView, podRefusalView, resources } from "#k8s/mod.ts";
 import type { Context, Spawning } from "./context.ts";
@@ -6,7 +7,10 @@ const quiet: Logger = { debug() {}, info() {}, warn() {}, error() {} };
 const loadMaxMs = 1_500;
 const unusedMs = 300_000;
 
-/** For the console. Each call of the result keeps {@link watchOwnPods} going for a while, so it costs nothing at rest. */
+/**
+ * Returns a function for the console to call. Each call keeps {@link watchOwnPods} going for a while, so an idle controller has
+ * no such watch.
+ */
 export function ownPodsOnDemand(context: Context & Spawning): () => Promise<void> {
   let ended = new AbortController();
   let loaded: Promise<void> | undefined;
@@ -31,8 +35,8 @@ export function ownPodsOnDemand(context: Context & Spawning): () => Promise<void
 }
 
 /**
- * Watches the controllers' Pods, and the events of Pods that were refused. What may not be read is left out. Resolves when
- * they are listed, or the time is over.
+ * Watches the controllers' Pods, and the events about Pods that could not be created. What may not be read is left out. Resolves
+ * when both are listed, or after `waitMaxMs`.
  */
 export async function watchOwnPods(
   { client, namespace, loop, clock, signal }: Context,

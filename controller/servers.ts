@@ -1,3 +1,4 @@
+/** Opens the controller's listening ports. */
 import { selfSignedSource } from "#k8s/certificates/mod.ts";
 import { PathAccess } from "#k8s/mod.ts";
 import { createControllerServer, registryMetrics, serveConsole } from "#server/controller/mod.ts";
@@ -19,7 +20,7 @@ export interface Servers {
   stop(): Promise<void>;
 }
 
-/** Everything that listens: the console with JSON API and /metrics, /metrics over HTTPS, and webhooks. */
+/** Opens the console with its JSON API and /metrics, and /metrics over HTTPS. Stopping the result also stops the webhooks. */
 export async function openServers(context: ControllerContext): Promise<Servers> {
   const { options, connection, loop, metrics, webhooks, log, clock } = context;
   const waitingFor = () => [
@@ -63,7 +64,7 @@ export async function openServers(context: ControllerContext): Promise<Servers> 
   };
 }
 
-/** Undefined if this controller serves no webhooks. The server listens once its feature has got a certificate. */
+/** Returns undefined if this controller serves no webhooks. The server listens once its feature has got a certificate. */
 export function createWebhookServer(
   context: Context & Pick<ControllerContext, "options" | "metrics" | "features">,
 ): WebhookServer | undefined {

@@ -6,7 +6,10 @@ import { EndpointIndex, type Informer } from "#k8s/mod.ts";
 import type { Context } from "./context.ts";
 import { storedFindings } from "./leader/pool_status.ts";
 
-/** Sends each change of an object to the loop. The configuration's objects are validated together: see `Configuration`. */
+/**
+ * Sends each change of a watched object to the event loop. `Configuration` does that for the configuration objects, which are
+ * validated together.
+ */
 export function watchObjects({
   caches,
   loop,

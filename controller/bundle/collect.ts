@@ -1,3 +1,4 @@
+/** Collects the objects and Pod logs for a support bundle, with secrets removed. */
 import { stringify } from "yaml";
 import { type Connection, errorMessage, type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
 import { redact, redactText } from "./redact.ts";
@@ -5,13 +6,13 @@ import { redact, redactText } from "./redact.ts";
 export type Source = Pick<Connection, "client" | "namespace" | "podLog">;
 
 export interface Collected {
-  /** Path in the archive -> text. */
+  /** The text of each file, by its path in the archive. */
   files: Record<string, string>;
   /** Sentences about what could not be read. */
   missing: string[];
 }
 
-/** In every namespace, or cluster-scoped. Secrets are never read. */
+/** The resources that are cluster-scoped, or are read from all namespaces. Secrets are never read. */
 const everywhere: readonly ResourceType[] = [
   resources.nodes,
   resources.services,
@@ -21,7 +22,7 @@ const everywhere: readonly ResourceType[] = [
   resources.clusterRoleBindings,
 ];
 
-/** In the namespace of the configuration. */
+/** The resources that are read only from the namespace of the configuration. */
 const own: readonly ResourceType[] = [
   ...Object.values<ResourceType>(resources).filter(({ group }) => group === "metallb.io"),
   resources.pods,
@@ -35,12 +36,12 @@ const own: readonly ResourceType[] = [
 ];
 
 const logLinesMax = 5_000;
-/** For all logs together, because the bundle is built in memory. */
+/** The size limit of all logs together, because the bundle is built in memory. */
 const logBytesMax = 64 * 1024 * 1024;
 /** This many objects are written in a row before other work gets a turn. */
 const objectsAtOnce = 20;
 
-/** Which objects of a kind belong in the bundle; of other kinds all do. */
+/** Which objects of a resource belong in the bundle. Of any other resource, all objects do. */
 const isOurs: Readonly<Record<string, (object: KubeObject) => boolean>> = {
   services: ({ spec }) => (spec as { type?: string } | undefined)?.type === "LoadBalancer",
   validatingwebhookconfigurations: ({ metadata }) => metadata.name.includes("metallb"),

@@ -9,7 +9,7 @@
 import { collect, type Source } from "./collect.ts";
 
 export interface Bundle {
-  /** A .tar.gz */
+  /** The bundle as a .tar.gz file. */
   archive: Uint8Array;
   fileCount: number;
   /** Sentences about what could not be read; the archive contains them, too. */

@@ -1,5 +1,7 @@
+/** Removes passwords and tokens from the objects and logs in a support bundle. */
 import type { KubeObject } from "#k8s/mod.ts";
 
+/** The text that replaces a secret. */
 export const hidden = "(hidden)";
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
 /** Names of fields and variables whose values are secret. */
@@ -51,7 +53,7 @@ function clean(value: unknown, name = ""): unknown {
   return Object.fromEntries(entries);
 }
 
-/** By the field's own name. For an environment variable, by its `name` field. */
+/** Whether a field is secret by its name. For an environment variable, its `name` field decides. */
 function isSecret(key: string, around: object): boolean {
   if (key === "value" && "name" in around) return secretName.test(String(around.name));
   return secretName.test(key) && !/name$/i.test(key);

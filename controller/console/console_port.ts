@@ -6,13 +6,16 @@ import * as report from "#core/report/mod.ts";
 import type { ConsolePort } from "#server/ports.ts";
 import { type ControllerContext, incidentRecord } from "../features/mod.ts";
 
-/** By BGPPeer. With 10,000 routes a list takes longer than a page may. */
+/** The routes of each BGPPeer are cached, because listing 10,000 routes takes longer than a page may. */
 const peerRoutes = computedFor(
   (_, peer: string) => peer,
   ({ speakers }, peer) => report.peerRoutes(speakers.measured.read(speakers.announcers.states()), peer),
 );
 
-/** The report of the controller's state, together with what only this process has: history, events and the Lease. */
+/**
+ * Provides the data for the console's pages and the API: the report of the cluster state, and what only this process has, which
+ * is the history, the events and the leader Lease.
+ */
 export function consolePort(context: ControllerContext): ConsolePort {
   const { loop, clock, leadership, apiWatch, features, lasting } = context;
   const { state } = loop;
@@ -21,7 +24,7 @@ export function consolePort(context: ControllerContext): ConsolePort {
     ...pool,
     fullAt: features.call("history", (history) => history.fullAt(pool.name)),
   });
-  // The next node reports a failover, with its time. The previous one reports a handover.
+  // The new node reports a failover, with its duration. The previous node reports a handover.
   const isFact = ({ from, to, at, tookMs }: Move): boolean =>
     !wasCutOff(
       incidentRecord(context),

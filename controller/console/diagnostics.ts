@@ -17,8 +17,8 @@ import { hasRight } from "./user_access.ts";
 const historyMax = 1_000;
 
 /**
- * {@link DiagnosticsPort} on a running controller: its speakers send the requests, and the user's token decides who may
- * start them.
+ * Provides the console's diagnostics: probes that a speaker sends, checks of other components, and the support bundle. The user's
+ * token decides who may start them.
  */
 export function diagnosticsPort(context: ControllerContext, port: ConsolePort): DiagnosticsPort {
   const { connection, loop, options } = context;

@@ -1,4 +1,4 @@
-/** What a change makes of the stored object, and which changes of others stand in its way. */
+/** Applies a console user's change to the stored object, and detects conflicts with what others have changed in the meantime. */
 import * as v from "valibot";
 import { annotationsOfKind } from "#core/config/mod.ts";
 import { parseJson } from "#core/input/mod.ts";
@@ -11,12 +11,12 @@ import { type Json, patched } from "./merge_patch.ts";
 import { faulty, invalid, Refused, readObject } from "./read_object.ts";
 import { hiddenPassword, withPassword, writtenPart } from "./shown_object.ts";
 
-/** The object's version, for a change to refer to. */
+/** A digest of the object's fields. A form sends it back to say which version the user has opened. */
 export function versionOf(object: KubeObject): string {
   return JSON.stringify(digests(writtenPart(object) as Json, object.metadata.uid ?? ""));
 }
 
-/** The part that users write, after the change; undefined after a deletion. Throws if there is a conflict. */
+/** Returns the user-written part of the object after the change, or undefined after a deletion. Throws if there is a conflict. */
 export function editedObject(
   change: Exclude<Change, { what: "create" }>,
   stored: KubeObject,

@@ -8,7 +8,7 @@ import { isFields, type Json } from "./merge_patch.ts";
 type Value = Json | undefined;
 
 export interface Merged {
-  /** In a conflict it has the user's value. */
+  /** The merged value. A field with a conflict has the user's value. */
   value: Value;
   /** The fields that both changed, to different values, with what is stored now. */
   conflicts: { keys: string[]; stored: Value }[];
@@ -16,7 +16,7 @@ export interface Merged {
   opened: Value;
 }
 
-/** The same mappings, with a digest for each field. The salt is the object's uid. */
+/** Replaces each field's value by its digest, and keeps the nesting. The salt is the object's uid. */
 export function digests(value: Value, salt: string): Value {
   if (value === undefined || value === null) return undefined;
   if (!isFields(value)) {
@@ -28,6 +28,7 @@ export function digests(value: Value, salt: string): Value {
   return fieldsOf(Object.entries(value).map(([key, field]) => [key, digests(field, salt)]));
 }
 
+/** A three-way merge. `opened` has the {@link digests} of the version that the user opened, and `stored` is the current one. */
 export function mergeChanges(
   opened: Value,
   edited: Value,

@@ -1,3 +1,4 @@
+/** Creates and applies JSON merge patches (RFC 7386). */
 export type Json = null | boolean | number | string | Json[] | { [name: string]: Json };
 type Fields = { [name: string]: Json };
 
@@ -11,7 +12,7 @@ export function mergePatch(from: Json, to: Json): Json | undefined {
   const patch: Fields = {};
   for (const [name, value] of Object.entries(from)) {
     if (name in to) continue;
-    // Others have entries in these that the user has not seen.
+    // Labels and annotations are removed one by one, because others may have added entries that the user has not seen.
     const isShared = (name === "annotations" || name === "labels") && isFields(value);
     patch[name] = isShared ? (mergePatch(value, {}) ?? {}) : null;
   }
@@ -22,7 +23,7 @@ export function mergePatch(from: Json, to: Json): Json | undefined {
   return patch;
 }
 
-/** The result of a JSON merge patch. */
+/** Applies a JSON merge patch to a value. */
 export function patched(value: Json, patch: Json): Json {
   if (!isFields(patch)) return patch;
   const fields = new Map(isFields(value) ? Object.entries(value) : []);
@@ -33,6 +34,7 @@ export function patched(value: Json, patch: Json): Json {
   return Object.fromEntries(fields);
 }
 
+/** Whether the value is a JSON object. */
 export function isFields(value: Json): value is Fields {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }

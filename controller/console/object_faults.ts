@@ -1,3 +1,4 @@
+/** Explains in the console why a write would be refused, or what it would warn of, with a translatable reason for each field. */
 import { configurationAfter, type ValidatedConfiguration } from "#core/cluster/mod.ts";
 import {
   annotationsOfKind,
@@ -15,10 +16,7 @@ import { validateObject } from "#k8s/schema/mod.ts";
 import type { FieldNote, ObjectName, Preview, WritableKind } from "#server/ports.ts";
 import { effectWarnings } from "../webhooks/admission_warnings.ts";
 
-/**
- * Why the API server or the webhook would refuse a write, as reasons that can be translated. Without `after` it is a
- * deletion.
- */
+/** Why the API server or the webhook would refuse a write. An undefined `after` stands for a deletion. */
 export function faultsOf(
   kind: WritableKind,
   { before, after }: { before: KubeObject | undefined; after: KubeObject | undefined },
@@ -76,7 +74,10 @@ export async function secretFaults(
   return notesOf(issues.filter((issue) => issue.name === metadata.name && issue.path === secretPath));
 }
 
-/** The API server's warnings, as reasons where we know them, and the issues that a later object can solve. */
+/**
+ * The warnings for a preview: those of the API server, as reasons where they are known, and the validation errors that a later
+ * object can solve.
+ */
 export function warningsOf(
   prediction: Prediction,
   { kind, name }: ObjectName,

@@ -1,10 +1,11 @@
+/** Parses the YAML that a user has entered in the console, and defines the errors by which the console refuses a change. */
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
 import { isRecord } from "#core/schema/mod.ts";
 import type { KubeObject, ResourceType } from "#k8s/mod.ts";
 import { readDocuments } from "#k8s/yaml/mod.ts";
 import type { Refusal } from "#server/ports.ts";
 
-/** One object of the kind; whatever else the text holds is refused in words. */
+/** Parses exactly one object of the kind. Any other text throws {@link Refused}. */
 export function readObject(text: string, { kind, group, version }: ResourceType): KubeObject {
   const documents = readDocuments(text, { isOneObject: true });
   const [document] = documents;
@@ -34,11 +35,12 @@ export class Refused extends Error {
   }
 }
 
+/** Creates a refusal that names the invalid field, with a translatable reason. */
 export function faulty(path: string, why: Reason): Refused {
   return new Refused({ code: "invalid", message: reasonText(why), faults: [{ path, why }] });
 }
 
-/** With a text that has no translation. */
+/** Creates a refusal with a message that has no translation. */
 export function invalid(message: string): Refused {
   return new Refused({ code: "invalid", message });
 }

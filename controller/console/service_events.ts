@@ -23,11 +23,11 @@ const unusedMs = 300_000;
 const loadMaxMs = 1_500;
 
 /**
- * The events of the Services that somebody looks at. A copy of all events would grow with every Service of the last
- * hour, also with deleted ones.
+ * Watches the Kubernetes events of the Services whose pages are open in the console. A copy of all events would grow with every
+ * Service of the last hour, including deleted ones.
  */
 export class ServiceEvents {
-  /** The least recently used comes first. */
+  /** The watches, the least recently used first. */
   readonly #watched = new Map<string, Watched>();
 
   constructor(
@@ -46,7 +46,7 @@ export class ServiceEvents {
     await watched.loaded;
   }
 
-  /** Newest first; empty without {@link load}. */
+  /** The Service's events, the newest first. The list is empty until {@link load} is called. */
   of(service: string): EventView[] {
     return [...(this.#watched.get(service)?.events.values() ?? [])].sort((a, b) => b.at - a.at);
   }
@@ -63,7 +63,8 @@ export class ServiceEvents {
       project: eventView,
     });
     const loaded = Promise.race([events.whenAnswered(), sleep(clock, loadMaxMs, signal)]);
-    // The first list is no news. Otherwise more open pages than watches would keep refreshing each other.
+    // The first list does not count as a change. Otherwise, with more open pages than watches, pages would keep refreshing each
+    // other.
     let isShown = false;
     spawn(loaded.then(() => (isShown = true)));
     onAnyChange(events, () => isShown && this.changed());

@@ -5,7 +5,7 @@ import { readSecret, writeSecret } from "../webhooks/secret.ts";
 interface Options {
   /** The Secret of the webhooks' certificate, because the controller's Role allows only that one. */
   readonly secretName: string;
-  /** `--shadow`: it may not read Secrets and writes nothing, so its logins end when it stops. */
+  /** With `--shadow`, the controller may not read Secrets and writes nothing, so its logins end when it stops. */
   readonly isReadOnly: boolean;
 }
 

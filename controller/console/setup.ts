@@ -25,14 +25,14 @@ import type { ControllerContext } from "../features/mod.ts";
 import { AddressTester } from "./address_tester.ts";
 import { mayCreatePools, SpeakerProbes } from "./speaker_probes.ts";
 
-/** The network is asked once in this time, however often the page is opened. */
+/** The network is scanned at most once in this time, however often the page is opened. */
 const scanKeptMs = 10_000;
 /** If a speaker is busy or of an older release, the next one is asked. */
 const scannersMax = 3;
 
 type Scan = { used: string[]; checkedBy?: string };
 
-/** {@link SetupPort} on a running controller. It writes with the user's token. */
+/** The console's guide to the first pool: it suggests a free range, creates the objects with the user's token, and tests them. */
 export class Setup implements SetupPort {
   readonly #probes: SpeakerProbes;
   readonly #tester: AddressTester;

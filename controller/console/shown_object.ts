@@ -1,3 +1,4 @@
+/** Prepares a Kubernetes object for the console's editor and its diff. */
 import { diffLines } from "diff";
 import { stringify } from "yaml";
 import type { KubeObject } from "#k8s/mod.ts";
@@ -29,7 +30,7 @@ export function writtenPart(object: KubeObject): KubeObject {
   return { apiVersion, kind, metadata, ...body } as KubeObject;
 }
 
-/** The same as text, with hidden passwords. */
+/** The {@link writtenPart} as YAML, with the password hidden. */
 export function shownText(object: KubeObject): string {
   const written = writtenPart(object);
   const { spec } = written as { spec?: { password?: unknown } };

@@ -21,7 +21,7 @@ const connection = v.object({
   why: v.exactOptional(v.string()),
 });
 
-/** Such a user can make the speakers answer for any address, and so may also make them ask for one. */
+/** Whether the user may create pools. Such a user can make the speakers answer for any address, and so may also probe for one. */
 export function mayCreatePools(
   { as, namespace }: Pick<Connection, "as" | "namespace">,
   token: string,
@@ -29,14 +29,14 @@ export function mayCreatePools(
   return hasRight(as(token), { group: "metallb.io", resource: "ipaddresspools", verb: "create", namespace });
 }
 
-/** Lets a node's speaker ask the network. The caller checks the user's right. */
+/** Has a node's speaker probe the network. The caller must check the user's permission. */
 export class SpeakerProbes {
   constructor(
     private readonly connection: Pick<Connection, "bearerToken">,
     private readonly state: ClusterState,
   ) {}
 
-  /** With a port it opens a TCP connection; otherwise it asks by ARP or NDP. */
+  /** Opens a TCP connection if there is a port, and otherwise sends an ARP probe or its NDP equivalent. */
   async probe(node: string, address: IpAddress, port?: number): Promise<ProbeOutcome> {
     const target = formatAddress(address);
     const question =
@@ -50,7 +50,7 @@ export class SpeakerProbes {
     return { ok: true, result: { kind: "connection", isOpen, ...rest } };
   }
 
-  /** Those of the addresses for which a host answers. Undefined: not checked, as with an older speaker. */
+  /** The addresses for which a host answers. The result is undefined if the speaker could not check, as in an older release. */
   async scan(node: string, addresses: readonly string[]): Promise<string[] | undefined> {
     const answer = await this.#ask(node, { kind: "scan", addresses });
     return answer.ok && v.is(scanned, answer.body) ? answer.body.used : undefined;

@@ -1,3 +1,4 @@
+/** Authenticates console users and asks the API server what RBAC allows them. */
 import * as v from "valibot";
 import type { ClusterState } from "#core/cluster/mod.ts";
 import type { Connection, KubeClient, ResourceType } from "#k8s/mod.ts";
@@ -11,7 +12,7 @@ function reviews(kind: string): ResourceType {
 
 const answer = v.object({ status: v.object({ allowed: v.nullish(v.boolean(), false) }) });
 
-/** Whether the client's account has that right; rejects if the API server is away. */
+/** Whether the client's account has that permission. The promise rejects if the API server is unreachable. */
 export async function hasRight(
   client: Pick<KubeClient, "review">,
   resourceAttributes: Record<"group" | "resource" | "verb" | "namespace", string> & { subresource?: string },
@@ -25,8 +26,8 @@ const namespacesMax = 500;
 const atOnce = 20;
 
 /**
- * Lets users in who may list Services in all namespaces, which the reviewer checks, or with a narrower view in some
- * namespaces. Not cached: a login by a one-time token must reach the API server.
+ * Admits users who may list Services in all namespaces. Users who may do so in some namespaces get a view of only those. Nothing
+ * is cached, because a login by a one-time token must reach the API server.
  */
 export function userAccess(connection: Connection, state: ClusterState): AuthPort {
   const reviewer = new TokenReviewer(connection.client);

@@ -47,10 +47,10 @@ const kinds: Readonly<Record<WritableKind, ResourceType>> = {
   Node: resources.nodes,
 };
 
-/** Shown in the objects' managedFields. */
+/** The name that the objects' managedFields show for the console's writes. */
 const fieldManager = "metallb-console";
 const answerMaxMs = 5_000;
-/** Of a write, while others write other fields of the object between our read and our write. */
+/** How often a write is attempted if others keep changing the object between the read and the write. */
 const attemptsMax = 5;
 /** The rest of the controller waits at most this long at a time for a prediction. */
 const sliceMs = 20;
@@ -61,13 +61,16 @@ const budgetMs = 3_000;
 interface Prepared {
   target: ObjectName;
   before: KubeObject | undefined;
-  /** As the user wants it; undefined: deleted. */
+  /** The object as the user wants it, or undefined for a deletion. */
   after: KubeObject | undefined;
-  /** Sends it; returns the object as it is stored afterwards, or would be in a dry run. */
+  /** Sends the change, and returns the object as it is stored afterwards, or would be in a dry run. */
   send(dryRun: boolean): Promise<KubeObject | undefined>;
 }
 
-/** {@link ActionPort} with the user's own token: the API server decides what the user may do. */
+/**
+ * Previews and applies the changes that a user makes in the console. Requests carry the user's own token, so the API server
+ * decides what the user may do.
+ */
 export class UserActions implements ActionPort {
   constructor(
     private readonly connection: Pick<Connection, "as" | "namespace">,
@@ -89,7 +92,7 @@ export class UserActions implements ActionPort {
   }
 
   async whatIf(node: string, event: NodeEvent): Promise<NodeOutcome> {
-    // If the Pods cannot be listed, none would be marked.
+    // If the Pods cannot be listed, none would be set NotReady.
     const marked = event === "fails" ? await this.marks?.predict(node)?.catch(() => []) : undefined;
     return (await this.#predict(eventOfNode(this.state, node, event))).nodeOutcome(node, marked);
   }
@@ -126,7 +129,7 @@ export class UserActions implements ActionPort {
       const { configuration } = this.state;
       const isPeer = after && configuration && target.kind === "BGPPeer";
       const rejected = isPeer ? await secretFaults(client, after, configuration) : [];
-      // The speakers keep what they have.
+      // The speakers keep the previous version of a rejected peer, so nothing changes.
       const prediction = await this.#predict(
         rejected.length > 0 ? { type: "tick" } : this.#eventOf(target, after),
       );

@@ -1,3 +1,7 @@
+/*
+ * The types with which an optional feature of the controller is declared. Such a feature stops alone if it throws, and is
+ * restarted.
+ */
 import type { Topic } from "#core/report/mod.ts";
 import type { Connection, EventRecorder } from "#k8s/mod.ts";
 import type { ApiWatch } from "../api_watch.ts";
@@ -34,7 +38,7 @@ export interface ControllerContext extends Context {
   readonly lasting: LastingData;
 }
 
-/** Its client and its signal end with the leader's term. */
+/** The context of a feature that runs only on the leader. Its client and its signal end with the leader's term. */
 export interface LeaderContext extends ControllerContext {
   readonly configuration: Configuration;
   readonly writer: StatusWriter;
@@ -53,14 +57,14 @@ export interface FeatureInterfaces {
   "controller-pods": () => Promise<void>;
   events: EventRecorder;
   "other-writers": OtherWriters;
-  // These have no state. Their callers bring the code that runs under the feature's name.
+  // These features have no state. Their callers bring the code that runs under the feature's name.
   metrics: unknown;
   "admission-warnings": unknown;
   "published-reports": unknown;
 }
 
 export interface Feature<Base extends ControllerContext, Instance = unknown> {
-  /** Default: it always runs. */
+  /** Whether the feature runs at all. By default it does. */
   runsIf?(context: Base): boolean;
   /**
    * Starts a run with fresh state. The context's clock, loop, caches and leadership pass exceptions to the supervisor, and their
@@ -71,7 +75,7 @@ export interface Feature<Base extends ControllerContext, Instance = unknown> {
   whenStopped?(context: Base, failed: Instance | undefined): void | Promise<void>;
 }
 
-/** By the name that users see in `status`, in the log and in metrics. */
+/** Features by the name that users see in `status`, in the log and in metrics. */
 export type FeatureList<Base extends ControllerContext> = {
   readonly [Name in keyof FeatureInterfaces]?: Feature<Base, FeatureInterfaces[Name]>;
 } & Readonly<Record<string, Feature<Base>>>;

@@ -3,7 +3,7 @@ import type { Topic } from "#core/report/mod.ts";
 import type { Runtime } from "../context.ts";
 import { type HistoryStore, openHistory } from "../history/mod.ts";
 
-/** What outlasts the runs of optional features. None of it can be left half updated by an exception. */
+/** The data that survives a restart of an optional feature. An exception cannot leave any of it half updated. */
 export class LastingData {
   /** The record of the last run of "incidents". Its observed time ends where that run stopped. */
   incidents: IncidentRecord = emptyRecord;

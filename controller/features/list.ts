@@ -25,7 +25,7 @@ import { nodeAnswers, speakerFetch } from "../speaker_link.ts";
 import { forgetReports, SpeakerPolls } from "../speaker_polls.ts";
 import type { ControllerContext, FeatureList, LeaderContext } from "./feature.ts";
 
-/** These run on every replica. */
+/** The features that run on every replica. */
 export const replicaFeatures: FeatureList<ControllerContext> = {
   metrics: { start: ({ metrics, loop }) => metrics.follow(loop) },
   "speaker-polls": {
@@ -123,7 +123,7 @@ export const replicaFeatures: FeatureList<ControllerContext> = {
   },
 };
 
-/** These run while this replica leads. */
+/** The features that run while this replica leads. */
 export const leaderFeatures: FeatureList<LeaderContext> = {
   "other-writers": {
     runsIf: changesCluster,
@@ -161,7 +161,7 @@ export const leaderFeatures: FeatureList<LeaderContext> = {
   },
 };
 
-/** These run while another replica leads, and in shadow mode. */
+/** The features that run while another replica leads, and in shadow mode. */
 export const standbyFeatures: FeatureList<ControllerContext> = {
   "configuration-log": { start: (context) => new ConfigurationEvents(context) },
   "leader-findings": {
@@ -173,7 +173,7 @@ export const standbyFeatures: FeatureList<ControllerContext> = {
   },
 };
 
-/** While the feature is stopped, the record shows that time as not observed. */
+/** The current record of incidents. While the feature "incidents" is stopped, the record shows that time as not observed. */
 export function incidentRecord({ features, lasting }: ControllerContext): IncidentKeeper["record"] {
   return features.call("incidents", (keeper) => keeper.record) ?? lasting.incidents;
 }

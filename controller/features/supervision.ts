@@ -5,14 +5,14 @@ import type { Runtime, Spawning } from "../context.ts";
 import type { ControllerContext, Feature, FeatureInterfaces, FeatureList } from "./feature.ts";
 
 interface Entry {
-  /** Undefined during the first start. */
+  /** The handle is undefined during the first start. */
   supervised?: Supervised<unknown>;
   whenStopped(): Promise<void>;
 }
 
 /** Runs the controller's optional features, and is the only way to reach them. */
 export class Features {
-  /** How often each feature has failed, also those that never did. */
+  /** How often each feature has failed. A feature that never did has 0. */
   readonly failures = new Map<string, number>();
   readonly #entries = new Map<string, Entry>();
   readonly #supervisor: TaskSupervisor;

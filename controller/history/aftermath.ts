@@ -1,11 +1,15 @@
+/*
+ * Finds in the history what followed an edit of the configuration: the outages that it may have caused, and later edits of the
+ * same fields. The console shows them next to the edit.
+ */
 import type { Database } from "bun:sqlite";
 import { type Edit, isOverlapping } from "#core/history/mod.ts";
 import { type HistoryRow, kindsIn } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 
-/** Longer than the usual hold time of BGP, 90 s. */
+/** An outage can follow an edit within this time, which is longer than the usual BGP hold time of 90 s. */
 const followMs = 120_000;
-/** If any object of a kind can be the cause, as a deleted advertisement, the outage must follow at once. */
+/** If any object of a kind can be the cause, as with a deleted advertisement, the outage must follow within this time. */
 const atOnceMs = 5_000;
 /** A speaker may act on a change before the controller has seen it. */
 const earlyMs = 250;
@@ -16,11 +20,12 @@ const subjectsMax = 4;
 
 const editKinds = [...kindsIn("configuration"), ...kindsIn("actions")].map((kind) => `'${kind}'`).join();
 
+/** The search term under which an entry is stored if this `Kind/name` may have caused it. */
 export function causeText(object: string): string {
   return `cause:${object}`.toLowerCase();
 }
 
-/** A subject of each edit since 0.5.0. Earlier releases recorded no causes. */
+/** The search term of every edit that was recorded by 0.5.0 or later. Earlier releases recorded no causes. */
 export const knowsCauses = "cause:";
 
 /** A condition on entries, and the time of the edit that ends the search. */
@@ -30,7 +35,7 @@ interface Search {
   readonly next: WallMs | null;
 }
 
-/** Those that have the edited object among their causes, before its next edit. */
+/** Selects the entries that have the edited object among their causes, up to its next edit. */
 function byCause(database: Database, at: WallMs, subject: string, { object }: Edit): Search {
   const { next } = database
     .query(
@@ -46,7 +51,7 @@ function byCause(database: Database, at: WallMs, subject: string, { object }: Ed
   };
 }
 
-/** All before the next edit of any object. A deleted Service is no outage. */
+/** Selects all outages up to the next edit of any object. A deleted Service is no outage. */
 function byTime(database: Database, at: WallMs): Search {
   const { next } = database
     .query(`SELECT min(at) AS next FROM entry WHERE at > ? AND at < ? AND kind IN (${editKinds})`)
@@ -57,7 +62,7 @@ function byTime(database: Database, at: WallMs): Search {
   return { where, values: [], next };
 }
 
-/** Within two minutes of the edit. */
+/** The outages within two minutes after the edit that it may have caused, summarised by kind. */
 export function outagesAfter(
   database: Database,
   id: number,

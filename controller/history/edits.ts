@@ -14,7 +14,7 @@ type SeenBy = "console" | "webhook";
 
 /** Records changes of the configuration, and of this product's annotations on Services and Nodes, with who made them. */
 export class EditRecorder {
-  /** By `Kind/name`. */
+  /** The user who is about to write each object, by `Kind/name`. */
   readonly #writers = new Map<string, { username: string; at: WallMs; seenBy: SeenBy }>();
   #count = 0;
 

@@ -1,3 +1,4 @@
+/** Finds out from an object's `managedFields` which program has changed it. */
 import * as v from "valibot";
 import type { Edit } from "#core/history/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
@@ -13,8 +14,8 @@ const entrySchema = v.object({
 const justNowMs = 2_000;
 
 /**
- * Who made a change, by the `managedFields` of its watch event. `owner` has a field that got a value. A removed field
- * has no owner, so there is also `latest`: the manager that has written just now, if there is only one.
+ * Who made a change, according to the `managedFields` of its watch event. `owner` is the manager of a field that got a value. A
+ * removed field has no owner, so there is also `latest`: the manager that has written just now, if there is only one.
  */
 export function managersOf(
   managedFields: unknown,

@@ -1,3 +1,4 @@
+/** Predicts from a pool's past use when it will run out of addresses. */
 import type { WallMs } from "#core/time/mod.ts";
 
 /** How many addresses of a pool were held at that time. */
@@ -9,12 +10,12 @@ export interface UseSample {
 const hourMs = 3_600_000;
 /** A trend over less time than this is meaningless. */
 const spanMinMs = 12 * hourMs;
-/** A linear forecast is useless beyond this. */
+/** A linear forecast is useless beyond this time. */
 const aheadMaxMs = 365 * 24 * hourMs;
 
 /**
- * When a pool of this size will be full if its use continues as in the samples (a straight line by least squares).
- * Undefined: it does not grow, or there is too little data.
+ * When a pool of this size will be full if its use continues as in the samples (a straight line by least squares). The result is
+ * undefined if the use does not grow, or if there is too little data.
  */
 export function fullAt(samples: readonly UseSample[], total: number, now: WallMs): WallMs | undefined {
   const [first] = samples;
@@ -29,7 +30,7 @@ export function fullAt(samples: readonly UseSample[], total: number, now: WallMs
     across += (at - now - meanAt) * (used - meanUsed);
   }
   const perMs = across / along;
-  // Starts at the current value, because the line may be above or below it.
+  // The forecast starts at the current value, because the line may be above or below it.
   const leftMs = (total - last.used) / perMs;
   return perMs > 0 && leftMs <= aheadMaxMs ? Math.round(now + leftMs) : undefined;
 }

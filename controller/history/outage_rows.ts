@@ -3,10 +3,12 @@ import type { Outage } from "#core/incidents/mod.ts";
 import type { HistorySubject } from "#core/report/mod.ts";
 import type { Recorded } from "./store.ts";
 
-/** A fifth of the history in memory. */
+/** Outages may fill a fifth of a history that is kept in memory. */
 const rowsMax = 1_000;
 
-/** One entry for the Services that were down together. Its key changes with its content. */
+/**
+ * Converts outages to history entries, with one entry for the Services that were down together. Its key changes with its content.
+ */
 export function outageRows(outages: readonly Outage[]): Recorded[] {
   const groups = Map.groupBy(
     outages.toSorted((a, b) => b.startedAt - a.startedAt),

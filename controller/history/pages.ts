@@ -1,4 +1,4 @@
-/** One page of the entries that match a condition, newest first. */
+/** Reads one page of the history entries that match an SQL condition, the newest first. */
 
 import type { Database } from "bun:sqlite";
 import type { HistoryQuery, HistoryRow } from "#core/report/mod.ts";
@@ -21,7 +21,7 @@ interface Group {
 
 interface Found {
   readonly total: number;
-  /** Each is one row, with its latest entries. */
+  /** The rows of the page, each with its latest entries. */
   readonly found: readonly (Partial<Group> & { readonly entries: readonly Entry[] })[];
 }
 
@@ -31,6 +31,7 @@ const groupMs = 60_000;
 const membersMax = 10;
 const isAllocation = "kind IN ('allocated', 'released')";
 
+/** Reads a page with one row for each entry. */
 export function plainPage(
   database: Database,
   { where, values }: Condition,
@@ -45,7 +46,10 @@ export function plainPage(
   return { total, found: entries.map((entry) => ({ entries: [entry] })) };
 }
 
-/** Allocations are stored one by one, so that it stays known who had which address. They are grouped when read. */
+/**
+ * Reads a page in which the allocations of one minute share a row, as do its releases. They are stored one by one, so that it
+ * stays known who had which address.
+ */
 export function groupedPage(
   database: Database,
   { where, values }: Condition,
@@ -82,7 +86,7 @@ export function groupedPage(
   return { total, found };
 }
 
-/** One row for a group's entries. It has their reason if they agree on one. */
+/** Combines a group's entries into one row, which has their reason if they agree on one. */
 export function joined(members: readonly HistoryRow[], group: Partial<Group>): HistoryRow {
   const [first] = members as [HistoryRow];
   if (members.length === 1) return first;

@@ -14,7 +14,7 @@ import { type HistoryStore, type Recorded, subjectsShownMax } from "./store.ts";
 
 /** Speakers' reports come in bursts and are compared once. */
 const collectMs = 500;
-/** So many allocations are written one by one; further ones within `burstMs` are written together. */
+/** This many allocations are written one by one. Further ones within `burstMs` are written together. */
 const singleMax = 20;
 const burstMs = 2_000;
 /** A larger burst waits, because the controller is still writing the statuses of its Services. */
@@ -24,12 +24,12 @@ const sampleMs = 30 * 60_000;
 /** Moves with one cause on several nodes become one entry if they are no further apart than this. */
 const togetherMs = 5_000;
 
-/** Smaller than its entry, because thousands may wait to be written. */
+/** An allocation or a release. It is smaller than its history entry, because thousands may wait to be written. */
 interface AllocationChange {
   readonly kind: "allocated" | "released";
   readonly at: WallMs;
   readonly service: string;
-  /** Separated by ", ". */
+  /** The addresses, separated by ", ". */
   readonly addresses: string;
   readonly pool: string | undefined;
   readonly why: Decision["pending"];
@@ -42,14 +42,18 @@ interface SeenSession {
 }
 
 /**
- * Compares the current state with the previous one and records the differences. The state at startup is not recorded.
+ * Writes the console's history: allocations, moves of addresses, BGP sessions, unreachable speakers and edits. It compares the
+ * current state with the previous one, and records the differences. The state at startup is not recorded.
  */
 export class HistoryRecorder {
-  /** Addresses of each Service, as text. Empty while it waits: a standby sees an allocation only as a change from that. */
+  /**
+   * The addresses of each Service, as text. A pending Service has "", because a standby sees an allocation only as a change from
+   * that.
+   */
   readonly #held = new Map<string, string>();
-  /** By speaker process and entry: how much of it was recorded. */
+  /** How much of each entry in a speaker's own history was recorded, by speaker process and entry. */
   readonly #known = new Map<string, Pick<HistoryEntry, "at" | "count">>();
-  /** By `node/peer`. */
+  /** The BGP sessions as last seen, by `node/peer`. */
   #sessions: Map<string, SeenSession> | undefined;
   #silent: Map<string, number> | undefined;
   readonly edits: EditRecorder;
@@ -127,7 +131,7 @@ export class HistoryRecorder {
     }
   }
 
-  /** When the pool will be full if its recent trend continues; undefined: not in the foreseeable future. */
+  /** When the pool will be full if its recent trend continues, or undefined if that is not foreseeable. */
   fullAt(pool: string): WallMs | undefined {
     return this.#fullAt.get(pool);
   }
@@ -179,7 +183,7 @@ export class HistoryRecorder {
       const addresses = entry.addresses.filter((_, index) => index < subjectsShownMax || index >= firstNew);
       this.#add(this.#withOthers(key, this.#announcement(key, node, { ...entry, addresses })));
     }
-    // The speaker keeps only this many; older ones are never sent again.
+    // A speaker keeps only its recent entries, and never sends older ones again.
     const kept = new Set(history.map(({ id }) => `${node} ${startedAt} ${id}`));
     for (const key of this.#known.keys())
       if (key.startsWith(`${node} `) && !kept.has(key)) this.#known.delete(key);

@@ -1,3 +1,7 @@
+/*
+ * Stores and queries the console's history in SQLite. The subjects of an entry are the Services, nodes and addresses that it is
+ * about.
+ */
 import { Database } from "bun:sqlite";
 import {
   type HistoryKind,
@@ -18,7 +22,7 @@ export interface Recorded extends HistoryRow {
   key: string;
   /** For an entry with reports of several nodes: the number of addresses in each report. */
   parts?: Record<string, number>;
-  /** The objects whose edit can have caused it, as `Kind/name`. `Kind/` is any of the kind. */
+  /** The objects whose edit can have caused the entry, as `Kind/name`. `Kind/` stands for any object of that kind. */
   causes?: readonly string[];
 }
 
@@ -31,13 +35,13 @@ interface Unread<Change> {
 type HistoryLimits = Omit<HistoryPage["kept"], "isLasting">;
 
 const lastingLimits: HistoryLimits = { entriesMax: 200_000, ageMaxMs: 90 * 86_400_000 };
-/** Limits without a volume: about 10 MB. */
+/** The limits without a volume, which amount to about 10 MB. */
 const memoryLimits: HistoryLimits = { entriesMax: 5_000, ageMaxMs: 7 * 86_400_000 };
 const memorySubjectsMax = 60_000;
 
-/** Subjects stored with each write of an entry for searching: one cause may move thousands of addresses. */
+/** The most subjects that one write of an entry stores for searching. One cause may move thousands of addresses. */
 const subjectsMax = 5_000;
-/** Subjects shown in a row. */
+/** The most subjects that a row shows. */
 export const subjectsShownMax = 20;
 /** A forecast uses samples of this period. */
 const useMaxMs = 14 * 86_400_000;
@@ -67,7 +71,7 @@ export class HistoryStore {
   readonly #database: Database;
   readonly #kept: HistoryPage["kept"];
   #untilPrune = 0;
-  /** See {@link addWhenRead}; the oldest first. */
+  /** The entries of {@link addWhenRead} that are not stored yet, the oldest first. */
   #unread: Unread<unknown>[] = [];
 
   /** Throws if the file cannot be opened, is not a database, or was written by a newer release. */
@@ -91,7 +95,7 @@ export class HistoryStore {
     this.addAll([entry]);
   }
 
-  /** In one transaction, the oldest first. Leaves out those that the limit would remove at once. */
+  /** Adds entries, the oldest first, in one transaction. Entries that the limit would remove at once are left out. */
   addAll(entries: readonly Recorded[]): void {
     this.#database.transaction(() => {
       for (const entry of entries.slice(-this.#kept.entriesMax)) this.#insert(entry);
@@ -102,8 +106,8 @@ export class HistoryStore {
   }
 
   /**
-   * For a burst of entries with new keys. In memory they are built and stored only when the history is read, which in
-   * most clusters never happens. A file gets them at once.
+   * Adds a burst of entries with new keys. In memory they are built and stored only when the history is read, which in most
+   * clusters never happens. A file gets them at once.
    */
   addWhenRead<Change>(changes: readonly Change[], build: (change: Change) => Recorded): void {
     const entries = changes.map((change) => ({ change, build }));
@@ -218,7 +222,7 @@ export class HistoryStore {
     };
   }
 
-  /** The latest entry of a kind since then, to merge reports of several nodes about one cause. */
+  /** The latest entries of a kind since that time, for merging the reports of several nodes about one cause. */
   recent(kind: HistoryKind, since: WallMs): Recorded[] {
     const found = this.#database
       .query("SELECT key, body FROM entry WHERE at >= ? AND kind = ? ORDER BY at DESC LIMIT 20")
@@ -226,7 +230,7 @@ export class HistoryStore {
     return found.map(({ key, body }) => ({ key, ...(JSON.parse(body) as Omit<Recorded, "key">) }));
   }
 
-  /** How many addresses of each pool are held now. */
+  /** Records how many addresses of each pool are in use now. */
   addUse(at: WallMs, uses: Iterable<{ pool: string; used: number }>): void {
     this.#database.transaction(() => {
       const insert = this.#database.query(
@@ -237,7 +241,7 @@ export class HistoryStore {
     })();
   }
 
-  /** Oldest first. */
+  /** The samples of the pool's use, the oldest first. */
   usesOf(pool: string): UseSample[] {
     return this.#database
       .query("SELECT at, used FROM pool_use WHERE pool = ? ORDER BY at")

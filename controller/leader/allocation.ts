@@ -1,7 +1,7 @@
 import type { Context } from "../context.ts";
 import type { StatusWriter } from "./status_writer.ts";
 
-/** Has the status of each Service written when its decision changes, until the context's signal aborts. */
+/** Queues a write of a Service's status whenever its allocation decision changes, until the context's signal aborts. */
 export function writeDecisions(
   { loop, signal }: Context,
   writer: Pick<StatusWriter, "enqueue" | "forget">,

@@ -1,3 +1,4 @@
+/** Records Kubernetes events about the allocation of addresses, such as AllocationFailed. */
 import { Deadline } from "#clock/mod.ts";
 import type { StateChanges } from "#core/cluster/mod.ts";
 import type { Decision, ServiceEvent } from "#core/ipam/mod.ts";
@@ -16,7 +17,7 @@ const failureSettleMs = 1_000;
 /** While Services wait for their status, each event waits this long: the address matters more than the note about it. */
 const eventPauseMs = 200;
 
-/** Returns the recorder, with which other features record their events too. */
+/** Starts recording these events. Returns the recorder, with which other features record their events too. */
 export function startEvents(context: LeaderContext): EventRecorder {
   const { client, options, writer, metrics, log, clock, signal } = context;
   const recorder = new EventRecorder(client, {
@@ -101,6 +102,7 @@ export class AllocationEvents {
   }
 }
 
+/** Whether the event says that a Service has got no address. */
 export function isFailure({ reason }: ServiceEvent): boolean {
   return reason === "AllocationFailed";
 }

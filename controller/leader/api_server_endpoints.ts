@@ -30,17 +30,18 @@ interface ApiServer {
 }
 
 /**
- * `metallb.io/endpoints-from`: gives Services in our namespace the API servers as endpoints. The slices stay while the
- * controller is away. Kubernetes needs up to 25 s to notice a dead API server, so each is also asked directly.
+ * Implements `metallb.io/endpoints-from`, which gives a Service in the controller's namespace the API servers as its endpoints.
+ * The EndpointSlices stay while no controller runs. Kubernetes needs up to 25 s to notice a dead API server, so each one is also
+ * probed directly.
  */
 export class ApiServerEndpoints {
   /** The Services with the annotation. */
   readonly #asking = new Set<string>();
-  /** Undefined: they must be listed again. */
+  /** The API servers, or undefined if they must be listed again. */
   #servers: readonly ApiServer[] | undefined;
   readonly #misses = new Map<string, number>();
   readonly #answers = new Map<string, ApiAnswer>();
-  /** By name: our slices as they were written; undefined if that is not known. */
+  /** The controller's EndpointSlices as they were last written, by name. A value is undefined if it is not known. */
   readonly #written = new Map<string, object | undefined>();
   #given = { host: "", readAt: -Infinity };
   #isRunning = false;
@@ -56,7 +57,7 @@ export class ApiServerEndpoints {
       if (event.type === "service") this.#see(event.service);
       if (event.type !== "endpoints") return;
       if (event.service === source) this.#servers = undefined;
-      // Somebody may have changed them.
+      // Somebody else may have changed the slices.
       if (this.#asking.has(event.service))
         for (const name of this.#written.keys()) this.#written.set(name, undefined);
     }, signal);
@@ -77,7 +78,7 @@ export class ApiServerEndpoints {
   async #run(): Promise<void> {
     const { clock, log, signal } = this.context;
     this.#isRunning = true;
-    // Not within the loop's event.
+    // The work must not start inside the event loop's current event.
     await sleep(clock, 0, signal);
     while (!signal.aborted && this.#hasWork) {
       await this.#round().catch((error) => {
@@ -104,7 +105,7 @@ export class ApiServerEndpoints {
     if (signal.aborted) return;
     if (!isEqual(findings, loop.state.latest("apiAddress")?.findings ?? []))
       loop.send({ type: "apiAddress", findings });
-    // While Kubernetes lists none, the last ones are better than none.
+    // While Kubernetes lists no API server, the last known ones stay.
     if (servers.length > 0 || !views.some(isAllowed))
       await this.#write(new Map(views.filter(isAllowed).flatMap((view) => this.#slicesOf(view, servers))));
   }

@@ -7,7 +7,7 @@ import type { Credentials } from "#k8s/mod.ts";
 export interface ApiAnswer {
   readonly status: number;
   readonly body: string;
-  /** Whether its certificate is valid for that address. */
+  /** Whether the server's certificate is valid for that address. */
   certifies(address: string): boolean;
 }
 
@@ -17,8 +17,8 @@ const bytesMax = 64 * 1_024;
 const clusterName = "kubernetes.default.svc";
 
 /**
- * Undefined without an answer. The token goes only to a server whose certificate shows that it is an API server of our
- * cluster; any other is asked anonymously.
+ * Sends a GET request, and resolves with undefined if there is no answer. The token goes only to a server whose certificate shows
+ * that it is an API server of this cluster. Any other server is asked anonymously.
  */
 export async function askApiServer(
   { address: host, port }: { address: string; port: number },
@@ -60,7 +60,7 @@ function isFor(certificate: X509Certificate | undefined, host: string): boolean 
   return (isIP(name) ? certificate?.checkIP(name) : certificate?.checkHost(name)) !== undefined;
 }
 
-/** Which answers to `/readyz` count as ready. A refusal shows only that a server runs, which must do if none is ready. */
+/** Which answers to `/readyz` count as ready. A refusal shows only that a server runs, which is enough if none is ready. */
 export function readyAmong(answers: readonly (ApiAnswer | undefined)[]): boolean[] {
   const isAnyReady = answers.some((answer) => answer?.status === 200);
   return answers.map(

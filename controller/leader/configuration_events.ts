@@ -17,9 +17,9 @@ import { issuesByObject } from "./configuration_status.ts";
 
 /** The objects of one `kubectl apply` arrive by several watches: the rest of it may end a problem. */
 const settleMs = 2_000;
-/** The same for a finding that a missing object causes, which may be in the next file. */
+/** A warning about a missing object waits longer, because the object may be in the next file. */
 const missingSettleMs = 10_000;
-/** A pool may have ten thousand Services. */
+/** The most Services that get an event about one warning. A pool may have ten thousand. */
 const servicesMax = 20;
 
 /** The event about a problem. */
@@ -40,8 +40,8 @@ const logMessages = {
 } as const;
 
 /**
- * Reports each lasting problem of the configuration once, in the log and with a Warning event on its object. A finding
- * that keeps clients from Services is also recorded on these.
+ * Reports each lasting problem of the configuration once, in the log and with a Warning event on its object. A warning that keeps
+ * clients from reaching Services is also recorded on those Services.
  */
 export class ConfigurationEvents {
   readonly #context: Context;
@@ -50,7 +50,7 @@ export class ConfigurationEvents {
     ({ key }) => key,
     (notice) => notice.settleMs,
   );
-  /** By the problem's key: the Services that have its event. */
+  /** The Services that have got the event of each problem, by the problem's key. */
   readonly #told = new Map<string, Set<string>>();
   readonly #settling: Deadline;
   #findings: readonly ConfigFinding[] = [];
@@ -138,7 +138,7 @@ function ofFinding(finding: ConfigFinding): Notice[] {
   return [{ reason: "ConfigurationWarning", kind, name, text, key, finding, settleMs: waitMs }];
 }
 
-/** A Service is named `namespace/name`. Undefined if there is no such object. */
+/** The object to record an event on, or undefined if it does not exist. A Service is named `namespace/name`. */
 export function subjectOf(
   { caches, namespace }: Context,
   kind: string,

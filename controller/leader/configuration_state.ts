@@ -5,7 +5,7 @@ import type { Context } from "../context.ts";
 import type { ControllerContext } from "../features/mod.ts";
 import { publishedFailures, publishedReports, reportsAnnotation } from "../reading/published_reports.ts";
 
-/** The speakers' reports come in bursts, and publishing reads the proofs of all Services. */
+/** Publishing is delayed, because the speakers' reports come in bursts and it reads the check results of all Services. */
 const publishAfterMs = { few: 1_000, many: 3_000 };
 const manyServices = 2_000;
 /** The kinds that MetalLB's controller validates; the speakers validate the others. */

@@ -1,3 +1,4 @@
+/** Writes the result of validation onto the configuration objects, as a `Ready` condition and an annotation. */
 import { type ClusterState, nextEstablishedOn, sessionHistories } from "#core/cluster/mod.ts";
 import type { ConfigIssue } from "#core/config/mod.ts";
 import { rejectedAnnotation } from "#core/config/mod.ts";
@@ -28,12 +29,12 @@ export interface ReadyStatus {
 }
 
 const secretReason = "SecretUnusable";
-/** Limit of metav1.Condition, in characters. */
+/** The length limit of a metav1.Condition's message, in characters. */
 const messageMax = 32_768;
 
 /**
- * The result for one generation of an object. Only speakers read Secrets, so while none of them answers, a stored
- * condition about the Secret stays.
+ * The status for one generation of an object. Only speakers read Secrets, so while none of them answers, a stored condition about
+ * the Secret stays.
  */
 export function readyStatus(
   { status }: Pick<ConfigObject, "status">,
@@ -59,13 +60,13 @@ export function readyStatus(
   return ready("True", "Accepted", "the object is in effect");
 }
 
-/** Those of the controller and of the speakers, by `kind/name`. */
+/** The validation errors that the controller and the speakers have found, by `kind/name`. */
 export function issuesByObject(state: ClusterState): Map<string, ConfigIssue[]> {
   const all = [...(state.configuration?.issues ?? []), ...speakerIssues(state).map(({ issue }) => issue)];
   return Map.groupBy(all, ({ kind, name }) => `${kind}/${name}`);
 }
 
-/** The `Ready` condition of the stored objects; undefined for an object that is not validated yet. */
+/** Returns a function that gives a stored object's status, or undefined if the object is not validated yet. */
 export function readyStatusOf(state: ClusterState): (object: ConfigObject) => ReadyStatus | undefined {
   const { resources } = state.configuration ?? {};
   const validated = configKinds.flatMap((kind) => (resources?.[kind] ?? []) as readonly ConfigObject[]);
@@ -82,9 +83,9 @@ export function readyStatusOf(state: ClusterState): (object: ConfigObject) => Re
 }
 
 /**
- * Writes the result of the validation on the objects: the mark of a rejected change, which speakers and other controllers
- * read, and the `Ready` condition. A BGPPeer's status also lists the nodes that have had a session with it. The status of
- * pools has its own writer.
+ * Keeps the result of the validation written on the objects: the annotation of a rejected change, which speakers and other
+ * controllers read, and the `Ready` condition. A BGPPeer's status also lists the nodes that have had a session with it. The
+ * status of pools has its own writer.
  */
 export function writeConfigurationStatus(
   context: Context,

@@ -7,9 +7,9 @@ import { writersMax } from "./status_writer.ts";
 const lookAgainMs = 20;
 
 /**
- * Needed after a leader that did not release its Lease. Marks every Service that waits for an address: the mark changes
- * its resourceVersion, so a write of the former leader that is still under way is refused. Resolves when each of them
- * is marked or has an address, and the local copies show it. Only then is it safe to allocate.
+ * Fences off a former leader that did not release its Lease. It annotates every Service that waits for an address. That changes
+ * the Service's resourceVersion, so a write of the former leader that is still under way is refused. Resolves when each such
+ * Service is annotated or has an address, and the informer's cache shows it. Only then is it safe to allocate.
  */
 export async function fence(context: Context, loadBalancerClass: string, term: string): Promise<void> {
   const { log, clock, signal } = context;
@@ -17,7 +17,9 @@ export async function fence(context: Context, loadBalancerClass: string, term: s
   const waiting = [...services.values()].filter((view) => isWaiting(view, loadBalancerClass));
   if (waiting.length === 0) return;
   const keys = waiting.map(({ namespace, name }) => `${namespace}/${name}`);
-  /** The resourceVersion after each mark. Removing the mark creates a newer one, which works as well. */
+  /**
+   * The resourceVersion of each Service after it was annotated. Removing the annotation creates a newer one, which works as well.
+   */
   const marked = new Map<string, string>();
   const isDone = (key: string) => {
     const view = services.get(key);
@@ -37,7 +39,7 @@ export async function fence(context: Context, loadBalancerClass: string, term: s
   log.info("the former leader's last writes can no longer take effect", { waiting: keys.length });
 }
 
-/** Returns the resourceVersion after the mark, or undefined if no mark is needed any longer. */
+/** Returns the resourceVersion after the annotation, or undefined if the Service no longer needs one. */
 async function markOne(
   { client, caches: { services }, log, clock, signal }: Context,
   key: string,
@@ -56,7 +58,7 @@ async function markOne(
       if (signal.aborted || hasCode(error, 404)) return undefined;
       const isConflict = hasCode(error, 409);
       if (!isConflict) log.warn("cannot mark a Service that waits", { service: key, error: String(error) });
-      // Changed meanwhile: wait until the watch shows the change.
+      // After a conflict, the retry waits until the watch shows the other change.
       const pauseMs = isConflict ? lookAgainMs : backoffMs(++failures, clock.random());
       await sleep(clock, pauseMs, signal);
     }

@@ -1,3 +1,4 @@
+/** Leader election among the controller's replicas, by a Kubernetes Lease. */
 import type { LeadershipView } from "#core/report/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
@@ -14,37 +15,38 @@ import {
 import type { ApiContext } from "../context.ts";
 import { LeaderClient } from "./term_client.ts";
 
+/** The settings of leader election. */
 export interface LeaderElection {
-  /** Duration of a Lease. It takes this long to replace a leader that crashed. */
+  /** The duration of the Lease. It takes this long to replace a leader that has crashed. */
   readonly leaseMs: number;
   /** The Deployment of the replicas, if its name is known. Its replica count is needed if Leases are forbidden. */
   readonly deployment?: string;
-  /** Replicas outside that Deployment. */
+  /** The number of replicas outside that Deployment. */
   readonly otherReplicas?: number;
 }
 
 interface Options {
-  /** Name of this Pod, or of this machine. */
+  /** The name of this Pod, or of this machine. */
   readonly podName: string;
-  /** Undefined: there is one replica, which leads without a Lease. */
+  /** This is undefined if there is just one replica, which leads without a Lease. */
   readonly election: LeaderElection | undefined;
-  /** `--shadow`: it never leads. */
+  /** With `--shadow`, this replica never leads. */
   readonly neverLeads?: boolean;
 }
 
 export const leaseName = "metallb-controller";
-/** Startup waits at most this long for the Lease, because the API server may be away. */
+/** Startup waits at most this long for the Lease, because the API server may be unreachable. */
 const firstWordMs = 1_000;
-/** At shutdown it waits this long for writes under way, within the Pod's termination grace period. */
+/** A shutdown waits this long for writes that are under way, within the Pod's termination grace period. */
 const drainMs = 1_000;
-/** Time limit of a write if no other replica can take over. */
+/** The time limit of a write if no other replica can take over. */
 const soleWriteMs = 10_000;
-/** In characters. A webhook's refusal can be long, and must not keep the Lease from being renewed. */
+/** The length limit of the error in the Lease. A webhook's refusal can be long, and must not keep the Lease from being renewed. */
 const errorLengthMax = 1_000;
 
 /**
- * Whether this replica writes. It leads in terms: each starts with {@link onTerm} and ends with the signal given there.
- * Writes go through {@link client}, which refuses them outside a term.
+ * Knows whether this replica is the leader, and so may write. It leads in terms: each starts with {@link onTerm} and ends with
+ * the signal given there. Writes go through {@link client}, which refuses them outside a term.
  */
 export class Leadership {
   readonly client: LeaderClient;
@@ -96,7 +98,7 @@ export class Leadership {
     signal?.addEventListener("abort", () => this.#changes.delete(listener), { once: true });
   }
 
-  /** The Lease's holder if that is this replica, and the last other one. */
+  /** This replica's identity while it holds the Lease, and the last other holder. */
   get holders(): { own: string | undefined; other: LeaseElector["other"] } {
     return { own: this.leads ? this.#elector?.holder : undefined, other: this.#elector?.other };
   }
@@ -128,13 +130,13 @@ export class Leadership {
     this.#sole.abort();
   }
 
-  /** Tells `metallb status` through the Lease that the published reports are out of date. Undefined: they are not. */
+  /** Tells `metallb status` through the Lease that the published reports are out of date. Passing undefined clears that. */
   setPublishError(error: unknown): void {
     if (!this.#elector) return;
     this.#elector.publishError = error instanceof Error ? error.message.slice(0, errorLengthMax) : undefined;
   }
 
-  /** For the console. */
+  /** The state of leader election, for the console. */
   view(): LeadershipView {
     const { podName } = this.options;
     const elector = this.#elector;
@@ -171,7 +173,7 @@ export class Leadership {
     });
   }
 
-  /** Undefined: unknown. */
+  /** The number of replicas, or undefined if it is unknown. */
   async #replicas(): Promise<number | undefined> {
     const { client, namespace } = this.context;
     const { election } = this.options;

@@ -12,13 +12,14 @@ interface Contest {
   lookedUpAt?: SteadyMs | undefined;
   lookUp?: Promise<void> | undefined;
   cancel?: () => void;
-  /** Set while our annotation is not written again. */
+  /** This is set while the controller waits before it writes its annotation again. */
   endPause?: (() => void) | undefined;
 }
 
+/** The reason of the Kubernetes event that names the other writer. */
 export const overwrittenEvent = "StatusOverwritten";
 
-/** Fewer may be an edit by hand, or the last act of a former load balancer. */
+/** Fewer overwrites than this may be an edit by hand, or the last act of a former load balancer. */
 const overwritesMin = 3;
 /** A contest is over after this time without an overwrite. */
 const quietMs = 600_000;
@@ -77,7 +78,7 @@ export class OtherWriters {
     });
   }
 
-  /** The Service was as decided, and was changed. */
+  /** Handles a change that somebody else has made to what the controller had written. */
   #overwritten(service: string): void {
     const contest = this.#contests.getOrInsert(service, { overwrites: 0 });
     contest.cancel?.();
@@ -98,7 +99,10 @@ export class OtherWriters {
     contest.lookUp = Promise.race([identified.catch(() => {}), sleep(clock, lookUpMaxMs, signal)]);
   }
 
-  /** The next write has to wait for this, because it removes the other writer from `managedFields`. */
+  /**
+   * The running search for the other writer. The next write must wait for it, because it removes that writer from
+   * `managedFields`.
+   */
   lookUp(service: string): Promise<void> | undefined {
     return this.#contests.get(service)?.lookUp;
   }
@@ -109,7 +113,7 @@ export class OtherWriters {
     if (this.#contests.get(service) !== contest || this.context.signal.aborted) return;
     const manager = managers.filter((name) => name !== statusFieldManager).join(", ");
     if (isOfStatus && manager === "" && managers.length > 0) {
-      // It was a late write of our own, or it is corrected already. The next overwrite is looked up again.
+      // The overwrite was a late write of our own, or is corrected already. The next one is looked up again.
       contest.lookedUpAt = undefined;
       return;
     }

@@ -20,13 +20,14 @@ import type { Context } from "../context.ts";
 import { subjectOf } from "./configuration_events.ts";
 
 /**
- * The state that the leader stores in the annotations of a pool: reservations, announced external IPs, the IPv6 prefix,
- * slices for egress and DHCP leases (docs/decisions/003 and 013). They are in no manifest, so tools that apply manifests leave them alone.
+ * Computes the state that the leader stores in the annotations of a pool: reservations, announced external IPs, the IPv6 prefix,
+ * the nodes' source port ranges for egress, and DHCP leases (docs/decisions/003 and 013). These annotations are in no manifest,
+ * so tools that apply manifests leave them alone.
  */
 export class PoolAnnotations {
   /** The last warning about each pool's prefix. */
   readonly #warned = new WeakMap<Pool, string>();
-  /** An annotation has to change by time alone. */
+  /** The next time at which an annotation must change without any event. */
   readonly #ends: Deadline;
 
   constructor(
@@ -40,7 +41,7 @@ export class PoolAnnotations {
     return this.context.loop.state;
   }
 
-  /** Null removes an annotation. */
+  /** The annotations that the pool should have. A value of null removes one. */
   of(object: ConfigObject, pool: Pool): Record<string, string | null> {
     const { book } = this.#state;
     const prefix = this.#prefix(pool);
@@ -118,7 +119,7 @@ export class PoolAnnotations {
       .map(({ addresses }) => addresses);
   }
 
-  /** Empty until every speaker was asked: after a start the first one to answer must not decide alone. */
+  /** The list is empty until every speaker was polled, because the first one to answer after a start must not decide alone. */
   #reportedPrefixes(pool: string, pattern: string): string[][] {
     const { speakers, config } = this.#state;
     if (speakers.all().some(({ pod, state, silent }) => pod.podIP !== undefined && !state && !silent))

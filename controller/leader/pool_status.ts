@@ -1,3 +1,4 @@
+/** The status of IPAddressPools: the counts of addresses, conditions, and configuration warnings, which the API calls findings. */
 import { Deadline } from "#clock/mod.ts";
 import { type ConfigFinding, isFinding } from "#core/config/mod.ts";
 import type { PoolUse } from "#core/ipam/mod.ts";
@@ -59,7 +60,7 @@ interface StoredFinding {
   readonly params: Readonly<Record<string, string>>;
 }
 
-/** The limit of the CRD. */
+/** The CRD allows this many findings. */
 const storedMax = 16;
 
 function toStored({ path, why }: ConfigFinding): StoredFinding {
@@ -67,7 +68,7 @@ function toStored({ path, why }: ConfigFinding): StoredFinding {
   return { code: why.code, path, message: reasonText(why), params: Object.fromEntries(params) };
 }
 
-/** Without those about an earlier spec, and those that only a newer release knows. */
+/** Reads the findings from a pool's status, without those about an earlier spec and those that only a newer release knows. */
 export function storedFindings({
   kind,
   metadata: { name, generation },
@@ -97,6 +98,7 @@ export interface PoolStatus {
 const quotasMax = 100;
 const families = Object.entries(familyNames) as [Family, string][];
 
+/** Converts the allocator's counts for a pool to its status. */
 export function poolStatus(use: PoolUse): PoolStatus {
   const { used, total, reserved, cooling, excluded, kept } = use;
   const available = (family: Family) =>

@@ -13,22 +13,22 @@ interface Claim {
 
 /** A write that the watch has not shown after this time counts as failed. */
 const unconfirmedMaxMs = 30_000;
-/** After at least so many new claims, those that the watch has settled are forgotten. */
+/** After at least this many new holders, those that the watch has confirmed are forgotten. */
 const sweepEvery = 256;
 
 /**
- * An address is free as soon as that is decided, but it stays in the status of its last Service until a write removes
- * it. Written to the next Service before that, it would lead to both.
+ * Keeps two Services from having the same address in their status. An address is free as soon as that is decided, but it stays in
+ * the status of its last Service until a write removes it. The write that gives it to the next Service must wait for that.
  */
 export class Releases {
-  /** By address. */
+  /** The Services that have, or may still get, each address in their status. */
   readonly #claims = new Map<AddressText, Claim[]>();
   #sweepAtMs: SteadyMs = 0;
   #sweepAtSize = sweepEvery;
 
   constructor(private readonly context: ServiceSources) {}
 
-  /** The Service's status has these addresses, or they are being written to it. */
+  /** Notes that the Service's status has these addresses, or that they are being written to it. */
   claim(service: string, addresses: readonly AddressText[]): void {
     if (addresses.length === 0) return;
     const { services, clock } = this.context;

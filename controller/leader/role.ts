@@ -9,8 +9,8 @@ import type { Leadership } from "./leadership.ts";
 import { StatusWriter } from "./status_writer.ts";
 
 /**
- * Turns a standby into the leader and back. Before the first decision of a term, every copy that allocation depends on
- * is listed again after the Lease was taken: the former leader had stopped by then, so the list includes its last write
+ * Turns a standby into the leader and back. Before the first decision of a term, every resource that allocation depends on is
+ * listed again after the Lease was taken. The former leader had stopped by then, so the list includes its last write
  * (docs/decisions/011-elect-one-controller-by-a-lease.md).
  */
 export class LeaderRole {
@@ -89,7 +89,7 @@ function statusWriterOf(context: ControllerContext): StatusWriter {
 }
 
 /**
- * Services with their addresses, pools, and the namespaces that pools select. If namespaces may not be listed,
+ * Waits for new lists of the Services, the pools, and the namespaces that pools select. If namespaces may not be listed,
  * allocation still works.
  */
 async function fresh({ services, pools, namespaces }: ControllerCaches, since: SteadyMs): Promise<void> {

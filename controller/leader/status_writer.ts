@@ -1,3 +1,4 @@
+/** Writes the allocated addresses to the status of Services. */
 import type { ServiceBook } from "#core/ipam/mod.ts";
 import {
   type Decision,
@@ -28,19 +29,21 @@ export interface ServiceSources extends Omit<ApiContext, "namespace"> {
 interface Hooks {
   /** What has to happen before the Service is written. */
   ready?(service: string): Promise<void> | undefined;
-  /** The write is left out. Whoever says so queues the Service again. */
+  /** Whether to skip the write. A hook that returns true must queue the Service again later. */
   isPaused?(service: string): boolean;
   failed(): void;
 }
 
 export const statusFieldManager = "metallb-controller";
 
-/** Concurrent writes that a busy API server accepts from one client without queueing. */
+/** The number of concurrent writes that a busy API server accepts from one client without queueing. */
 export const writersMax = 8;
-/** After so many writes, those that the watch has delivered are forgotten. */
+/** After this many writes, those that the watch has delivered are forgotten. */
 const sweepEvery = 256;
 
-/** If the watch is even slower, the next write is only a conflict. */
+/**
+ * How long a write waits for the watch to deliver the previous one. If the watch is even slower, the write only gets a conflict.
+ */
 const watchLagMaxMs = 5_000;
 
 /**
@@ -50,12 +53,12 @@ const watchLagMaxMs = 5_000;
  */
 export class StatusWriter {
   readonly #due = new Set<string>();
-  /** Never reaches the end. A new iterator would first step over the places of all deleted entries. */
+  /** This iterator never reaches the end. A new one would first step over the places of all deleted entries. */
   readonly #oldestDue = this.#due.values();
   readonly #busy = new Set<string>();
   readonly #again = new Set<string>();
   readonly #failures = new Map<string, { count: number; cancel: () => void }>();
-  /** resourceVersion of our last write until the watch delivers it: older copies must not be the base of a write. */
+  /** The resourceVersion of our last write until the watch delivers it. An older copy must not be the base of a write. */
   readonly #written = new Map<string, string>();
   readonly #releases: Releases;
 
@@ -66,12 +69,12 @@ export class StatusWriter {
     this.#releases = new Releases(context);
   }
 
-  /** Services with a write that is due, under way or waiting for a retry. */
+  /** The number of Services with a write that is due, under way or waiting for a retry. */
   get pending(): number {
     return this.#due.size + this.#busy.size + this.#failures.size;
   }
 
-  /** More writes are due than are sent at a time. */
+  /** Whether more writes are due than are sent at a time. */
   get isBehind(): boolean {
     return this.#due.size > writersMax;
   }
@@ -87,7 +90,7 @@ export class StatusWriter {
     this.#pump();
   }
 
-  /** The Service was deleted. */
+  /** Drops the pending write of a Service that was deleted. */
   forget(service: string): void {
     this.#failures.get(service)?.cancel();
     this.#failures.delete(service);
@@ -122,7 +125,7 @@ export class StatusWriter {
       return this.#awaitWatch(service, written);
     this.#written.delete(service);
     if (!this.#releases.mustWait(decision, seen)) return this.#patch(decision, seen);
-    // Two Services that swap their addresses would wait for each other, so after one pause it releases its own.
+    // Two Services that swap their addresses would wait for each other, so after one pause a Service releases its own.
     const kept = seen.ingress.filter((address) => decision.addresses.includes(address));
     if (this.#failures.has(service) && kept.length < seen.ingress.length)
       await this.#patch({ ...decision, addresses: kept }, seen);
@@ -150,7 +153,10 @@ export class StatusWriter {
     this.#settle(service);
   }
 
-  /** The watch delivers our own write, and queues the Service again if more is needed. Not so if a restore of etcd undid it. */
+  /**
+   * The watch normally delivers our own write, which queues the Service again if needed. It does not if a restore of etcd undid
+   * the write.
+   */
   #awaitWatch(service: string, written: string): void {
     this.#settle(service);
     this.context.clock.after(watchLagMaxMs, () => {

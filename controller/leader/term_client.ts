@@ -4,9 +4,11 @@ import { type CallLimits, type Clock, type KubeClient, KubeError, sleep } from "
 interface Options {
   client: KubeClient;
   clock: Clock;
-  /** Aborts when the current term ends; undefined: there is none. Read before each write, and again when it is sent. */
+  /**
+   * The signal of the current term, or undefined outside a term. It is read before each write, and again when the write is sent.
+   */
   term(): AbortSignal | undefined;
-  /** Time limit of one write, which the server enforces, too. */
+  /** The time limit of one write, which the API server enforces too. */
   writeMs: number;
 }
 
@@ -18,7 +20,7 @@ interface Options {
 export class LeaderClient implements KubeClient {
   readonly #options: Options;
   readonly #underWay = new Set<Promise<unknown>>();
-  /** Until then a write without an answer may still be carried out. */
+  /** Until this time, a write that got no answer may still be carried out. */
   #doubtUntil: SteadyMs = Number.NEGATIVE_INFINITY;
   #isClosed = false;
 
@@ -43,7 +45,7 @@ export class LeaderClient implements KubeClient {
   readonly remove: KubeClient["remove"] = (resource, name, namespace) =>
     this.#write((limits) => this.#options.client.remove(resource, name, namespace, limits));
 
-  /** Refuses new writes and waits for those under way. False if one of them may still be carried out afterwards. */
+  /** Refuses new writes and waits for those under way. Resolves with false if one of them may still be carried out afterwards. */
   async close(limitMs: number): Promise<boolean> {
     const { clock } = this.#options;
     this.#isClosed = true;
@@ -61,7 +63,7 @@ export class LeaderClient implements KubeClient {
     try {
       return await write;
     } catch (error) {
-      // After a server timeout (5xx) it is unknown, too.
+      // After a server timeout (5xx), the outcome is unknown too.
       const isRefused = error instanceof KubeError && error.code < 500;
       if (!isRefused && !(error instanceof NotLeadingError)) this.#doubtUntil = clock.steady() + writeMs;
       throw error;

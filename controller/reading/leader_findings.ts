@@ -1,9 +1,12 @@
+/*
+ * Passes what only the leader can find out, such as another program that overwrites a Service's status, to standbys and commands.
+ */
 import type { ClusterEvent, ClusterState } from "#core/cluster/mod.ts";
 import { createInformer, resources } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
 import { type PublishedReports, parsePublishedReports, reportsAnnotation } from "./published_reports.ts";
 
-/** The findings that only the leader can make, as events for another reader of the cluster. */
+/** Converts the leader's published findings to events for this process's cluster state. */
 export function leaderFindings(state: ClusterState, published: PublishedReports | undefined): ClusterEvent[] {
   const writers = new Map(published?.otherWriters);
   const services = new Set([...state.otherWriters.keys(), ...writers.keys()]);
@@ -22,7 +25,7 @@ export function leaderFindings(state: ClusterState, published: PublishedReports 
   ];
 }
 
-/** Lets a standby's console show them too, until the signal aborts. */
+/** Follows the published findings until the signal aborts, so that a standby's console shows them too. */
 export function followLeaderFindings({ client, namespace, loop, log, clock, signal }: Context): void {
   const send = (annotation: string | undefined): void => {
     if (signal.aborted) return;

@@ -1,7 +1,10 @@
 /*
- * `metallb status` and `explain` reach only the API server, and status objects do not say that a speaker is silent or
- * that another host has an address. So the leader publishes that part of the speakers' reports in an annotation of its
- * ConfigurationState. It holds nothing that changes at rest, such as counters or the time of a proof.
+ * `metallb status` and `explain` reach only the API server, and status objects do not say that a speaker is unreachable or that
+ * another host has an address. The leader therefore publishes that part of the speakers' reports in an annotation of its
+ * ConfigurationState. This file writes and reads that annotation. It holds nothing that changes in an idle cluster, such as
+ * counters.
+ *
+ * The field names are stored. A "proof" is a result of the delivery check, and a "silent" speaker does not answer the controller.
  */
 
 import { gunzipSync, gzipSync } from "node:zlib";
@@ -38,13 +41,13 @@ export const reportsAnnotation: string = configurationStateAnnotations.speakerRe
 
 /** An object's annotations may have 256 KiB together. */
 const bytesMax = 200_000;
-/** Of the JSON in a compressed annotation. */
+/** The size limit of the JSON in a compressed annotation. */
 const unpackedBytesMax = 64_000_000;
-/** For each speaker. */
+/** The length limit of each list about one speaker. */
 const recordsMax = 20;
-/** Of each list about Services. */
+/** The length limit of each list about Services. */
 const servicesMax = 200;
-/** Of all speakers together. Compressed, they take a quarter of `bytesMax`. */
+/** The most check results of all speakers together. Compressed, they take a quarter of `bytesMax`. */
 const proofsMax = 2_000;
 
 /** Matches `metallb/speaker` and `metallb-speaker` in any registry. */
@@ -59,29 +62,29 @@ const publishedSchema = v.object({
   /** Services whose status or annotation another program keeps changing. */
   otherWriters: v.optional(v.array(v.tuple([v.string(), reasonSchema]))),
   apiAddress: v.optional(v.array(v.object({ service: v.string(), why: reasonSchema }))),
-  /** Those that `metallb.io/endpoint-delay` holds back: EndpointSlices have no times. */
+  /** The endpoints that `metallb.io/endpoint-delay` holds back, with their times, which EndpointSlices lack. */
   youngEndpoints: v.optional(v.array(v.tuple([v.string(), v.string(), v.number()]))),
   /** Services that have waited too long for an announcement. */
   overdue: v.optional(v.array(v.string())),
-  /** Since when these wait for their first ready Pod. */
+  /** Since when each starting Service has waited for its first ready Pod. */
   starting: v.optional(v.array(v.tuple([v.string(), v.number()]))),
   livingNodes: v.optional(v.array(v.string())),
   fullController: v.optional(v.string()),
   isMarking: v.optional(v.boolean()),
   /** Dead nodes whose Pods stay ready because of the safety limit. */
   heldBack: v.optional(v.array(v.string())),
-  /** Those of the leader itself. */
+  /** The leader's own stopped features and skipped Services. */
   stoppedFeatures: v.optional(v.array(stoppedFeatureSchema)),
   skippedServices: v.optional(v.array(skippedServiceSchema)),
   hasMoreProofs: v.optional(v.boolean()),
-  /** By Pod. */
+  /** The speakers, by the name of their Pod. */
   speakers: v.record(
     v.string(),
     v.object({
       silent: v.optional(v.object({ at: v.number(), problem: v.string() })),
-      /** Fields of a speaker's state. */
+      /** Some fields of the speaker's report. */
       state: v.optional(v.record(v.string(), v.unknown())),
-      /** By BGPPeer: fields of the sessions that are down, or lack graceful restart. */
+      /** Some fields of the sessions that are down or lack graceful restart, by BGPPeer. */
       down: v.optional(v.record(v.string(), v.record(v.string(), v.unknown()))),
     }),
   ),
@@ -89,7 +92,7 @@ const publishedSchema = v.object({
 export type PublishedReports = v.InferOutput<typeof publishedSchema>;
 type PublishedSpeaker = PublishedReports["speakers"][string];
 
-/** The annotation's value. If there are too many speakers, those that fit are listed, and the silent ones first. */
+/** Builds the annotation's value for the leader's Pod `by`. If not all speakers fit, the unreachable ones are listed first. */
 export function publishedReports(state: ClusterState, by: string): string {
   const silent = new Set(silentSpeakers(state).map(({ node }) => node));
   const macs = sharedMacs(state);
@@ -146,7 +149,10 @@ function aboutLeader(state: ClusterState, by: string): Omit<PublishedReports, "s
   };
 }
 
-/** As much as leads the reader to the same verdicts. And a speaker avoids only the nodes that it finds dead itself. */
+/**
+ * Keeps a speaker's view of another node only if a reader needs it to reach the same verdict, or to know that this speaker avoids
+ * the dead node's Pods.
+ */
 function publishedMember(
   { nodeVerdicts }: ClusterState,
   report: SpeakerState,
@@ -167,8 +173,8 @@ function listed<Item>(all: readonly Item[] = []): Item[] | undefined {
 }
 
 /**
- * By node. Over BGP all nodes try an address, and one proof is enough, unless a router drops it or a user has asked. If
- * there are too many, those of users' requests come first, and then those that name a fault.
+ * The check results to publish, by node. Over BGP all nodes check an address, and one result is enough, unless a router drops the
+ * traffic or a user has asked. If there are too many, those that users asked for come first, and then those that name a fault.
  */
 function chosenProofs(state: ClusterState): { byNode: Map<string, AddressProof[]>; isCut: boolean } {
   const { announcers } = state.speakers;
@@ -211,7 +217,7 @@ const askedServices = byService((state, { key }) =>
     : undefined,
 );
 
-/** JSON. If that is too long, as it is with a few hundred speakers, its gzip in base64. */
+/** Encodes the value as JSON. If that is too long, as with a few hundred speakers, it is gzipped and encoded in base64. */
 function encoded(published: PublishedReports): string {
   const json = JSON.stringify(published);
   return Buffer.byteLength(json) <= bytesMax ? json : gzipSync(json).toString("base64");
@@ -261,7 +267,7 @@ function summaryOf(
   return { state: summary, down: down.length > 0 ? Object.fromEntries(down) : undefined };
 }
 
-/** Those with the address of a Service, or with one of the MACs that several nodes have. */
+/** The interfaces that have the address of a Service, or a MAC that several nodes have. */
 function conflictingInterfaces(
   state: ClusterState,
   { interfaces = [] }: SpeakerState,
@@ -289,7 +295,7 @@ function isBlocked({ state, why, missingPeers }: AddressRecord): boolean {
   return (state === "blocked" || why.code === "state.node-answers") && !derivedCodes.has(why.code);
 }
 
-/** Undefined if the annotation is missing or cannot be read. */
+/** Parses the annotation. The result is undefined if it is missing or unreadable. */
 export function parsePublishedReports(text = ""): PublishedReports | undefined {
   try {
     const json = text.startsWith("{")
@@ -301,7 +307,9 @@ export function parsePublishedReports(text = ""): PublishedReports | undefined {
   }
 }
 
-/** What the leader knows of a speaker, on top of its status objects; undefined if that cannot be read. */
+/**
+ * Combines a speaker's status objects with what the leader has published about it. The result is undefined if that is unreadable.
+ */
 export function publishedEvent(
   written: SpeakerState,
   { silent, state, down }: PublishedSpeaker,

@@ -1,3 +1,4 @@
+/** Builds the cluster state for commands such as `metallb status`, from what the API server has. */
 import type { ClusterState } from "#core/cluster/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import {
@@ -37,14 +38,15 @@ export interface ReadingOptions {
   namespace?: string;
   loadBalancerClass: string;
   version: string;
-  /** Milliseconds to wait for each answer. */
+  /** How long to wait for each answer. */
   limitMs: number;
 }
 
+/** The cluster state, and what limits its accuracy. */
 export interface ClusterReading {
   connection: Connection;
   state: ClusterState;
-  /** Issues that speakers report, each with their nodes. */
+  /** The validation errors that speakers report, each with its nodes. */
   rejectedBySpeakers: { message: string; nodes: string[] }[];
   /** There is no pool, but a ConfigMap in the format from before MetalLB 0.13. */
   hasOldConfig: boolean;
@@ -58,9 +60,9 @@ export interface ClusterReading {
   publishError: string | undefined;
   /** Nodes whose speakers do not reach the API server, so that their status objects are not updated. */
   outOfDate: string[];
-  /** The values of the speakers' `--lb-class` that differ from this reading's. It leaves out their Services. */
+  /** The values of the speakers' `--lb-class` that differ from this reading's. The Services of those classes are left out. */
   otherClasses: string[];
-  /** There are too many proofs to publish, so some Services that answer count as not checked. */
+  /** There are too many results of the delivery check to publish, so some Services that answer count as not checked. */
   hasMoreProofs: boolean;
   /** Brings the speakers' part of `state` up to date. Its objects follow the cluster until `close`. */
   readSpeakers(): Promise<unknown>;
@@ -114,7 +116,7 @@ type Loaded = Pick<
   "isControllerDown" | "unreported" | "publishError" | "rejectedBySpeakers" | "hasMoreProofs"
 >;
 
-/** Fills the state with the controller's own code. The speakers cannot be reached from here, so objects stand in for them. */
+/** Fills the state with the controller's own code. The speakers cannot be reached from here, so their status objects are used. */
 async function load(context: Context, limitMs: number): Promise<Loaded> {
   const { caches, loop } = context;
   watchObjects(context);
@@ -168,7 +170,7 @@ async function loadSpeakers(context: Context): Promise<Loaded> {
   };
 }
 
-/** In the form of the informers' warnings, so that it is collected with them. */
+/** Logs a refusal in the form of the informers' warnings, so that it is collected with them. */
 function noteRefusal({ log }: Context, { plural }: ResourceType, error: unknown): undefined {
   log.warn("cannot read", {
     resource: plural,
@@ -179,6 +181,7 @@ function noteRefusal({ log }: Context, { plural }: ResourceType, error: unknown)
 /** The clocks of the API server and of the controller's node may differ. */
 const clockSkewMs = 15_000;
 
+/** Whether the leader Lease has a holder and has not expired. */
 export function isHeld(
   { holder, renewTime, durationMs }: ReturnType<typeof readLease>,
   now: WallMs,

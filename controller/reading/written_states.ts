@@ -1,3 +1,4 @@
+/** Rebuilds the speakers' reports from the status objects that they write, for a process that cannot poll the speakers. */
 import type { SpeakerState } from "#core/cluster/mod.ts";
 import {
   type ClusterEvent,
@@ -22,7 +23,7 @@ export const statusKinds = [
 /** The state of one node, from its status objects. */
 type NodeState = Pick<SpeakerState, "announcements" | "routes" | "sessions">;
 
-/** What speakers reject, and is no problem of the report yet. Each has its nodes, sorted. */
+/** The validation errors that only speakers have found and that no problem covers yet, each with its sorted nodes. */
 export function rejectedBySpeakers(
   state: ClusterState,
   configurationStates: readonly KubeObject[],
@@ -42,7 +43,7 @@ export function rejectedBySpeakers(
   return Array.from(found, ([message, nodes]) => ({ message, nodes }));
 }
 
-/** Of MetalLB's speakers, and of those on which no controller reports, there is only this text. */
+/** This text is all that is known about MetalLB's speakers, and about those whose reports no controller publishes. */
 function errorLines(configurationState: KubeObject): string[] {
   const { result, errorSummary } = fields(configurationState);
   if (result !== "Invalid" || typeof errorSummary !== "string") return [];
@@ -63,13 +64,13 @@ export class WrittenStates {
     for (const object of bgp) this.#addBgp(object);
   }
 
-  /** A Pod that is not ready counts as silent. */
+  /** The event that a poll of this Pod would cause. A Pod that is not ready counts as unreachable. */
   eventOf(pod: SpeakerPodView): ClusterEvent {
     if (!pod.ready) return { type: "speakerSilent", pod: pod.name, problem: "its Pod is not ready" };
     return { type: "speakerState", pod: pod.name, state: this.stateOf(pod) };
   }
 
-  /** In the format in which the speaker of this Pod would answer. */
+  /** The report that the speaker of this Pod would send. */
   stateOf({ name, nodeName = name }: SpeakerPodView): SpeakerState {
     const known = this.#byNode.get(nodeName) ?? emptyState();
     return {
@@ -89,8 +90,8 @@ export class WrittenStates {
   }
 
   /**
-   * A route that reached no peer has no status. Adds those that a node offers to peers whose sessions are down. That
-   * depends on the other speakers, so the cluster's state must have them already.
+   * Adds the routes that a node offers to peers whose sessions are down, because a route that reached no peer has no status
+   * object. These routes depend on the other speakers, so the cluster state must have their reports already.
    */
   addUnsentRoutes(): void {
     for (const node of clusterOf(this.state).nodes) {

@@ -1,10 +1,14 @@
+/*
+ * For shadow mode: compares the addresses that the active controller has just allocated with those that this one would have
+ * chosen.
+ */
 import { poolAnnotation, type ServiceView, serviceKey } from "#core/ipam/mod.ts";
 import type { ShadowChoice } from "#core/report/mod.ts";
 import { comparison, type TakeoverFacts, takeover } from "./takeover.ts";
 
 /**
- * Services that just got addresses from the active controller, and would have got different ones here. Each is decided
- * again as if only these Services were still waiting.
+ * The Services in `given`, which have just got addresses from the active controller, that would have got different ones here.
+ * Each is decided again as if only these Services were still waiting.
  */
 export function otherChoices(
   facts: TakeoverFacts & { readonly services: readonly ServiceView[] },

@@ -21,7 +21,7 @@ import { takeover } from "./takeover.ts";
 type Change = Omit<ShadowReport["changes"][number], "since">;
 type OtherAnnouncer = Omit<ShadowReport["otherAnnouncers"][number], "since">;
 
-/** The active controller needs a moment: shorter differences are ignored. */
+/** Differences that last less than this are ignored, because the active controller needs a moment to act. */
 const settleMs = 5_000;
 /** Comparing uses at most a tenth of the time. */
 const restShare = 10;
@@ -29,20 +29,21 @@ const restShare = 10;
 const readAfterMs = 500;
 /** Events that are no change of the cluster. */
 const ownEvents: ReadonlySet<string> = new Set(["speakerState", "speakerSilent", "tick", "contact"]);
-/** Limit of log lines of one kind in each comparison. */
+/** The most log lines of one kind in each comparison. */
 const linesMax = 100;
 /** How many choices the report keeps. They are history, not current differences. */
 const choicesMax = 100;
 
+/** The report of shadow mode before its first comparison. */
 export const nothingCompared: ShadowReport = { services: 0, changes: [], elections: 0, otherAnnouncers: [] };
 
 /**
- * Compares the cluster after every change with the decisions that a controller would make if it took over now, and the
- * announcers with its own elections. It writes nothing. Each difference is logged once when it has lasted, and once
- * when it is over.
+ * Runs shadow mode, in which this controller writes nothing beside an active MetalLB. After every change, it compares the cluster
+ * with the decisions that it would make if it took over now, and the announcing nodes with its own elections. Each difference is
+ * logged once when it has lasted, and once when it is over.
  */
 export class Shadow {
-  /** One copy for each of {@link statusKinds}. */
+  /** One informer for each of {@link statusKinds}. */
   readonly #statuses: readonly Informer<KubeObject>[];
   readonly #changes = new Lasting<Change>(
     ({ service, kind, has, wants }) => JSON.stringify([service, kind, has, wants]),

@@ -1,3 +1,4 @@
+/** Predicts which Services would get other addresses if this controller took over from the active one, such as MetalLB's. */
 import type { Config } from "#core/config/mod.ts";
 import type { TraceStep } from "#core/ipam/mod.ts";
 import { type Decision, poolAnnotation, ServiceBook, type ServiceView, serviceKey } from "#core/ipam/mod.ts";
@@ -12,22 +13,21 @@ export interface TakeoverFacts {
   readonly config: Config;
   /** Pools that exist and are rejected: Services keep their addresses from them. */
   readonly heldPools?: ReadonlySet<string>;
-  /** `--lb-class`; empty: Services without a class. */
+  /** The value of `--lb-class`. An empty string selects the Services without a class. */
   readonly loadBalancerClass?: string;
 }
 
 export interface Takeover {
-  /** How many Services of type LoadBalancer it would serve. */
+  /** How many Services of type LoadBalancer the new controller would serve. */
   readonly services: number;
-  /** Status or annotations that it would change, by Service. */
+  /** The Services whose status or annotations the new controller would change. */
   readonly changes: readonly Omit<ShadowChange, "since">[];
   readonly book: ServiceBook;
 }
 
 /**
- * The changes that a controller would make if it took over right now: a new book registers the addresses that every
- * Service holds, then decides for each Service. Nothing is kept between two calls, so later decisions of the active
- * controller are accepted.
+ * The changes that a controller would make if it took over right now: it registers the addresses that every Service holds, and
+ * then decides for each Service. Nothing is kept between two calls, so later decisions of the active controller are accepted.
  */
 export function takeover(facts: TakeoverFacts): Takeover {
   const { loadBalancerClass = "", config, heldPools } = facts;

@@ -22,11 +22,14 @@ const warningsMax = 16;
 /** The write waits for the answer, and so does the rest of the controller. */
 const predictionMaxMs = 200;
 
-/** Validates writes against the state, with the code that also validates stored objects. */
+/**
+ * The validating admission webhook. It checks a write against the cluster state, with the code that also validates stored
+ * objects.
+ */
 export class Admission implements AdmissionPort {
   /**
-   * `namespace`: whose configuration is read. `runOptional` runs the code for warnings, and returns undefined if that fails: a write
-   * is never refused because its effects cannot be predicted.
+   * `namespace` is the namespace of the configuration. `runOptional` runs the code for warnings, and returns undefined if that
+   * fails, because a write is never refused just because its effects cannot be predicted.
    */
   constructor(
     private readonly state: ClusterState,
@@ -39,7 +42,7 @@ export class Admission implements AdmissionPort {
     const { operation, kind, namespace, object, oldObject, isBeingDeleted } = request;
     if (namespace !== this.namespace) return this.#reviewOtherNamespace(request);
     const list = listOfKind[kind];
-    // Even a rejected object may change what is not configuration, such as finalizers or the controller's mark.
+    // Even a rejected object may change what is not configuration, such as finalizers or the controller's annotation.
     if (!list || isBeingDeleted || (object && oldObject && isSameContent(object, oldObject))) return allowed;
     const { configuration } = this.state;
     if (!configuration) return undefined;

@@ -1,3 +1,4 @@
+/** The warnings that the admission webhook returns with an accepted write, and that kubectl prints. */
 import { poolAnnotations, type Resource } from "#core/config/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
 import { type Reason, reasonText } from "#core/reason/mod.ts";
@@ -6,7 +7,7 @@ import type { Effects, Prediction } from "#core/report/mod.ts";
 /** How many names one warning lists; the others are counted. */
 const namesMax = 5;
 
-/** Fields that have no effect, or a different one than expected. */
+/** Warns of fields that have no effect, or a different one than expected. */
 export function fieldWarnings({ kind, spec }: Resource, namespace: string): string[] {
   if (kind !== "BGPPeer" || typeof spec !== "object" || spec === null) return [];
   const { disableMP, passwordSecret } = spec as { disableMP?: unknown; passwordSecret?: unknown };
@@ -25,7 +26,7 @@ export function fieldWarnings({ kind, spec }: Resource, namespace: string): stri
   return warnings;
 }
 
-/** What the write takes away: addresses of that pool, announcements and sessions. */
+/** Warns of what the write takes away: addresses of that pool, announcements and BGP sessions. */
 export function effectWarnings(prediction: Prediction, pool: string | undefined): string[] {
   const { addresses, announcers, unreachable, sessions, isPartial } = prediction.effects(
     Number.POSITIVE_INFINITY,

@@ -13,7 +13,7 @@ import type { ApiContext, Spawning } from "../context.ts";
 interface TrustingObject {
   readonly resource: ResourceType;
   readonly name: string;
-  /** JSON pointers to its `clientConfig`s, and the current `caBundle` of each. */
+  /** The JSON pointers to the object's `clientConfig`s, and the current `caBundle` of each. */
   places(object: KubeObject): { pointer: string; caBundle: unknown }[];
 }
 
@@ -21,7 +21,7 @@ interface ClientConfig {
   clientConfig?: { caBundle?: unknown };
 }
 
-/** MetalLB's two: the validating webhooks, and the conversion webhook of BGPPeers if their definition has one. */
+/** The two objects that MetalLB uses: the validating webhooks, and the definition of BGPPeers if it has a conversion webhook. */
 const trustingObjects: readonly TrustingObject[] = [
   {
     resource: resources.validatingWebhookConfigurations,

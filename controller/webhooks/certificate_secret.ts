@@ -30,7 +30,8 @@ export class CertificateSecret {
   ) {}
 
   /**
-   * Rejects with the API server's error. Undefined: there is no valid certificate, and this replica may not create one.
+   * Resolves with a valid certificate, or with undefined if there is none and this replica may not create one. Rejects with the
+   * API server's error.
    */
   async ensure(mayMake: () => boolean): Promise<WebhookCertificate | undefined> {
     for (let attempt = 1; ; attempt++) {

@@ -1,12 +1,13 @@
+/** Reads and writes a Secret in the controller's namespace. */
 import { ignoreMissing, type KubeObject, resources } from "#k8s/mod.ts";
 import type { ApiContext } from "../context.ts";
 
-/** Undefined if there is none. */
+/** Resolves with undefined if the Secret does not exist. */
 export function readSecret({ client, namespace }: ApiContext, name: string): Promise<KubeObject | undefined> {
   return client.get(resources.secrets, name, namespace).catch(ignoreMissing);
 }
 
-/** Sets these keys and keeps the others. Refused with 409 if the Secret is no longer as `stored`. */
+/** Sets these keys and keeps the others. The write is refused with 409 if the Secret has changed since `stored` was read. */
 export function writeSecret(
   { client, namespace }: ApiContext,
   name: string,

@@ -8,10 +8,12 @@ import { CertificateSecret, type WebhookCertificate } from "./certificate_secret
 
 export interface WebhookServerOptions {
   hostname: string;
-  /** MetalLB's is 9443. Undefined: only the Unix socket is served. 0: any free port. */
+  /**
+   * The TCP port, which is 9443 in MetalLB. If it is undefined, only the Unix socket is served. The value 0 takes any free port.
+   */
   port: number | undefined;
   unixSocket?: string | undefined;
-  /** Of the Service that the API server calls. */
+  /** The name of the Service that the API server calls. */
   serviceName: string;
   secretName: string;
   /**
@@ -71,10 +73,7 @@ export class WebhookServer {
     });
   }
 
-  /**
-   * Resolves when the API server can call the webhooks, or when the first attempt has failed, so that startup never
-   * hangs.
-   */
+  /** Whether the API server can call the webhooks, or the first attempt has failed, so that startup never hangs. */
   get isSettled(): boolean {
     return this.#hasFailed || (this.#shown !== undefined && (this.#injection?.isDone ?? true));
   }
