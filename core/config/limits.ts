@@ -3,11 +3,11 @@
  * without being read.
  */
 export const limits = {
-  /** For each kind. The youngest objects above the limit are rejected. */
+  /** The most objects of each kind. The youngest objects above the limit are rejected. */
   objectsMax: 10_000,
-  /** In `spec.addresses` of one IPAddressPool. */
+  /** The most entries in `spec.addresses` of one IPAddressPool. */
   rangesMax: 10_000,
-  /** Of one pool with `metallb.io/dhcp`. They are stored in an annotation, and all of these may have 256 KiB. */
+  /** The most DHCP leases of one pool. They are stored in an annotation, and an object's annotations may have 256 KiB together. */
   leasesMax: 400,
   /** The highest value of `metallb.io/addresses`. */
   addressesPerFamilyMax: 16,

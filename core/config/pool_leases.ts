@@ -13,17 +13,17 @@ export interface DhcpSource {
   readonly seed?: string;
 }
 
-/** By the Service's `namespace/name`. */
+/** The DHCP records, by the Service's `namespace/name`. */
 export type DhcpRecords = Readonly<Record<string, DhcpRecord>>;
 
 /** The DHCP client of one Service, as the controller stores it. */
 export interface DhcpRecord {
   readonly mac: Mac;
-  /** From which the MAC was derived. Absent: the pool's. */
+  /** The seed from which the MAC was derived. If it is absent, the pool's seed was used. */
   readonly seed?: string;
-  /** The client identifier is type 1 with the MAC. Absent: a DUID (RFC 4361), as in 104f22a4. */
+  /** Whether the client identifier is type 1 with the MAC. If this is absent, it is a DUID (RFC 4361), as in an early build of 0.1.0. */
   readonly clientId?: "mac";
-  /** Absent: the Service's name. */
+  /** The client's host name. If it is absent, the Service's name is used. */
   readonly hostName?: string;
   readonly lease?: DhcpLease;
   /** Why there is no lease. */

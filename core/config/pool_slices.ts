@@ -5,7 +5,7 @@ import { fieldsOf } from "./stored_json.ts";
 /** One of the equal parts of the source ports, for egress. With neither field it is free. */
 export interface PortSlice {
   readonly node?: string;
-  /** It had a node, whose connections may still be known to their servers. */
+  /** The port range stays unused until this time, because servers may still know the connections of its last node. */
   readonly restsUntilMs?: WallMs;
 }
 

@@ -15,7 +15,7 @@ import type { Pool } from "./types.ts";
 export interface RangeClaim {
   readonly range: AddressRange;
   readonly pool: string;
-  /** In `spec.addresses`. */
+  /** The range's index in `spec.addresses`. */
   readonly index: number;
 }
 

@@ -32,7 +32,7 @@ export interface DhcpClientOptions {
   readonly mac: Mac;
   readonly clientId?: DhcpRequest["clientId"];
   readonly hostName: string;
-  /** From an earlier run or another node. It is used while the server is asked to confirm it. */
+  /** A DHCP lease from an earlier run or from another node. It is used while the server is asked to confirm it. */
   readonly lease?: ClientLease;
   /** 0 <= x < 1, for transaction IDs and jitter. */
   random(): number;
@@ -48,7 +48,7 @@ const triesMax = 2;
 const afterDeclineMs = 10_000;
 /** A stored lease may have been renewed since it was stored, so it is not given up before the server could answer. */
 const confirmMs = 30_000;
-/** Also for leases without end, so that a server that has forgotten one learns it again. */
+/** Even a lease without an end is renewed after this time, so that a server that has forgotten it learns it again. */
 const renewAfterMsMax = 24 * 3_600_000;
 
 export class DhcpClient {

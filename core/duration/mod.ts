@@ -22,7 +22,7 @@ export function parseDuration(text: string): number | undefined {
   return sign * ms;
 }
 
-/** As a person writes it: `90s`, `300ms`. */
+/** Formats a duration as a person writes it, such as `90s` or `300ms`. */
 export function formatDuration(ms: number): string {
   return ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`;
 }

@@ -12,7 +12,7 @@ export interface Written extends Annotated {
   readonly spec?: unknown;
 }
 
-/** Of the JSON of all fields of one change. */
+/** The length limit of the JSON of all fields of one change. */
 const lengthMax = 8_192;
 const fieldsMax = 100;
 const notStored = "(not stored)";

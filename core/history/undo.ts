@@ -11,7 +11,7 @@ export type Undo =
   | { what: "delete"; target: Target }
   | { what: "impossible"; lacks: "password" | "size" };
 
-/** It touches only the fields of this change, so later changes of other fields stay. */
+/** The change that reverts an edit. It touches only the edit's fields, so later changes of other fields stay. */
 export function undoOf(kind: HistoryRow["kind"], { object, fields, more }: Edit): Undo {
   const { apiVersion, ...target } = object;
   if (kind === "created") return { what: "delete", target };

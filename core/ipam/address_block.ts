@@ -19,7 +19,7 @@ import type { Claimant, Sharing } from "./types.ts";
 export interface Holding {
   readonly service: string;
   sharing: Sharing;
-  /** In the order of the Service's status, which never changes by itself. */
+  /** The addresses in the order of the Service's status, which never changes by itself. */
   readonly addresses: AddressUse[];
 }
 
@@ -27,7 +27,7 @@ export interface Holding {
 export interface AddressUse {
   readonly address: IpAddress;
   readonly text: AddressText;
-  /** Its block; undefined if it is in no pool but its holders keep it. */
+  /** The address's block. It is undefined if the address is in no pool, but its holders keep it. */
   block: AddressBlock | undefined;
   /** The name of its current or last pool. */
   pool: string;
@@ -259,7 +259,9 @@ export function countBuggy({ first, last }: AddressRange): bigint {
   return endingUpTo(last.value) - (first.value === 0n ? 0n : endingUpTo(first.value - 1n));
 }
 
-/** Of 0 .. value: one .0 for each /24 begun, one .255 for each /24 completed. */
+/**
+ * Counts the addresses from 0 to `value` that end in .0 or .255: one .0 for each /24 begun, and one .255 for each /24 completed.
+ */
 function endingUpTo(value: bigint): bigint {
   return (value >> 8n) + 1n + ((value + 1n) >> 8n);
 }

@@ -409,7 +409,7 @@ export class Allocator {
     return { addresses, pool: name, trace, openings };
   }
 
-  /** In the order in which they are tried. */
+  /** All pools, in the order in which they are tried. */
   #allPools(): PoolState[] {
     return [...this.#order.pinned, ...this.#order.unpinned];
   }

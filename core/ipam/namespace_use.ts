@@ -28,7 +28,7 @@ export class NamespaceUse {
     return own ?? others ?? Number.POSITIVE_INFINITY;
   }
 
-  /** By name. */
+  /** The use of each namespace, sorted by name. */
   list(): NamespaceHolding[] {
     return [...this.#held]
       .map(([namespace, held]) => ({ namespace, held: held.size, limit: this.limit(namespace) }))

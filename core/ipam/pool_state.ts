@@ -33,7 +33,7 @@ export class PoolState {
   readonly #steps = new Map<string, TraceStep>();
   /** The last reason for each family, and the counts in it. */
   #lacks: Partial<Record<Family, { used: number; reserved: number; cooling: number; step: TraceStep }>> = {};
-  /** Only under a quota. */
+  /** The use of each namespace, which is tracked only if the pool has a quota. */
   namespaces: NamespaceUse | undefined;
 
   constructor(pool: Pool) {

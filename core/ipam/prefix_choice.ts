@@ -80,7 +80,7 @@ function commonPrefixes(reports: readonly (readonly string[])[]): string[] {
     .sort((a, b) => rank(a) - rank(b));
 }
 
-/** Not in fc00::/7 (RFC 4193). */
+/** Whether the prefix is outside the unique local addresses, fc00::/7 (RFC 4193). */
 function isGlobal(prefix: string): boolean {
   return !/^f[cd][0-9a-f]{2}:/.test(prefix);
 }

@@ -79,7 +79,7 @@ export class Reservations {
     return this.#replace(this.#recorded, reservation);
   }
 
-  /** The same for the Service's `spec.externalIPs`. */
+  /** Replaces the reservation for the Service's `spec.externalIPs`. */
   setExternal(reservation: Reservation): Opening[] {
     return this.#replace(this.#external, reservation);
   }
@@ -131,7 +131,7 @@ export class Reservations {
     });
   }
 
-  /** Without external IPs: any user can write those, so they open no pool to the Service. */
+  /** The Service's reserved addresses. External IPs are left out: any user can write those, so they open no pool to the Service. */
   of(service: string): readonly IpAddress[] {
     if (this.#declared.byService.size + this.#recorded.byService.size === 0) return nothing;
     const declared = this.#declared.byService.get(service) ?? nothing;

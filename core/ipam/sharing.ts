@@ -42,7 +42,7 @@ export function sharingRefusal(
   return undefined;
 }
 
-/** The same rule for all holders of an address at once. */
+/** Whether all holders of an address may share it with each other. */
 export function mayAllShare(sharings: readonly Sharing[]): boolean {
   if (sharings.length < 2) return true;
   const ports = sharings.flatMap((each) => [...new Set(each.ports)]);

@@ -49,7 +49,7 @@ export interface Opening {
 /** Pools and addresses of which one must have room before another try can succeed. */
 export interface WaitsFor {
   readonly pools: readonly string[];
-  /** In text form. */
+  /** The addresses, as text. */
   readonly addresses: readonly string[];
 }
 
@@ -93,7 +93,10 @@ export interface PoolChange {
 /** How many addresses a pool has and how many are held, per family; a shared address counts once. */
 export interface PoolUse {
   readonly pool: Pool;
-  /** Without addresses that are excluded or left out by avoidBuggyIPs: used, reserved, cooling and free ones. */
+  /**
+   * The number of used, reserved, cooling and free addresses. Those that are excluded, or left out by avoidBuggyIPs, do not
+   * count.
+   */
   readonly total: Readonly<Record<Family, bigint>>;
   readonly used: Readonly<Record<Family, number>>;
   /** Reserved, but not in use. */

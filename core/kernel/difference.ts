@@ -46,7 +46,7 @@ export type RoutingChange =
 export interface TableTransaction {
   readonly table: TableName;
   readonly changes: readonly TableChange[];
-  /** Those of the wanted table. */
+  /** The sets of the desired table. */
   readonly sets: NftTable["sets"];
 }
 
@@ -58,7 +58,10 @@ export type Transaction =
 /** A listing says only roughly when an element ends. */
 const listingSlackMs = 2_000;
 
-/** With `listedAt`, the times of elements are not compared, and those that have ended by then need not be found. */
+/**
+ * The transactions that lead from the found state to the desired one. With `listedAt`, the times of elements are not compared,
+ * and elements that have expired by then need not be found.
+ */
 export function difference(found: KernelState, wanted: KernelState, listedAt?: SteadyMs): Transaction[] {
   const routing = (["main", "policy"] as const).flatMap((area) =>
     wanted[area] ? routingChanges(found[area] ?? noRouting, wanted[area]) : [],

@@ -6,7 +6,7 @@ import type { TableTransaction } from "./difference.ts";
 export interface ElementChange {
   readonly set: string;
   readonly isAdded: boolean;
-  /** Undefined: all are deleted. */
+  /** The elements to change. If this is undefined, all elements are deleted. */
   readonly elements?: readonly BinaryElement[];
 }
 
@@ -15,12 +15,12 @@ export interface BinaryElement {
   readonly timeoutMs?: number;
 }
 
-/** Of one change, so that a transaction fits in the socket's buffer. */
+/** The most elements in one change, so that a transaction fits in the socket's buffer. */
 const elementsMax = 64;
 
 export const protocolNumbers: Readonly<Record<string, number>> = { tcp: 6, udp: 17, sctp: 132 };
 
-/** By type, as `nft` names it. Undefined for a text that only `nft` can read. */
+/** The encoder of each type, as `nft` names it. An encoder returns undefined for a text that only `nft` can read. */
 const encoders: Readonly<Record<string, (text: string) => number[] | undefined>> = {
   ipv4_addr: addressBytes,
   ipv6_addr: addressBytes,
@@ -30,7 +30,10 @@ const encoders: Readonly<Record<string, (text: string) => number[] | undefined>>
   inet_service: (text) => [Number(text) >> 8, Number(text) & 0xff, 0, 0],
 };
 
-/** Undefined unless it changes only a few elements of sets with those types. Maps and intervals are left to `nft`. */
+/**
+ * The transaction as binary changes, or undefined unless it changes only a few elements of sets with those types. Maps and
+ * intervals are left to `nft`.
+ */
 export function elementChanges(
   { changes, sets }: TableTransaction,
   now: SteadyMs,

@@ -11,11 +11,11 @@ export interface FlowSelection {
   readonly replySource?: string;
   /** After SNAT. */
   readonly replyDestination?: string;
-  /** They leave the cluster, and lack this source address. Conntrack has no filter for that. */
+  /** Selects the flows that leave the cluster without this source address. Conntrack has no filter for that. */
   readonly lackingSource?: {
     readonly address: string;
     readonly inside: readonly AddressRange[];
-    /** Undefined: all. */
+    /** The destinations to select, or undefined for all. */
     readonly destinations: readonly AddressRange[] | undefined;
   };
 }

@@ -70,7 +70,7 @@ export function parseTable(text: string, now: SteadyMs): NftTable {
   const chains = new Map<string, NftChain & { rules: string[] }>();
   let isUnusable = false;
   for (const { table, set, map, chain, rule } of v.parse(tableSchema, text).nftables) {
-    // It is dormant or another program's, or drops what we let through.
+    // Such a table is dormant, belongs to another program, or drops what our rules let through.
     isUnusable ||= table?.flags !== undefined || (chain !== undefined && chain.policy !== "accept");
     const { name, type = [], timeout, elem = [] } = set ?? map ?? {};
     const elements = timeout ? undefined : new Map(elem.map((each) => elementOf(each, [type].flat(), now)));
@@ -180,7 +180,7 @@ export function parseRoutes(
 /** A conntrack entry. */
 export interface Flow {
   readonly protocol: "tcp" | "udp";
-  /** For TCP: it is established. */
+  /** For a TCP flow, whether the connection is established. */
   readonly isOpen: boolean;
   readonly isAnswered: boolean;
   readonly original: FlowEnds;

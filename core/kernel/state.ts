@@ -11,14 +11,14 @@ export interface KernelState {
   readonly policy?: Routing;
 }
 
-/** With its family, as `nft` names it: `ip6 metallb`. */
+/** A table's name with its family, as `nft` writes it, such as `ip6 metallb`. */
 export type TableName = `${"ip" | "ip6" | "inet"} ${string}`;
 
 export interface NftTable {
   /** Sets and maps. */
   readonly sets: ReadonlyMap<string, NftSet>;
   readonly chains: ReadonlyMap<string, NftChain>;
-  /** Of a table that was found: nothing in it can be kept. */
+  /** This is set on a table that was found in the kernel if nothing in it can be kept. */
   readonly isUnusable?: boolean;
 }
 
@@ -26,7 +26,10 @@ export interface NftSet {
   readonly kind: "set" | "map";
   /** What stands between the braces, such as `type ipv4_addr; counter;`. A set that needs another one needs another name. */
   readonly declaration: string;
-  /** By key, as `nft` writes it. Undefined in a wanted set: packets fill it. In a found one: unknown. */
+  /**
+   * The elements by key, as `nft` writes it. Undefined means in a desired set that packets fill it, and in a found set that they
+   * are unknown.
+   */
   readonly elements?: ReadonlyMap<string, NftElement>;
 }
 
@@ -34,13 +37,13 @@ export interface NftElement {
   readonly value?: string;
   /** The kernel removes it then. */
   readonly untilMs?: SteadyMs;
-  /** Of an element that was found. */
+  /** The counter of an element that was found in the kernel. */
   readonly counter?: { readonly packets: number; readonly bytes: number };
 }
 
 export interface NftChain {
   readonly hook?: { readonly type: string; readonly name: string; readonly priority: number };
-  /** In the syntax of `nft`. A rule that was found is known only by its {@link ruleMark}. */
+  /** The rules in the syntax of `nft`. A rule that was found in the kernel is known only by its {@link ruleMark}. */
   readonly rules: readonly string[];
   /** A kernel may lack what these rules need. The table then goes without all chains of that feature. */
   readonly feature?: string;
@@ -60,7 +63,7 @@ export interface KernelRoute {
 }
 
 export interface NextHop {
-  /** Without a zone. */
+  /** The gateway's address, without a zone. */
   readonly address: string;
   readonly interface: string;
 }
@@ -85,13 +88,16 @@ export interface ForeignRoute {
 }
 
 export const mainTable = 254;
-/** Of our routes in `main`. Above those of DHCP clients and router advertisements, so that another program's route wins at once. */
+/**
+ * The metric of our routes in the table `main`. It is above those of DHCP clients and router advertisements, so that another
+ * program's route wins at once.
+ */
 export const mainMetric = 4_096;
 
 export const noTable: NftTable = { sets: new Map(), chains: new Map() };
 export const noRouting: Routing = { routes: [], rules: [] };
 
-/** With a colon in its type it is a map. */
+/** Creates an nftables set. It is a map if its type has a colon. */
 export function nftSet(
   declaration: string,
   elements?: Iterable<string | readonly [string, NftElement]>,
@@ -119,7 +125,7 @@ export function isEmpty({ tables = new Map(), main = noRouting, policy = noRouti
   return tables.values().every(isAbsent) && main.routes.length + policy.routes.length === 0;
 }
 
-/** The same share of the kernel, with nothing in it. */
+/** A state with the same tables and routing areas, but with nothing in them. */
 export function emptied({ tables = new Map(), main, policy }: KernelState): KernelState {
   return {
     tables: new Map(tables.keys().map((name) => [name, noTable])),

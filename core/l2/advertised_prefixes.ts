@@ -49,7 +49,10 @@ function isSuperseded(one: InterfaceAddress, other: InterfaceAddress): boolean {
   return csBetween(one.refreshedAtCs, other.refreshedAtCs) > allowedCs;
 }
 
-/** Not set by hand, and not leased by DHCPv6, which is renewed after hours. */
+/**
+ * Whether the address comes from a router advertisement, and was neither set by hand nor leased by DHCPv6, which is renewed after
+ * hours.
+ */
 function isAdvertised({ prefixLength, refreshedAtCs }: InterfaceAddress): boolean {
   return prefixLength === 64 && refreshedAtCs !== undefined;
 }

@@ -26,7 +26,7 @@ export function gatewayRequest(
   return frame;
 }
 
-/** Those with the address's subnet. If none has it, the router may still have it on any of their links. */
+/** The links with the address's subnet. If none has it, all are returned, because the router may still have it on any of them. */
 export function linksToAskOn<Link extends { readonly connected: readonly Prefix[] }>(
   address: IpAddress,
   links: readonly Link[],

@@ -11,7 +11,7 @@ import type { Mac } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 
 export interface Isolation {
-  /** Of the speakers that this node has lost. */
+  /** The MACs of the speakers that this node cannot reach. */
   readonly macs: readonly Mac[];
   readonly reachesGateway: boolean;
 }

@@ -41,10 +41,10 @@ export interface Owned {
 
 /** The addresses that this node answers for. */
 export class OwnedTable {
-  /** By canonical text. */
+  /** All addresses, by their canonical text. */
   readonly #all = new Map<string, Owned>();
   readonly #ipv4 = new Map<Ipv4Number, Owned>();
-  /** By the last 32 bits, which rarely collide. */
+  /** The IPv6 addresses by their last 32 bits, which rarely collide. */
   readonly #ipv6 = new Map<number, Owned[]>();
 
   ipv4(key: Ipv4Number): Owned | undefined {
@@ -67,7 +67,7 @@ export class OwnedTable {
     return address && this.#all.get(formatAddress(address));
   }
 
-  /** By its 4 or 16 bytes. */
+  /** Finds an address by its 4 or 16 bytes. */
   findBytes(bytes: Uint8Array): Owned | undefined {
     if (bytes.length === ipv6Bytes) return this.ipv6(bytes, 0);
     return bytes.length === 4 ? this.#ipv4.get(readU32(bytes, 0)) : undefined;

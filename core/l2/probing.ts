@@ -4,7 +4,7 @@ import type { SteadyMs } from "#core/time/mod.ts";
 
 /** RFC 5227's PROBE_NUM, and RFC 4862's DupAddrDetectTransmits. */
 const probes = 3;
-/** The same after `promptRetries` conflicts: some lost frames must not look as if the other host were gone. */
+/** The number of probes after `promptRetries` conflicts. A few lost frames must not look as if the other host were gone. */
 const probesContested = 10;
 /** Time between two probes, and from the last one to the announcement. */
 const intervalMs = 100;

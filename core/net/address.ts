@@ -1,7 +1,7 @@
 /** The two address families, named as in Kubernetes but in lower case (`spec.ipFamilies`: IPv4, IPv6). */
 export type Family = "ipv4" | "ipv6";
 
-/** As Kubernetes writes them in `spec.ipFamilies`. */
+/** The names of the families, as Kubernetes writes them in `spec.ipFamilies`. */
 export const familyNames: Readonly<Record<Family, string>> = { ipv4: "IPv4", ipv6: "IPv6" };
 
 /** An IP address as a number with its family. Compare with {@link compareAddress}; use {@link formatAddress} as a map key. */
@@ -146,7 +146,7 @@ export function addressFromBytes(bytes: Uint8Array): IpAddress | undefined {
   return bytes.length === 4 || bytes.length === 16 ? addressInField(bytes) : undefined;
 }
 
-/** The same for a field whose length is fixed by its protocol, so that no length needs to be refused. */
+/** Like {@link addressFromBytes}, for a field whose length is fixed by its protocol, so that no length needs to be refused. */
 export function addressInField(bytes: Uint8Array): IpAddress {
   let value = 0n;
   for (const byte of bytes) value = (value << 8n) | BigInt(byte);

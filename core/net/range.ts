@@ -63,7 +63,7 @@ export function formatRange(range: AddressRange): string {
   return `${formatAddress(range.first)}-${formatAddress(range.last)}`;
 }
 
-/** Sorted, and joined where they overlap or touch. */
+/** Sorts the ranges, and joins those that overlap or touch. */
 export function mergeRanges(ranges: readonly AddressRange[]): AddressRange[] {
   const result: AddressRange[] = [];
   for (const range of ranges.toSorted(compareRange)) {

@@ -39,11 +39,11 @@ export type ProblemKind = (typeof problemKinds)[number];
 /** What a problem does to the Services that it concerns. */
 export type ProblemEffect =
   | "none"
-  /** They get no address. */
+  /** The affected Services get no address. */
   | "waiting"
   /** No node announces them. If the problem is silenced, another program is taken to do that. */
   | "unannounced"
-  /** They are announced, but requests do not get through. */
+  /** The affected Services are announced, but requests do not get through. */
   | "unreachable"
   /** A node or a peer is missing, and others serve. */
   | "partial"

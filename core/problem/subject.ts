@@ -15,6 +15,6 @@ export type SubjectKind = (typeof subjectKinds)[number];
 export interface Subject {
   /** "Cluster" is for what has no object, such as the API server or a right. */
   readonly kind: SubjectKind;
-  /** Of a Service `namespace/name`. Empty: any object of the kind. */
+  /** The object's name, which is `namespace/name` for a Service. An empty name stands for any object of the kind. */
   readonly name: string;
 }

@@ -207,7 +207,7 @@ function bgpCause(state: ClusterState, service: AnnouncedService): Reason | Awai
   return first ?? reason("announce.no-candidate");
 }
 
-/** Of the first Service, if all that have the address are without Pods as planned. */
+/** The phase of the address's first Service, if all Services with that address have no Pods on purpose. */
 export function addressPhase(state: ClusterState, address: string): ServicePhase | undefined {
   const phases = Array.from(state.groups.holdersOf(address), (service) =>
     phaseOf(state, state.services.get(service) as ServiceRecord),

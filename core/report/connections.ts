@@ -38,7 +38,7 @@ function whyUnproved(own: NodeFacts, others: readonly NodeFacts[], address: stri
   return undefined;
 }
 
-/** With `metallb.io/serve-from`, for a change of the nodes that serve or announce. */
+/** What happens to an address's connections under `metallb.io/serve-from` when the nodes that serve or announce it change. */
 export const connectionsAmong: (state: ClusterState, address: string) => ConnectionEffect = computedFor(
   linkIn,
   (state, address) => {
@@ -51,7 +51,7 @@ export const connectionsAmong: (state: ClusterState, address: string) => Connect
   },
 );
 
-/** For a planned move of an address at layer 2. */
+/** What happens to an address's connections in a planned move at layer 2. */
 export function connectionsAfterMove(
   state: ClusterState,
   address: string,

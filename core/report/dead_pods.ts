@@ -51,7 +51,7 @@ export interface Loss {
   readonly deadNodes: readonly string[];
   /** The nodes that receive its requests, and send some of them to those Pods. */
   readonly receivers: readonly string[];
-  /** Of its new connections; 0 only if there is no such receiver. */
+  /** The share of the Service's new connections that is lost. It is 0 only if there is no such receiver. */
   readonly percent: number;
 }
 

@@ -16,7 +16,7 @@ import { announcedService } from "./expected.ts";
 import { clusterOf } from "./nodes.ts";
 import type { EgressDetail, EgressNode } from "./shapes/services.ts";
 
-/** Undefined unless the Service asks for it, and has an address. */
+/** The state of the Service's egress, or undefined unless it asks for egress and has an address. */
 export function egressOf(state: ClusterState, key: string): EgressDetail | undefined {
   const service = asksForEgress(state.book.view(key) ?? {}) && announcedService(state, key);
   if (!service) return undefined;

@@ -15,7 +15,7 @@ export interface ExpectedSession {
   readonly families: readonly Family[];
 }
 
-/** By node, for the nodes with a live speaker. */
+/** The sessions that each node with a live speaker is expected to have. */
 export const expectedSessions: OfState<ReadonlyMap<string, readonly ExpectedSession[]>> = computed(
   (state) => {
     const { living } = clusterOf(state);

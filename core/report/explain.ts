@@ -114,7 +114,7 @@ function portSteps(state: ClusterState, { service }: Decision): TraceStep[] {
   return why ? [step("service", service, verdict, why)] : [];
 }
 
-/** Of the Service itself, and of the one whose address it waits for. */
+/** The steps that explain a stuck deletion of the Service itself, or of the one whose address it waits for. */
 function deletionSteps(state: ClusterState, { service, trace }: Decision): TraceStep[] {
   const holders = trace.flatMap(({ why }) => why.params.holder ?? []).map(String);
   return [...new Set([service, ...holders])].flatMap((subject) => {

@@ -47,7 +47,7 @@ export function lintFindings(state: ClusterState): readonly ConfigFinding[] {
   return linted(state).shown ?? none;
 }
 
-/** Those that `metallb.io/ignore-findings` hides. */
+/** The warnings that `metallb.io/ignore-findings` hides. */
 export function silencedFindings(state: ClusterState): readonly ConfigFinding[] {
   return linted(state).silenced ?? none;
 }
@@ -55,7 +55,7 @@ export function silencedFindings(state: ClusterState): readonly ConfigFinding[] 
 const none: readonly never[] = [];
 const linted = computed((state) => lintWithSilenced(state.config, lintFacts(state)));
 
-/** Those that need the speakers' reports. They do not depend on Services, of which there may be many. */
+/** The warnings that need the speakers' reports. They do not depend on Services, of which there may be many. */
 export const networkFindings: OfState<ConfigFinding[]> = computed((state) =>
   lint(state.config, nodeLintFacts(state)).filter(({ why }) => rowOf(why)?.needsSpeakers),
 );

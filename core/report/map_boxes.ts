@@ -4,7 +4,7 @@ import { boxStates, type MapBox } from "./shapes/map.ts";
 /** What a column of the map shows. */
 export interface Thing {
   readonly name: string;
-  /** Its pool or zone; empty: none. */
+  /** The pool or the zone, or an empty string for none. */
   readonly group: string;
   readonly state: MapBox["state"];
 }
@@ -14,7 +14,7 @@ export interface Filled<One> {
   readonly things: readonly One[];
 }
 
-/** So many things fit on a screen, each in its own box. */
+/** This many things fit on a screen, each in its own box. */
 export const singlesMax = 16;
 /** A column with more is at most about this long. */
 export const boxesMax = 9;

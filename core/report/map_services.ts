@@ -23,7 +23,7 @@ export interface MapService extends Thing {
   readonly address: string | undefined;
   /** Services with the same announcers mostly have the same object here. */
   readonly announcers: Announcers;
-  /** Their number by node. */
+  /** The number of the Service's Pods on each node. */
   readonly pods: readonly (readonly [node: string, count: number])[];
   readonly movedFrom?: string;
 }

@@ -18,7 +18,7 @@ import { downNodes, sessionRows, silentSpeakers } from "./speakers.ts";
 /** The whole cluster. */
 export const networkMap: OfState<NetworkMap> = computed((state) => predictedMap(state));
 
-/** The same with a predicted change. All that the change leaves alone is as the speakers report it. */
+/** The network map with a predicted change. All that the change leaves alone is as the speakers report it. */
 export function predictedMap(state: ClusterState, predicted?: Predicted): NetworkMap {
   const all = [...mapServices(state).values()];
   return draw(
@@ -89,7 +89,7 @@ interface Part {
   readonly pods: readonly string[];
   readonly showsTraffic: boolean;
   hasPeer(peer: string): boolean;
-  /** Its pool, if that is announced on layer 2. */
+  /** The pool, if it is announced on layer 2. */
   readonly pool: string | undefined;
 }
 

@@ -13,7 +13,7 @@ export function storedObject(state: ClusterState, { kind, name }: Subject): Reso
   return byName(state).get(`${kind} ${name}`);
 }
 
-/** For an address, those of its first Service. */
+/** The subject's annotations. For an address, they are those of its first Service. */
 export function annotationsOf(
   state: ClusterState,
   subject: Subject,

@@ -68,7 +68,7 @@ export function poolAllocation({ serviceAllocation }: Pool): PoolAllocation | un
   };
 }
 
-/** In the syntax of `kubectl get -l`; an empty selector selects everything. */
+/** Formats a selector in the syntax of `kubectl get -l`. An empty selector selects everything. */
 function selectorText({ matchLabels, matchExpressions }: LabelSelector): string {
   const terms = [
     ...Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`),

@@ -66,7 +66,7 @@ export function poolDetail(state: ClusterState, name: string): PoolDetail | unde
   };
 }
 
-/** By the index of the cell. Both lists may be long, so they are sorted and walked together. */
+/** Counts the addresses in each cell, by its index. Both lists may be long, so they are sorted and walked together. */
 function countByCell(
   cells: readonly { first: IpAddress; last: IpAddress }[],
   addresses: IpAddress[],

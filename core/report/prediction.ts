@@ -323,7 +323,7 @@ export class Prediction {
   }
 }
 
-/** Of a prediction that ran out of time, only the complete part is compared. */
+/** Whether two predictions agree. If one ran out of time, only its complete part is compared. */
 export function isSameOutcome(one: string, other: string): boolean {
   return one !== "" && (one.startsWith(other) || other.startsWith(one));
 }

@@ -89,7 +89,7 @@ export function proofOfAddress(state: ClusterState, service: string, address: st
   return undefined;
 }
 
-/** For a Service that is reachable, and has no proof. */
+/** Why the delivery check has not confirmed a Service that is reachable. */
 export function whyUnchecked(state: ClusterState, service: string): Reason {
   const addresses = state.basis ? [] : state.groups.addressesOf(service);
   const address = addresses.find(
@@ -127,7 +127,7 @@ export function isProbed(state: ClusterState, service: string, request: string):
     const isServed = (one: Way["found"]): boolean =>
       typeof one !== "string" && one.probe?.request === request;
     if (found.every((one) => one === "unreported")) return true;
-    // Of many nodes only some are published.
+    // In a large cluster, the results of only some nodes are published.
     return found.some(isServed) && found.every((one) => typeof one === "string" || isServed(one));
   });
 }

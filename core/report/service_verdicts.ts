@@ -39,7 +39,7 @@ const harmless = {
   down: { health: "down" },
 } as const;
 
-/** It counts its rows by phase, or else by health. */
+/** The verdict about each Service. The table counts its rows by phase, or else by health. */
 export const serviceVerdicts: OfState<DerivedTable<ServiceVerdict>> = byService<ServiceVerdict>(
   (state, record) => {
     const { key, status } = record;

@@ -86,7 +86,7 @@ function searchFor(state: ClusterState, text: string): (service: string) => bool
 
 type Order = (a: ServiceRecord, b: ServiceRecord) => number;
 
-/** Those that are down have rank 1. */
+/** The sort order of the statuses. Services that are down have rank 1. */
 const statusRank: Record<ServiceStatus, number> = { pending: 0, partial: 2, unannounced: 3, announced: 4 };
 
 const parsedAddresses = byService((state, { key }) => parseAddress(firstAddresses(state).get(key) ?? ""));
@@ -162,7 +162,7 @@ export function serviceRow(state: ClusterState, service: string): ServiceRow | u
   };
 }
 
-/** Of a problem that many Services have by themselves, each has its own reason. */
+/** The problem to show for the Service. If many Services have the same problem by themselves, each has its own reason. */
 function shownProblem(state: ClusterState, service: string): ServiceRow["problem"] {
   const problem = state.basis ? obstacleOf(state, service) : problemsByService(state).get(service);
   if (!problem) return undefined;
@@ -172,7 +172,7 @@ function shownProblem(state: ClusterState, service: string): ServiceRow["problem
   return { code, why: (isOfOther ? undefined : why) ?? obstacle?.why };
 }
 
-/** Without events, which are not part of the state. */
+/** The details of a Service, without its events, which are not part of the state. */
 export function serviceDetail(state: ClusterState, service: string): ServiceDetail | undefined {
   const row = serviceRow(state, service);
   const view = state.book.view(service);

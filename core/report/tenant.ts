@@ -37,7 +37,7 @@ export function visibleTo<Value>(tenant: Tenant, value: Value): Value {
   return visible(tenant, value, "") as Value;
 }
 
-/** Without sessions and routes, which belong to the whole cluster. */
+/** The effects that a tenant may see. Sessions and routes are left out, because they belong to the whole cluster. */
 export function visibleEffects(tenant: Tenant, effects: Effects): Effects {
   const { unreachable, staying, addresses, announcers, refused, unknown, isPartial } = effects;
   return visibleTo(tenant, {
@@ -144,7 +144,7 @@ function withoutServices(text: string, isHidden: (namespace: string) => boolean)
   return text.replace(serviceKeys, (key, namespace: string) => (isHidden(namespace) ? hiddenValue : key));
 }
 
-/** Also of a namespace alone. */
+/** The namespace of a `namespace/name`. A namespace alone is returned as it is. */
 function namespaceOf(service: string): string {
   return service.split("/", 1)[0] ?? "";
 }

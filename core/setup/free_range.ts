@@ -72,7 +72,7 @@ function lastHosts(subnet: Prefix, own: IpAddress): IpAddress[] {
   return hosts;
 }
 
-/** Of nodes, routers, pools and Services. */
+/** Returns a test for the addresses that nodes, routers, pools and Services use. */
 function knownAddresses({ nodes, speakers, config, groups }: ClusterState): (address: IpAddress) => boolean {
   const texts = new Set([
     ...[...nodes.values()].flatMap(({ internalIPs }) => internalIPs),

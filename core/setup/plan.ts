@@ -26,7 +26,7 @@ export interface SetupObject extends Resource {
 }
 
 export interface SetupPlan {
-  /** Those that do not exist yet. The pool is last, so that no Service gets an address unless all are made. */
+  /** The objects that do not exist yet. The pool is last, so that no Service gets an address unless all are created. */
   readonly objects: readonly SetupObject[];
   /** Objects of these names exist with other values. */
   readonly taken: readonly SetupObject[];

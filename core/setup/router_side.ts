@@ -9,7 +9,7 @@ import {
   prefixContains,
 } from "#core/net/mod.ts";
 
-/** In each router's words. Those of RouterOS and VyOS follow the manuals, and were never run. */
+/** The configuration in each router's syntax. The texts for RouterOS and VyOS follow the manuals, and were never run. */
 type RouterTexts = Readonly<Record<"frr" | "bird" | "routeros" | "vyos", string>>;
 
 /** What the router of a BGPPeer needs: a session with each node, whose routes it accepts and to which it sends none. */

@@ -33,7 +33,7 @@ export interface Offer {
 export interface PeerImport extends Offer, Pick<ReceivedRoutes, "isComplete" | "isOverLimit"> {
   readonly refused: readonly { readonly prefix: Prefix; readonly why: Reason }[];
   readonly limit: number;
-  /** With graceful restart: for how long the router keeps our routes while the speaker restarts. */
+  /** How long the router keeps our routes while the speaker restarts, if graceful restart is on. */
   readonly restartMs: number | undefined;
 }
 
@@ -44,7 +44,7 @@ export interface ClusterNetworks {
 
 export interface RoutePlan {
   readonly routes: readonly KernelRoute[];
-  /** By peer. A route without `why` is installed. */
+  /** The outcome for each route, by peer. A route without `why` is installed. */
   readonly results: ReadonlyMap<string, readonly { route: ReceivedRoute; why?: Reason }[]>;
 }
 

@@ -28,11 +28,11 @@ export interface ReceivedPath {
 export interface ReceivedRoute {
   readonly prefix: Prefix;
   readonly path: ReceivedPath;
-  /** It is from the session before a graceful restart. */
+  /** Whether the route is from the session before a graceful restart. */
   isStale: boolean;
 }
 
-/** So many refused routes are kept as examples; a router may send a million. */
+/** This many refused routes are kept as examples, because a router may send a million. */
 const refusedMax = 20;
 /** A router that is over the limit is asked for its routes again at most this often. */
 const refreshEveryMs = 30_000;

@@ -4,7 +4,7 @@ import { bgpError } from "./error.ts";
 /** RFC 6793 §9: replaces an AS number that does not fit into two octets. */
 export const AS_TRANS = 23456;
 
-/** With the codes 1 to 4. */
+/** The segment types, whose codes are 1 to 4 in this order. */
 const segmentTypes = ["AS_SET", "AS_SEQUENCE", "AS_CONFED_SEQUENCE", "AS_CONFED_SET"] as const;
 
 export interface AsPathSegment {

@@ -30,7 +30,7 @@ type Note = (subcode: number, detail: string, handling: Handling) => void;
 
 export interface DecodedAttributes {
   readonly attributes: PathAttributes;
-  /** In the order found; each has its own handling. */
+  /** The errors in the order in which they were found. Each has its own handling. */
   readonly problems: readonly BgpError[];
 }
 

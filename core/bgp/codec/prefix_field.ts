@@ -24,7 +24,7 @@ function invalid(detail: string): Error {
   return bgpError("UPDATE Message Error", "Invalid Network Field", detail);
 }
 
-/** With numbers, because each operation on a bigint allocates, and a router may send a million prefixes. */
+/** Reads the prefix with numbers, because each operation on a bigint allocates, and a router may send a million prefixes. */
 function readIpv4Prefix(reader: Reader, length: number): Prefix {
   let word = 0;
   for (let bit = 0; bit < length; bit += 8) word |= reader.u8() << (24 - bit);

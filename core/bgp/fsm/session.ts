@@ -75,7 +75,7 @@ export interface Negotiated {
   readonly extendedNextHop: boolean;
   /** The peer keeps our routes if the connection ends without a NOTIFICATION (RFC 4724). */
   readonly gracefulRestart: boolean;
-  /** With `gracefulRestart`: for how long and in which families its routes stay if it restarts, and where it has kept forwarding. */
+  /** For how long and in which families the peer's routes stay if it restarts, and in which it has kept forwarding. */
   readonly peerRestart?: {
     readonly timeMs: number;
     readonly families: readonly Family[];

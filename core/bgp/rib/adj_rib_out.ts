@@ -35,7 +35,7 @@ export type SendState = "sent" | "queued" | "down" | Obstacle;
 export interface RouteGroup {
   readonly state: SendState;
   readonly family: Family;
-  /** As sent; without a session, as configured. */
+  /** The communities as they are sent, or as they are configured if there is no session. */
   readonly communities: readonly Community[];
   readonly localPref?: number;
   readonly steering?: Steering;

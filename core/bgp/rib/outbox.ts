@@ -10,7 +10,7 @@ export interface Entry extends Queued<Entry> {
   readonly prefix: Prefix;
   desired: AttributeSet | undefined;
   sent: AttributeSet | undefined;
-  /** It is in the list of takeChanged(). */
+  /** Whether the entry is in the list that `takeChanged` returns next. */
   isChanged: boolean;
   /** Number of the last replace() that contained it. */
   generation: number;

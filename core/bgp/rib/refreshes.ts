@@ -3,7 +3,7 @@ import { type EncodedUpdate, refreshMark } from "./packing.ts";
 
 export interface Refresh {
   readonly family: AddressFamily;
-  /** With begin and end markers (RFC 7313 §4). */
+  /** Whether the answer has begin and end markers (RFC 7313 §4). */
   readonly isFramed: boolean;
   hasBegun: boolean;
   /** The peer asked again after the answer had begun. */

@@ -179,7 +179,7 @@ export class BgpRecords {
     );
   }
 
-  /** Its row of prefixes changes with their records, so a reader need not follow these. */
+  /** The Service's row of prefixes changes with their records, so a reader need not depend on the records themselves. */
   #ofService(service: string): BgpRouteRecord[] {
     const prefixes = this.#prefixes.get(service) ?? [];
     return untracked(() => prefixes.flatMap((prefix) => this.#records.get(prefix) ?? []));

@@ -19,7 +19,7 @@ export interface ValueType<Value> {
   /** Undefined if the text is rejected or says nothing. A list keeps its valid entries. */
   parse(text: string, reject: RejectValue, name: string): Value | undefined;
   readonly allowed: Translated;
-  /** All of them, if a form can offer them. */
+  /** All allowed values, if a form can offer them. */
   readonly choices?: readonly string[];
 }
 
@@ -30,7 +30,7 @@ export interface AnnotationRow<Value> {
   readonly default?: string;
   readonly example?: string;
   readonly help: Translated;
-  /** With a label it is a field of the console's form. */
+  /** An annotation with a label is a field of the console's form. */
   readonly label?: Translated;
   /** MetalLB also has it with {@link formerPrefix}. */
   readonly hasFormerName?: true;
@@ -46,18 +46,18 @@ export interface Annotated {
 }
 
 export interface Annotation<Value = unknown> extends AnnotationRow<Value> {
-  /** With the prefix. */
+  /** The annotation's name, including its prefix. */
   readonly name: string;
   readonly formerName: string | undefined;
-  /** As issues name it. */
+  /** The annotation's path, as validation errors name it. */
   readonly path: string;
-  /** As it is written. The current spelling takes precedence, even if it is empty. */
+  /** The value as it is written. The current spelling of the name takes precedence, even if its value is empty. */
   text(object: Annotated): string | undefined;
   /** The first of its foreign names that the object has, unless it has ours. */
   foreignOf(object: Annotated): { name: string; program: string; text: string } | undefined;
   /** The parsed value, or the default. */
   read(object: Annotated, reject?: RejectValue): Value;
-  /** The same, reporting each fault as an issue whose code begins with `subject`, such as `pool`. */
+  /** Reads the value, and reports each fault as a validation error whose code begins with `subject`, such as `pool`. */
   check(object: Annotated, subject: string, report: Report): Value;
   /** What is wrong with the value. */
   faults(object: Annotated): Reason[];

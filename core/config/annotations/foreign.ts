@@ -36,7 +36,7 @@ export function asksForEgress(service: Annotated): boolean {
   return egress.read(withForeign(service, egress));
 }
 
-/** Undefined: all. A list whose entries are all wrong allows none. */
+/** The destinations that egress applies to, or undefined for all. A list whose entries are all invalid allows none. */
 export function egressDestinations(service: Annotated): AddressRange[] | undefined {
   const written = withForeign(service, egressTo);
   return egressTo.text(written)?.trim() ? egressTo.read(written) : undefined;

@@ -7,7 +7,7 @@ const { ignoreFindings } = commonAnnotations;
 
 type Annotations = Readonly<Record<string, string>> | undefined;
 
-/** On a Service it allows a time without any Pod. Pods that exist and fail are still a problem. */
+/** Ignoring this code on a Service allows it to have no Pods. Pods that exist and fail are still a problem. */
 export const pausingCode = "announce.no-endpoints";
 
 const findingCodes: readonly string[] = problemCodes.filter(

@@ -25,7 +25,7 @@ export interface Reservation {
 /** The number of addresses that one namespace may hold. */
 export interface NamespaceQuota {
   readonly byNamespace: Readonly<Record<string, number>>;
-  /** For every other namespace; undefined means no limit. */
+  /** The quota of every other namespace. Undefined means no limit. */
   readonly others?: number;
 }
 
@@ -127,7 +127,7 @@ function parseReservation(text: string, perFamilyMax: number): Reservation | Rea
   return { service, addresses };
 }
 
-/** In the form of {@link reservations}, one per line, sorted by Service. */
+/** Formats reservations in the syntax of {@link reservations}, one per line, sorted by Service. */
 export function formatReservations(all: Iterable<Reservation>): string {
   return [...all]
     .map(({ service, addresses }) => `${service}=${addresses.map(formatAddress).join(",")}`)

@@ -18,7 +18,7 @@ export function parseFlag(text: string, whenEmpty = false): boolean | undefined 
   return ["false", "no", "off", "0"].includes(word) ? false : undefined;
 }
 
-/** For a parser that gives up. */
+/** Rejects the value and returns undefined, for a parser that gives up. */
 export function rejected(reject: RejectValue, why: Reason, code?: string): undefined {
   reject(why, code);
   return undefined;
@@ -55,7 +55,7 @@ function choices(words: readonly string[]): Pick<ValueType<unknown>, "allowed" |
   return { allowed: { en: listed, ko: listed }, choices: words };
 }
 
-/** In milliseconds. `named` are words for certain durations. */
+/** The type of a duration, which is parsed to milliseconds. `named` has words for certain durations. */
 export function duration(
   longest: string,
   wrong: ReasonCode,

@@ -42,7 +42,7 @@ function findingOf({ kind, name }: Annotated, field: string, issue: AnnotationIs
   return { severity: "warning", kind, name, path: `metadata.${field}["${issue.name}"]`, why: issue.why };
 }
 
-/** The same for one object of any kind, as in a manifest. A Service's name is `namespace/name`. */
+/** Lints the annotations of one object of any kind, as in a manifest. A Service's name is `namespace/name`. */
 export function annotationFindings({ kind, metadata }: Pick<Resource, "kind" | "metadata">): ConfigFinding[] {
   const { name, namespace = "default", annotations, labels } = metadata;
   return lintAnnotations([

@@ -27,7 +27,7 @@ export { concernsService } from "./concerns.ts";
 export { interfaceTo } from "./return_path.ts";
 export { type ConfigFinding, finding, type LintFacts, type NodeNetwork } from "./types.ts";
 
-/** In the order of kinds and names that the configuration has; each path of an object once for each reason. */
+/** Finds the configuration's warnings, in the order of its kinds and names. Each path of an object appears once for each reason. */
 export function lint(config: Config, facts: LintFacts = {}): ConfigFinding[] {
   return lintWithSilenced(config, facts).shown ?? [];
 }

@@ -28,9 +28,9 @@ interface Subnet {
 
 /** The nodes that may announce a pool at layer 2, as far as their speakers report interfaces. */
 interface Layer2Reach {
-  /** Those that have an advertised interface. */
+  /** The nodes that have an advertised interface. */
   readonly nodes: readonly string[];
-  /** On the advertised interfaces, and on the others. */
+  /** The subnets on the advertised interfaces, and those on the other interfaces. */
   readonly subnets: readonly Subnet[];
   readonly otherSubnets: readonly Subnet[];
   /** A node may have subnets that it did not report. */
@@ -205,7 +205,7 @@ function firstGap({ first, last }: AddressRange, subnets: readonly Subnet[]): Ad
   return next > last.value ? undefined : { first: at(next), last };
 }
 
-/** Those of most nodes first: each node has a Pod network of its own. */
+/** Lists the subnets that most nodes have first, because each node also has a Pod network of its own. */
 function named(subnets: readonly Subnet[]): string {
   const sorted = subnets.toSorted((a, b) => b.nodes.length - a.nodes.length);
   return shortened(sorted.map((subnet) => `${subnet.interface} ${formatPrefix(subnet.prefix)}`));

@@ -13,7 +13,7 @@ export function lintServices(config: Config, { services = [] }: LintFacts): Conf
   ];
 }
 
-/** It asks another load balancer for an address, and has a different one. */
+/** Warns if the Service asks another load balancer for an address, and has a different one. */
 function unmet({ service, addresses, annotations }: ServiceFacts): ConfigFinding[] {
   const request = addresses.length > 0 ? foreignRequest({ annotations }) : undefined;
   const asked = request?.addresses.map(formatAddress) ?? [];

@@ -10,7 +10,7 @@ export interface ConfigFinding {
   readonly name: string;
   readonly path: string;
   readonly why: Reason;
-  /** It harms only Services that no other nodes than these announce. */
+  /** The finding harms only Services that no other nodes than these announce. */
   readonly nodes?: string[];
 }
 
@@ -44,9 +44,9 @@ export interface NodeNetwork {
   readonly interfaces: readonly { readonly name: string; readonly connected: readonly Prefix[] }[];
   /** The node may have more. */
   readonly isTruncated: boolean;
-  /** Its speaker runs with `--net-admin`. */
+  /** Whether the node's speaker runs with `--net-admin`. */
   readonly hasNetAdmin?: boolean;
-  /** As its speaker reports it. */
+  /** How replies leave the node, as its speaker reports it. */
   readonly returnPath?: {
     readonly strictInterfaces?: readonly string[];
     readonly gateways?: readonly {
@@ -68,7 +68,7 @@ export interface ServiceFacts {
   readonly annotations?: Readonly<Record<string, string>>;
   readonly externalTrafficPolicy: "Cluster" | "Local";
   readonly hasSelector: boolean;
-  /** Its addresses, and their pool. */
+  /** The Service's addresses. */
   readonly addresses: readonly string[];
   readonly pool?: string;
   /** Set if another load balancer serves it: its class, and the addresses in its status. */

@@ -39,13 +39,16 @@ export interface Converged {
   readonly waitKey: string;
   /** Set with `waitsFor`. */
   readonly rank?: WaitingRank;
-  /** It must be decided again when the other Services have chosen. */
+  /** The Service must be decided again when the other Services have chosen. */
   readonly isUnfinished?: boolean;
-  /** It conflicts with Services that share its address, and waits for them to change too. */
+  /** The Service conflicts with Services that share its address, and waits for them to change too. */
   readonly hasFormerSharing?: boolean;
 }
 
-/** Both halves. Phases other than "allocating" only register the addresses of the status. */
+/**
+ * Decides a Service's addresses by running `begin` and `finish`. Phases other than "allocating" only register the addresses of
+ * the status.
+ */
 export function converge(view: ServiceView, allocator: Allocator, context: ConvergeContext): Converged {
   if (context.phase !== "allocating") return adopt(view, allocator, context);
   const settled = begin(view, allocator, context);

@@ -17,7 +17,7 @@ export function macOf(seed: string, service: string): Mac {
   return macFromBytes(Uint8Array.of(0x02, ...hashOf(seed, service).subarray(0, 5)));
 }
 
-/** The same whenever the pool is made in this cluster, and different in another cluster on the same network. */
+/** A seed that is the same whenever the pool is created in this cluster, and differs in another cluster on the same network. */
 export function seedOf(clusterUid: string, pool: string): string {
   return hashOf(clusterUid, pool).subarray(0, 8).toHex();
 }

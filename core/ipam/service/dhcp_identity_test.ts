@@ -56,7 +56,7 @@ function started(...services: ServiceView[]): ServiceBook {
   return book;
 }
 
-/** As 104f22a4 leaves it. */
+/** As an early 0.1.0 leaves it. */
 function earlier(): ServiceBook {
   const records = { "shop/web": { mac: macOf("uid", "shop/web"), lease: lease(7) } };
   const web = inNamespace("shop", "web", {
@@ -117,7 +117,7 @@ test("a replaced pool gives a shared lease back to the Service that took it", ()
   expect(store(restart([pool()], objects(book))).clients).toEqual(clients);
 });
 
-test("a client of 104f22a4 stays as it is when the pool is replaced or made again", () => {
+test("a client of an early 0.1.0 stays as it is when the pool is replaced or made again", () => {
   expect(store(restart([pool()], objects(earlier()))).clients).toEqual(earlierClients);
   const book = earlier();
   expect(store(book).clients).toEqual(earlierClients);
@@ -126,7 +126,7 @@ test("a client of 104f22a4 stays as it is when the pool is replaced or made agai
   expect(store(restart([pool()], objects(book)), { uid: "new" }).clients).toEqual(earlierClients);
 });
 
-test("in a pool of 104f22a4 a new client gets the MAC that it would have got, and a free name", () => {
+test("in a pool of an early 0.1.0 a new client gets the MAC that it would have got, and a free name", () => {
   const book = earlier();
   apply(book, view("web"));
   const client = { mac: macOf("uid", "default/web"), clientId: "mac", hostName: "web-default" };

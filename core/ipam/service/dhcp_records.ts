@@ -12,7 +12,7 @@ export type DhcpReport = Pick<DhcpRecord, "mac" | "lease" | "problem">;
 export interface DhcpFacts {
   /** See {@link dhcpSeedOf}. */
   readonly seed: string;
-  /** They send a DUID whatever the record says. A server would take the next speaker for another client. */
+  /** Older speakers send a DUID whatever the record says. A server would then take the next speaker for another client. */
   readonly hasOlderSpeakers?: boolean;
   readonly reports: readonly DhcpReport[];
   /** The MAC of a host that answered when the address was probed before its first use. */
@@ -23,7 +23,7 @@ export interface DhcpFacts {
 /** Time for the DHCP server to confirm an address that a Service holds, if the record of its lease was removed. */
 const confirmMs = 600_000;
 
-/** The seed for the MACs of new clients. A pool that 104f22a4 has served keeps its own uid as the seed. */
+/** The seed for the MACs of new clients. A pool that an early build of 0.1.0 has served keeps its own uid as the seed. */
 export function dhcpSeedOf(
   pool: Pool,
   book: ServiceBook,
@@ -104,7 +104,7 @@ function clientOf({
   return client;
 }
 
-/** For a pool without its annotation: the clients ask for the addresses that the Services have. */
+/** Rebuilds the records of a pool that has lost its annotation. The clients ask for the addresses that the Services have. */
 function restoredRecords(pool: Pool, book: ServiceBook, { seed, nowMs }: DhcpFacts): DhcpRecords {
   const records: Record<string, DhcpRecord> = {};
   for (const { address, service, identity } of leaseHolders(pool, book)) {
@@ -114,7 +114,10 @@ function restoredRecords(pool: Pool, book: ServiceBook, { seed, nowMs }: DhcpFac
   return records;
 }
 
-/** Of Services that share an address, the one with an identity has taken the lease. 104f22a4 stored none. */
+/**
+ * The Service that holds each address's DHCP lease. Among Services that share an address, that is the one with a stored identity.
+ * An early build of 0.1.0 stored no identity.
+ */
 function leaseHolders(
   { name }: Pool,
   book: ServiceBook,

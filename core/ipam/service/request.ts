@@ -33,11 +33,11 @@ export interface ServiceRequest {
   readonly addresses: readonly IpAddress[];
   /** `spec.externalIPs` of the wanted families, as a gateway's controller writes them; allocated if they are in a pool and free. */
   readonly preferred: readonly IpAddress[];
-  /** Those that it asks another load balancer for; the same, from any pool that serves it. */
+  /** The addresses that the Service asks another load balancer for. They may come from any pool that serves the Service. */
   readonly asked: readonly IpAddress[];
   /** The fault in the requested addresses. */
   readonly wrong?: Reason;
-  /** Only from this pool. */
+  /** The only pool from which the Service accepts addresses. */
   readonly pool?: string;
 }
 

@@ -401,7 +401,7 @@ export class ServiceBook {
     }
     const settled = this.#inOrder(services).map((key) => {
       const each = this.#begin(key);
-      // It must not be served before its turn.
+      // The Service must not be served before its turn.
       this.#waiting.remove(key);
       const waiter = this.#waiter(key, rankOf(each, each.kept), each.kept);
       return { each, waiter, isAtRisk: lacksRequiredFamily(each) };
@@ -554,7 +554,7 @@ export class ServiceBook {
     return { service, rank, holdsSome: held.length > 0, createdMs };
   }
 
-  /** By age. */
+  /** Sorts the Services by age. */
   #inOrder(services: Iterable<string>): string[] {
     const waiters = [...services].map((key) => this.#waiter(key, ranks.anyAddress, []));
     return waiters.sort(compareWaiters).map(({ service }) => service);

@@ -10,10 +10,10 @@ import { chooseSharing } from "./sharing_grace.ts";
 /** The addresses that a Service still holds after all checks, and its request. */
 export interface Settled {
   readonly draft: Draft;
-  /** Undefined if it should have no address; the draft has the reason. */
+  /** The request is undefined if the Service should have no address. The draft then has the reason. */
   readonly request?: ServiceRequest;
   readonly kept: readonly IpAddress[];
-  /** It had both families and lost one through a change of the configuration. */
+  /** Whether the Service had both families, and lost one through a change of the configuration. */
   readonly lostFamily: boolean;
 }
 

@@ -13,11 +13,14 @@ export interface ServiceView {
   readonly finalizers?: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
-  /** Of `ownerReferences`, the controller or else the first. Only in the controller. */
+  /** The owner in `ownerReferences` that is the controller, or else the first one. Speakers do not read this field. */
   readonly controlledBy?: { readonly kind: string; readonly name: string };
   readonly type: string;
   readonly loadBalancerClass?: string;
-  /** As it is written. The API server does not validate it, and the allocator tells the user what is wrong with it. */
+  /**
+   * The text of `spec.loadBalancerIP`. The API server does not validate it, so the allocator tells the user what is wrong with
+   * it.
+   */
   readonly loadBalancerIP?: string;
   /** Further addresses that kube-proxy serves if they are announced; absent if there are none. */
   readonly externalIPs?: readonly AddressText[];
@@ -65,14 +68,14 @@ export interface EndpointView {
   readonly nodeName?: string;
   /** `ready` nil or true, or else `serving` true. */
   readonly canServe: boolean;
-  /** It serves, but is no longer ready: its Pod is being deleted. */
+  /** The endpoint still serves, but is no longer ready, because its Pod is being deleted. */
   readonly isTerminating?: true;
   /** Caches keep one entry for each node of a slice: the number of endpoints that it stands for, if that is not 1. */
   readonly count?: number;
   readonly isIpv6?: true;
-  /** Its `targetRef` names no Pod. */
+  /** The endpoint's `targetRef` names no Pod. */
   readonly isExternal?: true;
-  /** It is ready, and another endpoint on its node is not. Only in the controller. */
+  /** This endpoint is ready, and another one on its node is not. Speakers do not read this field. */
   readonly hasUnready?: true;
 }
 

@@ -16,7 +16,7 @@ import { includes, type Settled } from "./settle.ts";
 /** The most constrained Services choose first. */
 export const ranks = {
   pinnedAddress: 0,
-  /** It asks another load balancer for an address, and takes any if that one is not free. */
+  /** The Service asks another load balancer for an address, and takes any address if that one is not free. */
   formerAddress: 1,
   sharingKey: 2,
   namedPool: 3,
@@ -46,7 +46,7 @@ export interface Waiter {
 export interface WaitingGroup {
   readonly waitsFor: WaitsFor;
   readonly name: string;
-  /** In order. */
+  /** The waiting Services, in the order in which they are served. */
   readonly waiters: Waiter[];
 }
 
@@ -84,7 +84,7 @@ export class WaitingList {
     if (!entry) return;
     const { group, waiter } = entry;
     this.#membership.delete(service);
-    // They are served in order, thousands in a row.
+    // Waiting Services are served in order, thousands in a row.
     const [removed] =
       group.waiters[0] === waiter
         ? [group.waiters.shift()]

@@ -463,11 +463,11 @@ function arrivalChange(
 
 /** The node's interfaces for one address. */
 interface Reach {
-  /** For its family. */
+  /** The interfaces that are usable for the address's family. */
   readonly usable: readonly NodeInterface[] | undefined;
-  /** Those of them that the advertisements allow. */
+  /** The usable interfaces that the advertisements allow. */
   readonly carrying: readonly NodeInterface[] | undefined;
-  /** Those of them on which it was announced. */
+  /** The allowed interfaces on which the address was announced. */
   readonly sentOn: readonly SentOn[];
 }
 

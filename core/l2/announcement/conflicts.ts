@@ -44,7 +44,7 @@ export function conflictsOverAt(conflicts: readonly OpenConflict[]): SteadyMs {
   return conflicts.reduce((first, each) => Math.min(first, each.overAt), Infinity);
 }
 
-/** As users see it. */
+/** The conflict as users see it. */
 export function shownConflict({ overAt: _, ...conflict }: OpenConflict): Conflict {
   return conflict;
 }

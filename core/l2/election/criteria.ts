@@ -17,7 +17,7 @@ interface Criterion {
   readonly isLastResort?: true;
 }
 
-/** It is known to fail for this address, which weighs more than what is assumed of a whole node. */
+/** The node is known to fail for this address, which weighs more than what is assumed of a whole node. */
 const failsForGroup: Criterion = {
   isLastResort: true,
   isBehind: ({ node }, { group }) => failsFor(node, group.addresses),

@@ -18,14 +18,14 @@ export interface Candidate {
   readonly node: NodeFacts;
   /** Sum of the weights of preferredNodeSelectors. */
   readonly weight: number;
-  /** It has no usable interface, or its self-check fails. */
+  /** The node has no usable interface, or its self-check fails. */
   readonly isUnable: boolean;
   /** -Infinity if it is not damped. */
   readonly dampedUntilMs: WallMs;
 }
 
 export interface Candidates {
-  /** Also the nodes without a live speaker. */
+  /** All nodes, including those without a live speaker. */
   readonly all: readonly Candidate[];
   readonly live: readonly Candidate[];
   /** The live ones. */

@@ -37,11 +37,11 @@ export class ElectionGroup {
   readonly addresses: readonly string[];
   readonly firstAddress: string;
   readonly incumbent: string | undefined;
-  /** Its Services that have an endpoint, or else those whose Pods call out. */
+  /** The group's Services that have an endpoint, or else those whose Pods use egress. */
   readonly selected: readonly SelectedService[];
   /** Why no node can announce it. */
   readonly blocked: Reason | undefined;
-  /** Of all its Services, each once. */
+  /** The advertisements of all the group's Services, each once. */
   readonly ads: readonly L2Advertisement[];
   /** Groups with the same key are selected by the same advertisements. */
   readonly adsKey: string;
@@ -146,7 +146,7 @@ interface SelectedService {
   readonly ads: readonly L2Advertisement[];
 }
 
-/** In MetalLB's order of checks. */
+/** Why no node can announce the Services. The checks are in MetalLB's order. */
 function whyBlocked(selected: readonly SelectedService[]): Reason | undefined {
   if (selected.length === 0) return reason("announce.no-endpoints");
   for (const { service, ads } of selected) {

@@ -13,10 +13,10 @@ const slack = 1.25;
 interface Seeker {
   readonly key: string;
   readonly hash: number;
-  /** Its best candidates: those equal in all criteria before spread. */
+  /** The group's best candidates, which are equal in all criteria before spread. */
   readonly among: readonly Candidate[];
   at?: Candidate;
-  /** Its preference for the node that refused it last. */
+  /** The group's preference for the node that refused it last. */
   refusedAt?: number;
 }
 

@@ -18,13 +18,13 @@ export interface SpreadPlace {
 
 /** A node's place in an election, as far as its speaker needs it. */
 export type Place =
-  /** It announces; the backup is next. */
+  /** This node announces the address, and the backup node is next. */
   | { readonly place: "first"; readonly backup?: string }
-  /** It is the backup: it takes over when the winner fails. */
+  /** This node is the backup node, and takes over when the winner fails. */
   | { readonly place: "second"; readonly winner: string }
   /** At least these two come before it. */
   | { readonly place: "later"; readonly rivals: readonly [string, string] }
-  /** It is no candidate. */
+  /** This node is no candidate. */
   | { readonly place: "none"; readonly why: Reason };
 
 /** The decision for one address at layer 2, as far as this node needs it. */
@@ -63,7 +63,7 @@ export interface StandingIn {
 
 export interface Layer2Change {
   readonly address: string;
-  /** Its `winner` is the old announcer, if this node takes the address and the old one is known. */
+  /** The previous entry. Its `winner` is the old announcing node, if this node takes the address and the old one is known. */
   readonly before?: Layer2Entry;
   readonly after?: Layer2Entry;
   /** The fault or the drain for which this node gives the address up, although it is still a candidate. */

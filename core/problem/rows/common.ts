@@ -6,7 +6,7 @@ export const fault = {
   awaitsObject: false,
   explains: [],
 } as const;
-/** It is valid, and probably a mistake. */
+/** The defaults for a warning: the object is valid, but is probably a mistake. */
 export const finding = { ...fault, kind: "config-lint", severity: "warning", mayBeIntended: true } as const;
 /** The objects alone show it, and no Service suffers. */
 export const objectFinding = { ...finding, effect: "none" } as const;

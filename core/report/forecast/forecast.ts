@@ -57,7 +57,7 @@ const clusterRows = computed((state) =>
   rowsOf(state, [...exposures(state), ...dnsExposures(state)], clusterRisks(state)),
 );
 
-/** With `namespaces` it has only their Services, and nothing about the cluster's own parts. */
+/** The failure forecast. With `namespaces`, it has only their Services, and nothing about the cluster's own components. */
 export function forecastOf(state: ClusterState, namespaces?: readonly string[]): Forecast {
   if (!namespaces) return withCommands(state, clusterRows(state));
   return ofSome(

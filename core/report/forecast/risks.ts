@@ -37,7 +37,7 @@ export interface Risk {
   readonly storage?: FailureCost["storage"];
 }
 
-/** With the defaults of Kubernetes, and by our own measurements. */
+/** The durations with the defaults of Kubernetes, and by our own measurements. */
 const secondsUntil = {
   ringVerdict: 1,
   memberlistVerdict: 14,
@@ -46,7 +46,7 @@ const secondsUntil = {
   /** The node may have led the controller manager. */
   nextManager: 30,
   notReady: 55,
-  /** The same, and a Pod's toleration of 300 s. */
+  /** Until Kubernetes has noticed the death, and a Pod's toleration of 300 s is over. */
   replaced: 355,
   holdTimeEnds: 90,
 } as const;
@@ -110,7 +110,7 @@ const coveredNodes = computed((state) => {
 /** A StatefulSet numbers its Pods. By default the controller leaves their readiness alone. */
 const podOfStatefulSet = /-\d{1,4} /;
 
-/** Until every proxy has given up the node's Pods. */
+/** The time until every proxy has stopped using the node's Pods. */
 function unreadySeconds(state: ClusterState, node: string, pods: readonly string[] = []): number {
   const { verdictSeconds } = hostsOf(state);
   const isMarked = coveredNodes(state).has(node) && !pods.some((names) => podOfStatefulSet.test(names));

@@ -17,7 +17,7 @@ export interface Detected {
   readonly nodes?: readonly string[];
   /** A problem of one of these may explain it. */
   readonly causes?: readonly Subject[];
-  /** Those that have the row's effect. If the subject is a Service, it is the first of them. */
+  /** The Services that suffer the problem's effect. If the subject is a Service, it is the first of them. */
   readonly services?: readonly string[];
 }
 
@@ -33,7 +33,7 @@ export function grouped<Item>(items: Iterable<Item>, keyOf: (item: Item) => unkn
   return [...Map.groupBy(items, keyOf).values()] as [Item, ...Item[]][];
 }
 
-/** By name, so that every reader of the cluster shows the same. */
+/** The table's rows sorted by name, so that every reader of the cluster shows the same order. */
 export function inOrder<Row>(table: Rows<Row>): Row[] {
   return [...table].sort(([a], [b]) => compareNames(a, b)).map(([, row]) => row);
 }

@@ -8,7 +8,7 @@ export function bugProblems(state: ClusterState): Detected[] {
   return [...stoppedInControllers(state), ...stoppedInSpeakers(state), ...skippedServices(state)];
 }
 
-/** Those that may explain what is seen of the Service: its own, and every stopped feature. */
+/** The problems about bugs that may explain the Service's state: its own, and every stopped feature. */
 export function bugsConcerning(state: ClusterState, service: string): Detected[] {
   return bugProblems(state).filter(({ why }) => (why?.params.service ?? service) === service);
 }

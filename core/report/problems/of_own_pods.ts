@@ -88,7 +88,7 @@ function ofPod(
   return limitMi < recommendedMi ? ofMemory("pod.memory-limit-low", recommendedMi) : undefined;
 }
 
-/** Of a container that is not ready. One that runs is starting, or its node is gone. */
+/** The problem of a container that is not ready. One that runs has none: it is starting, or its node is gone. */
 function failureOf({ isRunning, restarts, waiting, lastEnd }: OwnContainer): ProblemCode | undefined {
   if (isRunning) return undefined;
   const { reason = "", message = "" } = waiting ?? {};

@@ -27,7 +27,7 @@ interface Affected {
   readonly pool: string | undefined;
 }
 
-/** So many Services are listed one by one, each with its own reason. */
+/** This many Services are listed one by one, each with its own reason. */
 export const listedMax = 5;
 
 const explainable: ReadonlySet<string> = new Set(
@@ -46,7 +46,7 @@ const affectedServices = byService((state, record) => {
   return { ...affected, key, since, order, rank: statusOrder.indexOf(status) };
 });
 
-/** In the order in which the Services got their status. */
+/** The problems of Services, in the order in which the Services got their status. */
 export function serviceProblems(state: ClusterState): Detected[] {
   const all = [...affectedServices(state).values()].sort((a, b) => a.rank - b.rank || a.order - b.order);
   return grouped(all, ({ code, why, pool }) => `${code} ${why?.code} ${pool} ${blamedBy(why)?.name}`)

@@ -32,7 +32,7 @@ import { type Detected, grouped, inOrder, problemOf } from "./detected.ts";
 import { ofFinding } from "./of_configuration.ts";
 import { unservedPorts } from "./of_ports.ts";
 
-/** With an address, and announced by us or by another program. Nothing is known that keeps clients from it. */
+/** Whether the Service has an address, is announced by us or by another program, and has no known problem that blocks clients. */
 export function isReachable(state: ClusterState, service: string): boolean {
   const status = state.services.get(service)?.status;
   if (!status || status === "pending") return false;
@@ -67,7 +67,7 @@ export const unreachableServices: OfState<Rows<Detected>> = byService((state, { 
   status === "announced" || status === "partial" ? obstacleOf(state, key) : undefined,
 );
 
-/** Those of the problems with the effect "unreachable" that are no findings, and single ports that are not served. */
+/** The problems with the effect "unreachable" that are no configuration warnings, and single ports that are not served. */
 export function unreachableProblems(state: ClusterState): Detected[] {
   const obstacles = inOrder(unreachableServices(state));
   return [
@@ -139,7 +139,7 @@ interface DiscardingRouter {
   readonly problem: Detected;
   readonly pool: string | undefined;
   readonly family: Family;
-  /** Undefined: it forwards none of the pool. */
+  /** The Services that the router discards, or undefined if it forwards none of the pool. */
   readonly services: ReadonlySet<string> | undefined;
 }
 
@@ -187,7 +187,10 @@ function discardingRouter(state: ClusterState, service: string): Detected | unde
   return found.includes(undefined) ? undefined : found[0]?.problem;
 }
 
-/** Its address is answered, but only for a Service that shares it or for Pods that call out, or on a link where no host asks for it. */
+/**
+ * Finds a Service whose address is answered, but only for a Service that shares it, for Pods that use egress, or on a link where
+ * no host asks for it.
+ */
 function announcedInVain(state: ClusterState, service: string): Detected | undefined {
   const { groups, services } = state;
   const subject = { kind: "Service", name: service } as const;
@@ -229,7 +232,7 @@ function outsideSubnet(state: ClusterState, service: string): Detected | undefin
   return undefined;
 }
 
-/** True also if it is not known. */
+/** Whether the node has the address's subnet. The result is also true if that is not known. */
 function hasSubnet(state: ClusterState, node: string, text: string): boolean {
   const facts = clusterOf(state).electorate.node(node)?.facts;
   const address = parseAddress(text);

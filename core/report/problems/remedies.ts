@@ -15,7 +15,7 @@ import { namedNodes, sessionRows } from "../speakers.ts";
 import type { Detected } from "./detected.ts";
 
 type Target = Remedy["target"];
-/** Undefined: it cannot be mended in this way now. */
+/** Builds the remedy for a problem, or returns undefined if it cannot be fixed in this way now. */
 type Mend = (state: ClusterState, target: Target, why: Reason) => Remedy | undefined;
 
 const mends: Readonly<Record<Extract<ReasonCode, `remedy.${string}`>, Mend>> = {

@@ -14,7 +14,7 @@ import {
 import { type Column, pageOf } from "./common.ts";
 import { forecastCauseSchema } from "./forecast.ts";
 
-/** Of two findings about one fault, the later kind is the more exact one. */
+/** If two reports about one fault have different kinds, the one that comes later in this list is more exact. */
 export const faultKinds = ["not-delivering", "speaker", "silent", "restarted", "cut-off", "split"] as const;
 export const blackoutKinds = ["all-speakers", "all-off"] as const;
 

@@ -48,7 +48,7 @@ export interface ServiceNote {
 export interface Effects {
   /** Services that clients reach now, and would not. */
   unreachable: ServiceNote[];
-  /** Of a drain: Services that no other node can take. */
+  /** In a drain, the Services that no other node can take. */
   staying: ServiceNote[];
   /** Services that lose or change their address. */
   addresses: Effect<string>[];
@@ -60,7 +60,7 @@ export interface Effects {
   refused: ServiceNote[];
   sessions: SessionEffect[];
   routes: RouteEffect[];
-  /** Those that are cut come first. Absent if no address moves. */
+  /** What happens to connections, with those that break first. This is absent if no address moves. */
   connections?: ConnectionEffect[];
   /** The new way of each pool whose replies take another. Absent if there is none. */
   replies?: Reason[];
@@ -120,7 +120,7 @@ export interface TriedService {
   exists: boolean;
   /** On layer 2: the backups in their order. */
   backups: string[];
-  /** Those that could serve it. */
+  /** The pools that could serve the Service. */
   pools: string[];
   routes: TriedRoute[];
   /** Other Services with the same address. */

@@ -139,7 +139,7 @@ export interface ServiceQuery {
   state: (typeof serviceStates)[number];
   /** Only Services of these namespaces; absent: of all. */
   namespaces?: readonly string[];
-  /** From 1. */
+  /** The page number, starting at 1. */
   page: number;
   pageSize: number;
 }
