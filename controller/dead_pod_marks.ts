@@ -102,7 +102,7 @@ export class DeadPodMarks {
     const { loop, clock, log } = this.context;
     const { node } = death;
     await sleep(clock, Math.max(0, death.terms.startsAt - clock.steady()), signal);
-    if (!(await this.#markUntilAlive(death, signal))) return;
+    if (!(await this.#setNotReadyUntilAlive(death, signal))) return;
     await sleep(clock, returnMs, signal);
     // A node that boots answers before its speaker runs.
     if (signal.aborted || (await this.#answers(node)) || signal.aborted) return;
@@ -112,13 +112,13 @@ export class DeadPodMarks {
   }
 
   /** Checks the node repeatedly and sets its Pods NotReady. Resolves with true if its kubelet turns out to be alive. */
-  async #markUntilAlive(death: Death<StoredPod>, signal: AbortSignal): Promise<boolean> {
+  async #setNotReadyUntilAlive(death: Death<StoredPod>, signal: AbortSignal): Promise<boolean> {
     const { clock, log } = this.context;
     const { node } = death;
-    const client = this.#livingApi();
+    const client = this.#liveApiClient();
     for (let failures = 0; !signal.aborted && clock.steady() < death.watchedUntil; ) {
       try {
-        const lookedAt = clock.steady();
+        const checkedAt = clock.steady();
         const [workloads, renewal] = await Promise.all([
           workloadsOn(node, client, this.context.loop.state),
           renewalOf(client, node),
@@ -126,10 +126,10 @@ export class DeadPodMarks {
         if (death.look(workloads.pods, renewal) === "kubelet-lives") return true;
         // The node is tried last: until the API server has answered, this controller may be the one that is isolated.
         const isAnswering = await this.#answers(node);
-        const pods = death.toMark(this.#choose(workloads), isAnswering, lookedAt);
-        await this.#markAll(client, death, pods, signal);
+        const pods = death.toMark(this.#choose(workloads), isAnswering, checkedAt);
+        await this.#setAllNotReady(client, death, pods, signal);
         const now = clock.steady();
-        await sleep(clock, Math.max(0, Math.ceil(death.nextLookAt(lookedAt, now) - now)), signal);
+        await sleep(clock, Math.max(0, Math.ceil(death.nextLookAt(checkedAt, now) - now)), signal);
       } catch (error) {
         if (failures++ === 0) log.warn("cannot mark the Pods of a dead node", { node, error: String(error) });
         await sleep(clock, Math.min(lookEveryMs, failures * retryMs), signal);
@@ -139,7 +139,7 @@ export class DeadPodMarks {
   }
 
   /** Writes all Pods first and records the Kubernetes events afterwards, so that events delay no write. */
-  async #markAll(
+  async #setAllNotReady(
     client: KubeClient,
     death: Death<StoredPod>,
     pods: StoredPod[],
@@ -150,12 +150,12 @@ export class DeadPodMarks {
     const { podName: controller } = this.dependencies;
     const message = reasonText(reason("pods.marked", { controller, node }));
     const lastTransitionTime = isoSeconds(clock.now());
-    const mark = { status: "False", reason: markReason, message, lastTransitionTime };
-    const marked: StoredPod[] = [];
+    const notReady = { status: "False", reason: markReason, message, lastTransitionTime };
+    const written: StoredPod[] = [];
     const errors = await writeEach(pods, async (pod) => {
-      const resourceVersion = !signal.aborted && (await setReady(client, pod, mark));
+      const resourceVersion = !signal.aborted && (await setReady(client, pod, notReady));
       if (!resourceVersion) return;
-      marked.push(pod);
+      written.push(pod);
       death.marked({ pod, resourceVersion });
     });
     const events = new EventRecorder(client, {
@@ -164,10 +164,10 @@ export class DeadPodMarks {
       log,
       clock,
     });
-    for (const { namespace, name, uid } of marked)
+    for (const { namespace, name, uid } of written)
       events.record({ apiVersion: "v1", kind: "Pod", namespace, name, uid }, "Warning", markReason, message);
-    if (marked.length > 0)
-      log.warn("marked the Pods of a dead node as not ready", { node, pods: marked.length });
+    if (written.length > 0)
+      log.warn("marked the Pods of a dead node as not ready", { node, pods: written.length });
     if (errors.length > 0) throw errors[0];
   }
 
@@ -179,12 +179,12 @@ export class DeadPodMarks {
     for (let failures = 0; !signal.aborted && clock.steady() < death.undoUntil; ) {
       await sleep(clock, undoEveryMs + failures * retryMs, signal);
       if (due().length === 0 || !(await this.#answers(node))) continue;
-      const client = this.#livingApi();
+      const client = this.#liveApiClient();
       let pods = 0;
-      const [error] = await writeEach(due(), async (mark) => {
-        if (!due().includes(mark)) return;
-        if (await setReady(client, { ...mark.pod, resourceVersion: mark.resourceVersion }, {})) pods++;
-        death.forget(mark);
+      const [error] = await writeEach(due(), async (write) => {
+        if (!due().includes(write)) return;
+        if (await setReady(client, { ...write.pod, resourceVersion: write.resourceVersion }, {})) pods++;
+        death.forget(write);
       });
       if (pods > 0) log.info("took the marks off the Pods of a node that is back", { node, pods });
       if (error && failures++ === 0)
@@ -209,7 +209,7 @@ export class DeadPodMarks {
    * A client for an API server that is not on a dead node. A connection to a dead one hangs, and the cluster IP still leads there
    * for some seconds.
    */
-  #livingApi(): KubeClient {
+  #liveApiClient(): KubeClient {
     const { loop, caches, client } = this.context;
     const { servingAddresses = "", port } = caches.slices.get(apiService) ?? {};
     const dead = [...this.#deaths.nodes].flatMap((node) => loop.state.nodes.get(node)?.internalIPs ?? []);

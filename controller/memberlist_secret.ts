@@ -10,8 +10,8 @@ interface Options {
 
 const keyBytes = 16;
 /** After an uninstall the old Secret is deleted within seconds: until then it is checked again. */
-const lookAgainMs = 5_000;
-const looksMax = 12;
+const checkAgainMs = 5_000;
+const checksMax = 12;
 
 /**
  * Creates the Secret with the key for memberlist and the heartbeat ring if there is none. An existing Secret is never changed.
@@ -20,14 +20,14 @@ const looksMax = 12;
  */
 export async function provideMemberlistSecret(options: Options, context: ApiContext): Promise<void> {
   const { log, clock, signal } = context;
-  for (let [looks, failures] = [0, 0]; !signal.aborted && looks < looksMax; ) {
+  for (let [checks, failures] = [0, 0]; !signal.aborted && checks < checksMax; ) {
     try {
       if (await createOnce(options, context)) {
         log.info("made the key of the speakers' ring", { ...options });
         return;
       }
-      looks++;
-      await sleep(clock, lookAgainMs, signal);
+      checks++;
+      await sleep(clock, checkAgainMs, signal);
     } catch (error) {
       if (signal.aborted) return;
       log.warn("cannot make the key of the speakers' ring; trying again", { error: String(error) });

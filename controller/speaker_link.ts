@@ -107,7 +107,7 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
       if (until.some(({ aborted }) => aborted)) continue;
       received = undefined;
       failures++;
-      silent(words(error, options.podIP));
+      silent(describeFailure(error, options.podIP));
       await sleep(clock, Math.min(backoffMs(failures, clock.random()), retryMaxMs), signal);
       continue;
     }
@@ -204,7 +204,7 @@ async function refusal(response: Response, hadToken: boolean): Promise<string> {
   return `it answered HTTP ${response.status}${detail}`;
 }
 
-function words(error: unknown, address: string): string {
+function describeFailure(error: unknown, address: string): string {
   const code = error instanceof Error && "code" in error ? String(error.code) : "";
   return failures[code]?.(address) ?? errorMessage(error);
 }

@@ -10,19 +10,19 @@ import { speakerPort } from "../options.ts";
 import { hasRight } from "./user_access.ts";
 
 const temporaryName = "metallb-address-test";
-/** For a new object to arrive in the state. */
+/** How long a new object may take to arrive in the state. */
 const arrivalMs = 3_000;
-/** For every step to pass. A speaker probes an address before it announces it. */
+/** How long all steps may take to pass. A speaker probes an address before it announces it. */
 const stepsMs = 12_000;
-/** For the speakers' results. kube-proxy learns of an address a little after them. */
-const triesMs = 12_000;
+/** How long the speakers' check results may take. kube-proxy learns of an address a little after them. */
+const checkResultsMs = 12_000;
 const lookEveryMs = 100;
 
 type Findings = Omit<AddressTest, "at">;
 
 /** Shows the delivery check's results for one of a pool's Services, or else for a Service that exists only for the test. */
 export class AddressTester {
-  /** One test at a time, because all have the same temporary Service. */
+  /** Tests run one at a time, because all have the same temporary Service. */
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(
@@ -69,7 +69,7 @@ export class AddressTester {
     const deleting = { group: "", resource: "services", verb: "delete", namespace: target.namespace };
     if (!(await hasRight(connection.as(token), deleting)))
       return { verdict: "partly", steps: [], refusal: { code: "forbidden", message: "" } };
-    // A controller that ended during a test has left it.
+    // A controller that ended during a test has left its Service behind.
     if (!isGone() && (await remove()).ok) await this.#until(arrivalMs, isGone);
     const made = await this.actions.apply(token, this.#creation(pool));
     if (!made.ok) return { verdict: "partly", steps: [], refusal: made.refusal };
@@ -84,7 +84,7 @@ export class AddressTester {
     return { ...findings, temporary: isRemoved ? "removed" : "left" };
   }
 
-  /** Its endpoints are the speakers: they need no image, and their port is open on the nodes' addresses anyway. */
+  /** The test Service's endpoints are the speakers: they need no image, and their port is open on the nodes' addresses anyway. */
   #creation(pool: string): Change {
     const { connection, options, loop } = this.context;
     const labels = (options.speakerLabels ?? speakerSelector)
@@ -111,7 +111,7 @@ export class AddressTester {
     return { what: "create", kind: "Service", text: JSON.stringify(service) };
   }
 
-  /** As "Try it now". Without the right to patch the Service, its last results count. */
+  /** Checks an existing Service, as the button "Try it now" does. Without the right to patch the Service, its last results count. */
   async #withUsers(token: string, pool: string, service: string): Promise<Findings> {
     const { loop, clock } = this.context;
     const target = { kind: "Service", ...splitServiceKey(service) } as const;
@@ -119,7 +119,7 @@ export class AddressTester {
       this.actions.apply(token, annotate(target, { [serviceAnnotations.probe.name]: value }));
     const request = new Date(clock.now()).toISOString();
     if ((await ask(request)).ok) {
-      await this.#until(triesMs, () => isProbed(loop.state, service, request));
+      await this.#until(checkResultsMs, () => isProbed(loop.state, service, request));
       await ask(null);
     }
     return await this.#check(pool, service, ({ unchecked }) => unchecked?.code !== "proof.waiting");
@@ -137,7 +137,7 @@ export class AddressTester {
     const steps = testSteps(state, pool, service);
     if (!isAnnounced) return { verdict: "fails", service, steps };
     const look = (): Partial<ServiceDetail> => serviceDetail(state, service) ?? {};
-    await this.#until(triesMs, () => look().health === "answers" || isFinal(look()));
+    await this.#until(checkResultsMs, () => look().health === "answers" || isFinal(look()));
     const { health, tries = [], addresses: [address] = [], proofs: [proof] = [], problem } = look();
     const isFailing = health === "down" || tries.some(({ verdict }) => verdict === "failed");
     const verdict = health === "answers" ? "works" : isFailing ? "fails" : "partly";

@@ -15,7 +15,7 @@ import type { Leadership } from "../leader/leadership.ts";
 import { decode, encode, readStored, writeStored } from "./stored.ts";
 
 /** The time between two observations while the cluster changes. */
-const lookGapMs = 1_000;
+const observeGapMs = 1_000;
 /** The time between two writes of the record, and the time after RBAC has refused one. */
 const syncGapMs = { usual: 10_000, refused: 600_000 };
 /** A leader that dies may not have written what it saw in its last seconds. */
@@ -29,14 +29,14 @@ export class IncidentKeeper {
   /** Why the record cannot be read or written. */
   storeError: string | undefined;
   readonly #observer = new Observer();
-  readonly #looking: Deadline;
+  readonly #observing: Deadline;
   readonly #syncing: Deadline;
   readonly #listeners: (() => void)[] = [];
   #shown = emptyRecord;
   #revision = 0;
-  #lookedAt: WallMs = 0;
+  #observedAt: WallMs = 0;
   /** This is set while at least half of the speakers are unreachable, and says whether the API server has answered since. */
-  #doubt: { isAnswered: boolean } | undefined;
+  #isolationCheck: { isAnswered: boolean } | undefined;
   #written: { record: IncidentRecord; text?: string } = { record: emptyRecord };
   #sync: Promise<void> = Promise.resolve();
   #syncFrom: SteadyMs = -Infinity;
@@ -50,7 +50,7 @@ export class IncidentKeeper {
   ) {
     const { loop, clock, signal, spawn } = context;
     if (earlier !== emptyRecord) this.#observer.learn(earlier, clock.now());
-    this.#looking = new Deadline(clock, signal, () => this.#look());
+    this.#observing = new Deadline(clock, signal, () => this.#observe());
     this.#syncing = new Deadline(clock, signal, () => spawn(this.#synchronise()));
     loop.subscribe((changes) => this.#changed(changes), signal);
     leadership.onChange(() => this.#syncSoon());
@@ -63,14 +63,14 @@ export class IncidentKeeper {
 
   /** The record as of the last complete observation, with every ongoing span ended there. */
   closedRecord(): IncidentRecord {
-    return endedAt(this.record, this.#lookedAt);
+    return endedAt(this.record, this.#observedAt);
   }
 
   /** This is false while the controller may be isolated, or does not poll the speakers. */
   get seesCluster(): boolean {
     if (hasStoppedPolling(this.context.loop.state)) return false;
-    const sight = sightOf(this.context.loop.state);
-    return sight === "clear" || (sight === "doubtful" && this.#doubt?.isAnswered === true);
+    const visibility = sightOf(this.context.loop.state);
+    return visibility === "clear" || (visibility === "doubtful" && this.#isolationCheck?.isAnswered === true);
   }
 
   onChange(listener: () => void): void {
@@ -85,31 +85,31 @@ export class IncidentKeeper {
 
   #changed({ event }: StateChanges): void {
     const { revision } = this.context.loop.state.ownServices;
-    if (!("service" in event) || revision !== this.#revision) this.#looking.within(lookGapMs);
+    if (!("service" in event) || revision !== this.#revision) this.#observing.within(observeGapMs);
     this.#revision = revision;
   }
 
-  #look(): void {
+  #observe(): void {
     const { loop, clock } = this.context;
     const observer = this.#observer;
     const now = Math.round(clock.now());
-    if (sightOf(loop.state) !== "doubtful") this.#doubt = undefined;
-    const isNewDoubt = !this.#doubt && sightOf(loop.state) === "doubtful";
-    if (isNewDoubt) this.context.spawn(this.#askApiServer());
+    if (sightOf(loop.state) !== "doubtful") this.#isolationCheck = undefined;
+    const isNewCheck = !this.#isolationCheck && sightOf(loop.state) === "doubtful";
+    if (isNewCheck) this.context.spawn(this.#askApiServer());
     else if (!this.seesCluster) observer.loseSight(now);
     else observer.observe(loop.state, now);
-    this.#lookedAt = now;
-    this.#looking.within(isNewDoubt || observer.isWaiting ? lookGapMs : lookEveryMs);
+    this.#observedAt = now;
+    this.#observing.within(isNewCheck || observer.isWaiting ? observeGapMs : lookEveryMs);
     this.#publish();
   }
 
   async #askApiServer(): Promise<void> {
     const { client, namespace } = this.context;
-    const doubt = { isAnswered: false };
-    this.#doubt = doubt;
-    doubt.isAnswered = await readStored(client, namespace).then(() => true, isRefusal);
+    const check = { isAnswered: false };
+    this.#isolationCheck = check;
+    check.isAnswered = await readStored(client, namespace).then(() => true, isRefusal);
     this.context.clock.after(lookEveryMs, () => {
-      if (!doubt.isAnswered && this.#doubt === doubt) this.#doubt = undefined;
+      if (!check.isAnswered && this.#isolationCheck === check) this.#isolationCheck = undefined;
     });
   }
 

@@ -4,7 +4,7 @@ import { backoffMs, hasCode, isOlderVersion, resources, sleep, type VersionedSer
 import type { Context } from "../context.ts";
 import { writersMax } from "./status_writer.ts";
 
-const lookAgainMs = 20;
+const checkAgainMs = 20;
 
 /**
  * Fences off a former leader that did not release its Lease. It annotates every Service that waits for an address. That changes
@@ -20,27 +20,27 @@ export async function fence(context: Context, loadBalancerClass: string, term: s
   /**
    * The resourceVersion of each Service after it was annotated. Removing the annotation creates a newer one, which works as well.
    */
-  const marked = new Map<string, string>();
+  const annotated = new Map<string, string>();
   const isDone = (key: string) => {
     const view = services.get(key);
     if (view === undefined || !isWaiting(view, loadBalancerClass)) return true;
-    const version = marked.get(key);
+    const version = annotated.get(key);
     return version !== undefined && !isOlderVersion(view.resourceVersion, version);
   };
   const queue = [...keys];
-  const mark = async () => {
+  const annotate = async () => {
     for (let key = queue.shift(); key !== undefined; key = queue.shift()) {
-      const version = await markOne(context, key, term, isDone);
-      if (version !== undefined) marked.set(key, version);
+      const version = await annotateOne(context, key, term, isDone);
+      if (version !== undefined) annotated.set(key, version);
     }
   };
-  await Promise.all(Array.from({ length: writersMax }, mark));
-  while (!signal.aborted && !keys.every(isDone)) await sleep(clock, lookAgainMs, signal);
+  await Promise.all(Array.from({ length: writersMax }, annotate));
+  while (!signal.aborted && !keys.every(isDone)) await sleep(clock, checkAgainMs, signal);
   log.info("the former leader's last writes can no longer take effect", { waiting: keys.length });
 }
 
 /** Returns the resourceVersion after the annotation, or undefined if the Service no longer needs one. */
-async function markOne(
+async function annotateOne(
   { client, caches: { services }, log, clock, signal }: Context,
   key: string,
   term: string,
@@ -59,7 +59,7 @@ async function markOne(
       const isConflict = hasCode(error, 409);
       if (!isConflict) log.warn("cannot mark a Service that waits", { service: key, error: String(error) });
       // After a conflict, the retry waits until the watch shows the other change.
-      const pauseMs = isConflict ? lookAgainMs : backoffMs(++failures, clock.random());
+      const pauseMs = isConflict ? checkAgainMs : backoffMs(++failures, clock.random());
       await sleep(clock, pauseMs, signal);
     }
   }

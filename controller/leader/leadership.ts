@@ -36,7 +36,7 @@ interface Options {
 
 export const leaseName = "metallb-controller";
 /** Startup waits at most this long for the Lease, because the API server may be unreachable. */
-const firstWordMs = 1_000;
+const startWaitMs = 1_000;
 /** A shutdown waits this long for writes that are under way, within the Pod's termination grace period. */
 const drainMs = 1_000;
 /** The time limit of a write if no other replica can take over. */
@@ -118,7 +118,7 @@ export class Leadership {
     if (!this.#elector) return this.#changed();
     this.#elector.start();
     const enough = new AbortController();
-    await Promise.race([this.#elector.settled, sleep(this.context.clock, firstWordMs, enough.signal)]);
+    await Promise.race([this.#elector.settled, sleep(this.context.clock, startWaitMs, enough.signal)]);
     enough.abort();
   }
 

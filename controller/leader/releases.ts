@@ -5,7 +5,7 @@ import type { VersionedService } from "#k8s/mod.ts";
 import type { ServiceSources } from "./status_writer.ts";
 
 /** A Service whose status has an address, or may get it by a write that is based on `resourceVersion`. */
-interface Claim {
+interface Holder {
   readonly service: string;
   readonly resourceVersion: string;
   readonly untilMs: SteadyMs;
@@ -22,7 +22,7 @@ const sweepEvery = 256;
  */
 export class Releases {
   /** The Services that have, or may still get, each address in their status. */
-  readonly #claims = new Map<AddressText, Claim[]>();
+  readonly #holders = new Map<AddressText, Holder[]>();
   #sweepAtMs: SteadyMs = 0;
   #sweepAtSize = sweepEvery;
 
@@ -34,41 +34,42 @@ export class Releases {
     const { services, clock } = this.context;
     const now = clock.steady();
     const { resourceVersion = "" } = services.get(service) ?? {};
-    const claim = { service, resourceVersion, untilMs: now + unconfirmedMaxMs };
+    const holder = { service, resourceVersion, untilMs: now + unconfirmedMaxMs };
     for (const address of addresses) {
-      const others = this.#claims.get(address)?.filter((each) => each.service !== service) ?? [];
-      this.#claims.set(address, [...others, claim]);
+      const others = this.#holders.get(address)?.filter((each) => each.service !== service) ?? [];
+      this.#holders.set(address, [...others, holder]);
     }
-    if (now >= this.#sweepAtMs || this.#claims.size >= this.#sweepAtSize) this.#sweep(now);
+    if (now >= this.#sweepAtMs || this.#holders.size >= this.#sweepAtSize) this.#sweep(now);
   }
 
   /** Whether another Service has to release an address before this one can get it. */
   mustWait({ addresses }: Decision, { ingress }: VersionedService): boolean {
     return addresses.some(
       (address) =>
-        !ingress.includes(address) && this.#claims.get(address)?.some((claim) => this.#isDue(address, claim)),
+        !ingress.includes(address) &&
+        this.#holders.get(address)?.some((holder) => this.#isDue(address, holder)),
     );
   }
 
-  #isDue(address: AddressText, claim: Claim): boolean {
+  #isDue(address: AddressText, holder: Holder): boolean {
     const { services, book } = this.context;
-    const [seen, decided] = [services.get(claim.service), book.decision(claim.service)];
+    const [seen, decided] = [services.get(holder.service), book.decision(holder.service)];
     if (!seen || !decided || decided.addresses.includes(address)) return false;
-    return seen.ingress.includes(address) ? decided.needsWrite : this.#isUnconfirmed(claim);
+    return seen.ingress.includes(address) ? decided.needsWrite : this.#isUnconfirmed(holder);
   }
 
-  #isUnconfirmed({ service, resourceVersion, untilMs }: Claim): boolean {
+  #isUnconfirmed({ service, resourceVersion, untilMs }: Holder): boolean {
     const { services, clock } = this.context;
     return services.get(service)?.resourceVersion === resourceVersion && clock.steady() < untilMs;
   }
 
   #sweep(now: SteadyMs): void {
     this.#sweepAtMs = now + unconfirmedMaxMs;
-    for (const [address, claims] of this.#claims) {
-      const kept = claims.filter((claim) => this.#isUnconfirmed(claim) || this.#isDue(address, claim));
-      if (kept.length > 0) this.#claims.set(address, kept);
-      else this.#claims.delete(address);
+    for (const [address, holders] of this.#holders) {
+      const kept = holders.filter((holder) => this.#isUnconfirmed(holder) || this.#isDue(address, holder));
+      if (kept.length > 0) this.#holders.set(address, kept);
+      else this.#holders.delete(address);
     }
-    this.#sweepAtSize = 2 * this.#claims.size + sweepEvery;
+    this.#sweepAtSize = 2 * this.#holders.size + sweepEvery;
   }
 }

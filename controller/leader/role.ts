@@ -45,8 +45,8 @@ export class LeaderRole {
     const { options, features, caches, loop, log, clock } = context;
     if (signal.aborted) return;
     await Promise.race([fresh(caches, since), aborted(signal)]);
-    const mark = options.isWebhookOnly || signal.aborted ? undefined : leadership.fence;
-    if (mark !== undefined) await fence(context, options.loadBalancerClass, mark);
+    const fenceTerm = options.isWebhookOnly || signal.aborted ? undefined : leadership.fence;
+    if (fenceTerm !== undefined) await fence(context, options.loadBalancerClass, fenceTerm);
     if (signal.aborted) return;
     this.#standby.abort();
     const writer = statusWriterOf(context);

@@ -93,11 +93,11 @@ export class AuthorityInjection {
       const run = this.#updaterOf(target, informer);
       this.#runs.push(run);
       this.#informers.push(informer);
-      const look = (object: Trusting) => {
+      const onChange = (object: Trusting) => {
         if (isWriter()) run();
         else if (this.#caBundle !== undefined && this.#wrong(object).length > 0) outdated();
       };
-      informer.subscribe({ changed: look, removed: () => {} });
+      informer.subscribe({ changed: onChange, removed: () => {} });
     }
   }
 

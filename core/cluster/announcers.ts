@@ -27,9 +27,9 @@ export class AnnouncerIndex {
     const { addresses, services } = rows.set(state);
     this.#reports.put(node, state);
     if (!state) this.#nodes.delete(node);
-    list(this.#layer2, addresses, node, rows.layer2);
-    list(this.#missing, services, node, rows.missing);
-    list(this.#routed, services, node, rows.routed);
+    updateNodeLists(this.#layer2, addresses, node, rows.layer2);
+    updateNodeLists(this.#missing, services, node, rows.missing);
+    updateNodeLists(this.#routed, services, node, rows.routed);
     if (before?.conflicts?.length || state?.conflicts?.length) this.#indexConflicts(addresses);
     if (addresses.size + services.size > 0 || before?.routes !== state?.routes) this.#index.changed();
     return { addresses, services };
@@ -139,7 +139,7 @@ function isSameConflicts(a: readonly AddressConflict[], b: readonly AddressConfl
 }
 
 /** Adds the node to the sorted list of each key that `reported` has, and removes it from the others. */
-function list(
+function updateNodeLists(
   lists: Map<string, readonly string[]>,
   keys: Iterable<string>,
   node: string,

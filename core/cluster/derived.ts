@@ -62,9 +62,9 @@ export function computedFor<Argument, Value>(
   return (state, argument) => {
     const values = valuesOf(state);
     if (values.size > argumentsMax) values.clear();
-    return values.getOrInsertComputed(keyOf(state, argument), () => computed(() => compute(state, argument)))(
-      state,
-    );
+    const define = (): OfState<Value> => computed(() => compute(state, argument));
+    const cached = values.getOrInsertComputed(keyOf(state, argument), define);
+    return cached(state);
   };
 }
 

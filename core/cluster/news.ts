@@ -31,12 +31,12 @@ const steadyParts: {
 
 /** The report without its per-address lists, which are compared row by row, and without the fields that change all the time. */
 export function newsIn(report: Partial<SpeakerState>): object {
-  const news: Record<string, unknown> = {};
+  const fields: Record<string, unknown> = {};
   for (const name of Object.keys(report) as (keyof SpeakerState)[]) {
     const value = ignored.has(name) ? undefined : report[name];
-    if (value !== undefined) news[name] = steadyParts[name]?.(value as never) ?? value;
+    if (value !== undefined) fields[name] = steadyParts[name]?.(value as never) ?? value;
   }
-  return news;
+  return fields;
 }
 
 /** A result of the delivery check without its time and without `isResolved`, whose changes do not matter. */

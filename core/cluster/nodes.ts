@@ -20,11 +20,11 @@ export function nodeFacts(
   speakerOf: (node: string) => Pick<NodeFacts, "hasSpeaker" | "facts">,
 ): NodeFacts[] {
   const all = Array.from(views, (node) => ({ node, ...speakerOf(node.name) }));
-  const living = all.filter(({ hasSpeaker }) => hasSpeaker);
+  const live = all.filter(({ hasSpeaker }) => hasSpeaker);
   // Nobody has asked for the move that a cordon causes, so it must break no connection. All speakers must also elect the same
   // node.
   const isCordonDrain =
-    living.every(({ facts }) => facts?.drainsOnCordon) && living.some(({ facts }) => facts?.keepsConnections);
+    live.every(({ facts }) => facts?.drainsOnCordon) && live.some(({ facts }) => facts?.keepsConnections);
   const nodes = all.map(({ node, ...speaker }): NodeFacts => {
     const { name, labels, networkUnavailable, isShuttingDown, internalIPs: addresses } = node;
     return {
@@ -48,13 +48,13 @@ export function isDeliveryKnown(nodes: readonly NodeFacts[]): boolean {
 }
 
 function withDelivery(nodes: readonly NodeFacts[]): NodeFacts[] {
-  const living = nodes.filter(({ hasSpeaker }) => hasSpeaker);
+  const live = nodes.filter(({ hasSpeaker }) => hasSpeaker);
   // Two speakers may stand in for one node if the withdrawal of a request was lost. Every process must pick the same one.
-  const standing = living
+  const standingIn = live
     .filter(({ facts }) => facts?.standsInFor)
     .sort((a, b) => (a.name < b.name ? 1 : -1));
-  const standIns = new Map(standing.map(({ name, facts }) => [facts?.standsInFor, name]));
-  const areAddressesKnown = living.every(({ facts }) => facts?.failingAddresses);
+  const standIns = new Map(standingIn.map(({ name, facts }) => [facts?.standsInFor, name]));
+  const areAddressesKnown = live.every(({ facts }) => facts?.failingAddresses);
   return nodes.map((node) => {
     const { name, hasSpeaker, facts } = node;
     const standIn = hasSpeaker ? undefined : standIns.get(name);

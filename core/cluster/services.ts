@@ -16,9 +16,9 @@ export function announcedServiceOf(
   pools: readonly Pool[],
 ): AnnouncedService {
   const endpointsSince = view.externalTrafficPolicy === "Local" ? history.of(service) : undefined;
-  const callsOut =
+  const usesEgress =
     asksForEgress(view) && pools.some(({ name, policy }) => name === pool && policy?.egressSlices);
-  const callers = callsOut ? [...new Set(endpoints.flatMap(({ nodeName }) => nodeName ?? []))] : undefined;
+  const callers = usesEgress ? [...new Set(endpoints.flatMap(({ nodeName }) => nodeName ?? []))] : undefined;
   return {
     view,
     pool,

@@ -36,13 +36,13 @@ import type { SpeakerFacts } from "./types.ts";
 const version = 1;
 const flag = { isTruncated: 1, isAnswering: 2, standsInFor: 64, failingAddresses: 128 } as const;
 /** The bits of the fields that are either true or absent, in each of the three bytes of flags. */
-const marks = [
+const firstFlagBits = [
   ["ranksReadiness", 4],
   ["knowsDelivery", 8],
   ["failsCheck", 16],
   ["isRouting", 32],
 ] as const;
-const lastMarks = [
+const lastFlagBits = [
   ["hasNetAdmin", 1],
   ["passesOn", 2],
   ["knowsEgress", 4],
@@ -52,7 +52,7 @@ const lastMarks = [
   ["drainsOnCordon", 64],
   ["alignsDelays", 128],
 ] as const;
-const stoppedMarks = [
+const stoppedFlagBits = [
   ["isCheckStopped", 1],
   ["areStandInsStopped", 2],
 ] as const;
@@ -74,15 +74,18 @@ export type SpeakerFactsFault = "version" | "too-long" | "short" | "name" | "pre
  * tenants can cause them.
  */
 export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
-  const absent = new TextEncoder().encode(facts.standsInFor);
-  const lastFlags = bitsOf(lastMarks, facts);
-  const stoppedFlags = bitsOf(stoppedMarks, facts);
+  const standsInForBytes = new TextEncoder().encode(facts.standsInFor);
+  const lastFlags = bitsOf(lastFlagBits, facts);
+  const stoppedFlags = bitsOf(stoppedFlagBits, facts);
   const hasLastFlags = lastFlags + stoppedFlags > 0;
   // Each byte of flags has two counts before it.
   const stoppedBytes = stoppedFlags > 0 ? 3 : 0;
   const lastBytes = (hasLastFlags ? 3 : 0) + stoppedBytes;
   const interfaces = new Writer(
-    speakerFactsBytesMax - headBytes - lastBytes - (absent.length > 0 ? absent.length + 2 : 0),
+    speakerFactsBytesMax -
+      headBytes -
+      lastBytes -
+      (standsInForBytes.length > 0 ? standsInForBytes.length + 2 : 0),
   );
   const listed: number[] = [];
   let { isTruncated } = facts;
@@ -113,8 +116,8 @@ export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
   const writer = new Writer(speakerFactsBytesMax)
     .u8(version)
     .u8(
-      bitsOf(marks, facts) |
-        (absent.length > 0 ? flag.standsInFor : 0) |
+      bitsOf(firstFlagBits, facts) |
+        (standsInForBytes.length > 0 ? flag.standsInFor : 0) |
         (facts.failingAddresses ? flag.failingAddresses : 0) |
         (isTruncated ? flag.isTruncated : 0) |
         (facts.isAnswering ? flag.isAnswering : 0),
@@ -124,10 +127,10 @@ export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
     .u8(listed.length)
     .bytes(interfaces.finish());
   const failing = facts.failingAddresses ?? [];
-  const hasMore = macs.length + absent.length + failing.length > 0 || hasLastFlags;
+  const hasMore = macs.length + standsInForBytes.length + failing.length > 0 || hasLastFlags;
   if (hasMore && writer.free > 0) writer.u8(macs.length);
   for (const mac of macs) writer.bytes(macToBytes(mac));
-  if (absent.length > 0) writer.u8(absent.length).bytes(absent);
+  if (standsInForBytes.length > 0) writer.u8(standsInForBytes.length).bytes(standsInForBytes);
   const stopped = stoppedFlags > 0 ? [stoppedFlags] : [];
   const room = writer.free - stopped.length;
   const hasPaths = stoppedFlags > 0 || (lastFlags > 0 && facts.linkAddresses && room >= 4);
@@ -152,13 +155,13 @@ function prefixList(texts: readonly string[], room: number): number[] {
   return bytes;
 }
 
-type Marks = readonly (readonly [keyof SpeakerFacts, number])[];
+type FlagBits = readonly (readonly [keyof SpeakerFacts, number])[];
 
-function bitsOf(all: Marks, facts: SpeakerFacts): number {
+function bitsOf(all: FlagBits, facts: SpeakerFacts): number {
   return all.reduce((bits, [name, bit]) => bits | (facts[name] ? bit : 0), 0);
 }
 
-function marksIn(all: Marks, bits: number): Partial<SpeakerFacts> {
+function flagsIn(all: FlagBits, bits: number): Partial<SpeakerFacts> {
   return Object.fromEntries(all.filter(([, bit]) => bits & bit).map(([name]) => [name, true]));
 }
 
@@ -200,7 +203,7 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
   const [links, blocked] = [readPrefixes(reader), readPrefixes(reader)];
   if (!failing || !links || !blocked) return "prefix";
   const stoppedFlags = reader.remaining > 0 ? reader.u8() : 0;
-  const last = marksIn(lastMarks, lastFlags);
+  const last = flagsIn(lastFlagBits, lastFlags);
   // A speaker without NET_ADMIN sends empty lists only to reach the byte after them.
   const hasPaths = hasLists && (stoppedFlags === 0 || last.hasNetAdmin);
   const addressOf = ({ address }: Prefix): string => formatAddress(address);
@@ -210,9 +213,9 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
     stableSince,
     flaps,
     isAnswering: (flags & flag.isAnswering) !== 0,
-    ...marksIn(marks, flags),
+    ...flagsIn(firstFlagBits, flags),
     ...last,
-    ...marksIn(stoppedMarks, stoppedFlags),
+    ...flagsIn(stoppedFlagBits, stoppedFlags),
     ...(hasPaths && { linkAddresses: links.map(addressOf) }),
     ...(blocked.length > 0 && { blockedPaths: blocked.map(formatPrefix) }),
     ...(standsInFor !== undefined && { standsInFor }),

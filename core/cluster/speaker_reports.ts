@@ -56,7 +56,9 @@ export class SpeakerReports {
   #traffic = new TrafficHistory();
   /** A derived value that reads through this index is recomputed after every report, even if only counters have changed. */
   readonly measured = new Index();
-  readonly #speakers = new Table<ReportingSpeaker>((a, b) => isEqual(newsOf(a), newsOf(b)));
+  readonly #speakers = new Table<ReportingSpeaker>((a, b) =>
+    isEqual(significantFieldsOf(a), significantFieldsOf(b)),
+  );
   readonly #deletedAt = new Cell<WallMs>(-Infinity);
 
   get moves(): MoveHistory {
@@ -108,7 +110,7 @@ export class SpeakerReports {
   }
 }
 
-function newsOf(speaker: ReportingSpeaker): object {
+function significantFieldsOf(speaker: ReportingSpeaker): object {
   return { ...speaker, lastSeen: undefined, state: speaker.state && newsIn(speaker.state) };
 }
 

@@ -21,7 +21,6 @@ import {
 import type { Reason } from "#core/reason/mod.ts";
 import { Cell, Index, Table } from "#core/table/mod.ts";
 import type { Moment, SteadyMs, WallMs } from "#core/time/mod.ts";
-import { activeNodes } from "./quorum.ts";
 import type { ValidatedConfiguration } from "./configuration.ts";
 import { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 import type { ApiStatus, ClusterEvent, LatestEvent, StateChanges } from "./events.ts";
@@ -30,6 +29,7 @@ import { Moments } from "./moments.ts";
 import { judgeNodes, type NodeVerdict } from "./node_verdicts.ts";
 import type { OwnPod } from "./own_pods.ts";
 import { nextStart, startMaxMs } from "./phases.ts";
+import { activeNodes } from "./quorum.ts";
 import { dnsServices, servingNodes } from "./services.ts";
 import type { Instant } from "./shapes/mod.ts";
 import { allocationStep, ServiceSkips } from "./skipped_services.ts";

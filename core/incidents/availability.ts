@@ -26,7 +26,7 @@ function plannedFor(all: readonly PlannedSpan[], { service, namespaces }: PastQu
 const changesOf = cachedBySelection(({ observed, faults, unknownUntil, planned = [] }, outages, query) => {
   const { service, namespaces, since } = query;
   const { starting = [], paused = [] } = Object.groupBy(plannedFor(planned, query), ({ kind }) => kind);
-  const isMeant = (name: string): boolean =>
+  const isQueried = (name: string): boolean =>
     service === undefined
       ? (namespaces?.includes(name) ?? !name.includes("/"))
       : name === service || name === namespaceOf(service);
@@ -37,7 +37,7 @@ const changesOf = cachedBySelection(({ observed, faults, unknownUntil, planned =
     paused,
     unknown: [
       ...faults.filter(isBlinding),
-      ...unknownUntil.filter(([name]) => isMeant(name)).map(([, endedAt]) => ({ startedAt: 0, endedAt })),
+      ...unknownUntil.filter(([name]) => isQueried(name)).map(([, endedAt]) => ({ startedAt: 0, endedAt })),
     ],
     up: observed,
   };

@@ -19,9 +19,9 @@ const unstoredMs = 30_000;
 /** Checks whether a blackout came before one period of observation, which began at `observesFrom`. */
 export class BlackoutWatch {
   #firstStart: WallMs = Infinity;
-  #found: Fault["blackout"];
+  #kind: Fault["blackout"];
 
-  constructor(private readonly seesFrom: WallMs) {}
+  constructor(private readonly observesFrom: WallMs) {}
 
   /**
    * Returns the fault and the outages to add to the record, or undefined if nothing new is known. Call it repeatedly, because the
@@ -32,8 +32,8 @@ export class BlackoutWatch {
     { observed, boots = [] }: IncidentRecord,
     now: WallMs,
   ): Pick<IncidentRecord, "faults" | "outages"> | undefined {
-    const { seesFrom: endedAt } = this;
-    if (now - endedAt > togetherMs || this.#found === "all-off") return undefined;
+    const { observesFrom: endedAt } = this;
+    if (now - endedAt > togetherMs || this.#kind === "all-off") return undefined;
     const reports = state.speakers.announcers.states();
     this.#firstStart = Math.min(this.#firstStart, ...reports.map(({ startedAt }) => startedAt));
     const startedAt = Math.max(...observed.flatMap((span) => (span.startedAt < endedAt ? span.endedAt : [])));
@@ -50,8 +50,8 @@ export class BlackoutWatch {
     );
     const haveBooted = nodes.every((node) => (byNode.get(node)?.[1]?.seenAt ?? 0) >= endedAt);
     const isPowerCut = haveBooted && endedAt - this.#firstStart < togetherMs;
-    if (!isPowerCut && (this.#found || this.#firstStart - startedAt < updateMs)) return undefined;
-    this.#found = isPowerCut ? "all-off" : "all-speakers";
+    if (!isPowerCut && (this.#kind || this.#firstStart - startedAt < updateMs)) return undefined;
+    this.#kind = isPowerCut ? "all-off" : "all-speakers";
     const times = {
       startedAt,
       startWithinMs: unstoredMs,
@@ -59,7 +59,7 @@ export class BlackoutWatch {
       endWithinMs: Math.round(Math.abs(endedAt - this.#firstStart)),
     };
     return {
-      faults: [{ kind: "split", blackout: this.#found, nodes, startedAt, endedAt }],
+      faults: [{ kind: "split", blackout: this.#kind, nodes, startedAt, endedAt }],
       outages: (isPowerCut ? [...serviceVerdicts(state)] : []).flatMap(([service, { health, phase }]) =>
         health && !phase && (state.book.view(service)?.creationTimestampMs ?? 0) < startedAt
           ? { service, ...times, isOpen: health === "down" || undefined, code: "all-off", about: "Cluster/" }

@@ -37,7 +37,7 @@ const aftermathMs = 15_000;
 /** Outages with the same cause are one incident until there is a pause of this length. */
 const flappingMs = 300_000;
 /** If more Services than this get the same problem, each within the gap of the one before, they have a common cause. */
-const common = { servicesAbove: 5, gapMs: 30_000 };
+const waveRule = { servicesAbove: 5, gapMs: 30_000 };
 
 /**
  * Wraps a function of the outages that a query selects. Its result is cached for each record and set of namespaces. A query for a
@@ -155,10 +155,10 @@ function byCause(outages: readonly Outage[]): Outage[][] {
   const waves = chainsBy(
     starts,
     ({ outage }) => `${outage.code} ${outage.why?.code}`,
-    () => common.gapMs,
+    () => waveRule.gapMs,
   )
     .map((wave) => wave.map(({ outage }) => outage))
-    .filter((wave) => new Set(wave.map(({ service }) => service)).size > common.servicesAbove);
+    .filter((wave) => new Set(wave.map(({ service }) => service)).size > waveRule.servicesAbove);
   const rest = [...new Set(outages).difference(new Set(waves.flat()))];
   return [
     ...waves,
@@ -181,6 +181,8 @@ function incidentOf(
   const startedAt = Math.min(...all.slice(0, drain ? 2 : 1).map((each) => each.startedAt));
   const { endedAt, isOpen } = lastOf(all);
   const name = fault ? nodeOf(fault) || "network" : (drain?.name ?? outages[0]?.service.replace("/", "."));
+  const isObserved = (each: Fault): boolean =>
+    !isBlinding(each) && observed.some((span) => covers(span, startedAt) && covers(span, each.endedAt));
   return {
     id: `${Math.floor(startedAt / 1_000)}-${name}`,
     ...shown({ startedAt, endedAt, isOpen }),
@@ -195,12 +197,7 @@ function incidentOf(
       }),
     drainedNode: drain?.name,
     isMaintenance: (drain && outages.length === 0 && !fault?.movedMs) || undefined,
-    isUnobserved:
-      (fault &&
-        fault.blackout !== "all-off" &&
-        (isBlinding(fault) ||
-          !observed.some((span) => covers(span, startedAt) && covers(span, fault.endedAt)))) ||
-      undefined,
+    isUnobserved: (fault && fault.blackout !== "all-off" && !isObserved(fault)) || undefined,
     outages: outages.map(({ about: _, causes: __, node: ___, ...outage }) => shown(outage)),
   };
 }

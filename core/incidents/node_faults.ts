@@ -21,15 +21,15 @@ const spreadMs = 1_000;
 const lateReportMs = 30_000;
 
 /** The speaker on `reporter` could not reach the speaker on `node` during this span. */
-interface Claim extends Pick<Absence, "node" | "isNodeDead">, Span {
-  readonly witness: string;
+interface FailureReport extends Pick<Absence, "node" | "isNodeDead">, Span {
+  readonly reporter: string;
 }
 
 /** The overlapping failure reports about one node. */
-interface Episode extends Span {
+interface SuspectedFault extends Span {
   readonly node: string;
-  readonly claims: Chain<Claim>;
-  readonly accusers: readonly string[];
+  readonly failureReports: Chain<FailureReport>;
+  readonly reporters: readonly string[];
 }
 
 export interface NodeFaults {
@@ -50,43 +50,43 @@ export function nodeFaults(
   const settled = known.filter(({ kind, endedAt, isOpen }) =>
     kind === "split" ? now - endedAt > lateReportMs && !isOpen : kind !== "not-delivering",
   );
-  const claims = reports.flatMap(({ node: witness, absences = [] }) => {
-    const own = settled.filter(({ nodes }) => nodes.includes(witness));
+  const failureReports = reports.flatMap(({ node: reporter, absences = [] }) => {
+    const own = settled.filter(({ nodes }) => nodes.includes(reporter));
     return absences
-      .map((absence): Claim => ({ ...absence, endedAt: absence.endedAt ?? Infinity, witness }))
+      .map((absence): FailureReport => ({ ...absence, endedAt: absence.endedAt ?? Infinity, reporter }))
       .filter(
         ({ startedAt, endedAt }) =>
-          now - endedAt < limits.ageMs / 2 && !own.some((fault) => began(fault, startedAt)),
+          now - endedAt < limits.ageMs / 2 && !own.some((fault) => beganWithin(fault, startedAt)),
       );
   });
-  const episodes = chainsBy(claims, ({ node }) => node).map(
-    (chain): Episode => ({
+  const suspected = chainsBy(failureReports, ({ node }) => node).map(
+    (chain): SuspectedFault => ({
       ...spanOf(chain),
       node: chain[0].node,
-      claims: chain,
-      accusers: [...new Set(chain.map(({ witness }) => witness))],
+      failureReports: chain,
+      reporters: [...new Set(chain.map(({ reporter }) => reporter))],
     }),
   );
-  const byNode = Map.groupBy(episodes, ({ node }) => node);
+  const byNode = Map.groupBy(suspected, ({ node }) => node);
   // Finds the opposite suspicion: the one about the reporting node, at the same time.
-  const against = (claim: Claim): Episode | undefined => {
-    const isMutual = ({ witness, startedAt }: Claim): boolean =>
-      witness === claim.node && began(claim, startedAt);
+  const oppositeOf = (failureReport: FailureReport): SuspectedFault | undefined => {
+    const isMutual = ({ reporter, startedAt }: FailureReport): boolean =>
+      reporter === failureReport.node && beganWithin(failureReport, startedAt);
     return byNode
-      .get(claim.witness)
-      ?.find((each) => began(each, claim.startedAt) || each.claims.some(isMutual));
+      .get(failureReport.reporter)
+      ?.find((each) => beganWithin(each, failureReport.startedAt) || each.failureReports.some(isMutual));
   };
-  const convicted = new Set<Episode | undefined>(
-    episodes.filter((episode) => {
-      const { node, claims, accusers, startedAt, endedAt } = episode;
-      const reportersOf = (witness: string): readonly string[] => {
-        const claim = claims.find((each) => each.witness === witness) ?? {
+  const confirmed = new Set<SuspectedFault | undefined>(
+    suspected.filter((suspicion) => {
+      const { node, failureReports, reporters, startedAt, endedAt } = suspicion;
+      const reportersOf = (reporter: string): readonly string[] => {
+        const failureReport = failureReports.find((each) => each.reporter === reporter) ?? {
           node,
-          witness,
+          reporter,
           startedAt,
           endedAt,
         };
-        return witness === node ? accusers : (against(claim)?.accusers ?? []);
+        return reporter === node ? reporters : (oppositeOf(failureReport)?.reporters ?? []);
       };
       const observers = reports.flatMap((each) =>
         each.absences && each.startedAt < endedAt ? each.node : [],
@@ -95,55 +95,58 @@ export function nodeFaults(
     }),
   );
   // A bystander is a speaker that neither reported a node nor was reported, so it still reached both sides of a split.
-  const hasBystander = ({ startedAt }: Episode): boolean => {
-    const during = episodes.filter((each) => covers(each, startedAt, reportedMs));
+  const hasBystander = ({ startedAt }: SuspectedFault): boolean => {
+    const during = suspected.filter((each) => covers(each, startedAt, reportedMs));
     // Every speaker reports a node that had failed before, which does not involve the speaker in this fault.
-    const isEarlier = (each: Episode): boolean =>
-      convicted.has(each) && each.startedAt < startedAt - reportedMs;
+    const isEarlier = (each: SuspectedFault): boolean =>
+      confirmed.has(each) && each.startedAt < startedAt - reportedMs;
     const involved = new Set(
-      during.flatMap((each) => (isEarlier(each) ? each.node : [each.node, ...each.accusers])),
+      during.flatMap((each) => (isEarlier(each) ? each.node : [each.node, ...each.reporters])),
     );
     return reports.some((each) => each.absences && each.startedAt < startedAt && !involved.has(each.node));
   };
   const found: NodeFaults = { faults: [], silences: [] };
-  for (const episode of episodes.filter(({ startedAt }) => now - startedAt >= reportedMs)) {
-    const { node, startedAt, endedAt } = episode;
-    if (convicted.has(episode)) {
-      found.faults.push(faultOf(episode, reports));
-      const silent = chainsBy(
-        episode.claims.filter(({ isNodeDead }) => isNodeDead),
+  for (const suspicion of suspected.filter(({ startedAt }) => now - startedAt >= reportedMs)) {
+    const { node, startedAt, endedAt } = suspicion;
+    if (confirmed.has(suspicion)) {
+      found.faults.push(faultOf(suspicion, reports));
+      const unreachable = chainsBy(
+        suspicion.failureReports.filter(({ isNodeDead }) => isNodeDead),
         () => node,
       );
-      found.silences.push(...silent.map((chain) => ({ ...spanOf(chain), node })));
+      found.silences.push(...unreachable.map((chain) => ({ ...spanOf(chain), node })));
     } else if (
-      episode.claims.some(against) &&
-      !episode.claims.every((claim) => convicted.has(against(claim)))
+      suspicion.failureReports.some(oppositeOf) &&
+      !suspicion.failureReports.every((failureReport) => confirmed.has(oppositeOf(failureReport)))
     )
       found.faults.push({
         kind: "split",
         nodes: [node],
         startedAt,
         endedAt,
-        isPartial: hasBystander(episode) || undefined,
+        isPartial: hasBystander(suspicion) || undefined,
       });
   }
   return found;
 }
 
-function began(fault: Span, claimedAt: WallMs): boolean {
-  return covers(fault, claimedAt, spreadMs);
+function beganWithin(fault: Span, reportedAt: WallMs): boolean {
+  return covers(fault, reportedAt, spreadMs);
 }
 
 /**
  * The stored kinds are "cut-off" (the node kept running, but was isolated), "silent" (the node answered nothing) and "speaker"
  * (only its speaker was gone).
  */
-function faultOf({ node, claims, startedAt, endedAt }: Episode, reports: readonly SpeakerState[]): Fault {
+function faultOf(
+  { node, failureReports, startedAt, endedAt }: SuspectedFault,
+  reports: readonly SpeakerState[],
+): Fault {
   const own = endedAt < Infinity ? reports.find((report) => report.node === node) : undefined;
   const isSameRun = own !== undefined && own.startedAt < startedAt;
   const hasLostOthers =
-    isSameRun && own.absences?.some((each) => began({ startedAt, endedAt }, each.startedAt));
-  const isDead = claims.some(({ isNodeDead }) => isNodeDead);
+    isSameRun && own.absences?.some((each) => beganWithin({ startedAt, endedAt }, each.startedAt));
+  const isDead = failureReports.some(({ isNodeDead }) => isNodeDead);
   const kind = isSameRun && (isDead || hasLostOthers) ? "cut-off" : isDead ? "silent" : "speaker";
   return withMoves({ kind, nodes: [node], startedAt, endedAt }, reports);
 }
@@ -176,6 +179,8 @@ export function wasCutOff(
   return (report?.absences ?? []).some(
     ({ node, startedAt, endedAt = Infinity }) =>
       covers({ startedAt, endedAt }, at, 0, from === report?.node ? reportedMs : 0) &&
-      !faults.some((fault) => fault.kind !== "split" && fault.nodes[0] === node && began(fault, startedAt)),
+      !faults.some(
+        (fault) => fault.kind !== "split" && fault.nodes[0] === node && beganWithin(fault, startedAt),
+      ),
   );
 }

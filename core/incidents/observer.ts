@@ -31,12 +31,12 @@ export const lookEveryMs = 5_000;
 /** A controller needs this long to notice that it is isolated, because its long polls wait for a change. */
 const unnoticedMs = 13_000;
 /** A controller that starts or reconnects hears from every speaker within this time. */
-const sightMs = 5_000;
+const firstReportsMs = 5_000;
 /**
  * The speakers hear a returning node before the controller does. An outage that stays unconfirmed for less than this time
  * therefore leaves no gap in the observed time.
  */
-const guessMs = 2 * sightMs;
+const unconfirmedMaxMs = 2 * firstReportsMs;
 /** A Service must be down for this long to have an outage. The reports of two speakers may briefly disagree, as in a handover. */
 const confirmMs = 3_000;
 /** For this long after a node's fault, endpoints still show which Pods the node had, and the fault can cause a new outage. */
@@ -48,7 +48,7 @@ const heartbeatMs = 1_000;
 const newServiceMs = 60_000;
 
 /** A Service that is down, or loses a share of its requests. */
-interface Suffering {
+interface AffectedService {
   verdict: Harm;
   readonly seenAt: WallMs;
   /** Since when the Service has had another cause than the one that its outage names. */
@@ -67,37 +67,37 @@ export class Observer {
   /** Whether a decision is pending that needs only more time, and no further event. */
   isWaiting = true;
   #past = emptyRecord;
-  #lasting = emptyRecord;
-  readonly #suffering = new Map<string, Suffering>();
-  #ofNodes: NodeFaults = { faults: [], silences: [] };
+  #ongoing = emptyRecord;
+  readonly #affected = new Map<string, AffectedService>();
+  #nodeFaults: NodeFaults = { faults: [], silences: [] };
   /** The harm of each affected Service, as of `#revision` of the Services' verdicts. */
   readonly #harms = new Map<string, Harm>();
   #revision = -1;
   #blackout: BlackoutWatch | undefined;
   #phases = new PlannedSpans();
   #drains = new PlannedSpans();
-  #seesFrom: WallMs = Infinity;
-  #lookedAt: WallMs = Infinity;
-  #guessesFrom: WallMs = Infinity;
+  #observesFrom: WallMs = Infinity;
+  #observedAt: WallMs = Infinity;
+  #unconfirmedSince: WallMs = Infinity;
 
   /** Merges entries into the record, such as those that another controller has stored. */
   learn(record: Partial<IncidentRecord>, now: WallMs): void {
     this.#past = trimmed(merged(this.#past, record), now);
-    this.record = merged(this.#past, this.#lasting);
+    this.record = merged(this.#past, this.#ongoing);
   }
 
   /** Ends the observed time, because this controller may be isolated. What it saw in the seconds before it noticed is discarded. */
   loseSight(now: WallMs): void {
-    const lasting = this.#lasting;
-    this.#seesFrom = Infinity;
+    const lasting = this.#ongoing;
+    this.#observesFrom = Infinity;
     this.isWaiting = true;
     if (lasting === emptyRecord) return;
-    this.#lasting = emptyRecord;
-    this.#suffering.clear();
+    this.#ongoing = emptyRecord;
+    this.#affected.clear();
     this.#phases = new PlannedSpans();
     this.#drains = new PlannedSpans();
     this.#revision = -1;
-    this.#ofNodes = { faults: [], silences: [] };
+    this.#nodeFaults = { faults: [], silences: [] };
     const lostAt = now - unnoticedMs;
     const isEarlier = ({ startedAt }: Span): boolean => startedAt < lostAt;
     const seen = { outages: lasting.outages.filter(isEarlier), faults: lasting.faults.filter(isEarlier) };
@@ -105,13 +105,13 @@ export class Observer {
   }
 
   observe(state: ClusterState, now: WallMs): void {
-    const lookedAt = this.#lookedAt;
-    if (now - lookedAt > 3 * lookEveryMs) this.loseSight(lookedAt);
-    this.#lookedAt = now;
-    if (this.#seesFrom === Infinity) this.#seesFrom = now + sightMs;
-    if (now < this.#seesFrom) return;
-    if (this.#lasting === emptyRecord) {
-      this.#seesFrom = now;
+    const observedAt = this.#observedAt;
+    if (now - observedAt > 3 * lookEveryMs) this.loseSight(observedAt);
+    this.#observedAt = now;
+    if (this.#observesFrom === Infinity) this.#observesFrom = now + firstReportsMs;
+    if (now < this.#observesFrom) return;
+    if (this.#ongoing === emptyRecord) {
+      this.#observesFrom = now;
       this.#blackout = new BlackoutWatch(now);
     }
     const boots = this.#newBoots(state, now);
@@ -119,7 +119,7 @@ export class Observer {
     const blackout = this.#blackout?.look(state, this.record, now);
     if (blackout) this.learn(blackout, now);
     const reports = state.speakers.announcers.states();
-    const before = this.#ofNodes;
+    const before = this.#nodeFaults;
     const { faults, silences } = nodeFaults(reports, this.record.faults, now);
     for (const { node, since = now } of failingNodes(state)) {
       const kind = "not-delivering";
@@ -127,24 +127,24 @@ export class Observer {
         before.faults.find((each) => each.kind === kind && nodeOf(each) === node)?.startedAt ?? since;
       faults.push(withMoves({ kind, nodes: [node], startedAt, endedAt: Infinity }, reports));
     }
-    this.#ofNodes = { faults, silences };
+    this.#nodeFaults = { faults, silences };
     this.#followDrains(state, now);
-    const adopted = this.#followChanges(state, Math.max(lookedAt, this.#seesFrom), now);
+    const adopted = this.#followChanges(state, Math.max(observedAt, this.#observesFrom), now);
     const all = this.#harms;
-    const guesses = new Set([...new Set(all.values())].filter((verdict) => isGuess(state, verdict)));
-    const verdicts = new Map(all.entries().filter(([, verdict]) => !guesses.has(verdict)));
-    this.#guessesFrom = guesses.size > 0 ? Math.min(this.#guessesFrom, now) : Infinity;
-    const isGap = now - this.#guessesFrom >= guessMs;
-    const { observed } = this.#lasting;
+    const unconfirmed = new Set([...new Set(all.values())].filter((verdict) => isGuess(state, verdict)));
+    const verdicts = new Map(all.entries().filter(([, verdict]) => !unconfirmed.has(verdict)));
+    this.#unconfirmedSince = unconfirmed.size > 0 ? Math.min(this.#unconfirmedSince, now) : Infinity;
+    const isGap = now - this.#unconfirmedSince >= unconfirmedMaxMs;
+    const { observed } = this.#ongoing;
     const ended = {
-      observed: isGap ? endedAt(this.#lasting, this.#guessesFrom - unnoticedMs).observed : [],
+      observed: isGap ? endedAt(this.#ongoing, this.#unconfirmedSince - unnoticedMs).observed : [],
       faults: [
         ...newIn(faults, before.faults).filter(({ endedAt }) => endedAt < Infinity),
         ...this.#vanished(now),
       ],
       outages: [
         ...this.#followVerdicts(state, verdicts, now),
-        ...newIn(silences, before.silences).flatMap((silence) => this.#stranded(state, silence, now)),
+        ...newIn(silences, before.silences).flatMap((span) => this.#outagesOfPodsOn(state, span, now)),
       ],
       unknownUntil: adopted,
       planned: [...this.#phases.takeEnded(), ...this.#drains.takeEnded()],
@@ -154,16 +154,16 @@ export class Observer {
       faults: faults
         .filter(({ endedAt }) => endedAt === Infinity)
         .map((fault) => ({ ...fault, isSeen: true })),
-      outages: [...this.#suffering.values()].flatMap(({ outage }) => outage ?? []),
+      outages: [...this.#affected.values()].flatMap(({ outage }) => outage ?? []),
       unknownUntil: [],
       planned: [...this.#phases.lasting(now), ...this.#drains.lasting(now)],
     };
     this.isWaiting =
-      (guesses.size > 0 && !isGap) ||
-      lasting.outages.length < this.#suffering.size ||
+      (unconfirmed.size > 0 && !isGap) ||
+      lasting.outages.length < this.#affected.size ||
       reports.some(({ absences }) => absences?.some(({ startedAt }) => now - startedAt < reportedMs));
-    if (isEqual(lasting, this.#lasting) && Object.values(ended).every(({ length }) => length === 0)) return;
-    this.#lasting = lasting;
+    if (isEqual(lasting, this.#ongoing) && Object.values(ended).every(({ length }) => length === 0)) return;
+    this.#ongoing = lasting;
     this.learn(ended, now);
   }
 
@@ -209,8 +209,10 @@ export class Observer {
    */
   #vanished(now: WallMs): Fault[] {
     const keyOf = (fault: Fault): string => `${nodeOf(fault)} ${fault.startedAt}`;
-    const reported = new Set(this.#ofNodes.faults.filter(({ endedAt }) => endedAt === Infinity).map(keyOf));
-    return this.#lasting.faults
+    const reported = new Set(
+      this.#nodeFaults.faults.filter(({ endedAt }) => endedAt === Infinity).map(keyOf),
+    );
+    return this.#ongoing.faults
       .filter((fault) => !reported.has(keyOf(fault)))
       .map((fault) => ({ ...fault, endedAt: now, isOpen: fault.kind !== "not-delivering" || undefined }));
   }
@@ -218,38 +220,39 @@ export class Observer {
   /** Starts and updates the outages of the affected Services, and returns the outages that have ended. */
   #followVerdicts(state: ClusterState, verdicts: ReadonlyMap<string, Harm>, now: WallMs): Outage[] {
     const ended: Outage[] = [];
-    for (const [service, { verdict, outage }] of this.#suffering) {
+    for (const [service, { verdict, outage }] of this.#affected) {
       const next = verdicts.get(service);
       // Between two causes the next problem may still be in its grace period.
       const { health = "down", phase } = serviceVerdicts(state).get(service) ?? {};
       const isDown = outage && state.ownServices.has(service) && health === "down" && !phase;
-      if (next ? next.isPartial === verdict.isPartial : isDown && !verdict.isPartial) continue;
-      this.#suffering.delete(service);
+      const isSameOutage = next ? next.isPartial === verdict.isPartial : isDown && !verdict.isPartial;
+      if (isSameOutage) continue;
+      this.#affected.delete(service);
       if (!outage) continue;
       const { at, withinMs } = timeOf(state, service, verdict, now);
       ended.push({ ...outage, endedAt: at > outage.startedAt ? at : now, endWithinMs: withinMs });
     }
-    const recent = this.#ofNodes.faults.filter(
+    const recent = this.#nodeFaults.faults.filter(
       ({ startedAt, endedAt }) => now - (endedAt < Infinity ? endedAt : startedAt) < recentMs,
     );
     const drains = this.#drains.lasting(Infinity).filter(({ startedAt }) => now - startedAt < evictedMs);
     const nodes = { faulty: new Set(recent.map(nodeOf)), drained: new Set(drains.map(({ name }) => name)) };
     for (const [service, verdict] of verdicts) {
-      const suffering = this.#suffering.get(service) ?? {
+      const affected = this.#affected.get(service) ?? {
         verdict,
         seenAt: this.#seenAt(state, service, now),
       };
-      if (verdict.cause.code !== suffering.verdict.cause.code) suffering.otherCauseAt = now;
-      this.#suffering.set(service, Object.assign(suffering, { verdict }));
-      if (now - (suffering.otherCauseAt ?? now) >= confirmMs)
-        addCause(suffering, causeOf(state, service, verdict, nodes));
-      if (suffering.outage || now - suffering.seenAt < confirmMs) continue;
-      const { at, withinMs } = timeOf(state, service, verdict, suffering.seenAt);
-      suffering.outage = {
+      if (verdict.cause.code !== affected.verdict.cause.code) affected.otherCauseAt = now;
+      this.#affected.set(service, Object.assign(affected, { verdict }));
+      if (now - (affected.otherCauseAt ?? now) >= confirmMs)
+        addCause(affected, causeOf(state, service, verdict, nodes));
+      if (affected.outage || now - affected.seenAt < confirmMs) continue;
+      const { at, withinMs } = timeOf(state, service, verdict, affected.seenAt);
+      affected.outage = {
         service,
         isPartial: verdict.isPartial,
         startedAt: at,
-        startWithinMs: at === this.#seesFrom ? undefined : withinMs,
+        startWithinMs: at === this.#observesFrom ? undefined : withinMs,
         endedAt: Infinity,
         ...causeOf(state, service, verdict, nodes),
       };
@@ -263,14 +266,14 @@ export class Observer {
    */
   #seenAt({ services }: ClusterState, service: string, now: WallMs): WallMs {
     const { status, since = now } = services.get(service) ?? {};
-    return status === "unannounced" && now - since < recentMs ? Math.max(this.#seesFrom, since) : now;
+    return status === "unannounced" && now - since < recentMs ? Math.max(this.#observesFrom, since) : now;
   }
 
   /**
    * The outages of the Services whose Pods were all on an unreachable node. They were down even if the fault was too short for a
    * verdict, or also affected the controller.
    */
-  #stranded(
+  #outagesOfPodsOn(
     state: ClusterState,
     { node, startedAt, endedAt }: NodeFaults["silences"][number],
     now: WallMs,
@@ -283,8 +286,8 @@ export class Observer {
       if (!isOlder || endpoints.length === 0 || endpoints.some(({ nodeName }) => nodeName !== node))
         return [];
       const isOpen =
-        endedAt === Infinity || this.#suffering.get(service)?.seenAt === this.#seesFrom || undefined;
-      const endWithinMs = isOpen ? undefined : sightMs + Math.max(0, this.#seesFrom - endedAt);
+        endedAt === Infinity || this.#affected.get(service)?.seenAt === this.#observesFrom || undefined;
+      const endWithinMs = isOpen ? undefined : firstReportsMs + Math.max(0, this.#observesFrom - endedAt);
       const times = {
         startedAt,
         startWithinMs: heartbeatMs,
@@ -297,12 +300,12 @@ export class Observer {
   }
 }
 
-function addCause(suffering: Suffering, { code, why, causes }: ReturnType<typeof causeOf>): void {
-  const { outage, otherCauseAt: at = 0 } = suffering;
-  suffering.otherCauseAt = undefined;
+function addCause(affected: AffectedService, { code, why, causes }: ReturnType<typeof causeOf>): void {
+  const { outage, otherCauseAt: at = 0 } = affected;
+  affected.otherCauseAt = undefined;
   // A dead node's Pods are first unreachable, and then not ready. That is one cause.
   if (!outage || code === (outage.later?.at(-1) ?? outage).code || (outage.node && !causes)) return;
-  suffering.outage = {
+  affected.outage = {
     ...outage,
     later: [...(outage.later ?? []), { at, code, why }].slice(-limits.laterCauses),
   };

@@ -102,7 +102,7 @@ export function merged(
     concerned.has(service) ? "same" : "others",
   );
   // An open copy of an outage that has ended must not reach the next outage, so gaps are closed in a second step.
-  const distinct = chainsBy([...same, ...outages], keyOf).map(oneOutage);
+  const distinct = chainsBy([...same, ...outages], keyOf).map(mergedOutage);
   const lastBoots = lastTwoOf([...(record.boots ?? []), ...boots]);
   return {
     boots: lastBoots.length > 0 ? lastBoots : undefined,
@@ -112,11 +112,11 @@ export function merged(
         : joined(joined([...(record.planned ?? []), ...planned], 0), handoverMs),
     observed: chains([...record.observed, ...observed]).map((chain) => spanOf(chain)),
     faults: chainsBy([...record.faults, ...faults], nodeOf)
-      .map(oneFault)
+      .map(mergedFault)
       .filter((fault, _, all) => !isExplained(fault, all))
       .map((fault, _, all) => (hasRebooted(fault, all, lastBoots) ? { ...fault, kind: "restarted" } : fault)),
     outages: others.concat(
-      chainsBy(distinct, keyOf, ({ isOpen }) => (isOpen ? handoverMs : 0)).map(oneOutage),
+      chainsBy(distinct, keyOf, ({ isOpen }) => (isOpen ? handoverMs : 0)).map(mergedOutage),
     ),
     unknownUntil: latest([...record.unknownUntil, ...unknownUntil]),
   };
@@ -175,7 +175,7 @@ function isExplained({ kind, nodes, startedAt }: Fault, all: readonly Fault[]): 
   );
 }
 
-function oneOutage(chain: Chain<Outage>): Outage {
+function mergedOutage(chain: Chain<Outage>): Outage {
   // `lastOf` takes the last of several equal ends, so the most exact end is sorted last.
   const { endedAt, isOpen, endWithinMs } = lastOf(
     chain.toSorted((a, b) => (b.endWithinMs ?? 0) - (a.endWithinMs ?? 0)),
@@ -188,7 +188,7 @@ function oneOutage(chain: Chain<Outage>): Outage {
   return { ...chain[0], endedAt, isOpen, endWithinMs, later: later.length > 0 ? later : undefined };
 }
 
-function oneFault(chain: Chain<Fault>): Fault {
+function mergedFault(chain: Chain<Fault>): Fault {
   const most = (field: "moved" | "movedMs"): number | undefined =>
     Math.max(...chain.map((each) => each[field] ?? 0)) || undefined;
   return {
@@ -203,8 +203,8 @@ function oneFault(chain: Chain<Fault>): Fault {
   };
 }
 
-function latest(marks: IncidentRecord["unknownUntil"]): IncidentRecord["unknownUntil"] {
-  return [...new Map(marks.toSorted((a, b) => a[1] - b[1]))];
+function latest(unknownTimes: IncidentRecord["unknownUntil"]): IncidentRecord["unknownUntil"] {
+  return [...new Map(unknownTimes.toSorted((a, b) => a[1] - b[1]))];
 }
 
 /**
@@ -226,7 +226,8 @@ export function trimmed(
       inTurns(outages, ({ service }) => service),
       ({ service }) => namespaceOf(service),
     );
-  const dropped = [...byService.flatMap((own) => own[limits.ofService] ?? []), ...outages.splice(outagesMax)];
+  const newestOverServiceLimit = byService.flatMap((own) => own[limits.ofService] ?? []);
+  const dropped = [...newestOverServiceLimit, ...outages.splice(outagesMax)];
   const tenantOf = (name: string): string => namespaceOf(`${name}/`);
   const planned =
     record.planned &&
@@ -236,7 +237,7 @@ export function trimmed(
     );
   const unplanned =
     planned?.splice(Math.min(outagesMax, limits.planned)).filter(({ name }) => name.includes("/")) ?? [];
-  const marks = latest([
+  const unknownTimes = latest([
     ...unplanned.map(({ name, endedAt }): [string, WallMs] => [name, endedAt]),
     ...record.unknownUntil.filter(([, at]) => at >= since),
     ...dropped.map(({ service, endedAt }): [string, WallMs] => [service, endedAt]),
@@ -248,7 +249,7 @@ export function trimmed(
     faults: inTurns(newest(record.faults), nodeOf).slice(0, limits.others),
     outages,
     unknownUntil: latest(
-      inTurns(marks, ([name]) => tenantOf(name)).map(([name, at], index) => [
+      inTurns(unknownTimes, ([name]) => tenantOf(name)).map(([name, at], index) => [
         index < limits.others ? name : tenantOf(name),
         at,
       ]),

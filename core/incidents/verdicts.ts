@@ -99,9 +99,9 @@ function textOf({ kind, name }: Subject): string {
 }
 
 /** The longest time from a change to its verdict: if objects or heartbeats show it, and if only the delivery check finds it. */
-const lagMs = { reports: 5_000, tries: 60_000 };
+const lagMs = { reports: 5_000, deliveryCheck: 60_000 };
 /** An attempt of the delivery check ends this long after its first SYN. */
-const trialMs = 2_000;
+const attemptMs = 2_000;
 
 /** Estimates when an outage began or ended for clients, and how exact that is. `seenAt` is when the controller saw the change. */
 export function timeOf(
@@ -110,10 +110,11 @@ export function timeOf(
   { effect, isPartial }: Harm,
   seenAt: WallMs,
 ): { at: WallMs; withinMs: number } {
-  const isTried = effect.startsWith("delivery.");
-  if (!isTried && effect !== "bgp.not-forwarded") return { at: seenAt, withinMs: lagMs.reports };
-  const proofs = isTried && !isPartial ? reportedProofs(state, service) : [];
-  const { since = 0, after } = proofs.toSorted((a, b) => b.since - a.since)[0] ?? {};
-  if (after === undefined || seenAt - since > lagMs.tries) return { at: seenAt, withinMs: lagMs.tries };
-  return { at: Math.round((after + since) / 2), withinMs: Math.round((since - after) / 2) + trialMs };
+  const isFromDeliveryCheck = effect.startsWith("delivery.");
+  if (!isFromDeliveryCheck && effect !== "bgp.not-forwarded") return { at: seenAt, withinMs: lagMs.reports };
+  const results = isFromDeliveryCheck && !isPartial ? reportedProofs(state, service) : [];
+  const { since = 0, after } = results.toSorted((a, b) => b.since - a.since)[0] ?? {};
+  if (after === undefined || seenAt - since > lagMs.deliveryCheck)
+    return { at: seenAt, withinMs: lagMs.deliveryCheck };
+  return { at: Math.round((after + since) / 2), withinMs: Math.round((since - after) / 2) + attemptMs };
 }

@@ -31,11 +31,11 @@ export interface Mark<Pod> {
 export class Death<Pod extends NodePod> {
   readonly watchedUntil: SteadyMs;
   readonly undoUntil: SteadyMs;
-  readonly #marks = new Set<Mark<Pod>>();
+  readonly #writes = new Set<Mark<Pod>>();
   readonly #notReady = new Set<string>();
   readonly #renewals = new Set<unknown>();
-  #looks = 0;
-  readonly #lateAt: SteadyMs;
+  #checkCount = 0;
+  readonly #resetDelayEndsAt: SteadyMs;
 
   constructor(
     readonly node: string,
@@ -44,7 +44,7 @@ export class Death<Pod extends NodePod> {
   ) {
     this.watchedUntil = terms.startsAt + watchedMs;
     this.undoUntil = foundAt + undoWithinMs;
-    this.#lateAt = foundAt + terms.resetDelayMs;
+    this.#resetDelayEndsAt = foundAt + terms.resetDelayMs;
   }
 
   /**
@@ -52,37 +52,40 @@ export class Death<Pod extends NodePod> {
    * made a Pod ready since an earlier check.
    */
   look(pods: readonly Pod[], renewal: unknown): "kubelet-lives" | "silent" {
-    this.#looks++;
+    this.#checkCount++;
     for (const { uid, isReady } of pods) if (!isReady) this.#notReady.add(uid);
     const isUndone = pods.some(({ uid, isReady }) => isReady && this.#notReady.has(uid));
     return this.#renewals.add(renewal).size > 1 || isUndone ? "kubelet-lives" : "silent";
   }
 
   /** The Pods to set NotReady now. `checkedAt` is when the check began, and so when the node was last known to be unreachable. */
-  toMark(choices: readonly ChosenPod<Pod>[], isAnswering: boolean, lookedAt: SteadyMs): Pod[] {
+  toMark(choices: readonly ChosenPod<Pod>[], isAnswering: boolean, checkedAt: SteadyMs): Pod[] {
     if (!this.terms.mayMark || isAnswering) return [];
-    return choices.filter(({ waits }) => !waits || lookedAt >= this.#lateAt).map(({ pod }) => pod);
+    return choices.filter(({ waits }) => !waits || checkedAt >= this.#resetDelayEndsAt).map(({ pod }) => pod);
   }
 
-  nextLookAt(lookedAt: SteadyMs, now: SteadyMs): SteadyMs {
+  nextLookAt(checkedAt: SteadyMs, now: SteadyMs): SteadyMs {
     // The second check follows at once, to see the Pods that another replica has set NotReady before a live kubelet reverts that.
-    if (this.#looks < 2) return now;
-    return Math.min(now + lookEveryMs, lookedAt < this.#lateAt ? this.#lateAt : Infinity);
+    if (this.#checkCount < 2) return now;
+    return Math.min(
+      now + lookEveryMs,
+      checkedAt < this.#resetDelayEndsAt ? this.#resetDelayEndsAt : Infinity,
+    );
   }
 
-  marked(mark: Mark<Pod>): void {
-    this.#marks.add(mark);
-    this.#notReady.add(mark.pod.uid);
+  marked(write: Mark<Pod>): void {
+    this.#writes.add(write);
+    this.#notReady.add(write.pod.uid);
   }
 
   /** The writes to revert now, because the node is back. */
   toUndo(state: ClusterState, now: SteadyMs): Mark<Pod>[] {
     // The node's speaker must be heard: a booting node answers before its kubelet has reported that the old Pods are gone.
     const verdict = state.nodeVerdicts.get(this.node)?.state;
-    return now < this.undoUntil && (verdict === "alive" || verdict === "unreported") ? [...this.#marks] : [];
+    return now < this.undoUntil && (verdict === "alive" || verdict === "unreported") ? [...this.#writes] : [];
   }
 
-  forget(mark: Mark<Pod>): void {
-    this.#marks.delete(mark);
+  forget(write: Mark<Pod>): void {
+    this.#writes.delete(write);
   }
 }

@@ -74,7 +74,7 @@ export function podsToMark<Pod extends NodePod>(
 ): ChosenPod<Pod>[] {
   const servicesOf = servicesByPod(state);
   const listed = Map.groupBy(workloads.slices ?? [], ({ service }) => service);
-  const livingEndpoints = (view: ServiceView): EndpointView[] =>
+  const liveEndpoints = (view: ServiceView): EndpointView[] =>
     (listed.get(serviceKey(view)) ?? [state.services.get(serviceKey(view))])
       .flatMap((each) => each?.endpoints ?? [])
       .filter(({ nodeName = "" }) => !dead.has(nodeName));
@@ -83,14 +83,14 @@ export function podsToMark<Pod extends NodePod>(
     if (!pod.isReady || state.speakers.get(pod.name) || !isWanted(pod, annotationsOf(pod.namespace)))
       return [];
     const services = servicesOf(pod);
-    const proxied = services.filter(followsMarks);
-    const others = services.map(livingEndpoints);
+    const proxied = services.filter(followsReadiness);
+    const others = services.map(liveEndpoints);
     if (!proxied.some(crossesNodes) || !others.every((endpoints) => endpoints.some(isReady))) return [];
     const deletion = riskOfDeletion(pod, workloads, others.flat());
     if (deletion === "certain") return [];
     // A drain that waits for a disruption budget may evict a Pod as soon as it is not ready.
     const mayBeEvicted = pod.owner !== "DaemonSet" && state.nodes.get(workloads.node)?.isCordoned;
-    return { pod, waits: deletion === "possible" || mayBeEvicted || proxied.some(suffersFromMark) };
+    return { pod, waits: deletion === "possible" || mayBeEvicted || proxied.some(suffersFromNotReady) };
   });
   const isDns = ({ pod }: ChosenPod<Pod>): boolean =>
     dnsNamespaces.includes(pod.namespace) &&
@@ -116,7 +116,7 @@ function servicesByPod({ services, book }: ClusterState): (pod: NodePod) => Serv
   return (pod) => byNamespace.get(pod.namespace)?.filter((view) => selects(view, pod)) ?? [];
 }
 
-function followsMarks({ clusterIPs, publishesNotReady }: ServiceView): boolean {
+function followsReadiness({ clusterIPs, publishesNotReady }: ServiceView): boolean {
   return clusterIPs.length > 0 && !publishesNotReady;
 }
 
@@ -131,7 +131,7 @@ function crossesNodes({ isInternalLocal, type, externalIPs, externalTrafficPolic
  * kube-proxy sees the change only when the node is back. It then drops requests until its next sync. With UDP, kube-proxy moves
  * the Pod's flows for good. That does not matter for DNS, where a flow is one query.
  */
-function suffersFromMark({ isInternalLocal, externalTrafficPolicy, ports }: ServiceView): boolean {
+function suffersFromNotReady({ isInternalLocal, externalTrafficPolicy, ports }: ServiceView): boolean {
   const isLocal = isInternalLocal || externalTrafficPolicy === "Local";
   return isLocal || ports.some(({ protocol, port }) => protocol === "UDP" && port !== dnsPort);
 }
@@ -166,10 +166,10 @@ export function isSpared(
   state: ClusterState,
   service: string,
   node: string,
-  marked: readonly NodePod[],
+  selected: readonly NodePod[],
 ): boolean {
   const view = state.book.view(service);
-  const own = marked.filter((pod) => pod.namespace === view?.namespace && selects(view, pod));
+  const own = selected.filter((pod) => pod.namespace === view?.namespace && selects(view, pod));
   const there = state.services.get(service)?.endpoints.filter(({ nodeName }) => nodeName === node) ?? [];
   return own.length > 0 && there.every(({ count = 1 }) => count <= own.length);
 }

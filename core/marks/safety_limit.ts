@@ -3,7 +3,13 @@
  * likely than so many failures. The controller may then be on the isolated side, so it changes no Pod. Active nodes are those
  * that have a speaker and are not switched off.
  */
-import { activeNodes, type ClusterState, countsTowardSafetyLimit, isDead, isMajority } from "#core/cluster/mod.ts";
+import {
+  activeNodes,
+  type ClusterState,
+  countsTowardSafetyLimit,
+  isDead,
+  isMajority,
+} from "#core/cluster/mod.ts";
 
 interface NodesToMark {
   /** The dead nodes whose Pods may be set NotReady. This set is empty while the safety limit applies. */

@@ -28,7 +28,7 @@ function play(words: string, cluster = new TestCluster()) {
 }
 
 test.each([
-  ["two witnesses, and the last report still stands", "a:x b:x x:", true],
+  ["two reporting nodes, and the last report still stands", "a:x b:x x:", true],
   ["one witness and a silent speaker, which another speaker hears", "a:x b: x!", false],
   ["one witness, and the only other speaker is silent too", "a:x b! x!", true],
   ["eight agree, and a ninth accuses everybody", "a:x b:x c:x d:x e:x f:x g:x h:x i:abcdefghx x!", true],
@@ -40,7 +40,7 @@ test.each([
   expect(overview(state).services.reachable).toBe(isDead ? 0 : 1);
 });
 
-test("a report that arrives after a death outweighs its witnesses, and the fault keeps its start", () => {
+test("a report that arrives after a death outweighs the quorum, and the fault keeps its start", () => {
   const cluster = play("a: b: x:");
   const steps = [
     "a:x b: x:",
@@ -52,7 +52,7 @@ test("a report that arrives after a death outweighs its witnesses, and the fault
     "a: b: x!",
   ];
   const verdicts = steps.map((words) => play(words, cluster.pass(1_000)).state.nodeVerdicts.get("x"));
-  expect(verdicts.map(({ state, since, witnesses }) => `${state} ${since} ${witnesses}`.trim())).toEqual([
+  expect(verdicts.map(({ state, since, quorum }) => `${state} ${since} ${quorum}`.trim())).toEqual([
     "suspect 1000",
     "failed 1000 a,b",
     "dead 1000 a,b",

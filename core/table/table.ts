@@ -9,7 +9,7 @@ import { isEqual } from "#core/equal/mod.ts";
 /** A table remembers as many changed keys as it has rows, plus this number. */
 const spareChanges = 512;
 /** If more rows than this have read the same key, all rows are assumed to depend on it. That limits the memory for dependencies. */
-const notedRowsMax = 256;
+const dependentRowsMax = 256;
 
 /** This counter grows with each change of a table that is not derived. */
 let changeCount = 0;
@@ -152,7 +152,7 @@ export class Index {
 }
 
 /** What a reader has read from one table. */
-interface Notes {
+interface Dependencies {
   revision: number;
   /** Whether rows have read the row with their own key. These common reads need no entry in `readers`. */
   isJoined: boolean;
@@ -165,35 +165,35 @@ interface Notes {
  * Without a table of `keys`, its only key is "".
  */
 export class RowReader {
-  readonly #notes = new Map<Rows<unknown>, Notes>();
+  readonly #dependencies = new Map<Rows<unknown>, Dependencies>();
   readonly #stale = new Set<string>();
-  #lookedAt = -1;
+  #checkedAtChange = -1;
 
   /** `known` returns the keys for which the caller has results. */
   constructor(
     readonly keys?: Rows<unknown>,
     private readonly known: () => Iterable<string> = () => [],
   ) {
-    if (keys) this.#notes.set(keys, { revision: -1, isJoined: true, readers: new Map() });
+    if (keys) this.#dependencies.set(keys, { revision: -1, isJoined: true, readers: new Map() });
     else this.#stale.add("");
   }
 
   /** The keys whose results are out of date. A key stays in this set until it is passed to {@link read}. */
   stale(): ReadonlySet<string> {
-    if (this.#lookedAt === changeCount) return this.#stale;
+    if (this.#checkedAtChange === changeCount) return this.#stale;
     untracked(() => {
-      for (const [table, notes] of this.#notes)
-        if ((this.keys || this.#stale.size === 0) && table.revision !== notes.revision)
-          this.#follow(table, notes);
+      for (const [table, dependencies] of this.#dependencies)
+        if ((this.keys || this.#stale.size === 0) && table.revision !== dependencies.revision)
+          this.#follow(table, dependencies);
     });
-    this.#lookedAt = changeCount;
+    this.#checkedAtChange = changeCount;
     return this.#stale;
   }
 
   /** Runs the computation for one key, and records what it reads. */
   read<Result>(key: string, compute: (key: string) => Result): Result {
     const outer = reading;
-    if (!this.keys) this.#notes.clear();
+    if (!this.keys) this.#dependencies.clear();
     reading = { reader: this, key };
     try {
       const result = compute(key);
@@ -205,28 +205,28 @@ export class RowReader {
   }
 
   note(table: Rows<unknown>, key: string | undefined, by: string): void {
-    let notes = this.#notes.get(table);
-    if (!notes) {
-      notes = { revision: table.revision, isJoined: false, readers: new Map() };
-      this.#notes.set(table, notes);
+    let dependencies = this.#dependencies.get(table);
+    if (!dependencies) {
+      dependencies = { revision: table.revision, isJoined: false, readers: new Map() };
+      this.#dependencies.set(table, dependencies);
     }
-    if (key === by || !this.keys) notes.isJoined = true;
+    if (key === by || !this.keys) dependencies.isJoined = true;
     else {
-      const rows = notes.readers.get(key) ?? new Set<string>();
-      if (rows !== "all") notes.readers.set(key, rows.size < notedRowsMax ? rows.add(by) : "all");
+      const rows = dependencies.readers.get(key) ?? new Set<string>();
+      if (rows !== "all") dependencies.readers.set(key, rows.size < dependentRowsMax ? rows.add(by) : "all");
     }
   }
 
-  #follow(table: Rows<unknown>, notes: Notes): void {
-    const changed = this.keys && table.changedSince(notes.revision);
-    const affected = notes.isJoined ? [changed ?? ("all" as const)] : [];
-    notes.revision = table.revision;
-    for (const [key, rows] of notes.readers) {
+  #follow(table: Rows<unknown>, dependencies: Dependencies): void {
+    const changed = this.keys && table.changedSince(dependencies.revision);
+    const affected = dependencies.isJoined ? [changed ?? ("all" as const)] : [];
+    dependencies.revision = table.revision;
+    for (const [key, rows] of dependencies.readers) {
       if (key !== undefined && changed?.has(key) === false) continue;
       affected.push(rows);
-      notes.readers.delete(key);
+      dependencies.readers.delete(key);
     }
-    if (!notes.isJoined && notes.readers.size === 0) this.#notes.delete(table);
+    if (!dependencies.isJoined && dependencies.readers.size === 0) this.#dependencies.delete(table);
     for (const keys of affected.includes("all") ? [this.keys?.keys() ?? [""], this.known()] : affected)
       for (const key of keys) this.#stale.add(key);
   }
