@@ -176,7 +176,7 @@ export class SpeakerMetrics extends ComponentMetrics {
     const node = this.#node;
     const help = "SYNs that were sent to check this node, by other nodes and by itself";
     this.liveCounter("metallb_speaker_delivery_syns_total", help, ["node"], (counter) =>
-      counter.inc({ node }, speaker.ask("delivery-check", ({ table }) => table.round.syns) ?? 0),
+      counter.inc({ node }, speaker.ask("delivery-check", ({ table }) => table.batch.syns) ?? 0),
     );
     type Tried = { service: string; address: string; port?: number };
     const list = (name: string, help: string, read: () => readonly Tried[] | undefined): void =>

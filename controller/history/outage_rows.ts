@@ -1,4 +1,4 @@
-import { inTurns } from "#core/delivery/mod.ts";
+import { roundRobin } from "#core/delivery/mod.ts";
 import type { Outage } from "#core/incidents/mod.ts";
 import type { HistorySubject } from "#core/report/mod.ts";
 import type { Recorded } from "./store.ts";
@@ -15,7 +15,7 @@ export function outageRows(outages: readonly Outage[]): Recorded[] {
     ({ startedAt, endedAt, isPartial, why }) =>
       JSON.stringify([Math.round(startedAt / 1_000), Math.round(endedAt / 1_000), isPartial, why]),
   );
-  return inTurns(groups, ([, [first]]) => first?.service ?? "")
+  return roundRobin(groups, ([, [first]]) => first?.service ?? "")
     .slice(0, rowsMax)
     .map(([key, same]) => {
       const { startedAt, endedAt, isPartial, why } = same[0] as Outage;

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { AdvanceRequests } from "./advance_requests.ts";
 
-const request = { node: "node1", targets: [], limitMs: 60_000 };
+const request = { node: "node1", destinations: [], limitMs: 60_000 };
 
 function asked() {
   const heard = { at: 0 };

@@ -32,31 +32,31 @@
  * cluster, so that all nodes together check an address as often as three nodes would.
  */
 import type { SteadyMs } from "#core/time/mod.ts";
+import { Batch, type BatchPart, type CheckAttempt, type CheckRequest } from "./batch.ts";
 import { CpuBudget } from "./cpu_budget.ts";
-import { linkTrial } from "./link_trial.ts";
-import { type Depth, nodeTrial } from "./node_trial.ts";
-import { type CheckRequest, Round, type RoundPart, type Trial } from "./round.ts";
-import { routerTrial } from "./router_trial.ts";
+import { linkAttempt } from "./link_attempt.ts";
+import { type Depth, nodeAttempt } from "./node_attempt.ts";
+import { namespaceOf, roundRobin } from "./round_robin.ts";
+import { routerAttempt } from "./router_attempt.ts";
+import { replyWithinMs } from "./sender.ts";
 import {
   advance,
-  type CheckRow,
+  type CheckTarget,
   checkIntervalMs,
   isFailing,
   isIpv6,
   isPassing,
-  newRow,
-  rowStates,
+  newTarget,
+  targetStates,
   unknownsMax,
-  type WantedRow,
-} from "./row.ts";
-import { replyWithinMs } from "./sender.ts";
-import { inTurns, namespaceOf } from "./turns.ts";
-import type { CheckPlan, Tally, TrialResult } from "./types.ts";
+  type WantedTarget,
+} from "./target.ts";
+import type { CheckPlan, CheckResult, ReplyCounts } from "./types.ts";
 
 /** How many of the nodes that announce an address over BGP check it at the full rate. Their targets have the role "leading". */
 export const leadingMax = 3;
 /** The timeout of a batch: the time for the replies, and 150 ms for the request to the checking node and its result. */
-const roundMs = replyWithinMs + 150;
+const batchTimeoutMs = replyWithinMs + 150;
 /** The minimum time between two attempts on one target. It also limits how often a user can request a check. */
 const soonestMs = 1_000;
 /** A new Service cannot fail for this long, because the nodes' proxies get its rules at different times. */
@@ -76,12 +76,12 @@ const stepMs = 250;
  * A working router's target may be delayed this much longer than others, because a router seldom fails for one address
  * alone.
  */
-const routerPatienceMs = 60_000;
+const routerDelayMaxMs = 60_000;
 
 interface Running {
-  readonly trial: Trial;
+  readonly attempt: CheckAttempt;
   readonly beganAt: SteadyMs;
-  parts: (RoundPart | undefined)[];
+  parts: (BatchPart | undefined)[];
 }
 
 /** The check targets of this node, and the scheduler of their attempts. */
@@ -92,20 +92,20 @@ export class CheckTable {
    */
   revision = 0;
   /** The Services for which an attempt has ended. The reader clears the set. */
-  readonly tried = new Set<string>();
+  readonly attempted = new Set<string>();
   /** This node's index among all speakers, and their number. They give the node its time slot. */
-  place = { index: 0, count: 1 };
-  readonly rows = new Set<CheckRow>();
+  slot = { index: 0, count: 1 };
+  readonly targets = new Set<CheckTarget>();
   /** The targets that decisions depend on: those in the sample, standby targets, and those with a past or present fault. */
-  readonly notable = new Set<CheckRow>();
-  readonly #byService = new Map<string, readonly CheckRow[]>();
-  readonly #running = new Map<CheckRow, Running>();
-  readonly round = new Round();
-  #roundEndsAt: SteadyMs = Infinity;
+  readonly notable = new Set<CheckTarget>();
+  readonly #byService = new Map<string, readonly CheckTarget[]>();
+  readonly #running = new Map<CheckTarget, Running>();
+  readonly batch = new Batch();
+  #batchEndsAt: SteadyMs = Infinity;
   #intervalAt: SteadyMs = -Infinity;
   #steppedAt: SteadyMs = -Infinity;
   /** When the next urgent target is due. */
-  #promptAt: SteadyMs = Infinity;
+  #urgentAt: SteadyMs = Infinity;
   #intervals = 0;
   #broadcasts = 0;
   #isAlarmed = false;
@@ -115,7 +115,7 @@ export class CheckTable {
     this.#cpu = millicores ? new CpuBudget(millicores) : undefined;
   }
 
-  of(service: string): readonly CheckRow[] {
+  of(service: string): readonly CheckTarget[] {
     return this.#byService.get(service) ?? [];
   }
 
@@ -123,32 +123,32 @@ export class CheckTable {
    * Replaces the targets of a Service. Targets that are set before the first {@link tick} are checked at once, and get no
    * grace period.
    */
-  set(service: string, wanted: readonly WantedRow[], now: SteadyMs): void {
+  set(service: string, wanted: readonly WantedTarget[], now: SteadyMs): void {
     const before = this.of(service);
     const isFirst = this.#steppedAt === -Infinity;
-    const rows = wanted.map((each) => {
-      const isSame = ({ address, path, peer }: CheckRow): boolean =>
+    const targets = wanted.map((each) => {
+      const isSame = ({ address, path, peer }: CheckTarget): boolean =>
         address === each.address && path === each.path && peer === each.peer;
       const known = before.find(isSame);
       const isRoleNew = known?.role !== each.role;
-      const row = known
+      const target = known
         ? Object.assign(known, each)
-        : newRow(service, each, isFirst ? -Infinity : now + graceMs, now);
-      if (isRoleNew && !isFirst) row.dueAt = this.#after(row, 0, now);
-      if (isRoleNew) this.#promptAt = Math.min(this.#promptAt, row.dueAt);
-      if (known && isRoleNew && row.role === "leading") row.askedAt = now;
-      this.rows.add(row);
-      this.#classify(row);
-      return row;
+        : newTarget(service, each, isFirst ? -Infinity : now + graceMs, now);
+      if (isRoleNew && !isFirst) target.dueAt = this.#after(target, 0, now);
+      if (isRoleNew) this.#urgentAt = Math.min(this.#urgentAt, target.dueAt);
+      if (known && isRoleNew && target.role === "leading") target.askedAt = now;
+      this.targets.add(target);
+      this.#classify(target);
+      return target;
     });
-    for (const row of before.filter((each) => !rows.includes(each))) {
-      this.rows.delete(row);
-      this.notable.delete(row);
-      this.#running.delete(row);
+    for (const target of before.filter((each) => !targets.includes(each))) {
+      this.targets.delete(target);
+      this.notable.delete(target);
+      this.#running.delete(target);
     }
-    if (rows.length > 0) this.#byService.set(service, rows);
+    if (targets.length > 0) this.#byService.set(service, targets);
     else this.#byService.delete(service);
-    if (rows.length + before.length > 0) this.revision++;
+    if (targets.length + before.length > 0) this.revision++;
   }
 
   /**
@@ -156,83 +156,87 @@ export class CheckTable {
    * doubt.
    */
   hurry(service: string, why: "changed" | "asked" | "doubted", now: SteadyMs): void {
-    for (const row of this.of(service)) {
-      if (why === "asked" && row.role === "standby") continue;
-      if (why === "changed" && row.path !== "node") continue;
-      if (why !== "doubted") row[`${why}At`] = now;
+    for (const target of this.of(service)) {
+      if (why === "asked" && target.role === "standby") continue;
+      if (why === "changed" && target.path !== "node") continue;
+      if (why !== "doubted") target[`${why}At`] = now;
       // The proxy needs a moment for a change.
       const at =
-        why === "asked" ? now : this.#after(row, why === "changed" && isPassing(row) ? soonestMs : 0, now);
-      this.#bringForward(row, Math.max(at, row.triedAt + soonestMs));
+        why === "asked"
+          ? now
+          : this.#after(target, why === "changed" && isPassing(target) ? soonestMs : 0, now);
+      this.#bringForward(target, Math.max(at, target.attemptedAt + soonestMs));
     }
   }
 
   /** Takes the reply counts for the request with this `id`. */
-  result(id: number, tallies: readonly Tally[], now: SteadyMs): void {
-    if (this.round.result(id, tallies)) this.#roundEndsAt = now;
+  result(id: number, replies: readonly ReplyCounts[], now: SteadyMs): void {
+    if (this.batch.result(id, replies)) this.#batchEndsAt = now;
   }
 
   nextDeadline(): SteadyMs {
-    if (this.#running.size > 0) return this.#roundEndsAt;
-    return this.rows.size > 0 ? Math.min(this.#intervalAt, this.#stepAt()) : Infinity;
+    if (this.#running.size > 0) return this.#batchEndsAt;
+    return this.targets.size > 0 ? Math.min(this.#intervalAt, this.#stepAt()) : Infinity;
   }
 
   /** Ends the current batch, and returns the requests of the next one. Call it at {@link nextDeadline}. */
-  tick(now: SteadyMs, planOf: (row: CheckRow) => CheckPlan): CheckRequest[] {
-    const begin = (row: CheckRow | undefined, depth?: Depth): void => {
-      if (!row || this.#running.has(row)) return;
-      const running = { trial: this.#trial(row, planOf(row), depth, now), beganAt: now, parts: [] };
-      row.dueAt = Infinity;
-      this.#running.set(row, running);
-      this.#continue(row, running, now);
+  tick(now: SteadyMs, planOf: (target: CheckTarget) => CheckPlan): CheckRequest[] {
+    const begin = (target: CheckTarget | undefined, depth?: Depth): void => {
+      if (!target || this.#running.has(target)) return;
+      const running = { attempt: this.#attempt(target, planOf(target), depth, now), beganAt: now, parts: [] };
+      target.dueAt = Infinity;
+      this.#running.set(target, running);
+      this.#continue(target, running, now);
     };
-    for (const [row, running] of this.#running) this.#continue(row, running, now);
-    const sample = this.#isAlarmed ? [...this.notable].filter((row) => row.tenant && isPassing(row)) : [];
-    for (const row of sample)
-      if (row.role === "cluster-ip" || this.#affordable(now) > 0)
-        begin(row, row.state === "answers" ? "alarm" : "burst");
+    for (const [target, running] of this.#running) this.#continue(target, running, now);
+    const sample = this.#isAlarmed
+      ? [...this.notable].filter((target) => target.voter && isPassing(target))
+      : [];
+    for (const target of sample)
+      if (target.role === "cluster-ip" || this.#affordable(now) > 0)
+        begin(target, target.state === "answers" ? "alarm" : "burst");
     this.#isAlarmed = false;
     const isInterval = now >= this.#intervalAt;
-    if (isInterval) for (const row of this.#routine(now)) begin(row);
-    if (isInterval || now >= this.#stepAt()) for (const row of this.#due(isInterval, now)) begin(row);
-    this.#roundEndsAt = now + roundMs;
+    if (isInterval) for (const target of this.#routine(now)) begin(target);
+    if (isInterval || now >= this.#stepAt()) for (const target of this.#due(isInterval, now)) begin(target);
+    this.#batchEndsAt = now + batchTimeoutMs;
     // The sample comes first, because a busy sender leaves out the last packets.
-    const all = [...this.#running].sort(([a], [b]) => Number(!a.tenant) - Number(!b.tenant));
+    const all = [...this.#running].sort(([a], [b]) => Number(!a.voter) - Number(!b.voter));
     const parts = all.flatMap(([, { parts }]) => parts.filter((part) => part !== undefined));
     // The messages for one part cost about as much as one more packet.
     for (const { syns, acks } of parts) this.#cpu?.spend(1 + syns + acks, now);
-    return this.round.begin(parts);
+    return this.batch.begin(parts);
   }
 
   /** Returns how many more attempts the CPU limit allows. */
   #affordable(now: SteadyMs): number {
-    return (this.#cpu?.trials(now) ?? Infinity) - this.#running.size;
+    return (this.#cpu?.attempts(now) ?? Infinity) - this.#running.size;
   }
 
   #stepAt(): SteadyMs {
-    return Math.max(this.#promptAt, this.#steppedAt + stepMs, this.#cpu?.refilledAt ?? -Infinity);
+    return Math.max(this.#urgentAt, this.#steppedAt + stepMs, this.#cpu?.refilledAt ?? -Infinity);
   }
 
   /**
    * Starts an interval, and yields the targets that are checked in every interval. A canary must reach a Pod on another
    * node, or it misses a fault of the routes. If no cluster IP does, one of the sampled Services is checked too.
    */
-  *#routine(now: SteadyMs): Generator<CheckRow | undefined> {
+  *#routine(now: SteadyMs): Generator<CheckTarget | undefined> {
     this.#intervalAt = now + checkIntervalMs;
     this.#intervals++;
     this.#broadcasts = 0;
-    const passing = [...this.rows].filter(
-      (row) => row.path === "node" && row.state === "answers" && !row.last?.isOwn,
+    const passing = [...this.targets].filter(
+      (target) => target.path === "node" && target.state === "answers" && !target.last?.isOwn,
     );
-    const sample = passing.filter(({ tenant }) => tenant);
+    const sample = passing.filter(({ voter }) => voter);
     for (const family of Map.groupBy(sample, isIpv6).values()) {
       const clusterIps = family.filter(({ role }) => role === "cluster-ip");
       const best = clusterIps.find(({ pods }) => pods === "shared");
       yield best ?? clusterIps.find(({ pods }) => pods !== "all-here");
       if (best) continue;
       const services = family.filter(({ role }) => role !== "cluster-ip");
-      const telling = services.filter(({ pods }) => pods === "shared" || pods === "all-on-asker");
-      yield this.#next(telling, now) ?? this.#next(services, now);
+      const revealing = services.filter(({ pods }) => pods === "shared" || pods === "all-on-checker");
+      yield this.#next(revealing, now) ?? this.#next(services, now);
     }
     yield this.#next(
       passing.filter(({ role }) => role === "leading"),
@@ -241,25 +245,27 @@ export class CheckTable {
   }
 
   /** Picks a namespace in turn, and returns its target that has waited longest. */
-  #next(rows: readonly CheckRow[], now: SteadyMs): CheckRow | undefined {
-    const free = rows.filter(
-      (row) => !this.#running.has(row) && this.#after(row, soonestMs, row.triedAt) <= now,
+  #next(targets: readonly CheckTarget[], now: SteadyMs): CheckTarget | undefined {
+    const free = targets.filter(
+      (target) => !this.#running.has(target) && this.#after(target, soonestMs, target.attemptedAt) <= now,
     );
     const namespaces = [...Map.groupBy(free, ({ service }) => namespaceOf(service)).values()];
-    return namespaces[this.#intervals % namespaces.length]?.reduce((a, b) => (b.triedAt < a.triedAt ? b : a));
+    return namespaces[this.#intervals % namespaces.length]?.reduce((a, b) =>
+      b.attemptedAt < a.attemptedAt ? b : a,
+    );
   }
 
-  #due(isInterval: boolean, now: SteadyMs): CheckRow[] {
-    const waiting = [...this.rows].filter((row) =>
-      row.path === "link"
-        ? this.#broadcasts < broadcastsMax && row.dueAt <= now
-        : (isInterval && row.dueAt <= now) || isPrompt(row),
+  #due(isInterval: boolean, now: SteadyMs): CheckTarget[] {
+    const waiting = [...this.targets].filter((target) =>
+      target.path === "link"
+        ? this.#broadcasts < broadcastsMax && target.dueAt <= now
+        : (isInterval && target.dueAt <= now) || isUrgent(target),
     );
     const due = waiting
-      .filter((row) => row.dueAt <= now && !this.#running.has(row))
-      .map((row) => ({ row, rank: Number(!isAsked(row)), lateAt: lateAt(row) }))
-      .sort((a, b) => a.rank - b.rank || a.lateAt - b.lateAt)
-      .map(({ row }) => row);
+      .filter((target) => target.dueAt <= now && !this.#running.has(target))
+      .map((target) => ({ target, rank: Number(!isAsked(target)), overdueAt: overdueAt(target) }))
+      .sort((a, b) => a.rank - b.rank || a.overdueAt - b.overdueAt)
+      .map(({ target }) => target);
     const room = Math.max(
       0,
       Math.min(
@@ -268,117 +274,120 @@ export class CheckTable {
         Math.max(Number(isInterval), this.#affordable(now)),
       ),
     );
-    const mayBegin = ({ path }: CheckRow): boolean => path !== "link" || this.#broadcasts++ < broadcastsMax;
+    const mayBegin = ({ path }: CheckTarget): boolean =>
+      path !== "link" || this.#broadcasts++ < broadcastsMax;
     const chosen = new Set(
-      inTurns(due, ({ service }) => namespaceOf(service))
+      roundRobin(due, ({ service }) => namespaceOf(service))
         .values()
         .filter(mayBegin)
         .take(room),
     );
     this.#steppedAt = now;
-    this.#promptAt = Infinity;
-    for (const row of waiting)
-      if (isPrompt(row) && !chosen.has(row)) this.#promptAt = Math.min(this.#promptAt, row.dueAt);
+    this.#urgentAt = Infinity;
+    for (const target of waiting)
+      if (isUrgent(target) && !chosen.has(target)) this.#urgentAt = Math.min(this.#urgentAt, target.dueAt);
     return [...chosen];
   }
 
-  *#trial(row: CheckRow, plan: CheckPlan, wanted: Depth | undefined, now: SteadyMs): Trial {
-    if (plan === "no-sender" && isFailing(row)) return { result: "unknown" };
-    if (typeof plan === "string") return { result: "unproven", why: plan };
-    const { last } = this.#beside(row).find((each) => each.path === "node" && isPassing(each)) ?? {};
+  *#attempt(target: CheckTarget, plan: CheckPlan, wanted: Depth | undefined, now: SteadyMs): CheckAttempt {
+    if (plan === "no-sender" && isFailing(target)) return { result: "unknown" };
+    if (typeof plan === "string") return { result: "unconfirmed", why: plan };
+    const { last } = this.#siblingsOf(target).find((each) => each.path === "node" && isPassing(each)) ?? {};
     const port = last?.usesNodePort ? undefined : last?.port;
     if ("toNode" in plan)
-      return port ? yield* routerTrial(plan, port) : { result: "unproven", why: "no-endpoint" };
+      return port ? yield* routerAttempt(plan, port) : { result: "unconfirmed", why: "no-endpoint" };
     if ("neighbours" in plan)
-      return yield* linkTrial(plan, {
-        turn: row.misses,
-        isAnnounced: row.role === "leading",
-        isInDoubt: rowStates[row.state].depth !== "routine",
-        isLinkProven: port !== undefined || row.passedAt > -Infinity,
+      return yield* linkAttempt(plan, {
+        turn: target.misses,
+        isAnnounced: target.role === "leading",
+        isInDoubt: targetStates[target.state].depth !== "routine",
+        isLinkConfirmed: port !== undefined || target.passedAt > -Infinity,
       });
-    if (row.last?.why && row.last.why !== "no-sender") row.graceEndsAt = now + graceMs;
-    if (row.pods && row.pods !== plan.pods) row.changedAt = now;
-    row.pods = plan.pods;
-    const isYoung = now < row.graceEndsAt;
-    const depth = wanted ?? (isYoung ? "known-silent" : rowStates[row.state].depth);
+    if (target.last?.why && target.last.why !== "no-sender") target.graceEndsAt = now + graceMs;
+    if (target.pods && target.pods !== plan.pods) target.changedAt = now;
+    target.pods = plan.pods;
+    const isYoung = now < target.graceEndsAt;
+    const depth = wanted ?? (isYoung ? "known-silent" : targetStates[target.state].depth);
     // The last checking node is kept until an attempt misses, because its name is reported, and a change costs a write.
-    const sticky = plan.askers.findIndex(({ node }) => node === row.last?.by);
-    return yield* nodeTrial(isYoung ? { ...plan, references: [] } : plan, {
+    const lastChecker = plan.checkers.findIndex(({ node }) => node === target.last?.by);
+    return yield* nodeAttempt(isYoung ? { ...plan, comparisons: [] } : plan, {
       depth,
-      last: row.last,
-      turn: sticky < 0 || depth === "burst" ? row.misses : sticky,
+      last: target.last,
+      turn: lastChecker < 0 || depth === "burst" ? target.misses : lastChecker,
       suspect: () => {
-        this.#isAlarmed ||= !wanted && isPassing(row);
+        this.#isAlarmed ||= !wanted && isPassing(target);
       },
     });
   }
 
-  #continue(row: CheckRow, running: Running, now: SteadyMs): void {
-    const next = running.trial.next(running.parts.map((part) => this.round.tallies.get(part)));
+  #continue(target: CheckTarget, running: Running, now: SteadyMs): void {
+    const next = running.attempt.next(running.parts.map((part) => this.batch.replies.get(part)));
     if (!next.done) {
       running.parts = next.value;
       return;
     }
-    this.#running.delete(row);
-    row.triedAt = running.beganAt;
-    this.#conclude(row, next.value, now);
+    this.#running.delete(target);
+    target.attemptedAt = running.beganAt;
+    this.#conclude(target, next.value, now);
   }
 
-  #conclude(row: CheckRow, found: TrialResult, now: SteadyMs): void {
-    const { state: before } = row;
-    const wasPassing = isPassing(row);
-    advance(row, found, now);
-    this.#classify(row);
-    if (isPassing(row)) row.graceEndsAt = -Infinity;
-    this.tried.add(row.service);
-    row.dueAt = Math.max(
-      Math.min(row.dueAt, this.#after(row, gapOf(row, now), row.triedAt)),
-      row.triedAt + soonestMs,
+  #conclude(target: CheckTarget, found: CheckResult, now: SteadyMs): void {
+    const { state: before } = target;
+    const wasPassing = isPassing(target);
+    advance(target, found, now);
+    this.#classify(target);
+    if (isPassing(target)) target.graceEndsAt = -Infinity;
+    this.attempted.add(target.service);
+    target.dueAt = Math.max(
+      Math.min(target.dueAt, this.#after(target, gapOf(target, now), target.attemptedAt)),
+      target.attemptedAt + soonestMs,
     );
-    if (isPrompt(row)) this.#promptAt = Math.min(this.#promptAt, row.dueAt);
-    if (row.state === before) return;
-    const isFirstAnswer = before === "new" && row.state === "answers";
-    if (!isFirstAnswer || row.tenant || row.path === "router") this.revision++;
-    if (isPassing(row) === wasPassing) return;
+    if (isUrgent(target)) this.#urgentAt = Math.min(this.#urgentAt, target.dueAt);
+    if (target.state === before) return;
+    const isFirstAnswer = before === "new" && target.state === "answers";
+    if (!isFirstAnswer || target.voter || target.path === "router") this.revision++;
+    if (isPassing(target) === wasPassing) return;
     // A router's target needs the port that answers, so it is checked again.
-    for (const other of row.path === "node" ? this.#beside(row) : [])
+    for (const other of target.path === "node" ? this.#siblingsOf(target) : [])
       if (other.path === "router") this.#bringForward(other, this.#after(other, 0, now));
     // A recovery, or a fault of a link or router, may apply to all addresses. One Service that stops answering says nothing
     // about others.
     const isCommon =
-      before === "down" || isFailing({ state: before }) || (row.path !== "node" && row.state === "stopping");
+      before === "down" ||
+      isFailing({ state: before }) ||
+      (target.path !== "node" && target.state === "stopping");
     if (!isCommon) return;
-    for (const other of this.rows)
+    for (const other of this.targets)
       if (
-        rowStates[other.state].depth === rowStates[before].depth &&
-        other.state !== "unproven" &&
-        other.path === row.path &&
-        other.peer === row.peer
+        targetStates[other.state].depth === targetStates[before].depth &&
+        other.state !== "unconfirmed" &&
+        other.path === target.path &&
+        other.peer === target.peer
       )
         this.#bringForward(other, this.#after(other, 0, now));
   }
 
-  #classify(row: CheckRow): void {
-    const isUsual = (row.state === "answers" || row.state === "new") && row.role !== "standby";
-    if (row.tenant || row.hold || !isUsual) this.notable.add(row);
-    else this.notable.delete(row);
+  #classify(target: CheckTarget): void {
+    const isUsual = (target.state === "answers" || target.state === "new") && target.role !== "standby";
+    if (target.voter || target.damping || !isUsual) this.notable.add(target);
+    else this.notable.delete(target);
   }
 
-  #bringForward(row: CheckRow, at: SteadyMs): void {
-    row.dueAt = Math.min(row.dueAt, at);
-    if (isPrompt(row)) this.#promptAt = Math.min(this.#promptAt, row.dueAt);
+  #bringForward(target: CheckTarget, at: SteadyMs): void {
+    target.dueAt = Math.min(target.dueAt, at);
+    if (isUrgent(target)) this.#urgentAt = Math.min(this.#urgentAt, target.dueAt);
   }
 
-  #beside(row: CheckRow): CheckRow[] {
-    return this.of(row.service).filter((other) => other !== row && other.address === row.address);
+  #siblingsOf(target: CheckTarget): CheckTarget[] {
+    return this.of(target.service).filter((other) => other !== target && other.address === target.address);
   }
 
   /**
    * Returns when the target's next attempt is due, about `gapMs` after `from`. Nodes that do not lead use their own time
    * slots.
    */
-  #after({ role }: CheckRow, gapMs: number, from: SteadyMs): SteadyMs {
-    const { index, count } = this.place;
+  #after({ role }: CheckTarget, gapMs: number, from: SteadyMs): SteadyMs {
+    const { index, count } = this.slot;
     if (role === "leading" || role === "cluster-ip" || count <= leadingMax) return from + gapMs;
     const periodMs = (Math.max(gapMs, checkIntervalMs) * count) / leadingMax;
     return (Math.floor(from / periodMs - index / count) + 1 + index / count) * periodMs;
@@ -386,34 +395,40 @@ export class CheckTable {
 }
 
 /** Returns whether an attempt has been requested for the target, and has not ended yet. */
-export function isAsked({ askedAt, triedAt }: CheckRow): boolean {
-  return askedAt > triedAt;
+export function isAsked({ askedAt, attemptedAt }: CheckTarget): boolean {
+  return askedAt > attemptedAt;
 }
 
 /** An urgent target does not wait for the next interval. */
-function isPrompt(row: CheckRow): boolean {
-  const hasNews = row.last?.why !== undefined && row.dueAt < row.triedAt + rowStates.unproven.gapMs[1];
-  return row.path !== "link" && (rowStates[row.state].patienceMs === 0 || isAsked(row) || hasNews);
+function isUrgent(target: CheckTarget): boolean {
+  const mayBecomeCheckable =
+    target.last?.why !== undefined && target.dueAt < target.attemptedAt + targetStates.unconfirmed.gapMs[1];
+  return (
+    target.path !== "link" &&
+    (targetStates[target.state].delayMaxMs === 0 || isAsked(target) || mayBecomeCheckable)
+  );
 }
 
 /** Returns when the target becomes overdue. The scheduler takes the earliest first. */
-function lateAt({ dueAt, state, path }: CheckRow): SteadyMs {
+function overdueAt({ dueAt, state, path }: CheckTarget): SteadyMs {
   return (
-    dueAt + rowStates[state].patienceMs + (path === "router" && state === "answers" ? routerPatienceMs : 0)
+    dueAt + targetStates[state].delayMaxMs + (path === "router" && state === "answers" ? routerDelayMaxMs : 0)
   );
 }
 
 /** Returns the time from the target's last attempt to its next one. */
-function gapOf(row: CheckRow, now: SteadyMs): number {
-  const { state, role, unknowns, since, graceEndsAt } = row;
-  const [least, most] = rowStates[state].gapMs;
-  if (row.last?.why && unknowns === 0) return most;
-  const isWatched =
+function gapOf(target: CheckTarget, now: SteadyMs): number {
+  const { state, role, unknowns, since, graceEndsAt } = target;
+  const [least, most] = targetStates[state].gapMs;
+  if (target.last?.why && unknowns === 0) return most;
+  const isFollowedClosely =
     state === "answers"
-      ? row.hold?.failure || now - row.changedAt < changedMs
-      : role === "cluster-ip" && state !== "unproven";
-  if (isWatched || (unknowns > 0 && unknowns < unknownsMax)) return soonestMs;
-  if (role !== "leading" && row.path === "node" && (state === "stopping" || state === "down")) return most;
+      ? target.damping?.failure || now - target.changedAt < changedMs
+      : role === "cluster-ip" && state !== "unconfirmed";
+  if (isFollowedClosely || (unknowns > 0 && unknowns < unknownsMax)) return soonestMs;
+  if (role !== "leading" && target.path === "node" && (state === "stopping" || state === "down")) return most;
   const gapMs = Math.min(most, Math.max(least, (now - since) / 2));
-  return row.path === "node" && now < graceEndsAt ? Math.min(gapMs, graceEndsAt - row.triedAt) : gapMs;
+  return target.path === "node" && now < graceEndsAt
+    ? Math.min(gapMs, graceEndsAt - target.attemptedAt)
+    : gapMs;
 }

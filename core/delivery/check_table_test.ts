@@ -2,32 +2,32 @@ import { describe, expect, test } from "bun:test";
 import { CheckTable } from "./check_table.ts";
 import { Failures } from "./failures.ts";
 import { replyWithinMs } from "./sender.ts";
-import type { ServiceCheck, Tally, Target, Tries } from "./types.ts";
+import type { CheckPackets, Destination, ReplyCounts, ServiceCheck } from "./types.ts";
 
 type Reply = "answered" | "refused" | "closed" | "elsewhere" | undefined;
 /** `through` is the node that the packet passes. */
-type Network = (packet: { through: string; target: Target; isSyn: boolean; by: string }) => Reply;
+type Network = (packet: { through: string; destination: Destination; isSyn: boolean; by: string }) => Reply;
 
 function checkOf(service: string, more: Partial<ServiceCheck> = {}): ServiceCheck {
   const { address = "192.0.2.1", isClusterIp = false } = more;
   const path = (node: string, through: string) => ({
     node,
-    target: { address, port: 80, from: service, macs: [through] },
+    destination: { address, port: 80, from: service, macs: [through] },
     nodePort: isClusterIp ? undefined : { address: through, port: 30_080, from: service, macs: [] },
   });
   const others = ["b", "c"];
   return {
     ...{
       service,
-      tenant: service.split("/")[0],
+      voter: service.split("/")[0],
       address,
       isClusterIp,
       ports: [{ port: 80, nodePort: 30_080 }],
     },
     ...{ isLocal: false, hasOwnPods: false, pods: service === "kubernetes" ? "other" : "shared" },
     podNodes: others,
-    askers: others.map((node) => path(node, "own")),
-    references: others.map((node) => path(node, node)),
+    checkers: others.map((node) => path(node, "own")),
+    comparisons: others.map((node) => path(node, node)),
     ...more,
   };
 }
@@ -47,7 +47,7 @@ class Node {
   constructor(checks: ServiceCheck[], place = { index: 0, count: 3 }, cpuLimit?: number) {
     this.table = new CheckTable();
     this.table.setCpuLimit(cpuLimit);
-    this.table.place = place;
+    this.table.slot = place;
     this.set(checks);
   }
 
@@ -55,19 +55,19 @@ class Node {
     const before = this.checks;
     this.checks = Map.groupBy(checks, ({ service }) => service);
     for (const service of new Set([...before.keys(), ...this.checks.keys()])) {
-      const rows = (this.checks.get(service) ?? []).map(
-        ({ address, tenant, isClusterIp, role = "leading" }) => ({
-          ...{ address, tenant, path: "node", role: isClusterIp ? "cluster-ip" : role },
+      const targets = (this.checks.get(service) ?? []).map(
+        ({ address, voter, isClusterIp, role = "leading" }) => ({
+          ...{ address, voter, path: "node", role: isClusterIp ? "cluster-ip" : role },
         }),
       );
-      this.table.set(service, rows, this.now);
+      this.table.set(service, targets, this.now);
     }
     this.judge();
   }
 
   judge(): void {
     this.failures.update(
-      [...this.table.rows],
+      [...this.table.targets],
       (service) => this.checks.get(service)[0].sharers ?? [service],
       this.now,
     );
@@ -75,7 +75,7 @@ class Node {
 
   get state() {
     const listed = (wanted: string) =>
-      [...this.table.rows].flatMap(({ state, service, address, last }) =>
+      [...this.table.targets].flatMap(({ state, service, address, last }) =>
         state === wanted ? { service, address, port: last.port, nodePort: last.nodePort } : [],
       );
     const { node, services: failedServices } = this.failures;
@@ -83,7 +83,7 @@ class Node {
       failure: node.failure,
       failedServices,
       unanswered: listed("down"),
-      unchecked: listed("unproven"),
+      unchecked: listed("unconfirmed"),
     };
   }
 
@@ -92,17 +92,19 @@ class Node {
     while (this.table.nextDeadline() <= startedAt + ms && !isDone()) {
       this.now = Math.max(this.now, this.table.nextDeadline());
       const results = this.table
-        .tick(this.now, (row) => this.checks.get(row.service).find(({ address }) => address === row.address))
-        .map(({ id, by, tries }) => ({ id, by, tallies: tries.map((each) => this.#send(each, by)) }));
+        .tick(this.now, (target) =>
+          this.checks.get(target.service).find(({ address }) => address === target.address),
+        )
+        .map(({ id, by, packets }) => ({ id, by, replies: packets.map((each) => this.#send(each, by)) }));
       this.judge();
       if (this.failures.node.failure) this.hasFailed.add("node");
       for (const { service } of this.failures.services) this.hasFailed.add(service);
       const isWaiting = results
-        .flatMap(({ tallies }) => tallies)
+        .flatMap(({ replies }) => replies)
         .some((each) => each.answered + each.refused + each.elsewhere < each.sent);
-      for (const { id, by, tallies } of results)
+      for (const { id, by, replies } of results)
         if (by === undefined || !this.losesMessage(by))
-          this.table.result(id, tallies, this.now + (isWaiting ? replyWithinMs : 1));
+          this.table.result(id, replies, this.now + (isWaiting ? replyWithinMs : 1));
     }
     if (!isDone()) this.now = startedAt + ms;
     return this.now - startedAt;
@@ -113,20 +115,20 @@ class Node {
     return this.run(60_000, () => this.hasFailed.has(what));
   }
 
-  #send({ target, syns, acks }: Tries, by = "own"): Tally {
-    const tally = { sent: syns + acks, answered: 0, refused: 0, elsewhere: 0 };
-    this.packets += tally.sent;
-    for (let index = 0; index < tally.sent; index++) {
+  #send({ destination, syns, acks }: CheckPackets, by = "own"): ReplyCounts {
+    const counts = { sent: syns + acks, answered: 0, refused: 0, elsewhere: 0 };
+    this.packets += counts.sent;
+    for (let index = 0; index < counts.sent; index++) {
       const reply = this.network({
-        through: target.macs[0] ?? target.address,
-        target,
+        through: destination.macs[0] ?? destination.address,
+        destination,
         isSyn: index < syns,
         by,
       });
-      if (reply === "closed") tally.isClosed = true;
-      if (reply) tally[reply === "closed" ? "refused" : reply]++;
+      if (reply === "closed") counts.isClosed = true;
+      if (reply) counts[reply === "closed" ? "refused" : reply]++;
     }
-    return tally;
+    return counts;
   }
 }
 
@@ -148,18 +150,18 @@ function chance(probability: number): () => boolean {
 const ownDrops: Network = ({ through }) => (through === "own" ? undefined : "answered");
 const local = { isLocal: true, hasOwnPods: true, pods: "other" };
 const clusterIps = ["webhook", "kubernetes"].map((name) => checkOf(name, { isClusterIp: true }));
-const many = (tenant: string, length: number, more: Partial<ServiceCheck> = {}) =>
-  Array.from({ length }, (_, index) => checkOf(`${tenant}/s${index}`, more));
+const many = (voter: string, length: number, more: Partial<ServiceCheck> = {}) =>
+  Array.from({ length }, (_, index) => checkOf(`${voter}/s${index}`, more));
 /** These do not answer through this node. */
 const dropping =
   (pattern: RegExp): Network =>
   (packet) =>
-    pattern.test(packet.target.from) ? ownDrops(packet) : "answered";
+    pattern.test(packet.destination.from) ? ownDrops(packet) : "answered";
 /** As with Cilium. */
 const withoutClusterIps =
   (network: Network): Network =>
   (packet) =>
-    /webhook|kubernetes/.test(packet.target.from) ? undefined : network(packet);
+    /webhook|kubernetes/.test(packet.destination.from) ? undefined : network(packet);
 const hourMs = 3_600_000;
 
 describe("a Service fails within 3 s", () => {
@@ -177,21 +179,21 @@ describe("a Service fails within 3 s", () => {
     [
       "if the node passes packets on to the announcer",
       {},
-      ({ through, target }) =>
-        through !== "own" ? "answered" : target.port === 80 ? "elsewhere" : "refused",
+      ({ through, destination }) =>
+        through !== "own" ? "answered" : destination.port === 80 ? "elsewhere" : "refused",
     ],
     [
       "if the node passes packets on under the policy Local",
       local,
-      ({ through, target }) =>
-        through !== "own" ? "answered" : target.port === 80 ? "elsewhere" : "refused",
+      ({ through, destination }) =>
+        through !== "own" ? "answered" : destination.port === 80 ? "elsewhere" : "refused",
     ],
     [
       "if the node drops its address, and not its node port",
       {},
-      (packet) => (packet.target.port === 80 ? ownDrops(packet) : "answered"),
+      (packet) => (packet.destination.port === 80 ? ownDrops(packet) : "answered"),
     ],
-    ["if it passed before, though the asker has its Pod", { pods: "all-on-asker" }, ownDrops],
+    ["if it passed before, though the checking node has its Pod", { pods: "all-on-checker" }, ownDrops],
   ])("%s", (_, more, network) => {
     const node = working([checkOf("web", more)]);
     node.network = network;
@@ -203,7 +205,7 @@ describe("a Service fails within 3 s", () => {
 
   test("if the node has missed its change, while a tenant changes and breaks 15 others", () => {
     const node = working([checkOf("web"), ...many("tenant", 15)]);
-    node.network = dropping(/web|tenant/);
+    node.network = dropping(/web|voter/);
     for (const service of node.checks.keys()) node.table.hurry(service, "changed", node.now);
     expect(node.untilFailing("web")).toBeLessThan(3_000);
   });
@@ -217,7 +219,7 @@ describe("a Service fails within 3 s", () => {
     const closed =
       (network: Network): Network =>
       (packet) =>
-        packet.target.port % 1_000 === 80 ? "refused" : network(packet);
+        packet.destination.port % 1_000 === 80 ? "refused" : network(packet);
     node.network = closed(() => "answered");
     node.run(30_000);
     expect(node.state).toMatchObject({
@@ -237,8 +239,8 @@ describe("a Service fails within 3 s", () => {
       const node = new Node([checkOf("web")]);
       const ownAddress =
         (reply: Reply): Network =>
-        ({ through, target }) =>
-          through === "own" && target.port === 80 ? reply : "answered";
+        ({ through, destination }) =>
+          through === "own" && destination.port === 80 ? reply : "answered";
       node.network = ownAddress("elsewhere");
       node.run(1_000);
       node.network = ownAddress("answered");
@@ -250,7 +252,7 @@ describe("a Service fails within 3 s", () => {
 
   test("by its node port, where other nodes send all replies of its address", () => {
     const node = new Node([checkOf("web")]);
-    const direct: Network = ({ target }) => (target.port === 80 ? "elsewhere" : "answered");
+    const direct: Network = ({ destination }) => (destination.port === 80 ? "elsewhere" : "answered");
     node.network = direct;
     node.run(60_000);
     node.network = (packet) => (packet.through === "own" ? undefined : direct(packet));
@@ -259,7 +261,7 @@ describe("a Service fails within 3 s", () => {
 
   test("by its node port, where a tunnel drops the replies of its address", () => {
     const node = new Node([checkOf("web")]);
-    const tunnel: Network = ({ target }) => (target.port === 80 ? undefined : "elsewhere");
+    const tunnel: Network = ({ destination }) => (destination.port === 80 ? undefined : "elsewhere");
     node.network = (packet) => (packet.through === "own" ? tunnel(packet) : "answered");
     node.run(60_000);
     expect([node.hasFailed.size, node.state.unanswered]).toEqual([0, []]);
@@ -269,20 +271,16 @@ describe("a Service fails within 3 s", () => {
 });
 
 describe("the whole node fails within 3 s", () => {
-  const tenants = ["a", "b", "c", "d"].flatMap((tenant) => many(tenant, 4));
+  const voters = ["a", "b", "c", "d"].flatMap((voter) => many(voter, 4));
   test.each<[string, ServiceCheck[], Network]>([
     ["without any Service to check", clusterIps, ownDrops],
     [
       "though it has the webhook's Pod, which no node reaches then",
       [{ ...clusterIps[0], pods: "all-here" }, clusterIps[1]],
-      (packet) => (packet.target.from === "webhook" ? undefined : ownDrops(packet)),
+      (packet) => (packet.destination.from === "webhook" ? undefined : ownDrops(packet)),
     ],
-    ["with many", [...clusterIps, ...tenants], ownDrops],
-    [
-      "though the Services of all tenants answer",
-      [...clusterIps, ...tenants],
-      dropping(/webhook|kubernetes/),
-    ],
+    ["with many", [...clusterIps, ...voters], ownDrops],
+    ["though the Services of all tenants answer", [...clusterIps, ...voters], dropping(/webhook|kubernetes/)],
     ["if only the API server answers", [...clusterIps, ...many("a", 2)], dropping(/webhook|a\//)],
     [
       "if one reference has the same fault",
@@ -294,10 +292,10 @@ describe("the whole node fails within 3 s", () => {
       [
         ...clusterIps,
         checkOf("webhook", { isClusterIp: true, address: "fd00::1" }),
-        ...tenants,
+        ...voters,
         checkOf("e/six", { address: "fd00::2" }),
       ],
-      (packet) => (packet.target.address.includes(":") ? ownDrops(packet) : "answered"),
+      (packet) => (packet.destination.address.includes(":") ? ownDrops(packet) : "answered"),
     ],
   ])("%s", (_, checks, network) => {
     const node = working(checks);
@@ -306,7 +304,7 @@ describe("the whole node fails within 3 s", () => {
   });
 
   test("where no node answers for cluster IPs, if the namespaces agree", () => {
-    const node = new Node([...clusterIps, ...tenants]);
+    const node = new Node([...clusterIps, ...voters]);
     node.network = withoutClusterIps(() => "answered");
     node.run(60_000);
     node.network = withoutClusterIps(ownDrops);
@@ -315,7 +313,7 @@ describe("the whole node fails within 3 s", () => {
 
   test("though a tenant has made 60 Services fail before", () => {
     const node = new Node([...clusterIps, checkOf("web"), ...many("tenant", 60)]);
-    node.network = dropping(/tenant/);
+    node.network = dropping(/voter/);
     node.run(60_000);
     node.network = ownDrops;
     expect(node.untilFailing()).toBeLessThan(3_000);
@@ -361,7 +359,7 @@ describe("only the Services that fail are listed, and never the node", () => {
   test("if all that have IPv6 fail, where no node answers for cluster IPs", () => {
     const node = new Node([
       checkOf("web"),
-      ...["a", "b"].flatMap((tenant) => many(tenant, 1, { address: "fd00::1" })),
+      ...["a", "b"].flatMap((voter) => many(voter, 1, { address: "fd00::1" })),
     ]);
     node.run(20_000);
     node.network = dropping(/^[ab]\//);
@@ -372,12 +370,9 @@ describe("only the Services that fail are listed, and never the node", () => {
   test("if all namespaces admit only clients, and this node has the Pods", () => {
     const [cluster, own] = [{ pods: "all-here" }, local];
     const node = working(
-      ["a", "b"].flatMap((tenant) => [
-        checkOf(`${tenant}/cluster`, cluster),
-        checkOf(`${tenant}/local`, own),
-      ]),
+      ["a", "b"].flatMap((voter) => [checkOf(`${voter}/cluster`, cluster), checkOf(`${voter}/local`, own)]),
     );
-    node.network = (packet) => (packet.target.from.endsWith("local") ? undefined : ownDrops(packet));
+    node.network = (packet) => (packet.destination.from.endsWith("local") ? undefined : ownDrops(packet));
     node.run(60_000);
     expect(node.hasFailed).toEqual(new Set(["a/cluster", "b/cluster"]));
   });
@@ -431,11 +426,11 @@ describe("nothing fails in an hour", () => {
       ({ through, isSyn }) => (through !== "own" ? "answered" : isSyn || lost() ? undefined : "refused"),
       true,
     ],
-    ["with no node to compare it with", { references: [] }, () => undefined, true],
+    ["with no node to compare it with", { comparisons: [] }, () => undefined, true],
     [
       "with direct server return",
       {},
-      ({ through, target }) => (through === "own" && target.port === 80 ? "elsewhere" : "answered"),
+      ({ through, destination }) => (through === "own" && destination.port === 80 ? "elsewhere" : "answered"),
       false,
     ],
     [
@@ -470,7 +465,7 @@ describe("a Service that has never answered", () => {
     [
       "is not checked if one port is closed, and a policy guards the other",
       { ports: [{ port: 81 }, { port: 80 }] },
-      ({ target }) => (target.port === 81 ? "closed" : undefined),
+      ({ destination }) => (destination.port === 81 ? "closed" : undefined),
       { unchecked: [web] },
     ],
     [
@@ -481,7 +476,7 @@ describe("a Service that has never answered", () => {
     ],
     [
       "is not checked if only the node with its Pod can ask",
-      { pods: "all-on-asker" },
+      { pods: "all-on-checker" },
       ownDrops,
       { unchecked: [web], unanswered: [] },
     ],
@@ -494,7 +489,7 @@ describe("a Service that has never answered", () => {
     [
       "points to the network if its node port answers",
       {},
-      ({ target }) => (target.port === 80 ? undefined : "answered"),
+      ({ destination }) => (destination.port === 80 ? undefined : "answered"),
       { unchecked: [], unanswered: [{ ...web, nodePort: 30_080 }] },
     ],
   ])("%s", (_, more, network, expected) => {
@@ -509,7 +504,7 @@ describe("a Service that has never answered", () => {
     const node = new Node([checkOf("web")]);
     node.network = () => undefined;
     node.run(20_000);
-    node.network = ({ target }) => (target.port === 80 ? undefined : "answered");
+    node.network = ({ destination }) => (destination.port === 80 ? undefined : "answered");
     for (let second = 0; second < 9; second++) {
       node.run(1_000);
       expect(node.state.unanswered).toEqual([]);
@@ -557,7 +552,7 @@ describe("a Service that loses SYNs", () => {
   const half = losing(0.5);
   test.each([
     ["1 % are lost", () => losing(0.01)],
-    ["only one asker loses them", () => (packet) => (packet.by === "b" ? half(packet) : "answered")],
+    ["only one checking node loses them", () => (packet) => (packet.by === "b" ? half(packet) : "answered")],
     [
       "it lasts 5 s in each minute",
       (node) => (packet) => (node.now % 60_000 < 5_000 ? half(packet) : "answered"),
@@ -580,12 +575,12 @@ describe("the budget", () => {
       );
       node.run(60_000);
       node.network = (packet) => {
-        if (packet.target.from !== "a/web") return "answered";
+        if (packet.destination.from !== "a/web") return "answered";
         minutes[Math.floor(node.now / 60_000) - 1]++;
         return network(packet);
       };
       node.run(599_999);
-      expect(node.table.round.syns).toBe(node.packets);
+      expect(node.table.batch.syns).toBe(node.packets);
     }
     return minutes;
   }
@@ -607,12 +602,12 @@ describe("the budget", () => {
 describe("with 100 Services at a CPU limit of 100m", () => {
   function limited(): Node {
     const node = new Node(
-      [...clusterIps, ...many("a", 16), ...many("b", 84, { tenant: undefined })],
+      [...clusterIps, ...many("a", 16), ...many("b", 84, { voter: undefined })],
       undefined,
       100,
     );
     node.run(30_000);
-    expect([...node.table.rows].filter(({ state }) => state !== "answers")).toEqual([]);
+    expect([...node.table.targets].filter(({ state }) => state !== "answers")).toEqual([]);
     return node;
   }
 
@@ -637,7 +632,7 @@ describe("with 100 Services at a CPU limit of 100m", () => {
 });
 
 describe("the table", () => {
-  test("tries its first rows at once, and the node may fail by them", () => {
+  test("tries its first targets at once, and the node may fail by them", () => {
     const node = new Node([...clusterIps, checkOf("web")]);
     node.network = ownDrops;
     expect(node.untilFailing()).toBeLessThan(1_000);
@@ -645,7 +640,7 @@ describe("the table", () => {
   });
 
   test("has 1,000 Services down within a minute, and back within a minute", () => {
-    const node = working(many("a", 1_000, { tenant: undefined }));
+    const node = working(many("a", 1_000, { voter: undefined }));
     node.network = () => undefined;
     node.run(55_000);
     expect(node.state.unanswered.length).toBe(1_000);
@@ -675,7 +670,7 @@ describe("the table", () => {
     expect(holds).toEqual([5, 10, 20]);
   });
 
-  test("no longer lists a Service once it fails through the references too", () => {
+  test("no longer lists a Service once it fails through the comparison nodes too", () => {
     const node = working();
     node.network = ownDrops;
     node.untilFailing("web");
@@ -684,7 +679,7 @@ describe("the table", () => {
     expect(node.state).toMatchObject({ failedServices: [], unanswered: [{ service: "web" }] });
   });
 
-  test("keeps listing a Service that fails, though SYNs through the references are lost", () => {
+  test("keeps listing a Service that fails, though SYNs through the comparison nodes are lost", () => {
     const [node, lost] = [working(), chance(0.3)];
     node.network = (packet) => (lost() ? undefined : ownDrops(packet));
     node.untilFailing("web");
@@ -758,9 +753,9 @@ const own = { address: "192.0.2.1", port: 80, from: "own", macs: [], isOwn: true
 test.each([
   ["elsewhere", "answers"],
   ["refused", "down"],
-  [undefined, "unproven"],
+  [undefined, "unconfirmed"],
 ])("the only node tries by itself: the reply %p means %s", (reply, state) => {
-  const node = new Node([checkOf("web", { own, askers: [], references: [] })]);
+  const node = new Node([checkOf("web", { own, checkers: [], comparisons: [] })]);
   node.network = () => reply;
   node.run(30_000);
   expect(node.table.of("web")).toMatchObject([{ state }]);
@@ -773,6 +768,7 @@ test.each([
 ])("a third is lost because %s: reported %p", (_, isReal) => {
   const node = working([checkOf("web", { own })]);
   const isThatPod = chance(1 / 3);
-  node.network = ({ target }) => (isThatPod() && (isReal || !target.isOwn) ? undefined : "answered");
+  node.network = ({ destination }) =>
+    isThatPod() && (isReal || !destination.isOwn) ? undefined : "answered";
   expect(node.run(300_000, () => node.table.of("web")[0].state === "partly") < 300_000).toBe(isReal);
 });

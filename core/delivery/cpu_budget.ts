@@ -4,13 +4,13 @@ import type { SteadyMs } from "#core/time/mod.ts";
  * A packet of the check costs about 0.5 ms of CPU time in both threads and the kernel, so the check takes a sixth of the
  * limit.
  */
-const triesPerMillicoreSecond = 0.3;
+const packetsPerMillicoreSecond = 0.3;
 /** The lowest rate, however small the limit is. The attempts that run in every interval need a part of it. */
-const triesMin = 20;
+const packetsPerSecondMin = 20;
 /** Unused budget accumulates for this long at most. */
 const savedMaxMs = 2_000;
 /** The estimated cost of one check attempt. Most attempts send a single packet. */
-const triesPerTrial = 8;
+const packetsPerAttempt = 8;
 
 /**
  * A token bucket that limits the delivery check under the container's CPU limit. A speaker that has used up that limit
@@ -18,12 +18,12 @@ const triesPerTrial = 8;
  * recover.
  */
 export class CpuBudget {
-  readonly #msPerTry: number;
+  readonly #msPerPacket: number;
   /** The time by which the budget covers all packets that have been sent. */
   #paidAt: SteadyMs = -Infinity;
 
   constructor(limitMillicores: number) {
-    this.#msPerTry = 1_000 / Math.max(triesMin, limitMillicores * triesPerMillicoreSecond);
+    this.#msPerPacket = 1_000 / Math.max(packetsPerSecondMin, limitMillicores * packetsPerMillicoreSecond);
   }
 
   /** The time at which the bucket is half full, so that a wake-up is worth its own cost. */
@@ -32,13 +32,16 @@ export class CpuBudget {
   }
 
   /** Returns how many check attempts may begin now. */
-  trials(now: SteadyMs): number {
-    return Math.max(0, Math.floor(Math.min(now - this.#paidAt, savedMaxMs) / this.#msPerTry / triesPerTrial));
+  attempts(now: SteadyMs): number {
+    return Math.max(
+      0,
+      Math.floor(Math.min(now - this.#paidAt, savedMaxMs) / this.#msPerPacket / packetsPerAttempt),
+    );
   }
 
   /** Charges for packets. The debt is limited, so that canaries that keep failing do not stop all other attempts for long. */
-  spend(tries: number, now: SteadyMs): void {
-    const paidAt = Math.max(this.#paidAt, now - savedMaxMs) + tries * this.#msPerTry;
+  spend(packets: number, now: SteadyMs): void {
+    const paidAt = Math.max(this.#paidAt, now - savedMaxMs) + packets * this.#msPerPacket;
     this.#paidAt = Math.min(paidAt, now + 2 * savedMaxMs);
   }
 }

@@ -1,9 +1,9 @@
 /* Turns the states of the delivery check's targets (target.ts) into the failures that move addresses away from this node. */
 import type { SteadyMs } from "#core/time/mod.ts";
-import { Hold } from "./hold.ts";
+import { FailureDamping } from "./damping.ts";
 import { neighbourPort } from "./messages.ts";
-import { type CheckRow, isFailing } from "./row.ts";
-import { inTurns, namespaceOf } from "./turns.ts";
+import { namespaceOf, roundRobin } from "./round_robin.ts";
+import { type CheckTarget, isFailing } from "./target.ts";
 import type { DeliveryFailure } from "./types.ts";
 import { wholeNodeFailures } from "./whole_node.ts";
 
@@ -17,7 +17,7 @@ const updateMs = 15_000;
 /** The failures that the election reads. Each one stays until its target has passed the check for a while. */
 export class Failures {
   /** The failure of the whole node, which moves all of its addresses. */
-  readonly node = new Hold();
+  readonly node = new FailureDamping();
   /** The failures of single Services. The list is limited, so namespaces take turns in it. */
   services: readonly DeliveryFailure[] = [];
   /** The failures that are shown as problems: all except those that have just begun, soon after a change of their Service. */
@@ -26,22 +26,22 @@ export class Failures {
   addresses: readonly string[] = [];
 
   /** `sharersOf` returns all Services that must have the same announcing node as the given one. */
-  update(all: Iterable<CheckRow>, sharersOf: (service: string) => readonly string[], now: SteadyMs): void {
-    const rows: CheckRow[] = [];
-    for (const row of all) {
-      if (isFailing(row)) row.hold ??= new Hold();
-      row.hold?.update(failureOf(row), now);
-      if (row.hold || row.tenant) rows.push(row);
+  update(all: Iterable<CheckTarget>, sharersOf: (service: string) => readonly string[], now: SteadyMs): void {
+    const targets: CheckTarget[] = [];
+    for (const target of all) {
+      if (isFailing(target)) target.damping ??= new FailureDamping();
+      target.damping?.update(failureOf(target), now);
+      if (target.damping || target.voter) targets.push(target);
     }
     // A target that can no longer be checked is no evidence, whatever it has shown before.
-    const sample = rows.filter(({ tenant, last }) => tenant && !last?.why);
+    const sample = targets.filter(({ voter, last }) => voter && !last?.why);
     const evidence = wholeNodeFailures(sample, this.node.failure ? this.node.since : now).filter(failureOf);
-    const deaf = rows.filter((row) => row.path === "link" && isFailing(row));
+    const deaf = targets.filter((target) => target.path === "link" && isFailing(target));
     // The Kubernetes event goes to this target's Service, so a user's Service is preferred to a cluster IP.
     const shown = evidence.find(({ role }) => role !== "cluster-ip") ?? evidence[0] ?? deaf[deafMax];
     this.node.update(shown && failureOf(shown), now);
 
-    const held = rows.flatMap(({ hold, role }) => (role !== "cluster-ip" && hold?.failure) || []);
+    const held = targets.flatMap(({ damping, role }) => (role !== "cluster-ip" && damping?.failure) || []);
     const failing = new Set(held.map(({ service }) => service));
     // Anyone can use a sharing key, so a shared address moves only if it fails for each of its namespaces.
     const moves = ({ service, port }: DeliveryFailure): boolean =>
@@ -49,15 +49,20 @@ export class Failures {
       Map.groupBy(sharersOf(service), namespaceOf)
         .values()
         .every((own) => own.some((each) => failing.has(each)));
-    this.services = inTurns(held, ({ service }) => namespaceOf(service)).slice(0, failedServicesMax);
-    const isUpdating = ({ hold, changedAt }: CheckRow): boolean =>
-      hold !== undefined && hold.since - changedAt < updateMs && now - hold.since < updateMs;
-    const transient = new Set(rows.filter(isUpdating).map(({ hold }) => hold?.failure));
+    this.services = roundRobin(held, ({ service }) => namespaceOf(service)).slice(0, failedServicesMax);
+    const isUpdating = ({ damping, changedAt }: CheckTarget): boolean =>
+      damping !== undefined && damping.since - changedAt < updateMs && now - damping.since < updateMs;
+    const transient = new Set(targets.filter(isUpdating).map(({ damping }) => damping?.failure));
     this.reported = this.services.filter((each) => !transient.has(each));
     this.addresses = [...new Set(this.services.filter(moves).map(({ serviceAddress }) => serviceAddress))];
   }
 }
 
-function failureOf({ state, last, service, address: serviceAddress }: CheckRow): DeliveryFailure | undefined {
+function failureOf({
+  state,
+  last,
+  service,
+  address: serviceAddress,
+}: CheckTarget): DeliveryFailure | undefined {
   return isFailing({ state }) && last?.failure ? { service, serviceAddress, ...last.failure } : undefined;
 }

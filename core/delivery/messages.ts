@@ -5,12 +5,12 @@
 import { Reader, ShortReadError, Writer } from "#core/bytes/mod.ts";
 import { type Mac, macFromBytes, macToBytes } from "#core/net/mod.ts";
 import type { AnswerTest } from "./stand_in.ts";
-import type { Tally, Target, Tries } from "./types.ts";
+import type { CheckPackets, Destination, ReplyCounts } from "./types.ts";
 
 /** The topic of these messages among the ring's data messages. Handovers use 1 and 2. Older speakers ignore this topic. */
 export const deliveryTopic = 3;
 /** The limit of destinations in one message. With it, the longest message fits into the 1,000 bytes that the ring carries. */
-export const triesMax = 5;
+export const destinationsMax = 5;
 /**
  * This value in place of a TCP port means an ARP or NDP request. An older speaker sends nothing for it, because no SYNs are
  * requested.
@@ -32,9 +32,9 @@ export const testAnswersMax = 4;
  */
 export type DeliveryMessage =
   /** Asks the receiver to send these packets, which test the asking node. */
-  | { readonly kind: "check"; readonly number: number; readonly tries: readonly Tries[] }
+  | { readonly kind: "check"; readonly number: number; readonly packets: readonly CheckPackets[] }
   /** Reports the replies to those packets. It repeats the `number` of the check. */
-  | { readonly kind: "result"; readonly number: number; readonly tallies: readonly Tally[] }
+  | { readonly kind: "result"; readonly number: number; readonly replies: readonly ReplyCounts[] }
   /**
    * Asks the receiver to answer ARP and NDP for the sender, for at most `number` milliseconds and while one of these packets
    * gets a reply. A request "in-advance" takes effect only when the sender's heartbeats stop.
@@ -42,7 +42,7 @@ export type DeliveryMessage =
   | {
       readonly kind: "stand-in" | "in-advance";
       readonly number: number;
-      readonly tries: readonly Tries[];
+      readonly packets: readonly CheckPackets[];
       readonly test?: AnswerTest;
     }
   /** Asks the receiver to listen for this frame, which is a stand-in's test answer. */
@@ -51,20 +51,21 @@ export type DeliveryMessage =
   | { readonly kind: "listening" | "heard"; readonly number: number };
 
 const kinds = ["check", "result", "stand-in", "listen", "listening", "heard", "in-advance"] as const;
-const tallyFlags = ["isClosed", "hasHeard"] as const;
+const replyFlags = ["isClosed", "hasHeard"] as const;
 const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
 
 export function encodeDelivery(message: DeliveryMessage): Uint8Array {
   const writer = new Writer(1_000).u8(kinds.indexOf(message.kind)).u32(message.number);
   if (message.kind === "result") {
-    writer.u8(message.tallies.length);
-    for (const { sent, answered, refused, elsewhere } of message.tallies)
+    writer.u8(message.replies.length);
+    for (const { sent, answered, refused, elsewhere } of message.replies)
       writer.u8(sent).u8(answered).u8(refused).u8(elsewhere);
-    for (const tally of message.tallies)
-      writer.u8(tallyFlags.reduce((bits, name, bit) => bits | (tally[name] ? 1 << bit : 0), 0));
-  } else if ("tries" in message) {
-    writer.u8(message.tries.length);
-    for (const { syns, acks, target } of message.tries) writeTarget(writer.u8(syns).u8(acks), target);
+    for (const counts of message.replies)
+      writer.u8(replyFlags.reduce((bits, name, bit) => bits | (counts[name] ? 1 << bit : 0), 0));
+  } else if ("packets" in message) {
+    writer.u8(message.packets.length);
+    for (const { syns, acks, destination } of message.packets)
+      writeDestination(writer.u8(syns).u8(acks), destination);
     if ("test" in message && message.test) writeTest(writer, message.test);
   } else if (message.kind === "listen") writer.u8(message.frame.length).bytes(message.frame);
   else writer.u8(0);
@@ -78,42 +79,42 @@ export function decodeDelivery(bytes: Uint8Array): DeliveryMessage | undefined {
     const [kind, number, length] = [kinds[reader.u8()], reader.u32(), reader.u8()];
     if (kind === "listen") return { kind, number, frame: Uint8Array.from(reader.bytes(length)) };
     if (kind === "listening" || kind === "heard") return { kind, number };
-    if (kind === undefined || length > triesMax) return undefined;
-    if (kind === "result") return { kind, number, tallies: readTallies(reader, length) };
-    const tries = Array.from({ length }, () => readTries(reader));
-    if (kind === "check" || reader.remaining === 0) return { kind, number, tries };
+    if (kind === undefined || length > destinationsMax) return undefined;
+    if (kind === "result") return { kind, number, replies: readReplies(reader, length) };
+    const packets = Array.from({ length }, () => readPackets(reader));
+    if (kind === "check" || reader.remaining === 0) return { kind, number, packets };
     const test = readTest(reader);
-    return test && { kind, number, tries, test };
+    return test && { kind, number, packets, test };
   } catch (error) {
     if (error instanceof ShortReadError) return undefined;
     throw error;
   }
 }
 
-function writeTarget(writer: Writer, { port, address, from, macs }: Target): void {
+function writeDestination(writer: Writer, { port, address, from, macs }: Destination): void {
   writer.u16(port);
   writeTexts(writer, address, from);
   writer.u8(Math.min(macs.length, macsMax));
   for (const mac of macs.slice(0, macsMax)) writer.bytes(macToBytes(mac));
 }
 
-function readTries(reader: Reader): Tries {
+function readPackets(reader: Reader): CheckPackets {
   const [syns, acks, port] = [reader.u8(), reader.u8(), reader.u16()];
   const [address, from] = [readText(reader), readText(reader)];
   const macs = Array.from({ length: reader.u8() }, () => readMac(reader));
-  return { syns, acks, target: { address, port, from, macs } };
+  return { syns, acks, destination: { address, port, from, macs } };
 }
 
-function readTallies(reader: Reader, length: number): Tally[] {
-  const tallies = Array.from({ length }, () => readTally(reader));
-  for (const tally of reader.remaining > 0 ? tallies : []) {
+function readReplies(reader: Reader, length: number): ReplyCounts[] {
+  const replies = Array.from({ length }, () => readCounts(reader));
+  for (const counts of reader.remaining > 0 ? replies : []) {
     const bits = reader.u8();
-    for (const [bit, name] of tallyFlags.entries()) if (bits & (1 << bit)) tally[name] = true;
+    for (const [bit, name] of replyFlags.entries()) if (bits & (1 << bit)) counts[name] = true;
   }
-  return tallies;
+  return replies;
 }
 
-function readTally(reader: Reader): Tally {
+function readCounts(reader: Reader): ReplyCounts {
   return { sent: reader.u8(), answered: reader.u8(), refused: reader.u8(), elsewhere: reader.u8() };
 }
 

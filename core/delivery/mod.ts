@@ -12,6 +12,7 @@
  * ```
  */
 export { AdvanceRequests, advanceRepeatMs } from "./advance_requests.ts";
+export type { CheckRequest } from "./batch.ts";
 export { CheckTable, isAsked, leadingMax } from "./check_table.ts";
 export { Failures } from "./failures.ts";
 export {
@@ -22,8 +23,7 @@ export {
   neighbourPort,
   testAnswersMax,
 } from "./messages.ts";
-export type { CheckRequest } from "./round.ts";
-export { type CheckRow, checkIntervalMs, isIpv6, isPassing, unknownsMax, type WantedRow } from "./row.ts";
+export { namespaceOf, roundRobin } from "./round_robin.ts";
 export {
   decodeLocal,
   decodeSegment,
@@ -37,6 +37,13 @@ export {
 } from "./segment.ts";
 export { replyWithinMs, Sender, type SenderLinks, type Source, sourcePortCount } from "./sender.ts";
 export { type AnswerTest, StandIn, type StandInRequest, StandInSearch, type TestAnswer } from "./stand_in.ts";
-export { inTurns, namespaceOf } from "./turns.ts";
+export {
+  type CheckTarget,
+  checkIntervalMs,
+  isIpv6,
+  isPassing,
+  unknownsMax,
+  type WantedTarget,
+} from "./target.ts";
 export type * from "./types.ts";
 export { apiService, clusterIpServices } from "./whole_node.ts";

@@ -3,7 +3,7 @@ import { assert } from "#core/bytes/mod.ts";
 import { addressToBytes, type IpAddress, type Mac, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { hopLimit, noMac, type Segment, tcpFlag } from "./segment.ts";
-import type { Tally, Target, Tries } from "./types.ts";
+import type { CheckPackets, Destination, ReplyCounts } from "./types.ts";
 
 /** How many packets to one destination can be in flight. Each needs its own source port, so that the proxy picks a Pod anew. */
 export const sourcePortCount = 16;
@@ -29,25 +29,25 @@ export interface Source {
 /** The sockets that a {@link Sender} uses. */
 export interface SenderLinks {
   /** Returns undefined if this node cannot send to the destination. */
-  sourceFor(target: Target, address: IpAddress): Source | undefined;
+  sourceFor(destination: Destination, address: IpAddress): Source | undefined;
   /** Gives later packets new source ports. Replies to the present ports are still received until the next call. */
   renewPorts(): void;
   /** Sends a segment, and returns the current time. On a busy node that may be long after the caller's `now`. */
   send(segment: Segment, source: Source): SteadyMs;
 }
 
-interface Batch {
-  readonly tallies: Tally[];
-  readonly done: (tallies: Tally[], now: SteadyMs) => void;
+interface PendingRun {
+  readonly replies: ReplyCounts[];
+  readonly done: (replies: ReplyCounts[], now: SteadyMs) => void;
   open: number;
 }
 
-interface Try {
+interface PacketInFlight {
   readonly segment: Segment;
   readonly source: Source;
-  readonly target: Target;
-  readonly tally: Tally;
-  readonly batch: Batch;
+  readonly destination: Destination;
+  readonly counts: ReplyCounts;
+  readonly pending: PendingRun;
   readonly endsAt: SteadyMs;
 }
 
@@ -57,7 +57,7 @@ interface Try {
  */
 export class Sender {
   /** The packets in flight, oldest first, by the sequence number that a reply repeats. */
-  readonly #open = new Map<number, Try>();
+  readonly #open = new Map<number, PacketInFlight>();
   #portTurn = 0;
   #renewedAt: SteadyMs = -Infinity;
 
@@ -70,15 +70,15 @@ export class Sender {
    * Sends the packets. Calls `done` with the reply counts for each entry of `all`, once every packet has a reply or has
    * timed out.
    */
-  run(all: readonly Tries[], now: SteadyMs, done: Batch["done"]): void {
+  run(all: readonly CheckPackets[], now: SteadyMs, done: PendingRun["done"]): void {
     // IPVS remembers the Pod of each port in spite of a reset, and may send it there although the Pod is gone.
     if (now - this.#renewedAt >= replyWithinMs && all.some(({ syns, acks }) => syns + acks >= burstMin)) {
       this.links.renewPorts();
       this.#renewedAt = now;
     }
-    const batch: Batch = { tallies: [], done, open: 0 };
-    for (const tries of all) batch.tallies.push(this.#start(tries, batch));
-    if (batch.open === 0) done(batch.tallies, now);
+    const pending: PendingRun = { replies: [], done, open: 0 };
+    for (const packets of all) pending.replies.push(this.#start(packets, pending));
+    if (pending.open === 0) done(pending.replies, now);
   }
 
   receive(reply: Segment, now: SteadyMs): void {
@@ -87,15 +87,15 @@ export class Sender {
     const key = flags & tcpFlag.ack ? acknowledgment : sequence + (flags & tcpFlag.syn ? 1 : 0);
     const found = this.#open.get(key);
     if (!found) return;
-    const { segment, target, tally } = found;
+    const { segment, destination, counts } = found;
     // A router whose next hop is this node sends the SYN back.
     const isOwn = flags === tcpFlag.syn;
-    if (isOwn && (!target.isRouter || reply.sourceMac === segment.sourceMac)) return;
+    if (isOwn && (!destination.isRouter || reply.sourceMac === segment.sourceMac)) return;
     if (segment.sourcePort !== (isOwn ? reply.sourcePort : destinationPort)) return;
     const kind = isOwn ? "elsewhere" : kindOf(reply, found);
-    tally[kind]++;
-    const isForwarded = target.macs.length > 0 && (reply.hops ?? linuxTtl) < linuxTtl;
-    if (kind === "refused" && segment.flags === tcpFlag.syn && isForwarded) tally.isClosed = true;
+    counts[kind]++;
+    const isForwarded = destination.macs.length > 0 && (reply.hops ?? linuxTtl) < linuxTtl;
+    if (kind === "refused" && segment.flags === tcpFlag.syn && isForwarded) counts.isClosed = true;
     this.#end(key, found, now);
   }
 
@@ -110,54 +110,54 @@ export class Sender {
       if (open.endsAt <= now) this.#end(key, open, now);
   }
 
-  #start({ target, syns, acks }: Tries, batch: Batch): Tally {
-    const tally = { sent: 0, answered: 0, refused: 0, elsewhere: 0 };
-    const address = parseAddress(target.address);
-    const source = address && this.links.sourceFor(target, address);
-    if (!address || !source) return tally;
+  #start({ destination, syns, acks }: CheckPackets, pending: PendingRun): ReplyCounts {
+    const counts = { sent: 0, answered: 0, refused: 0, elsewhere: 0 };
+    const address = parseAddress(destination.address);
+    const source = address && this.links.sourceFor(destination, address);
+    if (!address || !source) return counts;
     const count = Math.min(syns + acks, openMax - this.#open.size);
-    for (const sourcePort of this.#freePorts(source, target).slice(0, count)) {
+    for (const sourcePort of this.#freePorts(source, destination).slice(0, count)) {
       const key = this.#unusedKey();
-      const isSyn = tally.sent++ < syns;
+      const isSyn = counts.sent++ < syns;
       const segment = {
         sourceMac: source.link?.mac ?? noMac,
-        destinationMac: target.macs[0] ?? noMac,
+        destinationMac: destination.macs[0] ?? noMac,
         source: source.address,
         destination: addressToBytes(address),
         sourcePort,
-        destinationPort: target.port,
+        destinationPort: destination.port,
         sequence: isSyn ? key - 1 : key,
         acknowledgment: isSyn ? 0 : key,
         flags: isSyn ? tcpFlag.syn : tcpFlag.ack,
-        hops: target.isRouter && hopLimit + 1,
+        hops: destination.isRouter && hopLimit + 1,
       };
       const endsAt = this.links.send(segment, source) + replyWithinMs;
-      this.#open.set(key, { segment, source, target, tally, batch, endsAt });
-      batch.open++;
+      this.#open.set(key, { segment, source, destination, counts, pending, endsAt });
+      pending.open++;
     }
-    this.#portTurn += tally.sent;
+    this.#portTurn += counts.sent;
     assert(this.#open.size <= openMax, "other speakers cannot make this one send without a bound");
-    return tally;
+    return counts;
   }
 
   /**
    * Returns the unused source ports in rotation. A second SYN from a port in use belongs to the same connection, and gets no
    * SYN-ACK.
    */
-  #freePorts({ ports }: Source, { address, port, macs }: Target): number[] {
+  #freePorts({ ports }: Source, { address, port, macs }: Destination): number[] {
     const first = this.#portTurn % ports.length;
     const free = new Set([...ports.slice(first), ...ports.slice(0, first)]);
-    for (const { target, segment } of this.#open.values())
-      if (target.address === address && target.port === port && target.macs[0] === macs[0])
+    for (const { destination, segment } of this.#open.values())
+      if (destination.address === address && destination.port === port && destination.macs[0] === macs[0])
         free.delete(segment.sourcePort);
     return [...free];
   }
 
-  #end(key: number, { segment, source, batch }: Try, now: SteadyMs): void {
+  #end(key: number, { segment, source, pending }: PacketInFlight, now: SteadyMs): void {
     const wasOpen = this.#open.delete(key);
-    assert(wasOpen && batch.open > 0, "each try ends once");
+    assert(wasOpen && pending.open > 0, "each try ends once");
     this.links.send({ ...segment, sequence: key, acknowledgment: 0, flags: tcpFlag.reset }, source);
-    if (--batch.open === 0) batch.done(batch.tallies, now);
+    if (--pending.open === 0) pending.done(pending.replies, now);
   }
 
   /** Keys are between 1 and 2^30 - 1, which the runtime stores as small integers. */
@@ -170,13 +170,13 @@ export class Sender {
 
 function kindOf(
   { flags, source, sourceMac }: Segment,
-  { segment, target }: Try,
+  { segment, destination }: PacketInFlight,
 ): "answered" | "refused" | "elsewhere" {
   const isReset = (flags & tcpFlag.reset) !== 0;
   // Without masquerading the endpoint replies directly, from its own address. So the node has translated the SYN.
   const isTranslated = source.some((byte, at) => byte !== segment.destination[at]);
   const isThroughNode =
-    target.macs.length > 0 ? target.macs.includes(sourceMac) : isReset || sourceMac !== noMac;
+    destination.macs.length > 0 ? destination.macs.includes(sourceMac) : isReset || sourceMac !== noMac;
   if (!isThroughNode && !isTranslated) return "elsewhere";
   return isReset ? "refused" : "answered";
 }

@@ -1,15 +1,15 @@
 import { describe, expect, test } from "bun:test";
-import { decodeDelivery, encodeDelivery, triesMax } from "./messages.ts";
+import { decodeDelivery, destinationsMax, encodeDelivery } from "./messages.ts";
 import { decodeSegment, decodeTunnelled, encodeSegment, noMac, type Segment, tcpFlag } from "./segment.ts";
 import { replyWithinMs, Sender, sourcePortCount } from "./sender.ts";
-import type { Tally } from "./types.ts";
+import type { ReplyCounts } from "./types.ts";
 
 const [ownMac, nodeMac, otherMac] = ["02:00:00:00:00:01", "02:00:00:00:00:02", "02:00:00:00:00:03"];
-const target = { address: "192.0.2.1", port: 80, from: "eth0", macs: [nodeMac] };
+const destination = { address: "192.0.2.1", port: 80, from: "eth0", macs: [nodeMac] };
 
-function sending(syns: number, acks: number, to = target, sentAt = 0) {
+function sending(syns: number, acks: number, to = destination, sentAt = 0) {
   const sent: Segment[] = [];
-  const results: Tally[] = [];
+  const results: ReplyCounts[] = [];
   const source = {
     address: Uint8Array.of(192, 0, 2, 9),
     ports: Array.from({ length: sourcePortCount }, (_, at) => at + 1),
@@ -26,7 +26,7 @@ function sending(syns: number, acks: number, to = target, sentAt = 0) {
     },
   };
   const sender = new Sender(links, () => 0.5);
-  sender.run([{ target: to, syns, acks }], 0, (tallies) => results.push(...tallies));
+  sender.run([{ destination: to, syns, acks }], 0, (replies) => results.push(...replies));
   /** RFC 9293 §3.10.7. */
   const reply = (index: number, flags: number, more: Partial<Segment> = {}) => {
     const { sequence, acknowledgment, sourcePort, destination: source } = sent[index];
@@ -45,18 +45,18 @@ describe("Sender", () => {
     [64, undefined],
     [127, undefined],
   ])("a reset with the TTL %d shows a closed port: %p", (hops, isClosed) => {
-    const { results: tallies, reply } = sending(1, 0);
+    const { results: replies, reply } = sending(1, 0);
     reply(0, tcpFlag.reset | tcpFlag.ack, { hops });
-    const bytes = encodeDelivery({ kind: "result", number: 1, tallies });
+    const bytes = encodeDelivery({ kind: "result", number: 1, replies });
     const counts = { sent: 1, answered: 0, refused: 1, elsewhere: 0 };
-    expect(decodeDelivery(bytes).tallies).toEqual([{ ...counts, isClosed }]);
+    expect(decodeDelivery(bytes).replies).toEqual([{ ...counts, isClosed }]);
     // As the previous release sends it.
-    expect(decodeDelivery(bytes.slice(0, -1)).tallies).toEqual([counts]);
+    expect(decodeDelivery(bytes.slice(0, -1)).replies).toEqual([counts]);
   });
 
   test("many tries without an answer are reset over several ticks", () => {
     const { sender, sent } = sending(0, 0);
-    const all = [1, 2, 3, 4, 5].map((port) => ({ target: { ...target, port }, syns: 16, acks: 0 }));
+    const all = [1, 2, 3, 4, 5].map((port) => ({ destination: { ...destination, port }, syns: 16, acks: 0 }));
     sender.run(all, 0, () => {});
     const resets = [1, 2, 3].map(() => {
       sent.length = 0;
@@ -87,7 +87,7 @@ describe("Sender", () => {
   });
 
   test("a try that a busy node sends late has the whole time for its reply", () => {
-    const { sender, results, reply } = sending(1, 0, target, 300);
+    const { sender, results, reply } = sending(1, 0, destination, 300);
     sender.tick(301);
     expect([results, sender.nextDeadline()]).toEqual([[], 300 + replyWithinMs]);
     reply(0, tcpFlag.syn | tcpFlag.ack);
@@ -95,16 +95,16 @@ describe("Sender", () => {
   });
 
   const synAck = tcpFlag.syn | tcpFlag.ack;
-  const routed = { ...target, macs: [] };
+  const routed = { ...destination, macs: [] };
   test.each([
     [
       "an endpoint's own address",
-      target,
+      destination,
       synAck,
       { sourceMac: otherMac, source: Uint8Array.of(192, 0, 2, 7) },
       "answered",
     ],
-    ["a tunnel", target, synAck, { sourceMac: noMac }, "elsewhere"],
+    ["a tunnel", destination, synAck, { sourceMac: noMac }, "elsewhere"],
     ["a tunnel, for a node port", routed, synAck, { sourceMac: noMac }, "elsewhere"],
     [
       "a tunnel, that refuses a node port",
@@ -122,33 +122,34 @@ describe("Sender", () => {
 
   test("takes new ports for a burst, but not while tries from the ports before last are open", () => {
     const { sender, sent } = sending(1, 0);
-    for (const now of [1, 2, 1 + replyWithinMs]) sender.run([{ target, syns: 4, acks: 0 }], now, () => {});
+    for (const now of [1, 2, 1 + replyWithinMs])
+      sender.run([{ destination, syns: 4, acks: 0 }], now, () => {});
     expect(sent.map(({ sourcePort }) => Math.floor(sourcePort / 100)).join("")).toBe("0111111112222");
   });
 
   test("leaves out the ports of open tries to the same address through the same node", () => {
     const { sender, sent, reply } = sending(16, 0);
     reply(5, synAck);
-    const portsFor = (to: typeof target) => {
+    const portsFor = (to: typeof destination) => {
       const before = sent.length;
-      sender.run([{ target: to, syns: 3, acks: 0 }], 1, () => {});
+      sender.run([{ destination: to, syns: 3, acks: 0 }], 1, () => {});
       return sent.slice(before).map(({ sourcePort }) => sourcePort);
     };
-    expect(portsFor(target)).toEqual([sent[5].sourcePort]);
-    expect(portsFor(target)).toEqual([]);
-    expect(portsFor({ ...target, macs: [otherMac] })).toHaveLength(3);
-    expect(portsFor({ ...target, address: "192.0.2.2" })).toHaveLength(3);
+    expect(portsFor(destination)).toEqual([sent[5].sourcePort]);
+    expect(portsFor(destination)).toEqual([]);
+    expect(portsFor({ ...destination, macs: [otherMac] })).toHaveLength(3);
+    expect(portsFor({ ...destination, address: "192.0.2.2" })).toHaveLength(3);
   });
 
   test.each([{ from: "eth9" }, { address: "banana" }])("sends nothing with %p", (wrong) => {
-    expect(sending(1, 0, { ...target, ...wrong })).toMatchObject({ sent: [], results: [{ sent: 0 }] });
+    expect(sending(1, 0, { ...destination, ...wrong })).toMatchObject({ sent: [], results: [{ sent: 0 }] });
   });
 
   test("bounds what another speaker can ask for", () => {
     const { sender, sent } = sending(255, 255);
     expect(sent).toHaveLength(16);
     for (let port = 1; port < 100; port++)
-      sender.run([{ target: { ...target, port }, syns: 16, acks: 0 }], 0, () => {});
+      sender.run([{ destination: { ...destination, port }, syns: 16, acks: 0 }], 0, () => {});
     expect(sent).toHaveLength(512);
   });
 });
@@ -181,7 +182,7 @@ test("the longest message fits, and is read back; a shorter one is not", () => {
   const message = {
     kind: "check",
     number: 2 ** 30,
-    tries: Array(triesMax).fill({ target: longest, syns: 8, acks: 8 }),
+    packets: Array(destinationsMax).fill({ destination: longest, syns: 8, acks: 8 }),
   } as const;
   const bytes = encodeDelivery(message);
   expect(decodeDelivery(bytes)).toEqual(message);

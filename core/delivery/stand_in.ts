@@ -1,6 +1,6 @@
 import type { Mac } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { Tally, Target } from "./types.ts";
+import type { Destination, ReplyCounts } from "./types.ts";
 
 /*
  * While a speaker restarts, its node's kernel goes on forwarding traffic. Another speaker, the stand-in, therefore answers
@@ -42,7 +42,7 @@ export interface StandInRequest {
   /** The other node: the stand-in on the side that asks, and the absent speaker's node on the side of the stand-in. */
   readonly node: string;
   /** The absent speaker's node works while a SYN to one of these destinations gets a reply. */
-  readonly targets: readonly Target[];
+  readonly destinations: readonly Destination[];
   /** How long the stand-in answers at most. */
   readonly limitMs: number;
   /** Absent while some speaker runs a release that has no such test. */
@@ -71,7 +71,7 @@ export class StandIn {
   #endsAt: SteadyMs;
   hasReplied = false;
   /** The destinations that have replied since the last check. */
-  readonly #replying = new Set<Target | undefined>();
+  readonly #replying = new Set<Destination | undefined>();
   /** How often each test answer that has not arrived was sent, by its index. */
   readonly #unheard: Map<number, number>;
   #isDropped = false;
@@ -144,18 +144,18 @@ export class StandIn {
    * Returns the destinations of the next check. While one replies, the others get no SYNs. The first is a cluster IP, if
    * there is one.
    */
-  takeTargets(): readonly Target[] {
-    const replying = this.request.targets.find((target) => this.#replying.has(target));
+  takeDestinations(): readonly Destination[] {
+    const replying = this.request.destinations.find((destination) => this.#replying.has(destination));
     this.#replying.clear();
-    return replying ? [replying] : this.request.targets;
+    return replying ? [replying] : this.request.destinations;
   }
 
   /** Takes the result of a check. Any reply counts, because a reset comes from the application, and a move would not help. */
-  result({ answered, refused, elsewhere }: Tally, now: SteadyMs, target?: Target): void {
+  result({ answered, refused, elsewhere }: ReplyCounts, now: SteadyMs, destination?: Destination): void {
     if (answered + refused + elsewhere === 0) return;
     this.#heardAt = now;
     this.hasReplied = true;
-    this.#replying.add(target);
+    this.#replying.add(destination);
   }
 
   /** Restarts the time limit, because the request was repeated, or a speaker that has just returned stops again. */

@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { decodeDelivery, encodeDelivery, testAnswersMax } from "./messages.ts";
 import { StandIn, StandInSearch } from "./stand_in.ts";
 
-const request = { node: "node1", targets: [], limitMs: 60_000 };
+const request = { node: "node1", destinations: [], limitMs: 60_000 };
 const silent = { sent: 1, answered: 0, refused: 0, elsewhere: 0 };
 
 /** When it ends, if the node replies until that time. */
@@ -102,13 +102,13 @@ describe("the test of a stand-in's answers", () => {
   test("has messages that fit into a datagram of the ring", () => {
     const address = Array(8).fill("ffff").join(":");
     const from = "e".repeat(15);
-    const target = { address, port: 80, from, macs: Array(12).fill(answer.mac) };
+    const destination = { address, port: 80, from, macs: Array(12).fill(answer.mac) };
     const answers = Array(testAnswersMax).fill({ ...answer, address, from });
-    const tries = Array(3).fill({ target, syns: 1, acks: 0 });
+    const packets = Array(3).fill({ destination, syns: 1, acks: 0 });
     for (const message of [
-      { kind: "stand-in", number: 60_000, tries, test: { observer: "n".repeat(253), answers } },
-      { kind: "stand-in", number: 60_000, tries },
-      { kind: "in-advance", number: 0, tries: [] },
+      { kind: "stand-in", number: 60_000, packets, test: { observer: "n".repeat(253), answers } },
+      { kind: "stand-in", number: 60_000, packets },
+      { kind: "in-advance", number: 0, packets: [] },
       { kind: "listen", number: 1, frame: new Uint8Array(86).fill(7) },
       { kind: "listening", number: 1 },
       { kind: "heard", number: 1 },
@@ -137,11 +137,11 @@ describe("StandInSearch", () => {
 });
 
 test("a stand-in tries only the first target that replies, and all again after a miss", () => {
-  const targets = ["silent", "cluster IP", "Service"].map((address) => ({ address }));
-  const standIn = new StandIn({ node: "node2", targets, limitMs: 60_000 }, 100, 0);
-  for (const target of standIn.takeTargets().slice(1))
-    standIn.result({ answered: 1, refused: 0, elsewhere: 0 }, 1, target);
-  expect([standIn.takeTargets(), standIn.takeTargets()]).toEqual([[targets[1]], targets]);
+  const destinations = ["silent", "cluster IP", "Service"].map((address) => ({ address }));
+  const standIn = new StandIn({ node: "node2", destinations, limitMs: 60_000 }, 100, 0);
+  for (const destination of standIn.takeDestinations().slice(1))
+    standIn.result({ answered: 1, refused: 0, elsewhere: 0 }, 1, destination);
+  expect([standIn.takeDestinations(), standIn.takeDestinations()]).toEqual([[destinations[1]], destinations]);
 });
 
 test("a throttled speaker looks longer for its stand-in", () => {

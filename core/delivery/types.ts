@@ -5,7 +5,7 @@
 import type { Mac } from "#core/net/mod.ts";
 
 /** Where a SYN is sent, so that it passes through one particular node. */
-export interface Target {
+export interface Destination {
   readonly address: string;
   readonly port: number;
   /**
@@ -25,15 +25,15 @@ export interface Target {
 }
 
 /** How many packets to send to one destination. */
-export interface Tries {
-  readonly target: Target;
+export interface CheckPackets {
+  readonly destination: Destination;
   readonly syns: number;
   /** The number of bare ACKs. The Pod's kernel answers each with a reset, even if the application accepts nothing. */
   readonly acks: number;
 }
 
 /** The replies to the packets for one destination. The remaining packets got no reply. */
-export interface Tally {
+export interface ReplyCounts {
   /** The number of packets sent. It is 0 if the sender has no such interface or address. */
   sent: number;
   /** The number of SYN-ACKs. */
@@ -61,23 +61,23 @@ export interface Tally {
 export interface Path {
   /** The other node. */
   readonly node: string;
-  readonly target: Target;
+  readonly destination: Destination;
   /** The node port, which is tested too if `destination` does not reply, and instead of it if replies take another path. */
-  readonly nodePort?: Target;
+  readonly nodePort?: Destination;
 }
 
 /** The plan for checking a BGP router that was sent the route for an address. */
 export interface RouterCheck {
   /** A destination that leads through the router to another node, and shows that the router forwards at all. */
-  readonly toNode: Target;
+  readonly toNode: Destination;
   /** The path from a checking node, which shows that the Service answers. */
-  readonly asker: Path;
+  readonly checker: Path;
 }
 
 /** The plan for checking that this node answers ARP or NDP for an address. */
 export interface LinkCheck {
   /** The nodes that can send the request. There is at least one. `own` is the same request from this node. */
-  readonly neighbours: readonly (Path & { readonly own: Target })[];
+  readonly neighbours: readonly (Path & { readonly own: Destination })[];
 }
 
 /** The plan for checking that this node delivers the traffic for one address of a Service. */
@@ -99,15 +99,15 @@ export interface ServiceCheck {
    *   where its sockets do not see them.
    * - "shared": every node reaches the same Pods, and some are on other nodes.
    */
-  readonly pods: "all-here" | "all-on-asker" | "shared" | "other";
+  readonly pods: "all-here" | "all-on-checker" | "shared" | "other";
   /** The other nodes to whose Pods this node sends traffic. */
   readonly podNodes: readonly string[];
   /** The destination for SYNs from this node itself. It is set if this is the only node, or has some of the Pods. */
-  readonly own?: Target;
+  readonly own?: Destination;
   /** The paths from the checking nodes to this node. The list is empty if this is the only node. */
-  readonly askers: readonly Path[];
+  readonly checkers: readonly Path[];
   /** The paths from this node to the comparison nodes. */
-  readonly references: readonly Path[];
+  readonly comparisons: readonly Path[];
 }
 
 /** A check that this node fails while another node passes it. */
@@ -136,7 +136,7 @@ export type WhyUnchecked =
 export type CheckPlan = ServiceCheck | RouterCheck | LinkCheck | WhyUnchecked;
 
 /** The outcome of one check attempt. */
-export interface TrialResult {
+export interface CheckResult {
   /**
    * "answers" and "lossy" pass, the latter with some SYNs lost. The other values mean:
    *
@@ -145,7 +145,7 @@ export interface TrialResult {
    * - "unconfirmed": nothing answers, but clients may still get through.
    * - "unknown": the attempt has shown nothing new.
    */
-  readonly result: "answers" | "lossy" | "silent" | "fails" | "unproven" | "unknown";
+  readonly result: "answers" | "lossy" | "silent" | "fails" | "unconfirmed" | "unknown";
   readonly why?: WhyUnchecked;
   readonly port?: number;
   /** The checking node that sent the SYNs. */

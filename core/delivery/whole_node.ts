@@ -1,6 +1,6 @@
 import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { type CheckRow, isFailing, isIpv6, isPassing } from "./row.ts";
+import { type CheckTarget, isFailing, isIpv6, isPassing } from "./target.ts";
 
 /*
  * Decides from the delivery check's results whether this node is broken as a whole, and not only for single Services.
@@ -32,41 +32,41 @@ const sameCauseMs = 10_000;
  * Returns the sampled targets that show a fault of the whole node at that time, in one IP family or both. It is empty
  * without such a fault.
  */
-export function wholeNodeFailures(all: readonly CheckRow[], at: SteadyMs): CheckRow[] {
+export function wholeNodeFailures(all: readonly CheckTarget[], at: SteadyMs): CheckTarget[] {
   const isAnyPassing = all.some(isPassing);
   const families = [...Map.groupBy(all, isIpv6).values()];
   const failures = families.flatMap((family) => failuresOfFamily(family, isAnyPassing, at));
-  assert(tenantsOf(failures).size !== 1, "one tenant alone cannot make a node fail");
+  assert(votersOf(failures).size !== 1, "one tenant alone cannot make a node fail");
   return failures;
 }
 
-function failuresOfFamily(all: readonly CheckRow[], isAnyPassing: boolean, at: SteadyMs): CheckRow[] {
+function failuresOfFamily(all: readonly CheckTarget[], isAnyPassing: boolean, at: SteadyMs): CheckTarget[] {
   const passing = all.filter(isPassing);
-  const isFresh = ({ hasStopped, since }: CheckRow): boolean => hasStopped && at - since <= sameCauseMs;
+  const isFresh = ({ hasStopped, since }: CheckTarget): boolean => hasStopped && at - since <= sameCauseMs;
   const failing = all
-    .filter((row) => isFailing(row) && (isFresh(row) || !isAnyPassing))
+    .filter((target) => isFailing(target) && (isFresh(target) || !isAnyPassing))
     // One network policy for the whole cluster would make all Services fail whose Pods are on this node.
-    .filter((row) => isClusterIp(row) || row.pods !== "all-here");
+    .filter((target) => isClusterIp(target) || target.pods !== "all-here");
   // No comparison node reaches a Pod on a broken node, so a webhook that stops answering counts if the other cluster IP
   // fails.
-  const isOwnSilent = (row: CheckRow): boolean =>
-    row.pods === "all-here" && row.last?.result === "silent" && isFresh(row);
+  const isOwnSilent = (target: CheckTarget): boolean =>
+    target.pods === "all-here" && target.last?.result === "silent" && isFresh(target);
   if (failing.some(isClusterIp)) failing.push(...all.filter(isClusterIp).filter(isOwnSilent));
-  const tenants = tenantsOf(failing);
-  if (tenants.size < 2) return [];
+  const voters = votersOf(failing);
+  if (voters.size < 2) return [];
   const clusterIps = failing.filter(isClusterIp).length;
   if (clusterIps >= 2) return failing;
   // The other cluster IP may not need what broke, as the API server needs no route to a Pod. The majority of votes decides.
-  if (clusterIps === 1) return tenants.size > tenantsOf(passing).difference(tenants).size ? failing : [];
+  if (clusterIps === 1) return voters.size > votersOf(passing).difference(voters).size ? failing : [];
   // Some Pod networks do not serve cluster IPs to the LAN. Then all namespaces must agree.
-  const areClusterIpsServed = all.some((row) => isClusterIp(row) && row.passedAt > -Infinity);
+  const areClusterIpsServed = all.some((target) => isClusterIp(target) && target.passedAt > -Infinity);
   return areClusterIpsServed || isAnyPassing ? [] : failing;
 }
 
-function isClusterIp({ role }: CheckRow): boolean {
+function isClusterIp({ role }: CheckTarget): boolean {
   return role === "cluster-ip";
 }
 
-function tenantsOf(all: readonly CheckRow[]): Set<string | undefined> {
-  return new Set(all.map(({ tenant }) => tenant));
+function votersOf(all: readonly CheckTarget[]): Set<string | undefined> {
+  return new Set(all.map(({ voter }) => voter));
 }

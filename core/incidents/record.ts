@@ -5,7 +5,7 @@
  */
 import * as v from "valibot";
 import { instant, text } from "#core/cluster/shapes/mod.ts";
-import { inTurns, namespaceOf } from "#core/delivery/mod.ts";
+import { namespaceOf, roundRobin } from "#core/delivery/mod.ts";
 import { grouped } from "#core/report/mod.ts";
 import { blackoutKinds, faultKinds, faultSchema, outageSchema } from "#core/report/shapes/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
@@ -222,8 +222,8 @@ export function trimmed(
   const byService = [...Map.groupBy(newest(record.outages), ({ service }) => service).values()];
   let outages = byService.flatMap((own) => own.slice(0, limits.ofService));
   if (outages.length > outagesMax)
-    outages = inTurns(
-      inTurns(outages, ({ service }) => service),
+    outages = roundRobin(
+      roundRobin(outages, ({ service }) => service),
       ({ service }) => namespaceOf(service),
     );
   const newestOverServiceLimit = byService.flatMap((own) => own[limits.ofService] ?? []);
@@ -231,8 +231,8 @@ export function trimmed(
   const tenantOf = (name: string): string => namespaceOf(`${name}/`);
   const planned =
     record.planned &&
-    inTurns(
-      inTurns(newest(record.planned), ({ name }) => name),
+    roundRobin(
+      roundRobin(newest(record.planned), ({ name }) => name),
       ({ name }) => tenantOf(name),
     );
   const unplanned =
@@ -246,10 +246,10 @@ export function trimmed(
     planned,
     boots: record.boots?.slice(-2 * limits.others),
     observed: newest(record.observed).slice(0, limits.others),
-    faults: inTurns(newest(record.faults), nodeOf).slice(0, limits.others),
+    faults: roundRobin(newest(record.faults), nodeOf).slice(0, limits.others),
     outages,
     unknownUntil: latest(
-      inTurns(unknownTimes, ([name]) => tenantOf(name)).map(([name, at], index) => [
+      roundRobin(unknownTimes, ([name]) => tenantOf(name)).map(([name, at], index) => [
         index < limits.others ? name : tenantOf(name),
         at,
       ]),

@@ -4,7 +4,7 @@
  */
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { podAnnotations } from "#core/config/mod.ts";
-import { inTurns } from "#core/delivery/mod.ts";
+import { roundRobin } from "#core/delivery/mod.ts";
 import { type EndpointView, type ServiceView, serviceKey } from "#core/ipam/mod.ts";
 
 type TextsByName = Readonly<Record<string, string>>;
@@ -95,7 +95,7 @@ export function podsToMark<Pod extends NodePod>(
   const isDns = ({ pod }: ChosenPod<Pod>): boolean =>
     dnsNamespaces.includes(pod.namespace) &&
     servicesOf(pod).some(({ ports }) => ports.some(({ port }) => port === dnsPort));
-  return [...new Set([...chosen.filter(isDns), ...inTurns(chosen, ({ pod }) => pod.namespace)])];
+  return [...new Set([...chosen.filter(isDns), ...roundRobin(chosen, ({ pod }) => pod.namespace)])];
 }
 
 /**

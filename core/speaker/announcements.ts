@@ -33,7 +33,7 @@ import type { AddressText } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { neverSame, type Rows, Table } from "#core/table/mod.ts";
 import { type Moment, momentAt, type SteadyMs } from "#core/time/mod.ts";
-import { type ProxyCheck, type ProxyCheckResult, ProxyProofs } from "./delivery/proxy_proofs.ts";
+import { type ProxyCheck, type ProxyCheckResult, ProxyWaits } from "./delivery/proxy_waits.ts";
 import { type KnownService, unknownService } from "./known_service.ts";
 import { KnownAddresses } from "./layer2/addresses.ts";
 import { Layer2Places } from "./layer2/places.ts";
@@ -103,7 +103,7 @@ export class Announcements {
   readonly #history = new EndpointHistory();
   /** When nodes with only terminating endpoints got a ready one. They announce their route again only then. */
   readonly #readyAgain = new EndpointHistory(readyNodes);
-  readonly #proofs = new ProxyProofs();
+  readonly #proxyWaits = new ProxyWaits();
   readonly #groups = new AddressGroups();
   readonly #layer2: Layer2Places;
   readonly #routes = new NodeRoutes();
@@ -213,7 +213,7 @@ export class Announcements {
   #viewChanged(key: string, before: ServiceView | undefined, view: ServiceView | undefined): void {
     for (const address of before?.ingress ?? []) this.#leftAddresses.add(address);
     // Endpoints that arrived before the Service started a check, which only the policy Local needs.
-    if (!before && view?.externalTrafficPolicy === "Cluster") this.#proofs.drop(key);
+    if (!before && view?.externalTrafficPolicy === "Cluster") this.#proxyWaits.drop(key);
     const addresses = view?.type === "LoadBalancer" ? view.ingress : [];
     if (addresses.length === 0 && !before?.ingress.length) return;
     for (const touched of this.#groups.set(key, addresses)) this.#undecided.add(touched);
@@ -352,7 +352,7 @@ export class Announcements {
    * them until {@link proxyChecked} or a time limit ends them.
    */
   proxyChecks(): ProxyCheck[] {
-    return [...this.#proofs.services()].flatMap((service) => {
+    return [...this.#proxyWaits.services()].flatMap((service) => {
       const { healthCheckNodePort, ingress = [], ports = [] } = this.known(service).view ?? {};
       const [address] = ingress;
       if (address === undefined || !this.#isUnproven(service)) return [];
@@ -363,7 +363,8 @@ export class Announcements {
 
   proxyChecked(service: string, result: ProxyCheckResult): void {
     const waits = result === "serves" && this.addressesOf(service).length > 1 && this.#hasOlderNode(service);
-    if (this.#proofs.checked(service, waits ? "serves-one-family" : result)) this.#invalidateGroup(service);
+    if (this.#proxyWaits.checked(service, waits ? "serves-one-family" : result))
+      this.#invalidateGroup(service);
   }
 
   /**
@@ -387,7 +388,7 @@ export class Announcements {
     return Math.min(
       this.#layer2.nextDeadline(),
       this.#history.next ?? Infinity,
-      this.#proofs.next,
+      this.#proxyWaits.next,
       this.#routes.nextBatchAtMs ?? Infinity,
       ...this.#terminating.values().map(({ nextAtMs }) => nextAtMs),
     );
@@ -396,7 +397,7 @@ export class Announcements {
   decide(now: Moment): AnnouncementChanges {
     for (const service of this.#history.tick(now, this.#mayBeLocal)) this.#invalidateGroup(service);
     for (const service of this.#readyAgain.tick(now)) this.#undecided.add(service);
-    for (const service of this.#proofs.tick(now.steadyMs)) this.#invalidateGroup(service);
+    for (const service of this.#proxyWaits.tick(now.steadyMs)) this.#invalidateGroup(service);
     for (const [service, { nextAtMs }] of this.#terminating)
       if (nextAtMs <= now.steadyMs) this.#undecided.add(service);
     const { isEverything, touched } = this.#layer2.tick(now);
@@ -496,15 +497,15 @@ export class Announcements {
   #updateProxyCheck(key: string, before: readonly EndpointView[], after: readonly EndpointView[]): void {
     const { node, checksProxy = false } = this.#options;
     if (!checksProxy || !this.#hasDecided || !this.#mayBeLocal(key)) return;
-    if (!isServedOn(after, node)) this.#proofs.drop(key);
-    else if (!isServedOn(before, node) && isReadyOn(after, node)) this.#proofs.require(key);
+    if (!isServedOn(after, node)) this.#proxyWaits.drop(key);
+    else if (!isServedOn(before, node) && isReadyOn(after, node)) this.#proxyWaits.require(key);
   }
 
   /** Endpoints may arrive before their Service. */
   readonly #mayBeLocal = (key: string): boolean => this.known(key).view?.externalTrafficPolicy !== "Cluster";
 
   #isUnproven(key: string): boolean {
-    return this.#proofs.isPending(key) && this.known(key).view?.externalTrafficPolicy === "Local";
+    return this.#proxyWaits.isPending(key) && this.known(key).view?.externalTrafficPolicy === "Local";
   }
 
   #invalidateGroup(key: string): void {

@@ -6,7 +6,7 @@
 
 import type { DiscardReason, SessionState } from "#core/bfd/mod.ts";
 import type { SpeakerFacts } from "#core/cluster/mod.ts";
-import type { CheckRequest, StandInRequest, Tally } from "#core/delivery/mod.ts";
+import type { CheckRequest, ReplyCounts, StandInRequest } from "#core/delivery/mod.ts";
 import type { Isolation, UnusableReason } from "#core/l2/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
 import type { Family, Mac } from "#core/net/mod.ts";
@@ -191,7 +191,7 @@ export type DataPlaneEvent =
     }
   /** Faults that persist, reported after a change; an empty list means that there are none. */
   | { type: "self-check"; faults: SelfCheckFault[]; at: WallMs }
-  | { type: "tried"; id: number; tallies: readonly Tally[] }
+  | { type: "tried"; id: number; replies: readonly ReplyCounts[] }
   /** Counters that changed, each at most twice a second. Those of gratuitous frames may wait up to 10 s. */
   | { type: "counters"; addresses: AddressCounters[] }
   /** The BFD sessions. A new state is reported at once, and new counters at most twice a second. */

@@ -19,7 +19,7 @@ import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { FoundLinks, Probe, ReturnFacts } from "#core/traffic/mod.ts";
 import type { DataPlaneAction, DataPlaneEvent } from "./data_plane.ts";
-import type { ProxyCheck, ProxyCheckResult } from "./delivery/proxy_proofs.ts";
+import type { ProxyCheck, ProxyCheckResult } from "./delivery/proxy_waits.ts";
 import type { GossipMember, SpeakerPod } from "./members/members.ts";
 
 /** Everything that can happen to a speaker. A `service` is `namespace/name`. */

@@ -153,14 +153,14 @@ class Node1 {
     if (action.do === "probe-paths")
       return [{ type: "paths-probed", returned: action.probes.map(({ gateway }) => gateway) }];
     if (action.do === "send-tries")
-      return action.requests.map(({ id, tries }) => {
-        const tallies = tries.map(({ syns }) => ({
+      return action.requests.map(({ id, packets }) => {
+        const replies = packets.map(({ syns }) => ({
           sent: syns || 1,
           answered: syns || 1,
           refused: 0,
           elsewhere: 0,
         }));
-        return { type: "tried", id, tallies };
+        return { type: "tried", id, replies };
       });
     if (action.do !== "set-kernel") return [];
     // As the driver does, it reads only the areas that the last order did not ask for.

@@ -11,7 +11,7 @@
 
 export { Announcements } from "./announcements.ts";
 export * from "./data_plane.ts";
-export type { ProxyCheck, ProxyCheckResult } from "./delivery/proxy_proofs.ts";
+export type { ProxyCheck, ProxyCheckResult } from "./delivery/proxy_waits.ts";
 export type {
   BfdState,
   FoundAreas,

@@ -14,11 +14,11 @@ import {
   writeGratuitous,
 } from "#core/l2/mod.ts";
 import { arpFilter, widenedArpFilter } from "#io/mod.ts";
-import { askerMac, type PortProtocol } from "./port_protocol.ts";
+import { type PortProtocol, selfCheckMac } from "./port_protocol.ts";
 
 /** These frames are reused, so each is overwritten by the next call. */
-const question = arpProbe(askerMac, 0);
-const probe = arpProbe(askerMac, 0);
+const selfCheckRequest = arpProbe(selfCheckMac, 0);
+const probe = arpProbe(selfCheckMac, 0);
 
 /**
  * How the worker answers and announces IPv4 addresses by ARP. Requests are broadcast, so there is no multicast group to
@@ -50,9 +50,9 @@ export const arp: PortProtocol = {
     probe.set(bytes, arpOffsets.targetAddress);
     return probe;
   },
-  question: (_, { bytes }) => {
-    question.set(bytes, arpOffsets.targetAddress);
-    return question;
+  selfCheckRequest: (_, { bytes }) => {
+    selfCheckRequest.set(bytes, arpOffsets.targetAddress);
+    return selfCheckRequest;
   },
 };
 

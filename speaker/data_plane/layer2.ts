@@ -118,7 +118,7 @@ export class Layer2 implements Timed {
   }
 
   /** True if no address is answered. */
-  get isSilent(): boolean {
+  get isIdle(): boolean {
     return !Array.from(this.owned.values()).some(({ isAnswered }) => isAnswered);
   }
 

@@ -38,8 +38,8 @@ export class Layer2Reports {
   readonly #announcedOn = new Map<Owned, readonly Place[]>();
   readonly #counted = new Set<Owned>();
   #hasRequests = false;
-  #round: Owned[] = [];
-  #roundAt: SteadyMs = -Infinity;
+  #pending: Owned[] = [];
+  #startedAt: SteadyMs = -Infinity;
   #pieceAt: SteadyMs = -Infinity;
 
   constructor(
@@ -122,22 +122,22 @@ export class Layer2Reports {
   }
 
   nextDeadline(): SteadyMs {
-    if (this.#round.length > 0) return this.#pieceAt;
+    if (this.#pending.length > 0) return this.#pieceAt;
     if (this.#counted.size === 0) return Infinity;
     const waitMs = this.#hasRequests ? 0 : this.#announcedOn.size * gratuitousIntervalPerAddressMs;
-    return this.#roundAt + Math.max(countersIntervalMs, Math.min(gratuitousIntervalMaxMs, waitMs));
+    return this.#startedAt + Math.max(countersIntervalMs, Math.min(gratuitousIntervalMaxMs, waitMs));
   }
 
   tick(owned: OwnedTable, now: SteadyMs): void {
     if (this.nextDeadline() > now) return;
-    if (this.#round.length === 0) {
-      this.#round = [...this.#counted];
+    if (this.#pending.length === 0) {
+      this.#pending = [...this.#counted];
       this.#counted.clear();
       this.#hasRequests = false;
-      this.#roundAt = now;
+      this.#startedAt = now;
     }
     // An address that was given up has no counters, and one that was taken again has new ones.
-    const piece = this.#round
+    const piece = this.#pending
       .splice(-countersAtOnce)
       .filter((entry) => owned.findBytes(entry.bytes) === entry);
     this.#pieceAt = now + pieceIntervalMs;

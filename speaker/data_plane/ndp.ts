@@ -14,7 +14,7 @@ import {
 } from "#core/l2/mod.ts";
 import { addressInField } from "#core/net/mod.ts";
 import { ndpFilter } from "#io/mod.ts";
-import { askerMac, type PortProtocol } from "./port_protocol.ts";
+import { type PortProtocol, selfCheckMac } from "./port_protocol.ts";
 
 /** One nonce for all probes of this process is enough to recognize them (RFC 7527 §4.1). */
 const ownNonce = crypto.getRandomValues(new Uint8Array(nonceBytes));
@@ -43,5 +43,5 @@ export const ndp: PortProtocol = {
     (link, owned, into) => unsolicitedAdvertisement(link, owned.bytes, into, announcedMac(owned, link)),
   ],
   probe: (link, { bytes }) => ndpProbe(link.macText, bytes, ownNonce),
-  question: (link, { bytes }) => ndpSolicitation(askerMac, addressInField(link.linkLocal), bytes),
+  selfCheckRequest: (link, { bytes }) => ndpSolicitation(selfCheckMac, addressInField(link.linkLocal), bytes),
 };

@@ -128,8 +128,8 @@ function standingIn(
         answers: new TestAnswers(layer2.ports, problems, scope),
         setStandsInFor: scope.essential((node, now) => facts.set({ standsInFor: node }, now)),
         goOnLeaving: scope.essential(goOnLeaving),
-        sendTries: (tries, now, done) =>
-          delivery().call(({ sender }) => sender.run(tries, now, scope.guard(done))),
+        sendPackets: (packets, now, done) =>
+          delivery().call(({ sender }) => sender.run(packets, now, scope.guard(done))),
         takeoverDelayMs: () => ring.core.takeoverDelayMs,
         heardAt: (node) => ring.core.heardAt(node),
         problems,
@@ -148,9 +148,9 @@ function garbageCollection({ clock, bfd }: Essentials): WorkerFeatureDefinition<
     name: "garbage-collection",
     create() {
       // A BFD session may have a detection time of 30 ms, so it must not wait for a full collection.
-      const garbage = new GarbageTimer(clock.steady(), () => bfd.isSilent);
+      const garbage = new GarbageTimer(clock.steady(), () => bfd.isIdle);
       // At the first start, this frees the garbage of loading the code.
-      if (bfd.isSilent) garbage.collectAll();
+      if (bfd.isIdle) garbage.collectAll();
       return garbage;
     },
   };

@@ -24,7 +24,7 @@ export interface PortLink {
 }
 
 /** The sender of the self-check's requests. This MAC is from the range for documentation (RFC 7042 §2.1.2). */
-export const askerMac: Mac = "00:00:5e:00:53:01";
+export const selfCheckMac: Mac = "00:00:5e:00:53:01";
 
 type FindRival = (
   frame: Uint8Array,
@@ -69,5 +69,5 @@ export interface PortProtocol {
   /** Returns a probe, which finds out whether another host uses the address. */
   probe(link: PortLink, owned: Owned): Uint8Array;
   /** Returns a request for the address as a neighbour would send it, for the self-check. It is valid until the next call. */
-  question(link: PortLink, owned: Owned): Uint8Array;
+  selfCheckRequest(link: PortLink, owned: Owned): Uint8Array;
 }

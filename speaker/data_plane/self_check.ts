@@ -126,9 +126,9 @@ export class SelfCheck implements Timed {
 
   /** Passes a request through the filter and the responder, as the kernel and the loop do. */
   #isAnswered(port: Port, entry: Owned): boolean {
-    const question = port.protocol.question(port, entry);
-    if (runBpf(port.filter, question, broadcastTo(port.index)) === 0) return false;
-    const outcome = this.user.respond(port, question, this.#reply);
+    const selfCheckRequest = port.protocol.selfCheckRequest(port, entry);
+    if (runBpf(port.filter, selfCheckRequest, broadcastTo(port.index)) === 0) return false;
+    const outcome = this.user.respond(port, selfCheckRequest, this.#reply);
     return outcome === entry && sameMacBytes(this.#reply, 6, port.mac, 0);
   }
 

@@ -83,7 +83,7 @@ const interfaces = new InterfaceWatch(
 const commands = { fd: bell.fd, serve: readCommands };
 const ending = new Ending(
   // BFD ends after BGP, because a router may take its end for a failure.
-  () => layer2.isSilent && bfd.isSilent,
+  () => layer2.isIdle && bfd.isIdle,
   () => loop.stop(),
 );
 /** This is set from the command to stop until the goodbye, while the speaker searches for a stand-in. */

@@ -27,7 +27,7 @@ export interface Complaint {
   readonly count: number;
 }
 
-type Blame = Extract<
+type PeerProblem = Extract<
   MemberlistAction,
   { type: "fault" | "conflict" | "incompatible" | "refused" | "tcp-only" }
 >;
@@ -68,7 +68,7 @@ export class Complaints {
   }
 
   /** Records a problem that the memberlist logic found with a peer. */
-  about(action: Blame, now: Moment): void {
+  about(action: PeerProblem, now: Moment): void {
     if (action.type === "fault") this.fault(action.fault, action.from, now);
     else if (action.type === "conflict") {
       const { node, held, claimed } = action;
@@ -93,9 +93,11 @@ export class Complaints {
     const before = this.#byKey.get(key);
     const complaint = { peer, code, text, at: now.wallMs, count: (before?.count ?? 0) + 1 };
     // A member that is not up yet is no problem until the next attempt fails too.
-    const isNews = code !== "unreachable" || complaint.count > 1;
+    const isWorthLogging = code !== "unreachable" || complaint.count > 1;
     const isDue =
-      isNews && at - (before?.loggedAt ?? Number.NEGATIVE_INFINITY) >= logEveryMs && this.#lines.admit(at);
+      isWorthLogging &&
+      at - (before?.loggedAt ?? Number.NEGATIVE_INFINITY) >= logEveryMs &&
+      this.#lines.admit(at);
     // Inserted again at the end, so that the first entry of the map is the oldest.
     this.#byKey.delete(key);
     this.#byKey.set(key, { ...complaint, seenAt: at, loggedAt: isDue ? at : before?.loggedAt });

@@ -168,18 +168,18 @@ fuzz("replies to the delivery check", {
 fuzz("requests of the delivery check", {
   runs: 1_000,
   generate(choose) {
-    const target = () => ({
+    const destination = () => ({
       address: choose.pick(["192.0.2.1", "2001:db8::1"]),
       port: 80,
       from: "eth0",
       macs: choose.list(3, () => checkedMac),
     });
-    const tries = choose.list(5, () => ({
-      target: target(),
+    const packets = choose.list(5, () => ({
+      destination: destination(),
       syns: choose.below(20),
       acks: choose.below(20),
     }));
-    const tallies = choose.list(5, () => ({ sent: 4, answered: 1, refused: 1, elsewhere: 1 }));
+    const replies = choose.list(5, () => ({ sent: 4, answered: 1, refused: 1, elsewhere: 1 }));
     const answers = choose.list(4, () => ({
       address: "192.0.2.1",
       from: "eth0",
@@ -188,10 +188,10 @@ fuzz("requests of the delivery check", {
     }));
     const kind = choose.pick(["check", "stand-in", "result", "listen", "listening", "heard", "in-advance"]);
     const items = {
-      check: { tries },
-      "stand-in": { tries, test: { observer: "node3", answers } },
-      "in-advance": { tries },
-      result: { tallies },
+      check: { packets },
+      "stand-in": { packets, test: { observer: "node3", answers } },
+      "in-advance": { packets },
+      result: { replies },
       listen: { frame: new Uint8Array(42) },
     }[kind];
     return damageBytes(choose, encodeDelivery({ kind, number: 7, ...items }));
@@ -210,7 +210,7 @@ fuzz("requests of the delivery check", {
         return 0;
       },
     };
-    if (message && "tries" in message) new Sender(links, () => 0.5).run(message.tries, 0, () => {});
+    if (message && "packets" in message) new Sender(links, () => 0.5).run(message.packets, 0, () => {});
     expect(sent).toBeLessThanOrEqual(5 * 16);
     return message !== undefined;
   },

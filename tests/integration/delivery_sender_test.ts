@@ -23,8 +23,8 @@ test.skipIf(skipReason !== undefined)(
         addresses: ["10.77.0.1"],
       };
       // More replies than one turn reads.
-      const tries = [7, 8, 9, 10, 11].map((port) => ({
-        target: { address: "10.77.0.2", port, from: "eth0", macs: [other.address] },
+      const packets = [7, 8, 9, 10, 11].map((port) => ({
+        destination: { address: "10.77.0.2", port, from: "eth0", macs: [other.address] },
         syns: 16,
         acks: 0,
       }));
@@ -32,10 +32,10 @@ test.skipIf(skipReason !== undefined)(
         process.execPath,
         `${harness}/held_up_sender_child.ts`,
         JSON.stringify(link),
-        JSON.stringify(tries),
+        JSON.stringify(packets),
       ];
-      const { tallies } = JSON.parse(run("ip", "netns", "exec", pair.speaker, ...child));
-      expect(tallies).toEqual([
+      const { replies } = JSON.parse(run("ip", "netns", "exec", pair.speaker, ...child));
+      expect(replies).toEqual([
         { sent: 16, answered: 16, refused: 0, elsewhere: 0 },
         ...Array(4).fill({ sent: 16, answered: 0, refused: 16, elsewhere: 0 }),
       ]);

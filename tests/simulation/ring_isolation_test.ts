@@ -7,7 +7,7 @@ function isolatedWorld(size: number, forMs: number): RingWorld {
   const others = nodes(size).slice(1);
   world.run(3_000);
   world.kill(...others);
-  world.witness = () => "silent";
+  world.gateway = () => "silent";
   world.run(6_000);
   world.act("node1", (ring, now) => ring.setGone(others, now));
   world.run(forMs);
@@ -16,14 +16,14 @@ function isolatedWorld(size: number, forMs: number): RingWorld {
   return world;
 }
 
-const isIsolated = (world: RingWorld): boolean => world.station("node1").ring.isCutOff;
+const isIsolated = (world: RingWorld): boolean => world.station("node1").ring.isIsolated;
 
 test.each([
   [2, 1_000],
   [4, 600_000],
 ])("the last of %d nodes is no longer isolated when the gateway returns after %d ms", (size, forMs) => {
   const world = isolatedWorld(size, forMs);
-  world.witness = () => "confirms";
+  world.gateway = () => "confirms";
   world.run(2_500);
   expect(isIsolated(world)).toBe(false);
 });
@@ -31,7 +31,7 @@ test.each([
 test("an isolated node asks its gateway every 2 s, and stops after the answer", () => {
   const world = isolatedWorld(2, 1_000);
   let requests = 0;
-  world.witness = () => (++requests < 10 ? "silent" : "confirms");
+  world.gateway = () => (++requests < 10 ? "silent" : "confirms");
   world.run(17_000);
   expect(requests).toBeWithin(8, 10);
   world.run(60_000);
@@ -40,7 +40,7 @@ test("an isolated node asks its gateway every 2 s, and stops after the answer", 
 
 test("a node without a default gateway is isolated until its carrier returns", () => {
   const world = isolatedWorld(2, 1_000);
-  world.witness = () => "absent";
+  world.gateway = () => "absent";
   for (const hasCarrier of [false, true]) {
     world.act("node1", (ring, now) => ring.setCarrier(hasCarrier, now));
     world.run(2_500);

@@ -151,7 +151,7 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
 
   "one whose every link is cut is lost to all, finds nobody dead without a witness, and returns"(seed) {
     const { world, intervalMs, complaints } = settledWorld(seed, 2, 20);
-    world.witness = (name) => (name === "node1" ? "silent" : "confirms");
+    world.gateway = (name) => (name === "node1" ? "silent" : "confirms");
     world.isCut = (from, to) => from === "node1" || to === "node1";
     const since = world.reports.length;
     world.run(30 * intervalMs);

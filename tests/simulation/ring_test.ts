@@ -191,7 +191,7 @@ describe("the ring of watchers, simulated", () => {
       ["absent", 665],
     ] as const) {
       const world = new RingWorld({ seed: 10, names: nodes(2) });
-      world.witness = () => answer;
+      world.gateway = () => answer;
       world.run(2_000);
       const killedAt = world.now;
       world.kill("node2");
@@ -210,7 +210,7 @@ describe("the ring of watchers, simulated", () => {
       [5, ["node2", "node3", "node4"], "alive"],
     ] as const) {
       const world = new RingWorld({ seed: 10, names: nodes(count) });
-      world.witness = () => "silent";
+      world.gateway = () => "silent";
       world.run(2_000);
       for (const node of killed) world.kill(node);
       world.run(5_000);

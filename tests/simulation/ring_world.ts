@@ -2,10 +2,10 @@ import {
   type Datagram,
   decodeDatagram,
   encodeDatagram,
-  proofBytes,
+  type GatewayAnswer,
+  hmacBytes,
   Ring,
   type RingAction,
-  type WitnessAnswer,
 } from "#core/membership/ring/mod.ts";
 import { Agenda } from "./agenda.ts";
 import { randomFrom } from "./random.ts";
@@ -68,7 +68,7 @@ export class RingWorld {
   lossRate = 0;
   latencyMs = { least: 0.1, most: 2 };
   isCut = (_from: string, _to: string) => false;
-  witness: (name: string) => WitnessAnswer = () => "confirms";
+  gateway: (name: string) => GatewayAnswer = () => "confirms";
   /** The members that each member is configured with. */
   listed: (name: string) => readonly string[];
   readonly #agenda = new Agenda<Event>();
@@ -268,9 +268,9 @@ export class RingWorld {
         this.delivered.push({ by, from: action.node, topic: action.topic, text });
       } else if (action.type === "settled") this.settled.set(by, this.now);
       else if (action.type === "flaps") this.flaps.set(by, action.count);
-      else if (action.type === "ask-witness") {
-        const answer = this.witness(by);
-        this.#carryOut(station, station.ring.witness(answer, this.#clock(station)));
+      else if (action.type === "ask-gateway") {
+        const answer = this.gateway(by);
+        this.#carryOut(station, station.ring.gatewayAnswered(answer, this.#clock(station)));
       }
     }
   }
@@ -282,7 +282,7 @@ export class RingWorld {
     sent.kinds.set(kind, (sent.kinds.get(kind) ?? 0) + 1);
     if (this.isRecording) this.recorded.push({ to, datagram });
     const bytes = this.#options.isEncoded === false ? undefined : encodeDatagram(datagram);
-    if (bytes) sent.bytes += bytes.length + proofBytes;
+    if (bytes) sent.bytes += bytes.length + hmacBytes;
     if (!this.stations.get(to)?.isRunning || this.isCut(from, to) || this.random() < this.lossRate) return;
     const arrived = bytes ? decodeDatagram(bytes) : datagram;
     if (typeof arrived === "string") throw new Error(`a datagram was not read: ${arrived}`);

@@ -1,10 +1,10 @@
-/** How one watcher finds a member dead, step by step. Whole rings run in tests/simulation. */
+/** How one monitoring node finds a member dead, step by step. Whole rings run in tests/simulation. */
 import { describe, expect, test } from "bun:test";
 import { nodeId } from "./mod.ts";
 import { reportOf, TestRing, verdictOf } from "./testing/mod.ts";
 
 const node2 = { target: nodeId("node2"), boot: 2 };
-const accusation = { kind: "accuse", ...node2, silentMs: 400 } as const;
+const accusation = { kind: "failure-report", ...node2, silentMs: 400 } as const;
 
 /** node2 fails at 1,000 ms. */
 function afterSilence(forMs: number, size = 5, gateway: TestRing["gateway"] = "confirms"): TestRing {
@@ -19,31 +19,34 @@ describe("a silent member", () => {
     const own = afterSilence(500);
     expect(own.times("probe", "node2")).toEqual([1_200, 1_300, 1_400, 1_500]);
     expect(own.times("probe", "node3")).toEqual([]);
-    expect(own.sent("accuse", "node3")).toMatchObject([{ ...accusation, at: 1_400 }, { silentMs: 500 }]);
+    expect(own.sent("failure-report", "node3")).toMatchObject([
+      { ...accusation, at: 1_400 },
+      { silentMs: 500 },
+    ]);
     expect(own.member("node2")).toMatchObject({ state: "alive", accusations: 1 });
   });
 
-  test("is dead 50 ms after a second watcher agrees, if two helpers get no answer either", () => {
+  test("is dead 50 ms after a second monitoring node agrees, if two helpers get no answer either", () => {
     const own = afterSilence(410);
     own.receive("node3", accusation);
     own.run(80);
     expect(own.sent("probe-for")).toMatchObject([node2, node2]);
     expect(own.times("probe", "node2").at(-1)).toBe(1_410);
     expect(own.actionsOf("member")).toMatchObject([{ state: "dead", at: 1_460, lastHeardAt: 1_000 }]);
-    expect(own.actionsOf("ask-witness")).toEqual([]);
+    expect(own.actionsOf("ask-gateway")).toEqual([]);
     expect(own.ring.state(own.now).verdicts).toEqual([
       { at: 1_460, node: "node2", by: "node1", accusers: ["node3"], hasWitness: false, silentMs: 460 },
     ]);
     expect(own.receivers("verdict")).toEqual(["node3", "node4", "node5"]);
-    expect(own.sent("verdict")[0]?.standings).toEqual([reportOf("node2", { state: "dead", silentMs: 460 })]);
+    expect(own.sent("verdict")[0]?.statuses).toEqual([reportOf("node2", { state: "dead", silentMs: 460 })]);
   });
 
   test.each(["confirms", "absent"] as const)(
-    "is dead two intervals later for a lone accuser: gateway %s",
+    "is dead two intervals later for a lone reporting node: gateway %s",
     (gateway) => {
       const own = afterSilence(690, 5, gateway);
       expect(own.changes()).toEqual(["node2 dead at 1650"]);
-      expect(own.actionsOf("ask-witness")).toMatchObject([{ at: 1_500 }]);
+      expect(own.actionsOf("ask-gateway")).toMatchObject([{ at: 1_500 }]);
       expect(own.receivers("probe-for")).toEqual(["node3", "node4", "node5"]);
       // The regular probe, the direct one, and two for the helpers that are missing.
       expect(own.times("probe", "node2").filter((at) => at === 1_600)).toHaveLength(4);
@@ -53,10 +56,10 @@ describe("a silent member", () => {
     },
   );
 
-  test("stays alive for a lone accuser whose gateway does not answer", () => {
+  test("stays alive for a lone reporting node whose gateway does not answer", () => {
     const own = afterSilence(1_000, 5, "silent");
     expect(own.changes()).toEqual([]);
-    expect(own.actionsOf("ask-witness").map(({ at }) => at)).toEqual([1_500, 1_700, 1_900]);
+    expect(own.actionsOf("ask-gateway").map(({ at }) => at)).toEqual([1_500, 1_700, 1_900]);
   });
 
   test("is dead although it sends probes, as it does when it holds this node dead", () => {
@@ -68,7 +71,7 @@ describe("a silent member", () => {
     expect(own.changes()[0]).toBe("node2 dead at 1450");
   });
 
-  test("needs no second accuser in a ring of two", () => {
+  test("needs no second reporting node in a ring of two", () => {
     expect(afterSilence(600, 2).changes()).toEqual(["node2 dead at 1450"]);
   });
 
@@ -85,7 +88,7 @@ describe("a silent member", () => {
     expect(own.member("node2")?.state).toBe(state);
   });
 
-  test("starts anew after a heartbeat: earlier accusations no longer count", () => {
+  test("starts anew after a heartbeat: earlier failure reports no longer count", () => {
     const own = afterSilence(410);
     own.receive("node3", accusation);
     own.run(20);
@@ -104,7 +107,7 @@ describe("a silent member", () => {
     });
     own.run(650, own.without("node2", "node6"));
     expect(own.actions.filter(({ at }) => at === 1_650).slice(0, 3)).toMatchObject([
-      { to: "node4", datagram: { message: { kind: "verdict", standings: [{ state: "dead" }] } } },
+      { to: "node4", datagram: { message: { kind: "verdict", statuses: [{ state: "dead" }] } } },
       { to: "node3" },
       { type: "member" },
     ]);
@@ -115,7 +118,7 @@ describe("a silent member", () => {
     const [sixth = "", fifth = "", ...nearer] = own.others.slice(-6);
     own.run(600, nearer);
     expect(own.times("probe", sixth)[0]).toBe(1_400);
-    expect(own.sent("accuse").find(({ target }) => target === nodeId(sixth))?.at).toBe(1_600);
+    expect(own.sent("failure-report").find(({ target }) => target === nodeId(sixth))?.at).toBe(1_600);
     own.run(20, []);
     for (const node of [fifth, sixth]) own.beat(node);
     own.run(0);
@@ -132,7 +135,7 @@ describe("a member that memberlist has lost", () => {
     expect([own.member("node2")?.state, own.ring.state(own.now).hasSilentTarget]).toEqual(["dead", false]);
   });
 
-  test("stays alive for a watcher without a carrier", () => {
+  test("stays alive for a monitoring node without a carrier", () => {
     const own = afterSilence(0, 2, "silent");
     own.do(own.ring.setCarrier(false, own.now));
     own.do(own.ring.setGone(["node2"], own.now));
@@ -161,8 +164,8 @@ describe("a member that memberlist has lost", () => {
   });
 });
 
-describe("an accusation by another watcher", () => {
-  test("is vetoed to all watchers if this node heard the member within four intervals", () => {
+describe("a failure report by another monitoring node", () => {
+  test("is vetoed to all monitoring nodes if this node heard the member within four intervals", () => {
     const own = afterSilence(399);
     own.receive("node3", accusation);
     own.run(1, []);
@@ -175,7 +178,7 @@ describe("an accusation by another watcher", () => {
     const own = afterSilence(700);
     own.forget();
     own.receive("node3", accusation);
-    expect(own.sent("verdict")).toMatchObject([{ to: "node3", standings: [{ state: "dead" }] }]);
+    expect(own.sent("verdict")).toMatchObject([{ to: "node3", statuses: [{ state: "dead" }] }]);
   });
 
   test.each([{ boot: 9 }, { target: 1 }, { target: nodeId("node9") }])(
@@ -191,7 +194,7 @@ describe("an accusation by another watcher", () => {
   );
 });
 
-describe("a watcher that may be at fault itself", () => {
+describe("a monitoring node that may be at fault itself", () => {
   test.each([
     [200, 0, 1_600],
     [199, 1, 1_626],
@@ -200,7 +203,7 @@ describe("a watcher that may be at fault itself", () => {
     own.forget();
     own.receive("node3", { kind: "veto", ...node2, ageMs });
     own.run(250, own.without("node2"));
-    expect(own.times("accuse", "node3")).toEqual([at]);
+    expect(own.times("failure-report", "node3")).toEqual([at]);
     expect([own.ring.state(own.now).awareness, own.member("node2")?.vetoes]).toEqual([awareness, 1]);
   });
 
@@ -215,9 +218,9 @@ describe("a watcher that may be at fault itself", () => {
     const own = TestRing.among(5);
     own.gateway = "silent";
     own.run(810, ["node4"]);
-    expect(own.actionsOf("ask-witness")[0]?.at).toBe(1_300);
-    expect(own.sent("accuse")).toEqual([]);
-    own.do(own.ring.witness("confirms", own.now));
+    expect(own.actionsOf("ask-gateway")[0]?.at).toBe(1_300);
+    expect(own.sent("failure-report")).toEqual([]);
+    own.do(own.ring.gatewayAnswered("confirms", own.now));
     own.receive("node4", accusation);
     own.run(50);
     expect(own.ring.state(own.now).verdicts).toMatchObject([
@@ -227,7 +230,7 @@ describe("a watcher that may be at fault itself", () => {
 
   test("does not rely on an answer of the gateway that is four intervals old", () => {
     const own = afterSilence(0, 2);
-    own.do(own.ring.witness("confirms", own.now));
+    own.do(own.ring.gatewayAnswered("confirms", own.now));
     for (let now = 1_050; now < 2_000; now += 50) own.ring.tick(now);
     expect(own.member("node2")).toMatchObject({ state: "alive", accusations: 0 });
   });
@@ -246,7 +249,7 @@ describe("a watcher that may be at fault itself", () => {
     expect([1_399, 1_400].map((now) => own.ring.isOverdue(now))).toEqual([false, true]);
     own.now = 3_000;
     own.run(2_100, own.without("node2"));
-    expect(own.times("accuse")[0]).toBe(3_325);
+    expect(own.times("failure-report")[0]).toBe(3_325);
     const beats = own.sent("beat", "node3");
     expect(beats[0]).toMatchObject({ lateMs: 1_900, number: 2 });
     expect(beats.map(({ awareness }) => awareness).join("")).toBe("1111111111000000000000");
@@ -280,7 +283,7 @@ test("a suspect that is no longer listed is forgotten without a verdict", () => 
   const digestAfter = (silentMs: number): number => {
     const own = TestRing.among(3);
     own.run(silentMs, ["node3"]);
-    expect(own.sent("accuse").length > 0).toBe(silentMs > 0);
+    expect(own.sent("failure-report").length > 0).toBe(silentMs > 0);
     own.list(["node3"]);
     own.run(3_000, ["node3"]);
     expect(own.actionsOf("member")).toEqual([]);
@@ -307,7 +310,7 @@ describe("a silent member that is asked on memberlist's port", () => {
   test("gets the verdict at the same time if it answers; the verdict says so, and counts as no failure", () => {
     const own = answeringAt(1_600);
     expect(own.actionsOf("member")).toMatchObject([{ state: "dead", at: 1_650, isAnswering: true }]);
-    expect(own.sent("verdict", "node3")).toMatchObject([{ standings: [{ isAnswering: true }] }]);
+    expect(own.sent("verdict", "node3")).toMatchObject([{ statuses: [{ isAnswering: true }] }]);
     expect(own.member("node2")?.flaps).toBe(0);
   });
 

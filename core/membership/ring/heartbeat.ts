@@ -4,11 +4,11 @@
  */
 import { setNewest } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
+import { monitoringNodesOf } from "./failure_detector.ts";
 import type { Member, Roster, Self } from "./members.ts";
 import type { RingContext } from "./ring.ts";
-import { watchersPerNode } from "./timing.ts";
-import { watchersOf } from "./watch.ts";
-import type { MessageOf, Post } from "./wire.ts";
+import { monitorsPerNode } from "./timing.ts";
+import type { MessageOf, Outbox } from "./wire.ts";
 
 const openMax = 512;
 /** The weight of a new round trip time in the average, as in TCP (RFC 6298 §2.3). */
@@ -18,7 +18,7 @@ interface OpenProbe {
   readonly member: Member;
   readonly askedAt: SteadyMs;
   /** Set if another member asked for this probe with `probe-for`. The `token` is from its request. */
-  readonly errand?: { readonly by: Member; readonly token: number };
+  readonly onBehalfOf?: { readonly by: Member; readonly token: number };
 }
 
 /** Sends probes to members, directly or through other members, and acknowledges their probes. */
@@ -29,13 +29,13 @@ export class Probes {
   constructor(
     private readonly roster: Roster,
     private readonly self: Self,
-    private readonly post: Post,
+    private readonly outbox: Outbox,
     private readonly random: () => number,
   ) {}
 
   ask(member: Member, now: SteadyMs): void {
     const token = this.#note({ member, askedAt: now });
-    this.post.send(member, { kind: "probe", token, digest: this.roster.digest });
+    this.outbox.send(member, { kind: "probe", token, digest: this.roster.digest });
   }
 
   /**
@@ -43,7 +43,7 @@ export class Probes {
    * are direct too if there are too few of those.
    */
   verify(target: Member, helpers: number, now: SteadyMs): void {
-    const others = this.roster.living().filter((each) => each !== target && !each.watch.suspicion);
+    const others = this.roster.living().filter((each) => each !== target && !each.monitoring.suspicion);
     this.ask(target, now);
     for (let count = 0; count < helpers; count++) {
       const [helper] = others.splice(Math.floor(this.random() * others.length), 1);
@@ -52,49 +52,49 @@ export class Probes {
         continue;
       }
       const token = this.#note({ member: target, askedAt: now });
-      const boot = target.standing?.boot ?? 0;
-      this.post.send(helper, { kind: "probe-for", token, target: target.id, boot });
+      const boot = target.status?.boot ?? 0;
+      this.outbox.send(helper, { kind: "probe-for", token, target: target.id, boot });
     }
   }
 
   answer(by: Member, { token }: MessageOf<"probe">): void {
     const { id: target, boot } = this.self;
-    this.post.send(by, { kind: "ack", token, target, boot, digest: this.roster.digest });
+    this.outbox.send(by, { kind: "ack", token, target, boot, digest: this.roster.digest });
   }
 
   /** Probes a member on behalf of another one. */
   askFor(by: Member, { token, target, boot }: MessageOf<"probe-for">, now: SteadyMs): void {
     const member = this.roster.byId(target);
-    if (member?.standing?.boot !== boot) return;
-    const own = this.#note({ member, askedAt: now, errand: { by, token } });
-    this.post.send(member, { kind: "probe", token: own, digest: this.roster.digest });
+    if (member?.status?.boot !== boot) return;
+    const own = this.#note({ member, askedAt: now, onBehalfOf: { by, token } });
+    this.outbox.send(member, { kind: "probe", token: own, digest: this.roster.digest });
   }
 
   /** Handles an acknowledgment. If it answers an open probe indirectly, the result is the member that it shows to be alive. */
   answered(from: Member, { token, target, boot }: MessageOf<"ack">, now: SteadyMs): Member | undefined {
-    const question = this.#open.get(token);
-    if (question?.member.id !== target || question.member.standing?.boot !== boot) return undefined;
+    const probe = this.#open.get(token);
+    if (probe?.member.id !== target || probe.member.status?.boot !== boot) return undefined;
     this.#open.delete(token);
-    if (from !== question.member) return question.member;
-    const { errand } = question;
-    if (errand)
-      this.post.send(errand.by, {
+    if (from !== probe.member) return probe.member;
+    const { onBehalfOf } = probe;
+    if (onBehalfOf)
+      this.outbox.send(onBehalfOf.by, {
         kind: "ack",
-        token: errand.token,
+        token: onBehalfOf.token,
         target,
         boot,
         digest: this.roster.digest,
       });
     else {
-      const before = from.stats.roundTripMs ?? now - question.askedAt;
-      from.stats.roundTripMs = before + (now - question.askedAt - before) * roundTripWeight;
+      const before = from.stats.roundTripMs ?? now - probe.askedAt;
+      from.stats.roundTripMs = before + (now - probe.askedAt - before) * roundTripWeight;
     }
     return undefined;
   }
 
-  #note(question: OpenProbe): number {
+  #note(probe: OpenProbe): number {
     this.#token = (this.#token + 1) >>> 0;
-    setNewest(this.#open, this.#token, question, openMax);
+    setNewest(this.#open, this.#token, probe, openMax);
     return this.#token;
   }
 }
@@ -144,7 +144,7 @@ class Outside {
   /** Returns the members whose status is unknown, nearest first. */
   #unknown(): Member[] {
     const others = [...this.roster.walk("after", this.roster.ownId)];
-    return others.flatMap((each) => (each && !each.standing ? [each] : []));
+    return others.flatMap((each) => (each && !each.status ? [each] : []));
   }
 
   /** Returns the members outside the ring that this node would monitor: those up to the fifth living one before it. */
@@ -154,7 +154,7 @@ class Outside {
     for (const each of this.roster.walk("before", this.roster.ownId)) {
       if (!each) continue;
       if (!each.isAlive) own.push(each);
-      else if (++passed === watchersPerNode) break;
+      else if (++passed === monitorsPerNode) break;
     }
     return own;
   }
@@ -181,7 +181,7 @@ export const backupsMax = 32;
 export class Heartbeat {
   readonly #outside: Outside;
   /** A cache that is computed once for each version of the roster. `isWhole` is true if all members are in the ring. */
-  #ring: { version: number; watchers: readonly Member[]; isWhole: boolean } | undefined;
+  #ring: { version: number; monitors: readonly Member[]; isWhole: boolean } | undefined;
   #beatNumber = 0;
   #nextBeatAt: SteadyMs = Infinity;
   #nextRandomProbeAt: SteadyMs = -Infinity;
@@ -224,26 +224,26 @@ export class Heartbeat {
   }
 
   tick(now: SteadyMs): void {
-    const { timing, awareness, watch, sync } = this.context;
+    const { timing, awareness, detector, sync } = this.context;
     const lateMs = now - this.#nextBeatAt;
     const isLate = lateMs > timing.lateMs;
     if (isLate) {
       awareness.worse(now);
-      watch.shift(lateMs, now);
+      detector.shift(lateMs, now);
     }
     // Heartbeats leave at multiples of the interval. A speaker's clock starts at the wall time, so on nodes with NTP they
     // leave and arrive together, and the CPU sleeps in between. Missed heartbeats are not sent later.
     this.#nextBeatAt = (isLate ? now : now - (now % timing.intervalMs)) + timing.intervalMs;
     awareness.tick(now);
     this.#beat(lateMs, now);
-    watch.tick(now);
+    detector.tick(now);
     this.#outside.tick(now);
     sync.pump(now);
     if (now >= this.#nextRandomProbeAt) this.#probeRandomMember(now);
   }
 
   #beat(lateMs: number, now: SteadyMs): void {
-    const { roster, self, post, awareness } = this.context;
+    const { roster, self, outbox, awareness } = this.context;
     const { incarnation } = self;
     const { digest } = roster;
     const beat = {
@@ -254,40 +254,40 @@ export class Heartbeat {
       awareness: awareness.level,
       digest,
     } as const;
-    for (const watcher of this.#watchers(now)) {
-      post.send(watcher, beat);
-      this.#sendBackups(watcher, now);
+    for (const monitor of this.#monitors(now)) {
+      outbox.send(monitor, beat);
+      this.#sendBackups(monitor, now);
     }
   }
 
   /** Joining members get heartbeats too, because two new members would otherwise wait for each other forever. */
-  #watchers(now: SteadyMs): readonly Member[] {
+  #monitors(now: SteadyMs): readonly Member[] {
     const { roster, self } = this.context;
     if (this.#ring?.version !== roster.version)
       this.#ring = {
         version: roster.version,
-        watchers: watchersOf(roster, undefined, self.zone).filter((each) => each !== undefined),
+        monitors: monitoringNodesOf(roster, undefined, self.zone).filter((each) => each !== undefined),
         isWhole: roster.members().every((each) => roster.isInRing(each)),
       };
-    const { watchers, isWhole } = this.#ring;
-    if (isWhole) return watchers;
+    const { monitors, isWhole } = this.#ring;
+    if (isWhole) return monitors;
     const isJoining = ({ newRun }: Member) => newRun !== undefined && now - newRun.heardAt < joiningMs;
-    const withJoining = watchersOf(
+    const withJoining = monitoringNodesOf(
       roster,
       undefined,
       self.zone,
       (each) => roster.isInRing(each) || isJoining(each),
     );
-    return [...new Set([...watchers, ...withJoining])].filter((each) => each !== undefined);
+    return [...new Set([...monitors, ...withJoining])].filter((each) => each !== undefined);
   }
 
-  #sendBackups(watcher: Member, now: SteadyMs): void {
-    const { roster, post } = this.context;
-    const sentAt = this.#backupsSentAt.get(watcher) ?? -Infinity;
+  #sendBackups(monitor: Member, now: SteadyMs): void {
+    const { roster, outbox } = this.context;
+    const sentAt = this.#backupsSentAt.get(monitor) ?? -Infinity;
     // A node that has never had backups need not send an empty list.
     if (now - sentAt < backupsRepeatMs || !this.#hadBackups) return;
-    this.#backupsSentAt.set(watcher, now);
-    post.send(watcher, {
+    this.#backupsSentAt.set(monitor, now);
+    outbox.send(monitor, {
       kind: "backups",
       backups: this.#backups.flatMap((node) => roster.get(node)?.id ?? []),
     });
@@ -295,13 +295,13 @@ export class Heartbeat {
 
   /** Comparing digests with neighbours alone would take long to repair the whole ring. */
   #probeRandomMember(now: SteadyMs): void {
-    const { roster, watch, probes, random } = this.context;
+    const { roster, detector, probes, random } = this.context;
     const isRare =
-      roster.size <= watchersPerNode &&
+      roster.size <= monitorsPerNode &&
       roster.members().every(({ isAlive, stats }) => isAlive && stats.roundTripMs !== undefined);
     this.#nextRandomProbeAt = now + (isRare ? smallRingProbeMs : randomProbeMs);
     const pick = (list: readonly Member[]) => list[Math.floor(random() * list.length)];
-    const chosen = new Set([pick(roster.living()), pick(watch.targets())]);
+    const chosen = new Set([pick(roster.living()), pick(detector.monitoredNodes())]);
     for (const member of chosen) if (member) probes.ask(member, now);
   }
 }

@@ -214,7 +214,7 @@ test("a node that has left answers nothing, and does not start again for a new p
   expect(own.actions).toHaveLength(3);
 });
 
-test("each return counts as a failure once, also if the watchers have forgotten the earlier ones", () => {
+test("each return counts as a failure once, also if the monitoring nodes have forgotten the earlier ones", () => {
   const own = TestRing.among(3);
   for (const flaps of [1, 2, 3]) {
     const { incarnation } = own.ring.state(own.now);

@@ -6,20 +6,20 @@
 import { assert, murmurFinalizer } from "#core/bytes/mod.ts";
 import { setNewest } from "#core/rate/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
-import { ReplayWindow } from "./proof.ts";
+import { ReplayWindow } from "./trust.ts";
 import {
   type Arc,
   type Boot,
   idsEnd,
+  type MemberStatus,
   type NodeId,
   nodeId,
-  type Standing,
-  type StandingReport,
+  type StatusReport,
   stateOrder,
 } from "./wire.ts";
 
 /** Returns whether `next` is newer than `present`. The higher incarnation wins, and then the later state. */
-export function supersedes(next: Standing, present: Standing | undefined): boolean {
+export function supersedes(next: MemberStatus, present: MemberStatus | undefined): boolean {
   if (!present) return true;
   if (next.incarnation !== present.incarnation) return next.incarnation > present.incarnation;
   const rise = stateOrder.indexOf(next.state) - stateOrder.indexOf(present.state);
@@ -28,9 +28,9 @@ export function supersedes(next: Standing, present: Standing | undefined): boole
 }
 
 /** Returns a 32-bit hash of a member's status. A digest is the XOR of the hashes of several members. */
-export function standingHash(
+export function statusHash(
   id: NodeId,
-  { boot, incarnation, state }: Standing,
+  { boot, incarnation, state }: MemberStatus,
   factsVersion: number,
 ): number {
   let hash = stateOrder.indexOf(state);
@@ -51,18 +51,18 @@ function mix(hash: number, word: number): number {
 /** The state of a monitored node whose heartbeats have timed out. */
 interface Suspicion {
   readonly since: SteadyMs;
-  nextAccusationAt: SteadyMs;
+  nextReportAt: SteadyMs;
   /** When the node will be declared dead. It is Infinity until the last probes have been sent. */
   verdictAt: SteadyMs;
 }
 
-interface Watched {
-  isTarget: boolean;
+interface Monitoring {
+  isMonitored: boolean;
   /** When this node began to monitor the member without having a recent sign of life from it. */
   adoptedAt: SteadyMs;
   suspicion: Suspicion | undefined;
   /** The other monitoring nodes that receive nothing from the member, and when they reported that. */
-  accusers: Map<string, SteadyMs> | undefined;
+  failureReports: Map<string, SteadyMs> | undefined;
 }
 
 /** A run of a speaker that is not trusted yet, because it has not sent enough heartbeats in a row. */
@@ -79,7 +79,7 @@ export class Member {
   readonly id: NodeId;
   zone: string | undefined;
   /** Undefined until the member is trusted or another member reports it. */
-  standing: Standing | undefined;
+  status: MemberStatus | undefined;
   /** The newest facts that are known of the member. */
   facts: { readonly boot: Boot; readonly version: number; readonly bytes: Uint8Array } | undefined;
   /** The member's earlier runs, newest first. Their datagrams are refused, because they may be replays. */
@@ -110,7 +110,7 @@ export class Member {
   lostAt: readonly SteadyMs[] = [];
   /** A death that another member has reported, and that this member may still refute. */
   unconfirmedDeath:
-    | { readonly standing: Standing; readonly silentMs: number; readonly until: SteadyMs }
+    | { readonly status: MemberStatus; readonly silentMs: number; readonly until: SteadyMs }
     | undefined;
   /** When the member was last sent its own status or a greeting. It limits the rate of those. */
   remindedAt: SteadyMs = -Infinity;
@@ -118,11 +118,11 @@ export class Member {
   rejectedAt: SteadyMs = -Infinity;
 
   /** The state of {@link FailureDetector} for this member. */
-  readonly watch: Watched = {
-    isTarget: false,
+  readonly monitoring: Monitoring = {
+    isMonitored: false,
     adoptedAt: -Infinity,
     suspicion: undefined,
-    accusers: undefined,
+    failureReports: undefined,
   };
   /** The state of {@link Sync}: the number of differing digests in a row, and when the two nodes may compare again. */
   readonly sync = { mismatches: 0, nextAt: -Infinity, waitMs: 0 };
@@ -140,12 +140,12 @@ export class Member {
   }
 
   get isAlive(): boolean {
-    return this.standing?.state === "alive";
+    return this.status?.state === "alive";
   }
 
   /** The run that our datagrams to it are addressed to. */
   get receiverBoot(): Boot {
-    return this.freshBoot || this.standing?.boot || this.newRun?.boot || 0;
+    return this.freshBoot || this.status?.boot || this.newRun?.boot || 0;
   }
 
   /**
@@ -164,12 +164,12 @@ export class Member {
 const retiredBootsMax = 16;
 
 /** Replaces a member's status. If the status belongs to another run, the earlier run is retired and its state is reset. */
-export function setStanding(member: Member, next: Standing): void {
-  const before = member.standing;
-  member.standing = next;
+export function setStatus(member: Member, next: MemberStatus): void {
+  const before = member.status;
+  member.status = next;
   member.unconfirmedDeath = undefined;
-  member.watch.accusers = undefined;
-  member.watch.suspicion = undefined;
+  member.monitoring.failureReports = undefined;
+  member.monitoring.suspicion = undefined;
   if (before?.boot === next.boot) return;
   if (before) member.retiredBoots = [before.boot, ...member.retiredBoots].slice(0, retiredBootsMax);
   const isNewRun = member.newRun?.boot === next.boot;
@@ -190,8 +190,8 @@ export interface RingPeer {
 }
 
 /** The number of ring segments whose digests are compared. Each has about 16 members in a cluster of 1,000. */
-export const stretchCount = 64;
-const stretchSize = idsEnd / stretchCount;
+export const segmentCount = 64;
+const segmentSize = idsEnd / segmentCount;
 const snapshotsMax = 1_024;
 
 /** All other members in ring order, and digests by which two nodes can tell whether they know the same about them. */
@@ -201,7 +201,7 @@ export class Roster {
   /** The members in ascending order of their ids. */
   #order: Member[] = [];
   readonly #snapshots = new Map<string, MemberSnapshot>();
-  readonly #stretches = new Uint32Array(stretchCount);
+  readonly #segments = new Uint32Array(segmentCount);
   readonly #hashes = new Map<NodeId, number>();
   #digest = 0;
   #unknown = 0;
@@ -222,8 +222,8 @@ export class Roster {
   get digest(): number {
     return this.#digest;
   }
-  get stretches(): readonly number[] {
-    return [...this.#stretches];
+  get segments(): readonly number[] {
+    return [...this.#segments];
   }
   get unknownCount(): number {
     return this.#unknown;
@@ -269,7 +269,7 @@ export class Roster {
     if (isChanged) {
       this.#order = [...this.#byNode.values()].sort((a, b) => a.id - b.id);
       this.version++;
-      const unknown = this.#order.filter(({ standing }) => !standing);
+      const unknown = this.#order.filter(({ status }) => !status);
       assert(unknown.length === this.#unknown, "every member without a standing is counted");
     }
     return isChanged;
@@ -282,27 +282,27 @@ export class Roster {
   }
 
   /** Replaces a member's status, and updates the counts and digests. */
-  setStanding(member: Member, standing: Standing): void {
+  setStatus(member: Member, status: MemberStatus): void {
     assert(this.isListed(member), "a member that is forgotten gets no standing, and is in no digest");
-    if (!member.standing) this.#unknown--;
-    setStanding(member, standing);
+    if (!member.status) this.#unknown--;
+    setStatus(member, status);
     this.version++;
-    this.rehash(member.id, standing, member.facts?.version ?? 0);
+    this.rehash(member.id, status, member.facts?.version ?? 0);
   }
 
   /** Updates a member's part of the digests, or this node's own. */
-  rehash(id: NodeId, standing: Standing | undefined, factsVersion: number): void {
+  rehash(id: NodeId, status: MemberStatus | undefined, factsVersion: number): void {
     const before = this.#hashes.get(id) ?? 0;
-    const after = standing ? standingHash(id, standing, factsVersion) : 0;
+    const after = status ? statusHash(id, status, factsVersion) : 0;
     this.#hashes.set(id, after);
-    const stretch = Math.floor(id / stretchSize);
-    this.#stretches[stretch] = ((this.#stretches[stretch] ?? 0) ^ before ^ after) >>> 0;
+    const segment = Math.floor(id / segmentSize);
+    this.#segments[segment] = ((this.#segments[segment] ?? 0) ^ before ^ after) >>> 0;
     this.#digest = (this.#digest ^ before ^ after) >>> 0;
   }
 
   /** Returns the range of ids that a segment covers. */
-  arcOf(stretch: number): Arc {
-    return { from: stretch * stretchSize, to: (stretch + 1) * stretchSize - 1 };
+  arcOf(segment: number): Arc {
+    return { from: segment * segmentSize, to: (segment + 1) * segmentSize - 1 };
   }
 
   within({ from, to }: Arc): Member[] {
@@ -314,7 +314,7 @@ export class Roster {
   }
 
   isInRing(member: Member): boolean {
-    return member.isAlive || (this.areUnknownPresumed && !member.standing);
+    return member.isAlive || (this.areUnknownPresumed && !member.status);
   }
 
   /** Yields the members after or before an id in ring order, each once. This node itself appears as undefined. */
@@ -352,9 +352,9 @@ export class Roster {
   }
 
   /** Returns the member's status in the form that is sent to others. The list is empty if the status is unknown. */
-  reportsOf(member: Member, silentMs = 0): StandingReport[] {
-    const { id, standing, facts } = member;
-    return standing ? [{ id, ...standing, factsVersion: facts?.version ?? 0, silentMs }] : [];
+  reportsOf(member: Member, silentMs = 0): StatusReport[] {
+    const { id, status, facts } = member;
+    return status ? [{ id, ...status, factsVersion: facts?.version ?? 0, silentMs }] : [];
   }
 
   #enrol(node: string): Member {
@@ -375,14 +375,14 @@ export class Roster {
   }
 
   #forget(member: Member): void {
-    if (!member.standing) this.#unknown--;
+    if (!member.status) this.#unknown--;
     this.rehash(member.id, undefined, 0);
     this.#hashes.delete(member.id);
     this.#byNode.delete(member.node);
     this.#byId.delete(member.id);
     this.#sequenceFloor = Math.max(this.#sequenceFloor, member.sequence);
-    const { node, standing, window, retiredBoots, sequence, provenBoot } = member;
-    const snapshot = { provenBoot: standing?.boot ?? provenBoot, window, retiredBoots, sequence };
+    const { node, status, window, retiredBoots, sequence, provenBoot } = member;
+    const snapshot = { provenBoot: status?.boot ?? provenBoot, window, retiredBoots, sequence };
     setNewest(this.#snapshots, node, snapshot, snapshotsMax);
   }
 }
@@ -460,7 +460,7 @@ export class Self {
     this.#rehash();
   }
 
-  report(): StandingReport {
+  report(): StatusReport {
     const { id, boot, incarnation, state, factsVersion } = this;
     return { id, boot, incarnation, state, factsVersion, silentMs: 0 };
   }

@@ -17,18 +17,18 @@
  * ```
  */
 
+export type { GatewayAnswer } from "./failure_detector.ts";
 export type { RingPeer } from "./members.ts";
 export { Ring } from "./ring.ts";
 export type { RingMemberState, RingState } from "./state.ts";
-export type { WitnessAnswer } from "./watch.ts";
 export {
   type Boot,
   type Datagram,
   datagramBytesMax,
   decodeDatagram,
   encodeDatagram,
+  hmacBytes,
   nodeId,
-  proofBytes,
   type RingAction,
   type RingMessage,
   receiverBootWordAt,

@@ -1,11 +1,11 @@
 import type { SteadyMs } from "#core/time/mod.ts";
+import { monitoringNodesOf } from "./failure_detector.ts";
 import { backupsMax } from "./heartbeat.ts";
 import { type Member, supersedes } from "./members.ts";
-import { assess, type Trust } from "./proof.ts";
 import type { RingContext } from "./ring.ts";
 import { recoverFromRollback, reportRejection } from "./rollback.ts";
-import type { Losses } from "./standings.ts";
-import { watchersOf } from "./watch.ts";
+import type { FlapCount } from "./status_updates.ts";
+import { assess, type Trust } from "./trust.ts";
 import type { Boot, Datagram, MessageOf, RingMessage } from "./wire.ts";
 
 /** The kinds of message that get a greeting in reply if their sender does not know this node's present run. */
@@ -22,12 +22,12 @@ export class Receiver {
 
   constructor(
     private readonly context: RingContext,
-    private readonly losses: Losses,
+    private readonly flapCount: FlapCount,
   ) {}
 
   take(datagram: Datagram, now: SteadyMs): void {
     this.count++;
-    const { roster, self, post, standings, watch } = this.context;
+    const { roster, self, outbox, statuses, detector } = this.context;
     const from = roster.get(datagram.node);
     if (!from) return;
     const { message, boot } = datagram;
@@ -41,14 +41,14 @@ export class Receiver {
     else if (trust === "misdirected") this.#greet(from, datagram, now);
     else if (message.kind === "data") {
       const { topic, payload } = message;
-      if (trust === "known") post.put({ type: "data", node: from.node, topic, payload });
+      if (trust === "known") outbox.put({ type: "data", node: from.node, topic, payload });
     } else if (self.state !== "left") {
-      if (trust === "known" && from.standing?.state === "dead") standings.remind(from, now);
+      if (trust === "known" && from.status?.state === "dead") statuses.remind(from, now);
       if (message.kind === "beat") this.#takeBeat(from, message, boot, trust, now);
       // A goodbye counts only from the trusted run.
       else if (message.kind !== "leave" || trust === "known")
         this.#handlers[message.kind]?.(from, message as never, now);
-      if (from.watch.suspicion) watch.reconsider();
+      if (from.monitoring.suspicion) detector.reconsider();
     }
   }
 
@@ -57,33 +57,33 @@ export class Receiver {
    * live sender can make use of.
    */
   #greet(from: Member, { boot, message }: Datagram, now: SteadyMs): void {
-    const { self, timing, post, roster } = this.context;
+    const { self, timing, outbox, roster } = this.context;
     if (!greeted.has(message.kind) || self.state === "left") return;
     if (now - from.remindedAt < timing.intervalMs / 4) return;
     from.remindedAt = now;
-    post.send(from, { kind: "probe", token: 0, digest: roster.digest }, boot);
+    outbox.send(from, { kind: "probe", token: 0, digest: roster.digest }, boot);
   }
 
   #takeBeat(from: Member, beat: MessageOf<"beat">, boot: Boot, trust: Trust, now: SteadyMs): void {
-    const { standings } = this.context;
+    const { statuses } = this.context;
     from.stats.awareness = beat.awareness;
     from.stats.lateMs = beat.lateMs;
     const { incarnation } = beat;
-    const isHigher = incarnation > (from.standing?.incarnation ?? -1);
-    if (trust !== "unproven" && isHigher) standings.set(from, { boot, incarnation, state: "alive" }, now);
+    const isHigher = incarnation > (from.status?.incarnation ?? -1);
+    if (trust !== "unproven" && isHigher) statuses.set(from, { boot, incarnation, state: "alive" }, now);
     if (trust === "proven" && isHigher) this.#spreadInTurn(from, now);
     // The member's clock went back, so it has to raise its incarnation above that of its last run.
-    if (trust === "proven" && !isHigher) standings.remind(from, now);
+    if (trust === "proven" && !isHigher) statuses.remind(from, now);
     this.#compare(from, beat.digest, now);
   }
 
   /** All monitoring nodes notice the same change. The first one in the ring spreads it, and the next one only if that fails. */
   #spreadInTurn(member: Member, now: SteadyMs): void {
-    const { roster, self, news, timing } = this.context;
-    const watchers = watchersOf(roster, member, self.zone);
-    const place = watchers.indexOf(undefined);
-    const turn = place === -1 ? watchers.length : place;
-    news.spreadAt(member.id, now + (turn * timing.intervalMs) / 5);
+    const { roster, self, dissemination, timing } = this.context;
+    const monitors = monitoringNodesOf(roster, member, self.zone);
+    const place = monitors.indexOf(undefined);
+    const turn = place === -1 ? monitors.length : place;
+    dissemination.spreadAt(member.id, now + (turn * timing.intervalMs) / 5);
   }
 
   #compare(from: Member, digest: number, now: SteadyMs): void {
@@ -95,15 +95,15 @@ export class Receiver {
     readonly [Kind in RingMessage["kind"]]?: (from: Member, message: MessageOf<Kind>, now: SteadyMs) => void;
   } = {
     leave: (from, { incarnation, arc }, now) => {
-      const { standings, news, roster } = this.context;
-      const { standing } = from;
-      if (!standing) return;
-      const left = { boot: standing.boot, incarnation: Math.max(incarnation, standing.incarnation) };
-      standings.set(from, { ...left, state: "left" }, now);
-      if (arc) news.relay(arc, roster.reportsOf(from), from, now);
+      const { statuses, dissemination, roster } = this.context;
+      const { status } = from;
+      if (!status) return;
+      const left = { boot: status.boot, incarnation: Math.max(incarnation, status.incarnation) };
+      statuses.set(from, { ...left, state: "left" }, now);
+      if (arc) dissemination.relay(arc, roster.reportsOf(from), from, now);
     },
-    accuse: (from, message, now) => this.context.watch.accuse(from, message, now),
-    veto: (_, message, now) => this.context.watch.veto(message, now),
+    "failure-report": (from, message, now) => this.context.detector.failureReported(from, message, now),
+    veto: (_, message, now) => this.context.detector.veto(message, now),
     probe: (from, message, now) => {
       // Token 0 is a greeting.
       if (message.token !== 0) this.context.probes.answer(from, message);
@@ -111,48 +111,48 @@ export class Receiver {
     },
     "probe-for": (from, message, now) => this.context.probes.askFor(from, message, now),
     ack: (from, message, now) => {
-      const { probes, watch } = this.context;
+      const { probes, detector } = this.context;
       const vouchedFor = probes.answered(from, message, now);
       if (vouchedFor) {
         vouchedFor.vouchedAt = now;
-        watch.reconsider();
+        detector.reconsider();
       }
       this.#compare(from, message.digest, now);
     },
-    verdict: (from, { arc, standings: reports }, now) => {
-      const { standings, news, roster } = this.context;
+    verdict: (from, { arc, statuses: reports }, now) => {
+      const { statuses, dissemination, roster } = this.context;
       for (const each of reports) {
-        standings.learn(each, from, "news", now);
-        const held = roster.byId(each.id)?.standing;
-        if (held && !supersedes(held, each)) news.isSpread(each.id);
+        statuses.learn(each, from, "change", now);
+        const held = roster.byId(each.id)?.status;
+        if (held && !supersedes(held, each)) dissemination.cancelSpread(each.id);
       }
-      if (arc) news.relay(arc, reports, from, now);
+      if (arc) dissemination.relay(arc, reports, from, now);
     },
     facts: (from, message, now) => {
-      const { roster, sync, news, post } = this.context;
+      const { roster, sync, dissemination, outbox } = this.context;
       const member = roster.byId(message.member);
       sync.gotFacts(message.member, message.version);
       if (member && message.version > (member.facts?.version ?? 0)) {
         const { boot, version, facts: bytes } = message;
         member.facts = { boot, version, bytes };
-        roster.rehash(member.id, member.standing, message.version);
-        post.put({ type: "facts", node: member.node, facts: message.facts });
+        roster.rehash(member.id, member.status, message.version);
+        outbox.put({ type: "facts", node: member.node, facts: message.facts });
       }
-      if (message.arc) news.relayFacts(message.arc, message, from);
+      if (message.arc) dissemination.relayFacts(message.arc, message, from);
       sync.pump(now);
     },
     backups: (from, { backups }) => {
       from.backups = backups.slice(0, backupsMax);
     },
     digest: (from, message) => this.context.sync.answerDigest(from, message),
-    standings: (from, message, now) => {
-      const { standings, sync, news, timing, random } = this.context;
-      for (const each of message.standings) {
+    statuses: (from, message, now) => {
+      const { statuses, sync, dissemination, timing, random } = this.context;
+      for (const each of message.statuses) {
         sync.want(each, from);
-        if (standings.learn(each, from, "comparison", now))
-          news.spreadAt(each.id, now + (1 + random()) * timing.intervalMs);
+        if (statuses.learn(each, from, "comparison", now))
+          dissemination.spreadAt(each.id, now + (1 + random()) * timing.intervalMs);
       }
-      if (!message.isReply) sync.answerStandings(from, message);
+      if (!message.isReply) sync.answerStatuses(from, message);
       sync.pump(now);
     },
     "ask-facts": (from, message) => this.context.sync.answerFacts(from, message),
@@ -167,6 +167,6 @@ export class Receiver {
     const { incarnation } = this.context.self;
     const isNew = flaps > 0 && incarnation !== this.#welcomedIncarnation;
     this.#welcomedIncarnation = incarnation;
-    this.losses.reported(flaps, isNew, now);
+    this.flapCount.reported(flaps, isNew, now);
   }
 }

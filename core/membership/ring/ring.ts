@@ -1,13 +1,19 @@
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
+import { Dissemination, Sync } from "./dissemination.ts";
+import {
+  Awareness,
+  FailureDetector,
+  type GatewayAnswer,
+  GatewayStatus,
+  monitoringNodesOf,
+} from "./failure_detector.ts";
 import { Heartbeat, Probes } from "./heartbeat.ts";
 import { type RingPeer, Roster, Self } from "./members.ts";
-import { News, Sync } from "./news.ts";
 import { Receiver } from "./receiver.ts";
-import { Losses, Standings } from "./standings.ts";
 import type { RingState } from "./state.ts";
+import { FlapCount, StatusUpdates } from "./status_updates.ts";
 import { silentIntervals, timingOf } from "./timing.ts";
-import { Awareness, Watch, Witness, type WitnessAnswer, watchersOf } from "./watch.ts";
-import { type Boot, type Datagram, Post, payloadBytesMax, type RingAction } from "./wire.ts";
+import { type Boot, type Datagram, Outbox, payloadBytesMax, type RingAction } from "./wire.ts";
 
 export interface RingOptions {
   readonly node: string;
@@ -31,14 +37,27 @@ function buildContext({ node, boot, intervalMs, takeoverDelayMs, startedAt, rand
   const awareness = new Awareness();
   const roster = new Roster(node);
   const self = new Self(node, boot, startedAt, roster);
-  const post = new Post(self);
-  const probes = new Probes(roster, self, post, random);
-  const witness = new Witness(post, timing);
-  const news = new News(roster, self, post, random);
-  const standings = new Standings(roster, self, post, news, timing);
-  const sync = new Sync(roster, self, post, timing);
-  const watch = new Watch(roster, self, post, probes, witness, awareness, timing);
-  return { timing, random, awareness, roster, self, post, probes, witness, news, standings, sync, watch };
+  const outbox = new Outbox(self);
+  const probes = new Probes(roster, self, outbox, random);
+  const gateway = new GatewayStatus(outbox, timing);
+  const dissemination = new Dissemination(roster, self, outbox, random);
+  const statuses = new StatusUpdates(roster, self, outbox, dissemination, timing);
+  const sync = new Sync(roster, self, outbox, timing);
+  const detector = new FailureDetector(roster, self, outbox, probes, gateway, awareness, timing);
+  return {
+    timing,
+    random,
+    awareness,
+    roster,
+    self,
+    outbox,
+    probes,
+    gateway,
+    dissemination,
+    statuses,
+    sync,
+    detector,
+  };
 }
 
 /** When the goodbye is sent, in ms after the first time. It is repeated because nobody requests a lost one. */
@@ -57,7 +76,7 @@ const introductionMs = 10_000;
 export class Ring {
   readonly #context: RingContext;
   readonly #heartbeat: Heartbeat;
-  readonly #losses: Losses;
+  readonly #flapCount: FlapCount;
   readonly #receiver: Receiver;
   /** When the first peers were listed. */
   #listedAt: SteadyMs | undefined;
@@ -68,20 +87,20 @@ export class Ring {
   constructor(options: RingOptions) {
     this.#context = buildContext(options);
     this.#heartbeat = new Heartbeat(this.#context);
-    this.#losses = new Losses(this.#context.post);
-    this.#receiver = new Receiver(this.#context, this.#losses);
+    this.#flapCount = new FlapCount(this.#context.outbox);
+    this.#receiver = new Receiver(this.#context, this.#flapCount);
   }
 
   /** Returns when to call {@link tick}, or Infinity if there are no peers. */
   nextDeadline(): SteadyMs {
-    const { watch, news, standings } = this.#context;
+    const { detector, dissemination, statuses } = this.#context;
     return Math.min(
       this.#heartbeat.nextDeadline(),
       this.#settlesAt ?? Infinity,
       this.#goodbyesAt[0] ?? Infinity,
-      this.#heartbeat.isBeating ? watch.nextDeadline() : Infinity,
-      news.nextDeadline(),
-      standings.nextDeadline(),
+      this.#heartbeat.isBeating ? detector.nextDeadline() : Infinity,
+      dissemination.nextDeadline(),
+      statuses.nextDeadline(),
     );
   }
 
@@ -107,30 +126,32 @@ export class Ring {
   }
 
   /** Neither a monitored node nor the default gateway answers. */
-  get isCutOff(): boolean {
-    return this.#context.watch.isCutOff;
+  get isIsolated(): boolean {
+    return this.#context.detector.isIsolated;
   }
 
   /** Returns the last sign of life of a member that this node monitors, and Infinity for any other. */
   heardAt(node: string): SteadyMs {
     const member = this.#context.roster.get(node);
-    return member?.watch.isTarget ? Math.max(member.lastSignAt, member.watch.adoptedAt) : Infinity;
+    return member?.monitoring.isMonitored
+      ? Math.max(member.lastSignAt, member.monitoring.adoptedAt)
+      : Infinity;
   }
 
   /** Returns the monitored nodes that have missed two heartbeats. They are declared dead after four. */
   suspects(now: SteadyMs): string[] {
-    const { watch, timing } = this.#context;
+    const { detector, timing } = this.#context;
     const nodes: string[] = [];
-    for (const target of watch.targets())
+    for (const target of detector.monitoredNodes())
       if (now - target.lastSignAt >= 2 * timing.intervalMs) nodes.push(target.node);
     return nodes;
   }
 
   /** Sets all other speakers that the cluster lists. A member that is not in the list is forgotten, and not declared dead. */
   setPeers(peers: readonly RingPeer[], now: SteadyMs): RingAction[] {
-    const { roster, self, timing, watch } = this.#context;
+    const { roster, self, timing, detector } = this.#context;
     if (roster.setPeers(peers) && self.state === "alive") this.#heartbeat.peersChanged(now);
-    if (roster.size === 0) watch.isCutOff = false;
+    if (roster.size === 0) detector.isIsolated = false;
     this.#settlesAt ??= now + timing.settleMs;
     this.#listedAt ??= now;
     return this.#done(now);
@@ -142,7 +163,7 @@ export class Ring {
 
   setTakeoverDelay(delayMs: number): void {
     this.#context.timing.takeoverDelayMs = delayMs;
-    this.#context.watch.reconsider();
+    this.#context.detector.reconsider();
   }
 
   /** Sets this node's topology zone. Monitoring nodes are spread over zones. */
@@ -164,9 +185,9 @@ export class Ring {
   setFacts(facts: Uint8Array, now: SteadyMs): RingAction[] {
     if (facts.length > payloadBytesMax)
       throw new RangeError(`Cannot say ${facts.length} bytes of facts: ${payloadBytesMax} fit`);
-    const { self, standings } = this.#context;
+    const { self, statuses } = this.#context;
     self.setFacts(facts);
-    standings.spreadOwnFacts();
+    statuses.spreadOwnFacts();
     return this.#done(now);
   }
 
@@ -174,33 +195,33 @@ export class Ring {
   send(node: string, topic: number, payload: Uint8Array, now: SteadyMs): RingAction[] {
     if (payload.length > payloadBytesMax)
       throw new RangeError(`Cannot send ${payload.length} bytes: ${payloadBytesMax} fit`);
-    const { roster, post } = this.#context;
+    const { roster, outbox } = this.#context;
     const member = roster.get(node);
-    if (member && member.receiverBoot !== 0) post.send(member, { kind: "data", topic, payload });
+    if (member && member.receiverBoot !== 0) outbox.send(member, { kind: "data", topic, payload });
     return this.#done(now);
   }
 
   /** Sets whether this node's link has a carrier. Without one, the node reports no other member as failed. */
   setCarrier(hasCarrier: boolean, now: SteadyMs): RingAction[] {
-    const { watch } = this.#context;
-    watch.hasCarrier = hasCarrier;
-    watch.reconsider();
+    const { detector } = this.#context;
+    detector.hasCarrier = hasCarrier;
+    detector.reconsider();
     return this.#done(now);
   }
 
   /** Sets the nodes that memberlist reports dead or left. They stay alive in the ring only while they answer probes. */
   setGone(nodes: readonly string[], now: SteadyMs): RingAction[] {
-    const { roster, watch } = this.#context;
+    const { roster, detector } = this.#context;
     roster.setGone(nodes);
-    watch.reconsider();
+    detector.reconsider();
     return this.#done(now);
   }
 
   /** Takes the answer to the action `ask-gateway`. */
-  witness(answer: WitnessAnswer, now: SteadyMs): RingAction[] {
-    const { witness, watch } = this.#context;
-    witness.answered(answer, now);
-    watch.reconsider();
+  gatewayAnswered(answer: GatewayAnswer, now: SteadyMs): RingAction[] {
+    const { gateway, detector } = this.#context;
+    gateway.answered(answer, now);
+    detector.reconsider();
     return this.#done(now);
   }
 
@@ -218,19 +239,19 @@ export class Ring {
   }
 
   tick(now: SteadyMs): RingAction[] {
-    const { watch, news, standings } = this.#context;
+    const { detector, dissemination, statuses } = this.#context;
     if (this.#heartbeat.nextDeadline() <= now) {
       this.#heartbeat.tick(now);
-      this.#losses.tick(now);
+      this.#flapCount.tick(now);
     }
     while ((this.#goodbyesAt[0] ?? Infinity) <= now) {
       this.#goodbyesAt.shift();
       this.#sayGoodbye();
     }
-    if (news.nextDeadline() <= now) news.tick(now);
-    if (standings.nextDeadline() <= now) standings.tick(now);
-    if (this.#heartbeat.isBeating && watch.nextDeadline() <= now)
-      standings.publish(watch.findFailures(now), now);
+    if (dissemination.nextDeadline() <= now) dissemination.tick(now);
+    if (statuses.nextDeadline() <= now) statuses.tick(now);
+    if (this.#heartbeat.isBeating && detector.nextDeadline() <= now)
+      statuses.publish(detector.findFailures(now), now);
     return this.#done(now);
   }
 
@@ -239,7 +260,7 @@ export class Ring {
    * {@link send} still works.
    */
   leave(now: SteadyMs): RingAction[] {
-    const { self, roster, post } = this.#context;
+    const { self, roster, outbox } = this.#context;
     if (self.state === "left") return [];
     self.leave();
     this.#heartbeat.stop();
@@ -247,61 +268,61 @@ export class Ring {
     const { incarnation } = self;
     for (const node of this.#heartbeat.backups) {
       const backup = roster.get(node);
-      if (backup) post.send(backup, { kind: "leave", incarnation, arc: undefined });
+      if (backup) outbox.send(backup, { kind: "leave", incarnation, arc: undefined });
     }
     return this.tick(now);
   }
 
   /** Returns the remaining goodbyes at once, for a process that exits before all of them are due. */
-  lastWords(): RingAction[] {
+  remainingGoodbyes(): RingAction[] {
     for (const _ of this.#goodbyesAt.splice(0)) this.#sayGoodbye();
-    return this.#context.post.take();
+    return this.#context.outbox.take();
   }
 
   /** How often others found this node dead within ten minutes. */
   get flaps(): number {
-    return this.#losses.count;
+    return this.#flapCount.count;
   }
 
   state(now: SteadyMs): RingState {
-    const { roster, self, watch, awareness, standings, post } = this.#context;
+    const { roster, self, detector, awareness, statuses, outbox } = this.#context;
     const isSettled = this.#settlesAt === Infinity;
     const members = roster.members();
     return {
       incarnation: self.incarnation,
       awareness: awareness.level,
-      hasCarrier: watch.hasCarrier,
-      hasSilentTarget: watch.silentTargets(now).length > 0,
+      hasCarrier: detector.hasCarrier,
+      hasSilentTarget: detector.overdueNodes(now).length > 0,
       isSettled,
       flaps: this.flaps,
-      verdicts: standings.verdicts,
-      sent: post.sentCount,
+      verdicts: statuses.verdicts,
+      sent: outbox.sentCount,
       received: this.#receiver.count,
-      watchers: watchersOf(roster, undefined, self.zone).flatMap((each) => each?.node ?? []),
-      targets: watch.targets().map(({ node }) => node),
+      watchers: monitoringNodesOf(roster, undefined, self.zone).flatMap((each) => each?.node ?? []),
+      targets: detector.monitoredNodes().map(({ node }) => node),
       members: members.map((member) => ({
         node: member.node,
-        state: member.standing?.state ?? "unknown",
+        state: member.status?.state ?? "unknown",
         ...member.stats,
         roundTripMs: member.stats.roundTripMs && Math.round(member.stats.roundTripMs * 100) / 100,
-        flaps: standings.flaps(member, now),
+        flaps: statuses.flaps(member, now),
       })),
     };
   }
 
   #sayGoodbye(): void {
-    const { news, self } = this.#context;
+    const { dissemination, self } = this.#context;
     const { incarnation } = self;
-    news.fanOut((arc) => ({ kind: "leave", incarnation, arc }));
+    dissemination.fanOut((arc) => ({ kind: "leave", incarnation, arc }));
   }
 
   #done(now: SteadyMs): RingAction[] {
     this.#settle(now);
-    return this.#context.post.take();
+    return this.#context.outbox.take();
   }
 
   #settle(now: SteadyMs): void {
-    const { roster, post, self } = this.#context;
+    const { roster, outbox, self } = this.#context;
     if (this.#settlesAt === undefined || this.#settlesAt === Infinity) return;
     // The startup waits until others know this node. A member that does not would announce its addresses too.
     const isKnown = self.isIntroduced || roster.living().length === 0;
@@ -309,6 +330,6 @@ export class Ring {
     this.#settlesAt = Infinity;
     roster.areUnknownPresumed = false;
     roster.version++;
-    post.put({ type: "settled" });
+    outbox.put({ type: "settled" });
   }
 }

@@ -115,8 +115,8 @@ describe("Ring", () => {
   test("a process that exits at once sends its remaining goodbyes first", () => {
     const own = believing(new OtherSpeaker("node2", 7));
     own.leave(1_000);
-    expect(sent(own.lastWords())).toEqual(["leave to node2", "leave to node2"]);
-    expect(own.lastWords()).toEqual([]);
+    expect(sent(own.remainingGoodbyes())).toEqual(["leave to node2", "leave to node2"]);
+    expect(own.remainingGoodbyes()).toEqual([]);
   });
 
   test("this node refutes its false death at once, with a higher incarnation", () => {
@@ -126,7 +126,7 @@ describe("Ring", () => {
       speaker.says({
         kind: "verdict",
         arc: undefined,
-        standings: [
+        statuses: [
           { id: idOf("node1"), boot: 1, incarnation: 1_000, state: "dead", factsVersion: 0, silentMs: 600 },
         ],
       }),
@@ -136,7 +136,7 @@ describe("Ring", () => {
       type: "send",
       to: "node2",
       datagram: {
-        message: { kind: "verdict", standings: [{ boot: 1, incarnation: 1_001, state: "alive" }] },
+        message: { kind: "verdict", statuses: [{ boot: 1, incarnation: 1_001, state: "alive" }] },
       },
     });
   });
@@ -146,14 +146,14 @@ describe("Ring", () => {
       const speaker = new OtherSpeaker("node2", 7);
       const own = believing(speaker);
       own.setPeers(peers("node2", "node3"), 600);
-      const standing = { id: idOf("node3"), boot: 9, incarnation: 9, factsVersion: 0, silentMs: 0 };
+      const status = { id: idOf("node3"), boot: 9, incarnation: 9, factsVersion: 0, silentMs: 0 };
       const report = (state: "alive" | "dead", now: number) =>
         own.receive(
           speaker.says({
-            kind: "standings",
+            kind: "statuses",
             arc: { from: 0, to: 2 ** 48 - 1 },
             isReply: true,
-            standings: [{ ...standing, state }],
+            statuses: [{ ...status, state }],
           }),
           now,
         );

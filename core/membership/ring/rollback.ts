@@ -17,7 +17,7 @@ const sequenceMax = 2 ** 32 - 1;
 
 /** Tells a member that its heartbeat or probe was rejected. */
 export function reportRejection(
-  { post, roster, self, timing }: RingContext,
+  { outbox, roster, self, timing }: RingContext,
   from: Member,
   { boot, message }: Datagram,
   now: SteadyMs,
@@ -25,31 +25,31 @@ export function reportRejection(
   if (message.kind !== "beat" && message.kind !== "probe") return;
   if (self.state === "left" || now - from.rejectedAt < timing.intervalMs / 4) return;
   from.rejectedAt = now;
-  post.send(
+  outbox.send(
     from,
-    { kind: "rejected", highest: highestSeen(from, boot), standings: roster.reportsOf(from) },
+    { kind: "rejected", highest: highestSeen(from, boot), statuses: roster.reportsOf(from) },
     boot,
   );
 }
 
-function highestSeen({ retiredBoots, standing, window, newRun }: Member, boot: Boot): number {
+function highestSeen({ retiredBoots, status, window, newRun }: Member, boot: Boot): number {
   if (retiredBoots.includes(boot)) return sequenceMax;
-  if (boot !== standing?.boot) return newRun?.window.highest ?? 0;
-  return standing.state === "left" ? sequenceMax : window.highest;
+  if (boot !== status?.boot) return newRun?.window.highest ?? 0;
+  return status.state === "left" ? sequenceMax : window.highest;
 }
 
 /** Begins a new run if a rejection that is addressed to this run proves a rollback. */
 export function recoverFromRollback(
-  { self, standings, random }: RingContext,
+  { self, statuses, random }: RingContext,
   from: Member,
   rejection: MessageOf<"rejected">,
   now: SteadyMs,
 ): void {
   if (self.state === "left" || rejection.highest <= from.sequence) return;
   // The incarnation and the version of the facts were rolled back too.
-  for (const report of rejection.standings) standings.learn(report, from, "news", now);
+  for (const report of rejection.statuses) statuses.learn(report, from, "change", now);
   self.beginRun(nextBoot(self.boot, random()));
-  standings.spreadOwnFacts();
+  statuses.spreadOwnFacts();
 }
 
 /** The lower 32 bits stay, because the socket's filter matches them. A boot that was used before is rejected and replaced again. */

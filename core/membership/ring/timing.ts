@@ -2,9 +2,9 @@
 /* A monitoring node suspects a member after this many intervals without a sign of life. */
 export const silentIntervals = 4;
 /** A newly started speaker is trusted after this many heartbeats in a row. */
-export const beatsToBelieve = 5;
+export const beatsToTrust = 5;
 /** The number of nodes that monitor each node. In a ring of up to six members, all monitor each other. */
-export const watchersPerNode = 5;
+export const monitorsPerNode = 5;
 
 /** All timeouts of the ring. They are derived from the interval of the heartbeats. */
 export type Timing = ReturnType<typeof timingOf>;
@@ -32,9 +32,9 @@ export function timingOf(intervalMs: number, takeoverDelayMs = 0) {
     /** If a timer fires later than this, this node was not listening. */
     lateMs: intervalMs / 2,
     /** The longest startup: one heartbeat, the heartbeats that make a run trusted, and the timeout for a dead member. */
-    settleMs: (1 + beatsToBelieve + silentIntervals) * intervalMs,
+    settleMs: (1 + beatsToTrust + silentIntervals) * intervalMs,
     /** How long an answer of the gateway counts. */
-    witnessValidMs: silenceMs,
+    gatewayValidMs: silenceMs,
     /**
      * Between these two times without a sign of life, a monitored node is also asked on memberlist's port. The late end is
      * for a decision that waits because the gateway does not answer. The failover delay adds to it.

@@ -31,7 +31,7 @@ export type MemberState = "alive" | "dead" | "left";
  * The status of a member. Only the member itself raises its incarnation, which begins as its start time, and rises above
  * that of any false report. Any two statuses of a member therefore have an order.
  */
-export interface Standing {
+export interface MemberStatus {
   readonly boot: Boot;
   readonly incarnation: number;
   readonly state: MemberState;
@@ -43,7 +43,7 @@ export interface Standing {
 }
 
 /** A member's status as it is sent to others. */
-export interface StandingReport extends Standing {
+export interface StatusReport extends MemberStatus {
   readonly id: NodeId;
   /** The version of the member's facts that the sender has, or 0 for none. */
   readonly factsVersion: number;
@@ -152,7 +152,7 @@ function struct<Value>(fields: { [Key in keyof Value]: Format<Value[Key]> }): Fo
   };
 }
 
-const standingBytes = 27;
+const statusBytes = 27;
 const reports = listOf(
   struct({ id: u48, boot: u48, incarnation: u48, factsVersion: u48, state, silentMs: ms }),
 );
@@ -161,7 +161,7 @@ const reports = listOf(
  * If any member has `isAnswering`, 6 bytes follow the list, with a bit for each entry, lowest first. Release 0.3.0 ignores
  * them.
  */
-const standings: Format<readonly StandingReport[]> = {
+const statuses: Format<readonly StatusReport[]> = {
   write(writer, all) {
     reports.write(writer, all);
     const answering = all.reduce((bits, { isAnswering }, at) => bits + (isAnswering ? 2 ** at : 0), 0);
@@ -204,7 +204,7 @@ const messageTable = {
   /** The goodbye of a speaker that stops. */
   leave: { code: 2, ...struct({ incarnation: u48, arc }) },
   /** Tells the other monitoring nodes that the sender receives nothing from the member `target`. */
-  accuse: { code: 3, ...struct({ target: u48, boot: u48, silentMs: ms }) },
+  "failure-report": { code: 3, ...struct({ target: u48, boot: u48, silentMs: ms }) },
   /** Objects to a failure report, because the sender received something from the member `ageMs` ago. */
   veto: { code: 4, ...struct({ target: u48, boot: u48, ageMs: ms }) },
   /** Asks for an `ack`. */
@@ -214,7 +214,7 @@ const messageTable = {
   /** Says that `target` is alive, which is the sender itself or the member that it was asked to probe. */
   ack: { code: 7, ...struct({ token: u32, target: u48, boot: u48, digest: u32 }) },
   /** Changes of members' statuses. */
-  verdict: { code: 8, ...struct({ arc, standings }) },
+  verdict: { code: 8, ...struct({ arc, statuses }) },
   /** Facts that a member's run publishes about itself. */
   facts: { code: 9, ...struct({ arc, member: u48, boot: u48, version: u48, facts: opaque }) },
   /** A message of another part of the speaker, which the ring only delivers. */
@@ -222,15 +222,15 @@ const messageTable = {
   /** Tells the monitoring nodes which members to notify first, in this order, when the sender is declared dead. */
   backups: { code: 11, ...struct({ backups: listOf(u48) }) },
   /** The digests of all segments of the ring, to find where two members differ. */
-  digest: { code: 12, ...struct({ stretches: listOf(u32) }) },
+  digest: { code: 12, ...struct({ segments: listOf(u32) }) },
   /** All that the sender knows about a segment, or, in a reply, only what is newer there. */
-  standings: { code: 13, ...struct({ arc: requiredArc, isReply: flag, standings }) },
+  statuses: { code: 13, ...struct({ arc: requiredArc, isReply: flag, statuses }) },
   /** Requests the facts of these members. */
   "ask-facts": { code: 14, ...struct({ members: listOf(u48) }) },
   /** Tells a member that is back how often it was declared dead lately. */
   welcome: { code: 15, ...struct({ flaps: count }) },
   /** The sender has rejected a datagram as a replay. It has seen sequence numbers up to `highest` from the receiver's run. */
-  rejected: { code: 16, ...struct({ highest: u32, standings }) },
+  rejected: { code: 16, ...struct({ highest: u32, statuses }) },
 };
 
 /** A message with its sender, its receiver and its sequence number. */
@@ -260,14 +260,14 @@ const version = 2;
 const nameBytesMax = 253;
 const headerBytesMax = 23 + nameBytesMax;
 /** The length of the HMAC that the driver appends to an encoded datagram. */
-export const proofBytes = 32;
+export const hmacBytes = 32;
 /** The longest datagram, including its HMAC. It fits into an Ethernet frame behind any IPv4 or IPv6 header. */
 export const datagramBytesMax = 1_400;
 /** The limit of opaque bytes in facts or in a `data` message. This many fit beside the longest node name. */
 export const payloadBytesMax = 1_000;
-const bodyBytesMax = datagramBytesMax - proofBytes - headerBytesMax;
+const bodyBytesMax = datagramBytesMax - hmacBytes - headerBytesMax;
 /** How many statuses fit into one datagram, beside an arc, a flag, their count and their bits. */
-export const standingsMax = Math.floor((bodyBytesMax - 21) / standingBytes);
+export const statusesMax = Math.floor((bodyBytesMax - 21) / statusBytes);
 /** How many node ids fit into one datagram. */
 export const idsMax = Math.floor((bodyBytesMax - 2) / 6);
 
@@ -295,7 +295,7 @@ export function encodeDatagram({ node, boot, receiverBoot, sequence, message }: 
   const name = lastName.bytes;
   const row = rows[message.kind];
   const bodyBytes = row.bytes ?? Infinity;
-  const writer = new Writer(Math.min(23 + name.length + bodyBytes, datagramBytesMax - proofBytes))
+  const writer = new Writer(Math.min(23 + name.length + bodyBytes, datagramBytesMax - hmacBytes))
     .u16(magic)
     .u8(version)
     .u8(row.code);
@@ -354,7 +354,7 @@ export type RingAction =
   /** The number of times that others found this node dead lately has changed. */
   | { readonly type: "flaps"; readonly count: number }
   /** Ask the default gateway whether this node's own link works, and answer with `Ring.gatewayAnswered()`. */
-  | { readonly type: "ask-witness" }
+  | { readonly type: "ask-gateway" }
   /** Ask a member whose heartbeats are missing on memberlist's port, and pass an answer to `Ring.answered()`. */
   | { readonly type: "ask-member"; readonly node: string }
   /**
@@ -363,7 +363,7 @@ export type RingAction =
   | { readonly type: "settled" };
 
 /** Collects the actions that one call of the ring returns, and numbers the datagrams. */
-export class Post {
+export class Outbox {
   #actions: RingAction[] = [];
   sentCount = 0;
 

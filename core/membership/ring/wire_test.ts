@@ -6,7 +6,7 @@ import {
   datagramBytesMax,
   decodeDatagram,
   encodeDatagram,
-  proofBytes,
+  hmacBytes,
   type RingMessage,
 } from "./wire.ts";
 
@@ -34,7 +34,7 @@ describe("encodeDatagram()", () => {
       { kind: "leave", incarnation: 1, arc: { from: 2, to: 3 } },
       "02|0012000000000001000000000002000000000003",
     ],
-    [{ kind: "accuse", target: 1, boot: 2, silentMs: 601.4 }, "03|000e0000000000010000000000020259"],
+    [{ kind: "failure-report", target: 1, boot: 2, silentMs: 601.4 }, "03|000e0000000000010000000000020259"],
     [{ kind: "veto", target: 1, boot: 2, ageMs: 1e9 }, "04|000e000000000001000000000002ffff"],
     [{ kind: "probe", token: 1, digest: 2 }, "05|00080000000100000002"],
     [{ kind: "probe-for", token: 1, target: 2, boot: 3 }, "06|001000000001000000000002000000000003"],
@@ -46,27 +46,27 @@ describe("encodeDatagram()", () => {
     [{ kind: "backups", backups: [1] }, "0b|00080001000000000001"],
     [{ kind: "ask-facts", members: [] }, "0e|00020000"],
     [{ kind: "welcome", flaps: 300 }, "0f|0001ff"],
-    [{ kind: "rejected", highest: 7, standings: [] }, "10|0006000000070000"],
+    [{ kind: "rejected", highest: 7, statuses: [] }, "10|0006000000070000"],
   ])("lays out %j as it is written down", (message, expected) => {
     const [code = "", body = ""] = expected.split("|");
     expect(hex(encodeDatagram({ ...header, message }))).toBe(envelope(code) + body);
   });
 
-  test("lays out verdicts, facts, digests and standings as documented", () => {
-    const standing = { id: 1, boot: 2, incarnation: 3, factsVersion: 4, state: "dead", silentMs: 5 } as const;
+  test("lays out verdicts, facts, digests and statuses as documented", () => {
+    const status = { id: 1, boot: 2, incarnation: 3, factsVersion: 4, state: "dead", silentMs: 5 } as const;
     const report = "0001000000000001000000000002000000000003000000000004010005";
     const body = (message: RingMessage) =>
       hex(encodeDatagram({ ...header, message })).slice(envelope("00").length + 4);
-    expect(body({ kind: "verdict", arc: undefined, standings: [standing] })).toBe(
+    expect(body({ kind: "verdict", arc: undefined, statuses: [status] })).toBe(
       `000000000001000000000000${report}`,
     );
-    expect(body({ kind: "verdict", arc: undefined, standings: [{ ...standing, isAnswering: true }] })).toBe(
+    expect(body({ kind: "verdict", arc: undefined, statuses: [{ ...status, isAnswering: true }] })).toBe(
       `000000000001000000000000${report}000000000001`,
     );
-    expect(body({ kind: "standings", arc: { from: 0, to: 1 }, isReply: true, standings: [standing] })).toBe(
+    expect(body({ kind: "statuses", arc: { from: 0, to: 1 }, isReply: true, statuses: [status] })).toBe(
       `000000000000000000000001${"01"}${report}`,
     );
-    expect(body({ kind: "digest", stretches: [1, 2] })).toBe("00020000000100000002");
+    expect(body({ kind: "digest", segments: [1, 2] })).toBe("00020000000100000002");
     expect(
       body({ kind: "facts", arc: undefined, member: 1, boot: 9, version: 2, facts: Uint8Array.of(3) }),
     ).toBe(`000000000001000000000000${"000000000001"}${"000000000009"}${"000000000002"}${"0001"}03`);
@@ -76,7 +76,7 @@ describe("encodeDatagram()", () => {
     fc.assert(
       fc.property(anyDatagram, (datagram) => {
         const encoded = encodeDatagram({ ...datagram, node: "n".repeat(253) });
-        expect(encoded.length + proofBytes).toBeLessThanOrEqual(datagramBytesMax);
+        expect(encoded.length + hmacBytes).toBeLessThanOrEqual(datagramBytesMax);
       }),
     );
   });
@@ -117,7 +117,7 @@ describe("decodeDatagram()", () => {
         message: {
           kind: "verdict",
           arc: undefined,
-          standings: [{ id: 1, boot: 2, incarnation: 3, factsVersion: 0, state: "dead", silentMs: 0 }],
+          statuses: [{ id: 1, boot: 2, incarnation: 3, factsVersion: 0, state: "dead", silentMs: 0 }],
         },
       }).with(-3 + 28 + 12 + 2 + 27, 9),
       "bad-field",
@@ -128,10 +128,10 @@ describe("decodeDatagram()", () => {
       "short",
     ],
     [
-      "standings of no stretch",
+      "statuses of no segment",
       encodeDatagram({
         ...header,
-        message: { kind: "standings", arc: { from: 5, to: 5 }, isReply: false, standings: [] },
+        message: { kind: "statuses", arc: { from: 5, to: 5 }, isReply: false, statuses: [] },
       }).with(33, 6),
       "bad-field",
     ],

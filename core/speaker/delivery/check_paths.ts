@@ -6,11 +6,11 @@ import { type AnnouncedService, isReadyOn, type NodeFacts, sharedLinks } from "#
 import { serviceAnnotations } from "#core/config/mod.ts";
 import {
   apiService,
+  type Destination,
   type LinkCheck,
   neighbourPort,
   type Path,
   type ServiceCheck,
-  type Target,
   type WhyUnchecked,
 } from "#core/delivery/mod.ts";
 import {
@@ -118,25 +118,25 @@ export function checkOf(
   const withoutAllPods = others.filter(({ name }) => serving.some(({ nodeName }) => nodeName !== name));
   if (!ports[0]) return undefined;
   const front = { address, ...ports[0] };
-  const askersAmong = (nodes: readonly NodeFacts[]): Path[] =>
-    firstPaths(nodes, (other) => targetsOf(front, other, own, ownMacs));
-  const trusted = askersAmong(withoutAllPods);
-  const askers = trusted.length > 0 ? trusted : askersAmong(others);
+  const checkersAmong = (nodes: readonly NodeFacts[]): Path[] =>
+    firstPaths(nodes, (other) => destinationsOf(front, other, own, ownMacs));
+  const trusted = checkersAmong(withoutAllPods);
+  const checkers = trusted.length > 0 ? trusted : checkersAmong(others);
   // Nodes on which the address fails come last. A Service that answers through one node of many is then found step by step.
   const fails = ({ failingAddresses }: NodeFacts): number => (failingAddresses?.has(address) ? 1 : 0);
-  const references = firstPaths(
+  const comparisons = firstPaths(
     others.toSorted((a, b) => fails(a) - fails(b)),
     (other) =>
       isLocal && !isReadyOn(endpoints, other.name)
         ? []
-        : targetsOf(front, own, other, other.facts?.macs ?? []),
+        : destinationsOf(front, own, other, other.facts?.macs ?? []),
   );
   const from = addressOf(own, address.includes(":") ? "ipv6" : "ipv4");
-  if (askers.length === 0 && !(isOnlyNode && from)) return undefined;
+  if (checkers.length === 0 && !(isOnlyNode && from)) return undefined;
   const hasOwnPods = isLocal || view.prefersEndpoints === true;
   const isShared = !hasOwnPods && serving.some(({ nodeName }) => nodeName !== undefined);
   const isHere = !isLocal && serving.every(({ nodeName }) => nodeName === own.name);
-  const pods = isHere ? "all-here" : trusted.length === 0 ? "all-on-asker" : isShared ? "shared" : "other";
+  const pods = isHere ? "all-here" : trusted.length === 0 ? "all-on-checker" : isShared ? "shared" : "other";
   const podNodes = isLocal ? [] : others.flatMap(({ name }) => (isReadyOn(endpoints, name) ? name : []));
   return {
     podNodes,
@@ -149,8 +149,8 @@ export function checkOf(
       from && (isOnlyNode || (podNodes.length > 0 && isReadyOn(endpoints, own.name)))
         ? { address, port: front.port, from, macs: [], isOwn: true }
         : undefined,
-    askers,
-    references,
+    checkers,
+    comparisons,
   };
 }
 
@@ -169,24 +169,28 @@ export function linkCheckOf(
       ({ prefix, to }) => prefixContains(prefix, parsed) && isUsed(to),
     );
     if (!link) return [];
-    const target = {
+    const destination = {
       address,
       port: neighbourPort,
       from: link.from,
       macs: [...new Set([link.mac, ...ownMacs])],
     };
-    return [{ node, target, own: { ...target, from: link.to, macs: [] } }];
+    return [{ node, destination, own: { ...destination, from: link.to, macs: [] } }];
   });
   const neighbours = all.take(pathsMax).toArray();
   return neighbours.length > 0 ? { neighbours } : undefined;
 }
 
 /** Paths on a shared link are preferred, because they pass through the node as a client's packets do. */
-function firstPaths(nodes: readonly NodeFacts[], targetsFor: (node: NodeFacts) => Target[]): Path[] {
+function firstPaths(
+  nodes: readonly NodeFacts[],
+  destinationsFor: (node: NodeFacts) => Destination[],
+): Path[] {
   const [direct, routed]: [Path[], Path[]] = [[], []];
   for (const node of nodes) {
-    const [target, nodePort] = targetsFor(node);
-    if (target) (target.macs.length > 0 ? direct : routed).push({ node: node.name, target, nodePort });
+    const [destination, nodePort] = destinationsFor(node);
+    if (destination)
+      (destination.macs.length > 0 ? direct : routed).push({ node: node.name, destination, nodePort });
     if (direct.length === pathsMax) break;
   }
   return direct.length > 0 ? direct : routed.slice(0, pathsMax);
@@ -196,26 +200,26 @@ function firstPaths(nodes: readonly NodeFacts[], targetsFor: (node: NodeFacts) =
  * Returns the possible destinations from one node to another: the Service's address at the node's MAC, and then the node
  * port.
  */
-function targetsOf(
+function destinationsOf(
   { address, port, nodePort }: { address: AddressText; port: number; nodePort: number | undefined },
   from: NodeFacts,
   to: NodeFacts,
   macs: readonly Mac[],
-): Target[] {
+): Destination[] {
   const parsed = addressOfText(address);
-  const [source, destination] = [from, to].map((node) => addressOf(node, parsed.family));
+  const [source, nodeAddress] = [from, to].map((node) => addressOf(node, parsed.family));
   const links = sharedLinks(from.facts, to.facts).filter(
     ({ prefix }) => prefix.address.family === parsed.family,
   );
   // Other subnets may only look the same on both nodes, as those of a local bridge do.
-  const link = [address, destination]
+  const link = [address, nodeAddress]
     .flatMap((text) => parseAddress(text ?? "") ?? [])
     .flatMap((each) => links.filter(({ prefix }) => prefixContains(prefix, each)))[0];
-  const targets: Target[] = [];
-  if (link) targets.push({ address, port, from: link.from, macs: [...new Set([link.mac, ...macs])] });
-  if (nodePort !== undefined && source !== undefined && destination !== undefined)
-    targets.push({ address: destination, port: nodePort, from: source, macs: [] });
-  return targets;
+  const destinations: Destination[] = [];
+  if (link) destinations.push({ address, port, from: link.from, macs: [...new Set([link.mac, ...macs])] });
+  if (nodePort !== undefined && source !== undefined && nodeAddress !== undefined)
+    destinations.push({ address: nodeAddress, port: nodePort, from: source, macs: [] });
+  return destinations;
 }
 
 function addressOf({ addresses }: NodeFacts, family: Family): string | undefined {

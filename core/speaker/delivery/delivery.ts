@@ -22,7 +22,7 @@ import {
   Failures,
   isPassing,
   neighbourPort,
-  type WantedRow,
+  type WantedTarget,
 } from "#core/delivery/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
@@ -34,10 +34,10 @@ import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } fr
 import type { SpeakerSettings } from "../settings.ts";
 import type { ProvidedValues } from "../values.ts";
 import { checkingNodes, whyUncheckable } from "./check_paths.ts";
-import { listsOf, proofOf } from "./proofs.ts";
+import { problemListsOf, reportedResultOf } from "./check_results.ts";
 import { type Router, routersOf } from "./router_paths.ts";
 import { DeliverySample, sampleMax } from "./sample.ts";
-import { planOf, type RowSources, wantedRows } from "./wanted_rows.ts";
+import { planOf, type TargetSources, wantedTargets } from "./wanted_targets.ts";
 
 /**
  * The minimum time between two updates of the targets, and the limit of Services in one. A failover must not wait for an
@@ -87,42 +87,42 @@ class Delivery {
   readonly #isOn: boolean;
   readonly #clusterIps: readonly string[];
   /** The check results of each Service. A result that differs only in its time is no change here. */
-  readonly #proofs = new Table<readonly AddressProof[]>((a, b) =>
+  readonly #results = new Table<readonly AddressProof[]>((a, b) =>
     isEqual(a.map(newsInProof), b.map(newsInProof)),
   );
   /** The same results as rows of the speaker's report, where a new time is a change. */
-  readonly #proofRows = new Table<AddressProof>();
+  readonly #reportRows = new Table<AddressProof>();
   readonly tables: ReportTables;
   /** The last value of each Service's annotation `metallb.io/probe`, which requests a check. */
   readonly #requests = new Map<string, string>();
   /** Finds the Services whose targets may have changed. */
   #wanted: RowReader | undefined;
-  readonly #sources: RowSources = {
+  readonly #sources: TargetSources = {
     sample: new DeliverySample(),
     routers: new Cell<readonly Router[]>([], Object.is),
     routingBefore: new Cell<readonly NodeFacts[] | undefined>(undefined),
     failing: new Table(),
     nodes: undefined,
   };
-  #lists = listsOf([], () => undefined);
+  #lists = problemListsOf([], () => undefined);
   #nodeFacts: readonly NodeFacts[] = [];
   #standInChecks: ProvidedValues["standInChecks"] = [];
   #answeredChecks = 0;
   #updatedAt: SteadyMs = -Infinity;
   #sampledAt: SteadyMs = -Infinity;
   #sampleAt: SteadyMs = -Infinity;
-  #judgeAt: SteadyMs = Infinity;
-  #judged = 0;
+  #publishAt: SteadyMs = Infinity;
+  #publishedRevision = 0;
   #failingSince: WallMs = 0;
 
   constructor(private readonly settings: SpeakerSettings) {
     this.#isOn = settings.hasDataPlane && settings.checksDelivery === true;
-    this.tables = this.#isOn ? [["proofs", this.#proofRows]] : [];
+    this.tables = this.#isOn ? [["proofs", this.#reportRows]] : [];
     this.#clusterIps = clusterIpServices(settings.namespace);
   }
 
   readonly handles: Handlers<DeliveryView> = {
-    tried: ({ id, tallies }, { now }) => this.table.result(id, tallies, now.steadyMs),
+    tried: ({ id, replies }, { now }) => this.table.result(id, replies, now.steadyMs),
   };
 
   results(): Pick<ProvidedValues, "standInChecks" | "answeredChecks"> {
@@ -147,12 +147,12 @@ class Delivery {
   }
 
   news(): unknown {
-    return this.#proofs.revision;
+    return this.#results.revision;
   }
 
   nextDeadline(): SteadyMs {
     if (!this.#isOn && !this.settings.standInMs) return Infinity;
-    return Math.min(this.#updateAt(), this.#judgeAt, this.#isOn ? this.table.nextDeadline() : Infinity);
+    return Math.min(this.#updateAt(), this.#publishAt, this.#isOn ? this.table.nextDeadline() : Infinity);
   }
 
   *decide(view: DeliveryView): Yields {
@@ -165,23 +165,25 @@ class Delivery {
     if (this.#isOn && (isFirst || table.nextDeadline() <= now)) {
       const requests = table.tick(
         now,
-        (row) => view.skipped.attempt([row.service], () => planOf(row, this.#sources, view)) ?? "no-sender",
+        (target) =>
+          view.skipped.attempt([target.service], () => planOf(target, this.#sources, view)) ?? "no-sender",
       );
       if (requests.length > 0) yield { do: "send-tries", requests };
     }
-    for (const service of table.tried) this.#prove(service, view);
-    if (table.tried.size > 0) {
+    for (const service of table.attempted) this.#updateResults(service, view);
+    if (table.attempted.size > 0) {
       // A router drops a pool only if none of its addresses passes.
       const isAnyDropped = table.notable
         .values()
         .some(({ path, state }) => path === "router" && state === "down");
-      this.#lists = listsOf(
-        [...(isAnyDropped ? table.rows : table.notable)],
+      this.#lists = problemListsOf(
+        [...(isAnyDropped ? table.targets : table.notable)],
         (service) => view.announcements.announced(service)?.pool,
       );
     }
-    table.tried.clear();
-    if (table.revision !== this.#judged || this.#judgeAt <= now) yield* this.#judge(view);
+    table.attempted.clear();
+    if (table.revision !== this.#publishedRevision || this.#publishAt <= now)
+      yield* this.#publishFailures(view);
     this.startDelayMs = view.phase === "checking" && this.#isChecking() ? firstCheckMaxMs : undefined;
   }
 
@@ -190,7 +192,10 @@ class Delivery {
     const { failsCheck, failingAddresses = [] } = this.#sources.nodes?.own.facts ?? {};
     const isKnown =
       !failsCheck === !this.failures.node.failure && isEqual(failingAddresses, this.failures.addresses);
-    return this.#isOn && (!isKnown || this.table.rows.values().some(({ triedAt }) => triedAt === -Infinity));
+    return (
+      this.#isOn &&
+      (!isKnown || this.table.targets.values().some(({ attemptedAt }) => attemptedAt === -Infinity))
+    );
   }
 
   #follow(view: DeliveryView): void {
@@ -201,23 +206,23 @@ class Delivery {
     let isSampleOld = areNodesNew;
     if (areNodesNew) this.#followNodes(view);
     this.#wanted ??= new RowReader(announcements.decided, () =>
-      this.table.rows.values().map(({ service }) => service),
+      this.table.targets.values().map(({ service }) => service),
     );
     const { routers, failing } = this.#sources;
     if (changed("bgp")) routers.set(routersOf(view, routers.get()));
     if (areNodesNew || services.size > 0) failing.replace(failingByService(view));
     for (const service of services) {
-      const rows = this.table.of(service);
+      const targets = this.table.of(service);
       if (
-        rows.length + announcements.addressesOf(service).length === 0 &&
+        targets.length + announcements.addressesOf(service).length === 0 &&
         !this.#clusterIps.includes(service)
       )
         continue;
       isSampleOld = true;
       this.table.hurry(service, "changed", now);
       // Other nodes know failures by address. Another Service may get this address at once, or begin to share it.
-      if (rows.some(({ hold }) => hold?.failure)) this.#setRows(service, view);
-      if (this.failures.services.length > 0) this.#judgeAt = now;
+      if (targets.some(({ damping }) => damping?.failure)) this.#setTargets(service, view);
+      if (this.failures.services.length > 0) this.#publishAt = now;
     }
     const gapMs = announcements.serviceCount > sampleMax ? sampleGapMs.changed : 0;
     if (isSampleOld) this.#sampleAt = Math.min(this.#sampleAt, this.#sampledAt + gapMs);
@@ -232,13 +237,13 @@ class Delivery {
     ]);
     // A node that is back may have the Pods of a Service that is down.
     const isNodeBack = (nodes?.all.length ?? 0) > (before?.all.length ?? 0);
-    for (const { service, state, last, unknowns } of this.table.rows)
+    for (const { service, state, last, unknowns } of this.table.targets)
       if (last?.why === "no-sender" || unknowns > 0 || (isNodeBack && state === "down"))
         doubted.push(service);
     for (const service of doubted) this.table.hurry(service, "doubted", now.steadyMs);
     const others = nodes?.all ?? [];
     const index = others.filter(({ name }) => name < this.settings.nodeName).length;
-    this.table.place = { index, count: others.length + 1 };
+    this.table.slot = { index, count: others.length + 1 };
     this.#sources.nodes = nodes;
     this.#sources.routingBefore.set(nodes?.routingBefore);
     this.#nodeFacts = nodeFacts;
@@ -253,32 +258,32 @@ class Delivery {
     const { sample } = this.#sources;
     this.#updatedAt = now;
     if (this.#sampleAt <= now) {
-      const before = sample.tenants;
-      sample.choose(view, (service) => this.table.of(service)[0]?.state === "unproven");
+      const before = sample.voters;
+      sample.choose(view, (service) => this.table.of(service)[0]?.state === "unconfirmed");
       const standby = [...this.table.notable].flatMap(({ service, role }) =>
         role === "standby" ? service : [],
       );
       for (const service of new Set([
         ...this.#clusterIps,
-        ...sample.tenants.keys(),
+        ...sample.voters.keys(),
         ...before.keys(),
         ...standby,
       ]))
-        this.#setRows(service, view);
+        this.#setTargets(service, view);
       this.#sampledAt = now;
       this.#sampleAt = view.announcements.serviceCount > sampleMax ? now + sampleGapMs.atRest : Infinity;
     }
     for (const service of this.#wanted?.stale().values().take(update.servicesMax) ?? [])
-      this.#setRows(service, view);
+      this.#setTargets(service, view);
   }
 
-  #setRows(service: string, view: DeliveryView): void {
+  #setTargets(service: string, view: DeliveryView): void {
     const { table } = this;
-    const rowsOf = (): WantedRow[] => wantedRows(service, table.of(service), this.#sources, view);
-    const wanted = this.#wanted?.read(service, () => view.skipped.attempt([service], rowsOf)) ?? [];
+    const targetsOf = (): WantedTarget[] => wantedTargets(service, table.of(service), this.#sources, view);
+    const wanted = this.#wanted?.read(service, () => view.skipped.attempt([service], targetsOf)) ?? [];
     // If the check is off, only the sample is kept, because a stand-in needs it.
-    table.set(service, this.#isOn ? wanted : wanted.filter(({ tenant }) => tenant), view.now.steadyMs);
-    table.tried.add(service);
+    table.set(service, this.#isOn ? wanted : wanted.filter(({ voter }) => voter), view.now.steadyMs);
+    table.attempted.add(service);
     const request = serviceAnnotations.probe
       .text(view.announcements.known(service).view ?? {})
       ?.slice(0, requestLengthMax);
@@ -287,37 +292,37 @@ class Delivery {
     else this.#requests.delete(service);
   }
 
-  #prove(service: string, { now }: DeliveryView): void {
-    const earlier = this.#proofs.get(service) ?? [];
+  #updateResults(service: string, { now }: DeliveryView): void {
+    const earlier = this.#results.get(service) ?? [];
     const { facts } = this.#sources.nodes?.own ?? {};
-    const rows = this.table.of(service).filter(({ role }) => role !== "cluster-ip");
+    const targets = this.table.of(service).filter(({ role }) => role !== "cluster-ip");
     if (
-      rows.some(
+      targets.some(
         ({ path, passedAt, last }) =>
           path === "node" && passedAt === now.steadyMs && !last?.usesNodePort && !last?.isOwn,
       )
     )
       this.#answeredChecks++;
     const announced = Map.groupBy(
-      rows.filter(({ role }) => role !== "standby"),
+      targets.filter(({ role }) => role !== "standby"),
       ({ address }) => address,
     );
-    const proofs = [...announced].flatMap(([address, own]) => {
+    const results = [...announced].flatMap(([address, own]) => {
       const parsed = parseAddress(address);
       const isOnLink = Boolean(facts && parsed && unroutedAddress(facts, [], [parsed]) === undefined);
       const before = earlier.find((each) => each.address === address);
-      return proofOf(own, { before, isOnLink, request: this.#requests.get(service), now }) ?? [];
+      return reportedResultOf(own, { before, isOnLink, request: this.#requests.get(service), now }) ?? [];
     });
-    this.#proofs.put(service, proofs.length > 0 ? proofs : undefined);
-    for (const proof of [...earlier, ...proofs])
-      this.#proofRows.put(
-        rowKeys.proofs(proof),
-        proofs.find(({ address }) => address === proof.address),
+    this.#results.put(service, results.length > 0 ? results : undefined);
+    for (const result of [...earlier, ...results])
+      this.#reportRows.put(
+        rowKeys.proofs(result),
+        results.find(({ address }) => address === result.address),
       );
   }
 
   /** Derives the failures from the targets' states, and publishes what has changed. */
-  *#judge(view: DeliveryView): Yields {
+  *#publishFailures(view: DeliveryView): Yields {
     const { table, failures } = this;
     const { announcements, now } = view;
     const sharersOf = (service: string): readonly string[] => announcements.groupOf(service)?.services ?? [];
@@ -327,8 +332,8 @@ class Delivery {
     const known = new Set(failures.services.map(({ service }) => service));
     failures.update(table.notable, sharersOf, now.steadyMs);
     const { failure } = failures.node;
-    this.#judged = table.revision;
-    this.#judgeAt = failure || failures.services.length > 0 ? now.steadyMs + checkIntervalMs : Infinity;
+    this.#publishedRevision = table.revision;
+    this.#publishAt = failure || failures.services.length > 0 ? now.steadyMs + checkIntervalMs : Infinity;
     this.#standInChecks = failure ? [] : this.#answeringSample(view);
     if (!isEqual(factsOf(), before)) yield { do: "set-facts", facts: factsOf() };
     for (const each of failure ? [] : failures.services) {
@@ -356,15 +361,15 @@ class Delivery {
    * the node.
    */
   #answeringSample({ announcements }: DeliveryView): ProvidedValues["standInChecks"] {
-    const services = [...this.#clusterIps, ...this.#sources.sample.tenants.keys()].filter((service) => {
+    const services = [...this.#clusterIps, ...this.#sources.sample.voters.keys()].filter((service) => {
       const { view, endpoints } = announcements.known(service);
       return view && !whyUncheckable({ view, endpoints }, this.settings.nodeName);
     });
     return services.flatMap((service) => {
-      const row = this.table
+      const target = this.table
         .of(service)
-        .find((each) => each.tenant && (isPassing(each) || each.state === "new"));
-      return row ? { service, address: row.address, isClusterIp: row.role === "cluster-ip" } : [];
+        .find((each) => each.voter && (isPassing(each) || each.state === "new"));
+      return target ? { service, address: target.address, isClusterIp: target.role === "cluster-ip" } : [];
     });
   }
 

@@ -28,13 +28,13 @@ function cluster({
   const apply = (event: SpeakerEvent): SpeakerAction[] => {
     const done = speaker.apply(event, { wallMs: 1e9 + steadyMs, steadyMs });
     actions.push(...done);
-    for (const { id, by, tries } of done.flatMap(({ requests = [] }) => requests)) {
-      const tallies = tries.map(({ target, syns }) => {
-        network.sent.push({ by, target });
+    for (const { id, by, packets } of done.flatMap(({ requests = [] }) => requests)) {
+      const replies = packets.map(({ destination, syns }) => {
+        network.sent.push({ by, destination });
         const sent = syns || 1;
-        return { sent, answered: 0, refused: 0, elsewhere: 0, [network.reply(target, by)]: sent };
+        return { sent, answered: 0, refused: 0, elsewhere: 0, [network.reply(destination, by)]: sent };
       });
-      apply({ type: "tried", id, tallies });
+      apply({ type: "tried", id, replies });
     }
     return done;
   };
@@ -45,8 +45,8 @@ function cluster({
     events.forEach(apply);
     wait(900);
   };
-  const rows = () => [...speaker.ask("delivery-check", ({ table }) => table.rows)];
-  const sampled = () => rows().flatMap(({ tenant, service }) => (tenant ? service : []));
+  const targets = () => [...speaker.ask("delivery-check", ({ table }) => table.targets)];
+  const sampled = () => targets().flatMap(({ voter, service }) => (voter ? service : []));
   const subnetOf = (node: string) => subnets[node] ?? "192.168.1";
   const addressOf = (node: string) => `${subnetOf(node)}.1${node.at(-1)}`;
   const node = (name: string, more: Partial<NodeView> = {}): SpeakerEvent => ({
@@ -122,7 +122,7 @@ function cluster({
     network,
     apply,
     wait,
-    rows,
+    targets,
     sampled,
     play,
     start,
@@ -148,12 +148,17 @@ describe("the sample", () => {
     const { speaker, start, play, last, service, network, facts } = cluster();
     network.reply = dropping(/^10/);
     start(...service(1));
-    const target = (from: string, to: string) => ({ address: "10.0.0.1", port: 80, from, macs: [macOf(to)] });
+    const destination = (from: string, to: string) => ({
+      address: "10.0.0.1",
+      port: 80,
+      from,
+      macs: [macOf(to)],
+    });
     expect(network.sent.slice(0, 4)).toMatchObject([
-      { by: "node2", target: target("eth2", "node1") },
-      { by: "node3", target: target("eth3", "node1") },
-      { by: "node3", target: { address: "192.168.1.11", port: 30_080 } },
-      { by: undefined, target: target("eth1", "node3") },
+      { by: "node2", destination: destination("eth2", "node1") },
+      { by: "node3", destination: destination("eth3", "node1") },
+      { by: "node3", destination: { address: "192.168.1.11", port: 30_080 } },
+      { by: undefined, destination: destination("eth1", "node3") },
     ]);
     expect([last("answer"), last("set-peers"), isTakingOver(speaker)]).toEqual([undefined, undefined, true]);
     play(facts("node1", last("set-facts").facts));
@@ -171,7 +176,7 @@ describe("the sample", () => {
   test("uses the node port between subnets", () => {
     const { start, network, service } = cluster({ subnets: { node1: "192.168.2" } });
     start(...service(1));
-    expect(network.sent[0].target).toEqual({
+    expect(network.sent[0].destination).toEqual({
       address: "192.168.2.11",
       port: 30_080,
       from: "192.168.1.12",
@@ -267,10 +272,10 @@ describe("the sample", () => {
         service(0, { ...system, clusterIPs }).map((event) => ({ ...event, service: key })),
       ),
     );
-    expect(network.sent.map(({ target }) => target.address)).toEqual(["10.96.0.2", "10.96.0.1"]);
+    expect(network.sent.map(({ destination }) => destination.address)).toEqual(["10.96.0.2", "10.96.0.1"]);
     play();
     announce();
-    expect(standInOf(speaker)?.targets).toHaveLength(2);
+    expect(standInOf(speaker)?.destinations).toHaveLength(2);
   });
 
   test("gives a stand-in targets of several namespaces, so that one cannot end it", () => {
@@ -278,21 +283,21 @@ describe("the sample", () => {
     start(...[2, 3, 4].flatMap((number) => service(number, { namespace: "tenant" })));
     play(...service(1));
     announce();
-    expect(standInOf(speaker).targets.map(({ address }) => address)).toContain("10.0.0.1");
+    expect(standInOf(speaker).destinations.map(({ address }) => address)).toContain("10.0.0.1");
   });
 
   test("knows which Services have all their Pods on this node", () => {
-    const { start, rows, service } = cluster();
+    const { start, targets, service } = cluster();
     start(...service(1, {}, ["node1"]), ...service(2, {}, ["node1", "node2"]));
-    expect(rows().map(({ pods }) => pods)).toEqual(["all-here", "shared"]);
+    expect(targets().map(({ pods }) => pods)).toEqual(["all-here", "shared"]);
   });
 
   test("is sent by the node with all Pods only if there is no other", () => {
-    const { start, play, rows, member, service } = cluster();
+    const { start, play, targets, member, service } = cluster();
     start(...service(1, {}, ["node2"]));
-    expect(rows()).toMatchObject([{ last: { by: "node3" }, pods: "shared" }]);
+    expect(targets()).toMatchObject([{ last: { by: "node3" }, pods: "shared" }]);
     play(member("node3", "left"));
-    expect(rows()).toMatchObject([{ last: { by: "node2" }, pods: "all-on-asker" }]);
+    expect(targets()).toMatchObject([{ last: { by: "node2" }, pods: "all-on-checker" }]);
   });
 });
 
@@ -413,7 +418,7 @@ describe("a stand-in", () => {
     expect(standInOf(speaker)).toMatchObject({
       node: "node3",
       limitMs: 60_000,
-      targets: [{ from: "eth3", macs: [macOf("node1")] }],
+      destinations: [{ from: "eth3", macs: [macOf("node1")] }],
       test: {
         observer: "node1",
         answers: [{ address: "10.0.0.1", mac: macOf("node1"), from: "eth3", to: macOf("node1") }],

@@ -2,7 +2,7 @@
  * Finds the BGP routers that the delivery check tests, and the packets' path through them (core/delivery/router_attempt.ts).
  */
 import { sharedLinks } from "#core/cluster/mod.ts";
-import type { Target } from "#core/delivery/mod.ts";
+import type { Destination } from "#core/delivery/mod.ts";
 import { type Mac, parseAddress, prefixContains } from "#core/net/mod.ts";
 import type { View } from "../part.ts";
 import type { CheckingNodes } from "./check_paths.ts";
@@ -32,12 +32,12 @@ export function routersOf({ bgp, tables }: View<"bgp">, before: readonly Router[
  * Returns a destination that leads through the router to a port of another node on its link, in the IP family of the address
  * `like`. A reply from there shows that the router forwards packets within the LAN at all.
  */
-export function routerTarget(
+export function destinationThroughRouter(
   { address: router, mac }: Router,
   like: string,
   { own, others }: CheckingNodes,
   port: number,
-): Target | undefined {
+): Destination | undefined {
   const isIpv6 = like.includes(":");
   for (const other of others) {
     const links = sharedLinks(own.facts, other.facts);

@@ -1,4 +1,4 @@
-import { inTurns, namespaceOf } from "#core/delivery/mod.ts";
+import { namespaceOf, roundRobin } from "#core/delivery/mod.ts";
 import type { View } from "../part.ts";
 import { whyUncheckable } from "./check_paths.ts";
 
@@ -16,7 +16,7 @@ export class DeliverySample {
    * The sampled Services, each with the name under which it votes: its namespace, or its own name if there is only one
    * namespace.
    */
-  tenants: ReadonlyMap<string, string> = new Map();
+  voters: ReadonlyMap<string, string> = new Map();
   /** The IP families in which some Service has an address: true for IPv6, and false for IPv4. */
   families: ReadonlySet<boolean> = new Set();
   /** The Services that could not be checked, or have never answered. They are chosen last, in this order. */
@@ -43,21 +43,21 @@ export class DeliverySample {
       putLast(key);
       return false;
     };
-    for (const service of this.tenants.keys())
+    for (const service of this.voters.keys())
       if (isSilent(service)) putLast(service);
       else useless.delete(service);
     const all = new Set(source.services());
     for (const service of useless.difference(all)) useless.delete(service);
-    const useful = [...new Set([...this.tenants.keys(), ...all])].filter(
+    const useful = [...new Set([...this.voters.keys(), ...all])].filter(
       (each) => all.has(each) && !useless.has(each),
     );
-    const searched = inTurns([...useful, ...useless], namespaceOf).slice(0, searchedMax);
-    const chosen = inTurns(inTurns(searched, kindOf), namespaceOf)
+    const searched = roundRobin([...useful, ...useless], namespaceOf).slice(0, searchedMax);
+    const chosen = roundRobin(roundRobin(searched, kindOf), namespaceOf)
       .values()
       .filter(isCheckable)
       .take(sampleMax);
     const isOneNamespace = new Set(searched.map(namespaceOf)).size === 1;
-    this.tenants = new Map(
+    this.voters = new Map(
       chosen.map((service) => [service, isOneNamespace ? service : namespaceOf(service)]),
     );
     this.families = new Set([...all].flatMap(familiesOf));

@@ -4,11 +4,16 @@
  */
 import { assert } from "#core/bytes/mod.ts";
 import { type NodeFacts, type SharedLink, sharedLinks } from "#core/cluster/mod.ts";
-import { type AnswerTest, type StandInRequest, type Target, testAnswersMax } from "#core/delivery/mod.ts";
+import {
+  type AnswerTest,
+  type Destination,
+  type StandInRequest,
+  testAnswersMax,
+} from "#core/delivery/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import { type Prefix, parseAddress, prefixContains } from "#core/net/mod.ts";
 
-const targetsMax = 3;
+const destinationsMax = 3;
 
 /** The nodes to choose from. */
 export interface StandInChoice {
@@ -20,7 +25,7 @@ export interface StandInChoice {
    */
   readonly observers: readonly NodeFacts[] | undefined;
   /** Returns the destinations by which the other node could check that this node still delivers traffic. */
-  targetsFrom(other: NodeFacts): IteratorObject<Target>;
+  destinationsFrom(other: NodeFacts): IteratorObject<Destination>;
 }
 
 /** One address, and the link on which the stand-in would answer for it. */
@@ -31,7 +36,7 @@ interface Example {
 
 /** Returns the request to the first speaker that can answer for all of this node's addresses, and check the node meanwhile. */
 export function chooseStandIn(
-  { own, candidates, observers, targetsFrom }: StandInChoice,
+  { own, candidates, observers, destinationsFrom }: StandInChoice,
   records: readonly Layer2Address[],
 ): Omit<StandInRequest, "limitMs"> | undefined {
   const announced = records.filter(({ state, standIn }) => state === "announced" && !standIn);
@@ -41,13 +46,13 @@ export function chooseStandIn(
     const examples = examplesOf(other, own, announced);
     const test = examples && observers && testOf(other, examples.slice(0, testAnswersMax), observers);
     if (!examples || (observers && !test)) continue;
-    const targets = [...targetsFrom(other).take(targetsMax)];
-    if (targets.length === 0) continue;
+    const destinations = [...destinationsFrom(other).take(destinationsMax)];
+    if (destinations.length === 0) continue;
     assert(
       other.name !== own.name && other.name !== test?.observer,
       "a stand-in is another node, and not its own observer",
     );
-    return { node: other.name, targets, test };
+    return { node: other.name, destinations, test };
   }
   return undefined;
 }

@@ -3,7 +3,7 @@
  * speaker restarts, so that no address moves (core/delivery/stand_in.ts).
  */
 import { isDeliveryKnown, type NodeFacts } from "#core/cluster/mod.ts";
-import { inTurns, type StandInRequest, type Target } from "#core/delivery/mod.ts";
+import { type Destination, roundRobin, type StandInRequest } from "#core/delivery/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { isThrottled } from "../cpu_limit.ts";
@@ -52,12 +52,12 @@ class StandIns {
     )
       yield { do: "end-stand-in" };
     const isUrgent = view.changed("watchers", "standInChecks", "cpuLimitMillicores") || areNodesNew;
-    const isNews = view.changed("layer2", "decision") || isUrgent;
+    const hasChanged = view.changed("layer2", "decision") || isUrgent;
     const gapMs = Math.max(
       choiceGapMs.least,
       isUrgent ? 0 : view.announcements.serviceCount * choiceGapMs.perService,
     );
-    if (isNews && (watchers.length > 0 || this.#asked))
+    if (hasChanged && (watchers.length > 0 || this.#asked))
       this.#chooseAt = Math.min(this.#chooseAt, this.#chosenAt + gapMs);
     if (this.#chooseAt > now.steadyMs) return;
     const standIn = this.choose(view, watchers);
@@ -81,12 +81,12 @@ class StandIns {
     if (!nodes || !limitMs || !hasDataPlane || !isDeliveryKnown(nodeFacts) || (watchers && !areAllNew))
       return undefined;
     // Both kinds are mixed, because cluster IPs may never answer, and a tenant may delete its Services.
-    const mixed = inTurns(standInChecks, ({ isClusterIp }) => String(isClusterIp));
-    const targetsFrom = (other: NodeFacts): IteratorObject<Target> =>
+    const mixed = roundRobin(standInChecks, ({ isClusterIp }) => String(isClusterIp));
+    const destinationsFrom = (other: NodeFacts): IteratorObject<Destination> =>
       mixed.values().flatMap(({ service, address }) => {
         const { view, endpoints } = announcements.known(service);
         const check = view && checkOf({ view, endpoints }, address, { ...nodes, others: [other] });
-        return check?.askers[0] ? [check.askers[0].target] : [];
+        return check?.checkers[0] ? [check.checkers[0].destination] : [];
       });
     const { own } = nodes;
     const others = nodes.others.filter(runsStandIns);
@@ -95,7 +95,7 @@ class StandIns {
       : others;
     // A speaker that was killed cannot say whether the test answers arrive.
     const observers = areAllNew ? (watchers ? others : [own]) : undefined;
-    const chosen = chooseStandIn({ own, candidates, observers, targetsFrom }, layer2.values());
+    const chosen = chooseStandIn({ own, candidates, observers, destinationsFrom }, layer2.values());
     return chosen && { ...chosen, limitMs, isThrottled: isThrottled(speaker) || undefined };
   }
 }

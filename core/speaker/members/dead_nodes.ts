@@ -17,23 +17,23 @@ import type { ProvidedValues } from "../values.ts";
 import { podsIn } from "./pods.ts";
 
 /** The time between two TCP probes of a node that answers, of one that has just stopped answering, and of a dead one. */
-const askEveryMs = { answering: 250, silent: 50, dead: 1_000 } as const;
+const probeEveryMs = { answering: 250, silent: 50, dead: 1_000 } as const;
 /** How long a node must leave probes unanswered to be dead. The time is short if its heartbeats have been missing all along. */
 const silenceMs = { afterHeartbeats: 150, alone: 500 } as const;
 /** A thread without CPU time sends no probes, so the time alone is no evidence. */
-const questionsMin = 3;
+const probesMin = 3;
 const kubeletPort = 10_250;
 
-interface AskedNode {
+interface ProbedNode {
   address: string;
   /**
    * "failed" if the ring has declared the speaker dead, "other" if it is gone for another reason, and undefined while it is
    * only suspected.
    */
   absence: "failed" | "other" | undefined;
-  askAt: SteadyMs;
+  probeAt: SteadyMs;
   /** The number of probes since the last answer. */
-  questions: number;
+  probes: number;
   silentSince: SteadyMs;
   hasAnswered: boolean;
   isDead: boolean;
@@ -53,7 +53,7 @@ export const deadNodesPart = optionalPart({
 });
 
 class DeadNodes {
-  readonly #asked = new Map<string, AskedNode>();
+  readonly #asked = new Map<string, ProbedNode>();
   #isStarted = false;
 
   readonly handles: Handlers<DeadNodesView> = {
@@ -62,8 +62,8 @@ class DeadNodes {
       if (!asked) return;
       Object.assign(asked, {
         hasAnswered: true,
-        questions: 0,
-        askAt: view.now.steadyMs + askEveryMs.answering,
+        probes: 0,
+        probeAt: view.now.steadyMs + probeEveryMs.answering,
       });
       // A booting node answers before its kubelet has reported that the old Pods are gone, so it stays dead until then.
       if (!asked.isDead || (!target.isPod && podOn(node, view))) return;
@@ -73,7 +73,7 @@ class DeadNodes {
   };
 
   results(): Pick<ProvidedValues, "deadNodes" | "areDeadNodesKnown"> {
-    const isKnown = ({ absence, hasAnswered, isDead }: AskedNode) => !absence || isDead || hasAnswered;
+    const isKnown = ({ absence, hasAnswered, isDead }: ProbedNode) => !absence || isDead || hasAnswered;
     return {
       deadNodes: new Set(this.#asked.keys().filter((node) => this.#asked.get(node)?.isDead)),
       areDeadNodesKnown: this.#isStarted && this.#asked.values().every(isKnown),
@@ -81,7 +81,7 @@ class DeadNodes {
   }
 
   nextDeadline(): SteadyMs {
-    return Math.min(...this.#asked.values().map(({ askAt }) => askAt));
+    return Math.min(...this.#asked.values().map(({ probeAt }) => probeAt));
   }
 
   *decide(view: DeadNodesView): Yields {
@@ -89,7 +89,7 @@ class DeadNodes {
     if (this.#isStarted && view.changed("members", "suspects")) this.#follow(view);
     for (const [node, asked] of this.#asked) {
       yield* this.#judge(node, asked, view.now.steadyMs);
-      if (asked.askAt <= view.now.steadyMs) yield this.#ask(node, asked, view);
+      if (asked.probeAt <= view.now.steadyMs) yield this.#ask(node, asked, view);
     }
   }
 
@@ -100,27 +100,27 @@ class DeadNodes {
     for (const { node, address, state, by } of members.list()) {
       const absence = state === "alive" ? undefined : state === "dead" && by === "ring" ? "failed" : "other";
       if (!absence && !suspects.includes(node)) continue;
-      const fresh = { askAt: now, questions: 0, silentSince: now, hasAnswered: false, isDead: false };
+      const fresh = { probeAt: now, probes: 0, silentSince: now, hasAnswered: false, isDead: false };
       const known = before.get(node);
       this.#asked.set(node, { ...(known && (absence || !known.absence) ? known : fresh), address, absence });
     }
   }
 
-  *#judge(node: string, asked: AskedNode, now: SteadyMs): Yields {
-    const { absence, questions, silentSince, hasAnswered, isDead } = asked;
+  *#judge(node: string, asked: ProbedNode, now: SteadyMs): Yields {
+    const { absence, probes, silentSince, hasAnswered, isDead } = asked;
     const neededMs = absence === "failed" && !hasAnswered ? silenceMs.afterHeartbeats : silenceMs.alone;
-    if (!absence || questions < questionsMin || now < silentSince + neededMs) return;
+    if (!absence || probes < probesMin || now < silentSince + neededMs) return;
     if (!isDead) yield log("warn", "node answers nothing", { member: node });
     asked.isDead = true;
   }
 
   /** A kubelet logs each such connection, and a Pod may too, so they are probed only if memberlist's port does not answer. */
-  #ask(node: string, asked: AskedNode, view: DeadNodesView): SpeakerAction {
-    const { address, questions, isDead } = asked;
+  #ask(node: string, asked: ProbedNode, view: DeadNodesView): SpeakerAction {
+    const { address, probes, isDead } = asked;
     const others =
-      questions > 0 || isDead ? [{ address, port: kubeletPort }, podOn(node, view) ?? []].flat() : [];
-    if (asked.questions++ === 0) asked.silentSince = view.now.steadyMs;
-    asked.askAt = view.now.steadyMs + (isDead ? askEveryMs.dead : askEveryMs.silent);
+      probes > 0 || isDead ? [{ address, port: kubeletPort }, podOn(node, view) ?? []].flat() : [];
+    if (asked.probes++ === 0) asked.silentSince = view.now.steadyMs;
+    asked.probeAt = view.now.steadyMs + (isDead ? probeEveryMs.dead : probeEveryMs.silent);
     return { do: "ask-node", node, targets: [{ address, port: view.settings.memberlistPort }, ...others] };
   }
 }

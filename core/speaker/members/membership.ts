@@ -135,12 +135,12 @@ class Membership {
     this.#nodeFacts = nodeFacts(nodes.values(), (name) => {
       const isAlive = members.isAlive(name);
       const { state, by } = members.get(name) ?? {};
-      const standing = {
+      const status = {
         isAlive,
         hasFailed: state === "dead" && by !== "pod",
         isCapable: members.isCapable(name),
       };
-      return { hasSpeaker: isAlive, facts: this.#reported.of(name, standing, now) };
+      return { hasSpeaker: isAlive, facts: this.#reported.of(name, status, now) };
     });
     this.#factsDueAt = reported.nextDeadline(now.steadyMs);
   }

@@ -75,12 +75,12 @@ class Takeover {
   /** The verdicts of the other nodes. `untilMs` is Infinity while the node's speaker is alive and publishes one. */
   readonly #others = new Map<string, { keeps: boolean; untilMs: SteadyMs }>();
   #state: NonNullable<SpeakerState["takeover"]>;
-  #isAnyCutting: boolean;
+  #isAnyBreaking: boolean;
 
   /** After a restart of this part, the node's facts say that it resets connections, until other evidence has lasted. */
   constructor(settings: SpeakerSettings, isRestart: boolean) {
     this.#own = isRestart ? whileStopped(settings) : undefined;
-    this.#isAnyCutting = this.#own !== undefined;
+    this.#isAnyBreaking = this.#own !== undefined;
     this.#state = takeoverOf(settings, this.#own);
   }
 
@@ -97,10 +97,10 @@ class Takeover {
     yield* this.#judge(evidenceIn(view), view.now.steadyMs);
     this.#remember(view);
     const verdict = this.#ofCluster();
-    const isAnyCutting = typeof verdict === "object";
-    if (view.settings.netAdmin.drainsOnCordon && isAnyCutting !== this.#isAnyCutting)
-      yield { do: "set-facts", facts: { drainsOnCordon: !isAnyCutting || undefined } };
-    this.#isAnyCutting = isAnyCutting;
+    const isAnyBreaking = typeof verdict === "object";
+    if (view.settings.netAdmin.drainsOnCordon && isAnyBreaking !== this.#isAnyBreaking)
+      yield { do: "set-facts", facts: { drainsOnCordon: !isAnyBreaking || undefined } };
+    this.#isAnyBreaking = isAnyBreaking;
     const state = takeoverOf(view.settings, verdict);
     if (isEqual(state, this.#state)) return;
     this.#state = state;

@@ -119,7 +119,7 @@ export class BfdSessions implements Timed {
   }
 
   /** True if there are no sessions. */
-  get isSilent(): boolean {
+  get isIdle(): boolean {
     return this.#book.size === 0;
   }
 

@@ -14,7 +14,7 @@ import type { WorkerFeature } from "../features.ts";
 import type { Source } from "../loop.ts";
 import type { UsableLink } from "../port_protocol.ts";
 import type { Problems } from "../problems.ts";
-import { Questions } from "./questions.ts";
+import { NeighbourRequests } from "./neighbour_requests.ts";
 import { DeliverySockets } from "./sockets.ts";
 
 /** What the driver needs from the worker thread. */
@@ -36,7 +36,7 @@ const waitMaxMs = 2 * replyWithinMs;
 export class DeliveryDriver implements WorkerFeature {
   private readonly sockets: DeliverySockets;
   readonly sender: Sender;
-  private readonly questions: Questions;
+  private readonly neighbourRequests: NeighbourRequests;
   /**
    * The queued requests. One begins in each turn of the loop, because all at once would delay heartbeats, BFD and ARP on a
    * busy node.
@@ -50,63 +50,63 @@ export class DeliveryDriver implements WorkerFeature {
       problems,
       now,
     );
-    this.questions = new Questions(problems, changed);
+    this.neighbourRequests = new NeighbourRequests(problems, changed);
     this.sender = new Sender(this.sockets, Math.random);
   }
 
   sources(): Source[] {
-    return [...this.sockets.sources(), ...this.questions.listeners];
+    return [...this.sockets.sources(), ...this.neighbourRequests.listeners];
   }
 
   setLinks(usable: readonly UsableLink[], all: readonly Link[]): void {
     this.sockets.setLinks(usable, all);
-    this.questions.setLinks(usable);
+    this.neighbourRequests.setLinks(usable);
   }
 
   close(): void {
     this.sockets.close();
-    this.questions.setLinks([]);
+    this.neighbourRequests.setLinks([]);
   }
 
   /** Handles another speaker's request for packets, or its result for one of ours. */
   receive(node: string, message: DeliveryMessage, now: SteadyMs): void {
     const { number } = message;
     if (message.kind === "result")
-      this.dependencies.report({ type: "tried", id: number, tallies: message.tallies });
+      this.dependencies.report({ type: "tried", id: number, replies: message.replies });
     else if (message.kind === "check")
-      this.#run(message.tries, now, (tallies, at) =>
-        this.#send(node, { kind: "result", number, tallies }, at),
+      this.#run(message.packets, now, (replies, at) =>
+        this.#send(node, { kind: "result", number, replies }, at),
       );
   }
 
   nextDeadline(): SteadyMs {
     const at = this.sender.nextDeadline();
     if (this.#waiting.length > 0 || (at === Infinity && !this.sockets.isResting)) return 0;
-    return Math.min(at, this.questions.nextDeadline());
+    return Math.min(at, this.neighbourRequests.nextDeadline());
   }
 
   tick(now: SteadyMs): void {
-    this.questions.tick(now);
+    this.neighbourRequests.tick(now);
     // Waiting replies are read first, or a delay of this thread would count against the node that it checks.
     if (this.sender.nextDeadline() <= now) this.sockets.readBacklog(now);
     this.sender.tick(now);
     this.#waiting = this.#waiting.filter(([, askedAt]) => now - askedAt < waitMaxMs);
-    for (const [tries, , done] of this.#waiting.splice(0, 1)) this.sender.run(tries, now, done);
+    for (const [packets, , done] of this.#waiting.splice(0, 1)) this.sender.run(packets, now, done);
     if (this.sender.nextDeadline() === Infinity) this.sockets.rest();
   }
 
   /** Carries out the main thread's requests, either here or by passing them to the node that should send the packets. */
   send(requests: readonly CheckRequest[], now: SteadyMs): void {
-    for (const { id, by, tries } of requests) {
-      if (by !== undefined) this.#send(by, { kind: "check", number: id, tries }, now);
-      else this.#run(tries, now, (tallies) => this.dependencies.report({ type: "tried", id, tallies }));
+    for (const { id, by, packets } of requests) {
+      if (by !== undefined) this.#send(by, { kind: "check", number: id, packets }, now);
+      else this.#run(packets, now, (replies) => this.dependencies.report({ type: "tried", id, replies }));
     }
   }
 
-  #run(...[tries, now, done]: Parameters<Sender["run"]>): void {
-    const targets = tries.map(({ target }) => target);
-    if (targets[0]?.port === neighbourPort) this.questions.ask(targets, now, done);
-    else this.#waiting.push([tries, now, done]);
+  #run(...[packets, now, done]: Parameters<Sender["run"]>): void {
+    const destinations = packets.map(({ destination }) => destination);
+    if (destinations[0]?.port === neighbourPort) this.neighbourRequests.ask(destinations, now, done);
+    else this.#waiting.push([packets, now, done]);
   }
 
   #send(node: string, message: DeliveryMessage, now: SteadyMs): void {

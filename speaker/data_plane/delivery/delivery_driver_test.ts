@@ -5,9 +5,9 @@ import { DeliveryDriver } from "./delivery_driver.ts";
 function asked(...times: number[]) {
   const begun: number[] = [];
   const driver = new DeliveryDriver({ report: ({ id }) => begun.push(id) } as never);
-  const target = { address: "192.0.2.1", port: 80, from: "eth0", macs: ["02:00:00:00:00:02"] };
+  const destination = { address: "192.0.2.1", port: 80, from: "eth0", macs: ["02:00:00:00:00:02"] };
   for (const [id, at] of times.entries())
-    driver.send([{ id, by: undefined, tries: [{ target, syns: 8, acks: 0 }] }], at);
+    driver.send([{ id, by: undefined, packets: [{ destination, syns: 8, acks: 0 }] }], at);
   return { driver, begun };
 }
 

@@ -1,5 +1,6 @@
 /* The raw sockets on which the delivery check sends its TCP segments and receives the replies (core/delivery/sender.ts). */
 import {
+  type Destination,
   decodeLocal,
   decodeSegment,
   decodeTunnelled,
@@ -9,7 +10,6 @@ import {
   type Source as SegmentSource,
   type SenderLinks,
   sourcePortCount,
-  type Target,
 } from "#core/delivery/mod.ts";
 import type { Link } from "#core/l2/mod.ts";
 import {
@@ -50,13 +50,13 @@ export interface SocketsUser {
   changed(): void;
 }
 
-interface Observer {
+interface LinkSocket {
   readonly socket: PacketSocket;
   readonly index: number;
   readonly isTunnel: boolean;
 }
 
-interface Replies {
+interface ReplyReader {
   readonly fd: number;
   next(): Uint8Array | undefined;
   decode(bytes: Uint8Array): Segment | undefined;
@@ -71,14 +71,14 @@ export class DeliverySockets implements SenderLinks {
   /** The previous source ports, from which packets may still be in flight. */
   #earlierPorts: TcpProbePorts[] = [];
   /** The packet sockets, by the name of their interface. */
-  readonly #sockets = new Map<string, Observer>();
+  readonly #sockets = new Map<string, LinkSocket>();
   /** The sockets for local replies, which are open only while the node checks a Service itself. */
   readonly #local = new Map<Family, LocalTcpReplies>();
   readonly #block = new MemoryBlock(2 * frameBytesMax);
   readonly #received = this.#block.carve(frameBytesMax);
   readonly #sent = this.#block.carve(frameBytesMax);
   #links: readonly UsableLink[] = [];
-  #heard: readonly Link[] = [];
+  #replyLinks: readonly Link[] = [];
 
   constructor(
     private readonly user: SocketsUser,
@@ -87,35 +87,35 @@ export class DeliverySockets implements SenderLinks {
   ) {}
 
   sources(): Source[] {
-    return this.#observers().map((observer) => ({
-      fd: observer.fd,
-      serve: (now: SteadyMs) => this.#serve(observer, turnBudget, now),
+    return this.#readers().map((reader) => ({
+      fd: reader.fd,
+      serve: (now: SteadyMs) => this.#serve(reader, turnBudget, now),
     }));
   }
 
   /** Reads all waiting replies, including those that have arrived since the loop's poll or exceeded a turn's budget. */
   readBacklog(now: SteadyMs): void {
-    for (const observer of this.#observers()) this.#serve(observer, backlogMax, now);
+    for (const reader of this.#readers()) this.#serve(reader, backlogMax, now);
   }
 
   setLinks(usable: readonly UsableLink[], all: readonly Link[]): void {
     this.#links = usable;
-    this.#heard = [
+    this.#replyLinks = [
       ...usable,
       ...all.filter(({ mac, isUp, index }) => mac === "" && isUp && index !== loopbackIndex),
     ];
     for (const [name, { socket, index }] of this.#sockets) {
-      if (this.#heard.some((link) => link.name === name && link.index === index)) continue;
+      if (this.#replyLinks.some((link) => link.name === name && link.index === index)) continue;
       socket.close();
       this.#sockets.delete(name);
       this.user.changed();
     }
   }
 
-  sourceFor({ from, macs, isOwn }: Target, destination: IpAddress): SegmentSource | undefined {
+  sourceFor({ from, macs, isOwn }: Destination, to: IpAddress): SegmentSource | undefined {
     const link = macs.length > 0 ? this.#links.find(({ name }) => name === from) : undefined;
-    const address = link ? sourceOn(link, destination) : parseAddress(from);
-    if (address?.family !== destination.family) return undefined;
+    const address = link ? sourceOn(link, to) : parseAddress(from);
+    if (address?.family !== to.family) return undefined;
     const ports = this.#open(address.family, isOwn)?.ports;
     return ports && { address: addressToBytes(address), ports, link };
   }
@@ -167,7 +167,7 @@ export class DeliverySockets implements SenderLinks {
         for (const { socket, index, isTunnel } of this.#sockets.values())
           socket.attach(this.#filter(index, isTunnel));
       }
-      for (const { name, index, mac } of this.#heard) {
+      for (const { name, index, mac } of this.#replyLinks) {
         if (this.#sockets.has(name)) continue;
         const isTunnel = mac === "";
         const socket = new PacketSocket(name, index, everyEtherType, this.#filter(index, isTunnel));
@@ -191,7 +191,7 @@ export class DeliverySockets implements SenderLinks {
     return tcpReplyFilter(index, ports, isTunnel);
   }
 
-  #observers(): Replies[] {
+  #readers(): ReplyReader[] {
     const into = this.#received;
     return [
       ...Array.from(this.#sockets.values(), ({ socket, isTunnel }) => ({
@@ -207,7 +207,7 @@ export class DeliverySockets implements SenderLinks {
     ];
   }
 
-  #serve({ next, decode }: Replies, budget: number, now: SteadyMs): void {
+  #serve({ next, decode }: ReplyReader, budget: number, now: SteadyMs): void {
     for (let count = 0; count < budget; count++) {
       const bytes = next();
       if (!bytes?.length) return;

@@ -28,7 +28,7 @@ export interface StandInDependencies {
   readonly messenger: Messenger;
   readonly answers: TestAnswers;
   readonly problems: Problems;
-  readonly sendTries: Sender["run"];
+  readonly sendPackets: Sender["run"];
   /** Tells all speakers which node this one answers for. */
   setStandsInFor(node: string | undefined, now: SteadyMs): void;
   /** Continues the shutdown when the search for this speaker's own stand-in is over. */
@@ -78,7 +78,7 @@ export class StandInDriver implements WorkerFeature {
   askInAdvance(request: StandInRequest | undefined, now: SteadyMs): void {
     const earlier = this.#own?.request.node;
     if (earlier !== undefined && earlier !== request?.node)
-      this.#ask("in-advance", { node: earlier, targets: [], limitMs: 0 }, now);
+      this.#ask("in-advance", { node: earlier, destinations: [], limitMs: 0 }, now);
     this.#own = request && { request, repeatAt: now + advanceRepeatMs };
     if (request) this.#ask("in-advance", request, now);
   }
@@ -116,8 +116,8 @@ export class StandInDriver implements WorkerFeature {
       if (this.#answers.listenFor(message.frame, now, heard))
         this.#send(node, { kind: "listening", number }, now);
     } else if (message.kind === "stand-in" || message.kind === "in-advance") {
-      const targets = message.tries.map(({ target }) => target);
-      const request = { node, targets, limitMs: number, test: message.test };
+      const destinations = message.packets.map(({ destination }) => destination);
+      const request = { node, destinations, limitMs: number, test: message.test };
       if (message.kind === "in-advance") this.#requests.set(request, now);
       else if (standIn?.request.node === node) standIn.askedAgain(now);
       else this.#begin(request, "asked", now);
@@ -156,11 +156,11 @@ export class StandInDriver implements WorkerFeature {
 
   #ask(
     kind: "stand-in" | "in-advance",
-    { node, targets, limitMs, test }: StandInRequest,
+    { node, destinations, limitMs, test }: StandInRequest,
     now: SteadyMs,
   ): void {
-    const tries = targets.map((target) => ({ target, syns: 1, acks: 0 }));
-    this.#send(node, { kind, number: limitMs, tries, test }, now);
+    const packets = destinations.map((destination) => ({ destination, syns: 1, acks: 0 }));
+    this.#send(node, { kind, number: limitMs, packets, test }, now);
   }
 
   #begin(request: StandInRequest, cause: "asked" | "silent", now: SteadyMs): void {
@@ -180,11 +180,11 @@ export class StandInDriver implements WorkerFeature {
       return;
     }
     this.#askObserver(standIn, now);
-    for (const target of standIn.takeTargets())
-      this.dependencies.sendTries([{ target, syns: 1, acks: 0 }], now, ([tally], at) => {
-        if (!tally || this.#standIn !== standIn) return;
+    for (const destination of standIn.takeDestinations())
+      this.dependencies.sendPackets([{ destination, syns: 1, acks: 0 }], now, ([counts], at) => {
+        if (!counts || this.#standIn !== standIn) return;
         const { hasReplied } = standIn;
-        standIn.result(tally, at, target);
+        standIn.result(counts, at, destination);
         if (standIn.hasReplied === hasReplied) return;
         this.#askObserver(standIn, at);
         this.#publish(standIn, at);

@@ -5,10 +5,10 @@ import {
   datagramBytesMax,
   decodeDatagram,
   encodeDatagram,
+  type GatewayAnswer,
   Ring,
   type RingAction,
   receiverBootWordAt,
-  type WitnessAnswer,
 } from "#core/membership/ring/mod.ts";
 import type { DataPlaneEvent, HeartbeatPeer, InterfaceState } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
@@ -26,7 +26,7 @@ import type { Source, Timed } from "../loop.ts";
 import type { Problems } from "../problems.ts";
 import type { WorkerOptions } from "../protocol.ts";
 import { Authenticator } from "./authenticator.ts";
-import { GatewayWitness, ownLinks } from "./gateway_witness.ts";
+import { GatewayProbe, ownLinks } from "./gateway_probe.ts";
 import { RingReports } from "./ring_reports.ts";
 
 /** Datagrams read per turn, so that other sources are not delayed. */
@@ -51,7 +51,7 @@ export class RingDriver implements Source, Timed {
   readonly #authenticator: Authenticator;
   readonly #ring: Ring;
   #peers = new Map<string, { peer: HeartbeatPeer; destination: UdpDestination }>();
-  readonly #witness: GatewayWitness;
+  readonly #gateway: GatewayProbe;
   readonly #guard: FloodGuard;
   readonly #reports: RingReports;
   readonly #block = new MemoryBlock(2 * (datagramBytesMax + 8) + 1);
@@ -86,8 +86,9 @@ export class RingDriver implements Source, Timed {
       startedAt: clock.now(),
       random,
     });
-    const answer = (each: WitnessAnswer, now: SteadyMs) => this.#carryOut(this.#ring.witness(each, now), now);
-    this.#witness = new GatewayWitness(problems, answer, gateways);
+    const answer = (each: GatewayAnswer, now: SteadyMs) =>
+      this.#carryOut(this.#ring.gatewayAnswered(each, now), now);
+    this.#gateway = new GatewayProbe(problems, answer, gateways);
     this.#reports = new RingReports(clock, report);
   }
 
@@ -158,7 +159,7 @@ export class RingDriver implements Source, Timed {
   /** Sets this node's interfaces after each change. Without a carrier, the node reports no other node as failed. */
   setInterfaces(interfaces: readonly InterfaceState[], now: SteadyMs): void {
     const { links, hasCarrier } = ownLinks(interfaces, this.options.heartbeatAddress);
-    this.#witness.setLinks(links);
+    this.#gateway.setLinks(links);
     this.#carryOut(this.#ring.setCarrier(hasCarrier, now), now);
   }
 
@@ -193,7 +194,7 @@ export class RingDriver implements Source, Timed {
     if (this.#isClosed) return Infinity;
     return Math.min(
       this.#ring.nextDeadline(),
-      this.#witness.nextDeadline(),
+      this.#gateway.nextDeadline(),
       this.#guard.nextDeadline(),
       this.#reports.nextDeadline(),
     );
@@ -202,7 +203,7 @@ export class RingDriver implements Source, Timed {
   tick(now: SteadyMs): void {
     if (this.#isClosed) return;
     this.#guard.tick(now);
-    if (this.#witness.nextDeadline() <= now) this.#witness.tick(now);
+    if (this.#gateway.nextDeadline() <= now) this.#gateway.tick(now);
     if (this.#ring.nextDeadline() <= now) {
       this.#carryOutRoutine(this.#ring.tick(now), now);
       const nodes = this.#ring.suspects(now);
@@ -220,14 +221,14 @@ export class RingDriver implements Source, Timed {
 
   close(): void {
     if (this.#isClosed) return;
-    this.#carryOut(this.#ring.lastWords(), this.clock.steady());
+    this.#carryOut(this.#ring.remainingGoodbyes(), this.clock.steady());
     this.#isClosed = true;
-    this.#witness.close();
+    this.#gateway.close();
     this.#socket.close();
   }
 
   #reportIsolation(): void {
-    const { isCutOff } = this.#ring;
+    const { isIsolated: isCutOff } = this.#ring;
     if (isCutOff !== this.#isCutOff) this.report({ type: "cut-off", isCutOff });
     this.#isCutOff = isCutOff;
   }
@@ -256,7 +257,7 @@ export class RingDriver implements Source, Timed {
       this.report({ type: "member", node, state, lastHeardAt, at, ...(isAnswering && { isAnswering }) });
     } else if (action.type === "data") this.onMessage?.(action.node, action.topic, action.payload, now);
     else if (action.type === "flaps") this.onFlaps?.(action.count, now);
-    else if (action.type === "ask-witness") this.#witness.ask(now);
+    else if (action.type === "ask-gateway") this.#gateway.ask(now);
     else if (action.type === "ask-member" || action.type === "facts") this.report(action);
     else this.report({ type: "settled", at: this.clock.now() });
   }

@@ -4,8 +4,8 @@ import {
   idsMax,
   payloadBytesMax,
   type RingMessage,
-  standingsMax,
   stateOrder,
+  statusesMax,
 } from "#core/membership/ring/wire.ts";
 
 export const u8 = fc.integer({ min: 0, max: 0xff });
@@ -14,7 +14,7 @@ const u32 = fc.integer({ min: 0, max: 2 ** 32 - 1 });
 const u48 = fc.integer({ min: 0, max: 2 ** 48 - 1 });
 const definiteArc = fc.tuple(u48, u48).map(([a, b]) => ({ from: Math.min(a, b), to: Math.max(a, b) }));
 const arc = fc.option(definiteArc, { nil: undefined });
-const standings = fc.array(
+const statuses = fc.array(
   fc.record({
     id: u48,
     boot: u48,
@@ -24,7 +24,7 @@ const standings = fc.array(
     silentMs: u16,
     isAnswering: fc.constantFrom(undefined, true as const),
   }),
-  { maxLength: standingsMax },
+  { maxLength: statusesMax },
 );
 const payload = fc.uint8Array({ maxLength: payloadBytesMax });
 const ids = fc.array(u48, { maxLength: idsMax });
@@ -40,20 +40,20 @@ export const anyMessage: fc.Arbitrary<RingMessage> = fc.oneof(
     digest: u32,
   }),
   fc.record({ kind: kind("leave"), incarnation: u48, arc }),
-  fc.record({ kind: kind("accuse"), target: u48, boot: u48, silentMs: u16 }),
+  fc.record({ kind: kind("failure-report"), target: u48, boot: u48, silentMs: u16 }),
   fc.record({ kind: kind("veto"), target: u48, boot: u48, ageMs: u16 }),
   fc.record({ kind: kind("probe"), token: u32, digest: u32 }),
   fc.record({ kind: kind("probe-for"), token: u32, target: u48, boot: u48 }),
   fc.record({ kind: kind("ack"), token: u32, target: u48, boot: u48, digest: u32 }),
-  fc.record({ kind: kind("verdict"), arc, standings }),
+  fc.record({ kind: kind("verdict"), arc, statuses }),
   fc.record({ kind: kind("facts"), arc, member: u48, boot: u48, version: u48, facts: payload }),
   fc.record({ kind: kind("data"), topic: u8, payload }),
   fc.record({ kind: kind("backups"), backups: ids }),
-  fc.record({ kind: kind("digest"), stretches: fc.array(u32, { maxLength: 64 }) }),
-  fc.record({ kind: kind("standings"), arc: definiteArc, isReply: fc.boolean(), standings }),
+  fc.record({ kind: kind("digest"), segments: fc.array(u32, { maxLength: 64 }) }),
+  fc.record({ kind: kind("statuses"), arc: definiteArc, isReply: fc.boolean(), statuses }),
   fc.record({ kind: kind("ask-facts"), members: ids }),
   fc.record({ kind: kind("welcome"), flaps: u8 }),
-  fc.record({ kind: kind("rejected"), highest: u32, standings }),
+  fc.record({ kind: kind("rejected"), highest: u32, statuses }),
 );
 export const anyDatagram: fc.Arbitrary<Datagram> = fc.record({
   node: fc.stringMatching(/^[a-z0-9.-]{1,253}$/),

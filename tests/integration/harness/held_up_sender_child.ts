@@ -6,7 +6,7 @@ import { decodeDelivery, replyWithinMs } from "#core/delivery/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import { DeliveryDriver } from "#speaker/data_plane/delivery/delivery_driver.ts";
 
-const [link, tries] = process.argv.slice(2).map((text) => JSON.parse(text));
+const [link, packets] = process.argv.slice(2).map((text) => JSON.parse(text));
 const now = () => performance.now();
 const driver = new DeliveryDriver({
   messenger: { send: (_node, _topic, bytes) => console.log(JSON.stringify(decodeDelivery(bytes))) },
@@ -14,7 +14,7 @@ const driver = new DeliveryDriver({
   now,
 } as never);
 driver.sockets.setLinks([{ ...link, connected: link.connected.map(parsePrefix) }], []);
-driver.receive("node2", { kind: "check", number: 1, tries }, now());
+driver.receive("node2", { kind: "check", number: 1, packets }, now());
 driver.tick(now());
 Bun.sleepSync(2 * replyWithinMs);
 driver.tick(now());

@@ -3,7 +3,7 @@
  * the targets in turn, so that their responders meet the same disturbances.
  */
 import { interfaceIndex, MemoryBlock, PacketSocket, PollSet, preferShortSlices } from "#io/mod.ts";
-import { questionFor } from "#speaker/data_plane/ring/gateway_witness.ts";
+import { gatewayRequestFor } from "#speaker/data_plane/ring/gateway_probe.ts";
 
 export interface ClientCommand {
   readonly mac: string;
@@ -30,7 +30,7 @@ class Asker {
 
   constructor(target: string, { mac, addresses }: ClientCommand) {
     const link = { name: "eth0", index: interfaceIndex("eth0"), mac, addresses };
-    const question = questionFor(target, link);
+    const question = gatewayRequestFor(target, link);
     if (!question) throw new Error(`Cannot ask for ${target} from ${addresses}`);
     this.#frame = question.frame;
     this.socket = new PacketSocket(link.name, link.index, question.etherType, question.filter);

@@ -1,14 +1,14 @@
 /** Helpers for the tests of the heartbeat ring: one member on virtual time, and builders for the messages that it receives. */
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
+  type GatewayAnswer,
   nodeId,
   Ring,
   type RingAction,
   type RingMemberState,
   type RingPeer,
-  type WitnessAnswer,
 } from "../mod.ts";
-import type { Datagram, MessageKind, MessageOf, RingMessage, StandingReport } from "../wire.ts";
+import type { Datagram, MessageKind, MessageOf, RingMessage, StatusReport } from "../wire.ts";
 
 export const intervalMs = 100;
 export const wholeRing = { from: 0, to: 2 ** 48 - 1 };
@@ -16,7 +16,7 @@ export const wholeRing = { from: 0, to: 2 ** 48 - 1 };
 /** Returns the boot number that a node has in tests, such as 7 for node7. */
 export const bootOf = (node: string): number => Number(node.slice(4));
 
-export function reportOf(node: string, change: Partial<StandingReport> = {}): StandingReport {
+export function reportOf(node: string, change: Partial<StatusReport> = {}): StatusReport {
   return {
     id: nodeId(node),
     boot: bootOf(node),
@@ -28,8 +28,8 @@ export function reportOf(node: string, change: Partial<StandingReport> = {}): St
   };
 }
 
-export function verdictOf(...standings: StandingReport[]): MessageOf<"verdict"> {
-  return { kind: "verdict", arc: undefined, standings };
+export function verdictOf(...statuses: StatusReport[]): MessageOf<"verdict"> {
+  return { kind: "verdict", arc: undefined, statuses };
 }
 
 /** node1 on virtual time. The other members send only what the test makes them send. */
@@ -39,7 +39,7 @@ export class TestRing {
   readonly others: string[];
   actions: (RingAction & { readonly at: SteadyMs })[] = [];
   now = 1_000;
-  gateway: WitnessAnswer = "confirms";
+  gateway: GatewayAnswer = "confirms";
   /** The digest of node1's last heartbeat. The others repeat it, and so agree with node1. */
   digest = 0;
   #sequence = 0;
@@ -69,7 +69,7 @@ export class TestRing {
   do(actions: readonly RingAction[]): void {
     for (const action of actions) {
       this.actions.push({ ...action, at: this.now });
-      if (action.type === "ask-witness") this.do(this.ring.witness(this.gateway, this.now));
+      if (action.type === "ask-gateway") this.do(this.ring.gatewayAnswered(this.gateway, this.now));
       if (action.type === "send" && action.datagram.message.kind === "beat")
         this.digest = action.datagram.message.digest;
     }

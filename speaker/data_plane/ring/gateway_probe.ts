@@ -3,7 +3,7 @@
  * an ARP or NDP request to its default gateway (core/membership/ring/failure_detector.ts).
  */
 import { decodeArp, decodeNdp, ndpType, neighbourRequest } from "#core/l2/mod.ts";
-import type { WitnessAnswer } from "#core/membership/ring/mod.ts";
+import type { GatewayAnswer } from "#core/membership/ring/mod.ts";
 import {
   type IpAddress,
   isLinkLocal,
@@ -47,7 +47,7 @@ export function ownLinks(
 }
 
 /** A request to the gateway on one interface, and how to recognize the answer. */
-export interface Question {
+export interface GatewayRequest {
   readonly etherType: number;
   /** A socket filter that accepts only frames about the gateway. */
   readonly filter: Uint8Array;
@@ -56,7 +56,7 @@ export interface Question {
 }
 
 /** Builds the request. Returns undefined if the interface has no address to send it from. */
-export function questionFor(gateway: string, link: OwnLink): Question | undefined {
+export function gatewayRequestFor(gateway: string, link: OwnLink): GatewayRequest | undefined {
   const target = parseAddress(gateway);
   if (!target) return undefined;
   const { family } = target;
@@ -91,7 +91,7 @@ const lookMs = 5;
 const framesPerLook = 64;
 
 interface Open {
-  readonly question: Question;
+  readonly request: GatewayRequest;
   readonly socket: PacketSocket;
 }
 
@@ -99,7 +99,7 @@ interface Open {
  * Asks the default gateway by ARP or NDP whether this node's own link works. Packet sockets are open only during a
  * request. An interface without carrier is never asked and confirms nothing.
  */
-export class GatewayWitness implements Timed {
+export class GatewayProbe implements Timed {
   #links: readonly OwnLink[] = [];
   #open: Open[] = [];
   #endsAt: SteadyMs = Infinity;
@@ -108,7 +108,7 @@ export class GatewayWitness implements Timed {
 
   constructor(
     private readonly problems: Problems,
-    private readonly answer: (answer: WitnessAnswer, now: SteadyMs) => void,
+    private readonly answer: (answer: GatewayAnswer, now: SteadyMs) => void,
     private readonly gateways: () => readonly string[],
   ) {}
 
@@ -124,7 +124,7 @@ export class GatewayWitness implements Timed {
       return;
     }
     this.#open = this.#links.flatMap((link) =>
-      gateways.flatMap((gateway) => this.#start(link, questionFor(gateway, link), now)),
+      gateways.flatMap((gateway) => this.#start(link, gatewayRequestFor(gateway, link), now)),
     );
     if (this.#open.length === 0) this.answer("silent", now);
     else {
@@ -138,9 +138,7 @@ export class GatewayWitness implements Timed {
   }
 
   tick(now: SteadyMs): void {
-    if (
-      this.#open.some(({ question, socket }) => waitingFrames(socket, framesPerLook).some(question.isAnswer))
-    )
+    if (this.#open.some(({ request, socket }) => waitingFrames(socket, framesPerLook).some(request.isAnswer)))
       this.#end("confirms", now);
     else if (now >= this.#endsAt) this.#end("silent", now);
     else if (now >= this.#repeatAt) this.#repeat(now);
@@ -152,23 +150,23 @@ export class GatewayWitness implements Timed {
     this.#open = [];
   }
 
-  #start(link: OwnLink, question: Question | undefined, now: SteadyMs): Open[] {
-    if (!question) return [];
-    const open = () => new PacketSocket(link.name, link.index, question.etherType, question.filter);
+  #start(link: OwnLink, request: GatewayRequest | undefined, now: SteadyMs): Open[] {
+    if (!request) return [];
+    const open = () => new PacketSocket(link.name, link.index, request.etherType, request.filter);
     const socket = this.problems.attempt(now, open, `Cannot ask the gateway on ${link.name}`);
-    return socket ? [{ question, socket }] : [];
+    return socket ? [{ request, socket }] : [];
   }
 
   #repeat(now: SteadyMs): void {
     this.#repeatAt = now + repeatMs;
     this.#lookAt = now + lookMs;
-    for (const { question, socket } of this.#open) {
-      const errno = sendFrame(socket, question.frame);
+    for (const { request, socket } of this.#open) {
+      const errno = sendFrame(socket, request.frame);
       if (errno !== 0) this.problems.report(`Cannot ask the gateway: send: ${errnoName(errno)}`, now);
     }
   }
 
-  #end(answer: WitnessAnswer, now: SteadyMs): void {
+  #end(answer: GatewayAnswer, now: SteadyMs): void {
     this.close();
     this.answer(answer, now);
   }

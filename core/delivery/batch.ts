@@ -2,30 +2,34 @@
  * The attempts of the delivery check (check_table.ts) advance in lockstep. The next steps of all running attempts form one
  * batch, which this file splits into requests to the nodes that send the packets.
  */
-import { neighbourPort, triesMax } from "./messages.ts";
-import type { Tally, TrialResult, Tries } from "./types.ts";
+import { destinationsMax, neighbourPort } from "./messages.ts";
+import type { CheckPackets, CheckResult, ReplyCounts } from "./types.ts";
 
 /** A request to one node to send packets, and to report the replies. */
 export interface CheckRequest {
   readonly id: number;
   /** The node that should send the packets. Undefined means this node. */
   readonly by: string | undefined;
-  readonly tries: readonly Tries[];
+  readonly packets: readonly CheckPackets[];
 }
 
 /** The packets that one node sends to one destination in a batch. */
-export type RoundPart = Tries & Pick<CheckRequest, "by">;
+export type BatchPart = CheckPackets & Pick<CheckRequest, "by">;
 
 /**
  * One test of one check target. At each step it yields the packets to send, and is resumed with their reply counts in the
  * same order. A count is undefined if the request or its result was lost.
  */
-export type Trial<Result = TrialResult> = Generator<(RoundPart | undefined)[], Result, (Tally | undefined)[]>;
+export type CheckAttempt<Result = CheckResult> = Generator<
+  (BatchPart | undefined)[],
+  Result,
+  (ReplyCounts | undefined)[]
+>;
 
 /** The requests of the current batch, and their results. */
-export class Round {
-  readonly tallies = new Map<RoundPart | undefined, Tally | undefined>();
-  readonly #awaited = new Map<number, readonly RoundPart[]>();
+export class Batch {
+  readonly replies = new Map<BatchPart | undefined, ReplyCounts | undefined>();
+  readonly #awaited = new Map<number, readonly BatchPart[]>();
   #count = 0;
   /** The number of SYNs in all batches so far, as their senders report it. */
   syns = 0;
@@ -34,28 +38,28 @@ export class Round {
    * Starts a batch, and ignores later results of the previous one. Each request is for one node, and has either TCP packets
    * or ARP and NDP requests.
    */
-  begin(parts: readonly RoundPart[]): CheckRequest[] {
+  begin(parts: readonly BatchPart[]): CheckRequest[] {
     this.#awaited.clear();
-    this.tallies.clear();
+    this.replies.clear();
     const requests: CheckRequest[] = [];
     for (const own of Map.groupBy(
       parts,
-      ({ by, target }) => `${by} ${target.port === neighbourPort}`,
+      ({ by, destination }) => `${by} ${destination.port === neighbourPort}`,
     ).values())
       while (own.length > 0) {
         const id = this.#count++ % 2 ** 30;
-        const tries = own.splice(0, triesMax);
-        this.#awaited.set(id, tries);
-        requests.push({ id, by: tries[0]?.by, tries });
+        const packets = own.splice(0, destinationsMax);
+        this.#awaited.set(id, packets);
+        requests.push({ id, by: packets[0]?.by, packets });
       }
     return requests;
   }
 
   /** Stores the result of a request. Returns true if that completes the batch. */
-  result(id: number, tallies: readonly Tally[]): boolean {
+  result(id: number, replies: readonly ReplyCounts[]): boolean {
     for (const [index, part] of this.#awaited.get(id)?.entries() ?? []) {
-      this.tallies.set(part, tallies[index]);
-      this.syns += Math.min(part.syns, tallies[index]?.sent ?? 0);
+      this.replies.set(part, replies[index]);
+      this.syns += Math.min(part.syns, replies[index]?.sent ?? 0);
     }
     return this.#awaited.delete(id) && this.#awaited.size === 0;
   }

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { netAdmin } from "../testing/mod.ts";
-import { holdDownPart } from "./settling.ts";
+import { holdDownPart } from "./hold_down.ts";
 
 /** Returns until which second the cluster settles, after what node2 shows at that second. */
 function settling() {

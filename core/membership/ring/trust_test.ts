@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
-import { Member, setStanding } from "./members.ts";
-import { assess, ReplayWindow } from "./proof.ts";
+import { Member, setStatus } from "./members.ts";
+import { assess, ReplayWindow } from "./trust.ts";
 import type { Datagram } from "./wire.ts";
 
 const ownBoot = 99;
@@ -22,12 +22,12 @@ function beat(boot: number, sequence: number, changes: Partial<Datagram> = {}): 
 const row = (boot: number, first: number, count: number, changes: Partial<Datagram> = {}) =>
   Array.from({ length: count }, (_, index) => beat(boot, first + index, changes));
 
-/** Feeds datagrams, and applies the standing that a proof gives, as the ring does. */
+/** Feeds datagrams, and applies the status that a proof gives, as the ring does. */
 function trusts(member: Member, datagrams: readonly Datagram[]): string[] {
   return datagrams.map((datagram, now) => {
     const trust = assess(member, datagram, ownBoot, now);
     if (trust === "proven")
-      setStanding(member, { boot: datagram.boot, incarnation: datagram.boot, state: "alive" });
+      setStatus(member, { boot: datagram.boot, incarnation: datagram.boot, state: "alive" });
     return trust;
   });
 }
@@ -74,7 +74,7 @@ describe("assess()", () => {
 
   test("each datagram of a trusted run is a sign of life, also after its death", () => {
     const member = believed();
-    setStanding(member, { boot: oldBoot, incarnation: oldBoot, state: "dead" });
+    setStatus(member, { boot: oldBoot, incarnation: oldBoot, state: "dead" });
     expect(trusts(member, [beat(oldBoot, 6)])).toEqual(["known"]);
   });
 
@@ -85,7 +85,7 @@ describe("assess()", () => {
 
   test("after its goodbye a run can only hand over addresses", () => {
     const member = believed();
-    setStanding(member, { boot: oldBoot, incarnation: oldBoot, state: "left" });
+    setStatus(member, { boot: oldBoot, incarnation: oldBoot, state: "left" });
     const message = beat(oldBoot, 7, { message: { kind: "data", topic: 1, payload: new Uint8Array(1) } });
     expect(trusts(member, [beat(oldBoot, 6), message, message])).toEqual(["nothing", "known", "nothing"]);
   });

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { decodeArp, decodeNdp, encodeArp, encodeNdp, ndpOptionType, ndpType } from "#core/l2/mod.ts";
 import { type IpAddress, parseAddress } from "#core/net/mod.ts";
 import type { InterfaceState } from "#core/speaker/mod.ts";
-import { ownLinks, questionFor } from "./gateway_witness.ts";
+import { gatewayRequestFor, ownLinks } from "./gateway_probe.ts";
 
 const link = (name: string, changes: Partial<InterfaceState> = {}): InterfaceState => ({
   name,
@@ -46,8 +46,8 @@ const gatewayMac = "02:00:00:00:00:fe";
 const address = (text: string) => parseAddress(text) as IpAddress;
 
 test("questionFor() an IPv4 gateway is an ARP request for it, and its reply is the answer", () => {
-  const question = questionFor("10.0.0.1", gatewayLink);
-  const asked = decodeArp(question?.frame ?? new Uint8Array(0));
+  const request = gatewayRequestFor("10.0.0.1", gatewayLink);
+  const asked = decodeArp(request?.frame ?? new Uint8Array(0));
   expect(asked).toMatchObject({
     destination: "ff:ff:ff:ff:ff:ff",
     operation: 1,
@@ -66,16 +66,16 @@ test("questionFor() an IPv4 gateway is an ARP request for it, and its reply is t
       targetAddress: 0x0a000005,
       trailer: new Uint8Array(18),
     });
-  expect(question?.isAnswer(reply(0x0a000001))).toBe(true);
-  expect(question?.isAnswer(reply(0x0a000002))).toBe(false);
-  expect(question?.isAnswer(reply(0x0a000001, gatewayLink.mac))).toBe(false);
-  expect(question?.isAnswer(question.frame)).toBe(false);
-  expect(question?.isAnswer(new Uint8Array(10))).toBe(false);
+  expect(request?.isAnswer(reply(0x0a000001))).toBe(true);
+  expect(request?.isAnswer(reply(0x0a000002))).toBe(false);
+  expect(request?.isAnswer(reply(0x0a000001, gatewayLink.mac))).toBe(false);
+  expect(request?.isAnswer(request.frame)).toBe(false);
+  expect(request?.isAnswer(new Uint8Array(10))).toBe(false);
 });
 
 test("questionFor() an IPv6 gateway is a solicitation to its group, from the link-local address", () => {
-  const question = questionFor("fe80::1", gatewayLink);
-  expect(decodeNdp(question?.frame ?? new Uint8Array(0))).toMatchObject({
+  const request = gatewayRequestFor("fe80::1", gatewayLink);
+  expect(decodeNdp(request?.frame ?? new Uint8Array(0))).toMatchObject({
     destination: "33:33:ff:00:00:01",
     sourceAddress: address("fe80::5"),
     destinationAddress: address("ff02::1:ff00:1"),
@@ -96,12 +96,12 @@ test("questionFor() an IPv6 gateway is a solicitation to its group, from the lin
       options: [],
       trailer: new Uint8Array(0),
     });
-  expect(question?.isAnswer(advertisement("fe80::1"))).toBe(true);
-  expect(question?.isAnswer(advertisement("fe80::2"))).toBe(false);
+  expect(request?.isAnswer(advertisement("fe80::1"))).toBe(true);
+  expect(request?.isAnswer(advertisement("fe80::2"))).toBe(false);
 });
 
 test("questionFor() is nothing where there is no address to ask from, or none to ask for", () => {
-  expect(questionFor("10.0.0.1", { ...gatewayLink, addresses: ["fe80::5"] })).toBeUndefined();
-  expect(questionFor("fe80::1", { ...gatewayLink, addresses: ["10.0.0.5"] })).toBeUndefined();
-  expect(questionFor("gateway", gatewayLink)).toBeUndefined();
+  expect(gatewayRequestFor("10.0.0.1", { ...gatewayLink, addresses: ["fe80::5"] })).toBeUndefined();
+  expect(gatewayRequestFor("fe80::1", { ...gatewayLink, addresses: ["10.0.0.5"] })).toBeUndefined();
+  expect(gatewayRequestFor("gateway", gatewayLink)).toBeUndefined();
 });

@@ -5,12 +5,12 @@
  */
 import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
+import type { Dissemination } from "./dissemination.ts";
+import { type DetectedFailure, monitoringNodesOf } from "./failure_detector.ts";
 import { type Member, type Roster, type Self, supersedes } from "./members.ts";
-import type { News } from "./news.ts";
 import type { Verdict } from "./state.ts";
 import { dampedFromFlaps, flapWindowMs, type Timing } from "./timing.ts";
-import { type Finding, watchersOf } from "./watch.ts";
-import type { Post, Standing, StandingReport } from "./wire.ts";
+import type { MemberStatus, Outbox, StatusReport } from "./wire.ts";
 
 /**
  * A count that causes flap damping is kept for this long after the last failure. That covers this node's longest damping and
@@ -19,10 +19,10 @@ import type { Post, Standing, StandingReport } from "./wire.ts";
 const dampedCountKeptMs = 2 * flapWindowMs;
 
 /** How often others have declared this node dead within {@link flapWindowMs}, as its monitoring nodes report it. */
-export class Losses {
+export class FlapCount {
   #at: readonly SteadyMs[] = [];
 
-  constructor(private readonly post: Post) {}
+  constructor(private readonly outbox: Outbox) {}
 
   get count(): number {
     return this.#at.length;
@@ -52,7 +52,7 @@ export class Losses {
   }
 
   #set(at: readonly SteadyMs[]): void {
-    if (at.length !== this.count) this.post.put({ type: "flaps", count: at.length });
+    if (at.length !== this.count) this.outbox.put({ type: "flaps", count: at.length });
     this.#at = at;
   }
 }
@@ -65,7 +65,7 @@ const plausibleMax = 2 ** 47;
 /** How a status reached this node. */
 type Channel =
   /** Another member has spread it as a change, such as a death or a return. */
-  | "news"
+  | "change"
   /**
    * It came up in a comparison of all that another member knows. That member may have been isolated, and be wrong about the
    * members that it lost.
@@ -76,7 +76,7 @@ type Channel =
  * Receives reports about members, decides which to accept, and publishes the changes. A false death heals here: the member
  * receives the report about itself, raises its incarnation, and spreads its new status.
  */
-export class Standings {
+export class StatusUpdates {
   /** The members that another member has reported as dead, and that still have time to refute it. */
   readonly #unconfirmedDeaths = new Set<Member>();
   /** The last deaths, newest first. */
@@ -85,8 +85,8 @@ export class Standings {
   constructor(
     private readonly roster: Roster,
     private readonly self: Self,
-    private readonly post: Post,
-    private readonly news: News,
+    private readonly outbox: Outbox,
+    private readonly dissemination: Dissemination,
     private readonly timing: Timing,
   ) {}
 
@@ -108,24 +108,24 @@ export class Standings {
       const isListed = this.roster.isListed(member);
       if (!unconfirmedDeath || !isListed || member.heardAt > unconfirmedDeath.until - this.#waitMs())
         continue;
-      this.set(member, unconfirmedDeath.standing, now, unconfirmedDeath.silentMs);
-      this.news.spreadAt(member.id, now + this.timing.intervalMs);
+      this.set(member, unconfirmedDeath.status, now, unconfirmedDeath.silentMs);
+      this.dissemination.spreadAt(member.id, now + this.timing.intervalMs);
     }
   }
 
   /** Stores a status without further checks, and tells the driver of a change. */
-  set(member: Member, standing: Standing, now: SteadyMs, silentMs = 0): void {
-    const { state: before, boot } = member.standing ?? {};
-    this.roster.setStanding(member, standing);
-    const { state, isAnswering } = standing;
+  set(member: Member, status: MemberStatus, now: SteadyMs, silentMs = 0): void {
+    const { state: before, boot } = member.status ?? {};
+    this.roster.setStatus(member, status);
+    const { state, isAnswering } = status;
     // The member that reports a return or a restart received something from it lately.
-    if (state === "alive" && (before !== state || boot !== standing.boot)) member.vouchedAt = now;
+    if (state === "alive" && (before !== state || boot !== status.boot)) member.vouchedAt = now;
     if (before === state) return;
     if (before === "alive" && state === "dead" && !isAnswering)
       member.lostAt = [...member.lostAt.slice(1 - lossesMax), now];
     if (before === "dead" && state === "alive") this.#welcome(member, now);
     const { node, facts } = member;
-    this.post.put({
+    this.outbox.put({
       type: "member",
       node,
       state,
@@ -133,35 +133,35 @@ export class Standings {
       ...(isAnswering && { isAnswering }),
     });
     // The user of the ring may have dropped the facts with the lost member, and the member does not send them again.
-    if (state === "alive" && facts?.boot === standing.boot)
-      this.post.put({ type: "facts", node, facts: facts.bytes });
+    if (state === "alive" && facts?.boot === status.boot)
+      this.outbox.put({ type: "facts", node, facts: facts.bytes });
   }
 
   /** Handles a report about a member. Returns true if it was new and was accepted. */
-  learn(report: StandingReport, from: Member, channel: Channel, now: SteadyMs): boolean {
+  learn(report: StatusReport, from: Member, channel: Channel, now: SteadyMs): boolean {
     if (Math.max(report.incarnation, report.factsVersion) > plausibleMax) return false;
     if (report.id === this.self.id) {
       this.#learnAboutSelf(report, from);
       return false;
     }
     const member = this.roster.byId(report.id);
-    if (!member || !supersedes(report, member.standing)) return false;
+    if (!member || !supersedes(report, member.status)) return false;
     const { boot, incarnation, state, silentMs } = report;
     // A new run is trusted because of its heartbeats, or because members that received those report it; never because
     // of its own report.
-    if (member === from && boot !== member.standing?.boot) return false;
+    if (member === from && boot !== member.status?.boot) return false;
     // The reporting member may run release 0.3.0, which lacks this flag, or may have missed the answer.
     const isAnswering = state === "dead" && (report.isAnswering || member.isAnswering(now));
-    const standing: Standing = { boot, incarnation, state, ...(isAnswering && { isAnswering }) };
-    const isDeathOfLiving = state === "dead" && member.isAlive && member.standing?.boot === boot;
+    const status: MemberStatus = { boot, incarnation, state, ...(isAnswering && { isAnswering }) };
+    const isDeathOfLiving = state === "dead" && member.isAlive && member.status?.boot === boot;
     const isHeard = now - member.heardAt < 2 * this.timing.intervalMs;
     if (isDeathOfLiving && (isHeard || channel === "comparison")) {
-      if (!member.unconfirmedDeath) this.#ask(member, standing, silentMs, now);
+      if (!member.unconfirmedDeath) this.#ask(member, status, silentMs, now);
       return false;
     }
     if (isDeathOfLiving)
       this.#note({ at: now, node: member.node, by: from.node, accusers: [], hasWitness: false, silentMs });
-    this.set(member, standing, now, silentMs);
+    this.set(member, status, now, silentMs);
     return true;
   }
 
@@ -169,26 +169,26 @@ export class Standings {
    * Publishes the deaths that this node has detected: to the dead node's backup nodes first, then locally, then to all
    * members.
    */
-  publish(findings: readonly Finding[], now: SteadyMs): void {
-    if (findings.length === 0) return;
-    const fallen = new Set(findings.map(({ member }) => member));
-    const reports = findings.flatMap(({ member, silentMs }) => {
-      const standings = this.roster.reportsOf(member, silentMs).map((each) => deathOf(member, each, now));
+  publish(failures: readonly DetectedFailure[], now: SteadyMs): void {
+    if (failures.length === 0) return;
+    const fallen = new Set(failures.map(({ member }) => member));
+    const reports = failures.flatMap(({ member, silentMs }) => {
+      const statuses = this.roster.reportsOf(member, silentMs).map((each) => deathOf(member, each, now));
       for (const backup of member.backups.map((id) => this.roster.byId(id)))
         if (backup?.isAlive && !fallen.has(backup))
-          this.post.send(backup, { kind: "verdict", arc: undefined, standings });
-      return standings;
+          this.outbox.send(backup, { kind: "verdict", arc: undefined, statuses });
+      return statuses;
     });
-    for (const { member, accusers, hasWitness, silentMs } of findings) {
-      const { standing, node, watch } = member;
+    for (const { member, accusers, hasWitness, silentMs } of failures) {
+      const { status, node, monitoring } = member;
       assert(
-        watch.suspicion && watch.suspicion.verdictAt <= now,
+        monitoring.suspicion && monitoring.suspicion.verdictAt <= now,
         "a verdict follows an accusation and the last probes",
       );
-      if (standing) this.set(member, deathOf(member, standing, now), now, silentMs);
+      if (status) this.set(member, deathOf(member, status, now), now, silentMs);
       this.#note({ at: now, node, by: this.self.node, accusers, hasWitness, silentMs: Math.round(silentMs) });
     }
-    this.news.spread(reports);
+    this.dissemination.spread(reports);
   }
 
   #note(verdict: Verdict): void {
@@ -197,11 +197,11 @@ export class Standings {
 
   /** Sends a member its own status, so that it can refute a false death. */
   remind(member: Member, now: SteadyMs): void {
-    if (!member.standing || now - member.remindedAt < this.timing.intervalMs / 4) return;
+    if (!member.status || now - member.remindedAt < this.timing.intervalMs / 4) return;
     member.remindedAt = now;
-    this.post.send(
+    this.outbox.send(
       member,
-      { kind: "verdict", arc: undefined, standings: this.roster.reportsOf(member) },
+      { kind: "verdict", arc: undefined, statuses: this.roster.reportsOf(member) },
       member.freshBoot,
     );
   }
@@ -216,15 +216,15 @@ export class Standings {
   }
 
   /** Gives a member that was reported dead the time to refute it. */
-  #ask(member: Member, standing: Standing, silentMs: number, now: SteadyMs): void {
-    member.unconfirmedDeath = { standing, silentMs, until: now + this.#waitMs() };
+  #ask(member: Member, status: MemberStatus, silentMs: number, now: SteadyMs): void {
+    member.unconfirmedDeath = { status, silentMs, until: now + this.#waitMs() };
     this.#unconfirmedDeaths.add(member);
     const { id } = member;
-    const report = { id, ...standing, factsVersion: member.facts?.version ?? 0, silentMs };
-    this.post.send(member, { kind: "verdict", arc: undefined, standings: [report] });
+    const report = { id, ...status, factsVersion: member.facts?.version ?? 0, silentMs };
+    this.outbox.send(member, { kind: "verdict", arc: undefined, statuses: [report] });
   }
 
-  #learnAboutSelf(report: StandingReport, from: Member): void {
+  #learnAboutSelf(report: StatusReport, from: Member): void {
     const self = this.self;
     if (report.factsVersion > self.factsVersion && self.facts) {
       self.raiseFactsAbove(report.factsVersion);
@@ -238,24 +238,24 @@ export class Standings {
     if (self.state === "left") return;
     if (supersedes(report, { ...self.report(), state: "alive" })) {
       self.raiseAbove(report.incarnation);
-      this.news.spread([self.report()]);
+      this.dissemination.spread([self.report()]);
       if (from.isAlive) return;
     } else if (report.incarnation === self.incarnation) return;
-    this.post.send(from, { kind: "verdict", arc: undefined, standings: [self.report()] });
+    this.outbox.send(from, { kind: "verdict", arc: undefined, statuses: [self.report()] });
   }
 
   spreadOwnFacts(): void {
     const { id: member, boot, factsVersion: version, facts } = this.self;
-    if (facts) this.news.fanOut((arc) => ({ kind: "facts", arc, member, boot, version, facts }));
+    if (facts) this.dissemination.fanOut((arc) => ({ kind: "facts", arc, member, boot, version, facts }));
   }
 
   /** Tells a member that is back how often it was declared dead. Only its monitoring nodes do so. */
   #welcome(member: Member, now: SteadyMs): void {
-    if (!watchersOf(this.roster, member, this.self.zone).includes(undefined)) return;
-    this.post.send(member, { kind: "welcome", flaps: this.flaps(member, now) });
+    if (!monitoringNodesOf(this.roster, member, this.self.zone).includes(undefined)) return;
+    this.outbox.send(member, { kind: "welcome", flaps: this.flaps(member, now) });
   }
 }
 
-function deathOf<Of extends Standing>(member: Member, standing: Of, now: SteadyMs): Of {
-  return { ...standing, state: "dead", ...(member.isAnswering(now) && { isAnswering: true }) };
+function deathOf<Of extends MemberStatus>(member: Member, status: Of, now: SteadyMs): Of {
+  return { ...status, state: "dead", ...(member.isAnswering(now) && { isAnswering: true }) };
 }

@@ -7,19 +7,19 @@
 import type { NodeFacts } from "#core/cluster/mod.ts";
 import {
   type CheckPlan,
-  type CheckRow,
+  type CheckTarget,
   clusterIpServices,
   leadingMax,
-  type WantedRow,
+  type WantedTarget,
 } from "#core/delivery/mod.ts";
 import type { Cell, Table } from "#core/table/mod.ts";
 import type { View } from "../part.ts";
 import { type CheckingNodes, checkOf, linkCheckOf, whyUncheckable } from "./check_paths.ts";
-import { type Router, routerTarget } from "./router_paths.ts";
+import { destinationThroughRouter, type Router } from "./router_paths.ts";
 import type { DeliverySample } from "./sample.ts";
 
 /** What the targets depend on besides the speaker's values. */
-export interface RowSources {
+export interface TargetSources {
   readonly sample: DeliverySample;
   readonly routers: Cell<readonly Router[]>;
   /** The nodes with a BGP session whose names come before this node's. */
@@ -30,18 +30,18 @@ export interface RowSources {
 }
 
 /** Returns the targets that the Service should have now. `present` are those that it has. */
-export function wantedRows(
+export function wantedTargets(
   service: string,
-  present: readonly CheckRow[],
-  sources: RowSources,
+  present: readonly CheckTarget[],
+  sources: TargetSources,
   view: View<"announcements" | "layer2" | "routes">,
-): WantedRow[] {
+): WantedTarget[] {
   const { announcements, layer2, routes, settings, now } = view;
   const { sample, routers, failing, routingBefore } = sources;
   if (clusterIpServices(settings.namespace).includes(service))
     return (announcements.known(service).view?.clusterIPs ?? [])
       .filter((text) => sample.families.has(text.includes(":")))
-      .map((address) => ({ address, path: "node", role: "cluster-ip", tenant: service }));
+      .map((address) => ({ address, path: "node", role: "cluster-ip", voter: service }));
   const addresses = announcements.addressesOf(service);
   const isRouted = routes.isAnnounced(service);
   const routing = () =>
@@ -54,7 +54,7 @@ export function wantedRows(
     routing()
       ?.drop(leadingMax - 1)
       .next().done;
-  return addresses.flatMap((address): WantedRow[] => {
+  return addresses.flatMap((address): WantedTarget[] => {
     const isIpv6 = address.includes(":");
     const isFirst = address === addresses.find((each) => each.includes(":") === isIpv6);
     const record = layer2.ofService(service).find((each) => each.address === address);
@@ -64,10 +64,13 @@ export function wantedRows(
       address,
       path: "node",
       role,
-      tenant: isFirst ? sample.tenants.get(service) : undefined,
+      voter: isFirst ? sample.voters.get(service) : undefined,
     } as const;
-    const hasFailed = (path: WantedRow["path"]): boolean =>
-      present.some((row) => row.address === address && row.path === path && row.hold?.isRecent(now.steadyMs));
+    const hasFailed = (path: WantedTarget["path"]): boolean =>
+      present.some(
+        (target) =>
+          target.address === address && target.path === path && target.damping?.isRecent(now.steadyMs),
+      );
     // An address that leaves another node may come to this one.
     const mayCome =
       (failing.get(service)?.includes(address) || hasFailed("node")) && announcements.isCandidate(service);
@@ -75,35 +78,37 @@ export function wantedRows(
       address,
       path: "link",
       role: isAnswered ? "leading" : "standby",
-      tenant: undefined,
+      voter: undefined,
     } as const;
     const peers = (isRouted ? routers.get() : []).filter(
       ({ peer, mac }) => mac && routes.isSent(service, peer, isIpv6),
     );
     return [
-      ...(role !== "standby" || own.tenant || mayCome ? [own] : []),
+      ...(role !== "standby" || own.voter || mayCome ? [own] : []),
       ...(isAnswered || hasFailed("link") ? [link] : []),
-      ...peers.map(({ peer }) => ({ address, path: "router", peer, role, tenant: undefined }) as const),
+      ...peers.map(({ peer }) => ({ address, path: "router", peer, role, voter: undefined }) as const),
     ];
   });
 }
 
 /** Returns the plan for the target's next attempt, or the reason why it cannot be checked. */
 export function planOf(
-  row: CheckRow,
-  { nodes, routers }: RowSources,
+  target: CheckTarget,
+  { nodes, routers }: TargetSources,
   speaker: View<"announcements" | "layer2">,
 ): CheckPlan {
-  const { view, endpoints } = speaker.announcements.known(row.service);
-  if (!view || !nodes || (nodes.isOnlyNode && row.role !== "leading")) return "no-sender";
+  const { view, endpoints } = speaker.announcements.known(target.service);
+  if (!view || !nodes || (nodes.isOnlyNode && target.role !== "leading")) return "no-sender";
   const why = whyUncheckable({ view, endpoints }, nodes.own.name);
   const isUsed = (name: string): boolean =>
-    row.role !== "leading" || !!speaker.layer2.get(row.address)?.sentOn.some((on) => on.name === name);
-  if (row.path === "link" && why !== "off") return linkCheckOf(row.address, nodes, isUsed) ?? "no-sender";
-  const check = why ?? checkOf({ view, endpoints }, row.address, nodes) ?? "no-sender";
-  if (row.path === "node" || typeof check === "string") return check;
-  const router = routers.get().find(({ peer }) => peer === row.peer);
-  const toNode = router && routerTarget(router, row.address, nodes, speaker.settings.memberlistPort);
-  const [asker] = check.askers;
-  return toNode && asker ? { toNode, asker } : "no-sender";
+    target.role !== "leading" || !!speaker.layer2.get(target.address)?.sentOn.some((on) => on.name === name);
+  if (target.path === "link" && why !== "off")
+    return linkCheckOf(target.address, nodes, isUsed) ?? "no-sender";
+  const check = why ?? checkOf({ view, endpoints }, target.address, nodes) ?? "no-sender";
+  if (target.path === "node" || typeof check === "string") return check;
+  const router = routers.get().find(({ peer }) => peer === target.peer);
+  const toNode =
+    router && destinationThroughRouter(router, target.address, nodes, speaker.settings.memberlistPort);
+  const [checker] = check.checkers;
+  return toNode && checker ? { toNode, checker } : "no-sender";
 }

@@ -30,61 +30,64 @@ import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Probes } from "./heartbeat.ts";
 import type { Member, Roster, Self } from "./members.ts";
-import { type Timing, watchersPerNode } from "./timing.ts";
-import type { MessageOf, Post } from "./wire.ts";
+import { monitorsPerNode, type Timing } from "./timing.ts";
+import type { MessageOf, Outbox } from "./wire.ts";
 
 /** How many successors are considered, in order to find other zones. It also limits how many members one node monitors. */
-const reach = 3 * watchersPerNode;
+const reach = 3 * monitorsPerNode;
 
 /** A position in the ring: a member, or undefined for this node itself. */
-type Place = Member | undefined;
+type Position = Member | undefined;
 
 /**
- * Returns the monitoring nodes of a member, or of this node if `place` is undefined. They are five of the next fifteen
+ * Returns the monitoring nodes of a member, or of this node if `position` is undefined. They are five of the next fifteen
  * members in the ring, spread over as many zones as possible, or all others in a ring of up to six. In the result, undefined
  * stands for this node. `isIn` decides who counts as alive.
  */
-export function watchersOf(
+export function monitoringNodesOf(
   roster: Roster,
-  place: Place,
+  position: Position,
   ownZone: string | undefined,
   isIn: (member: Member) => boolean = (member) => roster.isInRing(member),
-): Place[] {
-  const next: Place[] = [];
-  for (const each of roster.walk("after", place?.id ?? roster.ownId)) {
+): Position[] {
+  const next: Position[] = [];
+  for (const each of roster.walk("after", position?.id ?? roster.ownId)) {
     if (each && !isIn(each)) continue;
     next.push(each);
     if (next.length === reach) break;
   }
-  if (next.length <= watchersPerNode) return next;
-  const zoneOf = (each: Place): string | undefined => (each ? each.zone : ownZone);
+  if (next.length <= monitorsPerNode) return next;
+  const zoneOf = (each: Position): string | undefined => (each ? each.zone : ownZone);
   const isOneZone = next.every((each) => zoneOf(each) === ownZone);
-  const watchers = isOneZone ? next.slice(0, watchersPerNode) : spread(next, zoneOf);
-  assert(watchers.length === watchersPerNode && !watchers.includes(place), "five others watch a member");
-  return watchers;
+  const monitors = isOneZone ? next.slice(0, monitorsPerNode) : spread(next, zoneOf);
+  assert(monitors.length === monitorsPerNode && !monitors.includes(position), "five others watch a member");
+  return monitors;
 }
 
 /** Returns the members that this node monitors. */
-export function targetsOf(
+export function monitoredNodesOf(
   roster: Roster,
   ownZone: string | undefined,
   isIn: (member: Member) => boolean = (member) => roster.isInRing(member),
 ): Member[] {
-  const targets: Member[] = [];
+  const monitored: Member[] = [];
   let passed = 0;
   for (const each of roster.walk("before", roster.ownId)) {
     if (!each || !isIn(each)) continue;
-    if (watchersOf(roster, each, ownZone, isIn).includes(undefined)) targets.push(each);
+    if (monitoringNodesOf(roster, each, ownZone, isIn).includes(undefined)) monitored.push(each);
     if (++passed === reach) break;
   }
-  return targets;
+  return monitored;
 }
 
 /** Picks the nearest position in the least used zone, again and again. */
-function spread(places: readonly Place[], zoneOf: (place: Place) => string | undefined): Place[] {
+function spread(
+  positions: readonly Position[],
+  zoneOf: (position: Position) => string | undefined,
+): Position[] {
   const taken = new Map<string | undefined, number>();
-  const left = [...places];
-  return Array.from({ length: watchersPerNode }, () => {
+  const left = [...positions];
+  return Array.from({ length: monitorsPerNode }, () => {
     let best = 0;
     const uses = (index: number) => taken.get(zoneOf(left[index])) ?? 0;
     for (let index = 1; index < left.length; index++) if (uses(index) < uses(best)) best = index;
@@ -120,7 +123,7 @@ export class Awareness {
   }
 
   /** Returns the extra time before a member is suspected, which is two intervals at most. */
-  patienceMs(intervalMs: number): number {
+  extraTimeoutMs(intervalMs: number): number {
     return (this.#level * intervalMs) / 4;
   }
 }
@@ -133,22 +136,22 @@ const recoveryMs = 1_000;
  * The result of asking the default gateway, which tests this node's own link: the gateway "confirms" it, stays "silent", or
  * is "absent" because the node has none. Without a gateway, only the link's carrier counts.
  */
-export type WitnessAnswer = "confirms" | "silent" | "absent";
+export type GatewayAnswer = "confirms" | "silent" | "absent";
 
 /** Caches the gateway's last answer, and asks again when it is too old. */
-export class Witness {
-  #answer: WitnessAnswer | undefined;
+export class GatewayStatus {
+  #answer: GatewayAnswer | undefined;
   #answeredAt: SteadyMs = -Infinity;
   #askedAt: SteadyMs = -Infinity;
 
   constructor(
-    private readonly post: Post,
+    private readonly outbox: Outbox,
     private readonly timing: Timing,
   ) {}
 
   /** The last answer, while it is fresh. */
-  answer(now: SteadyMs): WitnessAnswer | undefined {
-    return now - this.#answeredAt < this.timing.witnessValidMs ? this.#answer : undefined;
+  answer(now: SteadyMs): GatewayAnswer | undefined {
+    return now - this.#answeredAt < this.timing.gatewayValidMs ? this.#answer : undefined;
   }
 
   confirms(now: SteadyMs): boolean {
@@ -157,13 +160,13 @@ export class Witness {
   }
 
   ask(now: SteadyMs, pauseMs: number = 2 * this.timing.intervalMs): void {
-    const isFresh = this.confirms(now) && now - this.#answeredAt < this.timing.witnessValidMs / 2;
+    const isFresh = this.confirms(now) && now - this.#answeredAt < this.timing.gatewayValidMs / 2;
     if (isFresh || now - this.#askedAt < pauseMs) return;
     this.#askedAt = now;
-    this.post.put({ type: "ask-witness" });
+    this.outbox.put({ type: "ask-gateway" });
   }
 
-  answered(answer: WitnessAnswer, now: SteadyMs): void {
+  answered(answer: GatewayAnswer, now: SteadyMs): void {
     this.#answer = answer;
     this.#answeredAt = now;
   }
@@ -177,7 +180,7 @@ const helpersOfMany = 2;
 const helpersOfOne = 5;
 
 /** A member that this node has declared dead, and the evidence. */
-export interface Finding {
+export interface DetectedFailure {
   readonly member: Member;
   /** The other monitoring nodes that have reported the same failure. */
   readonly accusers: readonly string[];
@@ -193,37 +196,37 @@ export interface Finding {
  *     ▲                                  │         2 intervals and the gateway answers        │         │
  *     └────── heartbeat, ack, veto ──────┴─────────── ack, direct or through another ─────────┘    50 ms, dead
  */
-export class Watch {
-  #targets: Member[] = [];
+export class FailureDetector {
+  #monitored: Member[] = [];
   /** The roster's version for which the monitored nodes were computed. -1 forces a new computation. */
-  #targetsOf = -1;
+  #rosterVersion = -1;
   #nextAt: SteadyMs = -Infinity;
   /** False while this node's own link is down. Missing heartbeats are then not the others' fault. */
   hasCarrier = true;
   /** Neither a monitored node nor the gateway answers. This lasts until one of them does, even if no monitored node is left. */
-  isCutOff = false;
+  isIsolated = false;
 
   constructor(
     private readonly roster: Roster,
     private readonly self: Self,
-    private readonly post: Post,
+    private readonly outbox: Outbox,
     private readonly probes: Probes,
-    private readonly witness: Witness,
+    private readonly gateway: GatewayStatus,
     private readonly awareness: Awareness,
     private readonly timing: Timing,
   ) {}
 
-  targets(): readonly Member[] {
-    return this.#targets;
+  monitoredNodes(): readonly Member[] {
+    return this.#monitored;
   }
 
   /** Returns the monitored nodes that have missed more than two heartbeats. */
-  silentTargets(now: SteadyMs): Member[] {
-    return this.#targets.filter((target) => now - this.#silenceBegan(target) >= this.timing.doubtMs);
+  overdueNodes(now: SteadyMs): Member[] {
+    return this.#monitored.filter((member) => now - this.#silenceBegan(member) >= this.timing.doubtMs);
   }
 
   nextDeadline(): SteadyMs {
-    return this.#targetsOf === this.roster.version ? this.#nextAt : -Infinity;
+    return this.#rosterVersion === this.roster.version ? this.#nextAt : -Infinity;
   }
 
   /** Makes the next tick look for failures. Call it after any message that may change a decision. */
@@ -234,138 +237,138 @@ export class Watch {
   /** Discounts time in which this node was not listening, because the others were not silent then. */
   shift(byMs: number, now: SteadyMs): void {
     const later = (at: SteadyMs) => Math.min(at + byMs, now);
-    for (const target of this.#targets) {
-      target.heardAt = later(target.heardAt);
-      target.vouchedAt = later(target.vouchedAt);
-      target.watch.adoptedAt = later(target.watch.adoptedAt);
-      this.#clear(target);
+    for (const member of this.#monitored) {
+      member.heardAt = later(member.heardAt);
+      member.vouchedAt = later(member.vouchedAt);
+      member.monitoring.adoptedAt = later(member.monitoring.adoptedAt);
+      this.#clear(member);
     }
   }
 
   /** Probes the monitored nodes that have given no recent sign of life. */
   tick(now: SteadyMs): void {
     const { probeMs, askFromMs, askUntilMs, takeoverDelayMs } = this.timing;
-    for (const target of this.#targets) {
-      if (now - target.lastSignAt >= probeMs) this.probes.ask(target, now);
+    for (const member of this.#monitored) {
+      if (now - member.lastSignAt >= probeMs) this.probes.ask(member, now);
       if (
-        now - target.lastSignAt >= askFromMs &&
-        now - this.#silenceBegan(target) < askUntilMs + takeoverDelayMs
+        now - member.lastSignAt >= askFromMs &&
+        now - this.#silenceBegan(member) < askUntilMs + takeoverDelayMs
       )
-        this.post.put({ type: "ask-member", node: target.node });
+        this.outbox.put({ type: "ask-member", node: member.node });
     }
     this.reconsider();
   }
 
   /** Handles another node's failure report. It is vetoed if this node still receives heartbeats, and counted otherwise. */
-  accuse(by: Member, { target: id, boot }: MessageOf<"accuse">, now: SteadyMs): void {
-    const target = this.roster.byId(id);
-    if (target?.standing?.boot !== boot) return;
+  failureReported(by: Member, { target: id, boot }: MessageOf<"failure-report">, now: SteadyMs): void {
+    const member = this.roster.byId(id);
+    if (member?.status?.boot !== boot) return;
     // The member is already dead or has left, and the reporting node has missed that change.
-    if (!target.isAlive) {
-      this.post.send(by, { kind: "verdict", arc: undefined, standings: this.roster.reportsOf(target) });
+    if (!member.isAlive) {
+      this.outbox.send(by, { kind: "verdict", arc: undefined, statuses: this.roster.reportsOf(member) });
       return;
     }
-    const ageMs = now - target.heardAt;
+    const ageMs = now - member.heardAt;
     if (ageMs < this.timing.silenceMs) {
       // The veto goes to all monitoring nodes, because their own failure reports may not reach this node.
-      for (const doubter of new Set([by, ...this.#otherWatchers(target)]))
-        this.post.send(doubter, { kind: "veto", target: id, boot, ageMs });
+      for (const monitor of new Set([by, ...this.#otherMonitors(member)]))
+        this.outbox.send(monitor, { kind: "veto", target: id, boot, ageMs });
     } else {
-      target.watch.accusers ??= new Map();
-      target.watch.accusers.set(by.node, now);
+      member.monitoring.failureReports ??= new Map();
+      member.monitoring.failureReports.set(by.node, now);
       this.reconsider();
     }
   }
 
   /** Handles another node's statement that it has received a sign of life from a suspected member. */
   veto({ target: id, boot, ageMs }: MessageOf<"veto">, now: SteadyMs): void {
-    const target = this.roster.byId(id);
-    if (target?.standing?.boot !== boot) return;
-    target.stats.vetoes++;
+    const member = this.roster.byId(id);
+    if (member?.status?.boot !== boot) return;
+    member.stats.vetoes++;
     const heardAt = now - ageMs;
     // If others have received one more heartbeat, the network may have lost it. If they have received more, this node is
     // probably at fault.
-    if (heardAt - target.lastSignAt > 2 * this.timing.intervalMs) this.awareness.worse(now);
-    target.vouchedAt = Math.max(target.vouchedAt, heardAt);
+    if (heardAt - member.lastSignAt > 2 * this.timing.intervalMs) this.awareness.worse(now);
+    member.vouchedAt = Math.max(member.vouchedAt, heardAt);
     this.reconsider();
   }
 
   /** Suspects and probes the nodes that have timed out, and returns those that are now dead. The caller publishes them. */
-  findFailures(now: SteadyMs): Finding[] {
+  findFailures(now: SteadyMs): DetectedFailure[] {
     this.#adopt(now);
     // If most monitored nodes are missing, it is more likely that this node is on the isolated side.
-    const isInDoubt = this.silentTargets(now).length * 2 > this.#targets.length;
-    if (isInDoubt) this.witness.ask(now);
-    else if (this.isCutOff) this.witness.ask(now, isolatedAskEveryMs);
-    if (this.#targets.length > 0 || this.isCutOff)
-      this.isCutOff =
-        this.#targets.every(({ heardAt }) => now - heardAt >= this.timing.silenceMs) &&
-        !(this.hasCarrier && this.witness.confirms(now));
-    const found: Finding[] = [];
+    const isInDoubt = this.overdueNodes(now).length * 2 > this.#monitored.length;
+    if (isInDoubt) this.gateway.ask(now);
+    else if (this.isIsolated) this.gateway.ask(now, isolatedAskEveryMs);
+    if (this.#monitored.length > 0 || this.isIsolated)
+      this.isIsolated =
+        this.#monitored.every(({ heardAt }) => now - heardAt >= this.timing.silenceMs) &&
+        !(this.hasCarrier && this.gateway.confirms(now));
+    const found: DetectedFailure[] = [];
     this.#nextAt = Infinity;
-    for (const target of this.#targets) {
-      assert(target.isAlive && target.watch.isTarget, "only living members are watched");
-      if (now < this.#deadline(target)) this.#clear(target);
-      else if (!this.hasCarrier || (isInDoubt && !this.#isWitnessed(target, now))) {
-        this.#clear(target);
+    for (const member of this.#monitored) {
+      assert(member.isAlive && member.monitoring.isMonitored, "only living members are watched");
+      if (now < this.#deadline(member)) this.#clear(member);
+      else if (!this.hasCarrier || (isInDoubt && !this.#isOwnLinkConfirmed(member, now))) {
+        this.#clear(member);
         continue;
-      } else if (this.#press(target, now)) found.push(this.#finding(target, isInDoubt, now));
-      this.#nextAt = Math.min(this.#nextAt, this.#nextStep(target));
+      } else if (this.#escalate(member, now)) found.push(this.#failureOf(member, isInDoubt, now));
+      this.#nextAt = Math.min(this.#nextAt, this.#nextStep(member));
     }
     return found;
   }
 
   /** Takes the next step for a member that has timed out. Returns true when the member is dead. */
-  #press(target: Member, now: SteadyMs): boolean {
+  #escalate(member: Member, now: SteadyMs): boolean {
     const { intervalMs, aloneMs, verifyMs } = this.timing;
-    const otherWatchers = this.#otherWatchers(target);
-    if (!target.watch.suspicion) {
-      target.watch.suspicion = { since: now, nextAccusationAt: now, verdictAt: Infinity };
-      target.stats.accusations++;
+    const otherMonitors = this.#otherMonitors(member);
+    if (!member.monitoring.suspicion) {
+      member.monitoring.suspicion = { since: now, nextReportAt: now, verdictAt: Infinity };
+      member.stats.accusations++;
       // The members before it in the ring may have lost all their monitoring nodes too.
-      this.#targetsOf = -1;
+      this.#rosterVersion = -1;
     }
-    const { suspicion } = target.watch;
-    if (suspicion.nextAccusationAt <= now) {
-      suspicion.nextAccusationAt = now + intervalMs;
-      const { boot = 0 } = target.standing ?? {};
-      const silentMs = now - this.#silenceBegan(target);
-      for (const watcher of otherWatchers)
-        this.post.send(watcher, { kind: "accuse", target: target.id, boot, silentMs });
+    const { suspicion } = member.monitoring;
+    if (suspicion.nextReportAt <= now) {
+      suspicion.nextReportAt = now + intervalMs;
+      const { boot = 0 } = member.status ?? {};
+      const silentMs = now - this.#silenceBegan(member);
+      for (const monitor of otherMonitors)
+        this.outbox.send(monitor, { kind: "failure-report", target: member.id, boot, silentMs });
     }
     if (suspicion.verdictAt !== Infinity) return suspicion.verdictAt <= now;
-    const quorum = Math.min(2, otherWatchers.length + 1);
-    const isQuorate = this.#accusers(target, now).length + 1 >= quorum;
-    if (!isQuorate && now >= suspicion.since + intervalMs) this.witness.ask(now);
-    if (isQuorate || (now >= suspicion.since + aloneMs && this.#isWitnessed(target, now))) {
+    const quorum = Math.min(2, otherMonitors.length + 1);
+    const isQuorate = this.#reportingNodes(member, now).length + 1 >= quorum;
+    if (!isQuorate && now >= suspicion.since + intervalMs) this.gateway.ask(now);
+    if (isQuorate || (now >= suspicion.since + aloneMs && this.#isOwnLinkConfirmed(member, now))) {
       suspicion.verdictAt = now + verifyMs;
-      this.probes.verify(target, isQuorate ? helpersOfMany : helpersOfOne, now);
+      this.probes.verify(member, isQuorate ? helpersOfMany : helpersOfOne, now);
     }
     return false;
   }
 
-  #isWitnessed(target: Member, now: SteadyMs): boolean {
-    return target.isGoneForMemberlist || this.witness.confirms(now);
+  #isOwnLinkConfirmed(member: Member, now: SteadyMs): boolean {
+    return member.isGoneForMemberlist || this.gateway.confirms(now);
   }
 
-  #clear(target: Member): void {
-    if (!target.watch.suspicion) return;
-    target.watch.suspicion = undefined;
+  #clear(member: Member): void {
+    if (!member.monitoring.suspicion) return;
+    member.monitoring.suspicion = undefined;
     // This node no longer has to monitor the members before it.
-    this.#targetsOf = -1;
+    this.#rosterVersion = -1;
   }
 
-  #nextStep(target: Member): SteadyMs {
-    const { suspicion } = target.watch;
-    if (!suspicion) return this.#deadline(target);
+  #nextStep(member: Member): SteadyMs {
+    const { suspicion } = member.monitoring;
+    if (!suspicion) return this.#deadline(member);
     if (suspicion.verdictAt !== Infinity) return suspicion.verdictAt;
     // The end of `aloneMs` coincides with one of these.
-    return suspicion.nextAccusationAt;
+    return suspicion.nextReportAt;
   }
 
-  #finding(member: Member, isInDoubt: boolean, now: SteadyMs): Finding {
-    const accusers = this.#accusers(member, now);
-    const hasWitness = (isInDoubt || accusers.length === 0) && this.witness.answer(now) === "confirms";
+  #failureOf(member: Member, isInDoubt: boolean, now: SteadyMs): DetectedFailure {
+    const accusers = this.#reportingNodes(member, now);
+    const hasWitness = (isInDoubt || accusers.length === 0) && this.gateway.answer(now) === "confirms";
     return { member, accusers, hasWitness, silentMs: now - this.#silenceBegan(member) };
   }
 
@@ -374,49 +377,57 @@ export class Watch {
    * heartbeat is probed at once.
    */
   #adopt(now: SteadyMs): void {
-    if (this.#targetsOf === this.roster.version) return;
-    this.#targetsOf = this.roster.version;
+    if (this.#rosterVersion === this.roster.version) return;
+    this.#rosterVersion = this.roster.version;
     const { zone } = this.self;
-    const own = targetsOf(this.roster, zone);
-    const suspects = this.#targets.filter((each) => each.watch.suspicion && this.roster.isListed(each));
+    const own = monitoredNodesOf(this.roster, zone);
+    const suspects = this.#monitored.filter(
+      (each) => each.monitoring.suspicion && this.roster.isListed(each),
+    );
     const beyond =
       suspects.length === 0
         ? []
-        : targetsOf(this.roster, zone, (each) => this.roster.isInRing(each) && !each.watch.suspicion);
+        : monitoredNodesOf(
+            this.roster,
+            zone,
+            (each) => this.roster.isInRing(each) && !each.monitoring.suspicion,
+          );
     const next = [...new Set([...own, ...suspects, ...beyond])].filter((each) => each.isAlive);
-    for (const former of this.#targets) {
+    for (const former of this.#monitored) {
       if (next.includes(former)) continue;
-      former.watch.isTarget = false;
-      former.watch.suspicion = undefined;
+      former.monitoring.isMonitored = false;
+      former.monitoring.suspicion = undefined;
     }
-    for (const target of next) {
-      if (target.watch.isTarget) continue;
-      target.watch.isTarget = true;
-      if (now - target.heardAt < this.timing.probeMs) continue;
-      this.probes.ask(target, now);
-      if (now - target.lastSignAt >= this.timing.probeMs) target.watch.adoptedAt = now;
+    for (const member of next) {
+      if (member.monitoring.isMonitored) continue;
+      member.monitoring.isMonitored = true;
+      if (now - member.heardAt < this.timing.probeMs) continue;
+      this.probes.ask(member, now);
+      if (now - member.lastSignAt >= this.timing.probeMs) member.monitoring.adoptedAt = now;
     }
-    this.#targets = next;
+    this.#monitored = next;
   }
 
-  #otherWatchers(target: Member): Member[] {
-    return watchersOf(this.roster, target, this.self.zone).filter((each) => each !== undefined);
+  #otherMonitors(member: Member): Member[] {
+    return monitoringNodesOf(this.roster, member, this.self.zone).filter((each) => each !== undefined);
   }
 
   /** Returns the nodes that have reported the failure within `silenceMs`, and after the member's last sign of life. */
-  #accusers(target: Member, now: SteadyMs): string[] {
-    const since = Math.max(target.lastSignAt, now - this.timing.silenceMs);
-    return [...(target.watch.accusers ?? [])].filter(([, at]) => at >= since).map(([node]) => node);
+  #reportingNodes(member: Member, now: SteadyMs): string[] {
+    const since = Math.max(member.lastSignAt, now - this.timing.silenceMs);
+    return [...(member.monitoring.failureReports ?? [])]
+      .filter(([, at]) => at >= since)
+      .map(([node]) => node);
   }
 
-  #silenceBegan(target: Member): SteadyMs {
-    return Math.max(target.lastSignAt, target.watch.adoptedAt);
+  #silenceBegan(member: Member): SteadyMs {
+    return Math.max(member.lastSignAt, member.monitoring.adoptedAt);
   }
 
-  #deadline(target: Member): SteadyMs {
+  #deadline(member: Member): SteadyMs {
     const { intervalMs, silenceMs, adoptionMs, takeoverDelayMs } = this.timing;
-    const isHeard = target.lastSignAt >= target.watch.adoptedAt;
+    const isHeard = member.lastSignAt >= member.monitoring.adoptedAt;
     const waitMs = (isHeard ? silenceMs : adoptionMs) + takeoverDelayMs;
-    return this.#silenceBegan(target) + waitMs + this.awareness.patienceMs(intervalMs);
+    return this.#silenceBegan(member) + waitMs + this.awareness.extraTimeoutMs(intervalMs);
   }
 }

@@ -1,5 +1,5 @@
-import type { RoundPart, Trial } from "./round.ts";
-import type { RouterCheck, Tally, Target } from "./types.ts";
+import type { BatchPart, CheckAttempt } from "./batch.ts";
+import type { Destination, ReplyCounts, RouterCheck } from "./types.ts";
 
 /** The number of SYNs in the retry. It is smaller than a burst, for which the sender would open new source ports. */
 const synsInDoubt = 3;
@@ -12,23 +12,28 @@ const synsInDoubt = 3;
  * A missing reply is the router's fault only if, at the same time, the Service answers directly and the router forwards a
  * SYN to another node. The second condition is needed because a firewall may refuse to route within the LAN.
  */
-export function* routerTrial({ toNode, asker }: RouterCheck, port: number): Trial {
-  const part = (target: Target, syns: number, by?: string): RoundPart => ({ by, target, syns, acks: 0 });
-  const toService = { ...toNode, address: asker.target.address, port };
+export function* routerAttempt({ toNode, checker }: RouterCheck, port: number): CheckAttempt {
+  const part = (destination: Destination, syns: number, by?: string): BatchPart => ({
+    by,
+    destination,
+    syns,
+    acks: 0,
+  });
+  const toService = { ...toNode, address: checker.destination.address, port };
   const [first] = yield [part(toService, 1)];
   if (isForwarded(first)) return { result: "answers" };
   const [service, node, direct] = yield [
     part(toService, synsInDoubt),
     part(toNode, synsInDoubt),
-    part({ ...asker.target, port }, 1, asker.node),
+    part({ ...checker.destination, port }, 1, checker.node),
   ];
   if (isForwarded(service)) return { result: "answers" };
   if (!service?.sent || !direct?.answered) return { result: "unknown" };
   // A reset from the router's MAC may be its firewall's.
   const isDropped = (isForwarded(node) || node?.refused) && service.refused === 0;
-  return { result: isDropped ? "silent" : "unproven" };
+  return { result: isDropped ? "silent" : "unconfirmed" };
 }
 
-function isForwarded(tally: Tally | undefined): boolean {
-  return tally !== undefined && tally.answered + tally.elsewhere > 0;
+function isForwarded(counts: ReplyCounts | undefined): boolean {
+  return counts !== undefined && counts.answered + counts.elsewhere > 0;
 }

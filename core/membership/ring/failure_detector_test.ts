@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import fc from "fast-check";
+import { monitoredNodesOf, monitoringNodesOf } from "./failure_detector.ts";
 import { Roster } from "./members.ts";
-import { targetsOf, watchersOf } from "./watch.ts";
 import { nodeId } from "./wire.ts";
 
 const nodes = (count: number) => Array.from({ length: count }, (_, index) => `node${index + 1}`);
@@ -22,7 +22,7 @@ function rosterOf(
   roster.setPeers(names.map((node) => ({ node, zone: zoneOf(node) })));
   roster.areUnknownPresumed = false;
   for (const member of roster.members())
-    roster.setStanding(member, {
+    roster.setStatus(member, {
       boot: 1,
       incarnation: 1,
       state: dead.includes(member.node) ? "dead" : "alive",
@@ -31,10 +31,10 @@ function rosterOf(
 }
 
 const watcherNames = (roster: Roster, own: string, of: string, zone: string | undefined) =>
-  watchersOf(roster, roster.get(of), zone).map((each) => each?.node ?? own);
+  monitoringNodesOf(roster, roster.get(of), zone).map((each) => each?.node ?? own);
 
 describe("watchersOf()", () => {
-  test("all nodes agree on all watchers, and targetsOf() is the reverse", () => {
+  test("all nodes agree on all monitoring nodes, and targetsOf() is the reverse", () => {
     fc.assert(
       fc.property(anyRing, ({ count, zones, dead: isDead }) => {
         const names = nodes(count);
@@ -43,7 +43,7 @@ describe("watchersOf()", () => {
         const zoneOf = (name: string) => (zones === 0 ? undefined : `zone${nodeId(name) % zones}`);
         const views = new Map(living.map((own) => [own, rosterOf(own, names, zoneOf, dead)]));
         for (const [own, roster] of views) {
-          const targets = targetsOf(roster, zoneOf(own)).map(({ node }) => node);
+          const targets = monitoredNodesOf(roster, zoneOf(own)).map(({ node }) => node);
           const expected = living.filter(
             (other) =>
               other !== own &&
@@ -60,10 +60,10 @@ describe("watchersOf()", () => {
     );
   });
 
-  test("up to six nodes all watch each other; in a larger ring each has five watchers", () => {
+  test("up to six nodes all watch each other; in a larger ring each has five monitoring nodes", () => {
     for (const count of [1, 2, 6, 7, 30]) {
       const roster = rosterOf("node1", nodes(count), () => undefined, []);
-      expect(watchersOf(roster, undefined, undefined)).toHaveLength(Math.min(count - 1, 5));
+      expect(monitoringNodesOf(roster, undefined, undefined)).toHaveLength(Math.min(count - 1, 5));
     }
   });
 
@@ -86,9 +86,9 @@ describe("watchersOf()", () => {
     const zoneOf = (name: string) => (name === "node7" ? "lonely" : `zone${nodeId(name) % 3}`);
     for (const own of names.slice(0, 40)) {
       const roster = rosterOf(own, names, zoneOf, []);
-      const zones = watchersOf(roster, undefined, zoneOf(own)).map((each) => each?.zone);
+      const zones = monitoringNodesOf(roster, undefined, zoneOf(own)).map((each) => each?.zone);
       expect(new Set(zones.filter((zone) => zone !== "lonely")).size).toBe(3);
-      expect(targetsOf(roster, zoneOf(own)).length).toBeLessThanOrEqual(15);
+      expect(monitoredNodesOf(roster, zoneOf(own)).length).toBeLessThanOrEqual(15);
     }
   });
 });

@@ -1,4 +1,4 @@
-import { replyWithinMs, type Tally, type Target } from "#core/delivery/mod.ts";
+import { type Destination, type ReplyCounts, replyWithinMs } from "#core/delivery/mod.ts";
 import { checkRequest, isCheckRequest, readNeighbourFrame, solicitedNodeGroup } from "#core/l2/mod.ts";
 import { addressToBytes, type Family, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
@@ -19,7 +19,7 @@ import { sourceOn } from "./sockets.ts";
 /** The limit of open requests, and of frames that are read in one turn. */
 const openMax = 64;
 /** Each request is sent three times, because the other node may not have been listening yet. */
-const requests = 3;
+const sendsPerRequest = 3;
 
 interface Listener extends Source {
   readonly link: UsableLink;
@@ -28,12 +28,12 @@ interface Listener extends Source {
   readonly groups: Ipv6Groups;
 }
 
-interface Question {
-  readonly target: Target;
+interface OpenRequest {
+  readonly destination: Destination;
   readonly address: IpAddress;
   readonly frame: Uint8Array;
   readonly listener: Listener;
-  readonly tally: Tally;
+  readonly counts: ReplyCounts;
   nextAt: SteadyMs;
   done(now: SteadyMs): void;
 }
@@ -42,9 +42,9 @@ interface Question {
  * Sends the ARP and NDP requests of the delivery check, which test whether another node answers for an address, and counts
  * the replies. A socket is opened for its first request, and its filter passes nothing while no request is open.
  */
-export class Questions {
+export class NeighbourRequests {
   listeners: readonly Listener[] = [];
-  readonly #open = new Set<Question>();
+  readonly #open = new Set<OpenRequest>();
   #links: readonly UsableLink[] = [];
 
   constructor(
@@ -57,35 +57,39 @@ export class Questions {
     this.#links = links;
     const gone = this.listeners.filter(({ link }) => !links.some(({ index }) => index === link.index));
     for (const each of gone.flatMap(({ socket, groups }) => [socket, groups])) each.close();
-    for (const question of this.#open) if (gone.includes(question.listener)) this.#open.delete(question);
+    for (const request of this.#open) if (gone.includes(request.listener)) this.#open.delete(request);
     this.listeners = this.listeners.filter((each) => !gone.includes(each));
   }
 
   /** Asks for each destination's address. Calls `reply` once all requests have been answered or have timed out. */
-  ask(targets: readonly Target[], now: SteadyMs, reply: (tallies: Tally[], now: SteadyMs) => void): void {
+  ask(
+    destinations: readonly Destination[],
+    now: SteadyMs,
+    reply: (replies: ReplyCounts[], now: SteadyMs) => void,
+  ): void {
     let open = 1;
-    const done = (at: SteadyMs): void => (--open === 0 ? reply(tallies, at) : undefined);
-    const tallies = targets.map((target) => {
-      const tally = { sent: 0, answered: 0, refused: 0, elsewhere: 0 };
-      const link = this.#links.find(({ name }) => name === target.from);
-      const address = parseAddress(target.address);
+    const done = (at: SteadyMs): void => (--open === 0 ? reply(replies, at) : undefined);
+    const replies = destinations.map((destination) => {
+      const counts = { sent: 0, answered: 0, refused: 0, elsewhere: 0 };
+      const link = this.#links.find(({ name }) => name === destination.from);
+      const address = parseAddress(destination.address);
       const from = link && address && sourceOn(link, address);
-      if (!from || this.#open.size >= openMax) return tally;
+      if (!from || this.#open.size >= openMax) return counts;
       this.#guarded(now, () => {
         const listener = this.#listenerOn(link, address.family);
         this.#listen(listener, [address]);
         this.#open.add({
-          target,
+          destination,
           address,
           frame: checkRequest(link.mac, from, address),
           listener,
-          tally,
+          counts,
           nextAt: now,
           done,
         });
         open++;
       });
-      return tally;
+      return counts;
     });
     done(now);
   }
@@ -97,16 +101,16 @@ export class Questions {
   }
 
   tick(now: SteadyMs): void {
-    for (const question of this.#open) {
-      const { listener, tally, frame, nextAt } = question;
+    for (const request of this.#open) {
+      const { listener, counts, frame, nextAt } = request;
       if (nextAt > now) continue;
-      if (tally.sent === requests) {
-        this.#end(question, now);
+      if (counts.sent === sendsPerRequest) {
+        this.#end(request, now);
         continue;
       }
-      if (++tally.sent === 2) this.#changeGroup(question, "add", now);
+      if (++counts.sent === 2) this.#changeGroup(request, "add", now);
       sendFrame(listener.socket, frame);
-      question.nextAt = now + replyWithinMs / requests;
+      request.nextAt = now + replyWithinMs / sendsPerRequest;
     }
   }
 
@@ -115,25 +119,25 @@ export class Questions {
       const { address, mac = "", isAnswer } = readNeighbourFrame(frame) ?? {};
       // A gratuitous answer does not show that a request arrives.
       const isGratuitous = ((frame[0] ?? 0) & 1) === 1;
-      for (const question of mac === listener.link.mac ? [] : this.#open) {
-        const { tally, target } = question;
-        if (question.listener !== listener || question.address.value !== address?.value) continue;
-        if (!isAnswer && isCheckRequest(frame)) tally.hasHeard = true;
-        if (isAnswer && !isGratuitous) tally[target.macs.includes(mac) ? "answered" : "elsewhere"] = 1;
-        if (tally.answered > 0) this.#end(question, now);
+      for (const request of mac === listener.link.mac ? [] : this.#open) {
+        const { counts, destination } = request;
+        if (request.listener !== listener || request.address.value !== address?.value) continue;
+        if (!isAnswer && isCheckRequest(frame)) counts.hasHeard = true;
+        if (isAnswer && !isGratuitous) counts[destination.macs.includes(mac) ? "answered" : "elsewhere"] = 1;
+        if (counts.answered > 0) this.#end(request, now);
       }
     }
   }
 
-  #end(question: Question, now: SteadyMs): void {
-    this.#open.delete(question);
-    if (question.tally.sent >= 2) this.#changeGroup(question, "drop", now);
-    this.#guarded(now, () => this.#listen(question.listener, []));
-    question.done(now);
+  #end(request: OpenRequest, now: SteadyMs): void {
+    this.#open.delete(request);
+    if (request.counts.sent >= 2) this.#changeGroup(request, "drop", now);
+    this.#guarded(now, () => this.#listen(request.listener, []));
+    request.done(now);
   }
 
   /** Only the members of an address's multicast group receive its solicitations. Most requests end before that matters. */
-  #changeGroup({ address, listener: { groups } }: Question, change: "add" | "drop", now: SteadyMs): void {
+  #changeGroup({ address, listener: { groups } }: OpenRequest, change: "add" | "drop", now: SteadyMs): void {
     if (address.family === "ipv4") return;
     groups[change](solicitedNodeGroup(addressToBytes(address)));
     this.#guarded(now, () => groups.advance(openMax));

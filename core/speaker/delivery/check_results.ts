@@ -4,12 +4,12 @@
  */
 import type { AddressProof, SpeakerState } from "#core/cluster/mod.ts";
 import {
-  type CheckRow,
-  inTurns,
+  type CheckTarget,
   isAsked,
   isIpv6,
   isPassing,
   namespaceOf,
+  roundRobin,
   unknownsMax,
 } from "#core/delivery/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
@@ -19,7 +19,7 @@ import type { Moment } from "#core/time/mod.ts";
 const listedMax = 1_024;
 
 /** What a reported result depends on besides the targets. */
-export interface ProofContext {
+export interface ResultContext {
   /** The result that was last reported for the address. */
   readonly before: AddressProof | undefined;
   /** The address is in one of this node's subnets. */
@@ -33,29 +33,29 @@ export interface ProofContext {
  * Combines all targets of an address that this node announces into one result. While they are in doubt, the last result
  * stays.
  */
-export function proofOf(
-  rows: readonly CheckRow[],
-  { before, isOnLink, request, now }: ProofContext,
+export function reportedResultOf(
+  targets: readonly CheckTarget[],
+  { before, isOnLink, request, now }: ResultContext,
 ): AddressProof | undefined {
-  const own = rows.find(({ path }) => path === "node");
+  const own = targets.find(({ path }) => path === "node");
   if (!own || isInDoubt(own) || (!before && isAsked(own))) return before;
   const { service, address, last } = own;
-  const link = rows.find(({ path }) => path === "link");
+  const link = targets.find(({ path }) => path === "link");
   const isResolved = (link && isPassing(link)) || undefined;
   const result =
-    link && !isResolved && link.state !== "new" && link.state !== "unproven" ? "no-arp" : resultOf(own);
-  const others = rows.filter(({ path }) => path === "router");
+    link && !isResolved && link.state !== "new" && link.state !== "unconfirmed" ? "no-arp" : resultOf(own);
+  const others = targets.filter(({ path }) => path === "router");
   const isWaiting =
-    result === "answers" && others.some((row) => isInDoubt(row) || row.last?.why === "no-endpoint");
+    result === "answers" && others.some((target) => isInDoubt(target) || target.last?.why === "no-endpoint");
   if (isWaiting && !others.some(isPassing) && (before || !isOnLink)) return before;
-  const all = others.flatMap((row) =>
-    row.peer === undefined || row.last?.why === "no-sender"
+  const all = others.flatMap((target) =>
+    target.peer === undefined || target.last?.why === "no-sender"
       ? []
-      : { peer: row.peer, result: routerResultOf(row) },
+      : { peer: target.peer, result: routerResultOf(target) },
   );
   const routers = all.length > 0 ? all : undefined;
   const isServed =
-    request !== undefined && request !== before?.probe?.request && !isWaiting && !rows.some(isAsked);
+    request !== undefined && request !== before?.probe?.request && !isWaiting && !targets.some(isAsked);
   const isSame = before?.result === result && isEqual(before.routers, routers);
   return {
     ...{
@@ -71,33 +71,33 @@ export function proofOf(
     },
     since: isSame ? before.since : now.wallMs,
     after: isSame ? before.after : before?.at,
-    at: Math.round(now.wallMs - (now.steadyMs - own.triedAt)),
+    at: Math.round(now.wallMs - (now.steadyMs - own.attemptedAt)),
     probe: isServed ? { request, at: now.wallMs } : request === undefined ? undefined : before?.probe,
   };
 }
 
-function isInDoubt({ state, path, unknowns }: CheckRow): boolean {
+function isInDoubt({ state, path, unknowns }: CheckTarget): boolean {
   return (
     unknowns < unknownsMax && (unknowns > 0 || state === "new" || (state === "stopping" && path !== "node"))
   );
 }
 
-function resultOf(row: CheckRow): AddressProof["result"] {
-  if (row.unknowns >= unknownsMax) return "no-sender";
+function resultOf(target: CheckTarget): AddressProof["result"] {
+  if (target.unknowns >= unknownsMax) return "no-sender";
   // An eBPF proxy does not translate a node's own SYNs.
-  if (row.last?.isOwn && row.state === "unproven" && !row.last.refusal) return "no-sender";
-  if (!isPassing(row)) return row.last?.why ?? row.last?.refusal ?? "silent";
-  if (row.lostPercent !== undefined) return "partly";
-  if (row.last?.isOwn) return "own";
-  return row.last?.usesNodePort ? "node-port" : "answers";
+  if (target.last?.isOwn && target.state === "unconfirmed" && !target.last.refusal) return "no-sender";
+  if (!isPassing(target)) return target.last?.why ?? target.last?.refusal ?? "silent";
+  if (target.lostPercent !== undefined) return "partly";
+  if (target.last?.isOwn) return "own";
+  return target.last?.usesNodePort ? "node-port" : "answers";
 }
 
-function routerResultOf(row: CheckRow): "forwards" | "drops" | "unknown" {
-  if (isPassing(row) && row.unknowns < unknownsMax) return "forwards";
-  return row.state === "down" ? "drops" : "unknown";
+function routerResultOf(target: CheckTarget): "forwards" | "drops" | "unknown" {
+  if (isPassing(target) && target.unknowns < unknownsMax) return "forwards";
+  return target.state === "down" ? "drops" : "unknown";
 }
 
-type Lists = Required<
+type ProblemLists = Required<
   Omit<NonNullable<SpeakerState["delivery"]>, "failure" | "failingNodes" | "failedServices">
 >;
 
@@ -105,31 +105,34 @@ type Lists = Required<
  * Lists the addresses that do not answer, lose some SYNs or have never answered, and the routers that forward nothing for a
  * pool.
  */
-export function listsOf(rows: readonly CheckRow[], poolOf: (service: string) => string | undefined): Lists {
-  const leading = rows.filter(
+export function problemListsOf(
+  targets: readonly CheckTarget[],
+  poolOf: (service: string) => string | undefined,
+): ProblemLists {
+  const leading = targets.filter(
     ({ role, path, state }) => role === "leading" && path !== "router" && state !== "answers",
   );
-  const listed = (isListed: (row: CheckRow) => boolean): CheckRow[] =>
-    inTurns(leading.filter(isListed), ({ service }) => namespaceOf(service)).slice(0, listedMax);
-  const named = ({ service, address, last }: CheckRow) => ({ service, address, port: last?.port ?? 0 });
-  const routed = rows.filter((row) => row.path === "router" && routerResultOf(row) !== "unknown");
+  const listed = (isListed: (target: CheckTarget) => boolean): CheckTarget[] =>
+    roundRobin(leading.filter(isListed), ({ service }) => namespaceOf(service)).slice(0, listedMax);
+  const named = ({ service, address, last }: CheckTarget) => ({ service, address, port: last?.port ?? 0 });
+  const routed = targets.filter((target) => target.path === "router" && routerResultOf(target) !== "unknown");
   const pools = Map.groupBy(
     routed.every(isPassing) ? [] : routed,
-    (row) => `${row.peer} ${poolOf(row.service)} ${isIpv6(row)}`,
+    (target) => `${target.peer} ${poolOf(target.service)} ${isIpv6(target)}`,
   );
   return {
-    unanswered: listed(({ state }) => state === "down" || state === "stuck").map((row) => ({
-      ...named(row),
-      nodePort: row.last?.nodePort,
-      cause: causeOf(row),
+    unanswered: listed(({ state }) => state === "down" || state === "stuck").map((target) => ({
+      ...named(target),
+      nodePort: target.last?.nodePort,
+      cause: causeOf(target),
     })),
-    partly: listed(({ lostPercent }) => lostPercent !== undefined).map((row) => ({
-      ...named(row),
-      percent: row.lostPercent ?? 0,
-      apart: row.last?.loss?.apart[0],
+    partly: listed(({ lostPercent }) => lostPercent !== undefined).map((target) => ({
+      ...named(target),
+      percent: target.lostPercent ?? 0,
+      apart: target.last?.loss?.apart[0],
     })),
     unchecked: listed(
-      ({ state, last }) => state === "unproven" && last?.port !== undefined && !last.isOwn,
+      ({ state, last }) => state === "unconfirmed" && last?.port !== undefined && !last.isOwn,
     ).map(named),
     notForwarded: [...pools.values()]
       .flatMap((same) => (same.some(isPassing) ? [] : same.slice(0, 1)))
@@ -137,7 +140,7 @@ export function listsOf(rows: readonly CheckRow[], poolOf: (service: string) => 
   };
 }
 
-function causeOf({ path, state, last }: CheckRow): Lists["unanswered"][number]["cause"] {
+function causeOf({ path, state, last }: CheckTarget): ProblemLists["unanswered"][number]["cause"] {
   if (path === "link") return "no-arp";
   if (state === "stuck") return "cannot-move";
   return last?.refusal === "closed" ? "refused" : undefined;

@@ -28,10 +28,10 @@ export const holdDownPart = optionalPart({
   provides: { isSettled: true, settlingUntilMs: -Infinity },
   from: "joining",
   isEnabled: ({ netAdmin }) => Boolean(netAdmin?.resetDelayMs),
-  create: ({ settings }) => new Settling(settings.netAdmin?.resetDelayMs ?? 0),
+  create: ({ settings }) => new HoldDown(settings.netAdmin?.resetDelayMs ?? 0),
 });
 
-class Settling {
+class HoldDown {
   /** The end of the hold-down. */
   #untilMs: SteadyMs = -Infinity;
   #isSettled = true;

@@ -1,5 +1,5 @@
+import type { CheckAttempt } from "./batch.ts";
 import { neighbourPort } from "./messages.ts";
-import type { Trial } from "./round.ts";
 import type { LinkCheck } from "./types.ts";
 
 /**
@@ -14,33 +14,36 @@ import type { LinkCheck } from "./types.ts";
  * - `isLinkConfirmed` is true if other frames are known to pass between the nodes. Otherwise their subnets may only look the
  *   same.
  */
-export function* linkTrial(
+export function* linkAttempt(
   { neighbours }: LinkCheck,
   {
     turn,
     isAnnounced,
     isInDoubt,
-    isLinkProven,
-  }: { turn: number } & Record<"isAnnounced" | "isInDoubt" | "isLinkProven", boolean>,
-): Trial {
-  for (let round = isInDoubt || !isAnnounced ? 1 : 0; round <= neighbours.length; round++) {
+    isLinkConfirmed,
+  }: { turn: number } & Record<"isAnnounced" | "isInDoubt" | "isLinkConfirmed", boolean>,
+): CheckAttempt {
+  for (let step = isInDoubt || !isAnnounced ? 1 : 0; step <= neighbours.length; step++) {
     const {
       node: by,
-      target,
+      destination,
       own,
-    } = neighbours[(turn + round) % neighbours.length] as LinkCheck["neighbours"][number];
-    const asking = { by, target, syns: 0, acks: 0 };
-    const [theirs, ours] = yield [asking, round > 0 ? { ...asking, by: undefined, target: own } : undefined];
+    } = neighbours[(turn + step) % neighbours.length] as LinkCheck["neighbours"][number];
+    const asking = { by, destination, syns: 0, acks: 0 };
+    const [theirs, ours] = yield [
+      asking,
+      step > 0 ? { ...asking, by: undefined, destination: own } : undefined,
+    ];
     if (theirs?.answered || (ours?.hasHeard && !isAnnounced)) return { result: "answers", by };
     if (!theirs?.sent || !ours?.sent) continue;
     // A Wi-Fi bridge or a switch may answer with its own MAC, and pass the packets on.
-    if (theirs.elsewhere > 0 && isAnnounced) return { result: "unproven" };
+    if (theirs.elsewhere > 0 && isAnnounced) return { result: "unconfirmed" };
     if (theirs.hasHeard && !ours.hasHeard)
       return {
         result: "fails",
-        failure: { address: target.address, port: neighbourPort, by, reference: by },
+        failure: { address: destination.address, port: neighbourPort, by, reference: by },
       };
-    if (isAnnounced) return { result: isLinkProven || ours.hasHeard ? "silent" : "unproven" };
+    if (isAnnounced) return { result: isLinkConfirmed || ours.hasHeard ? "silent" : "unconfirmed" };
   }
   return { result: "unknown" };
 }

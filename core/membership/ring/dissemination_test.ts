@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { nodeId } from "./mod.ts";
 import { bootOf, reportOf, TestRing, verdictOf, wholeRing } from "./testing/mod.ts";
-import type { MessageOf, StandingReport } from "./wire.ts";
+import type { MessageOf, StatusReport } from "./wire.ts";
 
 const bytes = Uint8Array.of(7);
 const factsOf = (node: string, version: number): MessageOf<"facts"> => ({
@@ -12,11 +12,11 @@ const factsOf = (node: string, version: number): MessageOf<"facts"> => ({
   version,
   facts: bytes,
 });
-const listing = (standings: StandingReport[], isReply = true): MessageOf<"standings"> => ({
-  kind: "standings",
+const listing = (statuses: StatusReport[], isReply = true): MessageOf<"statuses"> => ({
+  kind: "statuses",
   arc: wholeRing,
   isReply,
-  standings,
+  statuses,
 });
 const idsOf = (nodes: readonly string[]): number[] => nodes.map(nodeId).sort((a, b) => a - b);
 
@@ -41,13 +41,13 @@ describe("news", () => {
     const own = TestRing.among(3);
     const [first, ...later] = [11, 12, 13].map((incarnation) => reportOf("node9", { incarnation }));
     for (const report of [first, first, ...later]) {
-      own.receive("node2", { ...verdictOf(report as StandingReport), arc: wholeRing });
+      own.receive("node2", { ...verdictOf(report as StatusReport), arc: wholeRing });
     }
     expect(own.sent("verdict")).toHaveLength(1);
     own.run(50);
     expect(own.sent("verdict")).toMatchObject([
-      { to: "node3", at: 1_000, arc: undefined, standings: [first] },
-      { to: "node3", at: 1_010, standings: later },
+      { to: "node3", at: 1_000, arc: undefined, statuses: [first] },
+      { to: "node3", at: 1_010, statuses: later },
     ]);
   });
 
@@ -59,7 +59,7 @@ describe("news", () => {
       arc: { from: nodeId("node4"), to: nodeId("node4") },
     });
     expect(own.sent("verdict")).toMatchObject([
-      { to: "node4", standings: [{ state: "left", incarnation: 12 }] },
+      { to: "node4", statuses: [{ state: "left", incarnation: 12 }] },
     ]);
     own.run(10);
     own.forget();
@@ -145,28 +145,28 @@ describe("the repair of lost news", () => {
     const own = TestRing.among(2);
     own.run(100);
     for (const digest of [1, 1]) own.beat("node2", { digest });
-    const { stretches } = own.sent("digest")[0] ?? expect.unreachable();
+    const { segments } = own.sent("digest")[0] ?? expect.unreachable();
     const segment = 2 ** 42;
     const ofNode2 = Math.floor(nodeId("node2") / segment);
     own.beat("node2", { incarnation: 11 });
-    own.receive("node2", { kind: "digest", stretches: [1] });
-    own.receive("node2", { kind: "digest", stretches: stretches.with(62, 1).with(63, 1) });
-    expect(own.sent("standings")).toMatchObject([
-      { arc: { from: ofNode2 * segment, to: (ofNode2 + 1) * segment - 1 }, standings: [{ incarnation: 11 }] },
-      { arc: { from: 62 * segment, to: wholeRing.to }, standings: [], isReply: false },
+    own.receive("node2", { kind: "digest", segments: [1] });
+    own.receive("node2", { kind: "digest", segments: segments.with(62, 1).with(63, 1) });
+    expect(own.sent("statuses")).toMatchObject([
+      { arc: { from: ofNode2 * segment, to: (ofNode2 + 1) * segment - 1 }, statuses: [{ incarnation: 11 }] },
+      { arc: { from: 62 * segment, to: wholeRing.to }, statuses: [], isReply: false },
     ]);
   });
 
   test("splits a long list into arcs without a gap", () => {
     const own = TestRing.among(45);
-    own.receive("node2", { kind: "digest", stretches: Array(64).fill(1) });
-    const sent = own.sent("standings");
-    const end = sent[0]?.standings.at(-1)?.id ?? 0;
+    own.receive("node2", { kind: "digest", segments: Array(64).fill(1) });
+    const sent = own.sent("statuses");
+    const end = sent[0]?.statuses.at(-1)?.id ?? 0;
     expect(sent.map(({ arc }) => arc)).toEqual([
       { from: 0, to: end },
       { from: end + 1, to: wholeRing.to },
     ]);
-    expect(sent.flatMap(({ standings }) => standings.map(({ id }) => id))).toEqual(
+    expect(sent.flatMap(({ statuses }) => statuses.map(({ id }) => id))).toEqual(
       idsOf(["node1", ...own.others]),
     );
   });
@@ -181,8 +181,8 @@ describe("the repair of lost news", () => {
       reportOf("node4"),
     ];
     for (const isReply of [true, false]) own.receive("node2", listing(theirs, isReply));
-    const standings = idsOf(["node3", "node4", "node5"]).map((id) => ({ id }));
-    expect(own.sent("standings")).toMatchObject([{ isReply: true, standings }]);
+    const statuses = idsOf(["node3", "node4", "node5"]).map((id) => ({ id }));
+    expect(own.sent("statuses")).toMatchObject([{ isReply: true, statuses }]);
     expect(own.sent("ask-facts")).toEqual([]);
   });
 

@@ -5,7 +5,7 @@
  */
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Member } from "./members.ts";
-import { beatsToBelieve } from "./timing.ts";
+import { beatsToTrust } from "./timing.ts";
 import type { Boot, Datagram, RingMessage } from "./wire.ts";
 
 /** How far behind the highest number duplicates are still recognised. RFC 4303 §3.4.3 requires at least 32. */
@@ -54,7 +54,7 @@ export type Trust = "nothing" | "misdirected" | "unproven" | "proven" | "known";
 export function assess(member: Member, datagram: Datagram, ownBoot: Boot, now: SteadyMs): Trust {
   if (member.retiredBoots.includes(datagram.boot)) return "nothing";
   if (datagram.receiverBoot !== ownBoot) return "misdirected";
-  return datagram.boot === member.standing?.boot
+  return datagram.boot === member.status?.boot
     ? assessKnown(member, datagram, now)
     : assessNewRun(member, datagram, now);
 }
@@ -62,7 +62,7 @@ export function assess(member: Member, datagram: Datagram, ownBoot: Boot, now: S
 function assessKnown(member: Member, { boot, sequence, message }: Datagram, now: SteadyMs): Trust {
   if (!member.window.accept(sequence)) return "nothing";
   // After its goodbye a process only hands over addresses. Every other message is a late one.
-  if (member.standing?.state === "left") return message.kind === "data" ? "known" : "nothing";
+  if (member.status?.state === "left") return message.kind === "data" ? "known" : "nothing";
   member.freshBoot = boot;
   if (isSignOfLife(message, member)) member.heardAt = now;
   // While the trusted run still sends, no other run of the node can be starting.
@@ -89,7 +89,7 @@ function assessNewRun(member: Member, { boot, sequence, message }: Datagram, now
   if (message.kind !== "beat") return "unproven";
   newRun.inARow = message.number === newRun.lastNumber + 1 ? newRun.inARow + 1 : 1;
   newRun.lastNumber = message.number;
-  if (newRun.inARow < beatsToBelieve && boot !== member.provenBoot) return "unproven";
+  if (newRun.inARow < beatsToTrust && boot !== member.provenBoot) return "unproven";
   member.heardAt = now;
   return "proven";
 }

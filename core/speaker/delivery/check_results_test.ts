@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { CheckTable } from "#core/delivery/mod.ts";
-import { listsOf, proofOf } from "./proofs.ts";
+import { problemListsOf, reportedResultOf } from "./check_results.ts";
 
 const toNode = {
   address: "192.0.2.2",
@@ -44,7 +44,7 @@ class Node {
   }
 
   get lists() {
-    return listsOf([...this.table.rows], () => "pool");
+    return problemListsOf([...this.table.targets], () => "pool");
   }
 
   run(forMs) {
@@ -52,28 +52,28 @@ class Node {
     const endsAt = this.now + forMs;
     while (table.nextDeadline() <= endsAt) {
       this.now = Math.max(this.now + 1, table.nextDeadline());
-      for (const { id, by, tries } of table.tick(this.now, this.#planOf)) {
-        const tallies = tries.map((each) => this.#send(by, each));
-        table.result(id, tallies, this.now + (tallies.every(({ answered }) => answered) ? 1 : 250));
+      for (const { id, by, packets } of table.tick(this.now, this.#planOf)) {
+        const replies = packets.map((each) => this.#send(by, each));
+        table.result(id, replies, this.now + (replies.every(({ answered }) => answered) ? 1 : 250));
       }
-      for (const service of table.tried) this.#prove(service);
-      table.tried.clear();
+      for (const service of table.attempted) this.#prove(service);
+      table.attempted.clear();
     }
     this.now = Math.max(this.now, endsAt);
     return [...this.proofs.values()].filter(Boolean);
   }
 
   readonly #planOf = ({ path, address }) => {
-    const asker = { node: "node2", target: { address, port: 80, from: "eth0", macs: this.macs } };
+    const checker = { node: "node2", destination: { address, port: 80, from: "eth0", macs: this.macs } };
     return path === "router"
-      ? { toNode, asker }
-      : { ports: this.ports, askers: [asker], references: [], podNodes: [] };
+      ? { toNode, checker }
+      : { ports: this.ports, checkers: [checker], comparisons: [], podNodes: [] };
   };
 
   #prove(service) {
     const before = this.proofs.get(service);
     const now = { steadyMs: this.now, wallMs: this.now };
-    const proof = proofOf(this.table.of(service), {
+    const proof = reportedResultOf(this.table.of(service), {
       before,
       now,
       isOnLink: !this.hasRouter,
@@ -83,12 +83,12 @@ class Node {
     this.proofs.set(service, proof);
   }
 
-  #send(by, { target, syns }) {
+  #send(by, { destination, syns }) {
     const reply = this.reply(
-      by ? "direct" : target.address === toNode.address ? "to-node" : "router",
-      target,
+      by ? "direct" : destination.address === toNode.address ? "to-node" : "router",
+      destination,
     );
-    this.syns.push(...Array(syns).fill(target.address));
+    this.syns.push(...Array(syns).fill(destination.address));
     return { sent: syns, answered: 0, refused: 0, elsewhere: 0, ...(reply && { [reply]: syns }) };
   }
 }
@@ -201,7 +201,7 @@ describe("a router", () => {
 
   test("may take 6 s to install a route", () => {
     const node = new Node(true);
-    node.reply = (way, target) => (node.now < 6_000 ? dropping(way, target) : "answered");
+    node.reply = (way, destination) => (node.now < 6_000 ? dropping(way, destination) : "answered");
     expect([results(node.run(6_000)), results(node.run(2_000))]).toEqual([[], ["forwards"]]);
   });
 

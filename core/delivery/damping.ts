@@ -2,7 +2,7 @@ import type { SteadyMs } from "#core/time/mod.ts";
 import type { DeliveryFailure } from "./types.ts";
 
 /** How long the check must pass before addresses return. The time doubles with each relapse. */
-const holdMs = { first: 5_000, max: 320_000 };
+const dampingMs = { first: 5_000, max: 320_000 };
 /** A failure counts as a relapse if it comes within this time after the last one. */
 const relapseMs = 600_000;
 
@@ -10,12 +10,12 @@ const relapseMs = 600_000;
  * Flap damping for the delivery check: keeps the failure of a node or of one Service in effect for a while after it has
  * ended.
  */
-export class Hold {
+export class FailureDamping {
   /** The failure that is in effect. */
   failure: DeliveryFailure | undefined;
   /** When the last failure began. */
   since: SteadyMs = -Infinity;
-  #holdMs = holdMs.first;
+  #dampingMs = dampingMs.first;
   #failingAt: SteadyMs = -Infinity;
 
   /** Returns whether another failure would count as a relapse. */
@@ -26,12 +26,12 @@ export class Hold {
   /** Takes the latest check result: a failure, or undefined if the check passes. */
   update(current: DeliveryFailure | undefined, now: SteadyMs): void {
     if (!current) {
-      if (now - this.#failingAt >= this.#holdMs) this.failure = undefined;
+      if (now - this.#failingAt >= this.#dampingMs) this.failure = undefined;
       return;
     }
     if (!this.failure) {
       this.since = now;
-      this.#holdMs = this.isRecent(now) ? Math.min(2 * this.#holdMs, holdMs.max) : holdMs.first;
+      this.#dampingMs = this.isRecent(now) ? Math.min(2 * this.#dampingMs, dampingMs.max) : dampingMs.first;
       this.failure = current;
     }
     this.#failingAt = now;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { nodeId } from "./mod.ts";
-import { Losses } from "./standings.ts";
+import { FlapCount } from "./status_updates.ts";
 import { reportOf, TestRing, verdictOf, wholeRing } from "./testing/mod.ts";
 
 const death = reportOf("node2", { state: "dead", silentMs: 150 });
@@ -35,7 +35,7 @@ describe("a reported death", () => {
   test("otherwise counts after the member had 100 ms to refute it, and is then spread", () => {
     const own = reported(199);
     own.receive("node3", verdictOf(death));
-    expect(own.sent("verdict")).toMatchObject([{ to: "node2", standings: [{ ...death, factsVersion: 5 }] }]);
+    expect(own.sent("verdict")).toMatchObject([{ to: "node2", statuses: [{ ...death, factsVersion: 5 }] }]);
     own.run(250, ["node3"]);
     expect(own.changes()).toEqual(["node2 dead at 1299"]);
     expect(own.times("verdict", "node3")).toEqual([1_399]);
@@ -109,7 +109,7 @@ describe("a member that restarts", () => {
     const own = TestRing.among(3);
     own.receive("node3", verdictOf(reportOf("node2", { boot: 22, incarnation: 11 })));
     own.run(400, ["node3"]);
-    expect([own.changes(), own.times("accuse")]).toEqual([[], [1_400]]);
+    expect([own.changes(), own.times("failure-report")]).toEqual([[], [1_400]]);
   });
 
   test("with a clock that went back is told the incarnation to exceed", () => {
@@ -151,10 +151,10 @@ describe("a report about this node", () => {
   ] as const)("%s", (_, change, incarnation, receivers) => {
     const own = TestRing.among(3);
     own.receive("node2", {
-      kind: "standings",
+      kind: "statuses",
       arc: wholeRing,
       isReply: true,
-      standings: [reportOf("node1", change)],
+      statuses: [reportOf("node1", change)],
     });
     own.run(200);
     expect(own.ring.state(own.now).incarnation).toBe(incarnation);
@@ -180,12 +180,12 @@ describe("a report about this node", () => {
 
 test("a count that causes flap damping is kept for twenty minutes, but does not add to a later failure", () => {
   const counts: number[] = [];
-  const losses = new Losses({ put: ({ count }) => counts.push(count) });
-  losses.reported(3, true, 0);
-  losses.tick(1_199_000);
-  expect(losses.count).toBe(3);
-  losses.tick(1_200_000);
-  losses.reported(4, true, 2_000_000);
-  losses.reported(1, true, 2_700_000);
+  const flapCount = new FlapCount({ put: ({ count }) => counts.push(count) });
+  flapCount.reported(3, true, 0);
+  flapCount.tick(1_199_000);
+  expect(flapCount.count).toBe(3);
+  flapCount.tick(1_200_000);
+  flapCount.reported(4, true, 2_000_000);
+  flapCount.reported(1, true, 2_700_000);
   expect(counts).toEqual([3, 0, 4, 0, 1]);
 });

@@ -5,9 +5,9 @@
  */
 import type { AddressText } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import type { Hold } from "./hold.ts";
-import type { Depth } from "./node_trial.ts";
-import type { ServiceCheck, TrialResult } from "./types.ts";
+import type { FailureDamping } from "./damping.ts";
+import type { Depth } from "./node_attempt.ts";
+import type { CheckResult, ServiceCheck } from "./types.ts";
 
 /**
  * The interval of the routine attempts. The retries after a fault take another second, or more if a comparison node fails
@@ -22,36 +22,36 @@ export const confirmMs = 10_000;
 /** After this many attempts in a row without a result, the last result is no longer shown. */
 export const unknownsMax = 3;
 
-export type RowState =
+export type TargetState =
   | "new"
-  | "unproven"
+  | "unconfirmed"
   | "answers"
   | "losing"
   | "partly"
-  | "mending"
+  | "recovering"
   | "stopping"
   | "down"
   | "failed"
   | "stuck";
-type Known = Exclude<TrialResult["result"], "unknown">;
+type Known = Exclude<CheckResult["result"], "unknown">;
 
 interface StateRules {
   /** The next state for each check result. */
-  readonly on: Readonly<Record<Known, RowState>>;
+  readonly on: Readonly<Record<Known, TargetState>>;
   /** The state that follows if the same result still comes after this time. */
-  readonly confirmed?: readonly [RowState, afterMs: number];
+  readonly confirmed?: readonly [TargetState, afterMs: number];
   /** How thorough the next attempt is. */
   readonly depth: Depth;
   /** The time until the next attempt is half of the time for which the result has been the same, within these limits. */
   readonly gapMs: readonly [least: number, most: number];
   /** How long an attempt may be delayed when many are due. With 0 it does not even wait for the next interval. */
-  readonly patienceMs: number;
+  readonly delayMaxMs: number;
 }
 
 const usual = {
   answers: "answers",
   lossy: "losing",
-  unproven: "unproven",
+  unconfirmed: "unconfirmed",
   silent: "stopping",
   fails: "failed",
 } as const;
@@ -59,27 +59,27 @@ const lossy = { ...usual, lossy: "partly" } as const;
 
 /** The state machine of a target. */
 // biome-ignore format: a table
-export const rowStates: Readonly<Record<RowState, StateRules>> = {
-  new:      { depth: "routine",       gapMs: [1_000, 60_000],  patienceMs: 0,      on: { ...usual, unproven: "new" }, confirmed: ["unproven", 2_000] },
+export const targetStates: Readonly<Record<TargetState, StateRules>> = {
+  new:      { depth: "routine",       gapMs: [1_000, 60_000],  delayMaxMs: 0,      on: { ...usual, unconfirmed: "new" }, confirmed: ["unconfirmed", 2_000] },
   /** The target cannot be checked, or has never answered. That is no fault, because a network policy may admit only clients. */
-  unproven: { depth: "known-silent",  gapMs: [1_000, 60_000],  patienceMs: 60_000, on: usual },
-  answers:  { depth: "routine",       gapMs: [30_000, 30_000], patienceMs: 5_000,  on: usual },
+  unconfirmed: { depth: "known-silent",  gapMs: [1_000, 60_000],  delayMaxMs: 60_000, on: usual },
+  answers:  { depth: "routine",       gapMs: [30_000, 30_000], delayMaxMs: 5_000,  on: usual },
   /** Some SYNs have been lost. If that lasts, the target answers "partly", and it is "recovering" when the loss has ended. */
-  losing:   { depth: "burst",         gapMs: [3_500, 3_500],   patienceMs: 0,      on: usual, confirmed: ["partly", confirmMs] },
-  partly:   { depth: "burst",         gapMs: [20_000, 20_000], patienceMs: 10_000, on: { ...lossy, answers: "mending" } },
-  mending:  { depth: "burst",         gapMs: [2_500, 2_500],   patienceMs: 0,      on: { ...lossy, answers: "mending" }, confirmed: ["answers", 4_000] },
+  losing:   { depth: "burst",         gapMs: [3_500, 3_500],   delayMaxMs: 0,      on: usual, confirmed: ["partly", confirmMs] },
+  partly:   { depth: "burst",         gapMs: [20_000, 20_000], delayMaxMs: 10_000, on: { ...lossy, answers: "recovering" } },
+  recovering:  { depth: "burst",         gapMs: [2_500, 2_500],   delayMaxMs: 0,      on: { ...lossy, answers: "recovering" }, confirmed: ["answers", 4_000] },
   /** The target has just stopped answering through all nodes. */
-  stopping: { depth: "known-silent",  gapMs: [2_500, 30_000],  patienceMs: 0,      on: { ...usual, answers: "losing" }, confirmed: ["down", confirmMs] },
+  stopping: { depth: "known-silent",  gapMs: [2_500, 30_000],  delayMaxMs: 0,      on: { ...usual, answers: "losing" }, confirmed: ["down", confirmMs] },
   /** The target has answered through no node for so long that it is reported. */
-  down:     { depth: "known-silent",  gapMs: [5_000, 20_000],  patienceMs: 30_000, on: { ...usual, silent: "down" } },
+  down:     { depth: "known-silent",  gapMs: [5_000, 20_000],  delayMaxMs: 30_000, on: { ...usual, silent: "down" } },
   /** The target answers through another node, but not through this one. */
-  failed:   { depth: "known-failing", gapMs: [1_000, 10_000],  patienceMs: 10_000, on: usual, confirmed: ["stuck", confirmMs] },
+  failed:   { depth: "known-failing", gapMs: [1_000, 10_000],  delayMaxMs: 10_000, on: usual, confirmed: ["stuck", confirmMs] },
   /** The target has failed for so long that the address has moved, if it can. */
-  stuck:    { depth: "known-failing", gapMs: [1_000, 10_000],  patienceMs: 10_000, on: { ...usual, fails: "stuck" } },
+  stuck:    { depth: "known-failing", gapMs: [1_000, 10_000],  delayMaxMs: 10_000, on: { ...usual, fails: "stuck" } },
 };
 
 /** The description of a target that this node should check. */
-export interface WantedRow {
+export interface WantedTarget {
   readonly address: AddressText;
   /**
    * "node" leads through this node to a Pod. The other two lead to this node: "link" by ARP or NDP, and "router" through a
@@ -102,17 +102,17 @@ export interface WantedRow {
    * Set if the target is in the sample of Services by which the whole node is judged. Targets with the same value share one
    * vote. It is the namespace, or the Service itself if that can harm no other namespace.
    */
-  readonly tenant: string | undefined;
+  readonly voter: string | undefined;
 }
 
 /** A target with its state and its history. A time of -Infinity means never. */
-export interface CheckRow extends WantedRow {
+export interface CheckTarget extends WantedTarget {
   /** The Service, as `namespace/name`. */
   readonly service: string;
-  state: RowState;
+  state: TargetState;
   /** When the present result was first seen. */
   since: SteadyMs;
-  last: TrialResult | undefined;
+  last: CheckResult | undefined;
   /** The number of attempts in a row that had no result. */
   unknowns: number;
   /** The number of all attempts that did not pass. It selects the next checking node. */
@@ -124,7 +124,7 @@ export interface CheckRow extends WantedRow {
   /** The target cannot fail before this time. */
   graceEndsAt: SteadyMs;
   /** The start of the last attempt that has ended. */
-  triedAt: SteadyMs;
+  attemptedAt: SteadyMs;
   dueAt: SteadyMs;
   /** When a user asked for an attempt, or the address came to this node. */
   askedAt: SteadyMs;
@@ -134,10 +134,15 @@ export interface CheckRow extends WantedRow {
   lostPercent: number | undefined;
   pods: ServiceCheck["pods"] | undefined;
   /** Set once the target has failed on this node. It keeps the failure in effect for a while. */
-  hold: Hold | undefined;
+  damping: FailureDamping | undefined;
 }
 
-export function newRow(service: string, wanted: WantedRow, graceEndsAt: SteadyMs, now: SteadyMs): CheckRow {
+export function newTarget(
+  service: string,
+  wanted: WantedTarget,
+  graceEndsAt: SteadyMs,
+  now: SteadyMs,
+): CheckTarget {
   return {
     ...wanted,
     service,
@@ -149,71 +154,73 @@ export function newRow(service: string, wanted: WantedRow, graceEndsAt: SteadyMs
     passedAt: -Infinity,
     changedAt: -Infinity,
     graceEndsAt,
-    triedAt: -Infinity,
+    attemptedAt: -Infinity,
     dueAt: now,
     askedAt: -Infinity,
     hasStopped: false,
     lostPercent: undefined,
     pods: undefined,
-    hold: undefined,
+    damping: undefined,
   };
 }
 
 /** Moves the target to its next state after an attempt. */
-export function advance(row: CheckRow, found: TrialResult, now: SteadyMs): void {
+export function advance(target: CheckTarget, found: CheckResult, now: SteadyMs): void {
   // The node has checked itself until now. A network policy may admit it, but not the node that has joined.
-  if (row.last?.isOwn && !found.isOwn) row.passedAt = -Infinity;
-  const result = resultOf(row, found, now);
-  row.unknowns = result === "unknown" ? row.unknowns + 1 : 0;
-  if (result !== "answers") row.misses++;
+  if (target.last?.isOwn && !found.isOwn) target.passedAt = -Infinity;
+  const result = resultOf(target, found, now);
+  target.unknowns = result === "unknown" ? target.unknowns + 1 : 0;
+  if (result !== "answers") target.misses++;
   if (result === "unknown") return;
-  const { on, confirmed } = rowStates[row.state];
-  const next = found.why ? "unproven" : on[result];
+  const { on, confirmed } = targetStates[target.state];
+  const next = found.why ? "unconfirmed" : on[result];
   // Only a leading target is worth the bursts that measure loss.
   const state =
-    rowStates[next].depth === "burst" && (row.role !== "leading" || row.path !== "node") ? "answers" : next;
-  if (state !== row.state || found.why !== row.last?.why) {
-    row.since = now;
-    row.hasStopped = row.passedAt > row.changedAt;
+    targetStates[next].depth === "burst" && (target.role !== "leading" || target.path !== "node")
+      ? "answers"
+      : next;
+  if (state !== target.state || found.why !== target.last?.why) {
+    target.since = now;
+    target.hasStopped = target.passedAt > target.changedAt;
   }
   const [confirmedState, afterMs] = confirmed ?? [state, Infinity];
-  row.state = state === row.state && now - row.since >= afterMs ? confirmedState : state;
-  row.last = found;
-  if (found.why && found.why !== "no-sender") row.hold = undefined;
-  if (isPassing(row)) row.passedAt = now;
+  target.state = state === target.state && now - target.since >= afterMs ? confirmedState : state;
+  target.last = found;
+  if (found.why && found.why !== "no-sender") target.damping = undefined;
+  if (isPassing(target)) target.passedAt = now;
   const percent = found.loss ? 5 * Math.round((20 * found.loss.lost) / found.loss.sent) : 0;
-  const isSimilarLoss = row.lostPercent !== undefined && Math.abs(percent - row.lostPercent) <= 10;
-  if (row.state !== "partly" && row.state !== "mending") row.lostPercent = undefined;
-  else if (row.state === "partly" && found.loss && !isSimilarLoss) row.lostPercent = percent;
-  if (result === "unproven" && !found.why) row.passedAt = -Infinity;
+  const isSimilarLoss = target.lostPercent !== undefined && Math.abs(percent - target.lostPercent) <= 10;
+  if (target.state !== "partly" && target.state !== "recovering") target.lostPercent = undefined;
+  else if (target.state === "partly" && found.loss && !isSimilarLoss) target.lostPercent = percent;
+  if (result === "unconfirmed" && !found.why) target.passedAt = -Infinity;
 }
 
 function resultOf(
-  { path, state, pods, passedAt, changedAt, since }: CheckRow,
-  found: TrialResult,
+  { path, state, pods, passedAt, changedAt, since }: CheckTarget,
+  found: CheckResult,
   now: SteadyMs,
-): TrialResult["result"] {
+): CheckResult["result"] {
   // Clients have the MAC in their caches, and a move may break their connections. A fault of ARP must therefore last first.
   const hasLasted =
     isFailing({ state }) || ((state === "stopping" || state === "down") && now - since >= confirmMs);
   if (path === "link" && found.result === "fails" && !hasLasted) return "silent";
   if (path !== "node") return found.result;
   if (found.result === "silent")
-    return passedAt > -Infinity || found.nodePort || found.refusal === "closed" ? "silent" : "unproven";
-  const isDoubtful = (pods === "all-here" || pods === "all-on-asker") && passedAt <= changedAt;
-  return found.result === "fails" && !isFailing({ state }) && isDoubtful ? "unproven" : found.result;
+    return passedAt > -Infinity || found.nodePort || found.refusal === "closed" ? "silent" : "unconfirmed";
+  const isDoubtful = (pods === "all-here" || pods === "all-on-checker") && passedAt <= changedAt;
+  return found.result === "fails" && !isFailing({ state }) && isDoubtful ? "unconfirmed" : found.result;
 }
 
 /** Returns whether the target answers, even if it loses some SYNs. */
-export function isPassing({ state }: CheckRow): boolean {
-  return state === "answers" || rowStates[state].depth === "burst";
+export function isPassing({ state }: CheckTarget): boolean {
+  return state === "answers" || targetStates[state].depth === "burst";
 }
 
-export function isIpv6({ address }: CheckRow): boolean {
+export function isIpv6({ address }: CheckTarget): boolean {
   return address.includes(":");
 }
 
 /** Returns whether the target fails through this node while it answers through another. */
-export function isFailing({ state }: Pick<CheckRow, "state">): boolean {
+export function isFailing({ state }: Pick<CheckTarget, "state">): boolean {
   return state === "failed" || state === "stuck";
 }

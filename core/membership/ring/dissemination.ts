@@ -5,16 +5,16 @@
  */
 import { setNewest } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { type Member, type Roster, type Self, stretchCount, supersedes } from "./members.ts";
+import { type Member, type Roster, type Self, segmentCount, supersedes } from "./members.ts";
 import type { Timing } from "./timing.ts";
 import {
   type Arc,
   type MessageOf,
   type NodeId,
-  type Post,
+  type Outbox,
   type RingMessage,
-  type StandingReport,
-  standingsMax,
+  type StatusReport,
+  statusesMax,
 } from "./wire.ts";
 
 /** Up to this many members get a change directly. In a larger ring it takes two hops, through about √n groups of √n members. */
@@ -26,80 +26,81 @@ const relayGapMs = 10;
 const relayedMax = 4_096;
 
 /** Spreads state changes and facts of members to all members. */
-export class News {
+export class Dissemination {
   /** The members whose status this node will spread at the given time, unless another member does so first. */
-  readonly #outbox = new Map<NodeId, number>();
+  readonly #scheduled = new Map<NodeId, number>();
   /** The keys of the changes that were already relayed, so that none circulates forever. */
   readonly #relayed = new Map<string, true>();
-  #queue: { arc: Arc; standings: StandingReport[]; from: Member }[] = [];
+  #queue: { arc: Arc; statuses: StatusReport[]; from: Member }[] = [];
   #relayFreeAt: SteadyMs = -Infinity;
 
   constructor(
     private readonly roster: Roster,
     private readonly self: Self,
-    private readonly post: Post,
+    private readonly outbox: Outbox,
     private readonly random: () => number,
   ) {}
 
   nextDeadline(): SteadyMs {
     let next = this.#queue.length > 0 ? this.#relayFreeAt : Infinity;
-    if (this.#outbox.size > 0) for (const dueAt of this.#outbox.values()) next = Math.min(next, dueAt);
+    if (this.#scheduled.size > 0) for (const dueAt of this.#scheduled.values()) next = Math.min(next, dueAt);
     return next;
   }
 
   tick(now: SteadyMs): void {
-    const due = [...this.#outbox].filter(([, dueAt]) => dueAt <= now).map(([id]) => id);
-    for (const id of due) this.#outbox.delete(id);
+    const due = [...this.#scheduled].filter(([, dueAt]) => dueAt <= now).map(([id]) => id);
+    for (const id of due) this.#scheduled.delete(id);
     this.spread(due.flatMap((id) => this.reportsOf(id)));
     if (this.#queue.length > 0 && this.#relayFreeAt <= now) this.#relayQueued(now);
   }
 
   /** Sends the reports to all living members, in one hop or two. */
-  spread(standings: readonly StandingReport[]): void {
-    for (const part of chunks(standings, standingsMax))
-      this.fanOut((arc) => ({ kind: "verdict", arc, standings: part }));
+  spread(statuses: readonly StatusReport[]): void {
+    for (const part of chunks(statuses, statusesMax))
+      this.fanOut((arc) => ({ kind: "verdict", arc, statuses: part }));
   }
 
   /** Spreads a member's status at `dueAt`, unless it arrives from another member before. */
   spreadAt(id: NodeId, dueAt: SteadyMs): void {
-    this.#outbox.set(id, Math.min(this.#outbox.get(id) ?? Infinity, dueAt));
+    this.#scheduled.set(id, Math.min(this.#scheduled.get(id) ?? Infinity, dueAt));
   }
 
   /** Cancels {@link spreadAt}, because another member has spread the status. */
-  isSpread(id: NodeId): void {
-    this.#outbox.delete(id);
+  cancelSpread(id: NodeId): void {
+    this.#scheduled.delete(id);
   }
 
   /** Sends a message to all living members. `make` gets the range of members that the receiver should relay it to, if any. */
   fanOut(make: (arc: Arc | undefined) => RingMessage): void {
     const living = this.roster.living();
     if (living.length <= directMax) {
-      for (const member of living) this.post.send(member, make(undefined));
+      for (const member of living) this.outbox.send(member, make(undefined));
       return;
     }
     for (const group of chunks(living, Math.ceil(Math.sqrt(living.length)))) {
       const arc = { from: group[0]?.id ?? 0, to: group.at(-1)?.id ?? 0 };
       const first = Math.floor(this.random() * group.length);
       for (let relay = first; relay < first + relaysPerGroup; relay++)
-        this.post.send(group[relay % group.length] as Member, make(arc));
+        this.outbox.send(group[relay % group.length] as Member, make(arc));
     }
   }
 
   /** Relays reports to the members of the arc, either at once or together with changes that follow closely. */
-  relay(arc: Arc, standings: readonly StandingReport[], from: Member, now: SteadyMs): void {
-    const isNew = (each: StandingReport) => this.#isFirst(`${each.id} ${each.incarnation} ${each.state}`);
-    const first = standings.filter(isNew);
+  relay(arc: Arc, statuses: readonly StatusReport[], from: Member, now: SteadyMs): void {
+    const isNew = (each: StatusReport) => this.#isFirst(`${each.id} ${each.incarnation} ${each.state}`);
+    const first = statuses.filter(isNew);
     if (first.length === 0) return;
-    this.#queue.push({ arc, standings: first, from });
+    this.#queue.push({ arc, statuses: first, from });
     if (this.#relayFreeAt <= now) this.#relayQueued(now);
   }
 
   relayFacts(arc: Arc, message: RingMessage & { kind: "facts" }, from: Member): void {
     if (this.#isFirst(`${message.member} ${message.version}`))
-      for (const member of this.#audience(arc, from)) this.post.send(member, { ...message, arc: undefined });
+      for (const member of this.#audience(arc, from))
+        this.outbox.send(member, { ...message, arc: undefined });
   }
 
-  reportsOf(id: NodeId): StandingReport[] {
+  reportsOf(id: NodeId): StatusReport[] {
     if (id === this.self.id) return [this.self.report()];
     const member = this.roster.byId(id);
     return member ? this.roster.reportsOf(member) : [];
@@ -109,12 +110,12 @@ export class News {
     const queue = this.#queue;
     this.#queue = [];
     this.#relayFreeAt = now + relayGapMs;
-    const perMember = new Map<Member, StandingReport[]>();
-    for (const { arc, standings, from } of queue)
-      for (const member of this.#audience(arc, from)) perMember.getOrInsert(member, []).push(...standings);
-    for (const [member, standings] of perMember)
-      for (const part of chunks(standings, standingsMax))
-        this.post.send(member, { kind: "verdict", arc: undefined, standings: part });
+    const perMember = new Map<Member, StatusReport[]>();
+    for (const { arc, statuses, from } of queue)
+      for (const member of this.#audience(arc, from)) perMember.getOrInsert(member, []).push(...statuses);
+    for (const [member, statuses] of perMember)
+      for (const part of chunks(statuses, statusesMax))
+        this.outbox.send(member, { kind: "verdict", arc: undefined, statuses: part });
   }
 
   #audience(arc: Arc, from: Member): Member[] {
@@ -136,7 +137,7 @@ function chunks<T>(list: readonly T[], size: number): T[][] {
 
 const syncWaitMaxMs = 30_000;
 /** How many members' facts are requested at a time, so that the answers fit into the receive buffer of the socket. */
-const factsPerQuestion = 32;
+const factsPerRequest = 32;
 const factsAnswerMs = 100;
 
 /**
@@ -153,7 +154,7 @@ export class Sync {
   constructor(
     private readonly roster: Roster,
     private readonly self: Self,
-    private readonly post: Post,
+    private readonly outbox: Outbox,
     private readonly timing: Timing,
   ) {}
 
@@ -172,17 +173,17 @@ export class Sync {
     // Some differences last, such as different lists of speakers, so the comparisons back off exponentially.
     member.sync.waitMs = Math.min(Math.max(2 * member.sync.waitMs, this.timing.intervalMs), syncWaitMaxMs);
     member.sync.nextAt = now + member.sync.waitMs;
-    this.post.send(member, { kind: "digest", stretches: this.roster.stretches });
+    this.outbox.send(member, { kind: "digest", segments: this.roster.segments });
   }
 
   /** Sends all that this node knows about the segments that differ. */
-  answerDigest(member: Member, { stretches }: MessageOf<"digest">): void {
-    if (stretches.length !== stretchCount) return;
-    const own = this.roster.stretches;
-    for (let first = 0; first < stretchCount; first++) {
-      if (stretches[first] === own[first]) continue;
+  answerDigest(member: Member, { segments }: MessageOf<"digest">): void {
+    if (segments.length !== segmentCount) return;
+    const own = this.roster.segments;
+    for (let first = 0; first < segmentCount; first++) {
+      if (segments[first] === own[first]) continue;
       let last = first;
-      while (last + 1 < stretchCount && stretches[last + 1] !== own[last + 1]) last++;
+      while (last + 1 < segmentCount && segments[last + 1] !== own[last + 1]) last++;
       const { from } = this.roster.arcOf(first);
       const { to } = this.roster.arcOf(last);
       this.#sendAll(member, { from, to });
@@ -191,18 +192,18 @@ export class Sync {
   }
 
   /** Sends the statuses that are newer here than in the list that the member has sent. */
-  answerStandings(member: Member, { arc, standings }: MessageOf<"standings">): void {
-    const listed = new Map(standings.map((each) => [each.id, each]));
+  answerStatuses(member: Member, { arc, statuses }: MessageOf<"statuses">): void {
+    const listed = new Map(statuses.map((each) => [each.id, each]));
     const better = this.#known(arc).filter((own) => {
       const theirs = listed.get(own.id);
       return !theirs || supersedes(own, theirs) || own.factsVersion > theirs.factsVersion;
     });
-    for (const part of chunks(better, standingsMax))
-      this.post.send(member, { kind: "standings", arc, isReply: true, standings: part });
+    for (const part of chunks(better, statusesMax))
+      this.outbox.send(member, { kind: "statuses", arc, isReply: true, statuses: part });
   }
 
   /** Notes that `from` has newer facts about a member. */
-  want(each: StandingReport, from: Member): void {
+  want(each: StatusReport, from: Member): void {
     const member = this.roster.byId(each.id);
     if (!member || each.factsVersion <= (member.facts?.version ?? 0)) return;
     if (each.factsVersion <= (this.#wanted.get(each.id)?.version ?? 0)) return;
@@ -221,41 +222,41 @@ export class Sync {
     this.#asked = new Set();
     this.#askedAt = now;
     for (const [id, { from }] of this.#wanted) {
-      if (this.#asked.size === factsPerQuestion) break;
+      if (this.#asked.size === factsPerRequest) break;
       this.#asked.add(id);
       perMember.getOrInsert(from, []).push(id);
       // Facts are requested only once. If the answer is lost, the next digest mismatch brings them up again.
       this.#wanted.delete(id);
     }
-    for (const [member, members] of perMember) this.post.send(member, { kind: "ask-facts", members });
+    for (const [member, members] of perMember) this.outbox.send(member, { kind: "ask-facts", members });
   }
 
   answerFacts(member: Member, { members }: MessageOf<"ask-facts">): void {
-    for (const id of members.slice(0, factsPerQuestion)) {
+    for (const id of members.slice(0, factsPerRequest)) {
       const known = id === this.self.id ? this.self.publishedFacts : this.roster.byId(id)?.facts;
       if (!known) continue;
       const { boot, version, bytes: facts } = known;
-      this.post.send(member, { kind: "facts", arc: undefined, member: id, boot, version, facts });
+      this.outbox.send(member, { kind: "facts", arc: undefined, member: id, boot, version, facts });
     }
   }
 
   #sendAll(member: Member, { from, to }: Arc): void {
-    const parts = chunks(this.#known({ from, to }), standingsMax);
+    const parts = chunks(this.#known({ from, to }), statusesMax);
     let start = from;
-    for (const [index, standings] of [...parts, ...(parts.length === 0 ? [[]] : [])].entries()) {
-      const end = index >= parts.length - 1 ? to : (standings.at(-1)?.id ?? to);
-      this.post.send(member, {
-        kind: "standings",
+    for (const [index, statuses] of [...parts, ...(parts.length === 0 ? [[]] : [])].entries()) {
+      const end = index >= parts.length - 1 ? to : (statuses.at(-1)?.id ?? to);
+      this.outbox.send(member, {
+        kind: "statuses",
         arc: { from: start, to: end },
         isReply: false,
-        standings,
+        statuses,
       });
       start = end + 1;
     }
   }
 
   /** Returns the statuses of the members in the arc, including this node, sorted by id. */
-  #known(arc: Arc): StandingReport[] {
+  #known(arc: Arc): StatusReport[] {
     const others = this.roster.within(arc).flatMap((each) => this.roster.reportsOf(each));
     const { id } = this.self;
     if (id < arc.from || id > arc.to) return others;

@@ -39,7 +39,7 @@ const waitsMs: Record<ProxyCheckResult, number> = {
   unknown: 2_000,
 };
 
-interface Proof {
+interface Wait {
   /** The start of the wait. It is undefined until the next tick, which knows the time. */
   sinceMs?: SteadyMs;
   result: ProxyCheckResult;
@@ -50,8 +50,8 @@ interface Proof {
  * new that it may not be programmed yet. The node takes no traffic for them until a check succeeds. After a time limit it
  * does so anyway, because the check itself may be what fails.
  */
-export class ProxyProofs {
-  readonly #pending = new Map<string, Proof>();
+export class ProxyWaits {
+  readonly #pending = new Map<string, Wait>();
 
   /** Returns the waiting Services, oldest first. */
   services(): IterableIterator<string> {
@@ -73,11 +73,11 @@ export class ProxyProofs {
 
   /** Applies a check's result. Returns true if the Service no longer waits, or has another time limit. */
   checked(service: string, result: ProxyCheckResult): boolean {
-    const proof = this.#pending.get(service);
-    if (!proof || proof.result === result) return false;
-    if (proof.result === "serves-one-family" && result !== "serves") return false;
-    proof.result = result;
-    if (result === "serves-one-family") proof.sinceMs = undefined;
+    const wait = this.#pending.get(service);
+    if (!wait || wait.result === result) return false;
+    if (wait.result === "serves-one-family" && result !== "serves") return false;
+    wait.result = result;
+    if (result === "serves-one-family") wait.sinceMs = undefined;
     if (result === "serves") this.#pending.delete(service);
     return true;
   }
@@ -85,9 +85,9 @@ export class ProxyProofs {
   /** Advances to `nowMs`, and returns the Services whose limit has passed. */
   tick(nowMs: SteadyMs): string[] {
     const due: string[] = [];
-    for (const [service, proof] of this.#pending) {
-      proof.sinceMs ??= nowMs;
-      if (endOf(proof) <= nowMs) due.push(service);
+    for (const [service, wait] of this.#pending) {
+      wait.sinceMs ??= nowMs;
+      if (endOf(wait) <= nowMs) due.push(service);
     }
     for (const service of due) this.#pending.delete(service);
     return due;
@@ -99,6 +99,6 @@ export class ProxyProofs {
   }
 }
 
-function endOf({ sinceMs = Number.POSITIVE_INFINITY, result }: Proof): SteadyMs {
+function endOf({ sinceMs = Number.POSITIVE_INFINITY, result }: Wait): SteadyMs {
   return sinceMs + waitsMs[result];
 }

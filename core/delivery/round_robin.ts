@@ -2,11 +2,11 @@
  * Reorders the items: the first of each group, then the second of each, and so on. When the list is then cut to a limit, a
  * namespace with many items cannot crowd out another.
  */
-export function inTurns<Item>(items: Iterable<Item>, tenantOf: (item: Item) => string): Item[] {
+export function roundRobin<Item>(items: Iterable<Item>, groupOf: (item: Item) => string): Item[] {
   const turns: Item[][] = [];
-  const tenants = Map.groupBy(items, tenantOf);
-  for (const own of tenants.values()) {
-    if (tenants.size === 1) return own;
+  const groups = Map.groupBy(items, groupOf);
+  for (const own of groups.values()) {
+    if (groups.size === 1) return own;
     for (const [place, item] of own.entries()) {
       turns[place] ??= [];
       turns[place].push(item);
