@@ -1,4 +1,4 @@
-/*
+/**
  * Reorders the items: the first of each group, then the second of each, and so on. When the list is then cut to a limit, a
  * namespace with many items cannot crowd out another.
  */
