@@ -13,7 +13,7 @@ import {
 import type { Context } from "./context.ts";
 
 /** The value of the annotation `metallb.io/rejected-change` that each object should have, by its uid. Null means no annotation. */
-export type Marks = ReadonlyMap<string, string | null>;
+export type RejectionAnnotations = ReadonlyMap<string, string | null>;
 
 /** Validates the configuration objects after each change, and sends the result to the event loop. */
 export class Configuration {
@@ -22,7 +22,7 @@ export class Configuration {
   readonly #restoring: Deadline;
   #role: "leader" | "standby" | undefined;
   #isDue = false;
-  #marks: Marks = new Map();
+  #marks: RejectionAnnotations = new Map();
 
   constructor(context: Context) {
     this.#context = context;
@@ -44,7 +44,7 @@ export class Configuration {
    * The annotations that the leader writes on rejected objects, so that all processes accept the same versions. A standby has
    * none.
    */
-  get marks(): Marks {
+  get marks(): RejectionAnnotations {
     return this.#marks;
   }
 
@@ -111,7 +111,11 @@ export class Configuration {
   }
 }
 
-function marksOf(objects: readonly ConfigObject[], config: Config, issues: readonly ConfigIssue[]): Marks {
+function marksOf(
+  objects: readonly ConfigObject[],
+  config: Config,
+  issues: readonly ConfigIssue[],
+): RejectionAnnotations {
   const rejected = new Set(issues.map(({ kind, name }) => `${kind}/${name}`));
   return new Map(
     objects.map((object) => {

@@ -111,7 +111,7 @@ async function start(
       if (ended.signal.aborted) return;
       const flushed = Promise.allSettled([
         features.call("events", (recorder) => recorder.flush()),
-        features.call("incidents", (keeper) => keeper.flush()),
+        features.call("incidents", (recorder) => recorder.flush()),
       ]);
       await Promise.race([flushed, Bun.sleep(flushMaxMs)]);
       await leadership.stop();

@@ -25,7 +25,7 @@ test("a failed assertion in allocation ends the controller with its stack", asyn
     await addService("after");`);
   expect([code, output]).toEqual([1, "192.0.2.1\n"]);
   expect(errors).toContain("Assertion failed: the ledger is intact");
-  expect(errors).toContain("service_book.ts");
+  expect(errors).toContain("service_allocations.ts");
 });
 
 test("an essential listener's exception ends the controller although the sender catches everything", async () => {

@@ -7,7 +7,7 @@ import {
   type ValidatedConfiguration,
 } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
-import type { Decision, ServiceBook } from "#core/ipam/mod.ts";
+import type { Decision, ServiceAllocations } from "#core/ipam/mod.ts";
 import {
   forecastOf,
   isAnnouncedElsewhere,
@@ -55,8 +55,8 @@ export class ControllerMetrics extends ComponentMetrics {
     private readonly runOptional: (collect: () => void) => void,
   ) {
     super(version);
-    this.#pools(state.book);
-    this.#holders(state.book);
+    this.#pools(state.allocations);
+    this.#holders(state.allocations);
     this.#services(state, clock);
     this.#configuration(state);
     this.#collected(
@@ -128,7 +128,7 @@ export class ControllerMetrics extends ComponentMetrics {
     }
   }
 
-  #pools(book: ServiceBook): void {
+  #pools(allocations: ServiceAllocations): void {
     const families = [
       ["metallb_allocator_addresses", "addresses", ["ipv4", "ipv6"]],
       ["metallb_allocator_ipv4_addresses", "IPv4 addresses", ["ipv4"]],
@@ -136,12 +136,12 @@ export class ControllerMetrics extends ComponentMetrics {
     ] as const;
     for (const [name, what, counted] of families) {
       this.#collected(`${name}_total`, `Usable ${what} of the pool`, ["pool"], (gauge) => {
-        for (const { pool, total } of book.allocator.poolUses()) {
+        for (const { pool, total } of allocations.allocator.poolUses()) {
           gauge.set({ pool: pool.name }, Number(counted.reduce((sum, family) => sum + total[family], 0n)));
         }
       });
       this.#collected(`${name}_in_use_total`, `Distinct ${what} of the pool in use`, ["pool"], (gauge) => {
-        for (const { pool, used } of book.allocator.poolUses()) {
+        for (const { pool, used } of allocations.allocator.poolUses()) {
           gauge.set(
             { pool: pool.name },
             counted.reduce((sum, family) => sum + Number(used[family]), 0),
@@ -151,7 +151,7 @@ export class ControllerMetrics extends ComponentMetrics {
     }
     for (const [state, help] of policyStates) {
       this.#collected(`metallb_allocator_addresses_${state}`, help, ["pool"], (gauge) => {
-        for (const use of book.allocator.poolUses()) {
+        for (const use of allocations.allocator.poolUses()) {
           gauge.set({ pool: use.pool.name }, Number(use[state].ipv4) + Number(use[state].ipv6));
         }
       });
@@ -160,26 +160,27 @@ export class ControllerMetrics extends ComponentMetrics {
       "metallb_allocator_holding_bool",
       "1 while every pool has vanished and Services keep their addresses",
       [],
-      (gauge) => gauge.set(book.isHolding ? 1 : 0),
+      (gauge) => gauge.set(allocations.isHolding ? 1 : 0),
     );
     this.#collected(
       "metallb_allocator_services_allocated_total",
       "Services that hold an address of the pool",
       ["pool"],
       (gauge) => {
-        for (const { pool, services } of book.allocator.poolUses()) gauge.set({ pool: pool.name }, services);
+        for (const { pool, services } of allocations.allocator.poolUses())
+          gauge.set({ pool: pool.name }, services);
       },
     );
   }
 
-  #holders(book: ServiceBook): void {
+  #holders(allocations: ServiceAllocations): void {
     const labels = ["pool", "namespace", "service"];
     this.#collected(
       "metallb_allocator_ip_addresses_in_use_total",
       "Addresses that the Service holds",
       labels,
       (gauge) => {
-        for (const { pool, addresses, service: key } of book.decisions()) {
+        for (const { pool, addresses, service: key } of allocations.decisions()) {
           if (pool === undefined || addresses.length === 0) continue;
           const [namespace = "", service = ""] = key.split("/");
           gauge.set({ pool, namespace, service }, addresses.length);
@@ -244,7 +245,7 @@ export class ControllerMetrics extends ComponentMetrics {
         const now = clock.now();
         let oldest = now;
         for (const { key } of pending)
-          oldest = Math.min(oldest, state.book.view(key)?.creationTimestampMs ?? now);
+          oldest = Math.min(oldest, state.allocations.view(key)?.creationTimestampMs ?? now);
         gauge.set((now - oldest) / 1000);
       },
     );

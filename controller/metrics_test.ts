@@ -27,7 +27,7 @@ function start() {
     );
   const add = (name: string, pool?: string) =>
     cluster.service(name, { annotations: pool === undefined ? {} : { "metallb.io/address-pool": pool } });
-  const { book } = loop.state;
+  const { allocations } = loop.state;
   const read = async (name: string) => {
     const found: Record<string, number> = {};
     for (const line of (await metrics.registry.metrics()).split("\n")) {
@@ -36,12 +36,12 @@ function start() {
     }
     return found;
   };
-  return { metrics, book, configure, add, read, cluster };
+  return { metrics, allocations, configure, add, read, cluster };
 }
 
 describe("ControllerMetrics", () => {
   test("unavailable addresses of a pool are counted by cause, until the cause ends", async () => {
-    const { book, configure, add, read } = start();
+    const { allocations, configure, add, read } = start();
     const states = async () => {
       const names = ["excluded", "reserved", "cooling", "kept"];
       const all = await Promise.all(names.map((state) => read(`metallb_allocator_addresses_${state}`)));
@@ -56,14 +56,14 @@ describe("ControllerMetrics", () => {
     for (const name of ["a", "b", "c", "d"]) add(name);
     configure({ one: "192.0.2.0/29" }, annotations);
     expect(await states()).toEqual([1, 0, 0, 1]);
-    for (const name of ["a", "b", "c"]) book.remove(`default/${name}`);
+    for (const name of ["a", "b", "c"]) allocations.remove(`default/${name}`);
     // .0 cools down; .1 is excluded and .2 reserved.
     expect(await states()).toEqual([1, 1, 1, 0]);
     expect(await read("metallb_allocator_addresses_total")).toEqual({ 'pool="one"': 7 });
-    book.tick(660_000);
+    allocations.tick(660_000);
     expect(await states()).toEqual([1, 1, 0, 0]);
     expect(await read("metallb_allocator_holding_bool")).toEqual({ "": 0 });
-    book.setPools([], new Set(), new Set(["one"]));
+    allocations.setPools([], new Set(), new Set(["one"]));
     expect(await read("metallb_allocator_holding_bool")).toEqual({ "": 1 });
     configure({});
     expect(await states()).toEqual([undefined, undefined, undefined, undefined]);

@@ -54,10 +54,10 @@ const coreArrows: Readonly<Record<string, readonly string[]>> = {
     "reason",
   ],
   incidents: ["report", "cluster", "problem", "delivery", "reason"],
-  marks: ["cluster", "config", "delivery", "ipam"],
+  pod_readiness: ["cluster", "config", "delivery", "ipam"],
   report: [
     "problem",
-    "marks",
+    "pod_readiness",
     "delivery",
     "l2",
     "bgp",

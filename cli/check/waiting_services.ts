@@ -67,7 +67,7 @@ function outcomeIn(families: readonly Family[], files: Files): Outcome {
     }),
   );
   const rejected = pools.filter((name) => !config.pools.some((pool) => pool.name === name));
-  const { book } = takeover({
+  const { allocations } = takeover({
     config,
     services: Array.from(services.values(), ({ view }) => view),
     namespaces: files.namespaces.flatMap((manifest) => attempt(() => namespaceView(manifest)) ?? []),
@@ -77,10 +77,10 @@ function outcomeIn(families: readonly Family[], files: Files): Outcome {
   const waiting: WaitingService[] = [];
   const withoutEgress: WaitingService[] = [];
   for (const [key, { manifest, view }] of services) {
-    const decision = book.decision(key);
+    const decision = allocations.decision(key);
     if (decision?.pending && isCertain(decision, decision.pending, manifest, files))
       waiting.push({ manifest, why: decision.pending, path: pathOf(view, decision.pending) });
-    const pool = book.allocator.pool(decision?.pool);
+    const pool = allocations.allocator.pool(decision?.pool);
     if (!pool || !asksForEgress(view)) continue;
     const why = whyNoEgress(
       {
@@ -89,7 +89,7 @@ function outcomeIn(families: readonly Family[], files: Files): Outcome {
         endpoints: [],
         endpointsSince: undefined,
         ownAddresses: undefined,
-        callers: pool.policy?.egressSlices && [],
+        egressNodes: pool.policy?.egressSlices && [],
       },
       [],
     );

@@ -31,7 +31,7 @@ export function explained(reading: Reading, subject: string, words: Wording): Ex
   const service = subject.includes("/") ? subject : `default/${subject}`;
   const found = explainService(reading, service, words);
   if (found) return { ...found, isFound: true };
-  const { type, loadBalancerClass: otherClass } = reading.state.book.view(service) ?? {};
+  const { type, loadBalancerClass: otherClass } = reading.state.allocations.view(service) ?? {};
   if (type === "LoadBalancer" && otherClass !== undefined) {
     const text = translate("otherClass", { service, class: otherClass });
     return { text, data: { service, loadBalancerClass: otherClass }, isFound: true };
@@ -68,13 +68,13 @@ function explainAddress(reading: Reading, address: string, words: Wording): Expl
   const pool = poolAround(state.config.pools, address);
   const place = pool ? translate("ofPool", { pool: pool.name }) : translate("noPool");
   const holders = new Set([...servicesOf(reading, address), ...state.groups.holdersOf(address)]);
-  const reserving = parsed ? state.book.allocator.reservations.externalUsers(parsed) : [];
+  const reserving = parsed ? state.allocations.allocator.reservations.externalUsers(parsed) : [];
   const external = reserving.filter(
     (service) =>
       !holders.has(service) &&
-      state.book.view(service)?.externalIPs?.some((text) => addressIn(text) === address),
+      state.allocations.view(service)?.externalIPs?.some((text) => addressIn(text) === address),
   );
-  const skipped = reserving.filter((service) => state.book.skipped(service));
+  const skipped = reserving.filter((service) => state.allocations.skipped(service));
   const all = [...holders, ...external, ...skipped].flatMap(
     (service) => explainService(reading, service, words) ?? [],
   );
@@ -101,7 +101,7 @@ function explainService(reading: Reading, service: string, words: Wording) {
     const isSkipped = bugs.some(({ why }) => why?.params.service === service);
     return isSkipped ? { text: bugNotes.join("\n"), data: { service, notes: bugNotes } } : undefined;
   }
-  const unwritten = state.book.decision(service);
+  const unwritten = state.allocations.decision(service);
   const notes = unwritten?.needsWrite
     ? [`${translate("unwritten")}:`, `  ${unwrittenLine(state, unwritten, translate)}`]
     : [];

@@ -122,10 +122,10 @@ export function statusData(reading: ClusterReading): object {
 
 /** Decisions that differ from the cluster: not written yet, or another controller decided differently. */
 function unwrittenDecisions(state: ClusterState): Decision[] {
-  const { book, otherWriters } = state;
+  const { allocations, otherWriters } = state;
   const isPaused = (service: string): boolean =>
     otherWriters.get(service)?.code === "service.annotation-removed";
-  return [...book.decisions()].filter(
+  return [...allocations.decisions()].filter(
     ({ service, needsWrite }) => needsWrite && !isPaused(service) && !isJustCreated(state, service),
   );
 }
@@ -315,7 +315,7 @@ function tableLines(columns: ColumnOf<TextKey>[], rows: string[][], translate: T
 export function unwrittenLine(state: ClusterState, decision: Decision, translate: Translate): string {
   const { service, addresses } = decision;
   const wanted = addresses.join(", ") || translate("nothing");
-  const unreadable = state.book.view(service)?.unreadableIngress ?? [];
+  const unreadable = state.allocations.view(service)?.unreadableIngress ?? [];
   const seen = [...writtenAddresses(state, service), ...unreadable].join(", ") || translate("nothing");
   return translate("unwrittenOne", { service, wanted, seen });
 }

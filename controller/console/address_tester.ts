@@ -65,7 +65,7 @@ export class AddressTester {
     const { connection, loop } = this.context;
     const target = { kind: "Service", namespace: connection.namespace, name: temporaryName } as const;
     const remove = () => this.actions.apply(token, { what: "delete", target });
-    const isGone = () => !loop.state.book.view(this.#temporary);
+    const isGone = () => !loop.state.allocations.view(this.#temporary);
     const deleting = { group: "", resource: "services", verb: "delete", namespace: target.namespace };
     if (!(await hasRight(connection.as(token), deleting)))
       return { verdict: "partly", steps: [], refusal: { code: "forbidden", message: "" } };

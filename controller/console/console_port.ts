@@ -1,6 +1,12 @@
 import type { Move } from "#core/cluster/mod.ts";
 import { computedFor } from "#core/cluster/mod.ts";
-import { availabilityOf, incidentsOf, upSharesOf, wasCutOff, withPreventable } from "#core/incidents/mod.ts";
+import {
+  availabilityOf,
+  incidentsOf,
+  upSharesOf,
+  wasIsolated,
+  withPreventable,
+} from "#core/incidents/mod.ts";
 import type { PoolSummary } from "#core/report/mod.ts";
 import * as report from "#core/report/mod.ts";
 import type { ConsolePort } from "#server/ports.ts";
@@ -26,7 +32,7 @@ export function consolePort(context: ControllerContext): ConsolePort {
   });
   // The new node reports a failover, with its duration. The previous node reports a handover.
   const isFact = ({ from, to, at, tookMs }: Move): boolean =>
-    !wasCutOff(
+    !wasIsolated(
       incidentRecord(context),
       state.speakers.announcers.stateOf((tookMs === undefined ? from : to) ?? ""),
       at,
@@ -101,7 +107,7 @@ export function consolePort(context: ControllerContext): ConsolePort {
     availability(query) {
       const { service, namespaces } = query;
       if (service === undefined) return availabilityOf(incidentRecord(context), query, clock.now());
-      const view = state.services.get(service)?.status && state.book.view(service);
+      const view = state.services.get(service)?.status && state.allocations.view(service);
       const isShown = view && (namespaces?.includes(view.namespace) ?? true);
       return availabilityOf(
         incidentRecord(context),

@@ -13,7 +13,7 @@ export function consoleOptions(context: ControllerContext): ConsoleOptions {
   const { connection, loop, options, features, clock, log } = context;
   const port = consolePort(context);
   const actions = new UserActions(connection, loop.state, clock, {
-    predict: (node) => features.call("dead-node-pods", (marks) => marks.predict(node)),
+    predict: (node) => features.call("dead-node-pods", (deadPods) => deadPods.predict(node)),
   });
   return {
     port,

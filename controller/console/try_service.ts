@@ -22,7 +22,8 @@ export function tryWrittenService(
   if (unknown !== undefined) throw faulty("", reason("predict.no-node", { node: unknown }));
   const written = writtenService(state, text, now);
   // An existing Service keeps its identity and its status: only the edited parts change.
-  const { uid, creationTimestampMs, clusterIPs, ingress } = state.book.view(serviceKey(written)) ?? written;
+  const { uid, creationTimestampMs, clusterIPs, ingress } =
+    state.allocations.view(serviceKey(written)) ?? written;
   const view = { ...written, uid, creationTimestampMs, clusterIPs, ingress };
   return tryService(state, view, podNodes.length > 0 ? podNodes : [...state.nodes.keys()]);
 }
@@ -36,11 +37,11 @@ function writtenService(state: ClusterState, text: string, now: WallMs): Version
   }
 }
 
-function familiesOfCluster({ services, book, nodes }: ClusterState): Family[] {
+function familiesOfCluster({ services, allocations, nodes }: ClusterState): Family[] {
   const seen =
     services
       .keys()
-      .map((key) => book.view(key)?.clusterIPs ?? [])
+      .map((key) => allocations.view(key)?.clusterIPs ?? [])
       .find(([first = ""]) => parseAddress(first)) ?? [];
   const [node] = nodes.values();
   return [...seen, ...(node?.podCIDRs ?? [])].map((text) => (text.includes(":") ? "ipv6" : "ipv4"));

@@ -27,7 +27,7 @@ import type {
   StoredObject,
   WritableKind,
 } from "#server/ports.ts";
-import type { DeadPodMarks } from "../dead_pod_marks.ts";
+import type { DeadPodReadiness } from "../dead_pod_readiness.ts";
 import { editedObject, versionOf } from "./edited_object.ts";
 import { type Json, mergePatch } from "./merge_patch.ts";
 import { faultsOf, secretFaults, warningsOf } from "./object_faults.ts";
@@ -76,7 +76,9 @@ export class UserActions implements ActionPort {
     private readonly connection: Pick<Connection, "as" | "namespace">,
     private readonly state: ClusterState,
     private readonly clock: Clock,
-    private readonly marks?: { predict(node: string): ReturnType<DeadPodMarks["predict"]> | undefined },
+    private readonly deadPods?: {
+      predict(node: string): ReturnType<DeadPodReadiness["predict"]> | undefined;
+    },
   ) {}
 
   objects(): ObjectName[] {
@@ -88,12 +90,12 @@ export class UserActions implements ActionPort {
   }
 
   poolsFor(namespace: string, name: string): string[] {
-    return this.state.book.poolsFor(`${namespace}/${name}`);
+    return this.state.allocations.poolsFor(`${namespace}/${name}`);
   }
 
   async whatIf(node: string, event: NodeEvent): Promise<NodeOutcome> {
     // If the Pods cannot be listed, none would be set NotReady.
-    const marked = event === "fails" ? await this.marks?.predict(node)?.catch(() => []) : undefined;
+    const marked = event === "fails" ? await this.deadPods?.predict(node)?.catch(() => []) : undefined;
     return (await this.#predict(eventOfNode(this.state, node, event))).nodeOutcome(node, marked);
   }
 

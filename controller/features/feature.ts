@@ -8,9 +8,9 @@ import type { ApiWatch } from "../api_watch.ts";
 import type { Configuration } from "../configuration.ts";
 import type { ServiceEvents } from "../console/service_events.ts";
 import type { Context, Spawning } from "../context.ts";
-import type { DeadPodMarks } from "../dead_pod_marks.ts";
+import type { DeadPodReadiness } from "../dead_pod_readiness.ts";
 import type { HistoryRecorder } from "../history/mod.ts";
-import type { IncidentKeeper } from "../incidents/mod.ts";
+import type { IncidentRecorder } from "../incidents/mod.ts";
 import type { Leadership } from "../leader/leadership.ts";
 import type { OtherWriters } from "../leader/other_writers.ts";
 import type { StatusWriter } from "../leader/status_writer.ts";
@@ -47,10 +47,10 @@ export interface LeaderContext extends ControllerContext {
 /** What other code can call in an optional feature, by the feature's name. See `Features.call`. */
 export interface FeatureInterfaces {
   "speaker-polls": SpeakerPolls;
-  "dead-node-pods": DeadPodMarks;
+  "dead-node-pods": DeadPodReadiness;
   "pod-readiness-restore": Context & Spawning;
   shadow: Shadow;
-  incidents: IncidentKeeper;
+  incidents: IncidentRecorder;
   history: HistoryRecorder;
   "console-updates": (topics: readonly Topic[]) => void;
   "console-events": ServiceEvents;

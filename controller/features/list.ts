@@ -8,9 +8,9 @@ import { watchMemoryLimit } from "#io/mod.ts";
 import type { EventRecorder } from "#k8s/mod.ts";
 import { followChanges } from "../console/live_updates.ts";
 import { ServiceEvents } from "../console/service_events.ts";
-import { DeadPodMarks } from "../dead_pod_marks.ts";
+import { DeadPodReadiness } from "../dead_pod_readiness.ts";
 import { HistoryRecorder } from "../history/mod.ts";
-import { closeStoredRecord, IncidentKeeper } from "../incidents/mod.ts";
+import { closeStoredRecord, IncidentRecorder } from "../incidents/mod.ts";
 import { startEvents } from "../leader/allocation_events.ts";
 import { ApiServerEndpoints } from "../leader/api_server_endpoints.ts";
 import { ConfigurationEvents } from "../leader/configuration_events.ts";
@@ -43,13 +43,13 @@ export const replicaFeatures: FeatureList<ControllerContext> = {
   "dead-node-pods": {
     runsIf: setsPodsNotReady,
     start: (context) =>
-      new DeadPodMarks(context, {
+      new DeadPodReadiness(context, {
         podName: context.podName,
         through: context.connection.through,
         answers: nodeAnswers,
         spawnRestore: (task) => context.features.call("pod-readiness-restore", (own) => own.spawn(task(own))),
       }),
-    whenStopped: ({ loop }) => loop.send({ type: "markingStopped" }),
+    whenStopped: ({ loop }) => loop.send({ type: "settingNotReadyStopped" }),
   },
   shadow: {
     runsIf: ({ options }) => options.isShadow === true,
@@ -64,16 +64,16 @@ export const replicaFeatures: FeatureList<ControllerContext> = {
   incidents: {
     start(context) {
       const { leadership, features, lasting } = context;
-      const keeper = new IncidentKeeper(context, leadership, changesCluster(context), lasting.incidents);
-      keeper.onChange(() => {
+      const recorder = new IncidentRecorder(context, leadership, changesCluster(context), lasting.incidents);
+      recorder.onChange(() => {
         features.call("history", (history) => history.incidentsChanged());
         updateConsole(context, "history");
       });
-      return keeper;
+      return recorder;
     },
-    async whenStopped(context, keeper) {
+    async whenStopped(context, recorder) {
       const { leadership, lasting, namespace, clock } = context;
-      if (keeper) lasting.incidents = keeper.closedRecord();
+      if (recorder) lasting.incidents = recorder.closedRecord();
       if (leadership.leads && changesCluster(context))
         await closeStoredRecord(leadership.client, namespace, lasting.incidents, Math.round(clock.now()));
     },
@@ -85,7 +85,7 @@ export const replicaFeatures: FeatureList<ControllerContext> = {
           return incidentRecord(context);
         },
         get seesCluster() {
-          return context.features.call("incidents", (keeper) => keeper.seesCluster) ?? false;
+          return context.features.call("incidents", (recorder) => recorder.seesCluster) ?? false;
         },
       };
       const history = new HistoryRecorder({ ...context, incidents }, context.lasting.history);
@@ -132,7 +132,7 @@ export const leaderFeatures: FeatureList<LeaderContext> = {
       const { loop } = context;
       for (const service of [...loop.state.otherWriters.keys()]) loop.send({ type: "otherWriter", service });
       // The feature may have paused these writes.
-      for (const { service, needsWrite } of loop.state.book.decisions())
+      for (const { service, needsWrite } of loop.state.allocations.decisions())
         if (needsWrite) resumeWrite(context, service);
     },
   },
@@ -174,8 +174,8 @@ export const standbyFeatures: FeatureList<ControllerContext> = {
 };
 
 /** The current record of incidents. While the feature "incidents" is stopped, the record shows that time as not observed. */
-export function incidentRecord({ features, lasting }: ControllerContext): IncidentKeeper["record"] {
-  return features.call("incidents", (keeper) => keeper.record) ?? lasting.incidents;
+export function incidentRecord({ features, lasting }: ControllerContext): IncidentRecorder["record"] {
+  return features.call("incidents", (recorder) => recorder.record) ?? lasting.incidents;
 }
 
 function changesCluster({ options }: ControllerContext): boolean {

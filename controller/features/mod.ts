@@ -3,7 +3,7 @@
  *
  * ```ts
  * features.start(replicaFeatures, context);
- * const record = features.call("incidents", (keeper) => keeper.record) ?? fallback;
+ * const record = features.call("incidents", (recorder) => recorder.record) ?? fallback;
  * ```
  */
 export type { ControllerContext, LeaderContext } from "./feature.ts";

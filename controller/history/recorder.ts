@@ -1,12 +1,12 @@
 import { Deadline, sleep } from "#clock/mod.ts";
 import type { ClusterState, HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
-import { type IncidentRecord, wasCutOff } from "#core/incidents/mod.ts";
+import { type IncidentRecord, wasIsolated } from "#core/incidents/mod.ts";
 import type { Decision } from "#core/ipam/mod.ts";
 import type { HistoryPage, HistoryQuery, HistorySubject } from "#core/report/mod.ts";
 import { remainingSenders, servicesBehind, silentSpeakers } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Context, Runtime, Spawning } from "../context.ts";
-import type { IncidentKeeper } from "../incidents/mod.ts";
+import type { IncidentRecorder } from "../incidents/mod.ts";
 import { EditRecorder } from "./edits.ts";
 import { fullAt } from "./forecast.ts";
 import { outageRows } from "./outage_rows.ts";
@@ -70,14 +70,14 @@ export class HistoryRecorder {
     private readonly context: Runtime &
       Spawning &
       Pick<Context, "loop" | "caches"> & {
-        incidents: Pick<IncidentKeeper, "record" | "seesCluster">;
+        incidents: Pick<IncidentRecorder, "record" | "seesCluster">;
       },
     readonly store: HistoryStore,
   ) {
     const { loop, clock, signal, incidents, spawn } = context;
     // After a restart of this feature the Services are known already, and their addresses are no change.
-    if (loop.state.book.phase !== "adopting")
-      for (const { service, addresses } of loop.state.book.decisions())
+    if (loop.state.allocations.phase !== "adopting")
+      for (const { service, addresses } of loop.state.allocations.decisions())
         this.#held.set(service, addresses.join(", "));
     this.#collecting = new Deadline(clock, signal, () => {
       for (const report of loop.state.speakers.announcers.states()) this.#readHistory(report);
@@ -85,7 +85,7 @@ export class HistoryRecorder {
       if (incidents.seesCluster) this.#compareSilent();
     });
     loop.subscribe(({ event, services }) => {
-      if (loop.state.book.phase !== "adopting")
+      if (loop.state.allocations.phase !== "adopting")
         for (const service of services) this.#compareAddresses(service);
       if ("pod" in event) this.#collecting.within(collectMs);
     }, signal);
@@ -120,7 +120,7 @@ export class HistoryRecorder {
     const { clock, signal } = this.context;
     while (!signal.aborted) {
       const now = clock.now();
-      const uses = this.#state.book.allocator.poolUses().map(({ pool, used, total }) => {
+      const uses = this.#state.allocations.allocator.poolUses().map(({ pool, used, total }) => {
         return { pool: pool.name, used: used.ipv4 + used.ipv6, total: Number(total.ipv4 + total.ipv6) };
       });
       this.#write((store) => {
@@ -137,15 +137,15 @@ export class HistoryRecorder {
   }
 
   #compareAddresses(service: string): void {
-    const { book } = this.#state;
-    const { addresses = [], pool, pending } = book.decision(service) ?? {};
+    const { allocations } = this.#state;
+    const { addresses = [], pool, pending } = allocations.decision(service) ?? {};
     const before = this.#held.get(service);
     const after = addresses.join(", ");
-    if (book.view(service)) this.#held.set(service, after);
+    if (allocations.view(service)) this.#held.set(service, after);
     else this.#held.delete(service);
     if ((before ?? "") === after) return;
     // The Service already had its address when it was created.
-    if (before === undefined && book.view(service)?.ingress.join(", ") === after) return;
+    if (before === undefined && allocations.view(service)?.ingress.join(", ") === after) return;
     const at = this.context.clock.now();
     if (before) this.#addAllocation({ kind: "released", at, service, addresses: before, pool, why: pending });
     if (after !== "")
@@ -174,7 +174,7 @@ export class HistoryRecorder {
       if (known?.at === at && known.count === count) continue;
       if (
         entry.protocol === "layer2" &&
-        wasCutOff(this.context.incidents.record, report, entry.startedAt, entry.from)
+        wasIsolated(this.context.incidents.record, report, entry.startedAt, entry.from)
       )
         continue;
       this.#known.set(key, { at, count });

@@ -5,7 +5,7 @@ import { reason } from "#core/reason/mod.ts";
 import { watchForController } from "#k8s/mod.ts";
 import { keptLog, ManualClock, MemoryApi } from "#k8s/testing/mod.ts";
 import { EventLoop } from "../event_loop.ts";
-import { IncidentKeeper } from "../incidents/mod.ts";
+import { IncidentRecorder } from "../incidents/mod.ts";
 import { Leadership } from "../leader/leadership.ts";
 import { HistoryRecorder } from "./recorder.ts";
 import { HistoryStore } from "./store.ts";
@@ -25,7 +25,7 @@ describe("HistoryRecorder", () => {
     // Changes of objects are tested in edits_test.ts.
     const caches = watchForController({ ...runtime, client: new MemoryApi(), after: new Promise(() => {}) });
     const api = { ...runtime, loop, client: new MemoryApi(), namespace: "metallb-system" };
-    const incidents = new IncidentKeeper(api, new Leadership(api, { podName: "controller" }), false);
+    const incidents = new IncidentRecorder(api, new Leadership(api, { podName: "controller" }), false);
     recorder = new HistoryRecorder({ ...runtime, loop, caches, incidents }, store);
     incidents.onChange(() => recorder.incidentsChanged());
     cluster = new TestCluster(loop)

@@ -7,7 +7,7 @@ export function writeDecisions(
   writer: Pick<StatusWriter, "enqueue" | "forget">,
 ): void {
   loop.subscribe(({ event, decisions }) => {
-    if (loop.state.book.phase !== "allocating") return;
+    if (loop.state.allocations.phase !== "allocating") return;
     if (event.type === "service" && !event.view) writer.forget(event.service);
     for (const { service, needsWrite } of decisions) if (needsWrite) writer.enqueue(service);
   }, signal);

@@ -48,7 +48,7 @@ export class AllocationEvents {
   }
 
   #report({ event, decisions }: StateChanges): void {
-    if (this.context.loop.state.book.phase !== "allocating") return;
+    if (this.context.loop.state.allocations.phase !== "allocating") return;
     if (event.type === "service" && !event.view) this.#failures.delete(event.service);
     if (event.type === "otherWriter" && event.why)
       this.#record(event.service, {
@@ -82,7 +82,7 @@ export class AllocationEvents {
 
   #reportHolding(): void {
     const { loop, log, namespace } = this.context;
-    const { isHolding } = loop.state.book;
+    const { isHolding } = loop.state.allocations;
     if (isHolding === this.#wasHolding) return;
     this.#wasHolding = isHolding;
     const message = isHolding

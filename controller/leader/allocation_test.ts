@@ -33,7 +33,17 @@ async function start(annotations: Record<string, string> = {}) {
     loop.send({ type: "service", service: `default/${name}`, view });
   };
   const services = { remove: (service: string) => loop.send({ type: "service", service }) };
-  return { book: loop.state.book, services, clock, events, enqueued, failed, ended, setPools, add };
+  return {
+    allocations: loop.state.allocations,
+    services,
+    clock,
+    events,
+    enqueued,
+    failed,
+    ended,
+    setPools,
+    add,
+  };
 }
 
 describe("Allocation", () => {
@@ -108,13 +118,13 @@ describe("Allocation", () => {
   });
 
   test("reports once that all pools vanished, and once that pools are back", async () => {
-    const { book, events, enqueued, add, setPools } = await start();
+    const { allocations, events, enqueued, add, setPools } = await start();
     add("a");
     add("b");
     events.splice(0);
     enqueued.splice(0);
     setPools();
-    expect(book.isHolding).toBe(true);
+    expect(allocations.isHolding).toBe(true);
     expect(events.filter((text) => text.startsWith("Namespace"))).toEqual([
       "Namespace metallb-system Warning AllPoolsVanished",
     ]);
@@ -122,6 +132,6 @@ describe("Allocation", () => {
     events.splice(0);
     setPools("10.0.0.1/32");
     expect(events).toContain("Namespace metallb-system Normal PoolsBack");
-    expect(book.decision("default/a")?.addresses).toEqual(["10.0.0.1"]);
+    expect(allocations.decision("default/a")?.addresses).toEqual(["10.0.0.1"]);
   });
 });

@@ -64,7 +64,7 @@ export class ApiServerEndpoints {
   }
 
   #see(service: string): void {
-    if (serviceAnnotations.endpointsFrom.read(this.context.loop.state.book.view(service) ?? {}))
+    if (serviceAnnotations.endpointsFrom.read(this.context.loop.state.allocations.view(service) ?? {}))
       this.#asking.add(service);
     else this.#asking.delete(service);
     if (!this.#isRunning && this.#hasWork) this.context.spawn(this.#run());
@@ -93,7 +93,7 @@ export class ApiServerEndpoints {
 
   async #round(): Promise<void> {
     const { loop, namespace, signal } = this.context;
-    const views = [...this.#asking].flatMap((service) => loop.state.book.view(service) ?? []);
+    const views = [...this.#asking].flatMap((service) => loop.state.allocations.view(service) ?? []);
     const isAllowed = (view: ServiceView): boolean =>
       view.namespace === namespace && Object.keys(view.selector).length === 0;
     const servers = views.some(isAllowed) ? await this.#probed() : [];

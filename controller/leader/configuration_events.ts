@@ -12,7 +12,7 @@ import { reasonText } from "#core/reason/mod.ts";
 import { lintFindings } from "#core/report/mod.ts";
 import { configKinds, type EventRecorder, type EventSubject } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
-import { Lasting } from "../lasting.ts";
+import { SustainedConditions } from "../sustained_conditions.ts";
 import { issuesByObject } from "./configuration_status.ts";
 
 /** The objects of one `kubectl apply` arrive by several watches: the rest of it may end a problem. */
@@ -46,7 +46,7 @@ const logMessages = {
 export class ConfigurationEvents {
   readonly #context: Context;
   readonly #recorder: Pick<EventRecorder, "record"> | undefined;
-  readonly #notices = new Lasting<Notice>(
+  readonly #notices = new SustainedConditions<Notice>(
     ({ key }) => key,
     (notice) => notice.settleMs,
   );
@@ -62,7 +62,7 @@ export class ConfigurationEvents {
     const { loop, clock, signal } = context;
     this.#settling = new Deadline(clock, signal, () => this.#update());
     loop.subscribe(({ areFactsChanged, isSettled: hasCaughtUp }) => {
-      const isSettled = hasCaughtUp && loop.state.book.phase !== "adopting";
+      const isSettled = hasCaughtUp && loop.state.allocations.phase !== "adopting";
       if (isSettled && recorder) this.#findings = lintFindings(loop.state);
       if (isSettled || areFactsChanged) this.#update();
     }, signal);
@@ -110,11 +110,11 @@ export class ConfigurationEvents {
 
   #tellServices({ finding, key, text }: Notice): void {
     if (!finding || rowOf(finding.why)?.effect === "none") return;
-    const { book, config } = this.#context.loop.state;
+    const { allocations, config } = this.#context.loop.state;
     const told = this.#told.getOrInsert(key, new Set());
-    for (const { service, pool, addresses } of book.decisions()) {
+    for (const { service, pool, addresses } of allocations.decisions()) {
       if (told.size >= servicesMax) return;
-      const uid = book.view(service)?.uid ?? service;
+      const uid = allocations.view(service)?.uid ?? service;
       if (told.has(uid) || pool !== finding.name) continue;
       if (!concernsService(finding, { service, pools: [pool], addresses }, config)) continue;
       told.add(uid);

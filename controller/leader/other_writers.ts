@@ -57,9 +57,9 @@ export class OtherWriters {
   }
 
   #hasRightStatus(service: string): boolean {
-    const { book } = this.context.loop.state;
-    const view = book.view(service);
-    return !view?.hasIrregularIngress && isEqual(view?.ingress, book.decision(service)?.addresses);
+    const { allocations } = this.context.loop.state;
+    const view = allocations.view(service);
+    return !view?.hasIrregularIngress && isEqual(view?.ingress, allocations.decision(service)?.addresses);
   }
 
   #end(service: string): void {

@@ -29,7 +29,7 @@ function start(...ingressOwners: string[]) {
     .configure(pool, configOf("L2Advertisement", "l2", {}))
     .lead()
     .service("web");
-  const view = loop.state.book.view("default/web");
+  const view = loop.state.allocations.view("default/web");
   const overwrite = async (times: number, change = { ingress: [] }) => {
     for (let count = 0; count < times; count++) {
       cluster.send({ type: "service", service: "default/web", view: { ...view, ...change } });
@@ -87,7 +87,7 @@ test("an annotation that is removed again and again is written after longer and 
 test("a wrong status is corrected during such a pause", async () => {
   const { overwrite, writers, loop } = start();
   await overwrite(3, { annotations: {} });
-  const view = { ...loop.state.book.view("default/web"), ingress: [] };
+  const view = { ...loop.state.allocations.view("default/web"), ingress: [] };
   loop.send({ type: "service", service: "default/web", view });
   expect(writers.isPaused("default/web")).toBe(false);
 });

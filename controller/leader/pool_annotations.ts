@@ -43,15 +43,15 @@ export class PoolAnnotations {
 
   /** The annotations that the pool should have. A value of null removes one. */
   of(object: ConfigObject, pool: Pool): Record<string, string | null> {
-    const { book } = this.#state;
+    const { allocations } = this.#state;
     const prefix = this.#prefix(pool);
     const uids = {
       pool: object.metadata.uid,
       cluster: this.context.caches.namespaces.get("kube-system")?.uid,
     };
-    const seed = pool.dhcp && dhcpSeedOf(pool, book, uids);
+    const seed = pool.dhcp && dhcpSeedOf(pool, allocations, uids);
     return {
-      [poolAnnotations.recorded.name]: book.recordedIn(pool.name) ?? null,
+      [poolAnnotations.recorded.name]: allocations.recordedIn(pool.name) ?? null,
       [poolAnnotations.announcedExternal.name]: this.#externalIps(pool) || null,
       [poolAnnotations.currentPrefix.name]: prefix ? JSON.stringify(prefix) : null,
       [poolAnnotations.leases.name]: seed ? this.#leases(pool, seed) : null,
@@ -63,7 +63,7 @@ export class PoolAnnotations {
   #externalIps({ name, policy }: Pool): string {
     if (!policy?.announcesExternalIps) return "";
     return formatReservations(
-      [...this.#state.book.decisions()].flatMap(({ service, external }) =>
+      [...this.#state.allocations.decisions()].flatMap(({ service, external }) =>
         external?.pool === name ? { service, addresses: parseAddresses(external.addresses) } : [],
       ),
     );
@@ -72,22 +72,22 @@ export class PoolAnnotations {
   #slices({ name, policy }: Pool): string | null {
     if (!policy?.egressSlices) return null;
     const [state, now] = [this.#state, this.context.clock.now()];
-    const callers = (): Set<string> =>
+    const egressNodes = (): Set<string> =>
       new Set(
-        [...state.book.decisions()].flatMap(({ service, pool }) =>
-          pool === name ? (announcedService(state, service)?.callers ?? []) : [],
+        [...state.allocations.decisions()].flatMap(({ service, pool }) =>
+          pool === name ? (announcedService(state, service)?.egressNodes ?? []) : [],
         ),
       );
-    const slices = dealSlices(policy.egressSlices, [...state.nodes.keys()], callers, now);
+    const slices = dealSlices(policy.egressSlices, [...state.nodes.keys()], egressNodes, now);
     for (const { restsUntilMs } of slices) if (restsUntilMs) this.#ends.within(restsUntilMs - now);
     return JSON.stringify(slices);
   }
 
   #leases(pool: Pool, seed: string): string {
-    const { book, speakers } = this.#state;
+    const { allocations, speakers } = this.#state;
     const probed = speakers.announcers.conflicts().filter(({ phase }) => phase === "probe");
     const states = speakers.announcers.states();
-    const records = dhcpRecordsOf(pool, book, {
+    const records = dhcpRecordsOf(pool, allocations, {
       seed,
       hasOlderSpeakers: states.some(({ readsDhcpIdentity }) => !readsDhcpIdentity),
       reports: states.flatMap(({ dhcp = [] }) => dhcp),
@@ -114,7 +114,7 @@ export class PoolAnnotations {
   }
 
   #statuses({ name }: Pool): (readonly string[])[] {
-    return [...this.#state.book.decisions()]
+    return [...this.#state.allocations.decisions()]
       .filter(({ pool }) => pool === name)
       .map(({ addresses }) => addresses);
   }

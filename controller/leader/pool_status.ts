@@ -33,7 +33,7 @@ export function writePoolStatus(context: Context, recorder: Pick<EventRecorder, 
     objects.setAll(
       [...caches.pools.values()].flatMap((object) => {
         const { name } = object.metadata;
-        const [use, ready] = [state.book.allocator.poolUse(name), readyOf(object)];
+        const [use, ready] = [state.allocations.allocator.poolUse(name), readyOf(object)];
         if (!use && !ready) return [];
         const counted = use ? poolStatus(use) : rejectedStatus(object);
         const conditions = [...counted.conditions, ...(ready?.conditions ?? [])];
@@ -44,7 +44,7 @@ export function writePoolStatus(context: Context, recorder: Pick<EventRecorder, 
     );
   });
   loop.subscribe(({ event, areFactsChanged, decisions }) => {
-    if (state.book.phase !== "allocating") return;
+    if (state.allocations.phase !== "allocating") return;
     // A speaker may have reported another prefix or lease.
     const isIdleReport = "pod" in event && !areFactsChanged && decisions.length === 0;
     if (!isIdleReport || state.config.pools.some(({ prefix, dhcp }) => prefix || dhcp))

@@ -29,7 +29,7 @@ export class Releases {
   constructor(private readonly context: ServiceSources) {}
 
   /** Notes that the Service's status has these addresses, or that they are being written to it. */
-  claim(service: string, addresses: readonly AddressText[]): void {
+  noteHolder(service: string, addresses: readonly AddressText[]): void {
     if (addresses.length === 0) return;
     const { services, clock } = this.context;
     const now = clock.steady();
@@ -52,8 +52,8 @@ export class Releases {
   }
 
   #isDue(address: AddressText, holder: Holder): boolean {
-    const { services, book } = this.context;
-    const [seen, decided] = [services.get(holder.service), book.decision(holder.service)];
+    const { services, allocations } = this.context;
+    const [seen, decided] = [services.get(holder.service), allocations.decision(holder.service)];
     if (!seen || !decided || decided.addresses.includes(address)) return false;
     return seen.ingress.includes(address) ? decided.needsWrite : this.#isUnconfirmed(holder);
   }

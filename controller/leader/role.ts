@@ -79,7 +79,7 @@ export class LeaderRole {
 function statusWriterOf(context: ControllerContext): StatusWriter {
   const { caches, loop, features, metrics } = context;
   return new StatusWriter(
-    { ...context, services: caches.services, book: loop.state.book },
+    { ...context, services: caches.services, allocations: loop.state.allocations },
     {
       ready: (service) => features.call("other-writers", (writers) => writers.lookUp(service)),
       isPaused: (service) => features.call("other-writers", (writers) => writers.isPaused(service)) ?? false,

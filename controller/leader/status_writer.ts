@@ -1,5 +1,5 @@
 /** Writes the allocated addresses to the status of Services. */
-import type { ServiceBook } from "#core/ipam/mod.ts";
+import type { ServiceAllocations } from "#core/ipam/mod.ts";
 import {
   type Decision,
   dhcpClientAnnotation,
@@ -23,7 +23,7 @@ import { Releases } from "./releases.ts";
 /** The Services as they are stored, and as they should be. */
 export interface ServiceSources extends Omit<ApiContext, "namespace"> {
   readonly services: Pick<Informer<VersionedService>, "get">;
-  readonly book: Pick<ServiceBook, "decision">;
+  readonly allocations: Pick<ServiceAllocations, "decision">;
 }
 
 interface Hooks {
@@ -80,7 +80,7 @@ export class StatusWriter {
   }
 
   enqueue(service: string): void {
-    this.#releases.claim(service, this.context.services.get(service)?.ingress ?? []);
+    this.#releases.noteHolder(service, this.context.services.get(service)?.ingress ?? []);
     if (this.#busy.has(service)) {
       this.#again.add(service);
       return;
@@ -112,12 +112,12 @@ export class StatusWriter {
   }
 
   async #write(service: string): Promise<void> {
-    const { services, book } = this.context;
+    const { services, allocations } = this.context;
     // Lets the other decisions of this turn be queued: one of them may release the address.
     await Promise.resolve();
     const awaited = this.hooks.ready?.(service);
     if (awaited) await awaited;
-    const decision = book.decision(service);
+    const decision = allocations.decision(service);
     const seen = services.get(service);
     if (!decision?.needsWrite || !seen || this.hooks.isPaused?.(service)) return this.#settle(service);
     const written = this.#written.get(service);
@@ -136,7 +136,7 @@ export class StatusWriter {
     const { services, client, log } = this.context;
     const { service } = decision;
     const { namespace, name } = seen;
-    this.#releases.claim(service, decision.addresses);
+    this.#releases.noteHolder(service, decision.addresses);
     const patch = statusPatch(decision, seen);
     let answer: KubeObject;
     // Only the request is retried. An exception elsewhere is a bug, and ends the process.

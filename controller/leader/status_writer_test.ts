@@ -20,7 +20,7 @@ function start(options: { needsWrite?: boolean; addresses?: string[]; pool?: str
       log,
       signal: abort.signal,
       services: { get: (key) => seen.get(key) },
-      book: { decision: (key) => decided.get(key) },
+      allocations: { decision: (key) => decided.get(key) },
     },
     { failed: () => failed++ },
   );

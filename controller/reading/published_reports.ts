@@ -123,8 +123,8 @@ export function publishedReports(state: ClusterState, by: string): string {
     starting: listed([...startingServices(state)]),
     livingNodes: listed(state.latest("livingNodes")?.nodes),
     fullController: state.latest("fullController")?.name,
-    isMarking: state.latest("marking") && true,
-    heldBack: listed(state.latest("marking")?.heldBack),
+    isMarking: state.latest("settingNotReady") && true,
+    heldBack: listed(state.latest("settingNotReady")?.heldBack),
     hasMoreProofs: proofs.isCut || undefined,
     youngEndpoints: listed(young),
   };
@@ -159,7 +159,7 @@ function publishedMember(
   member: SpeakerMember,
 ): SpeakerMember | undefined {
   const verdict = nodeVerdicts.get(member.node);
-  const isCutOff = verdict?.state === "cut-off" || nodeVerdicts.get(report.node)?.state === "cut-off";
+  const isCutOff = verdict?.state === "isolated" || nodeVerdicts.get(report.node)?.state === "isolated";
   const isNodeDead = isDead(verdict) ? member.isNodeDead : undefined;
   const isNeeded =
     verdict?.quorum.slice(0, verdict.state === "failed" ? 2 : 1).includes(report.node) ||
@@ -212,7 +212,7 @@ const startingServices = byService((state, record) =>
 
 /** The Services with `metallb.io/probe`, and when that was last served. */
 const askedServices = byService((state, { key }) =>
-  serviceAnnotations.probe.text(state.book.view(key) ?? {})
+  serviceAnnotations.probe.text(state.allocations.view(key) ?? {})
     ? Math.max(0, ...reportedProofs(state, key).map(({ probe }) => probe?.at ?? 0))
     : undefined,
 );

@@ -157,7 +157,7 @@ async function loadSpeakers(context: Context): Promise<Loaded> {
   loop.send({ type: "endpointAges", ages: published?.youngEndpoints ?? [] });
   loop.send({ type: "livingNodes", nodes: published?.livingNodes ?? [] });
   loop.send({ type: "fullController", name: published?.fullController });
-  if (published?.isMarking) loop.send({ type: "marking", heldBack: published.heldBack });
+  if (published?.isMarking) loop.send({ type: "settingNotReady", heldBack: published.heldBack });
   loop.send({ type: "overdue", services: published?.overdue ?? [] });
   loop.send({ type: "starting", services: published?.starting ?? [] });
   for (const event of leaderFindings(loop.state, published)) loop.send(event);

@@ -40,7 +40,7 @@ export async function readWorkloads(
   const byService: Record<string, Workload> = {};
   await Promise.all(
     services.slice(0, servicesMax).map(async (service) => {
-      const { namespace, selector = {} } = state.book.view(service) ?? {};
+      const { namespace, selector = {} } = state.allocations.view(service) ?? {};
       const list: List = (resource, options) =>
         connection.client.list(resource, { ...options, namespace, signal, isOptional: true }).then(
           ({ items }) => items,

@@ -178,8 +178,11 @@ export class WrittenStates {
 }
 
 /** The addresses that speakers announce for the Service: those of its status, whatever would be decided now. */
-export function writtenAddresses({ book }: ClusterState, service: string): string[] {
-  return [...(book.view(service)?.ingress ?? []), ...(book.decision(service)?.external?.addresses ?? [])];
+export function writtenAddresses({ allocations }: ClusterState, service: string): string[] {
+  return [
+    ...(allocations.view(service)?.ingress ?? []),
+    ...(allocations.decision(service)?.external?.addresses ?? []),
+  ];
 }
 
 function emptyState(): NodeState {

@@ -17,9 +17,9 @@ export function otherChoices(
   if (given.size === 0) return [];
   const isGiven = (view: ServiceView) => given.has(serviceKey(view));
   const services = facts.services.map((view) => (isGiven(view) ? waiting(view) : view));
-  const { book } = takeover({ ...facts, services });
+  const { allocations } = takeover({ ...facts, services });
   return facts.services.filter(isGiven).flatMap((view) => {
-    const decision = book.decision(serviceKey(view));
+    const decision = allocations.decision(serviceKey(view));
     if (!decision?.addresses.length) return [];
     return view.ingress.every((address) => decision.addresses.includes(address))
       ? []

@@ -1,6 +1,6 @@
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
-import type { ServiceBook, TraceStep } from "#core/ipam/mod.ts";
+import type { ServiceAllocations, TraceStep } from "#core/ipam/mod.ts";
 import type { Layer2Election } from "#core/l2/election/mod.ts";
 import type { ShadowElection } from "#core/report/mod.ts";
 import { electionOf, isAdvertised } from "#core/report/mod.ts";
@@ -13,7 +13,7 @@ import { mainReason } from "./takeover.ts";
  */
 export function compareElections(
   state: ClusterState,
-  afterTakeover: Pick<ServiceBook, "decision">,
+  afterTakeover: Pick<ServiceAllocations, "decision">,
   statuses: readonly ServiceL2StatusView[],
 ): { compared: number; others: Omit<ShadowElection, "since">[] } {
   const named = Map.groupBy(
@@ -23,7 +23,7 @@ export function compareElections(
   const others: Omit<ShadowElection, "since">[] = [];
   let compared = 0;
   for (const service of state.groups.services()) {
-    const addresses = state.book.view(service)?.ingress ?? [];
+    const addresses = state.allocations.view(service)?.ingress ?? [];
     // Only Services that keep their addresses can be compared.
     if (!isEqual(afterTakeover.decision(service)?.addresses, addresses)) continue;
     const election =

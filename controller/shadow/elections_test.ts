@@ -35,7 +35,7 @@ function compare(
     { ingress: [address], annotations: { "metallb.io/ip-allocated-from-pool": "first" } },
     pods,
   );
-  return compareElections(state, state.after().book, statuses);
+  return compareElections(state, state.after().allocations, statuses);
 }
 
 describe("compareElections()", () => {

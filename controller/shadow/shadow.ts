@@ -12,8 +12,8 @@ import {
   withoutManagedFields,
 } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
-import { Lasting, type LastingChanges } from "../lasting.ts";
 import { statusKinds, WrittenStates } from "../reading/written_states.ts";
+import { type SustainedChanges, SustainedConditions } from "../sustained_conditions.ts";
 import { NewAllocations, otherChoices } from "./choices.ts";
 import { compareElections } from "./elections.ts";
 import { takeover } from "./takeover.ts";
@@ -45,11 +45,11 @@ export const nothingCompared: ShadowReport = { services: 0, changes: [], electio
 export class Shadow {
   /** One informer for each of {@link statusKinds}. */
   readonly #statuses: readonly Informer<KubeObject>[];
-  readonly #changes = new Lasting<Change>(
+  readonly #changes = new SustainedConditions<Change>(
     ({ service, kind, has, wants }) => JSON.stringify([service, kind, has, wants]),
     () => settleMs,
   );
-  readonly #elections = new Lasting<OtherAnnouncer>(
+  readonly #elections = new SustainedConditions<OtherAnnouncer>(
     ({ service, has, wants }) => JSON.stringify([service, has, wants]),
     () => settleMs,
   );
@@ -110,13 +110,13 @@ export class Shadow {
     this.#readSpeakers();
     const now = momentOf(clock);
     const { loadBalancerClass } = state.options;
-    const services = [...state.services.keys()].flatMap((service) => state.book.view(service) ?? []);
+    const services = [...state.services.keys()].flatMap((service) => state.allocations.view(service) ?? []);
     const namespaces = Array.from(state.namespaces, ([name, labels]) => ({ name, labels }));
     const facts = { ...state.configuration, services, namespaces, loadBalancerClass };
     const taken = takeover(facts);
     const chosen = otherChoices(facts, this.#newAllocations.since(services, loadBalancerClass));
     const { compared, others } = layer2?.synced
-      ? compareElections(state, taken.book, [...layer2.values()].flatMap(understood))
+      ? compareElections(state, taken.allocations, [...layer2.values()].flatMap(understood))
       : { compared: 0, others: [] };
     const changes = this.#changes.set(taken.changes, now);
     const elections = this.#elections.set(others, now);
@@ -139,7 +139,7 @@ export class Shadow {
   }
 
   /** The report has all differences; the log has a limit for each comparison. */
-  #logDifferences(changes: LastingChanges<Change>, elections: LastingChanges<OtherAnnouncer>): void {
+  #logDifferences(changes: SustainedChanges<Change>, elections: SustainedChanges<OtherAnnouncer>): void {
     const { log } = this.context;
     // A MetalLB release that wrote no annotation yet leaves all Services without one: one line with their count is
     // enough.

@@ -1,7 +1,13 @@
 /** Predicts which Services would get other addresses if this controller took over from the active one, such as MetalLB's. */
 import type { Config } from "#core/config/mod.ts";
 import type { TraceStep } from "#core/ipam/mod.ts";
-import { type Decision, poolAnnotation, ServiceBook, type ServiceView, serviceKey } from "#core/ipam/mod.ts";
+import {
+  type Decision,
+  poolAnnotation,
+  ServiceAllocations,
+  type ServiceView,
+  serviceKey,
+} from "#core/ipam/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { ShadowChange, ShadowChangeKind, ShadowChoice } from "#core/report/mod.ts";
 import type { NamespaceView } from "#k8s/mod.ts";
@@ -22,7 +28,7 @@ export interface Takeover {
   readonly services: number;
   /** The Services whose status or annotations the new controller would change. */
   readonly changes: readonly Omit<ShadowChange, "since">[];
-  readonly book: ServiceBook;
+  readonly allocations: ServiceAllocations;
 }
 
 /**
@@ -31,22 +37,24 @@ export interface Takeover {
  */
 export function takeover(facts: TakeoverFacts): Takeover {
   const { loadBalancerClass = "", config, heldPools } = facts;
-  const book = new ServiceBook({ ...(loadBalancerClass !== "" && { loadBalancerClass }) });
-  book.setPools(config.pools, heldPools);
-  for (const { name, labels } of facts.namespaces) book.setNamespace(name, labels);
+  const allocations = new ServiceAllocations({ ...(loadBalancerClass !== "" && { loadBalancerClass }) });
+  allocations.setPools(config.pools, heldPools);
+  for (const { name, labels } of facts.namespaces) allocations.setNamespace(name, labels);
   const views = [...facts.services];
-  for (const view of views) book.upsert(view);
-  const services = views.filter((view) => view.type === "LoadBalancer" && !book.isForeign(view)).length;
-  book.startAllocating();
+  for (const view of views) allocations.upsert(view);
+  const services = views.filter(
+    (view) => view.type === "LoadBalancer" && !allocations.isForeign(view),
+  ).length;
+  allocations.startAllocating();
   const changes = views
     .flatMap((view) => {
-      const decision = book.decision(serviceKey(view));
+      const decision = allocations.decision(serviceKey(view));
       if (!decision?.needsWrite) return [];
       const { service, ...sides } = comparison(view, decision);
       return { service, kind: kindOf(view.ingress, decision.addresses), ...sides };
     })
     .sort((a, b) => (a.service < b.service ? -1 : 1));
-  return { services, changes, book };
+  return { services, changes, allocations };
 }
 
 /** What the Service has, and what it would get. */

@@ -60,14 +60,16 @@ export function effectWarnings(prediction: Prediction, pool: string | undefined)
 function leavingPool({ before, after }: Prediction, pool: string, moved: Effects["addresses"]): string[] {
   const losing = moved.flatMap(({ service, before: had, after: has }) => {
     const leaving = had.filter((address) => !has.includes(address));
-    return before.book.decision(service)?.pool === pool && leaving.length > 0
+    return before.allocations.decision(service)?.pool === pool && leaving.length > 0
       ? `${service} (${leaving.join(", ")})`
       : [];
   });
   const wasKept = new Set(
-    before.book.allocator.heldIn(pool).flatMap(({ address, kept }) => (kept ? formatAddress(address) : [])),
+    before.allocations.allocator
+      .heldIn(pool)
+      .flatMap(({ address, kept }) => (kept ? formatAddress(address) : [])),
   );
-  const keeping = after.book.allocator.heldIn(pool).flatMap(({ address, services, kept }) => {
+  const keeping = after.allocations.allocator.heldIn(pool).flatMap(({ address, services, kept }) => {
     const text = formatAddress(address);
     return kept === "outside" && !wasKept.has(text) ? services.map((service) => `${service} (${text})`) : [];
   });

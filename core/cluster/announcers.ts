@@ -1,9 +1,9 @@
 import { isEqual } from "#core/equal/mod.ts";
 import { Index, Table } from "#core/table/mod.ts";
-import { newsIn } from "./news.ts";
 import { compareText } from "./order.ts";
 import { addChangedKeys, type Missing, type ReportedChanges, ReportedRows } from "./reported_rows.ts";
 import type { AddressConflict, SpeakerState } from "./shapes/mod.ts";
+import { significantFields } from "./significant_fields.ts";
 
 type Announcement = SpeakerState["announcements"][number];
 
@@ -12,7 +12,7 @@ const none: readonly never[] = [];
 /** Merges the reports of all reachable speakers, to look up which nodes announce an address or a Service, over layer 2 or BGP. */
 export class AnnouncerIndex {
   readonly #nodes = new Map<string, ReportedRows>();
-  readonly #reports = new Table<SpeakerState>((a, b) => isEqual(newsIn(a), newsIn(b)));
+  readonly #reports = new Table<SpeakerState>((a, b) => isEqual(significantFields(a), significantFields(b)));
   readonly #index = new Index();
   /** The nodes that report each address, that have sent a route for each Service, and that fail to announce each Service. */
   readonly #layer2 = new Map<string, readonly string[]>();

@@ -42,7 +42,7 @@ export type ClusterEvent =
   /** The node's speaker and Pods are gone. Only predictions use this event. */
   | { readonly type: "nodeFailure"; readonly node: string }
   /** The feature that sets the Pods of dead nodes NotReady has stopped, so its events no longer apply. */
-  | { readonly type: "markingStopped" }
+  | { readonly type: "settingNotReadyStopped" }
   /** Time has passed. */
   | { readonly type: "tick" }
   | LatestEvent
@@ -83,7 +83,7 @@ export type LatestEvent =
    * The controllers set the Pods of dead nodes NotReady (`--mark-dead-pods`). The safety limit keeps the Pods of the `heldBack`
    * nodes ready.
    */
-  | { readonly type: "marking"; readonly heldBack?: readonly string[] }
+  | { readonly type: "settingNotReady"; readonly heldBack?: readonly string[] }
   /** The workloads by Service. Only the command line sends this, because the controller may not read them. */
   | { readonly type: "workloads"; readonly byService: Readonly<Record<string, Workload>> }
   | { readonly type: "contact"; readonly contact: ApiStatus };

@@ -9,14 +9,12 @@ export { alignedEnds, dampedUntilMs, dampingEnds, electionMoments, stableAtMs } 
 export { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 export type { ApiStatus, ClusterEvent, ControllerFailures, StateChanges } from "./events.ts";
 export { allowedExternalIps, withExternalIps } from "./external_ips.ts";
-export { hasStoppedPolling, pollingFeature } from "./failures.ts";
 export { type AddressGroup, AddressGroups } from "./groups.ts";
 export { amountOf, memoryMinimumMi, memoryRecommendedMi } from "./memory.ts";
-export { newsIn, newsInProof } from "./news.ts";
 export { isDead } from "./node_verdicts.ts";
 export {
   allSpeakersHave,
-  areExtrasInForce,
+  areElectionExtensionsInForce,
   drainAnnotation,
   failsFor,
   failureChange,
@@ -54,14 +52,14 @@ export { isSessionAwaited, nextEstablishedOn, type SessionIdentity, sessionHisto
 export {
   announcedServiceOf,
   dnsServices,
-  hasCaller,
+  hasEgressPods,
   hasEndpoint,
   isReadyOn,
   isServedFromAll,
   isServedOn,
   isTerminatingOn,
   matchingAdvertisements,
-  onlyCaller,
+  onlyEgressNode,
   podsByNode,
   readyNodes,
   selectsPool,
@@ -69,9 +67,11 @@ export {
 } from "./services.ts";
 export type * from "./shapes/mod.ts";
 export { type SharedLink, sharedLinks } from "./shared_links.ts";
+export { significantFields, significantFieldsOfCheck } from "./significant_fields.ts";
 export { decodeSpeakerFacts, encodeSpeakerFacts } from "./speaker_facts.ts";
 export { type ReportingSpeaker, reportOf, type SpeakerPodView } from "./speaker_reports.ts";
 export { ClusterState, graceMs, noConfig, type ServiceRecord, type ServiceStatus } from "./state.ts";
+export { hasStoppedPolling, pollingFeature } from "./stopped_polling.ts";
 export { trafficStepMs } from "./traffic_history.ts";
 export {
   type AnnouncedService,

@@ -44,7 +44,7 @@ export type VerdictState =
   /** Nobody reaches the node's speaker, but the node itself may work. */
   | "speaker-lost"
   /** The node is isolated: its speaker reports to the controller, but it and most other speakers cannot reach each other. */
-  | "cut-off"
+  | "isolated"
   /** A quorum finds the node dead, and the controller's poll of its speaker has not timed out yet. */
   | "failed"
   /** A quorum finds the node dead, and the controller cannot reach its speaker either. */
@@ -67,7 +67,7 @@ const usual = {
   "only-others-hear": "unreported",
   unclear: "suspect",
   "speaker-gone": "speaker-lost",
-  "mutual-loss": "cut-off",
+  "mutual-loss": "isolated",
   "gone-with-own-report": "failed",
   gone: "dead",
 } as const;
@@ -79,7 +79,7 @@ const transitions: Readonly<Record<VerdictState, Readonly<Record<Evidence, Verdi
   unreported: usual,
   suspect: usual,
   "speaker-lost": usual,
-  "cut-off": afterFault,
+  isolated: afterFault,
   failed: usual,
   dead: afterFault,
   returning: afterFault,

@@ -176,7 +176,7 @@ export function parseDrain(
  * Whether elections use more than MetalLB's criteria: only while every live speaker sends its {@link SpeakerFacts}.
  * MetalLB's speakers do not, and would elect another node.
  */
-export function areExtrasInForce(nodes: readonly NodeFacts[]): boolean {
+export function areElectionExtensionsInForce(nodes: readonly NodeFacts[]): boolean {
   return nodes.every((node) => !node.hasSpeaker || node.facts !== undefined);
 }
 

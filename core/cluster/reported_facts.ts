@@ -17,7 +17,7 @@ interface Reported {
 }
 
 /** What the failure detectors know about a speaker. */
-export interface SpeakerStanding {
+export interface SpeakerLiveness {
   readonly isAlive: boolean;
   /** Whether the heartbeat ring or memberlist has declared the speaker dead. */
   readonly hasFailed?: boolean;
@@ -65,7 +65,7 @@ export class ReportedFacts {
    */
   of(
     node: string,
-    { isAlive, hasFailed = false, isCapable }: SpeakerStanding,
+    { isAlive, hasFailed = false, isCapable }: SpeakerLiveness,
     { wallMs, steadyMs }: Moment,
   ): SpeakerFacts | undefined {
     const known = this.#reported.get(node) ?? {};

@@ -4,10 +4,10 @@
  */
 import { isEqual } from "#core/equal/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import { newsInProof } from "./news.ts";
 import type { AddressRecord } from "./shapes/address_record.ts";
 import type { AddressProof } from "./shapes/proofs.ts";
 import type { SpeakerState } from "./shapes/speaker_state.ts";
+import { significantFieldsOfCheck } from "./significant_fields.ts";
 
 type Announcement = SpeakerState["announcements"][number];
 type Session = SpeakerState["sessions"][number];
@@ -71,7 +71,9 @@ export class ReportedRows {
   #setProofs({ gone, added }: Difference<AddressProof>, { services }: ReportedChanges): void {
     const before = Map.groupBy(gone, ({ service }) => service);
     const after = Map.groupBy(added, ({ service }) => service);
-    addChangedKeys(services, before, after, (a, b) => isEqual(a.map(newsInProof), b.map(newsInProof)));
+    addChangedKeys(services, before, after, (a, b) =>
+      isEqual(a.map(significantFieldsOfCheck), b.map(significantFieldsOfCheck)),
+    );
     for (const service of new Set(before.keys()).union(after)) {
       const kept = this.#listed(service).filter((proof) => !before.get(service)?.includes(proof));
       const [first, ...others] = [...kept, ...(after.get(service) ?? none)];

@@ -18,26 +18,28 @@ export function announcedServiceOf(
   const endpointsSince = view.externalTrafficPolicy === "Local" ? history.of(service) : undefined;
   const usesEgress =
     asksForEgress(view) && pools.some(({ name, policy }) => name === pool && policy?.egressSlices);
-  const callers = usesEgress ? [...new Set(endpoints.flatMap(({ nodeName }) => nodeName ?? []))] : undefined;
+  const egressNodes = usesEgress
+    ? [...new Set(endpoints.flatMap(({ nodeName }) => nodeName ?? []))]
+    : undefined;
   return {
     view,
     pool,
     endpoints,
     endpointsSince,
     ownAddresses: nodeAddresses.ownAmong(view.ingress),
-    callers,
+    egressNodes,
   };
 }
 
 /** The node that runs all egress Pods of these Services, if there is just one. Their source ports then need no translation. */
-export function onlyCaller(services: readonly AnnouncedService[]): string | undefined {
-  const [first, ...others] = services.flatMap(({ callers = [] }) => callers);
+export function onlyEgressNode(services: readonly AnnouncedService[]): string | undefined {
+  const [first, ...others] = services.flatMap(({ egressNodes = [] }) => egressNodes);
   return others.every((node) => node === first) ? first : undefined;
 }
 
 /** Whether the Service has Pods that use egress. They may need replies to become ready, so it is announced before they are. */
-export function hasCaller({ callers = [] }: AnnouncedService): boolean {
-  return callers.length > 0;
+export function hasEgressPods({ egressNodes = [] }: AnnouncedService): boolean {
+  return egressNodes.length > 0;
 }
 
 /** The nodes with an endpoint that can serve. As in MetalLB, a terminating endpoint counts too. */

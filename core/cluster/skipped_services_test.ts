@@ -8,10 +8,10 @@ function planted(): never {
 
 function clusterWith(range: string) {
   const cluster = new TestCluster().configure(configOf("IPAddressPool", "lan", { addresses: [range] }));
-  const { book, skipped } = cluster.state;
+  const { allocations, skipped } = cluster.state;
   return {
     cluster,
-    addressesOf: (name: string) => book.decision(`default/${name}`)?.addresses,
+    addressesOf: (name: string) => allocations.decision(`default/${name}`)?.addresses,
     skipped: () => [...skipped.rows.values()],
     /** Sends a version of the Service whose labels cannot be read. */
     poison(name: string, ingress: string[]) {
@@ -62,7 +62,7 @@ test.each(["before", "after"])(
 
 test("a row of the report that throws is left out until its Service changes or is deleted", () => {
   const { cluster, skipped } = clusterWith("192.0.2.1-192.0.2.9");
-  const table = byService(({ book }, { key }) => (book.view(key).labels.bad ? planted() : key));
+  const table = byService(({ allocations }, { key }) => (allocations.view(key).labels.bad ? planted() : key));
   const rows = () => [...table(cluster.state).values()].sort();
   const bad = { labels: { bad: "yes" } };
   cluster.lead().service("web", bad).service("mail").service("old", bad);

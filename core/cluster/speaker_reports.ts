@@ -8,10 +8,10 @@ import type { WallMs } from "#core/time/mod.ts";
 import { AnnouncerIndex } from "./announcers.ts";
 import { egressFaultsSince } from "./egress_faults.ts";
 import { MoveHistory } from "./move_history.ts";
-import { newsIn } from "./news.ts";
 import type { OwnPod } from "./own_pods.ts";
 import type { ReportedChanges } from "./reported_rows.ts";
 import type { Instant, SpeakerState } from "./shapes/mod.ts";
+import { significantFields } from "./significant_fields.ts";
 import { TrafficHistory } from "./traffic_history.ts";
 
 /** The fields of a speaker's Pod that the controller uses. */
@@ -111,7 +111,7 @@ export class SpeakerReports {
 }
 
 function significantFieldsOf(speaker: ReportingSpeaker): object {
-  return { ...speaker, lastSeen: undefined, state: speaker.state && newsIn(speaker.state) };
+  return { ...speaker, lastSeen: undefined, state: speaker.state && significantFields(speaker.state) };
 }
 
 function speakerAfter(

@@ -15,7 +15,7 @@ import {
   type EndpointView,
   type NodeView,
   poolAnnotation,
-  ServiceBook,
+  ServiceAllocations,
   type ServiceView,
 } from "#core/ipam/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
@@ -156,7 +156,7 @@ export class ClusterState {
   readonly skipped: ServiceSkips;
   /** The nodes that a prediction assumes to have failed. */
   readonly failedNodes = new Set<string>();
-  readonly #book: ServiceBook;
+  readonly #allocations: ServiceAllocations;
   readonly #groups = new AddressGroups();
   readonly #services = new Map<string, ServiceRecord>();
   readonly #byStatus: Record<ServiceStatus, Set<ServiceRecord>> = {
@@ -194,13 +194,13 @@ export class ClusterState {
     this.endpointHistory = basis?.endpointHistory ?? new EndpointHistory();
     const loadBalancerClass = options.loadBalancerClass || undefined;
     // A prediction shows how things end.
-    this.#book = new ServiceBook(
+    this.#allocations = new ServiceAllocations(
       basis ? { loadBalancerClass } : { loadBalancerClass, restoreMs, sharingGraceMs },
     );
   }
 
-  get book(): ServiceBook {
-    return this.#index.read(this.#book);
+  get allocations(): ServiceAllocations {
+    return this.#index.read(this.#allocations);
   }
 
   get groups(): AddressGroups {
@@ -220,8 +220,9 @@ export class ClusterState {
   /** All Services. This list follows changes with a delay, so that a check of all Services runs once for many changes. */
   get settledServices(): SettledServices {
     const settled = this.#settled.get();
-    const decisions = settled.decisions ?? [...this.#book.decisions()];
-    const views = settled.views ?? decisions.map(({ service }) => this.#book.view(service) as ServiceView);
+    const decisions = settled.decisions ?? [...this.#allocations.decisions()];
+    const views =
+      settled.views ?? decisions.map(({ service }) => this.#allocations.view(service) as ServiceView);
     return Object.assign(settled, { decisions, views });
   }
 
@@ -258,15 +259,15 @@ export class ClusterState {
   nextDeadline(): SteadyMs {
     // A sum of fractions may round down, and the tick would come too early.
     const agedAt = (this.endpointHistory.next ?? Infinity) + 1;
-    return Math.min(this.book.nextDeadline(), agedAt, this.#settleAt, ...this.#ticks);
+    return Math.min(this.allocations.nextDeadline(), agedAt, this.#settleAt, ...this.#ticks);
   }
 
   apply(event: ClusterEvent, now: Moment): StateChanges {
     this.now = now;
     this.#moments.advance(now.wallMs);
-    if (this.book.nextDeadline() <= now.steadyMs) this.#index.changed();
+    if (this.allocations.nextDeadline() <= now.steadyMs) this.#index.changed();
     for (const at of this.#ticks) if (at <= now.steadyMs) this.#ticks.delete(at);
-    const due = this.book.tick(now.steadyMs);
+    const due = this.allocations.tick(now.steadyMs);
     const {
       decisions = none,
       services = none,
@@ -319,25 +320,28 @@ export class ClusterState {
 
   /** Endpoints that were listed at the start count as old, as for a speaker. */
   #agedEndpoints(): Iterable<string> {
-    const { basis, book, endpointHistory, now } = this;
-    if (basis || book.phase === "adopting") return none;
-    return endpointHistory.tick(now, (service) => book.view(service)?.externalTrafficPolicy !== "Cluster");
+    const { basis, allocations, endpointHistory, now } = this;
+    if (basis || allocations.phase === "adopting") return none;
+    return endpointHistory.tick(
+      now,
+      (service) => allocations.view(service)?.externalTrafficPolicy !== "Cluster",
+    );
   }
 
   *#asEvents(): Iterable<ClusterEvent> {
-    const { configuration, book } = this;
+    const { configuration, allocations } = this;
     if (configuration) yield { type: "configuration", configuration };
     for (const [name, labels] of this.namespaces) yield { type: "namespace", name, labels };
     for (const [name, view] of this.nodes) yield { type: "node", name, view };
     for (const [pool, findings] of this.storedFindings) yield { type: "storedFindings", pool, findings };
     for (const { key: service, endpoints, endpointsReady: ready, ports } of this.services.values()) {
       yield { type: "endpoints", service, endpoints, ready, ports };
-      if (book.view(service)) yield { type: "service", service, view: book.view(service) };
+      if (allocations.view(service)) yield { type: "service", service, view: allocations.view(service) };
     }
   }
 
   #store(event: ClusterEvent): Stored {
-    const { book } = this;
+    const { allocations } = this;
     switch (event.type) {
       case "service":
         return this.#storeService(event.service, event.view);
@@ -351,13 +355,13 @@ export class ClusterState {
         return { areFactsChanged: this.nodes.put(event.name, event.view) };
       case "namespace":
         this.namespaces.put(event.name, event.labels);
-        return { decisions: book.setNamespace(event.name, event.labels) };
+        return { decisions: allocations.setNamespace(event.name, event.labels) };
       case "configuration": {
         const { config, heldPools, lostPools } = event.configuration;
         this.#configuration.set(event.configuration);
         this.#index.changed();
         if (!this.basis) this.endpointHistory.setDelays(endpointDelays(config));
-        return { decisions: book.setPools(config.pools, heldPools, lostPools), areFactsChanged: true };
+        return { decisions: allocations.setPools(config.pools, heldPools, lostPools), areFactsChanged: true };
       }
       case "storedFindings":
         this.storedFindings.put(event.pool, event.findings.length > 0 ? event.findings : undefined);
@@ -367,15 +371,17 @@ export class ClusterState {
         this.#latest.put("apiAddress", undefined);
         if (event.role === "leader") this.#latest.put("leaderFailures", undefined);
         this.#index.changed();
-        return { decisions: event.role === "leader" ? book.startAllocating() : book.becomeStandby() };
+        return {
+          decisions: event.role === "leader" ? allocations.startAllocating() : allocations.becomeStandby(),
+        };
       case "otherWriter":
         this.otherWriters.put(event.service, event.why);
         return { services: [event.service] };
       case "ownFailures":
         this.#latest.put(event.type, event);
         return { areFactsChanged: true };
-      case "markingStopped":
-        this.#latest.put("marking", undefined);
+      case "settingNotReadyStopped":
+        this.#latest.put("settingNotReady", undefined);
         this.#latest.put("livingNodes", undefined);
         return {};
       case "nodeFailure":
@@ -413,7 +419,7 @@ export class ClusterState {
     ports,
   }: Extract<ClusterEvent, { type: "endpoints" }>): void {
     const record = this.#record(service);
-    if (!this.basis && this.book.phase !== "adopting")
+    if (!this.basis && this.allocations.phase !== "adopting")
       this.endpointHistory.changed(service, record.endpoints, endpoints);
     if (ready === 0 && record.endpointsReady > 0) record.lastNodes = [...servingNodes(record.endpoints)];
     else if (ready > 0 && record.lastNodes) record.lastNodes = undefined;
@@ -426,9 +432,9 @@ export class ClusterState {
   }
 
   #storeService(service: string, view: ServiceView | undefined): Stored {
-    const { book } = this;
+    const { allocations } = this;
     const services = [service];
-    const previous = book.view(service);
+    const previous = allocations.view(service);
     if (view?.deletedAtMs !== undefined && previous?.deletedAtMs === undefined)
       this.#tickAfter(graceMs.deletion);
     // The addresses of any Service count as used in their pool.
@@ -437,11 +443,11 @@ export class ClusterState {
     if (!view) {
       this.otherWriters.put(service, undefined);
       this.skipped.clear(allocationStep, service);
-      return { services, decisions: book.remove(service) };
+      return { services, decisions: allocations.remove(service) };
     }
-    const wasAsDecided = book.decision(service)?.needsWrite === false;
-    const decisions = book.upsert(view, service);
-    const skipped = book.skipped(service);
+    const wasAsDecided = allocations.decision(service)?.needsWrite === false;
+    const decisions = allocations.upsert(view, service);
+    const skipped = allocations.skipped(service);
     if (skipped) {
       this.skipped.add(allocationStep, service, skipped.error);
       return { services, decisions };
@@ -456,7 +462,7 @@ export class ClusterState {
     return {
       services,
       decisions,
-      isOverwritten: wasAsDecided && isEdit && book.decision(service)?.needsWrite,
+      isOverwritten: wasAsDecided && isEdit && allocations.decision(service)?.needsWrite,
     };
   }
 
@@ -496,7 +502,7 @@ export class ClusterState {
   #update(key: string, changed: Set<string>): void {
     const { groups } = this;
     const record = this.#record(key);
-    const decision = this.book.announced(key);
+    const decision = this.allocations.announced(key);
     const status = decision && this.#statusOf(decision);
     const addresses = (status && decision?.addresses) ?? none;
     const held = groups.addressesOf(key);
@@ -522,7 +528,7 @@ export class ClusterState {
       changed.add(service);
     }
     if (!status) this.skipped.clearReportSteps(key);
-    if (!this.book.view(key) && record.endpoints.length === 0) this.#services.delete(key);
+    if (!this.allocations.view(key) && record.endpoints.length === 0) this.#services.delete(key);
   }
 
   #beginGrace(record: ServiceRecord): void {
@@ -532,13 +538,13 @@ export class ClusterState {
   }
 
   #followStart(record: ServiceRecord): void {
-    const { book, options, now } = this;
+    const { allocations, options, now } = this;
     const before = record.startsAt;
     // The first lists come in any order, so a Service without endpoints may not have paused.
-    const isListed = book.phase === "adopting" || (options.isSnapshot === true && before === Infinity);
+    const isListed = allocations.phase === "adopting" || (options.isSnapshot === true && before === Infinity);
     const at = nextStart(
       record,
-      book.view(record.key) as ServiceView,
+      allocations.view(record.key) as ServiceView,
       isListed || !record.status,
       now.wallMs,
     );
@@ -551,7 +557,7 @@ export class ClusterState {
   }
 
   #statusOf({ service, addresses, external }: Decision): ServiceStatus | undefined {
-    const { type, loadBalancerClass = "" } = this.book.view(service) ?? {};
+    const { type, loadBalancerClass = "" } = this.allocations.view(service) ?? {};
     const isServed =
       type === "LoadBalancer" ? loadBalancerClass === this.options.loadBalancerClass : external;
     if (!isServed) return undefined;

@@ -20,7 +20,7 @@ export interface AnnouncedService {
   /** The Service's addresses that are also a node's own. No other node then announces the Service. */
   readonly ownAddresses: readonly NodeOwnAddress[] | undefined;
   /** The nodes with the Service's Pods, ready or not. This is set only if the Service asks for egress and its pool allows that. */
-  readonly callers?: readonly string[];
+  readonly egressNodes?: readonly string[];
 }
 
 /** An InternalIP of a node that a Service also uses. */

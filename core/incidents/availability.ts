@@ -6,7 +6,7 @@ import { namespaceOf } from "#core/delivery/mod.ts";
 import type { Availability, PastQuery } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { cachedBySelection } from "./incidents.ts";
-import { type IncidentRecord, isBlinding, type PlannedSpan } from "./record.ts";
+import { type IncidentRecord, mayHideOutages, type PlannedSpan } from "./record.ts";
 import type { Span } from "./spans.ts";
 
 /** Where spans of several states overlap, the state that comes first in this list applies. */
@@ -36,7 +36,7 @@ const changesOf = cachedBySelection(({ observed, faults, unknownUntil, planned =
     starting,
     paused,
     unknown: [
-      ...faults.filter(isBlinding),
+      ...faults.filter(mayHideOutages),
       ...unknownUntil.filter(([name]) => isQueried(name)).map(([, endedAt]) => ({ startedAt: 0, endedAt })),
     ],
     up: observed,
@@ -98,7 +98,11 @@ export function availabilityOf(
 }
 
 /** For each Service with an outage in the last 24 hours: the share of its observed time in which it was up, from 0 to 1. */
-export function upSharesOf(record: IncidentRecord, { book }: ClusterState, now: WallMs): Map<string, number> {
+export function upSharesOf(
+  record: IncidentRecord,
+  { allocations }: ClusterState,
+  now: WallMs,
+): Map<string, number> {
   const since = now - 86_400_000;
   const services = new Set(
     record.outages.flatMap(({ service, endedAt }) => (endedAt > since ? service : [])),
@@ -109,7 +113,7 @@ export function upSharesOf(record: IncidentRecord, { book }: ClusterState, now: 
         record,
         { service, since },
         now,
-        book.view(service)?.creationTimestampMs,
+        allocations.view(service)?.creationTimestampMs,
       );
       return [service, upMs / (upMs + partlyMs + downMs || 1)];
     }),

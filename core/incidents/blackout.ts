@@ -6,8 +6,8 @@
 import { type ClusterState, isMajority } from "#core/cluster/mod.ts";
 import { serviceVerdicts } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
+import { expectedSpeakers } from "./outage_evidence.ts";
 import type { Fault, IncidentRecord } from "./record.ts";
-import { expectedSpeakers } from "./verdicts.ts";
 
 /** An update replaces the only controller and a few speakers within this time, so a shorter gap is no blackout. */
 const updateMs = 20_000;
@@ -27,7 +27,7 @@ export class BlackoutWatch {
    * Returns the fault and the outages to add to the record, or undefined if nothing new is known. Call it repeatedly, because the
    * stored record, the speakers' reports and the boot IDs arrive in any order.
    */
-  look(
+  detect(
     state: ClusterState,
     { observed, boots = [] }: IncidentRecord,
     now: WallMs,
@@ -61,7 +61,7 @@ export class BlackoutWatch {
     return {
       faults: [{ kind: "split", blackout: this.#kind, nodes, startedAt, endedAt }],
       outages: (isPowerCut ? [...serviceVerdicts(state)] : []).flatMap(([service, { health, phase }]) =>
-        health && !phase && (state.book.view(service)?.creationTimestampMs ?? 0) < startedAt
+        health && !phase && (state.allocations.view(service)?.creationTimestampMs ?? 0) < startedAt
           ? { service, ...times, isOpen: health === "down" || undefined, code: "all-off", about: "Cluster/" }
           : [],
       ),

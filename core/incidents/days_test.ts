@@ -39,7 +39,7 @@ class Site {
   pods(name: string, on: string[], more = {}) {
     this.cluster.service(
       name,
-      { creationTimestampMs: this.now, ...this.state.book.view(`default/${name}`), ...more },
+      { creationTimestampMs: this.now, ...this.state.allocations.view(`default/${name}`), ...more },
       on,
     );
     return this;
@@ -86,7 +86,7 @@ class Site {
       this.observer.record,
       { service, since: 0 },
       this.now,
-      this.state.book.view(service).creationTimestampMs,
+      this.state.allocations.view(service).creationTimestampMs,
     );
     return periods
       .filter(({ from, to }) => to - from > 5_000)

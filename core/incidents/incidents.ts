@@ -25,7 +25,7 @@ import type { WallMs } from "#core/time/mod.ts";
 import {
   type Fault,
   type IncidentRecord,
-  isBlinding,
+  mayHideOutages,
   nodeOf,
   type Outage,
   type PlannedSpan,
@@ -182,7 +182,7 @@ function incidentOf(
   const { endedAt, isOpen } = lastOf(all);
   const name = fault ? nodeOf(fault) || "network" : (drain?.name ?? outages[0]?.service.replace("/", "."));
   const isObserved = (each: Fault): boolean =>
-    !isBlinding(each) && observed.some((span) => covers(span, startedAt) && covers(span, each.endedAt));
+    !mayHideOutages(each) && observed.some((span) => covers(span, startedAt) && covers(span, each.endedAt));
   return {
     id: `${Math.floor(startedAt / 1_000)}-${name}`,
     ...shown({ startedAt, endedAt, isOpen }),

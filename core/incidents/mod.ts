@@ -9,8 +9,9 @@
  */
 export { availabilityOf, upSharesOf } from "./availability.ts";
 export { incidentsOf, lengthOf } from "./incidents.ts";
-export { wasCutOff } from "./node_faults.ts";
-export { lookEveryMs, Observer } from "./observer.ts";
+export { wasIsolated } from "./node_faults.ts";
+export { Observer, observeEveryMs } from "./observer.ts";
+export { visibilityOf } from "./outage_evidence.ts";
 export { isForecastCode, withPreventable } from "./prevention.ts";
 export {
   emptyRecord,
@@ -24,4 +25,3 @@ export {
   trimmed,
 } from "./record.ts";
 export { chains } from "./spans.ts";
-export { sightOf } from "./verdicts.ts";

@@ -14,7 +14,7 @@ import { type Fault, type IncidentRecord, limits } from "./record.ts";
 import { type Chain, chainsBy, covers, type Span, spanOf } from "./spans.ts";
 
 /** The reports of all speakers about one fault arrive within this time. */
-export const reportedMs = 4_000;
+export const reportsArriveWithinMs = 4_000;
 /** Speakers differ by up to this time in when they last heard each other. */
 const spreadMs = 1_000;
 /** For this long after a split, a late report may still show which node was isolated. */
@@ -35,7 +35,7 @@ interface SuspectedFault extends Span {
 export interface NodeFaults {
   readonly faults: Fault[];
   /** The parts of the faults in which the whole node was unreachable, and not only its speaker. */
-  readonly silences: (Span & { readonly node: string })[];
+  readonly unreachableSpans: (Span & { readonly node: string })[];
 }
 
 /**
@@ -96,17 +96,17 @@ export function nodeFaults(
   );
   // A bystander is a speaker that neither reported a node nor was reported, so it still reached both sides of a split.
   const hasBystander = ({ startedAt }: SuspectedFault): boolean => {
-    const during = suspected.filter((each) => covers(each, startedAt, reportedMs));
+    const during = suspected.filter((each) => covers(each, startedAt, reportsArriveWithinMs));
     // Every speaker reports a node that had failed before, which does not involve the speaker in this fault.
     const isEarlier = (each: SuspectedFault): boolean =>
-      confirmed.has(each) && each.startedAt < startedAt - reportedMs;
+      confirmed.has(each) && each.startedAt < startedAt - reportsArriveWithinMs;
     const involved = new Set(
       during.flatMap((each) => (isEarlier(each) ? each.node : [each.node, ...each.reporters])),
     );
     return reports.some((each) => each.absences && each.startedAt < startedAt && !involved.has(each.node));
   };
-  const found: NodeFaults = { faults: [], silences: [] };
-  for (const suspicion of suspected.filter(({ startedAt }) => now - startedAt >= reportedMs)) {
+  const found: NodeFaults = { faults: [], unreachableSpans: [] };
+  for (const suspicion of suspected.filter(({ startedAt }) => now - startedAt >= reportsArriveWithinMs)) {
     const { node, startedAt, endedAt } = suspicion;
     if (confirmed.has(suspicion)) {
       found.faults.push(faultOf(suspicion, reports));
@@ -114,7 +114,7 @@ export function nodeFaults(
         suspicion.failureReports.filter(({ isNodeDead }) => isNodeDead),
         () => node,
       );
-      found.silences.push(...unreachable.map((chain) => ({ ...spanOf(chain), node })));
+      found.unreachableSpans.push(...unreachable.map((chain) => ({ ...spanOf(chain), node })));
     } else if (
       suspicion.failureReports.some(oppositeOf) &&
       !suspicion.failureReports.every((failureReport) => confirmed.has(oppositeOf(failureReport)))
@@ -169,7 +169,7 @@ export function withMoves(fault: Fault, reports: readonly SpeakerState[]): Fault
  * the case if it had lost a node for which the record has no fault, or none yet. `from` is the node that the address left. Just
  * after its return, an isolated speaker also reports that it gives back addresses that it never really had.
  */
-export function wasCutOff(
+export function wasIsolated(
   { faults }: IncidentRecord,
   report: SpeakerState | undefined,
   reportedAt: WallMs,
@@ -178,7 +178,7 @@ export function wasCutOff(
   const at = reportedAt + (report?.clockOffsetMs ?? 0);
   return (report?.absences ?? []).some(
     ({ node, startedAt, endedAt = Infinity }) =>
-      covers({ startedAt, endedAt }, at, 0, from === report?.node ? reportedMs : 0) &&
+      covers({ startedAt, endedAt }, at, 0, from === report?.node ? reportsArriveWithinMs : 0) &&
       !faults.some(
         (fault) => fault.kind !== "split" && fault.nodes[0] === node && beganWithin(fault, startedAt),
       ),

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { speakerState } from "#core/cluster/testing/mod.ts";
 import { availabilityOf } from "./availability.ts";
-import { nodeFaults, wasCutOff } from "./node_faults.ts";
+import { nodeFaults, wasIsolated } from "./node_faults.ts";
 import { emptyRecord, merged } from "./record.ts";
 
 /** `lost`: by speaker, the nodes that it had lost from second 100 to 140. */
@@ -45,7 +45,7 @@ test("a fault that the controller has seen decides between two nodes, and outlas
 
 test("only the speaker that was cut off is not believed, and only for that time", () => {
   const reports = reportsOf({ a: "b", b: "ac", c: "b" });
-  const at = (ms: number) => reports.map((report) => wasCutOff(recordOf(reports), report, ms));
+  const at = (ms: number) => reports.map((report) => wasIsolated(recordOf(reports), report, ms));
   expect([at(101_000), at(141_000)]).toEqual([
     [false, true, false],
     [false, false, false],

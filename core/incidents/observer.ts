@@ -9,7 +9,8 @@ import { reason } from "#core/reason/mod.ts";
 import { failingNodes, type Harm, serviceVerdicts } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { BlackoutWatch } from "./blackout.ts";
-import { type NodeFaults, nodeFaults, reportedMs, withMoves } from "./node_faults.ts";
+import { type NodeFaults, nodeFaults, reportsArriveWithinMs, withMoves } from "./node_faults.ts";
+import { causeOf, isUnconfirmed, timeOf } from "./outage_evidence.ts";
 import { PlannedSpans } from "./planned.ts";
 import {
   emptyRecord,
@@ -24,10 +25,9 @@ import {
   trimmed,
 } from "./record.ts";
 import type { Span } from "./spans.ts";
-import { causeOf, isGuess, timeOf } from "./verdicts.ts";
 
 /** How often to call `observe` while nothing changes. A process that has missed two calls was paused, and has observed nothing. */
-export const lookEveryMs = 5_000;
+export const observeEveryMs = 5_000;
 /** A controller needs this long to notice that it is isolated, because its long polls wait for a change. */
 const unnoticedMs = 13_000;
 /** A controller that starts or reconnects hears from every speaker within this time. */
@@ -69,7 +69,7 @@ export class Observer {
   #past = emptyRecord;
   #ongoing = emptyRecord;
   readonly #affected = new Map<string, AffectedService>();
-  #nodeFaults: NodeFaults = { faults: [], silences: [] };
+  #nodeFaults: NodeFaults = { faults: [], unreachableSpans: [] };
   /** The harm of each affected Service, as of `#revision` of the Services' verdicts. */
   readonly #harms = new Map<string, Harm>();
   #revision = -1;
@@ -87,7 +87,7 @@ export class Observer {
   }
 
   /** Ends the observed time, because this controller may be isolated. What it saw in the seconds before it noticed is discarded. */
-  loseSight(now: WallMs): void {
+  stopObserving(now: WallMs): void {
     const lasting = this.#ongoing;
     this.#observesFrom = Infinity;
     this.isWaiting = true;
@@ -97,7 +97,7 @@ export class Observer {
     this.#phases = new PlannedSpans();
     this.#drains = new PlannedSpans();
     this.#revision = -1;
-    this.#nodeFaults = { faults: [], silences: [] };
+    this.#nodeFaults = { faults: [], unreachableSpans: [] };
     const lostAt = now - unnoticedMs;
     const isEarlier = ({ startedAt }: Span): boolean => startedAt < lostAt;
     const seen = { outages: lasting.outages.filter(isEarlier), faults: lasting.faults.filter(isEarlier) };
@@ -106,7 +106,7 @@ export class Observer {
 
   observe(state: ClusterState, now: WallMs): void {
     const observedAt = this.#observedAt;
-    if (now - observedAt > 3 * lookEveryMs) this.loseSight(observedAt);
+    if (now - observedAt > 3 * observeEveryMs) this.stopObserving(observedAt);
     this.#observedAt = now;
     if (this.#observesFrom === Infinity) this.#observesFrom = now + firstReportsMs;
     if (now < this.#observesFrom) return;
@@ -116,22 +116,24 @@ export class Observer {
     }
     const boots = this.#newBoots(state, now);
     if (boots.length > 0) this.learn({ boots }, now);
-    const blackout = this.#blackout?.look(state, this.record, now);
+    const blackout = this.#blackout?.detect(state, this.record, now);
     if (blackout) this.learn(blackout, now);
     const reports = state.speakers.announcers.states();
     const before = this.#nodeFaults;
-    const { faults, silences } = nodeFaults(reports, this.record.faults, now);
+    const { faults, unreachableSpans } = nodeFaults(reports, this.record.faults, now);
     for (const { node, since = now } of failingNodes(state)) {
       const kind = "not-delivering";
       const startedAt =
         before.faults.find((each) => each.kind === kind && nodeOf(each) === node)?.startedAt ?? since;
       faults.push(withMoves({ kind, nodes: [node], startedAt, endedAt: Infinity }, reports));
     }
-    this.#nodeFaults = { faults, silences };
+    this.#nodeFaults = { faults, unreachableSpans };
     this.#followDrains(state, now);
     const adopted = this.#followChanges(state, Math.max(observedAt, this.#observesFrom), now);
     const all = this.#harms;
-    const unconfirmed = new Set([...new Set(all.values())].filter((verdict) => isGuess(state, verdict)));
+    const unconfirmed = new Set(
+      [...new Set(all.values())].filter((verdict) => isUnconfirmed(state, verdict)),
+    );
     const verdicts = new Map(all.entries().filter(([, verdict]) => !unconfirmed.has(verdict)));
     this.#unconfirmedSince = unconfirmed.size > 0 ? Math.min(this.#unconfirmedSince, now) : Infinity;
     const isGap = now - this.#unconfirmedSince >= unconfirmedMaxMs;
@@ -144,7 +146,9 @@ export class Observer {
       ],
       outages: [
         ...this.#followVerdicts(state, verdicts, now),
-        ...newIn(silences, before.silences).flatMap((span) => this.#outagesOfPodsOn(state, span, now)),
+        ...newIn(unreachableSpans, before.unreachableSpans).flatMap((span) =>
+          this.#outagesOfPodsOn(state, span, now),
+        ),
       ],
       unknownUntil: adopted,
       planned: [...this.#phases.takeEnded(), ...this.#drains.takeEnded()],
@@ -161,7 +165,9 @@ export class Observer {
     this.isWaiting =
       (unconfirmed.size > 0 && !isGap) ||
       lasting.outages.length < this.#affected.size ||
-      reports.some(({ absences }) => absences?.some(({ startedAt }) => now - startedAt < reportedMs));
+      reports.some(({ absences }) =>
+        absences?.some(({ startedAt }) => now - startedAt < reportsArriveWithinMs),
+      );
     if (isEqual(lasting, this.#ongoing) && Object.values(ended).every(({ length }) => length === 0)) return;
     this.#ongoing = lasting;
     this.learn(ended, now);
@@ -183,7 +189,7 @@ export class Observer {
       if (harm) this.#harms.set(service, harm);
       else this.#harms.delete(service);
       const { ownSince = -Infinity } = state.ownServices.get(service) ?? {};
-      const createdAt = state.book.view(service)?.creationTimestampMs ?? ownSince;
+      const createdAt = state.allocations.view(service)?.creationTimestampMs ?? ownSince;
       if (ownSince >= since && ownSince - createdAt > newServiceMs)
         adopted.push([service, Math.round(ownSince)]);
     }
@@ -275,14 +281,14 @@ export class Observer {
    */
   #outagesOfPodsOn(
     state: ClusterState,
-    { node, startedAt, endedAt }: NodeFaults["silences"][number],
+    { node, startedAt, endedAt }: NodeFaults["unreachableSpans"][number],
     now: WallMs,
   ): Outage[] {
     if (now - endedAt > recentMs) return [];
     const why = reason("pods.all-on-dead-node", { nodes: node });
     return [...state.groups.services()].flatMap((service) => {
       const { endpoints = [] } = state.services.get(service) ?? {};
-      const isOlder = (state.book.view(service)?.creationTimestampMs ?? 0) < startedAt;
+      const isOlder = (state.allocations.view(service)?.creationTimestampMs ?? 0) < startedAt;
       if (!isOlder || endpoints.length === 0 || endpoints.some(({ nodeName }) => nodeName !== node))
         return [];
       const isOpen =

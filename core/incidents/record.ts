@@ -158,7 +158,7 @@ export function nodeOf({ kind, nodes: [node = ""] }: Fault): string {
  * Whether outages during this fault may have gone unseen. That holds for a complete split, and for a fault that the controller
  * learned of only afterwards, because it was then isolated together with the node.
  */
-export function isBlinding({ kind, isSeen, isPartial, startedAt, endedAt }: Fault): boolean {
+export function mayHideOutages({ kind, isSeen, isPartial, startedAt, endedAt }: Fault): boolean {
   return kind === "split" ? !isPartial : !isSeen && endedAt - startedAt > noticedMs;
 }
 

@@ -39,9 +39,11 @@ function costsAmong(count: number) {
       (at) => report({ version: at, proofs: proofs.with(0, { ...proofs[0], at }) }).pass(5_000),
       12,
     ),
-    label: costOf(() => cluster.service("s1", { ...state.book.view("default/s1"), labels: { a: "b" } })),
+    label: costOf(() =>
+      cluster.service("s1", { ...state.allocations.view("default/s1"), labels: { a: "b" } }),
+    ),
     noPods: costOf(() => {
-      cluster.service("s0", state.book.view("default/s0"), []);
+      cluster.service("s0", state.allocations.view("default/s0"), []);
       report({ announcements: announcements.slice(1), proofs: proofs.slice(1) }).pass(5_000);
     }, 3),
   };

@@ -23,7 +23,7 @@ export { choosePrefix, restorePrefix } from "./prefix_choice.ts";
 export { hostNameOf } from "./service/dhcp_identity.ts";
 export { type DhcpReport, dhcpRecordsOf, dhcpSeedOf } from "./service/dhcp_records.ts";
 export { cleanupFinalizer, finalizerRemoval } from "./service/finalizers.ts";
-export { ServiceBook } from "./service/service_book.ts";
+export { ServiceAllocations } from "./service/service_allocations.ts";
 export {
   dhcpClientAnnotation,
   onRemovalAnnotation,

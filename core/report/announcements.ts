@@ -86,8 +86,8 @@ export function endsByItself(why: Reason | undefined): boolean {
 }
 
 /** A single reading does not know how long a state has lasted, except that it is no older than its Service. */
-export function isJustCreated({ book, now }: ClusterState, service: string): boolean {
-  const ageMs = now.wallMs - (book.view(service)?.creationTimestampMs ?? 0);
+export function isJustCreated({ allocations, now }: ClusterState, service: string): boolean {
+  const ageMs = now.wallMs - (allocations.view(service)?.creationTimestampMs ?? 0);
   return Math.abs(ageMs) < graceMs.unannounced;
 }
 
@@ -154,7 +154,7 @@ export function whyNotYet(state: ClusterState, node: string, service: string, ad
 
 /** Why no node announces a Service that has addresses: the reason that a speaker reports, or else the expected one. */
 export function whyUnannounced(state: ClusterState, service: string): Reason {
-  const [unreadable] = state.book.view(service)?.unreadableIngress ?? [];
+  const [unreadable] = state.allocations.view(service)?.unreadableIngress ?? [];
   if (unreadable !== undefined) return reason("service.status-unreadable", { text: unreadable });
   const cause = causeOf(state, service);
   if ("code" in cause) return withAnsweringInterface(state, cause);

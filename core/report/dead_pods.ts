@@ -27,9 +27,9 @@ interface Pods {
 
 /** After a predicted failure the Pods are those of the real state: Kubernetes has not removed them yet. */
 function podsOf(state: ClusterState, service: string): Pods | undefined {
-  const { failedNodes, basis, book } = state;
+  const { failedNodes, basis, allocations } = state;
   const known = deadNodes(state);
-  if (known.size + failedNodes.size === 0 || book.view(service)?.externalTrafficPolicy === "Local")
+  if (known.size + failedNodes.size === 0 || allocations.view(service)?.externalTrafficPolicy === "Local")
     return undefined;
   const { endpoints = [] } = (basis && failedNodes.size > 0 ? basis : state).services.get(service) ?? {};
   const all = endpoints.filter(({ canServe, isTerminating }) => canServe && !isTerminating);

@@ -18,15 +18,15 @@ import type { EgressDetail, EgressNode } from "./shapes/services.ts";
 
 /** The state of the Service's egress, or undefined unless it asks for egress and has an address. */
 export function egressOf(state: ClusterState, key: string): EgressDetail | undefined {
-  const service = asksForEgress(state.book.view(key) ?? {}) && announcedService(state, key);
+  const service = asksForEgress(state.allocations.view(key) ?? {}) && announcedService(state, key);
   if (!service) return undefined;
   const holders = service.view.ingress
     .flatMap((address) => [...state.groups.holdersOf(address)])
     .flatMap((holder) => announcedService(state, holder) ?? []);
   const why = whyNoEgress(service, holders);
   if (why) return { why, nodes: [] };
-  const callers = (service.callers ?? []).toSorted(compareNames);
-  return { nodes: callers.flatMap((node) => rowsOf(state, key, node, sourceAddresses(service))) };
+  const egressNodes = (service.egressNodes ?? []).toSorted(compareNames);
+  return { nodes: egressNodes.flatMap((node) => rowsOf(state, key, node, sourceAddresses(service))) };
 }
 
 function rowsOf(state: ClusterState, service: string, node: string, addresses: string[]): EgressNode[] {

@@ -23,8 +23,8 @@ import { clusterOf } from "./nodes.ts";
 
 /** Undefined while the Service holds no address. */
 export function announcedService(state: ClusterState, service: string): AnnouncedService | undefined {
-  const [record, view] = [state.services.get(service), state.book.view(service)];
-  const { pool, addresses = [] } = state.book.announced(service) ?? {};
+  const [record, view] = [state.services.get(service), state.allocations.view(service)];
+  const { pool, addresses = [] } = state.allocations.announced(service) ?? {};
   if (!record?.status || !view || pool === undefined || addresses.length === 0) return undefined;
   const facts = { view: { ...view, ingress: addresses }, pool, endpoints: record.endpoints };
   return announcedServiceOf(
@@ -42,7 +42,7 @@ export function isAdvertised(
   service: string,
   kind: "l2Advertisements" | "bgpAdvertisements",
 ): boolean {
-  const pool = state.book.announced(service)?.pool;
+  const pool = state.allocations.announced(service)?.pool;
   return pool !== undefined && state.config[kind].some((advertisement) => selectsPool(advertisement, pool));
 }
 

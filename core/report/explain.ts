@@ -31,7 +31,7 @@ import { namedNodes } from "./speakers.ts";
  * and the announcer. Each step has its reason.
  */
 export function explain(state: ClusterState, service: string): TraceStep[] {
-  const decision = state.book.announced(service);
+  const decision = state.allocations.announced(service);
   if (!decision) return [];
   const stages = [
     advertisementSteps,

@@ -71,7 +71,9 @@ export function findingsOf(state: ClusterState): ConfigFinding[] {
       finding("Service", service, serviceAnnotations.endpointsFrom.path, why),
     ),
   ];
-  const shown = ofLeader.filter(({ name, why }) => !isIgnored(why, state.book.view(name)?.annotations));
+  const shown = ofLeader.filter(
+    ({ name, why }) => !isIgnored(why, state.allocations.view(name)?.annotations),
+  );
   return [...lintFindings(state), ...shown];
 }
 

@@ -49,7 +49,7 @@ export const mapServices: OfState<Rows<MapService>> = byService((state, { key, s
   const layer2 = addresses.flatMap((address) => answeringFor(state, address));
   return {
     name: key,
-    group: (addresses.length > 0 && state.book.announced(key)?.pool) || "",
+    group: (addresses.length > 0 && state.allocations.announced(key)?.pool) || "",
     state:
       shownPhase(state, key) ??
       (!health ? "waiting" : status === "partial" && health !== "down" ? "partial" : states[health]),

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { announcement, configOf, TestCluster } from "#core/cluster/testing/mod.ts";
-import { Deaths } from "#core/marks/mod.ts";
+import { NodeDeaths } from "#core/pod_readiness/mod.ts";
 import { overview } from "./mod.ts";
 
 /** Each word is a speaker and the nodes that it finds dead. With `!` it is silent. All Pods are on x. */
@@ -36,7 +36,7 @@ test.each([
   ["it reports that it has lost the others", "a:x b:x c:x x:abc", false],
 ])("marks and problems agree: %s", (_, words, isDead) => {
   const { state } = play(words);
-  expect(new Deaths().follow(state, 0).begun.map(({ node }) => node)).toEqual(isDead ? ["x"] : []);
+  expect(new NodeDeaths().follow(state, 0).begun.map(({ node }) => node)).toEqual(isDead ? ["x"] : []);
   expect(overview(state).services.reachable).toBe(isDead ? 0 : 1);
 });
 
@@ -56,7 +56,7 @@ test("a report that arrives after a death outweighs the quorum, and the fault ke
     "suspect 1000",
     "failed 1000 a,b",
     "dead 1000 a,b",
-    "cut-off 1000 a,b",
+    "isolated 1000 a,b",
     "returning 1000 a,b",
     "alive 6000",
     "unreported 7000",

@@ -22,7 +22,7 @@ export function annotationsOf(
   if (kind === "Node") return state.nodes.get(name)?.annotations;
   if (kind !== "Service" && kind !== "Address") return storedObject(state, subject)?.metadata.annotations;
   const [service = ""] = kind === "Service" ? [name] : state.groups.holdersOf(name);
-  return state.book.view(service)?.annotations;
+  return state.allocations.view(service)?.annotations;
 }
 
 /** Whether the subject's `metallb.io/ignore-findings` has the code. */

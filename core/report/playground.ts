@@ -33,9 +33,9 @@ export function tryService(
   const holders = new Set(addresses.flatMap((address) => [...after.groups.holdersOf(address)]));
   return {
     service: detail,
-    exists: state.book.view(service) !== undefined,
+    exists: state.allocations.view(service) !== undefined,
     backups: election?.ranking.filter(({ rank }) => rank > 1).map(({ node }) => node) ?? [],
-    pools: after.book.poolsFor(service),
+    pools: after.allocations.poolsFor(service),
     routes: triedRoutes(after, service),
     sharedWith: [...holders].filter((other) => other !== service),
     warnings: lintFindings(after)

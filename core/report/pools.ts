@@ -12,17 +12,17 @@ import type { PoolCounts, PoolDetail, PoolSummary } from "./shapes/pools.ts";
 const cellsMax = 4_096;
 
 export function poolRows(state: ClusterState): PoolSummary[] {
-  return state.book.allocator
+  return state.allocations.allocator
     .poolUses()
     .map((use) => summary(state, use))
     .sort((a, b) => compareNames(a.name, b.name));
 }
 
 export function poolDetail(state: ClusterState, name: string): PoolDetail | undefined {
-  const { book, now } = state;
-  const { allocator } = book;
+  const { allocations, now } = state;
+  const { allocator } = allocations;
   const portsOf = (service: string): string[] =>
-    book.view(service)?.ports.map(({ port, protocol }) => `${port}/${protocol}`) ?? [];
+    allocations.view(service)?.ports.map(({ port, protocol }) => `${port}/${protocol}`) ?? [];
   const use = allocator.poolUse(name);
   if (!use) return undefined;
   const { cells, cellSize } = allocator.cells(name, cellsMax);

@@ -8,8 +8,8 @@ import { sha256 } from "#core/bytes/mod.ts";
 import { type ClusterEvent, type ClusterState, compareNames, drainAnnotation } from "#core/cluster/mod.ts";
 import type { ConfigFinding } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
-import { isSpared, type NodePod } from "#core/marks/mod.ts";
 import { formatPrefix, matchesInterface } from "#core/net/mod.ts";
+import { coversPodsOnNode, type NodePod } from "#core/pod_readiness/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { announcerList, whyUnannounced } from "./announcements.ts";
 import { connectionsAfterMove, connectionsAmong } from "./connections.ts";
@@ -191,7 +191,9 @@ export class Prediction {
     const losses = this.#compared
       .flatMap(({ service }) => {
         const loss =
-          marked && isSpared(this.before, service, node, marked) ? undefined : lossOf(this.after, service);
+          marked && coversPodsOnNode(this.before, service, node, marked)
+            ? undefined
+            : lossOf(this.after, service);
         return loss?.percent && loss.deadNodes.includes(node) ? { service, percent: loss.percent } : [];
       })
       .sort((a, b) => b.percent - a.percent);
@@ -230,7 +232,7 @@ export class Prediction {
     const status = this.after.services.get(service)?.status;
     // One that is deleted, or no longer a LoadBalancer, is meant to go.
     if (!status || isReached(this.after, after) || !isReached(this.before, before)) return undefined;
-    const { pending } = this.after.book.decision(service) ?? {};
+    const { pending } = this.after.allocations.decision(service) ?? {};
     const obstacle = announcersIn(after).length > 0 ? obstacleOf(this.after, service) : undefined;
     return { service, why: pending ?? obstacle?.why ?? whyUnannounced(this.after, service) };
   }
@@ -243,7 +245,7 @@ export class Prediction {
     return drained.flatMap(({ name: node }) =>
       this.#compared.flatMap(({ service, after }) => {
         const nodes = [...layer2Nodes(after), ...preferredNodes(this.after, after)];
-        const isLocal = this.after.book.view(service)?.externalTrafficPolicy === "Local";
+        const isLocal = this.after.allocations.view(service)?.externalTrafficPolicy === "Local";
         return nodes.includes(node)
           ? { service, why: reason(isLocal ? "predict.stays-local" : "predict.stays", { node }) }
           : [];
@@ -259,8 +261,8 @@ export class Prediction {
 
   /** What the allocator objects to after the change, and did not before. */
   #newRefusal(service: string): Reason | undefined {
-    const { pending, trace = [] } = this.after.book.decision(service) ?? {};
-    const known = this.before.book.decision(service)?.trace ?? [];
+    const { pending, trace = [] } = this.after.allocations.decision(service) ?? {};
+    const known = this.before.allocations.decision(service)?.trace ?? [];
     const objections = trace.filter(
       ({ verdict, why }) => verdict === "blocked" || why.code.startsWith("annotation."),
     );
@@ -309,7 +311,7 @@ export class Prediction {
   /** The copy knows nothing of cool-downs, and the network decides the addresses of some pools. */
   #unknownAddresses(moved: ReadonlySet<string>): Reason[] {
     const { before, after } = this;
-    const used = new Set(Array.from(moved, (service) => after.book.decision(service)?.pool));
+    const used = new Set(Array.from(moved, (service) => after.allocations.decision(service)?.pool));
     return after.config.pools.flatMap((current) => {
       const { name: pool, dhcp, prefix } = current;
       const isChanged = !isEqual(
@@ -317,7 +319,7 @@ export class Prediction {
         before.config.pools.find(({ name }) => name === pool),
       );
       if ((dhcp || prefix) && isChanged) return reason("predict.from-network", { pool });
-      const { ipv4 = 0, ipv6 = 0 } = before.book.allocator.poolUse(pool)?.cooling ?? {};
+      const { ipv4 = 0, ipv6 = 0 } = before.allocations.allocator.poolUse(pool)?.cooling ?? {};
       return used.has(pool) && ipv4 + ipv6 > 0 ? reason("predict.cool-down", { pool }) : [];
     });
   }

@@ -161,7 +161,7 @@ describe("the effects of", () => {
     ["192.0.2.9", { refused: [], addresses: [{ before: ["192.0.2.0"], after: ["192.0.2.9"] }] }],
   ])("pinning a Service to %s", (address, expected) => {
     const cluster = running([l2()]);
-    const current = cluster.state.book.view("default/web");
+    const current = cluster.state.allocations.view("default/web");
     const view = {
       ...current,
       annotations: { ...current.annotations, "metallb.io/loadBalancerIPs": address },
@@ -178,7 +178,7 @@ describe("the effects of", () => {
     };
     const cluster = running([l2()]).configure(cooling, l2());
     const view = {
-      ...cluster.state.book.view("default/web"),
+      ...cluster.state.allocations.view("default/web"),
       name: "new",
       uid: "new",
       ingress: [],

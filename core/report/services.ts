@@ -68,13 +68,13 @@ export function servicePage(
 
 /** Names, addresses and pools are lower case already. */
 function searchFor(state: ClusterState, text: string): (service: string) => boolean {
-  const { book, groups, speakers } = state;
+  const { allocations, groups, speakers } = state;
   const isNode = speakers.announcers.states().some(({ node }) => node.includes(text));
   return (service) => {
     if (service.includes(text)) return true;
     const addresses = groups.addressesOf(service);
     if (addresses.some((address) => address.includes(text))) return true;
-    if (addresses.length > 0 && book.announced(service)?.pool?.includes(text)) return true;
+    if (addresses.length > 0 && allocations.announced(service)?.pool?.includes(text)) return true;
     if (!isNode) return false;
     const isFound = (node: string): boolean => node.includes(text);
     return (
@@ -108,13 +108,13 @@ const orders: Record<
   name: undefined,
   address: byAddress,
   availability: (_, upShares) => (a, b) => (upShares?.get(a.key) ?? 1) - (upShares?.get(b.key) ?? 1),
-  pool: ({ book }) => {
-    const poolOf = ({ key }: ServiceRecord): string => book.announced(key)?.pool ?? "\uffff";
+  pool: ({ allocations }) => {
+    const poolOf = ({ key }: ServiceRecord): string => allocations.announced(key)?.pool ?? "\uffff";
     return (a, b) => compareNames(poolOf(a), poolOf(b));
   },
   // Newest first.
-  age: ({ book }) => {
-    const createdAt = ({ key }: ServiceRecord): number => book.view(key)?.creationTimestampMs ?? 0;
+  age: ({ allocations }) => {
+    const createdAt = ({ key }: ServiceRecord): number => allocations.view(key)?.creationTimestampMs ?? 0;
     return (a, b) => createdAt(b) - createdAt(a);
   },
   state: (state) => {
@@ -128,8 +128,8 @@ const orders: Record<
 
 export function serviceRow(state: ClusterState, service: string): ServiceRow | undefined {
   const record = state.services.get(service);
-  const view = state.book.view(service);
-  const decision = state.book.announced(service);
+  const view = state.allocations.view(service);
+  const decision = state.allocations.announced(service);
   if (!record || !view || !decision) return undefined;
   const addresses = [...decision.addresses];
   const isWaiting = addresses.length === 0;
@@ -175,7 +175,7 @@ function shownProblem(state: ClusterState, service: string): ServiceRow["problem
 /** The details of a Service, without its events, which are not part of the state. */
 export function serviceDetail(state: ClusterState, service: string): ServiceDetail | undefined {
   const row = serviceRow(state, service);
-  const view = state.book.view(service);
+  const view = state.allocations.view(service);
   const asks = asksOf(view ?? {});
   const shares = sharesOf(state, service);
   return (

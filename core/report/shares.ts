@@ -31,7 +31,7 @@ export function sharedService(state: ClusterState, key: string): AnnouncedServic
   const { l2Advertisements, bgpAdvertisements } = state.config;
   const asks = ({ serveFrom }: { readonly serveFrom?: string }): boolean => serveFrom === "all-nodes";
   const mayBe =
-    serviceAnnotations.serveFrom.text(state.book.view(key) ?? {}) !== undefined ||
+    serviceAnnotations.serveFrom.text(state.allocations.view(key) ?? {}) !== undefined ||
     l2Advertisements.some(asks) ||
     bgpAdvertisements.some(asks);
   const service = mayBe ? announcedService(state, key) : undefined;

@@ -22,7 +22,7 @@ function findTenant(state: ClusterState, namespaces: readonly string[]): Tenant 
   );
   const pools = new Set(eligible.map(({ name }) => name));
   for (const key of state.ownServices.keys()) {
-    const decision = namespaces.includes(namespaceOf(key)) ? state.book.announced(key) : undefined;
+    const decision = namespaces.includes(namespaceOf(key)) ? state.allocations.announced(key) : undefined;
     if (decision?.pool !== undefined && decision.addresses.length > 0) pools.add(decision.pool);
   }
   const otherNamespaces = new Set(state.namespaces.keys().filter((name) => !namespaces.includes(name)));

@@ -17,13 +17,13 @@ export type TestStep = { readonly hasPassed: boolean; readonly why?: Reason } & 
 
 /** The pool's Service that shows most: one that takes connections, if there is one. */
 export function serviceToTest(state: ClusterState, pool: string): string | undefined {
-  const services = [...state.book.decisions()]
+  const services = [...state.allocations.decisions()]
     .filter((decision) => decision.pool === pool && decision.addresses.length > 0)
     .map(({ service }) => service)
     .sort(compareText);
   const takesConnections = (service: string) =>
     state.services.get(service)?.endpointsReady &&
-    state.book.view(service)?.ports.some(({ protocol }) => protocol === "TCP");
+    state.allocations.view(service)?.ports.some(({ protocol }) => protocol === "TCP");
   return services.find(takesConnections) ?? services[0];
 }
 

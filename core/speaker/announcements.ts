@@ -433,7 +433,7 @@ export class Announcements {
     const previous = this.#terminating.get(key);
     this.#terminating.delete(key);
     const service = this.announced(key);
-    if (service?.callers) this.#usingEgress.add(key);
+    if (service?.egressNodes) this.#usingEgress.add(key);
     else this.#usingEgress.delete(key);
     if (!service || !node) return { routes: [] };
     if (this.#isUnproven(key))

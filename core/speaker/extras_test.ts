@@ -2,7 +2,7 @@ import { describe, expect, test } from "bun:test";
 import { dampedUntilMs } from "#core/cluster/election_delays.ts";
 import {
   type AnnouncedService,
-  areExtrasInForce,
+  areElectionExtensionsInForce,
   type NodeFacts,
   parseDrain,
   type SpeakerFacts,
@@ -221,7 +221,10 @@ describe("extras of the election", () => {
     const mixed = members.map(({ facts: said, ...node }) =>
       node.name === third || !said ? node : { ...node, facts: said },
     );
-    expect([areExtrasInForce(members), areExtrasInForce(mixed)]).toEqual([true, false]);
+    expect([areElectionExtensionsInForce(members), areElectionExtensionsInForce(mixed)]).toEqual([
+      true,
+      false,
+    ]);
     const election = elect(mixed, ad({ policy: never }), { incumbent: third, spread: { first: third } });
     expect(election.ranking.map(({ node }) => node)).toEqual(order);
     expect(election.note).toMatchObject({ code: "announce.extras-off", params: { node: third, count: 1 } });

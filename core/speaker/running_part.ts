@@ -3,7 +3,7 @@
  * knows when the part must decide, publishes what the part provides, and applies the fallbacks when an optional part
  * stops.
  */
-import { newsIn, type ReportTables, type SpeakerState } from "#core/cluster/mod.ts";
+import { type ReportTables, type SpeakerState, significantFields } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { KernelState } from "#core/kernel/mod.ts";
 import type { Supervised, Supervisor } from "#core/supervisor/mod.ts";
@@ -178,7 +178,7 @@ export class RunningPart {
     const before = this.#lastReport;
     const news =
       this.#reports &&
-      this.call((part, view) => [part.report && newsIn(part.report(view)), part.news?.(view)]);
+      this.call((part, view) => [part.report && significantFields(part.report(view)), part.news?.(view)]);
     this.#lastReport = this.skipped.size > 0 ? [news, this.skipped.size] : news;
     return !isEqual(before, this.#lastReport);
   }

@@ -8,11 +8,11 @@ import { families, familyOf } from "./pass_on.ts";
 
 /** Returns why a Service that asks for egress cannot have it, if so. `holders` are all Services on its addresses. */
 export function whyNoEgress(
-  { view, pool, callers, ownAddresses }: AnnouncedService,
+  { view, pool, egressNodes, ownAddresses }: AnnouncedService,
   holders: readonly AnnouncedService[],
 ): Reason | undefined {
   const service = `${view.namespace}/${view.name}`;
-  if (!callers) return reason("egress.not-allowed", { service, pool });
+  if (!egressNodes) return reason("egress.not-allowed", { service, pool });
   // Kubernetes leaves the EndpointSlices of such a Service as they are, with addresses that other Pods get later.
   if (Object.keys(view.selector).length === 0) return reason("egress.no-selector", { service });
   if (ownAddresses) return reason("egress.own-address", { service });

@@ -25,16 +25,16 @@ export const sliceRestMs = 180_000;
 /**
  * Assigns a slice to each node, starting from the assignment `before`. A node keeps its slice. There are always more
  * slices than nodes: if necessary, all slices are halved, and the upper halves stay unused for {@link sliceRestMs}. If
- * the cluster has too many nodes for that, only the `callers` get a slice, which are the nodes with Pods that use
+ * the cluster has too many nodes for that, only the `egressNodes` get a slice, which are the nodes with Pods that use
  * egress.
  */
 export function dealSlices(
   before: readonly PortSlice[],
   nodes: readonly string[],
-  callers: () => ReadonlySet<string>,
+  egressNodes: () => ReadonlySet<string>,
   nowMs: WallMs,
 ): PortSlice[] {
-  const wanted = nodes.length < slicesMax ? new Set(nodes) : callers().intersection(new Set(nodes));
+  const wanted = nodes.length < slicesMax ? new Set(nodes) : egressNodes().intersection(new Set(nodes));
   const count = sliceCounts.find((each) => each > nodes.length) ?? slicesMax;
   const resting = { restsUntilMs: nowMs + sliceRestMs };
   const waiting = new Set([...wanted].sort());

@@ -2,8 +2,8 @@ import { expect, test } from "bun:test";
 import { dealSlices, portsOfSlices, sliceRestMs, withoutPorts } from "./slices.ts";
 
 const named = (count: number) => Array.from({ length: count }, (_, at) => `node${at + 1}`);
-const deal = (before, nodes: string[], nowMs = 0, callers: string[] = []) =>
-  dealSlices(before, nodes, () => new Set(callers), nowMs);
+const deal = (before, nodes: string[], nowMs = 0, egressNodes: string[] = []) =>
+  dealSlices(before, nodes, () => new Set(egressNodes), nowMs);
 
 test.each([
   [3, 16_128],

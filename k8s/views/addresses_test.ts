@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { ServiceBook } from "#core/ipam/mod.ts";
+import { ServiceAllocations } from "#core/ipam/mod.ts";
 import { pool } from "#core/ipam/testing/mod.ts";
 import { kubernetesAddress } from "./addresses.ts";
 import {
@@ -72,10 +72,10 @@ describe.each([
 
 describe("the controller corrects a status", () => {
   function decide(...ingress) {
-    const book = new ServiceBook();
-    book.setPools([pool("lan", ["192.168.50.200-192.168.50.209"])]);
-    book.upsert(serviceView(service({}, ...ingress)));
-    const [{ addresses, needsWrite, events }] = book.startAllocating();
+    const allocations = new ServiceAllocations();
+    allocations.setPools([pool("lan", ["192.168.50.200-192.168.50.209"])]);
+    allocations.upsert(serviceView(service({}, ...ingress)));
+    const [{ addresses, needsWrite, events }] = allocations.startAllocating();
     return { addresses, needsWrite, warns: events.some(({ reason }) => reason === "nolbIPsIPFamily") };
   }
 

@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import type { DaemonSetView } from "#core/marks/mod.ts";
+import type { DaemonSetView } from "#core/pod_readiness/mod.ts";
 import type { KubeObject } from "../types.ts";
 import { objectOf, readShape, text, textMap } from "./shape.ts";
 

@@ -1,5 +1,5 @@
 import * as v from "valibot";
-import { markReason, type NodePod } from "#core/marks/mod.ts";
+import { type NodePod, notReadyReason } from "#core/pod_readiness/mod.ts";
 import type { KubeObject } from "../types.ts";
 import { flag, listOf, objectOf, readShape, text, textMap } from "./shape.ts";
 
@@ -51,7 +51,7 @@ export function nodePodView(object: KubeObject): StoredPod {
     isReady:
       !metadata.deletionTimestamp &&
       conditions.some((each) => each.type === "Ready" && each.status === "True"),
-    isMarked: conditions.some(({ reason }) => reason === markReason),
+    wasSetNotReady: conditions.some(({ reason }) => reason === notReadyReason),
     owner: owner?.kind,
     ownerUid: owner?.uid,
     hasVolumeClaim: spec.volumes.some(

@@ -2,7 +2,7 @@
  * Cost of checking the configuration as it grows: the controller and each speaker do it after each change.
  */
 import { type Config, type ConfigResources, parseConfig, type Resource } from "#core/config/mod.ts";
-import { ServiceBook } from "#core/ipam/mod.ts";
+import { ServiceAllocations } from "#core/ipam/mod.ts";
 import { view } from "./examples.ts";
 import { costOf, median, table } from "./measure.ts";
 
@@ -85,16 +85,16 @@ function judging(): void {
 
 function reserving(): void {
   const run = (count: number, poolAnnotations: Readonly<Record<string, string>>, annotations: object) => {
-    const book = new ServiceBook();
-    book.setPools(parseConfig({ ...none, ...onePool(["10.0.0.0/8"], poolAnnotations) }).config.pools);
-    book.startAllocating();
+    const allocations = new ServiceAllocations();
+    allocations.setPools(parseConfig({ ...none, ...onePool(["10.0.0.0/8"], poolAnnotations) }).config.pools);
+    allocations.startAllocating();
     const views = Array.from({ length: count }, (_, index) =>
       view(index, { annotations: { ...annotations } }),
     );
     return costOf(() => {
-      for (const each of views) book.upsert(each);
-      for (const each of views) book.remove(`${each.namespace}/${each.name}`);
-      for (const each of views) book.upsert(each);
+      for (const each of views) allocations.upsert(each);
+      for (const each of views) allocations.remove(`${each.namespace}/${each.name}`);
+      for (const each of views) allocations.upsert(each);
     }).cpuMs;
   };
   table(

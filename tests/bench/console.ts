@@ -70,7 +70,7 @@ async function measure(announced: number): Promise<void> {
   const changes = await cpuMs(() => {
     for (let index = 0; index < 1_000; index++) {
       const service = `default/s${index}`;
-      loop.send({ type: "service", service, view: loop.state.book.view(service) });
+      loop.send({ type: "service", service, view: loop.state.allocations.view(service) });
     }
   });
   unwatched.push([announced, rest, changes]);

@@ -1,12 +1,12 @@
 /**
- * Cost of one allocation as pools fill: by the Allocator alone, and through the ServiceBook with its
+ * Cost of one allocation as pools fill: by the Allocator alone, and through the ServiceAllocations with its
  * explanation.
  */
 import {
   Allocator,
   type Claimant,
   type FamilyDemand,
-  ServiceBook,
+  ServiceAllocations,
   type ServiceView,
 } from "#core/ipam/mod.ts";
 import { claimant, pool, view } from "./examples.ts";
@@ -51,16 +51,16 @@ function allocatorOf(...pools: ReturnType<typeof pool>[]): Allocator {
   return allocator;
 }
 
-function bookOf(...pools: ReturnType<typeof pool>[]): ServiceBook {
-  const book = new ServiceBook();
-  book.setPools(pools);
-  book.startAllocating();
-  return book;
+function allocationsOf(...pools: ReturnType<typeof pool>[]): ServiceAllocations {
+  const allocations = new ServiceAllocations();
+  allocations.setPools(pools);
+  allocations.startAllocating();
+  return allocations;
 }
 
-function upsert(book: ServiceBook): (each: ServiceView) => void {
+function upsert(allocations: ServiceAllocations): (each: ServiceView) => void {
   return (each) => {
-    const [decision] = book.upsert(each);
+    const [decision] = allocations.upsert(each);
     if (decision?.addresses.length !== 1) throw new Error(`${each.name} got no address`);
   };
 }
@@ -71,17 +71,17 @@ function fillSixteen(): void {
   const claimants = Array.from({ length: count }, (_, index) => claimant(index));
   const views = Array.from({ length: count }, (_, index) => view(index));
   const alone = medians(() => bySlice(claimants, slice, allocate(allocatorOf(pool("p", "10.0.0.0/16")))));
-  const book = medians(() => bySlice(views, slice, upsert(bookOf(pool("p", "10.0.0.0/16")))));
+  const allocations = medians(() => bySlice(views, slice, upsert(allocationsOf(pool("p", "10.0.0.0/16")))));
   const rows = alone.map((each, at) => [
     `${at * slice + 1}-${(at + 1) * slice}`,
     each,
-    book[at] ?? Number.NaN,
+    allocations[at] ?? Number.NaN,
   ]);
   const total = (costs: number[]) => (costs.reduce((sum, each) => sum + each, 0) * slice) / 1e3;
   table(
     `a /16, one Service at a time: CPU microseconds for one, median of ${rounds} runs`,
-    ["Services", "Allocator", "ServiceBook"],
-    [...rows, ["all, in ms", total(alone), total(book)]],
+    ["Services", "Allocator", "ServiceAllocations"],
+    [...rows, ["all, in ms", total(alone), total(allocations)]],
   );
   console.log("  Collections of garbage are counted, and fall into some lines more than into others.");
 }
@@ -105,14 +105,16 @@ function freeInTheMiddle(): void {
       ...bySlice(middle(claimants), freed, (each) => void allocator.release(each.service)),
     );
     results.again.push(...bySlice(middle(claimants), freed, allocate(allocator)));
-    const book = bookOf(pool("p", "10.0.0.0/16"));
-    views.forEach(upsert(book));
-    results.remove.push(...bySlice(middle(views), freed, (each) => void book.remove(`default/${each.name}`)));
-    results.back.push(...bySlice(middle(views), freed, upsert(book)));
+    const allocations = allocationsOf(pool("p", "10.0.0.0/16"));
+    views.forEach(upsert(allocations));
+    results.remove.push(
+      ...bySlice(middle(views), freed, (each) => void allocations.remove(`default/${each.name}`)),
+    );
+    results.back.push(...bySlice(middle(views), freed, upsert(allocations)));
   }
   table(
     `${freed} of a full /16 go, from the middle, and as many come: CPU microseconds for one`,
-    ["", "Allocator", "ServiceBook"],
+    ["", "Allocator", "ServiceAllocations"],
     [
       ["free", median(results.release), median(results.remove)],
       ["allocate again", median(results.again), median(results.back)],
@@ -168,10 +170,10 @@ function heapPerService(): void {
       claimants.forEach(allocate(allocator));
       return allocator;
     }),
-    perService("ServiceBook, its decisions and traces included", () => {
-      const book = bookOf(pool("p", "10.0.0.0/16"));
-      views.forEach(upsert(book));
-      return book;
+    perService("ServiceAllocations, its decisions and traces included", () => {
+      const allocations = allocationsOf(pool("p", "10.0.0.0/16"));
+      views.forEach(upsert(allocations));
+      return allocations;
     }),
   ];
   if (kept.length !== 2) throw new Error("what was measured must live until here");

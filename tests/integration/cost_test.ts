@@ -53,7 +53,7 @@ test("a new Service costs its status, the pool's status, a ServiceL2Status and t
   await cluster.serve("second");
   await cluster.pass(10);
   expect(besideLease().sort()).toEqual([
-    // This controller hears no speaker, so it records an outage. See controller/incidents/keeper_test.ts.
+    // This controller hears no speaker, so it records an outage. See controller/incidents/recorder_test.ts.
     "controller GET configmaps",
     "controller PATCH configmaps",
     "controller PATCH ipaddresspools/status",

@@ -21,25 +21,25 @@ function settle(world: World): void {
   }
   expect([...world.toWrite]).toEqual([]);
   for (const [key, { view }] of world.api) {
-    const decision = world.book.decision(key);
+    const decision = world.allocations.decision(key);
     expect([key, decision?.needsWrite]).toEqual([key, false]);
     if (view.type === "LoadBalancer" && world.config.pools.length > 0) {
       expect([key, ...view.ingress]).toEqual([key, ...(decision?.addresses ?? [])]);
     }
-    expect(world.book.upsert(view)).toEqual([]);
+    expect(world.allocations.upsert(view)).toEqual([]);
   }
-  expect(world.book.setPools(world.config.pools, world.rejected)).toEqual([]);
+  expect(world.allocations.setPools(world.config.pools, world.rejected)).toEqual([]);
 }
 
 /** Nothing leaks: without Services no address is held, requested or cooling down. */
 function empty(world: World): void {
   for (const key of [...world.api.keys()]) world.remove(key);
   world.deliverAll();
-  expect([...world.book.decisions()]).toEqual([]);
-  expect(world.book.pendingInOrder()).toEqual([]);
+  expect([...world.allocations.decisions()]).toEqual([]);
+  expect(world.allocations.pendingInOrder()).toEqual([]);
   world.advance(600_000);
-  expect(world.book.nextDeadline()).toBe(Infinity);
-  for (const { pool, used, cooling, kept, services } of world.book.allocator.poolUses()) {
+  expect(world.allocations.nextDeadline()).toBe(Infinity);
+  for (const { pool, used, cooling, kept, services } of world.allocations.allocator.poolUses()) {
     const left = [used, cooling, kept].flatMap((each) => [each.ipv4, each.ipv6]);
     expect([pool.name, services, ...left]).toEqual([pool.name, 0, 0, 0, 0, 0, 0, 0]);
   }

@@ -29,7 +29,7 @@ const elsewhere: readonly RegExp[] = [
   /^controller patch (l2advertisements|bgpadvertisements|bgppeers|bfdprofiles|communities)\/status$/,
   // Optional too, for the speakers' reports.
   /^controller patch configurationstates$/,
-  // Optional too: controller/incidents/keeper_test.ts runs without them.
+  // Optional too: controller/incidents/recorder_test.ts runs without them.
   /^controller \w+ configmaps$/,
   // With metallb.io/endpoints-from.
   /^controller (create|patch|delete) endpointslices$/,

@@ -27,7 +27,7 @@ export function* checkOtherBalancer(facts: UpgradeFacts, running: readonly strin
   const fixed = services.filter((view) => !isLeased(view));
   const { config: existing } = parseConfig(configuration);
   const namespaces = (facts.namespaces ?? []).map(namespaceView);
-  const inPools = takeover({ services: [], namespaces, config: existing }).book.allocator;
+  const inPools = takeover({ services: [], namespaces, config: existing }).allocations.allocator;
   const addresses = parseAddresses([...new Set(fixed.flatMap(wanted))])
     .filter((address) => !inPools.poolOf(address))
     .sort(compareAddress)
@@ -44,11 +44,11 @@ export function* checkOtherBalancer(facts: UpgradeFacts, running: readonly strin
     ...configuration,
     pools: [...configuration.pools, ...(addresses.length > 0 ? [pool] : [])],
   });
-  const { book } = takeover({ services: fixed, namespaces, config });
+  const { allocations } = takeover({ services: fixed, namespaces, config });
   yield finding("switch.found", { programs: [...programs].join(", ") });
   for (const view of services) {
     const service = serviceKey(view);
-    const { addresses: next = [], pending = "" } = book.decision(service) ?? {};
+    const { addresses: next = [], pending = "" } = allocations.decision(service) ?? {};
     const values = { service, has: view.ingress.join(", ") || "-", wants: next.join(", "), why: pending };
     if (view.loadBalancerClass) yield finding("switch.class", { service, class: view.loadBalancerClass });
     if (isLeased(view)) yield finding("switch.leased", { service, has: values.has });

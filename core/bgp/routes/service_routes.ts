@@ -1,13 +1,13 @@
 import {
   type AnnouncedService,
   failsFor,
-  hasCaller,
+  hasEgressPods,
   hasEndpoint,
   isServedOn,
   isTerminatingOn,
   matchingAdvertisements,
   type NodeFacts,
-  onlyCaller,
+  onlyEgressNode,
   podsByNode,
   readyNodes,
   whyAddressIsForeign,
@@ -88,7 +88,7 @@ export function announceBgp(
   const isSuccessor = (other: NodeFacts): boolean => successors.has(other.name) && faultOf(other) <= fault;
   if (isTerminatingOn(service, node.name) && isReplacedBy(isSuccessor))
     return none(reason("announce.endpoint-terminating", { node: node.name }));
-  const caller = onlyCaller([service]);
+  const caller = onlyEgressNode([service]);
   const isCaller = ({ name, facts, isDraining }: NodeFacts): boolean =>
     name === caller && !isDraining && facts?.isRouting === true && facts.knowsEgress === true;
   if (caller && caller !== node.name && isReplacedBy((other) => isCaller(other) && faultOf(other) <= fault))
@@ -123,8 +123,10 @@ function lengthFor(family: Family, ad: BgpAdvertisement): number {
 
 function whyNoEndpoint(service: AnnouncedService, node: NodeFacts): Reason | undefined {
   const isServed = hasEndpoint(service);
-  if (!isServed && !hasCaller(service)) return reason("announce.no-endpoints");
-  const isHere = isServed ? isServedOn(service.endpoints, node.name) : service.callers?.includes(node.name);
+  if (!isServed && !hasEgressPods(service)) return reason("announce.no-endpoints");
+  const isHere = isServed
+    ? isServedOn(service.endpoints, node.name)
+    : service.egressNodes?.includes(node.name);
   if (service.view.externalTrafficPolicy === "Local" && !isHere) {
     return reason("announce.no-local-endpoints", { node: node.name });
   }

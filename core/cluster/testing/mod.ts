@@ -83,7 +83,7 @@ export class TestCluster {
     const endpoints = podNodes.map((nodeName) => ({ addresses: [nodeName], nodeName, canServe: true }));
     this.send({ type: "endpoints", service, endpoints, ready: endpoints.length });
     this.send({ type: "service", service, view });
-    const { addresses = [], pool, needsWrite } = this.state.book.decision(service) ?? {};
+    const { addresses = [], pool, needsWrite } = this.state.allocations.decision(service) ?? {};
     if (!needsWrite || pool === undefined) return this;
     const annotations = { ...view.annotations, "metallb.io/ip-allocated-from-pool": pool };
     return this.send({ type: "service", service, view: { ...view, ingress: addresses, annotations } });

@@ -4,7 +4,7 @@ import { none } from "#core/config/testing/mod.ts";
 import { apply, asks, events, objects, restart, running, settleWrites, view } from "../testing/mod.ts";
 import { hostNameOf, macOf } from "./dhcp_identity.ts";
 import { dhcpRecordsOf, dhcpSeedOf } from "./dhcp_records.ts";
-import type { ServiceBook } from "./service_book.ts";
+import type { ServiceAllocations } from "./service_allocations.ts";
 import type { ServiceView } from "./types.ts";
 
 function pool(stored: Record<string, string> = {}): Pool {
@@ -16,25 +16,30 @@ function pool(stored: Record<string, string> = {}): Pool {
 const lease = (host: number) => ({ address: `10.0.9.${host}`, server: "10.0.9.1", expiresAt: 9_000 });
 
 /** Two rounds of the controller, between which every client without a lease gets one. */
-function store(book: ServiceBook, { uid = "uid", cluster = "cluster", hasOlderSpeakers = false } = {}) {
+function store(
+  allocations: ServiceAllocations,
+  { uid = "uid", cluster = "cluster", hasOlderSpeakers = false } = {},
+) {
   let records: DhcpRecords = {};
   const warnings: string[] = [];
   for (let round = 0; round < 2; round++) {
-    const before = book.allocator.pool("d") as Pool;
-    const seed = dhcpSeedOf(before, book, { pool: uid, cluster });
+    const before = allocations.allocator.pool("d") as Pool;
+    const seed = dhcpSeedOf(before, allocations, { pool: uid, cluster });
     const reports = Object.values(records).map((each, at) => ({
       mac: each.mac,
       lease: each.lease ?? lease(10 + at),
     }));
-    records = dhcpRecordsOf(before, book, {
+    records = dhcpRecordsOf(before, allocations, {
       seed,
       hasOlderSpeakers,
       reports,
       strangerAt: () => undefined,
       nowMs: 0,
     });
-    const decisions = book.setPools([pool({ "dhcp-seed": seed, "dhcp-leases": formatDhcpRecords(records) })]);
-    warnings.push(...events(settleWrites(book, decisions)).filter((text) => text.includes("Warning")));
+    const decisions = allocations.setPools([
+      pool({ "dhcp-seed": seed, "dhcp-leases": formatDhcpRecords(records) }),
+    ]);
+    warnings.push(...events(settleWrites(allocations, decisions)).filter((text) => text.includes("Warning")));
   }
   const clients = Object.entries(records).map(([service, record]) => [
     service,
@@ -45,19 +50,19 @@ function store(book: ServiceBook, { uid = "uid", cluster = "cluster", hasOlderSp
 
 const inNamespace = (namespace: string, name: string, more: Partial<ServiceView> = {}) =>
   view(name, { namespace, ...more });
-const hostNames = (book: ServiceBook) =>
-  Object.values<{ hostName: string }>(store(book).clients)
+const hostNames = (allocations: ServiceAllocations) =>
+  Object.values<{ hostName: string }>(store(allocations).clients)
     .map(({ hostName }) => hostName)
     .sort();
 
-function started(...services: ServiceView[]): ServiceBook {
-  const book = running([pool()]);
-  apply(book, ...services);
-  return book;
+function started(...services: ServiceView[]): ServiceAllocations {
+  const allocations = running([pool()]);
+  apply(allocations, ...services);
+  return allocations;
 }
 
 /** As an early 0.1.0 leaves it. */
-function earlier(): ServiceBook {
+function earlier(): ServiceAllocations {
   const records = { "shop/web": { mac: macOf("uid", "shop/web"), lease: lease(7) } };
   const web = inNamespace("shop", "web", {
     ingress: ["10.0.9.7"],
@@ -71,7 +76,7 @@ const earlierClients = {
 
 test("every Service has a host name of its own, of at most 63 characters", () => {
   const long = "n".repeat(63);
-  const book = started(
+  const allocations = started(
     view("web"),
     inNamespace("shop", "web"),
     inNamespace("c", "a-b"),
@@ -79,24 +84,27 @@ test("every Service has a host name of its own, of at most 63 characters", () =>
     inNamespace("x", long),
   );
   const withMac = (head: string) => expect.stringMatching(new RegExp(`^${head}-[0-9a-f]{6}$`));
-  expect(hostNames(book)).toEqual(["a-b-c", withMac("a-b-c"), withMac("n{56}"), "web", "web-shop"]);
+  expect(hostNames(allocations)).toEqual(["a-b-c", withMac("a-b-c"), withMac("n{56}"), "web", "web-shop"]);
 });
 
 test("an annotation chooses the host name, unless it is malformed or another Service has it", () => {
-  const book = started(view("web"), view("mail"));
-  store(book);
+  const allocations = started(view("web"), view("mail"));
+  store(allocations);
   const choose = (name: string) => {
-    const mail = book.view("default/mail") as ServiceView;
+    const mail = allocations.view("default/mail") as ServiceView;
     return events(
-      apply(book, { ...mail, annotations: { ...mail.annotations, "metallb.io/dhcp-host-name": name } }),
+      apply(allocations, {
+        ...mail,
+        annotations: { ...mail.annotations, "metallb.io/dhcp-host-name": name },
+      }),
     );
   };
-  expect([choose("Post"), hostNames(book)]).toEqual([[], ["post", "web"]]);
-  expect([choose("web"), hostNames(book)]).toEqual([
+  expect([choose("Post"), hostNames(allocations)]).toEqual([[], ["post", "web"]]);
+  expect([choose("web"), hostNames(allocations)]).toEqual([
     [expect.stringMatching(/DHCPHostNameTaken.*default\/web/)],
     ["mail", "web"],
   ]);
-  expect([choose("a.b"), hostNames(book)]).toEqual([
+  expect([choose("a.b"), hostNames(allocations)]).toEqual([
     [expect.stringContaining("a host name has 1 to 63")],
     ["mail", "web"],
   ]);
@@ -111,37 +119,37 @@ test("a pool and Services that are made again have the same clients, but not in 
 
 test("a replaced pool gives a shared lease back to the Service that took it", () => {
   const key = asks({ "allow-shared-ip": "key" });
-  const book = started(view("b2", key));
-  const { clients } = store(book);
-  apply(book, view("a1", { ...key, ports: [] }));
-  expect(store(restart([pool()], objects(book))).clients).toEqual(clients);
+  const allocations = started(view("b2", key));
+  const { clients } = store(allocations);
+  apply(allocations, view("a1", { ...key, ports: [] }));
+  expect(store(restart([pool()], objects(allocations))).clients).toEqual(clients);
 });
 
 test("a client of an early 0.1.0 stays as it is when the pool is replaced or made again", () => {
   expect(store(restart([pool()], objects(earlier()))).clients).toEqual(earlierClients);
-  const book = earlier();
-  expect(store(book).clients).toEqual(earlierClients);
-  expect(store(restart([pool()], objects(book))).clients).toEqual(earlierClients);
-  settleWrites(book, book.setPools([]));
-  expect(store(restart([pool()], objects(book)), { uid: "new" }).clients).toEqual(earlierClients);
+  const allocations = earlier();
+  expect(store(allocations).clients).toEqual(earlierClients);
+  expect(store(restart([pool()], objects(allocations))).clients).toEqual(earlierClients);
+  settleWrites(allocations, allocations.setPools([]));
+  expect(store(restart([pool()], objects(allocations)), { uid: "new" }).clients).toEqual(earlierClients);
 });
 
 test("in a pool of an early 0.1.0 a new client gets the MAC that it would have got, and a free name", () => {
-  const book = earlier();
-  apply(book, view("web"));
+  const allocations = earlier();
+  apply(allocations, view("web"));
   const client = { mac: macOf("uid", "default/web"), clientId: "mac", hostName: "web-default" };
-  expect(store(book).clients).toEqual({ ...earlierClients, "default/web": client });
+  expect(store(allocations).clients).toEqual({ ...earlierClients, "default/web": client });
 });
 
 test("while an older speaker runs, a new client is one that it can take over", () => {
-  const book = started(view("web"));
-  store(book, { hasOlderSpeakers: true });
-  expect(store(book).clients["default/web"].clientId).toBeUndefined();
+  const allocations = started(view("web"));
+  store(allocations, { hasOlderSpeakers: true });
+  expect(store(allocations).clients["default/web"].clientId).toBeUndefined();
 });
 
 test("a copy of a Service does not get the client of the original", () => {
-  const book = started(view("web"));
-  const { mac } = store(book).clients["default/web"];
-  apply(book, view("copy", { annotations: book.view("default/web")?.annotations ?? {} }));
-  expect(store(book).clients["default/copy"].mac).not.toBe(mac);
+  const allocations = started(view("web"));
+  const { mac } = store(allocations).clients["default/web"];
+  apply(allocations, view("copy", { annotations: allocations.view("default/web")?.annotations ?? {} }));
+  expect(store(allocations).clients["default/copy"].mac).not.toBe(mac);
 });

@@ -4,7 +4,7 @@ import { type Reason, reason } from "#core/reason/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Allocator } from "../allocator.ts";
 import { type DhcpIdentity, macOf, nameClients, readIdentity, seedOf } from "./dhcp_identity.ts";
-import type { ServiceBook } from "./service_book.ts";
+import type { ServiceAllocations } from "./service_allocations.ts";
 
 /** What a speaker reports about one DHCP client. */
 export type DhcpReport = Pick<DhcpRecord, "mac" | "lease" | "problem">;
@@ -26,20 +26,20 @@ const confirmMs = 600_000;
 /** The seed for the MACs of new clients. A pool that an early build of 0.1.0 has served keeps its own uid as the seed. */
 export function dhcpSeedOf(
   pool: Pool,
-  book: ServiceBook,
+  allocations: ServiceAllocations,
   uids: { pool: string; cluster: string | undefined },
 ): string {
   if (pool.dhcp?.seed) return pool.dhcp.seed;
   const usesUid =
     pool.dhcp?.clients !== undefined ||
-    leaseHolders(pool, book).some(({ identity }) => !identity || identity.seed === uids.pool);
+    leaseHolders(pool, allocations).some(({ identity }) => !identity || identity.seed === uids.pool);
   return usesUid || uids.cluster === undefined ? uids.pool : seedOf(uids.cluster, pool.name);
 }
 
 /** The DHCP clients that a pool needs now, with the speakers' latest news about each. */
-export function dhcpRecordsOf(pool: Pool, book: ServiceBook, facts: DhcpFacts): DhcpRecords {
+export function dhcpRecordsOf(pool: Pool, allocations: ServiceAllocations, facts: DhcpFacts): DhcpRecords {
   const reports = Map.groupBy(facts.reports, ({ mac }) => mac);
-  const records = neededRecords(pool, book, facts);
+  const records = neededRecords(pool, allocations, facts);
   const owners = new Map<string, string>();
   for (const [service, { lease }] of records) if (lease) owners.set(lease.address, service);
   for (const [service, before] of records) {
@@ -52,12 +52,12 @@ export function dhcpRecordsOf(pool: Pool, book: ServiceBook, facts: DhcpFacts): 
       address,
       owner === service ? facts.strangerAt(address) : owner,
       pool,
-      book.allocator,
+      allocations.allocator,
     );
     if (problem) records.set(service, { ...clientOf(record), problem, decline: address });
     else owners.set(address, service);
   }
-  nameClients(records, (service) => book.view(service));
+  nameClients(records, (service) => allocations.view(service));
   return Object.fromEntries(records);
 }
 
@@ -65,12 +65,18 @@ export function dhcpRecordsOf(pool: Pool, book: ServiceBook, facts: DhcpFacts): 
  * The stored records whose address is in use or reserved, and one for each Service that waits for a lease. A skipped Service still
  * uses its address, although the allocator does not list it as the holder.
  */
-function neededRecords(pool: Pool, book: ServiceBook, facts: DhcpFacts): Map<string, DhcpRecord> {
-  const stored = pool.dhcp?.clients ?? restoredRecords(pool, book, facts);
-  const held = new Set<string>(book.allocator.heldIn(pool.name).map(({ address }) => formatAddress(address)));
+function neededRecords(
+  pool: Pool,
+  allocations: ServiceAllocations,
+  facts: DhcpFacts,
+): Map<string, DhcpRecord> {
+  const stored = pool.dhcp?.clients ?? restoredRecords(pool, allocations, facts);
+  const held = new Set<string>(
+    allocations.allocator.heldIn(pool.name).map(({ address }) => formatAddress(address)),
+  );
   const reserved = new Set(pool.policy?.recorded.map(({ service }) => service));
   const waiting = new Set<string>();
-  for (const { service, trace } of book.decisions()) {
+  for (const { service, trace } of allocations.decisions()) {
     const waits = trace.some(
       ({ stage, subject, why }) => stage === "pool" && subject === pool.name && why.code.startsWith("dhcp."),
     );
@@ -80,12 +86,15 @@ function neededRecords(pool: Pool, book: ServiceBook, facts: DhcpFacts): Map<str
     Object.entries(stored).filter(
       ([service, { lease }]) =>
         waiting.has(service) ||
-        (lease && (held.has(lease.address) || reserved.has(service) || book.skipped(service))),
+        (lease && (held.has(lease.address) || reserved.has(service) || allocations.skipped(service))),
     ),
   );
   for (const service of waiting) {
     if (records.has(service) || records.size >= limits.leasesMax) continue;
-    records.set(service, readIdentity(service, book.view(service), pool.name) ?? newIdentity(service, facts));
+    records.set(
+      service,
+      readIdentity(service, allocations.view(service), pool.name) ?? newIdentity(service, facts),
+    );
   }
   return records;
 }
@@ -105,9 +114,13 @@ function clientOf({
 }
 
 /** Rebuilds the records of a pool that has lost its annotation. The clients ask for the addresses that the Services have. */
-function restoredRecords(pool: Pool, book: ServiceBook, { seed, nowMs }: DhcpFacts): DhcpRecords {
+function restoredRecords(
+  pool: Pool,
+  allocations: ServiceAllocations,
+  { seed, nowMs }: DhcpFacts,
+): DhcpRecords {
   const records: Record<string, DhcpRecord> = {};
-  for (const { address, service, identity } of leaseHolders(pool, book)) {
+  for (const { address, service, identity } of leaseHolders(pool, allocations)) {
     const lease: DhcpLease = { address, server: "0.0.0.0", expiresAt: Math.floor(nowMs) + confirmMs };
     records[service] ??= { ...(identity ?? { mac: macOf(seed, service) }), lease };
   }
@@ -120,13 +133,13 @@ function restoredRecords(pool: Pool, book: ServiceBook, { seed, nowMs }: DhcpFac
  */
 function leaseHolders(
   { name }: Pool,
-  book: ServiceBook,
+  allocations: ServiceAllocations,
 ): { address: string; service: string; identity: DhcpIdentity | undefined }[] {
-  const held = book.allocator.heldIn(name).filter(({ address }) => address.family === "ipv4");
+  const held = allocations.allocator.heldIn(name).filter(({ address }) => address.family === "ipv4");
   return held.slice(0, limits.leasesMax).flatMap(({ address, services }) => {
     const holders = services.map((service) => ({
       ...{ address: formatAddress(address), service },
-      identity: readIdentity(service, book.view(service), name),
+      identity: readIdentity(service, allocations.view(service), name),
     }));
     return holders.find(({ identity }) => identity) ?? holders[0] ?? [];
   });

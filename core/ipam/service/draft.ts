@@ -5,8 +5,8 @@ import { poolAnnotation } from "./service_key.ts";
 import type { Decision, ServiceEvent, ServiceView, TraceStep } from "./types.ts";
 
 /**
- * Adopting: registers the addresses of listed Services. Standby: another process decides, and this book shows its
- * decisions. Allocating: this book decides.
+ * Adopting: registers the addresses of listed Services. Standby: another process decides, and this one shows its
+ * decisions. Allocating: this process decides.
  */
 export type Phase = "adopting" | "standby" | "allocating";
 

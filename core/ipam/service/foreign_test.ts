@@ -12,11 +12,14 @@ test.each([
   ["purelb.io/addresses", "10.0.0.7"],
 ])("%s is a preference", (name, text) => {
   const annotations = { [name]: text };
-  const book = running([{ ...lan, autoAssign: false }, pool("other", ["10.1.0.1-10.1.0.9"])]);
-  apply(book, view("first", { annotations }), view("taken", { annotations }), view("had"));
-  apply(book, view("ours", { annotations: { ...annotations, "metallb.io/loadBalancerIPs": "10.0.0.2" } }));
-  apply(book, { ...book.view("default/had"), annotations: { [name]: text.replace("7", "8") } });
-  expect(state(book)).toEqual({
+  const allocations = running([{ ...lan, autoAssign: false }, pool("other", ["10.1.0.1-10.1.0.9"])]);
+  apply(allocations, view("first", { annotations }), view("taken", { annotations }), view("had"));
+  apply(
+    allocations,
+    view("ours", { annotations: { ...annotations, "metallb.io/loadBalancerIPs": "10.0.0.2" } }),
+  );
+  apply(allocations, { ...allocations.view("default/had"), annotations: { [name]: text.replace("7", "8") } });
+  expect(state(allocations)).toEqual({
     first: "10.0.0.7 (lan)",
     taken: "10.1.0.1 (other)",
     had: "10.1.0.2 (other)",
@@ -25,10 +28,10 @@ test.each([
 });
 
 test("when the pool comes, a Service that prefers an address comes before older ones that take any", () => {
-  const book = running([]);
-  apply(book, view("any"), view("dns", { annotations: { "purelb.io/addresses": "10.0.0.1" } }));
-  settleWrites(book, book.setPools([lan]));
-  expect(state(book)).toEqual({ any: "10.0.0.2 (lan)", dns: "10.0.0.1 (lan)" });
+  const allocations = running([]);
+  apply(allocations, view("any"), view("dns", { annotations: { "purelb.io/addresses": "10.0.0.1" } }));
+  settleWrites(allocations, allocations.setPools([lan]));
+  expect(state(allocations)).toEqual({ any: "10.0.0.2 (lan)", dns: "10.0.0.1 (lan)" });
 });
 
 test.each([
@@ -37,29 +40,29 @@ test.each([
   [{ "lbipam.cilium.io/sharing-key": "k", "lbipam.cilium.io/sharing-cross-namespace": "*" }, "10.0.0.1"],
   [{ "purelb.io/allow-shared-ip": "k" }, "10.0.0.1"],
 ])("with %j a namespace shares an address, and another one gets %s", (annotations, other) => {
-  const book = running([lan]);
-  apply(book, view("a", { annotations, ...port(1) }), view("b", { annotations, ...port(2) }));
-  apply(book, view("c", { annotations, namespace: "tenant", ...port(3) }));
-  const held = ["default/a", "default/b", "tenant/c"].flatMap((key) => book.decision(key).addresses);
+  const allocations = running([lan]);
+  apply(allocations, view("a", { annotations, ...port(1) }), view("b", { annotations, ...port(2) }));
+  apply(allocations, view("c", { annotations, namespace: "tenant", ...port(3) }));
+  const held = ["default/a", "default/b", "tenant/c"].flatMap((key) => allocations.decision(key).addresses);
   expect(held).toEqual(["10.0.0.1", "10.0.0.1", other]);
 });
 
 test.each([[[]], [[{ ...pool("other", ["10.1.0.1/32"]), autoAssign: false }]]])(
   "another program's address stays in the status while we have none to give, and is adopted with its pool",
   (pools) => {
-    const book = running(pools);
-    const decisions = book.upsert(view("web", { ingress: ["10.0.0.7"] }));
+    const allocations = running(pools);
+    const decisions = allocations.upsert(view("web", { ingress: ["10.0.0.7"] }));
     expect(decisions).toMatchObject([{ addresses: [], needsWrite: false }]);
     expect(events(decisions).join()).not.toContain("ClearAssignment");
-    settleWrites(book, book.setPools([...pools, lan]));
-    expect(state(book)).toEqual({ web: "10.0.0.7 (lan)" });
+    settleWrites(allocations, allocations.setPools([...pools, lan]));
+    expect(state(allocations)).toEqual({ web: "10.0.0.7 (lan)" });
   },
 );
 
 test("but not if it is the address of one of our Services", () => {
-  const book = running([pool("one", ["10.0.0.1/32"])]);
-  apply(book, view("ours"));
-  expect(book.upsert(view("web", { ingress: ["10.0.0.1"] }))).toMatchObject([
+  const allocations = running([pool("one", ["10.0.0.1/32"])]);
+  apply(allocations, view("ours"));
+  expect(allocations.upsert(view("web", { ingress: ["10.0.0.1"] }))).toMatchObject([
     { addresses: [], needsWrite: true },
   ]);
 });

@@ -8,23 +8,23 @@ const pin = (last: number, more = {}) => asks({ loadBalancerIPs: `10.0.0.${last}
 /** The ways in which Services that all wait come to six addresses. */
 const occasions = {
   "the first pool arrives": (services) => {
-    const book = running([]);
-    apply(book, ...services);
-    settleWrites(book, book.setPools(lan(6)));
-    return book;
+    const allocations = running([]);
+    apply(allocations, ...services);
+    settleWrites(allocations, allocations.setPools(lan(6)));
+    return allocations;
   },
   "a pool grows": (services) => {
-    const book = running([pool("lan", ["10.0.0.99/32"])]);
-    apply(book, view("holder"), ...services);
-    settleWrites(book, book.setPools([pool("lan", ["10.0.0.99/32", "10.0.0.1-10.0.0.6"])]));
-    return book;
+    const allocations = running([pool("lan", ["10.0.0.99/32"])]);
+    apply(allocations, view("holder"), ...services);
+    settleWrites(allocations, allocations.setPools([pool("lan", ["10.0.0.99/32", "10.0.0.1-10.0.0.6"])]));
+    return allocations;
   },
   "the controller starts": (services) => restart(lan(6), services),
   "addresses become free": (services) => {
-    const book = running(lan(6));
-    apply(book, view("holder", asks({ addresses: "6" })), ...services);
-    settleWrites(book, book.remove("default/holder"));
-    return book;
+    const allocations = running(lan(6));
+    apply(allocations, view("holder", asks({ addresses: "6" })), ...services);
+    settleWrites(allocations, allocations.remove("default/holder"));
+    return allocations;
   },
 };
 
@@ -49,50 +49,56 @@ describe.each(Object.entries(occasions))("when %s", (_, serve) => {
     const shuffled = services.chain((all) => fc.shuffledSubarray(all, { minLength: all.length }));
     fc.assert(
       fc.property(shuffled, (all) => {
-        const book = serve(all);
+        const allocations = serve(all);
         const byAge = all.toSorted(
           (a, b) => a.creationTimestampMs - b.creationTimestampMs || (a.name < b.name ? -1 : 1),
         );
         // All have the same port, so none can share.
         for (const [address, [oldest]] of Map.groupBy(byAge.filter(pinOf), pinOf))
-          expect(book.decision(`default/${oldest.name}`)?.addresses).toContain(address);
+          expect(allocations.decision(`default/${oldest.name}`)?.addresses).toContain(address);
       }),
       { numRuns: 300 },
     );
   });
 
   test("a pin comes before a sharing key, a named pool and any address", () => {
-    const book = serve([
+    const allocations = serve([
       ...[1, 2, 3, 4].map((age) => view(`any${age}`)),
       view("pool5", asks({ "address-pool": "lan" })),
       view("key6", asks({ "allow-shared-ip": "k" })),
       view("pin7", pin(1)),
     ]);
     const holders = ["pin7", "key6", "pool5", "any1", "any2", "any3"];
-    expect(holders.map((name) => book.decision(`default/${name}`)?.addresses)).toEqual(
+    expect(holders.map((name) => allocations.decision(`default/${name}`)?.addresses)).toEqual(
       holders.map((_, at) => [`10.0.0.${at + 1}`]),
     );
-    expect(book.pendingInOrder()).toEqual(["default/any4"]);
+    expect(allocations.pendingInOrder()).toEqual(["default/any4"]);
   });
 
   test("a pinned Service gets its further addresses after the pins of the others", () => {
-    const book = serve([view("s1", pin(1, { addresses: "2" })), view("s2", pin(2, { addresses: "2" }))]);
-    expect(state(book)).toMatchObject({ s1: "10.0.0.1 10.0.0.3 (lan)", s2: "10.0.0.2 10.0.0.4 (lan)" });
+    const allocations = serve([
+      view("s1", pin(1, { addresses: "2" })),
+      view("s2", pin(2, { addresses: "2" })),
+    ]);
+    expect(state(allocations)).toMatchObject({
+      s1: "10.0.0.1 10.0.0.3 (lan)",
+      s2: "10.0.0.2 10.0.0.4 (lan)",
+    });
   });
 });
 
 test("the address that a Service leaves for its pin goes to the Service that pins it", () => {
-  const book = running(lan(1));
-  apply(book, view("mover3"), view("any1"), view("pin2", pin(1)), view("mover3", pin(2)));
-  settleWrites(book, book.setPools(lan(2)));
-  expect(state(book)).toMatchObject({ mover3: "10.0.0.2 (lan)", pin2: "10.0.0.1 (lan)" });
+  const allocations = running(lan(1));
+  apply(allocations, view("mover3"), view("any1"), view("pin2", pin(1)), view("mover3", pin(2)));
+  settleWrites(allocations, allocations.setPools(lan(2)));
+  expect(state(allocations)).toMatchObject({ mover3: "10.0.0.2 (lan)", pin2: "10.0.0.1 (lan)" });
 });
 
 test("a pin takes no address that is in use", () => {
-  const book = running(lan(1));
-  apply(book, view("any2"), view("pin1", pin(1)));
-  settleWrites(book, book.setPools(lan(2)));
-  expect(state(book)).toEqual({
+  const allocations = running(lan(1));
+  apply(allocations, view("any2"), view("pin1", pin(1)));
+  settleWrites(allocations, allocations.setPools(lan(2)));
+  expect(state(allocations)).toEqual({
     any2: "10.0.0.1 (lan)",
     pin1: "address 10.0.0.1 is held by Service default/any2",
   });

@@ -5,7 +5,7 @@ import { serviceAnnotations } from "#core/config/mod.ts";
 import { type IpAddress, parseAddress, rangeContains } from "#core/net/mod.ts";
 import { dualStack, pool, running, settleWrites, view, written } from "../testing/mod.ts";
 import { sharingOf } from "./request.ts";
-import { ServiceBook } from "./service_book.ts";
+import { ServiceAllocations } from "./service_allocations.ts";
 import { serviceKey } from "./service_key.ts";
 import type { Decision, ServiceView } from "./types.ts";
 
@@ -76,12 +76,12 @@ class World {
   /** Each object before its last write, as a slow watch may still deliver it. */
   readonly late = new Map<string, ServiceView>();
   pools: readonly Pool[] = poolLists[0] as readonly Pool[];
-  book = running(this.pools);
+  allocations = running(this.pools);
   created = 0;
 
   put(service: ServiceView): void {
     this.objects.set(serviceKey(service), service);
-    this.carryOut(this.book.upsert(service));
+    this.carryOut(this.allocations.upsert(service));
   }
 
   carryOut(decisions: readonly Decision[]): void {
@@ -89,12 +89,12 @@ class World {
       const object = this.objects.get(service);
       if (!needsWrite || !object) continue;
       this.late.set(service, object);
-      this.objects.set(service, written(object, this.book.decision(service)));
+      this.objects.set(service, written(object, this.allocations.decision(service)));
     }
     // The watch delivers the written objects after the driver has processed the whole list.
     for (const { service, needsWrite } of decisions) {
       const object = this.objects.get(service);
-      if (needsWrite && object) expect(this.book.upsert(object)).toEqual([]);
+      if (needsWrite && object) expect(this.allocations.upsert(object)).toEqual([]);
     }
   }
 
@@ -103,10 +103,10 @@ class World {
     const turn = order % Math.max(1, objects.length);
     const turned = [...objects.slice(turn), ...objects.slice(0, turn)];
     this.late.clear();
-    this.book = new ServiceBook();
-    for (const object of order % 2 === 0 ? turned : turned.toReversed()) this.book.upsert(object);
-    this.book.setPools(this.pools);
-    this.carryOut(this.book.startAllocating());
+    this.allocations = new ServiceAllocations();
+    for (const object of order % 2 === 0 ? turned : turned.toReversed()) this.allocations.upsert(object);
+    this.allocations.setPools(this.pools);
+    this.carryOut(this.allocations.startAllocating());
   }
 }
 
@@ -140,14 +140,16 @@ function mayShare(a: ServiceView, b: ServiceView): boolean {
 }
 
 function check(world: World): void {
-  const { book, objects, pools } = world;
+  const { allocations, objects, pools } = world;
   const holders = new Map<string, ServiceView[]>();
   for (const [key, object] of objects) {
-    const decision = book.decision(key);
+    const decision = allocations.decision(key);
     expect(decision).toBeDefined();
     // The written addresses match the decision and the allocator.
     if (decision && object.type === "LoadBalancer") expect(object.ingress).toEqual(decision.addresses);
-    expect(book.allocator.holdingOf(key).map(({ text }) => text)).toEqual([...(decision?.addresses ?? [])]);
+    expect(allocations.allocator.holdingOf(key).map(({ text }) => text)).toEqual([
+      ...(decision?.addresses ?? []),
+    ]);
     for (const text of decision?.addresses ?? []) holders.set(text, [...(holders.get(text) ?? []), object]);
   }
   const all = addresses(pools);
@@ -157,11 +159,11 @@ function check(world: World): void {
       for (const other of services.slice(at + 1)) expect(mayShare(service, other)).toBe(true);
     }
   }
-  const used = book.allocator.poolUses().reduce((sum, use) => sum + use.used.ipv4 + use.used.ipv6, 0);
+  const used = allocations.allocator.poolUses().reduce((sum, use) => sum + use.used.ipv4 + use.used.ipv6, 0);
   expect(used).toBe(holders.size);
   // No Service waits for a free address; checked if it wants one address, which a simple search can verify.
   for (const [key, object] of objects) {
-    if (!book.decision(key)?.pending || object.clusterIPs.length > 1) continue;
+    if (!allocations.decision(key)?.pending || object.clusterIPs.length > 1) continue;
     const family = object.clusterIPs[0]?.includes(":") ? "ipv6" : "ipv4";
     const [asked, named] = [
       serviceAnnotations.loadBalancerIps.text(object) ?? "",
@@ -210,7 +212,7 @@ function checkUnmoved(
           each.ranges.some((range) => rangeContains(range, parseAddress(text) as IpAddress)),
       ),
     );
-    if (stays) expect(world.book.decision(key)?.addresses.slice(0, had.length)).toEqual([...had]);
+    if (stays) expect(world.allocations.decision(key)?.addresses.slice(0, had.length)).toEqual([...had]);
   }
 }
 
@@ -222,7 +224,7 @@ test("for any order of events: only legal owners, no needless moves, no waiting 
         const key = "name" in each ? `default/${each.name}` : undefined;
         const object = key === undefined ? undefined : world.objects.get(key);
         const before = new Map(
-          [...world.objects.keys()].map((each) => [each, world.book.decision(each)?.addresses ?? []]),
+          [...world.objects.keys()].map((each) => [each, world.allocations.decision(each)?.addresses ?? []]),
         );
         let subject = key;
         if (each.do === "apply") {
@@ -240,21 +242,21 @@ test("for any order of events: only legal owners, no needless moves, no waiting 
           });
         } else if (each.do === "remove" && key) {
           world.objects.delete(key);
-          world.carryOut(world.book.remove(key));
+          world.carryOut(world.allocations.remove(key));
         } else if (each.do === "recreate" && object) {
           world.put({ ...object, uid: `uid-${world.created++}`, ingress: [], annotations: {} });
         } else if (each.do === "pools") {
           world.pools = poolLists[each.list] ?? [];
-          world.carryOut(world.book.setPools(world.pools));
+          world.carryOut(world.allocations.setPools(world.pools));
         } else if (each.do === "redeliver" && object && key) {
           const late = world.late.get(key);
           const isLate = each.late && late?.uid === object.uid;
           // Only the status is late; the spec is current.
           const seen = isLate ? { ...object, ingress: late.ingress } : object;
-          for (const decision of world.book.upsert(seen)) {
+          for (const decision of world.allocations.upsert(seen)) {
             expect([decision.needsWrite, decision.events]).toEqual([true, []]);
           }
-          expect(world.book.upsert(object)).toEqual([]);
+          expect(world.allocations.upsert(object)).toEqual([]);
           subject = undefined;
         } else if (each.do === "restart") {
           world.restart(each.order);
@@ -262,8 +264,8 @@ test("for any order of events: only legal owners, no needless moves, no waiting 
         check(world);
         checkUnmoved(world, before, subject);
       }
-      for (const object of world.objects.values()) expect(world.book.upsert(object)).toEqual([]);
-      expect(world.book.setPools(world.pools)).toEqual([]);
+      for (const object of world.objects.values()) expect(world.allocations.upsert(object)).toEqual([]);
+      expect(world.allocations.setPools(world.pools)).toEqual([]);
     }),
     { numRuns: 200 },
   );
@@ -276,26 +278,31 @@ test("free addresses serve the oldest pending first, whatever freed them", () =>
       fc.array(ask, { maxLength: 60, size: "max" }),
       fc.integer({ min: 1, max: 3 }),
       (asks, size) => {
-        const book = running([pool("p", [`10.0.0.1-10.0.0.${size}`])]);
+        const allocations = running([pool("p", [`10.0.0.1-10.0.0.${size}`])]);
         const present = new Map<string, number>();
         let created = 0;
         for (const { name, add } of asks) {
           const key = `default/${name}`;
-          const waiting = book.pendingInOrder();
+          const waiting = allocations.pendingInOrder();
           if (add) {
             if (present.has(key)) continue;
             present.set(key, created);
-            settleWrites(book, book.upsert(view(name, { uid: `${created}`, creationTimestampMs: created })));
+            settleWrites(
+              allocations,
+              allocations.upsert(view(name, { uid: `${created}`, creationTimestampMs: created })),
+            );
             created++;
           } else {
-            const held = (book.decision(key)?.addresses.length ?? 0) > 0;
+            const held = (allocations.decision(key)?.addresses.length ?? 0) > 0;
             present.delete(key);
-            const gained = settleWrites(book, book.remove(key)).map(({ service }) => service);
+            const gained = settleWrites(allocations, allocations.remove(key)).map(({ service }) => service);
             expect(gained).toEqual(held ? waiting.slice(0, 1) : []);
           }
           const byAge = [...present].sort((a, b) => a[1] - b[1]).map(([each]) => each);
-          expect(book.pendingInOrder()).toEqual(byAge.filter((each) => book.decision(each)?.pending));
-          expect(book.pendingInOrder()).toHaveLength(Math.max(0, present.size - size));
+          expect(allocations.pendingInOrder()).toEqual(
+            byAge.filter((each) => allocations.decision(each)?.pending),
+          );
+          expect(allocations.pendingInOrder()).toHaveLength(Math.max(0, present.size - size));
         }
       },
     ),
@@ -304,15 +311,18 @@ test("free addresses serve the oldest pending first, whatever freed them", () =>
 
 test("a Service that needs its second address to keep the first gets it before those that wait", () => {
   const both = [pool("b", ["10.0.0.1/32", "2001:db8::1/128"])];
-  const book = running(both);
+  const allocations = running(both);
   const annotations = { "metallb.io/address-pool": "b" };
   settleWrites(
-    book,
-    book.upsert(view("web", { ...dualStack, ipFamilyPolicy: "RequireDualStack", annotations })),
+    allocations,
+    allocations.upsert(view("web", { ...dualStack, ipFamilyPolicy: "RequireDualStack", annotations })),
   );
-  settleWrites(book, book.upsert(view("new", { clusterIPs: ["fd00::1"], ipFamilies: ["IPv6"] })));
-  settleWrites(book, book.setPools([pool("a", ["10.0.0.1/32"])]));
-  expect(book.decision("default/web")?.addresses).toEqual(["10.0.0.1"]);
-  settleWrites(book, book.setPools(both));
-  expect(book.decision("default/web")?.addresses).toEqual(["10.0.0.1", "2001:db8::1"]);
+  settleWrites(
+    allocations,
+    allocations.upsert(view("new", { clusterIPs: ["fd00::1"], ipFamilies: ["IPv6"] })),
+  );
+  settleWrites(allocations, allocations.setPools([pool("a", ["10.0.0.1/32"])]));
+  expect(allocations.decision("default/web")?.addresses).toEqual(["10.0.0.1"]);
+  settleWrites(allocations, allocations.setPools(both));
+  expect(allocations.decision("default/web")?.addresses).toEqual(["10.0.0.1", "2001:db8::1"]);
 });

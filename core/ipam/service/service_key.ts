@@ -1,6 +1,6 @@
 import { serviceAnnotations } from "#core/config/mod.ts";
 
-/** `namespace/name`, the key of a Service in the allocator, the book and informers. */
+/** `namespace/name`, the key of a Service in the allocator, the cluster state and informers. */
 export function serviceKey(service: { readonly namespace: string; readonly name: string }): string {
   return `${service.namespace}/${service.name}`;
 }

@@ -13,7 +13,7 @@ import {
   view,
 } from "../testing/mod.ts";
 import { sharingOf } from "./request.ts";
-import type { ServiceBook } from "./service_book.ts";
+import type { ServiceAllocations } from "./service_allocations.ts";
 import type { Decision, ServiceView } from "./types.ts";
 
 const sharingGraceMs = 30_000;
@@ -28,19 +28,24 @@ const key = (text: string) => asks({ "allow-shared-ip": text });
 const local = { externalTrafficPolicy: "Local" } as const;
 const together = { a1: "10.0.0.1 (p)", b2: "10.0.0.1 (p)" };
 
-function sharing(more: Partial<ServiceView> = {}): ServiceBook {
-  const book = restart(pools, [], { sharingGraceMs });
+function sharing(more: Partial<ServiceView> = {}): ServiceAllocations {
+  const allocations = restart(pools, [], { sharingGraceMs });
   const common = { ...key("dns"), selector: { app: "dns" }, ...more };
-  apply(book, view("a1", { ...common, ...ports(1) }), view("b2", { ...common, ...ports(2) }));
-  return book;
+  apply(allocations, view("a1", { ...common, ...ports(1) }), view("b2", { ...common, ...ports(2) }));
+  return allocations;
 }
 
-function edit(book: ServiceBook, name: string, change: Partial<ServiceView>): Decision[] {
-  const before = book.view(`default/${name}`) as ServiceView;
-  return apply(book, { ...before, ...change, annotations: { ...before.annotations, ...change.annotations } });
+function edit(allocations: ServiceAllocations, name: string, change: Partial<ServiceView>): Decision[] {
+  const before = allocations.view(`default/${name}`) as ServiceView;
+  return apply(allocations, {
+    ...before,
+    ...change,
+    annotations: { ...before.annotations, ...change.annotations },
+  });
 }
 
-const tick = (book: ServiceBook, now: number) => settleWrites(book, book.tick(now));
+const tick = (allocations: ServiceAllocations, now: number) =>
+  settleWrites(allocations, allocations.tick(now));
 
 describe("Services that share an address", () => {
   const selector = { selector: { app: "new" } };
@@ -52,59 +57,71 @@ describe("Services that share an address", () => {
     ["who has which port", {}, ports(2), ports(1)],
     ["who has a port", {}, ports(1, 2), ports(3)],
   ])("keep it when one apply changes %s", (_, common, first, second) => {
-    const book = sharing(common);
-    const before = state(book);
-    expect(events([...edit(book, "a1", first), ...tick(book, 29_999), ...edit(book, "b2", second)])).toEqual(
-      [],
-    );
-    expect(book.nextDeadline()).toBe(Infinity);
-    expect(state(book)).toEqual(before);
+    const allocations = sharing(common);
+    const before = state(allocations);
+    expect(
+      events([
+        ...edit(allocations, "a1", first),
+        ...tick(allocations, 29_999),
+        ...edit(allocations, "b2", second),
+      ]),
+    ).toEqual([]);
+    expect(allocations.nextDeadline()).toBe(Infinity);
+    expect(state(allocations)).toEqual(before);
     apply(
-      book,
-      view("c3", { ...(book.view("default/b2") as ServiceView), name: "c3", ingress: [], ...ports(9) }),
+      allocations,
+      view("c3", {
+        ...(allocations.view("default/b2") as ServiceView),
+        name: "c3",
+        ingress: [],
+        ...ports(9),
+      }),
     );
-    expect(state(book).c3).toBe(before.a1 as string);
+    expect(state(allocations).c3).toBe(before.a1 as string);
   });
 
   test("keep it when the controller restarts between the two changes", () => {
     const before = sharing();
     edit(before, "a1", local);
-    const book = restart(pools, objects(before), { sharingGraceMs });
-    expect(state(book)).toEqual(together);
-    edit(book, "b2", local);
-    expect([state(book), book.nextDeadline()]).toEqual([together, Infinity]);
+    const allocations = restart(pools, objects(before), { sharingGraceMs });
+    expect(state(allocations)).toEqual(together);
+    edit(allocations, "b2", local);
+    expect([state(allocations), allocations.nextDeadline()]).toEqual([together, Infinity]);
   });
 
   test("get the second family together while the policy changes", () => {
-    const book = sharing();
-    for (const name of ["a1", "b2"]) edit(book, name, { ...local, ...dualStack });
-    expect(state(book)).toEqual({ a1: "10.0.0.1 fd00::1 (p)", b2: "10.0.0.1 fd00::1 (p)" });
+    const allocations = sharing();
+    for (const name of ["a1", "b2"]) edit(allocations, name, { ...local, ...dualStack });
+    expect(state(allocations)).toEqual({ a1: "10.0.0.1 fd00::1 (p)", b2: "10.0.0.1 fd00::1 (p)" });
   });
 
   test("one keeps it when it takes over the port of the other, which is then deleted", () => {
-    const book = sharing();
-    edit(book, "a1", { ...key(""), ...ports(1, 2) });
-    book.remove("default/b2");
-    expect([state(book), book.nextDeadline()]).toEqual([{ a1: "10.0.0.1 (p)" }, Infinity]);
+    const allocations = sharing();
+    edit(allocations, "a1", { ...key(""), ...ports(1, 2) });
+    allocations.remove("default/b2");
+    expect([state(allocations), allocations.nextDeadline()]).toEqual([{ a1: "10.0.0.1 (p)" }, Infinity]);
   });
 
   test("one that changes alone leaves after the grace period, which further edits do not extend", () => {
-    const book = sharing();
-    edit(book, "a1", local);
-    expect(book.decision("default/a1")?.trace.at(-1)?.why.code).toBe("address.kept-sharing");
-    tick(book, 20_000);
-    edit(book, "a1", ports(7));
-    expect(book.nextDeadline()).toBe(sharingGraceMs);
-    expect(events(tick(book, sharingGraceMs))[0]).toMatch(
+    const allocations = sharing();
+    edit(allocations, "a1", local);
+    expect(allocations.decision("default/a1")?.trace.at(-1)?.why.code).toBe("address.kept-sharing");
+    tick(allocations, 20_000);
+    edit(allocations, "a1", ports(7));
+    expect(allocations.nextDeadline()).toBe(sharingGraceMs);
+    expect(events(tick(allocations, sharingGraceMs))[0]).toMatch(
       /a1: Normal ClearAssignment.*externalTrafficPolicy/,
     );
-    expect([state(book), book.nextDeadline()]).toEqual([{ ...together, a1: "10.0.0.2 (p)" }, Infinity]);
+    expect([state(allocations), allocations.nextDeadline()]).toEqual([
+      { ...together, a1: "10.0.0.2 (p)" },
+      Infinity,
+    ]);
   });
 
   test("one that asks for another pool moves at once, under its new terms", () => {
-    const book = sharing();
-    for (const name of ["a1", "b2"]) edit(book, name, { ...local, ...asks({ "address-pool": "q" }) });
-    expect([state(book), book.nextDeadline()]).toEqual([
+    const allocations = sharing();
+    for (const name of ["a1", "b2"]) edit(allocations, name, { ...local, ...asks({ "address-pool": "q" }) });
+    expect([state(allocations), allocations.nextDeadline()]).toEqual([
       { a1: "10.0.1.1 (q)", b2: "10.0.1.1 (q)" },
       Infinity,
     ]);
@@ -120,17 +137,17 @@ describe("Services that share an address", () => {
     const step = fc.tuple(fc.constantFrom("a1", "b2", "c3"), change, fc.constantFrom(0, 0, 20_000));
     fc.assert(
       fc.property(fc.array(step, { size: "medium" }), (steps) => {
-        const book = sharing();
-        apply(book, view("c3", { ...key("dns"), ...ports(3) }));
+        const allocations = sharing();
+        apply(allocations, view("c3", { ...key("dns"), ...ports(3) }));
         let now = 0;
         for (const [name, each, pauseMs] of steps) {
           now += pauseMs;
-          tick(book, now);
-          edit(book, name, each);
+          tick(allocations, now);
+          edit(allocations, name, each);
         }
-        tick(book, now + sharingGraceMs);
-        expect(book.nextDeadline()).toBe(Infinity);
-        const held = objects(book).flatMap((each) =>
+        tick(allocations, now + sharingGraceMs);
+        expect(allocations.nextDeadline()).toBe(Infinity);
+        const held = objects(allocations).flatMap((each) =>
           each.ingress.map((address) => ({ address, ...sharingOf(each) })),
         );
         for (const [at, one] of held.entries()) {
@@ -150,24 +167,24 @@ describe("an address with egress", () => {
   const other = view("b2", { namespace: "other", ...asks(wanted), ...ports(2) });
 
   test("refuses a Service of another namespace, until the egress ends", () => {
-    const book = restart(pools, []);
+    const allocations = restart(pools, []);
     apply(
-      book,
+      allocations,
       view("a1", asks({ ...wanted, egress: "true" })),
       other,
       view("c3", { ...asks(wanted), ...ports(3) }),
     );
-    expect(book.decision("other/b2").pending.code).toBe("address.egress");
-    expect(book.decision("default/c3").addresses).toEqual(["10.0.0.1"]);
-    edit(book, "a1", asks({ egress: "false" }));
-    expect(book.decision("other/b2").addresses).toEqual(["10.0.0.1"]);
+    expect(allocations.decision("other/b2").pending.code).toBe("address.egress");
+    expect(allocations.decision("default/c3").addresses).toEqual(["10.0.0.1"]);
+    edit(allocations, "a1", asks({ egress: "false" }));
+    expect(allocations.decision("other/b2").addresses).toEqual(["10.0.0.1"]);
   });
 
   test("stays with one that was there before, also after a restart", () => {
-    const book = restart(pools, []);
-    apply(book, view("a1", asks(wanted)), other);
-    edit(book, "a1", asks({ egress: "true" }));
-    for (const each of [book, restart(pools, objects(book))])
+    const allocations = restart(pools, []);
+    apply(allocations, view("a1", asks(wanted)), other);
+    edit(allocations, "a1", asks({ egress: "true" }));
+    for (const each of [allocations, restart(pools, objects(allocations))])
       expect(each.decision("other/b2").addresses).toEqual(["10.0.0.1"]);
   });
 });

@@ -14,7 +14,7 @@ import {
   view,
   written,
 } from "../testing/mod.ts";
-import { ServiceBook } from "./service_book.ts";
+import { ServiceAllocations } from "./service_allocations.ts";
 import type { ServiceView } from "./types.ts";
 
 describe("addresses through restarts, deletions and changes of pools", () => {
@@ -22,13 +22,13 @@ describe("addresses through restarts, deletions and changes of pools", () => {
   const two = pool("two", ["10.0.0.1-10.0.0.2"]);
 
   test("a restart with pending Services moves no Service, in any order of delivery", () => {
-    const book = running([two]);
+    const allocations = running([two]);
     const pinned = view("s3", asks({ loadBalancerIPs: "10.0.0.2" }));
     // s3 holds .2, s4 holds .1, and two older Services wait.
-    apply(book, pinned, view("s4"), view("s1"), view("s2"));
-    const before = state(book);
+    apply(allocations, pinned, view("s4"), view("s1"), view("s2"));
+    const before = state(allocations);
     expect(before).toMatchObject({ s3: "10.0.0.2 (two)", s4: "10.0.0.1 (two)" });
-    for (const order of permutations(objects(book))) {
+    for (const order of permutations(objects(allocations))) {
       const after = restart([two], order);
       expect(state(after)).toEqual(before);
       expect([...after.decisions()].filter(({ needsWrite }) => needsWrite)).toEqual([]);
@@ -36,20 +36,20 @@ describe("addresses through restarts, deletions and changes of pools", () => {
   });
 
   test("nothing is given, cleared or written before all caches are complete", () => {
-    const book = new ServiceBook();
+    const allocations = new ServiceAllocations();
     const held = written(view("s2"), { ...running([one]).upsert(view("s2"))[0] } as never);
     const decisions = [
-      ...book.setPools([one]),
-      ...book.upsert(view("s1")),
-      ...book.upsert(held),
-      ...book.upsert(view("s3", { type: "ClusterIP", ingress: ["10.0.0.1"] })),
-      ...book.setPools([]),
-      ...book.setPools([one]),
-      ...book.remove("default/s3"),
+      ...allocations.setPools([one]),
+      ...allocations.upsert(view("s1")),
+      ...allocations.upsert(held),
+      ...allocations.upsert(view("s3", { type: "ClusterIP", ingress: ["10.0.0.1"] })),
+      ...allocations.setPools([]),
+      ...allocations.setPools([one]),
+      ...allocations.remove("default/s3"),
     ];
     expect(decisions.filter(({ needsWrite, events }) => needsWrite || events.length > 0)).toEqual([]);
-    expect(book.decision("default/s2")?.addresses).toEqual(["10.0.0.1"]);
-    expect(events(book.startAllocating())).toEqual([
+    expect(allocations.decision("default/s2")?.addresses).toEqual(["10.0.0.1"]);
+    expect(events(allocations.startAllocating())).toEqual([
       's1: Warning AllocationFailed: Failed to allocate IP for "default/s1": pool "one" has no free IPv4 address: 1 of 1 are in use',
     ]);
   });
@@ -71,56 +71,56 @@ describe("addresses through restarts, deletions and changes of pools", () => {
   });
 
   test("a free address of spec.externalIPs is preferred, and one that the Service has not is spoken of", () => {
-    const book = running([pool("p", ["10.0.0.1-10.0.0.9"])]);
-    apply(book, view("gateway", { externalIPs: ["192.0.2.1", "10.0.0.5"] }));
-    expect(state(book)).toEqual({ gateway: "10.0.0.5 (p)" });
-    expect(events(book.upsert(view("other", { externalIPs: ["10.0.0.5"] })))).toEqual([
+    const allocations = running([pool("p", ["10.0.0.1-10.0.0.9"])]);
+    apply(allocations, view("gateway", { externalIPs: ["192.0.2.1", "10.0.0.5"] }));
+    expect(state(allocations)).toEqual({ gateway: "10.0.0.5 (p)" });
+    expect(events(allocations.upsert(view("other", { externalIPs: ["10.0.0.5"] })))).toEqual([
       'other: Normal IPAllocated: Assigned IP ["10.0.0.1"]',
       'other: Warning ExternalIPNotAnnounced: An external IP of "default/other" is not announced: 10.0.0.5 in spec.externalIPs is an address of pool "p", which does not announce external IPs; set metallb.io/external-ips: announce on the pool, or write it as metallb.io/loadBalancerIPs',
     ]);
   });
 
   test("a request for an address that no pool has takes nothing away, and is met once a pool has it", () => {
-    const book = running([one]);
+    const allocations = running([one]);
     const web = view("web");
-    apply(book, web);
-    const asking = { ...written(web, book.decision("default/web")), loadBalancerIP: "203.0.113.9" };
-    expect(events(book.upsert(asking))).toEqual([
+    apply(allocations, web);
+    const asking = { ...written(web, allocations.decision("default/web")), loadBalancerIP: "203.0.113.9" };
+    expect(events(allocations.upsert(asking))).toEqual([
       "web: Warning LoadBalancerFailed: Invalid requested loadBalancer IPs: address 203.0.113.9 is in no IPAddressPool; known ranges: 10.0.0.1/32 (one)",
     ]);
-    expect(state(book)).toEqual({ web: "10.0.0.1 (one)" });
+    expect(state(allocations)).toEqual({ web: "10.0.0.1 (one)" });
     expect(state(restart([one], [asking]))).toEqual({ web: "10.0.0.1 (one)" });
-    settleWrites(book, book.setPools([one, pool("new", ["203.0.113.0/24"])]));
-    expect(state(book)).toEqual({ web: "203.0.113.9 (new)" });
+    settleWrites(allocations, allocations.setPools([one, pool("new", ["203.0.113.0/24"])]));
+    expect(state(allocations)).toEqual({ web: "203.0.113.9 (new)" });
   });
 
   test("deleting one Service does not move another whose status is late", () => {
-    const book = running([pool("p", ["10.0.0.2-10.0.0.9"])]);
-    apply(book, view("a1"));
+    const allocations = running([pool("p", ["10.0.0.2-10.0.0.9"])]);
+    apply(allocations, view("a1"));
     const late = view("b2");
-    book.upsert(late);
-    expect(state(book)).toEqual({ a1: "10.0.0.2 (p)", b2: "10.0.0.3 (p)" });
-    book.remove("default/a1");
+    allocations.upsert(late);
+    expect(state(allocations)).toEqual({ a1: "10.0.0.2 (p)", b2: "10.0.0.3 (p)" });
+    allocations.remove("default/a1");
     // The object still looks like before the first write.
-    book.upsert({ ...late, labels: { touched: "yes" } });
-    expect(state(book)).toEqual({ b2: "10.0.0.3 (p)" });
+    allocations.upsert({ ...late, labels: { touched: "yes" } });
+    expect(state(allocations)).toEqual({ b2: "10.0.0.3 (p)" });
   });
 
   test("after an edit of a pool its holders are settled before waiting Services are served", () => {
-    const book = running([two]);
-    apply(book, view("s3"), view("s4"), view("s1"), view("s2"));
+    const allocations = running([two]);
+    apply(allocations, view("s3"), view("s4"), view("s1"), view("s2"));
     const edits: [string[], string, string][] = [
       [["10.0.0.1-10.0.0.3"], "10.0.0.1", "10.0.0.2"],
       [["10.0.0.2-10.0.0.3", "10.0.0.1/32"], "10.0.0.1", "10.0.0.2"],
       [["10.0.0.0/29"], "10.0.0.1", "10.0.0.2"],
     ];
     for (const [ranges, s3, s4] of edits) {
-      settleWrites(book, book.setPools([pool("two", ranges)]));
-      expect(state(book)).toMatchObject({ s3: `${s3} (two)`, s4: `${s4} (two)` });
+      settleWrites(allocations, allocations.setPools([pool("two", ranges)]));
+      expect(state(allocations)).toMatchObject({ s3: `${s3} (two)`, s4: `${s4} (two)` });
     }
-    const shrunk = settleWrites(book, book.setPools([pool("two", ["10.0.0.1/32"])]));
+    const shrunk = settleWrites(allocations, allocations.setPools([pool("two", ["10.0.0.1/32"])]));
     expect(shrunk.map(({ service }) => service)).not.toContain("default/s3");
-    expect(state(book)).toMatchObject({ s3: "10.0.0.1 (two)" });
+    expect(state(allocations)).toMatchObject({ s3: "10.0.0.1 (two)" });
     expect(events(shrunk).filter((text) => text.startsWith("s4"))).toEqual([
       's4: Normal ClearAssignment: Address 10.0.0.2 of "default/s4" is given up: address 10.0.0.2 is in no IPAddressPool; known ranges: 10.0.0.1/32 (two)',
       's4: Warning AllocationFailed: Failed to allocate IP for "default/s4": pool "two" has no free IPv4 address: 1 of 1 are in use',
@@ -128,16 +128,16 @@ describe("addresses through restarts, deletions and changes of pools", () => {
   });
 
   test("a released address goes to the oldest waiting Service, not to the last one that asked", () => {
-    const book = running([one]);
-    apply(book, view("s5"), view("s3"), view("s1"), view("s4"), view("s2"));
-    expect(book.pendingInOrder()).toEqual(["s1", "s2", "s3", "s4"].map((name) => `default/${name}`));
+    const allocations = running([one]);
+    apply(allocations, view("s5"), view("s3"), view("s1"), view("s4"), view("s2"));
+    expect(allocations.pendingInOrder()).toEqual(["s1", "s2", "s3", "s4"].map((name) => `default/${name}`));
     for (const [holder, next] of [
       ["s5", "s1"],
       ["s1", "s2"],
       ["s2", "s3"],
       ["s3", "s4"],
     ] as const) {
-      const decisions = settleWrites(book, book.remove(`default/${holder}`));
+      const decisions = settleWrites(allocations, allocations.remove(`default/${holder}`));
       expect(decisions.map(({ service, addresses }) => `${service} ${addresses}`)).toEqual([
         `default/${next} 10.0.0.1`,
       ]);
@@ -145,42 +145,42 @@ describe("addresses through restarts, deletions and changes of pools", () => {
   });
 
   test("a Service that waits for one address, or for a port of it, gets it when the holder is deleted", () => {
-    const book = running([two]);
+    const allocations = running([two]);
     const shared = (port: number, policy: "Cluster" | "Local" = "Cluster"): Partial<ServiceView> => ({
       ...asks({ "allow-shared-ip": "key", loadBalancerIPs: "10.0.0.2" }),
       ports: [{ name: "", protocol: "TCP", port }],
       externalTrafficPolicy: policy,
     });
     apply(
-      book,
+      allocations,
       view("s1", shared(80)),
       view("s2", shared(443)),
       view("s3", shared(80)),
       view("s4", shared(22, "Local")),
     );
-    expect(state(book)).toEqual({
+    expect(state(allocations)).toEqual({
       s1: "10.0.0.2 (two)",
       s2: "10.0.0.2 (two)",
       s3: "address 10.0.0.2 cannot be shared: port 80/TCP is used by Service default/s1",
       s4: "address 10.0.0.2 is shared with Service default/s1, whose externalTrafficPolicy or selector differs",
     });
-    settleWrites(book, book.remove("default/s1"));
-    expect(state(book)).toEqual({
+    settleWrites(allocations, allocations.remove("default/s1"));
+    expect(state(allocations)).toEqual({
       s2: "10.0.0.2 (two)",
       s3: "10.0.0.2 (two)",
       s4: "address 10.0.0.2 is shared with Service default/s2, whose externalTrafficPolicy or selector differs",
     });
-    settleWrites(book, book.remove("default/s3"));
-    settleWrites(book, book.remove("default/s2"));
-    expect(state(book)).toEqual({ s4: "10.0.0.2 (two)" });
+    settleWrites(allocations, allocations.remove("default/s3"));
+    settleWrites(allocations, allocations.remove("default/s2"));
+    expect(state(allocations)).toEqual({ s4: "10.0.0.2 (two)" });
   });
 
   test("several Services that wait for one address get its new holder as the reason", () => {
-    const book = running([two]);
+    const allocations = running([two]);
     const wants = asks({ loadBalancerIPs: "10.0.0.1" });
-    apply(book, view("s1", wants), view("s2", wants), view("s3", wants), view("s4", wants));
-    settleWrites(book, book.remove("default/s1"));
-    expect(state(book)).toEqual({
+    apply(allocations, view("s1", wants), view("s2", wants), view("s3", wants), view("s4", wants));
+    settleWrites(allocations, allocations.remove("default/s1"));
+    expect(state(allocations)).toEqual({
       s2: "10.0.0.1 (two)",
       s3: "address 10.0.0.1 is held by Service default/s2",
       s4: "address 10.0.0.1 is held by Service default/s2",
@@ -188,30 +188,30 @@ describe("addresses through restarts, deletions and changes of pools", () => {
   });
 
   test("a cold start with two addresses of one family keeps the first", () => {
-    const book = restart([two], [view("s1", { ingress: ["10.0.0.2", "10.0.0.1"] })]);
-    expect(state(book)).toEqual({ s1: "10.0.0.2 (two)" });
+    const allocations = restart([two], [view("s1", { ingress: ["10.0.0.2", "10.0.0.1"] })]);
+    expect(state(allocations)).toEqual({ s1: "10.0.0.2 (two)" });
   });
 
   test("changing the type releases the address in one step, and the next Service gets it", () => {
     for (const type of ["ClusterIP", "NodePort", "ExternalName"]) {
-      const book = running([one]);
-      apply(book, view("s1"), view("s2"));
+      const allocations = running([one]);
+      apply(allocations, view("s1"), view("s2"));
       const decisions = settleWrites(
-        book,
-        book.upsert({ ...(book.view("default/s1") as ServiceView), type }),
+        allocations,
+        allocations.upsert({ ...(allocations.view("default/s1") as ServiceView), type }),
       );
       expect(
         decisions.map(({ service, addresses, needsWrite }) => `${service} ${addresses} ${needsWrite}`),
       ).toEqual(["default/s1  true", "default/s2 10.0.0.1 true"]);
-      expect(book.view("default/s1")).toMatchObject({ annotations: {}, ingress: [] });
+      expect(allocations.view("default/s1")).toMatchObject({ annotations: {}, ingress: [] });
     }
   });
 
   test("on-removal keep does not keep what another program wrote while no controller ran", () => {
     const pools = [pool("one", ["10.0.0.1/32"], { policy: { onRemoval: "keep" } })];
-    const book = running(pools);
-    apply(book, view("s1"));
-    const overwritten = objects(book).map((each) => ({
+    const allocations = running(pools);
+    apply(allocations, view("s1"));
+    const overwritten = objects(allocations).map((each) => ({
       ...each,
       ingress: ["192.168.1.11"],
       statusWriter: "other",
@@ -220,16 +220,21 @@ describe("addresses through restarts, deletions and changes of pools", () => {
   });
 
   test("Services of a deleted pool move, or have a reason why not", () => {
-    const book = running([one, pool("spare", ["10.9.0.1/32"])]);
-    apply(book, view("s1", asks({ "address-pool": "one" })), view("s2"));
-    settleWrites(book, book.setPools([pool("spare", ["10.9.0.1/32"])]));
-    expect(state(book)).toEqual({
+    const allocations = running([one, pool("spare", ["10.9.0.1/32"])]);
+    apply(allocations, view("s1", asks({ "address-pool": "one" })), view("s2"));
+    settleWrites(allocations, allocations.setPools([pool("spare", ["10.9.0.1/32"])]));
+    expect(state(allocations)).toEqual({
       s1: 'there is no IPAddressPool named "one"; known pools: spare',
       s2: "10.9.0.1 (spare)",
     });
-    settleWrites(book, book.setPools([pool("spare", ["10.9.0.1/32"], { policy: { onRemoval: "release" } })]));
-    settleWrites(book, book.setPools([]));
-    expect(objects(book).map(({ ingress, annotations }) => [ingress, Object.keys(annotations)])).toEqual([
+    settleWrites(
+      allocations,
+      allocations.setPools([pool("spare", ["10.9.0.1/32"], { policy: { onRemoval: "release" } })]),
+    );
+    settleWrites(allocations, allocations.setPools([]));
+    expect(
+      objects(allocations).map(({ ingress, annotations }) => [ingress, Object.keys(annotations)]),
+    ).toEqual([
       [[], ["metallb.io/address-pool"]],
       [[], []],
     ]);
@@ -237,31 +242,36 @@ describe("addresses through restarts, deletions and changes of pools", () => {
 
   test("a shrinking pool with on-removal keep moves no Service, and each gets one event", () => {
     const keep = { policy: { onRemoval: "keep" } };
-    const book = running([pool("two", ["10.0.0.1-10.0.0.2"], keep)]);
-    apply(book, view("s1"), view("s2"), view("s3"));
-    const shrunk = settleWrites(book, book.setPools([pool("two", ["10.0.0.1/32"], keep)]));
+    const allocations = running([pool("two", ["10.0.0.1-10.0.0.2"], keep)]);
+    apply(allocations, view("s1"), view("s2"), view("s3"));
+    const shrunk = settleWrites(allocations, allocations.setPools([pool("two", ["10.0.0.1/32"], keep)]));
     expect(events(shrunk)).toEqual([
       's2: Warning AddressKept: Address 10.0.0.2 of "default/s2" is kept: address 10.0.0.2 is no longer in pool "two"; the Service keeps it because of metallb.io/on-removal: keep',
     ]);
-    expect(state(book)).toMatchObject({ s1: "10.0.0.1 (two)", s2: "10.0.0.2 (two)" });
-    expect(book.decision("default/s2")?.trace.map(({ why }) => why.code)).toContain("address.kept-removed");
-    const again = book.upsert({ ...(book.view("default/s2") as ServiceView), labels: { touched: "yes" } });
+    expect(state(allocations)).toMatchObject({ s1: "10.0.0.1 (two)", s2: "10.0.0.2 (two)" });
+    expect(allocations.decision("default/s2")?.trace.map(({ why }) => why.code)).toContain(
+      "address.kept-removed",
+    );
+    const again = allocations.upsert({
+      ...(allocations.view("default/s2") as ServiceView),
+      labels: { touched: "yes" },
+    });
     expect([...events(again), ...again.filter(({ needsWrite }) => needsWrite)]).toEqual([]);
-    for (const order of permutations(objects(book))) {
+    for (const order of permutations(objects(allocations))) {
       const after = restart([pool("two", ["10.0.0.1/32"], keep)], order);
-      expect(state(after)).toEqual(state(book));
+      expect(state(after)).toEqual(state(allocations));
     }
   });
 
   test("Services of a deleted pool with on-removal keep stay served, even after a restart", () => {
     const keep = { policy: { onRemoval: "keep" } };
     const spare = pool("spare", ["10.9.0.1/32"]);
-    const book = running([pool("one", ["10.0.0.1/32"], keep), spare]);
-    apply(book, view("s1"), view("s2"));
-    expect(state(book)).toEqual({ s1: "10.0.0.1 (one)", s2: "10.9.0.1 (spare)" });
-    settleWrites(book, book.setPools([spare]));
-    const restarted = restart([spare], objects(book));
-    for (const each of [book, restarted]) {
+    const allocations = running([pool("one", ["10.0.0.1/32"], keep), spare]);
+    apply(allocations, view("s1"), view("s2"));
+    expect(state(allocations)).toEqual({ s1: "10.0.0.1 (one)", s2: "10.9.0.1 (spare)" });
+    settleWrites(allocations, allocations.setPools([spare]));
+    const restarted = restart([spare], objects(allocations));
+    for (const each of [allocations, restarted]) {
       expect(state(each)).toEqual({ s1: "10.0.0.1 (one)", s2: "10.9.0.1 (spare)" });
       expect([...each.decisions()].some(({ needsWrite }) => needsWrite)).toBe(false);
     }
@@ -273,30 +283,30 @@ describe("addresses through restarts, deletions and changes of pools", () => {
   });
 
   test("an address that has cooled down goes to the oldest pending Service", () => {
-    const book = running([pool("one", ["10.0.0.1/32"], { policy: { reuseAfterMs: 600_000 } })]);
-    book.tick(1_000_000);
-    apply(book, view("s3"), view("s2"), view("s1"));
-    expect(events(settleWrites(book, book.remove("default/s3")))).toEqual([]);
-    expect(state(book).s1).toContain("1 cool down before they are reused");
-    expect(book.nextDeadline()).toBe(1_600_000);
-    expect(book.tick(1_599_999)).toEqual([]);
-    const decisions = settleWrites(book, book.tick(1_600_000));
+    const allocations = running([pool("one", ["10.0.0.1/32"], { policy: { reuseAfterMs: 600_000 } })]);
+    allocations.tick(1_000_000);
+    apply(allocations, view("s3"), view("s2"), view("s1"));
+    expect(events(settleWrites(allocations, allocations.remove("default/s3")))).toEqual([]);
+    expect(state(allocations).s1).toContain("1 cool down before they are reused");
+    expect(allocations.nextDeadline()).toBe(1_600_000);
+    expect(allocations.tick(1_599_999)).toEqual([]);
+    const decisions = settleWrites(allocations, allocations.tick(1_600_000));
     expect(decisions.map(({ service, addresses }) => `${service} ${addresses}`)).toEqual([
       "default/s1 10.0.0.1",
     ]);
-    expect(book.nextDeadline()).toBe(Infinity);
+    expect(allocations.nextDeadline()).toBe(Infinity);
   });
 
   test("an address from a late status that is released in the same step goes to a waiting Service", () => {
-    const book = running([two]);
-    apply(book, view("s3"));
-    settleWrites(book, book.setPools([]));
-    book.upsert(view("s9"));
-    const status = book.view("default/s3") as ServiceView;
+    const allocations = running([two]);
+    apply(allocations, view("s3"));
+    settleWrites(allocations, allocations.setPools([]));
+    allocations.upsert(view("s9"));
+    const status = allocations.view("default/s3") as ServiceView;
     // Not written back, so the status still has the address when the pool returns.
-    book.upsert({ ...status, ...dualStack, ipFamilyPolicy: "RequireDualStack" });
-    book.setPools([one]);
-    expect(state(book)).toMatchObject({ s9: "10.0.0.1 (one)" });
+    allocations.upsert({ ...status, ...dualStack, ipFamilyPolicy: "RequireDualStack" });
+    allocations.setPools([one]);
+    expect(state(allocations)).toMatchObject({ s9: "10.0.0.1 (one)" });
   });
 
   describe("all pools are lost with their kind", () => {
@@ -307,8 +317,8 @@ describe("addresses through restarts, deletions and changes of pools", () => {
     const served = { s1: "10.0.0.1 (one)", s2: "10.1.0.1 (b)", s3: "10.2.0.1 (c)" };
     const nobody = "no IPAddressPool is configured in the namespace of the controller";
 
-    function book(): ServiceBook {
-      const made = new ServiceBook(options);
+    function allocations(): ServiceAllocations {
+      const made = new ServiceAllocations(options);
       made.setPools(pools);
       made.startAllocating();
       made.tick(1_000);
@@ -318,13 +328,13 @@ describe("addresses through restarts, deletions and changes of pools", () => {
       return made;
     }
 
-    const quiet = (made: ServiceBook) => {
+    const quiet = (made: ServiceAllocations) => {
       expect(state(made)).toMatchObject(served);
       expect([...made.decisions()].filter(({ needsWrite }) => needsWrite)).toEqual([]);
     };
 
     test("Services keep their addresses, without a time limit and without a write", () => {
-      const made = book();
+      const made = allocations();
       expect(events(settleWrites(made, made.setPools([], none, names)))).toEqual([]);
       expect(made.isHolding).toBe(true);
       expect(made.nextDeadline()).toBe(Infinity);
@@ -338,7 +348,7 @@ describe("addresses through restarts, deletions and changes of pools", () => {
     });
 
     test("and return one after the other: no Service moves meanwhile", () => {
-      const made = book();
+      const made = allocations();
       settleWrites(made, made.setPools([], none, names));
       for (const back of [1, 2, 3]) {
         const lost = new Set([...names].slice(back));
@@ -349,7 +359,7 @@ describe("addresses through restarts, deletions and changes of pools", () => {
     });
 
     test("and the controller restarts before the pools are restored: it uses the Services' annotations", () => {
-      const made = book();
+      const made = allocations();
       settleWrites(made, made.setPools([], none, names));
       for (const order of permutations(objects(made))) {
         const after = restart([], order, options);
@@ -366,7 +376,7 @@ describe("addresses through restarts, deletions and changes of pools", () => {
     });
 
     test("a pool that was just deleted keeps its Services, and allocates nothing until the cause is known", () => {
-      const made = book();
+      const made = allocations();
       settleWrites(made, made.setPools(pools.slice(0, 2), new Set(["c"])));
       quiet(made);
       settleWrites(made, made.setPools(pools.slice(0, 2)));
@@ -374,7 +384,7 @@ describe("addresses through restarts, deletions and changes of pools", () => {
     });
 
     test("the last pool, too, frees its addresses when it is deleted on purpose", () => {
-      const made = book();
+      const made = allocations();
       settleWrites(made, made.setPools([]));
       expect(made.isHolding).toBe(false);
       expect(state(made)).toEqual({ s1: nobody, s2: nobody, s3: nobody });

@@ -154,7 +154,7 @@ export interface ExternalAddresses {
   readonly addresses: readonly AddressText[];
 }
 
-export interface ServiceBookOptions {
+export interface ServiceAllocationsOptions {
   /** `--lb-class`: only Services of exactly this class are served; without it, only Services without a class. */
   readonly loadBalancerClass?: string;
   /**

@@ -1,9 +1,9 @@
 /** Helpers that create Services and pools for the tests. */
 import type { Pool } from "#core/config/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
-import { ServiceBook } from "../service/service_book.ts";
+import { ServiceAllocations } from "../service/service_allocations.ts";
 import { dhcpClientAnnotation, onRemovalAnnotation, poolAnnotation } from "../service/service_key.ts";
-import type { Decision, ServiceBookOptions, ServiceView } from "../service/types.ts";
+import type { Decision, ServiceAllocationsOptions, ServiceView } from "../service/types.ts";
 
 import { addressTexts } from "./fixtures.ts";
 
@@ -56,27 +56,27 @@ export function written(view: ServiceView, decision: Decision | undefined): Serv
   return { ...view, annotations, ingress: decision?.addresses ?? [] };
 }
 
-/** An empty book that allocates addresses. */
-export function running(pools: readonly Pool[], loadBalancerClass?: string): ServiceBook {
+/** An empty `ServiceAllocations` that allocates addresses. */
+export function running(pools: readonly Pool[], loadBalancerClass?: string): ServiceAllocations {
   return restart(pools, [], { loadBalancerClass });
 }
 
 /** Writes every decision back at once, like a driver with a fast API server; returns the decisions. */
-export function apply(book: ServiceBook, ...views: ServiceView[]): Decision[] {
-  return views.flatMap((each) => settleWrites(book, book.upsert(each)));
+export function apply(allocations: ServiceAllocations, ...views: ServiceView[]): Decision[] {
+  return views.flatMap((each) => settleWrites(allocations, allocations.upsert(each)));
 }
 
-export function settleWrites(book: ServiceBook, decisions: readonly Decision[]): Decision[] {
+export function settleWrites(allocations: ServiceAllocations, decisions: readonly Decision[]): Decision[] {
   for (const { service, needsWrite } of decisions) {
-    const seen = book.view(service);
-    if (needsWrite && seen) book.upsert(written(seen, book.decision(service)));
+    const seen = allocations.view(service);
+    if (needsWrite && seen) allocations.upsert(written(seen, allocations.decision(service)));
   }
   return [...decisions];
 }
 
 /** `name: address address (pool)` or `name: why it waits`, for all Services. */
-export function state(book: ServiceBook): Record<string, string> {
-  const entries = [...book.decisions()].map((decision) => [
+export function state(allocations: ServiceAllocations): Record<string, string> {
+  const entries = [...allocations.decisions()].map((decision) => [
     decision.service.replace("default/", ""),
     show(decision),
   ]);
@@ -101,15 +101,15 @@ export function events(decisions: readonly Decision[]): string[] {
 export function restart(
   pools: readonly Pool[],
   services: readonly ServiceView[],
-  options: ServiceBookOptions = {},
-): ServiceBook {
-  const book = new ServiceBook(options);
+  options: ServiceAllocationsOptions = {},
+): ServiceAllocations {
+  const allocations = new ServiceAllocations(options);
   const [half, rest] = [services.slice(0, services.length >> 1), services.slice(services.length >> 1)];
-  for (const each of half) book.upsert(each);
-  book.setPools(pools);
-  for (const each of rest) book.upsert(each);
-  settleWrites(book, book.startAllocating());
-  return book;
+  for (const each of half) allocations.upsert(each);
+  allocations.setPools(pools);
+  for (const each of rest) allocations.upsert(each);
+  settleWrites(allocations, allocations.startAllocating());
+  return allocations;
 }
 
 export function permutations<T>(items: readonly T[]): T[][] {
@@ -118,6 +118,6 @@ export function permutations<T>(items: readonly T[]): T[][] {
 }
 
 /** The Services as the API server has them. */
-export function objects(book: ServiceBook): ServiceView[] {
-  return [...book.decisions()].map(({ service }) => book.view(service) as ServiceView);
+export function objects(allocations: ServiceAllocations): ServiceView[] {
+  return [...allocations.decisions()].map(({ service }) => allocations.view(service) as ServiceView);
 }

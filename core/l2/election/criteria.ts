@@ -111,7 +111,7 @@ const criteria: readonly Criterion[] = [
 /** One bit for each criterion that puts the candidate behind others, the first criterion in the highest bit. */
 export function penaltiesOf(candidate: Candidate, election: Layer2Election): number {
   let penalties = 0;
-  if (election.electorate.areExtrasInForce)
+  if (election.electorate.areElectionExtensionsInForce)
     for (const { isBehind } of criteria) penalties = penalties * 2 + (isBehind(candidate, election) ? 1 : 0);
   return penalties;
 }

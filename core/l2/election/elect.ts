@@ -141,7 +141,7 @@ export class Layer2Election {
   rank(candidate: Candidate): Rank {
     const penalties = penaltiesOf(candidate, this);
     assert(
-      penalties === 0 || this.electorate.areExtrasInForce,
+      penalties === 0 || this.electorate.areElectionExtensionsInForce,
       "beside MetalLB's speakers the order is MetalLB's",
     );
     return { candidate, penalties, address: this.group.firstAddress };

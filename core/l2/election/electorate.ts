@@ -2,7 +2,7 @@ import type { Cluster, NodeFacts } from "#core/cluster/mod.ts";
 import {
   alignedEnds,
   allSpeakersHave,
-  areExtrasInForce,
+  areElectionExtensionsInForce,
   dampingEnds,
   hasInterface,
   stableAtMs,
@@ -40,7 +40,7 @@ const nobody: Candidates = { all: [], live: [], byName: new Map() };
  */
 export class Electorate {
   readonly nodes: readonly NodeFacts[];
-  readonly areExtrasInForce: boolean;
+  readonly areElectionExtensionsInForce: boolean;
   readonly isReadinessRanked: boolean;
   /** Every speaker passes the ports of a shared address to the nodes with their Pods. */
   readonly isPassingKnown: boolean;
@@ -57,7 +57,7 @@ export class Electorate {
 
   constructor({ nodes, ignoreExcludeLabel }: Cluster) {
     this.nodes = nodes;
-    this.areExtrasInForce = areExtrasInForce(nodes);
+    this.areElectionExtensionsInForce = areElectionExtensionsInForce(nodes);
     this.isReadinessRanked = allSpeakersHave(nodes, "ranksReadiness");
     this.isPassingKnown = allSpeakersHave(nodes, "hasNetAdmin");
     this.isEgressKnown = allSpeakersHave(nodes, "knowsEgress");
@@ -111,7 +111,7 @@ export class Electorate {
   /** If configured extras have no effect, names the node that causes it. */
   whyExtrasAreOff({ ads, addressCount }: ElectionGroup): Reason | undefined {
     const { nodes } = this;
-    if (this.areExtrasInForce) return undefined;
+    if (this.areElectionExtensionsInForce) return undefined;
     const isConfigured =
       addressCount > 1 ||
       nodes.some(({ isDraining }) => isDraining) ||

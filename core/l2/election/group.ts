@@ -1,10 +1,10 @@
 import type { AnnouncedService, NodeFacts, NodeOwnAddress } from "#core/cluster/mod.ts";
 import {
-  hasCaller,
+  hasEgressPods,
   hasEndpoint,
   isServedFromAll,
   matchingAdvertisements,
-  onlyCaller,
+  onlyEgressNode,
   readyNodes,
   servingNodes,
   unroutedAddress,
@@ -62,7 +62,7 @@ export class ElectionGroup {
   ) {
     const isServed = services.some(hasEndpoint);
     const served = services
-      .filter(isServed ? hasEndpoint : hasCaller)
+      .filter(isServed ? hasEndpoint : hasEgressPods)
       .map((service) => ({ service, ads: matchingAdvertisements(service, advertisements) }));
     this.blocked = whyBlocked(served);
     const selected = this.blocked ? [] : served;
@@ -74,7 +74,7 @@ export class ElectionGroup {
     this.addressCount = typeof count === "number" ? count : 1;
     // A ServiceL2Status does not say which of several addresses its node has.
     this.incumbent = this.addressCount > 1 ? undefined : incumbent;
-    this.caller = this.addressCount > 1 ? undefined : onlyCaller(services);
+    this.caller = this.addressCount > 1 ? undefined : onlyEgressNode(services);
     this.ads = only ? only.ads : [...new Set(selected.flatMap(({ ads }) => ads))];
     this.adsKey = only ? namesOf(only) : selected.map(namesOf).join("|");
     this.policy = policyOf(this.ads, this.addressCount > 1);

@@ -37,7 +37,7 @@ export function planSpread(
   nowMs: WallMs,
 ): Map<string, SpreadPlace> {
   const places = new Map<string, SpreadPlace>();
-  if (!electorate.areExtrasInForce) return places;
+  if (!electorate.areElectionExtensionsInForce) return places;
   for (const [by, domain] of Map.groupBy(groups, ({ policy }) => policy.spreadBy)) {
     if (by === undefined) continue;
     for (const [key, place] of match(domain, electorate, nowMs)) places.set(key, place);

@@ -31,7 +31,7 @@ interface Exposure {
 const shared = new Map<string, Exposure>();
 
 function exposureOf(state: ClusterState, service: string, risks: Risk[], isDns?: true): Exposure {
-  const isAccepted = serviceAnnotations.acceptOutage.read(state.book.view(service) ?? {}) || undefined;
+  const isAccepted = serviceAnnotations.acceptOutage.read(state.allocations.view(service) ?? {}) || undefined;
   const exposure = { risks: risks.sort(longestFirst), isAccepted, isDns };
   if (shared.size >= sharedMax) shared.clear();
   return shared.getOrInsert(JSON.stringify(exposure), exposure);

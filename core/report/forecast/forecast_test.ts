@@ -8,7 +8,7 @@ import { forecastOf } from "./forecast.ts";
 const pool = configOf("IPAddressPool", "lan", { addresses: ["192.0.2.1-192.0.2.9"] });
 const profile = { netAdmin: { keepConnectionsMs: 1, avoidsDeadNodes: true } };
 const apiOn = (...addresses: string[]) => ({ type: "apiServers", addresses });
-const marks = [{ type: "marking" }, { type: "controllers", nodes: ["b", "c"] }];
+const marks = [{ type: "settingNotReady" }, { type: "controllers", nodes: ["b", "c"] }];
 const local = { externalTrafficPolicy: "Local" };
 const podNamed = (name: string, service = "default/web") => ({
   type: "endpoints",

@@ -17,8 +17,8 @@ import {
 } from "#core/cluster/mod.ts";
 import { isSentTo } from "#core/config/mod.ts";
 import { interfacesOn } from "#core/l2/election/mod.ts";
-import { wouldExceedSafetyLimit } from "#core/marks/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
+import { wouldExceedSafetyLimit } from "#core/pod_readiness/mod.ts";
 import { answeringFor, routingNodes } from "../announcements.ts";
 import { avoidsDeadNodes, deadNodes } from "../dead_pods.ts";
 import { announcedService, electionGroup, electionOf } from "../expected.ts";
@@ -96,7 +96,7 @@ function mayRunEtcd(state: ClusterState, node: string): boolean {
 
 /** The nodes whose Pods another node's controller would set NotReady. */
 const coveredNodes = computed((state) => {
-  if (!state.latest("marking")) return new Set<string>();
+  if (!state.latest("settingNotReady")) return new Set<string>();
   const { nodes, controllers } = hostsOf(state);
   const { living } = clusterOf(state);
   return new Set(
@@ -145,7 +145,7 @@ export function clusterRisks(state: ClusterState): Risk[] {
 export function podRisks(state: ClusterState, record: ServiceRecord, receivers?: readonly string[]): Risk[] {
   const ready = record.endpoints.filter(({ canServe, isTerminating }) => canServe && !isTerminating);
   const places = [...new Set(ready.map(({ nodeName = "" }) => nodeName)).difference(deadNodes(state))];
-  const isLocal = receivers && state.book.view(record.key)?.externalTrafficPolicy === "Local";
+  const isLocal = receivers && state.allocations.view(record.key)?.externalTrafficPolicy === "Local";
   return places.filter(Boolean).flatMap((node): Risk | [] => {
     if (places.length === 1) return onlyPodsRisk(state, record, node);
     if (isLocal)
@@ -198,7 +198,7 @@ export function serviceRisks(state: ClusterState, record: ServiceRecord): Risk[]
   const routing = routingNodes(state, key);
   const ofPods = podRisks(state, record, [...announcers.keys(), ...routing]);
   // Under `Local` the address follows the new Pod.
-  if (ofPods[0]?.cause === "only-pods" && state.book.view(key)?.externalTrafficPolicy === "Local")
+  if (ofPods[0]?.cause === "only-pods" && state.allocations.view(key)?.externalTrafficPolicy === "Local")
     return ofPods;
   const alone = (node: string): Risk => ({ nodes: [node], cause: "only-announcer", seconds: Infinity });
   return [

@@ -5,7 +5,7 @@ import type { ClusterState } from "#core/cluster/mod.ts";
 export function secondPodCommand(state: ClusterState, service: string): string | undefined {
   const { hasStorage, deployment } = state.latest("workloads")?.byService[service] ?? {};
   if (hasStorage || !deployment || deployment.mayNeedSinglePod || deployment.isAutoscaled) return undefined;
-  const { namespace, selector: matchLabels } = state.book.view(service) ?? {};
+  const { namespace, selector: matchLabels } = state.allocations.view(service) ?? {};
   const kubectl = `kubectl -n ${namespace}`;
   const replicas = Math.max(2, deployment.replicas);
   // K3s applies its manifest of CoreDNS at each start, but that manifest spreads the Pods and sets no number of replicas.

@@ -67,7 +67,7 @@ const fine = (...problems) => ({
 test("a Service that is not announced because its status is unreadable has that as its reason", () => {
   const cluster = running([lan, l2]);
   const view = {
-    ...cluster.state.book.view("default/web"),
+    ...cluster.state.allocations.view("default/web"),
     ingress: [],
     unreadableIngress: ["192.0.002.1"],
     hasIrregularIngress: true,
@@ -436,7 +436,7 @@ describe("a targetPort that names no port of a Pod", () => {
   });
   test("is not predicted for a port that the EndpointSlices cannot have yet", () => {
     const { state } = served([http], ["http"]);
-    const view = { ...state.book.view("default/web"), ports: [sql] };
+    const view = { ...state.allocations.view("default/web"), ports: [sql] };
     expect(
       serviceDetail(state.after({ type: "service", service: "default/web", view }), "default/web")
         .isReachable,
@@ -482,7 +482,7 @@ describe("a deleted Service with a finalizer", () => {
   const deleted = (more = {}) => {
     const cluster = running([lan, l2]);
     const { state } = cluster;
-    const view = { ...state.book.view("default/web"), finalizers: ["example.com/a"], ...more };
+    const view = { ...state.allocations.view("default/web"), finalizers: ["example.com/a"], ...more };
     cluster.send({
       type: "service",
       service: "default/web",

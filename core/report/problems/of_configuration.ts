@@ -17,8 +17,8 @@ export const configurationDetectors: readonly Detector[] = [
 
 const nearlyFullPercent = 90;
 
-const fullPoolsOf = byService(({ book }, { key, status }) =>
-  status === "pending" ? fullPools(book.decision(key)?.trace ?? []) : undefined,
+const fullPoolsOf = byService(({ allocations }, { key, status }) =>
+  status === "pending" ? fullPools(allocations.decision(key)?.trace ?? []) : undefined,
 );
 
 function withoutRoom(state: ClusterState): Detected[] {

@@ -49,11 +49,14 @@ function node(name: string): Subject {
   return { kind: "Node", name };
 }
 
-function ofController({ contact: { cachedSince: since, problem: text }, book }: ClusterState): Detected[] {
+function ofController({
+  contact: { cachedSince: since, problem: text },
+  allocations,
+}: ClusterState): Detected[] {
   const found: Detected[] = [];
   if (since !== undefined)
     found.push({ code: "api.away", subject: { kind: "Cluster", name: "Kubernetes API" }, since, text });
-  if (book.isHolding) found.push(problemOf("pool.all-vanished", { kind: "IPAddressPool", name: "" }));
+  if (allocations.isHolding) found.push(problemOf("pool.all-vanished", { kind: "IPAddressPool", name: "" }));
   return found;
 }
 
@@ -116,7 +119,7 @@ function ofSpeakers(state: ClusterState): Detected[] {
       problemOf("node.isolated", node(name), { node: name }),
     ),
     ...[...state.nodeVerdicts.keys()]
-      .filter((name) => state.nodeVerdicts.get(name)?.state === "cut-off")
+      .filter((name) => state.nodeVerdicts.get(name)?.state === "isolated")
       .sort(compareNames)
       .map((name) => problemOf("ring.cut-off", node(name), { node: name })),
   ];
@@ -170,7 +173,7 @@ function deadPods(state: ClusterState): Detected[] {
 }
 
 function safetyLimit(state: ClusterState): Detected[] {
-  const { heldBack = [] } = state.latest("marking") ?? {};
+  const { heldBack = [] } = state.latest("settingNotReady") ?? {};
   if (heldBack.length === 0) return [];
   const subject: Subject = { kind: "Cluster", name: "safety limit" };
   return [problemOf("pods.safety-limit", subject, { nodes: namedNodes(heldBack) })];

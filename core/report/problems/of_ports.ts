@@ -11,13 +11,13 @@ const codes = {
 
 export const unservedPorts: OfState<Rows<Detected>> = byService(
   (state, { key, endpoints, endpointsReady, ports: served }): Detected | undefined => {
-    const view = state.book.view(key);
+    const view = state.allocations.view(key);
     if (!view || !served || endpointsReady === 0 || served.includes(anyPort)) return undefined;
     // Kubernetes gives its own slices every port with a number, a moment after the Service.
     const isWritten =
       Object.keys(view.selector).length === 0 || endpoints.some(({ isExternal }) => isExternal);
     // The EndpointSlices of a prediction are those of the real Service.
-    const real = (state.basis ?? state).book.view(key)?.ports ?? [];
+    const real = (state.basis ?? state).allocations.view(key)?.ports ?? [];
     const unserved = view.ports.filter(
       (port) =>
         (isWritten || port.targetName !== undefined) &&

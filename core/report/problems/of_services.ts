@@ -42,7 +42,7 @@ const affectedServices = byService((state, record) => {
     (status !== "announced" || unreachableServices(state).has(key)) && affectedOf(state, record);
   if (!affected || endsByItself(affected.why)) return undefined;
   if (affected.code === "announce.no-endpoints" && phaseOf(state, record)) return undefined;
-  const since = status === "pending" ? state.book.view(key)?.creationTimestampMs : record.since;
+  const since = status === "pending" ? state.allocations.view(key)?.creationTimestampMs : record.since;
   return { ...affected, key, since, order, rank: statusOrder.indexOf(status) };
 });
 
@@ -69,12 +69,12 @@ function affectedOf(state: ClusterState, record: ServiceRecord): Affected | unde
   const { key, status, since } = record;
   if (stuckDeletions(state).has(key)) return undefined;
   if (status === "pending") {
-    const { pending: why, trace = [] } = state.book.decision(key) ?? {};
+    const { pending: why, trace = [] } = state.allocations.decision(key) ?? {};
     return { code: "service.pending", why, pool: fullPools(trace)[0] };
   }
   if (!state.hasLasted(since, graceMs.unannounced) || (state.options.isSnapshot && isJustCreated(state, key)))
     return undefined;
-  const pool = state.book.announced(key)?.pool;
+  const pool = state.allocations.announced(key)?.pool;
   const obstacle = unreachableServices(state).get(key);
   // Problems with the effect "unreachable" list their Services themselves.
   if (obstacle)
@@ -129,7 +129,7 @@ function causesOf({ config, speakers }: ClusterState, { why, pool }: Affected): 
 /** Services that a finalizer keeps from being deleted. They hold their addresses until they are gone. */
 
 export const stuckDeletions: OfState<Rows<Detected>> = byService((state, { key: service }) => {
-  const view = state.book.view(service);
+  const view = state.allocations.view(service);
   const { deletedAtMs: since, finalizers = [] } = view ?? {};
   const finalizer = finalizers.find((each) => each === cleanupFinalizer) ?? finalizers[0];
   // The object has the time, so a snapshot can wait too.

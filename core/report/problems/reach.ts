@@ -9,7 +9,7 @@ import {
   compareNames,
   computed,
   computedTable,
-  hasCaller,
+  hasEgressPods,
   type OfState,
   unroutedAddress,
 } from "#core/cluster/mod.ts";
@@ -96,7 +96,7 @@ const blockingByPool = computed((state) => byPool(lintFindings(state), "unreacha
 const silencedByPool = computed((state) => byPool(silencedFindings(state), "unannounced"));
 
 function findingsOn(state: ClusterState, findings: ByPool, service: string): ConfigFinding[] {
-  const pool = findings.size > 0 ? state.book.announced(service)?.pool : undefined;
+  const pool = findings.size > 0 ? state.allocations.announced(service)?.pool : undefined;
   if (pool === undefined) return [];
   const subject = { service, pools: [pool], addresses: state.groups.addressesOf(service) };
   return (findings.get(pool) ?? []).filter((finding) => concernsService(finding, subject, state.config));
@@ -150,7 +150,7 @@ const discardingRouters = computed((state): DiscardingRouter[] => {
       [
         ...(delivery?.notForwarded ?? []).map((each) => ({ ...each, isOfPool: true })),
         ...droppedBy(state, node).map((each) => ({ ...each, isOfPool: false })),
-      ].map((each) => ({ ...each, node, pool: state.book.announced(each.service)?.pool })),
+      ].map((each) => ({ ...each, node, pool: state.allocations.announced(each.service)?.pool })),
     );
   return grouped(reported, ({ peer, pool, address }) => `${peer} ${pool} ${familyOf(address)}`).flatMap(
     (all) => {
@@ -174,7 +174,7 @@ function discardingRouter(state: ClusterState, service: string): Detected | unde
   const all = discardingRouters(state);
   if (all.length === 0 || answeringNodes(state, service).length > 0 || proofsOf(state, service))
     return undefined;
-  const pool = state.book.announced(service)?.pool;
+  const pool = state.allocations.announced(service)?.pool;
   const found = expectedRoutes(state, service).map(({ peer, route }) =>
     all.find(
       (router) =>
@@ -197,7 +197,7 @@ function announcedInVain(state: ClusterState, service: string): Detected | undef
   const hasEndpoints = (key: string): boolean => (services.get(key)?.endpointsReady ?? 0) > 0;
   const needsAddress = (key: string): boolean => {
     const announced = announcedService(state, key);
-    return hasEndpoints(key) || (announced !== undefined && hasCaller(announced));
+    return hasEndpoints(key) || (announced !== undefined && hasEgressPods(announced));
   };
   if (!hasEndpoints(service) && groups.groupOf(service)?.services.some(needsAddress))
     return problemOf("announce.no-endpoints", subject);
@@ -206,14 +206,14 @@ function announcedInVain(state: ClusterState, service: string): Detected | undef
   const isOnLink = groups
     .addressesOf(service)
     .some((address) => answeringFor(state, address).some((node) => hasSubnet(state, node, address)));
-  const pool = { kind: "IPAddressPool", name: state.book.announced(service)?.pool ?? "" } as const;
+  const pool = { kind: "IPAddressPool", name: state.allocations.announced(service)?.pool ?? "" } as const;
   if (isOnLink || isSilenced(state, { code: "lint.outside-subnets", subject: pool })) return undefined;
   return { code: "service.unannounced", subject, why: whyUnrouted(state, service) };
 }
 
 /** `metallb.io/require-connected-route` only prefers nodes. The last candidate announces although clients do not find it. */
 function outsideSubnet(state: ClusterState, service: string): Detected | undefined {
-  const pool = state.book.announced(service)?.pool ?? "";
+  const pool = state.allocations.announced(service)?.pool ?? "";
   const isRequired = state.config.l2Advertisements.some(
     ({ policy, pools }) => policy?.requiresConnectedRoute && pools.has(pool),
   );

@@ -57,7 +57,7 @@ export function remedyFor(state: ClusterState, { code, subject, why }: Detected)
 
 function ownerOfTarget(state: ClusterState, target: Target): Remedy["owner"] {
   if (target.kind === "Service") {
-    const view = state.book.view(subjectOf(target).name);
+    const view = state.allocations.view(subjectOf(target).name);
     return view && ownerOfService(view);
   }
   const object = storedObject(state, target);
@@ -167,12 +167,12 @@ function renameAnnotation(state: ClusterState, target: Target, { params }: Reaso
 }
 
 /** For a Service that waits because of what it asks for. */
-function dropRequest({ book }: ClusterState, target: Target, { code }: Reason): Remedy | undefined {
+function dropRequest({ allocations }: ClusterState, target: Target, { code }: Reason): Remedy | undefined {
   if (code === "pool.unknown") {
     const patch = annotating(serviceAnnotations.addressPool.patch(null));
     return { label: reason("remedy.any-pool"), target, patch };
   }
-  const view = book.view(subjectOf(target).name);
+  const view = allocations.view(subjectOf(target).name);
   const isPinned = view && (view.loadBalancerIP || serviceAnnotations.loadBalancerIps.text(view));
   if (!isPinned || !(code.startsWith("address.") || code === "external.reserved")) return undefined;
   const patch = {

@@ -123,7 +123,7 @@ function problemOf(state: ClusterState, all: Explained, count: number): Problem 
   };
 }
 
-function itemOf({ book }: ClusterState, all: Explained, count: number): AttentionItem {
+function itemOf({ allocations }: ClusterState, all: Explained, count: number): AttentionItem {
   const [{ code, subject, why, text, since }] = all;
   const { kind } = problemTable[code];
   const isOfObject = kind.startsWith("config-") && subject.kind !== "Service";
@@ -138,7 +138,7 @@ function itemOf({ book }: ClusterState, all: Explained, count: number): Attentio
     href: isOfObject ? "/configuration" : hrefOf(all[0], count),
     since,
     count,
-    refusals: isSummary ? poolRefusals(book.decision(subject.name)?.trace ?? []) : undefined,
+    refusals: isSummary ? poolRefusals(allocations.decision(subject.name)?.trace ?? []) : undefined,
     waiting: kind === "pool-full" ? effectOf(all)?.waiting : undefined,
   };
 }

@@ -7,10 +7,10 @@ import {
   type AddressProof,
   failureChange,
   type NodeFacts,
-  newsInProof,
   type ReportTables,
   rowKeys,
   type SpeakerState,
+  significantFieldsOfCheck,
   unroutedAddress,
 } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
@@ -88,7 +88,7 @@ class Delivery {
   readonly #clusterIps: readonly string[];
   /** The check results of each Service. A result that differs only in its time is no change here. */
   readonly #results = new Table<readonly AddressProof[]>((a, b) =>
-    isEqual(a.map(newsInProof), b.map(newsInProof)),
+    isEqual(a.map(significantFieldsOfCheck), b.map(significantFieldsOfCheck)),
   );
   /** The same results as rows of the speaker's report, where a new time is a change. */
   readonly #reportRows = new Table<AddressProof>();

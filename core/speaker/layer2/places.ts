@@ -86,7 +86,7 @@ export class Layer2Places {
   /** Returns true if every group must be decided again. */
   setNodes(electorate: Electorate, change: readonly NodeFacts[] | "any"): boolean {
     const isSameOrder =
-      electorate.areExtrasInForce === this.#electorate.areExtrasInForce &&
+      electorate.areElectionExtensionsInForce === this.#electorate.areElectionExtensionsInForce &&
       electorate.isReadinessRanked === this.#electorate.isReadinessRanked &&
       electorate.isEgressKnown === this.#electorate.isEgressKnown &&
       electorate.isPassingKnown === this.#electorate.isPassingKnown;
@@ -131,7 +131,7 @@ export class Layer2Places {
 
   /** When a result changes by time alone. */
   nextDeadline(): SteadyMs {
-    if (!this.#electorate.areExtrasInForce) return Infinity;
+    if (!this.#electorate.areElectionExtensionsInForce) return Infinity;
     return momentAt(this.#deadlines.next ?? Infinity, this.#now).steadyMs;
   }
 
@@ -141,7 +141,7 @@ export class Layer2Places {
     const setByMs = wallMs - this.#now.wallMs - (steadyMs - this.#now.steadyMs);
     const isSet = wallMs < this.#now.wallMs || Math.abs(setByMs) > clockStepMs;
     this.#now = now;
-    if (this.#electorate.areExtrasInForce)
+    if (this.#electorate.areElectionExtensionsInForce)
       for (const { name } of this.#deadlines.take(wallMs)) this.#changed.add(name);
     if (this.#isRefreshed || isSet) this.#deadlines.set(this.#electorate.nodes, this.#advertisements, wallMs);
     // The stored results contain times of the wall clock before it was set.

@@ -47,7 +47,7 @@ interface Source {
   readonly address: string;
   readonly services: readonly (readonly [key: string, service: AnnouncedService])[];
   /** The nodes that have Pods of these Services, sorted. */
-  readonly callers: readonly string[];
+  readonly egressNodes: readonly string[];
   /** The source port range of each node. */
   readonly slices: ReadonlyMap<string, PortRange>;
   readonly servicePorts: readonly number[];
@@ -180,7 +180,7 @@ class Egress {
         return {
           address,
           services: same.map(({ key, service }) => [key, service] as const),
-          callers: [...new Set(same.flatMap(({ service }) => service.callers ?? []))].sort(),
+          egressNodes: [...new Set(same.flatMap(({ service }) => service.egressNodes ?? []))].sort(),
           slices: portsOfSlices(pool?.policy?.egressSlices ?? []),
           servicePorts: [...new Set(ports)].sort((a, b) => a - b),
         };
@@ -189,16 +189,16 @@ class Egress {
   }
 
   #planSource(source: Source, view: EgressView, plan: Plan): void {
-    const { address, services, callers, slices, servicePorts } = source;
+    const { address, services, egressNodes, slices, servicePorts } = source;
     const node = view.settings.nodeName;
     const { error } = kernelStatus(view, this.kernel);
-    if (!callers.includes(node)) return;
+    if (!egressNodes.includes(node)) return;
     const receivers = new Set(services.flatMap(([key]) => view.announcements.receiversOf(key, address)));
     const others = [...receivers].filter((name) => name !== node);
     for (const gateway of others.flatMap((name) => view.paths.possibleGateway(name, address) ?? []))
       plan.gateways.add(gateway);
     const slice = slices.get(node);
-    const ports = callers.length > 1 && slice ? withoutPorts(slice, servicePorts) : undefined;
+    const ports = egressNodes.length > 1 && slice ? withoutPorts(slice, servicePorts) : undefined;
     const onLinks = view.found.links?.addresses.flatMap((each) => (each.name === "lo" ? [] : each.address));
     const own = new Set([...(onLinks ?? []), ...(view.nodes.get(node)?.internalIPs ?? [])]);
     // An existing rule stays during a hold-down. A connection can wait for its reply, but not take back a wrong source
@@ -214,7 +214,7 @@ class Egress {
       const whyNot =
         (isKept ? undefined : this.#whyNoReplies(params, address, receivers.size, others, view)) ??
         (error === undefined ? undefined : reason("egress.rules-fail", { ...params, problem: error })) ??
-        (callers.length > 1 && !ports
+        (egressNodes.length > 1 && !ports
           ? reason("egress.no-slice", { ...params, pool: service.pool })
           : undefined);
       const state: EgressState = { service: key, address, pods: 0, ports, why: whyNot };
@@ -271,16 +271,16 @@ class Egress {
   }
 
   /** The rule has the port ranges of all nodes, so that even the first reply to a new Pod finds its way. */
-  #replyRule({ address, callers, slices, servicePorts }: Source, view: EgressView): ReplyRule {
+  #replyRule({ address, egressNodes, slices, servicePorts }: Source, view: EgressView): ReplyRule {
     const node = view.settings.nodeName;
     const gatewayTo = (name: string): string | undefined =>
       view.deadNodes.has(name) ? undefined : view.paths.gatewayTo(name, address);
-    const [only, ...more] = callers;
+    const [only, ...more] = egressNodes;
     const owners =
       only !== undefined && only !== node && more.length === 0 ? [[only, allPorts] as const] : [...slices];
     const [before, after] = [
-      callers.filter((name) => name < node),
-      callers.filter((name) => name > node),
+      egressNodes.filter((name) => name < node),
+      egressNodes.filter((name) => name > node),
     ].map((names) => names.map(gatewayTo).find(Boolean));
     return {
       address,

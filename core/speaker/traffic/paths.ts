@@ -271,7 +271,7 @@ class PathProbes {
       const found = announcements.announced(service);
       if (
         !found ||
-        !(found.callers || isServedFromAll(found, config.l2Advertisements, config.bgpAdvertisements))
+        !(found.egressNodes || isServedFromAll(found, config.l2Advertisements, config.bgpAdvertisements))
       )
         return;
     }

@@ -16,10 +16,10 @@ export interface Snapshot {
   >;
 }
 
-export function snapshot({ book, config }: World, earlier?: Snapshot): Snapshot {
+export function snapshot({ allocations, config }: World, earlier?: Snapshot): Snapshot {
   const cooling = new Map<string, { untilMs: number; by: readonly string[] | undefined }>();
   for (const { name } of config.pools) {
-    for (const { first, coolsUntilMs } of book.allocator.cells(name, 4096).cells) {
+    for (const { first, coolsUntilMs } of allocations.allocator.cells(name, 4096).cells) {
       if (coolsUntilMs === undefined) continue;
       const text = formatAddress(first);
       const holders = [...(earlier?.holdings ?? [])]
@@ -30,10 +30,10 @@ export function snapshot({ book, config }: World, earlier?: Snapshot): Snapshot 
     }
   }
   return {
-    holdings: new Map([...book.decisions()].map(({ service, addresses }) => [service, addresses])),
+    holdings: new Map([...allocations.decisions()].map(({ service, addresses }) => [service, addresses])),
     pools: new Map(
-      [...book.decisions()].flatMap(({ service }) =>
-        book.allocator.holdingOf(service).map(({ text, pool }) => [text, pool]),
+      [...allocations.decisions()].flatMap(({ service }) =>
+        allocations.allocator.holdingOf(service).map(({ text, pool }) => [text, pool]),
       ),
     ),
     cooling,
@@ -55,10 +55,10 @@ export function check(world: World, before: Snapshot, wasRestarted: boolean): Sn
 }
 
 /** No address has two owners unless they may share it; the rule is written here a second time. */
-function checkOwners({ book, seen }: World): void {
+function checkOwners({ allocations, seen }: World): void {
   const owners = new Map<string, ServiceView[]>();
-  for (const { service, addresses } of book.decisions()) {
-    expect(book.allocator.holdingOf(service).map(({ text }) => text)).toEqual([...addresses]);
+  for (const { service, addresses } of allocations.decisions()) {
+    expect(allocations.allocator.holdingOf(service).map(({ text }) => text)).toEqual([...addresses]);
     const view = seen.get(service)?.view;
     expect(view).toBeDefined();
     for (const address of addresses) if (view) owners.set(address, [...(owners.get(address) ?? []), view]);
@@ -84,14 +84,14 @@ function mayShare(a: ServiceView, b: ServiceView): boolean {
 }
 
 /** Counters match both the Services' allocations and a map of single addresses. */
-function checkCounters({ book, config }: World): void {
+function checkCounters({ allocations, config }: World): void {
   const held = new Map(
-    [...book.decisions()].flatMap(({ addresses }) => addresses.map((each) => [each, true])),
+    [...allocations.decisions()].flatMap(({ addresses }) => addresses.map((each) => [each, true])),
   );
   for (const pool of config.pools) {
-    const use = book.allocator.poolUse(pool.name);
+    const use = allocations.allocator.poolUse(pool.name);
     if (!use) throw new Error(`${pool.name} is in force, but has no counters`);
-    const { cells, cellSize } = book.allocator.cells(pool.name, 4096);
+    const { cells, cellSize } = allocations.allocator.cells(pool.name, 4096);
     expect(cellSize).toBe(1n);
     for (const family of ["ipv4", "ipv6"] as const) {
       const own = cells.filter(({ first }) => first.family === family);
@@ -144,7 +144,7 @@ function checkRestart(world: World): void {
     const isGone = !isElsewhere && !world.objects.some(({ metadata }) => metadata.name === pool);
     const isMarked = annotations["metallb.io/on-removal"] === "keep" && isGone;
     if (isInForce || isMarked)
-      expect([key, ...(world.book.decision(key)?.addresses ?? [])]).toEqual([key, ...ingress]);
+      expect([key, ...(world.allocations.decision(key)?.addresses ?? [])]).toEqual([key, ...ingress]);
   }
 }
 
@@ -177,14 +177,14 @@ function checkTaken(world: World, before: Snapshot, after: Snapshot, wasRestarte
       if (before.holdings.get(service)?.includes(text) || status.includes(text)) continue;
       const address = parseAddress(text) as IpAddress;
       const pool = world.config.pools.find((each) => contains(each, address));
-      expect([service, text, pool?.name]).toEqual([service, text, world.book.decision(service)?.pool]);
+      expect([service, text, pool?.name]).toEqual([service, text, world.allocations.decision(service)?.pool]);
       if (!pool) continue;
       expect([service, text, isExcludedIn(pool, address)]).toEqual([service, text, false]);
       checkReserved(world, pool, service, address, text);
       const { limit, held } = quotaOf(world, pool, service);
       // A namespace above its lowered quota may still share the addresses it has.
       const namespace = service.slice(0, service.indexOf("/") + 1);
-      const sharers = world.book.allocator.holdersOf(address)?.services ?? [];
+      const sharers = world.allocations.allocator.holdersOf(address)?.services ?? [];
       const isShared = sharers.some((each) => each !== service && each.startsWith(namespace));
       if (!before.holdings.has(service) && !isShared)
         expect([service, held <= limit]).toEqual([service, true]);
@@ -205,15 +205,15 @@ function checkReserved(world: World, pool: Pool, service: string, address: IpAdd
     )
     .map((each) => each.service);
   if (owners.length === 0 || owners.includes(service)) return;
-  const sharers = world.book.allocator.holdersOf(address)?.services ?? [];
+  const sharers = world.allocations.allocator.holdersOf(address)?.services ?? [];
   expect([service, text, sharers.some((each) => owners.includes(each))]).toEqual([service, text, true]);
 }
 
-function quotaOf({ book }: World, pool: Pool, service: string): { limit: number; held: number } {
+function quotaOf({ allocations }: World, pool: Pool, service: string): { limit: number; held: number } {
   const namespace = service.slice(0, service.indexOf("/"));
   const { byNamespace, others } = pool.policy?.quota ?? { byNamespace: {}, others: undefined };
   const held = new Set(
-    [...book.decisions()]
+    [...allocations.decisions()]
       .filter((each) => each.service.startsWith(`${namespace}/`))
       .flatMap(({ addresses }) => addresses)
       .filter((text) => addressesOf(pool).some((address) => isText(address, text))),
@@ -226,8 +226,8 @@ function quotaOf({ book }: World, pool: Pool, service: string): { limit: number;
 
 /** No Service waits for an address that is free for it; checked for requests of one address from any pool. */
 function checkNobodyWaits(world: World): void {
-  const { book, seen, config } = world;
-  for (const { service, pending, addresses } of book.decisions()) {
+  const { allocations, seen, config } = world;
+  for (const { service, pending, addresses } of allocations.decisions()) {
     const view = seen.get(service)?.view;
     if (!pending || addresses.length > 0 || !view || view.clusterIPs.length > 1) continue;
     if (view.annotations["metallb.io/loadBalancerIPs"] !== undefined) continue;
@@ -237,7 +237,7 @@ function checkNobodyWaits(world: World): void {
       if (asked === undefined ? !pool.autoAssign : asked !== pool.name) continue;
       const { limit, held } = quotaOf(world, pool, service);
       if (held >= limit) continue;
-      const free = book.allocator
+      const free = allocations.allocator
         .cells(pool.name, 4096)
         .cells.find(
           ({ first, state, reservedFor }) =>

@@ -4,7 +4,7 @@ import {
   type Decision,
   onRemovalAnnotation,
   poolAnnotation,
-  ServiceBook,
+  ServiceAllocations,
   type ServiceView,
   serviceKey,
 } from "#core/ipam/mod.ts";
@@ -40,12 +40,12 @@ export class World {
   rejected: ReadonlySet<string> = new Set();
   /** Last accepted version of every pool, also of deleted ones. */
   readonly lastVersions = new Map<string, Pool>();
-  book = new ServiceBook({ restoreMs });
+  allocations = new ServiceAllocations({ restoreMs });
   #version = 0;
 
   constructor() {
-    this.book.tick(this.now);
-    this.book.startAllocating();
+    this.allocations.tick(this.now);
+    this.allocations.startAllocating();
   }
 
   create(name: string, spec: Spec): void {
@@ -102,11 +102,11 @@ export class World {
     this.carryOut(() => {
       if (next) {
         this.seen.set(key, next);
-        return this.book.upsert(next.view);
+        return this.allocations.upsert(next.view);
       }
       this.seen.delete(key);
       this.toWrite.delete(key);
-      return this.book.remove(key);
+      return this.allocations.remove(key);
     });
   }
 
@@ -117,14 +117,14 @@ export class World {
   deliverAgain(key: string): void {
     const stored = this.seen.get(key);
     if (!stored) return;
-    const decisions = this.carryOut(() => this.book.upsert(stored.view));
+    const decisions = this.carryOut(() => this.allocations.upsert(stored.view));
     for (const { service, events } of decisions) expect([service, events]).toEqual([key, []]);
   }
 
   /** The controller's status write arrives: a conflict if the object changed since the controller read it. */
   write(key: string): void {
     this.toWrite.delete(key);
-    const decision = this.book.decision(key);
+    const decision = this.allocations.decision(key);
     const stored = this.api.get(key);
     if (!decision?.needsWrite || !stored) return;
     if (stored.version !== this.seen.get(key)?.version) {
@@ -150,7 +150,7 @@ export class World {
   /** The controller writes the reservations of Services, and reads the result. */
   writeRecorded(): void {
     for (const { metadata } of this.objects) {
-      const text = this.book.recordedIn(metadata.name);
+      const text = this.allocations.recordedIn(metadata.name);
       if (text === undefined) this.recorded.delete(metadata.name);
       else this.recorded.set(metadata.name, text);
     }
@@ -165,7 +165,7 @@ export class World {
       for (const pool of config.pools) this.lastVersions.set(pool.name, pool);
       const names = this.objects.map(({ metadata }) => metadata.name);
       this.rejected = new Set(names.filter((each) => !accepted.has(each)));
-      return this.book.setPools(config.pools, this.rejected);
+      return this.allocations.setPools(config.pools, this.rejected);
     });
   }
 
@@ -177,8 +177,8 @@ export class World {
   /** The controller restarts: it lists everything in this order, and unfinished writes are lost. */
   restart(order: number): void {
     const make = (turn: number) => {
-      const book = new ServiceBook({ restoreMs });
-      book.tick(this.now);
+      const allocations = new ServiceAllocations({ restoreMs });
+      allocations.tick(this.now);
       const views = [...this.api.values()].map(({ view }) => view);
       const at = turn % Math.max(1, views.length);
       const turned = [...views.slice(at), ...views.slice(0, at)];
@@ -189,17 +189,17 @@ export class World {
       const names = this.objects.map(({ metadata }) => metadata.name);
       const rejected = new Set(names.filter((each) => !accepted.has(each)));
       for (const [index, view] of listed.entries()) {
-        if (index === poolsAt) book.setPools(config.pools, rejected);
-        book.upsert(view);
+        if (index === poolsAt) allocations.setPools(config.pools, rejected);
+        allocations.upsert(view);
       }
-      if (poolsAt === listed.length) book.setPools(config.pools, rejected);
-      return { book, config, rejected, decisions: book.startAllocating() };
+      if (poolsAt === listed.length) allocations.setPools(config.pools, rejected);
+      return { allocations, config, rejected, decisions: allocations.startAllocating() };
     };
     const [first, second] = [make(order), make(order * 7 + 3)];
     // A state in which the order of delivery does not matter: everything is known before any address is
     // assigned.
-    expect(outcome(first.book)).toEqual(outcome(second.book));
-    Object.assign(this, { book: first.book, config: first.config, rejected: first.rejected });
+    expect(outcome(first.allocations)).toEqual(outcome(second.allocations));
+    Object.assign(this, { allocations: first.allocations, config: first.config, rejected: first.rejected });
     this.lag.clear();
     this.toWrite.clear();
     this.seen.clear();
@@ -211,7 +211,7 @@ export class World {
   }
 
   carryOut(work: () => Decision[]): Decision[] {
-    const ticked = this.book.tick(this.now);
+    const ticked = this.allocations.tick(this.now);
     const decisions = work();
     this.#note([...ticked, ...decisions]);
     return decisions;
@@ -242,9 +242,9 @@ export class World {
 }
 
 /** Each Service with its address, and the waiting ones. */
-function outcome(book: ServiceBook): Record<string, string> {
+function outcome(allocations: ServiceAllocations): Record<string, string> {
   return Object.fromEntries(
-    [...book.decisions()]
+    [...allocations.decisions()]
       .map(({ service, addresses, pool, pending }) => [service, `${addresses} ${pool} ${pending?.code}`])
       .sort(),
   );

@@ -19,7 +19,7 @@ export interface NodePod {
   /** Whether the Pod is ready and is not being deleted. */
   readonly isReady: boolean;
   /** Whether any replica of the controller has set the Pod NotReady. */
-  readonly isMarked: boolean;
+  readonly wasSetNotReady: boolean;
   /** The kind of the Pod's owner, such as ReplicaSet. */
   readonly owner: string | undefined;
   readonly ownerUid: string | undefined;
@@ -53,11 +53,11 @@ export interface Workloads<Pod> {
 export interface ChosenPod<Pod> {
   readonly pod: Pod;
   /** Setting this Pod NotReady could do harm in a short fault, so it waits for as long as speakers hold back TCP resets. */
-  readonly waits: boolean;
+  readonly waitsForResetDelay: boolean;
 }
 
 /** The reason in the Pod's Ready condition and in the event. The admission policy allows no other. */
-export const markReason = "MetalLBNodeDead";
+export const notReadyReason = "MetalLBNodeDead";
 const dnsPort = 53;
 /** The namespaces of the cluster's DNS. No tenant can create a Service there to get ahead of the others. */
 const dnsNamespaces = ["kube-system", "openshift-dns"];
@@ -66,7 +66,7 @@ const dnsNamespaces = ["kube-system", "openshift-dns"];
  * The dead node's Pods that Pods on other nodes can replace, in the order of writing: first the cluster's DNS, and then
  * round-robin by namespace. `annotationsOf` returns the annotations of a namespace.
  */
-export function podsToMark<Pod extends NodePod>(
+export function podsToSetNotReady<Pod extends NodePod>(
   state: ClusterState,
   workloads: Workloads<Pod>,
   dead: ReadonlySet<string>,
@@ -90,7 +90,10 @@ export function podsToMark<Pod extends NodePod>(
     if (deletion === "certain") return [];
     // A drain that waits for a disruption budget may evict a Pod as soon as it is not ready.
     const mayBeEvicted = pod.owner !== "DaemonSet" && state.nodes.get(workloads.node)?.isCordoned;
-    return { pod, waits: deletion === "possible" || mayBeEvicted || proxied.some(suffersFromNotReady) };
+    return {
+      pod,
+      waitsForResetDelay: deletion === "possible" || mayBeEvicted || proxied.some(suffersFromNotReady),
+    };
   });
   const isDns = ({ pod }: ChosenPod<Pod>): boolean =>
     dnsNamespaces.includes(pod.namespace) &&
@@ -110,8 +113,8 @@ export function unwatchedServices(state: ClusterState, pods: readonly NodePod[])
   return new Set(services.filter((key) => !state.services.get(key)?.endpoints.length));
 }
 
-function servicesByPod({ services, book }: ClusterState): (pod: NodePod) => ServiceView[] {
-  const views = [...services.keys()].flatMap((key) => book.view(key) ?? []);
+function servicesByPod({ services, allocations }: ClusterState): (pod: NodePod) => ServiceView[] {
+  const views = [...services.keys()].flatMap((key) => allocations.view(key) ?? []);
   const byNamespace = Map.groupBy(views, ({ namespace }) => namespace);
   return (pod) => byNamespace.get(pod.namespace)?.filter((view) => selects(view, pod)) ?? [];
 }
@@ -149,7 +152,9 @@ function riskOfDeletion(
 ): "none" | "possible" | "certain" {
   const daemonSet = daemonSets.find(({ uid }) => uid === ownerUid);
   if (!daemonSet) {
-    const hasUnreadyHere = pods.some((each) => each.ownerUid === ownerUid && !each.isReady && !each.isMarked);
+    const hasUnreadyHere = pods.some(
+      (each) => each.ownerUid === ownerUid && !each.isReady && !each.wasSetNotReady,
+    );
     return hasUnreadyHere || others.some((each) => !isReady(each) || each.hasUnready) ? "possible" : "none";
   }
   const { isRollingOut, templateGeneration } = daemonSet;
@@ -162,13 +167,13 @@ function isReady({ canServe, isTerminating }: EndpointView): boolean {
 }
 
 /** Whether all ready Pods that the Service has on the node are among the `selected` ones. */
-export function isSpared(
+export function coversPodsOnNode(
   state: ClusterState,
   service: string,
   node: string,
   selected: readonly NodePod[],
 ): boolean {
-  const view = state.book.view(service);
+  const view = state.allocations.view(service);
   const own = selected.filter((pod) => pod.namespace === view?.namespace && selects(view, pod));
   const there = state.services.get(service)?.endpoints.filter(({ nodeName }) => nodeName === node) ?? [];
   return own.length > 0 && there.every(({ count = 1 }) => count <= own.length);

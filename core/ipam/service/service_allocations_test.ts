@@ -11,16 +11,16 @@ import {
   view,
   written,
 } from "../testing/mod.ts";
-import { ServiceBook } from "./service_book.ts";
+import { ServiceAllocations } from "./service_allocations.ts";
 import { poolAnnotation } from "./service_key.ts";
 
 const first = pool("first-pool", ["192.168.1.240-192.168.1.250"]);
 const tiny = pool("tiny", ["10.0.0.1/32"]);
 
-describe("ServiceBook", () => {
+describe("ServiceAllocations", () => {
   test("gives a new Service the lowest address, with the write and MetalLB's event", () => {
-    const book = running([first]);
-    const decisions = book.upsert(view("metallb-demo"));
+    const allocations = running([first]);
+    const decisions = allocations.upsert(view("metallb-demo"));
     expect(decisions).toEqual([
       {
         service: "default/metallb-demo",
@@ -44,31 +44,31 @@ describe("ServiceBook", () => {
         ],
       },
     ]);
-    expect(book.decision("default/metallb-demo")?.events).toEqual([]);
+    expect(allocations.decision("default/metallb-demo")?.events).toEqual([]);
   });
 
   test("does nothing once the object matches the decision", () => {
-    const book = running([first]);
+    const allocations = running([first]);
     const service = view("s");
-    book.upsert(service);
-    const after = written(service, book.decision("default/s"));
-    expect(book.upsert(after)).toEqual([]);
-    expect(book.decision("default/s")?.needsWrite).toBe(false);
-    expect(book.upsert(after)).toEqual([]);
-    expect(book.setPools([first])).toEqual([]);
-    expect(book.setNamespace("default", { a: "b" })).toEqual([]);
+    allocations.upsert(service);
+    const after = written(service, allocations.decision("default/s"));
+    expect(allocations.upsert(after)).toEqual([]);
+    expect(allocations.decision("default/s")?.needsWrite).toBe(false);
+    expect(allocations.upsert(after)).toEqual([]);
+    expect(allocations.setPools([first])).toEqual([]);
+    expect(allocations.setNamespace("default", { a: "b" })).toEqual([]);
   });
 
   test("memory wins over a stale object: it asks for the write again, without a new event", () => {
-    const book = running([first]);
+    const allocations = running([first]);
     const service = view("s");
-    book.upsert(service);
-    const stale = book.upsert({ ...service, labels: {} });
+    allocations.upsert(service);
+    const stale = allocations.upsert({ ...service, labels: {} });
     expect(stale.map(({ addresses, needsWrite, events }) => [addresses, needsWrite, events])).toEqual([
       [["192.168.1.240"], true, []],
     ]);
-    const edited = book.upsert({
-      ...written(service, book.decision("default/s")),
+    const edited = allocations.upsert({
+      ...written(service, allocations.decision("default/s")),
       ingress: ["192.168.1.249"],
     });
     expect(edited.map(({ addresses, needsWrite }) => [addresses, needsWrite])).toEqual([
@@ -80,22 +80,25 @@ describe("ServiceBook", () => {
     const both = { clusterIPs: ["10.96.0.1", "fd00::1"], ipFamilyPolicy: "RequireDualStack" as const };
     const dual = pool("dual", ["10.0.0.0/24", "2001:db8::/120"]);
     const service = view("s", { ...both, ...asks({ loadBalancerIPs: "2001:db8::7,10.0.0.7" }) });
-    const book = running([dual]);
-    apply(book, service);
-    expect(state(book)).toEqual({ s: "2001:db8::7 10.0.0.7 (dual)" });
-    const turned = { ...written(service, book.decision("default/s")), labels: { a: "b" } };
+    const allocations = running([dual]);
+    apply(allocations, service);
+    expect(state(allocations)).toEqual({ s: "2001:db8::7 10.0.0.7 (dual)" });
+    const turned = { ...written(service, allocations.decision("default/s")), labels: { a: "b" } };
     expect(
-      book.upsert({
+      allocations.upsert({
         ...turned,
         annotations: { ...turned.annotations, "metallb.io/loadBalancerIPs": "10.0.0.7,2001:db8::7" },
       }),
     ).toEqual([]);
-    expect(state(book)).toEqual({ s: "2001:db8::7 10.0.0.7 (dual)" });
+    expect(state(allocations)).toEqual({ s: "2001:db8::7 10.0.0.7 (dual)" });
   });
 
   test("reports once why there is no address, and allocates one as soon as possible", () => {
-    const book = running([tiny]);
-    const refused = [apply(book, view("s1"), view("s2")), apply(book, view("s2", { labels: { a: "b" } }))];
+    const allocations = running([tiny]);
+    const refused = [
+      apply(allocations, view("s1"), view("s2")),
+      apply(allocations, view("s2", { labels: { a: "b" } })),
+    ];
     expect(refused.map(events)).toEqual([
       [
         's1: Normal IPAllocated: Assigned IP ["10.0.0.1"]',
@@ -103,15 +106,15 @@ describe("ServiceBook", () => {
       ],
       [],
     ]);
-    expect(events(book.setPools([pool("tiny", ["10.0.0.1-10.0.0.2"])]))).toEqual([
+    expect(events(allocations.setPools([pool("tiny", ["10.0.0.1-10.0.0.2"])]))).toEqual([
       's2: Normal IPAllocated: Assigned IP ["10.0.0.2"]',
     ]);
   });
 
   test("reports that an unconfigured cluster has no pools, and changes no status", () => {
-    const book = running([]);
+    const allocations = running([]);
     const foreign = view("s", { ingress: ["172.16.0.9"] });
-    const decisions = book.upsert(foreign);
+    const decisions = allocations.upsert(foreign);
     expect(decisions.map(show)).toEqual([
       "no IPAddressPool is configured in the namespace of the controller",
     ]);
@@ -119,28 +122,30 @@ describe("ServiceBook", () => {
   });
 
   test("waits silently without a clusterIP, and allocates when it has one", () => {
-    const book = running([first]);
-    expect(events(apply(book, view("s", { clusterIPs: [] })))).toEqual([]);
-    expect(state(book)).toEqual({ s: "the Service has no clusterIP yet" });
-    apply(book, view("s"));
-    expect(state(book)).toEqual({ s: "192.168.1.240 (first-pool)" });
+    const allocations = running([first]);
+    expect(events(apply(allocations, view("s", { clusterIPs: [] })))).toEqual([]);
+    expect(state(allocations)).toEqual({ s: "the Service has no clusterIP yet" });
+    apply(allocations, view("s"));
+    expect(state(allocations)).toEqual({ s: "192.168.1.240 (first-pool)" });
   });
 
   test("warns of annotations in the old spelling when it changes the Service, not on every look", () => {
-    const book = running([first]);
+    const allocations = running([first]);
     const old = view("s", asks({ "metallb.universe.tf/address-pool": "first-pool" }));
-    expect(events(apply(book, old))).toEqual([
+    expect(events(apply(allocations, old))).toEqual([
       's: Normal IPAllocated: Assigned IP ["192.168.1.240"]',
       's: Warning deprecatedAnnotation: Annotation "metallb.universe.tf/address-pool" is deprecated; write it as "metallb.io/address-pool"',
     ]);
-    expect(book.upsert({ ...written(old, book.decision("default/s")), labels: { a: "b" } })).toEqual([]);
+    expect(
+      allocations.upsert({ ...written(old, allocations.decision("default/s")), labels: { a: "b" } }),
+    ).toEqual([]);
   });
 
   test("a Service created again under its name waits its turn", () => {
-    const book = running([tiny]);
-    apply(book, view("s1"), view("s2"));
+    const allocations = running([tiny]);
+    apply(allocations, view("s1"), view("s2"));
     const again = { ...view("s1"), uid: "uid-new", creationTimestampMs: 9000 };
-    expect(book.upsert(again).map((each) => `${each.service} ${each.addresses}`)).toEqual([
+    expect(allocations.upsert(again).map((each) => `${each.service} ${each.addresses}`)).toEqual([
       "default/s2 10.0.0.1",
       "default/s1 ",
     ]);
@@ -156,8 +161,8 @@ describe("spec.loadBalancerClass", () => {
     ["a class served and asked", "metallb.io/mine", withClass, "192.168.1.240 (first-pool)"],
     ["a class served, another asked", "metallb.io/other", withClass, "-"],
   ])("%s", (_, served, options, expected) => {
-    const book = running([first], served);
-    const [decision] = book.upsert(
+    const allocations = running([first], served);
+    const [decision] = allocations.upsert(
       view("s", { ...options, ingress: expected === "-" ? ["172.16.0.9"] : [] }),
     );
     expect(decision && show(decision)).toBe(expected);
@@ -165,16 +170,16 @@ describe("spec.loadBalancerClass", () => {
   });
 
   test("a Service that changes its type loses its class, and also its address", () => {
-    const book = running([tiny], "metallb.io/mine");
+    const allocations = running([tiny], "metallb.io/mine");
     const service = view("s1", withClass);
-    apply(book, service, view("s2", withClass));
-    const { loadBalancerClass: _, ...typeless } = written(service, book.decision("default/s1"));
-    const decisions = settleWrites(book, book.upsert({ ...typeless, type: "ClusterIP" }));
+    apply(allocations, service, view("s2", withClass));
+    const { loadBalancerClass: _, ...typeless } = written(service, allocations.decision("default/s1"));
+    const decisions = settleWrites(allocations, allocations.upsert({ ...typeless, type: "ClusterIP" }));
     expect(decisions.map((each) => `${each.service} ${show(each)} ${each.needsWrite}`)).toEqual([
       "default/s1 - true",
       "default/s2 10.0.0.1 (tiny) true",
     ]);
-    expect(book.view("default/s1")?.annotations).not.toHaveProperty(poolAnnotation);
+    expect(allocations.view("default/s1")?.annotations).not.toHaveProperty(poolAnnotation);
   });
 });
 
@@ -204,24 +209,24 @@ describe("changes by the user", () => {
       "10.1.0.0 (a)",
     ],
   ])("%s", (_, change, expected) => {
-    const book = running([pool("a", ["10.1.0.0/24"]), pool("b", ["10.2.0.0/24"])]);
+    const allocations = running([pool("a", ["10.1.0.0/24"]), pool("b", ["10.2.0.0/24"])]);
     const service = view("s");
-    apply(book, service);
-    const seen = written(service, book.decision("default/s"));
+    apply(allocations, service);
+    const seen = written(service, allocations.decision("default/s"));
     const annotations = { ...seen.annotations, ...(change as { annotations?: object }).annotations };
-    apply(book, { ...seen, ...change, annotations });
-    expect(state(book)).toEqual({ s: expected });
+    apply(allocations, { ...seen, ...change, annotations });
+    expect(state(allocations)).toEqual({ s: expected });
   });
 
   test("gets an event with the reason for the loss of the old address", () => {
-    const book = running([pool("a", ["10.1.0.0/24"]), pool("b", ["10.2.0.0/24"])]);
-    apply(book, view("s"));
-    expect(events(apply(book, view("s", asks({ "address-pool": "b" }))))).toEqual([
+    const allocations = running([pool("a", ["10.1.0.0/24"]), pool("b", ["10.2.0.0/24"])]);
+    apply(allocations, view("s"));
+    expect(events(apply(allocations, view("s", asks({ "address-pool": "b" }))))).toEqual([
       's: Normal ClearAssignment: Address 10.1.0.0 of "default/s" is given up: the Service requests pool "b", but its address 10.1.0.0 is from pool "a"',
       's: Normal IPAllocated: Assigned IP ["10.2.0.0"]',
     ]);
     expect(
-      events(apply(book, view("s", { ...asks({ "address-pool": "b" }), loadBalancerIP: "ten" }))),
+      events(apply(allocations, view("s", { ...asks({ "address-pool": "b" }), loadBalancerIP: "ten" }))),
     ).toEqual([
       's: Warning LoadBalancerFailed: Invalid requested loadBalancer IPs: "ten" is not an IP address',
     ]);
@@ -237,7 +242,7 @@ describe("heldPools", () => {
     apply(before, view("s2"));
     expect(state(before).s1).toBe("10.0.0.1 (tiny)");
 
-    const after = new ServiceBook();
+    const after = new ServiceAllocations();
     after.setPools([], new Set(["tiny"]));
     after.upsert(written(service, before.decision("default/s1")));
     expect(after.startAllocating().map(({ needsWrite, events }) => [needsWrite, events])).toEqual([
@@ -247,55 +252,55 @@ describe("heldPools", () => {
   });
 });
 
-describe("ServiceBook on standby", () => {
+describe("ServiceAllocations on standby", () => {
   const holds = (name: string, address: string) =>
     view(name, { ingress: [address], annotations: { [poolAnnotation]: "first-pool" } });
 
   test("shows the status, allocates nothing, and predicts why a Service has no address", () => {
-    const book = new ServiceBook();
-    book.setPools([tiny]);
-    book.upsert(view("a", { ingress: ["10.0.0.1"], annotations: { [poolAnnotation]: "tiny" } }));
-    book.becomeStandby();
-    expect(book.phase).toBe("standby");
-    const [waiting] = book.upsert(view("b"));
+    const allocations = new ServiceAllocations();
+    allocations.setPools([tiny]);
+    allocations.upsert(view("a", { ingress: ["10.0.0.1"], annotations: { [poolAnnotation]: "tiny" } }));
+    allocations.becomeStandby();
+    expect(allocations.phase).toBe("standby");
+    const [waiting] = allocations.upsert(view("b"));
     expect(waiting).toMatchObject({ addresses: [], needsWrite: false, events: [] });
     expect(waiting?.pending?.code).toBe("pool.exhausted");
-    expect(book.allocator.poolUse("tiny")?.services).toBe(1);
+    expect(allocations.allocator.poolUse("tiny")?.services).toBe(1);
     // Another process has given the address to a different Service.
-    book.upsert(view("a", { ingress: [] }));
-    expect(book.allocator.poolUse("tiny")?.services).toBe(0);
-    const [asked] = book.upsert(view("c"));
+    allocations.upsert(view("a", { ingress: [] }));
+    expect(allocations.allocator.poolUse("tiny")?.services).toBe(0);
+    const [asked] = allocations.upsert(view("c"));
     expect([asked?.addresses, asked?.pending?.code]).toEqual([[], "service.following"]);
-    expect(book.allocator.poolUse("tiny")?.services).toBe(0);
-    book.upsert(view("b", { ingress: ["10.0.0.1"], annotations: { [poolAnnotation]: "tiny" } }));
-    expect(book.decision("default/b")?.addresses).toEqual(["10.0.0.1"]);
-    book.tick(book.nextDeadline());
-    expect([book.decision("default/c")?.pending?.code, book.nextDeadline()]).toEqual([
+    expect(allocations.allocator.poolUse("tiny")?.services).toBe(0);
+    allocations.upsert(view("b", { ingress: ["10.0.0.1"], annotations: { [poolAnnotation]: "tiny" } }));
+    expect(allocations.decision("default/b")?.addresses).toEqual(["10.0.0.1"]);
+    allocations.tick(allocations.nextDeadline());
+    expect([allocations.decision("default/c")?.pending?.code, allocations.nextDeadline()]).toEqual([
       "pool.exhausted",
       Infinity,
     ]);
-    book.upsert(view("b", { type: "ClusterIP" }));
-    expect(book.allocator.poolUse("tiny")?.services).toBe(0);
+    allocations.upsert(view("b", { type: "ClusterIP" }));
+    expect(allocations.allocator.poolUse("tiny")?.services).toBe(0);
   });
 
   test("a Service with only another program's address waits, as it does for the leader", () => {
-    const book = new ServiceBook();
-    book.setPools([tiny]);
-    book.upsert(view("a", { ingress: ["10.0.0.1"], annotations: { [poolAnnotation]: "tiny" } }));
-    book.becomeStandby();
-    const [waiting] = book.upsert(view("b", { ingress: ["172.16.0.9"] }));
+    const allocations = new ServiceAllocations();
+    allocations.setPools([tiny]);
+    allocations.upsert(view("a", { ingress: ["10.0.0.1"], annotations: { [poolAnnotation]: "tiny" } }));
+    allocations.becomeStandby();
+    const [waiting] = allocations.upsert(view("b", { ingress: ["172.16.0.9"] }));
     expect([waiting?.addresses, waiting?.pending?.code]).toEqual([[], "pool.exhausted"]);
   });
 
   test("after a term that others ended, its own decisions that were never written are forgotten", () => {
-    const book = running([first]);
-    book.upsert(view("a"));
-    expect(book.decision("default/a")?.addresses).toEqual(["192.168.1.240"]);
-    book.becomeStandby();
-    expect(book.decision("default/a")?.addresses).toEqual([]);
+    const allocations = running([first]);
+    allocations.upsert(view("a"));
+    expect(allocations.decision("default/a")?.addresses).toEqual(["192.168.1.240"]);
+    allocations.becomeStandby();
+    expect(allocations.decision("default/a")?.addresses).toEqual([]);
     // The other process gave that address to another Service.
-    book.upsert(holds("b", "192.168.1.240"));
-    const started = book.startAllocating();
+    allocations.upsert(holds("b", "192.168.1.240"));
+    const started = allocations.startAllocating();
     expect(started.map(({ service, addresses, needsWrite }) => [service, addresses, needsWrite])).toEqual([
       ["default/a", ["192.168.1.241"], true],
       ["default/b", ["192.168.1.240"], false],

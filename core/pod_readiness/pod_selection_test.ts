@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { TestCluster } from "#core/cluster/testing/mod.ts";
-import { isSpared, podsToMark, unwatchedServices } from "./mod.ts";
-import { nodesToMark, wouldExceedSafetyLimit } from "./safety_limit.ts";
+import { coversPodsOnNode, podsToSetNotReady, unwatchedServices } from "./mod.ts";
+import { deadNodesWithinLimit, wouldExceedSafetyLimit } from "./safety_limit.ts";
 
 /** Each word is a speaker, and then the nodes that it finds dead. */
 test.each([
@@ -18,7 +18,7 @@ test.each([
   for (const [name] of reports.split(" ")) cluster.speaker(name);
   for (const [name, , ...dead] of reports.split(" "))
     cluster.speaker(name, { members: dead.map((node) => ({ node, state: "dead", isNodeDead: true })) });
-  const evidence = nodesToMark(cluster.state);
+  const evidence = deadNodesWithinLimit(cluster.state);
   expect(evidence).toEqual({ ...evidence, ...expected });
 });
 
@@ -35,7 +35,7 @@ describe("nodes that are switched off", () => {
   }
 
   test("are not awaited as a second reporting node", () => {
-    expect(nodesToMark(clusterOf("ab", "c", "b").state).dead).toEqual(new Set("bc"));
+    expect(deadNodesWithinLimit(clusterOf("ab", "c", "b").state).dead).toEqual(new Set("bc"));
   });
 
   test("count towards the safety limit only until Kubernetes has lost them", () => {
@@ -103,11 +103,15 @@ describe("the Pods of a dead node", () => {
       true,
     ],
     ["with a wrong value", { annotations: asks("flase") }, undefined, false],
-  ])("one %s", (_, more, ofNamespace, isMarked) => {
+  ])("one %s", (_, more, ofNamespace, wasSetNotReady) => {
     expect(
-      podsToMark(cluster().state, { pods: [pod(more)], daemonSets: [] }, new Set(["dead"]), () => ofNamespace)
-        .length,
-    ).toBe(Number(isMarked));
+      podsToSetNotReady(
+        cluster().state,
+        { pods: [pod(more)], daemonSets: [] },
+        new Set(["dead"]),
+        () => ofNamespace,
+      ).length,
+    ).toBe(Number(wasSetNotReady));
   });
 
   test("one whose Service has no watched slices is judged by the listed ones", () => {
@@ -116,21 +120,25 @@ describe("the Pods of a dead node", () => {
       const slices = [
         { service: "default/inner", endpoints: nodes.map((nodeName) => ({ nodeName, canServe: true })) },
       ];
-      return podsToMark(state, { pods: [pod()], daemonSets: [], slices }, new Set(["dead"]), () => undefined)
-        .length;
+      return podsToSetNotReady(
+        state,
+        { pods: [pod()], daemonSets: [], slices },
+        new Set(["dead"]),
+        () => undefined,
+      ).length;
     };
     expect(unwatchedServices(state, [pod()])).toEqual(new Set(["default/inner"]));
     expect([markedWith(both), markedWith(["dead"])]).toEqual([1, 0]);
   });
 
   const when = ({ state }: TestCluster, pods = [pod()], daemonSets = []) => {
-    const [choice] = podsToMark(
+    const [choice] = podsToSetNotReady(
       state,
       { node: "dead", pods, daemonSets },
       new Set(["dead"]),
       () => undefined,
     );
-    return choice ? (choice.waits ? "later" : "now") : "never";
+    return choice ? (choice.waitsForResetDelay ? "later" : "now") : "never";
   };
   const local = { isInternalLocal: true };
   const udp = (port: number) => ({ ports: [{ name: "", protocol: "UDP", port }] });
@@ -190,7 +198,11 @@ describe("the Pods of a dead node", () => {
 
   test("a broken Pod of the same owner on the dead node counts too", () => {
     const beside = (more: object) => when(cluster(), [pod(), pod({ isReady: false, ...more })]);
-    expect([{}, { isMarked: true }, { ownerUid: "other" }].map(beside)).toEqual(["later", "now", "now"]);
+    expect([{}, { wasSetNotReady: true }, { ownerUid: "other" }].map(beside)).toEqual([
+      "later",
+      "now",
+      "now",
+    ]);
   });
 
   test.each([
@@ -213,7 +225,7 @@ describe("the Pods of a dead node", () => {
     const pods = ["big", "big", "big", "default", "kube-system", "kube-system"].map((namespace) =>
       pod({ namespace }),
     );
-    const order = podsToMark(state, { pods, daemonSets: [] }, new Set(["dead"]), () => undefined).map(
+    const order = podsToSetNotReady(state, { pods, daemonSets: [] }, new Set(["dead"]), () => undefined).map(
       ({ pod }) => pod.namespace,
     );
     expect(order).toEqual(["kube-system", "kube-system", "big", "default", "big", "big"]);
@@ -221,7 +233,7 @@ describe("the Pods of a dead node", () => {
 
   test("a Service loses no requests only if its own Pods are marked", () => {
     const spared = ["default/web", "default/headless"].map((service) =>
-      isSpared(cluster().state, service, "dead", [pod()]),
+      coversPodsOnNode(cluster().state, service, "dead", [pod()]),
     );
     expect(spared).toEqual([true, false]);
   });

@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
 import { TestCluster } from "#core/cluster/testing/mod.ts";
 import { BlackoutWatch } from "./blackout.ts";
+import { visibilityOf } from "./outage_evidence.ts";
 import { emptyRecord } from "./record.ts";
-import { sightOf } from "./verdicts.ts";
 
 function stateOf(running: string, off: string) {
   const cluster = new TestCluster().configure().lead();
@@ -13,15 +13,15 @@ function stateOf(running: string, off: string) {
 }
 
 test("the controller observes a cluster in which most nodes are switched off", () => {
-  expect(sightOf(stateOf("ab", "cde"))).toBe("clear");
+  expect(visibilityOf(stateOf("ab", "cde"))).toBe("clear");
 });
 
 test("a controller that hears only one speaker may be isolated together with the API server", () => {
-  expect(sightOf(stateOf("a", "bcde"))).toBe("blind");
+  expect(visibilityOf(stateOf("a", "bcde"))).toBe("blind");
 });
 
 test("an outage of all running speakers is recorded although most nodes are switched off", () => {
   const record = { ...emptyRecord, observed: [{ startedAt: 0, endedAt: 10_000 }] };
-  const found = new BlackoutWatch(100_000).look(stateOf("ab", "cde"), record, 101_000);
+  const found = new BlackoutWatch(100_000).detect(stateOf("ab", "cde"), record, 101_000);
   expect(found?.faults).toMatchObject([{ blackout: "all-speakers" }]);
 });

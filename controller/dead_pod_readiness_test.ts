@@ -1,8 +1,8 @@
 import { afterEach, expect, mock, spyOn, test } from "bun:test";
-import { Death } from "#core/marks/death.ts";
-import { Deaths } from "#core/marks/mod.ts";
+import { NodeDeath } from "#core/pod_readiness/node_death.ts";
+import { NodeDeaths } from "#core/pod_readiness/mod.ts";
 import { resources } from "#k8s/mod.ts";
-import { DeadPodMarks } from "./dead_pod_marks.ts";
+import { DeadPodReadiness } from "./dead_pod_readiness.ts";
 import { testContext } from "./testing/mod.ts";
 
 afterEach(() => mock.restore());
@@ -10,19 +10,23 @@ afterEach(() => mock.restore());
 test("a Pod gets its readiness back although the feature that set it NotReady has stopped meanwhile", async () => {
   const { context, cluster, client, clock } = await testContext();
   const run = new AbortController();
-  new DeadPodMarks(
+  new DeadPodReadiness(
     { ...context, signal: run.signal },
     { podName: "controller", answers: async () => true, spawnRestore: (task) => void task(context) },
   );
   const ready = (status: string) => [{ type: "Ready", status }];
   const pod = { metadata: { name: "web", namespace: "default" }, status: { conditions: ready("False") } };
   const { metadata } = client.put(resources.pods, pod);
-  const death = new Death("node1", clock.steady(), { startsAt: Infinity, resetDelayMs: 0, mayMark: true });
-  death.marked({
+  const death = new NodeDeath("node1", clock.steady(), {
+    startsAt: Infinity,
+    resetDelayMs: 0,
+    maySetNotReady: true,
+  });
+  death.recordWrite({
     pod: { ...metadata, conditions: ready("True") },
     resourceVersion: metadata.resourceVersion,
   });
-  spyOn(Deaths.prototype, "follow").mockReturnValueOnce({ begun: [death], ended: new Set() });
+  spyOn(NodeDeaths.prototype, "follow").mockReturnValueOnce({ begun: [death], ended: new Set() });
   cluster.node("node1");
   run.abort();
   await clock.advance(5_000);

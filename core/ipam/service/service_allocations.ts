@@ -1,20 +1,20 @@
 /**
  * Decides the status, annotation and events of each Service, with the reasons.
  *
- * A driver passes changes to {@link ServiceBook} and carries out the returned decisions:
+ * A driver passes changes to {@link ServiceAllocations} and carries out the returned decisions:
  *
  * ```ts
- * const book = new ServiceBook({ loadBalancerClass });          // or {} for Services without a class
- * book.setPools(config.pools);                                   // whenever the configuration changes
- * book.setNamespace("shop", { tier: "gold" });                   // labels of namespaces; undefined removes one
- * for (const view of services.values()) book.upsert(view);       // phase "adopting": registers, decides nothing
+ * const allocations = new ServiceAllocations({ loadBalancerClass }); // or {} for Services without a class
+ * book.setPools(config.pools); // whenever the configuration changes
+ * book.setNamespace("shop", { tier: "gold" }); // labels of namespaces; undefined removes one
+ * for (const view of services.values()) book.upsert(view); // phase "adopting": registers, decides nothing
  * for (const decision of book.startAllocating()) carryOut(decision); // once ALL caches are complete
  *
- * for (const decision of book.upsert(view)) carryOut(decision);  // a Service was added or changed
+ * for (const decision of book.upsert(view)) carryOut(decision); // a Service was added or changed
  * for (const decision of book.remove("shop/web")) carryOut(decision); // a Service is gone
  *
  * function carryOut(decision: Decision) {
- *   for (const event of decision.events) record(decision.service, event);   // record each once
+ *   for (const event of decision.events) record(decision.service, event); // record each once
  *   if (decision.needsWrite) writeStatus(decision.service, decision.addresses, decision.pool);
  * }
  * ```
@@ -36,7 +36,7 @@
  *   because the allocator may be half updated.
  * - `heldPools`: names of IPAddressPools that were rejected, or that may have been deleted by accident. A Service keeps
  *   its address from such a pool, but gets no new one.
- * - `lostPools`: the same for pools that were lost with their kind. Without any other pool the book `isHolding`.
+ * - `lostPools`: the same for pools that were lost with their kind. Without any other pool `isHolding` is true.
  *
  * Each change takes the same steps (`#reconsider`): Services that waited get the addresses that it released; the Services
  * that it concerns are decided (converge.ts); Services that request each other's addresses swap them; and those whose
@@ -60,7 +60,7 @@ import { familiesOf, requestOf, sameRequest, sharingOf } from "./request.ts";
 import { serviceKey } from "./service_key.ts";
 import { lacksRequiredFamily, type Settled } from "./settle.ts";
 import { SharingGrace } from "./sharing_grace.ts";
-import type { Decision, ServiceBookOptions, ServiceEvent, ServiceView } from "./types.ts";
+import type { Decision, ServiceAllocationsOptions, ServiceEvent, ServiceView } from "./types.ts";
 import {
   compareWaiters,
   cycleThrough,
@@ -85,10 +85,10 @@ const noEvents: readonly ServiceEvent[] = [];
 const predictAfterMs = 1_000;
 
 /** All Services with their decisions. */
-export class ServiceBook {
+export class ServiceAllocations {
   readonly allocator = new Allocator();
   #phase: Phase = "adopting";
-  readonly #options: ServiceBookOptions;
+  readonly #options: ServiceAllocationsOptions;
   /** While it does not allocate, by address: Services that could not keep all addresses of their status. */
   readonly #unadopted = new Map<string, Set<string>>();
   readonly #entries = new Map<string, Entry>();
@@ -111,7 +111,7 @@ export class ServiceBook {
   readonly #wantedSharing = (service: string) => sharingOf(this.#view(service));
   #selectsNamespaces = false;
 
-  constructor(options: ServiceBookOptions = {}) {
+  constructor(options: ServiceAllocationsOptions = {}) {
     this.#options = options;
     this.#pools = new PoolsInForce(this.allocator, options.restoreMs ?? 0);
     this.#sharingGrace = new SharingGrace(options.sharingGraceMs ?? 0);
@@ -545,7 +545,7 @@ export class ServiceBook {
 
   #view(key: string): ServiceView {
     const view = this.view(key);
-    assert(view, `Service ${key} is in the book`);
+    assert(view, `Service ${key} is in the allocations`);
     return view;
   }
 

@@ -12,10 +12,10 @@ import type { Outage } from "./record.ts";
  * How well this controller sees the cluster. An isolated controller finds every speaker unreachable and every Service down, and
  * must not record that. "doubtful" means that its view can be trusted only if it still reaches the API server.
  */
-export function sightOf(state: ClusterState): "clear" | "doubtful" | "blind" {
+export function visibilityOf(state: ClusterState): "clear" | "doubtful" | "blind" {
   const all = expectedSpeakers(state);
   const silent = all.filter((speaker) => speaker.silent).length;
-  if (!state.configuration || state.book.phase === "adopting") return "blind";
+  if (!state.configuration || state.allocations.phase === "adopting") return "blind";
   if (silent === 0 || silent * 2 < all.length) return "clear";
   const dead = all.filter(({ node }) => deadNodes(state).has(node)).length;
   return isMajority(dead, all.length) ? "blind" : "doubtful";
@@ -36,7 +36,7 @@ export function expectedSpeakers(state: ClusterState): ReportingSpeaker[] {
  * Whether a Service looks down only because the controller cannot reach its announcing node, as behind a firewall. The other
  * speakers still hear that node, so clients may reach it too.
  */
-export function isGuess({ nodeVerdicts }: ClusterState, { cause: { code, subject } }: Harm): boolean {
+export function isUnconfirmed({ nodeVerdicts }: ClusterState, { cause: { code, subject } }: Harm): boolean {
   return code === "speaker.silent" && nodeVerdicts.get(subject.name)?.state === "unreported";
 }
 
@@ -88,8 +88,8 @@ const missingKinds: Partial<Record<Detected["code"], readonly Subject["kind"][]>
 };
 
 /** A subject that is equal for all Services that select the same Pods. */
-function podsOf({ book }: ClusterState, service: string): string {
-  const { namespace, selector = {} } = book.view(service) ?? {};
+function podsOf({ allocations }: ClusterState, service: string): string {
+  const { namespace, selector = {} } = allocations.view(service) ?? {};
   const labels = Object.entries(selector).sort().join().slice(0, 256);
   return labels ? `Service/${namespace}/${labels}` : `Service/${service}`;
 }

@@ -30,7 +30,7 @@ const steadyParts: {
 };
 
 /** The report without its per-address lists, which are compared row by row, and without the fields that change all the time. */
-export function newsIn(report: Partial<SpeakerState>): object {
+export function significantFields(report: Partial<SpeakerState>): object {
   const fields: Record<string, unknown> = {};
   for (const name of Object.keys(report) as (keyof SpeakerState)[]) {
     const value = ignored.has(name) ? undefined : report[name];
@@ -40,6 +40,6 @@ export function newsIn(report: Partial<SpeakerState>): object {
 }
 
 /** A result of the delivery check without its time and without `isResolved`, whose changes do not matter. */
-export function newsInProof(proof: AddressProof): AddressProof {
+export function significantFieldsOfCheck(proof: AddressProof): AddressProof {
   return { ...proof, at: 0, isResolved: true };
 }

@@ -7,7 +7,7 @@ interface Known<Value> {
 }
 
 /** The result of {@link SustainedConditions.set}. */
-export interface LastingChanges<Value> {
+export interface SustainedChanges<Value> {
   /** The values that have lasted long enough, each with the time of its start. */
   readonly lasting: (Value & { since: WallMs })[];
   /** The values in `lasting` that were not in the previous result. */
@@ -19,7 +19,7 @@ export interface LastingChanges<Value> {
 }
 
 /** Filters out short-lived conditions: reports a value once when it has lasted, and once when it ends. */
-export class Lasting<Value> {
+export class SustainedConditions<Value> {
   #known = new Map<string, Known<Value>>();
 
   constructor(
@@ -28,7 +28,7 @@ export class Lasting<Value> {
   ) {}
 
   /** Takes all values that are present now. */
-  set(values: readonly Value[], now: Moment): LastingChanges<Value> {
+  set(values: readonly Value[], now: Moment): SustainedChanges<Value> {
     const known = new Map<string, Known<Value>>();
     const lasting: (Value & { since: WallMs })[] = [];
     const started: Value[] = [];

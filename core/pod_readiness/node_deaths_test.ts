@@ -1,13 +1,13 @@
 import { expect, test } from "bun:test";
 import { TestCluster } from "#core/cluster/testing/mod.ts";
-import { Deaths } from "./mod.ts";
+import { NodeDeaths } from "./mod.ts";
 
 const dead = { state: "dead", isNodeDead: true };
 const alive = { state: "alive" };
 const pod = { uid: "web", isReady: true };
 const choices = [
-  { pod, waits: false },
-  { pod: { uid: "vpn", isReady: true }, waits: true },
+  { pod, waitsForResetDelay: false },
+  { pod: { uid: "vpn", isReady: true }, waitsForResetDelay: true },
 ];
 
 /** What the speakers a and b say of c. */
@@ -17,28 +17,28 @@ function said(byA: object, byB = byA, more = {}) {
     .speaker("a", { members: [{ node: "c", ...byA }], ...more })
     .speaker("b", { members: [{ node: "c", ...byB }], ...more }).state;
 }
-const deathAt = (now: number, more = {}) => new Deaths().follow(said(dead, dead, more), now).begun[0];
+const deathAt = (now: number, more = {}) => new NodeDeaths().follow(said(dead, dead, more), now).begun[0];
 
 test.each([
   [undefined, 6_000],
   [{ resetDelayMs: 9_000 }, 10_000],
 ])("a Pod that waits is marked after the speakers' reset delay: %j", (netAdmin, at) => {
   const death = deathAt(1_000, { netAdmin });
-  expect(death.toMark(choices, false, at - 1)).toEqual([pod]);
-  expect(death.toMark(choices, false, at)).toHaveLength(2);
-  expect(death.toMark(choices, true, at)).toEqual([]);
-  death.look([], "");
-  death.look([], "");
-  expect(death.nextLookAt(at - 500, at - 400)).toBe(at);
-  expect(death.nextLookAt(at, at)).toBe(at + 2_000);
+  expect(death.podsDue(choices, false, at - 1)).toEqual([pod]);
+  expect(death.podsDue(choices, false, at)).toHaveLength(2);
+  expect(death.podsDue(choices, true, at)).toEqual([]);
+  death.checkKubelet([], "");
+  death.checkKubelet([], "");
+  expect(death.nextCheckAt(at - 500, at - 400)).toBe(at);
+  expect(death.nextCheckAt(at, at)).toBe(at + 2_000);
 });
 
 test("each fault has its own reset delay", () => {
-  const deaths = new Deaths();
+  const deaths = new NodeDeaths();
   deaths.follow(said(dead), 0);
   expect(deaths.follow(said(dead), 1_000).begun).toEqual([]);
   expect(deaths.follow(said(alive), 3_000).ended).toEqual(new Set("c"));
-  expect(deaths.follow(said(dead), 4_000).begun[0].toMark(choices, false, 7_000)).toEqual([pod]);
+  expect(deaths.follow(said(dead), 4_000).begun[0].podsDue(choices, false, 7_000)).toEqual([pod]);
 });
 
 test.each([
@@ -51,35 +51,35 @@ test.each([
 ])("a mark %s", (_, state, now, count) => {
   const death = deathAt(0);
   const mark = { pod, resourceVersion: "2" };
-  death.marked(mark);
-  expect(death.toUndo(state, now)).toHaveLength(count);
+  death.recordWrite(mark);
+  expect(death.writesToUndo(state, now)).toHaveLength(count);
   death.forget(mark);
-  expect(death.toUndo(state, now)).toEqual([]);
+  expect(death.writesToUndo(state, now)).toEqual([]);
 });
 
 test("a kubelet lives if it renews its Lease or undoes a mark", () => {
   const renewing = deathAt(0);
-  expect(["1", "1", "2"].map((renewal) => renewing.look([pod], renewal))).toEqual([
-    "silent",
-    "silent",
+  expect(["1", "1", "2"].map((renewal) => renewing.checkKubelet([pod], renewal))).toEqual([
+    "unreachable",
+    "unreachable",
     "kubelet-lives",
   ]);
   const undoing = deathAt(0);
-  undoing.marked({ pod, resourceVersion: "2" });
-  expect(undoing.look([pod], "1")).toBe("kubelet-lives");
+  undoing.recordWrite({ pod, resourceVersion: "2" });
+  expect(undoing.checkKubelet([pod], "1")).toBe("kubelet-lives");
 });
 
 test.each([
   [599_000, 0],
   [600_000, 1],
 ])("a distrusted node that dies after %d ms gets %d marks", (now, count) => {
-  const deaths = new Deaths();
+  const deaths = new NodeDeaths();
   deaths.distrust("c", 0);
-  expect(deaths.follow(said(dead), now).begun[0].toMark(choices, false, now)).toHaveLength(count);
+  expect(deaths.follow(said(dead), now).begun[0].podsDue(choices, false, now)).toHaveLength(count);
 });
 
 test("marks wait 5 s after a fault of the network", () => {
-  const deaths = new Deaths();
+  const deaths = new NodeDeaths();
   expect(deaths.follow(said(dead, { ...dead, node: "a" }), 0).begun).toEqual([]);
   expect(deaths.follow(said(dead), 3_000).begun[0].terms.startsAt).toBe(8_000);
 });

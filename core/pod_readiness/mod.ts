@@ -6,21 +6,21 @@
  *
  * ```ts
  * for (const death of deaths.follow(state, now).begun) {
- *   const choices = podsToMark(state, workloadsOn(death.node), deaths.nodes, annotationsOfNamespace);
- *   for (const pod of death.toMark(choices, false, now)) death.marked(setNotReady(pod));
+ *   const choices = podsToSetNotReady(state, workloadsOn(death.node), deaths.nodes, annotationsOfNamespace);
+ *   for (const pod of death.podsDue(choices, false, now)) death.recordWrite(setNotReady(pod));
  * }
  * ```
  */
-export { type Death, lookEveryMs } from "./death.ts";
-export { Deaths } from "./deaths.ts";
+export { checkEveryMs, type NodeDeath } from "./node_death.ts";
+export { NodeDeaths } from "./node_deaths.ts";
 export {
   type ChosenPod,
+  coversPodsOnNode,
   type DaemonSetView,
-  isSpared,
-  markReason,
   type NodePod,
-  podsToMark,
+  notReadyReason,
+  podsToSetNotReady,
   unwatchedServices,
   type Workloads,
-} from "./pods.ts";
+} from "./pod_selection.ts";
 export { wouldExceedSafetyLimit } from "./safety_limit.ts";

@@ -1,8 +1,8 @@
 import type { ClusterState } from "#core/cluster/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { Death } from "./death.ts";
-import type { NodePod } from "./pods.ts";
-import { nodesToMark } from "./safety_limit.ts";
+import { NodeDeath } from "./node_death.ts";
+import type { NodePod } from "./pod_selection.ts";
+import { deadNodesWithinLimit } from "./safety_limit.ts";
 
 /** No Pod is changed for this long after a fault of the network, because the speakers find each other again one by one. */
 const networkPauseMs = 5_000;
@@ -17,7 +17,7 @@ const usualResetDelayMs = 5_000;
  * Tracks the dead nodes whose Pods the controller sets NotReady, and creates a {@link NodeDeath} for each new one. It also keeps
  * the safeguards that outlast one death: the pause after a fault of the network, and the nodes that were wrongly found dead.
  */
-export class Deaths<Pod extends NodePod> {
+export class NodeDeaths<Pod extends NodePod> {
   nodes: ReadonlySet<string> = new Set();
   /** The dead nodes whose Pods stay ready because of the safety limit. */
   heldBack: readonly string[] = [];
@@ -26,14 +26,14 @@ export class Deaths<Pod extends NodePod> {
   #pausedUntil: SteadyMs = -Infinity;
 
   /** Reads the current verdicts about the nodes. Returns the new deaths, and the nodes that no longer count as dead. */
-  follow(state: ClusterState, now: SteadyMs): { begun: Death<Pod>[]; ended: ReadonlySet<string> } {
-    const { dead, heldBack, isNetworkFault, mustYield } = nodesToMark(state);
+  follow(state: ClusterState, now: SteadyMs): { begun: NodeDeath<Pod>[]; ended: ReadonlySet<string> } {
+    const { dead, heldBack, isNetworkFault, mustYield } = deadNodesWithinLimit(state);
     if (this.#isNetworkFault) this.#pausedUntil = now + networkPauseMs;
     this.#isNetworkFault = isNetworkFault;
     const startsAt = Math.max(now + (mustYield ? yieldMs : 0), this.#pausedUntil);
     const begun = Array.from(dead.difference(this.nodes), (node) => {
-      const mayMark = startsAt >= (this.#distrustedUntil.get(node) ?? -Infinity);
-      return new Death<Pod>(node, now, { startsAt, mayMark, resetDelayMs: resetDelayOf(state) });
+      const maySetNotReady = startsAt >= (this.#distrustedUntil.get(node) ?? -Infinity);
+      return new NodeDeath<Pod>(node, now, { startsAt, maySetNotReady, resetDelayMs: resetDelayOf(state) });
     });
     const ended = this.nodes.difference(dead);
     this.nodes = dead;

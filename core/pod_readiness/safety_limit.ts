@@ -11,7 +11,7 @@ import {
   isMajority,
 } from "#core/cluster/mod.ts";
 
-interface NodesToMark {
+interface DeadNodesWithinLimit {
   /** The dead nodes whose Pods may be set NotReady. This set is empty while the safety limit applies. */
   readonly dead: ReadonlySet<string>;
   /** Whether the safety limit applies. */
@@ -26,7 +26,7 @@ interface NodesToMark {
 }
 
 /** The nodes whose verdict is dead, after applying the safety limit. */
-export function nodesToMark(state: ClusterState): NodesToMark {
+export function deadNodesWithinLimit(state: ClusterState): DeadNodesWithinLimit {
   const withPod = state.speakers.all().map(({ node }) => node);
   const dead = new Set(withPod.filter((node) => isDead(state.nodeVerdicts.get(node))).sort());
   const active = [...activeNodes(state)].sort();

@@ -6,7 +6,7 @@ import { keptLog, ManualClock } from "#k8s/testing/mod.ts";
 import { createApiServer } from "#sandbox/api_server/mod.ts";
 import { EventLoop } from "../event_loop.ts";
 import { Leadership } from "../leader/leadership.ts";
-import { IncidentKeeper } from "./keeper.ts";
+import { IncidentRecorder } from "./recorder.ts";
 import { decode, encode, readStored, recordName, storedBytesMax, writeStored } from "./stored.ts";
 
 const namespace = "default";
@@ -38,7 +38,7 @@ async function start(podName = "a") {
   const runtime = { spawn() {}, clock, log: keptLog(), signal: ended.signal, client, namespace };
   const loop = new EventLoop(runtime, { loadBalancerClass: "" });
   const leadership = new Leadership(runtime, { podName, election: { leaseMs: 30_000 } });
-  const keeper = new IncidentKeeper({ ...runtime, loop }, leadership);
+  const recorder = new IncidentRecorder({ ...runtime, loop }, leadership);
   void leadership.start();
   const cluster = new TestCluster(loop)
     .configure(
@@ -53,14 +53,14 @@ async function start(podName = "a") {
   setUp(true).speaker("node2").speaker("node3");
   await pass(20);
   return {
-    ...{ keeper, cluster, link, setUp, leadership },
+    ...{ recorder, cluster, link, setUp, leadership },
     crash() {
       link.error = new Error("no power");
       ended.abort();
     },
     /** With their ends, to ten seconds. */
     periods: () =>
-      availabilityOf(keeper.record, { since: startMs, service: "default/web" }, clock.now()).periods.map(
+      availabilityOf(recorder.record, { since: startMs, service: "default/web" }, clock.now()).periods.map(
         ({ state, to }) => `${state} ${10 * Math.round((to - startMs) / 10_000)}`,
       ),
   };
@@ -94,7 +94,7 @@ test("a Service that flaps is one incident, and costs one write in ten seconds",
   const one = await start();
   one.link.writes = 0;
   for (let turn = 0; turn < 10; turn++) await outage(8, one);
-  expect(incidentsOf(one.keeper.record, { since: 0 }).map(({ outages }) => outages.length)).toEqual([10]);
+  expect(incidentsOf(one.recorder.record, { since: 0 }).map(({ outages }) => outages.length)).toEqual([10]);
   expect(one.link.writes).toBeWithin(10, 17);
 });
 
@@ -159,7 +159,7 @@ test("without the right it still observes, and says why nothing is stored", asyn
   one.link.error = new KubeError(403, "Forbidden", "configmaps is forbidden");
   await outage(60, one);
   expect(one.periods()).toContain("down 80");
-  expect(one.keeper.storeError).toContain("forbidden");
+  expect(one.recorder.storeError).toContain("forbidden");
 });
 
 test("an unreadable record stops nothing, and a later format stays", async () => {
@@ -188,13 +188,13 @@ test("names that do not compress stay within the size, at their tenant's cost", 
 });
 
 test("a node that fails the check has its fault from when another speaker first says so", async () => {
-  const { cluster, keeper } = await start();
+  const { cluster, recorder } = await start();
   const delivery = { failingNodes: ["node3"], failedServices: [], unanswered: [] };
   for (const report of [{ delivery }, {}]) {
     cluster.speaker("node2", report);
     await pass(30);
   }
-  expect(keeper.record.faults).toMatchObject([
+  expect(recorder.record.faults).toMatchObject([
     { kind: "not-delivering", nodes: ["node3"], startedAt: startMs + 21_000, endedAt: startMs + 51_000 },
   ]);
 });
@@ -210,12 +210,12 @@ test("a new Service that is announced costs no write", async () => {
 });
 
 test("an outage names the cause that followed its first", async () => {
-  const { setUp, cluster, keeper } = await start();
+  const { setUp, cluster, recorder } = await start();
   setUp(false);
   await pass(12);
   cluster.configure(configOf("IPAddressPool", "lan", { addresses: ["192.0.2.1-192.0.2.2"] })).service("web");
   await pass(45);
-  expect(keeper.record.outages).toMatchObject([
+  expect(recorder.record.outages).toMatchObject([
     { code: "announce.no-endpoints", later: [{ code: "lint.pool-unadvertised" }] },
   ]);
 });

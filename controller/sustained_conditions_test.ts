@@ -1,13 +1,13 @@
 import { describe, expect, test } from "bun:test";
-import { Lasting } from "./lasting.ts";
+import { SustainedConditions } from "./sustained_conditions.ts";
 
 /** The wall clock is an hour ahead. */
 const at = (steadyMs: number) => ({ steadyMs, wallMs: steadyMs + 3_600_000 });
 const values = (...names: string[]) => names.map((name) => ({ name }));
 
-describe("Lasting", () => {
+describe("SustainedConditions", () => {
   test("reports a value once after it has lasted, and once when it ends", () => {
-    const lasting = new Lasting<{ name: string }>(
+    const lasting = new SustainedConditions<{ name: string }>(
       ({ name }) => name,
       () => 100,
     );
@@ -35,7 +35,7 @@ describe("Lasting", () => {
   });
 
   test("does not report values that end early", () => {
-    const lasting = new Lasting<{ name: string }>(
+    const lasting = new SustainedConditions<{ name: string }>(
       ({ name }) => name,
       () => 100,
     );

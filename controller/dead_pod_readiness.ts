@@ -1,20 +1,20 @@
 /*
  * Carries out `--mark-dead-pods`: reads the Pods of a dead node, sets them NotReady through the API server, and restores their
- * readiness if the node returns. The decisions are made in core/pod_readiness. Flags and log messages call this "marking" a Pod.
+ * readiness if the node returns. The decisions are made in core/pod_readiness. Flags and log messages call this "settingNotReady" a Pod.
  */
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { apiService } from "#core/delivery/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import {
   type ChosenPod,
-  type Death,
-  Deaths,
-  lookEveryMs,
-  markReason,
-  podsToMark,
+  checkEveryMs,
+  type NodeDeath,
+  NodeDeaths,
+  notReadyReason,
+  podsToSetNotReady,
   unwatchedServices,
   type Workloads,
-} from "#core/marks/mod.ts";
+} from "#core/pod_readiness/mod.ts";
 import { reason, reasonText } from "#core/reason/mod.ts";
 import { isoSeconds } from "#core/time/mod.ts";
 import {
@@ -41,7 +41,7 @@ const writersMax = 8;
 /** An API server holds a write while etcd elects a leader, and may lose it. */
 const writeLimitMs = 1_500;
 
-export interface MarksDependencies {
+export interface ReadinessDependencies {
   readonly podName: string;
   /** Creates a client that reaches the API server at a given address and port. */
   readonly through: Connection["through"];
@@ -55,16 +55,16 @@ export interface MarksDependencies {
  * Sets the condition Ready of a dead node's Pods to False, and back when the node returns. Every replica does, because the leader
  * may have died with the node.
  */
-export class DeadPodMarks {
-  readonly #deaths = new Deaths<StoredPod>();
+export class DeadPodReadiness {
+  readonly #deaths = new NodeDeaths<StoredPod>();
   /** The task for each dead node, which is aborted when the node no longer counts as dead. */
   readonly #watches = new Map<string, AbortController>();
 
   constructor(
     private readonly context: Context & Spawning,
-    private readonly dependencies: MarksDependencies,
+    private readonly dependencies: ReadinessDependencies,
   ) {
-    context.loop.send({ type: "marking" });
+    context.loop.send({ type: "settingNotReady" });
     context.loop.subscribe(({ areFactsChanged }) => areFactsChanged && this.#follow(), context.signal);
   }
 
@@ -89,8 +89,8 @@ export class DeadPodMarks {
       this.dependencies.spawnRestore((runtime) => this.#undoOnReturn(death, runtime));
     }
     const { heldBack } = this.#deaths;
-    if (!isEqual(heldBack, loop.state.latest("marking")?.heldBack ?? []))
-      loop.send({ type: "marking", heldBack });
+    if (!isEqual(heldBack, loop.state.latest("settingNotReady")?.heldBack ?? []))
+      loop.send({ type: "settingNotReady", heldBack });
     if (ended.size > 0)
       loop.send({
         type: "livingNodes",
@@ -98,7 +98,7 @@ export class DeadPodMarks {
       });
   }
 
-  async #watch(death: Death<StoredPod>, signal: AbortSignal): Promise<void> {
+  async #watch(death: NodeDeath<StoredPod>, signal: AbortSignal): Promise<void> {
     const { loop, clock, log } = this.context;
     const { node } = death;
     await sleep(clock, Math.max(0, death.terms.startsAt - clock.steady()), signal);
@@ -112,7 +112,7 @@ export class DeadPodMarks {
   }
 
   /** Checks the node repeatedly and sets its Pods NotReady. Resolves with true if its kubelet turns out to be alive. */
-  async #setNotReadyUntilAlive(death: Death<StoredPod>, signal: AbortSignal): Promise<boolean> {
+  async #setNotReadyUntilAlive(death: NodeDeath<StoredPod>, signal: AbortSignal): Promise<boolean> {
     const { clock, log } = this.context;
     const { node } = death;
     const client = this.#liveApiClient();
@@ -123,16 +123,16 @@ export class DeadPodMarks {
           workloadsOn(node, client, this.context.loop.state),
           renewalOf(client, node),
         ]);
-        if (death.look(workloads.pods, renewal) === "kubelet-lives") return true;
+        if (death.checkKubelet(workloads.pods, renewal) === "kubelet-lives") return true;
         // The node is tried last: until the API server has answered, this controller may be the one that is isolated.
         const isAnswering = await this.#answers(node);
-        const pods = death.toMark(this.#choose(workloads), isAnswering, checkedAt);
+        const pods = death.podsDue(this.#choose(workloads), isAnswering, checkedAt);
         await this.#setAllNotReady(client, death, pods, signal);
         const now = clock.steady();
-        await sleep(clock, Math.max(0, Math.ceil(death.nextLookAt(checkedAt, now) - now)), signal);
+        await sleep(clock, Math.max(0, Math.ceil(death.nextCheckAt(checkedAt, now) - now)), signal);
       } catch (error) {
         if (failures++ === 0) log.warn("cannot mark the Pods of a dead node", { node, error: String(error) });
-        await sleep(clock, Math.min(lookEveryMs, failures * retryMs), signal);
+        await sleep(clock, Math.min(checkEveryMs, failures * retryMs), signal);
       }
     }
     return false;
@@ -141,7 +141,7 @@ export class DeadPodMarks {
   /** Writes all Pods first and records the Kubernetes events afterwards, so that events delay no write. */
   async #setAllNotReady(
     client: KubeClient,
-    death: Death<StoredPod>,
+    death: NodeDeath<StoredPod>,
     pods: StoredPod[],
     signal: AbortSignal,
   ): Promise<void> {
@@ -150,13 +150,13 @@ export class DeadPodMarks {
     const { podName: controller } = this.dependencies;
     const message = reasonText(reason("pods.marked", { controller, node }));
     const lastTransitionTime = isoSeconds(clock.now());
-    const notReady = { status: "False", reason: markReason, message, lastTransitionTime };
+    const notReady = { status: "False", reason: notReadyReason, message, lastTransitionTime };
     const written: StoredPod[] = [];
     const errors = await writeEach(pods, async (pod) => {
       const resourceVersion = !signal.aborted && (await setReady(client, pod, notReady));
       if (!resourceVersion) return;
       written.push(pod);
-      death.marked({ pod, resourceVersion });
+      death.recordWrite({ pod, resourceVersion });
     });
     const events = new EventRecorder(client, {
       component: "metallb-controller",
@@ -165,17 +165,22 @@ export class DeadPodMarks {
       clock,
     });
     for (const { namespace, name, uid } of written)
-      events.record({ apiVersion: "v1", kind: "Pod", namespace, name, uid }, "Warning", markReason, message);
+      events.record(
+        { apiVersion: "v1", kind: "Pod", namespace, name, uid },
+        "Warning",
+        notReadyReason,
+        message,
+      );
     if (written.length > 0)
       log.warn("marked the Pods of a dead node as not ready", { node, pods: written.length });
     if (errors.length > 0) throw errors[0];
   }
 
   /** Runs concurrently with the task that sets Pods NotReady, whose last write may arrive after the node's return. */
-  async #undoOnReturn(death: Death<StoredPod>, { clock, log, signal }: Runtime): Promise<void> {
+  async #undoOnReturn(death: NodeDeath<StoredPod>, { clock, log, signal }: Runtime): Promise<void> {
     const { loop } = this.context;
     const { node } = death;
-    const due = () => death.toUndo(loop.state, clock.steady());
+    const due = () => death.writesToUndo(loop.state, clock.steady());
     for (let failures = 0; !signal.aborted && clock.steady() < death.undoUntil; ) {
       await sleep(clock, undoEveryMs + failures * retryMs, signal);
       if (due().length === 0 || !(await this.#answers(node))) continue;
@@ -197,7 +202,7 @@ export class DeadPodMarks {
   #choose(workloads: Workloads<StoredPod>): ChosenPod<StoredPod>[] {
     const { loop, caches } = this.context;
     const dead = new Set([workloads.node, ...this.#deaths.nodes]);
-    return podsToMark(loop.state, workloads, dead, (name) => caches.namespaces.get(name)?.annotations);
+    return podsToSetNotReady(loop.state, workloads, dead, (name) => caches.namespaces.get(name)?.annotations);
   }
 
   async #answers(node: string): Promise<boolean> {

@@ -4,9 +4,9 @@ import {
   emptyRecord,
   endedAt,
   type IncidentRecord,
-  lookEveryMs,
   Observer,
-  sightOf,
+  observeEveryMs,
+  visibilityOf,
 } from "#core/incidents/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
 import { errorMessage, hasCode } from "#k8s/mod.ts";
@@ -25,7 +25,7 @@ const unwrittenMs = 15_000;
  * Records outages and faults of nodes, and keeps that record in a ConfigMap. Every replica of the controller observes the
  * cluster, so that a standby misses nothing when the leader dies. Only the leader writes the record.
  */
-export class IncidentKeeper {
+export class IncidentRecorder {
   /** Why the record cannot be read or written. */
   storeError: string | undefined;
   readonly #observer = new Observer();
@@ -69,7 +69,7 @@ export class IncidentKeeper {
   /** This is false while the controller may be isolated, or does not poll the speakers. */
   get seesCluster(): boolean {
     if (hasStoppedPolling(this.context.loop.state)) return false;
-    const visibility = sightOf(this.context.loop.state);
+    const visibility = visibilityOf(this.context.loop.state);
     return visibility === "clear" || (visibility === "doubtful" && this.#isolationCheck?.isAnswered === true);
   }
 
@@ -93,13 +93,13 @@ export class IncidentKeeper {
     const { loop, clock } = this.context;
     const observer = this.#observer;
     const now = Math.round(clock.now());
-    if (sightOf(loop.state) !== "doubtful") this.#isolationCheck = undefined;
-    const isNewCheck = !this.#isolationCheck && sightOf(loop.state) === "doubtful";
+    if (visibilityOf(loop.state) !== "doubtful") this.#isolationCheck = undefined;
+    const isNewCheck = !this.#isolationCheck && visibilityOf(loop.state) === "doubtful";
     if (isNewCheck) this.context.spawn(this.#askApiServer());
-    else if (!this.seesCluster) observer.loseSight(now);
+    else if (!this.seesCluster) observer.stopObserving(now);
     else observer.observe(loop.state, now);
     this.#observedAt = now;
-    this.#observing.within(isNewCheck || observer.isWaiting ? observeGapMs : lookEveryMs);
+    this.#observing.within(isNewCheck || observer.isWaiting ? observeGapMs : observeEveryMs);
     this.#publish();
   }
 
@@ -108,7 +108,7 @@ export class IncidentKeeper {
     const check = { isAnswered: false };
     this.#isolationCheck = check;
     check.isAnswered = await readStored(client, namespace).then(() => true, isRefusal);
-    this.context.clock.after(lookEveryMs, () => {
+    this.context.clock.after(observeEveryMs, () => {
       if (!check.isAnswered && this.#isolationCheck === check) this.#isolationCheck = undefined;
     });
   }
