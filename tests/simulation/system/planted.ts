@@ -58,7 +58,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     breaks: "only-allocated",
     seed: 595,
     file: "core/cluster/allocated_addresses.ts",
-    find: "const address = parseAddress(text);",
+    find: "const address = addressOfText(text);",
     replace: "if (name !== undefined) return true; $&",
   },
   /** A node that follows another as the elected one does not probe. */
