@@ -51,7 +51,7 @@ const handlers: {
   "set-takeover-delay": toDataPlane,
   answered: toDataPlane,
   "set-bfd-sessions": toDataPlane,
-  "send-tries": toDataPlane,
+  "send-checks": toDataPlane,
   "ask-in-advance": toDataPlane,
   "end-stand-in": toDataPlane,
   "set-facts": toDataPlane,
@@ -59,7 +59,7 @@ const handlers: {
   "set-kernel": (order, { drivers }) => drivers.kernel.call((kernel) => kernel.set(order)),
   "resolve-neighbours": askKernel,
   "probe-paths": askKernel,
-  "forget-flows": askKernel,
+  "delete-flows": askKernel,
 
   "set-peers"({ peers, isDraining }, { routes, bgp }) {
     routes.setPeers(peerSettings(peers));

@@ -44,8 +44,8 @@ export async function runLoop(
     for (const event of events) for (const action of speaker.apply(event, momentOf(clock))) carryOut(action);
     const time = momentOf(clock);
     const at = speaker.nextDeadline(time);
-    const news = speaker.news();
-    if (news) onStateChange?.(news === "urgent");
+    const change = speaker.takeStateChange();
+    if (change) onStateChange?.(change === "urgent");
     // An earlier timer stays, so that a stream of events cannot put the tick off.
     if (at !== Infinity) deadline.within(Math.ceil(at - time.steadyMs));
   }

@@ -246,7 +246,7 @@ describe("architecture", () => {
     const parts = own
       .filter(({ code }) => / = (essential|optional)Part\(/.test(code))
       .map(({ path }) => path);
-    expect(parts).toContain("core/speaker/traffic/paths.ts");
+    expect(parts).toContain("core/speaker/traffic/path_probes.ts");
     const importers = own.filter(({ imports }) => imports.some((target) => parts.includes(target)));
     expect(importers.map(({ path }) => path)).toEqual(["core/speaker/parts.ts"]);
   });

@@ -4,10 +4,10 @@ import { formatAddress, parseAddress, parsePrefix, prefixToRange } from "#core/n
 import { bucketTable, bucketTables } from "#core/traffic/bucket_rules.ts";
 import { deadPodTables } from "#core/traffic/dead_pod_rules.ts";
 import { egressTables } from "#core/traffic/egress_rules.ts";
-import { probeTables } from "#core/traffic/probe.ts";
+import { pathProbeTables } from "#core/traffic/path_probe.ts";
 import { resetTables } from "#core/traffic/reset_rules.ts";
 import { returnRules } from "#core/traffic/return_rules.ts";
-import { trafficTables } from "#core/traffic/rules.ts";
+import { trafficTables } from "#core/traffic/traffic_rules.ts";
 
 export const numbers = { table: 10_900, priority: 30_900, markMask: 0x3f };
 
@@ -35,7 +35,7 @@ export function rulesetsOf(family: string) {
     address,
     receivesUntilMs: 60_000,
     announcer: ip("10.0.0.2"),
-    passOn: { gateway: ip("10.0.0.3"), untilMs: 30_000 },
+    forwardTo: { gateway: ip("10.0.0.3"), untilMs: 30_000 },
   };
   const bucketNodes = [1, 2, 3].map((at) => ({
     node: `node${at}`,
@@ -94,11 +94,11 @@ export function rulesetsOf(family: string) {
       ],
       inside: [prefixToRange(parsePrefix(ip("10.244.0.0/16")))],
     }),
-    probes: probeTables([family]),
+    probes: pathProbeTables([family]),
     resets: resetTables({
       ranges: path.ranges,
-      settlingUntilMs: 5_000,
-      rounds: [{ subnet: parsePrefix(ip("192.0.2.0/24")), gateway: ip("10.0.0.2"), nodes: 3 }],
+      holdDownUntilMs: 5_000,
+      searches: [{ subnet: parsePrefix(ip("192.0.2.0/24")), gateway: ip("10.0.0.2"), nodes: 3 }],
     }),
     return_paths: returnRules([path], [], noRouting, numbers),
   };

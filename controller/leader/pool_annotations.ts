@@ -14,7 +14,7 @@ import { nodesOfPool } from "#core/l2/election/mod.ts";
 import { matchesInterface, parseAddresses, rangesOverlap } from "#core/net/mod.ts";
 import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
 import { announcedService, clusterOf } from "#core/report/mod.ts";
-import { dealSlices } from "#core/traffic/mod.ts";
+import { assignSlices } from "#core/traffic/mod.ts";
 import type { ConfigObject, EventRecorder } from "#k8s/mod.ts";
 import type { Context } from "../context.ts";
 import { subjectOf } from "./configuration_events.ts";
@@ -78,7 +78,7 @@ export class PoolAnnotations {
           pool === name ? (announcedService(state, service)?.egressNodes ?? []) : [],
         ),
       );
-    const slices = dealSlices(policy.egressSlices, [...state.nodes.keys()], egressNodes, now);
+    const slices = assignSlices(policy.egressSlices, [...state.nodes.keys()], egressNodes, now);
     for (const { restsUntilMs } of slices) if (restsUntilMs) this.#ends.within(restsUntilMs - now);
     return JSON.stringify(slices);
   }

@@ -67,8 +67,11 @@ export function electionGroup(state: ClusterState, group: AddressGroup): Electio
     .flatMap((address) => state.speakers.announcers.answeringFor(address))
     .find((node) => !state.failedNodes.has(node));
   const services = group.services.flatMap((service) => announcedService(state, service) ?? []);
-  const { isPassingKnown } = clusterOf(state).electorate;
-  return new ElectionGroup({ ...group, services, incumbent, isPassingKnown }, state.config.l2Advertisements);
+  const { isForwardingKnown } = clusterOf(state).electorate;
+  return new ElectionGroup(
+    { ...group, services, incumbent, isForwardingKnown },
+    state.config.l2Advertisements,
+  );
 }
 
 /** Elections read the clock. Their results change only when one of these moments passes, or an endpoint has aged. */

@@ -12,8 +12,8 @@ import { serviceAnnotations } from "#core/config/mod.ts";
 import { formatPrefix } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import {
-  bucketHomes,
   bucketNodesOf,
+  bucketOwners,
   gatewayTo,
   linkOf,
   pathTo,
@@ -54,7 +54,7 @@ export function sharesOf(state: ClusterState, key: string): Share[] {
     const receiving = of.filter((node) => receivers.has(node));
     if (receiving.length === 0) continue;
     const cluster = { ...clusterOf(state), nodes };
-    const homes = bucketHomes(bucketNodesOf(service, [service], cluster, state.config, state.now.wallMs));
+    const homes = bucketOwners(bucketNodesOf(service, [service], cluster, state.config, state.now.wallMs));
     for (const { name } of nodes)
       parts.set(name, (parts.get(name) ?? 0) + shareOf(homes, name) * receiving.length);
   }

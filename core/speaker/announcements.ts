@@ -36,7 +36,7 @@ import { type Moment, momentAt, type SteadyMs } from "#core/time/mod.ts";
 import { type ProxyCheck, type ProxyCheckResult, ProxyWaits } from "./delivery/proxy_waits.ts";
 import { type KnownService, unknownService } from "./known_service.ts";
 import { KnownAddresses } from "./layer2/addresses.ts";
-import { Layer2Places } from "./layer2/places.ts";
+import { Layer2Ranks } from "./layer2/ranks.ts";
 import { SkippedServices } from "./skipped_services.ts";
 
 /**
@@ -105,7 +105,7 @@ export class Announcements {
   readonly #readyAgain = new EndpointHistory(readyNodes);
   readonly #proxyWaits = new ProxyWaits();
   readonly #groups = new AddressGroups();
-  readonly #layer2: Layer2Places;
+  readonly #layer2: Layer2Ranks;
   readonly #routes = new NodeRoutes();
   /** Services whose Pods on this node are terminating, so that their routes depend on other nodes. */
   readonly #terminating = new Map<string, Succession>();
@@ -131,7 +131,7 @@ export class Announcements {
       incumbentOf: (key: string) => this.incumbentOf(key),
       isUnproven: (key: string) => this.#isUnproven(key),
     };
-    this.#layer2 = new Layer2Places(options.node, services, this.addresses);
+    this.#layer2 = new Layer2Ranks(options.node, services, this.addresses);
   }
 
   /** Reads what has changed in the sources that are given. Call it after each change of a Service, because their order matters. */
@@ -245,7 +245,7 @@ export class Announcements {
       const known = this.addresses.of(address);
       known.wasAnnounced = true;
       // As the address's backup node, this node would have sent ARP probes for it.
-      if (known.entry?.place === "second" && known.entry.isProbed) this.#invalidateGroup(key);
+      if (known.entry?.rank === "second" && known.entry.isProbed) this.#invalidateGroup(key);
     }
   }
 

@@ -91,8 +91,8 @@ const everywhere = (names: readonly string[], change: (at: LoneAnnouncements) =>
     );
   apply(change);
   const places = () =>
-    new Map([...speakers].map(([name, at]) => [name, [...at.layer2()].map(({ place }) => place)]));
-  const at = (place: string) => [...places()].flatMap(([name, [own]]) => (own === place ? [name] : []));
+    new Map([...speakers].map(([name, at]) => [name, [...at.layer2()].map(({ rank }) => rank)]));
+  const at = (rank: string) => [...places()].flatMap(([name, [own]]) => (own === rank ? [name] : []));
   return { apply, at };
 };
 const winners = (changes: readonly Layer2Change[]) =>
@@ -105,7 +105,7 @@ describe("Announcements", () => {
     expect(announcements.decide(momentOf(0)).layer2[0]?.after?.blocked?.code).toBe("announce.no-endpoints");
     announcements.setEndpoints("default/demo", on("node1"));
     const { layer2, routes } = announcements.decide(momentOf(0));
-    expect(layer2[0]?.after?.place).toMatch(/^(first|second|later)$/);
+    expect(layer2[0]?.after?.rank).toMatch(/^(first|second|later)$/);
     expect(routes.map((route) => route.service)).toEqual(["default/demo"]);
     announcements.setEndpoints("default/demo", on("node1", "node2"));
     expect(announcements.decide(momentOf(0))).toMatchObject({ layer2: [], routes: [] });
@@ -153,7 +153,7 @@ describe("Announcements", () => {
         announcements.decide(momentOf(0));
         const entries = [...announcements.layer2()];
         expect(entries.map((entry) => entry.address).sort()).toEqual(one);
-        expect(new Set(entries.map(({ place, winner }) => `${place} ${winner}`)).size).toBe(1);
+        expect(new Set(entries.map(({ rank, winner }) => `${rank} ${winner}`)).size).toBe(1);
       }
     }
   });
@@ -272,7 +272,7 @@ describe("Announcements", () => {
           [...entries.layer2()]
             .map(({ winner, blocked, isProbed: _, ...entry }) => ({
               ...entry,
-              ...(entry.place === "first" || entry.place === "second" ? { winner, blocked } : {}),
+              ...(entry.rank === "first" || entry.rank === "second" ? { winner, blocked } : {}),
             }))
             .toSorted((a, b) => (a.address < b.address ? -1 : 1));
         expect(byAddress(stepwise)).toEqual(byAddress(atOnce));
@@ -358,7 +358,7 @@ describe("with metallb.io/endpoint-delay", () => {
     const leads = (nowMs: number) => {
       all((at) => at.decide(momentOf(nowMs)));
       return [...speakers].flatMap(([name, at]) =>
-        [...at.layer2()].some(({ place }) => place === "first") ? [name] : [],
+        [...at.layer2()].some(({ rank }) => rank === "first") ? [name] : [],
       );
     };
     const endpoints = (...where: string[]) => all((at) => at.setEndpoints("default/demo", on(...where)));
@@ -523,7 +523,7 @@ describe("what a decision reports", () => {
     const speakers = new Map(names.map((name) => [name, start(name)]));
     for (const at of speakers.values()) add(at, "web", own);
     while (speakers.size > 0) {
-      const first = [...speakers].find(([, at]) => [...at.layer2()][0]?.place === "first");
+      const first = [...speakers].find(([, at]) => [...at.layer2()][0]?.rank === "first");
       expect([...(first?.[1].layer2() ?? [])]).toMatchObject([{ isProbed: true }]);
       speakers.delete(first?.[0] ?? "");
       for (const at of speakers.values()) {
@@ -535,7 +535,7 @@ describe("what a decision reports", () => {
 
   test("the backup would probe until the address is announced; no other node decides again", () => {
     for (const at of names.map((name) => start(name))) {
-      const isBackup = add(at, "web", own).layer2[0]?.after?.place === "second";
+      const isBackup = add(at, "web", own).layer2[0]?.after?.rank === "second";
       if (isBackup) expect([...at.layer2()]).toMatchObject([{ isProbed: true }]);
       at.wasAnnounced("web", [own]);
       expect(at.hasUndecided).toBe(isBackup);
@@ -570,7 +570,7 @@ describe("what a decision reports", () => {
         .map(
           (backup) =>
             [...(speakers.get(backup)?.layer2() ?? [])].filter(
-              ({ place, winner }) => place === "second" && winner === name,
+              ({ rank, winner }) => rank === "second" && winner === name,
             ).length,
         );
       expect(counts).toEqual(counts.toSorted((a, b) => b - a));
@@ -594,7 +594,7 @@ describe("an address of a pool that is a node's own", () => {
   test.each(names)("is announced by %s alone, at layer 2 and over BGP", (owner) => {
     for (const node of names) {
       const { entry, routes } = decided(node, { [owner]: address }, address);
-      expect([entry?.place, routes]).toEqual(node === owner ? ["first", 1] : ["none", 0]);
+      expect([entry?.rank, routes]).toEqual(node === owner ? ["first", 1] : ["none", 0]);
       if (node !== owner) expect(entry?.whyIneligible?.params).toEqual({ address, owner });
     }
   });
@@ -602,7 +602,7 @@ describe("an address of a pool that is a node's own", () => {
   test.each(names)("%s announces no Service that has the addresses of two nodes", (node) => {
     const ownAddresses = { node1: address, node2: "192.168.1.242" };
     expect(decided(node, ownAddresses, ...Object.values(ownAddresses))).toMatchObject({
-      entry: { place: "none" },
+      entry: { rank: "none" },
       routes: 0,
     });
   });

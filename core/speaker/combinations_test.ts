@@ -108,7 +108,7 @@ describe("several advertisements", () => {
 
   test("Services with different advertisements have their own candidates", () => {
     const own = speaker("a", forEachService, service("web"), service("dns", { ingress: ["10.0.0.2"] }));
-    expect(own.decide(momentOf(0)).layer2.map(({ after }) => after?.place === "none")).toEqual([false, true]);
+    expect(own.decide(momentOf(0)).layer2.map(({ after }) => after?.rank === "none")).toEqual([false, true]);
   });
 
   test.each([
@@ -154,10 +154,10 @@ describe("one change after another", () => {
   test("a node takes its address back exactly when the failback delay ends", () => {
     const own = speaker(first, configOf([{}, { failback: "60s" }], [{}]), service("web"));
     own.setNodes(changed({ [first]: { facts: { ...facts, stableSince: testEpochMs / 1_000 + 100 } } }));
-    expect(own.decide(momentOf(100_000)).layer2[0]?.after?.place).toBe("later");
+    expect(own.decide(momentOf(100_000)).layer2[0]?.after?.rank).toBe("later");
     expect(own.nextDeadline()).toBe(160_000);
     expect(own.decide(momentOf(159_999)).layer2).toEqual([]);
-    expect(own.decide(momentOf(160_000)).layer2[0]?.after?.place).toBe("first");
+    expect(own.decide(momentOf(160_000)).layer2[0]?.after?.rank).toBe("first");
     expect(own.nextDeadline()).toBe(Infinity);
   });
 

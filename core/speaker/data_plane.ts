@@ -108,7 +108,7 @@ export type DataPlaneAction =
   /** All sessions. A session stays up if only its intervals change. */
   | { do: "set-bfd-sessions"; sessions: BfdSessionSettings[] }
   /** Sends one batch of requests of the delivery check. Each request gets one result event, unless a message is lost. */
-  | { do: "send-tries"; requests: readonly CheckRequest[] }
+  | { do: "send-checks"; requests: readonly CheckRequest[] }
   /** Asks another speaker in advance to answer for this node in case this speaker is killed. */
   | { do: "ask-in-advance"; standIn: StandInRequest | undefined }
   | { do: "end-stand-in" }
@@ -135,7 +135,7 @@ export type DataPlaneEvent =
    * Sent once after the first "set-ring", when every live speaker has had time to send a heartbeat. Before that, a node
    * that has just started may seem to be alone, and must announce nothing.
    */
-  | { type: "settled"; at: WallMs }
+  | { type: "ring-ready"; at: WallMs }
   /** All interfaces that are not excluded by name, after each change. */
   | { type: "interfaces"; interfaces: InterfaceState[] }
   /** Unusable and excluded interfaces, with those of their addresses for which the kernel answers ARP on a usable one. */
@@ -161,7 +161,7 @@ export type DataPlaneEvent =
   /** All nodes that this speaker monitors and that have missed two heartbeats, after each change. */
   | { type: "suspects"; nodes: string[] }
   /** Whether this node hears neither the speakers that it monitors nor its gateway, after each change. */
-  | { type: "cut-off"; isCutOff: boolean }
+  | { type: "isolated"; isIsolated: boolean }
   /** That node hands these addresses over, or its ServiceL2Status has begun to name them. */
   | { type: "announced-by"; node: string; addresses: readonly string[] }
   /** The ring as this node sees it, after changes, at most twice a second. A refresh has only new measurements. */
@@ -191,7 +191,7 @@ export type DataPlaneEvent =
     }
   /** Faults that persist, reported after a change; an empty list means that there are none. */
   | { type: "self-check"; faults: SelfCheckFault[]; at: WallMs }
-  | { type: "tried"; id: number; replies: readonly ReplyCounts[] }
+  | { type: "check-results"; id: number; replies: readonly ReplyCounts[] }
   /** Counters that changed, each at most twice a second. Those of gratuitous frames may wait up to 10 s. */
   | { type: "counters"; addresses: AddressCounters[] }
   /** The BFD sessions. A new state is reported at once, and new counters at most twice a second. */

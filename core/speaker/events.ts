@@ -17,7 +17,7 @@ import type {
 } from "#core/kernel/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
-import type { FoundLinks, Probe, ReturnFacts } from "#core/traffic/mod.ts";
+import type { FoundLinks, PathProbe, ReturnFacts } from "#core/traffic/mod.ts";
 import type { DataPlaneAction, DataPlaneEvent } from "./data_plane.ts";
 import type { ProxyCheck, ProxyCheckResult } from "./delivery/proxy_waits.ts";
 import type { GossipMember, SpeakerPod } from "./members/members.ts";
@@ -148,9 +148,9 @@ export type SpeakerAction =
   // The kernel
   | ({ do: "set-kernel" } & KernelOrder)
   | { do: "resolve-neighbours"; hops: readonly NextHop[] }
-  | { do: "probe-paths"; probes: readonly Probe[] }
+  | { do: "probe-paths"; probes: readonly PathProbe[] }
   /** Deletes the conntrack entries of these flows. */
-  | { do: "forget-flows"; flows: readonly FlowSelection[] }
+  | { do: "delete-flows"; flows: readonly FlowSelection[] }
   // BGP
   | { do: "set-peers"; peers: readonly BgpPeer[]; isDraining: boolean }
   | { do: "change-routes"; changes: readonly RouteChange[] }

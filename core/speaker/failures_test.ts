@@ -96,7 +96,7 @@ class Node1 {
       ...service(3, { "metallb.io/serve-from": "all-nodes" }),
       ...events,
       { type: "synced" },
-      { type: "settled", at: 0 },
+      { type: "ring-ready", at: 0 },
     ).wait(15_000);
   }
 
@@ -152,7 +152,7 @@ class Node1 {
     }
     if (action.do === "probe-paths")
       return [{ type: "paths-probed", returned: action.probes.map(({ gateway }) => gateway) }];
-    if (action.do === "send-tries")
+    if (action.do === "send-checks")
       return action.requests.map(({ id, packets }) => {
         const replies = packets.map(({ syns }) => ({
           sent: syns || 1,
@@ -160,7 +160,7 @@ class Node1 {
           refused: 0,
           elsewhere: 0,
         }));
-        return { type: "tried", id, replies };
+        return { type: "check-results", id, replies };
       });
     if (action.do !== "set-kernel") return [];
     // As the driver does, it reads only the areas that the last order did not ask for.

@@ -60,7 +60,7 @@ export interface Part<PartView = never, Provides extends keyof ProvidedValues = 
   /** The part's rows of the long lists in that answer. */
   readonly tables?: ReportTables;
   /** Waiting readers of the state get an answer when this value changes, as they do when the report changes. */
-  readonly news?: (view: PartView) => unknown;
+  readonly changeToken?: (view: PartView) => unknown;
 }
 
 // biome-ignore lint/suspicious/noConfusingVoidType: a method without actions returns nothing

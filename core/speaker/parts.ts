@@ -19,15 +19,15 @@ import { membershipPart } from "./members/membership.ts";
 import { takeoverDelayPart } from "./members/takeover.ts";
 import { nodeReportPart } from "./node_report.ts";
 import { startupPart } from "./startup.ts";
-import { serveFromPart } from "./traffic/bucket_tables.ts";
 import { deadPodsPart } from "./traffic/dead_pods.ts";
+import { delayedResetsPart } from "./traffic/delayed_resets.ts";
 import { egressPart } from "./traffic/egress.ts";
+import { forwardingPart } from "./traffic/forwarding.ts";
+import { forwardingNodesPart } from "./traffic/forwarding_nodes.ts";
 import { netAdminPart } from "./traffic/net_admin.ts";
-import { forwardingNodesPart } from "./traffic/passing_nodes.ts";
-import { pathProbesPart } from "./traffic/paths.ts";
-import { delayedResetsPart } from "./traffic/resets.ts";
+import { pathProbesPart } from "./traffic/path_probes.ts";
 import { returnPathsPart } from "./traffic/return_paths.ts";
-import { forwardingPart } from "./traffic/traffic.ts";
+import { serveFromPart } from "./traffic/serve_from.ts";
 import type { ValueName } from "./values.ts";
 
 /**

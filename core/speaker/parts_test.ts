@@ -45,7 +45,11 @@ test("an essential part reads a value of an optional part only if it has a fallb
     ({ value, provider }) => provider.fallbacks[value] === undefined && !provider.requests?.includes(value),
   );
   expect(withoutFallback.map(({ reader, value }) => `${reader.name} reads ${value}`)).toEqual([]);
-  expect([...new Set(ofOptional.map(({ value }) => value))]).toEqual(["deadNodes", "held", "startDelayMs"]);
+  expect([...new Set(ofOptional.map(({ value }) => value))]).toEqual([
+    "deadNodes",
+    "delayedAddresses",
+    "startDelayMs",
+  ]);
   expect(all.filter(({ fallbacks, requires }) => !fallbacks && requires)).toEqual([]);
 });
 
@@ -80,8 +84,8 @@ test("a new speaker has every value, except those that may be unknown", () => {
     "config",
     "cpuLimitMillicores",
     "deadPodsError",
+    "forwardingNodes",
     "interfaces",
-    "passingNodes",
-    "pathProof",
+    "pathProbeResult",
   ]);
 });

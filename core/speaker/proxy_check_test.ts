@@ -231,7 +231,7 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     return { at, endpoints };
   };
   const placeAt = (speaker: LoneAnnouncements) =>
-    [...speaker.layer2()].map(({ place, winner }) => [place, winner])[0];
+    [...speaker.layer2()].map(({ rank, winner }) => [rank, winner])[0];
 
   test("until then the old announcer sees the new one as the winner, and the new one takes no part", () => {
     const { at, endpoints } = start();
@@ -239,12 +239,12 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     at(first).wasAnnounced("default/web", [vip]);
     endpoints(ready(third), ready(first));
     expect(at(third).decide(momentOf(1_000)).layer2[0]?.after).toMatchObject({
-      place: "second",
+      rank: "second",
       winner: first,
     });
     const { layer2, routes } = at(first).decide(momentOf(1_000));
     expect(layer2[0]?.after).toMatchObject({
-      place: "none",
+      rank: "none",
       winner: third,
       whyIneligible: { code: "announce.serving-unproven" },
     });
@@ -261,7 +261,7 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     const proven = at(first).decide(momentOf(1_200));
     expect(proven.layer2[0]).toMatchObject({
       before: { winner: third },
-      after: { place: "first", winner: first },
+      after: { rank: "first", winner: first },
     });
     expect(proven.layer2[0]?.after?.isProbed).toBeUndefined();
     expect(proven.routes[0]?.after).toHaveLength(1);
@@ -313,7 +313,7 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     expect(at(first).decide(momentOf(2_000)).layer2[0]?.after?.blocked?.code).toBe("announce.no-candidate");
     at(first).proxyChecked("default/web", "serves");
     expect(at(first).decide(momentOf(2_050)).layer2[0]?.after).toMatchObject({
-      place: "first",
+      rank: "first",
       isProbed: true,
     });
   });

@@ -176,10 +176,13 @@ export class RunningPart {
     if (!this.#mayReportHaveChanged) return false;
     this.#mayReportHaveChanged = false;
     const before = this.#lastReport;
-    const news =
+    const report =
       this.#reports &&
-      this.call((part, view) => [part.report && significantFields(part.report(view)), part.news?.(view)]);
-    this.#lastReport = this.skipped.size > 0 ? [news, this.skipped.size] : news;
+      this.call((part, view) => [
+        part.report && significantFields(part.report(view)),
+        part.changeToken?.(view),
+      ]);
+    this.#lastReport = this.skipped.size > 0 ? [report, this.skipped.size] : report;
     return !isEqual(before, this.#lastReport);
   }
 
@@ -192,7 +195,7 @@ export class RunningPart {
     this.#wakesAt = -Infinity;
     this.#canDecide = part.decide !== undefined;
     this.#handledEvents = Object.keys(part.handles ?? {});
-    this.#reports = part.report !== undefined || part.news !== undefined;
+    this.#reports = part.report !== undefined || part.changeToken !== undefined;
     this.#tables = part.tables ?? [];
     this.#publish(part);
     return part;

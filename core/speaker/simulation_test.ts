@@ -309,7 +309,7 @@ class Ring {
   /** Nodes that announce the address according to their own decision. */
   announcers(address: string): string[] {
     return [...this.speakers].flatMap(([name, speaker]) =>
-      [...speaker.layer2()].some((entry) => entry.address === address && entry.place === "first")
+      [...speaker.layer2()].some((entry) => entry.address === address && entry.rank === "first")
         ? [name]
         : [],
     );
@@ -341,7 +341,7 @@ function expectAgreement(ring: Ring): void {
       const { winner, ranking, interfaces } = expected.get(entry.address) as Layer2Election;
       const { rank, why } = ranking.find(({ node }) => node === name) ?? expect.unreachable();
       const place = !isAlive || rank === 0 ? "none" : (["first", "second"][rank - 1] ?? "later");
-      expect(`${name} ${entry.address} ${entry.place}`).toBe(`${name} ${entry.address} ${place}`);
+      expect(`${name} ${entry.address} ${entry.rank}`).toBe(`${name} ${entry.address} ${place}`);
       if (place === "first" || place === "second") expect(entry.winner).toBe(winner as string);
       if (place === "first") expect(entry.interfaces).toEqual(interfaces);
       expect(entry.whyIneligible?.code).toBe(place === "none" ? why.code : undefined);

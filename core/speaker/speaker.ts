@@ -19,7 +19,13 @@ import type { ValueName, Values } from "./values.ts";
  * The events after which the parts decide. "kernel-found" cannot wait for a tick, because the driver would restore a
  * route whose link has gone. For the results of the delivery check, a tick would be one more wake-up at rest.
  */
-const decidingEvents = new Set<SpeakerEvent["type"]>(["tick", "synced", "settled", "kernel-found", "tried"]);
+const decidingEvents = new Set<SpeakerEvent["type"]>([
+  "tick",
+  "synced",
+  "ring-ready",
+  "kernel-found",
+  "check-results",
+]);
 
 /** The controller accepts no longer list of skipped Services. */
 const reportedSkipsMax = 1_024;
@@ -113,7 +119,7 @@ export class Speaker {
    * Returns whether the reported state has changed since the last call, so that waiting readers should get an answer.
    * Changes of the members are urgent, because the controller acts on them.
    */
-  news(): "urgent" | "usual" | undefined {
+  takeStateChange(): "urgent" | "usual" | undefined {
     const changed = this.#parts.filter((part) => part.hasReportChanged());
     const hasFeatureChanged = this.#hasUnreportedFeatureChange;
     this.#hasUnreportedFeatureChange = false;

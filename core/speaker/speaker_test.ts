@@ -12,7 +12,7 @@ const address = "10.0.0.1";
 const service = "default/web";
 const { config } = parseConfig({ ...none, pools, l2Advertisements: [annotated("L2Advertisement", {}, {})] });
 const now = { wallMs: 1_000_000, steadyMs: 1_000 };
-const settled = { type: "settled", at: 0 } as const;
+const settled = { type: "ring-ready", at: 0 } as const;
 
 /** node1 with one Service; node2 has a speaker but may not announce. */
 function listed() {

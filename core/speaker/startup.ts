@@ -17,7 +17,7 @@ import { essentialPart, type Handlers, type Inputs, type ViewOf, type Yields } f
 import type { ProvidedValues, SpeakerPhase } from "./values.ts";
 
 const inputs = {
-  needs: ["phase", "isSynced", "isRingSettled", "reported", "nodeFacts", "decision", "startDelayMs"],
+  needs: ["phase", "isSynced", "isRingReady", "reported", "nodeFacts", "decision", "startDelayMs"],
   consults: ["announcements", "members", "nodes", "isStopped"],
 } as const satisfies Inputs;
 type StartupView = ViewOf<typeof inputs>;
@@ -83,7 +83,7 @@ class Startup {
     const { phase, settings, now } = view;
     if (phase === "starting" || phase === "running") return Infinity;
     if (phase === "waiting")
-      return view.isSynced && (view.isRingSettled || !settings.hasDataPlane) ? -Infinity : Infinity;
+      return view.isSynced && (view.isRingReady || !settings.hasDataPlane) ? -Infinity : Infinity;
     if (!settings.hasDataPlane || !(settings.checksDelivery || settings.netAdmin)) return -Infinity;
     if (phase === "checking") return this.#since + Math.max(0, ...view.startDelayMs.values());
     const factsDueAt = view.reported.nextDeadline(now.steadyMs);

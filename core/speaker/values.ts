@@ -15,7 +15,7 @@ import type { BgpView, EventOf, FoundAreas, KernelArea } from "./events.ts";
 import type { KnownService } from "./known_service.ts";
 import type { Layer2Records } from "./layer2/records.ts";
 import type { Members } from "./members/members.ts";
-import type { ProvedPaths } from "./traffic/proved_paths.ts";
+import type { ProbedPaths } from "./traffic/probed_paths.ts";
 
 /** The phases of a speaker's start, which startup.ts explains. */
 export const phases = ["waiting", "joining", "checking", "starting", "running"] as const;
@@ -59,15 +59,15 @@ export interface ProvidedValues {
   /** Each Node object combined with the state and the facts of its speaker. */
   readonly nodeFacts: readonly NodeFacts[];
   /** The speakers that monitor this speaker's heartbeats. */
-  readonly watchers: readonly string[];
+  readonly monitoringNodes: readonly string[];
   /** The speakers that this one monitors and that have missed two heartbeats. */
   readonly suspects: readonly string[];
   /** Whether this node hears neither the speakers that it monitors nor its gateway. */
-  readonly isCutOff: boolean;
+  readonly isIsolated: boolean;
   /** Whether every live speaker has had time to send a heartbeat since this speaker started. */
-  readonly isRingSettled: boolean;
+  readonly isRingReady: boolean;
   /** How often a speaker that had counted as dead has come back. */
-  readonly reunions: number;
+  readonly speakerReturns: number;
   /** The nodes that reply to no TCP connection attempt. */
   readonly deadNodes: ReadonlySet<string>;
   /** False while a speaker that has just started is still asking the nodes. */
@@ -77,8 +77,8 @@ export interface ProvidedValues {
   /** Why the kernel refuses the rules that avoid those Pods. */
   readonly deadPodsError: string | undefined;
   /** Whether the hold-down is over. That is the time after a membership change in which speakers do not yet act on it. */
-  readonly isSettled: boolean;
-  readonly settlingUntilMs: SteadyMs;
+  readonly isHoldDownOver: boolean;
+  readonly holdDownUntilMs: SteadyMs;
 
   // What this node announces
   /** Answers questions about Services and elections. It is always the same object; {@link decision} signals its changes. */
@@ -111,23 +111,23 @@ export interface ProvidedValues {
   /** Whether this node's nftables rules are in effect. Undefined if nothing is known about them. */
   readonly netAdmin: NetAdminState | undefined;
   /** The next hops by which packets can be forwarded to other nodes. */
-  readonly paths: ProvedPaths;
+  readonly paths: ProbedPaths;
   /** The gateways whose paths are probed regularly, and those whose first result is awaited. */
   readonly probing: Readonly<Record<"used" | "awaited", ReadonlySet<string>>>;
   /** The addresses of other nodes from which the path probes do not return, as prefixes. */
   readonly blockedPaths: readonly string[];
   /** The result of all path probes together. Undefined while a result is awaited, or if no probe can be sent. */
-  readonly pathProof: "proved" | "blocked" | "no-path" | undefined;
+  readonly pathProbeResult: "working" | "blocked" | "no-path" | undefined;
   /** The nodes that accept forwarded packets. Undefined until the paths to them have been probed. */
-  readonly passingNodes: ReadonlySet<string> | undefined;
-  /** The nodes of {@link passingNodes} that have just joined, and get no new connections yet. */
+  readonly forwardingNodes: ReadonlySet<string> | undefined;
+  /** The nodes of {@link forwardingNodes} that have just joined, and get no new connections yet. */
   readonly joiningNodes: ReadonlySet<string>;
   /** The addresses that several nodes serve because of `metallb.io/serve-from`. */
-  readonly shared: ReadonlySet<string>;
+  readonly bucketAddresses: ReadonlySet<string>;
   /** The addresses that wait for their nftables rules before they are announced. */
-  readonly held: ReadonlySet<string>;
+  readonly delayedAddresses: ReadonlySet<string>;
   /** The nftables statements that set the packet mark for each return path (`metallb.io/return-via`). */
-  readonly returnMarks: ReturnRules["marks"];
+  readonly returnPacketMarks: ReturnRules["marks"];
 
   // The kernel
   /** The content of the areas that parts have listed in {@link Requests.kernelReads}. */

@@ -35,14 +35,20 @@ export function bucketNodesOf(
   nowMs: WallMs,
 ): BucketNode[] {
   const weights = weightsOf(service, group, config, nowMs);
-  return keepersOf(holders, group.nodes).map(({ node }) => ({ node, weight: weights.get(node) ?? 0 }));
+  return nodesWithConnections(holders, group.nodes).map(({ node }) => ({
+    node,
+    weight: weights.get(node) ?? 0,
+  }));
 }
 
 /**
  * Returns the nodes that may have connections to an address, each with the weight 0. `holders` are all Services on that
  * address. A Pod that is terminating or not ready still counts, because it may have connections.
  */
-export function keepersOf(holders: readonly AnnouncedService[], nodes: readonly NodeFacts[]): BucketNode[] {
+export function nodesWithConnections(
+  holders: readonly AnnouncedService[],
+  nodes: readonly NodeFacts[],
+): BucketNode[] {
   const withPods = new Set(holders.flatMap(({ endpoints }) => endpoints.map(({ nodeName }) => nodeName)));
   const areAllLocal = holders.length > 0 && holders.every(isLocal);
   return nodes.flatMap(({ name: node }) => (!areAllLocal || withPods.has(node) ? { node, weight: 0 } : []));

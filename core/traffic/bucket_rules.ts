@@ -22,19 +22,19 @@ import {
 } from "#core/kernel/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { type BucketNode, bucketCount, bucketHomes, searchOrder } from "./buckets.ts";
+import { type BucketNode, bucketCount, bucketOwners, searchOrder } from "./buckets.ts";
 import { clientSets, unlessFromClient } from "./clients.ts";
 import {
+  acceptKnownConnections,
   familyOf,
   familyTables,
+  forwardingRules,
   isIcmpError,
-  passOnRules,
+  nftSyntax,
   returnedTtl,
   takeNewChain,
   udpFlows,
-  unlessUnknown,
-  words,
-} from "./pass_on.ts";
+} from "./forwarding.ts";
 
 /** The input of {@link bucketTables}: this node's name, and the Service ports that all nodes serve. */
 export interface BucketRules {
@@ -74,8 +74,7 @@ export function portKey({ protocol, port }: { readonly protocol: string; readonl
 
 /** The chain's priority is explained in docs/kernel.md. */
 const priority = -121;
-const maps = ["home", "first", "next"] as const;
-const mapSuffixes = { home: "owner", first: "first", next: "next" } as const;
+const maps = ["owner", "first", "next"] as const;
 
 /** The positions at which an ICMP error quotes the client's address and port, in bits from the ICMP header. */
 const quoted = {
@@ -86,14 +85,14 @@ const quoted = {
 /** Builds the tables for IPv4 and IPv6. The maps of `previous` are reused, because each has hundreds of elements. */
 export function bucketTables(rules: BucketRules, previous?: KernelState): KernelState {
   return familyTables("metallb_buckets", (family) => {
-    const before = previous?.tables?.get(`${words[family].ip} metallb_buckets`);
+    const before = previous?.tables?.get(`${nftSyntax[family].ip} metallb_buckets`);
     const ports = rules.ports.filter(({ address }) => familyOf(address) === family);
     return ports.length > 0 ? tableOf(family, { ...rules, ports }, before) : noTable;
   });
 }
 
 function tableOf(family: Family, { node, ports }: BucketRules, previous = noTable): NftTable {
-  const { type } = words[family];
+  const { type } = nftSyntax[family];
   const byAddress = [...Map.groupBy(ports, ({ address }) => address)];
   const sets: Record<string, NftSet> = {
     ...clientSets,
@@ -122,7 +121,7 @@ function tableOf(family: Family, { node, ports }: BucketRules, previous = noTabl
   for (const table of new Map(ports.map(({ table }) => [table.name, table])).values()) {
     const { name } = table;
     for (const map of maps) {
-      const set = `${name}_${mapSuffixes[map]}`;
+      const set = `${name}_${map}`;
       sets[set] = previous.sets.get(set) ?? mapOf(family, table, map, node);
     }
     chains[name] = { rules: [...rulesOf(family, table, false), "accept"] };
@@ -132,11 +131,15 @@ function tableOf(family: Family, { node, ports }: BucketRules, previous = noTabl
 }
 
 function commonChains(family: Family): Record<string, NftChain> {
-  const { ip, ttl } = words[family];
+  const { ip, ttl } = nftSyntax[family];
   return {
     prerouting: {
       hook: { type: "filter", name: "prerouting", priority },
-      rules: [...unlessUnknown, ...unlessFromClient("accept"), `${ttl} > ${returnedTtl} goto unknown`],
+      rules: [
+        ...acceptKnownConnections,
+        ...unlessFromClient("accept"),
+        `${ttl} > ${returnedTtl} goto unknown`,
+      ],
     },
     unknown: {
       rules: [
@@ -159,19 +162,19 @@ function mapOf(
   own: string,
 ): NftSet {
   const gateways = new Map(bucketNodes.map(({ node, gateway: value }) => [node, { value }]));
-  const nodes = map === "home" ? bucketHomes(bucketNodes) : searchOrder(bucketNodes, own)[map];
+  const nodes = map === "owner" ? bucketOwners(bucketNodes) : searchOrder(bucketNodes, own)[map];
   const elements = nodes.flatMap((node, bucket): [string, NftElement][] => {
     const gateway = gateways.get(node ?? own);
     return gateway?.value ? [[`${bucket}`, gateway]] : [];
   });
   // Any integer of 32 bits will do as the key. With `typeof jhash`, nft 1.0.6 crashes when it lists the map.
-  return nftSet(`typeof meta length : ${words[family].ip} daddr;`, elements);
+  return nftSet(`typeof meta length : ${nftSyntax[family].ip} daddr;`, elements);
 }
 
 function rulesOf(family: Family, { name, isSticky }: BucketTable, isError: boolean): string[] {
-  const { ip } = words[family];
+  const { ip } = nftSyntax[family];
   const client = isError ? quoted[family] : [`${ip} saddr`, "th sport"];
   const hash = `jhash ${client.slice(0, isSticky ? 1 : 2).join(" . ")} mod ${bucketCount} seed 0x1`;
-  const to = (map: (typeof maps)[number]): string => `dup to ${hash} map @${name}_${mapSuffixes[map]} drop`;
-  return passOnRules(family, { home: to("home"), first: to("first"), next: [to("next")] });
+  const to = (map: (typeof maps)[number]): string => `dup to ${hash} map @${name}_${map} drop`;
+  return forwardingRules(family, { owner: to("owner"), first: to("first"), next: [to("next")] });
 }

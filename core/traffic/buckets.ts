@@ -18,7 +18,7 @@ export interface BucketNode {
 }
 
 /** Returns the owner of each bucket. The owners are undefined if no node has a weight. */
-export function bucketHomes(bucketNodes: readonly BucketNode[]): (string | undefined)[] {
+export function bucketOwners(bucketNodes: readonly BucketNode[]): (string | undefined)[] {
   const owners = new Array<string | undefined>(bucketCount).fill(undefined);
   const best = new Float64Array(bucketCount).fill(Infinity);
   for (const { node, weight } of bucketNodes.filter(({ weight }) => weight > 0))

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { bucketCount, bucketHomes, searchOrder, shareOf } from "./buckets.ts";
+import { bucketCount, bucketOwners, searchOrder, shareOf } from "./buckets.ts";
 
 const bucketNodesOf = (weights: readonly number[], stem = "node") =>
   weights.map((weight, at) => ({ node: `${stem}${at + 1}`, weight }));
@@ -11,7 +11,7 @@ test.each([[[1, 1, 1]], [[1, 2, 3]], [[1, 9]], [[4, 0, 1, 1, 2]], [Array(50).fil
     const sum = weights.reduce((a, b) => a + b);
     for (const stem of ["node", "worker-", "k8s-", "ip-10-0-1-", "talos-cp-"]) {
       const bucketNodes = bucketNodesOf(weights, stem);
-      const homes = bucketHomes(bucketNodes);
+      const homes = bucketOwners(bucketNodes);
       for (const { node, weight } of bucketNodes)
         expect(Math.abs(shareOf(homes, node) - weight / sum)).toBeLessThan(0.04);
     }
@@ -22,7 +22,7 @@ test("a change of one weight moves buckets only to or from that node", () => {
   const weight = fc.integer({ min: 0, max: 5 });
   fc.assert(
     fc.property(fc.array(weight, { minLength: 1, maxLength: 8 }), weight, weight, (others, from, to) => {
-      const [before, after] = [from, to].map((own) => bucketHomes(bucketNodesOf([own, ...others])));
+      const [before, after] = [from, to].map((own) => bucketOwners(bucketNodesOf([own, ...others])));
       const moved = before.flatMap((node, bucket) =>
         node === after[bucket] ? [] : [to > from ? after[bucket] : node],
       );
@@ -49,7 +49,9 @@ test("a search visits no node twice, and each that all speakers know, also if th
 
 test("of 50 nodes, the home before one has joined or was drained is asked first", () => {
   const bucketNodes = bucketNodesOf(Array(50).fill(1));
-  const [few, many] = [[{ node: "node1", weight: 0 }, ...bucketNodes.slice(1)], bucketNodes].map(bucketHomes);
+  const [few, many] = [[{ node: "node1", weight: 0 }, ...bucketNodes.slice(1)], bucketNodes].map(
+    bucketOwners,
+  );
   const orders = new Map(bucketNodes.map(({ node }) => [node, searchOrder(bucketNodes, node)]));
   for (const [before, after] of [
     [few, many],

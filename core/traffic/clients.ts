@@ -18,7 +18,7 @@ import {
   prefixToRange,
   rangesOverlap,
 } from "#core/net/mod.ts";
-import { familyOf, words } from "./pass_on.ts";
+import { familyOf, nftSyntax } from "./forwarding.ts";
 
 /** The node's interfaces as read from the kernel, including those on which nothing is announced. */
 export interface FoundLinks {
@@ -117,7 +117,7 @@ export const clientSets = { interfaces: nftSet("type ifname;"), macs: nftSet("ty
 
 /** Declares the map `own_addresses`, which has an address of the node for each interface on which clients arrive. */
 export function ownAddresses(family: Family): NftSet {
-  return nftSet(`type ifname : ${words[family].type};`);
+  return nftSet(`type ifname : ${nftSyntax[family].type};`);
 }
 
 /** Fills in the clients' interfaces and the node's addresses in every table that has {@link clientSets}. */

@@ -18,8 +18,8 @@ import {
 } from "#core/kernel/mod.ts";
 import { type AddressRange, type Family, mergeRanges } from "#core/net/mod.ts";
 import { clientSets, unlessFromClient } from "./clients.ts";
-import { familyOf, familyTables, unlessUnknown, words } from "./pass_on.ts";
-import { dummyAddresses } from "./probe.ts";
+import { acceptKnownConnections, familyOf, familyTables, nftSyntax } from "./forwarding.ts";
+import { dummyAddresses } from "./path_probe.ts";
 import { interval } from "./return_rules.ts";
 
 /**
@@ -62,7 +62,7 @@ export function deadPodTables(ports: readonly SteeredPort[], mayReturn = false):
 }
 
 /** Returns dummy ports that need every kind of rule and match no packet, to test whether the kernel accepts the rules. */
-export function trialPorts(family: Family): SteeredPort[] {
+export function selfTestPorts(family: Family): SteeredPort[] {
   const address = dummyAddresses[family];
   const pods = [{ address, port: 1 }];
   return [false, true].map((isSticky, at) => {
@@ -71,7 +71,7 @@ export function trialPorts(family: Family): SteeredPort[] {
 }
 
 function tableOf(family: Family, ports: readonly SteeredPort[], mayReturn: boolean): NftTable {
-  const { type } = words[family];
+  const { type } = nftSyntax[family];
   const front = `${type} . inet_proto . inet_service`;
   const chains = commonChains(family, mayReturn);
   const named = new Map<string, string>();
@@ -115,7 +115,7 @@ function keyOf({ address, protocol, port }: SteeredPort): string {
  * and on a verdict map whose keys are integers.
  */
 function livingMaps(family: Family, ports: readonly SteeredPort[]): Record<string, NftSet> {
-  const { type } = words[family];
+  const { type } = nftSyntax[family];
   const declaration = `type ${type} . inet_proto . inet_service : ${type} . inet_service;`;
   const byIndex: [string, NftElement][][] = [];
   for (const port of ports)
@@ -135,7 +135,7 @@ function drawChainName({ living, isSticky }: SteeredPort): string {
 
 /** Of three Pods, the first gets a third of the connections, the second half of the rest, and the last all that remain. */
 function drawChain(family: Family, { living, isSticky }: SteeredPort): NftChain {
-  const { ip } = words[family];
+  const { ip } = nftSyntax[family];
   const rules = living.map((_, index) => {
     const isDrawn = isSticky
       ? `jhash ${ip} saddr mod ${living.length} seed 0x1 == ${index}`
@@ -146,7 +146,7 @@ function drawChain(family: Family, { living, isSticky }: SteeredPort): NftChain 
 }
 
 function commonChains(family: Family, mayReturn: boolean): Record<string, NftChain> {
-  const { ip } = words[family];
+  const { ip } = nftSyntax[family];
   const front = `${ip} daddr . meta l4proto . th dport`;
   const original = `ct original ${ip} daddr . meta l4proto . ct original proto-dst`;
   const connection = `${original} . ${ip} saddr . th sport`;
@@ -179,7 +179,7 @@ function commonChains(family: Family, mayReturn: boolean): Record<string, NftCha
         // kube-proxy has chosen a dead Pod. Conntrack forgets a dropped first packet, so the retransmission gets a new
         // choice.
         `ct status & confirmed == 0 ${hasPorts} update @stuck { ${original} . ${ip} saddr } drop`,
-        ...(mayReturn ? unlessUnknown : []),
+        ...(mayReturn ? acceptKnownConnections : []),
         "goto refuse",
       ],
     },
@@ -207,7 +207,7 @@ function commonChains(family: Family, mayReturn: boolean): Record<string, NftCha
  */
 function choiceRule(family: Family, port: SteeredPort): string | undefined {
   const { isSticky, sources } = port;
-  const { ip } = words[family];
+  const { ip } = nftSyntax[family];
   const front = `${ip} daddr . meta l4proto . th dport`;
   const admitted = sources && mergeRanges(sources.filter(({ first }) => first.family === family));
   if (admitted?.length === 0) return undefined;

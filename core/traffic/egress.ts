@@ -4,7 +4,7 @@
  */
 import type { AnnouncedService } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import { families, familyOf } from "./pass_on.ts";
+import { families, familyOf } from "./forwarding.ts";
 
 /** Returns why a Service that asks for egress cannot have it, if so. `holders` are all Services on its addresses. */
 export function whyNoEgress(

@@ -18,16 +18,16 @@ import {
 import { type AddressRange, type Family, mergeRanges } from "#core/net/mod.ts";
 import { clientSets, unlessFromClient } from "./clients.ts";
 import {
+  acceptKnownConnections,
   familyOf,
   familyTables,
+  forwardingRules,
   isIcmpError,
-  passOnRules,
+  nftSyntax,
   returnedTtl,
-  unlessUnknown,
-  words,
-} from "./pass_on.ts";
+} from "./forwarding.ts";
+import type { PortRange } from "./port_slices.ts";
 import { interval } from "./return_rules.ts";
-import type { PortRange } from "./slices.ts";
 
 /** The input of {@link egressTables}. */
 export interface EgressRules {
@@ -94,7 +94,7 @@ function sourceRulesOf(
   sources: readonly SourceRule[],
   inside: readonly AddressRange[],
 ): TablePart[] {
-  const { ip, type } = words[family];
+  const { ip, type } = nftSyntax[family];
   const listed = (ranges: readonly AddressRange[]): string[] =>
     mergeRanges(ranges.filter(({ first }) => first.family === family)).map(interval);
   const chains: Record<string, NftChain> = {};
@@ -161,14 +161,14 @@ function sourceRulesOf(
 }
 
 function replyRulesOf(family: Family, all: readonly ReplyRule[]): TablePart[] {
-  const { ip, type, ttl } = words[family];
+  const { ip, type, ttl } = nftSyntax[family];
   const replies = all.filter(({ slices, first, next }) => slices.length > 0 || (first ?? next));
   if (replies.length === 0) return [];
   const nameOf = ({ address }: ReplyRule): string => `to_${ruleMark(address)}`;
   const chains: Record<string, NftChain> = {
     prerouting: {
       hook: { type: "filter", name: "prerouting", priority: priorities.replies },
-      rules: [...unlessUnknown, `${ip} daddr @addresses ${ttl} > ${returnedTtl} goto unknown`],
+      rules: [...acceptKnownConnections, `${ip} daddr @addresses ${ttl} > ${returnedTtl} goto unknown`],
     },
     unknown: {
       rules: [
@@ -205,12 +205,12 @@ function forwardingChain(
 ): NftChain {
   const to = (gateway: string | undefined): string => (gateway ? `dup to ${gateway} drop` : "continue");
   const owners = slices.map((slice) => `${rangeText(slice)} : ${slice.gateway}`).join(", ");
-  const home = to(owners && `${port} map { ${owners} }`);
+  const owner = to(owners && `${port} map { ${owners} }`);
   return {
     feature: "passing",
     rules: [
       ...(servicePorts.length > 0 ? [`${port} { ${servicePorts.join(", ")} } accept`] : []),
-      ...passOnRules(family, { home, first: to(first), next: [to(next)] }),
+      ...forwardingRules(family, { owner, first: to(first), next: [to(next)] }),
     ],
   };
 }

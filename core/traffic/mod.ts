@@ -11,20 +11,21 @@
  * ```
  */
 
-export { bucketNodesOf, keepersOf, proxyDelayMs } from "./bucket_nodes.ts";
+export { bucketNodesOf, nodesWithConnections, proxyDelayMs } from "./bucket_nodes.ts";
 export { type BucketRules, bucketTable, bucketTables, type PortRule, portKey } from "./bucket_rules.ts";
-export { bucketHomes, shareOf } from "./buckets.ts";
+export { bucketOwners, shareOf } from "./buckets.ts";
 export { type Clients, clientsOf, type FoundLinks, withClients } from "./clients.ts";
-export { deadPodTables, type PodPort, type SteeredPort, trialPorts } from "./dead_pod_rules.ts";
+export { deadPodTables, type PodPort, type SteeredPort, selfTestPorts } from "./dead_pod_rules.ts";
 export { sourceAddresses, whyNoEgress } from "./egress.ts";
 export { type EgressRules, egressTables, type ReplyRule, type SourceRule } from "./egress_rules.ts";
-export { familyOf, roundNodesMax } from "./pass_on.ts";
+export { familyOf, searchNodesMax } from "./forwarding.ts";
+export { encodePathProbe, isReturned, type PathProbe, pathProbePort, pathProbeTables } from "./path_probe.ts";
 export { gatewayTo, isBlocked, linkOf, pathTo, returnsProbes, subnetsIn } from "./paths.ts";
-export { encodeProbe, isReturned, type Probe, probePort, probeTables } from "./probe.ts";
+export { assignSlices, type PortRange, portsOfSlices, withoutPorts } from "./port_slices.ts";
 export { RecentAnnouncers } from "./recent_announcers.ts";
-export { type ResetRules, resetTables, type StrayRound } from "./reset_rules.ts";
+export { type ClusterSearch, type ResetRules, resetTables } from "./reset_rules.ts";
 export { type ReturnFacts, returnPaths } from "./return_paths.ts";
-export { markOf, type ReturnNumbers, type ReturnRules, returnRules } from "./return_rules.ts";
+export { packetMarkStatementFor, type ReturnNumbers, type ReturnRules, returnRules } from "./return_rules.ts";
 export {
   type AddressRule,
   addressesIn,
@@ -35,5 +36,4 @@ export {
   trafficIn,
   trafficTableNames,
   trafficTables,
-} from "./rules.ts";
-export { dealSlices, type PortRange, portsOfSlices, withoutPorts } from "./slices.ts";
+} from "./traffic_rules.ts";

@@ -14,7 +14,7 @@ import {
 } from "#core/net/mod.ts";
 
 /** A direct link between a sending and a receiving node. */
-export interface PassingPath {
+export interface ForwardingPath {
   /**
    * The receiving node's address. It must be on-link, because a router would send the packets back to the announcing
    * node.
@@ -30,7 +30,7 @@ export interface PassingPath {
  * receiver's `rp_filter` treats a forwarded packet like the client's. Then comes the link of the receiver's InternalIP,
  * and then any other link that both nodes have.
  */
-export function pathTo(to: NodeFacts, from: NodeFacts, text: string): PassingPath | undefined {
+export function pathTo(to: NodeFacts, from: NodeFacts, text: string): ForwardingPath | undefined {
   const address = parseAddress(text);
   if (!address || !from.facts || to.name === from.name) return undefined;
   const addressesOf = ({ addresses = [], facts }: NodeFacts): IpAddress[] =>

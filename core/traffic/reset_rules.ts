@@ -49,7 +49,14 @@ import {
 import { type AddressRange, type Family, formatPrefix, type Prefix } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { clientSets, unlessFromClient } from "./clients.ts";
-import { familyOf, familyTables, isOnRound, roundEndTtl, unlessUnknown, words } from "./pass_on.ts";
+import {
+  acceptKnownConnections,
+  familyOf,
+  familyTables,
+  isInClusterSearch,
+  nftSyntax,
+  searchEndTtl,
+} from "./forwarding.ts";
 import { interval } from "./return_rules.ts";
 
 /** The input of {@link resetTables}. */
@@ -57,14 +64,14 @@ export interface ResetRules {
   /** The merged address ranges of all pools. */
   readonly ranges: readonly AddressRange[];
   /** Until this time, no segment without a conntrack entry gets a reset. */
-  readonly settlingUntilMs: SteadyMs;
+  readonly holdDownUntilMs: SteadyMs;
   /**
    * How long a reset is dropped without a hold-down, if the speaker may need more than the default of one second to
    * begin one. It must not exceed 15 s, or the set `recent` could overflow.
    */
   readonly firstDelayMs?: number;
   /** The first search whose subnet contains the Service's address applies. */
-  readonly rounds: readonly StrayRound[];
+  readonly searches: readonly ClusterSearch[];
   /**
    * The other nodes seem dead, but may be back before the speaker knows. The segment is therefore handled here, and a
    * copy of it makes the search at once.
@@ -73,7 +80,7 @@ export interface ResetRules {
 }
 
 /** This node's step in the search through all nodes, for the addresses of one link. */
-export interface StrayRound {
+export interface ClusterSearch {
   /** The subnet of the Service addresses. Undefined means all addresses of the gateway's IP family. */
   readonly subnet: Prefix | undefined;
   /** The address of the next node. */
@@ -102,15 +109,15 @@ export function resetTables(rules: ResetRules): KernelState {
 }
 
 function tableOf(family: Family, rules: ResetRules): NftTable {
-  const { ranges, settlingUntilMs, firstDelayMs, rounds, sendsCopy } = rules;
-  const { ip, type, ttl } = words[family];
+  const { ranges, holdDownUntilMs, firstDelayMs, searches, sendsCopy } = rules;
+  const { ip, type, ttl } = nftSyntax[family];
   const pools = ranges.filter(({ first }) => first.family === family).map(interval);
   if (pools.length === 0) return noTable;
   const filledByPackets = (key: string, timeout: string, size = 65_535) =>
     nftSet(`${key}; flags dynamic, timeout; timeout ${timeout}; size ${size};`);
   const sets = {
     pools: nftSet(`type ${type}; flags interval;`, pools),
-    settling: nftSet("type mark; flags timeout;", [["0", { untilMs: settlingUntilMs }]]),
+    settling: nftSet("type mark; flags timeout;", [["0", { untilMs: holdDownUntilMs }]]),
     // The sequence numbers of the resets that were dropped. A retransmission causes the same reset, after 2 minutes at
     // most. In the connection's next fault, the number is a different one.
     seen: filledByPackets("typeof tcp sequence", "3m"),
@@ -126,22 +133,24 @@ function tableOf(family: Family, rules: ResetRules): NftTable {
   const flow = `${ip} saddr . tcp sport . ${ip} daddr`;
   const reply = `${ip} daddr . tcp dport . ${ip} saddr`;
   const addRecent = `add @recent { tcp sequence${firstDelayMs ? ` timeout ${firstDelayMs}ms` : ""} }`;
-  const toNextNode = ({ subnet, gateway, nodes }: StrayRound): string[] => {
-    const begin = `${ttl} set ${roundEndTtl + nodes} dup to ${gateway}`;
+  const toNextNode = ({ subnet, gateway, nodes }: ClusterSearch): string[] => {
+    const begin = `${ttl} set ${searchEndTtl + nodes} dup to ${gateway}`;
     const beginnings = sendsCopy
-      ? [`${ip} daddr != @flooded ${begin} ${ttl} set ${roundEndTtl} accept`]
+      ? [`${ip} daddr != @flooded ${begin} ${ttl} set ${searchEndTtl} accept`]
       : [
           `${flow} @strays update @strays { ${flow} } ${begin} drop`,
           `${isInHoldDown} ${ip} daddr != @flooded add @strays { ${flow} ${briefly} } ${begin} drop`,
         ];
     const inSubnet = subnet ? `${ip} daddr ${formatPrefix(subnet)} ` : "";
-    return [`${isOnRound(family)} dup to ${gateway} drop`, ...beginnings].map((rule) => inSubnet + rule);
+    return [`${isInClusterSearch(family)} dup to ${gateway} drop`, ...beginnings].map(
+      (rule) => inSubnet + rule,
+    );
   };
   return nftTable(sets, {
     prerouting: {
       hook: { type: "filter", name: "prerouting", priority: priorities.prerouting },
       rules: [
-        ...unlessUnknown,
+        ...acceptKnownConnections,
         `${ttl} ${checkHopLimit} ${ip} daddr @pools update @checks { ${flow} } accept`,
         `tcp flags & (syn | ack) != syn ${ip} daddr @pools goto round`,
       ],
@@ -151,9 +160,9 @@ function tableOf(family: Family, rules: ResetRules): NftTable {
       rules: [
         `${isLeaseOver} accept`,
         ...unlessFromClient("accept"),
-        `${ttl} ${roundEndTtl} ${tooManyFailedSearches} delete @strays { ${flow} } update @flooded { ${ip} daddr timeout 250ms }`,
-        `${ttl} ${roundEndTtl} accept`,
-        ...rounds.filter(({ gateway }) => familyOf(gateway) === family).flatMap(toNextNode),
+        `${ttl} ${searchEndTtl} ${tooManyFailedSearches} delete @strays { ${flow} } update @flooded { ${ip} daddr timeout 250ms }`,
+        `${ttl} ${searchEndTtl} accept`,
+        ...searches.filter(({ gateway }) => familyOf(gateway) === family).flatMap(toNextNode),
       ],
     },
     postrouting: {
@@ -161,7 +170,7 @@ function tableOf(family: Family, rules: ResetRules): NftTable {
       rules: [
         // No proxy translates a FIN or reset without a conntrack entry. If it were routed back to the LAN, it would
         // begin one search after another.
-        `${ttl} ${roundEndTtl - 1} ${ip} daddr @pools oifname @interfaces drop`,
+        `${ttl} ${searchEndTtl - 1} ${ip} daddr @pools oifname @interfaces drop`,
         // RFC 9293 §3.10.7.1: the reset that refuses a SYN has the flag ACK too.
         `tcp flags & (rst | ack) == rst ${ip} saddr @pools goto delay`,
       ],

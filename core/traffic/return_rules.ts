@@ -37,8 +37,8 @@ import {
   parseAddress,
   rangeContains,
 } from "#core/net/mod.ts";
-import { words } from "./pass_on.ts";
-import { dummyAddresses } from "./probe.ts";
+import { nftSyntax } from "./forwarding.ts";
+import { dummyAddresses } from "./path_probe.ts";
 import type { ReturnPath } from "./return_paths.ts";
 
 /** The routing tables, rule priorities and packet mark bits that the speaker may use. They come from its flags. */
@@ -94,7 +94,7 @@ export function returnRules(
     const ranges = mergeRanges(same.flatMap(({ ranges }) => ranges));
     sets[name] = nftSet(`type ${family}_addr; flags interval;`, ranges.map(interval));
     const [isOfPath, isEgress] = ["original", "reply"].map(
-      (side) => `ct ${side} ${words[family].ip} daddr @${name}`,
+      (side) => `ct ${side} ${nftSyntax[family].ip} daddr @${name}`,
     );
     const setMark = `meta mark set ${keep} | ${hex(mark)}`;
     marks.push({ ranges, setMark });
@@ -218,7 +218,7 @@ function hex(value: number): string {
 }
 
 /** Returns the nftables statement that sends a packet by the return path of an address, if the address has one. */
-export function markOf(marks: ReturnRules["marks"], text: string): string | undefined {
+export function packetMarkStatementFor(marks: ReturnRules["marks"], text: string): string | undefined {
   const address = parseAddress(text);
   return marks.find(({ ranges }) => ranges.some((range) => address && rangeContains(range, address)))
     ?.setMark;

@@ -117,7 +117,7 @@ const handlers: {
   "set-takeover-delay": ({ delayMs }) => ring.core.setTakeoverDelay(delayMs),
   answered: ({ node }, now) => ring.core.answered(node, now),
   "set-bfd-sessions": ({ sessions }, now) => bfd.set(sessions, now),
-  "send-tries": ({ requests }, now) => delivery.call((driver) => driver.send(requests, now)),
+  "send-checks": ({ requests }, now) => delivery.call((driver) => driver.send(requests, now)),
   "ask-in-advance": ({ standIn }, now) => standIns.call((driver) => driver.askInAdvance(standIn, now)),
   "end-stand-in": (_, now) => standIns.call((driver) => driver.end(now)),
   "set-facts": (command, now) => facts.set(command.facts, now),

@@ -27,7 +27,7 @@ import {
 } from "#core/kernel/mod.ts";
 import { addressFromBytes, formatAddress, parsePrefix } from "#core/net/mod.ts";
 import type { KernelArea } from "#core/speaker/mod.ts";
-import { type FoundLinks, familyOf, type Probe } from "#core/traffic/mod.ts";
+import { type FoundLinks, familyOf, type PathProbe } from "#core/traffic/mod.ts";
 import {
   changedTables,
   defaultGateways,
@@ -42,7 +42,7 @@ import {
   strictInterfaces,
   watchNetlink,
 } from "#io/mod.ts";
-import { ProbeSocket } from "./probes.ts";
+import { PathProbeSocket } from "./path_probes.ts";
 
 /** The interface of {@link LinuxKernel}, which the simulator also implements. */
 export type Kernel = Pick<LinuxKernel, keyof LinuxKernel>;
@@ -70,7 +70,7 @@ export class LinuxKernel {
   /** The table that our own `nft` is changing, until the kernel has reported that transaction. */
   #expected: TableName | undefined;
   readonly #sockets = new Map<string, NftablesSocket>();
-  #probes: ProbeSocket | undefined;
+  #probes: PathProbeSocket | undefined;
 
   constructor(
     private readonly protocol: number,
@@ -214,7 +214,7 @@ export class LinuxKernel {
   }
 
   /** Deletes the selected conntrack entries. */
-  async forgetFlows(selections: readonly FlowSelection[]): Promise<void> {
+  async deleteConntrackEntries(selections: readonly FlowSelection[]): Promise<void> {
     const lines: string[] = [];
     const flows: Flow[] = [];
     // Each selection costs a walk through the whole table. A dead node causes one for each address and Pod, so those
@@ -251,8 +251,8 @@ export class LinuxKernel {
   }
 
   /** Sends path probes, and returns the gateways whose probes came back. */
-  async probe(probes: readonly Probe[]): Promise<string[]> {
-    this.#probes ??= new ProbeSocket(this.clock);
+  async probe(probes: readonly PathProbe[]): Promise<string[]> {
+    this.#probes ??= new PathProbeSocket(this.clock);
     return this.#probes.probe(probes);
   }
 

@@ -6,7 +6,7 @@ import type { Kernel } from "./linux.ts";
 
 export type KernelRequest = Extract<
   SpeakerAction,
-  { do: "resolve-neighbours" | "probe-paths" | "forget-flows" }
+  { do: "resolve-neighbours" | "probe-paths" | "delete-flows" }
 >;
 
 /** The pause after path probes could not be sent. Without it, core would send the next ones at once. */
@@ -28,14 +28,14 @@ export function kernelAsker(
   const forget = async (flows: readonly FlowSelection[]): Promise<void> => {
     for (let attempt = 0; attempt < forgetAttemptsMax && !signal.aborted; attempt++)
       try {
-        return await kernel.forgetFlows(flows);
+        return await kernel.deleteConntrackEntries(flows);
       } catch (error) {
         log.warn("cannot end flows", { error: `${error}` });
         await sleep(clock, forgetPauseMs, signal);
       }
   };
   return async (request) => {
-    if (request.do === "forget-flows") {
+    if (request.do === "delete-flows") {
       forgetting = forgetting.then(() => forget(request.flows));
       return forgetting;
     }

@@ -5,14 +5,14 @@ import { kernelAsker } from "./requests.ts";
 test("flows are forgotten one request at a time, and a failure is tried again", async () => {
   const clock = new ManualClock();
   const calls = [];
-  const forgetFlows = ([{ source }]) =>
+  const deleteConntrackEntries = ([{ source }]) =>
     calls.push(source) === 1 ? Promise.reject(new Error("killed")) : Promise.resolve();
-  const ask = kernelAsker({ forgetFlows }, () => {}, {
+  const ask = kernelAsker({ deleteConntrackEntries }, () => {}, {
     log: keptLog(),
     clock,
     signal: new AbortController().signal,
   });
-  for (const source of ["first", "second"]) void ask({ do: "forget-flows", flows: [{ source }] });
+  for (const source of ["first", "second"]) void ask({ do: "delete-flows", flows: [{ source }] });
   await clock.advance(0);
   await clock.advance(5_000);
   expect(calls).toEqual(["first", "first", "second"]);

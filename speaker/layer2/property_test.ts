@@ -179,12 +179,12 @@ class Speaker {
     isSecond: boolean,
   ): void {
     const before = this.#addresses.get(address)?.entry;
-    const place = winner === "node1" ? "first" : isSecond ? "second" : "later";
+    const rank = winner === "node1" ? "first" : isSecond ? "second" : "later";
     const after: Layer2Entry | undefined =
       winner === undefined
         ? undefined
         : {
-            ...{ address, services: ["shop/web"], place, winner, interfaces },
+            ...{ address, services: ["shop/web"], rank, winner, interfaces },
             ...(winner === "node1" && !before && { isProbed: true }),
           };
     this.#addresses.of(address).entry = after;

@@ -101,7 +101,7 @@ function measure(count: number): number[] {
     }).cpuMs;
   // The node from which it inherits the most addresses.
   const behind = [...announcements.layer2()]
-    .filter(({ place }) => place === "second")
+    .filter(({ rank }) => rank === "second")
     .map(({ winner }) => winner ?? "");
   const inherited = (name: string) => behind.filter((each) => each === name).length;
   const [neighbour = "node2"] = [...new Set(behind)].toSorted((a, b) => inherited(b) - inherited(a));

@@ -8,7 +8,7 @@
 import { parseArgs } from "node:util";
 import { formatAddress } from "#core/net/mod.ts";
 import { noRules, trafficTables } from "#core/traffic/mod.ts";
-import type { TrafficRules } from "#core/traffic/rules.ts";
+import type { TrafficRules } from "#core/traffic/traffic_rules.ts";
 import { eventually } from "../e2e/support/eventually.ts";
 import { must } from "../e2e/support/run.ts";
 import { KernelDriver } from "../integration/harness/kernel_driver.ts";
@@ -43,11 +43,11 @@ function rulesFor(count: number, isMoved = false): TrafficRules {
   const counted = Array.from({ length: count }, (_, at) =>
     formatAddress({ family: "ipv4", value: 0x0a58_0000n + BigInt(at) }),
   );
-  const passOn = { gateway: "10.77.0.99", untilMs: Date.now() + 3_600_000 };
+  const forwardTo = { gateway: "10.77.0.99", untilMs: Date.now() + 3_600_000 };
   return {
     counted,
     open: counted.map((each) => `${each} . tcp . 5201`),
-    moved: isMoved ? counted.map((each) => ({ address: each, passOn })) : [],
+    moved: isMoved ? counted.map((each) => ({ address: each, forwardTo })) : [],
   };
 }
 

@@ -67,7 +67,7 @@ const setup = { ...everyFeature, objects: [...everyFeature.objects, ...flowObjec
 let pods: Pod[];
 
 /** A drained node would count them. */
-const forgetFlows = () =>
+const deleteConntrackEntries = () =>
   Promise.all(["tcp", "udp"].map((each) => forgetConnections(`--dport ${flowPort}`, each)));
 const tablesOf = (node: NodeName) => cluster.exec(node, "nft", "list", "tables");
 const untilNoTable = (name: string) =>
@@ -146,7 +146,7 @@ for (const proxyMode of modesOfRun.toReversed())
     test.each(drilled)("the drill cuts nothing: $name", async (fault) => {
       cluster.setNote("fault", fault.name);
       afterTest(() => healSwitch(cluster));
-      afterTest(forgetFlows);
+      afterTest(deleteConntrackEntries);
       await untilSaid("status", "Failover without a delay");
       await fault.prepare?.(cluster);
       const work = async () => {
@@ -226,7 +226,7 @@ if (isAll)
         afterTest(removeDup(cluster));
         afterTest(() => cluster.setNote("fault", "the kernel lacked dup"));
         afterTest(() => healSwitch(cluster));
-        afterTest(forgetFlows);
+        afterTest(deleteConntrackEntries);
         await replaceSpeakers();
         await untilSaid("status", /answering: 3.*Failover .* lacks NFT_DUP_IPV4.*Nothing needs attention/s);
         await using flows = await holdFlows(cluster, 5);

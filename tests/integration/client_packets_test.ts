@@ -139,7 +139,7 @@ describe.skipIf(lacking !== undefined)(
       test("after a move the clients' UDP flows are passed on, and the Pods' are not", async () => {
         const untilMs = Date.now() + 3_600_000;
         await want({}, [
-          { address, passOn: { gateway: addressOf("B"), untilMs, learnsUdpUntilMs: untilMs } },
+          { address, forwardTo: { gateway: addressOf("B"), untilMs, learnsUdpUntilMs: untilMs } },
         ]);
         expect(await servers("client", "udp")).toBe("B");
         for (const pod of pods) expect(await servers(pod, "udp"), pod).toBe("A");

@@ -22,7 +22,7 @@ function productState(now: number) {
     address,
     receivesUntilMs: untilMs,
     announcer: gateway,
-    passOn: { gateway, untilMs },
+    forwardTo: { gateway, untilMs },
   }));
   const open = addresses.flatMap((each) =>
     ["tcp . 80", "udp . 53", "sctp . 9"].map((port) => `${each} . ${port}`),

@@ -352,7 +352,7 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
       both[0].peers(lan, "node2");
       both[1].peers(lan, "node1");
       await Promise.all(both.map((node) => node.until("member", ({ state }) => state === "alive")));
-      await Promise.all(both.map((node) => node.until("settled")));
+      await Promise.all(both.map((node) => node.until("ring-ready")));
       return both;
     }
 
@@ -387,7 +387,7 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
         expect(message).toBe(
           "Heartbeats arrive that were made with another key: do all speakers have the same?",
         );
-        await node.until("settled");
+        await node.until("ring-ready");
         expect(node.reports.some((each) => each.type === "member")).toBeFalse();
       }
     });

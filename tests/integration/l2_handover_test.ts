@@ -34,7 +34,7 @@ describe.skipIf(skipReason !== undefined)(`Hand-over${skipReason ? `: ${skipReas
     both[1].peers(lan, "node1");
     for (const node of both) {
       await node.until("member", ({ state }) => state === "alive", { timeoutMs: limitMs });
-      await node.until("settled", undefined, { timeoutMs: limitMs });
+      await node.until("ring-ready", undefined, { timeoutMs: limitMs });
     }
     return both;
   }

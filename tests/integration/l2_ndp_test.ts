@@ -174,7 +174,7 @@ describe.skipIf(skipReason !== undefined)(`NDP on real frames${skipReason ? `: $
     const node2 = await lab.start("node2");
     node1.peers(lab.lan, "node2");
     node2.peers(lab.lan, "node1");
-    await node2.until("settled");
+    await node2.until("ring-ready");
     // The client's kernel sends its own solicitation, which may or may not be answered.
     runTolerant(lab.lan.command("client", "bash", "-c", `echo > /dev/udp/${vip}/9`));
     await eventually(

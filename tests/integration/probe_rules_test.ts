@@ -2,7 +2,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "bun:test";
 import { noRouting, parseTable } from "#core/kernel/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
-import { probeTables, returnRules, trafficIn, trafficTables } from "#core/traffic/mod.ts";
+import { pathProbeTables, returnRules, trafficIn, trafficTables } from "#core/traffic/mod.ts";
 import { must } from "../e2e/support/run.ts";
 import { eventually } from "./harness/eventually.ts";
 import { KernelDriver } from "./harness/kernel_driver.ts";
@@ -25,7 +25,7 @@ describe.skipIf(lacking !== undefined)(`the probe of a path${lacking ? ` (${lack
       await on(node, "ip", "link", "set", "lo", "up");
       drivers[node] = await new KernelDriver(lan.namespace(node)).start();
       const counters = trafficTables({ counted: Object.values(addresses), open: [], moved: [] }, true);
-      const { parts } = await drivers[node].want({ probes: probeTables(["ipv4", "ipv6"]), counters });
+      const { parts } = await drivers[node].want({ probes: pathProbeTables(["ipv4", "ipv6"]), counters });
       expect(parts).toEqual({ probes: "done", counters: "done" });
     }
   }, 60_000);
@@ -75,9 +75,9 @@ describe.skipIf(lacking !== undefined)(`the probe of a path${lacking ? ` (${lack
       await on("B", "nft", `table inet fault { chain proxy { ${proxy}; }; }`);
       for (const setting of ["ipv4.ip_forward", "ipv6.conf.all.forwarding"])
         lan.sysctl("B", `net.${setting}=1`);
-      await drivers.B.want({ probes: probeTables([]) });
+      await drivers.B.want({ probes: pathProbeTables([]) });
       const without = await returning("B");
-      await drivers.B.want({ probes: probeTables(["ipv4", "ipv6"]) });
+      await drivers.B.want({ probes: pathProbeTables(["ipv4", "ipv6"]) });
       expect(await on("B", "conntrack", "--dump", "--orig-dst", address)).toContain(`src=${of("C")}`);
       expect([without, await returning("B")]).toEqual([[], ["B"]]);
     });

@@ -60,7 +60,7 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
     /** `round`: its nodes in order. */
     async function setRules({
       round = "",
-      settlingUntilMs = 0,
+      holdDownUntilMs = 0,
       firstDelayMs,
       sendsCopy,
       leaseEndsAt,
@@ -70,8 +70,8 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
       const ranges = [{ first: parseAddress(address), last: parseAddress(address) }];
       for (const node of nodes) {
         const next = round.includes(node) && round[(round.indexOf(node) + 1) % round.length];
-        const rounds = next ? [{ gateway: addressOf(next), nodes: round.length }] : [];
-        const resets = resetTables({ ranges, settlingUntilMs, firstDelayMs, rounds, sendsCopy });
+        const searches = next ? [{ gateway: addressOf(next), nodes: round.length }] : [];
+        const resets = resetTables({ ranges, holdDownUntilMs, firstDelayMs, searches, sendsCopy });
         const counters = trafficTables(
           { counted, open: [], moved: moved[node] ?? [], delaysResets: true },
           true,
@@ -93,7 +93,7 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
     beforeAll(() => on("client", "ip", "route", "add", address, "dev", "eth0", "quickack", "1"));
 
     test("gets no reset while the cluster settles, so its connection goes on when its node is back", async () => {
-      await setRules({ settlingUntilMs: inAnHour });
+      await setRules({ holdDownUntilMs: inAnHour });
       const answer = send();
       await eventually("the Pod has sent a reset", async () => (await resetsOf("B")) > 0);
       await on("B", "nft", `flush set ${ip} metallb_resets recent`);
@@ -120,7 +120,7 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
     });
 
     test("makes that round without a retransmission while the cluster settles", async () => {
-      await setRules({ round: "ABC", settlingUntilMs: inAnHour });
+      await setRules({ round: "ABC", holdDownUntilMs: inAnHour });
       expect([await send(), await resetsOf("B")]).toEqual(["A", 0]);
     });
 
@@ -140,7 +140,7 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
 
     test("that no node knows is reset where it arrived, also beside the rules of a move", async () => {
       const moved = {
-        B: [{ address, passOn: { gateway: addressOf("C"), untilMs: inAnHour } }],
+        B: [{ address, forwardTo: { gateway: addressOf("C"), untilMs: inAnHour } }],
         C: [{ address, receivesUntilMs: inAnHour, announcer: addressOf("B") }],
       };
       await setRules({ round: "BC", moved });
@@ -149,7 +149,7 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
     });
 
     test("finds its connection although two other nodes pass it to each other", async () => {
-      const to = (node: string) => [{ address, passOn: { gateway: addressOf(node), untilMs: inAnHour } }];
+      const to = (node: string) => [{ address, forwardTo: { gateway: addressOf(node), untilMs: inAnHour } }];
       await setRules({ round: "ABC", moved: { B: to("C"), C: to("B") } });
       expect([await send(), await send()]).toEqual(["A", "A"]);
     });
@@ -162,13 +162,15 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
       await setProxy("B", nobody);
       const answer = send();
       await eventually("B has an entry", async () => (await on("B", "conntrack", "-L", "-r", nobody)) !== "");
-      await setRules({ moved: { B: [{ address, passOn: { gateway: addressOf("A"), untilMs: inAnHour } }] } });
+      await setRules({
+        moved: { B: [{ address, forwardTo: { gateway: addressOf("A"), untilMs: inAnHour } }] },
+      });
       expect(await answer).toBe("A");
     });
 
     test("that no proxy translates makes one round, although the nodes route it to each other", async () => {
       // The rules of a counted address refuse this segment, but not a FIN.
-      await setRules({ round: "BC", settlingUntilMs: inAnHour, counted: [] });
+      await setRules({ round: "BC", holdDownUntilMs: inAnHour, counted: [] });
       const routed = `chain routed { type filter hook forward priority 0; counter quota over 50 kbytes drop; }`;
       for (const [node, other] of ["BC", "CB"]) {
         for (const setting of ["ipv4.ip_forward", "ipv6.conf.all.forwarding"])
@@ -185,14 +187,14 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
     });
 
     test("is picked up after a flush of conntrack, also while the cluster settles", async () => {
-      await setRules({ round: "ABC", settlingUntilMs: inAnHour });
+      await setRules({ round: "ABC", holdDownUntilMs: inAnHour });
       sendTo("A");
       await on("A", "conntrack", "--flush");
       expect(await send()).toBe("A");
     });
 
     test("of the delivery check is reset at once", async () => {
-      await setRules({ round: "ABC", settlingUntilMs: inAnHour });
+      await setRules({ round: "ABC", holdDownUntilMs: inAnHour });
       const rule = `meta l4proto tcp ${ip === "ip" ? "ip ttl" : "ip6 hoplimit"} set ${checkHopLimit}`;
       await on(
         "client",
@@ -204,7 +206,7 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
     });
 
     test("finds its connection or gets its reset after 70,000 others, whose rounds are limited", async () => {
-      await setRules({ round: "ABC", settlingUntilMs: inAnHour });
+      await setRules({ round: "ABC", holdDownUntilMs: inAnHour });
       const visits = `chain visits { type filter hook prerouting priority -300; tcp dport 7 counter; }`;
       await on("C", "nft", `table ${ip} proxy { ${visits}; }`);
       const ends = [lan.mac("client"), lan.mac("B"), addressOf("client"), address];
@@ -221,7 +223,7 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
     });
 
     test("is reset at once after the lease", async () => {
-      await setRules({ round: "ABC", settlingUntilMs: inAnHour, leaseEndsAt: Date.now() - 60_000 });
+      await setRules({ round: "ABC", holdDownUntilMs: inAnHour, leaseEndsAt: Date.now() - 60_000 });
       expect([await send(), await resetsOf("B")]).toEqual(["cut", 1]);
     });
   });

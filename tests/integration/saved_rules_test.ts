@@ -1,7 +1,7 @@
 /** Our tables on the real kernel, each in a network namespace that ends with its script. */
 import { describe, expect, test } from "bun:test";
 import { difference, nftScript, withLease } from "#core/kernel/mod.ts";
-import { probeTables } from "#core/traffic/mod.ts";
+import { pathProbeTables } from "#core/traffic/mod.ts";
 import { rulesets } from "../rulesets.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 
@@ -22,7 +22,7 @@ function afterLoading(rules: string, script: string): string {
 }
 
 describe.skipIf(skipReason !== undefined)(`our tables${skipReason ? `: ${skipReason}` : ""}`, () => {
-  const all = Object.entries({ ...rulesets, probes: probeTables(["ipv4", "ipv6"]) });
+  const all = Object.entries({ ...rulesets, probes: pathProbeTables(["ipv4", "ipv6"]) });
 
   test.each(all)("a firewall that was saved with %s loads again, with the same rules", (_, wanted) => {
     const saved = afterLoading(scriptOf(wanted), "nft list ruleset");
@@ -50,7 +50,7 @@ describe.skipIf(skipReason !== undefined)(`our tables${skipReason ? `: ${skipRea
       const count = `meta l4proto udp ${ip} daddr ${address} counter`;
       const watching = `table ${ip} watch { ${chain("passed", -300, `notrack ${ip} ${ttl} set 23`)} ${chain("ipvs", -98, count)} ${chain("later", 0, count)} }\n`;
       const listed = afterLoading(
-        scriptOf(probeTables([family])) + watching,
+        scriptOf(pathProbeTables([family])) + watching,
         `ip link set lo up; echo >/dev/udp/${address}/9; nft list table ${ip} watch`,
       );
       expect(listed.match(/packets \d+/g)).toEqual(["packets 0", "packets 1"]);

@@ -97,7 +97,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
     /** The first node announces from now on, and each passes on to the next. The counters start anew. `old` nodes run 0.3.0. */
     async function announcers(
       list: string[],
-      passOn: Partial<AddressRule["passOn"]> = {},
+      forwardTo: Partial<AddressRule["forwardTo"]> = {},
       old = "",
     ): Promise<void> {
       for (const node of nodes) {
@@ -107,15 +107,19 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
           address,
           receivesUntilMs: at > 0 ? inAnHour : undefined,
           announcer: at > 0 ? gatewayOf(list[0] ?? "") : undefined,
-          passOn: next
-            ? { gateway: gatewayOf(next), untilMs: inAnHour, learnsUdpUntilMs: 0, ...passOn }
+          forwardTo: next
+            ? { gateway: gatewayOf(next), untilMs: inAnHour, learnsUdpUntilMs: 0, ...forwardTo }
             : undefined,
         };
         const rules = { counted: [address], open: [], moved: [rule] };
         await drivers.get(node).start();
         if (!old.includes(node)) await setRules(node, rules);
-        else
-          for (const { text } of released.rulesScripts("unknown", rules, Date.now())) await nft(node, text);
+        else {
+          // That release calls the field `passOn`.
+          const oldRules = { ...rules, moved: [{ ...rule, passOn: rule.forwardTo }] };
+          for (const { text } of released.rulesScripts("unknown", oldRules, Date.now()))
+            await nft(node, text);
+        }
       }
       const mac = lan.mac(list[0] ?? "");
       lan.ip(list[0] ?? "", "neighbour", "flush", "to", address, "nud", "all");
@@ -176,10 +180,10 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
     }
 
     test("a change of the rules lets no packet of an old flow through", async () => {
-      const passOn = { gateway: gatewayOf("B"), untilMs: inAnHour, learnsUdpUntilMs: inAnHour };
+      const forwardTo = { gateway: gatewayOf("B"), untilMs: inAnHour, learnsUdpUntilMs: inAnHour };
       const rules = (turn) => ({
         counted: [address],
-        moved: [{ address, passOn: { ...passOn, untilMs: inAnHour + turn } }],
+        moved: [{ address, forwardTo: { ...forwardTo, untilMs: inAnHour + turn } }],
       });
       // Every second time as a speaker that starts.
       const renew = (turn) => (turn % 2 ? startWith : setRules)("A", rules(turn));
@@ -400,7 +404,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
       const rule = {
         address,
         receivesUntilMs: inAnHour,
-        passOn: { gateway: gatewayOf("B"), untilMs: inAnHour },
+        forwardTo: { gateway: gatewayOf("B"), untilMs: inAnHour },
       };
       await startWith("C", { counted: [address], moved: [rule] });
       await send("reset", "lost");
@@ -440,7 +444,7 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
       expect(movesIn(await found("A"))).toMatchObject([
         { address, receivesUntilMs: expect.closeTo(inAnHour - Date.now(), -5) },
       ]);
-      expect(movesIn(await found("B"))).toMatchObject([{ address, passOn: { gateway: gatewayOf("A") } }]);
+      expect(movesIn(await found("B"))).toMatchObject([{ address, forwardTo: { gateway: gatewayOf("A") } }]);
       await announcers(["B", "A"], { untilMs: Date.now() + 2_000 });
       await eventually("the rule has ended", async () => movesIn(await found("B")).length === 0);
       expect(await send("tcp", "old")).toBe("cut");

@@ -5,12 +5,8 @@ import type { Layer2Entry } from "../election/types.ts";
 import { type ElectionContext, electionEvent } from "./election_event.ts";
 
 const address = "192.0.2.1";
-const entry = (
-  place: Layer2Entry["place"],
-  winner?: string,
-  more: Partial<Layer2Entry> = {},
-): Layer2Entry => ({
-  ...{ address, place, services: ["shop/web"], interfaces: [], ...more },
+const entry = (rank: Layer2Entry["rank"], winner?: string, more: Partial<Layer2Entry> = {}): Layer2Entry => ({
+  ...{ address, rank, services: ["shop/web"], interfaces: [], ...more },
   ...(winner !== undefined && { winner }),
 });
 const context: ElectionContext = {

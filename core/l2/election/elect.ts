@@ -5,7 +5,7 @@ import { penaltiesOf, whyLastResort, whyLost, whyWon } from "./criteria.ts";
 import type { Candidate, Electorate } from "./electorate.ts";
 import { type ElectionGroup, interfacesOn } from "./group.ts";
 import { dealAddresses } from "./several_addresses.ts";
-import type { Place, RankedNode, SpreadPlace } from "./types.ts";
+import type { NodeRank, RankedNode, SpreadPlace } from "./types.ts";
 
 /*
  * The layer 2 election: which node answers for a group of addresses. Every speaker and the controller run it on the same
@@ -83,7 +83,7 @@ export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   return 0;
 }
 
-/** One election. Each result is computed when it is read: a speaker needs only its own place, and no reasons. */
+/** One election. Each result is computed when it is read: a speaker needs only its own rank, and no reasons. */
 export class Layer2Election {
   readonly addresses: readonly string[];
   readonly spread: SpreadPlace | undefined;
@@ -171,15 +171,15 @@ export class Layer2Election {
   }
 
   /**
-   * The place of one node, without sorting the others: the search ends as soon as two nodes are found that come before
+   * The rank of one node, without sorting the others: the search ends as soon as two nodes are found that come before
    * it. With a thousand candidates that takes some fifteen hashes on average.
    */
-  placeOf(node: string): Place {
+  rankOf(node: string): NodeRank {
     const own = this.#rankOf(node);
     if (!own) {
       const why = this.electorate.whyIneligible(node, this.group);
       assert(why, "a node that is no candidate has a reason");
-      return { place: "none", why };
+      return { rank: "none", why };
     }
     const candidates = this.#candidates();
     const start = startOf(own.address, candidates.length);
@@ -192,10 +192,10 @@ export class Layer2Election {
       if (compareRanks(other, own) > 0) {
         if (winner === undefined && (!backup || compareRanks(other, backup) < 0)) backup = other;
       } else if (winner === undefined) winner = candidate.node.name;
-      else return { place: "later", rivals: [winner, candidate.node.name] };
+      else return { rank: "later", rivals: [winner, candidate.node.name] };
     }
-    if (winner !== undefined) return { place: "second", winner };
-    return { place: "first", backup: backup?.candidate.node.name };
+    if (winner !== undefined) return { rank: "second", winner };
+    return { rank: "first", backup: backup?.candidate.node.name };
   }
 
   /** Whether the node is a candidate, and the other one comes after it or is none. */

@@ -43,7 +43,7 @@ export class Electorate {
   readonly areElectionExtensionsInForce: boolean;
   readonly isReadinessRanked: boolean;
   /** Every speaker passes the ports of a shared address to the nodes with their Pods. */
-  readonly isPassingKnown: boolean;
+  readonly isForwardingKnown: boolean;
   readonly isEgressKnown: boolean;
   /** When flap damping ends, for each live node that has it. */
   readonly dampingEnds: ReadonlyMap<string, WallMs>;
@@ -59,7 +59,7 @@ export class Electorate {
     this.nodes = nodes;
     this.areElectionExtensionsInForce = areElectionExtensionsInForce(nodes);
     this.isReadinessRanked = allSpeakersHave(nodes, "ranksReadiness");
-    this.isPassingKnown = allSpeakersHave(nodes, "hasNetAdmin");
+    this.isForwardingKnown = allSpeakersHave(nodes, "hasNetAdmin");
     this.isEgressKnown = allSpeakersHave(nodes, "knowsEgress");
     this.dampingEnds = dampingEnds(nodes);
     this.#ignoreExcludeLabel = ignoreExcludeLabel;

@@ -28,8 +28,8 @@ export interface GroupInput {
   readonly services: readonly AnnouncedService[];
   /** The last announcer, from the ServiceL2Status of its Services. */
   readonly incumbent: string | undefined;
-  /** `Electorate.isPassingKnown` */
-  readonly isPassingKnown: boolean;
+  /** `Electorate.isForwardingKnown` */
+  readonly isForwardingKnown: boolean;
 }
 
 /** What an address group asks of its announcer. All its Services count, so that an address has one announcer. */
@@ -57,7 +57,7 @@ export class ElectionGroup {
   readonly #routed: readonly IpAddress[];
 
   constructor(
-    { addresses, firstAddress, services, incumbent, isPassingKnown }: GroupInput,
+    { addresses, firstAddress, services, incumbent, isForwardingKnown }: GroupInput,
     readonly advertisements: readonly L2Advertisement[],
   ) {
     const isServed = services.some(hasEndpoint);
@@ -84,7 +84,7 @@ export class ElectionGroup {
       if (service.ownAddresses) this.#ownAddresses.push(...service.ownAddresses);
     }
     this.#isPassedOn =
-      isPassingKnown &&
+      isForwardingKnown &&
       this.#local.length > 1 &&
       selected.every(({ service }) => isServedFromAll(service, advertisements));
     this.#routed = this.policy.requiresConnectedRoute

@@ -15,4 +15,4 @@ export { Electorate } from "./electorate.ts";
 export { ElectionGroup, interfacesOn } from "./group.ts";
 export { electDhcpNode, nodesOfPool } from "./pool_nodes.ts";
 export { planSpread } from "./spread.ts";
-export type { Layer2Change, Layer2Entry, Place, SpreadPlace, StandingIn } from "./types.ts";
+export type { Layer2Change, Layer2Entry, NodeRank, SpreadPlace, StandingIn } from "./types.ts";

@@ -44,10 +44,10 @@ function cluster(nodeCount: number, ingress: string[], policy: Record<string, st
       election.decide(momentOf(1_000));
       return [...election.layer2()].map((entry) => ({ ...entry, name }));
     });
-    const at = (place: string) =>
+    const at = (rank: string) =>
       ingress.map((address) =>
         entries
-          .filter((each) => each.address === address && each.place === place)
+          .filter((each) => each.address === address && each.rank === rank)
           .map(({ name }) => name)
           .join(),
       );

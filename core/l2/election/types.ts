@@ -16,23 +16,23 @@ export interface SpreadPlace {
   readonly address?: string;
 }
 
-/** A node's place in an election, as far as its speaker needs it. */
-export type Place =
+/** A node's rank in an election, as far as its speaker needs it. */
+export type NodeRank =
   /** This node announces the address, and the backup node is next. */
-  | { readonly place: "first"; readonly backup?: string }
+  | { readonly rank: "first"; readonly backup?: string }
   /** This node is the backup node, and takes over when the winner fails. */
-  | { readonly place: "second"; readonly winner: string }
+  | { readonly rank: "second"; readonly winner: string }
   /** At least these two come before it. */
-  | { readonly place: "later"; readonly rivals: readonly [string, string] }
+  | { readonly rank: "later"; readonly rivals: readonly [string, string] }
   /** This node is no candidate. */
-  | { readonly place: "none"; readonly why: Reason };
+  | { readonly rank: "none"; readonly why: Reason };
 
 /** The decision for one address at layer 2, as far as this node needs it. */
 export interface Layer2Entry {
   readonly address: string;
   /** `namespace/name` of every Service in the address's group. */
   readonly services: readonly string[];
-  readonly place: Place["place"];
+  readonly rank: NodeRank["rank"];
   /**
    * The announcer: this node if it is first, the other node if this one is second, and the current announcer if this
    * node just gave the address up or waits to take it. Otherwise it is not computed. Also undefined if there is no

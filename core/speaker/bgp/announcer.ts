@@ -6,7 +6,7 @@ import { BgpRecords } from "#core/bgp/routes/mod.ts";
 import { isDraining, peersOf, type ReportTables } from "#core/cluster/mod.ts";
 import type { BgpPeer } from "#core/config/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { roundNodesMax } from "#core/traffic/mod.ts";
+import { searchNodesMax } from "#core/traffic/mod.ts";
 import type { BgpView, EventOf } from "../events.ts";
 import { essentialPart, type Handlers, type Inputs, type ViewOf, type Yields } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
@@ -55,7 +55,7 @@ class BgpAnnouncer {
   }
 
   /** The sessions are included although the driver reports them, so that their changes wake the readers of the state. */
-  news(): unknown {
+  changeToken(): unknown {
     return [this.records.revision, this.#sessions?.sessions];
   }
 
@@ -69,7 +69,7 @@ class BgpAnnouncer {
     // Only a search through all nodes finds the connections that a router has moved to another node. If the cluster is
     // too large for that search, a cordon does not drain the node.
     const own =
-      nodeFacts.length <= roundNodesMax ? nodeFacts.find(({ name }) => name === node.name) : undefined;
+      nodeFacts.length <= searchNodesMax ? nodeFacts.find(({ name }) => name === node.name) : undefined;
     const wasDraining = this.#isDraining;
     this.#isDraining = own?.isDraining ?? isDraining(node);
     if ((changed("config", "nodes") || this.#isDraining !== wasDraining) && !settings.recordOnly) {

@@ -122,7 +122,7 @@ class Delivery {
   }
 
   readonly handles: Handlers<DeliveryView> = {
-    tried: ({ id, replies }, { now }) => this.table.result(id, replies, now.steadyMs),
+    "check-results": ({ id, replies }, { now }) => this.table.result(id, replies, now.steadyMs),
   };
 
   results(): Pick<ProvidedValues, "standInChecks" | "answeredChecks"> {
@@ -146,7 +146,7 @@ class Delivery {
     };
   }
 
-  news(): unknown {
+  changeToken(): unknown {
     return this.#results.revision;
   }
 
@@ -168,7 +168,7 @@ class Delivery {
         (target) =>
           view.skipped.attempt([target.service], () => planOf(target, this.#sources, view)) ?? "no-sender",
       );
-      if (requests.length > 0) yield { do: "send-tries", requests };
+      if (requests.length > 0) yield { do: "send-checks", requests };
     }
     for (const service of table.attempted) this.#updateResults(service, view);
     if (table.attempted.size > 0) {

@@ -34,7 +34,7 @@ function cluster({
         const sent = syns || 1;
         return { sent, answered: 0, refused: 0, elsewhere: 0, [network.reply(destination, by)]: sent };
       });
-      apply({ type: "tried", id, replies });
+      apply({ type: "check-results", id, replies });
     }
     return done;
   };
@@ -106,7 +106,7 @@ function cluster({
       ...names.slice(1).map((name) => member(name, "alive")),
       { type: "config", config: parseConfig({ ...none, pools, ...advertisements }).config },
       ...events,
-      ...([{ type: "synced" }, { type: "settled", at: 0 }] as const),
+      ...([{ type: "synced" }, { type: "ring-ready", at: 0 }] as const),
     );
   const last = (name: SpeakerAction["do"]) => actions.findLast((each) => each.do === name);
   const announce = () =>

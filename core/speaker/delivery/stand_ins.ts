@@ -19,7 +19,7 @@ import { chooseStandIn } from "./stand_in_choice.ts";
 const choiceGapMs = { least: 1_000, perService: 0.5 };
 
 const inputs = {
-  needs: ["nodeFacts", "watchers", "standInChecks", "cpuLimitMillicores", "layer2", "decision"],
+  needs: ["nodeFacts", "monitoringNodes", "standInChecks", "cpuLimitMillicores", "layer2", "decision"],
   consults: ["announcements", "interfaces"],
 } as const satisfies Inputs;
 type StandInsView = ViewOf<typeof inputs>;
@@ -44,23 +44,23 @@ class StandIns {
   }
 
   *decide(view: StandInsView): Yields {
-    const { nodeFacts, watchers, settings, now } = view;
+    const { nodeFacts, monitoringNodes, settings, now } = view;
     const areNodesNew = view.changed("nodeFacts");
     if (
       areNodesNew &&
       nodeFacts.some(({ standIn, isShuttingDown }) => standIn === settings.nodeName && isShuttingDown)
     )
       yield { do: "end-stand-in" };
-    const isUrgent = view.changed("watchers", "standInChecks", "cpuLimitMillicores") || areNodesNew;
+    const isUrgent = view.changed("monitoringNodes", "standInChecks", "cpuLimitMillicores") || areNodesNew;
     const hasChanged = view.changed("layer2", "decision") || isUrgent;
     const gapMs = Math.max(
       choiceGapMs.least,
       isUrgent ? 0 : view.announcements.serviceCount * choiceGapMs.perService,
     );
-    if (hasChanged && (watchers.length > 0 || this.#asked))
+    if (hasChanged && (monitoringNodes.length > 0 || this.#asked))
       this.#chooseAt = Math.min(this.#chooseAt, this.#chosenAt + gapMs);
     if (this.#chooseAt > now.steadyMs) return;
-    const standIn = this.choose(view, watchers);
+    const standIn = this.choose(view, monitoringNodes);
     if (!isEqual(standIn, this.#asked)) yield { do: "ask-in-advance", standIn };
     const message = standIn ? "a stand-in is asked in advance" : "no stand-in is asked in advance";
     if (standIn?.node !== this.#asked?.node) yield log("info", message, { standIn: standIn?.node });
@@ -73,12 +73,12 @@ class StandIns {
    * Chooses the speaker to ask when this one stops. Given the monitoring nodes, it chooses the one of them to ask in
    * advance.
    */
-  choose(speaker: StandInsView, watchers?: readonly string[]): StandInRequest | undefined {
+  choose(speaker: StandInsView, monitoringNodes?: readonly string[]): StandInRequest | undefined {
     const { nodeFacts, standInChecks, announcements, layer2, settings } = speaker;
     const { standInMs: limitMs, hasDataPlane } = settings;
     const nodes = checkingNodes(speaker);
     const areAllNew = nodeFacts.every(({ hasSpeaker, facts }) => !hasSpeaker || facts?.failingAddresses);
-    if (!nodes || !limitMs || !hasDataPlane || !isDeliveryKnown(nodeFacts) || (watchers && !areAllNew))
+    if (!nodes || !limitMs || !hasDataPlane || !isDeliveryKnown(nodeFacts) || (monitoringNodes && !areAllNew))
       return undefined;
     // Both kinds are mixed, because cluster IPs may never answer, and a tenant may delete its Services.
     const mixed = roundRobin(standInChecks, ({ isClusterIp }) => String(isClusterIp));
@@ -90,11 +90,11 @@ class StandIns {
       });
     const { own } = nodes;
     const others = nodes.others.filter(runsStandIns);
-    const candidates = watchers
-      ? nodes.all.filter((node) => watchers.includes(node.name) && runsStandIns(node))
+    const candidates = monitoringNodes
+      ? nodes.all.filter((node) => monitoringNodes.includes(node.name) && runsStandIns(node))
       : others;
     // A speaker that was killed cannot say whether the test answers arrive.
-    const observers = areAllNew ? (watchers ? others : [own]) : undefined;
+    const observers = areAllNew ? (monitoringNodes ? others : [own]) : undefined;
     const chosen = chooseStandIn({ own, candidates, observers, destinationsFrom }, layer2.values());
     return chosen && { ...chosen, limitMs, isThrottled: isThrottled(speaker) || undefined };
   }

@@ -31,7 +31,7 @@ const eventStepMs = 1_000;
 const linkLocalText = /^fe[89ab][0-9a-f]:/;
 
 const inputs = {
-  needs: ["decision", "members", "held", "reunions"],
+  needs: ["decision", "members", "delayedAddresses", "speakerReturns"],
   consults: ["announcements", "reported", "interfaces", "faults", "phase"],
 } as const satisfies Inputs;
 type Layer2View = ViewOf<typeof inputs>;
@@ -120,7 +120,7 @@ class Layer2Announcer {
     return this.records.tables;
   }
 
-  news(): unknown {
+  changeToken(): unknown {
     return [this.records.revision, this.#recorded];
   }
 
@@ -141,10 +141,10 @@ class Layer2Announcer {
     const changes = view.changed("decision") ? view.decision.layer2 : [];
     const hasNewLosses = this.#lossesReported > this.#lossesDecided;
     if (view.changed("members") || hasNewLosses || changes.length > 0) yield* this.#decided(changes, view);
-    if (view.changed("held") || this.#areOrdersChanged) yield this.#order(view);
+    if (view.changed("delayedAddresses") || this.#areOrdersChanged) yield this.#order(view);
     yield* this.#backUp(changes);
     // After a partition both sides may have announced, so the remaining announcer sends its frames again.
-    if (view.changed("reunions") && view.reunions > 0) yield* this.#announceAgain();
+    if (view.changed("speakerReturns") && view.speakerReturns > 0) yield* this.#announceAgain();
   }
 
   *#decided(changes: readonly Layer2Change[], view: Layer2View): Yields {
@@ -261,7 +261,7 @@ class Layer2Announcer {
       services = [],
       interfaces: allowed = [],
       isProbed = false,
-    } = entry?.place === "second" ? entry : {};
+    } = entry?.rank === "second" ? entry : {};
     return { type: "taken", services, allowed, isProbed, loss: event.loss };
   }
 
@@ -270,14 +270,14 @@ class Layer2Announcer {
     const addresses: BackupAddress[] = [];
     const unwanted: string[] = [];
     for (const { address, before, after } of changes) {
-      if (after?.place === "second" && after.winner !== undefined && !after.standIn)
+      if (after?.rank === "second" && after.winner !== undefined && !after.standIn)
         addresses.push({
           address,
           interfaces: after.interfaces,
           behind: after.winner,
           isProbed: after.isProbed,
         });
-      else if (before?.place === "second") unwanted.push(address);
+      else if (before?.rank === "second") unwanted.push(address);
     }
     if (addresses.length + unwanted.length > 0) yield { do: "back-up", addresses, unwanted };
   }
@@ -314,14 +314,16 @@ class Layer2Announcer {
    * Tells the data plane which addresses to answer for. An address that waits for its forwarding rules stays as it was:
    * unanswered, answered on behalf of another node, or answered for this node.
    */
-  #order({ held }: Layer2View): SpeakerAction {
-    const before = new Map(held.size > 0 ? this.#orders.map((order) => [order.address, order]) : []);
+  #order({ delayedAddresses }: Layer2View): SpeakerAction {
+    const before = new Map(
+      delayedAddresses.size > 0 ? this.#orders.map((order) => [order.address, order]) : [],
+    );
     const orders = this.records.orders();
-    const whileHeld = (order: OwnedAddress, last = before.get(order.address)) =>
+    const whileDelayed = (order: OwnedAddress, last = before.get(order.address)) =>
       last?.macs ? last : last ? order : [];
     this.#orders =
-      held.size > 0
-        ? orders.flatMap((order) => (held.has(order.address) ? whileHeld(order) : order))
+      delayedAddresses.size > 0
+        ? orders.flatMap((order) => (delayedAddresses.has(order.address) ? whileDelayed(order) : order))
         : orders;
     this.#areOrdersChanged = false;
     return { do: "answer", addresses: this.#orders, losses: this.#lossesDecided };

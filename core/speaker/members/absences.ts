@@ -19,7 +19,7 @@ interface KnownAbsence extends Pick<Absence, "node" | "isNodeDead"> {
   readonly ended?: Moment;
 }
 
-const inputs = { needs: ["members", "deadNodes", "isCutOff"] } as const satisfies Inputs;
+const inputs = { needs: ["members", "deadNodes", "isIsolated"] } as const satisfies Inputs;
 type AbsencesView = ViewOf<typeof inputs>;
 
 export const absencesPart = optionalPart({ inputs, from: "joining", create: () => new Absences() });
@@ -46,7 +46,7 @@ class Absences {
     };
   }
 
-  decide({ members, deadNodes, isCutOff, settings, now }: AbsencesView): void {
+  decide({ members, deadNodes, isIsolated, settings, now }: AbsencesView): void {
     const delayMs = settings.takeoverDelayMs === "auto" ? waitingDelayMs : (settings.takeoverDelayMs ?? 0);
     for (const node of this.#open.keys()) if (!members.get(node)) this.#end(node, now);
     for (const { node, state, by, lastHeardAt = 0 } of members.list()) {
@@ -59,7 +59,7 @@ class Absences {
       const earliest = open?.started ?? momentAt(lastHeardAt, now);
       const waitedMs = open ? 0 : delayMs;
       const isSameFault =
-        now.steadyMs - earliest.steadyMs - waitedMs < (isCutOff ? sameFaultMs.cutOff : sameFaultMs.usual);
+        now.steadyMs - earliest.steadyMs - waitedMs < (isIsolated ? sameFaultMs.cutOff : sameFaultMs.usual);
       if (!isGone || !isSameFault) this.#end(node, now);
       if (!isGone) continue;
       this.#open.set(node, { node, started: isSameFault ? earliest : now, isNodeDead });

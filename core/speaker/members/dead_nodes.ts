@@ -40,7 +40,7 @@ interface ProbedNode {
 }
 
 const inputs = {
-  needs: ["members", "suspects", "isRingSettled"],
+  needs: ["members", "suspects", "isRingReady"],
   consults: ["readyPods", "deadPods", "announcements"],
 } as const satisfies Inputs;
 type DeadNodesView = ViewOf<typeof inputs>;
@@ -85,7 +85,7 @@ class DeadNodes {
   }
 
   *decide(view: DeadNodesView): Yields {
-    this.#isStarted = view.isRingSettled;
+    this.#isStarted = view.isRingReady;
     if (this.#isStarted && view.changed("members", "suspects")) this.#follow(view);
     for (const [node, asked] of this.#asked) {
       yield* this.#judge(node, asked, view.now.steadyMs);

@@ -19,13 +19,13 @@ import type { ProvidedValues } from "../values.ts";
 const pathDelaysMax = 3;
 
 const inputs = {
-  needs: ["nodeFacts", "blockedPaths", "deadNodes", "isCutOff", "members"],
+  needs: ["nodeFacts", "blockedPaths", "deadNodes", "isIsolated", "members"],
 } as const satisfies Inputs;
 type HoldDownView = ViewOf<typeof inputs>;
 
 export const holdDownPart = optionalPart({
   inputs,
-  provides: { isSettled: true, settlingUntilMs: -Infinity },
+  provides: { isHoldDownOver: true, holdDownUntilMs: -Infinity },
   from: "joining",
   isEnabled: ({ netAdmin }) => Boolean(netAdmin?.resetDelayMs),
   create: ({ settings }) => new HoldDown(settings.netAdmin?.resetDelayMs ?? 0),
@@ -34,8 +34,8 @@ export const holdDownPart = optionalPart({
 class HoldDown {
   /** The end of the hold-down. */
   #untilMs: SteadyMs = -Infinity;
-  #isSettled = true;
-  #isCutOff = false;
+  #isOver = true;
+  #isIsolated = false;
   #nodes: unknown;
   #paths: unknown;
   #pathsChangedAt: SteadyMs = -Infinity;
@@ -43,20 +43,20 @@ class HoldDown {
 
   constructor(private readonly delayMs: number) {}
 
-  results(): Pick<ProvidedValues, "isSettled" | "settlingUntilMs"> {
-    return { isSettled: this.#isSettled && !this.#isCutOff, settlingUntilMs: this.#untilMs };
+  results(): Pick<ProvidedValues, "isHoldDownOver" | "holdDownUntilMs"> {
+    return { isHoldDownOver: this.#isOver && !this.#isIsolated, holdDownUntilMs: this.#untilMs };
   }
 
   nextDeadline(): SteadyMs {
-    return this.#isSettled ? Infinity : this.#untilMs;
+    return this.#isOver ? Infinity : this.#untilMs;
   }
 
-  decide({ nodeFacts, blockedPaths, deadNodes, isCutOff, members, now }: HoldDownView): void {
+  decide({ nodeFacts, blockedPaths, deadNodes, isIsolated, members, now }: HoldDownView): void {
     const { delayMs } = this;
     // An isolated node cannot tell whether the others are gone, so it waits until it hears them again.
-    this.#isCutOff = isCutOff && members.list().length > 0;
+    this.#isIsolated = isIsolated && members.list().length > 0;
     const living = nodeFacts.filter(({ hasSpeaker }) => hasSpeaker);
-    const nodes = [living.map(({ name }) => name), deadNodes, this.#isCutOff];
+    const nodes = [living.map(({ name }) => name), deadNodes, this.#isIsolated];
     const paths = [living.map(({ facts }) => facts?.blockedPaths), blockedPaths];
     if (!isEqual(nodes, this.#nodes)) {
       this.#untilMs = now.steadyMs + delayMs;
@@ -64,7 +64,7 @@ class HoldDown {
     } else if (!isEqual(paths, this.#paths)) this.#pathChanged(delayMs, now.steadyMs);
     this.#nodes = nodes;
     this.#paths = paths;
-    this.#isSettled = now.steadyMs >= this.#untilMs;
+    this.#isOver = now.steadyMs >= this.#untilMs;
   }
 
   #pathChanged(delayMs: number, now: SteadyMs): void {

@@ -8,7 +8,7 @@ function settling() {
   const at = (second: number, { isBlocked = false, hasSpeaker = true } = {}) => {
     const nodeFacts = [{ name: "node2", hasSpeaker, facts: { blockedPaths: isBlocked ? ["node3"] : [] } }];
     part.decide({ nodeFacts, settings: { netAdmin }, now: { steadyMs: second * 1_000 } } as never);
-    return part.results().settlingUntilMs / 1_000;
+    return part.results().holdDownUntilMs / 1_000;
   };
   at(0);
   return at;

@@ -38,11 +38,11 @@ const provides = [
   "members",
   "reported",
   "nodeFacts",
-  "reunions",
-  "watchers",
+  "speakerReturns",
+  "monitoringNodes",
   "suspects",
-  "isCutOff",
-  "isRingSettled",
+  "isIsolated",
+  "isRingReady",
 ] as const;
 
 export const membershipPart = essentialPart({
@@ -58,9 +58,9 @@ class Membership {
   readonly #reported: ReportedFacts;
   #nodeFacts: readonly NodeFacts[] = [];
   #factsDueAt: SteadyMs = Infinity;
-  #reunions = 0;
+  #speakerReturns = 0;
   #suspects: readonly string[] = [];
-  #isCutOff = false;
+  #isIsolated = false;
 
   constructor({ nodeName, isMemberlistDisabled }: SpeakerSettings) {
     this.#members = new Members(nodeName, { isDisabled: isMemberlistDisabled });
@@ -68,7 +68,7 @@ class Membership {
   }
 
   readonly handles: Handlers<MembershipView> = {
-    settled: (_, view) => {
+    "ring-ready": (_, view) => {
       this.#members.settle();
       return this.#review(view);
     },
@@ -85,8 +85,8 @@ class Membership {
     suspects: ({ nodes }) => {
       this.#suspects = nodes;
     },
-    "cut-off": ({ isCutOff }) => {
-      this.#isCutOff = isCutOff;
+    isolated: ({ isIsolated }) => {
+      this.#isIsolated = isIsolated;
     },
     "other-key": ({ address }) => void this.#members.noteOtherKey(address),
     "ask-member": ({ node }) => [{ do: "ask-member", node }],
@@ -105,11 +105,11 @@ class Membership {
       members: this.#members,
       reported: this.#reported,
       nodeFacts: this.#nodeFacts,
-      reunions: this.#reunions,
-      watchers,
+      speakerReturns: this.#speakerReturns,
+      monitoringNodes: watchers,
       suspects: this.#suspects,
-      isCutOff: this.#isCutOff,
-      isRingSettled: this.#members.isSettled,
+      isIsolated: this.#isIsolated,
+      isRingReady: this.#members.isSettled,
     };
   }
 
@@ -151,14 +151,15 @@ class Membership {
       return yield* this.#review(view, [node]);
     }
     yield log("info", messages[state], { member: node, state });
-    if (this.#members.updateFromRing(node, state, lastHeardAt, momentAt(at, view.now))) this.#reunions++;
+    if (this.#members.updateFromRing(node, state, lastHeardAt, momentAt(at, view.now)))
+      this.#speakerReturns++;
     // Through memberlist, MetalLB's speakers learn of a failure as fast as ours.
     if (state === "dead") yield { do: "declare-dead", node };
     yield* this.#review(view);
   }
 
   *#fromMemberlist({ member }: EventOf<"gossip">, view: MembershipView): Yields {
-    if (this.#members.updateFromMemberlist(member, view.now)) this.#reunions++;
+    if (this.#members.updateFromMemberlist(member, view.now)) this.#speakerReturns++;
     const { state, by } = this.#members.get(member.node) ?? {};
     yield { do: "set-gone", nodes: this.#members.goneForMemberlist() };
     yield* this.#review(view);
@@ -179,7 +180,7 @@ class Membership {
 
   *#review({ now }: MembershipView, outsideRing: readonly string[] = []): Yields {
     for (const member of [...outsideRing, ...this.#members.review(now.steadyMs)]) {
-      this.#reunions++;
+      this.#speakerReturns++;
       yield log("warn", "speaker is alive, but its heartbeats do not arrive", { member });
     }
     yield this.#probeRate();

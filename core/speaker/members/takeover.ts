@@ -48,11 +48,11 @@ const connectionKeepingFeatures = new Set([
 const inputs = {
   needs: [
     "netAdmin",
-    "pathProof",
+    "pathProbeResult",
     "stoppedFeatures",
     "nodeFacts",
     "members",
-    "isCutOff",
+    "isIsolated",
     "suspects",
     "config",
   ],
@@ -181,7 +181,7 @@ export function takeoverOf(
 
 /** Returns the verdict that the present evidence supports, or undefined if this node cannot tell. */
 function evidenceIn(view: TakeoverView): Verdict | undefined {
-  const { netAdmin, nodeFacts, pathProof, settings } = view;
+  const { netAdmin, nodeFacts, pathProbeResult, settings } = view;
   const node = settings.nodeName;
   if (!settings.netAdmin?.keepConnectionsMs || !settings.netAdmin.resetDelayMs) return reason("takeover.off");
   const feature = view.stoppedFeatures.values().find((name) => connectionKeepingFeatures.has(name));
@@ -189,11 +189,11 @@ function evidenceIn(view: TakeoverView): Verdict | undefined {
   if (netAdmin?.lacksDup) return reason("takeover.no-module", { node });
   if (netAdmin?.ebpfProxy) return reason("takeover.bypassed", { node });
   if (netAdmin?.problem !== undefined) return reason("takeover.rules-fail", { node });
-  if (view.isCutOff || view.suspects.length > 0) return undefined;
+  if (view.isIsolated || view.suspects.length > 0) return undefined;
   const unable = nodeFacts.find(({ hasSpeaker, facts }) => hasSpeaker && !facts?.hasNetAdmin);
   if (unable) return reason("takeover.other-speaker", { node: unable.name });
-  if (pathProof === "blocked") return reason("takeover.blocked", { node });
+  if (pathProbeResult === "blocked") return reason("takeover.blocked", { node });
   // Over BGP each node may have a subnet of its own. Then no packet is forwarded, and no address is taken over.
-  const isRouted = pathProof === "no-path" && view.config.l2Advertisements.length === 0;
-  return pathProof === "proved" || isRouted ? "keeps" : undefined;
+  const isRouted = pathProbeResult === "no-path" && view.config.l2Advertisements.length === 0;
+  return pathProbeResult === "working" || isRouted ? "keeps" : undefined;
 }

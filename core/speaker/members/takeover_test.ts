@@ -41,17 +41,17 @@ function speaker(given = {}, flags = {}) {
 }
 
 const faults = [
-  ["blocked", { pathProof: "blocked" }],
+  ["blocked", { pathProbeResult: "blocked" }],
   ["rules-fail", { netAdmin: { ...netAdmin, problem: "nft: no memory" } }],
   ["bypassed", { netAdmin: { ...netAdmin, ebpfProxy: "a proxy" } }],
   ["other-speaker", nodes(keeps, undefined)],
 ];
-const healthy = { pathProof: "proved", netAdmin, ...nodes(keeps, keeps) };
+const healthy = { pathProbeResult: "working", netAdmin, ...nodes(keeps, keeps) };
 
 test("a takeover waits until the probes have returned", () => {
   const node = speaker();
   expect(node.after({}, rememberedMs)).toBe("5000 untried");
-  expect(node.after({ pathProof: "proved" })).toBe("0 kept");
+  expect(node.after({ pathProbeResult: "working" })).toBe("0 kept");
   expect(node.facts()).toEqual({ keepsConnections: true });
 });
 
@@ -71,8 +71,8 @@ test("a missing module counts at once", () => {
   expect(speaker({ ...healthy, netAdmin: { ...netAdmin, lacksDup: true } }).after()).toBe("5000 no-module");
 });
 
-test.each([{ isCutOff: true }, { suspects: ["node2"] }])("lost probes prove nothing with %j", (silence) => {
-  expect(speaker(healthy).after({ pathProof: "blocked", ...silence }, rememberedMs)).toBe("0 kept");
+test.each([{ isIsolated: true }, { suspects: ["node2"] }])("lost probes prove nothing with %j", (silence) => {
+  expect(speaker(healthy).after({ pathProbeResult: "blocked", ...silence }, rememberedMs)).toBe("0 kept");
 });
 
 test("a speaker that restarts has the delay of the others before its own probes", () => {
@@ -90,8 +90,8 @@ test.each([
 });
 
 test("nodes without a common subnet wait only if there are addresses at layer 2", () => {
-  expect(speaker({ pathProof: "no-path" }).after()).toBe("5000 untried");
-  expect(speaker({ pathProof: "no-path", config: { l2Advertisements: [] } }).after()).toBe("0 kept");
+  expect(speaker({ pathProbeResult: "no-path" }).after()).toBe("5000 untried");
+  expect(speaker({ pathProbeResult: "no-path", config: { l2Advertisements: [] } }).after()).toBe("0 kept");
 });
 
 test("a value that is set wins, and without NET_ADMIN only auto waits", () => {

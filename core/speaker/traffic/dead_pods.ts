@@ -7,7 +7,7 @@ import type { ReadyPods, ServiceView } from "#core/ipam/mod.ts";
 import type { FlowSelection, KernelState } from "#core/kernel/mod.ts";
 import { type Family, parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { deadPodTables, type PodPort, type SteeredPort, trialPorts } from "#core/traffic/mod.ts";
+import { deadPodTables, type PodPort, type SteeredPort, selfTestPorts } from "#core/traffic/mod.ts";
 import { podsIn, podsOn } from "../members/pods.ts";
 import { hasNetAdmin, type Inputs, kernelStatus, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
@@ -30,8 +30,8 @@ const inputs = {
     "deadNodes",
     "areDeadNodesKnown",
     "netAdmin",
-    "isSettled",
-    "settlingUntilMs",
+    "isHoldDownOver",
+    "holdDownUntilMs",
     "applied",
     "config",
     "phase",
@@ -78,7 +78,7 @@ class DeadPods {
   }
 
   *decide(view: DeadPodsView): Yields {
-    const { netAdmin, deadNodes, isSettled } = view;
+    const { netAdmin, deadNodes, isHoldDownOver } = view;
     // The previous speaker's rules stay until this one knows which nodes are dead.
     if (!this.kernel && !view.areDeadNodesKnown) return;
     const { isPending, error } = kernelStatus(view, this.kernel);
@@ -99,13 +99,13 @@ class DeadPods {
         []
       );
     });
-    const mayReturn = ports.length > 0 && !isSettled;
+    const mayReturn = ports.length > 0 && !isHoldDownOver;
     this.#testing = isOn && deadNodes.size === 0 ? untested : new Set();
-    ports.push(...[...this.#testing].flatMap(trialPorts));
+    ports.push(...[...this.#testing].flatMap(selfTestPorts));
     if (!isEqual([ports, mayReturn], this.#rules)) {
       this.#rules = [ports, mayReturn];
       this.kernel = deadPodTables(ports, mayReturn);
-    } else if (!mayReturn && !isPending && error === undefined) yield* this.#forgetFlows(ports);
+    } else if (!mayReturn && !isPending && error === undefined) yield* this.#deleteConntrackEntries(ports);
   }
 
   /**
@@ -120,8 +120,8 @@ class DeadPods {
     );
   }
 
-  #findDead({ readyPods, deadNodes, announcements, settlingUntilMs, isSettled, now }: DeadPodsView) {
-    const keptUntilMs = Math.max(now.steadyMs + proxyLagMs, isSettled ? 0 : settlingUntilMs + resetsMs);
+  #findDead({ readyPods, deadNodes, announcements, holdDownUntilMs, isHoldDownOver, now }: DeadPodsView) {
+    const keptUntilMs = Math.max(now.steadyMs + proxyLagMs, isHoldDownOver ? 0 : holdDownUntilMs + resetsMs);
     const listedOf = (service: string) =>
       readyPods.get(service)?.flatMap((slice) => podsOn(deadNodes, slice)) ?? [];
     const former = this.#dead.flatMap(({ service, slice: before, untilMs }) =>
@@ -139,7 +139,7 @@ class DeadPods {
    * Deletes the conntrack entries of UDP flows to dead Pods. UDP has no reset, so a flow would stay there as long as it
    * sends.
    */
-  *#forgetFlows(ports: readonly SteeredPort[]): Yields {
+  *#deleteConntrackEntries(ports: readonly SteeredPort[]): Yields {
     const all = new Map<string, FlowSelection>();
     for (const { protocol, address: destination, dead } of ports) {
       if (protocol !== "udp") continue;
@@ -148,7 +148,7 @@ class DeadPods {
     }
     const flows = [...all].flatMap(([key, flow]) => (this.#forgotten.has(key) ? [] : flow));
     this.#forgotten = new Set(all.keys());
-    if (flows.length > 0) yield { do: "forget-flows", flows };
+    if (flows.length > 0) yield { do: "delete-flows", flows };
   }
 }
 

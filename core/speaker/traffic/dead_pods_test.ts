@@ -49,7 +49,7 @@ class Node1 {
       { type: "pods", pods: names.map((nodeName) => ({ nodeName, podIP: ipOf(nodeName), ready: true })) },
       ...names.map((name) => ({ type: "node", name, view: { name, labels: {}, internalIPs: [ipOf(name)] } })),
       ...names.slice(1).flatMap((node) => [member(node, "alive"), { type: "facts", node, facts }]),
-      ...[...first, { type: "synced" }, { type: "settled" }],
+      ...[...first, { type: "synced" }, { type: "ring-ready" }],
     );
   }
 
@@ -60,7 +60,7 @@ class Node1 {
   play(...events): this {
     for (const event of events)
       for (const action of this.speaker.apply(event, this.now)) {
-        if (action.do === "forget-flows") this.forgotten.push(...action.flows);
+        if (action.do === "delete-flows") this.forgotten.push(...action.flows);
         for (const target of action.do === "ask-node" ? action.targets : []) {
           this.asked.add(target.port);
           if (this.open.includes(target.port))
@@ -217,9 +217,9 @@ describe("open connections to the dead node's Pods", () => {
   });
 
   test("are kept while this node is cut off itself", () => {
-    const node = new Node1().play({ type: "cut-off", isCutOff: true }).lose().wait(60_000);
+    const node = new Node1().play({ type: "isolated", isIsolated: true }).lose().wait(60_000);
     expect(areKept(node)).toBe(true);
-    node.play({ type: "cut-off", isCutOff: false });
+    node.play({ type: "isolated", isIsolated: false });
     expect([areKept(node.wait(4_900)), areKept(node.wait(200))]).toEqual([true, false]);
   });
 });

@@ -22,8 +22,8 @@ import {
   type EgressRules,
   egressTables,
   familyOf,
-  markOf,
   type PortRange,
+  packetMarkStatementFor,
   portsOfSlices,
   type ReplyRule,
   type SourceRule,
@@ -71,10 +71,10 @@ const inputs = {
     "applied",
     "netAdmin",
     "paths",
-    "passingNodes",
+    "forwardingNodes",
     "deadNodes",
-    "isSettled",
-    "returnMarks",
+    "isHoldDownOver",
+    "returnPacketMarks",
   ],
   consults: ["announcements"],
 } as const satisfies Inputs;
@@ -203,7 +203,7 @@ class Egress {
     const own = new Set([...(onLinks ?? []), ...(view.nodes.get(node)?.internalIPs ?? [])]);
     // An existing rule stays during a hold-down. A connection can wait for its reply, but not take back a wrong source
     // address.
-    const isKept = !view.isSettled && this.addresses.has(address);
+    const isKept = !view.isHoldDownOver && this.addresses.has(address);
     for (const [key, service] of services) {
       const destinations = egressDestinations(service.view);
       if (destinations?.every(({ first }) => first.family !== familyOf(address))) continue;
@@ -244,7 +244,7 @@ class Egress {
         ports,
         isAnyProtocol: !ports && others.length === 0,
         destinations,
-        setMark: markOf(view.returnMarks, address),
+        setMark: packetMarkStatementFor(view.returnPacketMarks, address),
       });
     }
   }
@@ -258,12 +258,12 @@ class Egress {
     address: string,
     receiverCount: number,
     others: readonly string[],
-    { netAdmin, passingNodes, paths, nodeFacts }: EgressView,
+    { netAdmin, forwardingNodes, paths, nodeFacts }: EgressView,
   ): Reason | undefined {
     if (netAdmin?.ebpfProxy) return reason("egress.bypassed", params);
     if (receiverCount === 0) return reason("egress.unannounced", params);
     const isAble = (name: string): boolean =>
-      passingNodes?.has(name) === true &&
+      forwardingNodes?.has(name) === true &&
       paths.gatewayTo(name, address) !== undefined &&
       nodeFacts.find((each) => each.name === name)?.facts?.knowsEgress === true;
     const announcer = others.find((name) => !isAble(name));
@@ -312,7 +312,7 @@ class Egress {
       else flows.push({ source, lackingSource: { ...rule, inside } });
     }
     this.#inForce = inForce;
-    if (flows.length > 0) yield { do: "forget-flows", flows };
+    if (flows.length > 0) yield { do: "delete-flows", flows };
   }
 }
 

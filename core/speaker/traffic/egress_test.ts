@@ -109,7 +109,7 @@ class Node1 {
   #carryOut(action) {
     if (action.do === "answer") this.isAnswering = action.addresses.length > 0;
     if (action.do === "change-routes") this.hasRoute = action.changes.at(-1).after.length > 0;
-    for (const { lackingSource, protocol, replyDestination } of action.do === "forget-flows"
+    for (const { lackingSource, protocol, replyDestination } of action.do === "delete-flows"
       ? action.flows
       : []) {
       expect(lackingSource?.address ?? replyDestination).toBeOneOf([address, "10.0.0.2"]);
@@ -213,7 +213,7 @@ describe("a Pod's rule", () => {
   test("stays while the announcer boots, and has no rules yet", () => {
     const member = (state) => ({ type: "member", node: "node2", state, lastHeardAt: 0, at: 0 });
     const own = new Node1(drained("node1"), drained("node3"))
-      .play({ type: "settled" }, member("dead"))
+      .play({ type: "ring-ready" }, member("dead"))
       .play();
     own.play(member("alive"), facts("node2", { passesOn: undefined, flaps: 1 }));
     expect([own.source, own.play(facts("node2", { flaps: 1 })).renewed]).toEqual([inSlice, ["came"]]);

@@ -27,7 +27,7 @@ type ReturnPathsView = ViewOf<typeof inputs>;
 
 export const returnPathsPart = optionalPart({
   inputs,
-  provides: { returnMarks: [] },
+  provides: { returnPacketMarks: [] },
   requests: ["kernel", "kernelReads"],
   from: "waiting",
   pauseMs: 100,
@@ -60,8 +60,8 @@ class ReturnPaths {
     },
   };
 
-  results(): Pick<ProvidedValues, "returnMarks"> {
-    return { returnMarks: this.kernel?.marks ?? [] };
+  results(): Pick<ProvidedValues, "returnPacketMarks"> {
+    return { returnPacketMarks: this.kernel?.marks ?? [] };
   }
 
   report(): Partial<SpeakerState> {

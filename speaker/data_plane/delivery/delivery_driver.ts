@@ -72,7 +72,7 @@ export class DeliveryDriver implements WorkerFeature {
   receive(node: string, message: DeliveryMessage, now: SteadyMs): void {
     const { number } = message;
     if (message.kind === "result")
-      this.dependencies.report({ type: "tried", id: number, replies: message.replies });
+      this.dependencies.report({ type: "check-results", id: number, replies: message.replies });
     else if (message.kind === "check")
       this.#run(message.packets, now, (replies, at) =>
         this.#send(node, { kind: "result", number, replies }, at),
@@ -99,7 +99,10 @@ export class DeliveryDriver implements WorkerFeature {
   send(requests: readonly CheckRequest[], now: SteadyMs): void {
     for (const { id, by, packets } of requests) {
       if (by !== undefined) this.#send(by, { kind: "check", number: id, packets }, now);
-      else this.#run(packets, now, (replies) => this.dependencies.report({ type: "tried", id, replies }));
+      else
+        this.#run(packets, now, (replies) =>
+          this.dependencies.report({ type: "check-results", id, replies }),
+        );
     }
   }
 

@@ -60,7 +60,7 @@ export class RingDriver implements Source, Timed {
   readonly #received = this.#block.carve(datagramBytesMax + 1);
   #facts: Uint8Array | undefined;
   #suspects = "";
-  #isCutOff = false;
+  #isIsolated = false;
   #isClosed = false;
 
   constructor(
@@ -228,9 +228,9 @@ export class RingDriver implements Source, Timed {
   }
 
   #reportIsolation(): void {
-    const { isIsolated: isCutOff } = this.#ring;
-    if (isCutOff !== this.#isCutOff) this.report({ type: "cut-off", isCutOff });
-    this.#isCutOff = isCutOff;
+    const { isIsolated } = this.#ring;
+    if (isIsolated !== this.#isIsolated) this.report({ type: "isolated", isIsolated });
+    this.#isIsolated = isIsolated;
   }
 
   #carryOut(actions: readonly RingAction[], now: SteadyMs): void {
@@ -259,7 +259,7 @@ export class RingDriver implements Source, Timed {
     else if (action.type === "flaps") this.onFlaps?.(action.count, now);
     else if (action.type === "ask-gateway") this.#gateway.ask(now);
     else if (action.type === "ask-member" || action.type === "facts") this.report(action);
-    else this.report({ type: "settled", at: this.clock.now() });
+    else this.report({ type: "ring-ready", at: this.clock.now() });
   }
 
   #send(to: string, datagram: Datagram, now: SteadyMs): void {

@@ -122,7 +122,7 @@ describe("RingDriver", () => {
   test("two speakers find each other over UDP, settle, and show the ring", () => {
     const [one, two] = pair();
     expect([states(one), states(two)]).toEqual([["node2 alive"], ["node1 alive"]]);
-    expect(of(one, "settled")).toHaveLength(1);
+    expect(of(one, "ring-ready")).toHaveLength(1);
     lan.run(2_000);
     expect(of(one, "ring").at(-1)?.ring).toMatchObject({
       isSettled: true,

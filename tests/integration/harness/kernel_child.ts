@@ -20,7 +20,7 @@ for await (const line of console) {
   }
   if (counters) found = await kernel.readCounters(...deserialize(Buffer.from(counters, "base64")));
   if (restart) await start(restart.protocol);
-  if (forget) await kernel.forgetFlows(forget);
+  if (forget) await kernel.deleteConntrackEntries(forget);
   if (probes) returned = await kernel.probe(probes);
   if (order) reconciler.set({ ...deserialize(Buffer.from(order, "base64")), revision: ++revision });
   while (order && result?.revision !== revision) await Bun.sleep(2);

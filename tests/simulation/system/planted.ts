@@ -65,9 +65,9 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   "unprobed-move": {
     breaks: "stranger-first",
     seed: 35,
-    file: "core/speaker/layer2/places.ts",
+    file: "core/speaker/layer2/ranks.ts",
     find: "const isProbed = known.wasAnnounced ?",
-    replace: `const isProbed = known.wasAnnounced || (place.place === "first" && known.entry?.place === "second") ?`,
+    replace: `const isProbed = known.wasAnnounced || (rank.rank === "first" && known.entry?.rank === "second") ?`,
   },
   /** The backup of a node that failed does not probe. */
   "unprobed-takeover": {
@@ -150,7 +150,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     breaks: "flows-kept",
     seed: 1,
     hasFlows: true,
-    file: "core/speaker/traffic/paths.ts",
+    file: "core/speaker/traffic/path_probes.ts",
     find: "!isWorking || this.#probesAll || this.#used.has(probe.gateway)",
     replace: "!isWorking",
   },
@@ -159,7 +159,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     breaks: "flows-kept",
     seed: 6,
     hasFlows: true,
-    file: "core/speaker/traffic/traffic.ts",
+    file: "core/speaker/traffic/forwarding.ts",
     find: "new Set(this.#delayed.keys())",
     replace: "new Set()",
   },

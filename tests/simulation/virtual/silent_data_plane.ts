@@ -31,7 +31,7 @@ export class SilentDataPlane {
     if (action.do === "announce-again") for (const address of action.addresses) this.#announce(address);
     if (action.do !== "set-ring" || this.#isSettled) return;
     this.#isSettled = true;
-    this.#report({ type: "settled", at: this.now() });
+    this.#report({ type: "ring-ready", at: this.now() });
   }
 
   async stop(): Promise<void> {}

@@ -17,8 +17,8 @@ export function electOne(
   nowMs = Number.POSITIVE_INFINITY,
 ): Pick<Layer2Election, "winner" | "interfaces" | "ranking" | "blocked" | "note"> {
   const electorate = new Electorate(cluster);
-  const { isPassingKnown } = electorate;
-  const members = { addresses: [address], firstAddress: address, services, incumbent, isPassingKnown };
+  const { isForwardingKnown } = electorate;
+  const members = { addresses: [address], firstAddress: address, services, incumbent, isForwardingKnown };
   const group = new ElectionGroup(members, advertisements);
   const [{ winner, interfaces, ranking, blocked, note }] = elect(group, electorate, nowMs, spread);
   return { winner, interfaces, ranking, blocked, note };

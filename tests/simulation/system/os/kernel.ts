@@ -53,7 +53,7 @@ export function kernelOf(host: Host): Kernel {
     },
     isResolved: async () => true,
     countConnections: async () => 0,
-    async forgetFlows() {},
+    async deleteConntrackEntries() {},
     close() {},
   };
 }

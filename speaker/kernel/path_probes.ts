@@ -1,5 +1,5 @@
 import { type Clock, sleep } from "#clock/mod.ts";
-import { encodeProbe, isReturned, type Probe, probePort } from "#core/traffic/mod.ts";
+import { encodePathProbe, isReturned, type PathProbe, pathProbePort } from "#core/traffic/mod.ts";
 import {
   everyEtherType,
   loopbackIndex,
@@ -15,18 +15,18 @@ const pausesMs = [2, 18, 230];
 /**
  * Sends path probes, which test whether packets can be forwarded to another node, and collects those that return. Both
  * happen on the loopback interface; nftables rules carry the probes to the other node and back
- * (`core/traffic/probe.ts`).
+ * (`core/traffic/path_probe.ts`).
  */
-export class ProbeSocket {
-  readonly #socket = new PacketSocket("lo", loopbackIndex, everyEtherType, sourcePortFilter(probePort));
+export class PathProbeSocket {
+  readonly #socket = new PacketSocket("lo", loopbackIndex, everyEtherType, sourcePortFilter(pathProbePort));
   readonly #closed = new AbortController();
 
   constructor(private readonly clock: Clock) {}
 
   /** Returns the gateways whose probes came back. A probe that cannot be sent counts as lost. */
-  async probe(probes: readonly Probe[]): Promise<string[]> {
+  async probe(probes: readonly PathProbe[]): Promise<string[]> {
     const awaited = new Set(probes);
-    for (const probe of probes) sendFrame(this.#socket, encodeProbe(probe));
+    for (const probe of probes) sendFrame(this.#socket, encodePathProbe(probe));
     for (const ms of pausesMs) {
       if (awaited.size > 0) await sleep(this.clock, ms, this.#closed.signal);
       if (this.#closed.signal.aborted) break;

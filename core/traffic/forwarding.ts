@@ -32,23 +32,23 @@ import { type KernelState, type NftChain, type NftSet, type NftTable, nftSet } f
 import type { Family } from "#core/net/mod.ts";
 
 /** The TTL that a packet gets on its way to the owner. A client's packet has more, unless the client is 40 hops away. */
-export const passedTtl = 24;
-const atOwnerTtl = passedTtl - 1;
+export const forwardedTtl = 24;
+const atOwnerTtl = forwardedTtl - 1;
 /** The TTL of a packet that no node knows and that returns to the owner. It leaves enough hops to reach a Pod. */
 export const returnedTtl = 8;
 /**
  * The TTL of a TCP segment that is back from the search through all nodes of the cluster (reset_rules.ts). No client's
  * packet has it, because clients begin with 64, 128 or 255.
  */
-export const roundEndTtl = 160;
+export const searchEndTtl = 160;
 /** The largest number of nodes that such a search can visit. */
-export const roundNodesMax = 32;
+export const searchNodesMax = 32;
 
 /**
  * Rules that accept the packets of connections that this node has. A TCP segment from the middle of a foreign
  * connection leaves a conntrack entry if its Pod does not answer, so such an entry does not count.
  */
-export const unlessUnknown: readonly string[] = [
+export const acceptKnownConnections: readonly string[] = [
   "ct status seen-reply accept",
   "ct status confirmed meta l4proto != tcp accept",
   "ct status confirmed tcp flags & syn != 0 accept",
@@ -57,7 +57,7 @@ export const unlessUnknown: readonly string[] = [
 export const families = ["ipv4", "ipv6"] as const;
 
 /** The nftables keywords that differ between IPv4 and IPv6. */
-export const words = {
+export const nftSyntax = {
   ipv4: { ip: "ip", type: "ipv4_addr", ttl: "ip ttl", icmp: "icmp", tooBig: [] },
   ipv6: { ip: "ip6", type: "ipv6_addr", ttl: "ip6 hoplimit", icmp: "icmpv6", tooBig: ["packet-too-big"] },
 } as const;
@@ -68,24 +68,24 @@ export function familyOf(address: string): Family {
 
 /** Returns one nftables table with that name for each IP family. */
 export function familyTables(name: string, tableOf: (family: Family) => NftTable): KernelState {
-  return { tables: new Map(families.map((family) => [`${words[family].ip} ${name}`, tableOf(family)])) };
+  return { tables: new Map(families.map((family) => [`${nftSyntax[family].ip} ${name}`, tableOf(family)])) };
 }
 
 /**
  * Matches a TCP segment that is visiting all nodes (reset_rules.ts). No other table may treat it as a client's packet,
  * because its search would then begin again.
  */
-export function isOnRound(family: Family): string {
-  return `${words[family].ttl} ${roundEndTtl}-${roundEndTtl + roundNodesMax - 1}`;
+export function isInClusterSearch(family: Family): string {
+  return `${nftSyntax[family].ttl} ${searchEndTtl}-${searchEndTtl + searchNodesMax - 1}`;
 }
 
 /**
  * The nftables statements that forward a packet, each of the form `dup to … drop`. The copy is not tracked, and the
  * original is dropped before conntrack stores it. If a statement finds no node, the next rule applies.
  */
-export interface BucketLookups {
+export interface ForwardingStatements {
   /** Forwards to the owner. */
-  readonly home: string;
+  readonly owner: string;
   /** Forwards to the first node in the search order. */
   readonly first: string;
   /** Each forwards to the node after this one in the search order. */
@@ -93,17 +93,17 @@ export interface BucketLookups {
 }
 
 /** Returns the rules for a packet without a conntrack entry. The table must have {@link takeNewChain} as `take_new`. */
-export function passOnRules(family: Family, { home, first, next }: BucketLookups): string[] {
-  const { ttl } = words[family];
+export function forwardingRules(family: Family, { owner, first, next }: ForwardingStatements): string[] {
+  const { ttl } = nftSyntax[family];
   return [
-    `${isOnRound(family)} accept`,
-    `${ttl} > ${passedTtl} ${ttl} set ${passedTtl} ${home}`,
+    `${isInClusterSearch(family)} accept`,
+    `${ttl} > ${forwardedTtl} ${ttl} set ${forwardedTtl} ${owner}`,
     // Another node may regard this one as the owner a moment before this one learns which UDP flows are old.
-    `meta l4proto udp ${ttl} ${atOwnerTtl} ${home}`,
+    `meta l4proto udp ${ttl} ${atOwnerTtl} ${owner}`,
     `${ttl} >= ${atOwnerTtl} jump take_new`,
     `${ttl} >= ${atOwnerTtl} ${ttl} set ${atOwnerTtl} ${first}`,
     ...next.map((lookup) => `${ttl} > ${returnedTtl + 1} ${lookup}`),
-    `${ttl} set ${returnedTtl} ${home}`,
+    `${ttl} set ${returnedTtl} ${owner}`,
   ];
 }
 
@@ -113,18 +113,20 @@ export function passOnRules(family: Family, { home, first, next }: BucketLookups
  * that step, and restored after it. The protocol cannot be used for this, because newer kernels refuse to change it. A
  * raw write changes no checksum.
  */
-export function pastIpvsChains(family: Family): Record<string, NftChain> {
+export function ipvsBypassChains(family: Family): Record<string, NftChain> {
   const firstByte = family === "ipv4" ? "@nh,128,8" : "@nh,192,8";
   const toggle = (priority: number): NftChain => ({
     feature: "passing",
     hook: { type: "filter", name: "output", priority },
-    rules: [`ct state untracked ${words[family].ttl} < ${passedTtl} ${firstByte} set ${firstByte} ^ 0xf0`],
+    rules: [
+      `ct state untracked ${nftSyntax[family].ttl} < ${forwardedTtl} ${firstByte} set ${firstByte} ^ 0xf0`,
+    ],
   });
   return { before_ipvs: toggle(-101), after_ipvs: toggle(-97) };
 }
 
 export function isIcmpError(family: Family): string {
-  const { icmp, tooBig } = words[family];
+  const { icmp, tooBig } = nftSyntax[family];
   return `${icmp} type { ${["destination-unreachable", "time-exceeded", "parameter-problem", ...tooBig].join(", ")} }`;
 }
 
@@ -133,7 +135,7 @@ export function isIcmpError(family: Family): string {
  * no SYN, so a flow counts as an old one if it is seen while its address is in the set `learning_udp`.
  */
 export function takeNewChain(family: Family, take: string): NftChain {
-  const { ip } = words[family];
+  const { ip } = nftSyntax[family];
   const flow = `${ip} saddr . udp sport . ${ip} daddr . udp dport`;
   return {
     rules: [
@@ -151,6 +153,6 @@ export function takeNewChain(family: Family, take: string): NftChain {
  * new.
  */
 export function udpFlows(family: Family): NftSet {
-  const end = `${words[family].type} . inet_service`;
+  const end = `${nftSyntax[family].type} . inet_service`;
   return nftSet(`type ${end} . ${end}; flags dynamic, timeout; timeout 2m; size 65535;`);
 }

@@ -21,7 +21,7 @@ import type {
   Layer2Change,
   Layer2Election,
   Layer2Entry,
-  Place,
+  NodeRank,
   SpreadPlace,
   StandingIn,
 } from "#core/l2/election/mod.ts";
@@ -51,7 +51,7 @@ export interface ServiceSource {
 }
 
 /** This node's rank in every layer 2 election. {@link tick} finds the groups to decide, and {@link decide} decides them. */
-export class Layer2Places {
+export class Layer2Ranks {
   readonly #node: string;
   readonly #services: ServiceSource;
   readonly #addresses: KnownAddresses;
@@ -89,7 +89,7 @@ export class Layer2Places {
       electorate.areElectionExtensionsInForce === this.#electorate.areElectionExtensionsInForce &&
       electorate.isReadinessRanked === this.#electorate.isReadinessRanked &&
       electorate.isEgressKnown === this.#electorate.isEgressKnown &&
-      electorate.isPassingKnown === this.#electorate.isPassingKnown;
+      electorate.isForwardingKnown === this.#electorate.isForwardingKnown;
     // A change of one node can move the end of another node's flap damping.
     for (const [name, endsAt] of electorate.dampingEnds)
       if (endsAt !== this.#electorate.dampingEnds.get(name)) this.#changed.add(name);
@@ -215,8 +215,14 @@ export class Layer2Places {
 
   #electionGroup({ addresses, firstAddress, services: keys }: AddressGroup): ElectionGroup {
     const services = keys.flatMap((key) => this.#services.announced(key) ?? []);
-    const { isPassingKnown } = this.#electorate;
-    const members = { addresses, firstAddress, services, incumbent: this.#incumbentOf(keys), isPassingKnown };
+    const { isForwardingKnown } = this.#electorate;
+    const members = {
+      addresses,
+      firstAddress,
+      services,
+      incumbent: this.#incumbentOf(keys),
+      isForwardingKnown,
+    };
     return new ElectionGroup(members, this.#advertisements);
   }
 
@@ -237,25 +243,25 @@ export class Layer2Places {
   #decideGroup(group: AddressGroup, electionGroup: ElectionGroup, changes: Layer2Change[]): void {
     const isUnproven = group.services.some((service) => this.#services.isUnproven(service));
     const parts = this.#elect(electionGroup).map((election) => {
-      let place = election.placeOf(this.#node);
+      let rank = election.rankOf(this.#node);
       // A node that waits for its proxy does not announce yet. The others already regard it as the winner, and the old
       // announcer answers until this node does. Bounded spread includes it, so that all nodes get the same result.
-      if (isUnproven && place.place !== "none")
-        place = { place: "none", why: reason("announce.serving-unproven", { node: this.#node }) };
+      if (isUnproven && rank.rank !== "none")
+        rank = { rank: "none", why: reason("announce.serving-unproven", { node: this.#node }) };
       for (const address of election.addresses) {
         const change = this.#decideAddress(this.#addresses.of(address), {
           group,
           election,
-          place,
+          rank,
           isUnproven,
         });
         if (change) changes.push(change);
       }
-      return { place, addresses: election.addresses };
+      return { rank, addresses: election.addresses };
     });
     this.#decided.set({
       group,
-      place: parts[0]?.place as Place,
+      rank: parts[0]?.rank as NodeRank,
       parts: electionGroup.addressCount > 1 ? parts : undefined,
       spreadGroup: electionGroup.policy.spreadBy === undefined ? undefined : electionGroup,
     });
@@ -263,10 +269,10 @@ export class Layer2Places {
 
   #decideAddress(known: KnownAddress, result: Result): Layer2Change | undefined {
     const { address, entry: before } = known;
-    const isFirst = result.place.place === "first";
+    const isFirst = result.rank.rank === "first";
     const standIn = this.#standInFor(result.election);
     if (isFirst || standIn) this.#setGivenUp(known, undefined);
-    else if (before?.place === "first" || before?.standIn) this.#setGivenUp(known, this.#now.steadyMs);
+    else if (before?.rank === "first" || before?.standIn) this.#setGivenUp(known, this.#now.steadyMs);
     const after = this.#entryOf(known, result, standIn);
     if (before && sameEntry(before, after)) return undefined;
     known.entry = after;
@@ -278,7 +284,7 @@ export class Layer2Places {
         whyLastResort: result.election.whyLastResort(this.#node, after.winner),
       };
     const wasFarBehind =
-      before && !before.blocked && !before.standIn && (before.place === "later" || before.place === "none");
+      before && !before.blocked && !before.standIn && (before.rank === "later" || before.rank === "none");
     return { address, after, before: isFirst && wasFarBehind ? this.#withWinner(before, result) : before };
   }
 
@@ -303,7 +309,7 @@ export class Layer2Places {
 
   #entryOf(
     known: KnownAddress,
-    { group, election, place, isUnproven }: Result,
+    { group, election, rank, isUnproven }: Result,
     standIn?: StandingIn,
   ): Layer2Entry {
     const { address } = known;
@@ -312,15 +318,15 @@ export class Layer2Places {
     const isProbed = known.wasAnnounced ? undefined : true;
     if (standIn) {
       const interfaces = Object.keys(standIn.macs).map(exactInterface);
-      return { address, services, place: place.place, interfaces, winner: standIn.node, isProbed, standIn };
+      return { address, services, rank: rank.rank, interfaces, winner: standIn.node, isProbed, standIn };
     }
-    if (place.place === "first" || place.place === "second") {
-      const winner = place.place === "second" ? place.winner : this.#node;
+    if (rank.rank === "first" || rank.rank === "second") {
+      const winner = rank.rank === "second" ? rank.winner : this.#node;
       const interfaces = election.interfacesOf(this.#node);
-      return { address, services, place: place.place, interfaces, winner, isProbed };
+      return { address, services, rank: rank.rank, interfaces, winner, isProbed };
     }
-    const entry = { address, services, place: place.place, interfaces: noInterfaces };
-    const whyIneligible = place.place === "none" ? place.why : undefined;
+    const entry = { address, services, rank: rank.rank, interfaces: noInterfaces };
+    const whyIneligible = rank.rank === "none" ? rank.why : undefined;
     const { blocked } = election.group;
     if (blocked) return { ...entry, whyIneligible, blocked };
     // The winner matters only to the node that announced before, and to one that waits to do so.
@@ -352,9 +358,9 @@ export class Layer2Places {
     for (const { group } of this.#decided.split) yield* group.services;
     // A failed node overtakes nobody, and a takeover must not wait for the search.
     if (!this.#electorate.node(name)?.hasSpeaker) return;
-    for (const { group, place, spreadGroup = this.#electionGroup(group) } of this.#decided.near) {
+    for (const { group, rank, spreadGroup = this.#electionGroup(group) } of this.#decided.near) {
       const [election] = this.#elect(spreadGroup);
-      if (election.precedes(name, place.place === "first" ? place.backup : this.#node)) yield* group.services;
+      if (election.precedes(name, rank.rank === "first" ? rank.backup : this.#node)) yield* group.services;
     }
   }
 }
@@ -363,16 +369,16 @@ export class Layer2Places {
 interface Result {
   readonly group: AddressGroup;
   readonly election: Layer2Election;
-  readonly place: Place;
+  readonly rank: NodeRank;
   readonly isUnproven: boolean;
 }
 
 /** A change of the announcer makes no difference if this node does not need to know it. */
 function sameEntry(a: Layer2Entry, b: Layer2Entry): boolean {
   return (
-    a.place === b.place &&
+    a.rank === b.rank &&
     (b.winner === undefined || a.winner === b.winner) &&
-    (b.place !== "second" || a.isProbed === b.isProbed) &&
+    (b.rank !== "second" || a.isProbed === b.isProbed) &&
     isEqual(a.standIn, b.standIn) &&
     a.blocked?.code === b.blocked?.code &&
     a.whyIneligible?.code === b.whyIneligible?.code &&
@@ -385,9 +391,9 @@ function sameEntry(a: Layer2Entry, b: Layer2Entry): boolean {
 interface DecidedGroup {
   readonly group: AddressGroup;
   /** This node's rank in the group's first election. */
-  readonly place: Place;
+  readonly rank: NodeRank;
   /** The results of all elections, if the group has several. These depend on every node. */
-  readonly parts: readonly { readonly place: Place; readonly addresses: readonly string[] }[] | undefined;
+  readonly parts: readonly { readonly rank: NodeRank; readonly addresses: readonly string[] }[] | undefined;
   /** Kept only with bounded spread, where a change of any group can move this one. */
   readonly spreadGroup: ElectionGroup | undefined;
 }
@@ -423,11 +429,11 @@ class DecidedGroups {
       this.forget(service);
       this.#byService.set(service, decided);
     }
-    const { place, parts } = decided;
+    const { rank, parts } = decided;
     this.#countBackups(decided, 1);
     if (parts) this.split.add(decided);
-    else if (place.place === "first" || place.place === "second") this.near.add(decided);
-    for (const node of dependenciesOf(place))
+    else if (rank.rank === "first" || rank.rank === "second") this.near.add(decided);
+    for (const node of dependenciesOf(rank))
       this.#byNode.set(node, (this.#byNode.get(node) ?? new Set()).add(decided));
   }
 
@@ -439,28 +445,28 @@ class DecidedGroups {
     this.near.delete(decided);
     this.split.delete(decided);
     this.#countBackups(decided, -1);
-    for (const node of dependenciesOf(decided.place)) {
+    for (const node of dependenciesOf(decided.rank)) {
       const groups = this.#byNode.get(node);
       groups?.delete(decided);
       if (groups?.size === 0) this.#byNode.delete(node);
     }
   }
 
-  #countBackups({ group, place: only, parts }: DecidedGroup, sign: 1 | -1): void {
-    for (const { place, addresses } of parts ?? [{ place: only, addresses: group.addresses }]) {
-      if (place.place !== "first" || place.backup === undefined) continue;
-      const count = (this.addressesByBackup.get(place.backup) ?? 0) + sign * addresses.length;
-      if (count > 0) this.addressesByBackup.set(place.backup, count);
-      else this.addressesByBackup.delete(place.backup);
+  #countBackups({ group, rank: only, parts }: DecidedGroup, sign: 1 | -1): void {
+    for (const { rank, addresses } of parts ?? [{ rank: only, addresses: group.addresses }]) {
+      if (rank.rank !== "first" || rank.backup === undefined) continue;
+      const count = (this.addressesByBackup.get(rank.backup) ?? 0) + sign * addresses.length;
+      if (count > 0) this.addressesByBackup.set(rank.backup, count);
+      else this.addressesByBackup.delete(rank.backup);
       this.backupsVersion++;
     }
   }
 }
 
-function dependenciesOf(place: Place): readonly string[] {
-  if (place.place === "first") return place.backup === undefined ? [] : [place.backup];
-  if (place.place === "second") return [place.winner];
-  return place.place === "later" ? place.rivals : [];
+function dependenciesOf(rank: NodeRank): readonly string[] {
+  if (rank.rank === "first") return rank.backup === undefined ? [] : [rank.backup];
+  if (rank.rank === "second") return [rank.winner];
+  return rank.rank === "later" ? rank.rivals : [];
 }
 
 /** The {@link electionMoments} that are still to come. */

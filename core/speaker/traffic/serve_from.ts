@@ -9,11 +9,11 @@ import type { KernelState } from "#core/kernel/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
   type BucketRules,
-  bucketHomes,
   bucketNodesOf,
+  bucketOwners,
   bucketTable,
   bucketTables,
-  keepersOf,
+  nodesWithConnections,
   type PortRule,
   portKey,
   proxyDelayMs,
@@ -31,14 +31,23 @@ interface Group {
 }
 
 const inputs = {
-  needs: ["decision", "config", "nodeFacts", "paths", "passingNodes", "joiningNodes", "netAdmin", "applied"],
+  needs: [
+    "decision",
+    "config",
+    "nodeFacts",
+    "paths",
+    "forwardingNodes",
+    "joiningNodes",
+    "netAdmin",
+    "applied",
+  ],
   consults: ["announcements"],
 } as const satisfies Inputs;
 type ServeFromView = ViewOf<typeof inputs>;
 
 export const serveFromPart = optionalPart({
   inputs,
-  provides: { shared: new Set() },
+  provides: { bucketAddresses: new Set() },
   requests: ["kernel", "usedGateways", "startDelayMs"],
   isEnabled: hasNetAdmin,
   requires: ["kernel"],
@@ -70,8 +79,8 @@ class ServeFrom {
 
   constructor(private readonly settings: SpeakerSettings) {}
 
-  results(): Pick<ProvidedValues, "shared"> {
-    return { shared: this.#addresses };
+  results(): Pick<ProvidedValues, "bucketAddresses"> {
+    return { bucketAddresses: this.#addresses };
   }
 
   /**
@@ -96,7 +105,7 @@ class ServeFrom {
     const known = new Map<string, number>();
     for (const [service, [first]] of this.#services) {
       const { name = "", bucketNodes = [] } = first?.table ?? {};
-      const share = known.get(name) ?? shareOf(bucketHomes(bucketNodes), this.settings.nodeName);
+      const share = known.get(name) ?? shareOf(bucketOwners(bucketNodes), this.settings.nodeName);
       known.set(name, share);
       if (share > 0) yield [service, share];
     }
@@ -110,8 +119,8 @@ class ServeFrom {
     const { paths, nodeFacts } = view;
     this.startDelayMs = rulesLimitMs;
     // The previous speaker's buckets stay until this one has probed its paths.
-    if (!view.passingNodes) return;
-    const areNodesNew = view.changed("nodeFacts", "paths", "passingNodes", "joiningNodes");
+    if (!view.forwardingNodes) return;
+    const areNodesNew = view.changed("nodeFacts", "paths", "forwardingNodes", "joiningNodes");
     if (areNodesNew) {
       this.#nodes = servingNodes(view);
       this.#groups.clear();
@@ -184,9 +193,11 @@ class ServeFrom {
       const sharing = holders[at] ?? [];
       const found = isOn(service)
         ? bucketNodesOf(service, sharing, { ...settings, nodes }, config, now.wallMs)
-        : keepersOf(sharing, nodes);
+        : nodesWithConnections(sharing, nodes);
       // Other nodes may see this node's first Pod sooner, and send packets here. A table of all nodes forwards those.
-      const bucketNodes = found.some(({ node }) => node === settings.nodeName) ? found : keepersOf([], nodes);
+      const bucketNodes = found.some(({ node }) => node === settings.nodeName)
+        ? found
+        : nodesWithConnections([], nodes);
       assert(
         bucketNodes.every(({ node }) => node === settings.nodeName || gateways.get(node)),
         "every other node has a gateway",
@@ -216,9 +227,9 @@ class ServeFrom {
  * Returns this node and those that accept forwarded packets. A node that has just joined is listed without the fact
  * `passesOn` (it forwards packets), so it has no weight yet.
  */
-function servingNodes({ nodeFacts, passingNodes, joiningNodes, settings }: ServeFromView): NodeFacts[] {
+function servingNodes({ nodeFacts, forwardingNodes, joiningNodes, settings }: ServeFromView): NodeFacts[] {
   return nodeFacts
-    .filter(({ name }) => name === settings.nodeName || passingNodes?.has(name))
+    .filter(({ name }) => name === settings.nodeName || forwardingNodes?.has(name))
     .map((node) =>
       node.facts && joiningNodes.has(node.name)
         ? { ...node, facts: { ...node.facts, passesOn: undefined } }

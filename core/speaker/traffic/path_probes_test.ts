@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { view } from "#core/ipam/testing/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import { LonePart, netAdmin } from "../testing/mod.ts";
-import { idleTurnMs, probesPerTurn, resultsToChange, turnMs } from "./paths.ts";
+import { batchEveryMs, idleBatchEveryMs, probesPerBatch, resultsToChange } from "./path_probes.ts";
 
 const address = "10.0.200.1";
 const ipOf = (at: number) => `10.0.0.${at}`;
@@ -99,8 +99,8 @@ test("a path is closed until its probe returns, and then costs nothing while it 
 });
 
 test("a node sends as many probes among 200 nodes as among 20, and each path has its turn", () => {
-  const [few, many] = [20, 200].map((count) => new Node1(count).useAll().wait(20 * turnMs));
-  expect([few.length, many.length]).toEqual([20 * probesPerTurn, 20 * probesPerTurn]);
+  const [few, many] = [20, 200].map((count) => new Node1(count).useAll().wait(20 * batchEveryMs));
+  expect([few.length, many.length]).toEqual([20 * probesPerBatch, 20 * probesPerBatch]);
   expect(new Set(many).size).toBe(199);
 });
 
@@ -140,9 +140,9 @@ test("a blocked path that is not in use is tried now and then", () => {
   const own = new Node1(2);
   own.drops = () => true;
   own.wait(5_000);
-  expect([own.blocked, own.wait(3 * idleTurnMs).length]).toEqual([[`${ipOf(2)}/32`], 3]);
+  expect([own.blocked, own.wait(3 * idleBatchEveryMs).length]).toEqual([[`${ipOf(2)}/32`], 3]);
   own.drops = () => false;
-  own.wait(idleTurnMs);
+  own.wait(idleBatchEveryMs);
   expect([own.open, own.blocked]).toEqual([1, []]);
 });
 
@@ -179,17 +179,17 @@ test("a node that passes no Service's packets sends no probe, and reports no pat
 test("a node that is cut off closes no path", () => {
   const own = new Node1(3).useAll();
   own.drops = () => true;
-  own.tick({ isCutOff: true });
+  own.tick({ isIsolated: true });
   expect([own.wait(20_000).length > 0, own.open]).toEqual([true, 2]);
 });
 
 test("with an automatic takeover delay, a path that breaks at rest is found", () => {
   const one = new Node1(3, { takeoverDelayMs: "auto" });
   one.wait(2_000);
-  expect(one.paths.results().pathProof).toBe("proved");
+  expect(one.paths.results().pathProbeResult).toBe("working");
   one.drops = () => true;
-  one.wait(idleTurnMs + 3_000);
-  expect(one.paths.results().pathProof).toBe("blocked");
+  one.wait(idleBatchEveryMs + 3_000);
+  expect(one.paths.results().pathProbeResult).toBe("blocked");
 });
 
 test("probes that return before the proxy has the first Service prove nothing", () => {
@@ -198,7 +198,7 @@ test("probes that return before the proxy has the first Service prove nothing", 
   const proofs = new Set();
   while (one.nowMs < 5_000) {
     one.wait(100);
-    proofs.add(one.paths.results().pathProof);
+    proofs.add(one.paths.results().pathProbeResult);
   }
   expect([...proofs]).toEqual([undefined, "blocked"]);
 });

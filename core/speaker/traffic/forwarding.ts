@@ -50,13 +50,13 @@ const inputs = {
     "phase",
     "found",
     "applied",
-    "shared",
+    "bucketAddresses",
     "paths",
     "probing",
     "nodeFacts",
     "members",
     "deadNodes",
-    "isSettled",
+    "isHoldDownOver",
   ],
   consults: ["announcements", "reported"],
 } as const satisfies Inputs;
@@ -64,7 +64,7 @@ type ForwardingView = ViewOf<typeof inputs>;
 
 export const forwardingPart = optionalPart({
   inputs,
-  provides: { held: new Set() },
+  provides: { delayedAddresses: new Set() },
   requests: ["kernel", "kernelReads", "usedGateways", "startDelayMs"],
   isEnabled: hasNetAdmin,
   requires: ["kernel"],
@@ -113,14 +113,14 @@ class Forwarding {
     },
   };
 
-  results(): Pick<ProvidedValues, "held"> {
-    return { held: new Set(this.#delayed.keys()) };
+  results(): Pick<ProvidedValues, "delayedAddresses"> {
+    return { delayedAddresses: new Set(this.#delayed.keys()) };
   }
 
   /** The tables stay after shutdown while connections are being forwarded, and while all nodes serve some Service. */
   leftBehind(now: SteadyMs): KernelState | undefined {
     const isMoving = this.#rules.moved.some(
-      ({ receivesUntilMs = now, passOn }) => Math.max(receivesUntilMs, passOn?.untilMs ?? now) > now,
+      ({ receivesUntilMs = now, forwardTo }) => Math.max(receivesUntilMs, forwardTo?.untilMs ?? now) > now,
     );
     return isMoving || this.#bucketAddresses.size > 0 ? this.kernel : this.kernel && emptied(this.kernel);
   }
@@ -134,7 +134,7 @@ class Forwarding {
     if (tables.length === trafficTableNames.length) this.#found ??= tables.flatMap(movesIn);
     if (this.#found) this.kernelReads = ["links"];
     this.startDelayMs = this.#found ? undefined : rulesLimitMs;
-    this.#bucketAddresses = view.shared;
+    this.#bucketAddresses = view.bucketAddresses;
     if (view.changed("nodeFacts")) this.#nodes = new Map(view.nodeFacts.map((node) => [node.name, node]));
     if (view.phase === "checking") return;
 
@@ -232,7 +232,7 @@ class Forwarding {
     const now = view.now.steadyMs;
     const announcers = this.#announcers;
     if (!after) announcers.forget(address);
-    if (after?.place !== "first" || before?.place === "first") return;
+    if (after?.rank !== "first" || before?.rank === "first") return;
     const current = announcers.current(address);
     const incumbents = after.services.map((service) => view.announcements.incumbentOf(service));
     // While this node waited for its proxy, the others regarded it as the winner. The runner-up may never have
@@ -250,18 +250,18 @@ class Forwarding {
   }
 
   /** Continues the forwarding for a move that happened before this speaker started. */
-  #continue({ address, receivesUntilMs, passOn }: AddressRule, { nodeFacts }: ForwardingView): void {
+  #continue({ address, receivesUntilMs, forwardTo }: AddressRule, { nodeFacts }: ForwardingView): void {
     if (!this.#counted.has(address)) return;
     // An earlier release may have chosen another link.
     const next = nodeFacts.find(({ addresses = [], facts }) =>
-      [...addresses, ...(facts?.linkAddresses ?? [])].includes(passOn?.gateway ?? ""),
+      [...addresses, ...(facts?.linkAddresses ?? [])].includes(forwardTo?.gateway ?? ""),
     )?.name;
     const current = this.#announcers.current(address);
     // While this speaker was away, another node may have had the address.
     const later = current === this.#node ? this.#announcers.before(address) : [];
     const found = [
       { node: this.#node, untilMs: receivesUntilMs },
-      { node: next, untilMs: passOn?.untilMs },
+      { node: next, untilMs: forwardTo?.untilMs },
     ].flatMap(({ node, untilMs }) =>
       node && untilMs && node !== current && !later.some((each) => each.node === node)
         ? { node, sinceMs: -Infinity, untilMs }
@@ -270,12 +270,12 @@ class Forwarding {
     this.#announcers.setEarlier(address, [...later, ...found]);
   }
 
-  #prune({ members, deadNodes, isSettled, now: { steadyMs: now } }: ForwardingView): void {
+  #prune({ members, deadNodes, isHoldDownOver, now: { steadyMs: now } }: ForwardingView): void {
     const stopped = new Map<string, number>();
     this.#announcers.prune(now, (node) => {
       if (members.isAlive(node)) return !members.isCapable(node);
       if (this.#nodes.get(node)?.standIn !== undefined) return false;
-      if (members.get(node)) return deadNodes.has(node) && isSettled;
+      if (members.get(node)) return deadNodes.has(node) && isHoldDownOver;
       const since = this.#stopped.get(node) ?? now;
       const isGone = now >= since + restartLimitMs;
       if (!isGone) stopped.set(node, since);
@@ -308,13 +308,13 @@ class Forwarding {
   #ruleOf(address: string, view: ForwardingView): AddressRule | undefined {
     if (this.#bucketAddresses.has(address)) return undefined;
     const receivesUntilMs = this.#announcers.own(address)?.untilMs;
-    const passOn = this.#forwardingOf(address, view);
-    if (receivesUntilMs === undefined) return passOn && { address, passOn };
+    const forwardTo = this.#forwardingOf(address, view);
+    if (receivesUntilMs === undefined) return forwardTo && { address, forwardTo };
     const announcer = view.paths.gatewayTo(this.#announcers.current(address) ?? "", address);
-    return { address, receivesUntilMs, announcer, passOn };
+    return { address, receivesUntilMs, announcer, forwardTo };
   }
 
-  #forwardingOf(address: string, view: ForwardingView): AddressRule["passOn"] {
+  #forwardingOf(address: string, view: ForwardingView): AddressRule["forwardTo"] {
     for (const { node, sinceMs, untilMs } of this.#announcers.before(address, (node) => this.#isUp(node))) {
       const gateway = view.paths.gatewayTo(node, address);
       if (gateway === undefined || view.deadNodes.has(node)) continue;
@@ -350,7 +350,7 @@ class Forwarding {
 }
 
 function isElected(address: string, { announcements }: ForwardingView): boolean {
-  return announcements.addresses.get(address)?.entry?.place === "first";
+  return announcements.addresses.get(address)?.entry?.rank === "first";
 }
 
 /** Whether this speaker is starting after the others have declared its node failed, with no stand-in answering for it. */

@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
-import { dealSlices, portsOfSlices, sliceRestMs, withoutPorts } from "./slices.ts";
+import { assignSlices, portsOfSlices, sliceCoolDownMs, withoutPorts } from "./port_slices.ts";
 
 const named = (count: number) => Array.from({ length: count }, (_, at) => `node${at + 1}`);
 const deal = (before, nodes: string[], nowMs = 0, egressNodes: string[] = []) =>
-  dealSlices(before, nodes, () => new Set(egressNodes), nowMs);
+  assignSlices(before, nodes, () => new Set(egressNodes), nowMs);
 
 test.each([
   [3, 16_128],
@@ -35,17 +35,20 @@ test("whichever nodes come and go, a port rests before another node gets it, and
     let nowMs = 0;
     for (let step = 1; step <= 40; step++) {
       nodes = named(step).filter(() => draw(8) > 0);
-      nowMs += draw(sliceRestMs);
+      nowMs += draw(sliceCoolDownMs);
       for (const [node, { first, last }] of portsOfSlices(slices))
         for (let port = first; port < last; port += 1_008) lastUse.set(port, { node, atMs: nowMs });
       slices = deal(slices, nodes, nowMs);
       for (const [node, { first, last }] of portsOfSlices(slices))
         for (let port = first; port < last; port += 1_008) {
           const before = lastUse.get(port);
-          if (before && before.node !== node) expect(nowMs - before.atMs).toBeGreaterThanOrEqual(sliceRestMs);
+          if (before && before.node !== node)
+            expect(nowMs - before.atMs).toBeGreaterThanOrEqual(sliceCoolDownMs);
         }
     }
-    expect(new Set(portsOfSlices(deal(slices, nodes, nowMs + sliceRestMs)).keys())).toEqual(new Set(nodes));
+    expect(new Set(portsOfSlices(deal(slices, nodes, nowMs + sliceCoolDownMs)).keys())).toEqual(
+      new Set(nodes),
+    );
   }
 });
 

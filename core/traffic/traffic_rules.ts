@@ -26,16 +26,16 @@ import type { Family } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { clientSets, ownAddresses, unlessFromClient } from "./clients.ts";
 import {
+  acceptKnownConnections,
   familyOf,
   familyTables,
-  passedTtl,
-  passOnRules,
+  forwardedTtl,
+  forwardingRules,
+  nftSyntax,
   returnedTtl,
   takeNewChain,
   udpFlows,
-  unlessUnknown,
-  words,
-} from "./pass_on.ts";
+} from "./forwarding.ts";
 
 /** The input of {@link trafficTables}. Addresses are in their canonical form. */
 export interface TrafficRules {
@@ -59,7 +59,7 @@ export interface AddressRule {
    */
   readonly announcer?: string;
   /** Until `untilMs`, packets without a conntrack entry go to this next hop, which leads to an earlier announcer. */
-  readonly passOn?: {
+  readonly forwardTo?: {
     readonly gateway: string;
     readonly untilMs: SteadyMs;
     /** A UDP flow counts as an old one if it is seen before this time. If it is undefined, UDP is not forwarded. */
@@ -82,7 +82,7 @@ export function trafficTables(rules: TrafficRules, answersPing: boolean): Kernel
 }
 
 function trafficTable(family: Family, rules: TrafficRules, answersPing: boolean): NftTable {
-  const { type } = words[family];
+  const { type } = nftSyntax[family];
   const ours = (all: readonly string[]): string[] => all.filter((each) => familyOf(each) === family);
   const addresses = nftSet(`type ${type};`, ours(rules.counted));
   if (!addresses.elements?.size) return noTable;
@@ -105,14 +105,16 @@ function trafficTable(family: Family, rules: TrafficRules, answersPing: boolean)
     addresses,
     open: nftSet(`type ${type} . inet_proto . inet_service;`, ours(rules.open)),
     // A node stays in the list of announcers for longer than the nodes that announced before it.
-    passing: timed(type, ({ receivesUntilMs, passOn }) => ({ untilMs: receivesUntilMs ?? passOn?.untilMs })),
-    passing_udp: timed(type, ({ passOn }) =>
-      passOn?.learnsUdpUntilMs === undefined ? {} : { untilMs: passOn.untilMs },
+    passing: timed(type, ({ receivesUntilMs, forwardTo }) => ({
+      untilMs: receivesUntilMs ?? forwardTo?.untilMs,
+    })),
+    passing_udp: timed(type, ({ forwardTo }) =>
+      forwardTo?.learnsUdpUntilMs === undefined ? {} : { untilMs: forwardTo.untilMs },
     ),
-    learning_udp: timed(type, ({ passOn }) => ({ untilMs: passOn?.learnsUdpUntilMs })),
-    gateways: timed(`${type} : ${type}`, ({ passOn }) => ({
-      value: passOn?.gateway,
-      untilMs: passOn?.untilMs,
+    learning_udp: timed(type, ({ forwardTo }) => ({ untilMs: forwardTo?.learnsUdpUntilMs })),
+    gateways: timed(`${type} : ${type}`, ({ forwardTo }) => ({
+      value: forwardTo?.gateway,
+      untilMs: forwardTo?.untilMs,
     })),
     announcers: timed(`${type} : ${type}`, ({ announcer: value, receivesUntilMs: untilMs }) =>
       value ? { value, untilMs } : {},
@@ -130,7 +132,7 @@ function trafficTable(family: Family, rules: TrafficRules, answersPing: boolean)
 
 /** A lookup in a set with counters counts the packet, so some rules consist of a lookup alone. */
 function chainsOf(family: Family): Record<string, NftChain> {
-  const { ip, ttl, icmp } = words[family];
+  const { ip, ttl, icmp } = nftSyntax[family];
   const sendBy = (map: "gateways" | "announcers"): string =>
     `dup to ${ip} daddr map @${map} ${ip} daddr @passed drop`;
   return {
@@ -144,7 +146,7 @@ function chainsOf(family: Family): Record<string, NftChain> {
     },
     to_service: {
       rules: [
-        ...unlessUnknown,
+        ...acceptKnownConnections,
         `${ip} daddr @passing ${ttl} > ${returnedTtl} jump unknown`,
         "goto count_new",
       ],
@@ -162,11 +164,11 @@ function chainsOf(family: Family): Record<string, NftChain> {
         `${isLeaseOver} return`,
         ...unlessFromClient("return"),
         // A new connection stays where it arrives, so that it never depends on these rules.
-        ...["meta l4proto != udp", `${ttl} > ${passedTtl}`].map((mayBeNew) => `${mayBeNew} jump take_new`),
+        ...["meta l4proto != udp", `${ttl} > ${forwardedTtl}`].map((mayBeNew) => `${mayBeNew} jump take_new`),
         // The packet is in a loop, because the speakers disagree about the earlier announcers.
         `${ttl} ${returnedTtl + 1} goto looped`,
-        ...passOnRules(family, {
-          home: sendBy("announcers"),
+        ...forwardingRules(family, {
+          owner: sendBy("announcers"),
           first: sendBy("announcers"),
           next: ["meta l4proto != udp", `${ip} daddr @passing_udp`].map(
             (isKept) => `${isKept} ${sendBy("gateways")}`,
@@ -214,7 +216,7 @@ export function movesIn({ sets }: NftTable): AddressRule[] {
   for (const [address, { untilMs }] of sets.get("announcers")?.elements ?? [])
     moved.set(address, { address, receivesUntilMs: untilMs });
   for (const [address, { value: gateway = "", untilMs = 0 }] of sets.get("gateways")?.elements ?? [])
-    moved.set(address, { ...moved.get(address), address, passOn: { gateway, untilMs } });
+    moved.set(address, { ...moved.get(address), address, forwardTo: { gateway, untilMs } });
   return [...moved.values()];
 }
 

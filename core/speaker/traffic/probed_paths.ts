@@ -2,7 +2,7 @@ import type { NodeFacts } from "#core/cluster/mod.ts";
 import { type Prefix, parseAddress, prefixContains } from "#core/net/mod.ts";
 import { gatewayTo, linkOf, pathTo, returnsProbes } from "#core/traffic/mod.ts";
 
-/** The input of {@link ProvedPaths}. A gateway is the address of another node, used as the next hop. */
+/** The input of {@link ProbedPaths}. A gateway is the address of another node, used as the next hop. */
 export interface KnownPaths {
   readonly own: NodeFacts | undefined;
   readonly nodes: ReadonlyMap<string, NodeFacts>;
@@ -17,8 +17,8 @@ export interface KnownPaths {
 }
 
 /** A snapshot of the paths over which this node can forward packets to other nodes, according to its path probes. */
-export class ProvedPaths {
-  static readonly none = new ProvedPaths({
+export class ProbedPaths {
+  static readonly none = new ProbedPaths({
     own: undefined,
     nodes: new Map(),
     subnets: [],

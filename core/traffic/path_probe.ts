@@ -17,9 +17,9 @@ import { Writer } from "#core/bytes/mod.ts";
 import { encodeSegment, ethernetBytes, noMac, tcpFlag } from "#core/delivery/mod.ts";
 import { type KernelState, type NftTable, nftTable, noTable } from "#core/kernel/mod.ts";
 import { addressToBytes, type Family, parseAddress } from "#core/net/mod.ts";
-import { familyOf, familyTables, passedTtl, pastIpvsChains, words } from "./pass_on.ts";
+import { familyOf, familyTables, forwardedTtl, ipvsBypassChains, nftSyntax } from "./forwarding.ts";
 
-export interface Probe {
+export interface PathProbe {
   /** The address of the receiving node. */
   readonly gateway: string;
   /** The address of the sending node, to which the probe returns. */
@@ -32,7 +32,7 @@ export interface Probe {
 /** The dummy addresses of RFC 7600 and RFC 9780, which no host has. */
 export const dummyAddresses = { ipv4: "192.0.0.8", ipv6: "100:0:0:1::1" } as const;
 /** The source port of path probes, which is that of the Discard protocol (RFC 863). */
-export const probePort = 9;
+export const pathProbePort = 9;
 const magicNumber = 0x6d6c_6270;
 const magicNumberBytes = 4;
 const returningTtl = 5;
@@ -48,13 +48,13 @@ const layouts = {
 const priorities = { raw: -301, prerouting: -122, input: -390 } as const;
 
 /** Returns the Ethernet frame that the speaker sends on the loopback interface. */
-export function encodeProbe(probe: Probe): Uint8Array {
+export function encodePathProbe(probe: PathProbe): Uint8Array {
   return encodeSegment({
     sourceMac: noMac,
     destinationMac: noMac,
     source: bytesOf(dummyAddresses[familyOf(probe.address)]),
     destination: bytesOf(probe.address),
-    sourcePort: probePort,
+    sourcePort: pathProbePort,
     destinationPort: probe.port,
     sequence: magicNumber,
     acknowledgment: 0,
@@ -64,7 +64,7 @@ export function encodeProbe(probe: Probe): Uint8Array {
 }
 
 /** Whether a frame from the loopback interface is this probe, back from its gateway and unchanged. */
-export function isReturned(probe: Probe, frame: Uint8Array): boolean {
+export function isReturned(probe: PathProbe, frame: Uint8Array): boolean {
   const { headerBytes, ttlAt } = layouts[familyOf(probe.address)];
   const dataAt = ethernetBytes + headerBytes + tcpBytes;
   return (
@@ -74,12 +74,12 @@ export function isReturned(probe: Probe, frame: Uint8Array): boolean {
 }
 
 /** Builds the tables that send and return path probes, for the given IP families. */
-export function probeTables(wanted: readonly Family[]): KernelState {
+export function pathProbeTables(wanted: readonly Family[]): KernelState {
   return familyTables("metallb_paths", (family) => (wanted.includes(family) ? tableOf(family) : noTable));
 }
 
 function tableOf(family: Family): NftTable {
-  const { ip, ttl } = words[family];
+  const { ip, ttl } = nftSyntax[family];
   const { addressBytes, destinationAt } = layouts[family];
   const bits = 8 * addressBytes;
   // The positions of the payload's fields, in bits from the TCP header.
@@ -95,7 +95,7 @@ function tableOf(family: Family): NftTable {
   const noteDestination = [0, half]
     .map((offset) => `@th,${addressAt + offset},${half} set @nh,${8 * destinationAt + offset},${half}`)
     .join(" ");
-  const isProbe = `tcp sport ${probePort} @th,${8 * tcpBytes},32 0x${magicNumber.toString(16)}`;
+  const isProbe = `tcp sport ${pathProbePort} @th,${8 * tcpBytes},32 0x${magicNumber.toString(16)}`;
   const toItsDestination = `dup to ${ip} daddr drop`;
   return nftTable(
     {},
@@ -113,17 +113,17 @@ function tableOf(family: Family): NftTable {
       probe: {
         feature: "passing",
         rules: [
-          `iif "lo" ${ttl} > ${passedTtl} ${ttl} set ${passedTtl} dup to ${gateway} drop`,
+          `iif "lo" ${ttl} > ${forwardedTtl} ${ttl} set ${forwardedTtl} dup to ${gateway} drop`,
           'iif "lo" drop',
           `${ttl} < ${returningTtl} ${toItsDestination}`,
           `${ip} saddr != ${dummyAddresses[family]} drop`,
-          `${ttl} != ${passedTtl - 1} drop`,
+          `${ttl} != ${forwardedTtl - 1} drop`,
           // The payload records the destination for the sender to check. The probe is then addressed to this node
           // itself.
-          `${noteDestination} ${ip} daddr set ${gateway} tcp dport set ${probePort}`,
+          `${noteDestination} ${ip} daddr set ${gateway} tcp dport set ${pathProbePort}`,
         ],
       },
-      ...pastIpvsChains(family),
+      ...ipvsBypassChains(family),
       input: {
         feature: "passing",
         hook: { type: "filter", name: "input", priority: priorities.input },
@@ -136,7 +136,7 @@ function tableOf(family: Family): NftTable {
   );
 }
 
-function dataOf({ gateway, sender, address, port }: Probe): Uint8Array {
+function dataOf({ gateway, sender, address, port }: PathProbe): Uint8Array {
   const writer = new Writer(6 + 3 * layouts.ipv6.addressBytes).u32(magicNumber);
   for (const text of [gateway, sender, address]) writer.bytes(bytesOf(text));
   return writer.u16(port).finish();

@@ -98,7 +98,7 @@ class Node {
   }
 
   get next(): string | undefined {
-    return names.find((name) => ipOf(name) === this.rule?.passOn?.gateway);
+    return names.find((name) => ipOf(name) === this.rule?.forwardTo?.gateway);
   }
 
   #carryOut(action: SpeakerAction): void {
@@ -112,13 +112,13 @@ class Node {
 function ruleIn({ forwarding: counters }): AddressRule | undefined {
   const of = (set: string) => counters?.tables.get("ip metallb").sets.get(set)?.elements.get(address);
   const [next, announcer] = [of("gateways"), of("announcers")];
-  const passOn = next && {
+  const forwardTo = next && {
     gateway: next.value,
     untilMs: next.untilMs,
     learnsUdpUntilMs: of("learning_udp")?.untilMs,
   };
   return (
-    of("passing") && { address, receivesUntilMs: announcer?.untilMs, announcer: announcer?.value, passOn }
+    of("passing") && { address, receivesUntilMs: announcer?.untilMs, announcer: announcer?.value, forwardTo }
   );
 }
 
@@ -129,7 +129,7 @@ const taking = () =>
 describe("a planned move", () => {
   test("is announced only when its rules are in place", () => {
     const node = taking();
-    expect([node.rule?.passOn, node.isAnswering]).toEqual([
+    expect([node.rule?.forwardTo, node.isAnswering]).toEqual([
       { gateway: ipOf("node2"), untilMs: 1_000 + hourMs, learnsUdpUntilMs: 1_000 + udpLearningMs },
       false,
     ]);
@@ -143,7 +143,7 @@ describe("a planned move", () => {
   });
 
   test("stops waiting when the old speaker fails, and passing on when its node is dead", () => {
-    const node = taking().play({ type: "settled" }, member("node2", "dead"));
+    const node = taking().play({ type: "ring-ready" }, member("node2", "dead"));
     expect([node.isAnswering, node.next]).toEqual([true, "node2"]);
     expect(node.wait(50).wait(50).wait(50).play().rule).toBeUndefined();
   });
@@ -195,8 +195,8 @@ describe("a planned move", () => {
     ["has lost its endpoint", endpoints("node1")],
     ["fails the delivery check", facts("node2", { failsCheck: true })],
   ])("passes no UDP on to a node that %s", (_, event) => {
-    const { passOn } = taking().play(event).rule ?? {};
-    expect(passOn).toEqual({ gateway: ipOf("node2"), untilMs: 1_000 + hourMs });
+    const { forwardTo } = taking().play(event).rule ?? {};
+    expect(forwardTo).toEqual({ gateway: ipOf("node2"), untilMs: 1_000 + hourMs });
   });
 
   test.each([
@@ -228,7 +228,7 @@ describe("a planned move", () => {
 describe("a failover", () => {
   const failover = (state) =>
     new Node("node1", [...only("node2"), status("node2")]).play(
-      { type: "settled" },
+      { type: "ring-ready" },
       member("node2", state),
       ...only("node1"),
     );
@@ -262,13 +262,13 @@ test.each([
     address,
     receivesUntilMs,
     announcer: ipOf(announcer),
-    passOn: { gateway: ipOf("node2"), untilMs: 50_000 },
+    forwardTo: { gateway: ipOf("node2"), untilMs: 50_000 },
   };
   const found = Object.fromEntries(
     trafficTables({ counted: [address], open: [], moved: [rule] }, true).tables,
   );
   const node = new Node("node1", [...only(announcer), status(announcer)], undefined, found);
-  expect([node.rule?.receivesUntilMs, node.next, node.rule?.passOn?.untilMs]).toEqual([
+  expect([node.rule?.receivesUntilMs, node.next, node.rule?.forwardTo?.untilMs]).toEqual([
     receivesUntilMs,
     "node2",
     50_000,

@@ -20,15 +20,15 @@ const slicesMax = Math.max(...sliceCounts);
  * How long a freed slice stays unused. It is longer than conntrack and servers remember a closed connection or idle
  * flow.
  */
-export const sliceRestMs = 180_000;
+export const sliceCoolDownMs = 180_000;
 
 /**
  * Assigns a slice to each node, starting from the assignment `before`. A node keeps its slice. There are always more
- * slices than nodes: if necessary, all slices are halved, and the upper halves stay unused for {@link sliceRestMs}. If
+ * slices than nodes: if necessary, all slices are halved, and the upper halves stay unused for {@link sliceCoolDownMs}. If
  * the cluster has too many nodes for that, only the `egressNodes` get a slice, which are the nodes with Pods that use
  * egress.
  */
-export function dealSlices(
+export function assignSlices(
   before: readonly PortSlice[],
   nodes: readonly string[],
   egressNodes: () => ReadonlySet<string>,
@@ -36,7 +36,7 @@ export function dealSlices(
 ): PortSlice[] {
   const wanted = nodes.length < slicesMax ? new Set(nodes) : egressNodes().intersection(new Set(nodes));
   const count = sliceCounts.find((each) => each > nodes.length) ?? slicesMax;
-  const resting = { restsUntilMs: nowMs + sliceRestMs };
+  const resting = { restsUntilMs: nowMs + sliceCoolDownMs };
   const waiting = new Set([...wanted].sort());
   let slices = before.map((slice): PortSlice => {
     if (slice.node !== undefined) return waiting.delete(slice.node) ? slice : resting;

@@ -6,7 +6,7 @@
 import { isEqual } from "#core/equal/mod.ts";
 import type { KernelState } from "#core/kernel/mod.ts";
 import { mergeRanges } from "#core/net/mod.ts";
-import { type ResetRules, resetTables, roundNodesMax, type StrayRound } from "#core/traffic/mod.ts";
+import { type ClusterSearch, type ResetRules, resetTables, searchNodesMax } from "#core/traffic/mod.ts";
 import { isThrottled } from "../cpu_limit.ts";
 import { hasNetAdmin, type Inputs, optionalPart, type ViewOf } from "../part.ts";
 import { rulesLimitMs } from "./times.ts";
@@ -17,15 +17,15 @@ const backoffMaxMs = 30_000;
 
 const inputs = {
   needs: [
-    "passingNodes",
+    "forwardingNodes",
     "paths",
     "nodeFacts",
     "netAdmin",
     "applied",
     "config",
-    "isSettled",
-    "settlingUntilMs",
-    "isCutOff",
+    "isHoldDownOver",
+    "holdDownUntilMs",
+    "isIsolated",
     "deadNodes",
     "cpuLimitMillicores",
   ],
@@ -37,7 +37,7 @@ export const delayedResetsPart = optionalPart({
   requests: ["kernel", "startDelayMs"],
   isEnabled: hasNetAdmin,
   requires: ["kernel"],
-  whenStopped: { kernel: resetTables({ ranges: [], rounds: [], settlingUntilMs: -Infinity }) },
+  whenStopped: { kernel: resetTables({ ranges: [], searches: [], holdDownUntilMs: -Infinity }) },
   create: () => new DelayedResets(),
 });
 
@@ -55,7 +55,7 @@ class DelayedResets {
    * they are needed as soon as the node returns, and a busy speaker would install them too late.
    */
   #keepsSearches = false;
-  #currentSearches: readonly StrayRound[] = [];
+  #currentSearches: readonly ClusterSearch[] = [];
   /**
    * Clients back off exponentially, so the first retransmission after an isolation may take as long as the isolation
    * did. Resets are held back until then.
@@ -64,30 +64,30 @@ class DelayedResets {
 
   decide(view: ResetsView): void {
     const settings = view.settings.netAdmin;
-    if (!settings || !view.passingNodes) return;
+    if (!settings || !view.forwardingNodes) return;
     const isOn = settings.resetDelayMs > 0 && !view.netAdmin?.ebpfProxy;
     this.startDelayMs = isOn && !view.applied ? rulesLimitMs : undefined;
     const isLate = isThrottled(view);
-    this.#keepsSearches = !view.isSettled && (this.#keepsSearches || view.isCutOff);
-    const kept = this.#keepsSearches && this.#rules?.rounds.length ? this.#rules.rounds : undefined;
-    if (view.changed("nodeFacts", "passingNodes", "paths")) this.#currentSearches = this.#searches(view);
+    this.#keepsSearches = !view.isHoldDownOver && (this.#keepsSearches || view.isIsolated);
+    const kept = this.#keepsSearches && this.#rules?.searches.length ? this.#rules.searches : undefined;
+    if (view.changed("nodeFacts", "forwardingNodes", "paths")) this.#currentSearches = this.#searches(view);
     // Clients return before this node knows that it is reachable again, and a busy node needs over a second for new
     // rules.
-    const isLongIsolation = view.isCutOff && view.deadNodes.size > 0;
+    const isLongIsolation = view.isIsolated && view.deadNodes.size > 0;
     const afterIsolationMs = isLongIsolation ? Math.min(settings.resetDelayMs, throttledLateMs) : undefined;
     const [isolation, now] = [this.#isolation, view.now.steadyMs];
-    if (!view.isCutOff && isolation.sinceMs < now)
+    if (!view.isIsolated && isolation.sinceMs < now)
       isolation.retransmittedByMs = now + Math.min(now - isolation.sinceMs, backoffMaxMs);
-    isolation.sinceMs = view.isCutOff ? Math.min(isolation.sinceMs, now) : Infinity;
+    isolation.sinceMs = view.isIsolated ? Math.min(isolation.sinceMs, now) : Infinity;
     const rules: ResetRules = {
       ranges: isOn ? mergeRanges(view.config.pools.flatMap(({ ranges }) => ranges)) : [],
-      settlingUntilMs: Math.max(
-        view.settlingUntilMs + (isLate ? throttledLateMs : 0),
+      holdDownUntilMs: Math.max(
+        view.holdDownUntilMs + (isLate ? throttledLateMs : 0),
         isolation.retransmittedByMs,
       ),
       firstDelayMs: isLate ? throttledLateMs : afterIsolationMs,
-      rounds: isOn && settings.keepConnectionsMs > 0 ? (kept ?? this.#currentSearches) : [],
-      sendsCopy: view.isCutOff && kept && !isEqual(kept, this.#currentSearches),
+      searches: isOn && settings.keepConnectionsMs > 0 ? (kept ?? this.#currentSearches) : [],
+      sendsCopy: view.isIsolated && kept && !isEqual(kept, this.#currentSearches),
     };
     if (isEqual(rules, this.#rules)) return;
     this.#rules = rules;
@@ -95,15 +95,20 @@ class DelayedResets {
   }
 
   /** Returns the search for each link. It visits the nodes in the order of their names. */
-  #searches({ nodeFacts, passingNodes, paths, settings: { nodeName: node } }: ResetsView): StrayRound[] {
+  #searches({
+    nodeFacts,
+    forwardingNodes,
+    paths,
+    settings: { nodeName: node },
+  }: ResetsView): ClusterSearch[] {
     const others = nodeFacts
-      .flatMap(({ name, facts }) => (facts?.knowsRounds && passingNodes?.has(name) ? name : []))
+      .flatMap(({ name, facts }) => (facts?.knowsRounds && forwardingNodes?.has(name) ? name : []))
       .sort();
     const inOrder = [...others.filter((name) => name > node), ...others.filter((name) => name < node)];
     return paths.links().flatMap(({ subnet, address }) => {
       const gateways = inOrder.flatMap((name) => paths.gatewayTo(name, address) ?? []);
       const [gateway] = gateways;
-      return gateway && gateways.length < roundNodesMax
+      return gateway && gateways.length < searchNodesMax
         ? { subnet, gateway, nodes: gateways.length + 1 }
         : [];
     });

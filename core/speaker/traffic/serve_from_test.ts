@@ -7,7 +7,7 @@ import { noTable } from "#core/kernel/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import { proxyDelayMs } from "#core/traffic/mod.ts";
 import { netAdmin, testSpeaker } from "../testing/mod.ts";
-import { joinDelayMs } from "./passing_nodes.ts";
+import { joinDelayMs } from "./forwarding_nodes.ts";
 import { restartLimitMs } from "./times.ts";
 
 const names = ["node1", "node2", "node3"];
@@ -62,7 +62,7 @@ class Node1 {
         facts(name),
         ...(name === "node1" ? [] : [member(name, "alive")]),
       ]),
-      ...[...first, { type: "synced" }, { type: "settled" }],
+      ...[...first, { type: "synced" }, { type: "ring-ready" }],
     );
   }
 

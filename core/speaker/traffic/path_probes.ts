@@ -16,9 +16,9 @@ import type { SteadyMs } from "#core/time/mod.ts";
 import {
   familyOf,
   linkOf,
-  type Probe,
+  type PathProbe,
+  pathProbeTables,
   pathTo,
-  probeTables,
   returnsProbes,
   subnetsIn,
 } from "#core/traffic/mod.ts";
@@ -34,17 +34,17 @@ import {
 } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
 import type { ProvidedValues } from "../values.ts";
-import { ProvedPaths } from "./proved_paths.ts";
+import { ProbedPaths } from "./probed_paths.ts";
 
 /** The number of paths in each regular batch of probes. */
-export const probesPerTurn = 16;
+export const probesPerBatch = 16;
 /** The interval between batches while some path is in use. */
-export const turnMs = 1_000;
+export const batchEveryMs = 1_000;
 /**
  * The interval between batches while no path is in use. They test only blocked paths, or all with
  * `--takeover-delay=auto`.
  */
-export const idleTurnMs = 10_000;
+export const idleBatchEveryMs = 10_000;
 /** An eBPF proxy lets the probes for the first Service through until it has learnt of that Service. */
 const proxyLagMs = 1_500;
 /** This many consecutive results change whether a path counts as working. A probe counts as lost after 250 ms. */
@@ -57,7 +57,7 @@ const probesAtOnceMax = 256;
 const blockedMax = 16;
 
 interface PathState {
-  probe: Probe;
+  probe: PathProbe;
   subnet: Prefix | undefined;
   /** Whether the other node's speaker runs and has its rules. Otherwise the path is not probed, and keeps its state. */
   isProbed: boolean;
@@ -69,27 +69,30 @@ interface PathState {
 
 const inputs = {
   needs: ["nodeFacts", "decision", "config", "usedGateways"],
-  consults: ["announcements", "phase", "isCutOff"],
+  consults: ["announcements", "phase", "isIsolated"],
 } as const satisfies Inputs;
 type ProbesView = ViewOf<typeof inputs>;
 
 export const pathProbesPart = optionalPart({
   inputs,
   provides: {
-    paths: ProvedPaths.none,
+    paths: ProbedPaths.none,
     blockedPaths: [],
-    pathProof: undefined,
+    pathProbeResult: undefined,
     probing: { used: new Set(), awaited: new Set() },
   },
   requests: ["kernel"],
   isEnabled: hasNetAdmin,
   requires: ["kernel"],
-  whenStopped: { kernel: probeTables([]), actions: () => [{ do: "set-facts", facts: { blockedPaths: [] } }] },
+  whenStopped: {
+    kernel: pathProbeTables([]),
+    actions: () => [{ do: "set-facts", facts: { blockedPaths: [] } }],
+  },
   create: ({ settings }) => new PathProbes(settings),
 });
 
 class PathProbes {
-  #snapshot = ProvedPaths.none;
+  #snapshot = ProbedPaths.none;
   /** The paths by gateway. The order begins after this node, so that the nodes probe a given gateway at different times. */
   #paths = new Map<string, PathState>();
   #nodes: ReadonlyMap<string, NodeFacts> = new Map();
@@ -122,14 +125,14 @@ class PathProbes {
     kernel: ({ parts: { "path-probes": probes }, lacking }) => {
       if (probes) this.#rules = probes === "done" && !lacking.includes("passing") ? "done" : "failed";
     },
-    "paths-probed": ({ returned }, { isCutOff }) => this.#probed(returned, isCutOff),
+    "paths-probed": ({ returned }, { isIsolated }) => this.#probed(returned, isIsolated),
   };
 
-  results(): Pick<ProvidedValues, "paths" | "blockedPaths" | "pathProof" | "probing"> {
+  results(): Pick<ProvidedValues, "paths" | "blockedPaths" | "pathProbeResult" | "probing"> {
     return {
       paths: this.#snapshot,
       blockedPaths: this.#blocked,
-      pathProof: this.#overallResult(),
+      pathProbeResult: this.#overallResult(),
       probing: { used: this.#used, awaited: new Set(this.#rules === "failed" ? [] : this.#due) },
     };
   }
@@ -165,18 +168,18 @@ class PathProbes {
   nextDeadline(): SteadyMs {
     if (this.#rules !== "done" || this.#sent.length > 0) return Infinity;
     if (this.#due.size > 0) return -Infinity;
-    if (this.#used.size > 0) return this.#batchAt + turnMs;
+    if (this.#used.size > 0) return this.#batchAt + batchEveryMs;
     if (this.#reprobeAt !== undefined && this.#batchAt < this.#reprobeAt)
-      return Math.max(this.#reprobeAt, this.#batchAt + turnMs);
+      return Math.max(this.#reprobeAt, this.#batchAt + batchEveryMs);
     const hasBatches = this.#blocked.length > 0 || (this.#probesAll && this.#paths.size > 0);
-    return hasBatches ? this.#batchAt + idleTurnMs : Infinity;
+    return hasBatches ? this.#batchAt + idleBatchEveryMs : Infinity;
   }
 
   get #probesAll(): boolean {
     return this.settings.takeoverDelayMs === "auto";
   }
 
-  #overallResult(): ProvidedValues["pathProof"] {
+  #overallResult(): ProvidedValues["pathProbeResult"] {
     if (this.#paths.size === 0) {
       const returning = [...this.#nodes.values()].filter(returnsProbes);
       return this.#targets.size > 0 && returning.length > 1 ? "no-path" : undefined;
@@ -185,23 +188,25 @@ class PathProbes {
       .filter(({ isProbed }) => isProbed)
       .map(({ isWorking }) => isWorking);
     if (results.includes(false)) return "blocked";
-    return results.length > 0 && this.#due.size === 0 && this.#reprobeAt === undefined ? "proved" : undefined;
+    return results.length > 0 && this.#due.size === 0 && this.#reprobeAt === undefined
+      ? "working"
+      : undefined;
   }
 
   *#probe(now: SteadyMs): Yields {
     const probed = [...this.#paths.values()].filter(({ isProbed }) => isProbed);
-    const batch = now >= this.#batchAt + turnMs ? this.#nextBatch(probed, now) : [];
+    const batch = now >= this.#batchAt + batchEveryMs ? this.#nextBatch(probed, now) : [];
     const due = probed.filter(({ probe }) => this.#due.has(probe.gateway));
     this.#sent = [...new Set([...batch, ...due])].slice(0, probesAtOnceMax);
     if (this.#sent.length > 0) yield { do: "probe-paths", probes: this.#sent.map(({ probe }) => probe) };
   }
 
   /** Takes the gateways whose probes have `returned`. An isolated node learns nothing about single paths. */
-  *#probed(returned: readonly string[], isCutOff: boolean): Yields {
+  *#probed(returned: readonly string[], isIsolated: boolean): Yields {
     const sent = this.#sent;
     this.#sent = [];
     // A firewall may have removed this node's own rules.
-    if (this.#rules !== "done" || (isCutOff && returned.length === 0)) return;
+    if (this.#rules !== "done" || (isIsolated && returned.length === 0)) return;
     if (this.#batchAt >= (this.#reprobeAt ?? Infinity)) this.#reprobeAt = undefined;
     const before = sent.map(({ isWorking }) => isWorking);
     for (const path of sent)
@@ -228,9 +233,9 @@ class PathProbes {
       ({ probe, isWorking }) => !isWorking || this.#probesAll || this.#used.has(probe.gateway),
     );
     const first = this.#nextInBatch % Math.max(1, all.length);
-    this.#nextInBatch = first + probesPerTurn;
+    this.#nextInBatch = first + probesPerBatch;
     this.#batchAt = now;
-    return [...all.slice(first), ...all.slice(0, first)].slice(0, probesPerTurn);
+    return [...all.slice(first), ...all.slice(0, first)].slice(0, probesPerBatch);
   }
 
   #makeDue(gateways: Iterable<string>): void {
@@ -258,7 +263,7 @@ class PathProbes {
     this.#makeDue(blocked.symmetricDifference(this.#blockedForOthers));
     this.#blockedForOthers = blocked;
     for (const address of facts?.linkAddresses ?? []) this.#families.add(familyOf(address));
-    const wanted = facts?.linkAddresses && probeTables([...this.#families]);
+    const wanted = facts?.linkAddresses && pathProbeTables([...this.#families]);
     if (wanted && !isEqual(wanted, this.kernel)) this.kernel = wanted;
   }
 
@@ -316,7 +321,7 @@ class PathProbes {
     this.#blocked = blockedPaths;
     // This node's own facts come back from the data plane only a moment later.
     const own = this.#nodes.get(this.settings.nodeName);
-    this.#snapshot = new ProvedPaths({
+    this.#snapshot = new ProbedPaths({
       own: own?.facts && { ...own, facts: { ...own.facts, blockedPaths } },
       nodes: this.#nodes,
       subnets: this.#subnets,

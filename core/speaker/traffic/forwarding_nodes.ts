@@ -18,7 +18,7 @@ type NodesView = ViewOf<typeof inputs>;
 
 export const forwardingNodesPart = optionalPart({
   inputs,
-  provides: { passingNodes: new Set(), joiningNodes: new Set() },
+  provides: { forwardingNodes: new Set(), joiningNodes: new Set() },
   isEnabled: hasNetAdmin,
   requires: ["kernel"],
   create: () => new ForwardingNodes(),
@@ -31,9 +31,9 @@ class ForwardingNodes {
   #isKnown = false;
   #waitsUntil: SteadyMs | undefined;
 
-  results(): Pick<ProvidedValues, "passingNodes" | "joiningNodes"> {
+  results(): Pick<ProvidedValues, "forwardingNodes" | "joiningNodes"> {
     return {
-      passingNodes: this.#isKnown ? new Set(this.#untilMs.keys()) : undefined,
+      forwardingNodes: this.#isKnown ? new Set(this.#untilMs.keys()) : undefined,
       joiningNodes: new Set(this.#joiningUntilMs.keys()),
     };
   }

@@ -2,8 +2,8 @@ import { expect, test } from "bun:test";
 import { parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import { LonePart, netAdmin } from "../testing/mod.ts";
 
-const beforeCut = { passingNodes: new Set(["node2"]), isSettled: true, deadNodes: new Set() };
-const inCut = { isSettled: false, isCutOff: true };
+const beforeCut = { forwardingNodes: new Set(["node2"]), isHoldDownOver: true, deadNodes: new Set() };
+const inCut = { isHoldDownOver: false, isIsolated: true };
 
 /** What makes the round after each step. */
 function onRound(...steps) {
@@ -22,26 +22,29 @@ function onRound(...steps) {
 }
 
 test("a node that is cut off keeps its round until the cluster has settled", () => {
-  const later = [{ passingNodes: new Set() }, { isCutOff: false }, { isSettled: true }];
+  const later = [{ forwardingNodes: new Set() }, { isIsolated: false }, { isHoldDownOver: true }];
   expect(onRound(beforeCut, inCut, ...later)).toEqual(["segment", "segment", "copy", "segment", "nothing"]);
 });
 
 test("a node that had lost its round before the cut takes the first new one", () => {
-  const back = { isCutOff: false, passingNodes: new Set(["node2"]) };
-  expect(onRound({ ...beforeCut, ...inCut, passingNodes: new Set() }, back)).toEqual(["nothing", "segment"]);
+  const back = { isIsolated: false, forwardingNodes: new Set(["node2"]) };
+  expect(onRound({ ...beforeCut, ...inCut, forwardingNodes: new Set() }, back)).toEqual([
+    "nothing",
+    "segment",
+  ]);
 });
 
 function lone(resetDelayMs = 5_000) {
   const part = new LonePart("delayed-resets", {
     settings: { nodeName: "node1", netAdmin: { ...netAdmin, resetDelayMs } },
     config: { pools: [{ ranges: [prefixToRange(parsePrefix("10.0.1.0/24"))] }] },
-    passingNodes: new Set(),
+    forwardingNodes: new Set(),
     deadNodes: new Set(["node2"]),
     nodeFacts: [],
     paths: { links: () => [] },
   });
-  return (steadyMs, isCutOff) => {
-    part.tick({ now: { wallMs: 0, steadyMs }, isCutOff, settlingUntilMs: steadyMs + resetDelayMs });
+  return (steadyMs, isIsolated) => {
+    part.tick({ now: { wallMs: 0, steadyMs }, isIsolated, holdDownUntilMs: steadyMs + resetDelayMs });
     return part.instance.kernel.tables.get("ip metallb_resets");
   };
 }
@@ -50,10 +53,13 @@ test.each([
   [false, 5_000, ""],
   [true, 5_000, " timeout 5000ms"],
   [true, 60_000, " timeout 15000ms"],
-])("a node that is cut off (%p) delays resets without its speaker's help: %d ms", (isCutOff, ms, timeout) => {
-  const [rule] = lone(ms)(0, isCutOff).chains.get("remember").rules;
-  expect(rule).toContain(`add @recent { tcp sequence${timeout} }`);
-});
+])(
+  "a node that is cut off (%p) delays resets without its speaker's help: %d ms",
+  (isIsolated, ms, timeout) => {
+    const [rule] = lone(ms)(0, isIsolated).chains.get("remember").rules;
+    expect(rule).toContain(`add @recent { tcp sequence${timeout} }`);
+  },
+);
 
 test.each([
   [2_000, 7_000],
