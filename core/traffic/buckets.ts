@@ -35,7 +35,7 @@ export function bucketOwners(bucketNodes: readonly BucketNode[]): (string | unde
 
 /** Returns the fraction of the buckets that the node owns, from 0 to 1. */
 export function shareOf(owners: readonly (string | undefined)[], node: string): number {
-  return owners.filter((home) => home === node).length / bucketCount;
+  return owners.filter((owner) => owner === node).length / bucketCount;
 }
 
 /**
