@@ -44,9 +44,9 @@ const writeLimitMs = 1_500;
 export interface ReadinessDependencies {
   readonly podName: string;
   /** Creates a client that reaches the API server at a given address and port. */
-  readonly through: Connection["through"];
+  readonly clientOfApiServer: Connection["through"];
   /** Whether anything answers at a speaker's address right now. The speakers' reports may be late. */
-  answers(address: string): Promise<boolean>;
+  isHostAnswering(address: string): Promise<boolean>;
   /** Runs the task that restores the Pods' readiness, with a runtime that outlasts this object. */
   spawnRestore(task: (runtime: Runtime) => Promise<void>): void;
 }
@@ -93,8 +93,8 @@ export class DeadPodReadiness {
       loop.send({ type: "settingNotReady", heldBack });
     if (ended.size > 0)
       loop.send({
-        type: "livingNodes",
-        nodes: (loop.state.latest("livingNodes")?.nodes ?? []).filter((each) => this.#deaths.nodes.has(each)),
+        type: "livingKubelets",
+        nodes: (loop.state.latest("livingKubelets")?.nodes ?? []).filter((each) => this.#deaths.nodes.has(each)),
       });
   }
 
@@ -105,10 +105,10 @@ export class DeadPodReadiness {
     if (!(await this.#setNotReadyUntilAlive(death, signal))) return;
     await sleep(clock, returnMs, signal);
     // A node that boots answers before its speaker runs.
-    if (signal.aborted || (await this.#answers(node)) || signal.aborted) return;
+    if (signal.aborted || (await this.#isNodeAnswering(node)) || signal.aborted) return;
     log.warn("a node that looks dead has a living kubelet; its Pods are not marked again", { node });
     this.#deaths.distrust(node, clock.steady());
-    loop.send({ type: "livingNodes", nodes: [...(loop.state.latest("livingNodes")?.nodes ?? []), node] });
+    loop.send({ type: "livingKubelets", nodes: [...(loop.state.latest("livingKubelets")?.nodes ?? []), node] });
   }
 
   /** Checks the node repeatedly and sets its Pods NotReady. Resolves with true if its kubelet turns out to be alive. */
@@ -125,7 +125,7 @@ export class DeadPodReadiness {
         ]);
         if (death.checkKubelet(workloads.pods, renewal) === "kubelet-lives") return true;
         // The node is tried last: until the API server has answered, this controller may be the one that is isolated.
-        const isAnswering = await this.#answers(node);
+        const isAnswering = await this.#isNodeAnswering(node);
         const pods = death.podsDue(this.#choose(workloads), isAnswering, checkedAt);
         await this.#setAllNotReady(client, death, pods, signal);
         const now = clock.steady();
@@ -183,7 +183,7 @@ export class DeadPodReadiness {
     const due = () => death.writesToUndo(loop.state, clock.steady());
     for (let failures = 0; !signal.aborted && clock.steady() < death.undoUntil; ) {
       await sleep(clock, undoEveryMs + failures * retryMs, signal);
-      if (due().length === 0 || !(await this.#answers(node))) continue;
+      if (due().length === 0 || !(await this.#isNodeAnswering(node))) continue;
       const client = this.#liveApiClient();
       let pods = 0;
       const [error] = await writeEach(due(), async (write) => {
@@ -205,9 +205,9 @@ export class DeadPodReadiness {
     return podsToSetNotReady(loop.state, workloads, dead, (name) => caches.namespaces.get(name)?.annotations);
   }
 
-  async #answers(node: string): Promise<boolean> {
+  async #isNodeAnswering(node: string): Promise<boolean> {
     const address = this.context.loop.state.speakers.all().find((each) => each.node === node)?.pod.podIP;
-    return address !== undefined && (await this.dependencies.answers(address));
+    return address !== undefined && (await this.dependencies.isHostAnswering(address));
   }
 
   /**
@@ -221,7 +221,7 @@ export class DeadPodReadiness {
     const { lost, living: [first] = [] } = Object.groupBy(servingAddresses.split(","), (each) =>
       dead.some((address) => address === each) ? "lost" : "living",
     );
-    return lost && first && port ? this.dependencies.through(first, port) : client;
+    return lost && first && port ? this.dependencies.clientOfApiServer(first, port) : client;
   }
 }
 
@@ -232,7 +232,7 @@ async function workloadsOn(
 ): Promise<Workloads<StoredPod>> {
   const [{ items }, sets] = await Promise.all([
     client.list(resources.pods, { fieldSelector: `spec.nodeName=${node}` }),
-    client.list(resources.daemonSets, { isOptional: true }).catch((error: unknown) => {
+    client.list(resources.daemonSets, { mayLackPermission: true }).catch((error: unknown) => {
       if (error instanceof KubeError && error.isMissingRight) return { items: [] };
       throw error;
     }),

@@ -12,7 +12,7 @@ test("a Pod gets its readiness back although the feature that set it NotReady ha
   const run = new AbortController();
   new DeadPodReadiness(
     { ...context, signal: run.signal },
-    { podName: "controller", answers: async () => true, spawnRestore: (task) => void task(context) },
+    { podName: "controller", isHostAnswering: async () => true, spawnRestore: (task) => void task(context) },
   );
   const ready = (status: string) => [{ type: "Ready", status }];
   const pod = { metadata: { name: "web", namespace: "default" }, status: { conditions: ready("False") } };

@@ -115,7 +115,7 @@ export class RestClient implements KubeClient {
       path: resourcePath(resource, options.namespace) + listQuery(options, page),
       timeoutMs: listTimeoutMs,
       signal: options.signal,
-      isOptional: options.isOptional,
+      mayLackPermission: options.mayLackPermission,
     });
   }
 

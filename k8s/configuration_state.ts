@@ -53,7 +53,7 @@ export class ConfigurationStateWriter {
     // Apart from the status, because MetalLB's roles do not allow it.
     this.#annotations =
       node === undefined
-        ? new ObjectReconciler({ ...common, stored, isOptional: true, onOutdated, coalesceMs: 0 })
+        ? new ObjectReconciler({ ...common, stored, mayLackPermission: true, onOutdated, coalesceMs: 0 })
         : undefined;
     this.#objects = new ObjectReconciler({
       ...common,

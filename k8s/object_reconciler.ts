@@ -79,7 +79,7 @@ export interface ReconcilerOptions {
   readonly patchType?: "merge" | "apply";
   readonly fieldManager?: string;
   /** Roles of earlier releases lack the right. Until a write succeeds, a refusal is not logged and is retried rarely. */
-  readonly isOptional?: boolean;
+  readonly mayLackPermission?: boolean;
   /** Gets the error while failed writes keep an object from its wanted state, and otherwise undefined. */
   readonly onOutdated?: (error: unknown) => void;
   /** Changes of one object within this time become one write. Default: 500. */
@@ -544,14 +544,14 @@ export class ObjectReconciler {
   /** Pauses requests with this verb; the others continue. */
   #refuse(verb: Verb, error: unknown): void {
     const { resource, log, signal } = this.#options;
-    const isOptional = this.#options.isOptional && !this.#hasWritten;
+    const mayLackPermission = this.#options.mayLackPermission && !this.#hasWritten;
     const before = this.#refused.get(verb);
     if (before?.isPaused) return;
     const refusal = { count: (before?.count ?? 0) + 1, isPaused: true };
     this.#refused.set(verb, refusal);
-    if (refusal.count === 2 && !isOptional)
+    if (refusal.count === 2 && !mayLackPermission)
       log.warn(`cannot ${verb} ${resource.kind} objects`, { error: String(error) });
-    const laterMs = isOptional ? optionalRefusalMs : refusalMs;
+    const laterMs = mayLackPermission ? optionalRefusalMs : refusalMs;
     const cancel = this.#clock.after(refusal.count === 1 ? firstRefusalMs : laterMs, () => {
       signal.removeEventListener("abort", cancel);
       refusal.isPaused = false;

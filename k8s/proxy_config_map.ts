@@ -9,7 +9,7 @@ const talosName = /^kube-proxy-config-[0-9a-f]+$/;
 
 /** Outdated ConfigMaps may remain on Talos, so the DaemonSet decides. A user who may not list DaemonSets gets the usual ConfigMap. */
 export async function readProxyConfigMap(client: KubeClient): Promise<ObjectOf<V1ConfigMap> | undefined> {
-  const options = { namespace, fieldSelector: `metadata.name=${usualName}`, isOptional: true };
+  const options = { namespace, fieldSelector: `metadata.name=${usualName}`, mayLackPermission: true };
   const list = await client.list(resources.daemonSets, options).catch(() => undefined);
   const daemonSet: ObjectOf<V1DaemonSet> | undefined = list?.items[0];
   const mounted = daemonSet?.spec?.template.spec?.volumes?.flatMap(({ configMap }) => configMap?.name ?? []);

@@ -38,8 +38,8 @@ export interface KubeRequest {
   signal?: AbortSignal | undefined;
   /** Called right before the request is sent; it may throw. */
   mayGo?: (() => void) | undefined;
-  /** See `ListOptions.isOptional`. */
-  isOptional?: boolean | undefined;
+  /** See `ListOptions.mayLackPermission`. */
+  mayLackPermission?: boolean | undefined;
 }
 
 const methods: Record<string, string> = { LIST: "GET", WATCH: "GET" };
@@ -78,7 +78,7 @@ export class Transport {
         contact?.allowed(request);
         return answer;
       } catch (error) {
-        if (!(error instanceof KubeError) || (request.isOptional && error.isMissingRight)) throw error;
+        if (!(error instanceof KubeError) || (request.mayLackPermission && error.isMissingRight)) throw error;
         const pauseMs = this.#pauseMs(request, error, attempt);
         if (pauseMs === undefined) {
           if (error.isMissingRight) contact?.denied(request, error);

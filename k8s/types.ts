@@ -128,7 +128,7 @@ export interface ListOptions {
   /** From the API server's cache, which is as fresh as a watch. Otherwise a selector may make it read the whole kind from etcd. */
   isCached?: boolean;
   /** Roles of earlier releases lack the right. A refusal comes at once, and is not reported as a problem. */
-  isOptional?: boolean;
+  mayLackPermission?: boolean;
 }
 
 export type PatchType = "merge" | "json" | "strategic" | "apply";

@@ -45,8 +45,8 @@ export const replicaFeatures: FeatureList<ControllerContext> = {
     start: (context) =>
       new DeadPodReadiness(context, {
         podName: context.podName,
-        through: context.connection.through,
-        answers: nodeAnswers,
+        clientOfApiServer: context.connection.through,
+        isHostAnswering: nodeAnswers,
         spawnRestore: (task) => context.features.call("pod-readiness-restore", (own) => own.spawn(task(own))),
       }),
     whenStopped: ({ loop }) => loop.send({ type: "settingNotReadyStopped" }),

@@ -99,7 +99,7 @@ export function writeConfigurationStatus(
       stored: caches[kind],
       fieldManager: "metallb-controller",
     };
-    const conditions = kind === "pools" ? undefined : new ObjectReconciler({ ...options, isOptional: true });
+    const conditions = kind === "pools" ? undefined : new ObjectReconciler({ ...options, mayLackPermission: true });
     return { kind, marks: new ObjectReconciler(options), conditions };
   });
   let writtenHistories: unknown;

@@ -121,7 +121,7 @@ export function publishedReports(state: ClusterState, by: string): string {
     apiAddress: listed(state.latest("apiAddress")?.findings),
     overdue: listed(overdue),
     starting: listed([...startingServices(state)]),
-    livingNodes: listed(state.latest("livingNodes")?.nodes),
+    livingNodes: listed(state.latest("livingKubelets")?.nodes),
     fullController: state.latest("fullController")?.name,
     isMarking: state.latest("settingNotReady") && true,
     heldBack: listed(state.latest("settingNotReady")?.heldBack),

@@ -42,7 +42,7 @@ export async function readWorkloads(
     services.slice(0, servicesMax).map(async (service) => {
       const { namespace, selector = {} } = state.allocations.view(service) ?? {};
       const list: List = (resource, options) =>
-        connection.client.list(resource, { ...options, namespace, signal, isOptional: true }).then(
+        connection.client.list(resource, { ...options, namespace, signal, mayLackPermission: true }).then(
           ({ items }) => items,
           () => undefined,
         );

@@ -56,7 +56,7 @@ export type LatestEvent =
       readonly findings: readonly { readonly service: string; readonly why: Reason }[];
     }
   /** The nodes that the speakers find dead, although their kubelets still write to the API server. */
-  | { readonly type: "livingNodes"; readonly nodes: readonly string[] }
+  | { readonly type: "livingKubelets"; readonly nodes: readonly string[] }
   | {
       readonly type: "ownPods";
       readonly controllers: readonly OwnPod[];

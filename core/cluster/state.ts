@@ -382,7 +382,7 @@ export class ClusterState {
         return { areFactsChanged: true };
       case "settingNotReadyStopped":
         this.#latest.put("settingNotReady", undefined);
-        this.#latest.put("livingNodes", undefined);
+        this.#latest.put("livingKubelets", undefined);
         return {};
       case "nodeFailure":
         this.failedNodes.add(event.node);

@@ -42,13 +42,13 @@ export class Batch {
     this.#awaited.clear();
     this.replies.clear();
     const requests: CheckRequest[] = [];
-    for (const own of Map.groupBy(
+    for (const unassigned of Map.groupBy(
       parts,
       ({ by, destination }) => `${by} ${destination.port === neighbourPort}`,
     ).values())
-      while (own.length > 0) {
+      while (unassigned.length > 0) {
         const id = this.#count++ % 2 ** 30;
-        const packets = own.splice(0, destinationsMax);
+        const packets = unassigned.splice(0, destinationsMax);
         this.#awaited.set(id, packets);
         requests.push({ id, by: packets[0]?.by, packets });
       }

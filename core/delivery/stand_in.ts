@@ -52,7 +52,7 @@ export interface StandInRequest {
 }
 
 /** The stand-in gives up after this many heartbeat intervals without a reply, as the heartbeat ring does. */
-const silentIntervals = 4;
+const unansweredIntervalsMax = 4;
 /**
  * The stand-in goes on this long after the speaker is back. Nodes that do not know of its return yet would move its
  * addresses.
@@ -80,14 +80,14 @@ export class StandIn {
     readonly request: StandInRequest,
     private readonly intervalMs: number,
     now: SteadyMs,
-    cause: "asked" | "silent" = "asked",
+    cause: "asked" | "heartbeats-stopped" = "asked",
     takeoverDelayMs = 0,
   ) {
     this.#heardAt = this.#checkAt = now;
     this.#limitAt = now + request.limitMs;
     this.#endsAt = Math.min(
       this.#limitAt,
-      cause === "silent" ? now + verdictIntervals * intervalMs + takeoverDelayMs : Infinity,
+      cause === "heartbeats-stopped" ? now + verdictIntervals * intervalMs + takeoverDelayMs : Infinity,
     );
     this.#unheard = new Map(request.test?.answers.map((_, index) => [index, 0]));
   }
@@ -173,20 +173,20 @@ export class StandIn {
   }
 
   nextDeadline(): SteadyMs {
-    return Math.min(this.#checkAt, this.#endsAt, this.#silentAt());
+    return Math.min(this.#checkAt, this.#endsAt, this.#givesUpAt());
   }
 
   /** Call it at {@link nextDeadline}. */
   tick(now: SteadyMs): "check" | "over" {
     // If this thread had no CPU, the node had no SYN to reply to.
     if (now - this.#checkAt >= this.intervalMs) this.#heardAt += now - this.#checkAt;
-    if (now >= Math.min(this.#endsAt, this.#silentAt())) return "over";
+    if (now >= Math.min(this.#endsAt, this.#givesUpAt())) return "over";
     this.#checkAt = now + this.intervalMs / 2;
     return "check";
   }
 
-  #silentAt(): SteadyMs {
-    return this.#heardAt + silentIntervals * this.intervalMs;
+  #givesUpAt(): SteadyMs {
+    return this.#heardAt + unansweredIntervalsMax * this.intervalMs;
   }
 }
 

@@ -34,13 +34,13 @@ describe("StandIn", () => {
   });
 
   test("that began with missing heartbeats ends soon, unless the ring finds the speaker dead", () => {
-    const [alive, dead] = [0, 1].map(() => new StandIn(request, 150, 0, "silent"));
+    const [alive, dead] = [0, 1].map(() => new StandIn(request, 150, 0, "heartbeats-stopped"));
     dead.speakerFailed();
     expect([endOf(alive, Infinity), endOf(dead, Infinity)]).toEqual([1_500, 60_000]);
   });
 
   test("gives a speaker that comes back and crashes again no more time", () => {
-    const standIn = new StandIn(request, 150, 0, "silent");
+    const standIn = new StandIn(request, 150, 0, "heartbeats-stopped");
     standIn.speakerFailed();
     standIn.speakerBack(100);
     standIn.speakerFailed();

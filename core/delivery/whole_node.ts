@@ -49,9 +49,9 @@ function failuresOfFamily(all: readonly CheckTarget[], isAnyPassing: boolean, at
     .filter((target) => isClusterIp(target) || target.pods !== "all-here");
   // No comparison node reaches a Pod on a broken node, so a webhook that stops answering counts if the other cluster IP
   // fails.
-  const isOwnSilent = (target: CheckTarget): boolean =>
+  const haveLocalPodsStoppedAnswering = (target: CheckTarget): boolean =>
     target.pods === "all-here" && target.last?.result === "silent" && isFresh(target);
-  if (failing.some(isClusterIp)) failing.push(...all.filter(isClusterIp).filter(isOwnSilent));
+  if (failing.some(isClusterIp)) failing.push(...all.filter(isClusterIp).filter(haveLocalPodsStoppedAnswering));
   const voters = votersOf(failing);
   if (voters.size < 2) return [];
   const clusterIps = failing.filter(isClusterIp).length;

@@ -114,7 +114,7 @@ export class Announcements {
   /** The Services that must be decided again. */
   readonly #undecided = new Set<string>();
   /** Addresses that a Service may have given up. */
-  readonly #leftAddresses = new Set<string>();
+  readonly #formerAddresses = new Set<string>();
   #nodes: readonly NodeFacts[] = [];
   #nodeAddresses = new NodeAddresses([]);
   #hasDecided = false;
@@ -129,7 +129,7 @@ export class Announcements {
       skipped,
       announced: (key: string) => this.announced(key),
       incumbentOf: (key: string) => this.incumbentOf(key),
-      isUnproven: (key: string) => this.#isUnproven(key),
+      isWaitingForProxy: (key: string) => this.#isWaitingForProxy(key),
     };
     this.#layer2 = new Layer2Ranks(options.node, services, this.addresses);
   }
@@ -211,7 +211,7 @@ export class Announcements {
   }
 
   #viewChanged(key: string, before: ServiceView | undefined, view: ServiceView | undefined): void {
-    for (const address of before?.ingress ?? []) this.#leftAddresses.add(address);
+    for (const address of before?.ingress ?? []) this.#formerAddresses.add(address);
     // Endpoints that arrived before the Service started a check, which only the policy Local needs.
     if (!before && view?.externalTrafficPolicy === "Cluster") this.#proxyWaits.drop(key);
     const addresses = view?.type === "LoadBalancer" ? view.ingress : [];
@@ -245,7 +245,7 @@ export class Announcements {
       const known = this.addresses.of(address);
       known.wasAnnounced = true;
       // As the address's backup node, this node would have sent ARP probes for it.
-      if (known.entry?.rank === "second" && known.entry.isProbed) this.#invalidateGroup(key);
+      if (known.entry?.rank === "second" && known.entry.needsProbe) this.#invalidateGroup(key);
     }
   }
 
@@ -341,7 +341,7 @@ export class Announcements {
   isCandidate(key: string): boolean {
     const { node: name, ignoreExcludeLabel } = this.#options;
     const [service, node] = [this.announced(key), this.#nodes.find((each) => each.name === name)];
-    if (!service || !node || this.#isUnproven(key)) return false;
+    if (!service || !node || this.#isWaitingForProxy(key)) return false;
     if (announceBgp(service, this.#config.bgpAdvertisements, node, ignoreExcludeLabel).routes.length > 0)
       return true;
     return this.#layer2.electionOf(key)?.precedes(name, undefined) ?? false;
@@ -355,7 +355,7 @@ export class Announcements {
     return [...this.#proxyWaits.services()].flatMap((service) => {
       const { healthCheckNodePort, ingress = [], ports = [] } = this.known(service).view ?? {};
       const [address] = ingress;
-      if (address === undefined || !this.#isUnproven(service)) return [];
+      if (address === undefined || !this.#isWaitingForProxy(service)) return [];
       const port = ports.find(({ protocol }) => protocol === "TCP")?.port;
       return [{ service, address, healthCheckNodePort, port }];
     });
@@ -413,9 +413,9 @@ export class Announcements {
     }
     for (const change of this.#routes.takeBatch(now.steadyMs)) routes.push(change);
     for (const key of touched) this.#undecided.add(key);
-    const layer2 = this.#layer2.decide(this.#undecided, this.#leftAddresses);
+    const layer2 = this.#layer2.decide(this.#undecided, this.#formerAddresses);
     this.#undecided.clear();
-    this.#leftAddresses.clear();
+    this.#formerAddresses.clear();
     this.#hasDecided = true;
     this.#dropSkipped();
     return { ...layer2, routes };
@@ -436,7 +436,7 @@ export class Announcements {
     if (service?.egressNodes) this.#usingEgress.add(key);
     else this.#usingEgress.delete(key);
     if (!service || !node) return { routes: [] };
-    if (this.#isUnproven(key))
+    if (this.#isWaitingForProxy(key))
       return { routes: [], blocked: reason("announce.serving-unproven", { node: node.name }) };
     const { ignoreExcludeLabel } = this.#options;
     const ads = this.#config.bgpAdvertisements;
@@ -504,7 +504,7 @@ export class Announcements {
   /** Endpoints may arrive before their Service. */
   readonly #mayBeLocal = (key: string): boolean => this.known(key).view?.externalTrafficPolicy !== "Cluster";
 
-  #isUnproven(key: string): boolean {
+  #isWaitingForProxy(key: string): boolean {
     return this.#proxyWaits.isPending(key) && this.known(key).view?.externalTrafficPolicy === "Local";
   }
 

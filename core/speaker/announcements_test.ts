@@ -270,7 +270,7 @@ describe("Announcements", () => {
         // The new announcer of a lost address, and whether it is probed, appear in one change only.
         const byAddress = (entries: LoneAnnouncements) =>
           [...entries.layer2()]
-            .map(({ winner, blocked, isProbed: _, ...entry }) => ({
+            .map(({ winner, blocked, needsProbe: _, ...entry }) => ({
               ...entry,
               ...(entry.rank === "first" || entry.rank === "second" ? { winner, blocked } : {}),
             }))
@@ -511,12 +511,12 @@ describe("what a decision reports", () => {
     ["a node has announced another address of the Service", "web", [other], true],
     ["a node has announced it", "web", [own], undefined],
     ["a node has announced the whole Service", "web", undefined, undefined],
-  ] as const)("whether it probes after a start: %s", (_, service, addresses, isProbed) => {
+  ] as const)("whether it probes after a start: %s", (_, service, addresses, needsProbe) => {
     const at = alone();
     at.setService("web", view("web", [own]));
     at.setIncumbent("web", "node2");
     at.wasAnnounced(service, addresses);
-    expect(add(at, "web", own).layer2.map(({ after }) => after?.isProbed)).toEqual([isProbed]);
+    expect(add(at, "web", own).layer2.map(({ after }) => after?.needsProbe)).toEqual([needsProbe]);
   });
 
   test("every node that is elected in turn probes for an address that none has announced", () => {
@@ -524,7 +524,7 @@ describe("what a decision reports", () => {
     for (const at of speakers.values()) add(at, "web", own);
     while (speakers.size > 0) {
       const first = [...speakers].find(([, at]) => [...at.layer2()][0]?.rank === "first");
-      expect([...(first?.[1].layer2() ?? [])]).toMatchObject([{ isProbed: true }]);
+      expect([...(first?.[1].layer2() ?? [])]).toMatchObject([{ needsProbe: true }]);
       speakers.delete(first?.[0] ?? "");
       for (const at of speakers.values()) {
         at.setNodes(nodes(...speakers.keys()));
@@ -536,10 +536,10 @@ describe("what a decision reports", () => {
   test("the backup would probe until the address is announced; no other node decides again", () => {
     for (const at of names.map((name) => start(name))) {
       const isBackup = add(at, "web", own).layer2[0]?.after?.rank === "second";
-      if (isBackup) expect([...at.layer2()]).toMatchObject([{ isProbed: true }]);
+      if (isBackup) expect([...at.layer2()]).toMatchObject([{ needsProbe: true }]);
       at.wasAnnounced("web", [own]);
       expect(at.hasUndecided).toBe(isBackup);
-      expect(at.decide(momentOf(0)).layer2.map(({ after }) => after?.isProbed)).toEqual(
+      expect(at.decide(momentOf(0)).layer2.map(({ after }) => after?.needsProbe)).toEqual(
         isBackup ? [undefined] : [],
       );
     }
@@ -550,14 +550,14 @@ describe("what a decision reports", () => {
     add(at, "web", own);
     at.setEndpoints("web", []);
     at.decide(momentOf(0));
-    expect(add(at, "web", own).layer2).toMatchObject([{ after: { isProbed: true } }]);
+    expect(add(at, "web", own).layer2).toMatchObject([{ after: { needsProbe: true } }]);
     at.wasAnnounced("web", [own]);
     at.setEndpoints("web", []);
     at.decide(momentOf(0));
-    expect(add(at, "web", own).layer2.map(({ after }) => after?.isProbed)).toEqual([undefined]);
+    expect(add(at, "web", own).layer2.map(({ after }) => after?.needsProbe)).toEqual([undefined]);
     add(at, "web");
-    expect(add(at, "db", own).layer2).toMatchObject([{ after: { isProbed: true } }]);
-    expect(add(at, "dns", own).layer2).toMatchObject([{ after: { isProbed: true } }]);
+    expect(add(at, "db", own).layer2).toMatchObject([{ after: { needsProbe: true } }]);
+    expect(add(at, "dns", own).layer2).toMatchObject([{ after: { needsProbe: true } }]);
   });
 
   test("backups by the number of addresses that they would take", () => {

@@ -20,7 +20,7 @@ export interface OwnedAddress {
   /** The exact names of the interfaces to answer on. An empty list means every usable interface. */
   interfaces: readonly string[];
   /** ARP probes are sent first, because no speaker has had the address before (RFC 5227 §2.1.1, RFC 4862 §5.4). */
-  isProbed?: boolean;
+  needsProbe?: boolean;
   /** During a handover, the next announcing node. This node answers until that one does, for at most 10 s. */
   yieldingTo?: string;
   /** If this node answers on behalf of a restarting speaker, that node's MAC address for each local interface. */
@@ -33,7 +33,7 @@ export interface BackupAddress {
   interfaces: readonly string[];
   behind: string;
   /** ARP probes are sent first, as for an {@link OwnedAddress}. */
-  isProbed?: boolean | undefined;
+  needsProbe?: boolean | undefined;
 }
 
 /** Another speaker in the heartbeat ring. */

@@ -41,7 +41,7 @@ export class History {
   readonly #entries: Entry[] = [];
   readonly #latest: AddressChange[] = [];
   #nextId = 1;
-  #addresses = 0;
+  #addressCount = 0;
   readonly #index = new Index();
   readonly tables: ReportTables = [
     ["history", this.#tableOf(() => this.list(), rowKeys.history)],
@@ -73,7 +73,7 @@ export class History {
     entry.addresses.add(change.address);
     entry.count++;
     entry.tookMs = tookMs === undefined ? undefined : Math.max(tookMs, change.tookMs ?? 0);
-    this.#addresses++;
+    this.#addressCount++;
     if (this.#latest.push(change) > movesMax) this.#latest.shift();
     this.#trim();
     this.#index.changed();
@@ -102,15 +102,15 @@ export class History {
   }
 
   #trim(): void {
-    while (this.#entries.length > entriesMax) this.#addresses -= this.#entries.pop()?.addresses.size ?? 0;
-    for (let index = this.#entries.length - 1; this.#addresses > addressesMax && index >= 0; index--) {
+    while (this.#entries.length > entriesMax) this.#addressCount -= this.#entries.pop()?.addresses.size ?? 0;
+    for (let index = this.#entries.length - 1; this.#addressCount > addressesMax && index >= 0; index--) {
       const entry = this.#entries[index] as Entry;
       const { addresses } = entry;
       for (const oldest of addresses) {
-        if (this.#addresses <= addressesMax || addresses.size === 1) break;
+        if (this.#addressCount <= addressesMax || addresses.size === 1) break;
         addresses.delete(oldest);
         entry.listed = undefined;
-        this.#addresses--;
+        this.#addressCount--;
       }
     }
   }

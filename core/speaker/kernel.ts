@@ -49,7 +49,7 @@ class WantedKernel {
    * Caches each state with its client interfaces and rule timeout filled in, because the driver skips the comparison of
    * a table that is the same object.
    */
-  #completed = new WeakMap<KernelState, KernelState>();
+  #filledIn = new WeakMap<KernelState, KernelState>();
   #areas: readonly KernelArea[] = [];
   #found: FoundAreas = {};
   #clients: Clients | undefined;
@@ -124,10 +124,10 @@ class WantedKernel {
   ): Yields {
     const before = this.#sent.get(this.#revision);
     const isSame = states.entries().every(([name, state]) => state === before?.get(name));
-    const isRenewed = renewAt !== this.#renewAt || !isEqual(clients, this.#clients);
-    if (isRenewed) this.#completed = new WeakMap();
+    const hasNewTimeoutOrClients = renewAt !== this.#renewAt || !isEqual(clients, this.#clients);
+    if (hasNewTimeoutOrClients) this.#filledIn = new WeakMap();
     this.#clients = clients;
-    if (isSame && !(isRenewed && this.#hasRuleTimeout) && isEqual(reads, this.#areas)) return;
+    if (isSame && !(hasNewTimeoutOrClients && this.#hasRuleTimeout) && isEqual(reads, this.#areas)) return;
     this.#sent.set(++this.#revision, states);
     // An area that is no longer watched is dropped, because it would be out of date when it is needed again.
     this.#found = Object.fromEntries(reads.map((area) => [area, this.#found[area]])) as FoundAreas;
@@ -136,7 +136,7 @@ class WantedKernel {
     const wanted: Record<string, KernelState> = {};
     for (const [name, state] of states)
       if (state)
-        wanted[name] = this.#completed.getOrInsertComputed(state, () =>
+        wanted[name] = this.#filledIn.getOrInsertComputed(state, () =>
           withLease(withClients(state, clients), renewAt + this.#restartMs),
         );
     this.#hasRuleTimeout = Object.values(wanted).some(hasLease);

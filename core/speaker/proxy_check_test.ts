@@ -263,7 +263,7 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
       before: { winner: third },
       after: { rank: "first", winner: first },
     });
-    expect(proven.layer2[0]?.after?.isProbed).toBeUndefined();
+    expect(proven.layer2[0]?.after?.needsProbe).toBeUndefined();
     expect(proven.routes[0]?.after).toHaveLength(1);
     expect(at(first).proxyChecks()).toEqual([]);
   });
@@ -314,7 +314,7 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
     at(first).proxyChecked("default/web", "serves");
     expect(at(first).decide(momentOf(2_050)).layer2[0]?.after).toMatchObject({
       rank: "first",
-      isProbed: true,
+      needsProbe: true,
     });
   });
 

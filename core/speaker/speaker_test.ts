@@ -68,7 +68,7 @@ describe("Speaker", () => {
     const { speaker, play } = listed();
     expect(only("answer", play({ type: "synced" }, { type: "tick" }))).toEqual([]);
     expect(speaker.nextDeadline(now)).toBe(Infinity);
-    expect(only("answer", play(settled))).toMatchObject([{ addresses: [{ address, isProbed: true }] }]);
+    expect(only("answer", play(settled))).toMatchObject([{ addresses: [{ address, needsProbe: true }] }]);
   });
 
   test.each<[string, SpeakerEvent]>([

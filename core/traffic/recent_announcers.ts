@@ -82,9 +82,9 @@ export class RecentAnnouncers {
    * Returns the nodes that announced the address before the local node, the latest first. The result is empty if the
    * local node is not in the list. Nodes that may be unable to forward packets come last.
    */
-  before(address: string, passesOn: (node: string) => boolean = () => true): readonly EarlierAnnouncer[] {
+  before(address: string, hasSpeaker: (node: string) => boolean = () => true): readonly EarlierAnnouncer[] {
     const earlier = (this.#earlier.get(address) ?? []).toSorted(
-      (a, b) => Number(passesOn(b.node)) - Number(passesOn(a.node)),
+      (a, b) => Number(hasSpeaker(b.node)) - Number(hasSpeaker(a.node)),
     );
     if (this.#current.get(address) === this.node) return earlier;
     const at = earlier.findIndex(({ node }) => node === this.node);

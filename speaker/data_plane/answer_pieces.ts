@@ -37,7 +37,7 @@ export class AnswerPieces {
   }
 }
 
-/** `isProbed` is not compared, because it matters only for new addresses. */
+/** `needsProbe` is not compared, because it matters only for new addresses. */
 function isSame(before: OwnedAddress | undefined, after: OwnedAddress): boolean {
   if (before === after) return true;
   return (

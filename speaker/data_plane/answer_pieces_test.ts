@@ -5,16 +5,16 @@ const any = (address: string) => ({ address, interfaces: [] });
 
 test("AnswerPieces sends new, changed and removed addresses, and always at least one message", () => {
   const changes = new AnswerPieces();
-  expect(changes.take([any("a"), { ...any("b"), isProbed: true }], 7)).toEqual([
+  expect(changes.take([any("a"), { ...any("b"), needsProbe: true }], 7)).toEqual([
     {
       do: "answer",
-      wanted: [any("a"), { ...any("b"), isProbed: true }],
+      wanted: [any("a"), { ...any("b"), needsProbe: true }],
       unwanted: [],
       isLast: true,
       losses: 7,
     },
   ]);
-  // `isProbed` matters for new addresses only, so this is no difference.
+  // `needsProbe` matters for new addresses only, so this is no difference.
   expect(changes.take([any("a"), any("b")], 7)).toEqual([
     { do: "answer", wanted: [], unwanted: [], isLast: true, losses: 7 },
   ]);

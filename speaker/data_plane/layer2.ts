@@ -171,13 +171,13 @@ export class Layer2 implements Timed {
     for (const entry of this.handover.gone(node)) this.#announce(entry, now);
     if (hasStandIn) return;
     const { report, clock } = this.options;
-    for (const { address, interfaces, behind, isProbed } of this.#backup.values()) {
+    for (const { address, interfaces, behind, needsProbe } of this.#backup.values()) {
       if (behind !== node) continue;
       const found = this.owned.set(address, interfaces);
       if (found?.what !== "new") continue;
       this.#taken.set(found.entry, this.#losses);
       this.ports.include(found.entry);
-      if (isProbed) this.#probeFirst(found.entry, now);
+      if (needsProbe) this.#probeFirst(found.entry, now);
       else this.#takeOver(found.entry, now);
       report({
         type: "taken",
@@ -288,7 +288,7 @@ export class Layer2 implements Timed {
     if (what === "new") {
       this.ports.include(entry);
       if (wanted.yieldingTo !== undefined) this.#release(entry, wanted.yieldingTo, "limit");
-      else if (wanted.isProbed) this.#probeFirst(entry, now);
+      else if (wanted.needsProbe) this.#probeFirst(entry, now);
       else if (this.#mayCountAsFailed(now)) this.#startProbing(entry, now);
       else this.#takeOver(entry, now);
       return;
@@ -297,7 +297,7 @@ export class Layer2 implements Timed {
     if (wanted.yieldingTo !== undefined) this.#yield(entry, wanted.yieldingTo, now);
     else if (this.handover.keep(entry)) this.#announce(entry, now);
     else if (entry.isAnswered || this.#probing.has(entry)) return;
-    else if (wanted.isProbed) this.#probeFirst(entry, now);
+    else if (wanted.needsProbe) this.#probeFirst(entry, now);
     else this.#takeOver(entry, now);
   }
 

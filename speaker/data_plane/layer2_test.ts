@@ -94,7 +94,7 @@ describe("a node that others may have found dead", () => {
 describe("an address that is probed for before its first use", () => {
   test("is taken at once when another speaker hands it over", () => {
     const { layer2, own, offer, isAnswered } = worker();
-    own([owned({ isProbed: true })], 0);
+    own([owned({ needsProbe: true })], 0);
     layer2.tick(0);
     expect(isAnswered()).toBeFalse();
     offer("node2", 50);
@@ -106,18 +106,18 @@ describe("an address that is probed for before its first use", () => {
 
   test("is not taken over from a node that failed", () => {
     const { layer2, own, isAnswered } = worker();
-    layer2.backUp([{ address, interfaces: [], behind: "node2", isProbed: true }], []);
+    layer2.backUp([{ address, interfaces: [], behind: "node2", needsProbe: true }], []);
     layer2.lost("node2", "dead", 0);
     expect(isAnswered()).toBeFalse();
-    own([owned({ isProbed: true })], 10, 1);
+    own([owned({ needsProbe: true })], 10, 1);
     expect(isAnswered()).toBeFalse();
   });
 
   test("is probed for again when the node is elected again during the handover", () => {
     const { own, isAnswered } = worker();
-    own([owned({ isProbed: true })], 0);
-    own([owned({ isProbed: true, yieldingTo: "node2" })], 10);
-    own([owned({ isProbed: true })], 20);
+    own([owned({ needsProbe: true })], 0);
+    own([owned({ needsProbe: true, yieldingTo: "node2" })], 10);
+    own([owned({ needsProbe: true })], 20);
     expect(isAnswered()).toBeFalse();
   });
 

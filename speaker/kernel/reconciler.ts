@@ -114,8 +114,8 @@ export class Reconciler {
   #areas(): Set<KernelArea> {
     const states = Object.values(this.#order.wanted);
     const tables = states.flatMap(({ tables }) => [...(tables?.keys() ?? [])]);
-    const hasRoutes = states.some(({ main, policy }) => main ?? policy);
-    return new Set([...this.#order.reads, ...tables, ...(hasRoutes ? (["routes"] as const) : [])]);
+    const wantsRoutes = states.some(({ main, policy }) => main ?? policy);
+    return new Set([...this.#order.reads, ...tables, ...(wantsRoutes ? (["routes"] as const) : [])]);
   }
 
   /** Reads the areas whose content is unknown, and returns those that core has asked for. */
@@ -137,14 +137,14 @@ export class Reconciler {
       if (area === "links") return await this.kernel.readLinks();
       if (area === "routes") {
         const { main, policy, foreign } = await this.kernel.readRoutes();
-        if (wasNoticed) this.#isChanged(area, { main, policy }, this.#routing);
+        if (wasNoticed) this.#reportIfChanged(area, { main, policy }, this.#routing);
         this.#routing = { main, policy };
         return { main, policy, foreign };
       }
       const [table, before] = [await this.kernel.readTable(area), this.#tables.get(area)];
       const only = (each: NftTable): KernelState => ({ tables: new Map([[area, each]]) });
       if (!before) this.#tables.set(area, withoutCounts(table));
-      else if (!wasNoticed || this.#isChanged(area, only(table), only(before))) this.#tables.set(area, table);
+      else if (!wasNoticed || this.#reportIfChanged(area, only(table), only(before))) this.#tables.set(area, table);
       return table;
     } catch (error) {
       if (!hasFailed) this.options.log.warn("cannot read the kernel", { area, error: messageOf(error) });
@@ -156,7 +156,7 @@ export class Reconciler {
     }
   }
 
-  #isChanged(area: KernelArea, found: KernelState, before: KernelState): boolean {
+  #reportIfChanged(area: KernelArea, found: KernelState, before: KernelState): boolean {
     if (difference(found, before, this.options.clock.steady()).length === 0) return false;
     this.options.log.warn("something has changed our rules or routes; repairing them", { area });
     this.options.repairing(area);
@@ -165,8 +165,8 @@ export class Reconciler {
 
   async #install(wanted: KernelState): Promise<KernelResult> {
     const { tables = new Map(), main = this.#routing.main, policy = this.#routing.policy } = wanted;
-    const hasRoutes = main === this.#routing.main && policy === this.#routing.policy;
-    if (hasRoutes && [...tables].every(([name, table]) => table === this.#tables.get(name))) return "done";
+    const areRoutesInstalled = main === this.#routing.main && policy === this.#routing.policy;
+    if (areRoutesInstalled && [...tables].every(([name, table]) => table === this.#tables.get(name))) return "done";
     const remedies = [
       (area: KernelArea) => this.#read(area),
       // Another release may have made the table.

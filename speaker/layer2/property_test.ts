@@ -16,7 +16,7 @@ type Name = keyof typeof macs;
 interface Entry {
   interfaces: readonly string[];
   isAnswered: boolean;
-  isProbed: boolean;
+  needsProbe: boolean;
   yieldingTo?: string | undefined;
   /** Interfaces on which frames were sent. */
   sentOn: Set<Name>;
@@ -72,8 +72,8 @@ class Network {
   send(): void {
     for (const [address, entry] of this.entries) {
       const carrying = this.carriers(entry.interfaces);
-      if (entry.isProbed && carrying.length > 0) {
-        entry.isProbed = false;
+      if (entry.needsProbe && carrying.length > 0) {
+        entry.needsProbe = false;
         entry.isAnswered = true;
       }
       if (!entry.isAnswered || entry.yieldingTo !== undefined) continue;
@@ -101,7 +101,7 @@ class Network {
       this.entries.set(address, {
         interfaces,
         isAnswered: true,
-        isProbed: false,
+        needsProbe: false,
         sentOn: new Set(),
         takenFor,
       });
@@ -124,10 +124,10 @@ class Network {
     this.reports.push({ type: "interfaces", interfaces });
   }
 
-  #want({ address, interfaces, isProbed = false, yieldingTo }: OwnedAddress): void {
+  #want({ address, interfaces, needsProbe = false, yieldingTo }: OwnedAddress): void {
     const known = this.entries.get(address);
     if (!known) {
-      const entry = { interfaces, isAnswered: !isProbed, isProbed, sentOn: new Set<Name>() };
+      const entry = { interfaces, isAnswered: !needsProbe, needsProbe, sentOn: new Set<Name>() };
       this.entries.set(address, entry);
       if (yieldingTo !== undefined) this.#release(address, entry, yieldingTo);
       return;
@@ -135,14 +135,14 @@ class Network {
     delete known.takenFor;
     if (known.interfaces.join() !== interfaces.join()) known.sentOn.clear();
     known.interfaces = interfaces;
-    if (yieldingTo !== undefined && known.isProbed) this.#release(address, known, yieldingTo);
+    if (yieldingTo !== undefined && known.needsProbe) this.#release(address, known, yieldingTo);
     known.yieldingTo = yieldingTo;
-    if (yieldingTo === undefined && !known.isProbed) known.isAnswered = true;
+    if (yieldingTo === undefined && !known.needsProbe) known.isAnswered = true;
   }
 
   #release(address: string, entry: Entry, to: string): void {
     entry.isAnswered = false;
-    entry.isProbed = false;
+    entry.needsProbe = false;
     entry.sentOn.clear();
     this.reports.push({ type: "released", address, to, why: "claimed", at: 0 });
   }
@@ -185,7 +185,7 @@ class Speaker {
         ? undefined
         : {
             ...{ address, services: ["shop/web"], rank, winner, interfaces },
-            ...(winner === "node1" && !before && { isProbed: true }),
+            ...(winner === "node1" && !before && { needsProbe: true }),
           };
     this.#addresses.of(address).entry = after;
     this.#decided([{ address, before, after }]);

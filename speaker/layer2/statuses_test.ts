@@ -11,7 +11,7 @@ import { L2Statuses, wantedStatus } from "./statuses.ts";
 const namespace = "metallb-system";
 const service = "shop/web";
 const address = "192.0.2.1";
-const elected = { type: "elected", services: [service], allowed: [], isProbed: false } as const;
+const elected = { type: "elected", services: [service], allowed: [], needsProbe: false } as const;
 const sent = { type: "sent", on: [{ name: "eth0", mac: "02:00:00:00:00:01" }], at: 1 } as const;
 const lostElection = (to?: string): Layer2Event => ({
   type: "lost-election",

@@ -94,7 +94,7 @@ describe.skipIf(skipReason !== undefined)(`Hand-over${skipReason ? `: ${skipReas
     own(node1, [vip]);
     await node1.until("announced");
     // Both consider the address theirs: node2 keeps receiving node1's answer.
-    node2.command({ do: "answer", addresses: [{ address: vip, interfaces: [], isProbed: true }] });
+    node2.command({ do: "answer", addresses: [{ address: vip, interfaces: [], needsProbe: true }] });
     await node2.until("conflict", ({ phase }) => phase === "probe", { timeoutMs: limitMs });
     await Bun.sleep(1_500);
     own(node1, [vip], "node2");

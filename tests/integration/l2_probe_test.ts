@@ -50,7 +50,7 @@ describe.skipIf(skipReason !== undefined)(
     const probe = (node: L2Node, ...addresses: string[]) =>
       node.command({
         do: "answer",
-        addresses: addresses.map((address) => ({ address, interfaces: [], isProbed: true })),
+        addresses: addresses.map((address) => ({ address, interfaces: [], needsProbe: true })),
       });
     /** The nodes that answer; multicast answers to other requests may be included. */
     const asked = (address: string) => [
@@ -143,7 +143,7 @@ describe.skipIf(skipReason !== undefined)(
       const addresses = [vip, ...unused].map((address) => ({
         address,
         interfaces: [],
-        isProbed: address !== vip,
+        needsProbe: address !== vip,
       }));
       node.command({ do: "answer", addresses });
       const sent = (address = ""): number => node.counters(address)?.gratuitous ?? 0;

@@ -51,7 +51,7 @@ export interface Layer2Address {
   /** Names that the advertisements allow; empty means every interface. */
   readonly allowed: readonly string[];
   /** The address had no announcer before, so the data plane probes for it first. */
-  readonly isProbed: boolean;
+  readonly needsProbe: boolean;
   /** Interfaces on which gratuitous frames were sent. */
   readonly sentOn: readonly SentOn[];
   /** Time of the last `sent`; undefined if this node never announced it. */
@@ -80,7 +80,7 @@ export type Layer2Event =
       readonly type: "elected";
       readonly services: readonly string[];
       readonly allowed: readonly string[];
-      readonly isProbed: boolean;
+      readonly needsProbe: boolean;
       readonly arrival?: AddressArrival;
       readonly standIn?: StandingIn;
     }
@@ -100,7 +100,7 @@ export type Layer2Event =
       readonly type: "taken";
       readonly services: readonly string[];
       readonly allowed: readonly string[];
-      readonly isProbed: boolean;
+      readonly needsProbe: boolean;
       readonly loss: number;
     }
   /** The election has taken losses up to this one into account. */
@@ -234,19 +234,19 @@ export function isAnswered({ state }: Pick<Layer2Address, "state">): boolean {
 
 function begin(
   { address, family }: Layer2Address,
-  { services, allowed, isProbed, arrival, standIn }: EventOf<"elected">,
+  { services, allowed, needsProbe, arrival, standIn }: EventOf<"elected">,
   situation: NodeSituation,
 ): Step {
-  const next = { ...fresh(address, family, situation), services, allowed, isProbed, arrival, standIn };
+  const next = { ...fresh(address, family, situation), services, allowed, needsProbe, arrival, standIn };
   return withDerivedState(next, situation, [{ do: "answer" }]);
 }
 
 function takeOver(
   { address, family }: Layer2Address,
-  { services, allowed, isProbed, loss }: EventOf<"taken">,
+  { services, allowed, needsProbe, loss }: EventOf<"taken">,
   situation: NodeSituation,
 ): Step {
-  const next = { ...fresh(address, family, situation), services, allowed, isProbed, takenFor: loss };
+  const next = { ...fresh(address, family, situation), services, allowed, needsProbe, takenFor: loss };
   return withDerivedState(next, situation);
 }
 
@@ -333,7 +333,7 @@ function noteFrames(
   { on, at }: EventOf<"sent">,
   { now }: NodeSituation,
 ): readonly [Layer2Address, []] {
-  return [{ ...record, sentOn: on, sentAt: momentAt(at, now), isProbed: on.length === 0 }, []];
+  return [{ ...record, sentOn: on, sentAt: momentAt(at, now), needsProbe: on.length === 0 }, []];
 }
 
 function confirm(record: Layer2Address, event: EventOf<"sent">, situation: NodeSituation): Step {
@@ -472,7 +472,7 @@ interface Reach {
 }
 
 function deriveState(
-  { allowed, conflicts, isProbed, family, standIn, why: last }: Layer2Address,
+  { allowed, conflicts, needsProbe, family, standIn, why: last }: Layer2Address,
   { usable, carrying, sentOn }: Reach,
   { node, isRecordOnly }: NodeSituation,
 ): Pick<Layer2Address, "state" | "why"> {
@@ -489,7 +489,7 @@ function deriveState(
       const why = reason("conflict.probe", { address, mac, ownMac, interface: on, node });
       return { state: "blocked", why };
     }
-    return isProbed
+    return needsProbe
       ? {
           state: "probing",
           why: last.code === "state.node-answers" ? last : reason("state.probing", { node }),
@@ -516,7 +516,7 @@ function fresh(address: string, family: Family, { node, now }: NodeSituation): L
     why: reason("state.starting", { node }),
     since: now,
     allowed: none,
-    isProbed: false,
+    needsProbe: false,
     sentOn: none,
     sentAt: undefined,
     conflicts: none,

@@ -25,7 +25,7 @@ const elected = {
   type: "elected",
   services: ["shop/web"],
   allowed: [],
-  isProbed: false,
+  needsProbe: false,
 } as const satisfies Layer2Event;
 const lostElection = {
   type: "lost-election",
@@ -76,11 +76,11 @@ const orders = (actions: readonly Layer2Action[]) =>
 const states = {
   nothing: [],
   pending: [elected],
-  probing: [{ ...elected, isProbed: true }],
+  probing: [{ ...elected, needsProbe: true }],
   announced: [elected, sent],
   "handing-over": [elected, sent, lostElection],
   "blocked by a missing interface": [{ ...elected, allowed: ["eth7"] }],
-  "blocked by another host": [{ ...elected, isProbed: true }, rival("probe")],
+  "blocked by another host": [{ ...elected, needsProbe: true }, rival("probe")],
   withdrawn: [elected, sent, nobody],
   "taken over before the election": [taken, sent],
 } as const satisfies Record<string, readonly Layer2Event[]>;
@@ -310,7 +310,7 @@ describe("an address at layer 2", () => {
 
   test("names the node that keeps answering its probes, until the address is announced", () => {
     const speakerMacs = new Set(["02:00:00:00:00:99"]);
-    const { record } = play([{ ...elected, isProbed: true }, rival("probe")], { speakerMacs });
+    const { record } = play([{ ...elected, needsProbe: true }, rival("probe")], { speakerMacs });
     expect(record?.why.code).toBe("state.probing");
     const later = { speakerMacs, now: momentOf(6_000) };
     const answered = play([rival("probe"), { type: "recheck" }], later, record);
@@ -363,7 +363,7 @@ describe("what the record tells an admin", () => {
       to: "node2",
       sentOn: [],
       conflicts: [],
-      isProbed: false,
+      needsProbe: false,
     });
     expect(changes.at(-1)).toMatchObject({ kind: "moved", to: "node2" });
     expect(play([{ type: "released", to: "node2" }], {}, record).actions).toEqual([]);

@@ -32,9 +32,9 @@ export function electionEvent(change: Layer2Change, context: ElectionContext): L
   const { after } = change;
   const { node, record, canTake } = context;
   if (after && (after.winner === node || after.standIn)) {
-    const { services, interfaces: allowed, isProbed = false, standIn } = after;
+    const { services, interfaces: allowed, needsProbe = false, standIn } = after;
     const arrival = standIn ? undefined : arrivalOf(change, context);
-    return { type: "elected", services, allowed, isProbed, arrival, standIn };
+    return { type: "elected", services, allowed, needsProbe, arrival, standIn };
   }
   if (!record) return undefined;
   // The election names the next announcer only for a while after this node gave the address up.

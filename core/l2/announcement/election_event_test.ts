@@ -53,7 +53,7 @@ describe("electionEvent()", () => {
     ],
   ])("this node is elected: %s", (_, before, more, arrival) => {
     const event = electionEvent({ address, after: here, ...(before && { before }) }, { ...context, ...more });
-    expect(event).toMatchObject({ type: "elected", services: ["shop/web"], isProbed: false });
+    expect(event).toMatchObject({ type: "elected", services: ["shop/web"], needsProbe: false });
     if (arrival) expect(event).toMatchObject({ arrival });
     else expect(event).toHaveProperty("arrival", undefined);
   });

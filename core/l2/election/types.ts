@@ -49,7 +49,7 @@ export interface Layer2Entry {
   /** Why there is no announcer, if known. */
   readonly blocked?: Reason;
   /** No node is known to have announced it, so this one probes for it first (RFC 5227 §2.1.1, RFC 4862 §5.4). */
-  readonly isProbed?: true;
+  readonly needsProbe?: true;
   /** This node answers for the winner, on `interfaces`. */
   readonly standIn?: StandingIn;
 }

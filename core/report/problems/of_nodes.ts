@@ -115,7 +115,7 @@ function ofSpeakers(state: ClusterState): Detected[] {
       };
     }),
     ...membership(state).ringBlocked.map((blocked) => problemOf("ring.blocked", node(blocked.node), blocked)),
-    ...(state.latest("livingNodes")?.nodes ?? []).map((name) =>
+    ...(state.latest("livingKubelets")?.nodes ?? []).map((name) =>
       problemOf("node.isolated", node(name), { node: name }),
     ),
     ...[...state.nodeVerdicts.keys()]

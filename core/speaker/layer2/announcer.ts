@@ -260,9 +260,9 @@ class Layer2Announcer {
     const {
       services = [],
       interfaces: allowed = [],
-      isProbed = false,
+      needsProbe = false,
     } = entry?.rank === "second" ? entry : {};
-    return { type: "taken", services, allowed, isProbed, loss: event.loss };
+    return { type: "taken", services, allowed, needsProbe, loss: event.loss };
   }
 
   /** Tells the data plane for which addresses this node is the backup. */
@@ -275,7 +275,7 @@ class Layer2Announcer {
           address,
           interfaces: after.interfaces,
           behind: after.winner,
-          isProbed: after.isProbed,
+          needsProbe: after.needsProbe,
         });
       else if (before?.rank === "second") unwanted.push(address);
     }

@@ -47,7 +47,7 @@ export interface ServiceSource {
   announced(service: string): AnnouncedService | undefined;
   incumbentOf(service: string): string | undefined;
   /** Whether this node still waits for its service proxy to serve the Service's new local endpoint. */
-  isUnproven(service: string): boolean;
+  isWaitingForProxy(service: string): boolean;
 }
 
 /** This node's rank in every layer 2 election. {@link tick} finds the groups to decide, and {@link decide} decides them. */
@@ -138,14 +138,14 @@ export class Layer2Ranks {
   /** Returns the Services whose rank depends on changed nodes or on the time. Call it before each decision. */
   tick(now: Moment): { isEverything: boolean; touched: ReadonlySet<string> } {
     const { wallMs, steadyMs } = now;
-    const setByMs = wallMs - this.#now.wallMs - (steadyMs - this.#now.steadyMs);
-    const isSet = wallMs < this.#now.wallMs || Math.abs(setByMs) > clockStepMs;
+    const clockJumpMs = wallMs - this.#now.wallMs - (steadyMs - this.#now.steadyMs);
+    const wasClockSet = wallMs < this.#now.wallMs || Math.abs(clockJumpMs) > clockStepMs;
     this.#now = now;
     if (this.#electorate.areElectionExtensionsInForce)
       for (const { name } of this.#deadlines.take(wallMs)) this.#changed.add(name);
-    if (this.#isRefreshed || isSet) this.#deadlines.set(this.#electorate.nodes, this.#advertisements, wallMs);
+    if (this.#isRefreshed || wasClockSet) this.#deadlines.set(this.#electorate.nodes, this.#advertisements, wallMs);
     // The stored results contain times of the wall clock before it was set.
-    let isEverything = isSet;
+    let isEverything = wasClockSet;
     const touched = new Set<string>();
     for (const name of this.#changed) {
       if (name === this.#node || this.#absent) isEverything = true;
@@ -160,12 +160,12 @@ export class Layer2Ranks {
   }
 
   /** Decides the groups of these Services, and drops the given addresses if no Service uses them any longer. */
-  decide(services: Iterable<string>, leftAddresses: Iterable<string>) {
+  decide(services: Iterable<string>, formerAddresses: Iterable<string>) {
     const changes: Layer2Change[] = [];
     const { backupsVersion } = this.#decided;
     for (const [group, electionGroup] of this.#groupsToDecide(services).values())
       this.#services.skipped.attempt(group.services, () => this.#decideGroup(group, electionGroup, changes));
-    for (const address of leftAddresses) {
+    for (const address of formerAddresses) {
       const known = this.#addresses.get(address);
       if (!known || this.#services.groups.isHeld(address)) continue;
       if (known.entry) changes.push({ address, before: known.entry });
@@ -182,34 +182,34 @@ export class Layer2Ranks {
 
   /** Returns the groups of the Services, and those that bounded spread moves because of them, by their first address. */
   #groupsToDecide(services: Iterable<string>): Map<string, [AddressGroup, ElectionGroup]> {
-    const open = new Map<string, [AddressGroup, ElectionGroup]>();
+    const toDecide = new Map<string, [AddressGroup, ElectionGroup]>();
     let isSpreadTouched = this.#isRefreshed || this.#changed.size > 0;
     for (const key of services) {
       const group = this.#services.groups.groupOf(key);
       isSpreadTouched ||= this.#spread.size > 0;
       this.#decided.forget(key);
-      if (!group || open.has(group.firstAddress)) continue;
+      if (!group || toDecide.has(group.firstAddress)) continue;
       const electionGroup = this.#services.skipped.attempt(group.services, () => this.#electionGroup(group));
       if (!electionGroup) continue;
-      open.set(group.firstAddress, [group, electionGroup]);
+      toDecide.set(group.firstAddress, [group, electionGroup]);
       isSpreadTouched ||= electionGroup.policy.spreadBy !== undefined;
     }
-    if (isSpreadTouched) this.#spreadAgain(open);
-    return open;
+    if (isSpreadTouched) this.#spreadAgain(toDecide);
+    return toDecide;
   }
 
-  #spreadAgain(open: Map<string, [AddressGroup, ElectionGroup]>): void {
+  #spreadAgain(toDecide: Map<string, [AddressGroup, ElectionGroup]>): void {
     const previous = this.#spread;
     const isSpread = this.#advertisements.some(({ policy }) => policy?.isSpread);
     if (!isSpread && previous.size === 0) return;
     const kept = new Map<string, [AddressGroup, ElectionGroup]>();
     for (const { group, spreadGroup } of this.#decided.all())
       if (spreadGroup) kept.set(group.firstAddress, [group, spreadGroup]);
-    const groups = [...kept.values(), ...open.values()].map(([, electionGroup]) => electionGroup);
+    const groups = [...kept.values(), ...toDecide.values()].map(([, electionGroup]) => electionGroup);
     this.#spread = planSpread(groups, this.#electorate, this.#now.wallMs);
     for (const [key, each] of kept) {
       const [before, after] = [previous.get(key), this.#spread.get(key)];
-      if (before?.first !== after?.first || before?.second !== after?.second) open.set(key, each);
+      if (before?.first !== after?.first || before?.second !== after?.second) toDecide.set(key, each);
     }
   }
 
@@ -241,19 +241,19 @@ export class Layer2Ranks {
 
   /** Elects a group, and appends the results that have changed to `changes`. */
   #decideGroup(group: AddressGroup, electionGroup: ElectionGroup, changes: Layer2Change[]): void {
-    const isUnproven = group.services.some((service) => this.#services.isUnproven(service));
+    const isWaitingForProxy = group.services.some((service) => this.#services.isWaitingForProxy(service));
     const parts = this.#elect(electionGroup).map((election) => {
       let rank = election.rankOf(this.#node);
       // A node that waits for its proxy does not announce yet. The others already regard it as the winner, and the old
       // announcer answers until this node does. Bounded spread includes it, so that all nodes get the same result.
-      if (isUnproven && rank.rank !== "none")
+      if (isWaitingForProxy && rank.rank !== "none")
         rank = { rank: "none", why: reason("announce.serving-unproven", { node: this.#node }) };
       for (const address of election.addresses) {
         const change = this.#decideAddress(this.#addresses.of(address), {
           group,
           election,
           rank,
-          isUnproven,
+          isWaitingForProxy,
         });
         if (change) changes.push(change);
       }
@@ -309,28 +309,28 @@ export class Layer2Ranks {
 
   #entryOf(
     known: KnownAddress,
-    { group, election, rank, isUnproven }: Result,
+    { group, election, rank, isWaitingForProxy }: Result,
     standIn?: StandingIn,
   ): Layer2Entry {
     const { address } = known;
     const services =
       group.services.length === 1 ? group.services : [...this.#services.groups.holdersOf(address)].sort();
-    const isProbed = known.wasAnnounced ? undefined : true;
+    const needsProbe = known.wasAnnounced ? undefined : true;
     if (standIn) {
       const interfaces = Object.keys(standIn.macs).map(exactInterface);
-      return { address, services, rank: rank.rank, interfaces, winner: standIn.node, isProbed, standIn };
+      return { address, services, rank: rank.rank, interfaces, winner: standIn.node, needsProbe, standIn };
     }
     if (rank.rank === "first" || rank.rank === "second") {
       const winner = rank.rank === "second" ? rank.winner : this.#node;
       const interfaces = election.interfacesOf(this.#node);
-      return { address, services, rank: rank.rank, interfaces, winner, isProbed };
+      return { address, services, rank: rank.rank, interfaces, winner, needsProbe };
     }
     const entry = { address, services, rank: rank.rank, interfaces: noInterfaces };
     const whyIneligible = rank.rank === "none" ? rank.why : undefined;
     const { blocked } = election.group;
     if (blocked) return { ...entry, whyIneligible, blocked };
     // The winner matters only to the node that announced before, and to one that waits to do so.
-    if (known.givenUpAtMs === undefined && !isUnproven)
+    if (known.givenUpAtMs === undefined && !isWaitingForProxy)
       return whyIneligible ? { ...entry, whyIneligible } : entry;
     const winner = election.winnerWithout(this.#node);
     return {
@@ -355,10 +355,10 @@ export class Layer2Ranks {
   /** Yields the Services of the groups in which a change of the named node may change this node's rank. */
   *#touchedBy(name: string): Generator<string> {
     for (const { group } of this.#decided.dependingOn(name)) yield* group.services;
-    for (const { group } of this.#decided.split) yield* group.services;
+    for (const { group } of this.#decided.withSeveralElections) yield* group.services;
     // A failed node overtakes nobody, and a takeover must not wait for the search.
     if (!this.#electorate.node(name)?.hasSpeaker) return;
-    for (const { group, rank, spreadGroup = this.#electionGroup(group) } of this.#decided.near) {
+    for (const { group, rank, spreadGroup = this.#electionGroup(group) } of this.#decided.rankedFirstOrSecond) {
       const [election] = this.#elect(spreadGroup);
       if (election.precedes(name, rank.rank === "first" ? rank.backup : this.#node)) yield* group.services;
     }
@@ -370,7 +370,7 @@ interface Result {
   readonly group: AddressGroup;
   readonly election: Layer2Election;
   readonly rank: NodeRank;
-  readonly isUnproven: boolean;
+  readonly isWaitingForProxy: boolean;
 }
 
 /** A change of the announcer makes no difference if this node does not need to know it. */
@@ -378,7 +378,7 @@ function sameEntry(a: Layer2Entry, b: Layer2Entry): boolean {
   return (
     a.rank === b.rank &&
     (b.winner === undefined || a.winner === b.winner) &&
-    (b.rank !== "second" || a.isProbed === b.isProbed) &&
+    (b.rank !== "second" || a.needsProbe === b.needsProbe) &&
     isEqual(a.standIn, b.standIn) &&
     a.blocked?.code === b.blocked?.code &&
     a.whyIneligible?.code === b.whyIneligible?.code &&
@@ -406,9 +406,9 @@ class DecidedGroups {
   readonly #byService = new Map<string, DecidedGroup>();
   readonly #byNode = new Map<string, Set<DecidedGroup>>();
   /** The groups in which this node is first or second: any node that improves can change these. */
-  readonly near = new Set<DecidedGroup>();
+  readonly rankedFirstOrSecond = new Set<DecidedGroup>();
   /** The groups with several elections. */
-  readonly split = new Set<DecidedGroup>();
+  readonly withSeveralElections = new Set<DecidedGroup>();
   /** Incremented with every change of {@link addressesByBackup}. */
   backupsVersion = 0;
   /** How many of the addresses that this node announces each backup would take. */
@@ -431,8 +431,8 @@ class DecidedGroups {
     }
     const { rank, parts } = decided;
     this.#countBackups(decided, 1);
-    if (parts) this.split.add(decided);
-    else if (rank.rank === "first" || rank.rank === "second") this.near.add(decided);
+    if (parts) this.withSeveralElections.add(decided);
+    else if (rank.rank === "first" || rank.rank === "second") this.rankedFirstOrSecond.add(decided);
     for (const node of dependenciesOf(rank))
       this.#byNode.set(node, (this.#byNode.get(node) ?? new Set()).add(decided));
   }
@@ -442,8 +442,8 @@ class DecidedGroups {
     const decided = this.#byService.get(key);
     if (!decided) return;
     for (const service of decided.group.services) this.#byService.delete(service);
-    this.near.delete(decided);
-    this.split.delete(decided);
+    this.rankedFirstOrSecond.delete(decided);
+    this.withSeveralElections.delete(decided);
     this.#countBackups(decided, -1);
     for (const node of dependenciesOf(decided.rank)) {
       const groups = this.#byNode.get(node);

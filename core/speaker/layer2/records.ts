@@ -219,14 +219,14 @@ export class Layer2Records {
 function orderOf({
   address,
   state,
-  isProbed,
+  needsProbe,
   to,
   allowed: interfaces,
   standIn,
 }: Layer2Address): OwnedAddress | undefined {
   if (state === "withdrawn") return undefined;
   const order: OwnedAddress = { address, interfaces };
-  if (isProbed) order.isProbed = isProbed;
+  if (needsProbe) order.needsProbe = needsProbe;
   if (standIn) order.macs = standIn.macs;
   if (state === "handing-over") order.yieldingTo = to;
   return order;

@@ -10,7 +10,7 @@ const eth = (index: number, more: Partial<NodeInterface> = {}): NodeInterface =>
   ...more,
 });
 const elected = (services: string[], allowed: string[] = []): Layer2Event => ({
-  ...{ type: "elected", services, allowed, isProbed: false },
+  ...{ type: "elected", services, allowed, needsProbe: false },
 });
 const sent = (...on: NodeInterface[]): Layer2Event => ({ type: "sent", on, at: 1 });
 
@@ -175,8 +175,8 @@ describe("the outcome of an event", () => {
 
   test("shows in the orders: a new address is probed for", () => {
     const records = new Layer2Records("node1");
-    records.apply([[at(1), { type: "elected", services: [], allowed: [], isProbed: true }]], momentOf(1));
-    expect(records.orders()).toStrictEqual([{ address: at(1), interfaces: [], isProbed: true }]);
+    records.apply([[at(1), { type: "elected", services: [], allowed: [], needsProbe: true }]], momentOf(1));
+    expect(records.orders()).toStrictEqual([{ address: at(1), interfaces: [], needsProbe: true }]);
   });
 
   test("withdrawn addresses are forgotten one after the other", () => {

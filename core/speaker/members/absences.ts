@@ -12,7 +12,7 @@ const absencesMax = 64;
  * The last heartbeat, the speaker's failure and the node's death belong to one fault if they are this close together. An
  * isolated node takes longer to decide on each.
  */
-const sameFaultMs = { usual: 5_000, cutOff: 15_000 };
+const sameFaultMs = { usual: 5_000, isolated: 15_000 };
 
 interface KnownAbsence extends Pick<Absence, "node" | "isNodeDead"> {
   readonly started: Moment;
@@ -59,7 +59,7 @@ class Absences {
       const earliest = open?.started ?? momentAt(lastHeardAt, now);
       const waitedMs = open ? 0 : delayMs;
       const isSameFault =
-        now.steadyMs - earliest.steadyMs - waitedMs < (isIsolated ? sameFaultMs.cutOff : sameFaultMs.usual);
+        now.steadyMs - earliest.steadyMs - waitedMs < (isIsolated ? sameFaultMs.isolated : sameFaultMs.usual);
       if (!isGone || !isSameFault) this.#end(node, now);
       if (!isGone) continue;
       this.#open.set(node, { node, started: isSameFault ? earliest : now, isNodeDead });

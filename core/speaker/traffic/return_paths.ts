@@ -18,7 +18,7 @@ const sessionsWaitMs = 30_000;
 /** The interval between checks of the gateways. It is longer than the kernel's ARP and NDP retries take. */
 const askEveryMs = 5_000;
 
-const bare = (address: string): string => address.replace(/%.*/, "");
+const withoutZone = (address: string): string => address.replace(/%.*/, "");
 
 const inputs = {
   needs: ["config", "interfaces", "found", "applied", "nodes", "bgp", "services"],
@@ -82,7 +82,7 @@ class ReturnPaths {
     const all = {
       strictInterfaces:
         found.links &&
-        strictBesideDefault(
+        strictWithoutDefaultRoute(
           interfaces.map(({ name }) => name),
           found.links,
         ),
@@ -105,11 +105,11 @@ class ReturnPaths {
       sessions: view.bgp?.sessions ?? [],
       services: () => [...view.services.values()].flatMap((each) => each.view ?? []),
     });
-    const judged = gateways.map(
+    const withReachability = gateways.map(
       (each): ReturnGateway =>
-        !each.peer && this.#unreachable.has(bare(each.address)) ? { ...each, isSilent: true } : each,
+        !each.peer && this.#unreachable.has(withoutZone(each.address)) ? { ...each, isSilent: true } : each,
     );
-    const reported = judged.length > 0 ? judged : undefined;
+    const reported = withReachability.length > 0 ? withReachability : undefined;
     const wanted = returnRules(paths, links.strict, this.kernel?.policy ?? routes.policy, numbers);
     if ("error" in wanted) return { gateways: reported, problem: wanted.error };
     if (!isEqual(wanted, this.kernel)) this.kernel = wanted;
@@ -134,7 +134,7 @@ class ReturnPaths {
    */
   *#check(gateways: readonly ReturnGateway[], now: SteadyMs): Yields {
     const hops = gateways.flatMap(({ address, interface: name, peer }) =>
-      name === undefined || peer !== undefined ? [] : { address: bare(address), interface: name },
+      name === undefined || peer !== undefined ? [] : { address: withoutZone(address), interface: name },
     );
     if (hops.length > 0 && now >= this.#askAt) {
       this.#askAt = now + askEveryMs;
@@ -149,7 +149,7 @@ function isAnnotated({ config }: ReturnPathsView): boolean {
 }
 
 /** Returns the interfaces that have strict `rp_filter` and no default route. They drop requests from remote clients. */
-function strictBesideDefault(
+function strictWithoutDefaultRoute(
   names: readonly string[],
   { strict, defaults }: FoundLinks,
 ): string[] | undefined {

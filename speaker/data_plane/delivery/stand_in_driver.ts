@@ -142,7 +142,7 @@ export class StandInDriver implements WorkerFeature {
   }
 
   tick(now: SteadyMs): void {
-    for (const request of this.#requests.takeSilent(now)) this.#begin(request, "silent", now);
+    for (const request of this.#requests.takeSilent(now)) this.#begin(request, "heartbeats-stopped", now);
     if (this.#own && this.#own.repeatAt <= now) this.askInAdvance(this.#own.request, now);
     if (this.#standIn && this.#standIn.nextDeadline() <= now) this.#checkAbsent(this.#standIn, now);
     const search = this.#search;
@@ -163,7 +163,7 @@ export class StandInDriver implements WorkerFeature {
     this.#send(node, { kind, number: limitMs, packets, test }, now);
   }
 
-  #begin(request: StandInRequest, cause: "asked" | "silent", now: SteadyMs): void {
+  #begin(request: StandInRequest, cause: "asked" | "heartbeats-stopped", now: SteadyMs): void {
     if (!this.#isLeaving)
       this.#standIn ??= new StandIn(
         request,

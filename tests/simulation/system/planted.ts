@@ -66,15 +66,15 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     breaks: "stranger-first",
     seed: 35,
     file: "core/speaker/layer2/ranks.ts",
-    find: "const isProbed = known.wasAnnounced ?",
-    replace: `const isProbed = known.wasAnnounced || (rank.rank === "first" && known.entry?.rank === "second") ?`,
+    find: "const needsProbe = known.wasAnnounced ?",
+    replace: `const needsProbe = known.wasAnnounced || (rank.rank === "first" && known.entry?.rank === "second") ?`,
   },
   /** The backup of a node that failed does not probe. */
   "unprobed-takeover": {
     breaks: "stranger-first",
     seed: 273,
     file: "speaker/data_plane/layer2.ts",
-    find: "if (isProbed) this.#probeFirst(found.entry",
+    find: "if (needsProbe) this.#probeFirst(found.entry",
     replace: "if (false) this.#probeFirst(found.entry",
   },
   /** The election ignores the delivery check. */
