@@ -1,6 +1,7 @@
 /*
- * Carries out `--mark-dead-pods`: reads the Pods of a dead node, sets them NotReady through the API server, and restores their
- * readiness if the node returns. The decisions are made in core/pod_readiness. Flags and log messages call this "settingNotReady" a Pod.
+ * Carries out `--mark-dead-pods`: reads the Pods of a dead node, sets them NotReady through the API server, and
+ * restores their readiness if the node returns. The decisions are made in core/pod_readiness. Flags and log messages
+ * say "mark a Pod" for setting it NotReady.
  */
 import type { ClusterState } from "#core/cluster/mod.ts";
 import { apiService } from "#core/delivery/mod.ts";
@@ -52,8 +53,8 @@ export interface ReadinessDependencies {
 }
 
 /**
- * Sets the condition Ready of a dead node's Pods to False, and back when the node returns. Every replica does, because the leader
- * may have died with the node.
+ * Sets the condition Ready of a dead node's Pods to False, and restores it when the node returns. Every replica of the
+ * controller does so, because the leader may have died with the node.
  */
 export class DeadPodReadiness {
   readonly #deaths = new NodeDeaths<StoredPod>();
@@ -94,7 +95,9 @@ export class DeadPodReadiness {
     if (ended.size > 0)
       loop.send({
         type: "livingKubelets",
-        nodes: (loop.state.latest("livingKubelets")?.nodes ?? []).filter((each) => this.#deaths.nodes.has(each)),
+        nodes: (loop.state.latest("livingKubelets")?.nodes ?? []).filter((each) =>
+          this.#deaths.nodes.has(each),
+        ),
       });
   }
 
@@ -108,7 +111,10 @@ export class DeadPodReadiness {
     if (signal.aborted || (await this.#isNodeAnswering(node)) || signal.aborted) return;
     log.warn("a node that looks dead has a living kubelet; its Pods are not marked again", { node });
     this.#deaths.distrust(node, clock.steady());
-    loop.send({ type: "livingKubelets", nodes: [...(loop.state.latest("livingKubelets")?.nodes ?? []), node] });
+    loop.send({
+      type: "livingKubelets",
+      nodes: [...(loop.state.latest("livingKubelets")?.nodes ?? []), node],
+    });
   }
 
   /** Checks the node repeatedly and sets its Pods NotReady. Resolves with true if its kubelet turns out to be alive. */

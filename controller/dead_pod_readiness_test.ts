@@ -1,6 +1,6 @@
 import { afterEach, expect, mock, spyOn, test } from "bun:test";
-import { NodeDeath } from "#core/pod_readiness/node_death.ts";
 import { NodeDeaths } from "#core/pod_readiness/mod.ts";
+import { NodeDeath } from "#core/pod_readiness/node_death.ts";
 import { resources } from "#k8s/mod.ts";
 import { DeadPodReadiness } from "./dead_pod_readiness.ts";
 import { testContext } from "./testing/mod.ts";

@@ -258,7 +258,9 @@ describe("RestClient", () => {
     test("of an optional list is neither retried nor reported", async () => {
       const { contact, reports } = listener();
       const { client } = scriptedWith(contact, [missing]);
-      await expect(client.list(resources.services, { mayLackPermission: true })).rejects.toThrow("cannot get");
+      await expect(client.list(resources.services, { mayLackPermission: true })).rejects.toThrow(
+        "cannot get",
+      );
       expect(reports).toEqual([]);
     });
 

@@ -239,6 +239,7 @@ async function leave(
     .list()
     .some(({ state, isCapable }) => state === "alive" && isCapable);
   const bfdMs = speaker.ask("bfd", (bfd) => bfd.isWatching) ? bfdGraceMs + bgp.gracefulShutdownMs : 0;
+  // A stand-in is another speaker that answers ARP and NDP on behalf of this node while this speaker restarts.
   const standIn = speaker.ask("stand-ins", (standIns, view) => standIns.choose(view));
   await Promise.all([
     dataPlane?.stop(Math.max(canHandOver ? handoverGraceMs : 0, bfdMs), standIn),

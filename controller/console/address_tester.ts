@@ -20,7 +20,10 @@ const lookEveryMs = 100;
 
 type Findings = Omit<AddressTest, "at">;
 
-/** Shows the delivery check's results for one of a pool's Services, or else for a Service that exists only for the test. */
+/**
+ * Shows the delivery check's results for one of a pool's Services, or else for a Service that exists only for the test.
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod.
+ */
 export class AddressTester {
   /** Tests run one at a time, because all have the same temporary Service. */
   #last: Promise<unknown> = Promise.resolve();

@@ -46,7 +46,7 @@ export class Features {
     return this.#entries.get(name)?.supervised?.call((feature) => work(feature as FeatureInterfaces[Name]));
   }
 
-  /** For an exception that other code has caught on the feature's behalf. */
+  /** Reports an exception that other code has caught on the feature's behalf. */
   fail(name: keyof FeatureInterfaces, error: unknown): void {
     this.#entries.get(name)?.supervised?.fail(error);
   }

@@ -20,7 +20,7 @@ import { groupedPage, joined, plainPage } from "./pages.ts";
 /** An entry to record. If its key exists already, it replaces the earlier entry. */
 export interface Recorded extends HistoryRow {
   key: string;
-  /** For an entry with reports of several nodes: the number of addresses in each report. */
+  /** The number of addresses in each report, if the entry merges the reports of several nodes. */
   parts?: Record<string, number>;
   /** The objects whose edit can have caused the entry, as `Kind/name`. `Kind/` stands for any object of that kind. */
   causes?: readonly string[];
@@ -284,7 +284,10 @@ function ownServices(namespaces: readonly string[]): string {
   return `(${namespaces.map(() => "(name >= ? AND name < ?)").join(" OR ") || "FALSE"})`;
 }
 
-/** From "service:shop/" to before "service:shop0", because 0 follows the slash. */
+/**
+ * Returns the key range of a namespace's Services, such as "service:shop/" to "service:shop0". The 0 follows the slash
+ * in ASCII.
+ */
 function servicesOf(namespace: string): [string, string] {
   return [`service:${namespace}/`, `service:${namespace}0`];
 }

@@ -99,7 +99,8 @@ export function writeConfigurationStatus(
       stored: caches[kind],
       fieldManager: "metallb-controller",
     };
-    const conditions = kind === "pools" ? undefined : new ObjectReconciler({ ...options, mayLackPermission: true });
+    const conditions =
+      kind === "pools" ? undefined : new ObjectReconciler({ ...options, mayLackPermission: true });
     return { kind, marks: new ObjectReconciler(options), conditions };
   });
   let writtenHistories: unknown;

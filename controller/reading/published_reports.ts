@@ -5,6 +5,8 @@
  * counters.
  *
  * The field names are stored. A "proof" is a result of the delivery check, and a "silent" speaker does not answer the controller.
+ *
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod.
  */
 
 import { gunzipSync, gzipSync } from "node:zlib";

@@ -9,7 +9,10 @@ type Announcement = SpeakerState["announcements"][number];
 
 const none: readonly never[] = [];
 
-/** Merges the reports of all reachable speakers, to look up which nodes announce an address or a Service, over layer 2 or BGP. */
+/**
+ * Merges the reports of all reachable speakers, to look up which nodes announce an address or a Service, over layer 2
+ * or BGP. A report is the state that one speaker sends to the controller.
+ */
 export class AnnouncerIndex {
   readonly #nodes = new Map<string, ReportedRows>();
   readonly #reports = new Table<SpeakerState>((a, b) => isEqual(significantFields(a), significantFields(b)));
@@ -125,7 +128,8 @@ export class AnnouncerIndex {
 
   /** The nodes that should announce the Service and do not, each with the reason. */
   missingOf(service: string): Missing[] {
-    // A node without a router is configured that way. If no node has one, the report finds that by itself.
+    // A node without a BGP peer is configured that way, so it is not listed. If no node has a peer, core/report raises
+    // a problem of its own.
     return (this.#index.read(this.#missing).get(service) ?? none)
       .flatMap((node) => this.#nodes.get(node)?.missing.get(service) ?? none)
       .filter(({ why }) => why.code !== "state.no-peer");

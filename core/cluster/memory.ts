@@ -1,11 +1,15 @@
 /**
- * The recommended memory limit of each container, in MiB, for up to 100 dual-stack Services. It covers the container's peak during
- * faults, about 50 MiB of code that the container is charged for after a reboot, and a reserve. `tests/cluster/limits_test.ts`
- * measures both, and docs/benchmarks.md has the figures.
+ * The recommended memory limit of each container, in MiB, for up to 100 dual-stack Services. It covers the container's
+ * peak use while nodes, links or the API server fail, about 50 MiB of program code that the container is charged for
+ * after a reboot, and a reserve. `tests/cluster/limits_test.ts` measures the peak and the code, and docs/benchmarks.md
+ * has the figures.
  */
 export const memoryRecommendedMi = { controller: 128, speaker: 160 } as const;
 
-/** The smallest accepted limits. They hold a container's data, but the kernel may evict its code again and again. */
+/**
+ * The smallest memory limits, in MiB, with which the containers work. They hold a container's data, but the kernel may
+ * evict its code again and again. The check before an upgrade compares a cluster's limits with them.
+ */
 export const memoryMinimumMi = { controller: 64, speaker: 80, speakerWithNetAdmin: 100 } as const;
 
 /** Converts a Kubernetes quantity, such as 100Mi or 50m, to a plain number. */

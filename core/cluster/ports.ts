@@ -1,4 +1,8 @@
-/** Stands for the ports of an EndpointSlice that no proxy uses, so that no port of its Service counts as unserved. */
+/**
+ * A wildcard in a list of the ports that a Service's EndpointSlices serve. It replaces the ports of the placeholder
+ * slice that Cilium writes for an Ingress or a Gateway. Cilium serves those itself, whatever ports the slice has, so
+ * none of the Service's ports may be reported as unserved.
+ */
 export const anyPort = "*";
 
 /** The key by which a proxy pairs the ports of a Service with those of its EndpointSlices: the name and the protocol. */

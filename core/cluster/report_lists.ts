@@ -1,6 +1,8 @@
 /**
  * The lists in a speaker's report that grow with the number of Services. The speaker keeps them as tables, and sends the
  * controller only the rows that have changed. The list `proofs` has the results of the delivery check.
+ *
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod.
  */
 import type { Rows } from "#core/table/mod.ts";
 import type { SpeakerState } from "./shapes/mod.ts";

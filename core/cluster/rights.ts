@@ -29,28 +29,42 @@ type Row = readonly [
 const critical = (why: Effect["why"]): Effect => ({ why, severity: "critical" });
 const warning = (why: Effect["why"]): Effect => ({ why, severity: "warning" });
 
-/** The purpose of each rule in k8s/manifests/base/rbac.yaml. The first match counts. */
+/**
+ * The purpose of each rule in k8s/manifests/base/rbac.yaml. The first match counts. Each `right.…` code stands for a
+ * message in core/reason that tells users what stops working.
+ */
 const rows: readonly Row[] = [
   ["controller", "read", "services", critical("right.controller-services")],
   ["controller", "any", "services/status", critical("right.service-status")],
+  // Pools can select namespaces by label.
   ["controller", "read", "namespaces", warning("right.namespaces")],
   ["controller", "read", "nodes", warning("right.controller-nodes")],
   ["controller", "read", "endpointslices", warning("right.controller-endpoints")],
+  // The controller writes the endpoints of Services with `metallb.io/endpoints-from`.
   ["controller", "write", "endpointslices", warning("right.api-endpoints")],
+  // The controller finds the speakers by their Pods.
   ["controller", "read", "pods", warning("right.controller-pods")],
+  // The controller sets the Pods of a dead node NotReady.
   ["controller", "any", "pods/status", warning("right.mark-pods")],
   ["controller", "read", "events", warning("right.read-events")],
+  // Secrets hold the webhooks' certificate and the speakers' shared key.
   ["controller", "any", "secrets", warning("right.controller-secrets")],
   ["any", "any", "leases", critical("right.leases")],
   ["any", "write", "events", warning("right.write-events")],
+  // Token reviews authenticate logins to the console, and requests for a speaker's state.
   ["controller", "any", "tokenreviews", warning("right.controller-token-reviews")],
   ["speaker", "any", "tokenreviews", warning("right.speaker-token-reviews")],
+  // Access reviews authorize requests for metrics over HTTPS.
   ["any", "any", "subjectaccessreviews", warning("right.access-reviews")],
+  // The API server learns the webhooks' certificate from this object, and from the CRD of BGPPeers.
   ["any", "any", "validatingwebhookconfigurations", warning("right.webhooks")],
+  // The CRD shows whether the pools were deleted on purpose, or have vanished with their CRD.
   ["controller", "get", "customresourcedefinitions", warning("right.pool-definition")],
   ["any", "any", "customresourcedefinitions", warning("right.webhooks")],
+  // Reservations of addresses are stored on the pool.
   ["controller", "write", "ipaddresspools", warning("right.pool-reservations")],
   ["controller", "any", "ipaddresspools/status", warning("right.pool-status")],
+  // A rejected change is recorded on its object.
   ...otherConfigResources.map(
     (kind): Row => ["controller", "write", kind, warning("right.rejected-changes")],
   ),
@@ -58,7 +72,9 @@ const rows: readonly Row[] = [
   ["speaker", "read", "services", critical("right.speaker-services")],
   ["speaker", "read", "endpointslices", critical("right.speaker-endpoints")],
   ["speaker", "read", "nodes", critical("right.speaker-nodes")],
+  // A speaker finds the other speakers by their Pods.
   ["speaker", "read", "pods", critical("right.speaker-pods")],
+  // Secrets hold the passwords of BGPPeers.
   ["speaker", "any", "secrets", warning("right.passwords")],
   ["any", "read", "l2advertisements", critical("right.l2-advertisements")],
   ["any", "read", "bgpadvertisements", critical("right.bgp-advertisements")],

@@ -1,6 +1,8 @@
 /*
  * Reduces a speaker's report to the fields whose change matters. Counters and round-trip times change all the time, even in an
  * idle cluster. Comparing reports without them avoids needless answers to polls and needless recomputation.
+ *
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod.
  */
 import { reportLists } from "./report_lists.ts";
 import type { AddressProof, SpeakerState } from "./shapes/mod.ts";

@@ -27,7 +27,8 @@ import type { SpeakerFacts } from "./types.ts";
  * - An interface is the length and the UTF-8 of its name, the count of its prefixes, and the prefixes.
  * - A prefix is the number 4 or 6, its length in bits, and as many bytes of the address as these bits need.
  * - A MAC has 6 bytes.
- * - `standsInFor` is a length and UTF-8. It is present only if its flag is set.
+ * - `standsInFor` names the node for which this speaker answers ARP and NDP while that node's speaker restarts. It is a length
+ *   and UTF-8, and is present only if its flag is set.
  * - `failingAddresses` is a count and that many prefixes of full length. It is present only if its flag is set.
  *
  * After the last flags, `linkAddresses` and `blockedPaths` follow as a count and prefixes, and then one byte with the flags of

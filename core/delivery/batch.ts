@@ -1,6 +1,8 @@
 /*
  * The attempts of the delivery check (check_table.ts) advance in lockstep. The next steps of all running attempts form one
  * batch, which this file splits into requests to the nodes that send the packets.
+ *
+ * In that check, a node sends TCP SYNs for a Service through another node, to verify that it delivers traffic to a Pod.
  */
 import { destinationsMax, neighbourPort } from "./messages.ts";
 import type { CheckPackets, CheckResult, ReplyCounts } from "./types.ts";

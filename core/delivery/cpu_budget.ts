@@ -16,6 +16,8 @@ const packetsPerAttempt = 8;
  * A token bucket that limits the delivery check under the container's CPU limit. A speaker that has used up that limit
  * answers ARP and sends heartbeats late. Its checks then time out and are repeated, so without a budget it would never
  * recover.
+ *
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod.
  */
 export class CpuBudget {
   readonly #msPerPacket: number;

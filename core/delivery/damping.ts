@@ -9,6 +9,8 @@ const relapseMs = 600_000;
 /**
  * Flap damping for the delivery check: keeps the failure of a node or of one Service in effect for a while after it has
  * ended.
+ *
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod.
  */
 export class FailureDamping {
   /** The failure that is in effect. */

@@ -1,4 +1,9 @@
-/* Turns the states of the delivery check's targets (target.ts) into the failures that move addresses away from this node. */
+/*
+ * Turns the states of the delivery check's targets (target.ts) into the failures that move addresses away from this
+ * node.
+ *
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod.
+ */
 import type { SteadyMs } from "#core/time/mod.ts";
 import { FailureDamping } from "./damping.ts";
 import { neighbourPort } from "./messages.ts";

@@ -36,7 +36,7 @@ export function* linkAttempt(
     ];
     if (theirs?.answered || (ours?.hasHeard && !isAnnounced)) return { result: "answers", by };
     if (!theirs?.sent || !ours?.sent) continue;
-    // A Wi-Fi bridge or a switch may answer with its own MAC, and pass the packets on.
+    // A Wi-Fi bridge or a switch may answer with its own MAC, and forward the packets.
     if (theirs.elsewhere > 0 && isAnnounced) return { result: "unconfirmed" };
     if (theirs.hasHeard && !ours.hasHeard)
       return {

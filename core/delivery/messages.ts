@@ -1,6 +1,9 @@
 /*
  * The messages that speakers exchange for the delivery check (check_table.ts) and for stand-ins (stand_in.ts), and their
  * wire format. The heartbeat ring carries them.
+ *
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod. A stand-in is a speaker that answers
+ * ARP and NDP on behalf of a node whose speaker restarts.
  */
 import { Reader, ShortReadError, Writer } from "#core/bytes/mod.ts";
 import { type Mac, macFromBytes, macToBytes } from "#core/net/mod.ts";

@@ -33,7 +33,7 @@ const fading = 0.85;
  * How thorough an attempt is. "burst" measures the loss first, and "alarm" follows the suspicion that the whole node fails.
  *
  * - `syns` is the number of SYNs in the first step, which uses a comparison node only if `isCompared`.
- * - `steps` is the number of steps without any answer after which the port counts as silent. Two steps reach both comparison
+ * - `steps` is the number of steps without any answer after which the port counts as "silent". Two steps reach both comparison
  *   nodes.
  * - `passes` is the number of answers through comparison nodes that make this node fail.
  */

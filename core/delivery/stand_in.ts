@@ -76,6 +76,11 @@ export class StandIn {
   readonly #unheard: Map<number, number>;
   #isDropped = false;
 
+  /**
+   * `cause` is "asked" if the speaker is stopping and has sent the request now. It is "heartbeats-stopped" if the
+   * request was left in advance, and the speaker may have been killed. The stand-in then ends early unless
+   * {@link speakerFailed} confirms that.
+   */
   constructor(
     readonly request: StandInRequest,
     private readonly intervalMs: number,
@@ -98,8 +103,9 @@ export class StandIn {
   }
 
   /**
-   * True if a test answer was sent as often as allowed, and the observer has not received it although it has replied since.
-   * An observer that is only busy replies to nothing.
+   * Whether the switch seems to drop the test answers: the observer has replied after the last transmission of one,
+   * without having received it. An observer that is only busy replies to nothing. The value is false again if all
+   * answers arrive late.
    */
   get isDropped(): boolean {
     return this.#isDropped && this.#unheard.size > 0;
@@ -121,8 +127,10 @@ export class StandIn {
   }
 
   /**
-   * Notes that the observer listens for this test answer, and returns true if the answer should be sent now. `wasSpent` is
-   * true if the observer was asked after the last transmission, so that it would have received that answer first.
+   * Notes that the observer listens for this test answer, and returns true if the answer should be sent now.
+   *
+   * `wasSpent` is the value of {@link isSpent} at the time when the observer was asked to listen. If it is true, the
+   * last transmission came before that question, so the observer should have received the answer by now.
    */
   listening(index: number, wasSpent: boolean): boolean {
     if (!this.untested.includes(index)) return false;
@@ -141,8 +149,8 @@ export class StandIn {
   }
 
   /**
-   * Returns the destinations of the next check. While one replies, the others get no SYNs. The first is a cluster IP, if
-   * there is one.
+   * Returns the destinations of the next check. While one replies, the others get no SYNs. The first is a cluster IP,
+   * if there is one.
    */
   takeDestinations(): readonly Destination[] {
     const replying = this.request.destinations.find((destination) => this.#replying.has(destination));
@@ -163,11 +171,15 @@ export class StandIn {
     this.#endsAt = this.#limitAt = now + this.request.limitMs;
   }
 
-  /** The ring has declared the speaker failed. A speaker that comes back and crashes again gets no more time by that. */
+  /**
+   * Notes that the heartbeat ring has declared the speaker failed, so the stand-in continues until its time limit. That
+   * limit does not restart, so a speaker that crashes again and again cannot prolong it.
+   */
   speakerFailed(): void {
     this.#endsAt = this.#limitAt;
   }
 
+  /** Notes that the speaker runs again, so the stand-in ends after a short overlap. */
   speakerBack(now: SteadyMs): void {
     this.#endsAt = now + overlapMs;
   }
@@ -185,6 +197,7 @@ export class StandIn {
     return "check";
   }
 
+  /** When the node counts as dead, because it has replied to no SYN. */
   #givesUpAt(): SteadyMs {
     return this.#heardAt + unansweredIntervalsMax * this.intervalMs;
   }

@@ -3,11 +3,13 @@ import type { SteadyMs } from "#core/time/mod.ts";
 import { type CheckTarget, isFailing, isIpv6, isPassing } from "./target.ts";
 
 /*
- * Decides from the delivery check's results whether this node is broken as a whole, and not only for single Services.
+ * Decides from the delivery check's results whether this node is broken as a whole, and not only for single Services. In that
+ * check, other nodes send TCP SYNs for a Service through this node. If those get no answer, SYNs are also sent through other
+ * nodes, the comparison nodes. A target fails only if it answers through these.
  *
  * Such a node loses the addresses of all namespaces, so no tenant may be able to cause that decision, or to prevent it. The
  * main evidence is therefore two cluster IPs that no tenant controls: those of the API server and of our webhook. A sample
- * of other Services votes too, with one vote for each namespace.
+ * of other Services votes too, with one vote for each namespace. A target's `voter` says whose vote it casts.
  *
  * One cluster IP is not enough, because a network policy or a firewall may admit it only through the node that has its Pod.
  * It may also never have answered through a healthy node, so it counts only if it has stopped answering, or if nothing
@@ -25,7 +27,10 @@ export function clusterIpServices(ownNamespace: string): string[] {
   return [`${ownNamespace}/metallb-webhook-service`, apiService];
 }
 
-/** Failures that are further apart have different causes, and do not add up to a fault of the node. */
+/**
+ * A target counts only if it has stopped answering within this time before the moment that is judged, because an older
+ * failure has another cause. The limit does not apply if no target passes at all.
+ */
 const sameCauseMs = 10_000;
 
 /**
@@ -47,11 +52,12 @@ function failuresOfFamily(all: readonly CheckTarget[], isAnyPassing: boolean, at
     .filter((target) => isFailing(target) && (isFresh(target) || !isAnyPassing))
     // One network policy for the whole cluster would make all Services fail whose Pods are on this node.
     .filter((target) => isClusterIp(target) || target.pods !== "all-here");
-  // No comparison node reaches a Pod on a broken node, so a webhook that stops answering counts if the other cluster IP
-  // fails.
+  // If all Pods of the webhook are on a broken node, no comparison node reaches them either. Its result is then
+  // "silent" (no answer through any node) and not "fails". It still counts if the other cluster IP fails.
   const haveLocalPodsStoppedAnswering = (target: CheckTarget): boolean =>
     target.pods === "all-here" && target.last?.result === "silent" && isFresh(target);
-  if (failing.some(isClusterIp)) failing.push(...all.filter(isClusterIp).filter(haveLocalPodsStoppedAnswering));
+  if (failing.some(isClusterIp))
+    failing.push(...all.filter(isClusterIp).filter(haveLocalPodsStoppedAnswering));
   const voters = votersOf(failing);
   if (voters.size < 2) return [];
   const clusterIps = failing.filter(isClusterIp).length;

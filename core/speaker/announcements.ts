@@ -4,6 +4,8 @@
  *
  * A Service is identified by its key, `namespace/name`. Services that share an address form a group, and are decided
  * together. The incumbent of a Service is the node that announced it last.
+ *
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod.
  */
 import type { BgpAnnouncement, RouteChange } from "#core/bgp/routes/mod.ts";
 import { announceBgp, NodeRoutes } from "#core/bgp/routes/mod.ts";

@@ -13,6 +13,7 @@ import { essentialPart, type Handlers, type Inputs, type ViewOf } from "./part.t
 const inputs = { needs: [], consults: ["nodeFacts"] } as const satisfies Inputs;
 type ObjectsView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "cluster-objects". core/speaker/part.ts explains parts and their inputs. */
 export const clusterObjectsPart = essentialPart({
   inputs,
   provides: ["config", "nodes", "services", "otherBlocks", "readyPods", "localPods", "isSynced"],
@@ -25,6 +26,7 @@ class ClusterObjects {
     config: undefined as unknown as Config,
     nodes: new Table<NodeView>(),
     services: new Table<KnownService>(neverSame),
+    /** The address blocks with the cluster IPs of those Services that are not in `services`. */
     otherBlocks: new Table<true>(),
     readyPods: new Table<readonly ReadyPods[]>(),
     localPods: new Table<readonly LocalPod[]>(),
@@ -67,6 +69,7 @@ class ClusterObjects {
     return this.#objects;
   }
 
+  /** Records a Service's incumbent: the node that announced it last, according to its ServiceL2Status objects. */
   #setIncumbent({ service, node }: EventOf<"incumbent">, { nodeFacts }: ObjectsView): void {
     const { services } = this.#objects;
     const last = services.get(service)?.incumbent;

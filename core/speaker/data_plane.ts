@@ -2,6 +2,9 @@
  * The messages between the speaker's main thread and its data plane. The data plane is the worker thread that does the
  * time-critical work: ARP and NDP, the heartbeat ring (the fast failure detector), BFD, and the packets of the delivery
  * check. Every message must survive a structured clone.
+ *
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod. A stand-in is a speaker that answers
+ * ARP and NDP on behalf of a node whose speaker restarts.
  */
 
 import type { DiscardReason, SessionState } from "#core/bfd/mod.ts";
@@ -255,7 +258,7 @@ export interface BfdSessionStatus {
   remoteDiagnostic?: string;
   /** The interval of our packets; absent while no periodic packets are sent. */
   transmitIntervalMs?: number;
-  /** How long the peer may be silent; absent while it is silent. */
+  /** The time without a BFD packet after which the peer counts as down. It is absent while the peer sends none. */
   detectionTimeMs?: number;
   /** The interval of Echo packets; absent while none come back. */
   echoIntervalMs?: number;

@@ -7,6 +7,7 @@ import { type Inputs, optionalPart, type ViewOf, type Yields } from "./part.ts";
 
 const inputs = { needs: ["config", "nodeFacts"] } as const satisfies Inputs;
 
+/** Declares the speaker's feature "dhcp". core/speaker/part.ts explains parts and their inputs. */
 export const dhcpPart = optionalPart({
   inputs,
   from: "starting",

@@ -24,6 +24,7 @@ const inputs = {
 } as const satisfies Inputs;
 type ElectionsView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "elections". core/speaker/part.ts explains parts and their inputs. */
 export const electionsPart = essentialPart({
   inputs,
   provides: ["announcements", "decision"],

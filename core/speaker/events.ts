@@ -1,6 +1,8 @@
 /*
  * The inputs and outputs of the speaker's core. Drivers report what has happened as events, and carry out the actions
  * that the core returns.
+ *
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod.
  */
 import type { PeerImport } from "#core/bgp/accepted/mod.ts";
 import type { PeerProgress, RouteChange } from "#core/bgp/routes/mod.ts";

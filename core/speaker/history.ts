@@ -11,10 +11,16 @@ import { type Handlers, optionalPart } from "./part.ts";
 const togetherMs = 2_000;
 /** Maximum duration of one entry. */
 const entryMaxMs = 30_000;
-/** The latest changes at layer 2 are also listed one by one. */
+/**
+ * This many of the latest changes are kept one by one, whatever their protocol. Those at layer 2, except conflicts, are
+ * reported as `moves`.
+ */
 const movesMax = 200;
 const entriesMax = 500;
-/** For all entries together. An entry that does not fit keeps only its count. */
+/**
+ * The limit of addresses in all entries together. Beyond it, the oldest entries lose their oldest addresses. Each entry
+ * keeps its count and its newest address.
+ */
 const addressesMax = 16_384;
 
 interface Entry {
@@ -29,6 +35,7 @@ interface Entry {
   listed?: HistoryEntry | undefined;
 }
 
+/** Declares the speaker's feature "history". core/speaker/part.ts explains parts and their inputs. */
 export const historyPart = optionalPart({
   inputs: { needs: [] },
   // The controller cannot read a state that lacks this list.

@@ -27,6 +27,7 @@ const inputs = {
 } as const satisfies Inputs;
 type KernelView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "kernel". core/speaker/part.ts explains parts and their inputs. */
 export const kernelPart = optionalPart({
   inputs,
   provides: { found: {}, applied: new Map(), kernelResults: noResults },

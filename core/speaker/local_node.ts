@@ -16,6 +16,7 @@ const provides = [
 ] as const;
 type NodeValues = { -readonly [Name in (typeof provides)[number]]: ProvidedValues[Name] };
 
+/** Declares the speaker's feature "local-node". core/speaker/part.ts explains parts and their inputs. */
 export const localNodePart = essentialPart({
   inputs: { needs: [] },
   provides,

@@ -14,6 +14,7 @@ const inputs = {
 } as const satisfies Inputs;
 type ReportView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "node-report". core/speaker/part.ts explains parts and their inputs. */
 export const nodeReportPart = optionalPart({ inputs, create: () => new NodeReport() });
 
 class NodeReport {

@@ -10,6 +10,9 @@
  * - starting: The speaker makes its first decision, about addresses that were most likely announced before. This lasts
  *   until the next tick.
  * - running: The speaker works normally.
+ *
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod. A stand-in is a speaker that answers
+ * ARP and NDP on behalf of a node whose speaker restarts.
  */
 import type { SteadyMs } from "#core/time/mod.ts";
 import { log } from "./events.ts";
@@ -22,6 +25,7 @@ const inputs = {
 } as const satisfies Inputs;
 type StartupView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "startup". core/speaker/part.ts explains parts and their inputs. */
 export const startupPart = essentialPart({
   inputs,
   provides: ["phase"],

@@ -1,4 +1,9 @@
-/** The values that the speaker's parts provide to each other. Each part declares which of them it reads and provides (part.ts). */
+/**
+ * The values that the speaker's parts provide to each other. Each part declares which of them it reads and provides
+ * (part.ts).
+ *
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod.
+ */
 import type { BgpRecords, RouteChange } from "#core/bgp/routes/mod.ts";
 import type { NetAdminState, NodeFacts, ReportedFacts } from "#core/cluster/mod.ts";
 import type { BgpPeer, Config } from "#core/config/mod.ts";

@@ -1,7 +1,8 @@
 /*
  * Chooses the nodes that serve a Service with `metallb.io/serve-from: all-nodes`, and their weights. The clients of
  * such a Service are divided into hash buckets, and a node owns buckets in proportion to its weight (buckets.ts). The
- * speakers and the status report both use these functions, so they agree.
+ * speakers use these functions to write their rules. The controller uses them too, so that `metallb status` and the
+ * console show the same nodes.
  */
 import {
   type AnnouncedService,
@@ -68,13 +69,18 @@ function weightsOf(
       !whyNodeIsExcluded(node, ignoreExcludeLabel) &&
       ads.some(({ nodeSelectors }) => matchesAnySelector(nodeSelectors, node.labels)),
   );
-  // As in the layer 2 election, a node with one of these handicaps serves only if no other node can.
+  // The worst handicap comes first. Each one in turn excludes the nodes that have it, unless all remaining nodes do, as
+  // in the layer 2 election.
   const handicaps: ((node: NodeFacts) => boolean)[] = [
+    // The delivery check, which tests whether a node delivers traffic to a Pod, fails for an address of this Service.
     (node) => failsFor(node, view.ingress),
+    // That check fails for the node as a whole.
     (node) => node.failsCheck === true,
     (node) => isTerminatingOn(service, node.name),
+    // The node may be unable to forward packets.
     (node) => !node.hasSpeaker || !node.facts?.passesOn,
     (node) => node.isDraining === true,
+    // The node's service proxy may not know its first Pod yet.
     (node) => (endpointsSince?.get(node.name) ?? -Infinity) + proxyDelayMs > nowMs,
   ];
   const best = handicaps.reduce(

@@ -5,6 +5,8 @@
  * One lookup leads from the Service port to a chain, and a second one from the flow's hash to a node. Ports with the
  * same nodes share a chain. These tables are separate from those with the traffic counters, which are listed at each
  * scrape.
+ *
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod.
  */
 import { sha256 } from "#core/bytes/mod.ts";
 import { checkHopLimit } from "#core/delivery/mod.ts";

@@ -10,9 +10,11 @@
  *     A → B → A        A B        A
  *
  * A client may still send to an earlier announcer, which then forwards the packet to the first node in the list. From
- * there the packet moves down the list, and the last node returns it to the first, where it stays. It therefore cannot
- * loop while the speakers have the same list. Their lists differ for a moment after a move, and perhaps permanently
- * after a partition. The packet's TTL then ends the loop.
+ * there the packet moves down the list, and the last node returns it to the first with a low TTL that makes it stay there.
+ *
+ * Each node is in the list once, so a packet cannot loop while all speakers use the same order. Their orders differ for a
+ * moment after a move or a speaker's failure, and perhaps permanently after a partition. A packet may then loop until its
+ * TTL runs out.
  */
 import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
@@ -79,8 +81,12 @@ export class RecentAnnouncers {
   }
 
   /**
-   * Returns the nodes that announced the address before the local node, the latest first. The result is empty if the
-   * local node is not in the list. Nodes that may be unable to forward packets come last.
+   * Returns the nodes that follow the local node in the list, which are those to which it may forward a packet. The
+   * result is empty if the local node is not in the list.
+   *
+   * The list has the latest announcer first, but the earlier announcers without a speaker are moved to its end, because
+   * they may be unable to forward a packet further. The result can therefore include such a node although it announced
+   * the address after the local node.
    */
   before(address: string, hasSpeaker: (node: string) => boolean = () => true): readonly EarlierAnnouncer[] {
     const earlier = (this.#earlier.get(address) ?? []).toSorted(

@@ -52,7 +52,7 @@ export interface ReturnNumbers {
 }
 
 export interface ReturnRules extends KernelState {
-  /** For use in other nftables tables: the statement that sends a packet by the return path of these addresses. */
+  /** The statement by which another nftables table sends a packet by the return path of these addresses. */
   readonly marks: readonly { readonly ranges: readonly AddressRange[]; readonly setMark: string }[];
 }
 

@@ -5,6 +5,8 @@
  * There is one table for each IP family, because `dup` does not exist in `inet` tables. The chains never change.
  * Whatever differs between addresses is in sets, so a packet costs the same with any number of them. In the names of
  * the sets, "passing" means forwarding.
+ *
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod.
  */
 import type { AddressTraffic } from "#core/cluster/mod.ts";
 import { checkHopLimit } from "#core/delivery/mod.ts";

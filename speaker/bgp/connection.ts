@@ -6,7 +6,7 @@ import { setTcpMd5, tcpUnacknowledged } from "#io/mod.ts";
 
 /** Events of a connection. */
 export interface ConnectionEvents {
-  /** At most {@link turnBytes} per turn of the event loop. */
+  /** Delivers received data, at most {@link turnBytes} per turn of the event loop. */
   data(chunk: Uint8Array): void;
   /** The kernel has taken all written data; more can be written. */
   drained(): void;

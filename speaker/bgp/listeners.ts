@@ -66,7 +66,7 @@ interface Wanted {
 
 interface Open {
   readonly socket: ListeningSocket;
-  /** By the peer's address as text. */
+  /** The TCP MD5 keys, by the peer's address as text. */
   readonly keys: Map<string, { readonly peer: IpAddress; readonly key: string }>;
 }
 

@@ -122,7 +122,7 @@ export const interfaceAddresses: () => InterfaceAddress[] = withLastResult(
   [],
 );
 
-/** In the kernel's order: primary before secondary. */
+/** Returns the node's IPv4 addresses in the kernel's order, which has primary addresses before secondary ones. */
 function ipv4Addresses(): InterfaceAddress[] {
   return Object.entries(networkInterfaces()).flatMap(([device, entries]) =>
     (entries ?? []).flatMap((entry) => {

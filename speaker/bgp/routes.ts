@@ -5,7 +5,7 @@ import type { ServiceRoute } from "#core/speaker/mod.ts";
 import type { PeerSettings } from "./peer_settings.ts";
 import type { BgpSpeaker } from "./speaker.ts";
 
-/** By Service, `namespace/name`. */
+/** The routes of each Service, by `namespace/name`. */
 type Progress = ReadonlyMap<string, readonly ServiceRoute[]>;
 
 /** Gives the BGP sessions the routes of this node's Services, and reports how far each route has got towards each peer. */

@@ -53,10 +53,10 @@ export class BgpSpeaker {
   readonly #options: BgpSpeakerOptions;
   readonly #dependencies: typeof system;
   readonly #startedAt: SteadyMs;
-  /** By BGPPeer name, in the order of setPeers(). */
+  /** The sessions by BGPPeer name, in the order of setPeers(). */
   #sessions = new Map<string, PeerSession>();
   readonly #listeners: Listeners;
-  /** By BGPPeer name. */
+  /** The links of unnumbered peers, by BGPPeer name. */
   readonly #links = new Map<string, UnnumberedLink>();
   /** Last BFD states, by address and VRF. */
   readonly #bfd = new Map<string, BfdState>();
@@ -139,7 +139,7 @@ export class BgpSpeaker {
       if (bfdKeys(session).includes(`${address} ${vrf}`)) session.bfdChanged(state);
   }
 
-  /** In the order of setPeers(). */
+  /** Returns the state of each session, in the order of setPeers(). */
   sessions(): Omit<BgpSessionRow, "node">[] {
     return [...this.#sessions.values()].map(sessionRow);
   }

@@ -8,7 +8,7 @@ import type { Clock, EventRecorder } from "#k8s/mod.ts";
 interface Options {
   readonly recorder: Pick<EventRecorder, "record" | "flush">;
   readonly node: string;
-  /** By `namespace/name`. */
+  /** Looks up a Service by `namespace/name`. */
   service(key: string): ServiceView | undefined;
   /** The BGPPeer with that name. */
   peer(name: string): { namespace: string; uid?: string };

@@ -2,6 +2,9 @@
  * The entry point of the data-plane worker, the speaker's thread for everything that must be on time: ARP and NDP, the
  * heartbeat ring, BFD and the packets of the delivery check. It connects these components to one loop, which blocks this
  * thread until the main thread stops it.
+ *
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod. A stand-in is a speaker that answers
+ * ARP and NDP on behalf of a node whose speaker restarts.
  */
 
 import { receiveMessageOnPort, workerData } from "node:worker_threads";

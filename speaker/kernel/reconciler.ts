@@ -75,7 +75,10 @@ export class Reconciler {
     this.#run();
   }
 
-  /** Resolves when the last desired state has been applied. */
+  /**
+   * Cancels the retries, waits until the latest desired state has been tried, and closes the connection to the kernel.
+   * A change that has failed is not repeated.
+   */
   async stop(): Promise<void> {
     this.#stopped.abort();
     try {
@@ -144,7 +147,8 @@ export class Reconciler {
       const [table, before] = [await this.kernel.readTable(area), this.#tables.get(area)];
       const only = (each: NftTable): KernelState => ({ tables: new Map([[area, each]]) });
       if (!before) this.#tables.set(area, withoutCounts(table));
-      else if (!wasNoticed || this.#reportIfChanged(area, only(table), only(before))) this.#tables.set(area, table);
+      else if (!wasNoticed || this.#reportIfChanged(area, only(table), only(before)))
+        this.#tables.set(area, table);
       return table;
     } catch (error) {
       if (!hasFailed) this.options.log.warn("cannot read the kernel", { area, error: messageOf(error) });
@@ -156,6 +160,7 @@ export class Reconciler {
     }
   }
 
+  /** Returns whether the area differs from its last known state. If so, it logs a warning and calls `repairing`. */
   #reportIfChanged(area: KernelArea, found: KernelState, before: KernelState): boolean {
     if (difference(found, before, this.options.clock.steady()).length === 0) return false;
     this.options.log.warn("something has changed our rules or routes; repairing them", { area });
@@ -166,7 +171,8 @@ export class Reconciler {
   async #install(wanted: KernelState): Promise<KernelResult> {
     const { tables = new Map(), main = this.#routing.main, policy = this.#routing.policy } = wanted;
     const areRoutesInstalled = main === this.#routing.main && policy === this.#routing.policy;
-    if (areRoutesInstalled && [...tables].every(([name, table]) => table === this.#tables.get(name))) return "done";
+    if (areRoutesInstalled && [...tables].every(([name, table]) => table === this.#tables.get(name)))
+      return "done";
     const remedies = [
       (area: KernelArea) => this.#read(area),
       // Another release may have made the table.

@@ -101,6 +101,7 @@ export function wantedStatus(
     const names = { node, serviceName, serviceNamespace };
     const status = interfaces.length > 0 ? { ...names, interfaces } : names;
     const own = announced.map(({ address }) => address).sort();
+    // A stand-in answers on behalf of another node, whose speaker restarts.
     const absent = announced[0]?.standIn?.node ?? null;
     const annotations = { [announcedAddressesAnnotation]: own.join(), [standsInForAnnotation]: absent };
     if (!isSplit) return { status, annotations };

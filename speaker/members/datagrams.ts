@@ -2,7 +2,7 @@ import type { Endpoint } from "#core/membership/memberlist/mod.ts";
 import { RateLimit } from "#core/rate/mod.ts";
 import { muteSocket, SystemError } from "#io/mod.ts";
 
-/** How often a send is repeated after the error of an earlier one. */
+/** How often a send is repeated at most while it fails with an earlier datagram's error. */
 const repeatsMax = 8;
 /** A member receives some tens of datagrams a second, in a cluster of any size. */
 const windowDatagramsMax = 500;
@@ -12,7 +12,7 @@ const windowMs = 1_000;
  * The UDP socket of memberlist, the gossip protocol among the speakers.
  *
  * On Bun, an ICMP "port unreachable" caused by one peer is reported by the next send as ECONNREFUSED, whichever peer that is
- * for, and that datagram is lost. Each error is reported once, so the send is repeated until it succeeds.
+ * for, and that datagram is lost. Each error is reported once, so the send is repeated, up to {@link repeatsMax} times.
  */
 export class Datagrams {
   readonly #limit = new RateLimit({ capacity: windowDatagramsMax, refillMs: windowMs / windowDatagramsMax });
@@ -71,8 +71,9 @@ export class Datagrams {
   }
 
   /**
-   * Bun reads until the socket is empty, so under a flood no timer of this thread would run. The kernel drops the excess
-   * instead; members whose pings are lost repeat them over TCP.
+   * Returns whether a received datagram is within the rate limit. Bun reads until the socket is empty, so under a flood
+   * no timer of this thread would run. Above the limit, the socket is therefore muted for a second: a socket filter
+   * makes the kernel drop all that arrives. Members whose pings are lost repeat them over TCP.
    */
   #admit(): boolean {
     if (this.#isClosed || this.#unmute) return false;
@@ -89,7 +90,10 @@ export class Datagrams {
     }, windowMs);
   }
 
-  /** Returns false if the kernel refuses the filter. A flood makes it likely that the kernel is short of memory. */
+  /**
+   * Sets the socket filter to drop or to accept everything. Returns false if the kernel refuses the filter, which
+   * happens when a flood has left it short of memory.
+   */
   #setMuted(isMuted: boolean): boolean {
     // Bun's types do not declare the descriptor.
     const { fd } = this.socket as unknown as { fd: number };

@@ -1,5 +1,5 @@
 /**
- * Cost of one allocation as pools fill: by the Allocator alone, and through the ServiceAllocations with its
+ * Cost of one allocation as pools fill: by the Allocator alone, and through ServiceAllocations with its
  * explanation.
  */
 import {

@@ -33,7 +33,7 @@ export type AddressState = (typeof addressStates)[number];
 
 /** One address or route on one node, as confirmed by the network, not as decided. */
 export const addressRecordSchema = v.object({
-  /** For BGP the prefix, such as `192.0.2.1/32` or an aggregate. */
+  /** The address. For BGP it is the prefix, such as `192.0.2.1/32` or an aggregate. */
   address: text,
   protocol,
   /** `namespace/name` of every Service that uses it. */

@@ -1,4 +1,7 @@
-/** The schemas for bugs that a process has contained without ending: stopped optional features, and skipped Services. */
+/**
+ * The schemas in which a process reports exceptions that it has caught and survived. Such an exception either stops one
+ * optional feature, or makes the process skip one Service.
+ */
 
 import * as v from "valibot";
 import type { StoppedFeature } from "#core/supervisor/mod.ts";

@@ -323,7 +323,7 @@ export const speakerStateSchema = v.object({
   takeover: v.optional(takeoverSchema),
   egress: v.optional(list(egressSchema, addressesMax)),
   returnPath: v.optional(returnPathSchema),
-  /** With `--net-admin`: the addresses that had traffic on this node. */
+  /** The addresses that had traffic on this node. They are counted only with `--net-admin`. */
   traffic: v.optional(list(addressTrafficSchema, addressesMax)),
   /** When `traffic` was read. */
   trafficAt: v.optional(instant),

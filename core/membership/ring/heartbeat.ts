@@ -103,9 +103,12 @@ export class Probes {
 const recentMs = 60_000;
 const rareMs = 1_000;
 /**
- * The limit of probes at a time to members outside the ring. An isolated node is back within seconds in a cluster of any
- * size.
+ * Each interval probes only a share of the members outside the ring, so that all have had their turn after this many
+ * intervals. An isolated node, for which all members are outside, thus finds the others again without a burst of
+ * probes.
  */
+const intervalsPerCycle = 8;
+/** The limit of those probes in one interval. With more than 64 such members, a cycle takes longer. */
 const askedMax = 8;
 /** The number of extra probes in each interval after the start, until the node knows who is alive. */
 const askedAtStart = 5;
@@ -138,7 +141,7 @@ class Outside {
     }
     if (now < this.#nextAt && now - this.#changedAt > recentMs) return;
     this.#nextAt = now + rareMs;
-    this.#ask(this.#list, Math.min(askedMax, Math.ceil(this.#list.length / 8)), now);
+    this.#ask(this.#list, Math.min(askedMax, Math.ceil(this.#list.length / intervalsPerCycle)), now);
   }
 
   /** Returns the members whose status is unknown, nearest first. */
@@ -174,7 +177,10 @@ const smallRingProbeMs = 10_000;
 /** A newly started speaker counts as joining for this long after its last datagram. */
 const joiningMs = 3_000;
 const backupsRepeatMs = 5_000;
-/** The limit of backup nodes in a list. A backup node takes over addresses when this node fails, so it is notified first. */
+/**
+ * The limit of backup nodes that a node names to its monitoring nodes. The backup nodes take over its addresses when it
+ * fails, so the monitoring node that detects the failure tells them before all other members.
+ */
 export const backupsMax = 32;
 
 /** In each interval, sends heartbeats to the monitoring nodes, and probes members that are overdue or outside the ring. */

@@ -21,6 +21,7 @@ const inputs = {
 } as const satisfies Inputs;
 type AcceptedView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "accepted-routes". core/speaker/part.ts explains parts and their inputs. */
 export const acceptedRoutesPart = optionalPart({
   inputs,
   requests: ["kernel", "kernelReads"],

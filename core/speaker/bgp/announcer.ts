@@ -18,6 +18,7 @@ const inputs = {
 } as const satisfies Inputs;
 type AnnouncerView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "bgp". core/speaker/part.ts explains parts and their inputs. */
 export const bgpPart = essentialPart({
   inputs,
   provides: ["routes", "peers", "bgp"],
@@ -66,8 +67,10 @@ class BgpAnnouncer {
   *decide({ changed, settings, nodes, nodeFacts, config, decision, now }: AnnouncerView): Yields {
     this.records.tick(now);
     const node = nodes.get(settings.nodeName) ?? { name: settings.nodeName, labels: {}, annotations: {} };
-    // Only a search through all nodes finds the connections that a router has moved to another node. If the cluster is
-    // too large for that search, a cordon does not drain the node.
+    // `nodeFacts` may count a cordon as a drain, whereas `isDraining(node)` reads only the annotation
+    // `metallb.io/drain`. A drain makes routers move connections to other nodes, and these survive only because the
+    // nodes search one another for their conntrack entries. That search visits at most `searchNodesMax` nodes, so in a
+    // larger cluster only the annotation drains a node over BGP.
     const own =
       nodeFacts.length <= searchNodesMax ? nodeFacts.find(({ name }) => name === node.name) : undefined;
     const wasDraining = this.#isDraining;

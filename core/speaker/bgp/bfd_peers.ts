@@ -14,6 +14,7 @@ import { essentialPart, type Handlers, type Inputs, type ViewOf, type Yields } f
 const inputs = { needs: ["peers", "config", "bgp"] } as const satisfies Inputs;
 type BfdView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "bfd". core/speaker/part.ts explains parts and their inputs. */
 export const bfdPart = essentialPart({ inputs, create: () => new BfdPeers() });
 
 class BfdPeers {

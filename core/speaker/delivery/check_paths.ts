@@ -1,6 +1,8 @@
 /*
  * Plans the delivery check (core/delivery/check_table.ts) from what is known about the cluster: which Services can be
  * checked, which nodes send TCP SYNs through this node, and through which comparison nodes this node sends its own.
+ *
+ * A stand-in is a speaker that answers ARP and NDP on behalf of a node whose speaker restarts.
  */
 import { type AnnouncedService, isReadyOn, type NodeFacts, sharedLinks } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";

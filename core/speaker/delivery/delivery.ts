@@ -68,6 +68,7 @@ const inputs = {
 } as const satisfies Inputs;
 type DeliveryView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "delivery-check". core/speaker/part.ts explains parts and their inputs. */
 export const deliveryCheckPart = optionalPart({
   inputs,
   provides: { standInChecks: [], answeredChecks: 0 },

@@ -1,5 +1,7 @@
 /*
  * Finds the BGP routers that the delivery check tests, and the packets' path through them (core/delivery/router_attempt.ts).
+ *
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod.
  */
 import { sharedLinks } from "#core/cluster/mod.ts";
 import type { Destination } from "#core/delivery/mod.ts";

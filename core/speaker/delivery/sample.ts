@@ -10,6 +10,8 @@ const searchedMax = 256;
 /**
  * The few Services by which the delivery check judges whether this node works as a whole, whichever node announces them.
  * Namespaces take turns, so that a tenant with thousands of Services cannot crowd out another.
+ *
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod.
  */
 export class DeliverySample {
   /**

@@ -24,6 +24,7 @@ const inputs = {
 } as const satisfies Inputs;
 type StandInsView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "stand-ins". core/speaker/part.ts explains parts and their inputs. */
 export const standInsPart = optionalPart({
   inputs,
   whenStopped: { actions: () => [{ do: "ask-in-advance", standIn: undefined }] },

@@ -2,6 +2,8 @@
  * Decides which targets the delivery check (core/delivery/check_table.ts) has on this node for a Service, and how each is
  * checked. A target is one address on one path: through this node to a Pod, by ARP or NDP to this node, or through a BGP
  * router.
+ *
+ * A stand-in is a speaker that answers ARP and NDP on behalf of a node whose speaker restarts.
  */
 
 import type { NodeFacts } from "#core/cluster/mod.ts";

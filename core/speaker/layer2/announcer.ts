@@ -2,6 +2,8 @@
  * The part "layer2" of the speaker. It feeds the election results and the events of the data plane (the thread that
  * answers ARP and NDP) into the state of each address. It turns the resulting changes into commands for the data plane,
  * ServiceL2Status objects and Kubernetes events.
+ *
+ * A stand-in is a speaker that answers ARP and NDP on behalf of a node whose speaker restarts.
  */
 import type { AddressChange, ReportTables, SpeakerState } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
@@ -36,6 +38,7 @@ const inputs = {
 } as const satisfies Inputs;
 type Layer2View = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "layer2". core/speaker/part.ts explains parts and their inputs. */
 export const layer2Part = essentialPart({
   inputs,
   provides: ["layer2"],

@@ -25,6 +25,7 @@ const inputs = {
 } as const satisfies Inputs;
 type IsolationView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "isolation". core/speaker/part.ts explains parts and their inputs. */
 export const isolationPart = optionalPart({
   inputs,
   // The driver of that feature also asks the gateway. Without it, a working gateway would seem to be unreachable.

@@ -143,7 +143,8 @@ export class Layer2Ranks {
     this.#now = now;
     if (this.#electorate.areElectionExtensionsInForce)
       for (const { name } of this.#deadlines.take(wallMs)) this.#changed.add(name);
-    if (this.#isRefreshed || wasClockSet) this.#deadlines.set(this.#electorate.nodes, this.#advertisements, wallMs);
+    if (this.#isRefreshed || wasClockSet)
+      this.#deadlines.set(this.#electorate.nodes, this.#advertisements, wallMs);
     // The stored results contain times of the wall clock before it was set.
     let isEverything = wasClockSet;
     const touched = new Set<string>();
@@ -159,7 +160,10 @@ export class Layer2Ranks {
     return { isEverything, touched };
   }
 
-  /** Decides the groups of these Services, and drops the given addresses if no Service uses them any longer. */
+  /**
+   * Decides the groups of these Services. `formerAddresses` are the addresses that changed Services had before. They
+   * are dropped if no Service uses them any longer.
+   */
   decide(services: Iterable<string>, formerAddresses: Iterable<string>) {
     const changes: Layer2Change[] = [];
     const { backupsVersion } = this.#decided;
@@ -358,7 +362,8 @@ export class Layer2Ranks {
     for (const { group } of this.#decided.withSeveralElections) yield* group.services;
     // A failed node overtakes nobody, and a takeover must not wait for the search.
     if (!this.#electorate.node(name)?.hasSpeaker) return;
-    for (const { group, rank, spreadGroup = this.#electionGroup(group) } of this.#decided.rankedFirstOrSecond) {
+    for (const { group, rank, spreadGroup = this.#electionGroup(group) } of this.#decided
+      .rankedFirstOrSecond) {
       const [election] = this.#elect(spreadGroup);
       if (election.precedes(name, rank.rank === "first" ? rank.backup : this.#node)) yield* group.services;
     }

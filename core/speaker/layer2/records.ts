@@ -1,6 +1,8 @@
 /*
  * Stores the layer 2 state of each address that this node announces, and derives from it what the data plane should
  * answer for and what the speaker reports. The state machine itself is in core/l2/announcement.
+ *
+ * A stand-in is a speaker that answers ARP and NDP on behalf of a node whose speaker restarts.
  */
 import type {
   AddressChange,

@@ -9,8 +9,8 @@ import { waitingDelayMs } from "../settings.ts";
 
 const absencesMax = 64;
 /**
- * The last heartbeat, the speaker's failure and the node's death belong to one fault if they are this close together. An
- * isolated node takes longer to decide on each.
+ * The last heartbeat, the speaker's failure and the node's death belong to one fault if they are this close together.
+ * The longer time applies while this node is isolated, because it then takes longer to decide on each.
  */
 const sameFaultMs = { usual: 5_000, isolated: 15_000 };
 
@@ -22,6 +22,7 @@ interface KnownAbsence extends Pick<Absence, "node" | "isNodeDead"> {
 const inputs = { needs: ["members", "deadNodes", "isIsolated"] } as const satisfies Inputs;
 type AbsencesView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "absences". core/speaker/part.ts explains parts and their inputs. */
 export const absencesPart = optionalPart({ inputs, from: "joining", create: () => new Absences() });
 
 class Absences {
@@ -54,6 +55,8 @@ class Absences {
       const isNodeDead = (state !== "alive" && deadNodes.has(node)) || undefined;
       if (isNodeDead) this.#booting.add(node);
       if (state === "alive") this.#booting.delete(node);
+      // A state `by` "pod" is only a guess from the speaker's Pod, because no failure detector has heard of that
+      // speaker yet. It is no evidence of a failure.
       const isGone = isNodeDead || (state === "dead" && by !== "pod" && !this.#booting.has(node));
       if (isGone && open && open.isNodeDead === isNodeDead) continue;
       const earliest = open?.started ?? momentAt(lastHeardAt, now);

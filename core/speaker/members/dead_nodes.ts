@@ -45,6 +45,7 @@ const inputs = {
 } as const satisfies Inputs;
 type DeadNodesView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "dead-nodes". core/speaker/part.ts explains parts and their inputs. */
 export const deadNodesPart = optionalPart({
   inputs,
   provides: { deadNodes: new Set(), areDeadNodesKnown: true },

@@ -13,8 +13,11 @@ import { type Inputs, optionalPart, type ViewOf } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
 
 /**
- * Paths that keep changing prolong the hold-down for this many reset delays at most. They count again after they have been
- * stable for as long. A node has no such ceiling, because each of its short faults would then break its connections.
+ * Each change restarts the hold-down. So that a flapping path cannot prolong it forever, a series of path changes does
+ * so for at most this many reset delays. A new series begins when the paths have been stable for as long, or after a
+ * node has left or joined.
+ *
+ * Changes of nodes have no such limit. Otherwise every short outage of a flapping node would break its connections.
  */
 const pathDelaysMax = 3;
 
@@ -23,6 +26,7 @@ const inputs = {
 } as const satisfies Inputs;
 type HoldDownView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "hold-down". core/speaker/part.ts explains parts and their inputs. */
 export const holdDownPart = optionalPart({
   inputs,
   provides: { isHoldDownOver: true, holdDownUntilMs: -Infinity },
@@ -39,6 +43,7 @@ class HoldDown {
   #nodes: unknown;
   #paths: unknown;
   #pathsChangedAt: SteadyMs = -Infinity;
+  /** The time beyond which the current series of path changes cannot prolong the hold-down. */
   #ceilingAt: SteadyMs = -Infinity;
 
   constructor(private readonly delayMs: number) {}

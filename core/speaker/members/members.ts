@@ -43,7 +43,7 @@ export interface KnownSpeaker {
   readonly since: WallMs;
   /** The time of the last heartbeat, if there was one. */
   readonly lastHeardAt?: WallMs;
-  /** The source of the state. */
+  /** The source of the state. It is "pod" while neither failure detector knows the speaker, and only its Pod is known. */
   readonly by: "ring" | "memberlist" | "pod";
   /** See {@link Members.isCapable}. */
   readonly isCapable: boolean;

@@ -45,6 +45,7 @@ const provides = [
   "isRingReady",
 ] as const;
 
+/** Declares the speaker's feature "membership". core/speaker/part.ts explains parts and their inputs. */
 export const membershipPart = essentialPart({
   inputs,
   provides,

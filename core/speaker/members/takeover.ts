@@ -59,6 +59,7 @@ const inputs = {
 } as const satisfies Inputs;
 type TakeoverView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "takeover-delay". core/speaker/part.ts explains parts and their inputs. */
 export const takeoverDelayPart = optionalPart({
   inputs,
   whenStopped: {

@@ -43,6 +43,7 @@ const inputs = {
 } as const satisfies Inputs;
 type DeadPodsView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "dead-pods". core/speaker/part.ts explains parts and their inputs. */
 export const deadPodsPart = optionalPart({
   inputs,
   provides: { deadPods: [], deadPodsError: undefined },

@@ -32,6 +32,7 @@ const inputs = {
 } as const satisfies Inputs;
 type ResetsView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "delayed-resets". core/speaker/part.ts explains parts and their inputs. */
 export const delayedResetsPart = optionalPart({
   inputs,
   requests: ["kernel", "startDelayMs"],

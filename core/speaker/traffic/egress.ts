@@ -2,6 +2,10 @@
  * The part "egress" of the speaker, which implements `metallb.io/egress`. It requests the nftables rules that give the
  * outgoing connections of this node's Pods their Service's address, and those that forward replies to the nodes of
  * other Pods.
+ *
+ * Pods on several nodes may share one address, and a reply arrives at whichever node announces it. Each node therefore
+ * uses its own range of source ports, its slice, so that a reply's port shows to which node it must be forwarded.
+ * core/traffic/egress_rules.ts has the rules.
  */
 import type { AnnouncedService, EgressState, SpeakerState } from "#core/cluster/mod.ts";
 import { asksForEgress, egressDestinations } from "#core/config/mod.ts";
@@ -80,6 +84,7 @@ const inputs = {
 } as const satisfies Inputs;
 type EgressView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "egress". core/speaker/part.ts explains parts and their inputs. */
 export const egressPart = optionalPart({
   inputs,
   requests: ["kernel", "usedGateways"],
@@ -278,7 +283,10 @@ class Egress {
     const [only, ...more] = egressNodes;
     const owners =
       only !== undefined && only !== node && more.length === 0 ? [[only, allPorts] as const] : [...slices];
-    const [before, after] = [
+    // If the slice's node has no conntrack entry for a reply, the reply visits the nodes with Pods in the order of
+    // their names. `first` leads to the first reachable one, where that search starts, unless this node comes earlier.
+    // `next` leads to the next one after this node.
+    const [first, next] = [
       egressNodes.filter((name) => name < node),
       egressNodes.filter((name) => name > node),
     ].map((names) => names.map(gatewayTo).find(Boolean));
@@ -289,8 +297,8 @@ class Egress {
         const gateway = gatewayTo(name);
         return gateway ? { ...ports, gateway } : [];
       }),
-      first: before,
-      next: after,
+      first,
+      next,
     };
   }
 

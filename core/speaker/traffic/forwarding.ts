@@ -62,6 +62,7 @@ const inputs = {
 } as const satisfies Inputs;
 type ForwardingView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "forwarding". core/speaker/part.ts explains parts and their inputs. */
 export const forwardingPart = optionalPart({
   inputs,
   provides: { delayedAddresses: new Set() },

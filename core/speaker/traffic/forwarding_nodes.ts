@@ -16,6 +16,7 @@ export const joinDelayMs = 2_000;
 const inputs = { needs: ["nodeFacts", "deadNodes", "probing", "phase"] } as const satisfies Inputs;
 type NodesView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "forwarding-nodes". core/speaker/part.ts explains parts and their inputs. */
 export const forwardingNodesPart = optionalPart({
   inputs,
   provides: { forwardingNodes: new Set(), joiningNodes: new Set() },

@@ -17,6 +17,7 @@ const inputs = {
 } as const satisfies Inputs;
 type NetAdminView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "net-admin". core/speaker/part.ts explains parts and their inputs. */
 export const netAdminPart = optionalPart({
   inputs,
   provides: { netAdmin: undefined },

@@ -73,6 +73,7 @@ const inputs = {
 } as const satisfies Inputs;
 type ProbesView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "path-probes". core/speaker/part.ts explains parts and their inputs. */
 export const pathProbesPart = optionalPart({
   inputs,
   provides: {
@@ -298,6 +299,7 @@ class PathProbes {
       for (const { address, port } of own && to !== own && returnsProbes(to) ? this.#targets.values() : []) {
         const { gateway, sender, subnet } = (own && pathTo(to, own, address)) ?? {};
         if (gateway === undefined || sender === undefined || this.#paths.has(gateway)) continue;
+        // A node with a `standIn` has no running speaker. Another speaker answers for it during a restart.
         const isProbed = to.hasSpeaker && to.standIn === undefined && to.facts?.passesOn === true;
         const found = { probe: { gateway, sender, address, port }, subnet, isProbed };
         const known = before.get(gateway);

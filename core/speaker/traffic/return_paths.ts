@@ -18,6 +18,7 @@ const sessionsWaitMs = 30_000;
 /** The interval between checks of the gateways. It is longer than the kernel's ARP and NDP retries take. */
 const askEveryMs = 5_000;
 
+/** Removes the interface from a link-local address such as `fe80::1%eth1`. */
 const withoutZone = (address: string): string => address.replace(/%.*/, "");
 
 const inputs = {
@@ -25,6 +26,7 @@ const inputs = {
 } as const satisfies Inputs;
 type ReturnPathsView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "return-paths". core/speaker/part.ts explains parts and their inputs. */
 export const returnPathsPart = optionalPart({
   inputs,
   provides: { returnPacketMarks: [] },

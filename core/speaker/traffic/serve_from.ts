@@ -45,6 +45,7 @@ const inputs = {
 } as const satisfies Inputs;
 type ServeFromView = ViewOf<typeof inputs>;
 
+/** Declares the speaker's feature "serve-from". core/speaker/part.ts explains parts and their inputs. */
 export const serveFromPart = optionalPart({
   inputs,
   provides: { bucketAddresses: new Set() },

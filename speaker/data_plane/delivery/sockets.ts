@@ -1,4 +1,9 @@
-/* The raw sockets on which the delivery check sends its TCP segments and receives the replies (core/delivery/sender.ts). */
+/*
+ * The raw sockets on which the delivery check sends its TCP segments and receives the replies
+ * (core/delivery/sender.ts).
+ *
+ * The delivery check tests whether a node delivers a Service's traffic to a Pod.
+ */
 import {
   type Destination,
   decodeLocal,

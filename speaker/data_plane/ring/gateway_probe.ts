@@ -73,7 +73,7 @@ export function gatewayRequestFor(gateway: string, link: OwnLink): GatewayReques
   };
 }
 
-/** With ARP the gateway's own requests count too. */
+/** Whether the frame comes from the gateway. With ARP, the gateway's own requests count too. */
 function isFrom(gateway: IpAddress, frame: Uint8Array, ownMac: Mac): boolean {
   const arp = decodeArp(frame);
   if (typeof arp !== "string") return arp.senderAddress === Number(gateway.value) && arp.senderMac !== ownMac;
