@@ -30,8 +30,10 @@ export interface DriverContext extends Essentials {
   readonly scope: FeatureScope;
 }
 
-/** Remembers the latest commands for the drivers that have no part in core that would repeat them after a restart. */
+/** Remembers what a restarted driver needs from its earlier runs, such as the commands that no part in core would repeat. */
 export class DriverMemory {
+  /** Resolves when the kernel's last failed driver has finished its transactions. */
+  kernelStopped: Promise<unknown> | undefined;
   proxyChecks: readonly ProxyCheck[] = [];
   /** The first decision has been made, so status objects that it did not confirm are outdated. */
   areStatusesComplete = false;

@@ -50,12 +50,15 @@ interface KernelDriver {
  * out.
  */
 function kernel(context: DriverContext): KernelDriver {
-  const { connection, scope, send } = context;
+  const { connection, scope, memory, send } = context;
   const { metrics, log, clock } = connection;
   const linux = openKernel(context);
   const repairing = (area: string): void => metrics.kernelRepairs.inc({ area });
-  const reconciler = new Reconciler(linux, { send, repairing, log, clock });
-  scope.defer(() => scope.spawn(reconciler.stop()));
+  const reconciler = new Reconciler(linux, { send, repairing, log, clock, after: memory.kernelStopped });
+  scope.defer(() => {
+    // A rejection is the exception that has stopped the driver, or follows from it.
+    memory.kernelStopped = Promise.allSettled([memory.kernelStopped, reconciler.stop()]).then(() => {});
+  });
   const ask = kernelAsker(linux, send, connection);
   return {
     set: (order) => reconciler.set(order),

@@ -32,6 +32,8 @@ interface Options {
   repairing(area: KernelArea): void;
   readonly log: Logger;
   readonly clock: Clock;
+  /** Resolves when an earlier reconciler has ended. Its last transactions would make what this one reads out of date. */
+  readonly after?: Promise<unknown>;
 }
 
 export class Reconciler {
@@ -96,7 +98,8 @@ export class Reconciler {
   }
 
   async #reconcile(): Promise<void> {
-    const { send, clock } = this.options;
+    const { send, clock, after } = this.options;
+    if (after) await after;
     while (this.#isOutdated) {
       const found = await this.#readUnknown();
       if (Object.keys(found).length > 0) {
