@@ -1,7 +1,7 @@
 import type { Informer } from "./informer.ts";
 
 interface Subscriber {
-  /** Its subscriptions end when this signal aborts. */
+  /** The feature's subscriptions end when this signal aborts. */
   readonly signal: AbortSignal;
   /** Wraps each of its handlers. */
   guard<Args extends unknown[]>(handler: (...args: Args) => unknown): (...args: Args) => void;

@@ -24,9 +24,9 @@ export interface Essentials {
 
 /** What one run of a driver gets. Its clock and its `send` do nothing after the run has ended. */
 export interface DriverContext extends Essentials {
-  /** Its signal aborts when the run ends, and when the speaker begins to stop. */
+  /** The connection's signal aborts when the driver fails, or as soon as the speaker begins to shut down. */
   readonly connection: Connection;
-  /** Its signal aborts when the run ends, and when the speaker has stopped. */
+  /** The scope's signal aborts when the driver fails, or when the speaker's shutdown is complete. */
   readonly scope: FeatureScope;
 }
 

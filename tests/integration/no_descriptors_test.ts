@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { join } from "node:path";
 
-/** It runs in a process of its own, which uses up its descriptors. */
+/** This script runs in a separate process, because it uses up all of its file descriptors. */
 const script = `
   import { openSync } from "node:fs";
   import { networkInterfaces } from "node:os";

@@ -32,7 +32,7 @@
  * - Time is an argument: call `tick(now)` before anything else that happens at a later time, and again at
  *   `nextDeadline()`; it returns decisions like any other call. Without it cool-downs never end.
  * - `recordedIn(pool)`: the value that the IPAddressPool's annotation `metallb.io/reserved-by-services` should have.
- * - A Service that cannot be read without an exception is skipped, see `skipped(key)`. Any other exception is passed on,
+ * - If reading a Service throws, that Service is skipped, and `skipped(key)` says why. Any other exception reaches the caller,
  *   because the allocator may be half updated.
  * - `heldPools`: names of IPAddressPools that were rejected, or that may have been deleted by accident. A Service keeps
  *   its address from such a pool, but gets no new one.

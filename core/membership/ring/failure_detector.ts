@@ -128,7 +128,7 @@ export class Awareness {
   }
 }
 
-/** The same limit as memberlist's AwarenessMaxMultiplier. */
+/** The limit of the awareness level, which equals memberlist's AwarenessMaxMultiplier. */
 const levelMax = 8;
 const recoveryMs = 1_000;
 

@@ -172,7 +172,7 @@ class Outside {
 
 /** The interval of the probes to random members, which measure the round trip time and compare the members' digests. */
 const randomProbeMs = 1_000;
-/** The same interval in a ring so small that all members monitor each other. There the heartbeats compare all digests. */
+/** The interval of the random probes if all members monitor each other. Their heartbeats then compare all digests anyway. */
 const smallRingProbeMs = 10_000;
 /** A newly started speaker counts as joining for this long after its last datagram. */
 const joiningMs = 3_000;

@@ -91,7 +91,7 @@ class Delivery {
   readonly #results = new Table<readonly AddressProof[]>((a, b) =>
     isEqual(a.map(significantFieldsOfCheck), b.map(significantFieldsOfCheck)),
   );
-  /** The same results as rows of the speaker's report, where a new time is a change. */
+  /** The check results as rows of the speaker's report. In this table, a result with a new time counts as a change. */
   readonly #reportRows = new Table<AddressProof>();
   readonly tables: ReportTables;
   /** The last value of each Service's annotation `metallb.io/probe`, which requests a check. */
