@@ -366,7 +366,7 @@ describe("admission warnings", () => {
     const over = await create("IPAddressPool", "pods", { addresses: ["10.244.0.0/16"] });
     expect(over).toMatchObject({ allowed: true });
     expect(over.warnings).toEqual([
-      "spec.addresses[0]: 10.244.0.0/16 overlaps 10.244.0.0/24, from which node node1 gives Pods their addresses. Choose addresses outside the Pod network",
+      "spec.addresses[0]: 10.244.0.0/16 overlaps 10.244.0.0/24, from which node1 gives Pods their addresses. Choose addresses outside the Pod network",
     ]);
     const last = await ask("DELETE", { kind: "L2Advertisement", name: "l2", old: {} });
     expect(last.warnings).toEqual([

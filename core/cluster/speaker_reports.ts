@@ -135,7 +135,7 @@ function speakerAfter(
   const { state } = event;
   // A machine that has joined again under another name has the address of its old Pod.
   if (state.node !== (known.pod.nodeName ?? state.node))
-    return silent(`the speaker of node ${state.node} answers at its address`);
+    return silent(`the speaker on ${state.node} answers at its address`);
   const isSameRun = known.state?.startedAt === state.startedAt;
   const egressFaults = egressFaultsSince(state, isSameRun ? known.egressFaults : undefined, now);
   return { ...known, node: state.node, state, lastSeen: now, silent: undefined, egressFaults };

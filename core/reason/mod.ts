@@ -9,4 +9,5 @@
 export { hiddenValue, type ParameterKind, parameterKind } from "./parameters.ts";
 export type { Reason, ReasonParams } from "./reason.ts";
 export { isReasonCode, reason, reasonText } from "./reason.ts";
+export { fillTemplate } from "./template.ts";
 export { type ReasonCode, reasonTexts } from "./texts/mod.ts";

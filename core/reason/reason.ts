@@ -1,4 +1,5 @@
 import { formerNames } from "./former_names.ts";
+import { fillTemplate } from "./template.ts";
 import { type ReasonCode, reasonTexts } from "./texts/mod.ts";
 
 export type ReasonParams = Readonly<Record<string, string | number>>;
@@ -28,5 +29,5 @@ export function isReasonCode(code: string): code is ReasonCode {
 /** The English message, without a full stop; `{name}` in the template is replaced by the parameter. */
 export function reasonText(why: Reason): string {
   const { code, params } = reason(why.code, why.params);
-  return reasonTexts[code].replace(/\{(\w+)\}/g, (whole, name: string) => String(params[name] ?? whole));
+  return fillTemplate(reasonTexts[code], params);
 }

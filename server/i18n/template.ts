@@ -1,3 +1,5 @@
+import { fillTemplate } from "#core/reason/mod.ts";
+
 /** The placeholders of a message, taken from its text: `"{used} of {total}"` gives `used | total`. */
 export type Placeholders<Text extends string> = Text extends `${string}{${infer Name}}${infer Rest}`
   ? Name | Placeholders<Rest>
@@ -12,12 +14,9 @@ export type Arguments<Text extends string> = [Needed<Text>] extends [never]
   ? []
   : [values: Readonly<Record<Needed<Text>, string | number>>];
 
-/**
- * Fills the placeholders. `one|many` chooses by `count`: the first form for exactly 1. A placeholder without a value
- * stays in the text, so that the mistake is visible.
- */
+/** Fills the placeholders. `one|many` chooses by `count`: the first form for exactly 1. */
 export function fill(template: string, values: Readonly<Record<string, string | number>>): string {
   const [one = template, many = one] = template.split("|");
   const form = values.count === 1 || values.count === "1" ? one : many;
-  return form.replace(/\{(\w+)\}/g, (whole, name: string) => String(values[name] ?? whole));
+  return fillTemplate(form, values);
 }

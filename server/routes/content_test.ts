@@ -128,7 +128,7 @@ describe("services", () => {
     ];
     const { html } = await page("/services/shop/web-1", {}, world);
     expect(html).toContain('<li data-verdict="chosen"><h3>Nodes</h3>');
-    expect(seen(html)).toContain("Nodes excluded node2 no live speaker on node node2");
+    expect(seen(html)).toContain("Nodes excluded node2 no live speaker on node2");
   });
 });
 
@@ -262,7 +262,7 @@ describe("layer 2", () => {
     const { html } = await page("/layer2", {}, world);
     expect(seen(html)).toContain("Address conflict Critical: 192.168.1.240");
     expect(seen(html)).toContain("conflict: 2 announcing nodes node1 node3");
-    expect(seen(html)).toContain("2. node2 node node1 comes before node node2");
+    expect(seen(html)).toContain("2. node2 node1 comes before node2");
     expect(html).toContain('data-state="conflict"');
   });
 });

@@ -44,7 +44,7 @@ describe("a question to the network", () => {
     [
       "the announcer",
       neighbours([{ ...reply, node: "node2" }]),
-      `${mac} answers, which is the announcing node node2 (on eth0, 1.2 ms)`,
+      `${mac} answers, which is the announcer, node2 (on eth0, 1.2 ms)`,
     ],
     ["another node", neighbours([{ ...reply, node: "node3" }]), "That node does not announce the address"],
     ["a host from outside", neighbours([reply]), "which is not a node of this cluster"],

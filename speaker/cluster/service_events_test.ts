@@ -46,7 +46,7 @@ describe("ServiceEvents", () => {
     const why = reason("state.no-such-interface", { node: "node1", wanted: "eth7, bond0", present: "eth0" });
     events.announceFailed(["shop/web"], why);
     expect(recorded).toEqual([
-      "Warning announceFailed Service shop/web: not announced: node node1 has no usable interface of those that the L2Advertisements name (eth7, bond0); usable there: eth0",
+      "Warning announceFailed Service shop/web: not announced: node1 has no usable interface of those that the L2Advertisements name (eth7, bond0); usable there: eth0",
     ]);
   });
 

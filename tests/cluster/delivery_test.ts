@@ -240,10 +240,10 @@ for (const mode of modesOfRun)
         console.log(`${mode}, ${name}: served again after ${Math.round(performance.now() - injectedAt)} ms`);
         for (const address of ofPool("layer2"))
           if (!moving("layer2").includes(address)) expect(await neighbourFor(address), address).toBe(victim);
-        const named = only ? `get no answer through ${victim},` : `node ${victim} does not deliver traffic`;
+        const named = only ? `get no answer through ${victim},` : `${victim} does not deliver traffic`;
         await untilSaid("status", named);
         if (fault !== firewall) return;
-        const event = /node node3 does not deliver traffic: SYNs from node node[12] to \S+, port \d+/;
+        const event = /node3 does not deliver traffic: SYNs from node[12] to \S+, port \d+/;
         await until("an event names the node and what was tried", async () =>
           event.test(await cluster.kubectl("get", "events", ...notDelivering)),
         );
@@ -300,7 +300,7 @@ if (isAll)
       await Bun.sleep(3_000);
       expect(await moves()).toBe(before);
       await inject(firewall);
-      await untilSaid("status", /SYNs from node node[12] to (192.168.1.13|fd00:1::13), port 3\d{4} /);
+      await untilSaid("status", /SYNs from node[12] to (192.168.1.13|fd00:1::13), port 3\d{4} /);
     });
 
     test("nothing moves with 5 % loss, an overloaded Pod or an application that refuses; a finding names the Service", async () => {
@@ -493,7 +493,7 @@ if (isAll)
             ).then(() => true),
           );
           await until("status names the node", async () =>
-            (await status()).includes(`node ${victim} does not deliver traffic`),
+            (await status()).includes(`${victim} does not deliver traffic`),
           );
         });
         for (const address of watched) expect(results[address], address).toMatchObject({ failed: 0, cut: 0 });

@@ -107,7 +107,7 @@ describe.skipIf(lacking !== undefined)(`diagnostics${lacking ? ` (needs ${lackin
 
   test("another node finds the announcer by ARP", async () => {
     await ask(other, address);
-    await page.getByText(`which is the announcing node ${announcer}`).waitFor();
+    await page.getByText(`which is the announcer, ${announcer}`).waitFor();
     await ask(announcer, address);
     await page.getByText("Choose another node").waitFor();
   });

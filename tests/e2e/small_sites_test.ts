@@ -216,7 +216,7 @@ describe.skipIf(lacking !== undefined)(`a small site${lacking ? ` (needs ${lacki
     });
     await until("explain says the same", async () => {
       const text = await explain("three");
-      return addresses.every((address, at) => text.includes(`node ${before[at]} announces ${address};`));
+      return addresses.every((address, at) => text.includes(`${before[at]} announces ${address};`));
     });
     await cluster.control({ verb: "kill", part: "speaker", node: "node2" });
     const expected = before.map((node) => (node === "node2" ? expect.stringMatching(/node[13]/) : node));

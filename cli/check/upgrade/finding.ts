@@ -1,4 +1,4 @@
-import type { Reason } from "#core/reason/mod.ts";
+import { fillTemplate, type Reason } from "#core/reason/mod.ts";
 import { words } from "#server/mod.ts";
 import { type FindingCode, findingTexts, type Severity } from "./texts.ts";
 
@@ -20,9 +20,10 @@ export function severityOf({ code }: Finding): Severity {
 export function wordsOf({ code, values }: Finding, language: "en" | "ko"): { found: string; toDo?: string } {
   const [found, toDo]: readonly [string, string?] = findingTexts[code][language];
   const texts = valuesIn(values, language);
-  const fill = (text: string) =>
-    text.replaceAll(/\{(\w+)\}/g, (whole, name: string) => String(texts[name] ?? whole));
-  return { found: fill(found), ...(toDo !== undefined && { toDo: fill(toDo) }) };
+  return {
+    found: fillTemplate(found, texts),
+    ...(toDo !== undefined && { toDo: fillTemplate(toDo, texts) }),
+  };
 }
 
 export function valuesIn(values: Finding["values"], language: "en" | "ko"): Record<string, string | number> {

@@ -72,7 +72,7 @@ export const announcementsTexts = {
   "proof.partly": "only some of the SYNs to {address}, port {port}, are answered through {nodes}",
   "proof.resolved": "another node asked for {address} by ARP or NDP, and {node} answered",
   "pods.marked":
-    "{controller} set this Pod NotReady, because no other node can reach its node {node}. The Pod's readiness is restored when the node is back",
+    "{controller} set this Pod NotReady, because no other node can reach {node}, where it runs. The Pod's readiness is restored when the node is back",
   "proof.waiting": "the first check has no result yet",
   "proof.unreported":
     "there are no results from {node}. Its speaker may be older, or have the delivery check off",

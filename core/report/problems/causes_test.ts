@@ -229,7 +229,7 @@ describe("every surface says the same about", () => {
     const cluster = running([lan, l2], (node) => (node === "node3" ? { interfaces } : {}));
     expect(surfaces(cluster)).toEqual(down("conflict.on-node"));
     expect(reasonText(overview(cluster.state).problems[0].why)).toStartWith(
-      "node node3 has 192.0.2.1 on its interface eth0",
+      "node3 has 192.0.2.1 on its interface eth0",
     );
   });
 
@@ -396,7 +396,7 @@ describe("a passing state has a time limit:", () => {
       expect.objectContaining({
         code: "speaker.silent",
         subject: "old",
-        text: "the speaker of node node3 answers at its address",
+        text: "the speaker on node3 answers at its address",
       }),
     );
   });

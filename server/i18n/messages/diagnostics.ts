@@ -37,7 +37,7 @@ export const en = {
     "From a node: who has an address (by ARP or NDP), or whether a TCP port of it opens. Only addresses of pools and Services are allowed.",
   "probe.port": "TCP port (empty: ARP or NDP)",
   "probe.ask": "Ask",
-  "probe.announcer": "{mac} answers, which is the announcing node {node} (on {interface}, {ms} ms)",
+  "probe.announcer": "{mac} answers, which is the announcer, {node} (on {interface}, {ms} ms)",
   "probe.otherNode":
     "{mac} answers, which is {node} (on {interface}, {ms} ms). That node does not announce the address",
   "probe.stranger": "{mac} answers, which is not a node of this cluster (on {interface}, {ms} ms)",

@@ -67,8 +67,8 @@ export class StandInDriver implements WorkerFeature {
     if (standIn?.isUnconfirmed) {
       const why = standIn.isDropped
         ? "answers with its MAC do not arrive. Does the switch inspect ARP or NDP?"
-        : `node ${standIn.request.test?.observer} has not confirmed the test answers in time`;
-      this.dependencies.problems.report(`Cannot stand in for node ${standIn.request.node}: ${why}`, now);
+        : `${standIn.request.test?.observer} has not confirmed the test answers in time`;
+      this.dependencies.problems.report(`Cannot stand in for ${standIn.request.node}: ${why}`, now);
     }
     this.#standIn = undefined;
     this.dependencies.setStandsInFor(undefined, now);

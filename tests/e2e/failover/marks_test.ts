@@ -33,7 +33,7 @@ test.skipIf(lacking !== undefined)(
 
     await cluster.control({ verb: "cut", station: "node3", cut: "bridge" });
     await eventually("an event says why", async () =>
-      /MetalLBNodeDead.*controller-.*no other node can reach its node node3/.test(
+      /MetalLBNodeDead.*controller-.*no other node can reach node3/.test(
         await cluster.kubectl("get", "events"),
       ),
     );

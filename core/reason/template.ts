@@ -1,0 +1,26 @@
+/** A placeholder, with the noun that introduces it, as in `node {node}`. */
+const placeholder = /(?:\b(node|router) )?\{(\w+)\}/gi;
+const isoTime = /^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.\d+)?Z$/;
+/** The parameters that hold a time. A time that a user wrote, in any other parameter, is quoted as it is. */
+const timeParameters: ReadonlySet<string> = new Set(["until"]);
+
+/**
+ * Replaces each `{name}` in a text by its value. A placeholder without a value stays, so that the mistake is visible.
+ *
+ * A name often says what it names. The noun before such a value is left out: `node {node}` becomes "node3" for the node
+ * node3, and "node alpha" for the node alpha.
+ */
+export function fillTemplate(template: string, values: Readonly<Record<string, string | number>>): string {
+  return template.replace(placeholder, (whole, noun: string | undefined, name: string) => {
+    if (values[name] === undefined) return whole;
+    const value = readable(name, String(values[name]));
+    return noun === undefined || value.toLowerCase().includes(noun.toLowerCase())
+      ? value
+      : `${noun} ${value}`;
+  });
+}
+
+/** A time stays in ISO format in the JSON, and is written like the console's other times in a sentence. */
+function readable(name: string, value: string): string {
+  return timeParameters.has(name) ? value.replace(isoTime, "$1 $2 UTC") : value;
+}
