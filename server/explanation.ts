@@ -78,6 +78,7 @@ function problemText(
   if (announcers.length > 0 && !isReachable) return [t("summary.unreachable", { why: reason(why) })];
   const isSaid =
     code === "pool.full" ||
+    code === "bgp.session-down" ||
     code === "pods.on-dead-node" ||
     code === "lint.pool-unadvertised" ||
     why.code === (pending ?? missing?.[0]?.why)?.code;

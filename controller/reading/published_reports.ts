@@ -30,6 +30,7 @@ import {
   avoidsDeadNodes,
   clusterOf,
   droppedBy,
+  hasWorked,
   isWaitingInVain,
   proofOfAddress,
   reportedProofs,
@@ -260,12 +261,16 @@ function summaryOf(
   };
   const down = report.sessions
     .filter((session) => session.state !== "Established" || session.lacksGracefulRestart)
-    .map(({ peer, downSince, lastError, lacksGracefulRestart }) => [
-      peer,
-      lacksGracefulRestart
-        ? { lacksGracefulRestart }
-        : { downSince, lastError: lastError && { ...lastError, at: downSince ?? 0 } },
-    ]);
+    .map((session) => {
+      const { peer, downSince, lastError, lacksGracefulRestart } = session;
+      if (lacksGracefulRestart) return [peer, { lacksGracefulRestart }];
+      const fields = {
+        downSince,
+        lastError: lastError && { ...lastError, at: downSince ?? 0 },
+        hasWorked: hasWorked(state, node, session) || undefined,
+      };
+      return [peer, fields];
+    });
   return { state: summary, down: down.length > 0 ? Object.fromEntries(down) : undefined };
 }
 

@@ -81,4 +81,5 @@ export {
   type SpeakerFacts,
   withdrawnMs,
 } from "./types.ts";
+export { seenByRouter } from "./working_sessions.ts";
 export type { Workload, WorkloadDeployment } from "./workload.ts";

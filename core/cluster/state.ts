@@ -27,13 +27,15 @@ import type { ApiStatus, ClusterEvent, LatestEvent, StateChanges } from "./event
 import { AddressGroups } from "./groups.ts";
 import { Moments } from "./moments.ts";
 import { judgeNodes, type NodeVerdict } from "./node_verdicts.ts";
+import { peersOf } from "./nodes.ts";
 import type { OwnPod } from "./own_pods.ts";
 import { nextStart, startMaxMs } from "./phases.ts";
 import { activeNodes } from "./quorum.ts";
 import { dnsServices, servingNodes } from "./services.ts";
-import type { Instant } from "./shapes/mod.ts";
+import type { Instant, SpeakerState } from "./shapes/mod.ts";
 import { allocationStep, ServiceSkips } from "./skipped_services.ts";
 import { type ReportEvent, SpeakerReports } from "./speaker_reports.ts";
+import { WorkingSessions } from "./working_sessions.ts";
 
 /**
  * How far a Service has got. "pending" means that it has no address, and "partial" that some node or peer lacks the announcement.
@@ -153,6 +155,8 @@ export class ClusterState {
   readonly contested = new Table<Instant>();
   /** Whether each node is alive. A prediction shares the verdicts of the real state. */
   readonly nodeVerdicts: Table<NodeVerdict>;
+  /** A prediction shares this history with the real state. */
+  readonly workingSessions: WorkingSessions;
   readonly skipped: ServiceSkips;
   /** The nodes that a prediction assumes to have failed. */
   readonly failedNodes = new Set<string>();
@@ -191,6 +195,7 @@ export class ClusterState {
     });
     this.speakers = basis?.speakers ?? new SpeakerReports();
     this.nodeVerdicts = basis?.nodeVerdicts ?? new Table();
+    this.workingSessions = basis?.workingSessions ?? new WorkingSessions();
     this.endpointHistory = basis?.endpointHistory ?? new EndpointHistory();
     const loadBalancerClass = options.loadBalancerClass || undefined;
     // A prediction shows how things end.
@@ -352,6 +357,7 @@ export class ClusterState {
         this.endpointHistory.restore(event.ages, this.now);
         return { areFactsChanged: true };
       case "node":
+        if (!event.view && !this.basis) this.workingSessions.forget(event.name);
         return { areFactsChanged: this.nodes.put(event.name, event.view) };
       case "namespace":
         this.namespaces.put(event.name, event.labels);
@@ -471,6 +477,7 @@ export class ClusterState {
     const known = speakers.get(event.pod);
     const { addresses, services, areFactsChanged } = speakers.apply(event, now.wallMs);
     if (areFactsChanged) this.#judgeNodes();
+    if (event.type === "speakerState") this.#observeSessions(event.state);
     if (!speakers.get(event.pod)?.state) this.#tickAfter(graceMs.speakerStart);
     if (event.type === "speakerPod") this.#tickAfterKill(event.view);
     if (!known) this.#tickAfter(graceMs.firstReport);
@@ -486,6 +493,11 @@ export class ClusterState {
     }
     const holders = [...addresses].flatMap((address) => [...this.groups.holdersOf(address)]);
     return { services: [...services, ...holders], areFactsChanged };
+  }
+
+  #observeSessions({ node, sessions }: SpeakerState): void {
+    const view = this.nodes.get(node);
+    if (view) this.workingSessions.observe(node, sessions, peersOf(view, this.config.peers));
   }
 
   /** A snapshot ignores the previous verdicts, because the order in which it reads the reports says nothing about the past. */

@@ -1,4 +1,11 @@
-import { type ClusterState, computed, type OfState, peersOf, whyDown } from "#core/cluster/mod.ts";
+import {
+  type ClusterState,
+  computed,
+  type OfState,
+  peersOf,
+  seenByRouter,
+  whyDown,
+} from "#core/cluster/mod.ts";
 import type { BgpPeer } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { Family } from "#core/net/mod.ts";
@@ -62,14 +69,4 @@ function expectedSession(
   if (isUp && actual && asked && actual !== asked && isEqual(routerOf(wanted), routerOf(current)))
     return { peer, families, state: "down", why: reason("predict.other-as", { peer, actual, asked }) };
   return { peer, families, state: "unknown", why: reason("predict.changed-session", { peer }) };
-}
-
-function seenByRouter({
-  nodeSelectors: _,
-  connectTimeMs: __,
-  gracefulShutdownMs: ___,
-  routeImport: ____,
-  ...settings
-}: BgpPeer): object {
-  return settings;
 }

@@ -59,6 +59,7 @@ export type * from "./shapes/prediction.ts";
 export { nodeEvents } from "./shapes/prediction.ts";
 export { sharedMacs } from "./shared_macs.ts";
 export {
+  hasWorked,
   membership,
   sessionRows,
   silentSpeakers,

@@ -130,11 +130,22 @@ export function sessionRows(state: ClusterState): BgpSessionRow[] {
       rows.push({
         node,
         ...session,
+        hasWorked: hasWorked(state, node, session) || undefined,
         bfdSession: bfd.find(({ peers }) => peers.includes(session.peer)),
         returnPools: returnPath?.gateways?.find((each) => each.peer === session.peer && each.interface)
           ?.pools,
       });
   return rows.sort((a, b) => compareNames(a.node, b.node) || compareNames(a.peer, b.peer));
+}
+
+/** Whether a session that is down was established before with its present settings. */
+export function hasWorked(state: ClusterState, node: string, session: Omit<BgpSessionRow, "node">): boolean {
+  if (session.state === "Established") return false;
+  if (session.hasWorked) return true;
+  const view = state.nodes.get(node);
+  const settings = view && peersOf(view, state.config.peers).find(({ name }) => name === session.peer);
+  // A controller that has started after the fault relies on the speaker, which resets `flaps` when the settings change.
+  return (settings && state.workingSessions.hasWorked(node, settings)) ?? session.flaps > 0;
 }
 
 function lostSessions(state: ClusterState, { node, silent, state: last }: ReportingSpeaker): BgpSessionRow[] {

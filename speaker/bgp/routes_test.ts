@@ -54,7 +54,7 @@ describe("Routes", () => {
     await settle();
     expect(servicePeers.get("shop/web")).toEqual([]);
     expect(progress(routes, "shop/web")).toEqual([
-      "10.1.0.1/32 -> tor down: the BGP session with tor is not established: NOTIFICATION sent: OPEN Message Error, Bad Peer AS (the peer says it is AS 64999; 64513 is expected)",
+      "10.1.0.1/32 -> tor down: the BGP session with tor is not established. Last error: NOTIFICATION sent: OPEN Message Error, Bad Peer AS (the peer says it is AS 64999; 64513 is expected)",
     ]);
 
     routes.setPeers([peer("tor", { peerASN: 64999 })]);
@@ -68,7 +68,7 @@ describe("Routes", () => {
     await pass(1_000);
     expect(servicePeers.get("shop/web")).toEqual([]);
     expect(progress(routes, "shop/web")).toEqual([
-      "10.1.0.1/32 -> tor down: the BGP session with tor is not established: ECONNREFUSED",
+      "10.1.0.1/32 -> tor down: the BGP session with tor is not established. Last error: ECONNREFUSED",
     ]);
   });
 

@@ -48,10 +48,12 @@ function closed(session: Session, reason: string, context: Context): Step {
   const pauseMs =
     damped > 0 ? retryPauseMs(session, damped, context) : withJitter(pace.pauseMs, context.random);
   const ConnectRetryTimer = context.now + pauseMs;
-  const text = tcpErrorText(
-    session,
-    `${reason} before its OPEN: it may have no neighbor configured for this node`,
-  );
+  // A session that has worked proves that the router knows this node.
+  const guess =
+    session.flaps > 0
+      ? ""
+      : ": it may be waiting after an error, or have no neighbor configured for this node";
+  const text = tcpErrorText(session, `${reason} before its OPEN${guess}`);
   const change = {
     timers: session.parameters.isPassive ? {} : { ConnectRetryTimer },
     ConnectRetryCounter,

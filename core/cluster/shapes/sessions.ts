@@ -137,6 +137,10 @@ export const sessionSchema = v.object({
     }),
   ),
   flaps: count,
+  /** The controller fills this field. */
+  hasWorked: v.optional(
+    about("The session is down, but was established before with the present settings", flag),
+  ),
   capabilities: list(text, 64),
   lacksGracefulRestart: v.optional(
     about("The BGPPeer asks for graceful restart, and the router did not agree", flag),

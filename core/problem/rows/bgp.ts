@@ -24,6 +24,19 @@ export const bgpRows = {
       ko: "BGPPeer의 주소, AS 번호, 비밀번호를 라우터의 설정과 비교하고 라우터의 TCP 포트를 여세요",
     },
   },
+  /** The reason of a problem `bgp.session-down` whose sessions have all worked before. */
+  "bgp.session-lost": {
+    ...down,
+    isRepeated: true,
+    text: {
+      en: "the BGP session with {address} is down, although it has worked with the present settings. Last error: {error}",
+      ko: "{address} 라우터와의 BGP 세션이 끊겼습니다. 현재 설정으로 동작하던 세션입니다. 마지막 오류: {error}",
+    },
+    remedy: {
+      en: "Check the link to the router, and the router's log and recent changes. After an error such as an expired hold timer, a router may refuse the node for a while. BIRD does so for one to five minutes, which its option error wait time shortens",
+      ko: "라우터까지의 링크, 라우터의 로그와 최근 변경 내용을 확인하세요. 홀드 타이머 만료 같은 오류가 나면 라우터가 한동안 노드의 연결을 거부할 수 있습니다. BIRD는 1~5분 동안 거부하며, error wait time 옵션으로 이 시간을 줄일 수 있습니다",
+    },
+  },
   "bgp.other-as": {
     ...down,
     explains: sessionDown,

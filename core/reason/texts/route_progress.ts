@@ -1,6 +1,6 @@
 /** Why a route has not been sent to a BGP peer. */
 export const routeProgressTexts = {
-  "bgp.session-failing": "the BGP session with {peer} is not established: {error}",
+  "bgp.session-failing": "the BGP session with {peer} is not established. Last error: {error}",
   "bgp.overdue":
     "the route has waited for more than 15 s to be sent to {peer}. Check the session's page and the router's load",
   "bgp.queued": "the route is about to be sent to {peer}",

@@ -40,13 +40,16 @@ function sessionsDown(state: ClusterState): Detected[] {
 }
 
 function sessionDown(sessions: readonly [BgpSessionRow, ...BgpSessionRow[]]): Detected {
-  const why = sessions.map(whyOtherAs).find(Boolean);
+  const otherAs = sessions.map(whyOtherAs).find(Boolean);
   const telling = sessions.find(({ lastError }) => lastError) ?? sessions[0];
+  const { address, lastError, state } = telling;
+  const error = lastError?.text ?? state;
+  const isLost = sessions.every(({ hasWorked }) => hasWorked);
   return {
-    code: why ? "bgp.other-as" : "bgp.session-down",
+    code: otherAs ? "bgp.other-as" : "bgp.session-down",
     subject: peer(telling.peer),
-    why,
-    text: why ? undefined : (telling.lastError?.text ?? telling.state),
+    why: otherAs ?? (isLost ? reason("bgp.session-lost", { peer: telling.peer, address, error }) : undefined),
+    text: otherAs ? undefined : error,
     since: Math.min(...sessions.map(({ downSince, since }) => downSince ?? since)),
     nodes: nodesOf(sessions),
   };

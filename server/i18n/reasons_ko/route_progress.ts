@@ -1,7 +1,7 @@
 import type { ReasonCode } from "#core/reason/mod.ts";
 
 export const routeProgressKo = {
-  "bgp.session-failing": "{peer} 피어와 BGP 세션이 맺어지지 않았습니다: {error}",
+  "bgp.session-failing": "{peer} 피어와 BGP 세션이 맺어지지 않았습니다. 마지막 오류: {error}",
   "bgp.overdue":
     "경로가 {peer}에 전송되기를 15초 넘게 기다리고 있습니다. 세션 페이지와 라우터의 부하를 확인하세요",
   "bgp.queued": "곧 {peer} 피어로 경로를 보냅니다",
