@@ -10,7 +10,7 @@ import type {
 } from "#core/report/mod.ts";
 import { grouped } from "#core/report/mod.ts";
 import { explanationSchema } from "#core/report/shapes/mod.ts";
-import { utcText, type Words } from "./i18n/mod.ts";
+import { utcText, type Words, words as wordsOf } from "./i18n/mod.ts";
 import { serviceState } from "./service_state.ts";
 
 /** The answer of `GET /api/v1/services/{namespace}/{name}/explain`. */
@@ -48,6 +48,23 @@ export function summaryOf(service: ServiceDetail, words: Words): string {
     words,
   );
   return /[.!?]$/.test(summary) ? summary : `${summary}.`;
+}
+
+/** The summary with only the first sentence of each reason, and the other sentences as details. */
+export function briefSummaryOf(
+  service: ServiceDetail,
+  { language }: Words,
+): { summary: string; details: string[] } {
+  const words = wordsOf(language);
+  const reasons: Reason[] = [];
+  const summary = summaryOf(service, {
+    ...words,
+    reason(why) {
+      reasons.push(why);
+      return words.headline(why);
+    },
+  });
+  return { summary, details: [...new Set(reasons.flatMap(words.details))] };
 }
 
 function checkText({ proofs = [], unchecked, announcers }: ServiceDetail, { t, reason }: Words): string[] {

@@ -3,12 +3,17 @@
 import { servicePhases } from "#core/cluster/mod.ts";
 import { isForecastCode, lengthOf } from "#core/incidents/mod.ts";
 import { isProblemCode } from "#core/problem/mod.ts";
-import type { Availability, Incident, OutageRow } from "#core/report/mod.ts";
+import { type Availability, grouped, type Incident, type OutageRow } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { forecastRemedy } from "./forecast_text.ts";
 import type { Words } from "./i18n/mod.ts";
+import { hasPlaceholder } from "./i18n/template.ts";
 
 const namedMax = 3;
+/** A headline names this many Services, and counts them if there are more. */
+const inHeadlineMax = 2;
+/** Outages whose lengths differ by less than this are given with one length. */
+const alikeWithinMs = 2_000;
 /** Up to here a length is given in seconds. */
 const secondsMax = 180;
 
@@ -25,17 +30,47 @@ export function roundedLength(ms: number, words: Words): string {
   return count <= secondsMax ? words.t("incident.seconds", { count }) : words.duration(ms);
 }
 
-/** The cause first, and then what followed. */
-export function incidentSentences(
-  { fault, outages, isUnobserved, drainedNode, isMaintenance }: Incident,
-  now: WallMs,
-  words: Words,
-): string[] {
+/** An incident in words. Each headline is a sentence that fits on a line. */
+export interface IncidentSummary {
+  /** What happened to a node, and then which Services were down and why. */
+  readonly headlines: readonly string[];
+  readonly details: readonly string[];
+}
+
+export function incidentSummary(incident: Incident, now: WallMs, words: Words): IncidentSummary {
   const { t } = words;
-  const { down = [], partly = [] } = Object.groupBy(outages, ({ isPartial }) =>
-    isPartial ? "partly" : "down",
-  );
-  const { moved = 0, movedMs } = fault ?? {};
+  const { moved = 0, movedMs } = incident.fault ?? {};
+  const moves = movedMs
+    ? t("incident.movedIn", { count: moved, length: words.elapsed(movedMs) })
+    : t("incident.moved", { count: moved });
+  const groups = outageGroups(incident.outages, now, words);
+  return {
+    headlines: [
+      ...nodeSentences(incident, now, words),
+      ...groups.map((group) => outageHeadline(group, now, words)),
+    ],
+    details: [
+      ...(moved > 0 ? [moves] : []),
+      ...groups.flatMap((group) => outageDetails(group, words)),
+      ...(incident.isUnobserved ? [t("incident.unobserved")] : []),
+    ],
+  };
+}
+
+/** The cause alone, for a list that has columns for the Services and the length. */
+export function incidentCauseText(incident: Incident, now: WallMs, words: Words): string {
+  const [first] = incident.outages;
+  const ofNode = nodeSentences({ ...incident, isMaintenance: false }, now, words).join(" ");
+  return ofNode || (first ? outageCauseText(first, now, words) : "");
+}
+
+/** The main cause of an outage, for a column. */
+export function outageCauseText(outage: OutageRow, now: WallMs, words: Words): string {
+  return causeClause(mainCause(outage, now), words);
+}
+
+function nodeSentences({ fault, drainedNode, isMaintenance }: Incident, now: WallMs, words: Words): string[] {
+  const { t } = words;
   return [
     drainedNode && t(isMaintenance ? "incident.maintained" : "incident.drained", { node: drainedNode }),
     fault &&
@@ -43,66 +78,94 @@ export function incidentSentences(
         nodes: firstNames(fault.nodes, words),
         length: lengthText(fault, now, words),
       }),
-    moved > 0 &&
-      (movedMs
-        ? t("incident.movedIn", { count: moved, length: words.elapsed(movedMs) })
-        : t("incident.moved", { count: moved })),
-    outageSentence("down", down, now, words),
-    outageSentence("partly", partly, now, words),
-    isUnobserved && t("incident.unobserved"),
   ].flatMap((sentence) => sentence || []);
 }
 
-export function incidentCauseText(incident: Incident, now: WallMs, words: Words): string {
-  const [first] = incident.outages;
-  const ofNode = incidentSentences(
-    { ...incident, outages: [], isUnobserved: false, isMaintenance: false },
-    now,
-    words,
-  ).join(" ");
-  return ofNode || (first ? whyText(first, words) : "");
-}
+/** The outages that one headline describes. The longest is first. */
+type OutageGroup = readonly [OutageRow, ...OutageRow[]];
 
-function outageSentence(
-  grade: "down" | "partly",
-  outages: readonly OutageRow[],
-  now: WallMs,
-  words: Words,
-): string | undefined {
-  if (outages.length === 0) return undefined;
-  const { t } = words;
-  const services = [...new Set(outages.map(({ service }) => service))];
-  const count = services.length;
-  const longest = outages.reduce((a, b) => (lengthOf(b, now) > lengthOf(a, now) ? b : a));
-  const areAlike = outages.every((each) => lengthOf(longest, now) - lengthOf(each, now) < 2_000);
-  const length = lengthText(longest, now, words);
-  const sentence = t(`incident.${grade}`, {
-    count,
-    services: firstNames(services, words),
-    length: areAlike || longest.isOpen ? length : t("incident.upTo", { length }),
-    why: whyText(longest, words, count),
-  });
-  return outages.length > count ? `${sentence} ${t("incident.times", { count: outages.length })}` : sentence;
-}
-
-/** `count`: the Services that the sentence is about. */
-export function whyText(outage: OutageRow, words: Words, count = 1): string {
-  return (outage.later ?? []).reduce(
-    (first, next) =>
-      words.t("incident.then", {
-        first,
-        length: roundedLength(next.at - outage.startedAt, words),
-        next: causeText(next, words, count),
-      }),
-    causeText(outage, words, count),
+/** Groups outages by their cause, so that a headline is true for every Service that it names. Full outages come first. */
+function outageGroups(outages: readonly OutageRow[], now: WallMs, words: Words): OutageGroup[] {
+  const inOrder = outages.toSorted(
+    (a, b) =>
+      Number(a.isPartial ?? false) - Number(b.isPartial ?? false) || lengthOf(b, now) - lengthOf(a, now),
   );
+  const byCode = grouped(inOrder, (outage) => `${outage.isPartial} ${mainCause(outage, now).code}`);
+  return byCode.flatMap((same) => {
+    const byText = grouped(same, (outage) => causeClause(mainCause(outage, now), words));
+    if (byText.length <= namedMax) return byText;
+    // A cause that names each Service's own address or port is told without it, so that the headlines stay few.
+    const { code } = mainCause(same[0], now);
+    return grouped(
+      same.map((outage) => ({ ...outage, code, why: undefined, later: undefined })),
+      () => code,
+    );
+  });
 }
 
-function causeText({ code, why }: Pick<OutageRow, "code" | "why">, words: Words, count: number): string {
-  if (code === "pods.all-on-dead-node") return words.t("incident.onlyPods", { count });
-  if (code === "all-off") return words.t("incident.noNode");
-  if (code === "pods.on-dead-node") return words.t("incident.somePods");
-  return why ? words.cause(why) : code;
+function outageHeadline(outages: OutageGroup, now: WallMs, words: Words): string {
+  const { t } = words;
+  const [longest] = outages;
+  const services = servicesOf(outages);
+  const count = services.length;
+  const areAlike = outages.every((each) => lengthOf(longest, now) - lengthOf(each, now) < alikeWithinMs);
+  const length = lengthText(longest, now, words);
+  return t(longest.isPartial ? "incident.partly" : "incident.down", {
+    count,
+    services:
+      count > inHeadlineMax
+        ? t("incident.services", { count })
+        : t("incident.named", { names: services.join(", ") }),
+    length: areAlike || longest.isOpen ? length : t("incident.upTo", { length }),
+    why: causeClause(mainCause(longest, now), words),
+  });
+}
+
+function outageDetails(outages: OutageGroup, words: Words): string[] {
+  const { t } = words;
+  const services = servicesOf(outages);
+  return [
+    ...(services.length > inHeadlineMax
+      ? [t("incident.affected", { names: firstNames(services, words) })]
+      : []),
+    ...(outages.length > services.length ? [t("incident.times", { count: outages.length })] : []),
+    ...reportedCauses(outages[0], words),
+  ];
+}
+
+function servicesOf(outages: readonly OutageRow[]): string[] {
+  return [...new Set(outages.map(({ service }) => service))].sort();
+}
+
+type Cause = Pick<OutageRow, "code" | "why">;
+
+/** The cause that lasted longest, because the cause can change during an outage. */
+function mainCause({ code, why, later = [], startedAt, endedAt = Infinity }: OutageRow, now: WallMs): Cause {
+  const causes = [{ code, why, at: startedAt }, ...later];
+  const lengths = causes.map(({ at }, index) => (causes[index + 1]?.at ?? Math.min(endedAt, now)) - at);
+  return causes[lengths.indexOf(Math.max(...lengths))] ?? { code, why };
+}
+
+function causeClause(cause: Cause, words: Words): string {
+  return cause.code === "all-off" ? words.t("incident.noNode") : words.outageCause(cause);
+}
+
+/** What the controller reported during the outage, in its words of that time. */
+export function reportedCauses({ code, why, later = [], startedAt }: OutageRow, words: Words): string[] {
+  const textOf = (cause: Cause): string =>
+    cause.why && !hasPlaceholder(words.cause(cause.why)) ? words.cause(cause.why) : causeClause(cause, words);
+  const addsNothing =
+    !why || code === "announce.no-endpoints" || textOf({ code, why }) === causeClause({ code, why }, words);
+  if (later.length === 0 && addsNothing) return [];
+  return [
+    words.t("incident.reported", { why: textOf({ code, why }) }),
+    ...later.map((next) =>
+      words.t("incident.reportedLater", {
+        length: roundedLength(next.at - startedAt, words),
+        why: textOf(next),
+      }),
+    ),
+  ];
 }
 
 export function firstNames(names: readonly string[], { t }: Words): string {

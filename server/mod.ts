@@ -9,10 +9,10 @@
  */
 
 export { type ConsoleOptions, createConsole } from "./console.ts";
-export { egressText, explanationOf } from "./explanation.ts";
+export { briefSummaryOf, egressText, explanationOf } from "./explanation.ts";
 export { forecastText } from "./forecast_text.ts";
 export { utcText, type Words, words } from "./i18n/mod.ts";
-export { availabilityText, incidentSentences, periodText, preventions } from "./incident_text.ts";
+export { availabilityText, incidentSummary, periodText, preventions } from "./incident_text.ts";
 export type * from "./ports.ts";
-export { effectTexts, problemTitle, remedyAfter } from "./problem_text.ts";
+export { effectTexts, problemDetails, problemTitle, serviceRemedy } from "./problem_text.ts";
 export { serve } from "./serve.ts";

@@ -3,6 +3,7 @@ import { type ProblemCode, problemTable } from "#core/problem/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import type { Problem, ServiceDetail } from "#core/report/mod.ts";
 import type { Words } from "./i18n/mod.ts";
+import { hasPlaceholder } from "./i18n/template.ts";
 
 export function problemTitle(
   { kind, subject, count, nodes }: Problem,
@@ -13,6 +14,13 @@ export function problemTitle(
   return { title: t(`attention.${kind}`), subject: subject + (others || (where ? ` (${where})` : "")) };
 }
 
+/** What stands below a problem's headline: the rest of its reason, and the words of a router or another program. */
+export function problemDetails({ why, text }: Problem, words: Words): { ours: string[]; quoted?: string } {
+  const ours = why ? words.details(why) : [];
+  const isQuotedAlready = why !== undefined && Object.values(why.params).includes(text ?? "");
+  return { ours, quoted: isQuotedAlready ? undefined : text };
+}
+
 /** Such as "178 Services are down"; empty if no Service suffers. */
 export function effectTexts({ effect }: Problem, { t }: Words): string[] {
   return (["down", "waiting", "losing", "partial"] as const).flatMap((state) =>
@@ -20,14 +28,10 @@ export function effectTexts({ effect }: Problem, { t }: Words): string[] {
   );
 }
 
-/** The remedy of a Service's problem, unless its summary has it, or it needs values of another Service. */
-export function remedyAfter(
-  summary: string,
-  problem: ServiceDetail["problem"],
-  words: Words,
-): string | undefined {
+/** The remedy of a Service's problem, unless it needs values of another Service. */
+export function serviceRemedy(problem: ServiceDetail["problem"], words: Words): string | undefined {
   const remedy = problem && words.remedy(problem);
-  return remedy && !summary.includes(remedy) && (problem.why || !/\{\w+\}/.test(remedy)) ? remedy : undefined;
+  return remedy && (problem.why || !hasPlaceholder(remedy)) ? remedy : undefined;
 }
 
 /** The entry of a code in the console's help. */

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { problemCodes, problemTable } from "#core/problem/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { words } from "./i18n/mod.ts";
-import { remedyAfter } from "./problem_text.ts";
+import { serviceRemedy } from "./problem_text.ts";
 
 const en = words("en");
 
@@ -27,9 +27,8 @@ test("a reason that is a problem too gives its own remedy", () => {
   expect(en.remedy(problem)).toBe(problemTable["bgp.session-down"].remedy.en);
 });
 
-test("a Service's summary is followed by the remedy once, and never by one without its values", () => {
+test("a Service's summary is followed by the remedy, but never by one without its values", () => {
   const problem = { code: "conflict.two-nodes", why: reason("conflict.two-nodes", { nodes: "a, b" }) };
-  expect(remedyAfter(en.cause(problem.why), problem, en)).toBe(problemTable["conflict.two-nodes"].remedy.en);
-  expect(remedyAfter(en.reason(problem.why), problem, en)).toBeUndefined();
-  expect(remedyAfter("", { code: "service.stuck-in-deletion" }, en)).toBeUndefined();
+  expect(serviceRemedy(problem, en)).toBe(problemTable["conflict.two-nodes"].remedy.en);
+  expect(serviceRemedy({ code: "service.stuck-in-deletion" }, en)).toBeUndefined();
 });

@@ -4,7 +4,7 @@ import { formatAddress, parseAddress } from "#core/net/mod.ts";
 import { problemLink } from "#core/problem/mod.ts";
 import type { ServiceExplanation } from "#core/report/mod.ts";
 import { bugsConcerning, serviceDetail, servicePage } from "#core/report/mod.ts";
-import { egressText, explanationOf, remedyAfter, type Words } from "#server/mod.ts";
+import { briefSummaryOf, egressText, explanationOf, serviceRemedy, type Words } from "#server/mod.ts";
 import { printable, table } from "../layout.ts";
 import { type AnnounceFailures, lastFailureOf } from "./announce_failures.ts";
 import { forecastLines } from "./forecast_lines.ts";
@@ -112,8 +112,9 @@ function explainService(reading: Reading, service: string, words: Wording) {
     notes.push(translate("moreProofs"));
   notes.push(...bugNotes);
   const explanation = explanationOf(detail, words);
+  const { summary, details } = briefSummaryOf(detail, words);
   return {
-    text: explainText(explanation, { notes, isFresh: reading.isFresh }, words),
+    text: explainText({ ...explanation, summary }, { notes, details, isFresh: reading.isFresh }, words),
     data: { ...explanation, notes },
   };
 }
@@ -132,7 +133,7 @@ const marks = { chosen: "✓", skipped: "–", blocked: "✗", noted: "·", pass
 /** The result in a sentence, then every step with its reason, in order. */
 function explainText(
   { summary, problem, trace, tries = [], egress, forecast }: ServiceExplanation,
-  { notes, isFresh }: { notes: readonly string[]; isFresh?: boolean },
+  { notes, details, isFresh }: { notes: readonly string[]; details: readonly string[]; isFresh?: boolean },
   words: Wording,
 ): string {
   const { translate } = words;
@@ -141,19 +142,20 @@ function explainText(
     subject,
     words.reason(why),
   ]);
-  const details = steps.length > 0 ? ["", translate("looked"), table(steps)] : [];
+  const decision = steps.length > 0 ? ["", translate("looked"), table(steps)] : [];
   const tried = tries.map(({ verdict, why }) => printable(`  ${marks[verdict]} ${words.reason(why)}`));
   const check = tried.length > 0 ? ["", translate(isFresh ? "triedNow" : "tried"), ...tried] : [];
-  const remedy = remedyAfter(summary, problem, words);
+  const remedy = serviceRemedy(problem, words);
   const advice = remedy ? [printable(`${words.t("problems.remedy")}: ${remedy}`)] : [];
   const link = problem ? [problemLink(problem.code, words.language)] : [];
   const costs = forecastLines(forecast, words);
   return [
     printable(summary),
+    ...details.map((line) => printable(`  ${line}`)),
     ...advice,
     ...link,
     ...notes,
-    ...details,
+    ...decision,
     ...check,
     ...egressLines(egress, words),
     ...(costs.length > 0 ? ["", ...costs] : []),

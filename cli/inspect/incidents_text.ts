@@ -2,7 +2,7 @@ import type { Availability, Incident } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import {
   availabilityText,
-  incidentSentences,
+  incidentSummary,
   periodText,
   preventions,
   utcText,
@@ -17,14 +17,16 @@ export function incidentsText(
   words: Words,
 ): string {
   const { t } = words;
-  const entries = incidents
-    .toReversed()
-    .flatMap((incident) => [
+  const entries = incidents.toReversed().flatMap((incident) => {
+    const { headlines, details } = incidentSummary(incident, now, words);
+    const advice = preventions(incident, words).map((text) => `${t("incident.prevention")}: ${text}`);
+    return [
       utcText(incident.startedAt),
-      ...incidentSentences(incident, now, words).map((sentence) => `  ${sentence}`),
-      ...preventions(incident, words).map((text) => `  ${t("incident.prevention")}: ${text}`),
+      ...headlines.map((headline) => `  ${headline}`),
+      ...[...details, ...advice].map((line) => `      ${line}`),
       "",
-    ]);
+    ];
+  });
   return [...entries, `${periodText(availability, words)}: ${availabilityText(availability, words)}`]
     .map(printable)
     .join("\n");

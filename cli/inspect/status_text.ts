@@ -19,7 +19,7 @@ import {
   speakerRows,
 } from "#core/report/mod.ts";
 import { downCount } from "#core/report/shapes/mod.ts";
-import { effectTexts, problemTitle, type Words } from "#server/mod.ts";
+import { effectTexts, problemDetails, problemTitle, type Words } from "#server/mod.ts";
 import { printable, table } from "../layout.ts";
 import { commandName } from "../translate.ts";
 import { type AnnounceFailures, lastFailureOf, readAnnounceFailures } from "./announce_failures.ts";
@@ -130,7 +130,7 @@ function unwrittenDecisions(state: ClusterState): Decision[] {
   );
 }
 
-/** The console's cards: what is wrong and its effect, then the cause and the remedy. */
+/** The console's cards: a headline, and below it the cause, the effect and the remedy. */
 function problemLines(
   heading: TextKey,
   problems: readonly Problem[],
@@ -140,18 +140,20 @@ function problemLines(
   const { translate } = words;
   const all = problems.filter(({ kind, effect }) => effect || !inOtherSections.has(kind));
   const lines = all.slice(0, shownMax).flatMap((problem) => {
-    const { code, why, text, effect, remedy } = problem;
+    const { code, why, effect, remedy } = problem;
     const { title, subject } = problemTitle(problem, words);
     const message = lastFailureOf(failures.get(problem.subject) ?? [], why);
+    const { ours, quoted } = problemDetails(problem, words);
     const cause =
       message === undefined
-        ? [why && words.cause(why), text].filter(Boolean).join("; ")
-        : translate("lastEvent", { message });
+        ? [why && words.headline(why), ...ours, quoted].flatMap((line) => line || [])
+        : [translate("lastEvent", { message })];
     const { down = 0, waiting = 0, partial = 0, services = [] } = effect ?? {};
     const examples = [...services, ...(down + waiting + partial > services.length ? ["…"] : [])].join(", ");
     const command = remedy && commandOf(remedy, namespace, translate);
     return [
-      `  ${needsAttention(problem) ? "✗" : "!"} ${title}: ${subject}${cause ? `: ${cause}` : ""}`,
+      `  ${needsAttention(problem) ? "✗" : "!"} ${title}: ${subject}`,
+      ...cause.map((line) => `      ${line}`),
       ...(effect && examples !== problem.subject
         ? [`      ${[effectTexts(problem, words).join(", "), examples].filter(Boolean).join(": ")}`]
         : []),

@@ -6,6 +6,7 @@
  * problemTable["lint.rp-filter-bgp"].effect; // "unreachable"
  * ```
  */
+export { generalOutageCause, outageCauses } from "./outage_causes.ts";
 export {
   type ProblemEffect,
   problemKinds,

@@ -20,3 +20,8 @@ export function fill(template: string, values: Readonly<Record<string, string | 
   const form = values.count === 1 || values.count === "1" ? one : many;
   return fillTemplate(form, values);
 }
+
+/** Whether a value was missing when the text was filled. */
+export function hasPlaceholder(text: string): boolean {
+  return /\{\w+\}/.test(text);
+}

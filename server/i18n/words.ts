@@ -1,4 +1,11 @@
-import { type ProblemCode, problemTable, rowOf } from "#core/problem/mod.ts";
+import {
+  generalOutageCause,
+  isProblemCode,
+  outageCauses,
+  type ProblemCode,
+  problemTable,
+  rowOf,
+} from "#core/problem/mod.ts";
 import { hiddenValue, type Reason, reason, reasonTexts } from "#core/reason/mod.ts";
 import { foreignText, valueLengthMax } from "./foreign_text.ts";
 import {
@@ -12,7 +19,7 @@ import {
 import type { Language } from "./language.ts";
 import { messagesEn, messagesKo } from "./messages/mod.ts";
 import { reasonsKo } from "./reasons_ko/mod.ts";
-import { type Arguments, fill } from "./template.ts";
+import { type Arguments, fill, hasPlaceholder } from "./template.ts";
 
 type Messages = typeof messagesEn;
 export type MessageKey = keyof Messages;
@@ -26,6 +33,12 @@ export interface Words {
   reason(why: Reason): string;
   /** The same without a remedy, for where that has its own place. */
   cause(why: Reason): string;
+  /** The first sentence of the cause, which fits on a line. It has no full stop. */
+  headline(why: Reason): string;
+  /** The other sentences of the cause, with a full stop. The list is empty if there are none. */
+  details(why: Reason): string[];
+  /** The clause after "was down because". `code` is that of the problem that caused the outage. */
+  outageCause(outage: { readonly code: string; readonly why?: Reason }): string;
   /** What to do about a problem. If its reason is a problem too, that one's remedy is more exact. */
   remedy(problem: { readonly code: ProblemCode; readonly why?: Reason }): string;
   number(value: number): string;
@@ -50,11 +63,25 @@ function wordsOf(language: Language): Words {
     const text = fill(template, protocol === undefined ? params : { ...params, protocol });
     return text.replaceAll(hiddenValue, "(비공개)");
   };
+  const causeTemplate = (why: Reason): string => rowOf(why)?.text[language] ?? reasons[why.code];
   return {
     language,
     t: (key, ...values) => fill(messages[key], shown(values[0] ?? {}, number)),
     reason: (why) => sentence(reasons[why.code], why),
-    cause: (why) => sentence(rowOf(why)?.text[language] ?? reasons[why.code], why),
+    cause: (why) => sentence(causeTemplate(why), why),
+    headline: (why) => sentence(firstAndRest(causeTemplate(why))[0], why),
+    details(why) {
+      const [, rest] = firstAndRest(causeTemplate(why));
+      return rest === "" ? [] : [`${sentence(rest, why)}.`];
+    },
+    outageCause({ code, why = reason("state.other") }) {
+      // The reason is more exact than the problem, if it is a problem too.
+      const exact = [why.code, code]
+        .flatMap((each) => (isProblemCode(each) && outageCauses[each]) || [])
+        .map((cause) => sentence(cause[language], why))
+        .find((text) => !hasPlaceholder(text));
+      return exact ?? generalOutageCause(rowOf({ code })?.effect)[language];
+    },
     remedy({ code, why = reason(code) }) {
       return sentence((rowOf(why) ?? problemTable[code]).remedy[language], why);
     },
@@ -65,6 +92,12 @@ function wordsOf(language: Language): Words {
     duration: (ms) => formatDuration(language, ms),
     elapsed: (ms) => formatElapsed(language, ms),
   };
+}
+
+/** Splits a template after its first sentence. A template is split before it is filled, because values can contain full stops. */
+function firstAndRest(template: string): [first: string, rest: string] {
+  const [first = "", ...rest] = template.split(". ");
+  return [first, rest.join(". ")];
 }
 
 /** Texts among the values can come from outside. */

@@ -16,7 +16,7 @@ describe("the overview", () => {
   test("shows that a speaker does not answer", async () => {
     const world = makeWorld({ ...smallSize, nodes: 5 });
     const text = seen((await page("/", {}, world)).html);
-    expect(text).toContain("Speaker does not answer 42 s ago Critical: node2 connect ECONNREFUSED");
+    expect(text).toContain("Speaker does not answer 42 s ago Critical: node2 Details connect ECONNREFUSED");
   });
 
   test("of an empty cluster has the next steps", async () => {

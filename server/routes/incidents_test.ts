@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { loggedIn, page, seen } from "#tests/console/client.ts";
 
 const sentences =
-  /node2 was isolated for 85 s\. 7 addresses moved in 725 ms\. \S+ was down for 85 s: all its Pods ran on that node\./;
+  /node2 was isolated for 85 s\. \S+ was down for 85 s because every ready Pod was on an unreachable node\. .* Details 7 addresses moved in 725 ms\./;
 
 test("the overview tells an incident, and its page has the precision and what prevents it", async () => {
   const { html } = await page("/");

@@ -5,17 +5,19 @@ import type { Availability, HistoryRow, Incident, IncidentPage, OutageRow } from
 import { utcText } from "../i18n/mod.ts";
 import {
   availabilityText,
-  incidentSentences,
+  incidentSummary,
   lengthText,
+  outageCauseText,
   periodText,
   preventions,
+  reportedCauses,
   roundedLength,
   upShare,
-  whyText,
 } from "../incident_text.ts";
 import { AvailabilityStrip } from "./chart/past_strip.tsx";
 import { region } from "./hx.ts";
 import { Section } from "./parts/blocks.tsx";
+import { Folded } from "./parts/folded.tsx";
 import { HistoryList } from "./parts/history_list.tsx";
 import { Clock, Mark, ServiceLink } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
@@ -58,12 +60,24 @@ export function PastSection({ past, isUnchecked }: { past: Past; isUnchecked?: b
                 {utcText(incident.startedAt)}
               </a>
               <Grade incident={incident} />
-              <p>{incidentSentences(incident, now(), words).join(" ")}</p>
+              <Summary incident={incident} />
             </li>
           ))}
         </ol>
       </div>
     </Section>
+  );
+}
+
+function Summary({ incident }: { incident: Incident }) {
+  const { headlines, details } = incidentSummary(incident, now(), words);
+  return (
+    <div class="headlines">
+      {headlines.map((headline) => (
+        <p>{headline}</p>
+      ))}
+      <Folded details={details} />
+    </div>
   );
 }
 
@@ -90,10 +104,12 @@ export function IncidentRegion({ incident, timeline }: IncidentProps) {
   const advice = preventions(incident, words);
   return (
     <div {...region("incident", incidentPath(incident.id), ["history"])} class="stack">
-      <p
-        class="summary"
-        data-utc=""
-      >{`${utcText(incident.startedAt)}: ${incidentSentences(incident, now(), words).join(" ")}`}</p>
+      <div class="summary">
+        <p class="muted" data-utc="">
+          {utcText(incident.startedAt)}
+        </p>
+        <Summary incident={incident} />
+      </div>
       {advice.length > 0 && (
         <Section name="prevention" title={t("incident.prevention")}>
           {advice.map((text) => (
@@ -137,11 +153,13 @@ function Outages({ outages }: { outages: readonly OutageRow[] }) {
         column.text(t("incident.start"), 14, (row) => time("start", row.startedAt, row.startWithinMs)),
         column.text(t("incident.end"), 14, (row) => time("end", row.endedAt, row.endWithinMs)),
         column.text(t("history.length"), 8, (row) => lengthText(row, now(), words)),
-        column.long(
-          t("column.why"),
-          "rest",
-          (row) => `${row.isPartial ? `${t("history.kind.partly-down")}: ` : ""}${whyText(row, words)}`,
-        ),
+        column.long(t("column.why"), "rest", (row) => (
+          <>
+            {row.isPartial && `${t("history.kind.partly-down")}: `}
+            {outageCauseText(row, now(), words)}
+            <Folded details={reportedCauses(row, words)} />
+          </>
+        )),
       ]}
     />
   );

@@ -2,8 +2,9 @@
 
 import { problemCodes } from "#core/problem/mod.ts";
 import type { Problem, Remedy } from "#core/report/mod.ts";
-import { effectTexts, problemEntry, problemTitle } from "../problem_text.ts";
+import { effectTexts, problemDetails, problemEntry, problemTitle } from "../problem_text.ts";
 import { ChangeButton } from "./actions/change_button.tsx";
+import { Folded } from "./parts/folded.tsx";
 import { Ago, Mark, Quoted, ServiceLink } from "./parts/inline.tsx";
 import { ReasonList } from "./parts/reason_list.tsx";
 import { editPath, innerPath } from "./paths.ts";
@@ -38,7 +39,8 @@ export function ProblemCards({ problems }: { problems: readonly Problem[] }) {
 }
 
 function Card({ problem }: { problem: Problem }) {
-  const { code, severity, why, text, refusals, since, effect, remedy, href } = problem;
+  const { code, severity, why, refusals, since, effect, remedy, href } = problem;
+  const { ours, quoted } = problemDetails(problem, words);
   const effects = effectTexts(problem, words);
   const { title, subject } = problemTitle(problem, words);
   const examples = effect?.services.filter((service) => service !== problem.subject) ?? [];
@@ -56,12 +58,8 @@ function Card({ problem }: { problem: Problem }) {
         </a>
       </h3>
       <div class="cause">
-        {why === undefined ? null : <ReasonList why={why} refusals={refusals} isCauseOnly />}
-        {text === undefined ? null : (
-          <p class={why && "muted"}>
-            <Quoted text={text} />
-          </p>
-        )}
+        {why === undefined ? null : <ReasonList why={why} refusals={refusals} isHeadlineOnly />}
+        <Folded details={quoted === undefined ? ours : [...ours, <Quoted text={quoted} />]} />
       </div>
       <RemedyText text={words.remedy(problem)} />
       <div class="card-foot">

@@ -1,8 +1,8 @@
 /** @jsxImportSource hono/jsx */
 
 import type { HistoryRow, ServiceDetail } from "#core/report/mod.ts";
-import { summaryOf } from "../explanation.ts";
-import { remedyAfter } from "../problem_text.ts";
+import { briefSummaryOf } from "../explanation.ts";
+import { serviceRemedy } from "../problem_text.ts";
 import { serviceMark, serviceState } from "../service_state.ts";
 import { ServiceActions } from "./actions/address_form.tsx";
 import { TrafficCharts } from "./chart/traffic_chart.tsx";
@@ -12,6 +12,7 @@ import { type Past, PastSection } from "./incidents.tsx";
 import { NetworkMapView } from "./network/network_map.tsx";
 import { AnnouncerList, ShareList } from "./parts/announcers.tsx";
 import { Fact, Section } from "./parts/blocks.tsx";
+import { Folded } from "./parts/folded.tsx";
 import { SubjectHistory } from "./parts/history_list.tsx";
 import { Age, Mark, plainLink, Quoted } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
@@ -33,8 +34,8 @@ interface ServiceProps {
 
 export function ServiceRegion({ service, pools, history, past }: ServiceProps) {
   const url = servicePath(service.namespace, service.name);
-  const summary = summaryOf(service, words);
-  const remedy = remedyAfter(summary, service.problem, words);
+  const { summary, details } = briefSummaryOf(service, words);
+  const remedy = serviceRemedy(service.problem, words);
   return (
     <div {...region(regionId, url, ["services", "layer2", "bgp", "history"])} class="stack">
       <ServiceFacts service={service} />
@@ -42,6 +43,7 @@ export function ServiceRegion({ service, pools, history, past }: ServiceProps) {
         <p class="summary" data-utc="">
           {summary}
         </p>
+        <Folded details={details} />
         {remedy === undefined ? null : <RemedyText text={remedy} />}
         {service.map && service.addresses.length > 0 ? <NetworkMapView map={service.map} /> : null}
         <details

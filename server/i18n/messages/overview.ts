@@ -54,6 +54,7 @@ export const en = {
   "problems.losing": "{count} Service loses requests|{count} Services lose requests",
   "problems.more": "{count} more problem|{count} more problems",
   "problems.remedy": "Remedy",
+  "problems.details": "Details",
   "help.title": "Problems",
   "help.intro":
     "The console, metallb status, metallb explain, events and the API name a problem by one of these codes. Words in braces stand for the values in a message. A problem makes metallb status exit with code 1, unless it may be intended and no Service is affected. To silence one that may be intended, put its code into the annotation metallb.io/ignore-findings of its object; for an address, that is its Service.",
@@ -211,6 +212,7 @@ export const ko: Record<keyof typeof en, string> = {
   "problems.partial": "서비스 {count}개 일부 경로 없음",
   "problems.losing": "서비스 {count}개 일부 요청 실패",
   "problems.more": "문제 {count}건 더 보기",
+  "problems.details": "세부 내용",
   "problems.remedy": "조치",
   "help.title": "문제",
   "help.intro":

@@ -10,21 +10,21 @@ interface ReasonListProps {
   why: Reason;
   /** The answer of each pool, if `why` sums up several. */
   refusals: readonly PoolRefusal[] | undefined;
-  /** The caller shows the remedy. */
-  isCauseOnly?: boolean;
+  /** The caller shows the details and the remedy. */
+  isHeadlineOnly?: boolean;
 }
 
 const shownMax = 4;
 
 /** The reason as a sentence, or one for each pool without a free address. */
-export function ReasonList({ why, refusals, isCauseOnly }: ReasonListProps) {
+export function ReasonList({ why, refusals, isHeadlineOnly }: ReasonListProps) {
   const parts = partsOf(why, refusals);
   const hidden = parts.length - shownMax;
   return (
     <>
       {parts.slice(0, shownMax).map((part) => (
         <div>
-          <ReasonText why={part} sentence={isCauseOnly ? words.cause(part) : words.reason(part)} />
+          <ReasonText why={part} sentence={isHeadlineOnly ? words.headline(part) : words.reason(part)} />
         </div>
       ))}
       {hidden > 0 ? <div>{t("pools.refuseMore", { count: hidden })}</div> : null}

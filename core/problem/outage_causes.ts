@@ -1,0 +1,191 @@
+/*
+ * The short form of each problem that can cause an outage. It completes the headline "default/web was down for 35 s because …",
+ * so it is in the past tense, and must be true whatever the details are. It must also fit several Services, so it says "the
+ * address" and not "its address".
+ */
+import type { ProblemEffect } from "./row.ts";
+import type { ProblemCode } from "./table.ts";
+
+export type OutageCause = Readonly<Record<"en" | "ko", string>>;
+
+const noAddress = { en: "no address was assigned", ko: "할당된 주소가 없었기 때문입니다" };
+const notAnnounced = { en: "no node announced the address", ko: "주소를 광고하는 노드가 없었기 때문입니다" };
+const speakerDidNotRun = {
+  en: "a speaker's Pod did not run",
+  ko: "스피커 파드가 실행되지 않았기 때문입니다",
+};
+const otherHost = {
+  en: "another host used the address",
+  ko: "다른 호스트가 같은 주소를 사용했기 때문입니다",
+};
+const severalNodesAnswered = {
+  en: "the nodes' kernels answered ARP for the address",
+  ko: "노드의 커널이 그 주소의 ARP에 응답했기 때문입니다",
+};
+const portWithoutEndpoints = {
+  en: "no port had an endpoint",
+  ko: "엔드포인트가 있는 포트가 없었기 때문입니다",
+};
+const otherSubnet = {
+  en: "the address was announced outside its subnet",
+  ko: "주소가 다른 서브넷에서 광고되었기 때문입니다",
+};
+const droppedByFilter = {
+  en: "the nodes' rp_filter dropped the requests",
+  ko: "노드의 rp_filter가 요청을 버렸기 때문입니다",
+};
+const nodeDidNotDeliver = {
+  en: "a node did not deliver traffic",
+  ko: "노드가 트래픽을 전달하지 못했기 때문입니다",
+};
+const noArpReply = {
+  en: "ARP or NDP requests got no answer",
+  ko: "ARP 또는 NDP 요청에 응답이 없었기 때문입니다",
+};
+
+/** `outage_causes_test.ts` checks that no problem is missing that can harm a Service, or explain one that does. */
+export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> = {
+  "pod.security": speakerDidNotRun,
+  "pod.refused": speakerDidNotRun,
+  "pod.image": speakerDidNotRun,
+  "pod.architecture": speakerDidNotRun,
+  "pod.cpu-type": speakerDidNotRun,
+  "pod.failing": speakerDidNotRun,
+  "pod.out-of-memory": {
+    en: "a speaker was killed for lack of memory",
+    ko: "메모리가 부족해 스피커가 종료되었기 때문입니다",
+  },
+  "feature.polls-stopped": {
+    en: "the controller could not poll the speakers",
+    ko: "컨트롤러가 스피커의 상태를 조회하지 못했기 때문입니다",
+  },
+  "speaker.silent": {
+    en: "the speaker that should announce did not respond",
+    ko: "광고해야 할 스피커가 응답하지 않았기 때문입니다",
+  },
+  "node.isolated": {
+    en: "a node was isolated from the others",
+    ko: "노드가 다른 노드로부터 고립되었기 때문입니다",
+  },
+  "ring.other-key": {
+    en: "the speakers had different memberlist keys",
+    ko: "스피커들의 memberlist 키가 서로 달랐기 때문입니다",
+  },
+  "node.shared-mac": {
+    en: "several nodes had the same MAC address",
+    ko: "여러 노드의 MAC 주소가 같았기 때문입니다",
+  },
+  "pods.on-dead-node": {
+    en: "some requests went to Pods on an unreachable node",
+    ko: "일부 요청이 연결되지 않는 노드의 파드로 갔기 때문입니다",
+  },
+  "pods.all-on-dead-node": {
+    en: "every ready Pod was on an unreachable node",
+    ko: "준비된 파드가 모두 연결되지 않는 노드에 있었기 때문입니다",
+  },
+  "connections.rules-fail": {
+    en: "a node could not install its nftables rules",
+    ko: "노드가 nftables 규칙을 설치하지 못했기 때문입니다",
+  },
+  "service.pending": noAddress,
+  "service.unannounced": notAnnounced,
+  "service.outside-subnet": otherSubnet,
+  "service.no-port-served": portWithoutEndpoints,
+  "service.no-port-listed": portWithoutEndpoints,
+  "service.stuck-in-deletion": {
+    en: "a Service that was being deleted held the address",
+    ko: "삭제 중인 서비스가 주소를 가지고 있었기 때문입니다",
+  },
+  "announce.no-endpoints": { en: "no Pod was ready", ko: "준비된 파드가 없었기 때문입니다" },
+  "delivery.failed": nodeDidNotDeliver,
+  "delivery.cannot-move": nodeDidNotDeliver,
+  "delivery.unanswered": {
+    en: "connections to port {port} got no answer",
+    ko: "{port} 포트로의 연결에 응답이 없었기 때문입니다",
+  },
+  "delivery.address-blocked": {
+    en: "packets to {address} were dropped",
+    ko: "{address} 주소로 가는 패킷이 버려졌기 때문입니다",
+  },
+  "delivery.refused": {
+    en: "connections to port {port} were refused",
+    ko: "{port} 포트로의 연결이 거부되었기 때문입니다",
+  },
+  "delivery.partly": {
+    en: "some connections got no answer",
+    ko: "일부 연결에 응답이 없었기 때문입니다",
+  },
+  "delivery.nodes-apart": {
+    en: "{node} and {other} could not reach each other",
+    ko: "{node}, {other} 노드가 서로 통신하지 못했기 때문입니다",
+  },
+  "delivery.no-arp": noArpReply,
+  "delivery.deaf": noArpReply,
+  "conflict.owned": otherHost,
+  "conflict.probe": otherHost,
+  "conflict.on-node": {
+    en: "{node} had the address on an interface",
+    ko: "{node} 노드의 인터페이스에 그 주소가 있었기 때문입니다",
+  },
+  "conflict.strict-arp": severalNodesAnswered,
+  "conflict.arp-ignore": severalNodesAnswered,
+  "bgp.session-down": {
+    en: "the session with BGPPeer {peer} was down",
+    ko: "BGPPeer {peer}의 세션이 맺어지지 않았기 때문입니다",
+  },
+  "bgp.session-lost": {
+    en: "the BGP session with {address} was down",
+    ko: "{address} 라우터와의 BGP 세션이 끊겼기 때문입니다",
+  },
+  "bgp.other-as": {
+    en: "router {address} had an unexpected AS number",
+    ko: "{address} 라우터의 AS 번호가 설정과 달랐기 때문입니다",
+  },
+  "bgp.not-forwarded": {
+    en: "the router did not forward to the address",
+    ko: "라우터가 그 주소로 패킷을 전달하지 않았기 때문입니다",
+  },
+  "pool.full": { en: "the pool had no free address", ko: "풀에 남은 주소가 없었기 때문입니다" },
+  "pool.all-vanished": { en: "there was no IPAddressPool", ko: "IPAddressPool이 하나도 없었기 때문입니다" },
+  "config.rejected": {
+    en: "a configuration object was not valid",
+    ko: "설정 오브젝트가 올바르지 않았기 때문입니다",
+  },
+  "lint.pool-unadvertised": {
+    en: "no advertisement selected the pool",
+    ko: "풀을 선택하는 광고 설정이 없었기 때문입니다",
+  },
+  "lint.nodes-excluded": {
+    en: "a label excluded every node from load balancers",
+    ko: "모든 노드가 레이블로 로드 밸런서에서 제외되었기 때문입니다",
+  },
+  "lint.no-node": {
+    en: "a node selector matched no node",
+    ko: "노드 셀렉터에 맞는 노드가 없었기 때문입니다",
+  },
+  "lint.peer-missing": {
+    en: "the advertisement named an unknown BGPPeer",
+    ko: "광고 설정이 없는 BGPPeer를 가리켰기 때문입니다",
+  },
+  "lint.interface-missing": {
+    en: "no node had one of the advertised interfaces",
+    ko: "광고 설정에 지정한 인터페이스를 가진 노드가 없었기 때문입니다",
+  },
+  "lint.outside-subnets": otherSubnet,
+  "lint.subnet-on-some-nodes": otherSubnet,
+  "lint.subnet-on-other-interface": otherSubnet,
+  "lint.bgp-inside-subnet": noArpReply,
+  "lint.rp-filter": droppedByFilter,
+  "lint.rp-filter-bgp": droppedByFilter,
+  "lint.return-gateway-silent": {
+    en: "the gateway for replies did not answer",
+    ko: "응답을 보낼 게이트웨이가 응답하지 않았기 때문입니다",
+  },
+};
+
+/** What is said if the record of an outage lacks the values for its cause, or has the code of a newer release. */
+export function generalOutageCause(effect: ProblemEffect | undefined): OutageCause {
+  if (effect === "waiting") return noAddress;
+  if (effect === "unannounced") return notAnnounced;
+  return { en: "requests did not get through", ko: "요청이 전달되지 않았기 때문입니다" };
+}
