@@ -274,18 +274,22 @@ function summaryOf(
   return { state: summary, down: down.length > 0 ? Object.fromEntries(down) : undefined };
 }
 
-/** The interfaces that have the address of a Service, or a MAC that several nodes have. */
+/** The interfaces that have the address of a Service, a MAC that several nodes have, or one that a conflict names. */
 function conflictingInterfaces(
   state: ClusterState,
   { interfaces = [] }: SpeakerState,
   macs: ReadonlyMap<string, unknown>,
 ): SpeakerState["interfaces"] {
+  const inConflicts = new Set(state.speakers.announcers.conflicts().map(({ mac }) => mac));
   const found = interfaces
     .map((each) => ({
       ...each,
       addresses: each.addresses.filter((address) => addressesOnNodes(state).has(address)),
     }))
-    .filter(({ addresses, answered, mac }) => addresses.length > 0 || answered || macs.has(mac));
+    .filter(
+      ({ addresses, answered, mac }) =>
+        addresses.length > 0 || answered || macs.has(mac) || inConflicts.has(mac),
+    );
   return found.length > 0 ? found : undefined;
 }
 

@@ -70,6 +70,8 @@ const changedMs = 5_000;
 const most = { interval: 80, step: 16, running: 128 };
 /** The limit of attempts by ARP or NDP in one interval, because every host on the link receives their requests. */
 const broadcastsMax = 4;
+/** The time between two attempts by ARP or NDP while another host uses the address. They show when the conflict is over. */
+const conflictGapMs = 5_000;
 /** Urgent targets do not wait for the next interval. Their attempts begin in steps that are at least this far apart. */
 const stepMs = 250;
 /**
@@ -137,6 +139,7 @@ export class CheckTable {
       if (isRoleNew && !isFirst) target.dueAt = this.#after(target, 0, now);
       if (isRoleNew) this.#urgentAt = Math.min(this.#urgentAt, target.dueAt);
       if (known && isRoleNew && target.role === "leading") target.askedAt = now;
+      if (target.hasConflict) this.#bringForward(target, target.attemptedAt + conflictGapMs);
       this.targets.add(target);
       this.#classify(target);
       return target;
@@ -421,6 +424,7 @@ function gapOf(target: CheckTarget, now: SteadyMs): number {
   const { state, role, unknowns, since, graceEndsAt } = target;
   const [least, most] = targetStates[state].gapMs;
   if (target.last?.why && unknowns === 0) return most;
+  if (target.hasConflict && state === "answers") return conflictGapMs;
   const isFollowedClosely =
     state === "answers"
       ? target.damping?.failure || now - target.changedAt < changedMs

@@ -7,6 +7,7 @@
  */
 import { Reader, ShortReadError, Writer } from "#core/bytes/mod.ts";
 import { type Mac, macFromBytes, macToBytes } from "#core/net/mod.ts";
+import type { OtherHosts } from "./other_hosts.ts";
 import type { AnswerTest } from "./stand_in.ts";
 import type { CheckPackets, Destination, ReplyCounts } from "./types.ts";
 
@@ -27,9 +28,11 @@ export const testAnswersMax = 4;
  * A message between two speakers. The format is big-endian, and only a request for a stand-in may have a test:
  *
  *     message  kind u8 | number u32 | count u8 | items | test
- *     packets  syns u8 | acks u8 | port u16 | address text | from text | count u8 | MACs
+ *     packets  syns u8 | acks u8 | port u16 | address text | from text | count u8 | MACs; in a check, after the last item,
+ *              hasConflict u8 for each, which older releases lack
  *     replies  sent u8 | answered u8 | refused u8 | elsewhere u8; after the last item, flags u8 for each, which older releases lack
  *     frame    an item is one byte
+ *     hosts    an item is a MAC; after the last item, address text
  *     test     observer text | count u8 | for each answer: address text | from text | MAC | observer's MAC
  *     text     length u8 | UTF-8
  */
@@ -38,6 +41,8 @@ export type DeliveryMessage =
   | { readonly kind: "check"; readonly number: number; readonly packets: readonly CheckPackets[] }
   /** Reports the replies to those packets. It repeats the `number` of the check. */
   | { readonly kind: "result"; readonly number: number; readonly replies: readonly ReplyCounts[] }
+  /** Reports which other hosts have answered an ARP or NDP request of a check. Its `number` is 0. */
+  | ({ readonly kind: "other-hosts"; readonly number: number } & OtherHosts)
   /**
    * Asks the receiver to answer ARP and NDP for the sender, for at most `number` milliseconds and while one of these packets
    * gets a reply. A request "in-advance" takes effect only when the sender's heartbeats stop.
@@ -53,7 +58,16 @@ export type DeliveryMessage =
   /** The receiver of "listen" has started to listen, or has received the frame. Both repeat the `number` of "listen". */
   | { readonly kind: "listening" | "heard"; readonly number: number };
 
-const kinds = ["check", "result", "stand-in", "listen", "listening", "heard", "in-advance"] as const;
+const kinds = [
+  "check",
+  "result",
+  "stand-in",
+  "listen",
+  "listening",
+  "heard",
+  "in-advance",
+  "other-hosts",
+] as const;
 const replyFlags = ["isClosed", "hasHeard"] as const;
 const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
 
@@ -70,6 +84,12 @@ export function encodeDelivery(message: DeliveryMessage): Uint8Array {
     for (const { syns, acks, destination } of message.packets)
       writeDestination(writer.u8(syns).u8(acks), destination);
     if ("test" in message && message.test) writeTest(writer, message.test);
+    if (message.kind === "check" && message.packets.some(({ destination }) => destination.hasConflict))
+      for (const { destination } of message.packets) writer.u8(destination.hasConflict ? 1 : 0);
+  } else if (message.kind === "other-hosts") {
+    writer.u8(message.macs.length);
+    for (const mac of message.macs) writer.bytes(macToBytes(mac));
+    writeTexts(writer, message.address);
   } else if (message.kind === "listen") writer.u8(message.frame.length).bytes(message.frame);
   else writer.u8(0);
   return writer.finish();
@@ -84,8 +104,13 @@ export function decodeDelivery(bytes: Uint8Array): DeliveryMessage | undefined {
     if (kind === "listening" || kind === "heard") return { kind, number };
     if (kind === undefined || length > destinationsMax) return undefined;
     if (kind === "result") return { kind, number, replies: readReplies(reader, length) };
+    if (kind === "other-hosts") {
+      const macs = Array.from({ length }, () => readMac(reader));
+      return { kind, number, macs, address: readText(reader) };
+    }
     const packets = Array.from({ length }, () => readPackets(reader));
-    if (kind === "check" || reader.remaining === 0) return { kind, number, packets };
+    if (reader.remaining === 0) return { kind, number, packets };
+    if (kind === "check") return { kind, number, packets: packets.map((each) => withFlag(reader, each)) };
     const test = readTest(reader);
     return test && { kind, number, packets, test };
   } catch (error) {
@@ -106,6 +131,11 @@ function readPackets(reader: Reader): CheckPackets {
   const [address, from] = [readText(reader), readText(reader)];
   const macs = Array.from({ length: reader.u8() }, () => readMac(reader));
   return { syns, acks, destination: { address, port, from, macs } };
+}
+
+function withFlag(reader: Reader, packets: CheckPackets): CheckPackets {
+  const hasConflict = (reader.u8() & 1) === 1;
+  return hasConflict ? { ...packets, destination: { ...packets.destination, hasConflict } } : packets;
 }
 
 function readReplies(reader: Reader, length: number): ReplyCounts[] {

@@ -103,6 +103,8 @@ export interface WantedTarget {
    * vote. It is the namespace, or the Service itself if that can harm no other namespace.
    */
   readonly voter: string | undefined;
+  /** For the path "link": another host uses the address. */
+  readonly hasConflict?: boolean;
 }
 
 /** A target with its state and its history. A time of -Infinity means never. */

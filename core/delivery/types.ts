@@ -22,6 +22,8 @@ export interface Destination {
   readonly isRouter?: true;
   /** The SYN goes to a Service's address through the sender's own proxy. Messages leave this field out too. */
   readonly isOwn?: true;
+  /** For an ARP or NDP request: the announcing node knows of another host that uses the address (other_hosts.ts). */
+  readonly hasConflict?: true;
 }
 
 /** How many packets to send to one destination. */

@@ -135,6 +135,20 @@ export function whyProbing(state: ClusterState, address: string): Reason | undef
   return conflict && whyConflict(conflict);
 }
 
+/**
+ * Says which host outside the cluster uses an address that a node announces. Speakers that cannot reach each other also report
+ * each other's MACs, but both of their nodes deliver the traffic.
+ */
+export function whyContested(state: ClusterState, address: string): Reason | undefined {
+  const { announcers } = state.speakers;
+  const isNode = (mac: string): boolean =>
+    announcers.states().some(({ interfaces }) => interfaces?.some((each) => each.mac === mac));
+  const conflict = announcers
+    .conflictsOf(address)
+    .find(({ phase, mac }) => phase === "owned" && !isNode(mac));
+  return conflict && whyConflict(conflict);
+}
+
 /** A sentence: which host, where, and what to do. */
 export function whyConflict(conflict: AddressConflict & { node: string }): Reason {
   const { address, mac, ownMac, node, interface: on, phase } = conflict;

@@ -1,6 +1,7 @@
 /** Whether a packet came back from a Service, on a way that its clients take. */
 import { type AddressProof, type ClusterState, compareNames, computedTable } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import { whyContested } from "./expected.ts";
 import type { Proof, ServiceTry } from "./shapes/services.ts";
 
 /** Over BGP every node tries. */
@@ -24,6 +25,8 @@ interface Way {
   readonly node: string;
   readonly protocol: "layer2" | "bgp";
   readonly found: AddressProof | "waiting" | "unreported";
+  /** Another host uses the address. The check's SYNs go to the node's MAC, so they are answered while a client's may not be. */
+  readonly conflict: Reason | undefined;
 }
 
 function* waysTo(state: ClusterState, service: string, address: string): Generator<Way> {
@@ -32,7 +35,8 @@ function* waysTo(state: ClusterState, service: string, address: string): Generat
     for (const node of protocol === "bgp" ? announcers.bgpOf(service) : announcers.answeringFor(address)) {
       const all = announcers.rowsOf(node)?.proofsOf(service);
       const found = all ? (all.find((proof) => proof.address === address) ?? "waiting") : "unreported";
-      yield { address, node, protocol, found };
+      const conflict = protocol === "layer2" ? whyContested(state, address) : undefined;
+      yield { address, node, protocol, found, conflict };
     }
 }
 
@@ -50,8 +54,8 @@ export function reportedProofs(state: ClusterState, service: string): AddressPro
   });
 }
 
-function proofBy({ address, node, protocol, found }: Way): Proof | undefined {
-  if (typeof found === "string" || found.result !== "answers") return undefined;
+function proofBy({ address, node, protocol, found, conflict }: Way): Proof | undefined {
+  if (conflict || typeof found === "string" || found.result !== "answers") return undefined;
   const { port = 0, by = "", since, at, isOnLink, routers } = found;
   const peer = protocol === "bgp" ? routers?.find(({ result }) => result === "forwards")?.peer : undefined;
   if (protocol === "bgp" ? peer === undefined : !isOnLink) return undefined;
@@ -144,9 +148,10 @@ function isFailure(result: string): result is keyof typeof failures {
   return result in failures;
 }
 
-function triesOn({ address, node, protocol, found }: Way): ServiceTry[] {
+function triesOn({ address, node, protocol, found, conflict }: Way): ServiceTry[] {
   const at = typeof found === "string" ? undefined : found.at;
   const step = (verdict: ServiceTry["verdict"], why: Reason): ServiceTry => ({ node, verdict, why, at });
+  if (conflict) return [step("failed", conflict)];
   if (typeof found === "string") return [step("skipped", reason(`proof.${found}`, { node }))];
   const { result, port = 0, by = "", routers = [] } = found;
   if (isFailure(result)) return [step("failed", reason(failures[result], { address, port, nodes: node }))];

@@ -195,6 +195,8 @@ export type DataPlaneEvent =
   /** Faults that persist, reported after a change; an empty list means that there are none. */
   | { type: "self-check"; faults: SelfCheckFault[]; at: WallMs }
   | { type: "check-results"; id: number; replies: readonly ReplyCounts[] }
+  /** The hosts that have answered besides this node when the node `by` asked for an address. The list may be empty. */
+  | { type: "other-hosts"; by: string; address: string; macs: readonly Mac[] }
   /** Counters that changed, each at most twice a second. Those of gratuitous frames may wait up to 10 s. */
   | { type: "counters"; addresses: AddressCounters[] }
   /** The BFD sessions. A new state is reported at once, and new counters at most twice a second. */

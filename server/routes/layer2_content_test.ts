@@ -15,7 +15,7 @@ describe("transient states of layer 2", () => {
     const { html, text } = await row(1);
     expect(html).toContain('data-state="conflict"');
     expect(text).toContain("conflict: another host 00:11:32:a4:5b:6c on eth0, for 4 min");
-    expect(text).toContain("which announces it with MAC 02:42:c0:a8:01:");
+    expect(text).toContain("announces the address on eth0 with MAC 02:42:c0:a8:01:");
   });
 
   test("an address that is still probed is not called announced", async () => {

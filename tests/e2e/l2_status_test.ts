@@ -157,6 +157,33 @@ metadata:
       }
     }, 60_000);
 
+    test("a host that only answers requests for the address is a conflict, and the Service counts as down", async () => {
+      await cluster.exec("client", ["ip", "address", "add", `${vip}/32`, "dev", "eth0"]);
+      try {
+        let requests = 0;
+        const problem = await eventually("the conflict is a problem", async () => {
+          // The annotation brings the next ARP request of the delivery check forward.
+          await cluster.kubectl(
+            "annotate",
+            "service",
+            service,
+            `metallb.io/probe=${++requests}`,
+            "--overwrite",
+          );
+          return (await api<Overview>("/overview")).problems.find(({ code }) => code === "conflict.owned");
+        });
+        expect(problem.why?.params).toMatchObject({
+          address: vip,
+          mac: env.lan.station("client").mac,
+          node: leader,
+        });
+        expect(problem.effect?.down).toBe(1);
+        expect(await announced(cluster, vip)).toEqual([leader]);
+      } finally {
+        await cluster.exec("client", ["ip", "address", "delete", `${vip}/32`, "dev", "eth0"]);
+      }
+    }, 60_000);
+
     test("after a takeover there is one status and one series, the new announcer's, and two events; status and series end with the Service", async () => {
       await cluster.control({ verb: "kill", part: "speaker", node: leader });
       const next = await eventually(

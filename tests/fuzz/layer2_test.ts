@@ -186,12 +186,22 @@ fuzz("requests of the delivery check", {
       mac: checkedMac,
       to: checkedMac,
     }));
-    const kind = choose.pick(["check", "stand-in", "result", "listen", "listening", "heard", "in-advance"]);
+    const kind = choose.pick([
+      "check",
+      "stand-in",
+      "result",
+      "listen",
+      "listening",
+      "heard",
+      "in-advance",
+      "other-hosts",
+    ]);
     const items = {
       check: { packets },
       "stand-in": { packets, test: { observer: "node3", answers } },
       "in-advance": { packets },
       result: { replies },
+      "other-hosts": { address: "192.0.2.1", macs: [checkedMac] },
       listen: { frame: new Uint8Array(42) },
     }[kind];
     return damageBytes(choose, encodeDelivery({ kind, number: 7, ...items }));

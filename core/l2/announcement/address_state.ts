@@ -12,7 +12,7 @@ import { matchesInterface } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { type Moment, momentAt, type SteadyMs, type WallMs } from "#core/time/mod.ts";
 import type { StandingIn } from "../election/types.ts";
-import { addConflict, conflictsOverAt, type OpenConflict, openConflicts } from "./conflicts.ts";
+import { addConflict, afterRequest, conflictsOverAt, type OpenConflict, openConflicts } from "./conflicts.ts";
 
 /*
  * What one node does for one address. An address is in one of four phases:
@@ -115,6 +115,8 @@ export type Layer2Event =
       readonly conflict: Omit<Conflict, "since" | "lastAt" | "address">;
       readonly at: WallMs;
     }
+  /** Another node has asked for the address on this interface. A `conflict` follows for each other host that has answered. */
+  | { readonly type: "asked"; readonly interface: string }
   /** Interfaces or their self-check changed, or a deadline passed. */
   | { readonly type: "recheck" };
 
@@ -167,6 +169,7 @@ const transitions: Readonly<Record<Phase, Row>> = {
     elected: [keep],
     sent: [confirm],
     conflict: [noteConflict],
+    asked: [noteRequest],
     recheck: [recheck],
     decided: [dropUnconfirmed, "nothing"],
     "lost-election": [handOver, "handing-over", "withdrawn"],
@@ -374,6 +377,11 @@ function noteConflict(
     why,
   };
   return withDerivedState(next, situation, [{ do: "record", change }]);
+}
+
+function noteRequest(record: Layer2Address, event: EventOf<"asked">, { now }: NodeSituation): Step {
+  const conflicts = afterRequest(record.conflicts, event.interface, now.steadyMs);
+  return [conflicts === record.conflicts ? record : { ...record, conflicts }, []];
 }
 
 /** A speaker answers another's probes only for a moment. If a node goes on answering, its kernel has the address. */

@@ -7,6 +7,11 @@ import type { SteadyMs } from "#core/time/mod.ts";
  * once a minute.
  */
 const silenceMs = { owned: 300_000, probe: 180_000 } as const;
+/**
+ * A conflict ends this long after a request of the delivery check that the host did not answer, unless it sends again. The check
+ * asks about three more times meanwhile, so one lost frame does not end it.
+ */
+const unansweredMs = 20_000;
 /** Other hosts remembered for one address. */
 const hostsMax = 16;
 
@@ -27,6 +32,19 @@ export function addConflict(
   const since = isNews ? reported.since : known.since;
   const next = { ...reported, since, overAt: now + silenceMs[reported.phase] };
   return { conflicts: [...conflicts.filter((each) => each !== known), next], isNews };
+}
+
+/** Lets the conflicts on an interface end soon, because a request was sent there. A host that has answered renews its own. */
+export function afterRequest(
+  conflicts: readonly OpenConflict[],
+  on: string,
+  now: SteadyMs,
+): readonly OpenConflict[] {
+  const overAt = now + unansweredMs;
+  const isShortened = (conflict: OpenConflict): boolean =>
+    conflict.interface === on && conflict.overAt > overAt;
+  if (!conflicts.some(isShortened)) return conflicts;
+  return conflicts.map((each) => (isShortened(each) ? { ...each, overAt } : each));
 }
 
 /** Conflicts that are not over. A host that turns out to be a speaker does not count. */

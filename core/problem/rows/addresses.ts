@@ -18,11 +18,11 @@ export const addressRows = {
   },
   "conflict.owned": {
     ...conflict,
-    effect: "none",
+    effect: "unreachable",
     explains: ["conflict.owned"],
     text: {
-      en: "another host, MAC {mac}, uses {address} on interface {interface} of node {node}, which announces it with MAC {ownMac}",
-      ko: "{node} 노드가 광고하는 {address} 주소(MAC {ownMac})를 {interface} 인터페이스에서 다른 호스트(MAC {mac})도 사용합니다",
+      en: "another host, MAC {mac}, also uses {address}. Clients that learn this MAC send their requests there. {node} announces the address on {interface} with MAC {ownMac}",
+      ko: "다른 호스트(MAC {mac})도 {address} 주소를 사용합니다. 이 MAC을 학습한 클라이언트는 요청을 그 호스트로 보냅니다. {node} 노드는 {interface} 인터페이스(MAC {ownMac})에서 이 주소를 광고합니다",
     },
     remedy: freeAddress,
   },

@@ -87,6 +87,45 @@ describe("every surface says the same about", () => {
     expect(surfaces(onOne)).toEqual(fine("warning lint.rp-filter-bgp 0"));
   });
 
+  describe("another host with the address", () => {
+    const [address, mac] = ["192.0.2.1", "02:00:00:00:00:99"];
+    const conflict = {
+      address,
+      mac,
+      ownMac: "02:00:00:00:00:01",
+      interface: "eth0",
+      phase: "owned",
+      since: 0,
+      lastAt: 0,
+    };
+    const announcing = {
+      announcements: [announcement(address)],
+      proofs: [{ service: "default/web", address, result: "answers", by: "node2", isOnLink: true, since: 1 }],
+    };
+    const cluster = (ofNode1, ofOthers = {}) =>
+      running([lan, l2], (node) => (node === "node1" ? { ...announcing, ...ofNode1 } : ofOthers));
+
+    test("the Service is down, although the delivery check's SYNs are answered", () => {
+      expect(overview(cluster({}).state).services.answering).toBe(1);
+      const contested = cluster({ conflicts: [conflict] });
+      expect(surfaces(contested)).toEqual(down("conflict.owned"));
+      expect(overview(contested.state).services.answering).toBe(0);
+      expect(serviceDetail(contested.state, "default/web").tries).toMatchObject([
+        { verdict: "failed", why: { code: "conflict.owned" } },
+      ]);
+    });
+
+    test("it stays reachable if the host is another speaker's node", () => {
+      const interfaces = [{ name: "eth0", mac, isUsable: true, addresses: [] }];
+      expect(
+        surfaces(cluster({ conflicts: [conflict] }, {}).speaker("node2", { facts: onLan, interfaces })),
+      ).toEqual({
+        ...fine("critical conflict.owned 0"),
+        exitCode: 1,
+      });
+    });
+  });
+
   const discarding = {
     ...sending,
     delivery: {

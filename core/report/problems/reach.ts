@@ -22,7 +22,7 @@ import { familyOf } from "#core/traffic/mod.ts";
 import { answeringFor, answeringNodes, routingNodes, whyUnrouted } from "../announcements.ts";
 import { nodesWithAllPods } from "../dead_pods.ts";
 import { unansweredServices } from "../delivery.ts";
-import { announcedService, expectedRoutes, isAdvertised } from "../expected.ts";
+import { announcedService, expectedRoutes, isAdvertised, whyContested } from "../expected.ts";
 import { lintFindings, silencedFindings } from "../findings.ts";
 import { clusterOf } from "../nodes.ts";
 import { isSilenced } from "../objects.ts";
@@ -55,6 +55,7 @@ export function obstacleOf(state: ClusterState, service: string): Detected | und
   if (withoutLivingPod(state).has(service)) return allOnDeadNodes(state);
   return (
     withoutPort(state, service) ??
+    usedByOtherHost(state, service) ??
     outsideSubnet(state, service) ??
     unanswered(state).get(service) ??
     discardingRouter(state, service) ??
@@ -119,6 +120,16 @@ const allOnDeadNodes = computed((state) => {
 function withoutPort(state: ClusterState, service: string): Detected | undefined {
   const problem = unservedPorts(state).get(service);
   return problem && problemTable[problem.code].effect === "unreachable" ? problem : undefined;
+}
+
+/** A router that has a route for the address does not ask for it, so its clients still reach the Service. */
+function usedByOtherHost(state: ClusterState, service: string): Detected | undefined {
+  for (const name of state.groups.addressesOf(service)) {
+    const why = whyContested(state, name);
+    if (why && routingNodes(state, service).length === 0)
+      return { code: "conflict.owned", subject: { kind: "Address", name }, why };
+  }
+  return undefined;
 }
 
 const unanswered = computedTable((state) => {

@@ -13,6 +13,7 @@ import {
   neighbourPort,
   type Path,
   type ServiceCheck,
+  type WantedTarget,
   type WhyUnchecked,
 } from "#core/delivery/mod.ts";
 import {
@@ -161,7 +162,7 @@ export function checkOf(
  * `isUsed`.
  */
 export function linkCheckOf(
-  address: AddressText,
+  { address, hasConflict }: Pick<WantedTarget, "address" | "hasConflict">,
   { own, ownMacs, others }: CheckingNodes,
   isUsed: (name: string) => boolean,
 ): LinkCheck | undefined {
@@ -176,6 +177,7 @@ export function linkCheckOf(
       port: neighbourPort,
       from: link.from,
       macs: [...new Set([link.mac, ...ownMacs])],
+      ...(hasConflict && { hasConflict }),
     };
     return [{ node, destination, own: { ...destination, from: link.to, macs: [] } }];
   });

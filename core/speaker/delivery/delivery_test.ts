@@ -579,3 +579,67 @@ test("a changed Service costs as many rows among 10,000 as among 100; a foreign 
   expect(few.rest).toBeLessThan(40);
   expect(costsAmong(10_000)).toEqual(few);
 }, 120_000);
+
+describe("another host that answers a checking node's ARP request", () => {
+  const [address, printer] = ["10.0.0.1", "02:00:00:00:00:99"];
+  function announcing() {
+    const given = cluster({ subnets: Object.fromEntries(names.map((name) => [name, "10.0.0"])) });
+    given.start(...given.service(1));
+    given.play();
+    given.announce();
+    return {
+      ...given,
+      answer: (...macs: string[]) => given.play({ type: "other-hosts", by: "node2", address, macs }),
+      conflicts: () => given.speaker.ask("layer2", ({ records }) => records.conflicts()),
+    };
+  }
+
+  test("is a conflict for as long as it answers, and changes nothing that is announced", () => {
+    const { answer, conflicts, wait, actions } = announcing();
+    actions.length = 0;
+    for (let round = 0; round < 4; round++) {
+      answer(printer);
+      wait(100_000);
+      expect(conflicts()).toMatchObject([{ address, mac: printer, interface: "eth1", phase: "owned" }]);
+    }
+    expect(actions.filter((each) => each.do === "record-change")).toHaveLength(1);
+    expect(actions.filter((each) => ["answer", "announce-again"].includes(each.do))).toEqual([]);
+  });
+
+  test("outlasts a lost answer, and ends 20 s after the host has stopped", () => {
+    const { answer, conflicts, wait } = announcing();
+    answer(printer);
+    answer();
+    wait(5_000);
+    answer(printer);
+    wait(30_000);
+    expect(conflicts()).toHaveLength(1);
+    answer();
+    wait(20_000);
+    expect(conflicts()).toEqual([]);
+  });
+
+  test("is asked for more often during the conflict", () => {
+    const { answer, wait, network } = announcing();
+    const requestsIn30s = () => {
+      network.sent.length = 0;
+      wait(30_000);
+      return network.sent.filter(({ destination }) => destination.port === 0);
+    };
+    expect(requestsIn30s().length).toBeLessThanOrEqual(1);
+    answer(printer);
+    const requests = requestsIn30s();
+    expect(requests.length).toBeGreaterThanOrEqual(4);
+    expect(requests.every(({ destination }) => destination.hasConflict)).toBe(true);
+  });
+
+  test("is no conflict if it is a node, even one whose speaker has left", () => {
+    const { answer, conflicts, play, member, wait } = announcing();
+    play(member("node3", "left"));
+    for (let round = 0; round < 2; round++) {
+      answer(...names.map(macOf));
+      wait(30_000);
+    }
+    expect(conflicts()).toEqual([]);
+  });
+});

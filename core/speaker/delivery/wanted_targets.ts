@@ -81,6 +81,7 @@ export function wantedTargets(
       path: "link",
       role: isAnswered ? "leading" : "standby",
       voter: undefined,
+      hasConflict: isAnswered && record.conflicts.length > 0,
     } as const;
     const peers = (isRouted ? routers.get() : []).filter(
       ({ peer, mac }) => mac && routes.isSent(service, peer, isIpv6),
@@ -104,8 +105,7 @@ export function planOf(
   const why = whyUncheckable({ view, endpoints }, nodes.own.name);
   const isUsed = (name: string): boolean =>
     target.role !== "leading" || !!speaker.layer2.get(target.address)?.sentOn.some((on) => on.name === name);
-  if (target.path === "link" && why !== "off")
-    return linkCheckOf(target.address, nodes, isUsed) ?? "no-sender";
+  if (target.path === "link" && why !== "off") return linkCheckOf(target, nodes, isUsed) ?? "no-sender";
   const check = why ?? checkOf({ view, endpoints }, target.address, nodes) ?? "no-sender";
   if (target.path === "node" || typeof check === "string") return check;
   const router = routers.get().find(({ peer }) => peer === target.peer);

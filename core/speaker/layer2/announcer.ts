@@ -22,6 +22,7 @@ import { essentialPart, type Handlers, type Inputs, type ViewOf, type Yields } f
 import type { SpeakerSettings } from "../settings.ts";
 import type { ProvidedValues } from "../values.ts";
 import type { KnownAddresses } from "./addresses.ts";
+import { askedInterface, nodeMacs } from "./other_hosts.ts";
 import { type Layer2Outcome, Layer2Records } from "./records.ts";
 import { SpeakerMacs } from "./speaker_macs.ts";
 
@@ -34,7 +35,7 @@ const linkLocalText = /^fe[89ab][0-9a-f]:/;
 
 const inputs = {
   needs: ["decision", "members", "delayedAddresses", "speakerReturns"],
-  consults: ["announcements", "reported", "interfaces", "faults", "phase"],
+  consults: ["announcements", "reported", "interfaces", "faults", "phase", "nodeFacts"],
 } as const satisfies Inputs;
 type Layer2View = ViewOf<typeof inputs>;
 
@@ -84,6 +85,7 @@ class Layer2Announcer {
     announced: (event, view) => this.#apply([[event.address, this.#confirmation(event)]], view),
     released: (event, view) => this.#apply([[event.address, this.#confirmation(event)]], view),
     conflict: (event, view) => (isMetallbSpeaker(event.mac, view) ? [] : this.#conflict(event, view)),
+    "other-hosts": (event, view) => this.#otherHosts(event, view),
     // Counters alone do not wake readers; they are delivered with the next change.
     counters: ({ addresses }) => this.records.count(addresses),
     interfaces: (_, view) => this.#report(this.records.setInterfaces(usableInterfaces(view), view.now), view),
@@ -191,6 +193,18 @@ class Layer2Announcer {
     const conflict = record?.conflicts.find((each) => each.mac === mac);
     if (record && conflict)
       yield { do: "report-conflict", services: record.services, conflict: shownConflict(conflict) };
+  }
+
+  /** The answers only change what is reported. The data plane does not defend the address against them. */
+  *#otherHosts({ by, address, macs }: EventOf<"other-hosts">, view: Layer2View): Yields {
+    const record = this.records.get(address);
+    const on = record && askedInterface(record, by, view);
+    if (!on) return;
+    yield* this.#apply([[address, { type: "asked", interface: on.name }]], view);
+    const place = { address, ownMac: on.mac, interface: on.name };
+    const ofNodes = nodeMacs(view);
+    for (const mac of macs.filter((each) => !ofNodes.has(each)))
+      yield* this.#conflict({ type: "conflict", ...place, mac, phase: "owned", at: view.now.wallMs }, view);
   }
 
   /** A speaker that has returned announces again the addresses that only it can announce. */

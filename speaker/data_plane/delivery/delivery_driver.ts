@@ -14,7 +14,7 @@ import type { WorkerFeature } from "../features.ts";
 import type { Source } from "../loop.ts";
 import type { UsableLink } from "../port_protocol.ts";
 import type { Problems } from "../problems.ts";
-import { NeighbourRequests } from "./neighbour_requests.ts";
+import { NeighbourRequests, type TellOtherHosts } from "./neighbour_requests.ts";
 import { DeliverySockets } from "./sockets.ts";
 
 /** What the driver needs from the worker thread. */
@@ -73,9 +73,19 @@ export class DeliveryDriver implements WorkerFeature {
     const { number } = message;
     if (message.kind === "result")
       this.dependencies.report({ type: "check-results", id: number, replies: message.replies });
+    else if (message.kind === "other-hosts")
+      this.dependencies.report({
+        type: "other-hosts",
+        by: node,
+        address: message.address,
+        macs: message.macs,
+      });
     else if (message.kind === "check")
-      this.#run(message.packets, now, (replies, at) =>
-        this.#send(node, { kind: "result", number, replies }, at),
+      this.#run(
+        message.packets,
+        now,
+        (replies, at) => this.#send(node, { kind: "result", number, replies }, at),
+        (hosts, at) => this.#send(node, { kind: "other-hosts", number: 0, ...hosts }, at),
       );
   }
 
@@ -106,9 +116,9 @@ export class DeliveryDriver implements WorkerFeature {
     }
   }
 
-  #run(...[packets, now, done]: Parameters<Sender["run"]>): void {
+  #run(...[packets, now, done, tell]: [...Parameters<Sender["run"]>, tell?: TellOtherHosts]): void {
     const destinations = packets.map(({ destination }) => destination);
-    if (destinations[0]?.port === neighbourPort) this.neighbourRequests.ask(destinations, now, done);
+    if (destinations[0]?.port === neighbourPort) this.neighbourRequests.ask(destinations, now, done, tell);
     else this.#waiting.push([packets, now, done]);
   }
 

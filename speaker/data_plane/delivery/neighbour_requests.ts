@@ -1,6 +1,13 @@
-import { type Destination, type ReplyCounts, replyWithinMs } from "#core/delivery/mod.ts";
+import {
+  type Destination,
+  type OtherHosts,
+  OtherHostWatch,
+  otherHostsWithinMs,
+  type ReplyCounts,
+  replyWithinMs,
+} from "#core/delivery/mod.ts";
 import { checkRequest, isCheckRequest, readNeighbourFrame, solicitedNodeGroup } from "#core/l2/mod.ts";
-import { addressToBytes, type Family, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import { addressToBytes, type Family, type IpAddress, type Mac, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
   arpFilter,
@@ -38,13 +45,26 @@ interface OpenRequest {
   done(now: SteadyMs): void;
 }
 
+/** Tells the node that has asked for a request which other hosts have answered it. */
+export type TellOtherHosts = (hosts: OtherHosts, now: SteadyMs) => void;
+
+/** A request whose answers from other hosts are still collected. It lasts longer than the {@link OpenRequest}. */
+interface WatchedRequest {
+  readonly address: IpAddress;
+  readonly listener: Listener;
+  readonly watch: OtherHostWatch;
+  readonly endsAt: SteadyMs;
+  readonly tell: TellOtherHosts;
+}
+
 /**
  * Sends the ARP and NDP requests of the delivery check, which test whether another node answers for an address, and counts
- * the replies. A socket is opened for its first request, and its filter passes nothing while no request is open.
+ * the replies. A socket is opened for its first request, and its filter passes nothing while no answer is awaited.
  */
 export class NeighbourRequests {
   listeners: readonly Listener[] = [];
   readonly #open = new Set<OpenRequest>();
+  readonly #watched = new Set<WatchedRequest>();
   #links: readonly UsableLink[] = [];
 
   constructor(
@@ -58,6 +78,7 @@ export class NeighbourRequests {
     const gone = this.listeners.filter(({ link }) => !links.some(({ index }) => index === link.index));
     for (const each of gone.flatMap(({ socket, groups }) => [socket, groups])) each.close();
     for (const request of this.#open) if (gone.includes(request.listener)) this.#open.delete(request);
+    for (const request of this.#watched) if (gone.includes(request.listener)) this.#watched.delete(request);
     this.listeners = this.listeners.filter((each) => !gone.includes(each));
   }
 
@@ -66,6 +87,7 @@ export class NeighbourRequests {
     destinations: readonly Destination[],
     now: SteadyMs,
     reply: (replies: ReplyCounts[], now: SteadyMs) => void,
+    tell?: TellOtherHosts,
   ): void {
     let open = 1;
     const done = (at: SteadyMs): void => (--open === 0 ? reply(replies, at) : undefined);
@@ -88,6 +110,9 @@ export class NeighbourRequests {
           done,
         });
         open++;
+        if (!tell || this.#watched.size >= openMax) return;
+        const watch = new OtherHostWatch(destination);
+        this.#watched.add({ address, listener, watch, endsAt: now + otherHostsWithinMs, tell });
       });
       return counts;
     });
@@ -97,6 +122,7 @@ export class NeighbourRequests {
   nextDeadline(): SteadyMs {
     let at = Infinity;
     for (const { nextAt } of this.#open) at = Math.min(at, nextAt);
+    for (const { endsAt } of this.#watched) at = Math.min(at, endsAt);
     return at;
   }
 
@@ -112,6 +138,7 @@ export class NeighbourRequests {
       sendFrame(listener.socket, frame);
       request.nextAt = now + replyWithinMs / sendsPerRequest;
     }
+    for (const request of this.#watched) if (request.endsAt <= now) this.#endWatch(request, now);
   }
 
   #serve(listener: Listener, now: SteadyMs): void {
@@ -126,7 +153,23 @@ export class NeighbourRequests {
         if (isAnswer && !isGratuitous) counts[destination.macs.includes(mac) ? "answered" : "elsewhere"] = 1;
         if (counts.answered > 0) this.#end(request, now);
       }
+      if (address && isAnswer && !isGratuitous) this.#noteAnswer(listener, address, mac, now);
     }
+  }
+
+  #noteAnswer(listener: Listener, address: IpAddress, mac: Mac, now: SteadyMs): void {
+    for (const request of this.#watched) {
+      if (request.listener !== listener || request.address.value !== address.value) continue;
+      const hosts = request.watch.answered(mac);
+      if (hosts) request.tell(hosts, now);
+    }
+  }
+
+  #endWatch(request: WatchedRequest, now: SteadyMs): void {
+    this.#watched.delete(request);
+    this.#guarded(now, () => this.#listen(request.listener, []));
+    const hosts = request.watch.ended();
+    if (hosts) request.tell(hosts, now);
   }
 
   #end(request: OpenRequest, now: SteadyMs): void {
@@ -164,7 +207,7 @@ export class NeighbourRequests {
 
   #listen(listener: Listener, more: readonly IpAddress[]): void {
     const { socket, family, link } = listener;
-    const all = [...this.#open]
+    const all = [...this.#open, ...this.#watched]
       .flatMap((each) => (each.listener === listener ? each.address : []))
       .concat(more);
     socket.attach(neighbourFilter(link.index, family, all));
