@@ -14,13 +14,13 @@ import { AnnouncerList, ShareList } from "./parts/announcers.tsx";
 import { Fact, Section } from "./parts/blocks.tsx";
 import { Folded } from "./parts/folded.tsx";
 import { SubjectHistory } from "./parts/history_list.tsx";
-import { Age, Mark, plainLink, Quoted } from "./parts/inline.tsx";
-import { column, ListTable } from "./parts/table.tsx";
+import { Age, Mark, plainLink } from "./parts/inline.tsx";
 import { PathView } from "./path_view.tsx";
 import { listPath, poolPath, servicePath } from "./paths.ts";
 import { RemedyText } from "./problems.tsx";
 import { t, words } from "./reader.ts";
 import { ServiceCheck, ServiceEgress } from "./service_check.tsx";
+import { ServiceEvents } from "./service_events.tsx";
 
 const regionId = "service";
 
@@ -65,7 +65,7 @@ export function ServiceRegion({ service, pools, history, past }: ServiceProps) {
         rows={history}
         subject={{ is: "service", name: `${service.namespace}/${service.name}` }}
       />
-      <Events service={service} />
+      <ServiceEvents events={service.events} />
     </div>
   );
 }
@@ -102,25 +102,5 @@ function ServiceFacts({ service }: { service: ServiceDetail }) {
         <Age at={service.createdAt} />
       </Fact>
     </dl>
-  );
-}
-
-function Events({ service }: { service: ServiceDetail }) {
-  return (
-    <ListTable<ServiceDetail["events"][number]>
-      section="events"
-      caption={t("events.title")}
-      rows={service.events}
-      empty={<p class="muted">{t("events.none")}</p>}
-      columns={[
-        column.number(t("column.age"), 8, ({ at }) => <Age at={at} />),
-        column.text(t("column.why"), 14, ({ type, reason }) => (
-          <Mark tone={type === "Warning" ? "warning" : "idle"} word={reason} />
-        )),
-        column.long(t("events.message"), "rest", ({ message }) => <Quoted text={message} />),
-        column.text(t("events.source"), 14, ({ source }) => source),
-        column.number(t("events.count"), 6, ({ count }) => words.number(count)),
-      ]}
-    />
   );
 }

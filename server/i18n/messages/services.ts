@@ -84,6 +84,7 @@ export const en = {
   "events.title": "Events",
   "events.none": "There are no events. Kubernetes keeps them for an hour.",
   "events.message": "Message",
+  "events.earlier": "{count} earlier message|{count} earlier messages",
   "events.source": "From",
   "events.count": "Count",
 
@@ -179,6 +180,7 @@ export const ko: Record<keyof typeof en, string> = {
   "events.title": "이벤트",
   "events.none": "이벤트가 없습니다. Kubernetes는 이벤트를 한 시간 동안 보관합니다.",
   "events.message": "메시지",
+  "events.earlier": "이전 메시지 {count}개",
   "events.source": "출처",
   "events.count": "횟수",
 

@@ -4,11 +4,11 @@ import type { Child } from "hono/jsx";
 import { t } from "../reader.ts";
 
 /** The details below a headline, each as a paragraph. They are folded, and nothing is shown if there are none. */
-export function Folded({ details }: { details: readonly Child[] }) {
+export function Folded({ details, title }: { details: readonly Child[]; title?: string }) {
   if (details.length === 0) return null;
   return (
     <details class="folded">
-      <summary>{t("problems.details")}</summary>
+      <summary>{title ?? t("problems.details")}</summary>
       {details.map((each) => (
         <p>{each}</p>
       ))}
