@@ -21,7 +21,6 @@ export const en = {
   "moves.caption": "Addresses that moved to another node",
   "moves.to": "to",
   "moves.list": "List",
-  "moves.took": "Took",
 
   "timeline.ago": "{duration} ago",
   "timeline.now": "now",
@@ -225,7 +224,6 @@ export const ko: Record<keyof typeof en, string> = {
   "moves.caption": "다른 노드로 이동한 주소",
   "moves.to": "이후",
   "moves.list": "목록",
-  "moves.took": "소요 시간",
 
   "timeline.ago": "{duration} 전",
   "timeline.now": "지금",

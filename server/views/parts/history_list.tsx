@@ -54,17 +54,26 @@ export function HistoryList({ rows, hasHeadings }: { rows: readonly HistoryRow[]
             {row.edit === undefined ? null : <EditDetails row={row} edit={row.edit} />}
             <Outages row={row} />
           </div>
-          <span class="number muted">
-            {row.tookMs === undefined ? null : (
-              <span title={t("moves.took")}>
-                {row.tookMs < 10_000 ? words.elapsed(row.tookMs) : roundedLength(row.tookMs, words)}
-              </span>
-            )}
-          </span>
+          <span class="number muted">{lengthText(row)}</span>
         </li>
       ))}
     </ol>
   );
+}
+
+/** What an entry's duration means. For the other kinds it is how long the change took. */
+const lengthTexts: Partial<Record<HistoryRow["kind"], "history.lasted" | "history.backAfter">> = {
+  down: "history.lasted",
+  "partly-down": "history.lasted",
+  returned: "history.backAfter",
+  "session-up": "history.backAfter",
+  "speaker-back": "history.backAfter",
+};
+
+function lengthText({ kind, tookMs }: HistoryRow): string | undefined {
+  if (tookMs === undefined) return undefined;
+  const length = tookMs < 10_000 ? words.elapsed(tookMs) : roundedLength(tookMs, words);
+  return t(lengthTexts[kind] ?? "history.took", { length });
 }
 
 /** The last entries about one Service, node or session, on its own page. */
