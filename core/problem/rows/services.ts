@@ -60,6 +60,21 @@ export const serviceRows = {
     },
     remedy: seeExplain,
   },
+  "service.status-unreadable": {
+    ...fault,
+    kind: "no-announcer",
+    severity: "critical",
+    effect: "unannounced",
+    isRepeated: true,
+    text: {
+      en: 'the Service\'s status has "{text}", which is not a valid address. The speakers skip that entry',
+      ko: '서비스의 status에 있는 "{text}" 값은 올바른 주소가 아닙니다. 스피커는 이 항목을 건너뜁니다',
+    },
+    remedy: {
+      en: "Make sure that the controller is running, because it corrects the status. If the value returns, stop the other program that writes status.loadBalancer",
+      ko: "컨트롤러가 status를 바로잡으므로 컨트롤러가 실행 중인지 확인하세요. 값이 다시 나타나면 status.loadBalancer를 쓰는 다른 프로그램을 중지하세요",
+    },
+  },
   "announce.no-endpoints": {
     ...fault,
     kind: "no-announcer",

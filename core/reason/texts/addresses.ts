@@ -7,8 +7,6 @@ export const addressesTexts = {
     "spec.clusterIPs is {text}; the family of the Service is known only from one address, or one IPv4 and one IPv6",
   "service.not-enough-cluster-ips":
     "spec.ipFamilyPolicy is RequireDualStack, but spec.clusterIPs is {text}; it needs one IPv4 and one IPv6",
-  "service.status-unreadable":
-    'status.loadBalancer.ingress has "{text}", which is not a valid address, so the speakers skip it; a running controller corrects the status',
   "service.status-malformed":
     "status.loadBalancer.ingress is {text}; allowed are one address, or one IPv4 and one IPv6",
   "service.adopting":

@@ -64,7 +64,7 @@ const fine = (...problems) => ({
   page: [true, undefined],
 });
 
-test("a Service that is not announced because its status is unreadable has that as its reason", () => {
+test("a Service that is not announced because its status is unreadable has a problem of its own", () => {
   const cluster = running([lan, l2]);
   const view = {
     ...cluster.state.allocations.view("default/web"),
@@ -73,7 +73,7 @@ test("a Service that is not announced because its status is unreadable has that 
     hasIrregularIngress: true,
   };
   const { state } = cluster.send({ type: "service", service: "default/web", view });
-  const { subject, why } = overview(state).problems.find(({ code }) => code === "service.unannounced");
+  const { subject, why } = overview(state).problems.find(({ code }) => code === "service.status-unreadable");
   expect(subject).toBe("default/web");
   expect(reasonText(why)).toContain('has "192.0.002.1", which is not a valid address');
 });

@@ -87,7 +87,9 @@ function affectedOf(state: ClusterState, record: ServiceRecord): Affected | unde
   }
   if (isAnnouncedElsewhere(state, key)) return undefined;
   const why = whyUnannounced(state, key);
-  return { code: why.code === "announce.no-endpoints" ? why.code : "service.unannounced", why, pool };
+  const { code } = why;
+  const hasOwnRow = code === "announce.no-endpoints" || code === "service.status-unreadable";
+  return { code: hasOwnRow ? code : "service.unannounced", why, pool };
 }
 
 /** The object that a reason names, if a problem of that object can explain it. */

@@ -9,8 +9,6 @@ export const addressesKo = {
     "spec.clusterIPs 값이 {text}입니다. 주소가 하나이거나 IPv4와 IPv6가 하나씩이어야 서비스의 주소 체계를 알 수 있습니다",
   "service.not-enough-cluster-ips":
     "spec.ipFamilyPolicy가 RequireDualStack인데 spec.clusterIPs 값이 {text}입니다. IPv4와 IPv6가 하나씩 있어야 합니다",
-  "service.status-unreadable":
-    'status.loadBalancer.ingress의 "{text}" 값은 올바른 주소가 아니므로 스피커가 건너뜁니다. 컨트롤러가 실행 중이면 status를 바로잡습니다',
   "service.status-malformed":
     "status.loadBalancer.ingress 값이 {text}입니다. 주소 하나, 또는 IPv4와 IPv6를 하나씩 쓸 수 있습니다",
   "service.adopting": "컨트롤러가 방금 시작했습니다. 사용 중인 주소를 먼저 등록한 뒤 새 주소를 할당합니다",
