@@ -28,7 +28,10 @@ export function explanationOf(service: ServiceDetail, words: Words): ServiceExpl
 /** A summary: the address, its pool and its announcers, or what is missing and why, and anything unusual. */
 export function summaryOf(service: ServiceDetail, words: Words): string {
   const unusual = [
-    service.trace.find(({ why }) => why.code.startsWith("address.kept-")),
+    service.trace.find(({ why }) => why.code === "service.request-unmet"),
+    service.trace.find(
+      ({ why }) => why.code.startsWith("address.kept-") || why.code === "service.address-kept",
+    ),
     service.trace.find(({ why }) => rowOf(why)?.effect === "some-clients"),
   ].flatMap((step) => (step && !isEqual(step.why, service.problem?.why) ? [words.reason(step.why)] : []));
   // The problem has the share of the Service that loses most, and the step has this one's.

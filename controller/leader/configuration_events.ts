@@ -132,6 +132,8 @@ export class ConfigurationEvents {
 function ofFinding(finding: ConfigFinding): Notice[] {
   const { kind, name, path, why } = finding;
   if (why.code.startsWith("annotation.") && kind !== "Node") return [];
+  // The allocator records its own events for these.
+  if (why.code === "service.request-unmet" || why.code === "service.address-kept") return [];
   const text = `${reasonText(why)} (${problemLink(why.code)})`;
   const key = `${kind}/${name} ${path} ${why.code}`;
   const waitMs = rowOf(why)?.awaitsObject ? missingSettleMs : settleMs;

@@ -20,6 +20,7 @@ export interface SpeakerPodView extends OwnPod {
   readonly podIP?: string;
   /** Whether the Pod's arguments have `--ignore-exclude-lb`. This is used only for a speaker that does not report its flags. */
   readonly ignoresExcludeLabel?: true;
+  readonly terminationGraceMs?: number;
 }
 
 /** A speaker's Pod has changed, the speaker has sent a report, or a poll has failed. `pod` is the Pod's name. */
@@ -161,5 +162,5 @@ function factsOf(speaker: ReportingSpeaker | undefined): unknown {
     !state.netAdmin,
     members,
   ];
-  return speaker && [speaker.pod.ignoresExcludeLabel, reported];
+  return speaker && [speaker.pod.ignoresExcludeLabel, speaker.pod.terminationGraceMs, reported];
 }

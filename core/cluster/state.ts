@@ -71,6 +71,8 @@ export interface ServiceRecord {
 interface SettledServices {
   readonly decisions: readonly Decision[];
   readonly views: readonly ServiceView[];
+  /** The settings that each Service's addresses do not follow. */
+  readonly unmet: readonly (readonly Reason[])[];
 }
 
 export interface StateOptions {
@@ -228,7 +230,8 @@ export class ClusterState {
     const decisions = settled.decisions ?? [...this.#allocations.decisions()];
     const views =
       settled.views ?? decisions.map(({ service }) => this.#allocations.view(service) as ServiceView);
-    return Object.assign(settled, { decisions, views });
+    const unmet = settled.unmet ?? decisions.map(({ service }) => this.#allocations.unmetSettings(service));
+    return Object.assign(settled, { decisions, views, unmet });
   }
 
   latest<Type extends LatestEvent["type"]>(type: Type): Extract<ClusterEvent, { type: Type }> | undefined {

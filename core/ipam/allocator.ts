@@ -227,11 +227,21 @@ export class Allocator {
    * without autoAssign.
    */
   allocate(claimant: Claimant, families: FamilyDemand, poolName?: string): Allocation | Refusal {
+    const found = this.find(claimant, families, poolName);
+    return "why" in found ? found : this.#take(claimant, found, found.trace);
+  }
+
+  /** What {@link allocate} would take. */
+  find(
+    claimant: Claimant,
+    families: FamilyDemand,
+    poolName?: string,
+  ): (Choice & Pick<Search, "trace">) | Refusal {
     const own = ownAddresses(claimant, this.#ledger, this.reservations, this.#coolDown, poolName);
     if (own.size > 0) {
       const search: Search = { trace: [], open: [] };
       const choice = choose([...own.keys()], "by name", claimant, families, search, own);
-      if (choice) return this.#take(claimant, choice, search.trace);
+      if (choice) return { ...choice, trace: search.trace };
     }
     const search: Search = { trace: [], open: [] };
     const choice =
@@ -241,7 +251,7 @@ export class Allocator {
             ? undefined
             : choose(this.#order.unpinned, "automatic", claimant, families, search)))
         : choose(this.#named(poolName), "by name", claimant, families, search);
-    if (choice) return this.#take(claimant, choice, search.trace);
+    if (choice) return { ...choice, trace: search.trace };
     const named = poolName ?? (this.#pools.size === 0 ? [...this.#heldPools].sort()[0] : undefined);
     const why =
       named === undefined || this.#pools.has(named) ? whyNone(search.trace) : this.#unknownPool(named);
@@ -258,6 +268,12 @@ export class Allocator {
     addresses: readonly IpAddress[],
     poolName?: string,
   ): Allocation | Refusal {
+    const found = this.findExactly(claimant, addresses, poolName);
+    return "why" in found ? found : this.#take(claimant, found);
+  }
+
+  /** What {@link allocateExactly} would take. */
+  findExactly(claimant: Claimant, addresses: readonly IpAddress[], poolName?: string): Choice | Refusal {
     const waitsFor = { pools: [], addresses: addresses.map(formatAddress) };
     const refuse = (why: Reason): Refusal => ({ why, trace: [], waitsFor });
     const impossible = this.whyImpossible(addresses, poolName);
@@ -281,7 +297,7 @@ export class Allocator {
       const { why } = pool.overQuota(claimant.namespace);
       return { why, trace: [], waitsFor: { ...waitsFor, pools: [pool.name] } };
     }
-    return this.#take(claimant, { pool, addresses });
+    return { pool, addresses };
   }
 
   /** Gives all Services the requested addresses in place of their own, or changes nothing and returns undefined. */
@@ -333,6 +349,12 @@ export class Allocator {
 
   /** Adds an address of the family, from the pool of the first one that the Service holds. */
   extend(claimant: Claimant, family: Family): Allocation | Refusal {
+    const found = this.findFurther(claimant, family);
+    return "why" in found ? found : this.#take(claimant, found, [], found.addresses.slice(-1));
+  }
+
+  /** What the Service would hold after {@link extend}. The added address is the last. */
+  findFurther(claimant: Claimant, family: Family): Choice | Refusal {
     const held = this.#ledger.holdings.get(claimant.service)?.addresses ?? [];
     const first = held[0];
     const pool = first && this.#pools.get(first.pool);
@@ -346,9 +368,7 @@ export class Allocator {
     const unused = own.get(pool)?.filter((each) => !held.includes(each));
     const found = pool.lowest(family, claimant, 0, unused);
     if (!found) return refuse(pool.lack(family, claimant).why);
-    const added = found.address;
-    const all = [...held.map(({ address }) => address), added];
-    return this.#take(claimant, { pool, addresses: all }, [], [added]);
+    return { pool, addresses: [...held, found].map(({ address }) => address) };
   }
 
   /** The addresses cool down if their pool has a cool-down, unless `coolDown` is false. */

@@ -88,6 +88,10 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
     ko: "노드가 nftables 규칙을 설치하지 못했기 때문입니다",
   },
   "service.pending": noAddress,
+  "service.status-unreadable": {
+    en: "the address in the status was not valid",
+    ko: "status의 주소가 올바르지 않았기 때문입니다",
+  },
   "service.unannounced": notAnnounced,
   "service.outside-subnet": otherSubnet,
   "service.no-port-served": portWithoutEndpoints,

@@ -6,6 +6,7 @@
  * reasonText({ code: "pool.exhausted", params: { pool: "first-pool" } });
  * ```
  */
+export { causeIn, withCause } from "./cause.ts";
 export { hiddenValue, type ParameterKind, parameterKind } from "./parameters.ts";
 export type { Reason, ReasonParams } from "./reason.ts";
 export { isReasonCode, reason, reasonText } from "./reason.ts";

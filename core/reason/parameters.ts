@@ -47,12 +47,18 @@ const byCode: { readonly [Code in ReasonCode]?: Readonly<Record<string, Paramete
   "dhcp.address-in-use": { other: "sentences" },
   "dhcp.address-of-pool": { other: "pool" },
   "egress.two-services": { pod: "plain", other: "services" },
+  "ignored.former-name": { name: "plain" },
+  "ignored.needs-annotation": { name: "plain" },
   "external.other-pool": { own: "pool" },
+  "lint.cidr-start": { last: "plain" },
   "lint.local-without-selector": { other: "services" },
+  "lint.no-effect": { setting: "plain" },
   "lint.namespace-name": { text: "namespace" },
   "pool.unknown": { pool: "plain", known: "pools" },
+  "predict.pinned": { setting: "plain" },
   "prefix.overlap": { other: "pool" },
   "service.other-pool-asked": { actual: "pool" },
+  "service.request-unmet": { setting: "plain" },
   "service.stuck-in-deletion": { finalizer: "plain", command: "sentences" },
 };
 

@@ -78,7 +78,7 @@ export function findingsOf(state: ClusterState): ConfigFinding[] {
 }
 
 function lintFacts(state: ClusterState): LintFacts {
-  const { decisions, views } = state.settledServices;
+  const { decisions, views, unmet } = state.settledServices;
   const services = decisions.map(({ service, addresses, pool }, index) => {
     const view = views[index] as ServiceView;
     const { clusterIPs, labels, annotations, externalTrafficPolicy, selector } = view;
@@ -92,6 +92,8 @@ function lintFacts(state: ClusterState): LintFacts {
       annotations,
       externalTrafficPolicy,
       hasSelector,
+      type: view.type,
+      unmet: unmet[index],
       foreign:
         view.type === "LoadBalancer" && (view.loadBalancerClass ?? "") !== state.options.loadBalancerClass
           ? { loadBalancerClass: view.loadBalancerClass ?? "", ingress: view.ingress }
@@ -110,6 +112,7 @@ const nodeLintFacts = computed((state): LintFacts => {
     // Without the right to list namespaces there are none.
     namespaces: namespaces.size > 0 ? [...namespaces.keys()] : undefined,
     ignoresExcludeLabel: clusterOf(state).ignoreExcludeLabel,
+    terminationGraceMs: Math.min(...speakers.all().map(({ pod }) => pod.terminationGraceMs ?? Infinity)),
     gateways: [...new Set(speakers.announcers.states().flatMap(({ gateways = [] }) => gateways))],
     nodes: [...state.nodes.values()],
   };

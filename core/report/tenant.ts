@@ -1,7 +1,15 @@
 /** What a user sees of the report who may list Services in some namespaces only. */
 import { type ClusterState, computedFor } from "#core/cluster/mod.ts";
 import { servesNamespace } from "#core/ipam/mod.ts";
-import { hiddenValue, type ParameterKind, parameterKind, type Reason, reason } from "#core/reason/mod.ts";
+import {
+  causeIn,
+  hiddenValue,
+  type ParameterKind,
+  parameterKind,
+  type Reason,
+  reason,
+  withCause,
+} from "#core/reason/mod.ts";
 import type { Effects } from "./shapes/prediction.ts";
 
 export interface Tenant {
@@ -87,6 +95,8 @@ function visibleReason(tenant: Tenant, { code, params }: Reason): Reason {
     typeof value === "number" ? value : visibleParameter[parameterKind(code, name)](tenant, value),
   ]);
   const shown = Object.fromEntries(entries);
+  const cause = causeIn({ code, params });
+  if (cause) return withCause(code, shown, visibleReason(tenant, cause));
   if (code !== "pool.all-failed") return { code, params: shown };
   const details = String(shown.details).split("; ");
   const own = details.filter((one) => !one.startsWith(`pool "${hiddenValue}"`));

@@ -257,6 +257,8 @@ export interface PodView {
   readonly ignoresExcludeLabel?: true;
   /** The Pod has the annotation `metallb.io/wait-for-sessions=false`. */
   readonly skipsSessionWait?: true;
+  /** `terminationGracePeriodSeconds`. */
+  readonly terminationGraceMs?: number;
 }
 
 /** As Go's flag package reads it, and also inside a shell's command. */
@@ -267,6 +269,7 @@ const podSchema = v.object({
   spec: v.nullish(
     v.object({
       nodeName: text,
+      terminationGracePeriodSeconds: v.nullish(v.number()),
       containers: listOf({ command: texts, args: texts }),
     }),
     {},
@@ -283,11 +286,13 @@ const podSchema = v.object({
 export function podView(object: KubeObject): PodView {
   const { metadata, spec, status } = readShape(podSchema, object);
   const podIP = kubernetesAddress(status.podIP ?? "");
+  const graceSeconds = spec.terminationGracePeriodSeconds;
   const flags = spec.containers.flatMap(({ command, args }) => [command, args].flat());
   return {
     ...metadata,
     ...(ignoreExcludeFlag.test(flags.join(" ")) && { ignoresExcludeLabel: true }),
     ...(speakerPodAnnotations.waitForSessions.read(object.metadata) === false && { skipsSessionWait: true }),
+    ...(typeof graceSeconds === "number" && { terminationGraceMs: graceSeconds * 1000 }),
     ...(spec.nodeName && { nodeName: spec.nodeName }),
     ...(podIP && { podIP }),
     ready: status.conditions.some((one) => one.type === "Ready" && one.status === "True"),

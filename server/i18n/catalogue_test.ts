@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { reasonTexts } from "#core/reason/mod.ts";
+import { reason, reasonTexts, withCause } from "#core/reason/mod.ts";
 import { messagesEn, messagesKo } from "./messages/mod.ts";
 import { words } from "./mod.ts";
 import { reasonsKo } from "./reasons_ko/mod.ts";
@@ -87,6 +87,13 @@ describe("words()", () => {
       params: { protocol: "layer 2 or BGP", pool: "a" },
     } as const;
     expect(words("ko").reason(why)).toBe('"a" 풀을 선택한 L2 또는 BGP 광고 설정이 없습니다');
+  });
+
+  test("translates the cause that a reason quotes", () => {
+    const why = withCause("lint.no-effect", { setting: "spec.x" }, reason("ignored.no-dhcp", { pool: "a" }));
+    expect(words("ko").cause(why)).toBe(
+      'spec.x 설정은 효과가 없습니다. 원인: "a" 풀은 DHCP로 주소를 받지 않습니다',
+    );
   });
 
   test("has reasons in the reader's language", () => {

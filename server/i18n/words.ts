@@ -6,7 +6,7 @@ import {
   problemTable,
   rowOf,
 } from "#core/problem/mod.ts";
-import { hiddenValue, type Reason, reason, reasonTexts } from "#core/reason/mod.ts";
+import { causeIn, hiddenValue, type Reason, reason, reasonTexts } from "#core/reason/mod.ts";
 import { foreignText, valueLengthMax } from "./foreign_text.ts";
 import {
   formatCount,
@@ -57,7 +57,11 @@ function wordsOf(language: Language): Words {
   const reasons = language === "ko" ? reasonsKo : reasonTexts;
   const number = numberFormats[language].format;
   const sentence = (template: string, why: Reason): string => {
-    const params = shown(reason(why.code, why.params).params, String);
+    const cause = causeIn(why);
+    const params: Reason["params"] = {
+      ...shown(reason(why.code, why.params).params, String),
+      ...(cause && { details: sentence(reasons[cause.code], cause) }),
+    };
     if (language === "en") return fill(template, params);
     const protocol = protocolsKo[String(params.protocol)];
     const text = fill(template, protocol === undefined ? params : { ...params, protocol });

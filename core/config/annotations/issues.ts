@@ -3,7 +3,14 @@ import { type Reason, reason } from "#core/reason/mod.ts";
 import { nearestName } from "#core/schema/mod.ts";
 import { type Annotation, formerPrefix, prefix } from "./annotation.ts";
 import { isIgnored, wrongCode } from "./ignored_findings.ts";
-import { annotationsOfKind, commonAnnotations, poolAnnotations, serviceAnnotations } from "./table.ts";
+import {
+  annotationsOfKind,
+  commonAnnotations,
+  nodeAnnotations,
+  podAnnotations,
+  poolAnnotations,
+  serviceAnnotations,
+} from "./table.ts";
 
 type Annotations = Readonly<Record<string, string>>;
 
@@ -51,7 +58,10 @@ export function unknownAnnotations(kind: string, written: Annotations | undefine
     .filter((name) => isOwnAnnotation(name) && !annotationNamed(kind, name))
     .map((name) => ({ name, why: whyUnknown(kind, name, known) }));
   const ofService = kind === "Service" ? [...foreignAnnotations(written), ...ignoredValues(written)] : [];
-  return [...misspelt, ...ofService, ...wrongCode(written)].filter(({ why }) => !isIgnored(why, written));
+  const ofNode = kind === "Node" ? wrongValues([nodeAnnotations.drain], written) : [];
+  return [...misspelt, ...ofService, ...ofNode, ...wrongCode(written)].filter(
+    ({ why }) => !isIgnored(why, written),
+  );
 }
 
 /** Our annotations that are written as labels. A label that repeats the annotation may be there for a selector. */
@@ -82,11 +92,13 @@ const ignoredIfWrong = Object.values<Annotation>(serviceAnnotations).filter(
   (each) => !each.isState && each !== loadBalancerIps && each !== addresses,
 );
 
+function wrongValues(all: readonly Annotation[], annotations: Annotations): AnnotationIssue[] {
+  return all.flatMap((each) => each.faults({ annotations }).map((why) => ({ name: each.name, why })));
+}
+
 function ignoredValues(annotations: Annotations): AnnotationIssue[] {
   const count = addressCount(annotations);
-  const issues = ignoredIfWrong.flatMap((each) =>
-    each.faults({ annotations }).map((why) => ({ name: each.name, why })),
-  );
+  const issues = wrongValues(ignoredIfWrong, annotations);
   return typeof count === "number" ? issues : [...issues, { name: addresses.name, why: count }];
 }
 
@@ -103,6 +115,8 @@ function whyUnknown(kind: string, name: string, known: readonly Annotation[]): R
   const nearest = nearestName(word, words);
   if (nearest !== undefined) return reason("annotation.misspelt", { name, nearest: prefix + nearest });
   const [other] = annotationsOfKind.entries().find(([, all]) => wordsForUsers(all).includes(word)) ?? [];
+  if (name === podAnnotations.markWhenDead.name)
+    return reason("annotation.other-kind", { name, kind, other: "Pod" });
   if (other) return reason("annotation.other-kind", { name, kind, other });
   return reason("annotation.unknown", { name, kind, known: words.map((each) => prefix + each).join(", ") });
 }

@@ -1,6 +1,8 @@
+import { isIgnored } from "../annotations/ignored_findings.ts";
 import { type AnnotationIssue, annotationsAsLabels, unknownAnnotations } from "../annotations/issues.ts";
 import { origins } from "../origins.ts";
 import type { Config, Resource } from "../types.ts";
+import { lintServiceAnnotations } from "./service_annotations.ts";
 import type { ConfigFinding, LintFacts } from "./types.ts";
 
 /** An object as a finding names it. */
@@ -35,6 +37,7 @@ export function lintAnnotations(objects: readonly Annotated[]): ConfigFinding[] 
       findingOf(object, "annotations", issue),
     ),
     ...annotationsAsLabels(object.kind, object).map((issue) => findingOf(object, "labels", issue)),
+    ...(object.kind === "Service" ? lintServiceAnnotations(object.name, object) : []),
   ]);
 }
 
@@ -45,7 +48,6 @@ function findingOf({ kind, name }: Annotated, field: string, issue: AnnotationIs
 /** Lints the annotations of one object of any kind, as in a manifest. A Service's name is `namespace/name`. */
 export function annotationFindings({ kind, metadata }: Pick<Resource, "kind" | "metadata">): ConfigFinding[] {
   const { name, namespace = "default", annotations, labels } = metadata;
-  return lintAnnotations([
-    { kind, name: kind === "Service" ? `${namespace}/${name}` : name, annotations, labels },
-  ]);
+  const object = { kind, name: kind === "Service" ? `${namespace}/${name}` : name, annotations, labels };
+  return lintAnnotations([object]).filter(({ why }) => !isIgnored(why, annotations));
 }

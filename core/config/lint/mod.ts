@@ -1,8 +1,7 @@
 /**
  * Finds configuration that is valid but probably a mistake: pools with addresses of nodes, gateways, Pods or Services,
  * pools that are not announced or do not fit the nodes' subnets,
- * selectors that match nothing, aggregates that attract traffic which nodes drop, and election settings that another
- * advertisement overrides.
+ * selectors that match nothing, aggregates that attract traffic which nodes drop, and settings that have no effect.
  *
  * ```ts
  * for (const { kind, name, path, why } of lint(config, { nodes, services })) warn(kind, name, path, reasonText(why));
@@ -15,6 +14,7 @@ import { isIgnored } from "../annotations/ignored_findings.ts";
 import type { Config } from "../types.ts";
 import { lintAdvertisements } from "./advertisements.ts";
 import { annotatedObjects, lintAnnotations } from "./annotations.ts";
+import { lintIgnoredSettings } from "./ignored_settings.ts";
 import { lintPolicies } from "./policies.ts";
 import { lintPools } from "./pools.ts";
 import { lintReach } from "./reach.ts";
@@ -25,7 +25,7 @@ import type { ConfigFinding, LintFacts } from "./types.ts";
 export { annotationFindings } from "./annotations.ts";
 export { concernsService } from "./concerns.ts";
 export { interfaceTo } from "./return_path.ts";
-export { type ConfigFinding, finding, type LintFacts, type NodeNetwork } from "./types.ts";
+export { type ConfigFinding, finding, type LintFacts, type NodeNetwork, noEffect } from "./types.ts";
 
 /** Finds the configuration's warnings, in the order of its kinds and names. Each path of an object appears once for each reason. */
 export function lint(config: Config, facts: LintFacts = {}): ConfigFinding[] {
@@ -49,6 +49,7 @@ export function lintWithSilenced(
     ...(facts.earlier ?? []).filter((finding) => !known.has(keyOf(finding))),
     ...lintAdvertisements(config, facts),
     ...lintPolicies(config, facts),
+    ...lintIgnoredSettings(config, facts),
     ...lintServices(config, facts),
     ...lintAnnotations(objects),
   ];

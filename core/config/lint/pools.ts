@@ -10,6 +10,7 @@ import { type ReasonCode, type ReasonParams, reason } from "#core/reason/mod.ts"
 import { isDnsLabel } from "#core/schema/mod.ts";
 import { commonRange, type RangeClaim, RangeClaims } from "../range_claims.ts";
 import type { Config, Pool } from "../types.ts";
+import { lintPoolCidrs } from "./cidr_start.ts";
 import type { ConfigFinding, LintFacts } from "./types.ts";
 
 /** Pools with addresses that nodes, Pods or Services already use, and pools that are not announced. */
@@ -57,6 +58,7 @@ export function lintPools(config: Config, facts: LintFacts): ConfigFinding[] {
   const silent = config.pools.filter(({ name }) => !advertisements.some(({ pools }) => pools.has(name)));
   return [
     ...findings,
+    ...config.pools.flatMap(lintPoolCidrs),
     ...lintNamespaces(config.pools, facts),
     ...silent.map(({ name }) => finding(name, "metadata.name", "lint.pool-unadvertised", {})),
   ];

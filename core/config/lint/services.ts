@@ -1,20 +1,57 @@
 import { formatAddress } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { foreignRequest } from "../annotations/foreign.ts";
+import { serviceAnnotations } from "../annotations/table.ts";
 import { poolAround } from "../pool_source.ts";
 import type { Config } from "../types.ts";
-import { type ConfigFinding, finding, type LintFacts, type ServiceFacts } from "./types.ts";
+import {
+  type ConfigFinding,
+  finding,
+  type LintFacts,
+  noEffect,
+  type ServiceFacts,
+  settingFinding,
+} from "./types.ts";
 
 export function lintServices(config: Config, { services = [] }: LintFacts): ConfigFinding[] {
   return [
     ...withoutSelector(services),
     ...services.flatMap((service) => ofOtherClass(config, service)),
-    ...services.flatMap(unmet),
+    ...services.flatMap(unmetForeignRequest),
+    ...services.flatMap(({ service, unmet = [] }) =>
+      unmet.map((why) => settingFinding("Service", service, why)),
+    ),
+    ...ofOtherType(services),
   ];
 }
 
+/**
+ * Finds requests for an address on Services that are no load balancers. Charts often copy the annotations to all their Services, so
+ * a request counts only if no load balancer has the address or makes the same request.
+ */
+function ofOtherType(services: readonly ServiceFacts[]): ConfigFinding[] {
+  const { loadBalancerIps } = serviceAnnotations;
+  const isBalancer = ({ type = "LoadBalancer" }: ServiceFacts): boolean => type === "LoadBalancer";
+  const requestOf = (service: ServiceFacts): string[] =>
+    loadBalancerIps.read(service)?.map(formatAddress) ?? [];
+  const suspects = services.filter((service) => !isBalancer(service) && requestOf(service).length > 0);
+  if (suspects.length === 0) return [];
+  const claimed = new Set(
+    services.filter(isBalancer).flatMap((each) => [...each.addresses, ...requestOf(each)]),
+  );
+  return suspects
+    .filter((service) => !requestOf(service).some((address) => claimed.has(address)))
+    .map(({ service, type = "" }) =>
+      settingFinding(
+        "Service",
+        service,
+        noEffect(loadBalancerIps.name, reason("service.not-load-balancer", { type })),
+      ),
+    );
+}
+
 /** Warns if the Service asks another load balancer for an address, and has a different one. */
-function unmet({ service, addresses, annotations }: ServiceFacts): ConfigFinding[] {
+function unmetForeignRequest({ service, addresses, annotations }: ServiceFacts): ConfigFinding[] {
   const request = addresses.length > 0 ? foreignRequest({ annotations }) : undefined;
   const asked = request?.addresses.map(formatAddress) ?? [];
   if (!request || asked.some((address) => addresses.includes(address))) return [];

@@ -1,5 +1,5 @@
 import type { Prefix } from "#core/net/mod.ts";
-import type { Reason } from "#core/reason/mod.ts";
+import { type Reason, withCause } from "#core/reason/mod.ts";
 import type { NodeLabels } from "../types.ts";
 
 /** A finding about one object for users: the field and the reason. */
@@ -18,6 +18,17 @@ export function finding(kind: string, name: string, path: string, why: Reason): 
   return { severity: "warning", kind, name, path, why };
 }
 
+/** The finding for a valid setting that is not applied. `setting` is a field's path or an annotation's name. */
+export function noEffect(setting: string, cause: Reason): Reason {
+  return withCause("lint.no-effect", { setting }, cause);
+}
+
+/** A finding at the field or annotation that its parameter `setting` names. */
+export function settingFinding(kind: string, name: string, why: Reason): ConfigFinding {
+  const setting = String(why.params.setting ?? "status.loadBalancer");
+  return finding(kind, name, setting.includes("/") ? `metadata.annotations["${setting}"]` : setting, why);
+}
+
 /** Known facts about the cluster. */
 export interface LintFacts {
   readonly nodes?: readonly (NodeLabels & {
@@ -33,6 +44,8 @@ export interface LintFacts {
   readonly earlier?: readonly ConfigFinding[];
   /** The speakers run with `--ignore-exclude-lb`. */
   readonly ignoresExcludeLabel?: boolean;
+  /** The shortest time that a speaker has to stop before the kubelet kills it. */
+  readonly terminationGraceMs?: number;
   /** Names of all namespaces. */
   readonly namespaces?: readonly string[];
   /** Services of every type: their clusterIPs show the Service network. */
@@ -71,6 +84,10 @@ export interface ServiceFacts {
   /** The Service's addresses. */
   readonly addresses: readonly string[];
   readonly pool?: string;
+  /** `spec.type`. */
+  readonly type?: string;
+  /** The allocator's findings about settings that the addresses do not follow. */
+  readonly unmet?: readonly Reason[];
   /** Set if another load balancer serves it: its class, and the addresses in its status. */
   readonly foreign?: { readonly loadBalancerClass: string; readonly ingress: readonly string[] };
 }

@@ -218,7 +218,7 @@ function failed(draft: Draft, why: Reason, waitsFor?: Refusal["waitsFor"]): void
 }
 
 /** Waiting for the first answer of a DHCP server is no failure. */
-function isUnderWay({ code }: Reason): boolean {
+export function isUnderWay({ code }: Reason): boolean {
   return code === "dhcp.waiting";
 }
 

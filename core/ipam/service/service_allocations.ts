@@ -46,6 +46,7 @@
 import { assert } from "#core/bytes/mod.ts";
 import { annotationsAsLabels, type Pool, serviceAnnotations, unknownAnnotations } from "#core/config/mod.ts";
 import { type IpAddress, parseAddress, parseAddresses } from "#core/net/mod.ts";
+import type { Reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { Allocator } from "../allocator.ts";
 import { addTo } from "../cool_down.ts";
@@ -61,6 +62,7 @@ import { serviceKey } from "./service_key.ts";
 import { lacksRequiredFamily, type Settled } from "./settle.ts";
 import { SharingGrace } from "./sharing_grace.ts";
 import type { Decision, ServiceAllocationsOptions, ServiceEvent, ServiceView } from "./types.ts";
+import { unmetSettings } from "./unmet.ts";
 import {
   compareWaiters,
   cycleThrough,
@@ -316,6 +318,14 @@ export class ServiceAllocations {
     const families = view && familiesOf(view);
     if (!view || !families || "code" in families) return [];
     return this.allocator.poolsFor(claimantOf(view, this.#context(service)), families);
+  }
+
+  /** The findings about settings that the Service's addresses do not follow. */
+  unmetSettings(service: string): Reason[] {
+    const view = this.view(service);
+    if (!view || this.#phase === "adopting" || this.skipped(service)) return [];
+    const context = this.#context(service);
+    return unmetSettings(new Draft(view, this.allocator, context, claimantOf(view, context)));
   }
 
   /** Services that want an address and have none, in the order in which they will be served. */

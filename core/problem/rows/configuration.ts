@@ -102,6 +102,39 @@ export const configurationRows = {
       ko: "metallb.io/spread를 두 L2Advertisement에 모두 설정하거나 모두 지우세요",
     },
   },
+  "lint.no-effect": {
+    ...editable,
+    text: {
+      en: "{setting} has no effect. The reason is that {details}",
+      ko: "{setting} 설정은 효과가 없습니다. 원인: {details}",
+    },
+    remedy: {
+      en: "Remove the setting, or change what keeps it from working",
+      ko: "이 설정을 지우거나 설정이 적용되지 않는 원인을 없애세요",
+    },
+  },
+  "lint.shutdown-cut-short": {
+    ...editable,
+    text: {
+      en: "metallb.io/graceful-shutdown-time is {wanted}, but a stopping speaker is killed after {limit}",
+      ko: "metallb.io/graceful-shutdown-time 값은 {wanted}이지만 종료 중인 스피커는 {limit} 뒤에 강제 종료됩니다",
+    },
+    remedy: {
+      en: "Shorten the time, or raise terminationGracePeriodSeconds in the speakers' DaemonSet",
+      ko: "이 시간을 줄이거나 스피커 DaemonSet의 terminationGracePeriodSeconds를 늘리세요",
+    },
+  },
+  "lint.cidr-start": {
+    ...editable,
+    text: {
+      en: "{text} starts at {first}, not at {address}. It covers {first} to {last}",
+      ko: "{text} 범위는 {address} 주소가 아니라 {first} 주소에서 시작합니다. 실제 범위는 {first}부터 {last}까지입니다",
+    },
+    remedy: {
+      en: "Write a range such as {address}-{last}, or write {prefix} if you mean all of these addresses",
+      ko: "{address}-{last} 같은 범위로 쓰세요. 이 주소 전체를 뜻한다면 {prefix} 형태로 쓰세요",
+    },
+  },
   "annotation.misspelt": {
     ...objectFinding,
     action: "remedy.rename",

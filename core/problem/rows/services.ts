@@ -48,6 +48,28 @@ export const serviceRows = {
       ko: "서비스의 요청을 고치거나 빈 주소가 있는 풀을 마련하세요. 각 풀의 결과는 metallb explain에 나옵니다",
     },
   },
+  "service.request-unmet": {
+    ...objectFinding,
+    text: {
+      en: "{setting} asks for {wanted}, but the Service has {held}. The reason is that {details}",
+      ko: "{setting} 설정의 요청은 {wanted}인데 서비스의 주소는 {held}입니다. 원인: {details}",
+    },
+    remedy: {
+      en: "Correct the request, or make what it asks for available. Until then, the Service keeps its address",
+      ko: "요청을 고치거나 요청한 대상을 쓸 수 있게 하세요. 그때까지 서비스는 현재 주소를 유지합니다",
+    },
+  },
+  "service.address-kept": {
+    ...objectFinding,
+    text: {
+      en: "the Service still has {address}, which its pool would no longer give it. The reason is that {details}",
+      ko: "풀이 더는 이 서비스에 할당하지 않을 {address} 주소를 서비스가 계속 쓰고 있습니다. 원인: {details}",
+    },
+    remedy: {
+      en: "Move the Service to another address with metallb.io/loadBalancerIPs, or correct the pool's annotation",
+      ko: "metallb.io/loadBalancerIPs로 서비스를 다른 주소로 옮기거나 풀의 애너테이션을 고치세요",
+    },
+  },
   "service.unannounced": {
     ...reportedFault,
     explains: ["egress.unannounced"],

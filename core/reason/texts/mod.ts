@@ -3,6 +3,7 @@ import { acceptedRoutesTexts } from "./accepted_routes.ts";
 import { actionsTexts } from "./actions.ts";
 import { addressesTexts } from "./addresses.ts";
 import { announcementsTexts } from "./announcements.ts";
+import { ignoredSettingsTexts } from "./ignored_settings.ts";
 import { predictionsTexts } from "./predictions.ts";
 import { returnPathsTexts } from "./return_paths.ts";
 import { rightsTexts } from "./rights.ts";
@@ -19,6 +20,7 @@ export const reasonTexts = {
   ...problemMessages("en"),
   ...addressesTexts,
   ...announcementsTexts,
+  ...ignoredSettingsTexts,
   ...predictionsTexts,
   ...actionsTexts,
   ...returnPathsTexts,

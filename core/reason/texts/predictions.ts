@@ -10,6 +10,7 @@ export const predictionsTexts = {
   "predict.unreported-interfaces": "the speaker on node {node} does not report which interfaces it has",
   "predict.fewer-interfaces":
     "node {node} stops answering on {interfaces}; clients on that network lose the addresses",
+  "predict.pinned": "the Service asks for {wanted} with {setting} and accepts nothing else, but {details}",
   "predict.from-network": 'pool "{pool}" gets its addresses from the network',
   "predict.cool-down":
     'pool "{pool}" has addresses that are cooling down, so Services may get other ones than shown, or wait',

@@ -20,7 +20,7 @@ metadata:
   name: careful
   namespace: metallb-system
   labels:
-    network: lan
+    network: storage
 spec:
   addresses:
     - 192.168.12.0/24

@@ -4,6 +4,7 @@ import { acceptedRoutesKo } from "./accepted_routes.ts";
 import { actionsKo } from "./actions.ts";
 import { addressesKo } from "./addresses.ts";
 import { announcementsKo } from "./announcements.ts";
+import { ignoredSettingsKo } from "./ignored_settings.ts";
 import { predictionsKo } from "./predictions.ts";
 import { returnPathsKo } from "./return_paths.ts";
 import { rightsKo } from "./rights.ts";
@@ -21,6 +22,7 @@ export const reasonsKo: Readonly<Record<ReasonCode, string>> = {
   ...problemMessages("ko"),
   ...addressesKo,
   ...announcementsKo,
+  ...ignoredSettingsKo,
   ...predictionsKo,
   ...actionsKo,
   ...returnPathsKo,
