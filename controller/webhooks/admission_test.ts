@@ -328,7 +328,8 @@ describe("admission warnings", () => {
     );
     expect(allowed).toBe(true);
     expect(warnings).toEqual([
-      "Services whose address leaves the pool (1): default/web (192.0.2.1); they lose it and get another where a pool has one; with metallb.io/on-removal: keep they would keep it",
+      'Services that will be left without an address (1): default/web (192.0.2.1); pool "lan" has no free IPv4 address: 1 of 1 are in use',
+      "With metallb.io/on-removal: keep on the pool, Services would keep the addresses that leave it",
     ]);
   });
 

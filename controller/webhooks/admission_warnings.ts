@@ -1,8 +1,10 @@
 /** The warnings that the admission webhook returns with an accepted write, and that kubectl prints. */
-import { poolAnnotations, type Resource } from "#core/config/mod.ts";
+
+import { poolAnnotations, poolAround, type Resource } from "#core/config/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
-import { type Reason, reasonText } from "#core/reason/mod.ts";
-import type { Effects, Prediction } from "#core/report/mod.ts";
+import { causeIn, type Reason, reasonText } from "#core/reason/mod.ts";
+import { type Effects, grouped, type Prediction } from "#core/report/mod.ts";
 
 /** How many names one warning lists; the others are counted. */
 const namesMax = 5;
@@ -26,29 +28,19 @@ export function fieldWarnings({ kind, spec }: Resource, namespace: string): stri
   return warnings;
 }
 
-/** Warns of what the write takes away: addresses of that pool, announcements and BGP sessions. */
+/** Warns of what the write takes away: addresses, announcements and BGP sessions. `pool` is set if the write is to a pool. */
 export function effectWarnings(prediction: Prediction, pool: string | undefined): string[] {
-  const { addresses, announcers, unreachable, sessions, isPartial } = prediction.effects(
-    Number.POSITIVE_INFINITY,
-  );
+  const effects = prediction.effects(Number.POSITIVE_INFINITY);
+  const { addresses, announcers, unreachable, sessions, isPartial } = effects;
   const lost = announcers.filter(({ after }) => after.length === 0);
   const named = new Set(
     [...lost, ...addresses.filter(({ after }) => after.length === 0)].map(({ service }) => service),
   );
-  const warning = (fate: string, all: readonly { service: string; why?: Reason }[]): string[] => {
-    const why = all[0]?.why;
-    const count = `${isPartial ? "at least " : ""}${all.length}`;
-    return why
-      ? [`Services that ${fate} (${count}): ${listed(all.map(({ service }) => service))}; ${reasonText(why)}`]
-      : [];
-  };
+  const unreached = unreachable.filter(({ service }) => !named.has(service));
   return [
-    ...(pool === undefined ? [] : leavingPool(prediction, pool, addresses)),
-    ...warning("no node will announce", lost),
-    ...warning(
-      "clients will not reach",
-      unreachable.filter(({ service }) => !named.has(service)),
-    ),
+    ...(pool === undefined ? [] : addressWarnings(prediction, pool, effects)),
+    ...byReason("no node will announce", lost, { isPartial }),
+    ...byReason("clients will not reach", unreached, { isPartial }),
     ...sessions.flatMap(({ peer, nodes, before, after, why: cause }) =>
       before === "up" && cause
         ? `BGP sessions with ${peer} that ${after === "down" ? "end" : "may end"} (${nodes.length}): ${listed(nodes)}; ${reasonText(cause)}`
@@ -57,13 +49,69 @@ export function effectWarnings(prediction: Prediction, pool: string | undefined)
   ];
 }
 
-function leavingPool({ before, after }: Prediction, pool: string, moved: Effects["addresses"]): string[] {
-  const losing = moved.flatMap(({ service, before: had, after: has }) => {
-    const leaving = had.filter((address) => !has.includes(address));
-    return before.allocations.decision(service)?.pool === pool && leaving.length > 0
-      ? `${service} (${leaving.join(", ")})`
-      : [];
+interface Affected {
+  readonly service: string;
+  /** The addresses that the Service loses. */
+  readonly leaving?: readonly string[];
+  readonly why?: Reason;
+}
+
+/** One warning for each kind of reason. If its values differ between the Services, the warning says whose reason it quotes. */
+function byReason(
+  fate: string,
+  all: readonly Affected[],
+  { isPartial }: { isPartial?: boolean } = {},
+): string[] {
+  const kindOf = ({ why }: Affected): string => `${why?.code} ${why && causeIn(why)?.code}`;
+  return grouped(all, kindOf).map((alike) => {
+    const [{ service, why }] = alike;
+    const names = alike.map(({ service, leaving }) =>
+      leaving ? `${service} (${leaving.join(", ")})` : service,
+    );
+    const head = `Services that ${fate} (${isPartial ? "at least " : ""}${alike.length}): ${listed(names)}`;
+    if (!why) return head;
+    const isCommon = alike.every((other) => isEqual(other.why, why));
+    return `${head}; ${isCommon ? "" : `for ${service}, `}${reasonText(why)}`;
   });
+}
+
+function addressWarnings(prediction: Prediction, pool: string, { addresses, unknown }: Effects): string[] {
+  const losing = addresses
+    .map((each) => ({ ...each, leaving: each.before.filter((address) => !each.after.includes(address)) }))
+    .filter(({ leaving }) => leaving.length > 0);
+  const {
+    waiting = [],
+    reduced = [],
+    moved = [],
+  } = Object.groupBy(losing, ({ before, after }) => {
+    if (after.length === 0) return "waiting";
+    return after.length < before.length ? "reduced" : "moved";
+  });
+  const doubts = unknown.filter(
+    ({ code }) => code === "predict.cool-down" || code === "predict.from-network",
+  );
+  return [
+    ...byReason("will be left without an address", waiting),
+    ...byReason("will have fewer addresses", reduced),
+    ...byReason("will get another address", moved),
+    ...(losing.length > 0 ? doubts.map((why) => `The result may differ: ${reasonText(why)}`) : []),
+    ...keepingAdvice(prediction, pool, losing),
+    ...keptAddresses(prediction, pool),
+  ];
+}
+
+const keep = `${poolAnnotations.onRemoval.name}: keep`;
+
+/** The annotation keeps only addresses that are then in no pool, and a DHCP pool cannot have it. */
+function keepingAdvice({ before, after }: Prediction, pool: string, losing: readonly Affected[]): string[] {
+  const isRemoved = (address: string): boolean =>
+    poolAround(before.config.pools, address)?.name === pool && !poolAround(after.config.pools, address);
+  const isLeased = [before, after].some(({ allocations }) => allocations.allocator.pool(pool)?.dhcp);
+  const wouldHelp = !isLeased && losing.some(({ leaving }) => leaving?.some(isRemoved));
+  return wouldHelp ? [`With ${keep} on the pool, Services would keep the addresses that leave it`] : [];
+}
+
+function keptAddresses({ before, after }: Prediction, pool: string): string[] {
   const wasKept = new Set(
     before.allocations.allocator
       .heldIn(pool)
@@ -73,16 +121,11 @@ function leavingPool({ before, after }: Prediction, pool: string, moved: Effects
     const text = formatAddress(address);
     return kept === "outside" && !wasKept.has(text) ? services.map((service) => `${service} (${text})`) : [];
   });
-  const onRemoval = poolAnnotations.onRemoval.name;
-  const fates = [
-    [losing, `they lose it and get another where a pool has one; with ${onRemoval}: keep they would keep it`],
-    [keeping, `they keep it, by ${onRemoval}: keep`],
-  ] as const;
-  return fates.flatMap(([services, fate]) =>
-    services.length > 0
-      ? `Services whose address leaves the pool (${services.length}): ${listed(services)}; ${fate}`
-      : [],
-  );
+  return keeping.length > 0
+    ? [
+        `Services whose address leaves the pool (${keeping.length}): ${listed(keeping)}; they keep it, by ${keep}`,
+      ]
+    : [];
 }
 
 function listed(names: readonly string[]): string {

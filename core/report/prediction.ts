@@ -6,11 +6,11 @@
 
 import { sha256 } from "#core/bytes/mod.ts";
 import { type ClusterEvent, type ClusterState, compareNames, drainAnnotation } from "#core/cluster/mod.ts";
-import type { ConfigFinding } from "#core/config/mod.ts";
+import { type ConfigFinding, serviceAnnotations } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { formatPrefix, matchesInterface } from "#core/net/mod.ts";
 import { coversPodsOnNode, type NodePod } from "#core/pod_readiness/mod.ts";
-import { type Reason, reason } from "#core/reason/mod.ts";
+import { type Reason, reason, withCause } from "#core/reason/mod.ts";
 import { announcerList, whyUnannounced } from "./announcements.ts";
 import { connectionsAfterMove, connectionsAmong } from "./connections.ts";
 import { lossOf, nodesWithAllPods } from "./dead_pods.ts";
@@ -232,7 +232,7 @@ export class Prediction {
     const status = this.after.services.get(service)?.status;
     // One that is deleted, or no longer a LoadBalancer, is meant to go.
     if (!status || isReached(this.after, after) || !isReached(this.before, before)) return undefined;
-    const { pending } = this.after.allocations.decision(service) ?? {};
+    const pending = whyWaiting(this.after, service);
     const obstacle = announcersIn(after).length > 0 ? obstacleOf(this.after, service) : undefined;
     return { service, why: pending ?? obstacle?.why ?? whyUnannounced(this.after, service) };
   }
@@ -256,7 +256,14 @@ export class Prediction {
   #addressEffect(service: string): Effects["addresses"][number] | undefined {
     const [before, after] = [this.before.groups.addressesOf(service), this.after.groups.addressesOf(service)];
     if (isEqual(before, after)) return undefined;
-    return { service, before: [...before], after: [...after], why: this.#newRefusal(service) };
+    const loss = after.length < before.length ? this.#whyFewer(service) : undefined;
+    return { service, before: [...before], after: [...after], why: loss ?? this.#newRefusal(service) };
+  }
+
+  /** Why a Service gets no replacement for an address that it loses. The first objection says only why it loses it. */
+  #whyFewer(service: string): Reason | undefined {
+    const { trace = [] } = this.after.allocations.decision(service) ?? {};
+    return whyWaiting(this.after, service) ?? trace.findLast(({ verdict }) => verdict === "blocked")?.why;
   }
 
   /** What the allocator objects to after the change, and did not before. */
@@ -323,6 +330,22 @@ export class Prediction {
       return used.has(pool) && ipv4 + ipv6 > 0 ? reason("predict.cool-down", { pool }) : [];
     });
   }
+}
+
+/** Why a Service has no address. If it asks for an address or a pool, the reason says so, because free addresses do not help it. */
+function whyWaiting({ allocations }: ClusterState, service: string): Reason | undefined {
+  const { pending, trace = [] } = allocations.decision(service) ?? {};
+  const view = allocations.view(service);
+  if (!pending || !view) return undefined;
+  const { loadBalancerIps, addressPool } = serviceAnnotations;
+  const ignoresField = trace.some(({ why }) => why.code.startsWith("service.ip-ignored"));
+  const requests = [
+    { setting: loadBalancerIps.name, wanted: loadBalancerIps.text(view) ?? "" },
+    { setting: "spec.loadBalancerIP", wanted: ignoresField ? "" : (view.loadBalancerIP ?? "") },
+    { setting: addressPool.name, wanted: addressPool.read(view) ?? "" },
+  ];
+  const request = requests.find(({ wanted }) => wanted !== "");
+  return request ? withCause("predict.pinned", request, pending) : pending;
 }
 
 /** Whether two predictions agree. If one ran out of time, only its complete part is compared. */
