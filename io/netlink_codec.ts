@@ -172,7 +172,7 @@ function decodeTimes(bytes: Uint8Array | undefined): { createdAtCs?: number; ref
 }
 
 /** rtattr: length u16, itself included | type u16 | value, padded to 4. */
-function decodeAttributes(bytes: Uint8Array): Map<number, Uint8Array> {
+export function decodeAttributes(bytes: Uint8Array): Map<number, Uint8Array> {
   const attributes = new Map<number, Uint8Array>();
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   for (let at = 0; at + 4 <= bytes.length; ) {

@@ -128,12 +128,13 @@ export class ConfigurationEvents {
   }
 }
 
-/** Configuration and Services get the event UnknownAnnotation where they are read. */
+/** Configuration and Services get the event UnknownAnnotation where they are read. A hint is no warning, and gets no event. */
 function ofFinding(finding: ConfigFinding): Notice[] {
   const { kind, name, path, why } = finding;
   if (why.code.startsWith("annotation.") && kind !== "Node") return [];
   // The allocator records its own events for these.
   if (why.code === "service.request-unmet" || why.code === "service.address-kept") return [];
+  if (rowOf(why)?.severity === "info") return [];
   const text = `${reasonText(why)} (${problemLink(why.code)})`;
   const key = `${kind}/${name} ${path} ${why.code}`;
   const waitMs = rowOf(why)?.awaitsObject ? missingSettleMs : settleMs;

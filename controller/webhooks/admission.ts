@@ -81,6 +81,7 @@ export class Admission implements AdmissionPort {
       // One `kubectl apply` creates pools, peers and advertisements in any order, and each kind arrives by its own
       // watch.
       if (operation !== "DELETE" && rowOf(finding.why)?.awaitsObject) return false;
+      if (rowOf(finding.why)?.severity === "info") return false;
       // Whether a BGP setting has an effect depends on all peers, and more of them may follow.
       const isOfNewPeer =
         operation === "CREATE" && kind === "BGPPeer" && finding.why.code === "lint.no-effect";

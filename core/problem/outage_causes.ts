@@ -181,6 +181,14 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
   "lint.bgp-inside-subnet": noArpReply,
   "lint.rp-filter": droppedByFilter,
   "lint.rp-filter-bgp": droppedByFilter,
+  "lint.replies-no-route": {
+    en: "replies to other networks had no route",
+    ko: "다른 네트워크로 가는 응답의 경로가 없었기 때문입니다",
+  },
+  "lint.replies-bypass-router": {
+    en: "replies to other networks left by another interface",
+    ko: "다른 네트워크로 가는 응답이 다른 인터페이스로 나갔기 때문입니다",
+  },
   "lint.return-gateway-silent": {
     en: "the gateway for replies did not answer",
     ko: "응답을 보낼 게이트웨이가 응답하지 않았기 때문입니다",

@@ -33,6 +33,7 @@ export const problemKinds = [
   "own-memory",
   "feature-stopped",
   "service-skipped",
+  "reply-path",
 ] as const;
 export type ProblemKind = (typeof problemKinds)[number];
 

@@ -19,6 +19,7 @@ import {
   rangesOverlap,
 } from "#core/net/mod.ts";
 import { familyOf, nftSyntax } from "./forwarding.ts";
+import type { FoundRouting } from "./stray_replies.ts";
 
 /** The node's interfaces as read from the kernel, including those on which nothing is announced. */
 export interface FoundLinks {
@@ -33,6 +34,8 @@ export interface FoundLinks {
   readonly toHosts: readonly string[];
   /** The gateways of all default routes. */
   readonly gateways: readonly string[];
+  /** How packets to other networks are routed, for each IP family for which that is known. */
+  readonly routing?: readonly FoundRouting[];
 }
 
 /** The input of {@link clientsOf}. */

@@ -26,6 +26,7 @@ export { RecentAnnouncers } from "./recent_announcers.ts";
 export { type ClusterSearch, type ResetRules, resetTables } from "./reset_rules.ts";
 export { type ReturnFacts, returnPaths } from "./return_paths.ts";
 export { packetMarkStatementFor, type ReturnNumbers, type ReturnRules, returnRules } from "./return_rules.ts";
+export { type FoundRouting, remoteAddresses, strayReplies } from "./stray_replies.ts";
 export {
   type AddressRule,
   addressesIn,

@@ -121,6 +121,10 @@ describe("findings", () => {
       networks: new Map([["n", { interfaces, isTruncated: false, hasNetAdmin: true, ...network }]]),
     }).flatMap(({ why, path }) => (path.includes("return-via") ? why.code : []));
   const strict = { returnPath: { strictInterfaces: ["eth1"] } };
+  const stray = (entry: object, more = {}) => ({
+    returnPath: { strayReplies: [{ family: "ipv4", interface: "eth1", ...entry }], ...more },
+  });
+  const bypassing = { leaveBy: "eth0", hasRouter: true };
   const reporting = (gateway: object) => ({
     returnPath: { gateways: [{ address: "10.20.0.1", pools: ["p"], ...gateway }] },
   });
@@ -130,6 +134,21 @@ describe("findings", () => {
     [undefined, parsed(undefined), { returnPath: { strictInterfaces: ["eth2"] } }],
     ["rp-filter", parsed(undefined, []), strict],
     ["rp-filter-bgp", parsed(undefined), strict],
+    ["replies-bypass-router", parsed(undefined, []), stray(bypassing)],
+    ["replies-other-interface", parsed(undefined, []), stray({ leaveBy: "eth0" })],
+    ["replies-other-interface", parsed(undefined), stray(bypassing)],
+    ["replies-no-route", parsed(undefined, []), stray({ hasRouter: true })],
+    ["replies-no-route", parsed(undefined), stray({})],
+    ["rp-filter", parsed(undefined, []), stray(bypassing, strict.returnPath)],
+    [undefined, parsed(undefined, []), stray({})],
+    [undefined, parsed("10.20.0.1", []), stray(bypassing)],
+    [undefined, parsed(undefined, []), stray({ ...bypassing, family: "ipv6" })],
+    [undefined, parsed(undefined, []), stray({ ...bypassing, interface: "eth2" })],
+    [
+      undefined,
+      parsed(undefined, [], { "metallb.io/ignore-findings": "lint.replies-bypass-router" }),
+      stray(bypassing),
+    ],
     ["return-no-right", parsed("10.20.0.1"), { hasNetAdmin: false }],
     ["return-rules-fail", parsed("peer"), { returnPath: { problem: "nft failed" } }],
     ["return-outside-subnets", parsed("10.30.0.1"), {}],
@@ -138,5 +157,18 @@ describe("findings", () => {
     ["return-peer-unusable", parsed("peer"), reporting({ peer: "a" })],
   ])("%s", (code, config, network) => {
     expect(found(config, network)).toEqual(code ? [`lint.${code}`] : []);
+  });
+
+  test("a node without a default route is named only if another node has a router in the pool's subnet", () => {
+    const withGateway = (gateway: string) =>
+      lint(parsed(undefined, []).config, {
+        nodes: [{ name: "n", labels: {}, internalIPs: [] }],
+        networks: new Map([["n", { interfaces, isTruncated: false, ...stray({}) }]]),
+        gateways: [gateway],
+      }).filter(({ why }) => why.code.startsWith("lint.replies"));
+    expect(withGateway("10.20.0.1")).toMatchObject([
+      { why: { code: "lint.replies-no-route" }, nodes: ["n"] },
+    ]);
+    expect(withGateway("10.30.0.1")).toEqual([]);
   });
 });

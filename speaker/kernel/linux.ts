@@ -43,6 +43,7 @@ import {
   watchNetlink,
 } from "#io/mod.ts";
 import { PathProbeSocket } from "./path_probes.ts";
+import { readRouting } from "./routing.ts";
 
 /** The interface of {@link LinuxKernel}, which the simulator also implements. */
 export type Kernel = Pick<LinuxKernel, keyof LinuxKernel>;
@@ -148,6 +149,7 @@ export class LinuxKernel {
       defaults: defaultInterfaces(),
       toHosts: hostRouteInterfaces(),
       gateways: defaultGateways(),
+      routing: readRouting(this.protocol),
     };
   }
 

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { serialize } from "node:v8";
 import { emptied, nftSet, nftTable, noRouting, parseTable } from "#core/kernel/mod.ts";
 import { parsePrefix, prefixToRange } from "#core/net/mod.ts";
-import { bucketTable, bucketTables, returnRules, trafficTables } from "#core/traffic/mod.ts";
+import { bucketTable, bucketTables, returnRules, strayReplies, trafficTables } from "#core/traffic/mod.ts";
 import { eventually } from "../e2e/support/eventually.ts";
 import { must } from "../e2e/support/run.ts";
 import { KernelDriver } from "./harness/kernel_driver.ts";
@@ -296,6 +296,57 @@ describe.skipIf(lacking !== undefined)(`the kernel's driver${lacking ? ` (${lack
     }
     expect((await read()).foreign).toEqual(foreign);
   }, 30_000);
+
+  test("the kernel's routes and rules show where replies to other networks leave", async () => {
+    await sh(`ip link add nat0 up type veth peer far; ip link set far up
+      ip address add 10.0.2.15/24 dev nat0; ip address add fd02::15/64 dev nat0 nodad`);
+    const links: { ifname: string; ifindex: number }[] = JSON.parse(await sh("ip -json link"));
+    const interfaces = links.map(({ ifname: name, ifindex: index }) => ({
+      name,
+      index,
+      isUsable: name === "eth0",
+    }));
+    const nodes = [{ internalIPs: ["10.77.0.12"], podCIDRs: ["10.244.3.0/24"] }];
+    await driver.want({}, ["links"]);
+    const [nowhere, byNat, pastRouter] = ["nowhere", "nat0", "nat0 past a router"];
+    for (const [change, ipv4, ipv6] of [
+      ["true", nowhere, nowhere],
+      ["ip route add default via 10.0.2.2; ip route add default via fd02::2", byNat, byNat],
+      // Routes to Pods show no router.
+      [
+        `ip route add 10.244.2.0/24 via 10.77.0.12; ip route add 10.244.3.0/24 via 10.77.0.13
+        ip route add default via fd77::1 metric 2000`,
+        byNat,
+        pastRouter,
+      ],
+      ["ip route add 172.30.0.0/24 via 10.77.0.1", undefined, pastRouter],
+      [
+        `ip rule add from 10.77.0.0/24 lookup 100; ip route add default via 10.77.0.1 table 100
+        ip route delete 172.30.0.0/24`,
+        pastRouter,
+        pastRouter,
+      ],
+      ["ip rule add fwmark 1 lookup 100", undefined, pastRouter],
+      [
+        `ip rule delete fwmark 1; ip route delete default via fd02::2
+        ip route replace default nexthop via 10.0.2.2 nexthop via 10.77.0.1`,
+        undefined,
+        undefined,
+      ],
+      // A VPN takes all traffic by a rule, and leaves the main table as it is.
+      ["ip route add default dev nat0 table 200; ip rule add not fwmark 2 lookup 200", pastRouter, undefined],
+    ]) {
+      await sh(change);
+      await eventually(`the result of ${change}`, async () => {
+        const found = strayReplies({ links: (await driver.state()).found.links, interfaces, nodes });
+        const shown = ["ipv4", "ipv6"]
+          .map((wanted) => found.find(({ family }) => family === wanted))
+          .map((each) => each && `${each.leaveBy ?? nowhere}${each.hasRouter ? " past a router" : ""}`);
+        expect(shown).toEqual([ipv4, ipv6]);
+        return true;
+      });
+    }
+  }, 60_000);
 
   test("a change of rp_filter is news", async () => {
     lan.sysctl("node", "net.ipv4.conf.all.rp_filter=0");

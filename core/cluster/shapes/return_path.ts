@@ -14,11 +14,22 @@ const gatewaySchema = v.object({
 });
 export type ReturnGateway = v.InferOutput<typeof gatewaySchema>;
 
+const strayRepliesSchema = v.object({
+  family: v.picklist(["ipv4", "ipv6"]),
+  interface: about("On which the requests arrive", text),
+  leaveBy: v.optional(about("The interface of the replies; absent if they have no route", text)),
+  hasRouter: v.optional(about("A route shows that the first interface has a router", flag)),
+});
+export type StrayReplies = v.InferOutput<typeof strayRepliesSchema>;
+
 export const returnPathSchema = about(
   "How replies leave the node",
   v.object({
     strictInterfaces: v.optional(
       about("Those with strict `rp_filter` that no default route uses", list(text, 4_096)),
+    ),
+    strayReplies: v.optional(
+      about("Interfaces that replies to other networks do not leave by", list(strayRepliesSchema, 4_096)),
     ),
     gateways: v.optional(about("Of `metallb.io/return-via`", list(gatewaySchema, 4_096))),
     problem: v.optional(about("Why the rules for these gateways are not in place", text)),

@@ -1,4 +1,4 @@
-import { parseAddresses, rangeContains } from "#core/net/mod.ts";
+import { familyNames, parseAddresses, rangeContains } from "#core/net/mod.ts";
 import type { Config } from "../types.ts";
 import type { ConfigFinding } from "./types.ts";
 
@@ -24,6 +24,8 @@ export function concernsService(
   // IPv6 has no rp_filter.
   if (why.code.startsWith("lint.rp-filter") && addresses.length > 0)
     return addresses.some((each) => !each.includes(":"));
+  if (why.code.startsWith("lint.replies-") && addresses.length > 0)
+    return parseAddresses(addresses).some(({ family }) => familyNames[family] === why.params.family);
   const [, index] = /^spec\.addresses\[(\d+)\]$/.exec(path) ?? [];
   if (index === undefined) return true;
   const range = config.pools.find((pool) => pool.name === name)?.ranges[Number(index)];

@@ -1,5 +1,15 @@
 /** Findings about the way back from a pool's addresses (docs/several_networks.md). */
-import { maskAddress, type Prefix, prefixContains, prefixToRange, rangesOverlap } from "#core/net/mod.ts";
+import {
+  type Family,
+  familyNames,
+  type IpAddress,
+  maskAddress,
+  type Prefix,
+  parseAddresses,
+  prefixContains,
+  prefixToRange,
+  rangesOverlap,
+} from "#core/net/mod.ts";
 import { type Reason, type ReasonCode, reason } from "#core/reason/mod.ts";
 import { formatGateway, type Gateway } from "../annotations/return_via.ts";
 import { poolAnnotations } from "../annotations/table.ts";
@@ -19,7 +29,7 @@ type Found = readonly [code: ReasonCode, params: Readonly<Record<string, string>
 
 export function* lintReturnPaths(
   config: Config,
-  { nodes = [], networks }: LintFacts,
+  { nodes = [], networks, gateways = [] }: LintFacts,
 ): Generator<ConfigFinding> {
   const known = nodes.flatMap((node): Node[] => {
     const network = networks?.get(node.name);
@@ -28,6 +38,7 @@ export function* lintReturnPaths(
   const strict = known.filter(({ network: { interfaces, returnPath } }) =>
     interfaces.some(({ name }) => returnPath?.strictInterfaces?.includes(name)),
   );
+  const routers = parseAddresses(gateways);
   for (const pool of config.pools) {
     const via = pool.policy?.returnVia;
     const about = (why: Reason) => finding("IPAddressPool", pool.name, poolAnnotations.returnVia.path, why);
@@ -35,7 +46,8 @@ export function* lintReturnPaths(
     else if (peersOfPool(config, pool.name).length === 0) yield about(reason("lint.return-no-peer"));
     const faulty = byNodes(via ? known : [], (node) => faults(config, pool, node));
     const dropping = byNodes(strict, (node) => droppedRequests(config, pool, node));
-    for (const { why, nodes } of [...faulty, ...dropping]) yield { ...about(why), nodes };
+    const losing = byNodes(known, (node) => lostReplies(config, pool, node, routers));
+    for (const { why, nodes } of [...faulty, ...dropping, ...losing]) yield { ...about(why), nodes };
   }
 }
 
@@ -91,29 +103,68 @@ function faults(config: Config, pool: Pool, { labels, network }: Node): Found[] 
   });
 }
 
-/** Requests arrive in the pool's subnet at layer 2, and from the peers over BGP. `rp_filter` is for IPv4 only. */
-function droppedRequests(config: Config, pool: Pool, { labels, network }: Node): Found[] {
-  const ranges = pool.ranges.filter(({ first }) => first.family === "ipv4");
-  const via = pool.policy?.returnVia;
-  if (ranges.length === 0 || via === "peer" || via?.some(({ address }) => address.family === "ipv4"))
-    return [];
-  const strict = network.interfaces.filter(({ name }) =>
-    network.returnPath?.strictInterfaces?.includes(name),
+/** `rp_filter` is for IPv4 only. */
+function droppedRequests(config: Config, pool: Pool, node: Node): Found[] {
+  const { interfaces, returnPath } = node.network;
+  const strict = interfaces.filter(({ name }) => returnPath?.strictInterfaces?.includes(name));
+  const { fromPeers, atLayer2 } = arrivals(config, pool, "ipv4", node.labels, strict);
+  if (fromPeers[0] !== undefined) return [["lint.rp-filter-bgp", { interface: fromPeers[0] }]];
+  return atLayer2[0] !== undefined ? [["lint.rp-filter", { interface: atLayer2[0] }]] : [];
+}
+
+/**
+ * A network may have no router, and nothing is then wrong. Replies that leave by another interface are therefore only a hint,
+ * unless some node has a route through a router in the pool's network. They are a hint with BGP too, where paths often differ by
+ * design.
+ */
+function lostReplies(config: Config, pool: Pool, node: Node, gateways: readonly IpAddress[]): Found[] {
+  const { interfaces, returnPath } = node.network;
+  return (returnPath?.strayReplies ?? []).flatMap(
+    ({ family, interface: name, leaveBy, hasRouter }): Found[] => {
+      if (family === "ipv4" && droppedRequests(config, pool, node).length > 0) return [];
+      const own = interfaces.filter((each) => each.name === name);
+      const { fromPeers, atLayer2 } = arrivals(config, pool, family, node.labels, own);
+      if (fromPeers.length + atLayer2.length === 0) return [];
+      const isRouted =
+        hasRouter || gateways.some((address) => address.family === family && interfaceTo({ address }, own));
+      const params = { family: familyNames[family], interface: name };
+      if (leaveBy === undefined)
+        return isRouted || fromPeers.length > 0 ? [["lint.replies-no-route", params]] : [];
+      const code =
+        isRouted && fromPeers.length === 0 ? "lint.replies-bypass-router" : "lint.replies-other-interface";
+      return [[code, { ...params, to: leaveBy }]];
+    },
   );
+}
+
+/**
+ * Returns those of the interfaces on which the pool's requests of one family arrive: from the peers over BGP, and in the pool's
+ * subnet at layer 2. There are none if `metallb.io/return-via` takes care of the family.
+ */
+function arrivals(
+  config: Config,
+  pool: Pool,
+  family: Family,
+  labels: Node["labels"],
+  interfaces: NodeNetwork["interfaces"],
+): Record<"fromPeers" | "atLayer2", string[]> {
+  const ranges = pool.ranges.filter(({ first }) => first.family === family);
+  const via = pool.policy?.returnVia;
+  if (ranges.length === 0 || via === "peer" || via?.some(({ address }) => address.family === family))
+    return { fromPeers: [], atLayer2: [] };
   const routed = bgpAdvertisementsOf(config, pool.name, labels);
-  const [byPeer] = config.peers
+  const fromPeers = config.peers
     .filter(({ name, nodeSelectors }) => isSentTo(routed, name) && matchesAnySelector(nodeSelectors, labels))
     .flatMap(({ peerAddress: address, interface: link }) =>
       address
-        ? (interfaceTo({ address }, strict) ?? [])
-        : strict.flatMap(({ name }) => (name === link ? name : [])),
+        ? (interfaceTo({ address }, interfaces) ?? [])
+        : interfaces.flatMap(({ name }) => (name === link ? name : [])),
     );
-  if (byPeer !== undefined) return [["lint.rp-filter-bgp", { interface: byPeer }]];
   const isAnnounced = config.l2Advertisements.some(
     ({ pools, nodeSelectors }) => pools.has(pool.name) && matchesAnySelector(nodeSelectors, labels),
   );
-  const own = strict.find(({ connected }) =>
+  const inSubnet = interfaces.filter(({ connected }) =>
     connected.some((subnet) => ranges.some((range) => rangesOverlap(range, prefixToRange(subnet)))),
   );
-  return isAnnounced && own ? [["lint.rp-filter", { interface: own.name }]] : [];
+  return { fromPeers, atLayer2: isAnnounced ? inSubnet.map(({ name }) => name) : [] };
 }

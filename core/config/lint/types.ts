@@ -1,4 +1,4 @@
-import type { Prefix } from "#core/net/mod.ts";
+import type { Family, Prefix } from "#core/net/mod.ts";
 import { type Reason, withCause } from "#core/reason/mod.ts";
 import type { NodeLabels } from "../types.ts";
 
@@ -62,6 +62,12 @@ export interface NodeNetwork {
   /** How replies leave the node, as its speaker reports it. */
   readonly returnPath?: {
     readonly strictInterfaces?: readonly string[];
+    readonly strayReplies?: readonly {
+      readonly family: Family;
+      readonly interface: string;
+      readonly leaveBy?: string;
+      readonly hasRouter?: boolean;
+    }[];
     readonly gateways?: readonly {
       readonly address: string;
       readonly interface?: string;

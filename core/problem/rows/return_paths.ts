@@ -30,6 +30,47 @@ export const returnPathRows = {
       ko: "풀의 metallb.io/return-via를 peer로 지정하세요",
     },
   },
+  "lint.replies-no-route": {
+    ...reportedFinding,
+    effect: "some-clients",
+    action: "remedy.edit",
+    text: {
+      en: "{family} replies to other networks have no route on {nodes}. Only clients in the subnet of {interface} get an answer",
+      ko: "{nodes}에는 다른 네트워크로 가는 {family} 응답의 경로가 없습니다. {interface} 인터페이스의 서브넷에 있는 클라이언트만 응답을 받습니다",
+    },
+    remedy: {
+      en: "Add a default route through the router on {interface}, or set the pool's annotation metallb.io/return-via to that router",
+      ko: "{interface} 쪽 라우터를 거치는 기본 경로를 추가하거나 풀의 metallb.io/return-via에 그 라우터를 지정하세요",
+    },
+  },
+  "lint.replies-bypass-router": {
+    ...reportedFinding,
+    effect: "some-clients",
+    action: "remedy.edit",
+    text: {
+      en: "{family} replies to other networks leave {nodes} by {to} instead of {interface}. They bypass the router that the requests come from, and are lost if a stateful firewall or NAT is on their way",
+      ko: "{nodes}에서 다른 네트워크로 가는 {family} 응답이 {interface} 대신 {to} 인터페이스로 나갑니다. 요청이 들어온 라우터를 거치지 않으므로 방화벽이나 NAT가 있으면 버려집니다",
+    },
+    remedy: {
+      en: "Set the pool's annotation metallb.io/return-via to the gateway on {interface}",
+      ko: "풀의 metallb.io/return-via에 {interface} 쪽 게이트웨이를 지정하세요",
+    },
+  },
+  "lint.replies-other-interface": {
+    ...reportedFinding,
+    kind: "reply-path",
+    severity: "info",
+    effect: "none",
+    action: "remedy.edit",
+    text: {
+      en: "{family} replies to other networks leave {nodes} by {to} instead of {interface}. Clients in the subnet of {interface} are not affected. Clients behind a router may get no answer, unless the pool has the annotation metallb.io/return-via",
+      ko: "{nodes}에서 다른 네트워크로 가는 {family} 응답이 {interface} 대신 {to} 인터페이스로 나갑니다. {interface} 인터페이스의 서브넷에 있는 클라이언트에는 영향이 없습니다. 풀에 metallb.io/return-via 애너테이션이 없으면 라우터 너머의 클라이언트는 응답을 받지 못할 수 있습니다",
+    },
+    remedy: {
+      en: "If clients connect through a router on {interface}, set the pool's annotation metallb.io/return-via to that router, or to peer with BGP",
+      ko: "클라이언트가 {interface} 쪽 라우터를 거쳐 접속한다면 풀의 metallb.io/return-via에 그 라우터를 지정하세요. BGP에서는 peer로 지정합니다",
+    },
+  },
   "lint.return-no-peer": {
     ...editable,
     awaitsObject: true,

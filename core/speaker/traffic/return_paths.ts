@@ -1,14 +1,20 @@
 /*
  * The part "return-paths" of the speaker, which implements `metallb.io/return-via`. It requests the routes and rules
  * that send replies through a pool's gateways, and checks that those gateways answer ARP or NDP. Without NET_ADMIN, it
- * only reports interfaces with strict `rp_filter`.
+ * only reports the interfaces that need a return path.
  */
 import type { ReturnGateway, ReturnPathState, SpeakerState } from "#core/cluster/mod.ts";
 import { peersOfPool } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { isEmpty, type Routing } from "#core/kernel/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { type FoundLinks, type ReturnRules, returnPaths, returnRules } from "#core/traffic/mod.ts";
+import {
+  type FoundLinks,
+  type ReturnRules,
+  returnPaths,
+  returnRules,
+  strayReplies,
+} from "#core/traffic/mod.ts";
 import type { KernelArea } from "../events.ts";
 import { type Handlers, type Inputs, kernelStatus, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
@@ -81,7 +87,10 @@ class ReturnPaths {
     this.kernelReads = isInUse ? ["links", "routes"] : interfaces.length > 1 ? ["links"] : [];
     this.isIdle = !isInUse;
     this.#decideAt = Infinity;
+    const nodes = [...view.nodes.values()];
+    const stray = found.links ? strayReplies({ links: found.links, interfaces, nodes }) : [];
     const all = {
+      strayReplies: stray.length > 0 ? stray : undefined,
       strictInterfaces:
         found.links &&
         strictWithoutDefaultRoute(
