@@ -17,7 +17,7 @@ import type { Connection, SpeakerDependencies } from "./connection.ts";
 import { openDataPlane } from "./data_plane/mod.ts";
 import { kernelTables } from "./kernel/mod.ts";
 import { Inbox, runLoop } from "./loop.ts";
-import { openMemberlist, ringSecret, watchOwnAddress } from "./members/mod.ts";
+import { openMemberlist, ringSecret, SecretWatch, watchOwnAddress } from "./members/mod.ts";
 import { SpeakerMetrics } from "./metrics.ts";
 import type { SpeakerOptions } from "./options.ts";
 import { openOutputs } from "./outputs.ts";
@@ -67,6 +67,7 @@ async function start(
   const { cluster, namespace, log, clock, metrics } = connection;
   probes.waitingFor = () => ["the speakers' Secret, which the controller creates, is not read yet"];
   const secret = recordOnly ? undefined : await ringSecret(options, connection);
+  const secretWatch = secret && new SecretWatch(secret, connection);
   const gossip = await openMemberlist(options, log, secret);
   const dataPlane = await dataPlaneOf(options, log, secret);
 
@@ -118,6 +119,7 @@ async function start(
       reportedAt: clock.now(),
       rollout: rollout.state,
       isMemoryFull: drivers["memory-watch"].call(({ isFull }) => isFull) || undefined,
+      secretFault: secretWatch?.fault,
       issues: [...configuration.issues],
     }),
     tables: () => speaker.tables,

@@ -53,6 +53,8 @@ export interface SecretFacts {
   readonly type: string;
   /** The decoded value of the key `password`; absent if the Secret has none. */
   readonly password?: string;
+  /** The value of the key `secretkey` in base64, which only the memberlist Secret has. */
+  readonly encodedMemberlistKey?: string;
 }
 
 export interface NodeLabels {

@@ -34,6 +34,7 @@ export const problemKinds = [
   "feature-stopped",
   "service-skipped",
   "reply-path",
+  "memberlist-secret",
 ] as const;
 export type ProblemKind = (typeof problemKinds)[number];
 

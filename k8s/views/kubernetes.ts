@@ -305,7 +305,7 @@ const secretSchema = v.object({
   data: textMap,
 });
 
-/** A Secret with only the key `password`, which BGPPeers need. */
+/** A Secret with only the keys that speakers need: `password` for BGPPeers, and `secretkey` for memberlist. */
 export function secretFacts(object: KubeObject): SecretFacts {
   const { metadata, type, data } = readShape(secretSchema, object);
   const encoded = data.password;
@@ -314,6 +314,7 @@ export function secretFacts(object: KubeObject): SecretFacts {
     type,
     ...(encoded !== undefined &&
       type === "kubernetes.io/basic-auth" && { password: Buffer.from(encoded, "base64").toString("utf8") }),
+    ...(data.secretkey !== undefined && { encodedMemberlistKey: data.secretkey }),
   };
 }
 

@@ -17,3 +17,4 @@ export { AesGcm, gossipCipher, gossipKey } from "./key.ts";
 export { openMemberlist } from "./open.ts";
 export { watchOwnAddress } from "./own_address.ts";
 export { ringSecret } from "./ring_secret.ts";
+export { SecretWatch } from "./secret_watch.ts";

@@ -10,6 +10,7 @@ import {
   addressesOfService,
   ask,
   during,
+  expectNoCut,
   holding,
   until,
   untilAnswered,
@@ -19,7 +20,7 @@ import {
 import { projectRoot } from "./harness/cluster.ts";
 import { documented, shellBlocks } from "./harness/docs.ts";
 import { webImage, writeImages } from "./harness/images.ts";
-import { apply, dualStackService, metallb, web } from "./harness/objects.ts";
+import { apply, dualStackService, metallb, routerPeers, web } from "./harness/objects.ts";
 import { addressesOf, type NodeName, nodes } from "./harness/plan.ts";
 import { onCluster } from "./harness/setup.ts";
 import { afterTest, cluster, runDuringTest, system, terminal } from "./harness/shared.ts";
@@ -44,7 +45,7 @@ function pod(namespace: string, name: string, nodeName: NodeName, image = webIma
   return { apiVersion: "v1", kind: "Pod", metadata: { namespace, name, labels: { app: name } }, spec };
 }
 
-test.each(["backup", "shared_address", "routers", "move_address", "troubleshooting"])(
+test.each(["backup", "shared_address", "routers", "move_address", "troubleshooting", "membership"])(
   "%s has the same commands in Korean",
   (page) => {
     const commandsOf = (file: string) =>
@@ -235,6 +236,48 @@ onCluster("docs/move_address.md", setup, () => {
       await measure(`${externalTrafficPolicy}, back`, () => follow("Go back"), "ingress-nginx-controller");
     },
   );
+});
+
+const overBothProtocols = [
+  pool,
+  advertisement,
+  metallb("IPAddressPool", "routed", { addresses: ["10.45.0.10/32"], autoAssign: false }),
+  metallb("BGPAdvertisement", "routed", { ipAddressPools: ["routed"] }),
+  ...routerPeers({ enableGracefulRestart: true }),
+  web("node1", demo),
+  service({ name: "on-lan" }),
+  service({ name: "uncached" }),
+  service({ name: "routed", annotations: { "metallb.io/address-pool": "routed" } }),
+];
+
+onCluster("docs/membership.md", { ...setup, objects: overBothProtocols }, () => {
+  const block = blocksOf("membership");
+
+  test("a deleted and a changed Secret are reported, and clients lose nothing when the key changes", async () => {
+    using admin = terminal();
+    const addresses = (await Promise.all(["uncached", "on-lan", "routed"].map(addressesOfService))).flat();
+    // The client keeps asking for the first address by ARP, as new clients do.
+    const forget = `while sleep 0.2; do ip neighbour flush to ${addresses[0]} nud reachable; done`;
+    await runDuringTest("forget", "client", ["sh", "-c", forget]);
+    await untilRoutedTo(nodes.length, ["10.45.0.10"]);
+    await Promise.all(addresses.map(untilAnswered));
+    await admin.run(block("Change the key", "SECRET="));
+    await untilSaid("status", "ring.secret-changed");
+    await system("delete", "secret", "memberlist");
+    // A controller that has just started creates the Secret again.
+    await untilSaid("status", /ring\.secret-(missing|changed)/);
+
+    const change = async () => {
+      await admin.run(block("Change the key", "SECRET=") + block("Change the key", "delete"));
+      await untilSaid("status", "Nothing needs attention");
+    };
+    const held = await holding(addresses, 10, async () => {
+      const requests = await during(addresses, change, { everyMs: 20, patienceMs: 10_000 });
+      console.log(`new connections: ${JSON.stringify(requests)}`);
+      for (const address of addresses) expect(requests[address], address).toMatchObject({ failed: 0, cut: 0 });
+    });
+    expectNoCut("a new key", held);
+  });
 });
 
 const frrTextOf = (page: string): string =>

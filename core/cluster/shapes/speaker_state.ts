@@ -271,6 +271,10 @@ const missingRightSchema = v.object({
 /** A request that the API server has refused for lack of an RBAC permission. */
 export type MissingRight = v.InferOutput<typeof missingRightSchema>;
 
+const secretFaultSchema = v.object({ name: text, difference: v.picklist(["changed", "missing"]) });
+/** How the memberlist Secret differs from the key that a speaker read at its start. */
+export type SecretFault = v.InferOutput<typeof secretFaultSchema>;
+
 const { why: _why, ...issueWithoutReason } = issueSchema.entries;
 
 /** A speaker's answer to `GET /api/v1/state`. Older speakers lack some of the optional fields. */
@@ -333,6 +337,7 @@ export const speakerStateSchema = v.object({
   denials: v.optional(list(missingRightSchema)),
   /** Whether the speaker's container is close to its memory limit. */
   isMemoryFull: v.optional(v.boolean()),
+  secretFault: v.optional(secretFaultSchema),
   stoppedFeatures: v.optional(list(stoppedFeatureSchema)),
   skippedServices: v.optional(list(skippedServiceSchema)),
   /** All interfaces except those excluded by name. */

@@ -12,6 +12,13 @@ const outOfService = {
   ko: "노드의 전원이 꺼진 것을 확인한 뒤, 노드가 돌아올 때까지 node.kubernetes.io/out-of-service:NoExecute 테인트를 붙여 두세요. 아직 실행 중인 노드에 붙이면 볼륨이 손상될 수 있습니다",
 };
 
+const secretFault = {
+  ...reportedFault,
+  kind: "memberlist-secret",
+  severity: "warning",
+  effect: "none",
+} as const;
+
 export const nodeRows = {
   "speaker.silent": {
     ...reportedFault,
@@ -76,14 +83,37 @@ export const nodeRows = {
       "speaker.silent",
       "speaker.ready-but-silent",
       "conflict.two-nodes",
+      "ring.secret-changed",
     ],
     text: {
       en: "the memberlist key on {nodes} does not match the key on {node}. These speakers cannot communicate, so two nodes may answer for one address",
       ko: "{nodes} 노드의 memberlist 키가 {node} 노드의 키와 맞지 않습니다. 스피커끼리 통신하지 못하므로 두 노드가 한 주소에 응답할 수 있습니다",
     },
     remedy: {
-      en: "Give all speakers the same memberlist Secret, and restart those that started before the Secret was created. During a migration, roll back, and run metallb check upgrade",
-      ko: "모든 스피커에 같은 memberlist 시크릿을 주고, 그 시크릿보다 먼저 시작한 스피커를 재시작하세요. 마이그레이션 중이라면 되돌린 뒤 metallb check upgrade를 실행하세요",
+      en: "Give all speakers the same memberlist Secret, and restart them all at once (docs/membership.md#change-the-key). During a migration, roll back, and run metallb check upgrade",
+      ko: "모든 스피커에 같은 memberlist 시크릿을 주고, 모든 스피커를 한꺼번에 재시작하세요(docs/membership.ko.md#키-변경). 마이그레이션 중이라면 되돌린 뒤 metallb check upgrade를 실행하세요",
+    },
+  },
+  "ring.secret-changed": {
+    ...secretFault,
+    text: {
+      en: "the Secret {secret} has a different key than the running speakers. The next speaker that restarts will not hear those on {nodes}, so two nodes may then answer for one address",
+      ko: "{secret} 시크릿의 키가 실행 중인 스피커의 키와 다릅니다. 다음에 재시작하는 스피커는 {nodes} 노드의 스피커와 통신하지 못하므로 두 노드가 한 주소에 응답할 수 있습니다",
+    },
+    remedy: {
+      en: "Restore the previous Secret, or restart all speakers at once (docs/membership.md#change-the-key). Do not restart them one by one",
+      ko: "이전 시크릿을 복원하거나 모든 스피커를 한꺼번에 재시작하세요(docs/membership.ko.md#키-변경). 하나씩 재시작하면 안 됩니다",
+    },
+  },
+  "ring.secret-missing": {
+    ...secretFault,
+    text: {
+      en: "the Secret {secret} with the speakers' key is gone. A speaker that restarts will wait for it. A controller that restarts will create it with a new key, which the speakers on {nodes} do not have",
+      ko: "스피커의 키가 담긴 {secret} 시크릿이 없어졌습니다. 재시작하는 스피커는 시크릿이 생길 때까지 기다립니다. 컨트롤러가 재시작하면 새 키로 시크릿을 만드는데, {nodes} 노드의 스피커에는 그 키가 없습니다",
+    },
+    remedy: {
+      en: "Restore the Secret from a backup, or create a new key and restart all speakers at once (docs/membership.md#change-the-key)",
+      ko: "백업에서 시크릿을 복원하거나, 새 키를 만들고 모든 스피커를 한꺼번에 재시작하세요(docs/membership.ko.md#키-변경)",
     },
   },
   "node.shared-mac": {

@@ -31,6 +31,7 @@ export const nodeDetectors: readonly Detector[] = [
   ofController,
   missingRights,
   ofSpeakers,
+  secretFaults,
   deadPods,
   safetyLimit,
   notDelivering,
@@ -147,6 +148,18 @@ function otherKeys({ speakers }: ClusterState): { node: string; others: string[]
     }))
     .filter(({ others }) => others.length > 0)
     .sort((a, b) => a.others.length - b.others.length || compareNames(a.node, b.node));
+}
+
+/** One problem for all speakers, because they watch the same Secret. */
+function secretFaults({ speakers }: ClusterState): Detected[] {
+  const all = speakers.announcers
+    .states()
+    .flatMap(({ node, secretFault }) => (secretFault ? { node, ...secretFault } : []))
+    .sort((a, b) => compareNames(a.node, b.node));
+  return all.slice(0, 1).map(({ name, difference }) => {
+    const params = { secret: name, nodes: namedNodes(all.map((each) => each.node)) };
+    return { ...problemOf(`ring.secret-${difference}`, memberlistKey, params), causes: [memberlistKey] };
+  });
 }
 
 /** One problem for all pairs, because they mostly have one cause. A node whose rules fail has a problem of its own. */
