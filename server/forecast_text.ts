@@ -1,39 +1,140 @@
 /** The words of the forecast, for the console and the commands. */
 
+import type { ReasonCode } from "#core/reason/mod.ts";
 import type { FailureCost, Forecast, ForecastCause, NodeForecast } from "#core/report/mod.ts";
 import { forecastLengths } from "#core/report/shapes/mod.ts";
 import type { Words } from "./i18n/mod.ts";
 
-const nodesShownMax = 10;
+const rowsShownMax = 10;
+const namedMax = 3;
+
+interface Line {
+  readonly text: string;
+  readonly cost?: FailureCost;
+}
+
+/** Nodes whose failures cost the same. */
+interface Row {
+  /** The nodes that the row names. */
+  readonly nodes: readonly string[];
+  /** The words for the nodes that it does not name, such as "any node". */
+  readonly others?: string;
+  readonly lines: readonly Line[];
+}
 
 export interface ForecastText {
-  /** Of many nodes, those that cost most. */
-  readonly nodes: readonly { node: string; lines: readonly { text: string; cost?: FailureCost }[] }[];
+  /** Of many rows, those that cost most. */
+  readonly rows: readonly Row[];
+  /** The number of nodes in the rows that are left out. */
   readonly hidden: number;
   readonly remedies: readonly { text: string; commands: readonly string[] }[];
 }
 
-export function forecastText({ nodes: all }: Forecast, words: Words): ForecastText {
-  const rank = ({ length }: NodeForecast): number => forecastLengths.indexOf(length);
-  const shown =
-    all.length > nodesShownMax ? all.toSorted((a, b) => rank(b) - rank(a)).slice(0, nodesShownMax) : all;
-  const open = shown.flatMap(({ costs }) => costs).filter(({ isAccepted }) => !isAccepted);
-  const lineOf = (cost: FailureCost) => {
+/** Says once what holds for every node, and then lists the exceptions. */
+export function forecastText({ nodes, unaffectedCount = 0 }: Forecast, words: Words): ForecastText {
+  const { t } = words;
+  const all = nodes.map((node) => ({ ...node, lines: linesOf(node, words) }));
+  const coversAll = all.length > 1 && unaffectedCount === 0;
+  const isCommon = ({ text }: Line): boolean =>
+    coversAll && all.every(({ lines }) => lines.some((line) => line.text === text));
+  const common = all[0]?.lines.filter(isCommon) ?? [];
+  const groups = groupsOf(all, new Set(common.map(({ text }) => text)));
+  const [largest] = groups.toSorted((a, b) => b.nodes.length - a.nodes.length);
+  const usual = coversAll && common.length === 0 && largest && largest.nodes.length > 1 ? largest : undefined;
+  const exceptions = groups.filter((group) => group !== usual);
+  if (exceptions.length > rowsShownMax) exceptions.sort((a, b) => b.rank - a.rank);
+  const hidden = exceptions.splice(rowsShownMax).flatMap((group) => group.nodes).length;
+  const rows: Row[] = [
+    ...(common.length > 0 ? [{ nodes: [], others: t("forecast.anyNode"), lines: common }] : []),
+    ...exceptions.map(({ nodes: names, lines }) => ({
+      nodes: names.slice(0, namedMax),
+      others: names.length > namedMax ? t("attention.more", { count: names.length - namedMax }) : undefined,
+      lines,
+    })),
+    ...(usual
+      ? [
+          {
+            nodes: [],
+            others: t(hidden > 0 ? "forecast.manyNodes" : "forecast.anyOtherNode", {
+              count: usual.nodes.length,
+            }),
+            lines: usual.lines,
+          },
+        ]
+      : []),
+  ];
+  const shown = new Set(rows.flatMap(({ lines }) => lines.map(({ text }) => text)));
+  const costs = all.flatMap(({ lines }) =>
+    lines.flatMap(({ text, cost }) => (cost && shown.has(text) ? cost : [])),
+  );
+  return { rows, hidden, remedies: remediesOf(costs, words) };
+}
+
+function linesOf({ costs }: NodeForecast, words: Words): Line[] {
+  if (costs.length === 0) return [{ text: words.t("forecast.nothing") }];
+  return costs.map((cost) => {
     const text = costText(cost, words);
     return { cost, text: cost.isAccepted ? words.t("forecast.accepted", { text }) : text };
-  };
-  const remedyOf = ({ cause, storage }: FailureCost): string | undefined =>
-    storage === "persistent" ? words.t("forecast.remedy.storage") : forecastRemedy(cause, words);
-  return {
-    nodes: shown.map(({ node, costs }) => ({
-      node,
-      lines: costs.length > 0 ? costs.map(lineOf) : [{ text: words.t("forecast.nothing") }],
-    })),
-    hidden: all.length - shown.length,
-    remedies: [...Map.groupBy(open, remedyOf)].flatMap(([text, costs]) =>
-      text ? { text, commands: [...new Set(costs.flatMap(({ commands = [] }) => commands))] } : [],
-    ),
-  };
+  });
+}
+
+interface Group {
+  readonly nodes: string[];
+  readonly lines: readonly Line[];
+  /** A longer outage has a higher rank. */
+  readonly rank: number;
+}
+
+/** Groups the nodes by the lines that they have besides the common ones. */
+function groupsOf(all: readonly (NodeForecast & { lines: Line[] })[], common: ReadonlySet<string>): Group[] {
+  const groups = new Map<string, Group>();
+  for (const { node, length, lines: own } of all) {
+    const lines = own.filter(({ text }) => !common.has(text));
+    if (lines.length === 0) continue;
+    const key = lines.map(({ text }) => text).join("\n");
+    groups.getOrInsert(key, { nodes: [], lines, rank: forecastLengths.indexOf(length) }).nodes.push(node);
+  }
+  return [...groups.values()];
+}
+
+function remediesOf(costs: readonly FailureCost[], words: Words): ForecastText["remedies"] {
+  const commandsByText = new Map<string, Set<string>>();
+  for (const cost of costs.filter(({ isAccepted }) => !isAccepted))
+    for (const text of remedyTexts(cost, words))
+      commandsByText.set(text, new Set([...(commandsByText.get(text) ?? []), ...(cost.commands ?? [])]));
+  return Array.from(commandsByText, ([text, commands]) => ({ text, commands: [...commands] }));
+}
+
+/** The remedy for each reason for which the election, or BGP, keeps a node from announcing. */
+const exclusionRemedies = {
+  "announce.node-excluded": "label",
+  "announce.node-network-unavailable": "network-unavailable",
+  "announce.node-not-selected": "selectors",
+  "announce.no-local-endpoints": "local",
+  "announce.endpoint-terminating": "local",
+  "announce.speaker-absent": "speaker",
+  "announce.speaker-other-class": "class",
+  "announce.address-of-node": "node-address",
+  "announce.no-matching-interface": "interfaces",
+  "announce.no-usable-interface": "no-interface",
+  "announce.no-connected-route": "subnet",
+  "announce.not-delivering": "delivery",
+  "announce.service-not-delivered": "delivery",
+  "announce.local-pref-conflict": "conflict",
+  "announce.steering-conflict": "conflict",
+  "state.no-peer": "peer",
+  "bgp.session-down": "session",
+  "bgp.session-failing": "session",
+  "bgp.other-as": "session",
+} as const satisfies Partial<Record<ReasonCode, string>>;
+
+function remedyTexts({ cause, storage, excluded = [] }: FailureCost, words: Words): string[] {
+  if (storage === "persistent") return [words.t("forecast.remedy.storage")];
+  if (excluded.length === 0) return [forecastRemedy(cause, words) ?? []].flat();
+  return excluded.map(({ code, nodes }) => {
+    const name = exclusionRemedies[code as keyof typeof exclusionRemedies] ?? "other";
+    return words.t(`forecast.excluded.${name}`, { nodes });
+  });
 }
 
 function costText(

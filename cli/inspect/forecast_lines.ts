@@ -9,11 +9,14 @@ export function forecastLines(forecast: Forecast | undefined, words: Words): str
   const { t } = words;
   if (!forecast?.nodes.some(({ costs }) => costs.length > 0)) return [];
   if (forecast.isSingleNode) return [`${t("forecast.title")}: ${t("forecast.single")}`];
-  const { nodes, hidden, remedies } = forecastText(forecast, words);
+  const { rows, hidden, remedies } = forecastText(forecast, words);
   return [
     t("forecast.title"),
     table(
-      nodes.flatMap(({ node, lines }) => lines.map(({ text }, index) => ["", index === 0 ? node : "", text])),
+      rows.flatMap(({ nodes, others, lines }) => {
+        const label = [nodes.join(", "), others].filter(Boolean).join(" ");
+        return lines.map(({ text }, index) => ["", index === 0 ? label : "", text]);
+      }),
     ),
     ...(hidden > 0 ? [`  ${t("attention.more", { count: hidden })}`] : []),
     ...remedies

@@ -26,15 +26,21 @@ export function ForecastSection(props: ForecastProps) {
 export function ForecastCard({ forecast, node: only }: ForecastProps) {
   if (!forecast) return null;
   if (forecast.isSingleNode) return <p class="muted">{t("forecast.single")}</p>;
-  const rows = forecast.nodes.filter(({ node }) => (only ?? node) === node);
-  const { nodes, hidden, remedies } = forecastText({ ...forecast, nodes: rows }, words);
+  const chosen = forecast.nodes.filter(({ node }) => (only ?? node) === node);
+  const { rows, hidden, remedies } = forecastText({ ...forecast, nodes: chosen }, words);
   return (
     <div class="forecast">
       <dl>
-        {nodes.map(({ node, lines }) => (
+        {rows.map(({ nodes, others, lines }) => (
           <div>
             <dt>
-              <SpeakerLink node={node} />
+              {nodes.map((node, index) => (
+                <>
+                  {index > 0 && ", "}
+                  <SpeakerLink node={node} />
+                </>
+              ))}
+              {others && ` ${others}`}
             </dt>
             {lines.map(({ text, cost }) => (
               <dd class={!cost || cost.isAccepted || cost.cause === "failover" ? "muted" : undefined}>

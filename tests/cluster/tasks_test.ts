@@ -253,10 +253,10 @@ const overBothProtocols = [
 onCluster("docs/membership.md", { ...setup, objects: overBothProtocols }, () => {
   const block = blocksOf("membership");
 
-  test("a deleted and a changed Secret are reported, and clients lose nothing when the key changes", async () => {
+  test("a deleted and a changed Secret are reported, and only new layer 2 clients notice when the key changes", async () => {
     using admin = terminal();
     const addresses = (await Promise.all(["uncached", "on-lan", "routed"].map(addressesOfService))).flat();
-    // The client keeps asking for the first address by ARP, as new clients do.
+    // The client keeps asking for the first address by ARP, as new clients do. Nobody answers while the speakers start.
     const forget = `while sleep 0.2; do ip neighbour flush to ${addresses[0]} nud reachable; done`;
     await runDuringTest("forget", "client", ["sh", "-c", forget]);
     await untilRoutedTo(nodes.length, ["10.45.0.10"]);
@@ -274,9 +274,10 @@ onCluster("docs/membership.md", { ...setup, objects: overBothProtocols }, () => 
     const held = await holding(addresses, 10, async () => {
       const requests = await during(addresses, change, { everyMs: 20, patienceMs: 10_000 });
       console.log(`new connections: ${JSON.stringify(requests)}`);
-      for (const address of addresses) expect(requests[address], address).toMatchObject({ failed: 0, cut: 0 });
+      for (const address of addresses.slice(1)) expect(requests[address], address).toMatchObject({ failed: 0, cut: 0 });
     });
     expectNoCut("a new key", held);
+    await untilAnswered(addresses[0]);
   });
 });
 

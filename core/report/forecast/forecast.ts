@@ -112,7 +112,7 @@ function rowsOf(state: ClusterState, all: Exposures, ofCluster: readonly Risk[])
         length,
         seconds: seconds < Infinity ? seconds : undefined,
       };
-      const key = JSON.stringify([risk.cause, risk.storage, seconds, isPartial, marks]);
+      const key = JSON.stringify([risk.cause, risk.storage, risk.excluded, seconds, isPartial, marks]);
       for (const node of nodes.filter((each) => !counted.has(each))) {
         counted.add(node);
         const { count = 0, services = [] } = byNode.get(node)?.get(key) ?? {};
@@ -145,6 +145,7 @@ function withCommands(state: ClusterState, rows: readonly NodeForecast[]): Forec
       : cost;
   return {
     isSingleNode: state.nodes.size === 1,
+    unaffectedCount: hostsOf(state).nodes.length - rows.length || undefined,
     nodes: rows.map((row) => ({ ...row, costs: row.costs.map(complete) })),
   };
 }

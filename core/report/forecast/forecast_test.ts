@@ -97,6 +97,42 @@ test.each([
   expect(forecastOf(clusterWith(setup).state).nodes.slice(0, 2).map(brief)).toEqual([ofA, ofB]);
 });
 
+const excludeLabel = { "node.kubernetes.io/exclude-from-external-load-balancers": "" };
+const onlyA = { nodeSelectors: [{ matchLabels: { name: "a" } }] };
+const exclusionsOf = ({ state }) =>
+  forecastOf(state).nodes[0].costs[0].excluded.map(({ code, nodes }) => `${code}: ${nodes}`);
+
+test("a Service without a backup has the election's reason for each other node", () => {
+  expect(exclusionsOf(clusterWith({ ad: onlyA }))).toEqual(["announce.node-not-selected: b, c"]);
+  expect(exclusionsOf(clusterWith({ ad: { interfaces: ["eth-a"] } }))).toEqual([
+    "announce.no-matching-interface: b, c",
+  ]);
+  const cluster = clusterWith({}).node("b", { labels: excludeLabel }).node("c", { networkUnavailable: true });
+  expect(exclusionsOf(cluster)).toEqual([
+    "announce.node-excluded: b",
+    "announce.node-network-unavailable: c",
+  ]);
+  const withLocal = clusterWith({ pods: "ab", service: local }).node("b", { labels: excludeLabel }).node("d");
+  expect(exclusionsOf(withLocal)).toEqual(["announce.no-local-endpoints: c, d", "announce.node-excluded: b"]);
+  expect(exclusionsOf(clusterWith({ ad: { interfaces: ["eth-a"] } }).node("d"))).toContain(
+    "announce.speaker-absent: d",
+  );
+});
+
+test("a drained node is still a backup", () => {
+  const cluster = clusterWith({});
+  for (const name of "bc") cluster.node(name, { annotations: { "metallb.io/drain": "true" } });
+  expect(brief(forecastOf(cluster.state).nodes[0])).toBe("failover 1");
+});
+
+test("over BGP the reasons include the sessions", () => {
+  const { report } = bgp("up");
+  const cluster = clusterWith(bgp("up")).node("b", { labels: excludeLabel });
+  cluster.speaker("b", { ...report, routes: [] });
+  cluster.speaker("c", { ...report, sessions: [session({ state: "Active" })] });
+  expect(exclusionsOf(cluster)).toEqual(["announce.node-excluded: b", "bgp.session-down: c"]);
+});
+
 test("it is no problem, and an accepted Service gets no remedy", () => {
   const events = [podNamed("web-5d78c9869d-x2x4z"), stateless({ name: "web" })];
   const { state } = clusterWith({ events });

@@ -3,30 +3,24 @@
  * runs. Each risk is one way to lose either, with the nodes that have it. No election is repeated for a node that has none.
  */
 import {
-  type AddressGroup,
   type ClusterState,
   compareNames,
   computed,
-  failsFor,
-  hasInterface,
   matchingAdvertisements,
-  type NodeFacts,
   type OfState,
   type ServiceRecord,
-  unroutedAddress,
 } from "#core/cluster/mod.ts";
 import { isSentTo } from "#core/config/mod.ts";
-import { interfacesOn } from "#core/l2/election/mod.ts";
-import { parseAddress } from "#core/net/mod.ts";
 import { wouldExceedSafetyLimit } from "#core/pod_readiness/mod.ts";
 import { answeringFor, routingNodes } from "../announcements.ts";
 import { avoidsDeadNodes, deadNodes } from "../dead_pods.ts";
-import { announcedService, electionGroup, electionOf } from "../expected.ts";
+import { announcedService } from "../expected.ts";
 import { clusterOf } from "../nodes.ts";
 import { grouped } from "../problems/detected.ts";
-import type { FailureCost, ForecastCause } from "../shapes/forecast.ts";
+import type { ExcludedNodes, FailureCost, ForecastCause } from "../shapes/forecast.ts";
 import { sharedService } from "../shares.ts";
 import { membership } from "../speakers.ts";
+import { whyNoBgpBackup, whyNoLayer2Backup } from "./backups.ts";
 
 export interface Risk {
   readonly nodes: readonly string[];
@@ -35,6 +29,7 @@ export interface Risk {
   readonly seconds: number;
   readonly isPartial?: true;
   readonly storage?: FailureCost["storage"];
+  readonly excluded?: ExcludedNodes[];
 }
 
 /** The durations with the defaults of Kubernetes, and by our own measurements. */
@@ -200,37 +195,22 @@ export function serviceRisks(state: ClusterState, record: ServiceRecord): Risk[]
   // Under `Local` the address follows the new Pod.
   if (ofPods[0]?.cause === "only-pods" && state.allocations.view(key)?.externalTrafficPolicy === "Local")
     return ofPods;
-  const alone = (node: string): Risk => ({ nodes: [node], cause: "only-announcer", seconds: Infinity });
+  const alone = (node: string, excluded: ExcludedNodes[]): Risk => ({
+    nodes: [node],
+    cause: "only-announcer",
+    seconds: Infinity,
+    excluded,
+  });
   return [
     ...ofPods,
-    ...Array.from(announcers, ([node, address]) =>
-      hasBackup(state, key, address, node) ? failover(state, node) : alone(node),
-    ),
-    ...(routing.length === 1 ? routing.map(alone) : routeRisks(state, key, routing)),
+    ...Array.from(announcers, ([node, address]) => {
+      const excluded = whyNoLayer2Backup(state, key, address, node);
+      return excluded ? alone(node, excluded) : failover(state, node);
+    }),
+    ...(routing.length === 1
+      ? routing.map((node) => alone(node, whyNoBgpBackup(state, key, node)))
+      : routeRisks(state, key, routing)),
   ];
-}
-
-/** The election always has a last resort, but clients may not find that node. */
-function hasBackup(state: ClusterState, service: string, address: string, announcer: string): boolean {
-  const { electorate } = clusterOf(state);
-  const group = electionGroup(state, state.groups.groupOf(service) as AddressGroup);
-  const parsed = [parseAddress(address) ?? []].flat();
-  const isOnLink = (node: NodeFacts | undefined): boolean =>
-    !node?.facts || !unroutedAddress(node.facts, interfacesOn(node, group.ads), parsed);
-  const needsLink = isOnLink(electorate.node(announcer));
-  const others = electorate.nodes.filter(
-    ({ name }) => name !== announcer && !electorate.whyIneligible(name, group),
-  );
-  const able = others.filter(
-    (node) =>
-      (!node.facts || hasInterface(node.facts, interfacesOn(node, group.ads))) &&
-      (!needsLink || isOnLink(node)) &&
-      !node.failsCheck &&
-      !failsFor(node, [address]),
-  );
-  if (able.length === 0 || able.length === others.length) return able.length > 0;
-  const backup = electionOf(state, address)?.winnerWithout(announcer);
-  return able.some(({ name }) => name === backup);
 }
 
 /** By node: when each of its routers notices its death. */

@@ -21,6 +21,12 @@ export const forecastCauseSchema = about(
 );
 export type ForecastCause = v.InferOutput<typeof forecastCauseSchema>;
 
+const excludedNodesSchema = v.object({
+  code: about("The code of the election's reason, such as `announce.node-excluded`", text),
+  nodes: about("The first three nodes by name, and the number of the others", text),
+});
+export type ExcludedNodes = v.InferOutput<typeof excludedNodesSchema>;
+
 const costSchema = v.object({
   cause: forecastCauseSchema,
   length: v.picklist(forecastLengths),
@@ -31,6 +37,9 @@ const costSchema = v.object({
       "Pods with persistent storage may not start on another node. If their storage is unknown, `seconds` is a lower bound",
       v.picklist(["persistent", "unknown"]),
     ),
+  ),
+  excluded: v.optional(
+    about("For `only-announcer`: why the other nodes would not take over", v.array(excludedNodesSchema)),
   ),
   isDns: v.optional(about("The Service is the cluster's DNS", flag)),
   isAccepted: v.optional(about("The Services have `metallb.io/accept-outage`", flag)),
@@ -54,6 +63,12 @@ export type NodeForecast = v.InferOutput<typeof nodeForecastSchema>;
 
 export const forecastSchema = about(
   "What each node's failure would cost. Scheduling constraints, tolerations and the applications behind an ingress are not known",
-  v.object({ isSingleNode: flag, nodes: v.array(nodeForecastSchema) }),
+  v.object({
+    isSingleNode: flag,
+    unaffectedCount: v.optional(
+      about("Nodes that are not listed, because their failure costs these Services nothing", count),
+    ),
+    nodes: v.array(nodeForecastSchema),
+  }),
 );
 export type Forecast = v.InferOutput<typeof forecastSchema>;

@@ -2,6 +2,9 @@ export const en = {
   "forecast.title": "If a node fails",
   "forecast.titleOfNode": "If this node fails",
   "forecast.single": "There is one node, so everything is down until it is back.",
+  "forecast.anyNode": "any node",
+  "forecast.anyOtherNode": "any other node",
+  "forecast.manyNodes": "{count} other nodes",
   "forecast.nothing": "no Service notices",
   "forecast.second": "{count} Service recovers within a second|{count} Services recover within a second",
   "forecast.secondOfOne": "{services} recovers within a second",
@@ -41,7 +44,34 @@ export const en = {
   "forecast.remedy.storage":
     "Do not scale up a workload with persistent storage: two Pods that write to one volume can corrupt it. Use the application's own replication, or annotate the Service with metallb.io/accept-outage=true.",
   "forecast.remedy.only-announcer":
-    "Let a second node announce it: see the advertisement's nodeSelectors and interfaces. With the policy Local that node needs a Pod.",
+    "Let a second node announce the Service. If there are other nodes, metallb explain shows what keeps each of them out.",
+  "forecast.excluded.label":
+    "Remove the label node.kubernetes.io/exclude-from-external-load-balancers from {nodes}, or run the speakers with --ignore-exclude-lb (Helm: speaker.ignoreExcludeLB=true).",
+  "forecast.excluded.network-unavailable":
+    "The condition NetworkUnavailable keeps {nodes} from announcing. Check the network plugin there. A plugin that was removed may have left the condition behind.",
+  "forecast.excluded.selectors": "Change the advertisement's nodeSelectors so that they also select {nodes}.",
+  "forecast.excluded.local":
+    "With externalTrafficPolicy Local, only a node with a ready Pod announces. Run a Pod of the Service on {nodes}, or use the policy Cluster.",
+  "forecast.excluded.speaker":
+    "No speaker runs on {nodes}. Check that the node is up, and that the speakers' nodeSelector and tolerations allow it.",
+  "forecast.excluded.class": "Give the speakers on {nodes} the same --lb-class as the controller.",
+  "forecast.excluded.node-address":
+    "The address belongs to a node, so it cannot move to {nodes}. Give the Service an address that no node has.",
+  "forecast.excluded.interfaces":
+    "None of the L2Advertisement's interfaces is up on {nodes}. Add the name that the interface has there, or bring it up.",
+  "forecast.excluded.no-interface":
+    "No usable interface is up on {nodes}. Check the link, and the speakers' list of excluded interfaces.",
+  "forecast.excluded.subnet":
+    "Connect {nodes} to the subnet of the Service's address, or choose an address in a subnet that the nodes share.",
+  "forecast.excluded.delivery":
+    "The delivery check fails through {nodes}. Check IP forwarding, the firewall, the routes to Pods and kube-proxy there.",
+  "forecast.excluded.conflict":
+    "Two BGPAdvertisements give the route different attributes on {nodes}. Give both the same values.",
+  "forecast.excluded.peer":
+    "No BGPPeer of the advertisement selects {nodes}. Change the BGPPeer's nodeSelectors, or the advertisement's peers.",
+  "forecast.excluded.session":
+    "Bring up the BGP sessions of {nodes}. metallb status shows why they are down.",
+  "forecast.excluded.other": "metallb explain shows what keeps {nodes} from announcing the Service.",
   "forecast.remedy.only-controller": "Run two controllers on different nodes, as profile=recommended does.",
   "forecast.remedy.only-api-server": "Run three control plane nodes, or keep the Pods of Services off them.",
 } as const;
@@ -50,6 +80,9 @@ export const ko: Record<keyof typeof en, string> = {
   "forecast.title": "노드에 장애가 나면",
   "forecast.titleOfNode": "이 노드에 장애가 나면",
   "forecast.single": "노드가 하나뿐이므로 노드가 돌아올 때까지 모두 중단됩니다.",
+  "forecast.anyNode": "어느 노드든",
+  "forecast.anyOtherNode": "그 밖의 노드",
+  "forecast.manyNodes": "다른 노드 {count}개",
   "forecast.nothing": "영향을 받는 서비스가 없습니다",
   "forecast.second": "서비스 {count}개가 1초 안에 복구됩니다",
   "forecast.secondOfOne": "{services}: 1초 안에 복구됩니다",
@@ -90,7 +123,33 @@ export const ko: Record<keyof typeof en, string> = {
   "forecast.remedy.storage":
     "영구 스토리지를 쓰는 워크로드는 레플리카를 늘리지 마세요. 두 파드가 한 볼륨에 쓰면 데이터가 손상될 수 있습니다. 애플리케이션 자체의 복제 기능을 쓰거나 서비스에 metallb.io/accept-outage=true 애너테이션을 붙이세요.",
   "forecast.remedy.only-announcer":
-    "다른 노드도 광고할 수 있도록 광고의 nodeSelectors와 interfaces를 확인하세요. 정책이 Local이면 그 노드에 파드가 있어야 합니다.",
+    "다른 노드도 서비스를 광고할 수 있게 하세요. 다른 노드가 있다면 각 노드가 제외된 이유는 metallb explain에 나옵니다.",
+  "forecast.excluded.label":
+    "{nodes}에서 node.kubernetes.io/exclude-from-external-load-balancers 레이블을 제거하거나, 스피커를 --ignore-exclude-lb로 실행하세요(Helm: speaker.ignoreExcludeLB=true).",
+  "forecast.excluded.network-unavailable":
+    "NetworkUnavailable 컨디션 때문에 {nodes}에서 광고할 수 없습니다. 그곳의 네트워크 플러그인을 확인하세요. 제거한 플러그인이 컨디션을 남겼을 수도 있습니다.",
+  "forecast.excluded.selectors": "{nodes}도 선택하도록 광고의 nodeSelectors를 바꾸세요.",
+  "forecast.excluded.local":
+    "externalTrafficPolicy가 Local이면 준비된 파드가 있는 노드만 광고합니다. {nodes}에서 서비스의 파드를 실행하거나 Cluster 정책을 사용하세요.",
+  "forecast.excluded.speaker":
+    "{nodes}에 실행 중인 스피커가 없습니다. 노드가 켜져 있는지, 스피커의 nodeSelector와 톨러레이션이 그 노드를 허용하는지 확인하세요.",
+  "forecast.excluded.class": "{nodes}의 스피커에 컨트롤러와 같은 --lb-class를 지정하세요.",
+  "forecast.excluded.node-address":
+    "노드 자신의 주소이므로 {nodes} 쪽으로 옮길 수 없습니다. 어느 노드도 쓰지 않는 주소를 서비스에 지정하세요.",
+  "forecast.excluded.interfaces":
+    "L2Advertisement의 interfaces 중 {nodes}에서 켜져 있는 것이 없습니다. 그곳의 인터페이스 이름을 추가하거나 인터페이스를 켜세요.",
+  "forecast.excluded.no-interface":
+    "{nodes}에 사용할 수 있는 인터페이스가 없습니다. 링크와 스피커의 인터페이스 제외 목록을 확인하세요.",
+  "forecast.excluded.subnet":
+    "서비스 주소의 서브넷에 {nodes}도 연결하거나, 노드들이 함께 쓰는 서브넷의 주소를 선택하세요.",
+  "forecast.excluded.delivery":
+    "{nodes}에서 전달 점검이 실패합니다. 그곳의 IP 포워딩, 방화벽, 파드로 가는 경로, kube-proxy를 확인하세요.",
+  "forecast.excluded.conflict":
+    "{nodes}에서 두 BGPAdvertisement가 경로에 서로 다른 속성을 지정합니다. 두 광고에 같은 값을 지정하세요.",
+  "forecast.excluded.peer":
+    "광고의 BGPPeer 중 {nodes}에 적용되는 것이 없습니다. BGPPeer의 nodeSelectors나 광고의 peers를 바꾸세요.",
+  "forecast.excluded.session": "{nodes}의 BGP 세션을 복구하세요. 끊긴 이유는 metallb status에 나옵니다.",
+  "forecast.excluded.other": "{nodes}에서 서비스를 광고하지 않는 이유는 metallb explain에 나옵니다.",
   "forecast.remedy.only-controller": "profile=recommended처럼 컨트롤러 둘을 서로 다른 노드에서 실행하세요.",
   "forecast.remedy.only-api-server":
     "컨트롤 플레인 노드를 셋으로 늘리거나, 그 노드에서 서비스의 파드를 실행하지 마세요.",
