@@ -24,7 +24,7 @@ interface Way {
   readonly address: string;
   readonly node: string;
   readonly protocol: "layer2" | "bgp";
-  readonly found: AddressProof | "waiting" | "unreported";
+  readonly found: AddressProof | "waiting" | "unreported" | "unpublished";
   /** Another host uses the address. The check's SYNs go to the node's MAC, so they are answered while a client's may not be. */
   readonly conflict: Reason | undefined;
 }
@@ -34,7 +34,9 @@ function* waysTo(state: ClusterState, service: string, address: string): Generat
   for (const protocol of ["layer2", "bgp"] as const)
     for (const node of protocol === "bgp" ? announcers.bgpOf(service) : announcers.answeringFor(address)) {
       const all = announcers.rowsOf(node)?.proofsOf(service);
-      const found = all ? (all.find((proof) => proof.address === address) ?? "waiting") : "unreported";
+      // A report that was rebuilt from status objects has no build, and never has results.
+      const absence = announcers.stateOf(node)?.build === "" ? "unpublished" : "unreported";
+      const found = all ? (all.find((proof) => proof.address === address) ?? "waiting") : absence;
       const conflict = protocol === "layer2" ? whyContested(state, address) : undefined;
       yield { address, node, protocol, found, conflict };
     }
@@ -130,7 +132,7 @@ export function isProbed(state: ClusterState, service: string, request: string):
     const found = Array.from(waysTo(state, service, address), (way) => way.found);
     const isServed = (one: Way["found"]): boolean =>
       typeof one !== "string" && one.probe?.request === request;
-    if (found.every((one) => one === "unreported")) return true;
+    if (found.every((one) => one === "unreported" || one === "unpublished")) return true;
     // In a large cluster, the results of only some nodes are published.
     return found.some(isServed) && found.every((one) => typeof one === "string" || isServed(one));
   });

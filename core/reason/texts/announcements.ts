@@ -76,6 +76,7 @@ export const announcementsTexts = {
   "proof.waiting": "the first check has no result yet",
   "proof.unreported":
     "there are no results from {node}. Its speaker may be older, or have the delivery check off",
+  "proof.unpublished": "no running controller has published the results from {node}",
   "proof.elsewhere": "no speaker announces the address",
   "delivery.failed-by-others":
     "node {node} does not deliver traffic, as the other speakers report. The event nodeNotDelivering says what was checked",

@@ -79,6 +79,7 @@ export const announcementsKo = {
   "proof.waiting": "첫 점검의 결과가 아직 없습니다",
   "proof.unreported":
     "{node} 노드의 결과가 없습니다. 스피커가 이전 버전이거나 전달 점검이 꺼져 있을 수 있습니다",
+  "proof.unpublished": "{node} 노드의 결과를 게시한 컨트롤러가 실행 중이지 않습니다",
   "proof.elsewhere": "이 주소를 광고하는 스피커가 없습니다",
   "delivery.failed-by-others":
     "다른 스피커의 보고에 따르면 {node} 노드가 트래픽을 전달하지 못합니다. 시도한 내용은 nodeNotDelivering 이벤트에 있습니다",
