@@ -238,49 +238,6 @@ onCluster("docs/move_address.md", setup, () => {
   );
 });
 
-const overBothProtocols = [
-  pool,
-  advertisement,
-  metallb("IPAddressPool", "routed", { addresses: ["10.45.0.10/32"], autoAssign: false }),
-  metallb("BGPAdvertisement", "routed", { ipAddressPools: ["routed"] }),
-  ...routerPeers({ enableGracefulRestart: true }),
-  web("node1", demo),
-  service({ name: "on-lan" }),
-  service({ name: "uncached" }),
-  service({ name: "routed", annotations: { "metallb.io/address-pool": "routed" } }),
-];
-
-onCluster("docs/membership.md", { ...setup, objects: overBothProtocols }, () => {
-  const block = blocksOf("membership");
-
-  test("a deleted and a changed Secret are reported, and only new layer 2 clients notice when the key changes", async () => {
-    using admin = terminal();
-    const addresses = (await Promise.all(["uncached", "on-lan", "routed"].map(addressesOfService))).flat();
-    // The client keeps asking for the first address by ARP, as new clients do. Nobody answers while the speakers start.
-    const forget = `while sleep 0.2; do ip neighbour flush to ${addresses[0]} nud reachable; done`;
-    await runDuringTest("forget", "client", ["sh", "-c", forget]);
-    await untilRoutedTo(nodes.length, ["10.45.0.10"]);
-    await Promise.all(addresses.map(untilAnswered));
-    await admin.run(block("Change the key", "SECRET="));
-    await untilSaid("status", "ring.secret-changed");
-    await system("delete", "secret", "memberlist");
-    // A controller that has just started creates the Secret again.
-    await untilSaid("status", /ring\.secret-(missing|changed)/);
-
-    const change = async () => {
-      await admin.run(block("Change the key", "SECRET=") + block("Change the key", "delete"));
-      await untilSaid("status", "Nothing needs attention");
-    };
-    const held = await holding(addresses, 10, async () => {
-      const requests = await during(addresses, change, { everyMs: 20, patienceMs: 10_000 });
-      console.log(`new connections: ${JSON.stringify(requests)}`);
-      for (const address of addresses.slice(1)) expect(requests[address], address).toMatchObject({ failed: 0, cut: 0 });
-    });
-    expectNoCut("a new key", held);
-    await untilAnswered(addresses[0]);
-  });
-});
-
 const frrTextOf = (page: string): string =>
   /```text\n(.*?)```/s.exec(readFileSync(join(projectRoot, page), "utf8"))[1];
 
@@ -331,5 +288,49 @@ onCluster("docs/routers.md", { ...setup, lacking: missing("vtysh") }, () => {
     expect(await onRouter(block("3. Verify", "vtysh"))).toContain("10.45.0.10/32");
     await admin.run(block("3. Verify", "delete") + block("Undo"));
     await untilRoutedTo(0, ["10.45.0.10"]);
+  });
+});
+
+const overBothProtocols = [
+  pool,
+  advertisement,
+  metallb("IPAddressPool", "routed", { addresses: ["10.45.0.10/32"], autoAssign: false }),
+  metallb("BGPAdvertisement", "routed", { ipAddressPools: ["routed"] }),
+  ...routerPeers({ enableGracefulRestart: true }),
+  web("node1", demo),
+  service({ name: "on-lan" }),
+  service({ name: "uncached" }),
+  service({ name: "routed", annotations: { "metallb.io/address-pool": "routed" } }),
+];
+
+onCluster("docs/membership.md", { rights: "profile", objects: overBothProtocols }, () => {
+  const block = blocksOf("membership");
+
+  test("a deleted and a changed Secret are reported, and only new layer 2 clients notice when the key changes", async () => {
+    using admin = terminal();
+    const addresses = (await Promise.all(["uncached", "on-lan", "routed"].map(addressesOfService))).flat();
+    // The client keeps asking for the first address by ARP, as new clients do. Nobody answers while the speakers start.
+    const forget = `while sleep 0.2; do ip neighbour flush to ${addresses[0]} nud reachable; done`;
+    await runDuringTest("forget", "client", ["sh", "-c", forget]);
+    await untilRoutedTo(nodes.length, ["10.45.0.10"]);
+    await Promise.all(addresses.map(untilAnswered));
+    await admin.run(block("Change the key", "SECRET="));
+    await untilSaid("status", "ring.secret-changed");
+    await system("delete", "secret", "memberlist");
+    // A controller that has just started creates the Secret again.
+    await untilSaid("status", /ring\.secret-(missing|changed)/);
+
+    const change = async () => {
+      await admin.run(block("Change the key", "SECRET=") + block("Change the key", "delete"));
+      await untilSaid("status", "Nothing needs attention");
+    };
+    const held = await holding(addresses, 10, async () => {
+      const requests = await during(addresses, change, { everyMs: 20, patienceMs: 10_000 });
+      console.log(`new connections: ${JSON.stringify(requests)}`);
+      for (const address of addresses.slice(1))
+        expect(requests[address], address).toMatchObject({ failed: 0, cut: 0 });
+    });
+    expectNoCut("a new key", held);
+    await untilAnswered(addresses[0]);
   });
 });

@@ -441,6 +441,18 @@ describe("a passing state has a time limit:", () => {
   });
 });
 
+test.each(["changed", "missing"])(
+  "a memberlist Secret that is %s is one problem for all speakers",
+  (difference) => {
+    const { state } = running([lan, l2], () => ({ secretFault: { name: "memberlist", difference } }));
+    const found = overview(state).problems.filter(({ kind }) => kind === "memberlist-secret");
+    expect(found).toMatchObject([
+      { code: `ring.secret-${difference}`, why: { params: { nodes: nodes.join(", ") } } },
+    ]);
+    expect(found.every(needsAttention)).toBe(true);
+  },
+);
+
 describe("a targetPort that names no port of a Pod", () => {
   const sql = { name: "sql", protocol: "TCP", port: 5432, targetName: "pooler" };
   const http = { name: "http", protocol: "TCP", port: 80 };
