@@ -70,6 +70,12 @@ export class ControllerMetrics extends ComponentMetrics {
         gauge.set({ answers: "false" }, speakers.length - answering);
       },
     );
+    this.#collected(
+      "metallb_controller_speakers_switched_off",
+      "Speakers that do not answer because their node is off on purpose",
+      [],
+      (gauge) => gauge.set(speakerRows(state).filter(({ isOff }) => isOff).length),
+    );
   }
 
   /** Keeps the metrics about events up to date. */

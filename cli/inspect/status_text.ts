@@ -10,6 +10,7 @@ import {
   membership,
   needsAttention,
   type Overview,
+  offNodes,
   overview,
   type PoolSummary,
   type Problem,
@@ -52,7 +53,7 @@ export async function statusText(reading: ClusterReading, words: Wording): Promi
     );
   const unwritten = unwrittenDecisions(state).map((decision) => unwrittenLine(state, decision, translate));
   const unknown = unknownLines(reading, translate);
-  const pods = state.speakers.all().map(({ pod }) => pod);
+  const pods = state.speakers.all().flatMap(({ node, pod }) => (offNodes(state).has(node) ? [] : pod));
   const isWrong =
     problems.some(needsAttention) ||
     [rejectedBySpeakers, unwritten, refused, unknown].some(({ length }) => length > 0) ||
@@ -262,15 +263,13 @@ function rangesText(ranges: readonly string[], translate: Translate): string {
 function speakerLines({ state }: ClusterReading, translate: Translate): string[] {
   const isReady = ({ pod }: SpeakerRow): boolean => state.speakers.get(pod)?.pod.ready === true;
   const isWell = (row: SpeakerRow): boolean => isReady(row) && row.answers;
+  const stateText = (row: SpeakerRow): string => {
+    if (row.isOff) return translate("off");
+    return isWell(row) ? readyText(row, translate) : `✗ ${translate(isReady(row) ? "silent" : "notReady")}`;
+  };
   const rows = speakerRows(state)
     .toSorted((a, b) => Number(isWell(a)) - Number(isWell(b)))
-    .map((row) => [
-      row.node,
-      row.pod,
-      isWell(row) ? readyText(row, translate) : `✗ ${translate(isReady(row) ? "silent" : "notReady")}`,
-      String(row.announcedLayer2),
-      String(row.announcedBgp),
-    ]);
+    .map((row) => [row.node, row.pod, stateText(row), String(row.announcedLayer2), String(row.announcedBgp)]);
   if (rows.length === 0) return [translate("noSpeakers")];
   return [translate("speakers"), ...tableLines(["node", "pod", "state", "layer2", "bgp"], rows, translate)];
 }

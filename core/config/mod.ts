@@ -20,7 +20,7 @@ export {
   foreignRequest,
   foreignSharingKey,
 } from "./annotations/foreign.ts";
-export { isFinding, isIgnored, pausingCode } from "./annotations/ignored_findings.ts";
+export { isFinding, isIgnored, pausingCode, switchedOffCode } from "./annotations/ignored_findings.ts";
 export {
   addressCount,
   annotationsAsLabels,

@@ -35,6 +35,7 @@ export const problemKinds = [
   "service-skipped",
   "reply-path",
   "memberlist-secret",
+  "node-not-off",
 ] as const;
 export type ProblemKind = (typeof problemKinds)[number];
 

@@ -35,6 +35,7 @@ export { layer2Page } from "./layer2.ts";
 export { networkMap, serviceMap, trafficOf } from "./network_map.ts";
 export { clusterOf } from "./nodes.ts";
 export { storedObject } from "./objects.ts";
+export { offNodes } from "./off_nodes.ts";
 export { contactOf, overview } from "./overview.ts";
 export { type Owner, ownerOf } from "./owner.ts";
 export { pageOf } from "./pages.ts";

@@ -9,6 +9,7 @@ import { isAdvertised } from "./expected.ts";
 import { type Filled, intoBoxes, singlesMax, type Thing } from "./map_boxes.ts";
 import { afterChange, type MapService, mapServices, type Predicted } from "./map_services.ts";
 import { clusterOf, subnetsOf, zoneOf } from "./nodes.ts";
+import { offNodes } from "./off_nodes.ts";
 import { grouped } from "./problems/detected.ts";
 import type { MapBox, MapLine, NetworkMap, TrafficSeries } from "./shapes/map.ts";
 import type { Share } from "./shapes/services.ts";
@@ -109,7 +110,7 @@ function draw(state: ClusterState, all: readonly MapService[], shown: ClusterSta
   const nodeThings = nodesOf(state, shown);
   const nodes = intoBoxes(
     "node",
-    nodeThings.filter(({ name }) => part?.nodes.has(name) ?? true),
+    nodeThings.filter(({ name }) => !offNodes(state).has(name) && (part?.nodes.has(name) ?? true)),
   );
   const nodeBoxes = boxesByName(nodes);
   const services = intoBoxes("service", all);

@@ -15,6 +15,7 @@ import type { Reason } from "#core/reason/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { deadNodes } from "./dead_pods.ts";
 import { clusterOf, zoneOf } from "./nodes.ts";
+import { offNodes } from "./off_nodes.ts";
 import type { MembershipSummary, SpeakerDetail, SpeakerRow } from "./shapes/speakers.ts";
 
 const busiestShown = 20;
@@ -59,6 +60,7 @@ function speakerRow(state: ClusterState, speaker: ReportingSpeaker): SpeakerRow 
     pod: pod.name,
     address: pod.podIP ?? "",
     answers: current !== undefined,
+    isOff: (current === undefined && offNodes(state).has(node)) || undefined,
     lastSeen,
     error: silent?.problem ?? (pod.podIP === undefined ? "its Pod has no address yet" : undefined),
     version: last?.build,
@@ -122,7 +124,10 @@ export function nodesWithReadyPod(state: ClusterState): Set<string> {
   return new Set(ready.map(({ node }) => node)).difference(state.failedNodes);
 }
 
-/** The sessions of every node. If a speaker does not answer, each of its configured sessions counts as down. */
+/**
+ * The sessions of every node. If a speaker does not answer, each of its configured sessions counts as down, unless
+ * its node is off on purpose.
+ */
 export function sessionRows(state: ClusterState): BgpSessionRow[] {
   const rows = state.speakers.all().flatMap((speaker) => lostSessions(state, speaker));
   for (const { node, sessions, bfd = [], returnPath } of state.speakers.announcers.states())
@@ -149,7 +154,7 @@ export function hasWorked(state: ClusterState, node: string, session: Omit<BgpSe
 }
 
 function lostSessions(state: ClusterState, { node, silent, state: last }: ReportingSpeaker): BgpSessionRow[] {
-  if (!silent || state.speakers.announcers.stateOf(node)) return [];
+  if (!silent || state.speakers.announcers.stateOf(node) || offNodes(state).has(node)) return [];
   // MetalLB's speakers never answer here; the other speakers report that they are alive.
   if (!last && clusterOf(state).living.has(node)) return [];
   const text = `the speaker on ${node} does not answer: ${silent.problem}`;

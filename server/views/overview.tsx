@@ -109,6 +109,7 @@ function Figures({ overview: { services, sessions, speakers } }: { overview: Ove
     );
   const up = sessions.filter((session) => session.state === "Established").length;
   const working = speakers.filter(({ answers, failsCheck }) => answers && !failsCheck).length;
+  const off = speakers.filter(({ isOff }) => isOff).length;
   const drained = speakers.filter(({ isDraining }) => isDraining).length;
   return (
     <dl class="figures">
@@ -125,7 +126,12 @@ function Figures({ overview: { services, sessions, speakers } }: { overview: Ove
           <a href={servicesPath({ state: "pending" })}>{t("figures.pending", { count: services.pending })}</a>
         )}
       </Figure>
-      <Figure term={t("figures.nodes")} of={[working, speakers.length]}>
+      <Figure term={t("figures.nodes")} of={[working, speakers.length - off]}>
+        {off > 0 && (
+          <a class="muted" href="/speakers">
+            {t("figures.off", { count: off })}
+          </a>
+        )}
         {drained > 0 && <a href="/speakers">{t("figures.drained", { count: drained })}</a>}
       </Figure>
       {sessions.length > 0 && <Figure term={t("figures.sessions")} of={[up, sessions.length]} />}

@@ -246,6 +246,19 @@ export const alertCases: readonly AlertCase[] = [
     },
   },
   {
+    alert: "MetalLBSpeakerMissing",
+    at: "10m",
+    firing: {
+      'metallb_controller_speakers{answers="false"}': "2x20",
+      metallb_controller_speakers_switched_off: "1x20",
+    },
+    labels: {},
+    quiet: {
+      'metallb_controller_speakers{answers="false"}': "1x20",
+      metallb_controller_speakers_switched_off: "1x20",
+    },
+  },
+  {
     alert: "MetalLBMembersDisagree",
     at: "10m",
     firing: { [members("n1")]: "2x20", [members("n2")]: "1x20" },

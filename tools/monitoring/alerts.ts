@@ -205,7 +205,8 @@ const health: readonly Alert[] = [
   {
     name: "MetalLBSpeakerMissing",
     severity: "warning",
-    expr: 'max(metallb_controller_speakers{answers="false"}) > 0',
+    // Older controllers lack the second metric.
+    expr: 'max(metallb_controller_speakers{answers="false"}) - (max(metallb_controller_speakers_switched_off) or vector(0)) > 0',
     for: "5m",
     summary: "The controller cannot reach {{ $value }} speakers",
     description: "The console's speakers page lists them.",

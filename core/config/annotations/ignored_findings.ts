@@ -10,8 +10,11 @@ type Annotations = Readonly<Record<string, string>> | undefined;
 /** Ignoring this code on a Service allows it to have no Pods. Pods that exist and fail are still a problem. */
 export const pausingCode = "announce.no-endpoints";
 
+/** Ignoring this code on a Node allows it to be switched off. A speaker that fails on a running node is still a problem. */
+export const switchedOffCode = "speaker.silent";
+
 const findingCodes: readonly string[] = problemCodes.filter(
-  (code) => code === pausingCode || isFinding({ code }),
+  (code) => code === pausingCode || code === switchedOffCode || isFinding({ code }),
 );
 
 function ignoredCodes(annotations: Annotations): string[] {

@@ -560,8 +560,8 @@ export const commonAnnotations = {
     value: lists.findingCodes,
     example: "lint.outside-subnets",
     help: {
-      en: "Silences these [warnings](configuration.md#warnings) about the object. `announce.no-endpoints` lets a Service [scale to zero](incidents.md#planned-downtime) without counting as an outage",
-      ko: "이 오브젝트에 대한 해당 [경고](configuration.ko.md#경고)를 끕니다. `announce.no-endpoints`는 서비스의 [일시 중지](incidents.ko.md#계획된-다운타임)를 허용합니다",
+      en: "Silences these [warnings](configuration.md#warnings) about the object. `announce.no-endpoints` lets a Service [scale to zero](incidents.md#planned-downtime) without counting as an outage, and `speaker.silent` lets a Node be [switched off](maintenance.md#keep-a-node-switched-off)",
+      ko: "이 오브젝트에 대한 해당 [경고](configuration.ko.md#경고)를 끕니다. `announce.no-endpoints`는 서비스의 [일시 중지](incidents.ko.md#계획된-다운타임)를, `speaker.silent`는 노드를 [꺼 두는 것](maintenance.ko.md#노드를-꺼-두기)을 허용합니다",
     },
   }),
   rejectedChange: state("rejected-change", {

@@ -36,8 +36,21 @@ export const nodeRows = {
     ],
     text: { en: "the controller gets no answer from a speaker", ko: "스피커가 컨트롤러에 응답하지 않습니다" },
     remedy: {
-      en: "Check the speaker's Pod and its node. By default speakers need TCP 7472, TCP and UDP 7946, and UDP 7947",
-      ko: "노드와 파드를 확인하세요. 기본 설정에서 스피커는 TCP 7472, TCP와 UDP 7946, UDP 7947 포트가 필요합니다",
+      en: "Check the speaker's Pod and its node. By default speakers need TCP 7472, TCP and UDP 7946, and UDP 7947. If the node is off on purpose, annotate it with metallb.io/ignore-findings=speaker.silent",
+      ko: "노드와 파드를 확인하세요. 기본 설정에서 스피커는 TCP 7472, TCP와 UDP 7946, UDP 7947 포트가 필요합니다. 일부러 끈 노드라면 노드에 metallb.io/ignore-findings=speaker.silent 애너테이션을 붙이세요",
+    },
+  },
+  "node.not-off": {
+    ...reportedFinding,
+    kind: "node-not-off",
+    effect: "none",
+    text: {
+      en: "{node} is running, but its annotation still allows it to be off. If it fails, no problem and no alert will name it",
+      ko: "{node} 노드가 실행 중인데 애너테이션은 여전히 꺼져 있는 것을 허용합니다. 이 노드에 장애가 나도 문제나 알림에 나오지 않습니다",
+    },
+    remedy: {
+      en: "Remove speaker.silent from the Node's annotation metallb.io/ignore-findings. If the node is often switched off, add node.not-off to the annotation instead",
+      ko: "노드의 metallb.io/ignore-findings 애너테이션에서 speaker.silent를 제거하세요. 자주 끄는 노드라면 대신 애너테이션에 node.not-off를 추가하세요",
     },
   },
   "node.isolated": {

@@ -13,6 +13,7 @@ import type { ReasonCode } from "#core/reason/mod.ts";
 import { whyNoRoute } from "../announcements.ts";
 import { announcedService, electionGroup, electionOf, offeredRoutes } from "../expected.ts";
 import { clusterOf } from "../nodes.ts";
+import { offNodes } from "../off_nodes.ts";
 import { grouped } from "../problems/detected.ts";
 import type { ExcludedNodes } from "../shapes/forecast.ts";
 import { namedNodes } from "../speakers.ts";
@@ -67,7 +68,7 @@ export function whyNoBgpBackup(state: ClusterState, service: string, announcer: 
 }
 
 function otherNodes(state: ClusterState, announcer: string): NodeFacts[] {
-  return clusterOf(state).nodes.filter(({ name }) => name !== announcer);
+  return clusterOf(state).nodes.filter(({ name }) => name !== announcer && !offNodes(state).has(name));
 }
 
 function byReason(exclusions: readonly Exclusion[]): ExcludedNodes[] {

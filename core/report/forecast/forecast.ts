@@ -2,6 +2,7 @@
 import { byService, type ClusterState, computed, dnsServices } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
 import { namespaceOf } from "#core/delivery/mod.ts";
+import { offNodes } from "../off_nodes.ts";
 import { grouped } from "../problems/detected.ts";
 import { isReachable } from "../problems/reach.ts";
 import {
@@ -144,7 +145,7 @@ function withCommands(state: ClusterState, rows: readonly NodeForecast[]): Forec
       ? { ...cost, commands: cost.services.flatMap((service) => secondPodCommand(state, service) ?? []) }
       : cost;
   return {
-    isSingleNode: state.nodes.size === 1,
+    isSingleNode: state.nodes.size - offNodes(state).size === 1,
     unaffectedCount: hostsOf(state).nodes.length - rows.length || undefined,
     nodes: rows.map((row) => ({ ...row, costs: row.costs.map(complete) })),
   };

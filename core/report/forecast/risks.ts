@@ -16,6 +16,7 @@ import { answeringFor, routingNodes } from "../announcements.ts";
 import { avoidsDeadNodes, deadNodes } from "../dead_pods.ts";
 import { announcedService } from "../expected.ts";
 import { clusterOf } from "../nodes.ts";
+import { offNodes } from "../off_nodes.ts";
 import { grouped } from "../problems/detected.ts";
 import type { ExcludedNodes, FailureCost, ForecastCause } from "../shapes/forecast.ts";
 import { sharedService } from "../shares.ts";
@@ -46,6 +47,8 @@ const secondsUntil = {
   holdTimeEnds: 90,
 } as const;
 
+const absentNodes = computed((state) => deadNodes(state).union(offNodes(state)));
+
 /** The living nodes, and what the cluster's own parts need of them. */
 export const hostsOf: OfState<{
   nodes: string[];
@@ -54,7 +57,7 @@ export const hostsOf: OfState<{
   controllers: readonly string[];
   verdictSeconds: number;
 }> = computed((state) => {
-  const nodes = [...state.nodes.keys()].filter((node) => !deadNodes(state).has(node)).sort(compareNames);
+  const nodes = [...state.nodes.keys()].filter((node) => !absentNodes(state).has(node)).sort(compareNames);
   const addresses = state.latest("apiServers")?.addresses ?? [];
   const { takeover, extras } = membership(state);
   const ringSeconds = secondsUntil.ringVerdict + Math.ceil((takeover?.delayMs ?? 0) / 1_000);
@@ -139,7 +142,7 @@ export function clusterRisks(state: ClusterState): Risk[] {
 /** `receivers`: the nodes that get its requests. Without them it is called by its cluster IP. */
 export function podRisks(state: ClusterState, record: ServiceRecord, receivers?: readonly string[]): Risk[] {
   const ready = record.endpoints.filter(({ canServe, isTerminating }) => canServe && !isTerminating);
-  const places = [...new Set(ready.map(({ nodeName = "" }) => nodeName)).difference(deadNodes(state))];
+  const places = [...new Set(ready.map(({ nodeName = "" }) => nodeName)).difference(absentNodes(state))];
   const isLocal = receivers && state.allocations.view(record.key)?.externalTrafficPolicy === "Local";
   return places.filter(Boolean).flatMap((node): Risk | [] => {
     if (places.length === 1) return onlyPodsRisk(state, record, node);

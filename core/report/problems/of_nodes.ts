@@ -20,6 +20,7 @@ import { lossOf, whyLost } from "../dead_pods.ts";
 import { failingNodes, lossyServices, podNetworkFault, servicesFailingAlone } from "../delivery.ts";
 import { announcedService, whyConflict } from "../expected.ts";
 import { clusterOf } from "../nodes.ts";
+import { nodesAllowedOff, offNodes } from "../off_nodes.ts";
 import { sharedMacs } from "../shared_macs.ts";
 import { whyNotPassing } from "../shares.ts";
 import { downNodes, membership, namedNodes, nodesWithReadyPod, silentSpeakers } from "../speakers.ts";
@@ -32,6 +33,7 @@ export const nodeDetectors: readonly Detector[] = [
   missingRights,
   ofSpeakers,
   secretFaults,
+  runningAgain,
   deadPods,
   safetyLimit,
   notDelivering,
@@ -94,8 +96,9 @@ function ofSpeakers(state: ClusterState): Detected[] {
   const awaited: Subject[] = mayWait ? [{ kind: "Cluster", name: "controller" }] : [];
   const keys = otherKeys(state);
   const withKeyFault = new Set(keys.flatMap(({ node, others }) => [node, ...others]));
+  const silent = silentSpeakers(state).filter((speaker) => !offNodes(state).has(speaker.node));
   const found = [
-    ...silentSpeakers(state).map(({ node: name, problem: text, at: since }): Detected => {
+    ...silent.map(({ node: name, problem: text, at: since }): Detected => {
       if (hasStoppedPolling(state))
         return {
           code: "speaker.silent",
@@ -148,6 +151,13 @@ function otherKeys({ speakers }: ClusterState): { node: string; others: string[]
     }))
     .filter(({ others }) => others.length > 0)
     .sort((a, b) => a.others.length - b.others.length || compareNames(a.node, b.node));
+}
+
+/** The annotation would hide the node's next failure. */
+function runningAgain(state: ClusterState): Detected[] {
+  return nodesAllowedOff(state)
+    .filter((name) => state.speakers.announcers.stateOf(name) && !offNodes(state).has(name))
+    .map((name) => problemOf("node.not-off", node(name), { node: name }));
 }
 
 /** One problem for all speakers, because they watch the same Secret. */

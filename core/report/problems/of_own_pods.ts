@@ -11,6 +11,7 @@ import {
   reportOf,
 } from "#core/cluster/mod.ts";
 import type { ProblemCode, Subject } from "#core/problem/mod.ts";
+import { offNodes } from "../off_nodes.ts";
 import { type Detected, grouped, problemOf } from "./detected.ts";
 
 /** 128 + SIGILL. */
@@ -62,7 +63,7 @@ function ofPod(
   state: ClusterState,
   { name: pod, nodeName: node, ready, container }: OwnPod,
 ): Detected | undefined {
-  if (!container || node === undefined) return undefined;
+  if (!container || node === undefined || offNodes(state).has(node)) return undefined;
   const { part, image, memoryLimit, waiting, lastEnd } = container;
   const subject: Subject =
     part === "speaker" ? { kind: "Node", name: node } : { kind: "Cluster", name: part };

@@ -24,6 +24,9 @@ export const speakerSchema = v.object({
   pod: text,
   address: text,
   answers: about("False: the controller cannot reach it; see `lastSeen` and `error`", flag),
+  isOff: v.optional(
+    about("Its node is switched off, and its `metallb.io/ignore-findings` accepts that", flag),
+  ),
   lastSeen: v.optional(instant),
   error: v.optional(text),
   version: v.optional(text),

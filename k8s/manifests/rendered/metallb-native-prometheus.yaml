@@ -3188,7 +3188,8 @@ spec:
       annotations:
         description: The console's speakers page lists them.
         summary: The controller cannot reach {{ $value }} speakers
-      expr: max(metallb_controller_speakers{answers="false"}) > 0
+      expr: max(metallb_controller_speakers{answers="false"}) - (max(metallb_controller_speakers_switched_off)
+        or vector(0)) > 0
       for: 5m
       labels:
         severity: warning

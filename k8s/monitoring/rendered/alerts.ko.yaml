@@ -186,7 +186,7 @@ groups:
           summary: Prometheus가 컨트롤러를 찾지 못합니다
           description: 컨트롤러가 실행 중이 아니면 새 서비스가 주소를 받지 못합니다. 풀에 관한 알림도 울리지 않습니다.
       - alert: MetalLBSpeakerMissing
-        expr: max(metallb_controller_speakers{answers="false"}) > 0
+        expr: max(metallb_controller_speakers{answers="false"}) - (max(metallb_controller_speakers_switched_off) or vector(0)) > 0
         for: 5m
         labels:
           severity: warning

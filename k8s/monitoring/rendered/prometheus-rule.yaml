@@ -194,7 +194,7 @@ spec:
             summary: Prometheus finds no controller
             description: If none runs, new Services get no address. Alerts about pools cannot fire.
         - alert: MetalLBSpeakerMissing
-          expr: max(metallb_controller_speakers{answers="false"}) > 0
+          expr: max(metallb_controller_speakers{answers="false"}) - (max(metallb_controller_speakers_switched_off) or vector(0)) > 0
           for: 5m
           labels:
             severity: warning

@@ -25,6 +25,7 @@ export const en = {
   "attention.rollout-paused": "Update is waiting",
   "attention.own-pod": "Pod does not run",
   "attention.memberlist-secret": "The next speaker restart is unsafe",
+  "attention.node-not-off": "A failure of this node would be hidden",
   "attention.own-memory": "Pod is short of memory",
   "attention.feature-stopped": "Optional feature has stopped",
   "attention.service-skipped": "Service is skipped",
@@ -79,6 +80,7 @@ export const en = {
   "figures.down": "Services down",
   "figures.pending": "{count} waiting",
   "figures.nodes": "Working nodes",
+  "figures.off": "{count} switched off",
   "figures.drained": "{count} drained",
   "figures.sessions": "Established BGP sessions",
 
@@ -186,6 +188,7 @@ export const ko: Record<keyof typeof en, string> = {
   "attention.rollout-paused": "업데이트가 대기 중입니다",
   "attention.own-pod": "파드가 실행되지 않습니다",
   "attention.memberlist-secret": "지금 스피커를 재시작하면 위험합니다",
+  "attention.node-not-off": "이 노드의 장애가 가려질 수 있습니다",
   "attention.own-memory": "파드의 메모리가 부족합니다",
   "attention.feature-stopped": "부가 기능이 중지되었습니다",
   "attention.service-skipped": "처리하지 못한 서비스가 있습니다",
@@ -240,6 +243,7 @@ export const ko: Record<keyof typeof en, string> = {
   "figures.down": "중단된 서비스",
   "figures.pending": "{count}개 대기",
   "figures.nodes": "정상 노드",
+  "figures.off": "{count}개 꺼짐",
   "figures.drained": "{count}개 드레인됨",
   "figures.sessions": "연결된 BGP 세션",
 
