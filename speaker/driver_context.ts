@@ -10,6 +10,7 @@ import type { BgpSpeaker } from "./bgp/mod.ts";
 import type { Connection, SpeakerDependencies } from "./connection.ts";
 import type { Incumbents } from "./layer2/mod.ts";
 import type { Rollout } from "./rollout_gate.ts";
+import type { StartupFiles } from "./startup_files.ts";
 
 /** The objects that outlive the runs of the drivers. */
 export interface Essentials {
@@ -34,6 +35,7 @@ export interface DriverContext extends Essentials {
 export class DriverMemory {
   /** Resolves when the kernel's last failed driver has finished its transactions. */
   kernelStopped: Promise<unknown> | undefined;
+  startupFiles: StartupFiles | undefined;
   proxyChecks: readonly ProxyCheck[] = [];
   /** The first decision has been made, so status objects that it did not confirm are outdated. */
   areStatusesComplete = false;

@@ -11,14 +11,16 @@ import { watchCpuLimit, watchMemoryLimit } from "#io/mod.ts";
 import { EventRecorder, guardedInformer, ownPod } from "#k8s/mod.ts";
 import { type BgpStatuses, openBgpStatuses } from "./bgp/mod.ts";
 import { ServiceEvents, UninstallWatch } from "./cluster/mod.ts";
+import { excludedInterfacesFile } from "./data_plane/mod.ts";
 import { ProxyChecks } from "./delivery/mod.ts";
 import { DhcpPools } from "./dhcp/mod.ts";
 import type { DriverContext } from "./driver_context.ts";
 import { type Kernel, type KernelRequest, kernelAsker, LinuxKernel, Reconciler } from "./kernel/mod.ts";
 import { L2Statuses, Prober } from "./layer2/mod.ts";
-import { nodeAsker } from "./members/mod.ts";
+import { nodeAsker, settingsFile } from "./members/mod.ts";
 import type { SpeakerMetrics } from "./metrics.ts";
 import { RolloutGate } from "./rollout_gate.ts";
+import { StartupFiles } from "./startup_files.ts";
 import { Counters } from "./traffic/mod.ts";
 
 export const optionalDrivers = {
@@ -36,6 +38,7 @@ export const optionalDrivers = {
   "uninstall-watch": uninstallWatch,
   "cpu-watch": cpuWatch,
   "memory-watch": memoryWatch,
+  "file-watch": fileWatch,
 } as const;
 
 interface KernelDriver {
@@ -197,4 +200,15 @@ function memoryWatch({ connection }: DriverContext): { isFull: boolean } {
     connection.version.bump();
   });
   return memory;
+}
+
+/** The files' first content outlives a failure of the driver. */
+function fileWatch({ connection, scope, memory }: DriverContext): StartupFiles {
+  const { options } = connection;
+  memory.startupFiles ??= new StartupFiles([
+    options.excludedInterfacesFile ?? excludedInterfacesFile,
+    ...(options.isMemberlistDisabled ? [] : [options.memberlistSettingsFile ?? settingsFile]),
+  ]);
+  scope.spawn(memory.startupFiles.watch(connection));
+  return memory.startupFiles;
 }

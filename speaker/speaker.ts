@@ -119,6 +119,9 @@ async function start(
       reportedAt: clock.now(),
       rollout: rollout.state,
       isMemoryFull: drivers["memory-watch"].call(({ isFull }) => isFull) || undefined,
+      changedFiles: drivers["file-watch"].call(({ changed }) =>
+        changed.length > 0 ? [...changed] : undefined,
+      ),
       secretFault: secretWatch?.fault,
       issues: [...configuration.issues],
     }),

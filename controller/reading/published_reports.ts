@@ -239,6 +239,7 @@ function summaryOf(
     members: report.members,
     interfaces: conflictingInterfaces(state, report, macs),
     isMemoryFull: report.isMemoryFull,
+    changedFiles: report.changedFiles,
     secretFault: report.secretFault,
     stoppedFeatures: report.stoppedFeatures,
     skippedServices: report.skippedServices?.slice(0, recordsMax),

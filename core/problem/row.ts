@@ -36,6 +36,7 @@ export const problemKinds = [
   "reply-path",
   "memberlist-secret",
   "node-not-off",
+  "restart-needed",
 ] as const;
 export type ProblemKind = (typeof problemKinds)[number];
 

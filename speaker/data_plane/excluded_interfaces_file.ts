@@ -2,7 +2,7 @@ import { readFile } from "node:fs/promises";
 import { runInWorker } from "#k8s/image/mod.ts";
 
 /** Where MetalLB's manifests mount the ConfigMap `metallb-excludel2`. */
-const mountedFile = "/etc/metallb/excludel2.yaml";
+export const excludedInterfacesFile = "/etc/metallb/excludel2.yaml";
 
 /**
  * The interfaces on which nothing is announced, from MetalLB's file: a list of regular expressions under
@@ -10,7 +10,7 @@ const mountedFile = "/etc/metallb/excludel2.yaml";
  * invalid one throws an Error with the cause: announcing on the wrong interface is worse than not starting.
  */
 export async function readExcludedInterfaces(
-  path = mountedFile,
+  path = excludedInterfacesFile,
 ): Promise<{ patterns: string[]; path: string; isThere: boolean }> {
   let bytes: Uint8Array;
   try {

@@ -11,4 +11,5 @@
  * ```
  */
 export { DataPlane } from "./data_plane.ts";
+export { excludedInterfacesFile } from "./excluded_interfaces_file.ts";
 export { openDataPlane } from "./open.ts";

@@ -14,7 +14,7 @@
 export { nodeAsker } from "./ask_node.ts";
 export { Gossip } from "./gossip.ts";
 export { AesGcm, gossipCipher, gossipKey } from "./key.ts";
-export { openMemberlist } from "./open.ts";
+export { openMemberlist, settingsFile } from "./open.ts";
 export { watchOwnAddress } from "./own_address.ts";
 export { ringSecret } from "./ring_secret.ts";
 export { SecretWatch } from "./secret_watch.ts";

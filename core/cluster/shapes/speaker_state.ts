@@ -337,6 +337,8 @@ export const speakerStateSchema = v.object({
   denials: v.optional(list(missingRightSchema)),
   /** Whether the speaker's container is close to its memory limit. */
   isMemoryFull: v.optional(v.boolean()),
+  /** The files that the speaker reads only at its start, and that have changed since. */
+  changedFiles: v.optional(list(text)),
   secretFault: v.optional(secretFaultSchema),
   stoppedFeatures: v.optional(list(stoppedFeatureSchema)),
   skippedServices: v.optional(list(skippedServiceSchema)),

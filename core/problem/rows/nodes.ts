@@ -129,6 +129,20 @@ export const nodeRows = {
       ko: "백업에서 시크릿을 복원하거나, 새 키를 만들고 모든 스피커를 한꺼번에 재시작하세요(docs/membership.ko.md#키-변경)",
     },
   },
+  "speaker.file-changed": {
+    ...reportedFault,
+    kind: "restart-needed",
+    severity: "warning",
+    effect: "none",
+    text: {
+      en: "the change of {file} is not in effect. The speakers on {nodes} read that file only when they start",
+      ko: "{file} 파일의 변경이 적용되지 않았습니다. {nodes} 노드의 스피커는 시작할 때만 이 파일을 읽습니다",
+    },
+    remedy: {
+      en: "Restart the speakers with kubectl rollout restart, or undo the change of the file's ConfigMap",
+      ko: "kubectl rollout restart로 스피커를 재시작하거나, 이 파일의 컨피그맵 변경을 되돌리세요",
+    },
+  },
   "node.shared-mac": {
     ...reportedFinding,
     kind: "shared-mac",

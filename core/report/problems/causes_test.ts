@@ -453,6 +453,14 @@ test.each(["changed", "missing"])(
   },
 );
 
+test("a file that has changed since the speakers started is one problem", () => {
+  const file = "/etc/metallb/excludel2.yaml";
+  const { state } = running([lan, l2], (node) => (node === "node2" ? {} : { changedFiles: [file] }));
+  expect(overview(state).problems.filter(({ kind }) => kind === "restart-needed")).toMatchObject([
+    { code: "speaker.file-changed", why: { params: { file, nodes: "node1, node3" } } },
+  ]);
+});
+
 describe("a targetPort that names no port of a Pod", () => {
   const sql = { name: "sql", protocol: "TCP", port: 5432, targetName: "pooler" };
   const http = { name: "http", protocol: "TCP", port: 80 };

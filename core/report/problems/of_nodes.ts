@@ -33,6 +33,7 @@ export const nodeDetectors: readonly Detector[] = [
   missingRights,
   ofSpeakers,
   secretFaults,
+  outdatedFiles,
   runningAgain,
   deadPods,
   safetyLimit,
@@ -169,6 +170,19 @@ function secretFaults({ speakers }: ClusterState): Detected[] {
   return all.slice(0, 1).map(({ name, difference }) => {
     const params = { secret: name, nodes: namedNodes(all.map((each) => each.node)) };
     return { ...problemOf(`ring.secret-${difference}`, memberlistKey, params), causes: [memberlistKey] };
+  });
+}
+
+/** One problem for each file, because all speakers mount it from one ConfigMap. */
+function outdatedFiles({ speakers }: ClusterState): Detected[] {
+  const all = speakers.announcers
+    .states()
+    .flatMap(({ node, changedFiles = [] }) => changedFiles.map((file) => ({ node, file })))
+    .sort((a, b) => compareNames(a.file, b.file));
+  return grouped(all, ({ file }) => file).map((same) => {
+    const [{ file }] = same;
+    const nodes = namedNodes(same.map((each) => each.node));
+    return problemOf("speaker.file-changed", { kind: "Cluster", name: file }, { file, nodes });
   });
 }
 
