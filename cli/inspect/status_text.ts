@@ -131,7 +131,7 @@ function unwrittenDecisions(state: ClusterState): Decision[] {
   );
 }
 
-/** The console's cards: a headline, and below it the cause, the effect and the remedy. */
+/** The console's cards: a headline, and below it the effect, the cause and the remedy. */
 function problemLines(
   heading: TextKey,
   problems: readonly Problem[],
@@ -154,10 +154,10 @@ function problemLines(
     const command = remedy && commandOf(remedy, namespace, translate);
     return [
       `  ${needsAttention(problem) ? "✗" : "!"} ${title}: ${subject}`,
-      ...cause.map((line) => `      ${line}`),
       ...(effect && examples !== problem.subject
         ? [`      ${[effectTexts(problem, words).join(", "), examples].filter(Boolean).join(": ")}`]
         : []),
+      ...cause.map((line) => `      ${line}`),
       `      ${words.t("problems.remedy")}: ${words.remedy(problem)}`,
       ...(command ? [`      ${words.reason(remedy.label)}: ${command}`] : []),
       `      ${problemLink(code, words.language)}`,

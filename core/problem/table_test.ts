@@ -12,3 +12,9 @@ test.each([
     expect(remedy.ko).toContain(korean);
   }
 });
+
+test.each(Object.entries(problemTable))("the first sentence of %s fits on a line", (_, { text }) => {
+  const [first] = text.en.split(". ");
+  const withOrdinaryNames = first.replaceAll(/(?:\b(?:node|router) )?\{\w+\}/gi, "x".repeat(10));
+  expect(withOrdinaryNames.length).toBeLessThanOrEqual(112);
+});

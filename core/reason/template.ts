@@ -1,5 +1,5 @@
 /** A placeholder, with the noun that introduces it, as in `node {node}`. */
-const placeholder = /(?:\b(node|router) )?\{(\w+)\}/gi;
+const placeholder = /(?:(\bnode|\brouter|라우터) )?\{(\w+)\}/gi;
 const isoTime = /^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.\d+)?Z$/;
 /** The parameters that hold a time. A time that a user wrote, in any other parameter, is quoted as it is. */
 const timeParameters: ReadonlySet<string> = new Set(["until"]);
@@ -14,10 +14,13 @@ export function fillTemplate(template: string, values: Readonly<Record<string, s
   return template.replace(placeholder, (whole, noun: string | undefined, name: string) => {
     if (values[name] === undefined) return whole;
     const value = readable(name, String(values[name]));
-    return noun === undefined || value.toLowerCase().includes(noun.toLowerCase())
-      ? value
-      : `${noun} ${value}`;
+    return noun === undefined || repeats(value, noun) ? value : `${noun} ${value}`;
   });
+}
+
+/** Names are in Latin letters, also in a Korean text. */
+function repeats(value: string, noun: string): boolean {
+  return value.toLowerCase().includes(noun === "라우터" ? "router" : noun.toLowerCase());
 }
 
 /** A time stays in ISO format in the JSON, and is written like the console's other times in a sentence. */

@@ -6,6 +6,7 @@ test.each([
   ["node {node} answers", { node: "k8s-node-3" }, "k8s-node-3 answers"],
   ["node {node} answers", { node: "alpha" }, "node alpha answers"],
   ["Router {name}", { name: "router" }, "router"],
+  ["라우터 {name}", { name: "router" }, "router"],
   ["Router {name}", { name: "core-1" }, "Router core-1"],
   ["node {node} answers", {}, "node {node} answers"],
   ["{count} nodes", { count: 0 }, "0 nodes"],

@@ -243,7 +243,7 @@ for (const mode of modesOfRun)
         const named = only ? `get no answer through ${victim},` : `${victim} does not deliver traffic`;
         await untilSaid("status", named);
         if (fault !== firewall) return;
-        const event = /node3 does not deliver traffic: SYNs from node[12] to \S+, port \d+/;
+        const event = /node3 does not deliver traffic\. SYNs from node[12] to \S+, port \d+/;
         await until("an event names the node and what was tried", async () =>
           event.test(await cluster.kubectl("get", "events", ...notDelivering)),
         );
@@ -332,7 +332,7 @@ if (isAll)
         await until("status names both Services", async () => {
           const text = await status();
           return ["layer2-local", "layer2-cluster"].every((name) =>
-            new RegExp(`${name}.*(does not accept|refuses) connections`).test(text),
+            new RegExp(`${name}.*\\n(.*\\n)?.*(does not accept|refuses) connections`).test(text),
           );
         });
         expect(await moves()).toBe(before);

@@ -124,7 +124,7 @@ onCluster("incidents", { rights: "default", objects }, () => {
     expect(incident.isUnobserved).toBe(true);
     await placeControllers("node3");
     expect(await untilCalm()).toContainEqual(incident);
-    await untilSaid("incidents db", "all its Pods ran on that node");
+    await untilSaid("incidents db", "every ready Pod was on an unreachable node");
   });
 
   if (!isAll) return;

@@ -109,7 +109,7 @@ onCluster("traffic without NET_ADMIN", { rights: "default", objects }, () => {
   if (isAll)
     test("accept-routes without NET_ADMIN is a finding, and the addresses stay announced", async () => {
       await system("annotate", "bgppeer", "ipv4", "metallb.io/accept-routes=172.30.0.0/16 le 24");
-      await untilSaid("status", "runs without --net-admin, so it installs no route");
+      await untilSaid("status", "but the speaker runs without --net-admin");
       for (const address of all()) await untilAnswered(address);
     });
 

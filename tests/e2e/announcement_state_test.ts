@@ -112,7 +112,7 @@ describe.skipIf(lacking !== undefined)(title, () => {
     expect(JSON.stringify(row.pending)).toContain("eth9");
     await eventually("status shows it", async () => {
       const { stdout, code } = await metallb("status");
-      return code === 1 && /\(eth9\).*\n +1 Service is down: default\/metallb-demo/.test(stdout);
+      return code === 1 && /1 Service is down: default\/metallb-demo\n.*named eth9/.test(stdout);
     });
     const { stdout } = await metallb("explain", "default/metallb-demo");
     expect(stdout).not.toMatch(/✓ announcer/);

@@ -93,7 +93,7 @@ describe.skipIf(lacking !== undefined)(`connections${lacking ? ` (needs ${lackin
       `received by ${announcer}`,
     );
     await eventually("status names it", async () =>
-      new RegExp(`nftables rules have no effect: ${announcer}: .*not permitted`).test(await status()),
+      new RegExp(`nftables rules have no effect: ${announcer}\n.*\n.*not permitted`).test(await status()),
     );
     owner.kill();
     await eventually("it has recovered", async () => (await metric(announcer, "rules_ok_bool")) === 1);

@@ -267,7 +267,7 @@ describe.skipIf(lacking !== undefined)(`routing${lacking ? ` (needs ${lacking})`
   async function exceedLimit(): Promise<void> {
     await annotate("bgppeer", "router", "accept-routes-limit=1");
     await eventually("status says so", async () =>
-      /not installed: router .*sends more than 1 routes/.test(await status()),
+      /not installed: router .*\n.*sends more than 1 routes/.test(await status()),
     );
     await eventually("the event", async () =>
       (await own("get", "events", "-o", "json")).includes("routeLimitReached"),

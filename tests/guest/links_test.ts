@@ -54,7 +54,7 @@ inGuest("on Debian's kernel, with iptables", { withModules: false }, () => {
       await lab.onNodes("on $node sysctl -qw net.ipv4.conf.{lo,eth1}.arp_ignore=1");
       expect(new Set(await lab.answerers(web[0]))).toEqual(new Set(nodes));
       expect(await lab.untilProblems("conflict.arp-ignore")).toContain(
-        `such as ${web[0]}, are on the interface lo`,
+        `such as ${web[0]}, are on the nodes' interface lo`,
       );
 
       await lab.onNodes(

@@ -77,7 +77,7 @@ describe("lint() of pools", () => {
   test("counts similar findings and names the first", () => {
     const nodes = [node("a", ["192.0.2.7"]), node("b", ["192.0.2.8"])];
     expect(sentences(resources, { nodes })).toEqual([
-      "192.0.2.0/24 contains InternalIPs of nodes (2, such as 192.0.2.7 of node a): a Service that gets it takes the node's traffic. Leave such addresses out of the pool, or list them in metallb.io/exclude-addresses",
+      "192.0.2.0/24 contains InternalIPs of nodes (2, such as 192.0.2.7 of node a). A Service that gets it takes the node's traffic. Leave such addresses out of the pool, or list them in metallb.io/exclude-addresses",
     ]);
   });
 
@@ -174,7 +174,7 @@ describe("lint() of advertisements", () => {
       service("dns", { pool: "wan", addresses: ["203.0.113.3"] }),
     ];
     expect(sentences(aggregate(24), { services })).toEqual([
-      "it announces aggregates of /24, but Services of its pools have externalTrafficPolicy Local (2, such as default/web). A node with an endpoint of one Service attracts the traffic of all of them, and drops the traffic for which it has no endpoint. Announce /32 routes for these Services, or use externalTrafficPolicy Cluster",
+      "it announces aggregates of /24, but its pools have Services with externalTrafficPolicy Local. There are 2, such as default/web. A node with an endpoint of one Service attracts the traffic of all of them, and drops the traffic for which it has no endpoint. Announce /32 routes for these Services, or use externalTrafficPolicy Cluster",
     ]);
     expect(sentences(aggregate(32), { services })).toEqual([]);
     expect(sentences(aggregate(24), { services: services.slice(2) })).toEqual([]);

@@ -31,8 +31,8 @@ export const addressRows = {
     effect: "unannounced",
     explains: ["conflict.probe"],
     text: {
-      en: "another host, MAC {mac}, already uses {address} on interface {interface} of node {node} (MAC {ownMac}); the address is announced once that host stops using it",
-      ko: "{node} 노드의 {interface} 인터페이스(MAC {ownMac})에서 다른 호스트(MAC {mac})가 이미 {address} 주소를 사용 중입니다. 그 호스트가 사용을 중지하면 광고합니다",
+      en: "another host, MAC {mac}, already uses {address}. It was found on interface {interface} of node {node} (MAC {ownMac}). The address is announced once that host stops using it",
+      ko: "다른 호스트(MAC {mac})가 이미 {address} 주소를 사용 중입니다. {node} 노드의 {interface} 인터페이스(MAC {ownMac})에서 발견했습니다. 그 호스트가 사용을 중지하면 광고합니다",
     },
     remedy: freeAddress,
   },
@@ -42,7 +42,7 @@ export const addressRows = {
     effect: "some-clients",
     explains: ["conflict.on-node"],
     text: {
-      en: "node {node} has {address} on its interface {interface}, so its kernel answers for it and other nodes do not announce it",
+      en: "node {node} has {address} on its interface {interface}. Its kernel therefore answers for the address, and other nodes do not announce it",
       ko: "{node} 노드의 {interface} 인터페이스에 {address} 주소가 있어 커널이 응답하고, 다른 노드는 광고하지 않습니다",
     },
     remedy: {
@@ -55,8 +55,8 @@ export const addressRows = {
     effect: "some-clients",
     explains: ["conflict.strict-arp"],
     text: {
-      en: "kube-proxy runs in IPVS mode without strictARP, so these nodes answer ARP for every address on {interface}: {nodes}",
-      ko: "kube-proxy가 strictARP 없이 IPVS 모드로 실행되어 다음 노드가 {interface}의 모든 주소에 대한 ARP에 응답합니다: {nodes}",
+      en: "kube-proxy runs in IPVS mode without strictARP. These nodes therefore answer ARP for every address on {interface}: {nodes}",
+      ko: "kube-proxy가 strictARP 없이 IPVS 모드로 실행됩니다. 그래서 다음 노드가 {interface}의 모든 주소에 대한 ARP에 응답합니다: {nodes}",
     },
     remedy: {
       en: "Run metallb strictarp enable --restart. On k0s and Talos 1.14, that command names the setting to change instead. If kube-proxy has no ConfigMap, start it with --ipvs-strict-arp. On K3s, use --kube-proxy-arg=ipvs-strict-arp=true",
@@ -68,7 +68,7 @@ export const addressRows = {
     effect: "some-clients",
     explains: ["conflict.arp-ignore"],
     text: {
-      en: "addresses of Services, such as {address}, are on the interface {interface} of these nodes, so their kernels answer ARP for them: {nodes}",
+      en: "addresses of Services, such as {address}, are on the nodes' interface {interface}. The kernels of these nodes therefore answer ARP for them: {nodes}",
       ko: "{address} 등 서비스의 주소가 다음 노드의 {interface} 인터페이스에 있어 커널이 ARP에 응답합니다: {nodes}",
     },
     remedy: {

@@ -56,7 +56,7 @@ export const bgpRows = {
     kind: "routes-not-used",
     effect: "unreachable",
     text: {
-      en: "the router of BGPPeer {peer} was sent a route for {address}, but does not forward SYNs from {nodes} to it",
+      en: "the router of BGPPeer {peer} does not use the route for {address}. It was sent the route, but does not forward SYNs from {nodes} to the address",
       ko: "{peer} 피어의 라우터에 {address} 경로를 보냈지만, 라우터가 {nodes} 노드의 SYN을 그 주소로 전달하지 않습니다",
     },
     remedy: {
@@ -85,7 +85,7 @@ export const bgpRows = {
     effect: "none",
     action: "remedy.graceful-restart",
     text: {
-      en: "BGPPeer {peer} has no graceful restart, so each update of the speakers withdraws their routes and breaks open connections",
+      en: "BGPPeer {peer} has no graceful restart, so each update of the speakers breaks open connections. A speaker withdraws its routes when it restarts",
       ko: "BGPPeer {peer}에 그레이스풀 리스타트가 없어, 스피커를 업데이트할 때마다 경로가 철회되고 열려 있는 연결이 끊어집니다",
     },
     remedy: {
@@ -107,7 +107,7 @@ export const bgpRows = {
   "accept.no-right": {
     ...notInstalled,
     text: {
-      en: "BGPPeer {peer} has metallb.io/accept-routes, but the speaker runs without --net-admin, so it installs no route. Addresses are still announced",
+      en: "BGPPeer {peer} has metallb.io/accept-routes, but the speaker runs without --net-admin. It therefore installs no route. Addresses are still announced",
       ko: "BGPPeer {peer}에 metallb.io/accept-routes가 있지만 스피커가 --net-admin 없이 실행 중이어서 경로를 설치하지 않습니다. 주소는 계속 광고됩니다",
     },
     remedy: giveNetAdmin,
@@ -115,8 +115,8 @@ export const bgpRows = {
   "accept.failed": {
     ...notInstalled,
     text: {
-      en: "the routes of BGPPeer {peer} cannot be installed: {problem}",
-      ko: "BGPPeer {peer}의 경로를 설치할 수 없습니다: {problem}",
+      en: "the routes of BGPPeer {peer} cannot be installed. Error: {problem}",
+      ko: "BGPPeer {peer}의 경로를 설치할 수 없습니다. 오류: {problem}",
     },
     remedy: checkNftables,
   },

@@ -47,7 +47,7 @@ export const bugRows = {
     ...stopped,
     explains: ["speaker.silent", ...nodeRows["speaker.silent"].explains],
     text: {
-      en: "a bug has stopped the optional feature {feature} in the controller Pod {pod}, so the controller cannot tell which Services are announced. Allocation and the speakers still work, and Services that are shown as down may be reachable",
+      en: "a bug has stopped the optional feature {feature} in the controller Pod {pod}. The controller therefore cannot tell which Services are announced. Allocation and the speakers still work, and Services that are shown as down may be reachable",
       ko: "{pod} 컨트롤러 파드에서 {feature} 부가 기능이 버그로 중지되어 어떤 서비스가 광고되는지 컨트롤러가 알 수 없습니다. 주소 할당과 스피커는 계속 동작하므로 중단으로 표시된 서비스도 실제로는 접속될 수 있습니다",
     },
     remedy: reportStop("controller"),
@@ -83,7 +83,7 @@ export const bugRows = {
   "service.skipped-in-report": {
     ...skipped,
     text: {
-      en: "the controller cannot work out the state of Service {service} because of a bug, so the Service may be missing from lists and metrics. Its address and its announcement are not affected",
+      en: "the controller cannot work out the state of Service {service} because of a bug. The Service may be missing from lists and metrics. Its address and its announcement are not affected",
       ko: "버그 때문에 컨트롤러가 {service} 서비스의 상태를 계산하지 못해 목록과 메트릭에서 빠질 수 있습니다. 주소와 광고에는 영향이 없습니다",
     },
     remedy: reportSkip("controller"),

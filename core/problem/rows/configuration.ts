@@ -72,7 +72,7 @@ export const configurationRows = {
   "lint.aggregate-local": {
     ...editable,
     text: {
-      en: "it announces aggregates of /{length}, but Services of its pools have externalTrafficPolicy Local ({count}, such as {service}). A node with an endpoint of one Service attracts the traffic of all of them, and drops the traffic for which it has no endpoint",
+      en: "it announces aggregates of /{length}, but its pools have Services with externalTrafficPolicy Local. There are {count}, such as {service}. A node with an endpoint of one Service attracts the traffic of all of them, and drops the traffic for which it has no endpoint",
       ko: "/{length} 단위로 집계해 광고하지만, 풀에 externalTrafficPolicy가 Local인 서비스가 {count}개 있습니다(예: {service}). 그중 하나의 엔드포인트만 있는 노드도 전체 트래픽을 받아 나머지를 버립니다",
     },
     remedy: {
@@ -94,7 +94,7 @@ export const configurationRows = {
   "lint.spread-partial": {
     ...editable,
     text: {
-      en: "L2Advertisement {other} also announces Services of pool {pool}, but lacks metallb.io/spread, so those Services are not spread evenly over the nodes",
+      en: "L2Advertisement {other} also announces Services of pool {pool}, but lacks metallb.io/spread. Those Services are not spread evenly over the nodes",
       ko: "{other} L2Advertisement도 {pool} 풀의 서비스를 광고하지만 metallb.io/spread가 없습니다. 이런 서비스는 분산되지 않습니다",
     },
     remedy: {
@@ -225,7 +225,7 @@ export const configurationRows = {
   "dhcp.host-name-malformed": {
     ...editable,
     text: {
-      en: 'metallb.io/dhcp-host-name is "{value}", so it has no effect: a host name has 1 to 63 letters, digits and hyphens, with no hyphen at either end',
+      en: 'metallb.io/dhcp-host-name is "{value}", so it has no effect. A host name has 1 to 63 letters, digits and hyphens, with no hyphen at either end',
       ko: 'metallb.io/dhcp-host-name 값이 "{value}"이므로 효과가 없습니다. 호스트 이름에는 영문자, 숫자, 하이픈으로 1~63자를 쓸 수 있으며 하이픈은 양 끝에 올 수 없습니다',
     },
     remedy: correctValue,
@@ -233,7 +233,7 @@ export const configurationRows = {
   "annotation.foreign-unmet": {
     ...editable,
     text: {
-      en: "{name} asks for {wanted}, but the Service has {held}: that address is in no pool or is taken, or the Service already had an address",
+      en: "{name} asks for {wanted}, but the Service has {held}. The requested address is in no pool or is taken, or the Service already had an address",
       ko: "{name} 애너테이션은 {wanted} 주소를 요청하지만 서비스의 주소는 {held}입니다. 그 주소가 어느 풀에도 없거나 이미 쓰이고 있거나, 서비스에 이미 주소가 있었습니다",
     },
     remedy: {
@@ -255,7 +255,7 @@ export const configurationRows = {
   "api-address.missing-san": {
     ...objectFinding,
     text: {
-      en: "the certificate of the API server on {servers} lacks the SAN {address}, so clients reject the certificate at that address",
+      en: "the certificate of the API server on {servers} lacks the SAN {address}. Clients therefore reject the certificate at that address",
       ko: "{servers}에 있는 API 서버의 인증서에 SAN {address}이(가) 없어 클라이언트가 이 주소에서는 인증서를 거부합니다",
     },
     remedy: {

@@ -6,7 +6,7 @@ export const egressRows = {
     ...egressFinding,
     needsSpeakers: false,
     text: {
-      en: 'The Pods of {service} do not use its address for egress, because pool {pool} lacks metallb.io/allow-egress: "true"',
+      en: 'pool {pool} lacks metallb.io/allow-egress: "true". The Pods of {service} therefore do not use its address for egress',
       ko: '{pool} 풀에 metallb.io/allow-egress: "true"가 없어 {service} 서비스의 파드가 서비스 주소를 출발지로 쓰지 않습니다',
     },
     remedy: {
@@ -18,7 +18,7 @@ export const egressRows = {
     ...egressFinding,
     needsSpeakers: false,
     text: {
-      en: "The Pods of {service} do not use its address for egress, because the Service has no selector. Egress does not apply to manually managed endpoints",
+      en: "the Service has no selector. The Pods of {service} therefore do not use its address for egress. Egress does not apply to manually managed endpoints",
       ko: "셀렉터가 없어 {service} 서비스의 파드가 서비스 주소를 출발지로 쓰지 않습니다. 직접 작성한 엔드포인트는 대상이 아닙니다",
     },
     remedy: { en: "Set spec.selector on the Service", ko: "spec.selector를 지정하세요" },
@@ -27,7 +27,7 @@ export const egressRows = {
     ...egressFinding,
     needsSpeakers: false,
     text: {
-      en: "The Pods of {service} do not use its address for egress, because the address belongs to a node",
+      en: "the address belongs to a node. The Pods of {service} therefore do not use its address for egress",
       ko: "{service} 서비스의 주소가 노드 자신의 주소여서 파드가 이를 출발지로 쓰지 않습니다",
     },
     remedy: ownAddress,
@@ -36,7 +36,7 @@ export const egressRows = {
     ...egressFinding,
     needsSpeakers: false,
     text: {
-      en: "The Pods of {service} do not use its address for egress, because a Service in another namespace shares the address",
+      en: "a Service in another namespace shares the address. The Pods of {service} therefore do not use its address for egress",
       ko: "다른 네임스페이스의 서비스가 같은 주소를 쓰고 있어 {service} 서비스의 파드가 이를 출발지로 쓰지 않습니다",
     },
     remedy: ownAddress,
@@ -52,7 +52,7 @@ export const egressRows = {
   "egress.two-services": {
     ...egressFinding,
     text: {
-      en: "Pod {pod} of {service} on {node} uses the address of {other} for egress, because that Service also selects the Pod",
+      en: "Pod {pod} of {service} on {node} uses the address of {other} for egress. That Service also selects the Pod",
       ko: "{node} 노드에 있는 {service} 서비스의 {pod} 파드는 이 파드를 함께 선택하는 {other} 서비스의 주소로 나갑니다",
     },
     remedy: {
@@ -74,7 +74,7 @@ export const egressRows = {
   "egress.no-right": {
     ...egressFault,
     text: {
-      en: "The Pods of {service} on {node} do not use the Service's address for egress, because no speaker of this release with NET_ADMIN runs there",
+      en: "no speaker of this release with NET_ADMIN runs on {node}. The Pods of {service} on {node} therefore do not use the Service's address for egress",
       ko: "{node} 노드에 NET_ADMIN이 있는 이 릴리스의 스피커가 없어 그 노드에 있는 {service} 서비스의 파드는 서비스 주소를 출발지로 쓰지 않습니다",
     },
     remedy: giveNetAdmin,
@@ -82,7 +82,7 @@ export const egressRows = {
   "egress.no-slice": {
     ...egressFault,
     text: {
-      en: "The Pods of {service} on {node} do not use the Service's address for egress, because the node has no source port range in pool {pool}",
+      en: "node {node} has no source port range in pool {pool}. The Pods of {service} on {node} therefore do not use the Service's address for egress",
       ko: "{pool} 풀에 {node} 노드의 출발지 포트가 없어 그 노드에 있는 {service} 서비스의 파드는 서비스 주소를 출발지로 쓰지 않습니다",
     },
     remedy: {
@@ -93,7 +93,7 @@ export const egressRows = {
   "egress.unannounced": {
     ...egressFault,
     text: {
-      en: "The Pods of {service} on {node} do not use the Service's address for egress, because no node announces that address",
+      en: "no node announces the address. The Pods of {service} on {node} therefore do not use the Service's address for egress",
       ko: "주소를 광고하는 노드가 없어 {node} 노드에 있는 {service} 서비스의 파드는 서비스 주소를 출발지로 쓰지 않습니다",
     },
     remedy: seeExplain,
@@ -101,7 +101,7 @@ export const egressRows = {
   "egress.no-path": {
     ...egressFault,
     text: {
-      en: "The Pods of {service} on {node} do not use the Service's address for egress, because no path probe shows that {announcer} can forward replies to them",
+      en: "no path probe shows that {announcer} can forward replies to {node}. The Pods of {service} on {node} therefore do not use the Service's address for egress",
       ko: "{announcer} 노드가 응답을 포워딩할 수 있는지 경로 프로브로 확인되지 않아 {node} 노드에 있는 {service} 서비스의 파드는 서비스 주소를 출발지로 쓰지 않습니다",
     },
     remedy: {
@@ -112,7 +112,7 @@ export const egressRows = {
   "egress.bypassed": {
     ...egressFault,
     text: {
-      en: "The Pods of {service} on {node} do not use the Service's address for egress, because the Pod network or its proxy bypasses nftables",
+      en: "the Pod network or its proxy bypasses nftables. The Pods of {service} on {node} therefore do not use the Service's address for egress",
       ko: "파드 네트워크나 그 프록시가 nftables를 거치지 않아 {node} 노드에 있는 {service} 서비스의 파드는 서비스 주소를 출발지로 쓰지 않습니다",
     },
     remedy: {
@@ -123,8 +123,8 @@ export const egressRows = {
   "egress.rules-fail": {
     ...egressFault,
     text: {
-      en: "The rules for the Pods of {service} on {node} cannot be installed: {problem}",
-      ko: "{node} 노드에 있는 {service} 서비스 파드의 규칙을 설치할 수 없습니다: {problem}",
+      en: "The rules for the Pods of {service} on {node} cannot be installed. Error: {problem}",
+      ko: "{node} 노드에 있는 {service} 서비스 파드의 규칙을 설치할 수 없습니다. 오류: {problem}",
     },
     remedy: checkNftables,
   },

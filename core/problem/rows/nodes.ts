@@ -81,7 +81,7 @@ export const nodeRows = {
     ...ringFault,
     severity: "critical",
     text: {
-      en: "the speaker of node {node} runs, but it and most other speakers consider each other failed, so two nodes may answer for one address",
+      en: "the speaker on {node} runs, but it and most other speakers consider each other failed. Two nodes may answer for one address",
       ko: "{node} 노드의 스피커는 실행 중이지만 다른 스피커 대부분과 서로를 장애로 판단합니다. 두 노드가 한 주소에 응답할 수 있습니다",
     },
     remedy: openPorts,
@@ -148,7 +148,7 @@ export const nodeRows = {
     kind: "shared-mac",
     effect: "some-requests",
     text: {
-      en: "{nodes} have the MAC {mac} on one link, so the switch sends their frames to the wrong node part of the time",
+      en: "{nodes} have the MAC {mac} on one link. The switch therefore sends their frames to the wrong node part of the time",
       ko: "같은 링크에서 {nodes}의 MAC이 모두 {mac}입니다. 스위치가 프레임을 이 노드들에 번갈아 보냅니다",
     },
     remedy: {
@@ -163,7 +163,7 @@ export const nodeRows = {
     severity: "critical",
     effect: "none",
     text: {
-      en: "node {node} does not deliver traffic: SYNs from node {by} to {address}, port {port} (Service {service}), get no answer through it, but do through node {reference}",
+      en: "node {node} does not deliver traffic. SYNs from node {by} to {address}, port {port} (Service {service}), get no answer through it, but do through node {reference}",
       ko: "{node} 노드가 트래픽을 전달하지 못합니다. {by} 노드가 {address}의 {port} 포트(서비스 {service})로 보낸 SYN에 이 노드를 거치면 응답이 없고, {reference} 노드를 거치면 응답이 옵니다",
     },
     remedy: {
@@ -189,7 +189,7 @@ export const nodeRows = {
     ...deadPods,
     effect: "some-requests",
     text: {
-      en: "up to {percent}% of new connections fail: {nodes} is unreachable, but its Pods are still listed as ready, and get requests through {by}",
+      en: "up to {percent}% of new connections fail because {nodes} is unreachable. Its Pods are still listed as ready, and get requests through {by}",
       ko: "새 연결의 최대 {percent}%가 실패합니다. {nodes} 노드가 전혀 응답하지 않는데 그 파드는 아직 Ready 상태로 남아 있고, {by} 노드가 그 파드로 요청을 보냅니다",
     },
     remedy: {
@@ -212,8 +212,8 @@ export const nodeRows = {
   "pods.cannot-avoid": {
     ...rulesFinding,
     text: {
-      en: "if a node dies, {nodes} will keep sending requests to its Pods, because the kernel rejects the speaker's nftables rules ({problem})",
-      ko: "커널이 규칙을 거부하므로, 노드가 다운되어도 {nodes} 노드는 그 파드로 요청을 계속 보냅니다({problem})",
+      en: "if a node dies, {nodes} will keep sending requests to its Pods. The kernel rejects the speaker's nftables rules: {problem}",
+      ko: "커널이 규칙을 거부하므로, 노드가 다운되어도 {nodes} 노드는 그 파드로 요청을 계속 보냅니다. 오류: {problem}",
     },
     remedy: {
       en: "Load the modules nft_nat, nft_chain_nat, nft_masq, nft_numgen and nft_hash on the node. With SELinux a container cannot do that",
@@ -225,8 +225,8 @@ export const nodeRows = {
     explains: ["egress.rules-fail", "egress.no-path"],
     severity: "warning",
     text: {
-      en: "node {node} can neither forward connections nor count traffic ({problem})",
-      ko: "{node} 노드는 연결을 포워딩하지 못하고 트래픽도 세지 못합니다({problem})",
+      en: "node {node} can neither forward connections nor count traffic. Error: {problem}",
+      ko: "{node} 노드는 연결을 포워딩하지 못하고 트래픽도 세지 못합니다. 오류: {problem}",
     },
     remedy: checkNftables,
   },
@@ -245,8 +245,8 @@ export const nodeRows = {
   "connections.no-passing": {
     ...rulesFinding,
     text: {
-      en: "{service} has metallb.io/serve-from: all-nodes, but {nodes} cannot forward packets, and handle only the traffic that they receive directly",
-      ko: "{service}에 metallb.io/serve-from: all-nodes가 있지만 {nodes}은(는) 패킷을 포워딩할 수 없어 직접 받은 트래픽만 처리합니다",
+      en: "{service} has metallb.io/serve-from: all-nodes, but {nodes} cannot forward packets. These nodes handle only the traffic that they receive directly",
+      ko: "{service}에 metallb.io/serve-from: all-nodes가 있지만 {nodes} 노드는 패킷을 포워딩할 수 없습니다. 이 노드는 직접 받은 트래픽만 처리합니다",
     },
     remedy: {
       en: "Run this release with --net-admin on these nodes. Each node also needs an address of the Service's IP family in a subnet that it shares with another node",
@@ -258,8 +258,8 @@ export const nodeRows = {
     kind: "path-blocked",
     effect: "none",
     text: {
-      en: "{from} and {to} forward no packets to each other (affected pairs: {count}), because a path probe from {from} to {gateway} does not return. Between them, serve-from has no effect and connections break when an address moves",
-      ko: "{from} 노드가 {gateway} 주소로 보낸 경로 프로브가 돌아오지 않아 {from} 노드와 {to} 노드는 서로 패킷을 포워딩하지 않습니다(이런 노드 쌍: {count}개). 두 노드 사이에서는 serve-from이 적용되지 않고, 주소가 이동하면 연결이 끊깁니다",
+      en: "{from} and {to} forward no packets to each other (affected pairs: {count}). A path probe from {from} to {gateway} does not return. Between them, serve-from has no effect and connections break when an address moves",
+      ko: "{from} 노드와 {to} 노드가 서로 패킷을 포워딩하지 않습니다(이런 노드 쌍: {count}개). {from} 노드가 {gateway} 주소로 보낸 경로 프로브가 돌아오지 않습니다. 두 노드 사이에서는 serve-from이 적용되지 않고, 주소가 이동하면 연결이 끊깁니다",
     },
     remedy: {
       en: "A forwarded packet keeps the client's source address. Check port security and source guard on the switch, rp_filter on {to}, and the firewall's output rules on {from}",

@@ -120,7 +120,7 @@ export const ownPodRows = {
     ...shortOfMemory,
     mayBeIntended: true,
     text: {
-      en: "the {part} has a memory limit of {limit}, which may not hold both its data and its code, so it can stall or be killed when a node fails",
+      en: "the {part} has a memory limit of {limit}, which may not hold both its data and its code. It can stall or be killed when a node fails",
       ko: "{part} 컨테이너의 메모리 제한({limit})이 데이터와 코드를 함께 담기에 부족해 노드 장애 때 멈추거나 강제 종료될 수 있습니다",
     },
     remedy: raiseLimit,

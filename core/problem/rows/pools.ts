@@ -62,7 +62,7 @@ export const poolRows = {
     explains: noCandidate,
     action: "remedy.edit",
     text: {
-      en: "every node that may announce this pool ({nodes}) has the label node.kubernetes.io/exclude-from-external-load-balancers, so none does",
+      en: "a label excludes every node that may announce this pool ({nodes}). They have the label node.kubernetes.io/exclude-from-external-load-balancers",
       ko: "이 풀을 광고할 수 있는 모든 노드({nodes})에 node.kubernetes.io/exclude-from-external-load-balancers 레이블이 있어 어느 노드도 광고하지 않습니다",
     },
     remedy: {
@@ -76,7 +76,7 @@ export const poolRows = {
     explains: noCandidate,
     action: "remedy.every-interface",
     text: {
-      en: "no node that may announce this pool has a usable interface among those that the pool's L2Advertisements name ({interfaces}). The nodes have: {subnets}",
+      en: "no node that may announce this pool has a usable interface named {interfaces}. The pool's L2Advertisements allow only these. The nodes have: {subnets}",
       ko: "이 풀을 광고할 수 있는 노드 중 L2Advertisement에 지정된 인터페이스({interfaces})를 쓸 수 있는 노드가 없습니다. 노드의 인터페이스: {subnets}",
     },
     remedy: { en: "Correct spec.interfaces, or remove it", ko: "spec.interfaces를 고치거나 지우세요" },
@@ -86,7 +86,7 @@ export const poolRows = {
     effect: "unreachable",
     action: "remedy.edit",
     text: {
-      en: "{range} is in no subnet of the nodes that may announce it ({subnets}), so no host asks for these addresses by ARP or NDP",
+      en: "{range} is in no subnet of the nodes that may announce it ({subnets}). No host asks for these addresses by ARP or NDP",
       ko: "{range} 범위는 광고할 수 있는 노드의 어느 서브넷({subnets})에도 속하지 않아, 이 주소를 ARP나 NDP로 묻는 호스트가 없습니다",
     },
     remedy: {
@@ -99,7 +99,7 @@ export const poolRows = {
     effect: "unreachable",
     action: "remedy.require-route",
     text: {
-      en: "{range} is in the subnet {subnet}, which some nodes have ({having}) and others do not ({lacking}), so an address that one of the others announces cannot be reached",
+      en: "{range} is in the subnet {subnet}, which some nodes have ({having}) and others do not ({lacking}). An address that one of the others announces cannot be reached",
       ko: "{range} 범위가 속한 {subnet} 서브넷이 일부 노드({having})에만 있습니다. 나머지 노드({lacking})가 광고하는 주소에는 접속할 수 없습니다",
     },
     remedy: {
@@ -112,7 +112,7 @@ export const poolRows = {
     effect: "unreachable",
     action: "remedy.every-interface",
     text: {
-      en: "{range} is in a subnet of an interface that the pool's L2Advertisements do not name ({subnets}), so no node answers there",
+      en: "{range} is in a subnet of an interface that the pool's L2Advertisements do not name ({subnets}). No node answers there",
       ko: "{range} 범위는 풀의 L2Advertisement에 없는 인터페이스의 서브넷({subnets})에 속해 그곳에서 응답하는 노드가 없습니다",
     },
     remedy: {
@@ -126,7 +126,7 @@ export const poolRows = {
     awaitsObject: true,
     action: "remedy.announce-layer2",
     text: {
-      en: "{range} is announced over BGP only, but overlaps the nodes' subnet {subnet}: hosts in that subnet ask by ARP or NDP, and no node answers",
+      en: "{range} is announced over BGP only, but overlaps the nodes' subnet {subnet}. Hosts in that subnet ask by ARP or NDP, and no node answers",
       ko: "{range} 범위는 BGP로만 광고되지만 노드의 {subnet} 서브넷과 겹칩니다. 이 서브넷의 호스트는 ARP나 NDP로 묻는데 응답하는 노드가 없습니다",
     },
     remedy: {
@@ -137,14 +137,14 @@ export const poolRows = {
   "lint.subnet-edge": {
     ...takenAddress,
     text: {
-      en: "{range} contains {address}, the network or broadcast address of the nodes' subnet {subnet}: a Service that gets it cannot be reached",
+      en: "{range} contains {address}, the network or broadcast address of the nodes' subnet {subnet}. A Service that gets it cannot be reached",
       ko: "{range} 범위에 노드 서브넷 {subnet}의 네트워크 주소 또는 브로드캐스트 주소({address})가 있습니다. 이 주소를 받은 서비스에는 접속할 수 없습니다",
     },
   },
   "lint.gateway": {
     ...takenAddress,
     text: {
-      en: "{range} contains the gateway {address}: a Service that gets it takes the whole network's traffic",
+      en: "{range} contains the gateway {address}. A Service that gets it takes the whole network's traffic",
       ko: "{range} 범위에 게이트웨이 주소 {address}도 있습니다. 서비스에 할당되면 네트워크 전체의 트래픽을 가로챕니다",
     },
   },
@@ -152,7 +152,7 @@ export const poolRows = {
     ...objectFinding,
     action: "remedy.exclude",
     text: {
-      en: "{range} contains InternalIPs of nodes ({count}, such as {address} of node {node}): a Service that gets it takes the node's traffic",
+      en: "{range} contains InternalIPs of nodes ({count}, such as {address} of node {node}). A Service that gets it takes the node's traffic",
       ko: "{range} 범위에 노드 {count}개의 InternalIP가 있습니다(예: {node} 노드의 {address}). 서비스에 할당되면 노드의 트래픽을 가로챕니다",
     },
     remedy: exclude,

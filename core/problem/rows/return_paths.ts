@@ -9,7 +9,7 @@ export const returnPathRows = {
     effect: "some-clients",
     action: "remedy.edit",
     text: {
-      en: "on {nodes}, requests from other networks arrive on {interface} and are dropped: rp_filter is strict, and the default route uses another interface",
+      en: "on {nodes}, requests from other networks arrive on {interface} and are dropped. The sysctl rp_filter is strict, and the default route uses another interface",
       ko: "{nodes} 노드에서 {interface} 인터페이스로 들어오는 다른 네트워크의 요청이 버려집니다. rp_filter가 strict이고 기본 경로는 다른 인터페이스를 씁니다",
     },
     remedy: {
@@ -22,7 +22,7 @@ export const returnPathRows = {
     effect: "unreachable",
     action: "remedy.return-via-peer",
     text: {
-      en: "on {nodes}, requests from the router arrive on {interface} and are dropped: rp_filter is strict, and the default route uses another interface",
+      en: "on {nodes}, requests from the router arrive on {interface} and are dropped. The sysctl rp_filter is strict, and the default route uses another interface",
       ko: "{nodes} 노드에서 {interface} 인터페이스로 들어오는 라우터의 요청이 버려집니다. rp_filter가 strict이고 기본 경로는 다른 인터페이스를 씁니다",
     },
     remedy: {
@@ -86,7 +86,7 @@ export const returnPathRows = {
   "lint.return-outside-subnets": {
     ...unusedReturn,
     text: {
-      en: "the gateway {gateway} of metallb.io/return-via is in no subnet of any node, so replies follow the nodes' own routes",
+      en: "the gateway {gateway} of metallb.io/return-via is in no subnet of any node. Replies therefore follow the nodes' own routes",
       ko: "metallb.io/return-via의 {gateway} 게이트웨이가 어느 노드의 서브넷에도 없어서 응답이 노드의 기존 경로를 따릅니다",
     },
     remedy: nameRouter,
@@ -102,8 +102,8 @@ export const returnPathRows = {
   "lint.return-rules-fail": {
     ...unusedReturn,
     text: {
-      en: "the rules for metallb.io/return-via cannot be installed on {nodes} ({problem})",
-      ko: "{nodes} 노드에 metallb.io/return-via 규칙을 설치할 수 없습니다({problem})",
+      en: "the rules for metallb.io/return-via cannot be installed on {nodes}. Error: {problem}",
+      ko: "{nodes} 노드에 metallb.io/return-via 규칙을 설치할 수 없습니다. 오류: {problem}",
     },
     remedy: checkNftables,
   },
@@ -112,7 +112,7 @@ export const returnPathRows = {
     effect: "some-clients",
     action: "remedy.edit",
     text: {
-      en: "the gateway {gateway} of metallb.io/return-via does not answer ARP or NDP from {nodes}, so replies to other networks are lost",
+      en: "the gateway {gateway} of metallb.io/return-via does not answer ARP or NDP from {nodes}. Replies to other networks are lost",
       ko: "metallb.io/return-via의 {gateway} 게이트웨이가 {nodes} 노드의 ARP나 NDP에 응답하지 않아 다른 네트워크로 가는 응답이 유실됩니다",
     },
     remedy: nameRouter,

@@ -243,7 +243,7 @@ export const serviceRows = {
     kind: "port-unserved",
     effect: "unreachable",
     text: {
-      en: 'no port of the Service has endpoints: port {port} has targetPort "{wanted}", and no ready Pod has a port of that name',
+      en: 'no port of the Service has endpoints. Port {port} has targetPort "{wanted}", and no ready Pod has a port of that name',
       ko: '서비스의 어느 포트에도 엔드포인트가 없습니다. 포트 {port}의 targetPort는 "{wanted}"인데, 준비된 파드에 그 이름의 포트가 없습니다',
     },
     remedy: correctTargetPort,
@@ -297,7 +297,7 @@ export const serviceRows = {
   "service.annotation-removed": {
     ...objectFinding,
     text: {
-      en: "another program keeps removing the annotation metallb.io/ip-allocated-from-pool, so the controller writes it less and less often. The Service keeps its address",
+      en: "another program keeps removing the annotation metallb.io/ip-allocated-from-pool. The controller therefore writes it less and less often. The Service keeps its address",
       ko: "다른 프로그램이 metallb.io/ip-allocated-from-pool 애너테이션을 계속 지워, 컨트롤러가 다시 기록하는 간격을 늘립니다. 주소는 유지됩니다",
     },
     remedy: {
@@ -308,7 +308,7 @@ export const serviceRows = {
   "lint.other-class": {
     ...objectFinding,
     text: {
-      en: 'the Service has the loadBalancerClass {class}, so another load balancer serves it, but its address {address} belongs to pool "{pool}". This address is neither announced nor allocated to another Service',
+      en: 'another load balancer serves the Service, but its address {address} belongs to pool "{pool}". The Service has the loadBalancerClass {class}. The address is neither announced nor allocated to another Service',
       ko: "이 서비스는 loadBalancerClass 값이 {class}이므로 다른 로드 밸런서가 처리하지만, {address} 주소는 “{pool}” 풀에 속합니다. 이 주소는 광고하지도, 다른 서비스에 할당하지도 않습니다",
     },
     remedy: {
@@ -319,7 +319,7 @@ export const serviceRows = {
   "lint.local-without-selector": {
     ...objectFinding,
     text: {
-      en: "externalTrafficPolicy is Local and spec.selector is empty, so MetalLB lets it share {address} with Service {other}, whose policy is Cluster: a node without a local endpoint may attract and drop its traffic",
+      en: "the Service has the policy Local, but shares {address} with Service {other}, whose policy is Cluster. MetalLB allows that because spec.selector is empty. A node without a local endpoint may attract and drop its traffic",
       ko: "externalTrafficPolicy가 Local이고 spec.selector가 비어 있어, 정책이 Cluster인 {other} 서비스와 {address} 주소를 공유합니다. 로컬 엔드포인트가 없는 노드가 트래픽을 받아 버릴 수 있습니다",
     },
     remedy: {

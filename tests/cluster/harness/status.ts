@@ -35,8 +35,9 @@ const conflict = `MetalLB in namespace metallb-system
 
 Needs attention
   ✗ Address conflict: ${taken}
-      another host, MAC ${macOf("router")}, already uses ${taken} on interface eth0 of node1 (MAC ${macOf("node1")}); the address is announced once that host stops using it
       1 Service is down: default/late
+      another host, MAC ${macOf("router")}, already uses ${taken}
+      It was found on interface eth0 of node1 (MAC ${macOf("node1")}). The address is announced once that host stops using it.
       Remedy: Remove the address from that host, or give the Service another address with metallb.io/loadBalancerIPs
       docs/problems.md#conflict.probe
 

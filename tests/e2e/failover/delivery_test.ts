@@ -173,8 +173,8 @@ describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs $
     for (const node of nodes) await drop(node, "iifname eth0 ip daddr 10.244.0.0/16");
     for (const { name, address } of served) await untilServed(address, (node) => node === name);
     await until("one problem names the Pod network", async () => {
-      const problems = (await metallb("status")).stdout.match(/✗.*/g) ?? [];
-      return problems.length === 1 && problems[0].includes("Pod network: 3 Services");
+      const problems = (await metallb("status")).stdout.match(/✗.*(\n {6}.*)*/g) ?? [];
+      return problems.length === 1 && /Pod network\n.*3 Services/s.test(problems[0]);
     });
   });
 
