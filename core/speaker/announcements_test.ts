@@ -435,7 +435,7 @@ describe("with metallb.io/endpoint-delay", () => {
     expect(winner).toBe(third);
     expect(ranking.map(({ node, why }) => [node, reasonText(why)]).slice(0, 2)).toEqual([
       [third, expect.stringContaining("metallb.io/endpoint-delay")],
-      [first, expect.stringContaining("until 1970-01-01T00:00:15Z (metallb.io/endpoint-delay)")],
+      [first, expect.stringContaining("until 1970-01-01 00:00:15 UTC (metallb.io/endpoint-delay)")],
     ]);
   });
 });

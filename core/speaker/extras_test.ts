@@ -125,7 +125,7 @@ describe("extras of the election", () => {
       ad(),
       {},
       second,
-      /damped: .*4 times .*until 2026-01-31T12:01:00Z/,
+      /damped: .*4 times .*until 2026-01-31 12:01:00 UTC/,
     ],
     [
       "failback never, another has it",
@@ -141,7 +141,7 @@ describe("extras of the election", () => {
       ad({ policy: tenMinutes }),
       { incumbent: third },
       second,
-      /held-back: .*2026-01-31T12:09:00Z/,
+      /held-back: .*2026-01-31 12:09:00 UTC/,
     ],
     [
       "bounded spread",
