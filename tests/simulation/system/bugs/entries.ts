@@ -11,7 +11,7 @@ import { useEverySurface } from "./surfaces.ts";
 /** The supervisor's own pause doubles, which would make a feature's tenth exception take ten minutes. */
 const pauseMs = 200;
 const atRestMs = 12_000;
-const roundsMax = 3;
+const roundsMax = 5;
 
 export function throwInEachEntry(isChosen: (feature: Feature) => boolean): Director {
   return async (world, _, startPods) => {
