@@ -64,9 +64,9 @@ export function incidentCauseText(incident: Incident, now: WallMs, words: Words)
   return ofNode || (first ? outageCauseText(first, now, words) : "");
 }
 
-/** The main cause of an outage, for a column. */
+/** The main cause of an outage, as a sentence of its own. */
 export function outageCauseText(outage: OutageRow, now: WallMs, words: Words): string {
-  return causeClause(mainCause(outage, now), words);
+  return words.outageCause(mainCause(outage, now), "sentence");
 }
 
 function nodeSentences({ fault, drainedNode, isMaintenance }: Incident, now: WallMs, words: Words): string[] {
@@ -92,7 +92,7 @@ function outageGroups(outages: readonly OutageRow[], now: WallMs, words: Words):
   );
   const byCode = grouped(inOrder, (outage) => `${outage.isPartial} ${mainCause(outage, now).code}`);
   return byCode.flatMap((same) => {
-    const byText = grouped(same, (outage) => causeClause(mainCause(outage, now), words));
+    const byText = grouped(same, (outage) => words.outageCause(mainCause(outage, now)));
     if (byText.length <= namedMax) return byText;
     // A cause that names each Service's own address or port is told without it, so that the headlines stay few.
     const { code } = mainCause(same[0], now);
@@ -117,7 +117,7 @@ function outageHeadline(outages: OutageGroup, now: WallMs, words: Words): string
         ? t("incident.services", { count })
         : t("incident.named", { names: services.join(", ") }),
     length: areAlike || longest.isOpen ? length : t("incident.upTo", { length }),
-    why: causeClause(mainCause(longest, now), words),
+    why: words.outageCause(mainCause(longest, now)),
   });
 }
 
@@ -146,16 +146,12 @@ function mainCause({ code, why, later = [], startedAt, endedAt = Infinity }: Out
   return causes[lengths.indexOf(Math.max(...lengths))] ?? { code, why };
 }
 
-function causeClause(cause: Cause, words: Words): string {
-  return cause.code === "all-off" ? words.t("incident.noNode") : words.outageCause(cause);
-}
-
 /** What the controller reported during the outage, in its words of that time. */
 export function reportedCauses({ code, why, later = [], startedAt }: OutageRow, words: Words): string[] {
   const textOf = (cause: Cause): string =>
-    cause.why && !hasPlaceholder(words.cause(cause.why)) ? words.cause(cause.why) : causeClause(cause, words);
+    cause.why && !hasPlaceholder(words.cause(cause.why)) ? words.cause(cause.why) : words.outageCause(cause);
   const addsNothing =
-    !why || code === "announce.no-endpoints" || textOf({ code, why }) === causeClause({ code, why }, words);
+    !why || code === "announce.no-endpoints" || textOf({ code, why }) === words.outageCause({ code, why });
   if (later.length === 0 && addsNothing) return [];
   return [
     words.t("incident.reported", { why: textOf({ code, why }) }),
@@ -180,7 +176,8 @@ export function preventions({ fault, outages, preventable = [] }: Incident, word
   const { t } = words;
   const causes = outages.flatMap((outage) => [outage, ...(outage.later ?? [])]);
   const ofOutages = [...new Map(causes.map((cause) => [cause.code, cause])).values()].map(({ code, why }) => {
-    if (isForecastCode(code)) return undefined;
+    // The remedy of an unannounced Service is to look at its present state, which says nothing about the past.
+    if (isForecastCode(code) || code === "service.unannounced") return undefined;
     if (code === "delivery.unanswered" || code === "delivery.refused") return t("incident.prevent.probe");
     return why && isProblemCode(code) && words.remedy({ code, why });
   });

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { reason } from "#core/reason/mod.ts";
 import { words } from "./i18n/mod.ts";
-import { incidentSummary } from "./incident_text.ts";
+import { incidentSummary, outageCauseText } from "./incident_text.ts";
 
 const error = "NOTIFICATION sent: Hold Timer Expired (neither KEEPALIVE nor UPDATE for 9 s)";
 const lost = reason("bgp.session-lost", { peer: "router", address: "192.168.50.1", error });
@@ -52,6 +52,15 @@ test("many Services are counted in one headline, also if the cause names the por
     headlines: ["5 Services were down for 35 s because requests did not get through."],
     details: ["The Services were default/web1, default/web2, default/web3 and 2 more."],
   });
+});
+
+test("a list has the cause as a sentence, which never changes the case of a name", () => {
+  const textOf = (code, why) => outageCauseText(outage("d", code, why), 100_000, words("en"));
+  expect(textOf("announce.no-endpoints")).toBe("No Pod was ready.");
+  expect(textOf("all-off")).toBe("No node was running.");
+  expect(textOf("delivery.nodes-apart", reason("delivery.nodes-apart", { node: "a", other: "b" }))).toBe(
+    "a and b could not reach each other.",
+  );
 });
 
 test.each([

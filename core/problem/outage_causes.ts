@@ -3,8 +3,7 @@
  * so it is in the past tense, and must be true whatever the details are. It must also fit several Services, so it says "the
  * address" and not "its address".
  */
-import type { ProblemEffect } from "./row.ts";
-import type { ProblemCode } from "./table.ts";
+import { type ProblemCode, rowOf } from "./table.ts";
 
 export type OutageCause = Readonly<Record<"en" | "ko", string>>;
 
@@ -195,8 +194,13 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
   },
 };
 
-/** What is said if the record of an outage lacks the values for its cause, or has the code of a newer release. */
-export function generalOutageCause(effect: ProblemEffect | undefined): OutageCause {
+/**
+ * What is said if the record of an outage lacks the values for its cause, or if its code is no problem of this release. The code
+ * "all-off" means that every node has rebooted.
+ */
+export function generalOutageCause(code: string): OutageCause {
+  if (code === "all-off") return { en: "no node was running", ko: "실행 중인 노드가 없었기 때문입니다" };
+  const effect = rowOf({ code })?.effect;
   if (effect === "waiting") return noAddress;
   if (effect === "unannounced") return notAnnounced;
   return { en: "requests did not get through", ko: "요청이 전달되지 않았기 때문입니다" };

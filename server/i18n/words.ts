@@ -38,7 +38,7 @@ export interface Words {
   /** The other sentences of the cause, with a full stop. The list is empty if there are none. */
   details(why: Reason): string[];
   /** The clause after "was down because". `code` is that of the problem that caused the outage. */
-  outageCause(outage: { readonly code: string; readonly why?: Reason }): string;
+  outageCause(outage: { readonly code: string; readonly why?: Reason }, form?: "clause" | "sentence"): string;
   /** What to do about a problem. If its reason is a problem too, that one's remedy is more exact. */
   remedy(problem: { readonly code: ProblemCode; readonly why?: Reason }): string;
   number(value: number): string;
@@ -78,13 +78,16 @@ function wordsOf(language: Language): Words {
       const [, rest] = firstAndRest(causeTemplate(why));
       return rest === "" ? [] : [`${sentence(rest, why)}.`];
     },
-    outageCause({ code, why = reason("state.other") }) {
+    outageCause({ code, why = reason("state.other") }, form = "clause") {
+      // The template is capitalised and not the text, which may begin with a name.
+      const inForm = (template: string): string =>
+        form === "clause" ? template : `${template.charAt(0).toUpperCase()}${template.slice(1)}.`;
       // The reason is more exact than the problem, if it is a problem too.
       const exact = [why.code, code]
         .flatMap((each) => (isProblemCode(each) && outageCauses[each]) || [])
-        .map((cause) => sentence(cause[language], why))
+        .map((cause) => sentence(inForm(cause[language]), why))
         .find((text) => !hasPlaceholder(text));
-      return exact ?? generalOutageCause(rowOf({ code })?.effect)[language];
+      return exact ?? inForm(generalOutageCause(code)[language]);
     },
     remedy({ code, why = reason(code) }) {
       return sentence((rowOf(why) ?? problemTable[code]).remedy[language], why);

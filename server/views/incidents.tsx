@@ -155,7 +155,7 @@ function Outages({ outages }: { outages: readonly OutageRow[] }) {
         column.text(t("history.length"), 8, (row) => lengthText(row, now(), words)),
         column.long(t("column.why"), "rest", (row) => (
           <>
-            {row.isPartial && `${t("history.kind.partly-down")}: `}
+            {row.isPartial && `${t("history.kind.partly-down")}. `}
             {outageCauseText(row, now(), words)}
             <Folded details={reportedCauses(row, words)} />
           </>

@@ -46,7 +46,6 @@ export const en = {
   "incident.reported": "Reported at the start: {why}.",
   "incident.reportedLater": "Reported after {length}: {why}.",
   "incident.times": "There were {count} separate outages.",
-  "incident.noNode": "no node was running",
   "incident.unobserved": "The controller could not observe all of this time, so outages may be missing.",
   "incident.prevention": "To prevent it",
   "incident.prevent.probe":
@@ -117,7 +116,6 @@ export const ko: Record<keyof typeof en, string> = {
   "incident.reported": "시작할 때의 보고: {why}.",
   "incident.reportedLater": "{length} 뒤의 보고: {why}.",
   "incident.times": "중단은 모두 {count}번이었습니다.",
-  "incident.noNode": "실행 중인 노드가 없었기 때문입니다",
   "incident.unobserved": "컨트롤러가 관찰하지 못한 시간이 있어 빠진 중단이 있을 수 있습니다.",
   "incident.prevention": "예방 방법",
   "incident.prevent.probe":

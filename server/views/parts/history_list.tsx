@@ -5,6 +5,7 @@ import { roundedLength } from "../../incident_text.ts";
 import { historyPath, listPath, peerPath, poolPath, speakerPath } from "../paths.ts";
 import { t, words } from "../reader.ts";
 import { Section } from "./blocks.tsx";
+import { Folded } from "./folded.tsx";
 import { EditDetails } from "./history_edit.tsx";
 import { Ago, Clock, Mark, Quoted, QuotedLine, ServiceLink, type Tone } from "./inline.tsx";
 
@@ -169,14 +170,17 @@ function SubjectLink({ subject: { is, name } }: { subject: HistorySubject }) {
 function Cause({ row: { why, text, user, manager } }: { row: HistoryRow }) {
   if ((why ?? text ?? user ?? manager) === undefined) return null;
   return (
-    <p class="muted">
-      {why === undefined ? null : words.cause(why)}
-      {text === undefined ? null : <Quoted text={text} />}
-      {user === undefined ? null : t("history.by", { user })}
-      {manager === undefined || (user !== undefined && manager === "metallb-console")
-        ? null
-        : ` ${t("history.with", { manager })}`}
-    </p>
+    <>
+      <p class="muted">
+        {why === undefined ? null : words.headline(why)}
+        {text === undefined ? null : <Quoted text={text} />}
+        {user === undefined ? null : t("history.by", { user })}
+        {manager === undefined || (user !== undefined && manager === "metallb-console")
+          ? null
+          : ` ${t("history.with", { manager })}`}
+      </p>
+      <Folded details={why ? words.details(why) : []} />
+    </>
   );
 }
 
