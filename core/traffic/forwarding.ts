@@ -46,7 +46,8 @@ export const searchNodesMax = 32;
 
 /**
  * Rules that accept the packets of connections that this node has. A TCP segment from the middle of a foreign
- * connection leaves a conntrack entry if its Pod does not answer, so such an entry does not count.
+ * connection leaves a conntrack entry if its Pod does not answer, so such an entry does not count. The entry of a closed
+ * connection does count, because no rule can recognise it ("Reused source ports" in docs/how_connections.md).
  */
 export const acceptKnownConnections: readonly string[] = [
   "ct status seen-reply accept",

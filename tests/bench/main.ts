@@ -114,6 +114,12 @@ const benches: readonly Bench[] = [
     lacks: () => cannotRun("nft", "iperf3"),
   },
   {
+    name: "source_ports",
+    description: "how many connections with a reused source port a move breaks",
+    limitSeconds: 300,
+    lacks: () => cannotRun("nft"),
+  },
+  {
     name: "dead_pods",
     description: "from a node's death to the rules that avoid its Pods, beside nft alone",
     limitSeconds: 60,
