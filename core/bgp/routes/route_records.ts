@@ -85,6 +85,19 @@ function deriveState(
   return { state: waiting ? "pending" : "blocked", why };
 }
 
+/**
+ * Returns the peers that lack a route. With one BGPPeer for each family, the peer of the other family lacks nothing while the
+ * route is sent or about to be. Otherwise it comes last, because users are shown the first peer's reason.
+ */
+function lackingPeers(peers: readonly PeerProgress[], route: BgpRouteRecord["state"]): PeerProgress[] {
+  const { otherFamily = [], ownFamily = [] } = Object.groupBy(
+    peers.filter(({ state }) => state !== "sent"),
+    ({ why }) => (why?.code === "bgp.family-not-configured" ? "otherFamily" : "ownFamily"),
+  );
+  const isCarried = route === "announced" || ownFamily.some(({ state }) => state === "queued");
+  return isCarried ? ownFamily : [...ownFamily, ...otherFamily];
+}
+
 /** The state of each prefix that this node announces over BGP. */
 export class BgpRecords {
   readonly #node: string;
@@ -191,11 +204,7 @@ export class BgpRecords {
 
   #rowOf({ prefix, state, why, since, peers }: BgpRouteRecord): AddressRecord {
     const services = [...(this.#services.get(prefix) ?? [])].sort();
-    // With one BGPPeer for each family, the peer of the other family lacks nothing.
-    const missing = peers.filter(
-      (each) =>
-        each.state !== "sent" && !(state === "announced" && each.why?.code === "bgp.family-not-configured"),
-    );
+    const missing = lackingPeers(peers, state);
     return {
       ...{ address: prefix, protocol: "bgp", services, state, why, since: since.wallMs },
       peers: peers.flatMap((each) => (each.state === "sent" ? each.peer : [])),

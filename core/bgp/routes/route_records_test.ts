@@ -28,15 +28,15 @@ describe("BgpRecords", () => {
     ).toEqual(peers.map((each) => each.peer).sort());
   });
 
-  test("a peer of the other family lacks the route only if no peer has it", () => {
+  test("a peer of the other family lacks the route only if no peer has it or is about to, and is named last", () => {
     const why = reason("bgp.family-not-configured", { peer: "six", family: "IPv4" });
     const lacking = (state: PeerProgress["state"]) => {
       const records = new BgpRecords("node1");
-      const peers = [peer(state), { peer: "six", state: "withheld", why } as const];
+      const peers = [{ peer: "six", state: "withheld", why } as const, peer(state)];
       records.setService("shop/web", [{ prefix, peers }], { now: momentOf(1) });
       return records.list()[0]?.missingPeers?.map((each) => each.peer);
     };
-    expect([lacking("sent"), lacking("down")]).toEqual([undefined, ["tor", "six"]]);
+    expect(["sent", "queued", "down"].map(lacking)).toEqual([undefined, ["tor"], ["tor", "six"]]);
   });
 
   test("reports when the first router has the route, when the last one lost it, and when it is back", () => {
