@@ -81,7 +81,7 @@ const benches: readonly Bench[] = [
   },
   {
     name: "churn",
-    description: "whether controller and speaker grow while Services come and go; --rounds N",
+    description: "whether memory levels off while Services come and go and nodes fail; --rounds N",
     limitSeconds: 1_800,
     lacks: () => cannotRun("nft"),
   },

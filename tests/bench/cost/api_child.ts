@@ -82,7 +82,6 @@ async function deleteServices(): Promise<void> {
     await client.remove(resources.services, name, "default");
     await client.remove(resources.endpointSlices, `${name}-abcde`, "default");
   }
-  while ((await client.list(resources.serviceL2Statuses)).items.length > 0) await Bun.sleep(1_000);
 }
 
 async function createServices(count: number, perSecond: number): Promise<void> {

@@ -1,5 +1,6 @@
 import { openSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { memoryRecommendedMi } from "#core/cluster/mod.ts";
 import { writeKubeconfig } from "#sandbox/api_server/mod.ts";
 import { compileProgram } from "#tools/image/build.ts";
 import { runtimeEnvironment } from "../../../k8s/image/mod.ts";
@@ -11,14 +12,23 @@ import { cleanUpOnSignal } from "../ending.ts";
 import { Lan } from "../failover/lan.ts";
 import type { ApiQuestion } from "./api_child.ts";
 import type { BareOptions } from "./bare_child.ts";
-import { type Usage, usageOf } from "./usage.ts";
+import { Container, type ContainerMemory, copyUncached } from "./container.ts";
+import { compiledMiBOf, type Usage, usageOf } from "./usage.ts";
 
 export const nodes = ["node1", "node2", "node3"] as const;
 /** The two last are references: a Bun process that only watches, and the API server. */
 export type Process = "controller" | (typeof nodes)[number] | "bare" | "api";
 export type Requests = Readonly<Record<string, number>>;
 
+type Part = "controller" | "speaker";
 type Api = Pick<BareOptions, "server" | "ca">;
+
+interface InstallationOptions {
+  /** More variables for all processes. */
+  readonly environment?: Readonly<Record<string, string>>;
+  /** Whether each part runs in a {@link Container} with the recommended memory limit. */
+  readonly hasLimits?: boolean;
+}
 
 /** What the processes have used up to one moment. */
 export interface Reading {
@@ -38,21 +48,21 @@ export class Installation {
   readonly #lan = new Lan([...nodes, "controller", "bare"], false);
   readonly #api = new LineProcess(this.#lan.namespace("api"), join(import.meta.dir, "api_child.ts"));
   readonly #children = new Map<Process, Bun.Subprocess>();
+  readonly #containers = new Map<Process, Container>();
   readonly #probes = setInterval(() => void this.#areReady(), probeEveryMs);
   readonly #scrapes = setInterval(() => void this.#allAnswer("/metrics"), scrapeEveryMs);
   readonly #stopListening: () => void = cleanUpOnSignal(() => this.stop());
 
-  /** `environment`: more variables for all processes. */
-  constructor(private readonly environment: Readonly<Record<string, string>> = {}) {}
+  constructor(private readonly options: InstallationOptions = {}) {}
 
   /** `program`: another build to measure. Without it, these sources are compiled. */
   async start(program?: string): Promise<void> {
     const metallb = program ?? (await compileProgram(this.#directory));
     const api = await this.#startApi();
-    this.#spawn("controller", [metallb, ...this.#arguments("controller", "controller")]);
+    await this.#startPart("controller", "controller", metallb, []);
     for (const node of nodes) {
-      this.#spawn(node, [
-        ...[metallb, ...this.#arguments("speaker", node), "--node-name", node],
+      await this.#startPart("speaker", node, metallb, [
+        ...["--node-name", node],
         ...["--ml-bindaddr", this.#lan.reached(node), "--ml-secret-key-path", this.#directory],
       ]);
     }
@@ -62,6 +72,15 @@ export class Installation {
   /** The reference: bare_child.ts in place of each part. */
   async startReference(): Promise<void> {
     await this.#startBare(["controller", ...nodes, "bare"], await this.#startApi());
+  }
+
+  async #startPart(part: Part, station: Process, program: string, flags: string[]): Promise<void> {
+    const allFlags = [...this.#arguments(part, station), ...flags];
+    if (!this.options.hasLimits) return this.#spawn(station, [program, ...allFlags]);
+    const copy = this.#file(`${station}.program`);
+    await copyUncached(program, copy);
+    this.#containers.set(station, new Container(station, memoryRecommendedMi[part]));
+    this.#spawn(station, [copy, ...allFlags]);
   }
 
   async #startBare(stations: readonly Process[], api: Api): Promise<void> {
@@ -91,7 +110,6 @@ export class Installation {
     );
   }
 
-  /** Resolves when no ServiceL2Status is left. */
   async deleteServices(): Promise<void> {
     await this.#ask({ do: "delete" });
   }
@@ -103,7 +121,7 @@ export class Installation {
   }
 
   /** The process must have loaded heap_probe.js. */
-  async liveHeap(station: Process): Promise<{ objects: number; bytes: number; allocated: number }> {
+  async liveHeap(station: Process): Promise<{ objects: number; allocated: number }> {
     const answers = async () =>
       (await Bun.file(this.#file(`${station}.log`)).text()).match(/^\{"objects.*/gm) ?? [];
     const { length } = await answers();
@@ -116,6 +134,18 @@ export class Installation {
         500,
       ),
     );
+  }
+
+  /** The installation must have limits. */
+  memory(station: Process): ContainerMemory {
+    const { exitCode, signalCode } = this.#children.get(station);
+    if (exitCode !== null || signalCode)
+      throw new Error(`${station} has ended with ${signalCode ?? exitCode}`);
+    return this.#containers.get(station).memory();
+  }
+
+  compiledMiB(station: Process): number {
+    return compiledMiBOf(this.#children.get(station).pid);
   }
 
   async read(): Promise<Reading> {
@@ -133,6 +163,7 @@ export class Installation {
     this.#lan.remove();
     rmSync(this.#directory, { recursive: true, force: true });
     await ended;
+    for (const container of this.#containers.values()) await container.remove();
     this.#stopListening();
   }
 
@@ -150,7 +181,7 @@ export class Installation {
     return { server, ca: caPem };
   }
 
-  #arguments(part: "controller" | "speaker", station: Process): string[] {
+  #arguments(part: Part, station: Process): string[] {
     return [
       ...[part, "--kubeconfig", this.#file(`${part}.kubeconfig`), "--namespace", ownNamespace],
       ...["--pod-name", `${part}-${station}`, "--unix-socket", this.#file(`${station}.sock`)],
@@ -158,9 +189,10 @@ export class Installation {
   }
 
   #spawn(station: Process, command: string[]): void {
-    const child = Bun.spawn(this.#lan.command(station, ...command), {
+    const inNamespace = this.#lan.command(station, ...command);
+    const child = Bun.spawn(this.#containers.get(station)?.command(...inNamespace) ?? inNamespace, {
       stdio: ["ignore", openSync(this.#file(`${station}.log`), "a"), "inherit"],
-      env: { ...runtimeEnvironment, ...this.environment, ...process.env },
+      env: { ...runtimeEnvironment, ...this.options.environment, ...process.env },
     });
     this.#children.set(station, child);
   }

@@ -28,6 +28,12 @@ export function usageOf(pid: number): Usage {
   };
 }
 
+/** The machine code that JavaScriptCore has compiled, which is the only memory that is both writable and executable. */
+export function compiledMiBOf(pid: number): number {
+  const mappings = readFileSync(`/proc/${pid}/smaps`, "utf8").matchAll(/^\S+ rwxp .*?^Anonymous: +(\d+)/gms);
+  return [...mappings].reduce((sum, [, kibibytes]) => sum + Number(kibibytes), 0) / 1024;
+}
+
 /** cutime and cstime, in ticks of 10 ms. */
 function childrenCpuMs(pid: number): number {
   const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1).split(" ");
