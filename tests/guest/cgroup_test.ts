@@ -1,5 +1,5 @@
 // @lane quiet
-/** A node of tests/cluster on cgroup v2, which this machine may not have. */
+/** A node of tests/cluster, and the code that reads a container's limits, on cgroup v2, which this machine may not have. */
 
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -43,6 +43,8 @@ const kubelet = `#!/bin/sh
 mount --bind /run/cpuinfo.$$ /proc/cpuinfo
 exec ${condaProgram("kubelet")} "$@"`;
 
+const mounted = { bun: process.execPath, project: projectRoot };
+
 describe.skipIf(lacking !== undefined)(`on cgroup v2${lacking ? ` (needs ${lacking})` : ""}`, () => {
   let cluster: Cluster;
   let watch: Disposable;
@@ -65,19 +67,64 @@ describe.skipIf(lacking !== undefined)(`on cgroup v2${lacking ? ` (needs ${lacki
     return cluster?.remove();
   });
 
-  async function expectPodToAnswer(name: string): Promise<void> {
+  function createPod(name: string, container: object = {}, volumes: object[] = []): Promise<string> {
     const spec = {
       nodeName: "node1",
       automountServiceAccountToken: false,
-      containers: [{ name, image: webImage }],
+      containers: [{ name, image: webImage, ...container }],
+      volumes,
     };
-    await cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name }, spec }));
-    const ask = async (): Promise<string> => {
-      const address = await cluster.kubectl("get", "pod", name, "-o=jsonpath={.status.podIP}");
-      return cluster.exec("control", "curl", "-sf", "--noproxy", "*", "-m", "3", `http://${address}`);
-    };
-    expect(await eventually(`the Pod ${name} answers`, ask, 2 * patienceMs, 2_000)).toStartWith(`${name} `);
+    return cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "Pod", metadata: { name }, spec }));
   }
+
+  async function ask(name: string, path = ""): Promise<string> {
+    const address = await cluster.kubectl("get", "pod", name, "-o=jsonpath={.status.podIP}");
+    if (!address) throw new Error(`The Pod ${name} has no address yet.`);
+    return cluster.exec("control", "curl", "-sf", "--noproxy", "*", "-m", "10", `http://${address}/${path}`);
+  }
+
+  async function expectPodToAnswer(name: string): Promise<void> {
+    await createPod(name);
+    const answer = await eventually(`the Pod ${name} answers`, () => ask(name), 2 * patienceMs, 2_000);
+    expect(answer).toStartWith(`${name} `);
+  }
+
+  function resize(name: string, limits: object): Promise<string> {
+    const patch = JSON.stringify({ spec: { containers: [{ name, resources: { limits } }] } });
+    return cluster.kubectl("patch", "pod", name, "--subresource=resize", "--patch", patch);
+  }
+
+  /** The Pod runs harness/limits_server.ts. */
+  async function untilReported(name: string, wanted: object, heldMiB = 0): Promise<void> {
+    const check = async (): Promise<true> => {
+      expect(JSON.parse(await ask(name, `${heldMiB}`))).toMatchObject(wanted);
+      return true;
+    };
+    await eventually(`the Pod ${name} reports ${JSON.stringify(wanted)}`, check, patienceMs, 1_000);
+  }
+
+  test.each([
+    ["its own cgroup namespace", "ordinary", false],
+    ["the node's cgroup namespace", "privileged", true],
+  ])("a container in %s notices the limits that it gets while it runs", async (_, name, privileged) => {
+    const container = {
+      command: ["/bun", "/project/tests/guest/harness/limits_server.ts"],
+      securityContext: { privileged },
+      // A resize must not change the Pod's QoS class, so the Pod has requests from its start.
+      resources: { requests: { cpu: "100m", memory: "32Mi" } },
+      volumeMounts: Object.keys(mounted).map((name) => ({ name, mountPath: `/${name}`, readOnly: true })),
+    };
+    const volumes = Object.entries(mounted).map(([name, path]) => ({ name, hostPath: { path } }));
+    await createPod(name, container, volumes);
+    await untilReported(name, { hasOwnNamespace: !privileged, millicores: null, isFull: false });
+    await resize(name, { cpu: "900m", memory: "400Mi" });
+    await untilReported(name, { millicores: 900, isFull: false });
+    await untilReported(name, { isFull: true }, 365);
+    await resize(name, { cpu: "500m", memory: "500Mi" });
+    await untilReported(name, { millicores: 500, isFull: false }, 365);
+    expect(await cluster.kubectl("get", "pod", name, "-o=jsonpath={..restartCount}")).toBe("0");
+    await cluster.kubectl("delete", "pod", name, "--now");
+  });
 
   test("a node runs a Pod, and again after a power cut", async () => {
     await expectPodToAnswer("first");
