@@ -6,7 +6,7 @@ import { whilePinging } from "../../e2e/support/http_pinger.ts";
 import type { Pinged } from "../../e2e/support/http_pinger_child.ts";
 import { patienceMs } from "./cluster.ts";
 import type { Flows } from "./flows_child.ts";
-import { addressesOf, macOf, type NodeName, nodes } from "./plan.ts";
+import { addressesOf, hostOf, macOf, type NodeName, nodes } from "./plan.ts";
 import { cluster, terminal } from "./shared.ts";
 
 export interface Answer {
@@ -46,7 +46,7 @@ export async function untilSaid(command: string, text: string | RegExp): Promise
 
 /** Requests that must all be answered, each on a connection of its own. */
 export async function ask(address: string, count = 1): Promise<Answer[]> {
-  const url = `http://${address.includes(":") ? `[${address}]` : address}/?[1-${count}]`;
+  const url = `http://${hostOf(address)}/?[1-${count}]`;
   const flags = ["--silent", "--show-error", "--fail", "--fail-early", "--max-time", "3", "--noproxy", "*"];
   const text = await cluster.exec("client", "curl", ...flags, "-H", "Connection: close", "-w", "\\n", url);
   return text

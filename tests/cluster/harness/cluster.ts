@@ -16,7 +16,17 @@ import {
 } from "./configuration.ts";
 import { type ControlPlaneLayout, commandOf, missingPrograms, writeFiles } from "./control_plane.ts";
 import { writeBaseImages } from "./images.ts";
-import { addressesOf, isNode, type Machine, machines, type NodeName, nodes, plugIn } from "./plan.ts";
+import {
+  addressesOf,
+  dualStack,
+  type Families,
+  isNode,
+  type Machine,
+  machines,
+  type NodeName,
+  nodes,
+  plugIn,
+} from "./plan.ts";
 
 export const projectRoot: string = resolve(import.meta.dir, "../../..");
 const controlPlane = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"] as const;
@@ -29,6 +39,11 @@ export type Part = (typeof parts)[number];
  * with these, and unchanged. `fault`: the speakers have seen one, and may still avoid a node for it.
  */
 export type Note = "image" | "rights" | "fault";
+
+export interface ClusterOptions {
+  readonly proxyMode?: ProxyMode;
+  readonly families?: Families;
+}
 
 const keptState = join(tmpdir(), `mlbt-kept-cluster-${Bun.hash(projectRoot).toString(36)}`);
 const sharedVariable = "MLBT_CLUSTER";
@@ -84,34 +99,33 @@ export class Cluster {
   static async create({
     keep,
     proxyMode = usualMode,
-  }: {
-    keep: boolean;
-    proxyMode?: ProxyMode;
-  }): Promise<Cluster> {
+    families = dualStack,
+  }: ClusterOptions & { keep: boolean }): Promise<Cluster> {
     // The docs' commands build the image on the client, which cannot download anything.
     for (const platform of parsePlatforms()) await debianPrograms(platform);
     if (keep) rmSync(keptState, { recursive: true, force: true });
     const state = keep ? keptState : temporaryDirectory("cluster");
     const [cluster] = await Promise.all([
-      Cluster.#withSite(state, "cluster", keep),
+      Cluster.#withSite(state, "cluster", keep, families),
       writeBaseImages(join(state, "images")),
     ]);
-    for (const node of nodes) configureNode(state, node);
-    configureProxy(state, proxyMode);
+    for (const node of nodes) configureNode(state, node, families);
+    configureProxy(state, proxyMode, families);
     await cluster.startAll();
     return cluster;
   }
 
   /** Only the LAN, the client and the API server. It ends with this process. */
   static async withoutNodes(name: string): Promise<Cluster> {
-    const cluster = await Cluster.#withSite(temporaryDirectory(name), name, false);
+    const cluster = await Cluster.#withSite(temporaryDirectory(name), name, false, dualStack);
     for (const part of ["etcd", "kube-apiserver"] as const) await cluster.start(part);
     return cluster;
   }
 
   /** Its logs go to `.artifacts/NAME` at the end. */
-  static async #withSite(state: string, name: string, keep: boolean): Promise<Cluster> {
+  static async #withSite(state: string, name: string, keep: boolean, families: Families): Promise<Cluster> {
     mkdirSync(join(state, "logs"), { recursive: true, mode: 0o700 });
+    writeFileSync(join(state, "families.json"), JSON.stringify(families));
     const cluster = new Cluster(state);
     const log = openSync(join(state, "logs", "site.log"), "a");
     const script = [join(import.meta.dir, "site.sh"), state, join(projectRoot, ".artifacts", name)];
@@ -122,7 +136,7 @@ export class Cluster {
     held.push(site.stdin);
     await writeFiles(cluster.layout);
     await cluster.#until("the namespaces exist", () => cluster.#isUp());
-    for (const machine of machines) if (!isNode(machine)) await cluster.onSwitch(plugIn(machine));
+    for (const machine of machines) if (!isNode(machine)) await cluster.onSwitch(plugIn(machine, families));
     return cluster;
   }
 
@@ -137,6 +151,10 @@ export class Cluster {
 
   setNote(name: Note, text: string): void {
     writeFileSync(join(this.state, `${name}.note`), text);
+  }
+
+  get families(): Families {
+    return JSON.parse(readFileSync(join(this.state, "families.json"), "utf8"));
   }
 
   get isKept(): boolean {
@@ -189,6 +207,11 @@ export class Cluster {
     return this.#pidOf(name) !== undefined && this.#read(`${name}.exit`) === undefined;
   }
 
+  /** A value that changes with each boot of the node. It is undefined while the node is off. */
+  bootOf(node: NodeName): string | undefined {
+    return this.#pidOf(node);
+  }
+
   /** Throws, once, if a program has ended that nobody stopped. */
   checkDaemons(): void {
     for (const file of readdirSync(this.state)) {
@@ -237,7 +260,7 @@ export class Cluster {
 
   async setProxyMode(mode: ProxyMode): Promise<void> {
     if (readFileSync(join(this.state, "kube-proxy.json"), "utf8").includes(`"${mode}"`)) return;
-    configureProxy(this.state, mode);
+    configureProxy(this.state, mode, this.families);
     this.setNote("fault", "kube-proxy changed its mode");
     // It removes the rules of the other mode when it starts.
     await this.restartProxies();
@@ -255,7 +278,7 @@ export class Cluster {
   }
 
   async #boot(node: NodeName): Promise<void> {
-    await this.onSwitch(plugIn(node));
+    await this.onSwitch(plugIn(node, this.families));
     const programs = [condaProgram("kubelet") ?? "", condaProgram("kube-proxy") ?? ""];
     await this.#detach(node, this.#onLan(node), [
       "bash",
@@ -282,7 +305,8 @@ export class Cluster {
 
   get layout(): ControlPlaneLayout {
     const ports = { api: 6443, etcd: 2379, etcdPeer: 2380 };
-    return { directory: this.state, address: addressesOf("control").ipv4, ports };
+    const { families } = this;
+    return { directory: this.state, address: addressesOf("control")[families[0]], families, ports };
   }
 
   get #kubectl(): string[] {

@@ -3,7 +3,16 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { inTurn } from "../../run_all/runs.ts";
 import { pauseImage } from "./images.ts";
-import { addressesOf, type NodeName, podCidrsOf, registryHost } from "./plan.ts";
+import {
+  addressesOf,
+  dualStack,
+  type Families,
+  inFamilies,
+  type NodeName,
+  podCidrsOf,
+  podNetwork,
+  registryHost,
+} from "./plan.ts";
 
 export const proxyModes = ["iptables", "nftables"] as const;
 export type ProxyMode = (typeof proxyModes)[number];
@@ -17,9 +26,9 @@ function write(path: string, content: string | object): void {
   writeFileSync(path, typeof content === "string" ? content : JSON.stringify(content));
 }
 
-export function configureNode(state: string, node: NodeName): void {
+export function configureNode(state: string, node: NodeName, families: Families = dualStack): void {
   const own = (...path: string[]): string => join(state, node, ...path);
-  write(own("addresses"), Object.values(addressesOf(node)).join());
+  write(own("addresses"), inFamilies(addressesOf(node), families).join());
   write(
     own("registries", registryHost, "hosts.toml"),
     `[host."https://${registryHost}"]\nca = "${join(state, "ca.crt")}"\n`,
@@ -37,7 +46,7 @@ cni = { bin_dir = "/usr/lib/cni", conf_dir = "${own("cni")}" }
 registry = { config_path = "${own("registries")}" }
 `,
   );
-  const ranges = Object.values(podCidrsOf(node)).map((subnet) => [{ subnet }]);
+  const ranges = inFamilies(podCidrsOf(node), families).map((subnet) => [{ subnet }]);
   write(own("cni", "pods.conflist"), {
     cniVersion: "1.0.0",
     name: "pods",
@@ -61,12 +70,12 @@ registry = { config_path = "${own("registries")}" }
   });
 }
 
-export function configureProxy(state: string, mode: ProxyMode): void {
+export function configureProxy(state: string, mode: ProxyMode, families: Families): void {
   write(join(state, "kube-proxy.json"), {
     apiVersion: "kubeproxy.config.k8s.io/v1alpha1",
     kind: "KubeProxyConfiguration",
     mode,
-    clusterCIDR: "10.244.0.0/16,fd00:10:244::/48",
+    clusterCIDR: inFamilies(podNetwork, families).join(),
     clientConnection: { kubeconfig: join(state, "kubeconfig") },
     // Zero leaves the machine's settings alone.
     conntrack: { maxPerCore: 0, tcpEstablishedTimeout: "0s", tcpCloseWaitTimeout: "0s" },

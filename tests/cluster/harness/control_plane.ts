@@ -6,7 +6,7 @@ import { type SharedProcess, spawnShared } from "../../integration/harness/share
 import { temporaryDirectory } from "../../integration/harness/temporary.ts";
 import { type CondaProgram, condaProgram } from "../../packages/conda.ts";
 import { AuditLog, auditFlags, writeAuditPolicy } from "./audit.ts";
-import { apiAddress } from "./plan.ts";
+import { apiAddress, dualStack, type Families, hostOf, inFamilies, serviceNetwork } from "./plan.ts";
 
 export type ControlPlanePart = "etcd" | "kube-apiserver" | "kube-controller-manager" | "kube-scheduler";
 
@@ -14,6 +14,7 @@ export interface ControlPlaneLayout {
   /** Credentials, and etcd's data in `etcd/`. */
   readonly directory: string;
   readonly address: string;
+  readonly families?: Families;
   readonly ports: { readonly api: number; readonly etcd: number; readonly etcdPeer: number };
   /** Further flags of kube-apiserver. */
   readonly apiFlags?: Readonly<Record<string, string | boolean>>;
@@ -52,11 +53,17 @@ export async function writeFiles({ directory, address, ports }: ControlPlaneLayo
   await certificate(
     "api",
     ...["-CA", file("ca.crt"), "-CAkey", file("ca.key"), "-addext", "basicConstraints=CA:FALSE"],
-    ...["-addext", `subjectAltName=DNS:localhost,IP:127.0.0.1,IP:10.96.0.1,IP:${apiAddress},IP:${address}`],
+    ...[
+      "-addext",
+      `subjectAltName=DNS:localhost,IP:127.0.0.1,IP:10.96.0.1,IP:fd00:10:96::1,IP:${apiAddress},IP:${address}`,
+    ],
   );
   const token = crypto.randomUUID();
   writeFileSync(file("tokens.csv"), `${token},admin,admin,system:masters\n`, { mode: 0o600 });
-  const cluster = { server: `https://${address}:${ports.api}`, "certificate-authority": file("ca.crt") };
+  const cluster = {
+    server: `https://${hostOf(address)}:${ports.api}`,
+    "certificate-authority": file("ca.crt"),
+  };
   const kubeconfig = {
     apiVersion: "v1",
     kind: "Config",
@@ -87,7 +94,7 @@ export function baselineFlags(directory: string, exempt = ["kube-system"]): Reco
 
 export function commandOf(
   part: ControlPlanePart,
-  { directory, address, ports, apiFlags }: ControlPlaneLayout,
+  { directory, address, families = dualStack, ports, apiFlags }: ControlPlaneLayout,
 ): string[] {
   const file = (name: string): string => join(directory, name);
   const etcdUrl = `http://127.0.0.1:${ports.etcd}`;
@@ -112,7 +119,7 @@ export function commandOf(
       "token-auth-file": file("tokens.csv"),
       "authorization-mode": "RBAC",
       "allow-privileged": true,
-      "service-cluster-ip-range": "10.96.0.0/16,fd00:10:96::/112",
+      "service-cluster-ip-range": inFamilies(serviceNetwork, families).join(),
       "service-account-issuer": "https://kubernetes.default.svc",
       "service-account-key-file": file("api.crt"),
       "service-account-signing-key-file": file("api.key"),

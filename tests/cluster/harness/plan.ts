@@ -8,6 +8,23 @@ export interface ByFamily {
   readonly ipv6: string;
 }
 
+/** The families of a cluster's nodes, Pods and Services. The first is the primary one. */
+export type Families = readonly [keyof ByFamily, ...(keyof ByFamily)[]];
+export const dualStack: Families = ["ipv4", "ipv6"];
+export const ipv6Only: Families = ["ipv6"];
+
+export function inFamilies(values: ByFamily, families: Families): string[] {
+  return families.map((family) => values[family]);
+}
+
+/** An address as the host of a URL. */
+export function hostOf(address: string): string {
+  return address.includes(":") ? `[${address}]` : address;
+}
+
+export const podNetwork: ByFamily = { ipv4: "10.244.0.0/16", ipv6: "fd00:10:244::/48" };
+export const serviceNetwork: ByFamily = { ipv4: "10.96.0.0/16", ipv6: "fd00:10:96::/112" };
+
 const hostNumbers: Record<Machine, number> = {
   router: 1,
   control: 10,
@@ -42,8 +59,9 @@ export const apiAddress = "192.168.1.249";
 export const registryHost = `${addressesOf("control").ipv4}:5000`;
 
 /** The shell commands that give a machine its network namespace and plug it into the LAN. */
-export function plugIn(machine: Machine): string {
+export function plugIn(machine: Machine, families: Families): string {
   const { ipv4, ipv6 } = addressesOf(machine);
+  const ownAddresses = inFamilies({ ipv4: `${ipv4}/24`, ipv6: `${ipv6}/64` }, families);
   const forwards = Number(machine === "router" || isNode(machine));
   const sysctls = [
     ...["all", "default"].flatMap((scope) => [
@@ -59,13 +77,12 @@ export function plugIn(machine: Machine): string {
     "net.ipv6.fib_multipath_hash_policy=1",
   ];
   const route = (to: ByFamily, via: Machine): string[] =>
-    (["ipv4", "ipv6"] as const).map((family) => `route add ${to[family]} via ${addressesOf(via)[family]}`);
+    families.map((family) => `route add ${to[family]} via ${addressesOf(via)[family]}`);
   const reachesPods = machine === "control" || isNode(machine);
   const inside = [
     "link set lo up",
     "link set eth0 up",
-    `address add ${ipv4}/24 dev eth0`,
-    `address add ${ipv6}/64 dev eth0`,
+    ...ownAddresses.map((address) => `address add ${address} dev eth0`),
     ...(machine === "router" ? [] : route({ ipv4: "0.0.0.0/0", ipv6: "::/0" }, "router")),
     ...nodes.flatMap((node) => (reachesPods && node !== machine ? route(podCidrsOf(node), node) : [])),
   ];
