@@ -1,11 +1,13 @@
 // @lane cluster
 /** docs/dead_nodes.md: the controller marks a dead node's Pods, and only then. */
+
 import { beforeEach, expect, test } from "bun:test";
 import { until, untilSaid } from "./harness/client.ts";
 import { missingPrograms } from "./harness/control_plane.ts";
 import { faults, healSwitch, victim } from "./harness/drill.ts";
 import { webImage } from "./harness/images.ts";
 import { appClusterIp, ingressAddress, ingressManifest, installIngress } from "./harness/ingress.ts";
+import { dropMatching } from "./harness/injections.ts";
 import { apply, listOf, metallb, web } from "./harness/objects.ts";
 import { nodes } from "./harness/plan.ts";
 import { untilRolledOut } from "./harness/product.ts";
@@ -21,10 +23,7 @@ const marks = ["events", "--all-namespaces", "--field-selector=reason=MetalLBNod
 const podOn = async (node: string) =>
   JSON.parse(await cluster.kubectl("get", "pods", "-l", `node=${node}`, "-o=json")).items[0];
 const readyOf = ({ status }) => status.conditions.find(({ type }) => type === "Ready");
-const drop = (match: string) =>
-  cluster.onSwitch(
-    `nft 'table bridge drill { chain frames { type filter hook forward priority 0; ${match} drop; }; }'`,
-  );
+const drop = (match: string) => dropMatching(cluster, [match]);
 const daemons = (name: string, service: object = {}): object[] => [
   {
     apiVersion: "apps/v1",
