@@ -1,12 +1,9 @@
 // @lane cluster
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { mkdirSync, rmSync, symlinkSync } from "node:fs";
-import { basename } from "node:path";
-import { debianPrograms } from "#tools/image/foreign.ts";
-import { parsePlatforms } from "#tools/image/platform.ts";
+import { rmSync } from "node:fs";
 import manifest from "../../package.json" with { type: "json" };
 import { holdConnections } from "../e2e/support/held_connections.ts";
-import { checkOutRelease, missingHistory, releases, todaysTree } from "../released/release.ts";
+import { missingHistory, releases, todaysTree } from "../released/release.ts";
 import { isAll } from "../run_all/runs.ts";
 import {
   addressesOfService,
@@ -19,6 +16,7 @@ import {
   untilAnswered,
 } from "./harness/client.ts";
 import { documented } from "./harness/docs.ts";
+import { checkOutLastRelease } from "./harness/last_release.ts";
 import { apply, drain, dualStackService, metallb, web } from "./harness/objects.ts";
 import { nodes } from "./harness/plan.ts";
 import { provideImage, readmeSteps, untilRolledOut } from "./harness/product.ts";
@@ -78,16 +76,8 @@ onCluster(`an update from ${previous.slice(0, 8)}`, setup, () => {
   afterAll(() => tree && rmSync(tree, { recursive: true }));
 
   beforeAll(async () => {
-    tree = await checkOutRelease(previous);
+    tree = await checkOutLastRelease();
     oldVersion = (await Bun.file(`${tree}/package.json`).json()).version;
-    // Its image takes Debian's programs from there, because the client cannot download them.
-    mkdirSync(`${tree}/.tools`);
-    for (const platform of parsePlatforms()) {
-      const programs = await debianPrograms(platform);
-      symlinkSync(programs, `${tree}/.tools/${basename(programs)}`);
-      // Before 0.7.0, the folder's name lacked the Debian release.
-      symlinkSync(programs, `${tree}/.tools/debian-nftables-conntrack-iproute2-${platform.architecture}`);
-    }
     // Its ./run would download the development tools.
     const builder = `${tree}/tools/image/build.ts`;
     await terminal({ tree }).run(readmeSteps(tree).loadImage.replace("./run image", `bun ${builder}`));
