@@ -68,6 +68,12 @@ const benches: readonly Bench[] = [
     lacks: () => Cluster.missing(),
   },
   {
+    name: "chaos",
+    description: "on real Kubernetes: random, overlapping faults from a seed; --beside MANIFEST",
+    limitSeconds: 3_600,
+    lacks: () => Cluster.missing(),
+  },
+  {
     name: "delivery",
     description: "a speaker's CPU at rest with and without the delivery check",
     limitSeconds: 420,

@@ -54,7 +54,7 @@ export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
   ["tests/simulation/{previews,flows,clock,missing_rights,quiet_hour,leak}_test.ts", "all"],
 
   ["tests/*_test.ts", "quick"],
-  ["tests/run_all/*", "quick"],
+  ["tests/{run_all,cluster/chaos}/*", "quick"],
   ["tests/released/facts_test.ts", "quick"],
   ["tests/simulation/system_test.ts", "quick"],
   ["tests/**", "change"],

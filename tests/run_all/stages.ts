@@ -26,7 +26,8 @@ const firstFiles = [
   "release",
   ...["first_address", "traffic", "delivery", "api_address", "tasks", "incidents"],
   // With the recommended profile.
-  ...["counters", "egress", "return_path", "all_nodes", "service_spec", "rollout", "reboots", "faults"],
+  ...["counters", "egress", "return_path", "all_nodes", "service_spec"],
+  ...["chaos", "rollout", "reboots", "faults"],
 ].map((name) => `tests/cluster/${name}_test.ts`);
 
 export function testFiles(): string[] {

@@ -26,6 +26,8 @@ export async function callersOf(cluster: Cluster, all: readonly Calls[]) {
   }
   return {
     begin: () => Promise.all(children.map((child, at) => child.ask({ ...requests, ...all[at] }))),
+    lastLostAt: async (): Promise<number> =>
+      Math.max(...(await Promise.all(children.map((child) => child.ask("peek"))))),
     end: async (): Promise<number[][]> =>
       (await Promise.all(children.map((child) => child.ask({}).finally(() => child.end())))).flat(),
   };

@@ -1,9 +1,9 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
-import { basename } from "node:path";
-import { Cluster, patienceMs, projectRoot } from "../../cluster/harness/cluster.ts";
+import { basename, join } from "node:path";
+import { Cluster, type ClusterOptions, patienceMs, projectRoot } from "../../cluster/harness/cluster.ts";
 import { removeDup } from "../../cluster/harness/kernel.ts";
 import { dualStackService, metallb, routerPeers, web } from "../../cluster/harness/objects.ts";
-import { nodes } from "../../cluster/harness/plan.ts";
+import { hostOf, nodes } from "../../cluster/harness/plan.ts";
 import { Terminal } from "../../cluster/harness/terminal.ts";
 import { eventually } from "../../e2e/support/eventually.ts";
 import { must } from "../../e2e/support/run.ts";
@@ -53,13 +53,14 @@ export class Installed {
     { name, manifest, images, variable, lacksDup }: Program,
     objects = firstObjects,
     addresses = firstAddresses,
+    options: ClusterOptions = {},
   ): Promise<Installed> {
-    const cluster = await Cluster.create({ keep: false, proxyMode: "nftables" });
+    const cluster = await Cluster.create({ keep: false, proxyMode: "nftables", ...options });
     for (const node of nodes) await cluster.exec(node, "ctr", "-n", "k8s.io", "images", "import", images);
     if (lacksDup) removeDup(cluster);
     // Every controller runs on the same node.
     await cluster.kubectl("cordon", "node1", "node2");
-    await cluster.kubectl("apply", statSync(manifest).isDirectory() ? "-k" : "-f", manifest);
+    await cluster.kubectl("apply", ...applyArguments(manifest));
     if (variable) await cluster.kubectl("-n", "metallb-system", "set", "env", "daemonset/speaker", variable);
     const installed = new Installed(name, cluster, addresses);
     await installed.#untilReady();
@@ -172,6 +173,22 @@ export class Installed {
     await Bun.write(`${projectRoot}/.artifacts/bench/${this.name}, ${title}.log`, logs);
   }
 
+  /** The log lines of all its containers since then, in order, also of those that have restarted. */
+  logsSince(at: number): string {
+    const since = new Date(at).toISOString();
+    const folder = join(this.cluster.state, "logs");
+    const lines = [...new Bun.Glob("node*/pods/metallb-system_*/*/*.log").scanSync(folder)].flatMap(
+      (path) => {
+        const [node, , , container] = path.split("/");
+        const all = readFileSync(join(folder, path), "utf8").split("\n");
+        return all
+          .filter((line) => line >= since)
+          .map((line) => line.replace(/ std(out|err) F /, ` ${node} ${container} `));
+      },
+    );
+    return lines.sort().join("\n");
+  }
+
   /** All at once, so that none remembers a fault. */
   async replaceSpeakers(): Promise<void> {
     await this.cluster.kubectl("-n", "metallb-system", "delete", "pods", "-l", "component=speaker");
@@ -194,13 +211,18 @@ export class Installed {
       "-HConnection: close",
       "--noproxy",
       "*",
-      `http://${address}/?[1-20]`,
+      `http://${hostOf(address)}/?[1-20]`,
     );
   }
 
   #apply(items: object[]): Promise<string> {
     return this.cluster.apply(JSON.stringify({ apiVersion: "v1", kind: "List", items }));
   }
+}
+
+/** The arguments of `kubectl apply` for a file, or for a folder with a kustomization. */
+export function applyArguments(manifest: string): string[] {
+  return [statSync(manifest).isDirectory() ? "-k" : "-f", manifest];
 }
 
 /** Empty for what is no process, or has ended. */

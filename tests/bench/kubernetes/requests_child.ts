@@ -1,16 +1,21 @@
 /**
  * See `LineProcess`. The first line starts requests to its addresses: each over a new connection, or with `isKeptAlive` as a POST over
  * an open one, or with `isDns` as a query. The second ends them, and gets for each address the times at which the lost ones began.
- * The rate holds on a busy machine too: a late request is made up for.
+ * The line "peek" in between gets the time of the last loss, or 0. The rate holds on a busy machine too: a late request is made up for.
  */
 import { Resolver } from "node:dns/promises";
 import { fetchFrom } from "../../e2e/support/http_pinger_child.ts";
 
 let isEnding = false;
+let lastLostAt = 0;
 let lost: Promise<number[][]> | undefined;
 
 for await (const line of console) {
   if (!line) continue;
+  if (line === '"peek"') {
+    console.log(JSON.stringify(lastLostAt));
+    continue;
+  }
   const { addresses, everyMs, patienceMs, isKeptAlive, isDns } = JSON.parse(line);
   isEnding = lost !== undefined;
   lost ??= Promise.all(
@@ -27,7 +32,12 @@ async function findLost(request: () => Promise<string>, everyMs: number): Promis
   for (let dueMs = performance.now(); !isEnding; dueMs += everyMs) {
     await Bun.sleep(Math.max(0, dueMs - performance.now()));
     const beganAt = Date.now();
-    outcomes.push(request().then((outcome) => (outcome === "answered" ? [] : [beganAt])));
+    const lostOf = (outcome: string): number[] => {
+      if (outcome === "answered") return [];
+      lastLostAt = Date.now();
+      return [beganAt];
+    };
+    outcomes.push(request().then(lostOf));
   }
   return (await Promise.all(outcomes)).flat();
 }

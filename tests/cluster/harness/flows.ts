@@ -26,25 +26,30 @@ const mounts = [
   { name: "bun", mountPath: "/bun", path: process.execPath },
   { name: "server", mountPath: "/server.ts", path: join(import.meta.dir, "flows_server.ts") },
 ];
-const container = {
+/** The fields of a container that runs flows_server.ts. Its Pod needs `flowVolumes`. */
+export const flowContainer = {
   command: ["/bun", "/server.ts", `${flowPort}`],
   volumeMounts: mounts.map(({ name, mountPath }) => ({ name, mountPath, readOnly: true })),
   startupProbe: { tcpSocket: { port: flowPort }, periodSeconds: 1, failureThreshold: 100 },
 };
-const volumes = mounts.map(({ name, path }) => ({ name, hostPath: { path } }));
-const ports = ["TCP", "UDP"].map((protocol) => ({ name: protocol.toLowerCase(), protocol, port: flowPort }));
+export const flowVolumes = mounts.map(({ name, path }) => ({ name, hostPath: { path } }));
+export const flowPorts = ["TCP", "UDP"].map((protocol) => ({
+  name: protocol.toLowerCase(),
+  protocol,
+  port: flowPort,
+}));
 
 export const flowObjects: object[] = [
   metallb("IPAddressPool", "flows", { addresses: ["192.168.1.64/27", "fd00:1::64-fd00:1::95"] }),
   metallb("L2Advertisement", "flows", { ipAddressPools: ["flows"] }),
-  ...nodes.map((node) => drainable(node, "flows", container, { volumes })),
+  ...nodes.map((node) => drainable(node, "flows", flowContainer, { volumes: flowVolumes })),
   ...flowServices.map(({ policy, addresses }, at) =>
     dualStackService(
       `flows-${at}`,
       { "metallb.io/loadBalancerIPs": addresses.join() },
       policy,
       { app: "flows" },
-      { ports },
+      { ports: flowPorts },
     ),
   ),
 ];

@@ -1,0 +1,155 @@
+/** Plays one round of the chaos test on a cluster that has the workload, and judges it. */
+import type { HistoryRow } from "#core/report/mod.ts";
+import { callersOf } from "../../bench/kubernetes/callers.ts";
+import type { Cluster } from "../harness/cluster.ts";
+import { holdFlows } from "../harness/flows.ts";
+import type { Flows } from "../harness/flows_child.ts";
+import { faultKinds, type Target } from "./faults.ts";
+import {
+  answeringMacs,
+  assignedAddresses,
+  incidentsOf,
+  movesOf,
+  type PodState,
+  podsOf,
+  statusOf,
+} from "./observe.ts";
+import type { DrawnFault } from "./rounds.ts";
+import * as rules from "./rules.ts";
+import type { WatchedService } from "./workload.ts";
+
+export interface Subject extends Pick<Target, "cluster" | "releases"> {
+  readonly services: readonly WatchedService[];
+  /** Another program has no `status`, incidents or history, so the rules about those are left out. */
+  readonly isOurs: boolean;
+}
+
+export interface RoundResult {
+  readonly startedAt: number;
+  readonly faultsEndedAt: number;
+  /** When each failed request began, by the name of the Service. */
+  readonly lost: Readonly<Record<string, readonly number[]>>;
+  /** By the name of the Service. */
+  readonly flows: Readonly<Record<string, Flows>>;
+  /** The moves of layer 2 addresses. Each controller lists its own copy. */
+  readonly moves: readonly Pick<HistoryRow, "at" | "from" | "to" | "why">[];
+  readonly violations: readonly string[];
+}
+
+const flowsOfKind = 3;
+/** The cluster has recovered when all Pods are ready and no request has failed for this long. */
+const quietMs = 6_000;
+/** The kubelet waits up to five minutes before it restarts a container that was killed several times. */
+const podsReadyMs = 330_000;
+/** The time that `status` and the stored incidents get to catch up. */
+const reportsMs = 45_000;
+
+export async function playRound(subject: Subject, faults: readonly DrawnFault[]): Promise<RoundResult> {
+  const { cluster, services, releases } = subject;
+  const addresses = services.map(({ address }) => address);
+  const byName = <Value>(values: readonly Value[]): Record<string, Value> =>
+    Object.fromEntries(services.map(({ name }, at) => [name, values[at]]));
+  const before = await podsOf(cluster);
+  await using flowing = await holdFlows(cluster, flowsOfKind, addresses);
+  const callers = await callersOf(cluster, [{ addresses, everyMs: rules.requestEveryMs }]);
+  await callers.begin();
+  const startedAt = Date.now();
+  await Promise.all(
+    faults.map(async ({ name, node, seconds, afterSeconds }) => {
+      await Bun.sleep(afterSeconds * 1_000);
+      await faultKinds[name].run({ cluster, node, seconds, releases });
+    }),
+  );
+  const faultsEndedAt = Date.now();
+  const after = await untilRecovered(cluster, before.length, faultsEndedAt, callers.lastLostAt);
+  const client = { faults, services, startedAt, faultsEndedAt, lost: byName(await callers.end()) };
+  const moves = subject.isOurs ? await movesOf(cluster, after, startedAt) : [];
+  const [flows, ...violations] = await Promise.all([
+    flowing.end(),
+    rules.addressesLeaveOnlyBrokenNodes(client, moves),
+    judgeCluster(subject, client, { before, after }),
+    subject.isOurs ? judgeReports(cluster, client) : [],
+  ]);
+  return {
+    startedAt,
+    faultsEndedAt,
+    lost: client.lost,
+    flows: byName(Object.values(flows)),
+    moves: moves.map(({ at, from, to, why }) => ({ at, from, to, why })),
+    violations: violations.flat(),
+  };
+}
+
+/** Returns the Pods when the cluster has recovered, or when it is clear that a rule is broken. */
+async function untilRecovered(
+  cluster: Cluster,
+  podCount: number,
+  faultsEndedAt: number,
+  lastLostAt: () => Promise<number>,
+): Promise<PodState[]> {
+  let unreadyAt = faultsEndedAt;
+  for (;;) {
+    await Bun.sleep(2_000);
+    const pods = await podsOf(cluster);
+    const isComplete = pods.length >= podCount && pods.every(({ isReady }) => isReady);
+    if (!isComplete) unreadyAt = Date.now();
+    const lostAt = await lastLostAt();
+    const isQuiet = Date.now() - Math.max(unreadyAt, lostAt) >= quietMs;
+    const isTooLate = isComplete
+      ? lostAt > faultsEndedAt + 2 * rules.recoveryMs
+      : unreadyAt > faultsEndedAt + podsReadyMs;
+    if (isQuiet || isTooLate) return pods;
+  }
+}
+
+async function judgeCluster(
+  { cluster, services }: Subject,
+  client: rules.ClientEvidence,
+  pods: rules.ClusterEvidence["pods"],
+): Promise<string[]> {
+  let macs = await answeringMacs(cluster, services);
+  // Two nodes answer for a moment while an address moves, as when flap damping ends.
+  if (rules.oneMacAnswers({ macs }).length > 0) macs = await answeringMacs(cluster, services);
+  const evidence = { pods, macs, addresses: await assignedAddresses(cluster) };
+  return [
+    ...rules.servicesRecover(client),
+    ...rules.oneMacAnswers(evidence),
+    ...rules.addressesStay(client, evidence),
+    ...rules.nothingCrashes(client, evidence),
+    ...rules.podsAreReady(evidence),
+  ];
+}
+
+async function judgeReports(cluster: Cluster, client: rules.ClientEvidence): Promise<string[]> {
+  const ofStatus = await untilKept(async () => rules.statusAgrees(client, await statusOf(cluster)));
+  const ofIncidents = await untilKept(async () => {
+    const stored = await incidentsOf(cluster);
+    return [...rules.outagesAreRecorded(client, stored), ...rules.recordedOutagesAreReal(client, stored)];
+  });
+  return [...ofStatus, ...ofIncidents];
+}
+
+/** Judges again until there is no violation, or the time is up. */
+async function untilKept(judge: () => Promise<string[]>): Promise<string[]> {
+  const deadline = Date.now() + reportsMs;
+  for (;;) {
+    const violations = await judge();
+    if (violations.length === 0 || Date.now() > deadline) return violations;
+    await Bun.sleep(4_000);
+  }
+}
+
+/** The totals of a round. A TCP connection that hangs counts as broken. */
+export function lossesOf({ lost, flows }: Pick<RoundResult, "lost" | "flows">): {
+  requests: number;
+  connections: number;
+  udpFlows: number;
+} {
+  const harmed = (outcomes: readonly string[]): number => outcomes.filter((each) => each !== "kept").length;
+  const all = Object.values(flows);
+  return {
+    requests: Object.values(lost).flat().length,
+    connections: harmed(all.flatMap(({ udp: _, ...tcp }) => Object.values(tcp).flat())),
+    udpFlows: harmed(all.flatMap(({ udp }) => udp)),
+  };
+}
