@@ -73,6 +73,7 @@ for (const [name, scenario] of scenarios()) {
   if (!failure) continue;
   total.failures++;
   console.log(`${name} ${describe(failure)}`);
+  if (!options.replay) console.log(`To repeat it: ${commandFor(scenario.seed)}`);
   if (options.shrink && !options.trace) await shrinkAndSave(scenario, failure);
   if (!options.keepGoing) break;
 }
@@ -96,6 +97,18 @@ function* scenarios(): Generator<[name: string, Scenario]> {
             ? flowScenarioOf
             : scenarioOf)(seed, options),
       ];
+}
+
+function commandFor(seed: number): string {
+  const { nodes, episodes, plant, flows, previews } = options;
+  const flags = [
+    nodes && `--nodes ${nodes}`,
+    episodes !== 1 && `--episodes ${episodes}`,
+    plant && `--plant ${plant}`,
+    flows && "--flows",
+    previews && "--previews",
+  ];
+  return [`bun run sim --seed ${seed}`, ...flags.filter(Boolean)].join(" ");
 }
 
 async function shrinkAndSave(scenario: Scenario, failure: Failure): Promise<void> {
