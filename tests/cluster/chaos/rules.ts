@@ -96,7 +96,7 @@ export function addressesLeaveOnlyBrokenNodes(
   });
   const sentences = unexplained.map(
     ({ at, from, to, why, subjects }) =>
-      `${subjects[0]?.name} moved from ${from} to ${to} after ${seconds(at - startedAt)} (${why?.code}), but ${from} had no fault.`,
+      `${subjects.find(({ is }) => is === "address")?.name} moved from ${from} to ${to} after ${seconds(at - startedAt)} (${why?.code}), but ${from} had no fault.`,
   );
   return [...new Set(sentences)];
 }
