@@ -226,7 +226,7 @@ describe("the ring of watchers, simulated", () => {
     world.run(3_000);
     expect(world.beliefsOf("node2")).toEqual(new Set(["alive"]));
     world.act("node1", (ring, now) => ring.setCarrier(true, now));
-    world.run(1_000);
+    world.run(3_000);
     expect(world.beliefsOf("node2")).toEqual(new Set(["dead"]));
   });
 

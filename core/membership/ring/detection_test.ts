@@ -235,13 +235,34 @@ describe("a monitoring node that may be at fault itself", () => {
     expect(own.member("node2")).toMatchObject({ state: "alive", accusations: 0 });
   });
 
-  test("drops its suspicions without a carrier, and starts anew with one", () => {
+  test("drops its suspicions without a carrier, and starts anew two seconds after it is back", () => {
     const own = afterSilence(610);
     for (const hasCarrier of [false, true]) {
       own.do(own.ring.setCarrier(hasCarrier, own.now));
-      own.run(1_000, own.without("node2"));
+      own.run(hasCarrier ? 3_000 : 1_000, own.without("node2"));
     }
-    expect(own.changes()).toEqual(["node2 dead at 2860"]);
+    expect(own.changes()).toEqual(["node2 dead at 4860"]);
+  });
+
+  test.each([
+    ["its link was down", (own, isUp) => own.do(own.ring.setCarrier(isUp, own.now))],
+    ["the switch dropped its frames", () => {}],
+  ])("waits for the others' ARP entries after %s, although its gateway answers at once", (_, setLink) => {
+    const own = afterSilence(0, 3, "silent");
+    setLink(own, false);
+    own.run(5_000, []);
+    own.gateway = "confirms";
+    setLink(own, true);
+    own.run(1_200, []);
+    own.run(3_000);
+    expect(own.changes()).toEqual([]);
+  });
+
+  test("does not wait after a single answer of the gateway was lost", () => {
+    const own = afterSilence(500, 2, "silent");
+    own.gateway = "confirms";
+    own.run(500, []);
+    expect(own.member("node2")?.state).toBe("dead");
   });
 
   test("does not count its own pause as silence, and recovers after a second", () => {

@@ -175,6 +175,15 @@ export class GatewayStatus {
 /** How often an isolated node that monitors nobody asks its gateway. No failover waits for the answer. */
 const isolatedAskEveryMs = 2_000;
 
+/**
+ * After this node was cut off, it suspects nobody for this long. The gateway answers at once, because it is asked by a packet
+ * socket. But the kernel has lost the members' MAC addresses, and repeats its ARP or NDP requests only once a second. Without the
+ * pause, the returning node would declare the others dead, and take their addresses.
+ */
+const reconnectMs = 2_000;
+/** A shorter isolation may be a lost answer of the gateway, and must not delay a failover. */
+const longIsolationMs = 2_000;
+
 /** The number of members that relay the last probes. More are used if no other monitoring node agrees. */
 const helpersOfMany = 2;
 const helpersOfOne = 5;
@@ -205,6 +214,8 @@ export class FailureDetector {
   hasCarrier = true;
   /** Neither a monitored node nor the gateway answers. This lasts until one of them does, even if no monitored node is left. */
   isIsolated = false;
+  #isolatedAt: SteadyMs = -Infinity;
+  #reconnectedAt: SteadyMs = -Infinity;
 
   constructor(
     private readonly roster: Roster,
@@ -232,6 +243,12 @@ export class FailureDetector {
   /** Makes the next tick look for failures. Call it after any message that may change a decision. */
   reconsider(): void {
     this.#nextAt = -Infinity;
+  }
+
+  setCarrier(hasCarrier: boolean, now: SteadyMs): void {
+    if (hasCarrier && !this.hasCarrier) this.#reconnectedAt = now;
+    this.hasCarrier = hasCarrier;
+    this.reconsider();
   }
 
   /** Discounts time in which this node was not listening, because the others were not silent then. */
@@ -300,10 +317,7 @@ export class FailureDetector {
     const isInDoubt = this.overdueNodes(now).length * 2 > this.#monitored.length;
     if (isInDoubt) this.gateway.ask(now);
     else if (this.isIsolated) this.gateway.ask(now, isolatedAskEveryMs);
-    if (this.#monitored.length > 0 || this.isIsolated)
-      this.isIsolated =
-        this.#monitored.every(({ heardAt }) => now - heardAt >= this.timing.silenceMs) &&
-        !(this.hasCarrier && this.gateway.confirms(now));
+    if (this.#monitored.length > 0 || this.isIsolated) this.#judgeIsolation(now);
     const found: DetectedFailure[] = [];
     this.#nextAt = Infinity;
     for (const member of this.#monitored) {
@@ -316,6 +330,16 @@ export class FailureDetector {
       this.#nextAt = Math.min(this.#nextAt, this.#nextStep(member));
     }
     return found;
+  }
+
+  #judgeIsolation(now: SteadyMs): void {
+    const wasIsolated = this.isIsolated;
+    this.isIsolated =
+      this.#monitored.every(({ heardAt }) => now - heardAt >= this.timing.silenceMs) &&
+      !(this.hasCarrier && this.gateway.confirms(now));
+    if (this.isIsolated && !wasIsolated) this.#isolatedAt = now;
+    if (wasIsolated && !this.isIsolated && now - this.#isolatedAt >= longIsolationMs)
+      this.#reconnectedAt = now;
   }
 
   /** Takes the next step for a member that has timed out. Returns true when the member is dead. */
@@ -428,6 +452,7 @@ export class FailureDetector {
     const { intervalMs, silenceMs, adoptionMs, takeoverDelayMs } = this.timing;
     const isHeard = member.lastSignAt >= member.monitoring.adoptedAt;
     const waitMs = (isHeard ? silenceMs : adoptionMs) + takeoverDelayMs;
-    return this.#silenceBegan(member) + waitMs + this.awareness.extraTimeoutMs(intervalMs);
+    const timeoutAt = this.#silenceBegan(member) + waitMs + this.awareness.extraTimeoutMs(intervalMs);
+    return Math.max(timeoutAt, this.#reconnectedAt + reconnectMs);
   }
 }

@@ -203,9 +203,7 @@ export class Ring {
 
   /** Sets whether this node's link has a carrier. Without one, the node reports no other member as failed. */
   setCarrier(hasCarrier: boolean, now: SteadyMs): RingAction[] {
-    const { detector } = this.#context;
-    detector.hasCarrier = hasCarrier;
-    detector.reconsider();
+    this.#context.detector.setCarrier(hasCarrier, now);
     return this.#done(now);
   }
 
