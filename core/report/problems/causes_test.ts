@@ -476,7 +476,7 @@ describe("a targetPort that names no port of a Pod", () => {
     const cluster = served([sql], []);
     expect(surfaces(cluster)).toEqual(down("service.no-port-served"));
     expect(reasonText(overview(cluster.state).problems[0].why)).toContain(
-      'port 5432 has targetPort "pooler"',
+      'Port 5432 has targetPort "pooler"',
     );
   });
   test("is a warning beside a port that is served", () => {
