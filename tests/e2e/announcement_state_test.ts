@@ -235,7 +235,9 @@ describe.skipIf(lacking !== undefined)(title, () => {
     expect(row.missing?.map(({ node }) => node).sort()).toEqual(["node1", "node2", "node3"]);
     await eventually("status shows it", async () => {
       const { stdout, code } = await metallb("status");
-      return code === 1 && /router says 64999\n +1 Service is down: default\/bgp-demo/.test(stdout);
+      return (
+        code === 1 && /1 Service is down: default\/bgp-demo\n.*BGPPeer router expects 64999/.test(stdout)
+      );
     });
     const { stdout } = await metallb("explain", "default/bgp-demo");
     expect(stdout).toMatch(/✗ announcer +node1 .*session with router/);
