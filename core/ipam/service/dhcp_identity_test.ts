@@ -105,7 +105,7 @@ test("an annotation chooses the host name, unless it is malformed or another Ser
     ["mail", "web"],
   ]);
   expect([choose("a.b"), hostNames(allocations)]).toEqual([
-    [expect.stringContaining("a host name has 1 to 63")],
+    [expect.stringContaining("A host name has 1 to 63")],
     ["mail", "web"],
   ]);
 });
