@@ -140,7 +140,7 @@ function printTotals(): void {
     `Seed ${seed}, ${played.length} rounds`,
     ["", ...players.map(({ installed }) => installed.name)],
     [
-      ["rounds that broke a rule", ...sums(played, ({ violations }) => Math.sign(violations.length))],
+      ["rounds that broke a rule", sums(played, ({ violations }) => Math.sign(violations.length))[0]],
       [`failed requests, at ${perSecond} a second`, ...sums(played, (result) => lossesOf(result).requests)],
       [
         `broken TCP connections, in the ${keepingPods.length} rounds that end no Pods`,

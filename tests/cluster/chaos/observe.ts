@@ -37,6 +37,18 @@ export async function podsOf(cluster: Cluster): Promise<PodState[]> {
   }));
 }
 
+/**
+ * The nodes that Kubernetes itself has considered NotReady since then. It can do that to all nodes about a minute after the API
+ * server was down, because kube-controller-manager's watches have not reconnected yet.
+ */
+export async function nodesNotReadySince(cluster: Cluster, since: number): Promise<string[]> {
+  const { items } = JSON.parse(await persistently(cluster, "get", "--raw", "/api/v1/nodes"));
+  return items.flatMap(({ metadata, status }) => {
+    const ready = status.conditions.find(({ type }) => type === "Ready");
+    return ready.status !== "True" || Date.parse(ready.lastTransitionTime) >= since ? metadata.name : [];
+  });
+}
+
 /** The addresses in the status of each Service, by its name. */
 export async function assignedAddresses(cluster: Cluster): Promise<Record<string, string[]>> {
   const { items } = JSON.parse(

@@ -10,6 +10,7 @@ import {
   assignedAddresses,
   incidentsOf,
   movesOf,
+  nodesNotReadySince,
   type PodState,
   podsOf,
   statusOf,
@@ -20,7 +21,7 @@ import type { WatchedService } from "./workload.ts";
 
 export interface Subject extends Pick<Target, "cluster" | "releases"> {
   readonly services: readonly WatchedService[];
-  /** Another program has no `status`, incidents or history, so the rules about those are left out. */
+  /** The rules are those of metallb-ts. For another program, only the client's losses are counted. */
   readonly isOurs: boolean;
 }
 
@@ -64,12 +65,13 @@ export async function playRound(subject: Subject, faults: readonly DrawnFault[])
   const after = await untilRecovered(cluster, before.length, faultsEndedAt, callers.lastLostAt);
   const client = { faults, services, startedAt, faultsEndedAt, lost: byName(await callers.end()) };
   const moves = subject.isOurs ? await movesOf(cluster, after, startedAt) : [];
-  const [flows, ...violations] = await Promise.all([
-    flowing.end(),
-    rules.addressesLeaveOnlyBrokenNodes(client, moves),
-    judgeCluster(subject, client, { before, after }),
-    subject.isOurs ? judgeReports(cluster, client) : [],
-  ]);
+  const judge = async (): Promise<string[][]> =>
+    Promise.all([
+      rules.addressesLeaveOnlyBrokenNodes(client, moves, await nodesNotReadySince(cluster, startedAt)),
+      judgeCluster(subject, client, { before, after }),
+      judgeReports(cluster, client),
+    ]);
+  const [flows, violations] = await Promise.all([flowing.end(), subject.isOurs ? judge() : []]);
   return {
     startedAt,
     faultsEndedAt,

@@ -87,10 +87,13 @@ const plannedMoves: Readonly<Record<string, readonly string[] | "always">> = {
 export function addressesLeaveOnlyBrokenNodes(
   { faults, startedAt }: ClientEvidence,
   moves: readonly HistoryRow[],
+  notReadyNodes: readonly string[],
 ): string[] {
   const broken = new Set(faults.flatMap(brokenNodes));
   const unexplained = moves.filter(({ from, why }) => {
     if (broken.has(from)) return false;
+    // Kubernetes sets the Pods of such a node NotReady.
+    if (why?.code === "announce.no-local-endpoints" && notReadyNodes.includes(from)) return false;
     const causes = plannedMoves[why?.code] ?? [];
     return causes !== "always" && !faults.some(({ name }) => causes.includes(name));
   });

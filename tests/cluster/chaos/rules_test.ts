@@ -70,9 +70,12 @@ describe("the rules notice", () => {
     ["node2", "move.node-lost", 1],
     ["node2", "move.preferred", 0],
     ["node2", "announce.node-excluded", 1],
+    ["node2", "announce.no-local-endpoints", 1],
+    ["not-ready", "announce.no-local-endpoints", 0],
+    ["not-ready", "move.node-lost", 1],
   ])("an address that leaves %s because of %s", (from, code, count) => {
     const move = { at: 2_000, from, to: ["node3"], why: { code }, subjects: [] };
-    expect(rules.addressesLeaveOnlyBrokenNodes(client(), [move])).toHaveLength(count);
+    expect(rules.addressesLeaveOnlyBrokenNodes(client(), [move], ["not-ready"])).toHaveLength(count);
   });
 
   test("a status that complains although all is well", () => {
