@@ -12,6 +12,7 @@ import { projectRoot } from "../cluster/harness/cluster.ts";
 import { buildImageOf, checkOutLastRelease } from "../cluster/harness/last_release.ts";
 import { dualStack, ipv6Only, nodes } from "../cluster/harness/plan.ts";
 import { wholeNumber } from "../whole_number.ts";
+import { cleanUpOnSignal } from "./ending.ts";
 import { applyArguments, Installed } from "./kubernetes/installed.ts";
 import { besideOption, ownPrograms, type Program } from "./kubernetes/programs.ts";
 import { table } from "./measure.ts";
@@ -53,6 +54,8 @@ const artifacts = join(projectRoot, ".artifacts", "chaos", `${options.setup}-${s
 mkdirSync(artifacts, { recursive: true });
 console.log(`Seed ${seed}, setup ${options.setup}. Results and logs are in ${artifacts}.`);
 
+// The clusters end with this process, and an orderly exit also removes the images.
+cleanUpOnSignal(() => {});
 const ours = (await ownPrograms())[setup.program];
 const players = await Promise.all([ours, ...options.beside].map(start));
 const played: { faults: DrawnFault[]; results: RoundResult[] }[] = [];
