@@ -12,6 +12,9 @@ import { useEverySurface } from "./surfaces.ts";
 const pauseMs = 200;
 const atRestMs = 12_000;
 const roundsMax = 5;
+/** A node that fails the delivery check a fourth time is damped for longer than the invariants wait for its routes. */
+const roundsWithFaults = 3;
+const withoutFaults = workload.filter((actions) => actions.every((action) => !("fault" in action)));
 
 export function throwInEachEntry(isChosen: (feature: Feature) => boolean): Director {
   return async (world, _, startPods) => {
@@ -34,7 +37,7 @@ export function throwInEachEntry(isChosen: (feature: Feature) => boolean): Direc
     const thrownCount = () => entries().filter(({ thrownOn }) => thrownOn.size > 0).length;
     for (let round = 0, before = -1; round < roundsMax && thrownCount() > before; round++) {
       before = thrownCount();
-      await work(world, invariants);
+      await work(world, invariants, round < roundsWithFaults ? workload : withoutFaults);
     }
     injector.bugs.delete(bug);
     await untilFeaturesRun(world);
@@ -42,8 +45,8 @@ export function throwInEachEntry(isChosen: (feature: Feature) => boolean): Direc
   };
 }
 
-async function work(world: World, invariants: Invariants): Promise<void> {
-  for (const actions of workload) {
+async function work(world: World, invariants: Invariants, episodes: typeof workload): Promise<void> {
+  for (const actions of episodes) {
     await Promise.all(actions.map((action) => act(world, invariants, action)));
     await useEverySurface(world);
     await invariants.recover();
