@@ -49,7 +49,8 @@ test.skipIf(process.platform !== "linux")(
     const receiver = await Datagrams.open(local, ([byte]) => byte === 2 && heard.resolve());
     const sender = await Datagrams.open(local, () => {});
     const to = { address: "127.0.0.1", port: receiver.port };
-    for (let count = 0; count < 5_000 && jest.getTimerCount() === 0; count++) {
+    // The count is fixed, because a timer that appears meanwhile may belong to an earlier test in this process.
+    for (let count = 0; count < 5_000; count++) {
       sender.send(Uint8Array.of(1), to);
       await new Promise(setImmediate);
     }
