@@ -23,7 +23,7 @@ interface Row {
 }
 
 export interface ForecastText {
-  /** Of many rows, those that cost most. */
+  /** The rows to show. If there are too many, only the most harmful node failures are kept. */
   readonly rows: readonly Row[];
   /** The number of nodes in the rows that are left out. */
   readonly hidden: number;

@@ -103,7 +103,7 @@ export interface WantedTarget {
    * vote. It is the namespace, or the Service itself if that can harm no other namespace.
    */
   readonly voter: string | undefined;
-  /** For the path "link": another host uses the address. */
+  /** Whether another host uses the address. Only a target that is checked by ARP or NDP has this field. */
   readonly hasConflict?: boolean;
 }
 

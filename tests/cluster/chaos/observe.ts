@@ -13,7 +13,7 @@ export interface PodState {
   readonly uid: string;
   readonly node: string;
   readonly isReady: boolean;
-  /** It is a speaker or a controller. */
+  /** Whether the Pod is a speaker or a controller. */
   readonly isOfProduct: boolean;
   readonly restarts: number;
   readonly lastEnd?: { readonly exitCode: number; readonly reason: string };

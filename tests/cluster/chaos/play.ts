@@ -30,7 +30,7 @@ export interface RoundResult {
   readonly faultsEndedAt: number;
   /** When each failed request began, by the name of the Service. */
   readonly lost: Readonly<Record<string, readonly number[]>>;
-  /** By the name of the Service. */
+  /** What happened to the open connections and UDP flows, by the name of the Service. */
   readonly flows: Readonly<Record<string, Flows>>;
   /** The moves of layer 2 addresses. Each controller lists its own copy. */
   readonly moves: readonly Pick<HistoryRow, "at" | "from" | "to" | "why">[];
