@@ -16,7 +16,11 @@ const { beside, only, ours, runs, settle, seconds, others, services, rate } = ne
 )
   .addOption(besideOption)
   .addOption(new Option("--only <tables...>", "some of the tables").choices(choices).default(choices))
-  .addOption(new Option("--ours <names...>", "our installations").choices(variants).default(variants))
+  .addOption(
+    new Option("--ours <names...>", "our installations")
+      .choices([...variants, "no-delivery-check", "lean"])
+      .default(variants),
+  )
   .option("--runs <count>", "of each table", count, 3)
   .option("--settle <seconds>", "after the Pods have started", count, 45)
   .option("--seconds <count>", "at rest, and of changing slices", count, 30)

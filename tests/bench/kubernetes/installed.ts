@@ -50,7 +50,7 @@ export class Installed {
   ) {}
 
   static async start(
-    { name, manifest, images, variable, lacksDup }: Program,
+    { name, manifest, images, variables, lacksDup }: Program,
     objects = firstObjects,
     addresses = firstAddresses,
     options: ClusterOptions = {},
@@ -61,7 +61,8 @@ export class Installed {
     // Every controller runs on the same node.
     await cluster.kubectl("cordon", "node1", "node2");
     await cluster.kubectl("apply", ...applyArguments(manifest));
-    if (variable) await cluster.kubectl("-n", "metallb-system", "set", "env", "daemonset/speaker", variable);
+    if (variables)
+      await cluster.kubectl("-n", "metallb-system", "set", "env", "daemonset/speaker", ...variables);
     const installed = new Installed(name, cluster, addresses);
     await installed.#untilReady();
     await cluster.kubectl("uncordon", ...nodes);

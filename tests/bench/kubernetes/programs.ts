@@ -12,8 +12,8 @@ export interface Program {
   readonly manifest: string;
   /** An archive with the images that the manifest names. */
   readonly images: string;
-  /** Of the speakers, as `NAME=value`. */
-  readonly variable?: string;
+  /** Environment variables of the speakers, as `NAME=value`. */
+  readonly variables?: readonly string[];
   /** The nodes' kernel cannot pass packets on. */
   readonly lacksDup?: boolean;
 }
@@ -42,9 +42,9 @@ export async function ownPrograms(): Promise<Record<string, Program>> {
   const manifest = join(projectRoot, "k8s/manifests/rendered/metallb-native.yaml");
   const profile = join(projectRoot, "k8s/manifests/recommended");
   return {
-    default: { name: "metallb-ts", manifest, images },
-    recommended: { name: "the profile", manifest: profile, images },
-    "without-dup": { name: "the profile without dup", manifest: profile, images, lacksDup: true },
+    default: { name: "default settings", manifest, images },
+    recommended: { name: "recommended settings", manifest: profile, images },
+    "without-dup": { name: "recommended settings without dup", manifest: profile, images, lacksDup: true },
     marks: { name: "with marks", manifest: join(projectRoot, "k8s/manifests/with-marked-pods"), images },
     "net-admin": {
       name: "with NET_ADMIN",
@@ -55,7 +55,19 @@ export async function ownPrograms(): Promise<Record<string, Program>> {
       name: "--takeover-delay=5s",
       manifest,
       images,
-      variable: "METALLB_TAKEOVER_DELAY=5s",
+      variables: ["METALLB_TAKEOVER_DELAY=5s"],
+    },
+    "no-delivery-check": {
+      name: "without the delivery check",
+      manifest,
+      images,
+      variables: ["METALLB_DELIVERY_CHECK=false"],
+    },
+    lean: {
+      name: "without the delivery check, 300 ms heartbeats",
+      manifest,
+      images,
+      variables: ["METALLB_DELIVERY_CHECK=false", "METALLB_RING_INTERVAL=300ms"],
     },
   };
 }
