@@ -1,10 +1,10 @@
 /**
  * The recommended memory limit of each container, in MiB, for up to 100 dual-stack Services. It covers the container's
- * peak use while nodes, links or the API server fail, about 50 MiB of program code that the container is charged for
- * after a reboot, and a reserve. `tests/cluster/limits_test.ts` measures the peak and the code, and docs/benchmarks.md
+ * peak use after its histories have filled up and its functions have been compiled, about 50 MiB of program code that the
+ * container is charged for after a reboot, and a reserve. `bun run bench churn` measures that peak, and docs/benchmarks.md
  * has the figures.
  */
-export const memoryRecommendedMi = { controller: 128, speaker: 160 } as const;
+export const memoryRecommendedMi = { controller: 192, speaker: 256 } as const;
 
 /**
  * The smallest memory limits, in MiB, with which the containers work. They hold a container's data, but the kernel may

@@ -105,7 +105,7 @@ onCluster("our own Pods", { lacking: qemu ? undefined : "qemu-user on amd64" }, 
     await untilSaid("status", "was killed for lack of memory (limit: 16Mi)");
     await untilShown("pod.out-of-memory");
     await cluster.kubectl("label", "--overwrite", "namespace", "metallb-system", `${enforce}=baseline`);
-    await limitSpeakers("160Mi");
+    await limitSpeakers("256Mi");
     await system("delete", "pods", "-l=component=speaker");
     await untilShown("pod.security");
     await followRemedy();

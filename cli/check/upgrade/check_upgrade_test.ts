@@ -446,10 +446,10 @@ describe("limits that were chosen for MetalLB", () => {
     [{ memory: "50e6" }, ["limit.memory"]],
     [{ memory: "100Mi", cpu: "100m" }, ["limit.memory-low", "limit.request"]],
     [{ memory: "128M" }, ["limit.memory-low", "limit.request"]],
-    [{ memory: "160Mi", cpu: "20m" }, ["limit.request"]],
+    [{ memory: "256Mi", cpu: "20m" }, ["limit.request"]],
     [{ memory: "1Gi", cpu: "1" }, []],
     [{ memory: "134217728", cpu: "50m" }, ["limit.memory-low"]],
-    [{ memory: "167772160" }, []],
+    [{ memory: "268435456" }, []],
   ])("%j", (limits, expected) => {
     const all = codes({ daemonSets: [metallbSpeaker({ limits })] });
     expect(all.filter((code) => code.startsWith("limit."))).toEqual(expected);

@@ -43,16 +43,16 @@ test.each([
 test("a kill for memory is shown for an hour, and does not explain a later silence", () => {
   const cluster = withPod(new TestCluster().speaker("node1"), {
     ...end("OOMKilled", 137),
-    memoryLimit: "200Mi",
+    memoryLimit: "300Mi",
   });
-  expect(problems(cluster.pass(3_599_000).state)).toMatchObject([{ why: { params: { wanted: "300Mi" } } }]);
+  expect(problems(cluster.pass(3_599_000).state)).toMatchObject([{ why: { params: { wanted: "450Mi" } } }]);
   expect(codes(cluster.silence("node1"))).toEqual(["speaker.silent", "pod.was-out-of-memory"]);
   expect(codes(cluster.pass(2_000))).toEqual(["speaker.silent"]);
 });
 
 test("a limit below the recommended one is one warning for all speakers, and does not fail status", () => {
   const cluster = new TestCluster();
-  for (const node of ["node1", "node2"]) withPod(cluster.speaker(node), { memoryLimit: "160Mi" }, node);
+  for (const node of ["node1", "node2"]) withPod(cluster.speaker(node), { memoryLimit: "256Mi" }, node);
   expect(codes(cluster)).toEqual([]);
   for (const node of ["node1", "node2"]) withPod(cluster, { memoryLimit: "100Mi" }, node);
   expect(codes(cluster)).toEqual(["pod.memory-limit-low"]);
@@ -61,7 +61,7 @@ test("a limit below the recommended one is one warning for all speakers, and doe
 
 test("a speaker and a controller tell when they have nearly reached their limits", () => {
   const cluster = withPod(new TestCluster().speaker("node1", { isMemoryFull: true }), { memoryLimit: "1Gi" });
-  const container = { ...healthy, part: "controller", memoryLimit: "128Mi" };
+  const container = { ...healthy, part: "controller", memoryLimit: "192Mi" };
   cluster.send({
     type: "ownPods",
     controllers: [{ name: "c", nodeName: "node1", ready: true, container }],

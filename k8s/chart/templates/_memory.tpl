@@ -1,6 +1,6 @@
 {{- /* A warning for each memory limit below the recommended one, which core/cluster/memory.ts has. */ -}}
 {{- define "metallb.lowLimits" -}}
-{{- range $part, $recommended := dict "controller" "128Mi" "speaker" "160Mi" }}
+{{- range $part, $recommended := dict "controller" "192Mi" "speaker" "256Mi" }}
 {{- $values := index $.Values $part }}
 {{- $limit := (($values.resources).limits).memory | default 0 }}
 {{- $bytes := include "metallb.number" $limit | float64 }}
