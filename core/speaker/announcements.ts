@@ -35,17 +35,25 @@ import type { AddressText } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { neverSame, type Rows, Table } from "#core/table/mod.ts";
 import { type Moment, momentAt, type SteadyMs } from "#core/time/mod.ts";
-import { type ProxyCheck, type ProxyCheckResult, ProxyWaits } from "./delivery/proxy_waits.ts";
+import {
+  type ProxyCheck,
+  type ProxyCheckResult,
+  ProxyWaits,
+  proxyWaitMaxMs,
+} from "./delivery/proxy_waits.ts";
 import { type KnownService, unknownService } from "./known_service.ts";
 import { KnownAddresses } from "./layer2/addresses.ts";
 import { Layer2Ranks } from "./layer2/ranks.ts";
 import { SkippedServices } from "./skipped_services.ts";
 
+/** The usual time for a node with a new endpoint to announce its route, and for the routers to use it. */
+const routeDelayMs = 2_000;
+
 /**
- * Time for a node with a new endpoint to announce its route, and for the routers to use it, before the node with the
- * terminating endpoint withdraws its own.
+ * How long a node with terminating endpoints keeps its route after another node has got a ready one. It cannot see
+ * when that node announces, so it assumes the longest wait. The routers switch earlier, because the route is a fallback.
  */
-const routeOverlapMs = 2_000;
+const routeOverlapMs = proxyWaitMaxMs + routeDelayMs;
 
 export interface AnnouncementsOptions {
   /** The name of this node. */
@@ -75,8 +83,8 @@ interface Succession {
   readonly successors: ReadonlySet<string>;
   /** When the next node will have had its endpoint for long enough to be a successor, or Infinity. */
   readonly nextAtMs: SteadyMs;
-  /** This node withdrew its routes, though its Pods still serve. */
-  readonly hasLeft?: boolean;
+  /** The nodes that have had a ready endpoint since this node's Pods began to terminate. */
+  readonly laterNodes: ReadonlySet<string>;
 }
 
 /**
@@ -375,7 +383,7 @@ export class Announcements {
    */
   #hasOlderNode(key: string): boolean {
     const since = this.#history.of(key);
-    const oldAtMs = (since?.get(this.#options.node) ?? Infinity) - routeOverlapMs;
+    const oldAtMs = (since?.get(this.#options.node) ?? Infinity) - routeDelayMs;
     return readyNodes(this.known(key).endpoints)
       .values()
       .some((node) => node !== this.#options.node && (since?.get(node) ?? -Infinity) <= oldAtMs);
@@ -444,16 +452,14 @@ export class Announcements {
     const ads = this.#config.bgpAdvertisements;
     if (!isTerminatingOn(service, node.name))
       return announceBgp(service, ads, node, ignoreExcludeLabel, this.#nodes);
-    const { successors, nextAtMs } = this.#successionOf(key, service, previous, now);
-    const announcement = announceBgp(service, ads, node, ignoreExcludeLabel, this.#nodes, successors);
-    const hasLeft = announcement.blocked?.code === "announce.endpoint-terminating";
-    this.#terminating.set(key, { successors, nextAtMs, hasLeft });
-    return announcement;
+    const succession = this.#successionOf(key, service, previous, now);
+    this.#terminating.set(key, succession);
+    return announceBgp(service, ads, node, ignoreExcludeLabel, this.#nodes, succession.successors);
   }
 
   /**
-   * The nodes whose ready endpoint is old enough for their route to be in use. A node that left the Service does not
-   * take it back when the Pod moves on, because its own Pod stops first.
+   * The successors are the nodes whose ready endpoint is old enough for their route to be in use. A node whose Pods
+   * began to terminate later than this node's is a successor too, because this node's Pods stop first.
    */
   #successionOf(
     key: string,
@@ -462,14 +468,15 @@ export class Announcements {
     now: Moment,
   ): Succession {
     const ready = readyNodes(endpoints);
-    if (previous?.hasLeft)
-      return { successors: new Set([...ready, ...previous.successors]), nextAtMs: Infinity };
+    const laterNodes = new Set([...ready, ...(previous?.laterNodes ?? [])]);
     const readySince = this.#readyAgain.of(key);
     const inUseAtMs = (name: string) =>
       Math.max(endpointsSince?.get(name) ?? -Infinity, readySince?.get(name) ?? -Infinity) + routeOverlapMs;
     const young = [...ready].map(inUseAtMs).filter((atMs) => atMs > now.wallMs);
-    const successors = new Set([...ready].filter((name) => inUseAtMs(name) <= now.wallMs));
-    return { successors, nextAtMs: momentAt(Math.min(...young), now).steadyMs };
+    const successors = new Set(
+      [...laterNodes].filter((name) => !ready.has(name) || inUseAtMs(name) <= now.wallMs),
+    );
+    return { successors, laterNodes, nextAtMs: momentAt(Math.min(...young), now).steadyMs };
   }
 
   /** Whether a Service has the address, and an L2Advertisement selects its pool. */

@@ -315,6 +315,17 @@ describe("RouteTable", () => {
     expect([...table.prefixes()]).toEqual([]);
   });
 
+  test("a shared prefix is a fallback only if it is one for all of its Services", () => {
+    const table = new RouteTable();
+    const leaving = { ...route([]), steering: { isFallback: true } };
+    const isFallback = () => table.routeFor("192.168.1.240/32", "any")?.steering?.isFallback;
+    table.apply({ service: "a/one", before: [], after: [leaving] });
+    table.apply({ service: "a/two", before: [], after: [route([])] });
+    expect(isFallback()).toBeUndefined();
+    table.apply({ service: "a/two", before: [route([])], after: [leaving] });
+    expect(isFallback()).toBe(true);
+  });
+
   test("sends a route only to the peers its advertisement names", () => {
     const table = new RouteTable();
     table.apply({

@@ -8,6 +8,7 @@ import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
 import { electOne } from "#core/l2/election/testing/mod.ts";
 import { formatPrefix, parseAddress } from "#core/net/mod.ts";
 import { momentOf } from "#core/time/testing/mod.ts";
+import { proxyWaitMaxMs } from "./delivery/proxy_waits.ts";
 import { LoneAnnouncements } from "./testing/mod.ts";
 
 const address = (text: string) => parseAddress(text) ?? { family: "ipv4" as const, value: 0n };
@@ -144,7 +145,7 @@ test("a terminating endpoint keeps its route where the node with the ready one c
   expect(announceBgp(service, config.bgpAdvertisements, node1, false, members).routes).toHaveLength(1);
 });
 
-test("BGP: the old route stays for 2 s beside the new one", () => {
+test("BGP: the old route is a fallback until the new node has had the time to wait for its kube-proxy", () => {
   const speaker = new LoneAnnouncements({ node: "node1", ignoreExcludeLabel: false });
   speaker.setConfig(config);
   speaker.setNodes(nodes());
@@ -154,16 +155,19 @@ test("BGP: the old route stays for 2 s beside the new one", () => {
   speaker.setEndpoints("default/web", [ready("node1"), ready("node3")]);
   speaker.decide(momentOf(10_000));
   speaker.setEndpoints("default/web", [terminating("node1"), ready("node3")]);
-  expect(speaker.decide(momentOf(10_500)).routes).toEqual([]);
-  expect(speaker.nextDeadline()).toBe(12_000);
-  expect(speaker.decide(momentOf(12_000)).routes[0]).toMatchObject({
+  expect(speaker.decide(momentOf(10_500)).routes[0]?.after).toMatchObject([
+    { steering: { isFallback: true } },
+  ]);
+  expect(speaker.decide(momentOf(10_000 + proxyWaitMaxMs)).routes).toEqual([]);
+  expect(speaker.nextDeadline()).toBe(20_000);
+  expect(speaker.decide(momentOf(20_000)).routes[0]).toMatchObject({
     after: [],
     blocked: { code: "announce.endpoint-terminating" },
   });
   expect(speaker.nextDeadline()).toBe(Infinity);
   // The other node fails while the Pod here still serves.
   speaker.setNodes(nodes().map((node) => (node.name === "node3" ? { ...node, hasSpeaker: false } : node)));
-  expect(speaker.decide(momentOf(12_500)).routes[0]?.after).toHaveLength(1);
+  expect(speaker.decide(momentOf(20_500)).routes[0]?.after).toHaveLength(1);
 });
 
 test("BGP: the old route also stays if the new Pod's node still has a terminating one", () => {
@@ -174,12 +178,12 @@ test("BGP: the old route also stays if the new Pod's node still has a terminatin
   speaker.setEndpoints("default/web", [ready("node1"), terminating("node3")]);
   expect(speaker.decide(momentOf(0)).routes[0]?.after).toHaveLength(1);
   speaker.setEndpoints("default/web", [terminating("node1"), terminating("node3"), ready("node3")]);
-  expect(speaker.decide(momentOf(10_000)).routes).toEqual([]);
-  expect(speaker.nextDeadline()).toBe(12_000);
-  expect(speaker.decide(momentOf(12_000)).routes[0]?.after).toEqual([]);
+  expect(speaker.decide(momentOf(10_000)).routes[0]?.after).toHaveLength(1);
+  expect(speaker.nextDeadline()).toBe(20_000);
+  expect(speaker.decide(momentOf(20_000)).routes[0]?.after).toEqual([]);
 });
 
-test("BGP: a Pod that moves on brings no route back to the node that it left first", () => {
+test("BGP: if a Pod moves on, only the node whose Pod stops last keeps a fallback route", () => {
   const speaker = new LoneAnnouncements({ node: "node1", ignoreExcludeLabel: false });
   speaker.setConfig(config);
   speaker.setNodes(nodes());
@@ -190,9 +194,9 @@ test("BGP: a Pod that moves on brings no route back to the node that it left fir
   };
   expect(routesWith(0, ready("node1"))).toEqual([1]);
   expect(routesWith(10_000, ready("node1"), ready("node2"))).toEqual([]);
-  expect(routesWith(12_000, terminating("node1"), ready("node2"))).toEqual([0]);
+  expect(routesWith(12_000, terminating("node1"), ready("node2"))).toEqual([1]);
   // Its Pod still serves for a moment, and so does the second; the third has just started.
-  expect(routesWith(12_900, terminating("node1"), terminating("node2"), ready("node3"))).toEqual([]);
+  expect(routesWith(12_900, terminating("node1"), terminating("node2"), ready("node3"))).toEqual([0]);
   expect(routesWith(13_000, terminating("node1"), terminating("node2"))).toEqual([]);
   // It is the last one that can serve.
   expect(routesWith(13_100, terminating("node1"))).toEqual([1]);

@@ -213,12 +213,13 @@ function RouteTable({ peer, routes, query }: PeerProps) {
 }
 
 function attributesText({ localPref, steering }: PeerRoute): string {
-  const { asPathPrepend, med, weight } = steering ?? {};
+  const { asPathPrepend, med, weight, isFallback } = steering ?? {};
   const attributes = [
     localPref !== undefined && t("playground.localPref", { value: localPref }),
     asPathPrepend !== undefined && t("route.prepend", { count: asPathPrepend }),
     med !== undefined && t("route.med", { value: String(med) }),
     weight !== undefined && t("route.weight", { value: weight }),
+    isFallback && t("route.fallback"),
   ];
   return attributes.filter(Boolean).join(", ") || "–";
 }

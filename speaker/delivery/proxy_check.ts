@@ -63,22 +63,27 @@ export async function checkProxy(
   nodeAddresses: readonly string[],
 ): Promise<ProxyCheckResult> {
   if (healthCheckNodePort !== undefined) {
-    const asked = nodeAddresses.map((host) => statusOf(host, healthCheckNodePort));
-    const statuses = (await Promise.all(asked)).filter((status) => status !== undefined);
-    if (statuses.includes(200)) return "serves";
-    if (statuses.length > 0) return "not-yet";
+    const results = await Promise.all(nodeAddresses.map((host) => askHealth(host, healthCheckNodePort)));
+    if (results.includes("serves")) return "serves";
+    if (results.includes("not-yet")) return "not-yet";
   }
   return port !== undefined && (await talk(address, port)) !== undefined ? "serves" : "unknown";
 }
 
 /** Does not use fetch(), which would go through the proxy of HTTP_PROXY. */
-async function statusOf(host: string, port: number): Promise<number | undefined> {
+async function askHealth(host: string, port: number): Promise<ProxyCheckResult> {
   const answer = await talk(host, port, "GET / HTTP/1.0\r\n\r\n");
+  // The kernel has accepted the connection for a kube-proxy that is too busy to answer, and so to program rules.
+  if (answer === "") return "not-yet";
   const [, status] = /^HTTP\/1\.\d (\d{3})/.exec(answer ?? "") ?? [];
-  return status === undefined ? undefined : Number(status);
+  if (status === undefined) return "unknown";
+  return status === "200" ? "serves" : "not-yet";
 }
 
-/** Returns the first bytes of the answer, or "" without a request; undefined without a connection or an answer. */
+/**
+ * Returns the first bytes of the answer, or "" if the connection is open and silent. Returns undefined if the connection
+ * fails, or is closed without an answer.
+ */
 function talk(host: string, port: number, request?: string): Promise<string | undefined> {
   return new Promise((resolve) => {
     const socket = connect({ host, port });
@@ -87,7 +92,7 @@ function talk(host: string, port: number, request?: string): Promise<string | un
       socket.destroy();
       resolve(answer);
     };
-    const timer = setTimeout(end, timeoutMs);
+    const timer = setTimeout(() => end(socket.connecting ? undefined : ""), timeoutMs);
     socket.on("error", () => end());
     socket.on("close", () => end());
     socket.on("connect", () => (request === undefined ? end("") : socket.write(request)));

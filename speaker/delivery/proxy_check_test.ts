@@ -44,6 +44,13 @@ describe("checkProxy()", () => {
     expect(await checkProxy({ ...check, healthCheckNodePort }, ["127.0.0.2", "127.0.0.1"])).toBe("serves");
   });
 
+  test("waits for a kube-proxy that is too busy to answer, even if the Service's address answers", async () => {
+    const silent = Bun.listen({ hostname: "127.0.0.1", port: 0, socket: { data() {} } });
+    servers.push(silent);
+    const busy = { ...check, healthCheckNodePort: silent.port, port: serve(() => 200) };
+    expect(await checkProxy(busy, ["127.0.0.1"])).toBe("not-yet");
+  });
+
   test("connects to the Service's address where nothing answers on the health check port", async () => {
     const healthCheckNodePort = closedPort();
     const open = { ...check, healthCheckNodePort, port: serve(() => 404) };

@@ -375,6 +375,25 @@ onCluster("the fields of a Service", { rights: "profile", objects }, () => {
     );
   });
 
+  test("the only Pod can move to a node whose kube-proxy is slow", async () => {
+    await apply(drainable("node1", "moved", { lifecycle: { preStop: { sleep: { seconds: 15 } } } }));
+    await kubectl("rollout", "status", "deployment/node1-moved");
+    const addresses = await addressesOfAll(await createServices("slow", "Local", { app: "moved" }));
+    const signalProxy = (signal: string) =>
+      cluster.exec("node3", "sh", "-c", `kill -${signal} $(cat /run/kube-proxy.pid)`);
+    afterTest(() => signalProxy("CONT"));
+    await withoutLoss(addresses, async () => {
+      await signalProxy("STOP");
+      await patch("deployment", ["node1-moved"], {
+        template: { spec: { nodeSelector: { "kubernetes.io/hostname": "node3" } } },
+      });
+      await kubectl("rollout", "status", "deployment/node1-moved");
+      await Bun.sleep(4_000);
+      await signalProxy("CONT");
+      await untilAttractedBy("node3", "slow-layer2", "slow-bgp");
+    });
+  });
+
   test("with the policy Local, only the node with the endpoint gets traffic and passes the health check", async () => {
     const names = await createServices("local", "Local", { node: "node1" });
     const addresses = await addressesOfAll(names);

@@ -50,7 +50,7 @@ export interface Policy {
 function policyKey({ prefix, localPref, steering, communities }: Route): string {
   const { family } = prefix.address;
   if (communities.length === 0 && localPref === undefined && !steering) return family;
-  const steered = [steering?.asPathPrepend, steering?.med, steering?.weight].join();
+  const steered = [steering?.asPathPrepend, steering?.med, steering?.weight, steering?.isFallback].join();
   const names = [...new Set(communities.map(formatCommunity))].sort();
   return [family, localPref ?? "", steered, ...names].join(" ");
 }
@@ -99,9 +99,9 @@ function exportAttributes(policy: Policy, context: ExportContext): PathAttribute
   const localPref = gracefulShutdown ? 0 : (policy.localPref ?? defaultLocalPref);
   const hops = context.nextHops[policy.family];
   const NEXT_HOP = isMultiprotocol(policy.family, hops) ? undefined : hops?.[0];
-  const { asPathPrepend = 0, med, weight } = policy.steering ?? {};
+  const { asPathPrepend = 0, med, weight, isFallback } = policy.steering ?? {};
   return {
-    ORIGIN: "IGP",
+    ORIGIN: isFallback ? "INCOMPLETE" : "IGP",
     AS_PATH: isExternal ? [{ type: "AS_SEQUENCE", asns: Array(1 + asPathPrepend).fill(localAS) }] : [],
     ...(NEXT_HOP && { NEXT_HOP }),
     ...(med !== undefined && { MULTI_EXIT_DISC: med }),

@@ -8,6 +8,11 @@ export interface Steering {
   readonly med?: number;
   /** Sent as link bandwidth, in Mbit/s. */
   readonly weight?: number;
+  /**
+   * Routers should use the route only if they have no other. It is sent with the ORIGIN INCOMPLETE, which loses against
+   * IGP without a policy on the router, both inside an AS and between different ones (RFC 4271 §9.1.2.2 b).
+   */
+  readonly isFallback?: true;
 }
 
 /** A route that this speaker originates, as it is announced to a peer. */

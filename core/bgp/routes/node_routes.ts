@@ -54,5 +54,6 @@ export class NodeRoutes {
 }
 
 function exceptWeight({ prefix, localPref, steering, peers, communities }: BgpRoute): unknown {
-  return [prefix, localPref, peers, communities, steering?.asPathPrepend, steering?.med, !steering?.weight];
+  const { asPathPrepend, med, weight, isFallback } = steering ?? {};
+  return [prefix, localPref, peers, communities, asPathPrepend, med, !weight, isFallback];
 }

@@ -60,11 +60,17 @@ export class RouteTable {
 
 function mergedSteering(routes: readonly BgpRoute[]): Steering | undefined {
   if (routes.length === 1 || routes.every(({ steering }) => !steering)) return routes[0]?.steering;
-  const highest = (name: keyof Steering): number | undefined => {
+  const highest = (name: Exclude<keyof Steering, "isFallback">): number | undefined => {
     const values = routes.flatMap(({ steering }) => steering?.[name] ?? []);
     return values.length > 0 ? Math.max(...values) : undefined;
   };
-  return { asPathPrepend: highest("asPathPrepend"), med: highest("med"), weight: highest("weight") };
+  return {
+    asPathPrepend: highest("asPathPrepend"),
+    med: highest("med"),
+    weight: highest("weight"),
+    // The prefix would stay if only some of its Services were withdrawn, so it remains a normal route until all are leaving.
+    isFallback: routes.every(({ steering }) => steering?.isFallback) || undefined,
+  };
 }
 
 function goesTo(route: BgpRoute, peer: string): boolean {

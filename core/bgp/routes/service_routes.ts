@@ -45,7 +45,7 @@ export interface RouteChange {
 /**
  * The routes that a node announces for a Service: one per address and matching advertisement, or why there are none.
  * Under externalTrafficPolicy Local the node needs an endpoint that can serve. If all of its endpoints are terminating,
- * it leaves the Service to the `others` among its `successors` before its Pod stops accepting connections. A node
+ * its route is only a fallback, and it leaves the Service to the `others` among its `successors`. A node
  * that fails the delivery check withdraws the route only if a better node announces it. The checks are in MetalLB's
  * order, so that the reasons agree.
  */
@@ -150,19 +150,21 @@ function routesOf(service: AnnouncedService, ad: BgpAdvertisement, node: string)
 }
 
 function steeringOf(
-  { view, endpoints }: AnnouncedService,
+  service: AnnouncedService,
   { asPathPrepend, med, isWeighted }: BgpAdvertisement,
   node: string,
 ): Steering | undefined {
-  const isByPods = isWeighted && view.externalTrafficPolicy === "Local";
-  if (!isByPods) return (asPathPrepend ?? med) === undefined ? undefined : { asPathPrepend, med };
+  const isByPods = isWeighted && service.view.externalTrafficPolicy === "Local";
+  const weight = isByPods ? weightOf(service, node) : undefined;
+  const isFallback = isTerminatingOn(service, node) || undefined;
+  const steering = { asPathPrepend, med, weight, isFallback };
+  return Object.values(steering).some((value) => value !== undefined) ? steering : undefined;
+}
+
+function weightOf({ endpoints }: AnnouncedService, node: string): number {
   const ready = podsByNode(
     endpoints.filter(({ nodeName, isTerminating }) => nodeName === node && !isTerminating),
   );
   // A node whose Pods are all terminating announces until another has taken over.
-  return {
-    asPathPrepend,
-    med,
-    weight: ready.get(node) ?? 1,
-  };
+  return ready.get(node) ?? 1;
 }

@@ -40,6 +40,9 @@ export const routeGroupSchema = about(
         asPathPrepend: v.optional(about("Sent to external peers only", count)),
         med: v.optional(count),
         weight: v.optional(about("Ready Pods on the node, sent as link bandwidth", count)),
+        isFallback: v.optional(
+          about("The node's Pods are terminating, so the ORIGIN is INCOMPLETE", v.literal(true)),
+        ),
       }),
     ),
     count,

@@ -27,6 +27,9 @@ export type ProxyCheckResult =
   /** Nothing answers the check, because the cluster uses another proxy that has no health check ports. */
   | "unknown";
 
+/** A node announces a new endpoint after this time, even if its kube-proxy does not serve the endpoint yet. */
+export const proxyWaitMaxMs = 8_000;
+
 /**
  * How long a Service waits at most with each result. All are below the 10 s for which the old announcing node keeps
  * answering.
@@ -35,7 +38,7 @@ const waitsMs: Record<ProxyCheckResult, number> = {
   serves: 0,
   // This time starts with that result. kube-proxy pauses for 1 s between two changes of a family's rules.
   "serves-one-family": 1_500,
-  "not-yet": 8_000,
+  "not-yet": proxyWaitMaxMs,
   unknown: 2_000,
 };
 
