@@ -4,7 +4,8 @@ import type { Lane, Stage } from "./stage.ts";
 const workers: readonly (readonly Lane[])[] = [
   ["cluster", "common"],
   ["quiet", "common"],
-  ["common"],
+  // The background stages end last, and one alone would leave a core idle.
+  ["common", "background"],
   ["background", "common"],
 ];
 
