@@ -54,3 +54,38 @@ test("a node is no longer isolated when the other nodes are removed from the clu
   world.list("node1");
   expect(isIsolated(world)).toBe(false);
 });
+
+/** Cuts the nodes off for so long that memberlist gives up on everybody beyond the cut, and then reconnects them. */
+function cutOff(world: RingWorld, isolated: readonly string[]): void {
+  world.isCut = (from, to) => isolated.includes(from) || isolated.includes(to);
+  world.gateway = (name) => (isolated.includes(name) ? "silent" : "confirms");
+  world.run(6_000);
+  for (const name of world.names) {
+    const gone = world.names.filter((other) => other !== name && world.isCut(name, other));
+    world.act(name, (ring, now) => ring.setGone(gone, now));
+  }
+  world.run(2_000);
+  expect([...world.station(isolated[0]).beliefs.values()]).toEqual(["dead", "dead"]);
+  world.isCut = () => false;
+  world.gateway = () => "confirms";
+  for (const name of world.names) world.act(name, (ring, now) => ring.setGone([], now));
+  world.run(10_000);
+  expect(world.wrong()).toEqual([]);
+}
+
+const flapsOf = (world: RingWorld): number[] => world.names.map((name) => world.station(name).ring.flaps);
+
+test("flap damping counts an isolation only against the isolated node", () => {
+  const world = new RingWorld({ seed: 1, names: nodes(3) });
+  world.run(3_000);
+  for (const _ of [1, 2, 3]) cutOff(world, ["node1"]);
+  expect(flapsOf(world)).toEqual([3, 0, 0]);
+});
+
+test("flap damping counts an outage of the switch against no node, also if one has failed before", () => {
+  const world = new RingWorld({ seed: 1, names: nodes(3) });
+  world.run(3_000);
+  cutOff(world, ["node1"]);
+  for (const _ of [1, 2, 3]) cutOff(world, world.names);
+  expect(flapsOf(world)).toEqual([1, 0, 0]);
+});

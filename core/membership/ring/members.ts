@@ -108,6 +108,8 @@ export class Member {
   backups: readonly NodeId[] = [];
   /** The times at which the member was declared dead, for flap damping. */
   lostAt: readonly SteadyMs[] = [];
+  /** Whether the member's last death is in {@link lostAt}. */
+  isLossCounted = false;
   /** A death that another member has reported, and that this member may still refute. */
   unconfirmedDeath:
     | { readonly status: MemberStatus; readonly silentMs: number; readonly until: SteadyMs }

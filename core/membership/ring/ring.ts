@@ -248,8 +248,10 @@ export class Ring {
     }
     if (dissemination.nextDeadline() <= now) dissemination.tick(now);
     if (statuses.nextDeadline() <= now) statuses.tick(now);
-    if (this.#heartbeat.isBeating && detector.nextDeadline() <= now)
-      statuses.publish(detector.findFailures(now), now);
+    if (this.#heartbeat.isBeating && detector.nextDeadline() <= now) {
+      const failures = detector.findFailures(now);
+      statuses.publish(failures, detector.isIsolated, now);
+    }
     return this.#done(now);
   }
 

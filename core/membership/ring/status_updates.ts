@@ -113,17 +113,23 @@ export class StatusUpdates {
     }
   }
 
-  /** Stores a status without further checks, and tells the driver of a change. */
-  set(member: Member, status: MemberStatus, now: SteadyMs, silentMs = 0): void {
+  /**
+   * Stores a status without further checks, and tells the driver of a change. A death that this node declares while it is
+   * isolated does not count for flap damping, because the member has probably not failed.
+   */
+  set(member: Member, status: MemberStatus, now: SteadyMs, silentMs = 0, isIsolated = false): void {
     const { state: before, boot } = member.status ?? {};
     this.roster.setStatus(member, status);
     const { state, isAnswering } = status;
     // The member that reports a return or a restart received something from it lately.
     if (state === "alive" && (before !== state || boot !== status.boot)) member.vouchedAt = now;
     if (before === state) return;
-    if (before === "alive" && state === "dead" && !isAnswering)
+    if (state === "dead") member.isLossCounted = before === "alive" && !isAnswering && !isIsolated;
+    if (state === "dead" && member.isLossCounted)
       member.lostAt = [...member.lostAt.slice(1 - lossesMax), now];
-    if (before === "dead" && state === "alive") this.#welcome(member, now);
+    // A member takes each welcome for a new failure, unless it has restarted and needs its earlier count.
+    if (before === "dead" && state === "alive" && (member.isLossCounted || boot !== status.boot))
+      this.#welcome(member, now);
     const { node, facts } = member;
     this.outbox.put({
       type: "member",
@@ -169,7 +175,7 @@ export class StatusUpdates {
    * Publishes the deaths that this node has detected: to the dead node's backup nodes first, then locally, then to all
    * members.
    */
-  publish(failures: readonly DetectedFailure[], now: SteadyMs): void {
+  publish(failures: readonly DetectedFailure[], isIsolated: boolean, now: SteadyMs): void {
     if (failures.length === 0) return;
     const fallen = new Set(failures.map(({ member }) => member));
     const reports = failures.flatMap(({ member, silentMs }) => {
@@ -185,7 +191,7 @@ export class StatusUpdates {
         monitoring.suspicion && monitoring.suspicion.verdictAt <= now,
         "a verdict follows an accusation and the last probes",
       );
-      if (status) this.set(member, deathOf(member, status, now), now, silentMs);
+      if (status) this.set(member, deathOf(member, status, now), now, silentMs, isIsolated);
       this.#note({ at: now, node, by: this.self.node, accusers, hasWitness, silentMs: Math.round(silentMs) });
     }
     this.dissemination.spread(reports);
