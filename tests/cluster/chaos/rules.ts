@@ -90,8 +90,11 @@ export function addressesLeaveOnlyBrokenNodes(
   notReadyNodes: readonly string[],
 ): string[] {
   const broken = new Set(faults.flatMap(brokenNodes));
+  const isUpdating = faults.some(({ name }) => name === "speakers-restart" || name === "last-release");
   const unexplained = moves.filter(({ from, why }) => {
     if (broken.has(from)) return false;
+    // The node's speaker is being replaced, and the other fault may have hit its stand-in (docs/how_delivery.md).
+    if (why?.code === "move.left" && isUpdating && broken.size > 0) return false;
     // Kubernetes sets the Pods of such a node NotReady.
     if (why?.code === "announce.no-local-endpoints" && notReadyNodes.includes(from)) return false;
     const causes = plannedMoves[why?.code] ?? [];

@@ -78,6 +78,15 @@ describe("the rules notice", () => {
     expect(rules.addressesLeaveOnlyBrokenNodes(client(), [move], ["not-ready"])).toHaveLength(count);
   });
 
+  test("an address that leaves a node during an update, unless a fault may have hit the stand-in", () => {
+    const move = { at: 2_000, from: "node2", to: ["node3"], why: { code: "move.left" }, subjects: [] };
+    const violations = (...names) =>
+      rules.addressesLeaveOnlyBrokenNodes(client({ faults: names.map((name) => fault(name)) }), [move], []);
+    expect(violations("speakers-restart", "api-down")).toHaveLength(1);
+    expect(violations("unreachable")).toHaveLength(1);
+    expect(violations("speakers-restart", "unreachable")).toEqual([]);
+  });
+
   test("a status that complains although all is well", () => {
     const text = "Services of type LoadBalancer: 1, reachable 1, down 0, waiting 0";
     expect(rules.statusAgrees(client(), { exitCode: 0, text })).toEqual([]);
