@@ -147,6 +147,7 @@ async function playEpisodes(
     "no-crash",
     "true-tables",
     "one-owner",
+    "protocol",
     "true-preview",
     "same-problems",
     "reachable",
@@ -203,6 +204,8 @@ export async function act(
       announcers.restarted.add(action.node);
     // A speaker that misses the new Pod ignores its heartbeats.
     if (action.fault === "replace") announcers.areObjectsChanged = true;
+    // A speaker that misses the overwritten status keeps announcing the Service's address.
+    if (action.fault === "other-balancer") announcers.areObjectsChanged = true;
     // Otherwise the client would notice the fault at a chance moment.
     world.lan.answersChanged();
     await inject(world, action);

@@ -100,7 +100,9 @@ export function watchFlows(world: World, addresses: Addresses, client: Client): 
     const fail = (what: string) =>
       scheduler.fail("flows-kept", `a flow to ${flow.address} on ${flow.node.name} ${what} after ${names}`);
     const isReset = !isLost && last !== flow.node && serves(last, flow.service);
-    if (isReset && outageAtMs === undefined) fail("is reset");
+    // A segment that loops during a move ends at the wrong node, which must then hold its reset back.
+    const hasLooped = way.length > nodes.length + 3;
+    if (isReset && outageAtMs === undefined && !hasLooped) fail("is reset");
     else if (isReset) {
       flow.resets.set(last, flow.resets.get(last) ?? performance.now());
       if (!delaysReset(last, flow.address, flow.resets.get(last))) fail("is reset");

@@ -82,10 +82,12 @@ const requiredFlags: Readonly<Record<number, number>> = {
   1: 0x40,
   2: 0x40,
   3: 0x40,
+  4: 0x80,
   5: 0x40,
   8: 0xc0,
   14: 0x80,
   15: 0x80,
+  16: 0xc0,
 };
 
 export function readUpdate(body: Reader): Update {

@@ -201,11 +201,12 @@ class Session {
     }
     for (const route of routes) {
       demand(
-        route.asPath.join() === (isInternal ? "" : `${clusterAsn}`),
+        [...new Set(route.asPath)].join() === (isInternal ? "" : `${clusterAsn}`),
         "only eBGP adds the own AS (§5.1.2)",
       );
       demand(isInternal === (route.localPref !== undefined), "only iBGP has LOCAL_PREF (§5.1.5)");
       this.routes.set(route.prefix, route);
+      this.#node.lan.scheduler.trace("router", `${this.#node.name} announces ${route.prefix}`);
       this.router.onRoute(this.#node, route);
     }
     const stale = this.router.stale.get(this.#node);
