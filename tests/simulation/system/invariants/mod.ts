@@ -126,7 +126,11 @@ export class Invariants {
     if (!failingNode || this.isDamping) return;
     const isKept =
       onlyFault?.fault === "replace" || (onlyFault?.fault === "crash" && !(await this.#isAnyNodeDamped()));
-    const hasStandIn = isKept && !onlyFault.isInspected;
+    const { l2, service } = this.world.operator.wanted;
+    // docs/layer2.md: the failback delay of a Service with several addresses also begins when a speaker restarts.
+    const isHeldBack =
+      l2.values().some(({ failback }) => failback) && service.values().some(({ count }) => count > 1);
+    const hasStandIn = isKept && !onlyFault.isInspected && !isHeldBack;
     this.announcers.checkMoves(hasStandIn ? 0 : isSpread ? 3 : 2);
   }
 
