@@ -251,7 +251,7 @@ export class Layer2 implements Timed {
     for (const port of this.ports.all) if (port.schedule.nextDeadline() <= now) this.#announceDue(port, now);
     const { probe, passed } = this.#probing.takeDue(now, turnBudget);
     for (const entry of probe) this.#probe(entry, now);
-    for (const entry of passed) this.#begin(entry, now);
+    for (const entry of passed) this.#probesPassed(entry, now);
     this.handover.tick(now);
     this.#settleDisputes(now);
     this.#givingWay.tick(now);
@@ -358,6 +358,12 @@ export class Layer2 implements Timed {
     if (!isCarried) this.#probing.hold(entry);
     else if (this.#unused.has(entry) && this.#mayCountAsFailed(now))
       this.#probing.unheard(entry, now, this.options.random());
+  }
+
+  /** If the link went down after the last probe, an answer may have been lost. The probes are then repeated when it returns. */
+  #probesPassed(entry: Owned, now: SteadyMs): void {
+    if (this.ports.all.some((port) => port.carries(entry))) this.#begin(entry, now);
+    else this.#probing.hold(entry);
   }
 
   #begin(entry: Owned, now: SteadyMs): void {
