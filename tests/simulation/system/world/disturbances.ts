@@ -14,6 +14,8 @@ export const recoveryMs = {
   features: 15_000,
   /** Nodes disagreed about the time, and so about the end of flap damping or of a failback delay. */
   clocks: 4_000,
+  /** A controller has recorded an incident. It writes at most every 10 s, and may learn of the end after a write. */
+  incidents: 13_000,
   /** BGP sessions may have ended. An attempt to connect and the pause after it take up to 10 s each. */
   sessions: 22_000,
   /** A node failed the delivery check. It must pass for 5 s, and twice as long after each relapse. */

@@ -98,7 +98,7 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
     const isCut: Cut = (from, to) =>
       nodes.includes(from.name) !== nodes.includes(to.name) &&
       (!keepsUplinks || (isNode(from) && isNode(to)));
-    return cut(world, isCut, keepsUplinks ? last("members") : last(...everything, "leader"));
+    return cut(world, isCut, keepsUplinks ? last("members", "incidents") : last(...everything, "leader"));
   },
   "one-way": (world, { from, to }, last) =>
     cut(world, (a, b) => from.includes(a.name) && to.includes(b.name), last("members", "links")),
