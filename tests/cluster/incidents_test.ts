@@ -123,7 +123,11 @@ onCluster("incidents", { rights: "default", objects }, () => {
     const incident = await play("silent-10", "cut-off");
     expect(incident.isUnobserved).toBe(true);
     await placeControllers("node3");
-    expect(await untilCalm()).toContainEqual(incident);
+    const again = (await untilCalm()).find(({ id }) => id === incident.id);
+    // The speakers see the node return a few milliseconds apart, and the record takes the latest report that has arrived.
+    expect(again.endedAt - incident.endedAt).toBeWithin(0, 1_000);
+    const withFirstEnd = JSON.stringify(again).replaceAll(`${again.endedAt}`, `${incident.endedAt}`);
+    expect(JSON.parse(withFirstEnd)).toEqual(incident);
     await untilSaid("incidents db", "every ready Pod was on an unreachable node");
   });
 
