@@ -60,9 +60,9 @@ export class Announcers {
   }
 
   /** Fails if an address has moved more often since {@link forgetPast}. */
-  checkMoves(movesMax: number): void {
+  checkMoves(movesMaxOf: (address: string) => number): void {
     for (const [address, { announcers }] of this.#histories) {
-      if (announcers.length > movesMax + 1)
+      if (announcers.length > movesMaxOf(address) + 1)
         this.world.scheduler.fail("no-flap", `${address} was announced by ${names(announcers)} in turn`);
     }
   }

@@ -102,7 +102,7 @@ export class Invariants {
     await Bun.sleep(durationMs);
     const wrong = difference(await this.#checkReports(), offsets);
     if (wrong) scheduler.fail("true-reports", `the distance of counters from the client's count ${wrong}`);
-    if (!isDamping) announcers.checkMoves(0);
+    if (!isDamping) announcers.checkMoves(() => 0);
     this.forgetPast();
     this.#isAtRest = false;
   }
@@ -128,10 +128,11 @@ export class Invariants {
       onlyFault?.fault === "replace" || (onlyFault?.fault === "crash" && !(await this.#isAnyNodeDamped()));
     const { l2, service } = this.world.operator.wanted;
     // docs/layer2.md: the failback delay of a Service with several addresses also begins when a speaker restarts.
-    const isHeldBack =
-      l2.values().some(({ failback }) => failback) && service.values().some(({ count }) => count > 1);
-    const hasStandIn = isKept && !onlyFault.isInspected && !isHeldBack;
-    this.announcers.checkMoves(hasStandIn ? 0 : isSpread ? 3 : 2);
+    const isHeldBack = (address: string): boolean =>
+      l2.values().some(({ failback }) => failback) &&
+      this.addresses.holdersOf(address).some((name) => service.get(name)?.count > 1);
+    const hasStandIn = isKept && !onlyFault.isInspected;
+    this.announcers.checkMoves((address) => (hasStandIn && !isHeldBack(address) ? 0 : isSpread ? 3 : 2));
   }
 
   #stirred(what: string): void {
