@@ -222,7 +222,10 @@ function warnOfDeprecated({ view, events }: Draft): void {
   }
 }
 
-/** Whether both decisions have the same effect; their traces may differ. */
+/**
+ * Returns whether both decisions have the same effect. The traces count only for a pending Service, because its reason names
+ * only the first few pools, and reports read the others from the trace.
+ */
 export function sameDecision(a: Decision | undefined, b: Decision): boolean {
   return (
     a !== undefined &&
@@ -232,6 +235,7 @@ export function sameDecision(a: Decision | undefined, b: Decision): boolean {
     isEqual(a.external, b.external) &&
     a.outlivesPool === b.outlivesPool &&
     isEqual(a.addresses, b.addresses) &&
-    (a.pending && reasonText(a.pending)) === (b.pending && reasonText(b.pending))
+    (a.pending && reasonText(a.pending)) === (b.pending && reasonText(b.pending)) &&
+    (!b.pending || isEqual(a.trace, b.trace))
   );
 }
