@@ -17,7 +17,8 @@ export const netlink = {
   NLM_F_DUMP_INTR: 0x10,
 } as const;
 
-const headerBytes = 16;
+/** The size of `nlmsghdr`. */
+export const headerBytes = 16;
 const IFLA_ADDRESS = 1;
 const IFLA_IFNAME = 3;
 const IFLA_MASTER = 10;

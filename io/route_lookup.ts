@@ -2,7 +2,7 @@
 import { addressFromBytes, addressToBytes, type Family, type IpAddress, type Prefix } from "#core/net/mod.ts";
 import { AF_INET, AF_INET6, AF_NETLINK, check, libc, SOCK_RAW } from "./libc.ts";
 import { MemoryBlock } from "./memory.ts";
-import { attribute, decodeAttributes, netlink } from "./netlink_codec.ts";
+import { attribute, decodeAttributes, headerBytes, netlink } from "./netlink_codec.ts";
 import { openSocket } from "./socket.ts";
 
 const NETLINK_ROUTE = 0;
@@ -23,7 +23,6 @@ const types = {
   table: 15,
   via: 18,
 } as const;
-const headerBytes = 16;
 /** The size of `rtmsg` and of `fib_rule_hdr`. */
 const bodyBytes = 12;
 /** The kernel uses at most 32 KiB at once. */
