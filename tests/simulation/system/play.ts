@@ -91,7 +91,8 @@ async function startCluster(world: World, scenario: Scenario): Promise<Invariant
   for (const node of world.nodes) node.takeoverDelayMs = scenario.takeoverDelayMs;
   // Without them, no node can try an address outside the LAN's subnet.
   const needsAddresses =
-    scenario.isPreviewed || scenario.episodes.flat().some(({ fault }) => fault === "answers-through");
+    scenario.isPreviewed ||
+    scenario.episodes.flat().some(({ fault }) => fault === "answers-through" || fault === "no-delivery");
   await world.install(scenario.clusterIps, scenario.hasNodeAddresses ?? needsAddresses);
   for (const pod of world.pods) pod.marksDeadPods = scenario.marksPods;
   for (const pod of world.pods) pod.drainsOnCordon = scenario.drainsOnCordon;

@@ -21,7 +21,10 @@ export interface Scenario {
   readonly hasFlows?: boolean;
   /** By default only with flows. */
   readonly hasNetAdmin?: boolean;
-  /** Nodes have an InternalIP, so they can try addresses through the routers. Also with flows and previews. */
+  /**
+   * Nodes have an InternalIP, so they can check addresses outside the LAN's subnet. That is also the case with flows, with
+   * previews, and with the faults that only such a check finds.
+   */
   readonly hasNodeAddresses?: boolean;
   readonly takeoverDelayMs?: number;
   /** The controllers mark the Pods of the Service `web`. */
