@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, test } from "bun:test";
+import { afterEach, beforeEach, describe, expect, jest, test } from "bun:test";
 import type { ProxyCheckResult } from "#core/speaker/mod.ts";
 import { checkProxy, ProxyChecks } from "./proxy_check.ts";
 
@@ -29,6 +29,10 @@ function closedPort(): number {
 const check = { service: "default/web", address: "127.0.0.1" };
 
 describe("checkProxy()", () => {
+  // On a busy machine, the check's timeout could otherwise expire before this process has answered.
+  beforeEach(() => jest.useFakeTimers());
+  afterEach(() => jest.useRealTimers());
+
   test.each([
     [200, "serves"],
     [503, "not-yet"],
@@ -45,7 +49,8 @@ describe("checkProxy()", () => {
   });
 
   test("waits for a kube-proxy that is too busy to answer, even if the Service's address answers", async () => {
-    const silent = Bun.listen({ hostname: "127.0.0.1", port: 0, socket: { data() {} } });
+    const letTimePass = () => void jest.runAllTimers();
+    const silent = Bun.listen({ hostname: "127.0.0.1", port: 0, socket: { data: letTimePass } });
     servers.push(silent);
     const busy = { ...check, healthCheckNodePort: silent.port, port: serve(() => 200) };
     expect(await checkProxy(busy, ["127.0.0.1"])).toBe("not-yet");
