@@ -7,6 +7,8 @@ const policyFile = "audit-policy.json";
 
 /** A missing right, or a request that is wrong. 404, 409, 410 and 429 are ordinary answers. */
 const refusalCodes: ReadonlySet<number> = new Set([400, 403, 405, 413, 415, 422]);
+/** No client can avoid this 403, because the namespace can be deleted while the request is on its way. */
+const terminatingNamespace = "because it is being terminated";
 
 export function writeAuditPolicy(directory: string): void {
   const policy = {
@@ -56,6 +58,7 @@ export class AuditLog {
       .slice(0, -1)
       .map((line) => JSON.parse(line))
       .filter(({ responseStatus }) => refusalCodes.has(responseStatus?.code))
+      .filter(({ responseStatus }) => !responseStatus.message?.endsWith(terminatingNamespace))
       .map(({ user, verb, objectRef = {}, requestURI, responseStatus: { code, message } }) => {
         const target = [objectRef.resource, objectRef.name, objectRef.subresource].filter(Boolean).join("/");
         return `${user.username.split(":").at(-1)} ${verb} ${target || requestURI}: ${code} ${message ?? ""}`;
