@@ -5,6 +5,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../e2e/support/eventually.ts";
 import { inTurn, isAll } from "../run_all/runs.ts";
+import { masquerade } from "./harness/calls.ts";
 import {
   addressesOfService,
   ask,
@@ -57,8 +58,17 @@ const restoreRoutes = podRoutes((subnet, via) => `ip route replace ${subnet} via
 const stopProxy = "kill -STOP $(cat /run/kube-proxy.pid)";
 const restartProxy = "kill -KILL $(cat /run/kube-proxy.pid)";
 
-/** `only`: the Services that the fault is limited to. */
-const faults: { name: string; inject(): Promise<unknown>; mend: string; only?: string[] }[] = [
+interface Fault {
+  name: string;
+  inject(): Promise<unknown>;
+  mend: string;
+  /** The Services that the fault is limited to. */
+  only?: string[];
+  /** The fault also hits the controller's Pod, which then reaches the speaker only if the Pod network masquerades. */
+  cutsOffPods?: boolean;
+}
+
+const faults: Fault[] = [
   ...[
     ["IPv4", "net.ipv4.ip_forward"],
     ["IPv6", "net.ipv6.conf.all.forwarding"],
@@ -79,6 +89,7 @@ const faults: { name: string; inject(): Promise<unknown>; mend: string; only?: s
     name: "the routes to Pods are gone",
     inject: () => onVictim(podRoutes((subnet) => `ip route delete ${subnet}`)),
     mend: restoreRoutes,
+    cutsOffPods: true,
   },
   {
     name: "the proxy's rules are gone",
@@ -110,6 +121,7 @@ const faults: { name: string; inject(): Promise<unknown>; mend: string; only?: s
         ${podRoutes((subnet, via) => (via.includes(":") ? "" : `ip route replace ${subnet} via ${via} dev other onlink`))}
         sysctl -w net.ipv4.conf.all.rp_filter=1`),
     mend: `sysctl -w net.ipv4.conf.all.rp_filter=0; ip link delete other\n${restoreRoutes}`,
+    cutsOffPods: true,
   },
 ];
 
@@ -167,7 +179,7 @@ async function untilOnVictim(): Promise<void> {
 }
 
 /** Returns the function that mends the fault. The test's end does so too. */
-async function inject(fault: (typeof faults)[number]): Promise<() => Promise<unknown>> {
+async function inject(fault: Fault): Promise<() => Promise<unknown>> {
   let mended: Promise<unknown> | undefined;
   const mend = () => (mended ??= onVictim(fault.mend));
   afterTest(mend);
@@ -228,6 +240,7 @@ for (const mode of modesOfRun)
             (address) => only?.some((one) => addresses.get(one)?.includes(address)) ?? true,
           );
         await cluster.kubectl("delete", "events", ...notDelivering);
+        if (fault.cutsOffPods) await masquerade();
         const mend = await inject(fault);
         const injectedAt = performance.now();
         await eventually(
