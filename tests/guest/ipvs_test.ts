@@ -2,7 +2,7 @@
 /** A usual server: kube-proxy in IPVS mode, and two VLANs on a bond. */
 import { beforeAll, expect, onTestFinished, test } from "bun:test";
 import { nodes } from "../cluster/harness/plan.ts";
-import { inGuest, lab, until } from "./harness/lab.ts";
+import { inGuest, lab, secondVlanHints, until } from "./harness/lab.ts";
 
 const web = ["192.168.1.200", "fd00:1::200"];
 const second = ["192.168.2.200", "fd00:2::200"];
@@ -29,7 +29,7 @@ inGuest("on Debian's kernel, with IPVS and VLANs on a bond", { withModules: fals
   test("without strictARP all nodes answer, and after the remedy of status one does in each VLAN", async () => {
     await useStrictArp(false);
     await until("all nodes answer", async () => new Set(await lab.answerers(web[0])).size === nodes.length);
-    const problems = await lab.untilProblems("conflict.strict-arp");
+    const problems = await lab.untilProblems("conflict.strict-arp", ...secondVlanHints);
     expect(problems).toContain("node1, node2, node3");
     expect(problems).toContain("metallb strictarp enable");
     expect((await lab.metallb("explain", "default/second")).stdout).toContain("without strictARP");
@@ -40,7 +40,7 @@ inGuest("on Debian's kernel, with IPVS and VLANs on a bond", { withModules: fals
     await Promise.all([lab.announcerOf(web[0]), lab.announcerOf(second[0])]);
     for (const address of [...web, ...second])
       expect(await lab.untilAnswered(address)).toEqual(new Set(nodes));
-    await lab.untilProblems();
+    await lab.untilProblems(...secondVlanHints);
   });
 
   test("a node keeps its addresses when the active member of its bond fails", async () => {

@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, onTestFinished, test } from "bun:test";
 import { patienceMs } from "../cluster/harness/cluster.ts";
 import { macOf, nodes } from "../cluster/harness/plan.ts";
 import { run } from "../e2e/support/run.ts";
-import { inGuest, lab, until } from "./harness/lab.ts";
+import { inGuest, lab, secondVlanHints, until } from "./harness/lab.ts";
 
 const web = ["192.168.1.200", "fd00:1::200"];
 const second = ["192.168.2.200", "fd00:2::200"];
@@ -33,7 +33,7 @@ inGuest("on Debian's kernel, with iptables", { withModules: false }, () => {
     test("one node answers in a VRF, and with the routes of docs/layer2.md every Pod serves", async () => {
       await lab.announcerOf(second[0]);
       for (const address of second) expect(await lab.untilAnswered(address, 40)).toEqual(new Set(nodes));
-      await lab.untilProblems();
+      await lab.untilProblems(...secondVlanHints);
       await until("both are proven", async () =>
         (await lab.metallb("status")).stdout.includes("answering: 2"),
       );
@@ -53,7 +53,7 @@ inGuest("on Debian's kernel, with iptables", { withModules: false }, () => {
       await lab.onNodes(web.map((address) => `on $node ip address add ${address} dev lo`).join("; "));
       await lab.onNodes("on $node sysctl -qw net.ipv4.conf.{lo,eth1}.arp_ignore=1");
       expect(new Set(await lab.answerers(web[0]))).toEqual(new Set(nodes));
-      expect(await lab.untilProblems("conflict.arp-ignore")).toContain(
+      expect(await lab.untilProblems("conflict.arp-ignore", ...secondVlanHints)).toContain(
         `such as ${web[0]}, are on the nodes' interface lo`,
       );
 
@@ -61,7 +61,7 @@ inGuest("on Debian's kernel, with iptables", { withModules: false }, () => {
         "on $node sysctl -qw net.ipv4.conf.{lo,eth1}.arp_ignore=0 net.ipv4.conf.eth0.arp_ignore=1",
       );
       expect(await lab.announcerOf(web[0])).toBe(announcer);
-      await lab.untilProblems();
+      await lab.untilProblems(...secondVlanHints);
     });
   });
 

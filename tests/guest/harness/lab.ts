@@ -22,6 +22,9 @@ const namespace = "metallb-system";
 /** The switch's address. Only the lab's own namespaces reach it. */
 const shell = "192.168.1.2:2222";
 
+/** The nodes have no default route in the second VLAN, so `metallb status` gives a hint about its pool for each IP family. */
+export const secondVlanHints = ["lint.replies-other-interface", "lint.replies-other-interface"];
+
 /** Set before the first test of {@link inGuest}. */
 export let lab: Lab;
 
