@@ -166,11 +166,10 @@ describe.skipIf(lacking !== undefined)(
           const { stdout } = await run([...metallbCommand, "status"], {
             env,
           });
-          return (
-            /node1, node2, node3.* reports AS 64501.*\n +1 Service is down: default\/bgp-demo\n/.test(
-              stdout,
-            ) && stdout
+          expect(stdout).toMatch(
+            /node1, node2, node3.*\n +1 Service is down: default\/bgp-demo\n.* reports AS 64501/,
           );
+          return stdout;
         },
         30_000,
       );
