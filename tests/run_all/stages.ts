@@ -12,13 +12,16 @@ export interface Shard {
 
 const root = join(import.meta.dir, "../..");
 
-/** Far more than any stage needs, also on a busy machine. */
+/** Far more than any stage of the default run needs, also on a busy machine. */
 const limitsMs: Record<Lane, number> = {
   cluster: 60 * 60_000,
   quiet: 10 * 60_000,
   common: 10 * 60_000,
   background: 60 * 60_000,
 };
+
+/** In `all`, a file plays every combination, and shares the cores with slower stages. */
+const limitFactors: Record<Run, number> = { quick: 1, change: 1, all: 3 };
 
 /** In this order the cluster needs the fewest installations. Its other files follow, and install the product themselves. */
 const firstFiles = [
@@ -63,7 +66,11 @@ export function stagesOf(run: Run, texts: readonly string[] = [], shard?: Shard)
       isWanted(name),
     ),
     ...[...groups].map(([name, paths]) => tests(name, paths)),
-  ].map((stage) => ({ ...stage, usualMs: usualMsOf(stage.name, run) }));
+  ].map((stage) => ({
+    ...stage,
+    limitMs: stage.limitMs * limitFactors[run],
+    usualMs: usualMsOf(stage.name, run),
+  }));
   // Sorted by lane, every shard gets its share of the long stages.
   return shard === undefined
     ? stages
