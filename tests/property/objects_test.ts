@@ -1,24 +1,19 @@
 // @lane background
 /** No object that the API server accepts makes a speaker or the controller throw, or harms another Service. */
-import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { expect, setDefaultTimeout, test } from "bun:test";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isAll } from "../run_all/runs.ts";
 import { sliceOf } from "../simulation/objects.ts";
-import { limitMs } from "../simulation/sim_command.ts";
+import { limitMs, simCommand } from "../simulation/sim_command.ts";
 
 setDefaultTimeout(limitMs);
-const folder = mkdtempSync(join(tmpdir(), "mlbt-objects-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const { folder, sim } = simCommand("../property/objects/main.ts");
 
 async function play(...flags: string[]): Promise<void> {
-  const child = Bun.spawn([process.execPath, join(import.meta.dir, "objects/main.ts"), ...flags], {
-    // In runs this short, the last tier of the JIT costs more than it saves.
-    env: { ...process.env, TMPDIR: folder, BUN_JSC_useFTLJIT: "0", BUN_JSC_numberOfGCMarkers: "1" },
-  });
-  expect(await child.stdout.text()).toMatch(/^[1-9]\d* steps played\n$/);
-  expect(await child.exited).toBe(0);
+  const { output, exitCode } = await sim(...flags);
+  expect(output).toMatch(/^[1-9]\d* steps played\n$/);
+  expect(exitCode).toBe(0);
 }
 
 test("random Services, EndpointSlices, Nodes and Pods harm nothing else", () =>

@@ -3,9 +3,10 @@ import { afterAll } from "bun:test";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { isAll } from "../run_all/runs.ts";
 
 /** Only against a hang. Beside all other lanes, two minutes of CPU time can take more than ten. */
-export const limitMs = 3_000_000;
+export const limitMs = isAll ? 9_000_000 : 3_000_000;
 
 export interface SimCommand {
   /** Where it saves a failed scenario. */
@@ -19,7 +20,8 @@ export function simCommand(script = "main.ts"): SimCommand {
   return {
     folder,
     async sim(...flags) {
-      const child = Bun.spawn([process.execPath, join(import.meta.dir, script), ...flags.map(String)], {
+      const command = [process.execPath, join(import.meta.dir, script), ...flags.map(String)];
+      const child = Bun.spawn(["setpriv", "--pdeathsig", "KILL", ...command], {
         // In runs this short, the last tier of the JIT costs more than it saves.
         env: { ...process.env, TMPDIR: folder, BUN_JSC_useFTLJIT: "0", BUN_JSC_numberOfGCMarkers: "1" },
       });
