@@ -63,6 +63,11 @@ const lateRules: Fault = {
 const drilled = [...Object.values<Fault>(faults), lateRules].filter((fault) =>
   isAll ? fault.isHarmless && fault !== faults["drain-reboot"] : fault === faults["silent-4"],
 );
+/**
+ * docs/how_connections.md: over BGP, a connection that has stalled beyond the reset delay loses one more retransmission for
+ * each node that the router chooses. After a fault that repeats, its next attempts come after about 27, 54 and 108 s.
+ */
+const repeatedStallLimitMs = 125_000;
 const setup = { ...everyFeature, objects: [...everyFeature.objects, ...flowObjects] };
 let pods: Pod[];
 
@@ -150,7 +155,8 @@ for (const proxyMode of modesOfRun.toReversed())
       await untilSaid("status", "Failover without a delay");
       await fault.prepare?.(cluster);
       const work = async () => {
-        await using held = await holdConnections(cluster, everyAddress, drilledConnections, stallLimitMs);
+        const patienceMs = fault === faults.repeated ? repeatedStallLimitMs : stallLimitMs;
+        await using held = await holdConnections(cluster, everyAddress, drilledConnections, patienceMs);
         await using flows = await holdFlows(cluster, 3);
         const running = fault.run(cluster);
         afterTest(() => running);
@@ -163,6 +169,8 @@ for (const proxyMode of modesOfRun.toReversed())
         await untilSources(pods, egressSource);
         const [before, during, flowed] = await Promise.all([held.end(), later.end(), flows.end()]);
         expectNoCut("opened before", before);
+        for (const address of addressesIn(["single", "shared", "shared-bgp"]))
+          expect(before[address].longestStallMs, address).toBeLessThan(stallLimitMs);
         expectNoCut("opened meanwhile", during);
         expectFlowsKept(flowed);
       };

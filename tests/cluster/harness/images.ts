@@ -15,7 +15,7 @@ const nginxConfiguration = `daemon off; master_process off; user root; pid /ngin
 events { worker_connections 16384; }
 http {
   access_log off;
-  keepalive_requests 1000000; keepalive_time 24h;
+  keepalive_requests 1000000; keepalive_time 24h; keepalive_timeout 5m;
   server { listen 80 backlog=4096; listen [::]:80 backlog=4096; return 200 "$hostname $remote_addr"; }
 }`;
 
