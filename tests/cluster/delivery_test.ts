@@ -61,7 +61,8 @@ const restartProxy = "kill -KILL $(cat /run/kube-proxy.pid)";
 interface Fault {
   name: string;
   inject(): Promise<unknown>;
-  mend: string;
+  /** The shell script that ends the fault on the node. */
+  fix: string;
   /** The Services that the fault is limited to. */
   only?: string[];
   /** The fault also hits the controller's Pod, which then reaches the speaker only if the Pod network masquerades. */
@@ -75,7 +76,7 @@ const faults: Fault[] = [
   ].map(([family, setting]) => ({
     name: `${family} forwarding is off`,
     inject: () => onVictim(`sysctl -w ${setting}=0`),
-    mend: `sysctl -w ${setting}=1`,
+    fix: `sysctl -w ${setting}=1`,
   })),
   {
     name: "a firewall drops",
@@ -83,18 +84,18 @@ const faults: Fault[] = [
       onVictim(
         "nft 'table inet wall { chain packets { type filter hook forward priority -1; policy drop; }; }'",
       ),
-    mend: "nft delete table inet wall",
+    fix: "nft delete table inet wall",
   },
   {
     name: "the routes to Pods are gone",
     inject: () => onVictim(podRoutes((subnet) => `ip route delete ${subnet}`)),
-    mend: restoreRoutes,
+    fix: restoreRoutes,
     cutsOffPods: true,
   },
   {
     name: "the proxy's rules are gone",
     inject: () => onVictim(`${stopProxy}; nft flush ruleset`),
-    mend: restartProxy,
+    fix: restartProxy,
   },
   {
     name: "the proxy stopped before the endpoints changed",
@@ -110,7 +111,7 @@ const faults: Fault[] = [
       );
     },
     only: ["layer2-cluster", "bgp-cluster"],
-    mend: restartProxy,
+    fix: restartProxy,
   },
   {
     name: "strict rp_filter drops the Pods' replies",
@@ -120,7 +121,7 @@ const faults: Fault[] = [
         ${podNodes.map((node) => `ip neighbour add ${addressesOf(node).ipv4} lladdr ${macOf(node)} dev other`).join("\n")}
         ${podRoutes((subnet, via) => (via.includes(":") ? "" : `ip route replace ${subnet} via ${via} dev other onlink`))}
         sysctl -w net.ipv4.conf.all.rp_filter=1`),
-    mend: `sysctl -w net.ipv4.conf.all.rp_filter=0; ip link delete other\n${restoreRoutes}`,
+    fix: `sysctl -w net.ipv4.conf.all.rp_filter=0; ip link delete other\n${restoreRoutes}`,
     cutsOffPods: true,
   },
 ];
@@ -178,14 +179,14 @@ async function untilOnVictim(): Promise<void> {
   await until("every address is served", () => isServed(all()));
 }
 
-/** Returns the function that mends the fault. The test's end does so too. */
+/** Returns the function that fixes the fault. The test's end does so too. */
 async function inject(fault: Fault): Promise<() => Promise<unknown>> {
-  let mended: Promise<unknown> | undefined;
-  const mend = () => (mended ??= onVictim(fault.mend));
-  afterTest(mend);
+  let fixed: Promise<unknown> | undefined;
+  const fix = () => (fixed ??= onVictim(fault.fix));
+  afterTest(fix);
   cluster.setNote("fault", fault.name);
   await fault.inject();
-  return mend;
+  return fix;
 }
 
 const objects = [
@@ -241,7 +242,7 @@ for (const mode of modesOfRun)
           );
         await cluster.kubectl("delete", "events", ...notDelivering);
         if (fault.cutsOffPods) await masquerade();
-        const mend = await inject(fault);
+        const fix = await inject(fault);
         const injectedAt = performance.now();
         await eventually(
           "other nodes serve",
@@ -260,7 +261,7 @@ for (const mode of modesOfRun)
         await until("an event names the node and what was tried", async () =>
           event.test(await cluster.kubectl("get", "events", ...notDelivering)),
         );
-        await mend();
+        await fix();
         await untilOnVictim();
       },
     );

@@ -138,7 +138,7 @@ describe.skipIf(lacking !== undefined)(
       );
 
     /** A wrong AS number is one card, and its remedy brings the Service back. */
-    async function mendInConsole(): Promise<void> {
+    async function fixInConsole(): Promise<void> {
       const address = await externalIp(cluster, "bgp-demo");
       await visit("Overview");
       await mistypeAs();
@@ -155,8 +155,8 @@ describe.skipIf(lacking !== undefined)(
       await eventually("the client gets an answer", () => request(address), 30_000);
     }
 
-    /** Metallb status has the same problem, and a command that mends it. */
-    async function mendByCommand(): Promise<void> {
+    /** Metallb status has the same problem, and a command that fixes it. */
+    async function fixByCommand(): Promise<void> {
       const address = await externalIp(cluster, "bgp-demo");
       const env = { LANG: "C.UTF-8", KUBECONFIG: cluster.kubeconfig };
       await mistypeAs();
@@ -179,10 +179,10 @@ describe.skipIf(lacking !== undefined)(
       await eventually("the client gets an answer", () => request(address), 30_000);
     }
 
-    test("BGP sessions come up, and the console and metallb status each mend a wrong AS number", async () => {
+    test("BGP sessions come up, and the console and metallb status each fix a wrong AS number", async () => {
       await addPeer();
-      await mendInConsole();
-      await mendByCommand();
+      await fixInConsole();
+      await fixByCommand();
     }, 300_000);
 
     test("the map and the Service's page show the traffic that the speakers count", async () => {
