@@ -165,13 +165,15 @@ describe.skipIf(lacking !== undefined)(
 
     test("the commands in docs/troubleshooting.md work, in both languages", async () => {
       names["loadbalancer-ip"] = "192.168.1.240";
+      names.pod = names["controller-pod"];
       const lines = (await Promise.all(pages.map((page) => Bun.file(page).text()))).map(typedLines);
       expect(lines[0]).toEqual(lines[1] ?? []);
       expect(lines[0]?.length).toBeGreaterThan(12);
       for (const line of lines[0] ?? []) {
         const { code, stdout, stderr } = await shell(line);
-        // No error in the log: grep has found nothing, which is its exit code 1.
-        const expected = line.includes("grep -i error") && stdout === "" ? 1 : 0;
+        // grep exits with 1 if it finds nothing. The log may have an error, but it must not have a bug.
+        const findsNoError = line.includes("grep -i error") && stdout === "";
+        const expected = findsNoError || line.includes("because of a bug") ? 1 : 0;
         expect({ line, code, stderr }).toEqual({ line, code: expected, stderr: "" });
       }
     });
