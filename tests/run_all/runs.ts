@@ -12,6 +12,9 @@ export const currentRun: Run = runs.find((run) => run === process.env.MLBT_RUN) 
 /** For the tests of a file that only `./run test all` has. */
 export const isAll: boolean = currentRun === "all";
 
+/** Multiplies each limit against a hang. In `all`, a file plays every combination, and shares the cores with slower stages. */
+export const limitFactors: Record<Run, number> = { quick: 1, change: 1, all: 3 };
+
 /** Every choice in `./run test all`. The shorter runs take one, and the next one for the next `turn`. */
 export function inTurn<Choice>(choices: readonly Choice[], turn: number, run: Run = currentRun): Choice[] {
   return choices.filter((_, at) => run === "all" || at === turn % choices.length);

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { isInRun, type Run } from "./runs.ts";
+import { isInRun, limitFactors, type Run } from "./runs.ts";
 import type { Lane, Stage } from "./stage.ts";
 import { usualMsOf } from "./times.ts";
 
@@ -19,9 +19,6 @@ const limitsMs: Record<Lane, number> = {
   common: 10 * 60_000,
   background: 60 * 60_000,
 };
-
-/** In `all`, a file plays every combination, and shares the cores with slower stages. */
-const limitFactors: Record<Run, number> = { quick: 1, change: 1, all: 3 };
 
 /** In this order the cluster needs the fewest installations. Its other files follow, and install the product themselves. */
 const firstFiles = [

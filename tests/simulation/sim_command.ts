@@ -3,10 +3,10 @@ import { afterAll } from "bun:test";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { isAll } from "../run_all/runs.ts";
+import { currentRun, limitFactors } from "../run_all/runs.ts";
 
 /** Only against a hang. Beside all other lanes, two minutes of CPU time can take more than ten. */
-export const limitMs = isAll ? 9_000_000 : 3_000_000;
+export const limitMs = 3_000_000 * limitFactors[currentRun];
 
 export interface SimCommand {
   /** Where it saves a failed scenario. */
