@@ -8,7 +8,7 @@ const directory = mkdtempSync(join(tmpdir(), "metallb-build-test-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 /** A text of the sandbox's commands, one of its nodes, and one of its API server. */
-const sandboxTexts = ["pull the cable", "masqueraded", "may not change once set"];
+const sandboxTexts = ["as if the cable were unplugged", "masqueraded", "may not change once set"];
 
 function sandboxTextsIn(program: string): string[] {
   const bytes = readFileSync(program);
