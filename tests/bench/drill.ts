@@ -127,6 +127,7 @@ for (let run = 0; run < options.runs; run++)
 for (const [at, { title }] of [...services, ...more].entries()) print(title, [at]);
 print("all three Services", [...services.keys()]);
 printFlows();
+printMovedUdpFlows();
 for (const { cluster } of all) await cluster.remove();
 process.exit(0);
 
@@ -189,12 +190,27 @@ function printFlows(): void {
     );
 }
 
+function printMovedUdpFlows(): void {
+  const moved = ({ flows }: Result): number =>
+    flows.flatMap(({ udp }) => udp).filter((outcome) => outcome !== "kept").length;
+  table(
+    `UDP flows that changed their Pod or hang, of ${flowServices.length * flowsOfKind}. Median (least–most) of ${options.runs} runs`,
+    ["node1", ...programs.map(({ name }) => name)],
+    Array.from(results, ([{ name }, runs]) => [
+      name,
+      ...programs.map((_, at) => medianAndRange(runs.map((run) => moved(run[at])))),
+    ]),
+  );
+}
+
+function medianAndRange(counts: readonly number[]): string {
+  const range = new Set([Math.min(...counts), Math.max(...counts)]);
+  return `${median(counts)}${range.size > 1 ? ` (${[...range].join("–")})` : ""}`;
+}
+
 function print(title: string, chosen: readonly number[]): void {
-  const cell = (runs: Loss[][], count: keyof Loss): string => {
-    const sums = runs.map((losses) => chosen.reduce((sum, at) => sum + losses[at][count], 0));
-    const range = new Set([Math.min(...sums), Math.max(...sums)]);
-    return `${median(sums)}${range.size > 1 ? ` (${[...range].join("–")})` : ""}`;
-  };
+  const cell = (runs: Loss[][], count: keyof Loss): string =>
+    medianAndRange(runs.map((losses) => chosen.reduce((sum, at) => sum + losses[at][count], 0)));
   const perSecond = (chosen.length * 1_000) / requests.everyMs;
   table(
     `${title}: cut of ${chosen.length * connections} connections; lost of ${perSecond} requests a second. Median (least–most) of ${options.runs} runs`,
