@@ -2,7 +2,7 @@
 import { chains, spanOf } from "#core/incidents/spans.ts";
 import type { HistoryRow } from "#core/report/mod.ts";
 import { type NodeName, nodes } from "../harness/plan.ts";
-import { faultKinds, nextNode } from "./faults.ts";
+import { faultKinds, faultsThatEndPods, nextNode } from "./faults.ts";
 import type { PodState, Status, StoredIncidents } from "./observe.ts";
 import type { DrawnFault } from "./rounds.ts";
 import type { WatchedService } from "./workload.ts";
@@ -13,6 +13,8 @@ export const recoveryMs = 60_000;
 export const requestEveryMs = 100;
 /** The record must have an outage of this length. docs/incidents.md says that it may miss a shorter one. */
 const recordedOutageMs = 10_000;
+/** A failed request confirms a failed delivery check if it began at most this long before the address moved. */
+const confirmationMs = 2_000;
 
 export interface ClientEvidence {
   readonly faults: readonly DrawnFault[];
@@ -85,14 +87,16 @@ const plannedMoves: Readonly<Record<string, readonly string[] | "always">> = {
 };
 
 export function addressesLeaveOnlyBrokenNodes(
-  { faults, startedAt }: ClientEvidence,
+  client: ClientEvidence,
   moves: readonly HistoryRow[],
   notReadyNodes: readonly string[],
 ): string[] {
+  const { faults, startedAt } = client;
   const broken = new Set(faults.flatMap(brokenNodes));
   const isUpdating = faults.some(({ name }) => name === "speakers-restart" || name === "last-release");
-  const unexplained = moves.filter(({ from, why }) => {
-    if (broken.has(from)) return false;
+  const unexplained = moves.filter((move) => {
+    const { from, why } = move;
+    if (broken.has(from) || leavesStaleProxy(client, move)) return false;
     // The node's speaker is being replaced, and the other fault may have hit its stand-in (docs/how_delivery.md).
     if (why?.code === "move.left" && isUpdating && broken.size > 0) return false;
     // Kubernetes sets the Pods of such a node NotReady.
@@ -102,9 +106,25 @@ export function addressesLeaveOnlyBrokenNodes(
   });
   const sentences = unexplained.map(
     ({ at, from, to, why, subjects }) =>
-      `${subjects.find(({ is }) => is === "address")?.name} moved from ${from} to ${to} after ${seconds(at - startedAt)} (${why?.code}), but ${from} had no fault.`,
+      `${addressAmong(subjects)} moved from ${from} to ${to} after ${seconds(at - startedAt)} (${why?.code}), but ${from} had no fault.`,
   );
   return [...new Set(sentences)];
+}
+
+function addressAmong(subjects: HistoryRow["subjects"]): string | undefined {
+  return subjects.find(({ is }) => is === "address")?.name;
+}
+
+/**
+ * After an outage of the API server, each kube-proxy waits for a random time before it reconnects. Until then it sends traffic to
+ * Pods that have ended, and the delivery check is right to move the address. The client must confirm that the Service was failing.
+ */
+function leavesStaleProxy({ faults, services, lost }: ClientEvidence, move: HistoryRow): boolean {
+  const names = faults.map(({ name }) => name);
+  const canBeStale = names.includes("api-down") && names.some((name) => faultsThatEndPods.includes(name));
+  if (!canBeStale || move.why?.code !== "announce.service-not-delivered") return false;
+  const service = services.find(({ address }) => address === addressAmong(move.subjects));
+  return (lost[service?.name] ?? []).some((at) => at <= move.at && at >= move.at - confirmationMs);
 }
 
 function brokenNodes({ name, node }: DrawnFault): readonly NodeName[] {

@@ -87,6 +87,20 @@ describe("the rules notice", () => {
     expect(violations("speakers-restart", "unreachable")).toEqual([]);
   });
 
+  test("a move by the delivery check, unless kube-proxy can be out of date and the client lost requests", () => {
+    const why = { code: "announce.service-not-delivered" };
+    const subjects = [{ is: "address", name: "192.0.2.1" }];
+    const move = { at: 9_000, from: "node2", to: ["node3"], why, subjects };
+    const violations = (web, ...names) => {
+      const evidence = client({ faults: names.map((name) => fault(name)), lost: { web } });
+      return rules.addressesLeaveOnlyBrokenNodes(evidence, [move], []);
+    };
+    expect(violations([8_500], "pods-replaced", "api-down")).toEqual([]);
+    expect(violations([2_000, 9_500], "pods-replaced", "api-down")).toHaveLength(1);
+    expect(violations([8_500], "pods-replaced", "unreachable")).toHaveLength(1);
+    expect(violations([8_500], "unreachable", "api-down")).toHaveLength(1);
+  });
+
   test("a status that complains although all is well", () => {
     const text = "Services of type LoadBalancer: 1, reachable 1, down 0, waiting 0";
     expect(rules.statusAgrees(client(), { exitCode: 0, text })).toEqual([]);
