@@ -98,7 +98,7 @@ async function untilRecovered(
     const lostAt = await lastLostAt();
     const isQuiet = Date.now() - Math.max(unreadyAt, lostAt) >= quietMs;
     const isTooLate = isComplete
-      ? lostAt > faultsEndedAt + 2 * rules.recoveryMs
+      ? lostAt > faultsEndedAt + rules.staleProxyRecoveryMs
       : unreadyAt > faultsEndedAt + podsReadyMs;
     if (isQuiet || isTooLate) return pods;
   }

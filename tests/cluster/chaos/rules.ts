@@ -9,6 +9,8 @@ import type { WatchedService } from "./workload.ts";
 
 /** Every Service must answer this long after the last fault has ended. A node that boots needs most of that time. */
 export const recoveryMs = 60_000;
+/** The limit if kube-proxy can be out of date. It allows for two of kube-proxy's waits: one to reconnect, and one to list again. */
+export const staleProxyRecoveryMs = 120_000;
 /** The client sends a request to each Service this often. */
 export const requestEveryMs = 100;
 /** The record must have an outage of this length. docs/incidents.md says that it may miss a shorter one. */
@@ -33,10 +35,20 @@ export interface ClusterEvidence {
 
 const seconds = (ms: number): string => `${Math.round(ms / 100) / 10} s`;
 
-export function servicesRecover({ lost, faultsEndedAt }: ClientEvidence): string[] {
+/**
+ * After an outage of the API server, each kube-proxy waits for a random time of up to a minute between its attempts to reconnect.
+ * Until it succeeds, it sends traffic to Pods that have ended in the meantime, whichever load balancer is installed.
+ */
+function canProxyBeStale(faults: readonly DrawnFault[]): boolean {
+  const names = faults.map(({ name }) => name);
+  return names.includes("api-down") && names.some((name) => faultsThatEndPods.includes(name));
+}
+
+export function servicesRecover({ faults, lost, faultsEndedAt }: ClientEvidence): string[] {
+  const limitMs = canProxyBeStale(faults) ? staleProxyRecoveryMs : recoveryMs;
   return Object.entries(lost).flatMap(([name, times]) => {
     const lateMs = Math.max(0, ...times) - faultsEndedAt;
-    return lateMs > recoveryMs ? `A request to ${name} failed ${seconds(lateMs)} after the last fault.` : [];
+    return lateMs > limitMs ? `A request to ${name} failed ${seconds(lateMs)} after the last fault.` : [];
   });
 }
 
@@ -115,14 +127,9 @@ function addressAmong(subjects: HistoryRow["subjects"]): string | undefined {
   return subjects.find(({ is }) => is === "address")?.name;
 }
 
-/**
- * After an outage of the API server, each kube-proxy waits for a random time before it reconnects. Until then it sends traffic to
- * Pods that have ended, and the delivery check is right to move the address. The client must confirm that the Service was failing.
- */
+/** The delivery check is right to move an address away from an outdated kube-proxy. The client must confirm the failure. */
 function leavesStaleProxy({ faults, services, lost }: ClientEvidence, move: HistoryRow): boolean {
-  const names = faults.map(({ name }) => name);
-  const canBeStale = names.includes("api-down") && names.some((name) => faultsThatEndPods.includes(name));
-  if (!canBeStale || move.why?.code !== "announce.service-not-delivered") return false;
+  if (!canProxyBeStale(faults) || move.why?.code !== "announce.service-not-delivered") return false;
   const service = services.find(({ address }) => address === addressAmong(move.subjects));
   return (lost[service?.name] ?? []).some((at) => at <= move.at && at >= move.at - confirmationMs);
 }

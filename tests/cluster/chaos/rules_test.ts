@@ -37,6 +37,17 @@ describe("the rules notice", () => {
     expect(rules.servicesRecover(client({ lost: { web: [6_000 + rules.recoveryMs] } }))).toHaveLength(1);
   });
 
+  test("a late failure with a longer limit only if Pods end while the API server is down", () => {
+    const violations = (lateMs, ...names) =>
+      rules.servicesRecover(
+        client({ faults: names.map((name) => fault(name)), lost: { web: [5_000 + lateMs] } }),
+      );
+    expect(violations(120_000, "api-down", "power-cut")).toEqual([]);
+    expect(violations(121_000, "api-down", "power-cut")).toHaveLength(1);
+    expect(violations(61_000, "api-down", "unreachable")).toHaveLength(1);
+    expect(violations(61_000, "switch-down", "power-cut")).toHaveLength(1);
+  });
+
   test("an address with no MAC, or with two", () => {
     expect(rules.oneMacAnswers({ macs: { a: [], b: ["1"], c: ["1", "2"] } })).toHaveLength(2);
   });
