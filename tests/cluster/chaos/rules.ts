@@ -15,8 +15,8 @@ export const staleProxyRecoveryMs = 120_000;
 export const requestEveryMs = 100;
 /** The record must have an outage of this length. docs/incidents.md says that it may miss a shorter one. */
 const recordedOutageMs = 10_000;
-/** A failed request confirms a failed delivery check if it began at most this long before the address moved. */
-const confirmationMs = 2_000;
+/** The client's requests in this time before a move decide whether the delivery check was right. */
+const confirmationMs = 1_000;
 
 export interface ClientEvidence {
   readonly faults: readonly DrawnFault[];
@@ -108,7 +108,8 @@ export function addressesLeaveOnlyBrokenNodes(
   const isUpdating = faults.some(({ name }) => name === "speakers-restart" || name === "last-release");
   const unexplained = moves.filter((move) => {
     const { from, why } = move;
-    if (broken.has(from) || leavesStaleProxy(client, move)) return false;
+    if (broken.has(from)) return false;
+    if (why?.code === "announce.service-not-delivered") return !isConfirmedByClient(client, move);
     // The node's speaker is being replaced, and the other fault may have hit its stand-in (docs/how_delivery.md).
     if (why?.code === "move.left" && isUpdating && broken.size > 0) return false;
     // Kubernetes sets the Pods of such a node NotReady.
@@ -127,11 +128,14 @@ function addressAmong(subjects: HistoryRow["subjects"]): string | undefined {
   return subjects.find(({ is }) => is === "address")?.name;
 }
 
-/** The delivery check is right to move an address away from an outdated kube-proxy. The client must confirm the failure. */
-function leavesStaleProxy({ faults, services, lost }: ClientEvidence, move: HistoryRow): boolean {
-  if (!canProxyBeStale(faults) || move.why?.code !== "announce.service-not-delivered") return false;
+/**
+ * The delivery check is right to move an address if most of the client's requests to it were failing. That also happens to a node
+ * without a fault of its own: after it has lost its watch, kube-proxy sends traffic to Pods that have ended.
+ */
+function isConfirmedByClient({ services, lost }: ClientEvidence, move: HistoryRow): boolean {
   const service = services.find(({ address }) => address === addressAmong(move.subjects));
-  return (lost[service?.name] ?? []).some((at) => at <= move.at && at >= move.at - confirmationMs);
+  const recent = (lost[service?.name] ?? []).filter((at) => at <= move.at && at > move.at - confirmationMs);
+  return recent.length > confirmationMs / requestEveryMs / 2;
 }
 
 function brokenNodes({ name, node }: DrawnFault): readonly NodeName[] {

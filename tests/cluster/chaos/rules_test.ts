@@ -98,18 +98,17 @@ describe("the rules notice", () => {
     expect(violations("speakers-restart", "unreachable")).toEqual([]);
   });
 
-  test("a move by the delivery check, unless kube-proxy can be out of date and the client lost requests", () => {
+  test("a move by the delivery check, unless most requests were failing just before it", () => {
     const why = { code: "announce.service-not-delivered" };
     const subjects = [{ is: "address", name: "192.0.2.1" }];
     const move = { at: 9_000, from: "node2", to: ["node3"], why, subjects };
-    const violations = (web, ...names) => {
-      const evidence = client({ faults: names.map((name) => fault(name)), lost: { web } });
-      return rules.addressesLeaveOnlyBrokenNodes(evidence, [move], []);
-    };
-    expect(violations([8_500], "pods-replaced", "api-down")).toEqual([]);
-    expect(violations([2_000, 9_500], "pods-replaced", "api-down")).toHaveLength(1);
-    expect(violations([8_500], "pods-replaced", "unreachable")).toHaveLength(1);
-    expect(violations([8_500], "unreachable", "api-down")).toHaveLength(1);
+    const violations = (lost) => rules.addressesLeaveOnlyBrokenNodes(client({ lost }), [move], []);
+    expect(violations({ web: allLost(7_000, 8_900) })).toEqual([]);
+    expect(violations({ web: [] })).toHaveLength(1);
+    // One dead Pod out of three fails this many requests through every node.
+    expect(violations({ web: [8_100, 8_400, 8_700] })).toHaveLength(1);
+    expect(violations({ web: [...allLost(2_000, 7_000), ...allLost(9_100, 12_000)] })).toHaveLength(1);
+    expect(violations({ web: [], other: allLost(7_000, 8_900) })).toHaveLength(1);
   });
 
   test("a status that complains although all is well", () => {
