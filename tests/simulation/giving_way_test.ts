@@ -1,19 +1,16 @@
 // @lane background
 /** Who answers a client while a VPN's route hides the LAN from a node. */
 import { expect, setDefaultTimeout, test } from "bun:test";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { limitMs, simCommand } from "./sim_command.ts";
-import { formatScenario } from "./system/scenario_file.ts";
+import { limitMs } from "./sim_command.ts";
+import { startTracer } from "./tracer.ts";
 
 setDefaultTimeout(limitMs);
-const { sim, folder } = simCommand();
+const trace = startTracer();
 const services = ["web", "dns", "mail", "git"];
 const vpn = (node: string, forMs: number) => ({ atMs: 0, fault: "vpn-route", node, forMs });
 
 /** Returns the different answers for any address between two seconds. The simulator itself judges the recovery. */
 async function play(nodes: number, ...actions: object[]) {
-  const file = join(folder, "giving_way.yaml");
   const setup = [
     { set: "pool", name: "lan", to: { first: 1, last: services.length } },
     { set: "l2", name: "l2", to: { pools: ["lan"] } },
@@ -22,12 +19,7 @@ async function play(nodes: number, ...actions: object[]) {
       { set: "service", name, to: { families: ["IPv4", "IPv6"], port: 80 } },
     ]),
   ];
-  writeFileSync(
-    file,
-    formatScenario({ seed: 1, nodes, controllers: 1, restMs: 0, setup, episodes: [actions] }),
-  );
-  const { output } = await sim("--trace", "--no-shrink", "--replay", file);
-  expect(output).toContain("1 played, 0 failed");
+  const output = await trace({ seed: 1, nodes, controllers: 1, restMs: 0, setup, episodes: [actions] });
   const began = Number.parseFloat(/^.* operator \{"atMs"/m.exec(output)[0]);
   const changes = Array.from(output.matchAll(/^.* client (\S+) is at (.*)/gm), ([line, address, at]) => ({
     second: Number.parseFloat(line) - began,

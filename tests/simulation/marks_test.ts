@@ -1,13 +1,11 @@
 // @lane background
 /** docs/dead_nodes.md: which Pods two controllers mark, and their brakes. */
 import { expect, setDefaultTimeout, test } from "bun:test";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { limitMs, simCommand } from "./sim_command.ts";
-import { formatScenario } from "./system/scenario_file.ts";
+import { limitMs } from "./sim_command.ts";
+import { startTracer } from "./tracer.ts";
 
 setDefaultTimeout(limitMs);
-const { sim, folder } = simCommand();
+const trace = startTracer();
 const nodes = ["node1", "node2", "node3", "node4", "node5"];
 const apart = (forMs: number, ...some: string[]) => ({
   atMs: 0,
@@ -19,29 +17,14 @@ const apart = (forMs: number, ...some: string[]) => ({
 
 const off = (node: string, atMs: number, forMs: number) => ({ atMs, fault: "power-off", node, forMs });
 
-async function traceOf(actions: object[]): Promise<string> {
-  const file = join(folder, "marks.yaml");
+function traceOf(actions: object[]): Promise<string> {
   const setup = [
     { set: "pool", name: "lan", to: { first: 1, last: 1 } },
     { set: "l2", name: "l2", to: { pools: ["lan"] } },
     { set: "endpoints", name: "web", to: { nodes } },
     { set: "service", name: "web", to: { families: ["IPv4"], port: 80 } },
   ];
-  writeFileSync(
-    file,
-    formatScenario({
-      seed: 1,
-      nodes: 5,
-      controllers: 2,
-      restMs: 0,
-      marksPods: true,
-      setup,
-      episodes: [actions],
-    }),
-  );
-  const { output } = await sim("--trace", "--no-shrink", "--replay", file);
-  expect(output).toContain("1 played, 0 failed");
-  return output;
+  return trace({ seed: 1, nodes: 5, controllers: 2, restMs: 0, marksPods: true, setup, episodes: [actions] });
 }
 
 test.each([

@@ -8,6 +8,14 @@ import { currentRun, limitFactors } from "../run_all/runs.ts";
 /** Only against a hang. Beside all other lanes, two minutes of CPU time can take more than ten. */
 export const limitMs = 3_000_000 * limitFactors[currentRun];
 
+/** In runs this short, the last tier of the JIT costs more than it saves. */
+export const simVariables = { ...process.env, BUN_JSC_useFTLJIT: "0", BUN_JSC_numberOfGCMarkers: "1" };
+
+/** The command that runs a script of this folder, and ends when the test's process ends. */
+export function simArguments(script: string): string[] {
+  return ["setpriv", "--pdeathsig", "KILL", process.execPath, join(import.meta.dir, script)];
+}
+
 export interface SimCommand {
   /** Where it saves a failed scenario. */
   readonly folder: string;
@@ -20,10 +28,8 @@ export function simCommand(script = "main.ts"): SimCommand {
   return {
     folder,
     async sim(...flags) {
-      const command = [process.execPath, join(import.meta.dir, script), ...flags.map(String)];
-      const child = Bun.spawn(["setpriv", "--pdeathsig", "KILL", ...command], {
-        // In runs this short, the last tier of the JIT costs more than it saves.
-        env: { ...process.env, TMPDIR: folder, BUN_JSC_useFTLJIT: "0", BUN_JSC_numberOfGCMarkers: "1" },
+      const child = Bun.spawn([...simArguments(script), ...flags.map(String)], {
+        env: { ...simVariables, TMPDIR: folder },
       });
       return { output: await child.stdout.text(), exitCode: await child.exited };
     },

@@ -1,16 +1,14 @@
 // @lane background
 /** How soon things happen. Tests on the real clock judge only that they do. */
 import { expect, setDefaultTimeout, test } from "bun:test";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { electionOrder } from "../e2e/support/election_order.ts";
-import { limitMs, simCommand } from "./sim_command.ts";
+import { limitMs } from "./sim_command.ts";
 import type { Action } from "./system/scenario.ts";
-import { formatScenario } from "./system/scenario_file.ts";
 import { poolAddresses } from "./system/world/changes.ts";
+import { startTracer } from "./tracer.ts";
 
 setDefaultTimeout(limitMs);
-const { sim, folder } = simCommand();
+const trace = startTracer();
 const all = ["node1", "node2", "node3"];
 const range = { first: 1, last: 1 };
 const [first, second, third] = electionOrder(poolAddresses("lan", range)[0][0], all);
@@ -29,15 +27,12 @@ async function after(
   actions: Partial<Action> | Partial<Action>[],
   pattern = /client \S+ is at (.*)/,
 ) {
-  const file = join(folder, "times.yaml");
   const scenario = {
     ...{ seed: 1, nodes: all.length, controllers: 1, restMs: 1_000 },
     setup: [{ set: "pool", name: "lan", to: range }, ...setup],
     episodes: [[actions].flat().map((action) => ({ atMs: 10_000, ...action }))],
   };
-  writeFileSync(file, formatScenario(scenario));
-  const { output } = await sim("--trace", "--no-shrink", "--replay", file);
-  expect(output).toContain("1 played, 0 failed");
+  const output = await trace(scenario);
   const lines = output.slice(output.search(/^.* operator \{"atMs"/m)).split("\n");
   return lines
     .filter((line) => pattern.test(line))
