@@ -51,6 +51,8 @@ async function main(words: string[], flags: Flags): Promise<void> {
   if (once.length === 0) program.error(`No stage of this run has "${texts.join('" or "')}" in its path.`);
   if (list) return console.log(stageList(once));
 
+  // Go programs such as kubectl, Helm and the API server then use more memory, and less CPU time for garbage collection.
+  process.env.GOGC ??= "300";
   const startMs = performance.now();
   const missing = await Promise.try(run === "quick" ? prepareQuickPackages : preparePackages).catch((error) =>
     program.error(error.message),
@@ -74,7 +76,7 @@ async function main(words: string[], flags: Flags): Promise<void> {
   await playLanes(stages, interrupted.signal, async (stage: Stage) => {
     // If it does not start, the stage tries again and reports why.
     if (stage.lane === "cluster" && !clusterLacks) cluster ??= await Cluster.ofRun().catch(() => undefined);
-    const usesProgram = /^tests\/(cluster|console|e2e|guest|integration)\//.test(stage.name);
+    const usesProgram = /^tests\/(cluster|console|e2e|guest|integration|released)\//.test(stage.name);
     if (usesProgram) compiled ??= compile();
     const env = { MLBT_RUN: run, MLBT_PROGRAM: usesProgram ? await compiled : "", ...cluster?.variables };
     progress.start(stage, performance.now());

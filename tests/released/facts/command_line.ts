@@ -1,5 +1,7 @@
 import { join } from "node:path";
 import { type Finished, must, run } from "../../e2e/support/run.ts";
+import { metallbCommand } from "../../program.ts";
+import { todaysTree } from "../release.ts";
 
 export const inputs: string = join(import.meta.dir, "..", "inputs");
 
@@ -7,7 +9,8 @@ export const inputs: string = join(import.meta.dir, "..", "inputs");
 export function metallb(tree: string, words: string, kubeconfig = join(inputs, "absent")): Promise<Finished> {
   const argv = words.split(" ").map((word) => (word.endsWith(".yaml") ? join(inputs, word) : word));
   const env = { KUBECONFIG: kubeconfig, KUBERNETES_SERVICE_HOST: "", LC_ALL: "C.UTF-8" };
-  return run([process.execPath, join(tree, "main.ts"), ...argv], { env });
+  const program = tree === todaysTree ? metallbCommand : [process.execPath, join(tree, "main.ts")];
+  return run([...program, ...argv], { env });
 }
 
 export async function flagFacts(tree: string): Promise<string[]> {

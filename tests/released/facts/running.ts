@@ -2,6 +2,7 @@ import { join } from "node:path";
 import type { KubeObject } from "#k8s/mod.ts";
 import { TestCluster } from "../../e2e/support/cluster.ts";
 import { eventually } from "../../e2e/support/eventually.ts";
+import { todaysTree } from "../release.ts";
 import { inputs, metallb } from "./command_line.ts";
 import { typeFacts, valueFacts } from "./leaves.ts";
 
@@ -9,7 +10,8 @@ const speakers = ["speaker-node1", "speaker-node2"];
 
 /** The tree's own sandbox with inputs/cluster.yaml. */
 export async function startExample(tree: string): Promise<TestCluster> {
-  const cluster = await TestCluster.start({ main: join(tree, "main.ts"), flags: ["--nodes", "2"] });
+  const main = tree === todaysTree ? undefined : join(tree, "main.ts");
+  const cluster = await TestCluster.start({ main, flags: ["--nodes", "2"] });
   try {
     for (const speaker of speakers) {
       const hearsOther = async (): Promise<boolean> =>
