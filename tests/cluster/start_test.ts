@@ -3,6 +3,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { isAll } from "../run_all/runs.ts";
 import { addressesOfService, neighbourFor, until, untilRoutedTo } from "./harness/client.ts";
 import { projectRoot } from "./harness/cluster.ts";
 import { baselineFlags, commandOf } from "./harness/control_plane.ts";
@@ -53,18 +54,21 @@ onCluster("getting started, where Pod Security's default is baseline", {}, () =>
   });
   afterAll(() => restartApiServer({}));
 
-  test("the commands of check cluster give an address that answers, though every node is excluded", async () => {
-    const label = "node.kubernetes.io/exclude-from-external-load-balancers";
-    afterTest(() => cluster.kubectl("label", "nodes", "--all", `${label}-`));
-    await cluster.kubectl("label", "nodes", "--all", `${label}=`);
-    const printed = await terminal().run("./run check cluster");
-    expect(printed).toContain("Pod Security enforces baseline");
-    expect(await cluster.kubectl("get", "namespaces,pods", "-A", "-o=name")).not.toMatch(/metallb-(?!demo)/);
-    await terminal().run(printed.match(/^ +[^ →].*\n/gm).join(""));
-    cluster.setNote("image", "loaded");
-    await expectServiceAnswersAt("192.168.1.240");
-    expect(await terminal().run("metallb check cluster")).toContain("metallb-ts is already installed");
-  });
+  if (isAll)
+    test("the commands of check cluster give an address that answers, though every node is excluded", async () => {
+      const label = "node.kubernetes.io/exclude-from-external-load-balancers";
+      afterTest(() => cluster.kubectl("label", "nodes", "--all", `${label}-`));
+      await cluster.kubectl("label", "nodes", "--all", `${label}=`);
+      const printed = await terminal().run("./run check cluster");
+      expect(printed).toContain("Pod Security enforces baseline");
+      expect(await cluster.kubectl("get", "namespaces,pods", "-A", "-o=name")).not.toMatch(
+        /metallb-(?!demo)/,
+      );
+      await terminal().run(printed.match(/^ +[^ →].*\n/gm).join(""));
+      cluster.setNote("image", "loaded");
+      await expectServiceAnswersAt("192.168.1.240");
+      expect(await terminal().run("metallb check cluster")).toContain("metallb-ts is already installed");
+    });
 
   test("Helm gives a first address at layer 2, refuses a wrong value, changes to BGP, and uninstalls", async () => {
     const announced = "192.168.1.240";

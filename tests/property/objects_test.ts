@@ -16,8 +16,9 @@ async function play(...flags: string[]): Promise<void> {
   expect(exitCode).toBe(0);
 }
 
-test("random Services, EndpointSlices, Nodes and Pods harm nothing else", () =>
-  play("--seed", "1", "--runs", isAll ? "50" : "2"));
+if (isAll)
+  test("random Services, EndpointSlices, Nodes and Pods harm nothing else", () =>
+    play("--seed", "1", "--runs", "50"));
 
 test("an address with a leading zero in a status ends no speaker", () => {
   const service = {

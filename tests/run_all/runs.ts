@@ -31,8 +31,8 @@ export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
   ["tests/{mutation,cluster/harness}/*", "all"],
 
   // In the sandbox, only the features that the real cluster's tests lack.
-  ["tests/e2e/{readme,routing,small_sites,prometheus,monitoring_docs,console_diagnostics}_test.ts", "change"],
-  ["tests/e2e/{failover/failback,failover/marks,support/helper_failure}_test.ts", "change"],
+  ["tests/e2e/{readme,routing,small_sites,prometheus,monitoring_docs}_test.ts", "change"],
+  ["tests/e2e/{failover/marks,support/helper_failure}_test.ts", "change"],
   ["tests/e2e/**", "all"],
 
   // Each starts an API server of its own, for more cases of what the real cluster or the unit tests show.
@@ -47,7 +47,11 @@ export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
   ["tests/integration/{release,arm64,image,image_host,image_program,npm_package}_test.ts", "all"],
   ["tests/released/rolling_update_test.ts", "all"],
 
-  // Other routers and other kernels.
+  // Features that only report. Unit tests and the simulator cover them in the shorter runs.
+  ["tests/cluster/{incidents,counters}_test.ts", "all"],
+
+  // Other routers, other kernels and other versions of nft.
+  ["tests/integration/older_nft_test.ts", "all"],
   ["tests/integration/bgp_{exabgp,gobgp,openbgpd,frr_families}_test.ts", "all"],
   ["tests/guest/*_test.ts", "all"],
 

@@ -5,7 +5,7 @@ import { basename, join } from "node:path";
 import { currentRun } from "../run_all/runs.ts";
 import { limitMs, simCommand } from "./sim_command.ts";
 
-const seeds = Number(process.env.MLBT_SIM_SEEDS ?? (currentRun === "all" ? 200 : 20));
+const seeds = Number(process.env.MLBT_SIM_SEEDS ?? (currentRun === "all" ? 200 : 10));
 const { sim } = simCommand();
 
 test(
