@@ -131,6 +131,8 @@ export interface ProvidedValues {
   readonly bucketAddresses: ReadonlySet<string>;
   /** The addresses that wait for their nftables rules before they are announced. */
   readonly delayedAddresses: ReadonlySet<string>;
+  /** How often the table of an IP family has been removed, with its counters, because the family had no address left. */
+  readonly removedTrafficTables: number;
   /** The nftables statements that set the packet mark for each return path (`metallb.io/return-via`). */
   readonly returnPacketMarks: ReturnRules["marks"];
 

@@ -18,7 +18,16 @@ test.each([
   let answers = 0;
   for (const [at, count] of counts.entries()) {
     if (1 / count > 0) answers++;
-    bypass.counted(Math.abs(count), answers, at * 15_000);
+    bypass.counted({ count: Math.abs(count), answers, removedTables: 0 }, at * 15_000);
   }
   expect(bypass.isBypassed).toBe(isBypassed);
+});
+
+test("a proxy is still detected after a table was removed", () => {
+  const bypass = new Bypass();
+  const verdicts = [0, 0, 1, 1, 1, 1, 1].map((removedTables, at) => {
+    bypass.counted({ count: 0, answers: at + 1, removedTables }, at * 15_000);
+    return bypass.isBypassed;
+  });
+  expect(verdicts).toEqual([false, false, false, false, false, false, true]);
 });

@@ -8,7 +8,7 @@
  */
 import type { NodeFacts } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
-import { emptied, type KernelState } from "#core/kernel/mod.ts";
+import { emptied, isAbsent, type KernelState } from "#core/kernel/mod.ts";
 import type { Layer2Change } from "#core/l2/election/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
@@ -65,7 +65,7 @@ type ForwardingView = ViewOf<typeof inputs>;
 /** Declares the speaker's feature "forwarding". core/speaker/part.ts explains parts and their inputs. */
 export const forwardingPart = optionalPart({
   inputs,
-  provides: { delayedAddresses: new Set() },
+  provides: { delayedAddresses: new Set(), removedTrafficTables: 0 },
   requests: ["kernel", "kernelReads", "usedGateways", "startDelayMs"],
   isEnabled: hasNetAdmin,
   requires: ["kernel"],
@@ -91,6 +91,7 @@ class Forwarding {
   #rules = noRules;
   readonly #rulesetNumbers = new WeakMap<KernelState, number>();
   #rulesetCount = 0;
+  #removedTables = 0;
   #decision: ProvidedValues["decision"] | undefined;
   /** The rules of the previous speaker on this node. They are undefined until read, and empty after the next election. */
   #found: readonly AddressRule[] | undefined;
@@ -114,8 +115,8 @@ class Forwarding {
     },
   };
 
-  results(): Pick<ProvidedValues, "delayedAddresses"> {
-    return { delayedAddresses: new Set(this.#delayed.keys()) };
+  results(): Pick<ProvidedValues, "delayedAddresses" | "removedTrafficTables"> {
+    return { delayedAddresses: new Set(this.#delayed.keys()), removedTrafficTables: this.#removedTables };
   }
 
   /** The tables stay after shutdown while connections are being forwarded, and while all nodes serve some Service. */
@@ -293,7 +294,10 @@ class Forwarding {
       moved === this.#rules.moved && counted === this.#rules.counted && open === this.#rules.open;
     if (this.kernel && isSame) return;
     this.#rules = { counted, open, moved, delaysResets: Boolean(view.settings.netAdmin?.resetDelayMs) };
+    const before = this.kernel?.tables;
     this.kernel = trafficTables(this.#rules, view.settings.netAdmin?.answersPing ?? false);
+    for (const [name, table] of this.kernel.tables ?? [])
+      if (isAbsent(table) && !isAbsent(before?.get(name) ?? table)) this.#removedTables++;
     this.#rulesetNumbers.set(this.kernel, ++this.#rulesetCount);
   }
 

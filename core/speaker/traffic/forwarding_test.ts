@@ -306,6 +306,17 @@ test("other nodes may pass packets to this one only while its rules are in place
   expect(node.installed(undefined, "done", ["passing"]).passesOn).toBeUndefined();
 });
 
+test("the rules do not count as bypassed if their counter was removed with the last Service before each reading", () => {
+  const node = new Node("node1", only("node1")).installed();
+  for (const answeredChecks of [1, 2, 3, 4]) {
+    node.play({ type: "service", service, view: undefined });
+    node.play({ type: "service", service, view: view("web", { ingress: [address] }) }).installed();
+    node.speaker.ask("net-admin", (_, view) => Object.assign(view, { answeredChecks }));
+    node.play({ type: "checks-counted", count: 0 }).wait(bypassedAfterMs);
+    expect(node.speaker.state().netAdmin.ebpfProxy).toBeUndefined();
+  }
+});
+
 describe("in any four moves between four nodes", () => {
   const histories = (length: number): string[][] =>
     length === 1

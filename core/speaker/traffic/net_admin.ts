@@ -13,7 +13,7 @@ const receivingParts = ["forwarding", "path-probes", "delayed-resets"];
 
 const inputs = {
   needs: ["kernelResults", "stoppedFeatures"],
-  consults: ["answeredChecks", "deadPodsError"],
+  consults: ["answeredChecks", "removedTrafficTables", "deadPodsError"],
 } as const satisfies Inputs;
 type NetAdminView = ViewOf<typeof inputs>;
 
@@ -43,7 +43,10 @@ class NetAdmin {
   readonly handles: Handlers<NetAdminView> = {
     "checks-counted": ({ count }, view) => {
       if (this.#state.problem === undefined)
-        this.#bypass.counted(count, view.answeredChecks, view.now.steadyMs);
+        this.#bypass.counted(
+          { count, answers: view.answeredChecks, removedTables: view.removedTrafficTables },
+          view.now.steadyMs,
+        );
       return this.#change({ ebpfProxy: this.#bypass.isBypassed ? "a proxy" : undefined }, view);
     },
   };
