@@ -30,7 +30,7 @@ export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
   ["tests/console/timeout_test.ts", "all"],
   ["tests/{mutation,cluster/harness}/*", "all"],
 
-  // In the sandbox, only the features that the real cluster's tests lack.
+  // The default run has only a few sandbox tests, for features that the real cluster's tests do not cover.
   ["tests/e2e/{readme,routing,small_sites,prometheus,monitoring_docs}_test.ts", "change"],
   ["tests/e2e/{failover/marks,support/helper_failure}_test.ts", "change"],
   ["tests/e2e/**", "all"],
