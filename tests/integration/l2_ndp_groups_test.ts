@@ -141,12 +141,16 @@ describe.skipIf(skipReason !== undefined)(`NDP groups${skipReason ? `: ${skipRea
   });
 
   test("with more addresses than one socket has room for groups, the first and the last are answered", async () => {
+    const prefix = "ff0200000000000000000001ff08";
+    // The kernel joins a group for the link-local address, which ends like the MAC. With a random MAC, that group would
+    // have the prefix that this test counts in one of 256 runs.
+    lab.lan.ip("node1", "link", "set", "eth0", "down", "address", "02:00:00:00:00:77");
+    lab.lan.ip("node1", "link", "set", "eth0", "up");
     const node = await lab.start("node1");
     const addresses = Array.from({ length: 3_400 }, (_, index) => `fd77::8:${(index + 1).toString(16)}`);
     node.own(...addresses);
     await node.until("announced", ({ address }) => address === addresses.at(-1));
-    const joined = () =>
-      lab.lan.groups("node1").filter((group) => group.startsWith("ff0200000000000000000001ff08"));
+    const joined = () => lab.lan.groups("node1").filter((group) => group.startsWith(prefix));
     await eventually("all groups are joined", () => joined().length === 3_400, limitMs);
     expect(lab.lan.ndisc6("client", addresses[0] ?? "")).toHaveLength(1);
     expect(lab.lan.ndisc6("client", addresses.at(-1) ?? "")).toHaveLength(1);
