@@ -114,7 +114,7 @@ function explainService(reading: Reading, service: string, words: Wording) {
   const explanation = explanationOf(detail, words);
   const { summary, details } = briefSummaryOf(detail, words);
   return {
-    text: explainText({ ...explanation, summary }, { notes, details, isFresh: reading.isFresh }, words),
+    text: explainText({ ...explanation, summary }, { notes, details, reading }, words),
     data: { ...explanation, notes },
   };
 }
@@ -133,7 +133,7 @@ const marks = { chosen: "✓", skipped: "–", blocked: "✗", noted: "·", pass
 /** The result in a sentence, then every step with its reason, in order. */
 function explainText(
   { summary, problem, trace, tries = [], egress, forecast }: ServiceExplanation,
-  { notes, details, isFresh }: { notes: readonly string[]; details: readonly string[]; isFresh?: boolean },
+  { notes, details, reading }: { notes: readonly string[]; details: readonly string[]; reading: Reading },
   words: Wording,
 ): string {
   const { translate } = words;
@@ -144,11 +144,11 @@ function explainText(
   ]);
   const decision = steps.length > 0 ? ["", translate("looked"), table(steps)] : [];
   const tried = tries.map(({ verdict, why }) => printable(`  ${marks[verdict]} ${words.reason(why)}`));
-  const check = tried.length > 0 ? ["", translate(isFresh ? "triedNow" : "tried"), ...tried] : [];
+  const check = tried.length > 0 ? ["", translate(reading.isFresh ? "triedNow" : "tried"), ...tried] : [];
   const remedy = serviceRemedy(problem, words);
   const advice = remedy ? [printable(`${words.t("problems.remedy")}: ${remedy}`)] : [];
   const link = problem ? [problemLink(problem.code, words.language)] : [];
-  const costs = forecastLines(forecast, words);
+  const costs = forecastLines(forecast, reading, words);
   return [
     printable(summary),
     ...details.map((line) => printable(`  ${line}`)),

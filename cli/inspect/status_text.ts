@@ -78,7 +78,7 @@ export async function statusText(reading: ClusterReading, words: Wording): Promi
     ],
     [...speakerLines(reading, translate), ...takeoverLines(state, words)],
     sessions.length === 0 ? [] : sessionLines(sessions, translate),
-    services.reachable > 0 ? forecastLines(forecastOf(state), words) : [],
+    services.reachable > 0 ? forecastLines(forecastOf(state), reading, words) : [],
     titled(
       "rejected",
       issues.map((issue) => issueLine(issue, words)),

@@ -19,6 +19,8 @@ export const en = {
   "forecast.withStorage":
     "{services} may be down until the node is back: all its Pods run there and use persistent storage|{services} may be down until the node is back: all their Pods run there and use persistent storage",
   "forecast.untilBack": "until the node is back",
+  "forecast.withoutReports":
+    "Some speakers' reports are missing, so their settings are not known. The outages may be shorter than shown here.",
   "forecast.unknown":
     "A volume, a node selector or a toleration can keep a Pod on its node. Applications behind an ingress are not included.",
   "forecast.remedies": "Remedies",
@@ -97,6 +99,8 @@ export const ko: Record<keyof typeof en, string> = {
   "forecast.withStorage":
     "{services}: 노드가 돌아올 때까지 중단될 수 있습니다. 원인: 파드가 모두 그 노드에 있고 영구 스토리지를 사용합니다",
   "forecast.untilBack": "노드가 돌아올 때까지",
+  "forecast.withoutReports":
+    "일부 스피커의 보고가 없어 그 설정을 알 수 없습니다. 실제 중단 시간은 여기에 나온 것보다 짧을 수 있습니다.",
   "forecast.unknown":
     "볼륨, 노드 셀렉터, 톨러레이션 때문에 파드가 노드를 떠나지 못할 수 있습니다. 인그레스 뒤의 애플리케이션은 포함하지 않습니다.",
   "forecast.remedies": "해결 방법",

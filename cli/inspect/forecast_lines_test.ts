@@ -1,0 +1,41 @@
+import { expect, test } from "bun:test";
+import { words } from "#server/mod.ts";
+import { forecastLines } from "./forecast_lines.ts";
+
+const cost = (cause, seconds, service) => ({
+  cause,
+  seconds,
+  length: "minute",
+  count: 1,
+  services: [service],
+});
+const forecast = {
+  isSingleNode: false,
+  nodes: [
+    {
+      node: "node1",
+      length: "minutes",
+      costs: [
+        cost("only-pods", 355, "default/mail"),
+        cost("dead-pods", 55, "default/web"),
+        cost("takeover-waits", 14, "default/dns"),
+      ],
+    },
+  ],
+};
+const textWithout = (unreported) => forecastLines(forecast, { unreported }, words("en")).join("\n");
+
+test("with the reports of all speakers, the forecast recommends the settings that are missing", () => {
+  const text = textWithout([]);
+  expect(text).toContain("profile=recommended");
+  expect(text).toContain("--takeover-delay=0s");
+  expect(text).not.toContain("not known");
+});
+
+test("without a speaker's report, the forecast says so and only has the remedies that need no report", () => {
+  const text = textWithout(["node2"]);
+  expect(text).toContain("their settings are not known");
+  expect(text.split("\n").filter((line) => line.includes("Remedy"))).toEqual([
+    `  Remedy: ${words("en").t("forecast.remedy.only-pods")}`,
+  ]);
+});
