@@ -11,10 +11,10 @@ import {
   incidentsOf,
   movesOf,
   nodesNotReadySince,
-  type PodState,
   podsOf,
   statusOf,
 } from "./observe.ts";
+import { type Observer, type Recovery, reportsMs, untilRecovered } from "./recovery.ts";
 import type { DrawnFault } from "./rounds.ts";
 import * as rules from "./rules.ts";
 import type { WatchedService } from "./workload.ts";
@@ -34,16 +34,11 @@ export interface RoundResult {
   readonly flows: Readonly<Record<string, Flows>>;
   /** The moves of layer 2 addresses. Each controller lists its own copy. */
   readonly moves: readonly Pick<HistoryRow, "at" | "from" | "to" | "why">[];
+  readonly failedStatuses: Recovery["failedStatuses"];
   readonly violations: readonly string[];
 }
 
 const flowsOfKind = 3;
-/** The cluster has recovered when all Pods are ready and no request has failed for this long. */
-const quietMs = 6_000;
-/** The kubelet waits up to five minutes before it restarts a container that was killed several times. */
-const podsReadyMs = 330_000;
-/** The time that `status` and the stored incidents get to catch up. */
-const reportsMs = 45_000;
 
 export async function playRound(subject: Subject, faults: readonly DrawnFault[]): Promise<RoundResult> {
   const { cluster, services, releases } = subject;
@@ -62,14 +57,22 @@ export async function playRound(subject: Subject, faults: readonly DrawnFault[])
     }),
   );
   const faultsEndedAt = Date.now();
-  const after = await untilRecovered(cluster, before.length, faultsEndedAt, callers.lastLostAt);
+  const observer: Observer = {
+    now: Date.now,
+    sleep: Bun.sleep,
+    pods: () => podsOf(cluster),
+    lastLostAt: callers.lastLostAt,
+    judgeStatus: async () => (subject.isOurs ? rules.statusAgrees(subject, await statusOf(cluster)) : []),
+  };
+  const recovery = await untilRecovered(observer, before.length, faultsEndedAt);
+  const after = recovery.pods;
   const client = { faults, services, startedAt, faultsEndedAt, lost: byName(await callers.end()) };
   const moves = subject.isOurs ? await movesOf(cluster, after, startedAt) : [];
   const judge = async (): Promise<string[][]> =>
     Promise.all([
       rules.addressesLeaveOnlyBrokenNodes(client, moves, await nodesNotReadySince(cluster, startedAt)),
       judgeCluster(subject, client, { before, after }),
-      judgeReports(cluster, client),
+      judgeIncidents(cluster, client),
     ]);
   const [flows, violations] = await Promise.all([flowing.end(), subject.isOurs ? judge() : []]);
   return {
@@ -78,30 +81,9 @@ export async function playRound(subject: Subject, faults: readonly DrawnFault[])
     lost: client.lost,
     flows: byName(Object.values(flows)),
     moves: moves.map(({ at, from, to, why }) => ({ at, from, to, why })),
-    violations: violations.flat(),
+    failedStatuses: recovery.failedStatuses,
+    violations: [...violations.flat(), ...recovery.violations],
   };
-}
-
-/** Returns the Pods when the cluster has recovered, or when it is clear that a rule is broken. */
-async function untilRecovered(
-  cluster: Cluster,
-  podCount: number,
-  faultsEndedAt: number,
-  lastLostAt: () => Promise<number>,
-): Promise<PodState[]> {
-  let unreadyAt = faultsEndedAt;
-  for (;;) {
-    await Bun.sleep(2_000);
-    const pods = await podsOf(cluster);
-    const isComplete = pods.length >= podCount && pods.every(({ isReady }) => isReady);
-    if (!isComplete) unreadyAt = Date.now();
-    const lostAt = await lastLostAt();
-    const isQuiet = Date.now() - Math.max(unreadyAt, lostAt) >= quietMs;
-    const isTooLate = isComplete
-      ? lostAt > faultsEndedAt + rules.staleProxyRecoveryMs
-      : unreadyAt > faultsEndedAt + podsReadyMs;
-    if (isQuiet || isTooLate) return pods;
-  }
 }
 
 async function judgeCluster(
@@ -122,20 +104,15 @@ async function judgeCluster(
   ];
 }
 
-async function judgeReports(cluster: Cluster, client: rules.ClientEvidence): Promise<string[]> {
-  const ofStatus = await untilKept(async () => rules.statusAgrees(client, await statusOf(cluster)));
-  const ofIncidents = await untilKept(async () => {
-    const stored = await incidentsOf(cluster);
-    return [...rules.outagesAreRecorded(client, stored), ...rules.recordedOutagesAreReal(client, stored)];
-  });
-  return [...ofStatus, ...ofIncidents];
-}
-
 /** Judges again until there is no violation, or the time is up. */
-async function untilKept(judge: () => Promise<string[]>): Promise<string[]> {
+async function judgeIncidents(cluster: Cluster, client: rules.ClientEvidence): Promise<string[]> {
   const deadline = Date.now() + reportsMs;
   for (;;) {
-    const violations = await judge();
+    const stored = await incidentsOf(cluster);
+    const violations = [
+      ...rules.outagesAreRecorded(client, stored),
+      ...rules.recordedOutagesAreReal(client, stored),
+    ];
     if (violations.length === 0 || Date.now() > deadline) return violations;
     await Bun.sleep(4_000);
   }

@@ -143,7 +143,10 @@ function brokenNodes({ name, node }: DrawnFault): readonly NodeName[] {
 }
 
 /** This is judged when the client gets every answer again. */
-export function statusAgrees({ services }: ClientEvidence, { exitCode, text }: Status): string[] {
+export function statusAgrees(
+  { services }: Pick<ClientEvidence, "services">,
+  { exitCode, text }: Status,
+): string[] {
   const { length } = services;
   const isRight = exitCode === 0 && text.includes(`${length}, reachable ${length}, down 0, waiting 0`);
   return isRight ? [] : [`Every Service answers, but status ends with ${exitCode}:\n${text}`];
