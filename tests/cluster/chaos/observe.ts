@@ -13,6 +13,7 @@ export interface PodState {
   readonly uid: string;
   readonly node: string;
   readonly isReady: boolean;
+  readonly isTerminating: boolean;
   /** Whether the Pod is a speaker or a controller. */
   readonly isOfProduct: boolean;
   readonly restarts: number;
@@ -30,6 +31,7 @@ export async function podsOf(cluster: Cluster): Promise<PodState[]> {
     isReady:
       !metadata.deletionTimestamp &&
       (status.conditions ?? []).some((each) => each.type === "Ready" && each.status === "True"),
+    isTerminating: Boolean(metadata.deletionTimestamp),
     isOfProduct: metadata.namespace === "metallb-system",
     restarts: status.containerStatuses?.[0]?.restartCount ?? 0,
     lastEnd: status.containerStatuses?.[0]?.lastState?.terminated,

@@ -64,7 +64,7 @@ export async function playRound(subject: Subject, faults: readonly DrawnFault[])
     lastLostAt: callers.lastLostAt,
     judgeStatus: async () => (subject.isOurs ? rules.statusAgrees(subject, await statusOf(cluster)) : []),
   };
-  const recovery = await untilRecovered(observer, before.length, faultsEndedAt);
+  const recovery = await untilRecovered(observer, before, faultsEndedAt);
   const after = recovery.pods;
   const client = { faults, services, startedAt, faultsEndedAt, lost: byName(await callers.end()) };
   const moves = subject.isOurs ? await movesOf(cluster, after, startedAt) : [];

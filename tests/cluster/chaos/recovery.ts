@@ -22,9 +22,9 @@ export interface Observer {
 
 export interface Recovery {
   readonly pods: readonly PodState[];
-  /** The violations of the rule for `status` that outlasted its time to catch up. */
+  /** Pods that are missing, and a `status` that still fails its rule when the time is up. */
   readonly violations: readonly string[];
-  /** Every run of `status` that failed its rule, including those that a later run corrected. */
+  /** The runs of `status` that failed its rule during the wait, including those that a later run corrected. */
   readonly failedStatuses: readonly { at: number; text: string }[];
 }
 
@@ -36,9 +36,11 @@ export interface Recovery {
  */
 export async function untilRecovered(
   observer: Observer,
-  podCount: number,
+  podsBefore: readonly PodState[],
   faultsEndedAt: number,
 ): Promise<Recovery> {
+  // A Pod that was already terminating, such as one from an earlier rollout, will not come back.
+  const podCount = podsBefore.filter(({ isTerminating }) => !isTerminating).length;
   const failedStatuses: { at: number; text: string }[] = [];
   let unreadyAt = faultsEndedAt;
   let lastStatus = { at: -Infinity, violations: [] as string[] };
@@ -51,10 +53,14 @@ export async function untilRecovered(
     const isTooLate = isComplete
       ? lostAt > faultsEndedAt + staleProxyRecoveryMs
       : unreadyAt > faultsEndedAt + podsReadyMs;
-    if (isTooLate) return { pods, violations: [], failedStatuses };
+    if (isTooLate) {
+      const missing =
+        pods.length < podCount ? [`The cluster has ${pods.length} Pods instead of ${podCount}.`] : [];
+      return { pods, violations: [...missing, ...(await observer.judgeStatus())], failedStatuses };
+    }
 
     const recoveredAt = Math.max(unreadyAt, lostAt) + quietMs;
-    // The Pods were read after this run of `status`, so it cannot have seen a fault that the test has missed.
+    // The Pods were read after this run of `status`, so a Pod that became NotReady just before it has been noticed.
     if (lastStatus.at > recoveredAt + reportsMs)
       return { pods, violations: lastStatus.violations, failedStatuses };
     const at = observer.now();

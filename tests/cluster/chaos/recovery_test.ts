@@ -4,7 +4,7 @@ import { untilRecovered } from "./recovery.ts";
 const never = [Infinity, Infinity];
 
 /** Follows a cluster whose faults end at second 0. Each argument is a period, as its first and last second. */
-async function follow({ unready = never, losing = never, statusFails = unready }) {
+async function follow({ unready = never, losing = never, statusFails = unready, before = [{}] }) {
   let seconds = 0;
   const isIn = ([from, to]) => from <= seconds && seconds <= to;
   const observer = {
@@ -16,7 +16,7 @@ async function follow({ unready = never, losing = never, statusFails = unready }
     lastLostAt: async () => (seconds < losing[0] ? -Infinity : Math.min(seconds, losing[1]) * 1_000),
     judgeStatus: async () => (isIn(statusFails) ? [`failed at ${seconds}`] : []),
   };
-  const recovery = await untilRecovered(observer, 1, 0);
+  const recovery = await untilRecovered(observer, before, 0);
   return { ...recovery, seconds, isReady: recovery.pods[0].isReady };
 }
 
@@ -57,4 +57,16 @@ test("a Pod that stays NotReady and requests that keep failing end the round, so
   const unready = await follow({ unready: [24, Infinity], statusFails: [0, Infinity] });
   expect(unready).toMatchObject({ seconds: 332, isReady: false });
   expect((await follow({ losing: [0, Infinity] })).seconds).toBe(122);
+});
+
+test("a Pod that does not come back is a violation, and status is still judged", async () => {
+  const { violations } = await follow({ before: [{}, {}], statusFails: [0, Infinity] });
+  expect(violations).toEqual(["The cluster has 1 Pods instead of 2.", "failed at 332"]);
+});
+
+test("the round does not wait for a Pod that was terminating before it began", async () => {
+  expect(await follow({ before: [{}, { isTerminating: true }] })).toMatchObject({
+    seconds: 6,
+    violations: [],
+  });
 });
