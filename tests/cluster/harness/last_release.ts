@@ -14,11 +14,6 @@ export async function checkOutLastRelease(): Promise<string> {
   for (const platform of parsePlatforms()) {
     const programs = await debianPrograms(platform);
     symlinkSync(programs, join(tree, ".tools", basename(programs)));
-    // Before 0.7.0, the folder's name lacked the Debian release.
-    symlinkSync(
-      programs,
-      join(tree, ".tools", `debian-nftables-conntrack-iproute2-${platform.architecture}`),
-    );
   }
   return tree;
 }

@@ -137,3 +137,15 @@ metadata:
     metallb.io/serve-from: all-nodes
     metallb.io/delivery-check: "false"
 spec: { type: LoadBalancer, loadBalancerIP: 10.20.0.33, selector: { app: mail }, ports: [{ port: 25 }] }
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: printer
+  annotations:
+    metallb.io/address-pool: office
+    metallb.io/dhcp-host-name: printer
+    metallb.io/accept-outage: "true"
+    metallb.io/ignore-findings: announce.no-endpoints
+    metallb.io/probe: now
+spec: { type: LoadBalancer, selector: { app: printer }, ports: [{ port: 631 }] }
