@@ -58,7 +58,7 @@ function run(which: { seed: number; numRuns: number; path?: string }): { steps: 
   });
   const result = fc.check(property, which);
   if (result.failed) {
-    throw new Error(`${fc.defaultReportMessage(result)}\n${result.errorInstance}`);
+    throw new Error(fc.defaultReportMessage(result), { cause: result.errorInstance });
   }
   return { steps, runs };
 }
@@ -66,7 +66,7 @@ function run(which: { seed: number; numRuns: number; path?: string }): { steps: 
 test(
   "the rules for addresses hold under any sequence of events",
   () => {
-    const seed = Number(process.env.MLBT_SEED ?? fc.readConfigureGlobal().seed ?? Date.now() % 2 ** 31);
+    const { seed } = fc.readConfigureGlobal();
     // On average half as long as the maximum.
     const { steps, runs } = run({ seed, numRuns: Math.ceil((2 * stepsWanted) / commandsMax) });
     console.log(`${steps} steps in ${runs} runs, seed ${seed}`);
@@ -91,6 +91,7 @@ const found: [seed: number, path: string, what: string][] = [
   ],
   [2070446820, "991", "the end of a reservation whose address is another pool's by now opens it there"],
   [2070179795, "392", "a Service that waits gives up a reservation of what it held before"],
+  [1459219050, "185", "RequireDualStack gives up a single address once that is in the requested pool"],
 ];
 
 test.each(found)("seed %p, run %s: %s", (seed, path) => {

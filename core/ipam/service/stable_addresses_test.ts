@@ -309,6 +309,26 @@ describe("addresses through restarts, deletions and changes of pools", () => {
     expect(state(allocations)).toMatchObject({ s9: "10.0.0.1 (one)" });
   });
 
+  test.each([
+    ["gets the second family", ["10.0.0.1/32", "2001:db8::1/128"], ["10.0.0.1", "2001:db8::1"]],
+    ["loses it without a second family", ["10.0.0.1/32"], []],
+  ])(
+    "RequireDualStack keeps one address until the requested pool has it, and then %s",
+    (_, ranges, ingress) => {
+      const allocations = running([one]);
+      apply(allocations, view("s1"));
+      const status = allocations.view("default/s1") as ServiceView;
+      const annotations = { ...status.annotations, "metallb.io/address-pool": "next" };
+      apply(allocations, { ...status, ...dualStack, ipFamilyPolicy: "RequireDualStack", annotations });
+      expect(state(allocations)).toEqual({ s1: "10.0.0.1 (one)" });
+      const pools = [pool("next", ranges)];
+      const restarted = restart(pools, objects(allocations));
+      settleWrites(allocations, allocations.setPools(pools));
+      expect(allocations.view("default/s1")?.ingress).toEqual(ingress);
+      expect(state(allocations)).toEqual(state(restarted));
+    },
+  );
+
   describe("all pools are lost with their kind", () => {
     const pools = [one, pool("b", ["10.1.0.1/32"]), pool("c", ["10.2.0.1/32"])];
     const names = new Set(pools.map(({ name }) => name));

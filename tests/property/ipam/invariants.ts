@@ -114,8 +114,22 @@ function checkUnmoved(world: World, before: Snapshot, after: Snapshot): void {
   for (const [service, had] of before.holdings) {
     if (!after.holdings.has(service) || world.asked.has(service)) continue;
     if (!had.every((text) => mayStay(world, service, text, before.pools.get(text)))) continue;
-    expect([service, ...(after.holdings.get(service) ?? []).slice(0, had.length)]).toEqual([service, ...had]);
+    const has = after.holdings.get(service) ?? [];
+    if (has.length === 0 && mustCompleteNow(world, before, service)) continue;
+    expect([service, ...has.slice(0, had.length)]).toEqual([service, ...had]);
   }
+}
+
+/**
+ * A RequireDualStack Service keeps a single address while it waits for another pool. When that pool takes over the address, the
+ * wait is over, and the Service gets both families or none.
+ */
+function mustCompleteNow({ seen }: World, before: Snapshot, service: string): boolean {
+  const view = seen.get(service)?.view;
+  const had = before.holdings.get(service) ?? [];
+  const asked = view?.annotations["metallb.io/address-pool"];
+  const wasWaiting = asked !== undefined && asked !== before.pools.get(had[0]);
+  return view?.ipFamilyPolicy === "RequireDualStack" && had.length === 1 && wasWaiting;
 }
 
 /** A status stays valid after a restart, if one Service has the address alone and pools agree. */
