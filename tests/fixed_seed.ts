@@ -1,4 +1,4 @@
-/** In CI property tests have a fixed seed, so that a commit always gets the same result. Elsewhere they try new inputs. */
-if (process.env.CI) (await import("fast-check")).configureGlobal({ seed: 1 });
+/** Property tests have a fixed seed, so that a commit gets the same result everywhere. `MLBT_SEED` selects another seed. */
+import fc from "fast-check";
 
-export {};
+fc.configureGlobal({ seed: Number(process.env.MLBT_SEED ?? 1) });

@@ -19,6 +19,10 @@ const parts: Record<string, (seed: number) => string[]> = {
     `bun run fuzz --seed ${seed}`,
     `bun tests/property/objects/main.ts --seed ${seed} --runs 100 --shrink`,
   ],
+  properties: (seed) => [
+    `env MLBT_SEED=${seed} bun run check`,
+    `env MLBT_SEED=${seed} MLBT_MODEL_STEPS=1000000 bun test --timeout 600000 ./tests/property ./tests/fuzz`,
+  ],
   "chaos-recommended": chaos("recommended"),
   "chaos-default": chaos("default"),
   "chaos-bfd": chaos("bfd"),
@@ -47,8 +51,7 @@ if (missing.length > 0) command.error(`The nightly tests need:\n${missing.join("
 
 const failed = parts[part](command.opts().seed).filter((line) => {
   console.log(`\n$ ${line}`);
-  const [program, ...args] = line.split(" ");
-  const argv = [program === "bun" ? process.execPath : program, ...args];
+  const argv = line.split(" ").map((word) => (word === "bun" ? process.execPath : word));
   return !Bun.spawnSync(argv, {
     cwd: join(import.meta.dir, ".."),
     env: process.env,
