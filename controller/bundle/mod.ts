@@ -8,6 +8,8 @@
  */
 import { collect, type Source } from "./collect.ts";
 
+export { redactHistory } from "./redact.ts";
+
 export interface Bundle {
   /** The bundle as a .tar.gz file. */
   archive: Uint8Array;

@@ -9,7 +9,7 @@ import type {
   ProbeOutcome,
   ProbeQuestion,
 } from "#server/ports.ts";
-import { makeBundle } from "../bundle/mod.ts";
+import { makeBundle, redactHistory } from "../bundle/mod.ts";
 import type { ControllerContext } from "../features/mod.ts";
 import { mayCreatePools, SpeakerProbes } from "./speaker_probes.ts";
 import { hasRight } from "./user_access.ts";
@@ -57,7 +57,7 @@ export function diagnosticsPort(context: ControllerContext, port: ConsolePort): 
       const { archive } = await makeBundle(asUser, "metallb-bundle", options.version, {
         "overview.json": json(port.overview()),
         "incidents.json": json(port.incidents({ ...query, since: 0 }).rows),
-        "history.json": json(port.history(query).rows),
+        "history.json": json(port.history(query).rows.map(redactHistory)),
         ...Object.fromEntries(states),
       });
       return archive;

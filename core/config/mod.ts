@@ -20,10 +20,12 @@ export {
   foreignRequest,
   foreignSharingKey,
 } from "./annotations/foreign.ts";
+export { isHarmlessAnnotation } from "./annotations/harmless.ts";
 export { isFinding, isIgnored, pausingCode, switchedOffCode } from "./annotations/ignored_findings.ts";
 export {
   addressCount,
   annotationsAsLabels,
+  isContentAnnotation,
   unknownAnnotations,
 } from "./annotations/issues.ts";
 export {
