@@ -9,7 +9,7 @@ import { ownerOfFields } from "../history/field_manager.ts";
 import { changedSince, digests, type Merged, mergeChanges } from "./merge_changes.ts";
 import { type Json, patched } from "./merge_patch.ts";
 import { faulty, invalid, Refused, readObject } from "./read_object.ts";
-import { hiddenPassword, withPassword, writtenPart } from "./shown_object.ts";
+import { isSecretField, notShown, withSecrets, writtenPart } from "./shown_object.ts";
 
 /** A digest of the object's fields. A form sends it back to say which version the user has opened. */
 export function versionOf(object: KubeObject): string {
@@ -34,7 +34,7 @@ export function editedObject(
     return undefined;
   }
   const text = change.what === "patch" ? JSON.stringify(patched(current, change.patch as Json)) : change.text;
-  const edited = withPassword(readObject(text, resource), stored);
+  const edited = withSecrets(readObject(text, resource), stored);
   if (edited.metadata.name !== name) {
     throw faulty("metadata.name", reason("metadata.name-changed", { found: edited.metadata.name, name }));
   }
@@ -55,7 +55,7 @@ function parseVersion(text: string): Json {
 function conflict(object: KubeObject, fields: Merged["conflicts"], opened: string): Refused {
   const conflicts = fields.map(({ keys, stored }): Conflict => {
     const path = pathOf(keys);
-    const value = path === "spec.password" && stored ? hiddenPassword : stored;
+    const value = stored && isSecretField(object, keys) ? notShown : stored;
     return { path, value, manager: ownerOfFields(object.metadata.managedFields, [keys]) };
   });
   const paths = conflicts.map(({ path }) => path).join(", ");

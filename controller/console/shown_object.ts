@@ -1,11 +1,12 @@
 /** Prepares a Kubernetes object for the console's editor and its diff. */
 import { diffLines } from "diff";
 import { stringify } from "yaml";
+import { isContentAnnotation, isHarmlessAnnotation } from "#core/config/mod.ts";
 import type { KubeObject } from "#k8s/mod.ts";
 import type { Preview } from "#server/ports.ts";
 
-/** Shown instead of a password. If the user leaves it as it is, the password is kept. */
-export const hiddenPassword = "(not shown)";
+/** Shown instead of a secret value. If the user leaves it as it is, the value is kept. */
+export const notShown = "(not shown)";
 
 const serverFields = [
   "managedFields",
@@ -30,19 +31,45 @@ export function writtenPart(object: KubeObject): KubeObject {
   return { apiVersion, kind, metadata, ...body } as KubeObject;
 }
 
-/** The {@link writtenPart} as YAML, with the password hidden. */
-export function shownText(object: KubeObject): string {
-  const written = writtenPart(object);
-  const { spec } = written as { spec?: { password?: unknown } };
-  if (spec?.password) spec.password = hiddenPassword;
-  return stringify(written, { lineWidth: 0 });
+/** Whether the field is the password of a BGPPeer, or another tool's annotation, which may hold a copy of the password. */
+export function isSecretField({ kind }: KubeObject, [section, field, name = ""]: readonly string[]): boolean {
+  if (kind !== "BGPPeer") return false;
+  if (section === "spec") return field === "password";
+  return field === "annotations" && !isContentAnnotation(name) && !isHarmlessAnnotation(name);
 }
 
-/** Restores the password that {@link shownText} has hidden. */
-export function withPassword(edited: KubeObject, stored: KubeObject): KubeObject {
-  const [to, from] = [edited, stored].map(({ spec }) => spec as { password?: unknown } | undefined);
-  if (to?.password !== hiddenPassword) return edited;
-  return { ...edited, spec: { ...to, password: from?.password } };
+/** The {@link writtenPart}, with its secret fields hidden. */
+export function shownPart(object: KubeObject): KubeObject {
+  const written = writtenPart(object);
+  const { spec } = written as { spec?: { password?: unknown } };
+  if (spec?.password) spec.password = notShown;
+  const { annotations = {} } = written.metadata;
+  for (const name of Object.keys(annotations)) {
+    if (isSecretField(object, ["metadata", "annotations", name])) annotations[name] = notShown;
+  }
+  return written;
+}
+
+/** The {@link shownPart} as YAML. */
+export function shownText(object: KubeObject): string {
+  return stringify(shownPart(object), { lineWidth: 0 });
+}
+
+/** Restores the values that {@link shownPart} has hidden. */
+export function withSecrets(edited: KubeObject, stored: KubeObject): KubeObject {
+  const restored = structuredClone(edited);
+  restoreFields(restored.spec, stored.spec);
+  restoreFields(restored.metadata.annotations, stored.metadata.annotations);
+  return restored;
+}
+
+function restoreFields(edited: unknown, stored: unknown): void {
+  const [to = {}, from = {}] = [edited, stored].map((fields) => (fields ?? {}) as Record<string, unknown>);
+  for (const [name, value] of Object.entries(to)) {
+    if (value !== notShown) continue;
+    if (Object.hasOwn(from, name)) to[name] = from[name];
+    else delete to[name];
+  }
 }
 
 /** The differences between two texts, line by line. */

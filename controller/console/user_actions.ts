@@ -32,7 +32,7 @@ import { editedObject, versionOf } from "./edited_object.ts";
 import { type Json, mergePatch } from "./merge_patch.ts";
 import { faultsOf, secretFaults, warningsOf } from "./object_faults.ts";
 import { faulty, Refused, readObject } from "./read_object.ts";
-import { lineDiff, shownText, writtenPart } from "./shown_object.ts";
+import { lineDiff, shownPart, shownText, writtenPart } from "./shown_object.ts";
 import { tryWrittenService } from "./try_service.ts";
 import { grantsOf } from "./user_access.ts";
 
@@ -115,7 +115,7 @@ export class UserActions implements ActionPort {
       return {
         target,
         text: shownText(object),
-        annotations: writtenPart(object).metadata.annotations,
+        annotations: shownPart(object).metadata.annotations,
         opened: versionOf(object),
         owner: ownerOf(object),
       };

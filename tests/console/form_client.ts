@@ -32,12 +32,16 @@ export class FormClient {
   }
 
   /** With `form` it is a POST. */
-  async open(path: string, form?: Record<string, string>): Promise<Shown> {
-    const answer = await fetch(this.origin + path, {
+  request(path: string, form?: Record<string, string>): Promise<Response> {
+    return fetch(this.origin + path, {
       ...(form && { method: "POST", body: new URLSearchParams(form) }),
       headers: { Origin: this.origin, Cookie: this.cookie },
       redirect: "manual",
     });
+  }
+
+  async open(path: string, form?: Record<string, string>): Promise<Shown> {
+    const answer = await this.request(path, form);
     const [html = ""] = /<main.*<\/main>/s.exec(await answer.text()) ?? [];
     const controls = [
       /<input (?![^>]*"checkbox"[^>]*"\/>)[^>]*?name="([^"]+)"[^>]*? value="([^"]*)"/g,
