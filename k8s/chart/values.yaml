@@ -155,9 +155,11 @@ controller:
       storageClass: ""
       # Use this PersistentVolumeClaim instead of creating one.
       existingClaim: ""
-  # New: create a PodDisruptionBudget, so that kubectl drain evicts only one controller at a time.
+  # New: create a PodDisruptionBudget for the controllers.
   podDisruptionBudget:
     enabled: true
+    # With 1, kubectl drain evicts only one controller at a time, and never finishes if no other node can run a controller.
+    maxUnavailable: 100%
   serviceAccount:
     create: true
     # Defaults to <fullname>-controller.

@@ -595,6 +595,9 @@ describe.skipIf(needs !== "")(`the chart and the API${needs}`, () => {
       await cluster.run(`kustomize ${join(k8s, "manifests", overlay)}`),
     ) as Kubernetes[];
     const expected = native.filter(({ kind }) => kind !== "Namespace").map(likeManifests);
+    // The chart knows the cluster's version. This manifest must also install on Kubernetes 1.25, which rejects the field.
+    const budget = expected.find(({ kind }) => kind === "PodDisruptionBudget");
+    if (overlay === "native") budget.spec = { unhealthyPodEvictionPolicy: "AlwaysAllow", ...budget.spec };
     const found = (await render(values)).objects.map(likeManifests);
     const sorted = (objects: Kubernetes[]) =>
       Object.fromEntries(objects.map((object) => [names([object])[0], object]));

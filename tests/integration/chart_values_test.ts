@@ -76,6 +76,18 @@ describe.skipIf(!hasHelm)(`the chart's values${needsHelm}`, () => {
     },
   );
 
+  test.each([
+    ["1.27.0", {}, { maxUnavailable: "100%", unhealthyPodEvictionPolicy: "AlwaysAllow" }],
+    ["1.25.0", { maxUnavailable: 1 }, { maxUnavailable: 1 }],
+  ])(
+    "on Kubernetes %s, the disruption budget %j becomes %j",
+    async (version, podDisruptionBudget, expected) => {
+      const text = await template({ controller: { podDisruptionBudget } }, `--kube-version=${version}`);
+      const { spec } = documents(text).find(({ kind }) => kind === "PodDisruptionBudget");
+      expect(spec).toEqual({ ...expected, selector: expect.anything() });
+    },
+  );
+
   test.each([0, 2_000_000])("MetalLB 0.16.2's numbers arrive as %d", async (number) => {
     const { objects } = await render({
       controller: { revisionHistoryLimit: number },

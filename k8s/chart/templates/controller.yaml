@@ -240,7 +240,10 @@ metadata:
     {{- include "metallb.labels" . | nindent 4 }}
     app.kubernetes.io/component: controller
 spec:
-  maxUnavailable: 1
+  maxUnavailable: {{ .Values.controller.podDisruptionBudget.maxUnavailable | default "100%" }}
+  {{- if semverCompare ">=1.27.0-0" .Capabilities.KubeVersion.Version }}
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  {{- end }}
   selector:
     matchLabels:
       {{- include "metallb.selectorLabels" . | nindent 6 }}

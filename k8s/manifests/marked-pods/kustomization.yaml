@@ -6,3 +6,4 @@ resources:
   - policy.yaml
 patches:
   - path: controller.yaml
+  - path: disruption.yaml

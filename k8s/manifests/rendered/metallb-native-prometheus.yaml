@@ -2752,7 +2752,7 @@ metadata:
   name: controller
   namespace: metallb-system
 spec:
-  maxUnavailable: 1
+  maxUnavailable: 100%
   selector:
     matchLabels:
       app: metallb

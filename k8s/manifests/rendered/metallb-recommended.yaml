@@ -2769,11 +2769,12 @@ metadata:
   name: controller
   namespace: metallb-system
 spec:
-  maxUnavailable: 1
+  maxUnavailable: 100%
   selector:
     matchLabels:
       app: metallb
       component: controller
+  unhealthyPodEvictionPolicy: AlwaysAllow
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
