@@ -4,7 +4,7 @@
  */
 import { sleep } from "#clock/mod.ts";
 import { isSessionAwaited, type SessionIdentity, type SpeakerState } from "#core/cluster/mod.ts";
-import { selectsNode } from "#core/config/mod.ts";
+import { type Resource, selectsNode } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { Speaker } from "#core/speaker/mod.ts";
 import {
@@ -21,6 +21,11 @@ const checkEveryMs = 500;
 
 function reasonToWaitFor(peer: string): string {
   return `the BGP session with ${peer} is not established yet`;
+}
+
+function identityOf({ metadata, spec }: Resource): SessionIdentity {
+  const { peerAddress = "", vrf } = Object(spec);
+  return { peer: metadata.name, address: peerAddress, vrf };
 }
 
 /**
@@ -130,14 +135,16 @@ export class RolloutGate {
     while (!signal.aborted && !this.rollout.state.isDone) {
       // The status objects of a dead node still say "Established", but its Pod does not stay ready.
       const readyPods = [...cluster.speakers.values()].filter((pod) => pod.ready && pod.nodeName !== node);
-      const readyNodes = new Set(readyPods.map(({ nodeName }) => nodeName));
+      const readyNodes = new Set(readyPods.flatMap(({ nodeName }) => nodeName ?? []));
       const sessionsElsewhere = [...sessions.values()].filter((session) => readyNodes.has(session.node));
+      const peersDownElsewhere = this.#peersDownOn([...readyNodes], sessionsElsewhere);
       const awaited = this.#missingSessions().filter((session) =>
         isSessionAwaited({
           node,
           session,
           establishedOn: peers.get(`${namespace}/${session.peer}`),
           sessionsElsewhere,
+          peersDownElsewhere,
           waitedMs: clock.steady() - beganAt,
         }),
       );
@@ -145,6 +152,16 @@ export class RolloutGate {
       await sleep(clock, checkEveryMs, signal);
     }
     finished.abort();
+  }
+
+  /** The BGPPeers that select one of these nodes, but have none of these sessions. */
+  #peersDownOn(nodes: readonly string[], sessions: readonly SessionIdentity[]): SessionIdentity[] {
+    const { cluster } = this.connection;
+    const peersUp = new Set(sessions.map(({ peer }) => peer));
+    return [...cluster.peers.values()]
+      .filter(({ metadata }) => !peersUp.has(metadata.name))
+      .filter((peer) => nodes.some((node) => selectsNode(peer, cluster.nodes.get(node)?.labels ?? {})))
+      .map(identityOf);
   }
 
   /** The sessions that are down or have routes left to send. A BGPPeer that this speaker rejects has no session, and counts too. */
@@ -156,10 +173,7 @@ export class RolloutGate {
     const rejected = [...cluster.peers.values()]
       .filter((object) => selectsNode(object, labels))
       .filter(({ metadata }) => !sessions.some(({ peer }) => peer === metadata.name))
-      .map(({ metadata, spec }): SessionIdentity => {
-        const { peerAddress = "", vrf } = Object(spec);
-        return { peer: metadata.name, address: peerAddress, vrf };
-      });
+      .map(identityOf);
     return [
       ...sessions.filter(({ state, pending = 0 }) => state !== "Established" || pending > 0),
       ...rejected,

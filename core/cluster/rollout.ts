@@ -9,6 +9,13 @@
  * So a speaker waits only for the sessions that its predecessor had. A speaker's status objects are deleted with its Pod, so
  * the controller keeps that list, in `status.establishedOn` of each BGPPeer. For example, with the list [node1, node2], a new
  * speaker on node1 waits as long as node2 still has its session, and a new speaker on node3 does not wait.
+ *
+ * A router that is down must not block updates. If it has several nodes, their sessions show whether it is. In a data centre, each
+ * node often has its own BGPPeer and router address, so two other rules apply:
+ *
+ * - If the previous speaker had already lost the session, the controller has removed the node from the list.
+ * - Otherwise a router that has just failed looks like one that refuses new sessions. After ten minutes, the update tries one more
+ *   node. If that node loses its session too, the fault is a common one, and the update stays there.
  */
 import { type Resource, selectsNode } from "#core/config/mod.ts";
 import { computed, type OfState } from "./derived.ts";
@@ -19,8 +26,11 @@ import type { ClusterState } from "./state.ts";
 /** Which sessions a running speaker has had. Peers are named by their BGPPeer. */
 interface SessionHistory {
   readonly established: readonly string[];
-  /** Peers that the speaker never reached. The list is empty until the speaker is ready, because it may be waiting for them. */
-  readonly neverEstablished: readonly string[];
+  /**
+   * Peers that the speaker never reached, or with whose router no node has a session now. The list is empty until the speaker is
+   * ready, because it may be waiting for them.
+   */
+  readonly unreachable: readonly string[];
   /** The speaker is of a release whose controller did not write `status.establishedOn`. */
   readonly isOfOlderRelease: boolean;
 }
@@ -28,16 +38,20 @@ interface SessionHistory {
 /** The history of each speaker that answers, by node. */
 export const sessionHistories: OfState<ReadonlyMap<string, SessionHistory>> = computed((state) => {
   const histories = new Map<string, SessionHistory>();
+  const sessions = state.speakers.all().flatMap((speaker) => reportOf(speaker)?.sessions ?? []);
+  const sessionsUp = sessions.filter((session) => session.state === "Established");
   for (const speaker of state.speakers.all()) {
     const report = reportOf(speaker);
     if (!report || report.sessions.length === 0) continue;
-    const { established = [], never = [] } = Object.groupBy(report.sessions, (session) =>
-      session.state === "Established" || session.flaps > 0 ? "established" : "never",
-    );
+    const { established = [], unreachable = [] } = Object.groupBy(report.sessions, (session) => {
+      if (session.state === "Established") return "established";
+      const isRouterUp = sessionsUp.some((other) => isSameRouter(session, other));
+      return session.flaps > 0 && isRouterUp ? "established" : "unreachable";
+    });
     const isReady = report.rollout?.isDone ?? speaker.pod.ready;
     histories.set(speaker.node, {
       established: established.map(({ peer }) => peer),
-      neverEstablished: isReady ? never.map(({ peer }) => peer) : [],
+      unreachable: isReady ? unreachable.map(({ peer }) => peer) : [],
       isOfOlderRelease: report.rollout === undefined,
     });
   }
@@ -61,7 +75,7 @@ export function nextEstablishedOn(
   const hasHadSession = (node: string): boolean => {
     const history = histories.get(node);
     if (history?.established.includes(peer.metadata.name)) return true;
-    return before.has(node) && !history?.neverEstablished.includes(peer.metadata.name);
+    return before.has(node) && !history?.unreachable.includes(peer.metadata.name);
   };
   return [...state.nodes.values()]
     .filter(({ name, labels }) => hasHadSession(name) && selectsNode(peer, labels))
@@ -79,22 +93,31 @@ export interface MissingSession {
   /** The BGPPeer's `status.establishedOn`. */
   readonly establishedOn: readonly string[] | undefined;
   /** The established sessions of the other speakers that are ready. */
-  readonly sessionsElsewhere: readonly SessionIdentity[];
+  readonly sessionsElsewhere: readonly (SessionIdentity & { readonly node: string })[];
+  /** The BGPPeers that select some of those speakers, and have a session with none of them. */
+  readonly peersDownElsewhere: readonly SessionIdentity[];
   readonly waitedMs: number;
 }
 
 /** How long the controller gets to write its first list. With the CRDs or roles of an older release it never can. */
 const firstListWithinMs = 60_000;
+/** How long a speaker waits for a router that no other node uses, before the update may try the next node. */
+const ownRouterWaitMs = 10 * 60_000;
 
 /** Whether the speaker must stay unready until it has this session. */
 export function isSessionAwaited(missing: MissingSession): boolean {
-  const { node, session, establishedOn, sessionsElsewhere, waitedMs } = missing;
+  const { node, session, establishedOn, sessionsElsewhere, peersDownElsewhere, waitedMs } = missing;
   const hadSession = establishedOn ? establishedOn.includes(node) : waitedMs < firstListWithinMs;
-  // If no node has the session, the update cannot take a route away, and may bring the fix.
-  return hadSession && sessionsElsewhere.some((other) => isSameRouter(session, other));
+  if (!hadSession || sessionsElsewhere.length === 0) return false;
+  if (sessionsElsewhere.some((other) => isSameRouter(session, other))) return true;
+  // If the router's other nodes lack the session too, the update cannot take a route away, and may bring the fix.
+  if (peersDownElsewhere.some((other) => isSameRouter(session, other))) return false;
+  const nodesWithSessions = new Set(sessionsElsewhere.map((other) => other.node));
+  const mayTryNextNode = peersDownElsewhere.length === 0 && nodesWithSessions.size > 1;
+  return waitedMs < ownRouterWaitMs || !mayTryNextNode;
 }
 
-/** Some clusters have one BGPPeer for each node, all with the same router's address. */
+/** Some clusters have one BGPPeer for each node, all with the same router's address. An unnumbered BGPPeer has no address. */
 function isSameRouter(a: SessionIdentity, b: SessionIdentity): boolean {
-  return a.peer === b.peer || (a.address === b.address && a.vrf === b.vrf);
+  return a.peer === b.peer || (a.address !== "" && a.address === b.address && a.vrf === b.vrf);
 }

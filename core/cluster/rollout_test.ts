@@ -28,6 +28,13 @@ describe("the nodes that have had a session", () => {
     expect(nextEstablishedOn(state, peer, ["node1", "node2"])).toEqual(["node1"]);
   });
 
+  test("lose a node whose own router has failed, unless its speaker is still waiting", () => {
+    const listedWith = (speaker) =>
+      nextEstablishedOn(new TestCluster().speaker("node1", speaker).state, peer, ["node1"]);
+    expect(listedWith(report("Active", true, 1))).toEqual([]);
+    expect(listedWith(report("Active", false, 1))).toEqual(["node1"]);
+  });
+
   test("lose a node that the peer no longer selects", () => {
     const selective = { ...peer, spec: { nodeSelectors: [{ matchLabels: { rack: "b" } }] } };
     expect(nextEstablishedOn(withNode1().state, selective, ["node1"])).toEqual([]);
@@ -52,7 +59,7 @@ test.each([
   ["does not wait on a node that never had the session", { establishedOn: ["node2"] }, false],
   [
     "does not wait while no node has the session",
-    { sessionsElsewhere: [{ peer: "b", address: "::1" }] },
+    { sessionsElsewhere: [{ peer: "b", address: "::1" }], peersDownElsewhere: [tor] },
     false,
   ],
 ])("a new speaker %s", (_, change, isAwaited) => {
@@ -61,7 +68,45 @@ test.each([
     session: tor,
     establishedOn: ["node1"],
     sessionsElsewhere: [tor],
+    peersDownElsewhere: [],
     waitedMs: 0,
   };
   expect(isSessionAwaited({ ...usual, ...change })).toBe(isAwaited);
+});
+
+describe("if each node has its own BGPPeer and router address, a new speaker", () => {
+  const [second, third, fourth] = [2, 3, 4].map((n) => ({
+    node: `node${n}`,
+    peer: `tor${n}`,
+    address: `192.0.2.${n}`,
+  }));
+  const late = { waitedMs: 600_000 };
+
+  test.each([
+    ["waits for the session that its predecessor had", {}, true],
+    ["does not wait on a new node, or for a router that had failed before", { establishedOn: [] }, false],
+    ["does not wait if no other node has a session", { sessionsElsewhere: [] }, false],
+    ["lets the update try the next node after ten minutes", late, false],
+    [
+      "keeps waiting if another node has lost its router too",
+      { ...late, peersDownElsewhere: [fourth] },
+      true,
+    ],
+    ["keeps waiting if the next node has the last session", { ...late, sessionsElsewhere: [second] }, true],
+    [
+      "does not take two unnumbered peers for one router",
+      { session: { ...tor, address: "" }, peersDownElsewhere: [{ ...fourth, address: "" }] },
+      true,
+    ],
+  ])("%s", (_, change, isAwaited) => {
+    const usual = {
+      node: "node1",
+      session: tor,
+      establishedOn: ["node1"],
+      sessionsElsewhere: [second, third],
+      peersDownElsewhere: [],
+      waitedMs: 599_999,
+    };
+    expect(isSessionAwaited({ ...usual, ...change })).toBe(isAwaited);
+  });
 });

@@ -34,9 +34,10 @@ async function refuseNewSessions(match = ""): Promise<void> {
 
 function untilEstablishedOn(...wanted: string[]) {
   return until(
-    `the peer lists ${wanted}`,
+    `the peers list ${wanted}`,
     async () =>
-      (await system("get", "bgppeer", "ipv4", "-o=jsonpath={.status.establishedOn[*]}")) === wanted.join(" "),
+      (await system("get", "bgppeers", "-o=jsonpath={.items[*].status.establishedOn[*]}")) ===
+      wanted.join(" "),
     1_000,
   );
 }
@@ -55,26 +56,57 @@ async function untilWaiting(): Promise<string> {
   return /annotate --overwrite pod (\S+)/.exec(await untilSaid("status", "rollout.awaits-session"))[1];
 }
 
+async function expectUpdateToPause(): Promise<void> {
+  await untilAllSessionsAreUp();
+  await untilAnswered(address);
+  await refuseNewSessions();
+  await system("rollout", "restart", "daemonset/speaker");
+  await untilRoutedTo(2, [address]);
+  await untilWaiting();
+  // The kubelet asks for the speaker's readiness twice in this time.
+  const results = await during([address], () => Bun.sleep(11_000));
+  expect(results[address].failed).toBe(0);
+  const { status } = JSON.parse(await system("get", "daemonset/speaker", "-o=json"));
+  expect(status).toMatchObject({ updatedNumberScheduled: 1, numberReady: 2 });
+  await acceptSessions();
+  await untilRolledOut();
+  await untilRoutedTo(3, [address]);
+}
+
+async function giveEachNodeItsOwnRouterAddress(): Promise<void> {
+  await system("delete", "bgppeer", "ipv4");
+  for (const [index, node] of nodes.entries()) {
+    const peerAddress = `192.168.1.${5 + index}`;
+    const change = (verb: string) =>
+      cluster.exec("router", "ip", "address", verb, `${peerAddress}/32`, "dev", "eth0");
+    await change("add");
+    afterTest(() => change("delete"));
+    const nodeSelectors = [{ matchLabels: { "kubernetes.io/hostname": node } }];
+    await apply(metallb("BGPPeer", node, { ...peer.spec, peerAddress, nodeSelectors, holdTime: "9s" }));
+  }
+}
+
 onCluster(
   "a router that accepts no new session",
   { rights: "profile", objects, proxyMode: "iptables" },
   () => {
-    test("stops a rolling update at the first node, until it accepts them again", async () => {
-      await untilAllSessionsAreUp();
-      await untilAnswered(address);
-      await refuseNewSessions();
-      await system("rollout", "restart", "daemonset/speaker");
-      await untilRoutedTo(2, [address]);
-      await untilWaiting();
-      // The kubelet asks for the speaker's readiness twice in this time.
-      const results = await during([address], () => Bun.sleep(11_000));
-      expect(results[address].failed).toBe(0);
-      const { status } = JSON.parse(await system("get", "daemonset/speaker", "-o=json"));
-      expect(status).toMatchObject({ updatedNumberScheduled: 1, numberReady: 2 });
-      await acceptSessions();
-      await untilRolledOut();
-      await untilRoutedTo(3, [address]);
-    });
+    test("stops a rolling update at the first node, until it accepts them again", expectUpdateToPause);
+
+    if (isAll)
+      test("also stops it if each node has its own router address, unless that router had failed before", async () => {
+        await giveEachNodeItsOwnRouterAddress();
+        await expectUpdateToPause();
+
+        await refuseNewSessions(`ip saddr ${addressesOf("node3").ipv4}`);
+        await cluster.exec(
+          "router",
+          "nft",
+          `add rule inet refuse in ip saddr ${addressesOf("node3").ipv4} drop`,
+        );
+        await untilEstablishedOn("node1", "node2");
+        await replaceSpeakerOfNode3();
+        await untilRolledOut();
+      });
 
     if (isAll)
       test("holds no speaker back after the override, on a node that lacked the session, or after the peer's deletion", async () => {
