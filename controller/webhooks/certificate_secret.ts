@@ -1,5 +1,5 @@
 import { type Chain, certificateFault, createChain, type KeyedCertificate } from "#k8s/certificates/mod.ts";
-import { hasCode, type KubeObject } from "#k8s/mod.ts";
+import { createInformer, hasCode, type Informer, type KubeObject, resources } from "#k8s/mod.ts";
 import type { ApiContext } from "../context.ts";
 import { readSecret, writeSecret } from "./secret.ts";
 
@@ -16,18 +16,32 @@ const dayMs = 24 * 3_600_000;
 const keys = { ca: "ca.crt", caKey: "ca.key", cert: "tls.crt", key: "tls.key" } as const;
 /** Replicas that start together write at the same time; one succeeds, and the others use its certificate. */
 const attemptsMax = 5;
+/** An uninstall deletes the Secret too. The controller has stopped after this time, so it leaves no new Secret behind. */
+const replaceAfterMs = 15_000;
 
 /**
  * The webhooks' certificate, in a Secret that all replicas share. A valid one is used as it is. If it is missing,
- * broken or about to expire, a new one is written, unless another replica was faster.
+ * broken, not yet valid or about to expire, a new one is written, unless another replica was faster.
  */
 export class CertificateSecret {
+  readonly #watched: Informer<KubeObject>;
+
   /** `serverName` is the name that the API server connects to: `<service>.<namespace>.svc`. */
   constructor(
     private readonly context: ApiContext,
     private readonly secretName: string,
     private readonly serverName: string,
-  ) {}
+    onChange: () => void,
+  ) {
+    const { client, namespace, log, clock, signal } = context;
+    this.#watched = createInformer(client, {
+      resource: resources.secrets,
+      fieldSelector: `metadata.name=${secretName}`,
+      project: (secret) => secret,
+      ...{ namespace, log, clock, signal },
+    });
+    this.#watched.subscribe({ changed: onChange, removed: () => clock.after(replaceAfterMs, onChange) });
+  }
 
   /**
    * Resolves with a valid certificate, or with undefined if there is none and this replica may not create one. Rejects with the
@@ -35,10 +49,17 @@ export class CertificateSecret {
    */
   async ensure(mayMake: () => boolean): Promise<WebhookCertificate | undefined> {
     for (let attempt = 1; ; attempt++) {
-      const stored = await readSecret(this.context, this.secretName);
+      // The Role of an older release does not allow the watch, and after a conflict the watched copy is out of date.
+      const isWatchCurrent = this.#watched.connected && attempt === 1;
+      const [watched] = this.#watched.values();
+      const stored = isWatchCurrent ? watched : await readSecret(this.context, this.secretName);
       const { authority, serving } = contents(stored);
-      const until = new Date(this.context.clock.now() + renewDays * dayMs);
-      const fault = certificateFault(serving, authority, this.serverName, until);
+      const now = this.context.clock.now();
+      // A standby ignores the dates. If its clock differed from the leader's, it would wait for a renewal that never comes.
+      const period = mayMake()
+        ? { from: new Date(now), until: new Date(now + renewDays * dayMs) }
+        : undefined;
+      const fault = certificateFault(serving, authority, this.serverName, period);
       if (fault === undefined) return { ...serving, caPem: authority.certPem };
       if (!mayMake()) return undefined;
       try {

@@ -37,10 +37,14 @@ interface Hooks {
 }
 
 /** How often the certificate is checked. */
-const ownCheckMs = 12 * 3_600_000;
-const fileCheckMs = 60_000;
+const checkMs = 60_000;
 /** A standby without a certificate checks this often whether the leader has created one. */
 const standbyCheckMs = 1_000;
+/**
+ * A standby becomes ready without a certificate after this time. A leader of an older release does not notice that the Secret was
+ * deleted, and a rolling update replaces that leader only when the standby is ready.
+ */
+const standbyWaitMs = 45_000;
 /** A review contains an object twice, a conversion a list of them. */
 const requestBytesMax = 16 * 1024 * 1024;
 
@@ -94,13 +98,14 @@ export class WebhookServer {
     const { certificateDirectory } = this.options;
     const next =
       certificateDirectory === undefined ? this.#own(context) : certificateFolder(certificateDirectory);
-    const checkMs = certificateDirectory === undefined ? ownCheckMs : fileCheckMs;
+    const startedAt = clock.steady();
     for (let failures = 0; !signal.aborted; ) {
       this.#again = new AbortController();
       const pause = AbortSignal.any([signal, this.#again.signal]);
       try {
         const certificate = await next();
         if (certificate && !signal.aborted) await this.#show(certificate);
+        if (!certificate && clock.steady() - startedAt >= standbyWaitMs) this.stopWaiting();
         failures = 0;
         await sleep(clock, certificate ? checkMs : standbyCheckMs, pause);
       } catch (error) {
@@ -116,8 +121,13 @@ export class WebhookServer {
   #own(context: CertificateContext): () => Promise<WebhookCertificate | undefined> {
     const { leadership } = context;
     const { serviceName, secretName } = this.options;
-    const secret = new CertificateSecret(context, secretName, `${serviceName}.${context.namespace}.svc`);
     const again = () => this.#again.abort();
+    const secret = new CertificateSecret(
+      context,
+      secretName,
+      `${serviceName}.${context.namespace}.svc`,
+      again,
+    );
     const isWriter = () => leadership.leads;
     const injection = new AuthorityInjection(context, isWriter, again);
     this.#injection = injection;

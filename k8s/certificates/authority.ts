@@ -80,14 +80,14 @@ export async function issueCertificate(
 }
 
 /**
- * Why the certificate cannot serve the name under this authority until the given time, as a sentence; undefined if it
- * can. Invalid PEM gives a reason, too.
+ * Why the certificate cannot serve the name under this authority, as a sentence; undefined if it can. Invalid PEM gives a
+ * reason, too. The dates are checked only if a period is given.
  */
 export function certificateFault(
   { certPem, keyPem }: KeyedCertificate,
   authority: KeyedCertificate,
   name: string,
-  until: Date,
+  period?: { readonly from: Date; readonly until: Date },
 ): string | undefined {
   if ([certPem, keyPem, authority.certPem, authority.keyPem].some((pem) => pem.trim() === ""))
     return "there is none yet";
@@ -99,8 +99,11 @@ export function certificateFault(
     if (!serving.checkIssued(issuer) || !serving.verify(issuer.publicKey))
       return "it is not signed by the authority beside it";
     if (serving.checkHost(name) === undefined) return `it is not for ${name}`;
+    if (!period) return undefined;
     for (const each of [serving, issuer]) {
-      if (each.validToDate < until) return `it ends on ${each.validToDate.toISOString()}`;
+      if (each.validFromDate > period.from)
+        return `it is not valid before ${each.validFromDate.toISOString()}`;
+      if (each.validToDate < period.until) return `it ends on ${each.validToDate.toISOString()}`;
     }
     return undefined;
   } catch (error) {

@@ -3,7 +3,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { certificateFault, createAuthority, issueCertificate } from "./mod.ts";
 
 const now = new Date("2026-01-02T03:04:05Z");
-const soon = new Date("2026-02-01T00:00:00Z");
+const month = { from: now, until: new Date("2026-02-01T00:00:00Z") };
 const name = "webhook.ns.svc";
 const authority = await createAuthority({ commonName: "cert", organization: "metallb", now, days: 3_650 });
 const issue = (names: string[], days = 365) =>
@@ -17,7 +17,7 @@ describe("issueCertificate()", () => {
         { ...authority, keyPem },
         { commonName: "w", names: [name], now, days: 1 },
       );
-      expect(certificateFault(made, authority, name, now)).toBeUndefined();
+      expect(certificateFault(made, authority, name, { from: now, until: now })).toBeUndefined();
     }
   });
 
@@ -32,19 +32,19 @@ describe("certificateFault()", () => {
   test("detects a wrong name, an early expiry, a wrong authority, a wrong key, and invalid PEM", async () => {
     const good = await issue([name]);
     const other = await createAuthority({ commonName: "cert", organization: "metallb", now, days: 3_650 });
-    expect(certificateFault(good, authority, name, soon)).toBeUndefined();
-    expect(certificateFault(await issue(["x.ns.svc"]), authority, name, soon)).toBe(`it is not for ${name}`);
-    expect(certificateFault(await issue([name], 10), authority, name, soon)).toBe(
+    expect(certificateFault(good, authority, name, month)).toBeUndefined();
+    expect(certificateFault(await issue(["x.ns.svc"]), authority, name, month)).toBe(`it is not for ${name}`);
+    expect(certificateFault(await issue([name], 10), authority, name, month)).toBe(
       "it ends on 2026-01-12T03:04:05.000Z",
     );
-    expect(certificateFault(good, other, name, soon)).toBe("it is not signed by the authority beside it");
-    expect(certificateFault({ ...good, keyPem: other.keyPem }, authority, name, soon)).toBe(
+    expect(certificateFault(good, other, name, month)).toBe("it is not signed by the authority beside it");
+    expect(certificateFault({ ...good, keyPem: other.keyPem }, authority, name, month)).toBe(
       "its key belongs to another certificate",
     );
-    expect(certificateFault({ ...good, certPem: "no PEM" }, authority, name, soon)).toStartWith(
+    expect(certificateFault({ ...good, certPem: "no PEM" }, authority, name, month)).toStartWith(
       "it cannot be read: ",
     );
     // As the manifests create the Secret.
-    expect(certificateFault({ certPem: "", keyPem: "" }, authority, name, soon)).toBe("there is none yet");
+    expect(certificateFault({ certPem: "", keyPem: "" }, authority, name, month)).toBe("there is none yet");
   });
 });

@@ -8,7 +8,9 @@ const serving = { commonName: "hook", names: ["hook.ns.svc"], now, days: 10 };
 
 test("the worker's certificate serves the name under its authority", async () => {
   const chain = await createChain({ authority, serving });
-  expect(certificateFault(chain.serving, chain.authority, "hook.ns.svc", now)).toBeUndefined();
+  expect(
+    certificateFault(chain.serving, chain.authority, "hook.ns.svc", { from: now, until: now }),
+  ).toBeUndefined();
 });
 
 test("an error in the worker rejects", async () => {

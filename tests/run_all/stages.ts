@@ -27,7 +27,7 @@ const firstFiles = [
   ...["first_address", "traffic", "delivery", "api_address", "tasks", "incidents"],
   // With the recommended profile.
   ...["counters", "egress", "return_path", "all_nodes", "service_spec"],
-  ...["chaos", "rollout", "reboots", "faults"],
+  ...["chaos", "rollout", "controllers", "reboots", "faults"],
 ].map((name) => `tests/cluster/${name}_test.ts`);
 
 export function testFiles(): string[] {

@@ -196,7 +196,7 @@ spec:
         {{- end }}
         {{- if include "metallb.hasWebhooks" . }}
         - name: cert
-          secret: { secretName: metallb-webhook-cert, defaultMode: 420 }
+          secret: { secretName: metallb-webhook-cert, defaultMode: 420, optional: true }
         {{- end }}
         {{- with $metricsSecret }}
         - name: metrics-certs

@@ -77,5 +77,6 @@ spec:
           volumeMounts:
             - { name: cert, mountPath: /tmp/k8s-webhook-server/serving-certs, readOnly: true }
       volumes:
+        # The Secret is optional, because the controller must start before it can replace a deleted one.
         - name: cert
-          secret: { secretName: metallb-webhook-cert, defaultMode: 420 }
+          secret: { secretName: metallb-webhook-cert, defaultMode: 420, optional: true }

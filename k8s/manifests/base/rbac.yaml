@@ -138,7 +138,7 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [metallb-webhook-cert]
-    verbs: [get, patch]
+    verbs: [get, list, watch, patch]
   - apiGroups: [""]
     resources: [secrets]
     verbs: [create]

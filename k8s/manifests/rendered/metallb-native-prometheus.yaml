@@ -2083,6 +2083,8 @@ rules:
   - secrets
   verbs:
   - get
+  - list
+  - watch
   - patch
 - apiGroups:
   - ""
@@ -2741,6 +2743,7 @@ spec:
       - name: cert
         secret:
           defaultMode: 420
+          optional: true
           secretName: metallb-webhook-cert
 ---
 apiVersion: policy/v1
