@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { memoryRecommendedMi } from "#core/cluster/mod.ts";
+import { projectRoot } from "./harness/cluster.ts";
 import { shellBlocks } from "./harness/docs.ts";
 
 const commandsOf = (page: string) =>
@@ -21,6 +22,16 @@ test.each(["installation.md", "installation.ko.md"])(
     expect(row.match(/\d+(?=Mi)/g).map(Number)).toEqual(Object.values(memoryRecommendedMi));
   },
 );
+
+// The default of Helm and Flux is five minutes, in which only about 27 speakers are replaced.
+test("every example that waits for an update gives a timeout", async () => {
+  const pages = [...new Bun.Glob("*.md").scanSync({ cwd: `${projectRoot}/docs`, absolute: true })];
+  const texts = await Promise.all(pages.map((page) => Bun.file(page).text()));
+  const waiting = /^helm .*(upgrade|rollback) .*--wait.*|^kind: HelmRelease[^`]+/gm;
+  const examples = texts.flatMap((text) => text.match(waiting) ?? []);
+  expect(examples).not.toBeEmpty();
+  for (const example of examples) expect(example).toMatch(/timeout:? 30m/);
+});
 
 // harness/product.ts builds the image with the README's commands, so start_test.ts need not do it again.
 test.each([
