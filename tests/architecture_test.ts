@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
 
 /** Allowed imports between folders, as ARCHITECTURE.md draws them. A folder may always import itself. */
@@ -343,6 +343,34 @@ describe("architecture", () => {
   });
 });
 
+describe("the tests", () => {
+  const root = join(import.meta.dir, "..");
+  const imports = [...new Bun.Glob("tests/**/*.{ts,tsx}").scanSync(root)].flatMap((path) =>
+    [...readFileSync(join(root, path), "utf8").matchAll(importPattern)]
+      // An indented import statement is part of a script in a string.
+      .filter(([text]) => !/^\n* +import /.test(text))
+      .map((match) => match[1] ?? match[2] ?? match[3])
+      .filter((name) => /^[.#]/.test(name))
+      .map((name) => ({ path, target: resolveSpecifier(path, name) })),
+  );
+
+  // The compiler does not check the tests, and many of them run only at night.
+  test("import only files that exist", () => {
+    expect(imports.length).toBeGreaterThan(1_000);
+    expect(imports.filter(({ target }) => !existsSync(join(root, target)))).toEqual([]);
+  });
+
+  test.each([
+    ["tests/e2e/support/", /^tests\/integration\//],
+    ["tests/integration/harness/", /^tests\/e2e\//],
+    ["tests/support/", /^tests\/(?!support\/)/],
+  ])("in %s do not depend on the helpers of the other kind", (folder, forbidden) => {
+    expect(imports.filter(({ path, target }) => path.startsWith(folder) && forbidden.test(target))).toEqual(
+      [],
+    );
+  });
+});
+
 describe("the pages for newcomers", () => {
   test.each([
     "README.md",
@@ -350,6 +378,7 @@ describe("the pages for newcomers", () => {
     "ARCHITECTURE.md",
     "CONTRIBUTING.md",
     "SECURITY.md",
+    "tests/README.md",
     "sandbox/api_server/README.md",
   ])("%s names only files that exist", async (page) => {
     const root = join(import.meta.dir, "..");

@@ -4,7 +4,6 @@ import { rmSync } from "node:fs";
 import { Command, InvalidArgumentError } from "commander";
 import { compileProgram } from "#tools/image/build.ts";
 import { Cluster } from "./cluster/harness/cluster.ts";
-import { temporaryDirectory } from "./integration/harness/temporary.ts";
 import { preparePackages, prepareQuickPackages } from "./packages.ts";
 import { playLanes } from "./run_all/lanes.ts";
 import { Progress } from "./run_all/progress.ts";
@@ -14,6 +13,7 @@ import { runStage, type Stage, type StageResult } from "./run_all/stage.ts";
 import { type Shard, stagesOf } from "./run_all/stages.ts";
 import { resultLine, stageList, summary } from "./run_all/summary.ts";
 import { saveTimes } from "./run_all/times.ts";
+import { temporaryDirectory } from "./support/temporary.ts";
 
 interface Flags {
   repeat: number;

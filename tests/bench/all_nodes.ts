@@ -3,9 +3,9 @@
 import { difference, nftScript, noTable, withLease } from "#core/kernel/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
 import { bucketTable, bucketTables } from "#core/traffic/mod.ts";
-import { must } from "../e2e/support/run.ts";
 import { L2Lan } from "../integration/harness/l2_lan.ts";
-import { LineProcess } from "../integration/harness/line_process.ts";
+import { LineProcess } from "../support/line_process.ts";
+import { must } from "../support/run.ts";
 import { cleanUpOnSignal } from "./ending.ts";
 import { cost, median, table } from "./measure.ts";
 

@@ -8,9 +8,9 @@
 import { execFileSync } from "node:child_process";
 import { bfdSettings } from "../integration/harness/bfd_speaker.ts";
 import { Bird } from "../integration/harness/bird.ts";
-import { eventually } from "../integration/harness/eventually.ts";
-import { LineProcess } from "../integration/harness/line_process.ts";
 import { NetnsPair, run } from "../integration/harness/netns_pair.ts";
+import { eventually } from "../support/eventually.ts";
+import { LineProcess } from "../support/line_process.ts";
 import type { BenchCommand, BenchState } from "./bfd_speaker_child.ts";
 import { cleanUpOnSignal } from "./ending.ts";
 import { nthAddress } from "./examples.ts";

@@ -8,7 +8,7 @@ import { view } from "#core/ipam/testing/mod.ts";
 import { difference, nftScript, withLease } from "#core/kernel/mod.ts";
 import { LonePart, netAdmin } from "#core/speaker/testing/mod.ts";
 import { LinuxKernel, Reconciler } from "#speaker/kernel/mod.ts";
-import { must } from "../e2e/support/run.ts";
+import { must } from "../support/run.ts";
 import { cost, median, table } from "./measure.ts";
 
 if (!process.argv.includes("--inside")) {

@@ -4,11 +4,11 @@
  */
 import { parseArgs } from "node:util";
 import { egressTables, portsOfSlices } from "#core/traffic/mod.ts";
-import { eventually } from "../e2e/support/eventually.ts";
-import { must } from "../e2e/support/run.ts";
 import { KernelDriver } from "../integration/harness/kernel_driver.ts";
 import { L2Lan } from "../integration/harness/l2_lan.ts";
-import { LineProcess } from "../integration/harness/line_process.ts";
+import { eventually } from "../support/eventually.ts";
+import { LineProcess } from "../support/line_process.ts";
+import { must } from "../support/run.ts";
 import { wholeNumber } from "../whole_number.ts";
 import { cleanUpOnSignal } from "./ending.ts";
 import { median, table } from "./measure.ts";

@@ -6,9 +6,9 @@
 import { rmSync } from "node:fs";
 import { L2Client } from "../integration/harness/l2_client.ts";
 import { L2Lan } from "../integration/harness/l2_lan.ts";
-import { LineProcess } from "../integration/harness/line_process.ts";
 import { run } from "../integration/harness/netns_pair.ts";
-import { temporaryDirectory } from "../integration/harness/temporary.ts";
+import { LineProcess } from "../support/line_process.ts";
+import { temporaryDirectory } from "../support/temporary.ts";
 import { cleanUpOnSignal } from "./ending.ts";
 import type { NodeCommand } from "./l2/node_child.ts";
 import { median, quantile, table } from "./measure.ts";

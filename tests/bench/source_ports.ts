@@ -3,10 +3,10 @@
  * (docs/how_connections.md). Each case has its own address and its own returning node, and all run at the same time.
  */
 import { trafficTables } from "#core/traffic/mod.ts";
-import { must } from "../e2e/support/run.ts";
 import { KernelDriver } from "../integration/harness/kernel_driver.ts";
 import { L2Lan } from "../integration/harness/l2_lan.ts";
-import { LineProcess } from "../integration/harness/line_process.ts";
+import { LineProcess } from "../support/line_process.ts";
+import { must } from "../support/run.ts";
 import { table } from "./measure.ts";
 
 const ports = Array.from({ length: 200 }, (_, at) => 20_000 + at);

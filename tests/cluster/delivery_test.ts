@@ -3,8 +3,8 @@
 import { beforeEach, describe, expect, test } from "bun:test";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "../e2e/support/eventually.ts";
 import { inTurn, isAll } from "../run_all/runs.ts";
+import { eventually } from "../support/eventually.ts";
 import { masquerade } from "./harness/calls.ts";
 import {
   addressesOfService,

@@ -3,8 +3,8 @@
 import { beforeEach, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { must } from "../e2e/support/run.ts";
 import { isAll } from "../run_all/runs.ts";
+import { must } from "../support/run.ts";
 import {
   call,
   expectCallsSurvive,

@@ -6,7 +6,7 @@ import { Installed } from "../bench/kubernetes/installed.ts";
 import { ownPrograms } from "../bench/kubernetes/programs.ts";
 import { stackControlPlane } from "../bench/kubernetes/stacked.ts";
 import { electionOrder } from "../e2e/support/election_order.ts";
-import { eventually } from "../e2e/support/eventually.ts";
+import { eventually } from "../support/eventually.ts";
 import { Cluster, patienceMs } from "./harness/cluster.ts";
 import { missingPrograms } from "./harness/control_plane.ts";
 import { dnsAddress, installDns } from "./harness/dns.ts";

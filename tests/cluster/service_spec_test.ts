@@ -5,8 +5,8 @@
  */
 import { expect, test } from "bun:test";
 import { join } from "node:path";
-import { run } from "../e2e/support/run.ts";
-import { LineProcess } from "../integration/harness/line_process.ts";
+import { LineProcess } from "../support/line_process.ts";
+import { run } from "../support/run.ts";
 import {
   addressesOfService,
   ask,

@@ -1,7 +1,7 @@
 // @lane cluster
 /** With the recommended settings, the optional features of all speakers and controllers throw while a client holds connections. */
 import { expect, test } from "bun:test";
-import { eventually } from "../e2e/support/eventually.ts";
+import { eventually } from "../support/eventually.ts";
 import { expectNoCut, holding, until, untilAnswered, untilRoutedTo, untilSaid } from "./harness/client.ts";
 import { patienceMs } from "./harness/cluster.ts";
 import { addressesIn, everyFeature, onLan, routed, untilHealthy } from "./harness/every_feature.ts";

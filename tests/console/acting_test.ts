@@ -3,7 +3,8 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { type ResourceType, resources } from "#k8s/mod.ts";
 import { type Change, serve, type WritableKind, words } from "#server/mod.ts";
 import { annotate } from "#server/ports.ts";
-import { eventually, ownNamespace, TestCluster } from "../integration/controller_support.ts";
+import { ownNamespace, TestCluster } from "../integration/controller_support.ts";
+import { eventually } from "../support/eventually.ts";
 import { FormClient } from "./form_client.ts";
 import { fillCluster, openRealConsole, realToken } from "./real_console.ts";
 
@@ -129,7 +130,7 @@ describe("writing in the console", () => {
     const { port } = await cluster.startController();
     origin = `http://127.0.0.1:${port}`;
     await cluster.service("web");
-    await eventually("web has an address", 10_000, async () => (await cluster.addressesOf("web"))[0]);
+    await eventually("web has an address", async () => (await cluster.addressesOf("web"))[0]);
     for (const [role, rules] of Object.entries(roles)) {
       const isTenant = role === "tenant";
       api.addToken(`token-${role}`, { username: role, groups: [] });
@@ -234,10 +235,9 @@ describe("writing in the console", () => {
     await cluster.service("moving", { "metallb.io/address-pool": "first" });
     const address = await eventually(
       "it has an address",
-      10_000,
       async () => (await cluster.addressesOf("moving"))[0],
     );
-    await eventually("the console knows it", 10_000, async () =>
+    await eventually("the console knows it", async () =>
       JSON.stringify(await cluster.console("services")).includes(`"${address}"`),
     );
     const change = annotate({ ...web, name: "moving" }, { "metallb.io/address-pool": "other" });
@@ -251,7 +251,7 @@ describe("writing in the console", () => {
       303,
       "/services/default/moving?done=replace",
     ]);
-    await eventually("it has moved", 10_000, async () =>
+    await eventually("it has moved", async () =>
       (await cluster.addressesOf("moving")).includes("192.0.2.16"),
     );
   });

@@ -2,7 +2,7 @@ import { afterAll, afterEach, beforeAll, test as bunTest } from "bun:test";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { type BrowserContext, chromium, type Page } from "playwright-core";
-import { temporaryDirectory } from "../integration/harness/temporary.ts";
+import { temporaryDirectory } from "../support/temporary.ts";
 
 /** Chromium without its own user interface, which would cost most of the CPU time. */
 const chromiumPath = "/usr/bin/chromium-headless-shell";

@@ -4,8 +4,9 @@ import { join } from "node:path";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
 import { resources } from "#k8s/mod.ts";
-import { eventually, ownNamespace, TestCluster } from "../integration/controller_support.ts";
+import { ownNamespace, TestCluster } from "../integration/controller_support.ts";
 import { inTurn } from "../run_all/runs.ts";
+import { eventually } from "../support/eventually.ts";
 import { noBrowser, test, useBrowser } from "./browser.ts";
 
 setDefaultTimeout(120_000);
@@ -42,7 +43,7 @@ describe.skipIf(noBrowser !== undefined).each(inTurn([true, false], 0))(
       origin = `http://127.0.0.1:${(await cluster.startController()).port}`;
       for (const name of ["web", longName]) {
         await cluster.service(name);
-        await eventually("it has an address", 10_000, async () => (await cluster.addressesOf(name))[0]);
+        await eventually("it has an address", async () => (await cluster.addressesOf(name))[0]);
       }
       cluster.api.addToken("admin", { username: "admin", groups: ["system:masters"] });
       await page.goto(`${origin}/login?token=admin`);
@@ -134,11 +135,7 @@ describe.skipIf(noBrowser !== undefined).each(inTurn([true, false], 0))(
       await judge("preview");
       await patchPool("first", { spec: { avoidBuggyIPs: true } });
       await page.goBack();
-      await eventually(
-        "the input is back",
-        15_000,
-        async () => (await ranges().inputValue()) === "192.0.2.8/29",
-      );
+      await eventually("the input is back", async () => (await ranges().inputValue()) === "192.0.2.8/29");
       await preview();
       await click("Cancel");
       expect(await ranges().inputValue()).toBe("192.0.2.8/29");
@@ -167,10 +164,10 @@ describe.skipIf(noBrowser !== undefined).each(inTurn([true, false], 0))(
         const [text, listed] = [await yaml.inputValue(), await ranges().inputValue()];
         await ranges().fill("192.0.2.16/30");
         await ranges().blur();
-        await eventually("the YAML follows", 15_000, async () => (await yaml.inputValue()).includes("/30"));
+        await eventually("the YAML follows", async () => (await yaml.inputValue()).includes("/30"));
         await yaml.fill(text);
         await yaml.blur();
-        await eventually("the field follows", 15_000, async () => (await ranges().inputValue()) === listed);
+        await eventually("the field follows", async () => (await ranges().inputValue()) === listed);
         await yaml.fill(text.replace("192.0.2.16/28", "192.0.2.16/31"));
         await preview();
         expect(await page.locator(".diff").textContent()).toContain("192.0.2.16/31");
@@ -183,7 +180,7 @@ describe.skipIf(noBrowser !== undefined).each(inTurn([true, false], 0))(
       await patchPool("many", { spec: { autoAssign: false } });
       for (const name of names) await cluster.service(name, { "metallb.io/address-pool": "many" });
       for (const name of names)
-        await eventually("it has an address", 10_000, async () => (await cluster.addressesOf(name))[0]);
+        await eventually("it has an address", async () => (await cluster.addressesOf(name))[0]);
       await page.goto(`${origin}/pools/many`);
       await click("Delete: many");
       await page.getByText("Show 2 more").first().click();
@@ -235,7 +232,7 @@ describe.skipIf(noBrowser !== undefined).each(inTurn([true, false], 0))(
       await pin.press("Enter");
       await page.getByRole("button", { name: "Apply" }).waitFor();
       await page.goBack();
-      await eventually("the input is back", 15_000, async () => (await pin.inputValue()) === "192.0.2.14");
+      await eventually("the input is back", async () => (await pin.inputValue()) === "192.0.2.14");
     });
   },
 );

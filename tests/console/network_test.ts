@@ -4,8 +4,8 @@ import { afterEach, describe, expect, setDefaultTimeout } from "bun:test";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
 import { resources } from "#k8s/mod.ts";
-import { eventually } from "../integration/harness/eventually.ts";
 import { inTurn, isAll } from "../run_all/runs.ts";
+import { eventually } from "../support/eventually.ts";
 import { noBrowser, test, useBrowser } from "./browser.ts";
 import { macOf, openScene, routerAs } from "./scenes.ts";
 

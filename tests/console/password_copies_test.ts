@@ -1,7 +1,8 @@
 /** K3s and other tools keep an encoded copy of each object that they apply in an annotation. */
 import { afterEach, beforeEach, expect, test } from "bun:test";
 import { type KubeObject, resources } from "#k8s/mod.ts";
-import { eventually, ownNamespace, TestCluster } from "../integration/controller_support.ts";
+import { ownNamespace, TestCluster } from "../integration/controller_support.ts";
+import { eventually } from "../support/eventually.ts";
 import { FormClient } from "./form_client.ts";
 
 const applied = "objectset.rio.cattle.io/applied";
@@ -21,7 +22,7 @@ beforeEach(async () => {
   admin = await FormClient.login(`http://127.0.0.1:${port}`, "admin");
   await cluster.service("web");
   await cluster.pool("lan", ["192.0.2.16/28"]);
-  await eventually("the controller has started", 10_000, async () => (await cluster.addressesOf("web"))[0]);
+  await eventually("the controller has started", async () => (await cluster.addressesOf("web"))[0]);
   const metadata = { ...place, annotations: { [applied]: copy, "metallb.io/graceful-shutdown-time": "7s" } };
   await cluster.client.create(resources.bgpPeers, {
     apiVersion: "metallb.io/v1beta2",
@@ -36,7 +37,7 @@ afterEach(() => cluster?.stop());
 const stored = (): Promise<KubeObject> => cluster.client.get(resources.bgpPeers, "edge", ownNamespace);
 
 async function untilRecorded(text: string): Promise<void> {
-  await eventually("the history has the change", 10_000, async () =>
+  await eventually("the history has the change", async () =>
     JSON.stringify(await cluster.console("history")).includes(text),
   );
 }

@@ -5,11 +5,11 @@ import { generateKeyPairSync, randomBytes, sign } from "node:crypto";
 import { existsSync } from "node:fs";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
-import { eventually } from "../e2e/support/eventually.ts";
 import { ownNamespace, TestCluster } from "../integration/controller_support.ts";
-import { spawnShared } from "../integration/harness/shared_process.ts";
 import { condaProgram } from "../packages/conda.ts";
 import { metallbCommand } from "../program.ts";
+import { eventually } from "../support/eventually.ts";
+import { spawnShared } from "../support/shared_process.ts";
 import { noBrowser, test, useBrowser } from "./browser.ts";
 import { nginxCommand, nginxPath } from "./nginx.ts";
 

@@ -7,7 +7,7 @@ import { announcedService, electionOf, isAdvertised } from "#core/report/mod.ts"
 import { resources } from "#k8s/mod.ts";
 import { serve } from "#server/mod.ts";
 import { ownNamespace } from "../integration/controller_support.ts";
-import { eventually } from "../integration/harness/eventually.ts";
+import { eventually } from "../support/eventually.ts";
 import { fillCluster, openRealConsole, realToken } from "./real_console.ts";
 
 export const routerAs = 64501;

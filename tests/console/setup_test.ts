@@ -4,7 +4,8 @@ import { Setup } from "#controller/console/setup.ts";
 import { speakerPort } from "#controller/options.ts";
 import { TestCluster as MadeUpCluster } from "#core/cluster/testing/mod.ts";
 import { resources, systemClock } from "#k8s/mod.ts";
-import { eventually, ownNamespace, TestCluster } from "../integration/controller_support.ts";
+import { ownNamespace, TestCluster } from "../integration/controller_support.ts";
+import { eventually } from "../support/eventually.ts";
 import { origin, seen } from "./client.ts";
 import { fillCluster, openRealConsole, realToken } from "./real_console.ts";
 
@@ -75,7 +76,7 @@ describe("with few rights", () => {
   test("who may create pools may also ask the network", async () => {
     await cluster.pool("first", ["192.0.2.0/28"]);
     const open = await userWhoCreates("ipaddresspools");
-    await eventually("the pool is known", 10_000, async () => (await open("/pools/first")).status === 200);
+    await eventually("the pool is known", async () => (await open("/pools/first")).status === 200);
     const { text } = await open("/diagnostics/probe", { node: "node1", address: "192.0.2.1" });
     expect(text).toContain("The speaker on node1 does not answer");
   });

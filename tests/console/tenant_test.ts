@@ -5,7 +5,8 @@ import { encode, writeStored } from "#controller/incidents/stored.ts";
 import { emptyRecord } from "#core/incidents/mod.ts";
 import { type ResourceType, resources } from "#k8s/mod.ts";
 import { annotate } from "#server/ports.ts";
-import { eventually, ownNamespace, TestCluster } from "../integration/controller_support.ts";
+import { ownNamespace, TestCluster } from "../integration/controller_support.ts";
+import { eventually } from "../support/eventually.ts";
 import { seen } from "./client.ts";
 import { fillCluster, openRealConsole } from "./real_console.ts";
 
@@ -126,11 +127,7 @@ describe("a tenant", () => {
     ];
     for (const service of services) {
       await client.create(resources.services, service);
-      await eventually(
-        "it has an event",
-        30_000,
-        async () => (await cluster.eventsOf(service.metadata.name))[0],
-      );
+      await eventually("it has an event", async () => (await cluster.eventsOf(service.metadata.name))[0]);
     }
   });
   afterEach(() => cluster?.stop());

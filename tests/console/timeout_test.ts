@@ -1,8 +1,8 @@
 import { describe, expect, test } from "bun:test";
 import { join } from "node:path";
-import { eventually } from "../e2e/support/eventually.ts";
-import { runFixture } from "../e2e/support/fixture.ts";
-import { isRunning } from "../integration/harness/shared_process.ts";
+import { eventually } from "../support/eventually.ts";
+import { runFixture } from "../support/fixture.ts";
+import { isRunning } from "../support/shared_process.ts";
 import { noBrowser } from "./browser.ts";
 
 const fixture = join(import.meta.dir, "timeout_fixture.ts");

@@ -1,7 +1,8 @@
 /** Two admins, and the controller, write the same objects. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "bun:test";
 import { resources } from "#k8s/mod.ts";
-import { eventually, ownNamespace, TestCluster } from "../integration/controller_support.ts";
+import { ownNamespace, TestCluster } from "../integration/controller_support.ts";
+import { eventually } from "../support/eventually.ts";
 import { FormClient } from "./form_client.ts";
 
 const recorded = "metallb.io/reserved-by-services";
@@ -27,11 +28,7 @@ describe("two admins", () => {
   beforeEach(async () => {
     [name, net] = [`pool${++count}`, `10.0.${count}`];
     await cluster.pool(name, [`${net}.0/28`]);
-    await eventually(
-      "the pool is known",
-      10_000,
-      async () => (await anna.open(`/pools/${name}`)).status === 200,
-    );
+    await eventually("the pool is known", async () => (await anna.open(`/pools/${name}`)).status === 200);
   });
 
   const edit = (user: FormClient) => user.open(`/configuration/edit/IPAddressPool/${name}`);
@@ -46,7 +43,6 @@ describe("two admins", () => {
     await cluster.service(name, { "metallb.io/address-pool": name, "metallb.io/reserve": "true" });
     await eventually(
       "the controller has written",
-      10_000,
       async () => (await stored()).metadata.annotations?.[recorded],
     );
   }
@@ -98,7 +94,7 @@ describe("two admins", () => {
   test("the same field is a conflict that names the user, keeps the input, and can be overruled", async () => {
     const open = await edit(anna);
     await ben.save(await edit(ben), { "spec/addresses": `${net}.0/24`, "spec/avoidBuggyIPs": "true" });
-    const conflict = await eventually("the conflict names ben", 10_000, async () => {
+    const conflict = await eventually("the conflict names ben", async () => {
       const shown = await anna.preview(open, { "spec/addresses": `${net}.0/27` });
       return shown.text.includes("ben changed") && shown;
     });
@@ -156,7 +152,7 @@ describe("two admins", () => {
   test("a change whose effects have grown since the preview is shown again, and not applied", async () => {
     const preview = await anna.preview(await edit(anna), { "spec/addresses": `${net}.0/29` });
     await cluster.service(name, { "metallb.io/loadBalancerIPs": `${net}.12` });
-    await eventually("it has the address", 10_000, async () =>
+    await eventually("it has the address", async () =>
       (await anna.open(`/pools/${name}`)).text.includes(`${net}.12`),
     );
     const again = await anna.apply(preview);
@@ -179,7 +175,7 @@ describe("two admins", () => {
   test("the input outlives the deletion of the object", async () => {
     const open = await edit(ben);
     await anna.apply(await deletion());
-    const refused = await eventually("the refusal names anna", 10_000, async () => {
+    const refused = await eventually("the refusal names anna", async () => {
       const shown = await ben.preview(open, { "spec/addresses": `${net}.0/27` });
       return shown.text.includes("anna deleted it") && shown;
     });

@@ -4,7 +4,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { runController } from "#controller/mod.ts";
 import { resources } from "#k8s/mod.ts";
-import { eventually, ownNamespace, TestCluster } from "../integration/controller_support.ts";
+import { ownNamespace, TestCluster } from "../integration/controller_support.ts";
+import { eventually } from "../support/eventually.ts";
 import { seen } from "./client.ts";
 
 setDefaultTimeout(30_000);
@@ -36,7 +37,7 @@ describe("the history of changes", () => {
     });
     origin = `http://127.0.0.1:${cluster.controller.port}`;
     await cluster.service("web");
-    await eventually("web has an address", 10_000, async () => (await cluster.addressesOf("web"))[0]);
+    await eventually("web has an address", async () => (await cluster.addressesOf("web"))[0]);
     await client.create(rbac("clusterroles", "ClusterRole", false), {
       metadata: { name: "tenant" },
       rules: [{ apiGroups: [""], resources: ["services"], verbs: ["get", "list"] }],
@@ -95,7 +96,7 @@ describe("the history of changes", () => {
   async function recorded(step: () => Promise<unknown>) {
     const { length } = await edits();
     await step();
-    return await eventually("a new entry", 10_000, async () => {
+    return await eventually("a new entry", async () => {
       const all = await edits();
       return all.length > length && all[0];
     });
@@ -124,7 +125,6 @@ describe("the history of changes", () => {
       await cluster.service("kept", { "metallb.io/reserve": "true" });
       await eventually(
         "the controller's record",
-        10_000,
         async () => (await stored(pools, "first")).metadata.annotations,
       );
       await patch(pools, "first", { metadata: { labels: { team: "shop" } } }, "kubectl-label");
@@ -150,7 +150,7 @@ describe("the history of changes", () => {
 
     const before = await stored(pools, "first");
     await recorded(() => cluster.client.remove(pools, "first", ownNamespace));
-    const [outage] = await eventually("the outage", 10_000, async () => (await edits())[0].outages);
+    const [outage] = await eventually("the outage", async () => (await edits())[0].outages);
     expect(outage).toMatchObject({ kind: "released", count: 2 });
     const [entry] = await entries("group=configuration");
     expect(seen(entry)).toContain("Outages that it caused");
@@ -160,7 +160,7 @@ describe("the history of changes", () => {
       metadata: { labels: { team: "shop" } },
       spec: before.spec,
     });
-    await eventually("web has an address", 10_000, async () => (await cluster.addressesOf("web"))[0]);
+    await eventually("web has an address", async () => (await cluster.addressesOf("web"))[0]);
   });
 
   test("Undo of a creation deletes the object", async () => {
@@ -189,23 +189,18 @@ describe("the history of changes", () => {
       expect(await recorded(() => write(form))).toMatchObject({ kind, user: "the-admin" });
     await eventually(
       "web has moved",
-      10_000,
       async () =>
         (await cluster.addressesOf("web"))[0] === "192.0.2.16" &&
         (await cluster.getService("web")).metadata.annotations["metallb.io/ip-allocated-from-pool"] ===
           "other",
     );
     await recorded(async () => undo((await entries("group=pool-changed"))[0]));
-    await eventually(
-      "web is back",
-      10_000,
-      async () => (await cluster.addressesOf("web"))[0] === "192.0.2.9",
-    );
+    await eventually("web is back", async () => (await cluster.addressesOf("web"))[0] === "192.0.2.9");
     const undrained = await recorded(async () => undo((await entries("group=drained"))[0]));
     expect(undrained).toMatchObject({ kind: "undrained", user: "the-admin", manager: "metallb-console" });
 
     await recorded(() => cluster.client.remove(pools, "first", ownNamespace));
-    await eventually("the outage", 10_000, async () => (await edits())[0].outages);
+    await eventually("the outage", async () => (await edits())[0].outages);
     const text = await get("/history", "tenant");
     expect(seen(text)).toMatch(/Pinned default ?\/ ?web metallb.io\/loadBalancerIPs \+ after: 192.0.2.9/);
     const all =

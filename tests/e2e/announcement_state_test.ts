@@ -14,11 +14,11 @@ import {
 } from "bun:test";
 import type { HistoryPage, Overview, ServiceRow } from "#core/report/mod.ts";
 import { metallbCommand } from "../program.ts";
+import { eventually } from "../support/eventually.ts";
+import { type Finished, run } from "../support/run.ts";
 import { startEnded } from "./failover/environment.ts";
 import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 import { bgp, bgpService, demo, firstPool, l2Advertisement } from "./support/manifests.ts";
-import { type Finished, run } from "./support/run.ts";
 
 // A whole cluster on a busy machine.
 setDefaultTimeout(120_000);

@@ -1,10 +1,10 @@
 // @lane quiet
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
+import { eventually } from "../support/eventually.ts";
+import { must } from "../support/run.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 import { bgp } from "./support/manifests.ts";
-import { must } from "./support/run.ts";
 
 const lacking = missing("bird", "curl");
 const nodes = ["node1", "node2", "node3"];

@@ -1,8 +1,8 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "bun:test";
+import { eventually } from "../support/eventually.ts";
 import { startEnded } from "./failover/environment.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 import { holdConnections } from "./support/held_connections.ts";
 import { ClusterLan } from "./support/lan.ts";
 import { bgp, bgpService, demo } from "./support/manifests.ts";

@@ -2,10 +2,10 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { join } from "node:path";
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import type { Overview } from "#core/report/mod.ts";
+import { eventually } from "../support/eventually.ts";
+import { must } from "../support/run.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 import { bgp, firstPool, l2Advertisement } from "./support/manifests.ts";
-import { must } from "./support/run.ts";
 
 const lacking = missing("bird", "birdc");
 const title = `configuration in a whole cluster${lacking ? ` (needs ${lacking})` : ""}`;

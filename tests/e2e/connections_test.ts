@@ -3,10 +3,10 @@
 
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "bun:test";
 import { metallbCommand } from "../program.ts";
+import { eventually } from "../support/eventually.ts";
+import { run } from "../support/run.ts";
 import { FailoverEnvironment, lacking, type Served } from "./failover/environment.ts";
-import { eventually } from "./support/eventually.ts";
 import { holdConnections } from "./support/held_connections.ts";
-import { run } from "./support/run.ts";
 
 describe.skipIf(lacking !== undefined)(`connections${lacking ? ` (needs ${lacking})` : ""}`, () => {
   let env: FailoverEnvironment;

@@ -6,8 +6,8 @@ import type { Page } from "playwright-core";
 import { words } from "#server/mod.ts";
 import { noBrowser, test, useBrowser } from "../console/browser.ts";
 import { FormClient } from "../console/form_client.ts";
+import { eventually } from "../support/eventually.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 import { demo } from "./support/manifests.ts";
 import { leaderOf } from "./support/observe.ts";
 

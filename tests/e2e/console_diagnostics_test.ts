@@ -7,8 +7,8 @@ import type { Page } from "playwright-core";
 import * as v from "valibot";
 import { operations } from "#server/api/operations.ts";
 import { noBrowser, test, useBrowser } from "../console/browser.ts";
+import { eventually } from "../support/eventually.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 import { demo, firstPool, l2Advertisement } from "./support/manifests.ts";
 import { leaderOf } from "./support/observe.ts";
 

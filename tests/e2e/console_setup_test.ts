@@ -5,8 +5,8 @@ import { join } from "node:path";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
 import { noBrowser, test, useBrowser } from "../console/browser.ts";
+import { eventually } from "../support/eventually.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 import { bgpService, demo } from "./support/manifests.ts";
 
 const lacking = missing("bird", "curl") ?? noBrowser;

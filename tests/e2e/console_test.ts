@@ -5,13 +5,13 @@ import type { Page } from "playwright-core";
 import { reason, reasonText } from "#core/reason/mod.ts";
 import { noBrowser, test, useBrowser } from "../console/browser.ts";
 import { metallbCommand } from "../program.ts";
+import { eventually } from "../support/eventually.ts";
+import { run } from "../support/run.ts";
 import { startEnded } from "./failover/environment.ts";
 import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 import { ClusterLan } from "./support/lan.ts";
 import { bgp, bgpService, demo, firstPool, l2Advertisement } from "./support/manifests.ts";
 import { externalIp, leaderOf } from "./support/observe.ts";
-import { run } from "./support/run.ts";
 
 const lacking = missing("bird", "curl") ?? noBrowser;
 const vip = "192.168.1.240";

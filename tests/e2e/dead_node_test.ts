@@ -1,9 +1,9 @@
 // @lane quiet
 /** docs/dead_nodes.md in the sandbox, with the fewest nodes. tests/cluster has three, and real proxies. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { eventually } from "../support/eventually.ts";
 import { FailoverEnvironment } from "./failover/environment.ts";
 import { missing } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 
 const lacking = missing("nft");
 

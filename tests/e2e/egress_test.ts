@@ -1,8 +1,8 @@
 /** docs/sandbox.md: two annotations give the Pods their Service's address. */
 import { expect, test } from "bun:test";
+import { eventually } from "../support/eventually.ts";
+import { must } from "../support/run.ts";
 import { FailoverEnvironment, lacking } from "./failover/environment.ts";
-import { eventually } from "./support/eventually.ts";
-import { must } from "./support/run.ts";
 
 test.skipIf(lacking !== undefined)(
   `a station sees the nodes' addresses, and with both annotations the Service's${lacking ? ` (needs ${lacking})` : ""}`,

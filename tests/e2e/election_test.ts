@@ -1,8 +1,8 @@
 // @lane quiet
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { eventually } from "../support/eventually.ts";
 import { FailoverEnvironment, lacking } from "./failover/environment.ts";
 import type { TestCluster } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 import { announced, leaderOf } from "./support/observe.ts";
 
 const vip = "192.168.1.240";

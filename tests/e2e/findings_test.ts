@@ -14,12 +14,12 @@ import {
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { metallbCommand } from "../program.ts";
+import { eventually } from "../support/eventually.ts";
+import { must, run } from "../support/run.ts";
 import { startEnded } from "./failover/environment.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 import { ClusterLan } from "./support/lan.ts";
 import { externalIp } from "./support/observe.ts";
-import { must, run } from "./support/run.ts";
 
 setDefaultTimeout(120_000);
 

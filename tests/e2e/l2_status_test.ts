@@ -1,11 +1,11 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "bun:test";
 import type { Overview, SpeakerDetail } from "#core/report/mod.ts";
+import { eventually } from "../support/eventually.ts";
+import { run } from "../support/run.ts";
 import { FailoverEnvironment, lacking } from "./failover/environment.ts";
 import { type TestCluster, withoutStandIns } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 import { announced, leaderOf, serviceEvents } from "./support/observe.ts";
-import { run } from "./support/run.ts";
 
 const vip = "192.168.1.240";
 const nodes = ["node1", "node2", "node3"];

@@ -3,11 +3,11 @@ import { afterAll, describe, expect, test } from "bun:test";
 import { existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { eventually } from "../support/eventually.ts";
+import { must, run } from "../support/run.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 import { demo, firstPool, l2Advertisement } from "./support/manifests.ts";
 import { externalIp } from "./support/observe.ts";
-import { must, run } from "./support/run.ts";
 
 const lacking = missing();
 

@@ -1,7 +1,7 @@
 // @lane quiet
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { eventually } from "../support/eventually.ts";
 import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 import { ClusterLan } from "./support/lan.ts";
 import { demo, firstPool, l2Advertisement } from "./support/manifests.ts";
 import { announced, externalIp, leaderOf, macOf, serviceEvents } from "./support/observe.ts";

@@ -2,8 +2,8 @@
 /** A speaker takes no address that is not its own, and draws no traffic to a card that drops it. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import type { SpeakerState } from "#core/cluster/mod.ts";
+import { eventually } from "../support/eventually.ts";
 import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 import { ClusterLan } from "./support/lan.ts";
 import { demo, firstPool, l2Advertisement } from "./support/manifests.ts";
 

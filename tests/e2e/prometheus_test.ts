@@ -5,12 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse, parseAllDocuments, stringify } from "yaml";
 import { alertGroups, panelRows } from "#tools/monitoring/mod.ts";
-import { type SharedProcess, spawnShared } from "../integration/harness/shared_process.ts";
+import { eventually } from "../support/eventually.ts";
+import { must } from "../support/run.ts";
+import { type SharedProcess, spawnShared } from "../support/shared_process.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 import { bgp, bgpService, demo, firstPool, l2Advertisement } from "./support/manifests.ts";
 import { leaderOf } from "./support/observe.ts";
-import { must } from "./support/run.ts";
 
 const lacking = missing("prometheus", "promtool", "bird");
 

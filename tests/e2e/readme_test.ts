@@ -5,10 +5,10 @@ import { rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { projectRoot } from "../cluster/harness/cluster.ts";
 import { documented } from "../cluster/harness/docs.ts";
-import { temporaryDirectory } from "../integration/harness/temporary.ts";
+import { eventually } from "../support/eventually.ts";
+import { must } from "../support/run.ts";
+import { temporaryDirectory } from "../support/temporary.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
-import { must } from "./support/run.ts";
 
 const lacking = missing("bird", "curl");
 

@@ -2,11 +2,11 @@
 /** Compares the addresses in the speakers' `GET /api/v1/state` with the nodes that answer on the network. */
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "bun:test";
 import type { AddressRecord, HistoryEntry, SpeakerState } from "#core/cluster/mod.ts";
+import { eventually } from "../support/eventually.ts";
+import { must } from "../support/run.ts";
 import { FailoverEnvironment, lacking } from "./failover/environment.ts";
 import { withoutStandIns } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 import { bgp, bgpService } from "./support/manifests.ts";
-import { must } from "./support/run.ts";
 
 const nodes = ["node1", "node2", "node3"];
 

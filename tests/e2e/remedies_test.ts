@@ -3,10 +3,10 @@ import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, te
 import { problemTable } from "#core/problem/mod.ts";
 import { metallb } from "../cluster/harness/objects.ts";
 import { metallbCommand } from "../program.ts";
+import { eventually } from "../support/eventually.ts";
+import { must, run } from "../support/run.ts";
 import { FailoverEnvironment, lacking } from "./failover/environment.ts";
-import { eventually } from "./support/eventually.ts";
 import { externalIp } from "./support/observe.ts";
-import { must, run } from "./support/run.ts";
 
 setDefaultTimeout(150_000);
 

@@ -8,11 +8,11 @@ import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
 import type { KubeObject } from "#k8s/mod.ts";
 import { manifestContainer, withCapabilities } from "../integration/harness/manifest.ts";
+import { eventually } from "../support/eventually.ts";
+import { must } from "../support/run.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 import { bgp, demo, firstPool, l2Advertisement } from "./support/manifests.ts";
 import { announced, externalIp } from "./support/observe.ts";
-import { must } from "./support/run.ts";
 
 const lacking = missing("bird", "setpriv", "arping");
 const title = `rights of controller and speakers${lacking ? ` (needs ${lacking})` : ""}`;

@@ -8,11 +8,11 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, setDefaultTimeou
 import { readFileSync, writeFileSync } from "node:fs";
 import { Frr } from "../integration/harness/frr.ts";
 import { metallbCommand } from "../program.ts";
+import { eventually } from "../support/eventually.ts";
+import { run } from "../support/run.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
 import { ClusterLan } from "./support/lan.ts";
 import { bgp } from "./support/manifests.ts";
-import { run } from "./support/run.ts";
 
 const lacking = missing("bird", "vtysh", "curl");
 const vip = "198.51.100.0";

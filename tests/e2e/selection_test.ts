@@ -1,8 +1,8 @@
 // @lane quiet
 /** MetalLB's own end-to-end scenarios for layer 2, where no other test covers them. */
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "bun:test";
+import { eventually } from "../support/eventually.ts";
 import { FailoverEnvironment, lacking } from "./failover/environment.ts";
-import { eventually } from "./support/eventually.ts";
 
 describe.skipIf(lacking !== undefined)(
   `choice of the announcer${lacking ? ` (needs ${lacking})` : ""}`,

@@ -3,14 +3,14 @@
 
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { metallbCommand } from "../program.ts";
+import { eventually } from "../support/eventually.ts";
+import { run } from "../support/run.ts";
 import { startEnded } from "./failover/environment.ts";
 import { missing, TestCluster, withoutStandIns } from "./support/cluster.ts";
 import { type DhcpServer, startDhcpServer } from "./support/dhcp_server.ts";
-import { eventually } from "./support/eventually.ts";
 import { ClusterLan } from "./support/lan.ts";
 import { demo } from "./support/manifests.ts";
 import { serviceEvents } from "./support/observe.ts";
-import { run } from "./support/run.ts";
 
 const lacking = missing("arping", "ndisc6", "bird", "dnsmasq", "kea-dhcp4");
 const nodes = ["node1", "node2", "node3"];

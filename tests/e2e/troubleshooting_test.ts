@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, setDefaultTimeout, test } from "bun:test";
 import { join } from "node:path";
+import { eventually } from "../support/eventually.ts";
+import { type Finished, run } from "../support/run.ts";
 import { startEnded } from "./failover/environment.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
-import { eventually } from "./support/eventually.ts";
-import { type Finished, run } from "./support/run.ts";
 
 // A whole cluster, and about 36 starts of kubectl.
 setDefaultTimeout(60_000);

@@ -11,10 +11,10 @@ import { join } from "node:path";
 import { connectKubernetes, type KubeClient, resources } from "#k8s/mod.ts";
 import { socketDirectory } from "#sandbox/lab/mod.ts";
 import type { SandboxStatus } from "#sandbox/mod.ts";
-import { isAlive } from "../integration/harness/temporary.ts";
+import { eventually } from "../support/eventually.ts";
+import { isAlive } from "../support/temporary.ts";
 import { TestCluster } from "./support/cluster.ts";
 import { AddressWitness, PageWitness } from "./support/controller_witnesses.ts";
-import { eventually } from "./support/eventually.ts";
 
 const lacking = process.platform === "linux" ? undefined : "Linux";
 const leaseMs = 6_000;

@@ -8,8 +8,8 @@ import { Cluster, patienceMs, projectRoot } from "../cluster/harness/cluster.ts"
 import { configureNode } from "../cluster/harness/configuration.ts";
 import { webImage, writeBaseImages } from "../cluster/harness/images.ts";
 import { addressesOf } from "../cluster/harness/plan.ts";
-import { eventually } from "../e2e/support/eventually.ts";
 import { condaProgram } from "../packages/conda.ts";
+import { eventually } from "../support/eventually.ts";
 import { bootGuest } from "./harness/guest.ts";
 import { missingForGuest, provideKernel } from "./harness/kernel.ts";
 

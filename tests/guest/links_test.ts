@@ -3,7 +3,7 @@
 import { beforeAll, describe, expect, onTestFinished, test } from "bun:test";
 import { patienceMs } from "../cluster/harness/cluster.ts";
 import { macOf, nodes } from "../cluster/harness/plan.ts";
-import { run } from "../e2e/support/run.ts";
+import { run } from "../support/run.ts";
 import { inGuest, lab, secondVlanHints, until } from "./harness/lab.ts";
 
 const web = ["192.168.1.200", "fd00:1::200"];

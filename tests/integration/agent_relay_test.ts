@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
 import { labId, labSupport } from "#sandbox/lab/mod.ts";
+import { eventually } from "../support/eventually.ts";
 import { AgentLab, type Outcome } from "./harness/agent_lab.ts";
-import { eventually } from "./harness/eventually.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 
 const support = labSupport(labId("agent_relay_test"));

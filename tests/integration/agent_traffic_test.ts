@@ -2,9 +2,9 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "bun:test";
 import { resources } from "#k8s/mod.ts";
 import { labId, labSupport, stationNamed } from "#sandbox/lab/mod.ts";
+import { eventually } from "../support/eventually.ts";
 import { AgentDemo, nodeNames, vip } from "./harness/agent_demo.ts";
 import type { AgentLab } from "./harness/agent_lab.ts";
-import { eventually } from "./harness/eventually.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 
 const support = labSupport(labId("agent_traffic_test"));

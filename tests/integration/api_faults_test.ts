@@ -9,7 +9,7 @@ import type { Overview } from "#core/report/mod.ts";
 import { connectKubernetes, createInformer, resources } from "#k8s/mod.ts";
 import { keptLog, ManualClock } from "#k8s/testing/mod.ts";
 import { createApiServer, writeKubeconfig } from "#sandbox/api_server/mod.ts";
-import { eventually } from "./controller_support.ts";
+import { eventually } from "../support/eventually.ts";
 import { FaultyCluster, token } from "./harness/api_faults/cluster.ts";
 import { type Act, type Ask, FaultyProxy, isRead, isWatch, isWrite } from "./harness/api_faults/mod.ts";
 
@@ -109,21 +109,17 @@ describe("while", () => {
       if (isCut) cluster.proxy.resetAll();
       const since = performance.now();
       await cluster.serve(name);
-      await eventually("a request meets the fault", 10_000, async () => fault.hits > 0);
+      await eventually("a request meets the fault", async () => fault.hits > 0);
       if (isHarmless) await cluster.settled(name);
       else await cluster.pass(faultSeconds);
       const seconds = cluster.secondsSince(since);
       const asked = cluster.proxy.requests(since);
       if (isUnreachable)
-        await eventually("both report it", 10_000, async () => (await cluster.cached()).length === 2);
+        await eventually("both report it", async () => (await cluster.cached()).length === 2);
       fault.lift();
 
       await cluster.settled(name);
-      await eventually(
-        "nothing is cached any more",
-        10_000,
-        async () => (await cluster.cached()).length === 0,
-      );
+      await eventually("nothing is cached any more", async () => (await cluster.cached()).length === 0);
       expect(loops(asked, seconds)).toEqual([]);
       await cluster.removed(name);
       const after = await cluster.versions();
@@ -134,7 +130,7 @@ describe("while", () => {
 
   test("without the API server every page shows since when, and needs attention has the reason", async () => {
     // On the fast clock the token's review times out after a sixth of a second.
-    const logIn = await eventually("the token is reviewed", 10_000, async () => {
+    const logIn = await eventually("the token is reviewed", async () => {
       const response = await fetch(`${cluster.console}/login?token=${token}`, { redirect: "manual" });
       return response.status !== 503 && response;
     });
@@ -151,10 +147,10 @@ describe("while", () => {
       return (await response.json()) as Overview;
     };
     const isLive = async () => (await overview()).cachedSince === undefined;
-    await eventually("all is well", 10_000, isLive);
+    await eventually("all is well", isLive);
     const fault = cluster.proxy.inject({ act: { do: "reset" } });
     cluster.proxy.resetAll();
-    const { api, attention } = await eventually("it is known", 10_000, async () => {
+    const { api, attention } = await eventually("it is known", async () => {
       const answer = await overview();
       return answer.cachedSince !== undefined && answer;
     });
@@ -163,7 +159,7 @@ describe("while", () => {
     const page = await (await fetch(`${cluster.console}/pools`, { headers })).text();
     expect(page).toContain("API server away since");
     fault.lift();
-    await eventually("it is over", 10_000, isLive);
+    await eventually("it is over", isLive);
   }, 60_000);
 
   test("Retry-After is respected", async () => {
@@ -221,20 +217,20 @@ test("a watch is resumed after ten minutes of silence without an error, even if 
     clock,
   });
   await nodes.whenSynced();
-  await eventually("the watch stands", 5_000, async () => api.openWatches === 1);
+  await eventually("the watch stands", async () => api.openWatches === 1);
   // The kernel finds a dead connection by keepalive probes.
   expect(await keepaliveTimers(Number(new URL(proxy.url).port))).toBe(1);
   const errors: (string | undefined)[] = [];
   nodes.onConnection((connected) => connected || errors.push(nodes.lastError));
   const stall = proxy.inject({ only: isWatch, act: { do: "lines", edit: () => undefined } });
   await api.client.create(resources.nodes, { apiVersion: "v1", kind: "Node", metadata: { name: "late" } });
-  await eventually("the line is lost", 5_000, async () => stall.hits > 0);
+  await eventually("the line is lost", async () => stall.hits > 0);
   stall.lift();
   clock.setWall(-5 * 3_600_000);
   await clock.advance(599_000);
   expect([nodes.connected, nodes.get("late")]).toEqual([true, undefined]);
   await clock.advance(1_000);
-  await eventually("what was missed is known", 5_000, async () => {
+  await eventually("what was missed is known", async () => {
     await clock.advance(100);
     return nodes.get("late") === "late";
   });

@@ -6,7 +6,7 @@ import { hasDebianMirror } from "#tools/image/debian_sources.ts";
 import { Cluster, patienceMs, projectRoot } from "../cluster/harness/cluster.ts";
 import { missingPrograms } from "../cluster/harness/control_plane.ts";
 import { macOf } from "../cluster/harness/plan.ts";
-import { eventually } from "../e2e/support/eventually.ts";
+import { eventually } from "../support/eventually.ts";
 import { unpackedImage } from "./harness/unpacked_image.ts";
 
 const lacking =

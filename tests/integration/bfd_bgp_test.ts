@@ -1,8 +1,8 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { eventually } from "../support/eventually.ts";
 import { type BfdBgpCommand, BfdBgpProcess } from "./harness/bfd_bgp_speaker.ts";
 import { Bird } from "./harness/bird.ts";
-import { eventually } from "./harness/eventually.ts";
 import { Frr } from "./harness/frr.ts";
 import { cannotRun, NetnsPair } from "./harness/netns_pair.ts";
 

@@ -1,8 +1,8 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { eventually } from "../support/eventually.ts";
 import { BfdProcess, bfdSettings } from "./harness/bfd_speaker.ts";
 import { Bird } from "./harness/bird.ts";
-import { eventually } from "./harness/eventually.ts";
 import { cannotRun, NetnsPair, run } from "./harness/netns_pair.ts";
 
 const reason = cannotRun("bird");

@@ -1,8 +1,8 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { eventually } from "../support/eventually.ts";
 import { BfdFrrLab } from "./harness/bfd_frr_lab.ts";
 import { bfdSettings } from "./harness/bfd_speaker.ts";
-import { eventually } from "./harness/eventually.ts";
 import { cannotRun, run } from "./harness/netns_pair.ts";
 
 const reason = cannotRun("vtysh", "bfdd", "zebra", "bgpd");

@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { eventually } from "../support/eventually.ts";
 import { BgpLab } from "./harness/bgp_lab.ts";
 import type { ChildPeer, ChildRoutes } from "./harness/bgp_speaker.ts";
 import { Bird } from "./harness/bird.ts";
-import { eventually } from "./harness/eventually.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 
 const reason = cannotRun("bird");

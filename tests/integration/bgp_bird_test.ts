@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { eventually } from "../support/eventually.ts";
 import { type ChildPeer, type ChildRoutes, SpeakerProcess } from "./harness/bgp_speaker.ts";
 import { Bird } from "./harness/bird.ts";
-import { eventually } from "./harness/eventually.ts";
 import { cannotRun, NetnsPair, run } from "./harness/netns_pair.ts";
 
 const reason = cannotRun("bird");

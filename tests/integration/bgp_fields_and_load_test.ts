@@ -2,10 +2,10 @@
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { parse } from "yaml";
 import { type ConfigResources, parseConfig } from "#core/config/mod.ts";
+import { eventually } from "../support/eventually.ts";
 import { BgpLab } from "./harness/bgp_lab.ts";
 import type { ChildPeer } from "./harness/bgp_speaker.ts";
 import { Bird } from "./harness/bird.ts";
-import { eventually } from "./harness/eventually.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 
 setDefaultTimeout(60_000);

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { eventually } from "../support/eventually.ts";
 import { BgpLab } from "./harness/bgp_lab.ts";
 import type { ChildPeer } from "./harness/bgp_speaker.ts";
-import { eventually } from "./harness/eventually.ts";
 import { Frr } from "./harness/frr.ts";
 import { Lowest } from "./harness/lowest.ts";
 import { cannotRun } from "./harness/netns_pair.ts";

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { eventually } from "../support/eventually.ts";
 import { type ChildPeer, type ChildRoutes, SpeakerProcess } from "./harness/bgp_speaker.ts";
-import { eventually } from "./harness/eventually.ts";
 import { Frr } from "./harness/frr.ts";
 import { cannotRun, NetnsPair } from "./harness/netns_pair.ts";
 

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import { eventually } from "../support/eventually.ts";
 import { type ChildPeer, SpeakerProcess } from "./harness/bgp_speaker.ts";
-import { eventually } from "./harness/eventually.ts";
 import { cannotRun, NetnsPair } from "./harness/netns_pair.ts";
 
 const reason = cannotRun();

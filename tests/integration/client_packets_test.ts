@@ -4,10 +4,10 @@
  */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { bucketTable, bucketTables, deadPodTables, trafficTables } from "#core/traffic/mod.ts";
-import { must, run } from "../e2e/support/run.ts";
+import { LineProcess } from "../support/line_process.ts";
+import { must, run } from "../support/run.ts";
 import { KernelDriver } from "./harness/kernel_driver.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
-import { LineProcess } from "./harness/line_process.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 
 const lacking = cannotRun("nft", "ping");

@@ -9,7 +9,8 @@ import {
   resources,
 } from "#k8s/mod.ts";
 import { type RunningSpeaker, runSpeaker } from "#speaker/mod.ts";
-import { eventually, ownNamespace as namespace, recordVersions } from "./controller_support.ts";
+import { eventually } from "../support/eventually.ts";
+import { ownNamespace as namespace, recordVersions } from "./controller_support.ts";
 import { ApiOnLoopback } from "./sandbox_api_support.ts";
 
 const definitions: ResourceType = {
@@ -50,7 +51,7 @@ const stateOf = async (name: string) => (await read(name)).status as State;
 async function results(wanted: Record<string, string>): Promise<void> {
   let found: Record<string, string> = {};
   try {
-    await eventually(`ConfigurationStates are ${JSON.stringify(wanted)}`, 5_000, async () => {
+    await eventually(`ConfigurationStates are ${JSON.stringify(wanted)}`, async () => {
       const { items } = await client.list(resources.configurationStates, { namespace });
       found = Object.fromEntries(
         items.map(({ metadata, status }) => [metadata.name, (status as State)?.result]),
@@ -289,7 +290,7 @@ test("a configuration that cannot be listed is Unknown, not Valid", async () => 
     version: "test",
   });
   const verdict = (result: string) =>
-    eventually(result, 20_000, async () => {
+    eventually(result, async () => {
       const { status } = await own
         .get(resources.configurationStates, "controller", namespace)
         .catch(() => ({ status: undefined }));

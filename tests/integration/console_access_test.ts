@@ -2,7 +2,8 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { resources } from "#k8s/mod.ts";
 import { annotate } from "#server/ports.ts";
-import { eventually, ownNamespace, TestCluster } from "./controller_support.ts";
+import { eventually } from "../support/eventually.ts";
+import { ownNamespace, TestCluster } from "./controller_support.ts";
 import { hasKubectl } from "./sandbox_api_support.ts";
 
 describe.skipIf(!hasKubectl)(`access to the console${hasKubectl ? "" : " (needs kubectl)"}`, () => {
@@ -61,7 +62,7 @@ describe.skipIf(!hasKubectl)(`access to the console${hasKubectl ? "" : " (needs 
     expect([page.status, await page.text()]).toEqual([200, expect.stringContaining("metallb")]);
     await kubectl("delete", "clusterrolebinding", "metallb-console");
     // A successful check is cached for ten seconds.
-    await eventually("the right is gone", 20_000, async () => {
+    await eventually("the right is gone", async () => {
       return (await get("/api/v1/overview", token)).status === 403;
     });
   }, 60_000);

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import type { PoolDetail, ServiceDetail } from "#core/report/mod.ts";
 import { resources } from "#k8s/mod.ts";
+import { eventually } from "../support/eventually.ts";
 import { ownNamespace, recordVersions, TestCluster } from "./controller_support.ts";
-import { eventually } from "./harness/eventually.ts";
 
 let cluster: TestCluster;
 

@@ -18,6 +18,7 @@ import {
   serveApiServer,
   writeKubeconfig,
 } from "#sandbox/api_server/mod.ts";
+import { eventually } from "../support/eventually.ts";
 
 export const ownNamespace = "metallb-system";
 const customResourceDefinitions: ResourceType = {
@@ -202,7 +203,7 @@ export async function installDefinitions(client: KubeClient): Promise<void> {
     });
   }
   for (const kind of kinds) {
-    await eventually(`${kind.plural} are served`, 2_000, () => client.list(kind).catch(() => undefined));
+    await eventually(`${kind.plural} are served`, () => client.list(kind).catch(() => undefined));
   }
 }
 
@@ -232,23 +233,4 @@ export function recordVersions(client: KubeClient, resource: ResourceType, resou
       await done;
     },
   };
-}
-
-/** A slow machine is no failure: no wait is shorter than this. */
-const patienceMs = 30_000;
-
-/** Repeats the call until it returns something; fails at the limit, which is at least {@link patienceMs}. */
-export async function eventually<T>(
-  what: string,
-  limitMs: number,
-  ask: () => Promise<T | undefined | false>,
-): Promise<T> {
-  const limit = Math.max(limitMs, patienceMs);
-  const until = performance.now() + limit;
-  for (;;) {
-    const answer = await ask();
-    if (answer !== undefined && answer !== false) return answer;
-    if (performance.now() > until) throw new Error(`Not within ${limit} ms: ${what}`);
-    await Bun.sleep(10);
-  }
 }

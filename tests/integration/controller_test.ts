@@ -2,8 +2,8 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "b
 import type { SpeakerState } from "#core/cluster/mod.ts";
 import { type KubeObject, resources } from "#k8s/mod.ts";
 import { createSpeakerServer, serve } from "#server/speaker/mod.ts";
+import { eventually } from "../support/eventually.ts";
 import { ownNamespace, recordVersions, TestCluster } from "./controller_support.ts";
-import { eventually } from "./harness/eventually.ts";
 
 let cluster: TestCluster;
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectKubernetes, createInformer, type KubeObject, resources } from "#k8s/mod.ts";
 import { type Certificates, createCertificates } from "#sandbox/api_server/mod.ts";
-import { eventually } from "./controller_support.ts";
+import { eventually } from "../support/eventually.ts";
 
 let directory = "";
 let certificates: Certificates;
@@ -185,17 +185,17 @@ describe("a watch over a real connection", () => {
       signal: abort.signal,
     });
     await informer.whenSynced();
-    await eventually("the watch stands", 2_000, async () => server.hasWatch && informer.connected);
+    await eventually("the watch stands", async () => server.hasWatch && informer.connected);
     server.send(event(11));
-    await eventually("the event is seen", 1_000, async () => informer.get("n") === "11");
+    await eventually("the event is seen", async () => informer.get("n") === "11");
     server.send(event(12).slice(0, 40));
     await Bun.sleep(50);
     server.cut();
-    await eventually("the loss is seen", 1_000, async () => !informer.connected);
+    await eventually("the loss is seen", async () => !informer.connected);
     expect(informer.get("n")).toBe("11");
-    await eventually("the watch stands again", 2_000, async () => server.hasWatch && informer.connected);
+    await eventually("the watch stands again", async () => server.hasWatch && informer.connected);
     server.send(event(12));
-    await eventually("nothing was missed", 1_000, async () => informer.get("n") === "12");
+    await eventually("nothing was missed", async () => informer.get("n") === "12");
     expect(server.watchesFrom).toEqual(["10", "11"]);
     expect(server.lists).toBe(1);
     expect(lines[0]).toStartWith("lost the watch");
@@ -216,15 +216,11 @@ describe("a watch over a real connection", () => {
       signal: abort.signal,
     });
     informer.onConnection(() => problems.push(informer.lastError));
-    await eventually("the watch stands", 2_000, async () => server.hasWatch && informer.connected);
+    await eventually("the watch stands", async () => server.hasWatch && informer.connected);
     server.send("{not json}\n");
-    await eventually("it is seen", 1_000, async () => problems.includes(undefined) && problems.length === 2);
+    await eventually("it is seen", async () => problems.includes(undefined) && problems.length === 2);
     expect(problems[1]).toBe('Cannot parse a line of the watch: "{not json}"');
-    await eventually(
-      "it is there again",
-      2_000,
-      async () => server.watchesFrom.length === 2 && informer.connected,
-    );
+    await eventually("it is there again", async () => server.watchesFrom.length === 2 && informer.connected);
     expect(server.lists).toBe(2);
     abort.abort();
     await server.stop();

@@ -2,11 +2,11 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "bun:test";
 import { parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import { deadPodTables } from "#core/traffic/mod.ts";
-import { eventually } from "../e2e/support/eventually.ts";
-import { must } from "../e2e/support/run.ts";
+import { eventually } from "../support/eventually.ts";
+import { LineProcess } from "../support/line_process.ts";
+import { must } from "../support/run.ts";
 import { KernelDriver } from "./harness/kernel_driver.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
-import { LineProcess } from "./harness/line_process.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 
 const lacking = cannotRun("nft", "conntrack");

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { LineProcess } from "./harness/line_process.ts";
+import { LineProcess } from "../support/line_process.ts";
 import { cannotRun, NetnsPair, run } from "./harness/netns_pair.ts";
 
 const skipReason = cannotRun();

@@ -2,10 +2,10 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "bun:test";
 import { parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import { egressTables, portsOfSlices } from "#core/traffic/mod.ts";
-import { must } from "../e2e/support/run.ts";
+import { LineProcess } from "../support/line_process.ts";
+import { must } from "../support/run.ts";
 import { KernelDriver } from "./harness/kernel_driver.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
-import { LineProcess } from "./harness/line_process.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 
 const lacking = cannotRun("nft", "conntrack");

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { memoryOf } from "../bench/measure.ts";
-import { eventually } from "./harness/eventually.ts";
+import { eventually } from "../support/eventually.ts";
 import { FloodLab } from "./harness/flood/lab.ts";
 import { type FloodName, floodNames, floods } from "./harness/flood/stranger.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
@@ -14,7 +14,8 @@ const logLinesMax = 150;
 const progress = ["bgp_keepalives_sent", "bfd_control_packet_input", "bfd_control_packet_output"];
 const restarts = ["bgp_opens_sent", "bfd_session_down_events"];
 
-const until = (what: string, look: () => unknown) => eventually(what, look, 120_000, 100);
+const until = (what: string, look: () => unknown) =>
+  eventually(what, async () => Boolean(await look()), 120_000, 100);
 
 describe.skipIf(skipReason !== undefined)(`A flooded speaker${skipReason ? `: ${skipReason}` : ""}`, () => {
   let lab: FloodLab;

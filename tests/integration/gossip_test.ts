@@ -3,7 +3,7 @@ import { afterEach, describe, expect, test } from "bun:test";
 import { lanSettings } from "#core/membership/memberlist/mod.ts";
 import { createLogger } from "#io/mod.ts";
 import { AesGcm, Gossip, gossipCipher, gossipKey } from "#speaker/members/mod.ts";
-import { eventually } from "./harness/eventually.ts";
+import { eventually } from "../support/eventually.ts";
 
 const isLinux = process.platform === "linux";
 /** Ten times as fast as on a LAN, so that a failure is found within a second or two. */

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { runtimeEnvironment } from "#k8s/image/mod.ts";
-import { must } from "../e2e/support/run.ts";
+import { must } from "../support/run.ts";
 
 /** Each batch survives one collection of the young objects, as a speaker's last report does in the controller. */
 const script = `

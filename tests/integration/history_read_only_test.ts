@@ -1,9 +1,9 @@
 import { expect, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { resolve } from "node:path";
-import { must } from "../e2e/support/run.ts";
+import { must } from "../support/run.ts";
+import { temporaryDirectory } from "../support/temporary.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
-import { temporaryDirectory } from "./harness/temporary.ts";
 
 const reason = cannotRun("unshare", "mount");
 

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { hasDebianMirror } from "#tools/image/debian_sources.ts";
 import { projectRoot } from "#tools/image/project.ts";
 import { documented } from "../cluster/harness/docs.ts";
+import { temporaryDirectory } from "../support/temporary.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
-import { temporaryDirectory } from "./harness/temporary.ts";
 
 const skipReason = cannotRun("unshare") ?? (hasDebianMirror() ? undefined : "needs a Debian mirror");
 const limitMs = 600_000;

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import manifest from "../../package.json" with { type: "json" };
-import { temporaryDirectory } from "./harness/temporary.ts";
+import { temporaryDirectory } from "../support/temporary.ts";
 import { type UnpackedImage, unpackedImage } from "./harness/unpacked_image.ts";
 
 const isRoot = process.getuid?.() === 0;

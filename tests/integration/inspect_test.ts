@@ -12,7 +12,8 @@ import type { AttentionItem } from "#core/report/mod.ts";
 import { type ResourceType, resources } from "#k8s/mod.ts";
 import { publishedReports, reportsAnnotation } from "../../controller/reading/published_reports.ts";
 import { metallbCommand } from "../program.ts";
-import { eventually, ownNamespace, TestCluster } from "./controller_support.ts";
+import { eventually } from "../support/eventually.ts";
+import { ownNamespace, TestCluster } from "./controller_support.ts";
 
 const configMaps: ResourceType = {
   group: "",
@@ -89,7 +90,7 @@ describe("the administrator's verbs", () => {
     for (const name of ["web", "mail"]) await cluster.service(name);
     await endpoints("web");
     await cluster.startController();
-    await eventually("two have an address", 5_000, async () => {
+    await eventually("two have an address", async () => {
       const found = await Promise.all(["web", "mail"].map((name) => cluster.addressesOf(name)));
       return found.every(({ length }) => length === 1);
     });

@@ -4,11 +4,11 @@ import { afterAll, beforeAll, describe, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { writeKubeconfig } from "#sandbox/api_server/mod.ts";
-import { eventually } from "./harness/eventually.ts";
+import { eventually } from "../support/eventually.ts";
+import { type SharedProcess, spawnShared } from "../support/shared_process.ts";
+import { temporaryDirectory } from "../support/temporary.ts";
 import { manifestContainer, probeUrl } from "./harness/manifest.ts";
 import { cannotRun, NetnsPair } from "./harness/netns_pair.ts";
-import { type SharedProcess, spawnShared } from "./harness/shared_process.ts";
-import { temporaryDirectory } from "./harness/temporary.ts";
 
 const lacking = cannotRun("curl");
 const root = join(import.meta.dir, "..", "..");

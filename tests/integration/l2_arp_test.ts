@@ -14,7 +14,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { decodeSpeakerFacts } from "#core/cluster/mod.ts";
 import { run } from "#sandbox/lab/mod.ts";
-import { eventually } from "./harness/eventually.ts";
+import { eventually } from "../support/eventually.ts";
 import { L2Capture } from "./harness/l2_capture.ts";
 import { L2Lan, patiently } from "./harness/l2_lan.ts";
 import { L2Node } from "./harness/l2_node.ts";

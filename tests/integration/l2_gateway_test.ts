@@ -1,10 +1,10 @@
 /** The router is a Linux kernel that ignores gratuitous frames. Each node translates the addresses to a server of its own. */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { must } from "../e2e/support/run.ts";
-import { eventually } from "./harness/eventually.ts";
+import { eventually } from "../support/eventually.ts";
+import { LineProcess } from "../support/line_process.ts";
+import { must } from "../support/run.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
 import { L2Node } from "./harness/l2_node.ts";
-import { LineProcess } from "./harness/line_process.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 
 const lacking = cannotRun("nft");

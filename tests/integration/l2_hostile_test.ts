@@ -1,7 +1,7 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { run } from "#sandbox/lab/mod.ts";
-import { eventually } from "./harness/eventually.ts";
+import { eventually } from "../support/eventually.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
 import { L2Node } from "./harness/l2_node.ts";
 import { cannotRun } from "./harness/netns_pair.ts";

@@ -1,7 +1,7 @@
 // @lane quiet
 import { afterEach, beforeEach, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { run } from "#sandbox/lab/mod.ts";
-import { eventually } from "./harness/eventually.ts";
+import { eventually } from "../support/eventually.ts";
 import { L2NdpLab, limitMs, otherVip, vip } from "./harness/l2_ndp_lab.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 

@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, te
 import { writeNdpChecksum } from "#core/l2/mod.ts";
 import { macToBytes } from "#core/net/mod.ts";
 import { runTolerant } from "#sandbox/lab/mod.ts";
-import { eventually } from "./harness/eventually.ts";
+import { eventually } from "../support/eventually.ts";
 import { patiently } from "./harness/l2_lan.ts";
 import { ip, L2NdpLab, limitMs, otherVip, vip } from "./harness/l2_ndp_lab.ts";
 import { cannotRun } from "./harness/netns_pair.ts";

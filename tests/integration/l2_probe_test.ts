@@ -1,6 +1,6 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { eventually } from "./harness/eventually.ts";
+import { eventually } from "../support/eventually.ts";
 import { L2Capture } from "./harness/l2_capture.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
 import { L2Node } from "./harness/l2_node.ts";

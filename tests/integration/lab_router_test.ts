@@ -27,7 +27,7 @@ import {
   run,
   stationNamed,
 } from "#sandbox/lab/mod.ts";
-import { eventually } from "./harness/eventually.ts";
+import { eventually } from "../support/eventually.ts";
 
 /** Leftovers of a crashed run are found by this prefix. */
 const temporaryPrefix = "mlbt-router-";

@@ -12,7 +12,7 @@ import { Inbox, runLoop } from "#speaker/loop.ts";
 import type { Gossip } from "#speaker/members/mod.ts";
 import { openMemberlist } from "#speaker/members/open.ts";
 import { Version } from "#speaker/status.ts";
-import { eventually } from "./harness/eventually.ts";
+import { eventually } from "../support/eventually.ts";
 
 const log = createLogger({ level: "none", component: "test" });
 const patienceMs = 30_000;

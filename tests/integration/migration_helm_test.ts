@@ -5,10 +5,10 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ControlPlane } from "../cluster/harness/control_plane.ts";
 import { documented } from "../cluster/harness/docs.ts";
-import { must } from "../e2e/support/run.ts";
 import { helms, needsHelm } from "../helm/mod.ts";
 import { condaProgram } from "../packages/conda.ts";
 import { inTurn } from "../run_all/runs.ts";
+import { must } from "../support/run.ts";
 
 const root = join(import.meta.dir, "..", "..");
 const lacking = ControlPlane.missing();

@@ -20,7 +20,7 @@ import {
   serveApiServer,
   writeKubeconfig,
 } from "#sandbox/api_server/mod.ts";
-import { eventually } from "./controller_support.ts";
+import { eventually } from "../support/eventually.ts";
 
 export { namespace };
 export const nodes = ["iris1", "iris2", "iris3"];
@@ -91,7 +91,7 @@ export class MetallbCluster {
       await admin.create(resources.customResourceDefinitions, copy);
     }
     for (const kind of Object.values<ResourceType>(resources).filter(({ group }) => group === "metallb.io")) {
-      await eventually(`${kind.plural} are served`, 3_000, () => admin.list(kind).catch(() => undefined));
+      await eventually(`${kind.plural} are served`, () => admin.list(kind).catch(() => undefined));
     }
     await admin.create(resources.deployments, metallbController());
     await admin.create(daemonSets, metallbSpeaker());

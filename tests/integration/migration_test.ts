@@ -10,7 +10,7 @@ import { checkUpgrade } from "#cli/check/upgrade/check_upgrade.ts";
 import { type Finding, severityOf } from "#cli/check/upgrade/finding.ts";
 import type { ShadowReport } from "#core/report/mod.ts";
 import { metallbCommand } from "../program.ts";
-import { eventually } from "./controller_support.ts";
+import { eventually } from "../support/eventually.ts";
 import { MetallbCluster, namespace, nodes } from "./migration_support.ts";
 
 let cluster: MetallbCluster;
@@ -109,7 +109,7 @@ describe("metallb controller --shadow", () => {
       return (await fetch(`http://127.0.0.1:${shadow.port}/api/v1/${path}`, { headers })).json();
     };
     const until = (what: string, isSo: (report: ShadowReport) => boolean) =>
-      eventually(what, 20_000, async () => {
+      eventually(what, async () => {
         const found = (await report()) as ShadowReport;
         return isSo(found) && found;
       });
@@ -118,7 +118,7 @@ describe("metallb controller --shadow", () => {
     expect(await cluster.versions()).toEqual(before);
 
     // The page of a Service shows what MetalLB does: the address, and its announcer.
-    const web = await eventually("the speakers' own words are read", 5_000, async () => {
+    const web = await eventually("the speakers' own words are read", async () => {
       const row = (await report("services/default/web")) as { announcers?: unknown[]; addresses?: string[] };
       return row.announcers?.length === 1 && row;
     });
@@ -179,7 +179,7 @@ describe("taking over, and going back", () => {
     const before = await cluster.held();
     const ours = await cluster.controller(await cluster.account("ours", ["system:masters"]), {});
     await cluster.service("new");
-    await eventually("the new Service has an address", 10_000, async () => {
+    await eventually("the new Service has an address", async () => {
       const { new: fresh } = (await cluster.held()) as { new?: { loadBalancer?: { ingress?: unknown[] } } };
       return fresh?.loadBalancer?.ingress?.length === 1;
     });

@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync, symlinkSync } from "node:fs
 import { dirname, join } from "node:path";
 import { entryPoints } from "#tools/image/build.ts";
 import manifest from "../../package.json" with { type: "json" };
-import { temporaryDirectory } from "./harness/temporary.ts";
+import { temporaryDirectory } from "../support/temporary.ts";
 
 const root = join(import.meta.dir, "..", "..");
 const modules = join(root, "node_modules");

@@ -12,7 +12,8 @@ import { TestCluster as Known } from "#core/cluster/testing/mod.ts";
 import type { Resource } from "#core/config/mod.ts";
 import { type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
 import { createWebhooks, validatedKinds } from "#server/webhooks/mod.ts";
-import { eventually, ownNamespace as namespace, TestCluster } from "./controller_support.ts";
+import { eventually } from "../support/eventually.ts";
+import { ownNamespace as namespace, TestCluster } from "./controller_support.ts";
 
 const resourceOf: Readonly<Record<string, ResourceType>> = Object.fromEntries(
   Object.values<ResourceType>(resources).map((resource) => [resource.kind, resource]),
@@ -109,7 +110,7 @@ async function controllerIssues(object: KubeObject, turn: number): Promise<strin
   const later = manifestOf({ kind: resource.kind, metadata: { name: after }, spec: wrong[resource.kind] });
   await client.create(resource, object);
   await client.create(resource, later);
-  const issues = await eventually(`${resource.kind} ${after} is judged`, 5_000, async () => {
+  const issues = await eventually(`${resource.kind} ${after} is judged`, async () => {
     const all = await cluster.console<Issue[]>("configuration");
     return all.some(({ name }) => name === after) && all;
   });

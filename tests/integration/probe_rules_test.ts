@@ -3,8 +3,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test 
 import { noRouting, parseTable } from "#core/kernel/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import { pathProbeTables, returnRules, trafficIn, trafficTables } from "#core/traffic/mod.ts";
-import { must } from "../e2e/support/run.ts";
-import { eventually } from "./harness/eventually.ts";
+import { eventually } from "../support/eventually.ts";
+import { must } from "../support/run.ts";
 import { KernelDriver } from "./harness/kernel_driver.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
 import { cannotRun } from "./harness/netns_pair.ts";

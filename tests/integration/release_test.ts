@@ -15,11 +15,11 @@ import { join } from "node:path";
 import { renderedFiles } from "#tools/manifests.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { ControlPlane, missingPrograms } from "../cluster/harness/control_plane.ts";
-import { eventually } from "../e2e/support/eventually.ts";
-import { type Finished, must, run } from "../e2e/support/run.ts";
 import { condaProgram } from "../packages/conda.ts";
+import { eventually } from "../support/eventually.ts";
+import { type Finished, must, run } from "../support/run.ts";
+import { temporaryDirectory } from "../support/temporary.ts";
 import { credentials, startRegistry } from "./harness/registry.ts";
-import { temporaryDirectory } from "./harness/temporary.ts";
 
 const lacking =
   ["docker-registry", "skopeo", "git"].find((name) => !Bun.which(name)) ??

@@ -3,11 +3,11 @@ import { afterAll, beforeAll, beforeEach, describe, expect, setDefaultTimeout, t
 import { checkHopLimit } from "#core/delivery/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import { resetTables, trafficTables } from "#core/traffic/mod.ts";
-import { eventually } from "../e2e/support/eventually.ts";
-import { must } from "../e2e/support/run.ts";
+import { eventually } from "../support/eventually.ts";
+import { LineProcess } from "../support/line_process.ts";
+import { must } from "../support/run.ts";
 import { KernelDriver } from "./harness/kernel_driver.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
-import { LineProcess } from "./harness/line_process.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 
 const lacking = cannotRun("nft", "conntrack");

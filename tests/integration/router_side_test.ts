@@ -2,9 +2,9 @@
 import { afterEach, beforeEach, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { configOf, TestCluster } from "#core/cluster/testing/mod.ts";
 import { routerSide } from "#core/setup/mod.ts";
+import { eventually } from "../support/eventually.ts";
 import { BgpLab } from "./harness/bgp_lab.ts";
 import { Bird } from "./harness/bird.ts";
-import { eventually } from "./harness/eventually.ts";
 import { Frr } from "./harness/frr.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { join } from "node:path";
 import { connect } from "node:tls";
 import { resources } from "#k8s/mod.ts";
-import { eventually } from "./harness/eventually.ts";
+import { eventually } from "../support/eventually.ts";
 import { ApiOnLoopback } from "./sandbox_api_support.ts";
 
 setDefaultTimeout(60_000);

@@ -3,8 +3,9 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { join } from "node:path";
 import { resources } from "#k8s/mod.ts";
-import { eventually, ownNamespace, TestCluster } from "./controller_support.ts";
-import { type SharedProcess, spawnShared } from "./harness/shared_process.ts";
+import { eventually } from "../support/eventually.ts";
+import { type SharedProcess, spawnShared } from "../support/shared_process.ts";
+import { ownNamespace, TestCluster } from "./controller_support.ts";
 
 const inline = "inline-s3cret-A1";
 const stored = "stored-s3cret-B2";
@@ -84,17 +85,17 @@ test("passwords, keys and tokens are in no log line, metric, state, status or ev
     fetch(`http://speaker${path}`, { ...socket, headers: { Authorization: `Bearer ${apiToken}` } })
       .then((answer) => answer.text())
       .catch(() => "");
-  const state = await eventually("the speaker tries both peers", 15_000, async () => {
+  const state = await eventually("the speaker tries both peers", async () => {
     const text = await ask("/api/v1/state");
     const sessions = text === "" ? [] : (JSON.parse(text).sessions as { lastError?: string }[]);
     return sessions.length === 2 && /refused|reset|unreachable|Idle|Active/i.test(text) && text;
   });
-  const states = await eventually("both parts have judged the configuration", 15_000, async () => {
+  const states = await eventually("both parts have judged the configuration", async () => {
     const { items } = await cluster.client.list(resources.configurationStates);
     const text = JSON.stringify(items);
     return /wrong-type|twice/.test(text) && items.length === 2 && log.includes("service updated") && text;
   });
-  const key = await eventually("the key of the ring is made", 10_000, async () => {
+  const key = await eventually("the key of the ring is made", async () => {
     const made = await cluster.client
       .get(resources.secrets, "memberlist", ownNamespace)
       .catch(() => undefined);

@@ -12,8 +12,9 @@ import { connectKubernetes, type KubeObject, PathAccess, type ResourceType } fro
 import { writeKubeconfig } from "#sandbox/api_server/mod.ts";
 import { serveSecureMetrics } from "#server/secure_metrics/mod.ts";
 import { tlsPolicy } from "#server/tls/mod.ts";
-import { eventually, ownNamespace, TestCluster } from "./controller_support.ts";
-import { spawnShared } from "./harness/shared_process.ts";
+import { eventually } from "../support/eventually.ts";
+import { spawnShared } from "../support/shared_process.ts";
+import { ownNamespace, TestCluster } from "./controller_support.ts";
 
 const tokens = { scraper: "token-of-the-scraper", other: "token-of-another", wrong: "token-of-nobody" };
 const silent = { info() {}, warn() {} };
@@ -166,7 +167,7 @@ describe("metrics over HTTPS", () => {
 
   test("a renewed certificate is served; one that does not match its key changes nothing", async () => {
     const renewed = await renew();
-    await eventually("the new certificate is served", 5_000, async () => {
+    await eventually("the new certificate is served", async () => {
       // A connection that opens during the change is reset.
       const shown = await presented().catch(() => "");
       return shown === renewed.certPem.trim();
@@ -228,7 +229,7 @@ describe("metrics over HTTPS", () => {
     await cluster.restartApi(async () => {
       expect(await statusAt(120_000, tokens.scraper)).toBe(503);
     });
-    await eventually("the API answers again", 10_000, async () => {
+    await eventually("the API answers again", async () => {
       now += 10_000;
       return (await scrape(tokens.scraper, served?.port)).status === 200;
     });
@@ -272,7 +273,7 @@ describe("metrics over HTTPS", () => {
       );
       try {
         const query = `http://127.0.0.1:${port}/api/v1/query?query=metallb_k8s_client_config_loaded_bool`;
-        const [, value] = await eventually("a sample is there", 30_000, async () => {
+        const [, value] = await eventually("a sample is there", async () => {
           const answer = await fetch(query).catch(() => undefined);
           const body = (await answer?.json().catch(() => undefined)) as
             | { data?: { result: { value: [number, string] }[] } }

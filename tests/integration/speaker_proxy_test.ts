@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { resolve } from "node:path";
-import { must } from "../e2e/support/run.ts";
+import { must } from "../support/run.ts";
 
 /** Bun reads the variables when it starts, so the requests come from another process. */
 const ask = `

@@ -1,6 +1,6 @@
 /** docs/dead_nodes.md: a refusal is an answer, but only if the host itself sends it. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { must } from "../e2e/support/run.ts";
+import { must } from "../support/run.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 

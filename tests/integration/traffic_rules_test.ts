@@ -10,14 +10,14 @@ import {
   trafficIn,
   trafficTables,
 } from "#core/traffic/mod.ts";
-import { eventually } from "../e2e/support/eventually.ts";
-import { must, run } from "../e2e/support/run.ts";
 import { checkOutRelease, missingHistory, releases } from "../released/release.ts";
 import { inTurn } from "../run_all/runs.ts";
+import { eventually } from "../support/eventually.ts";
+import { LineProcess } from "../support/line_process.ts";
+import { must, run } from "../support/run.ts";
 import { KernelDriver } from "./harness/kernel_driver.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
 import { L2Tcpdump } from "./harness/l2_tcpdump.ts";
-import { LineProcess } from "./harness/line_process.ts";
 import { cannotRun } from "./harness/netns_pair.ts";
 import type { TrafficCommand } from "./harness/traffic_child.ts";
 

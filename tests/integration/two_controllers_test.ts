@@ -7,11 +7,10 @@ import { afterEach, beforeEach, describe, expect, test } from "bun:test";
 import { type RunningController, runController } from "#controller/mod.ts";
 import type { LeadershipView, Overview, ServiceDetail } from "#core/report/mod.ts";
 import { connectKubernetes, type KubeClient, resources } from "#k8s/mod.ts";
-import { eventually, ownNamespace, TestCluster } from "./controller_support.ts";
+import { eventually } from "../support/eventually.ts";
+import { ownNamespace, TestCluster } from "./controller_support.ts";
 
 const leaseMs = 3_000;
-/** The length of a lease, and the delay that a busy machine adds. */
-const takeoverMs = leaseMs * 3 + 5_000;
 
 let cluster: TestCluster;
 let replicas: RunningController[] = [];
@@ -56,10 +55,10 @@ async function leadershipOf(running: RunningController): Promise<LeadershipView>
   return leadership;
 }
 
-const leads = (running: RunningController, limitMs = 3_000) =>
-  eventually("it leads", limitMs, async () => (await leadershipOf(running)).role === "leader");
-const assigned = (name: string, limitMs = 3_000) =>
-  eventually(`${name} has an address`, limitMs, async () => (await cluster.addressesOf(name))[0]);
+const leads = (running: RunningController) =>
+  eventually("it leads", async () => (await leadershipOf(running)).role === "leader");
+const assigned = (name: string) =>
+  eventually(`${name} has an address`, async () => (await cluster.addressesOf(name))[0]);
 const leaderMetric = async ({ port }: RunningController) =>
   (await cluster.metric("metallb_controller_leader", port))[""];
 
@@ -102,7 +101,7 @@ describe("two controllers", () => {
     await cluster.service("web");
     const address = await assigned("web");
     const second = await replica("controller-b");
-    await eventually("the standby shows what the leader gave", 3_000, async () => {
+    await eventually("the standby shows what the leader gave", async () => {
       const web = await from<ServiceDetail>(second, "services/default/web").catch(() => undefined);
       return web?.addresses[0] === address && web.pool === "pool";
     });
@@ -116,7 +115,7 @@ describe("two controllers", () => {
     expect(pools[0]?.ipv4).toMatchObject({ used: 1 });
     // It predicts from its own data why a Service is pending.
     await cluster.service("astray", { "metallb.io/loadBalancerIPs": "198.51.100.9" });
-    const pending = await eventually("the standby has the reason", 3_000, async () => {
+    const pending = await eventually("the standby has the reason", async () => {
       const astray = await from<ServiceDetail>(second, "services/default/astray").catch(() => undefined);
       return astray?.pending?.code;
     });
@@ -130,7 +129,6 @@ describe("two controllers", () => {
     const second = await replica("controller-b", stale.connect);
     await eventually(
       "the standby has listed",
-      3_000,
       async () =>
         (await leadershipOf(second)).role === "standby" &&
         (await from<Overview>(second, "overview")).pools[0],
@@ -157,9 +155,9 @@ describe("two controllers", () => {
       spec: { holderIdentity: "gone_1", leaseDurationSeconds: 1, leaseTransitions: 7 },
     });
     const first = await replica("controller-a");
-    await leads(first, takeoverMs);
+    await leads(first);
     await cluster.service("next");
-    await assigned("next", takeoverMs);
+    await assigned("next");
     // A write that the old leader may have sent before it ended, based on its last state.
     const late = cluster.client.patch(
       resources.services,
@@ -185,16 +183,12 @@ describe("two controllers", () => {
     const first = await replica("controller-a");
     await leads(first);
     const second = await replica("controller-b");
-    await eventually(
-      "it stands by",
-      3_000,
-      async () => (await leadershipOf(second)).leader === "controller-a",
-    );
+    await eventually("it stands by", async () => (await leadershipOf(second)).leader === "controller-a");
     const { spec: before } = await cluster.client.get(resources.leases, "metallb-controller", ownNamespace);
     await first.stop();
     const { spec: left } = await cluster.client.get(resources.leases, "metallb-controller", ownNamespace);
     expect(left.holderIdentity ?? "").not.toStartWith("controller-a");
-    await leads(second, takeoverMs);
+    await leads(second);
     const { spec } = await cluster.client.get(resources.leases, "metallb-controller", ownNamespace);
     const transitions = (of: unknown) => (of as { leaseTransitions: number }).leaseTransitions;
     expect(transitions(spec)).toBe(transitions(before) + 1);
@@ -214,16 +208,16 @@ describe("two controllers", () => {
         { spec: { holderIdentity: "somebody_1", leaseDurationSeconds } },
       );
     await takeFor(3_600);
-    await eventually("it stands by", 3_000, async () => (await leadershipOf(first)).role === "standby");
+    await eventually("it stands by", async () => (await leadershipOf(first)).role === "standby");
     await cluster.service("meanwhile");
-    const shown = await eventually("it shows who waits", 3_000, async () => {
+    const shown = await eventually("it shows who waits", async () => {
       const meanwhile = await from<ServiceDetail>(first, "services/default/meanwhile").catch(() => undefined);
       return meanwhile?.pending?.code;
     });
     expect(shown).toBe("service.following");
     expect(await cluster.addressesOf("meanwhile")).toEqual([]);
     await takeFor(1);
-    await leads(first, takeoverMs);
+    await leads(first);
     await assigned("meanwhile");
     expect(await cluster.addressesOf("web")).toEqual([address]);
   }, 60_000);

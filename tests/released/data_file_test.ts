@@ -2,7 +2,7 @@ import { afterAll, expect, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { createApiServer, DataFile } from "#sandbox/api_server/mod.ts";
-import { temporaryDirectory } from "../integration/harness/temporary.ts";
+import { temporaryDirectory } from "../support/temporary.ts";
 import { folderOf } from "./recordings.ts";
 import { releases } from "./release.ts";
 

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { connectKubernetes, type KubeClient, resources } from "#k8s/mod.ts";
 import { metallbNamespace, type SandboxStatus } from "#sandbox/mod.ts";
 import { TestCluster } from "../e2e/support/cluster.ts";
-import { eventually } from "../e2e/support/eventually.ts";
-import { isAlive } from "../integration/harness/temporary.ts";
+import { eventually } from "../support/eventually.ts";
+import { isAlive } from "../support/temporary.ts";
 import { todaysTree } from "./release.ts";
 
 export type Version = "released" | "today";

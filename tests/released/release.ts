@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { must } from "../e2e/support/run.ts";
-import { temporaryDirectory } from "../integration/harness/temporary.ts";
+import { must } from "../support/run.ts";
+import { temporaryDirectory } from "../support/temporary.ts";
 
 /** The commits of the earlier releases, oldest first. The first two call themselves 0.1.0, the others 0.2.0 to 0.7.0. */
 export const releases = [

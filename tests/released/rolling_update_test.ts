@@ -5,10 +5,10 @@ import { join } from "node:path";
 import type { KubeObject } from "#k8s/mod.ts";
 import { ArpProber } from "../e2e/support/arp_prober.ts";
 import { missing, TestCluster } from "../e2e/support/cluster.ts";
-import { eventually } from "../e2e/support/eventually.ts";
 import { ClusterLan } from "../e2e/support/lan.ts";
 import { firstPool, l2Advertisement } from "../e2e/support/manifests.ts";
 import { addressOf, createService } from "../e2e/support/services.ts";
+import { eventually } from "../support/eventually.ts";
 import { MixedCluster, type Version, waitMs } from "./mixed_cluster.ts";
 import { checkOutRelease, missingHistory, releases } from "./release.ts";
 

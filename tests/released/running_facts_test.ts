@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { missing, type TestCluster } from "../e2e/support/cluster.ts";
-import { eventually } from "../e2e/support/eventually.ts";
 import { ClusterLan } from "../e2e/support/lan.ts";
+import { eventually } from "../support/eventually.ts";
 import { factsOfCluster, startExample } from "./facts/mod.ts";
 import { lostFacts } from "./recordings.ts";
 import { todaysTree } from "./release.ts";

@@ -9,9 +9,9 @@ import { basename, join } from "node:path";
 import { socketDirectory } from "#sandbox/mod.ts";
 import { missing, TestCluster } from "../e2e/support/cluster.ts";
 import { type DhcpServer, startDhcpServer } from "../e2e/support/dhcp_server.ts";
-import { eventually } from "../e2e/support/eventually.ts";
 import { ClusterLan } from "../e2e/support/lan.ts";
 import { demo } from "../e2e/support/manifests.ts";
+import { eventually } from "../support/eventually.ts";
 import { inputs } from "./facts/command_line.ts";
 import { checkOutRelease, missingHistory, releases, todaysTree } from "./release.ts";
 

@@ -32,7 +32,7 @@ export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
 
   // The default run has only a few sandbox tests, for features that the real cluster's tests do not cover.
   ["tests/e2e/{readme,routing,small_sites,prometheus,monitoring_docs}_test.ts", "change"],
-  ["tests/e2e/{failover/marks,support/helper_failure}_test.ts", "change"],
+  ["tests/e2e/failover/marks_test.ts", "change"],
   ["tests/e2e/**", "all"],
 
   // Each starts an API server of its own, for more cases of what the real cluster or the unit tests show.

@@ -1,8 +1,8 @@
 import { afterAll, expect, test } from "bun:test";
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "../e2e/support/eventually.ts";
-import { temporaryDirectory } from "../integration/harness/temporary.ts";
+import { eventually } from "../support/eventually.ts";
+import { temporaryDirectory } from "../support/temporary.ts";
 import { playLanes } from "./lanes.ts";
 import { runStage } from "./stage.ts";
 import { summary } from "./summary.ts";

@@ -1,9 +1,9 @@
 import type { TestCluster } from "../e2e/support/cluster.ts";
 import { electionOrder } from "../e2e/support/election_order.ts";
-import { eventually } from "../e2e/support/eventually.ts";
 import { whileHolding } from "../e2e/support/held_connections.ts";
 import { whilePinging } from "../e2e/support/http_pinger.ts";
 import { ClusterLan } from "../e2e/support/lan.ts";
+import { eventually } from "../support/eventually.ts";
 import { nodes } from "./churn.ts";
 import type { Journal } from "./journal.ts";
 

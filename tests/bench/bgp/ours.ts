@@ -3,8 +3,8 @@
  */
 import { type ChildPeer, SpeakerProcess } from "../../integration/harness/bgp_speaker.ts";
 import { Bird } from "../../integration/harness/bird.ts";
-import { eventually } from "../../integration/harness/eventually.ts";
 import { run } from "../../integration/harness/netns_pair.ts";
+import { eventually } from "../../support/eventually.ts";
 import { nthAddress } from "../examples.ts";
 import { median, memoryOf, quantile, table } from "../measure.ts";
 import { router } from "./announcers.ts";

@@ -2,7 +2,7 @@
  * How long a table of /32s takes to reach a router and to be withdrawn; the session is up before the clock
  * starts.
  */
-import { eventually } from "../../integration/harness/eventually.ts";
+import { eventually } from "../../support/eventually.ts";
 import { cpuMsOf, median, table } from "../measure.ts";
 import { announcers } from "./announcers.ts";
 import type { Link } from "./link.ts";

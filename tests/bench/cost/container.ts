@@ -4,8 +4,8 @@
  */
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { must } from "../../e2e/support/run.ts";
-import { eventually } from "../../integration/harness/eventually.ts";
+import { eventually } from "../../support/eventually.ts";
+import { must } from "../../support/run.ts";
 
 export interface ContainerMemory {
   readonly anonymousMiB: number;

@@ -2,8 +2,9 @@ import { mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { join } from "node:path";
 import { writeKubeconfig } from "#sandbox/api_server/mod.ts";
 import { Witness } from "../../e2e/support/witness.ts";
-import { eventually } from "../../integration/harness/eventually.ts";
-import { temporaryDirectory } from "../../integration/harness/temporary.ts";
+import { eventually } from "../../support/eventually.ts";
+import { HelperFailed } from "../../support/helper_failure.ts";
+import { temporaryDirectory } from "../../support/temporary.ts";
 import type { Annotate, Held } from "./api_server.ts";
 import { Lan } from "./lan.ts";
 
@@ -108,7 +109,7 @@ export class FailoverCluster {
     let missing: string[] = [];
     const isWhole = async () => {
       const ended = this.nodes.find((node) => !this.isRunning(node));
-      if (ended) throw new Error(`The speaker of ${ended} has ended.\n${this.#log(ended)}`);
+      if (ended) throw new HelperFailed(`The speaker of ${ended} has ended.\n${this.#log(ended)}`);
       missing = await this.#missing();
       wholeSince = missing.length === 0 ? Math.min(wholeSince, performance.now()) : Number.POSITIVE_INFINITY;
       return performance.now() - wholeSince >= 1_000;

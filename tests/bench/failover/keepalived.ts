@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "../../integration/harness/eventually.ts";
-import { isAlive } from "../../integration/harness/temporary.ts";
+import { eventually } from "../../support/eventually.ts";
+import { isAlive } from "../../support/temporary.ts";
 import type { FailoverCluster } from "./cluster.ts";
 
 const routers = ["vrrp1", "vrrp2"] as const;

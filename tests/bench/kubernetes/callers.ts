@@ -1,7 +1,7 @@
 import { podWith } from "../../cluster/harness/calls.ts";
 import type { Cluster } from "../../cluster/harness/cluster.ts";
 import type { NodeName } from "../../cluster/harness/plan.ts";
-import { LineProcess } from "../../integration/harness/line_process.ts";
+import { LineProcess } from "../../support/line_process.ts";
 
 /** The patience ends before TCP repeats a SYN. */
 export const requests = { everyMs: 50, patienceMs: 900 };

@@ -5,8 +5,8 @@ import { removeDup } from "../../cluster/harness/kernel.ts";
 import { dualStackService, metallb, routerPeers, web } from "../../cluster/harness/objects.ts";
 import { hostOf, nodes } from "../../cluster/harness/plan.ts";
 import { Terminal } from "../../cluster/harness/terminal.ts";
-import { eventually } from "../../e2e/support/eventually.ts";
-import { must } from "../../e2e/support/run.ts";
+import { eventually } from "../../support/eventually.ts";
+import { must } from "../../support/run.ts";
 import { type Usage, usageOf } from "../cost/usage.ts";
 import type { Program } from "./programs.ts";
 

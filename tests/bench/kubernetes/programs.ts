@@ -2,8 +2,8 @@ import { existsSync, rmSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { InvalidArgumentError, Option } from "commander";
 import { patienceMs, projectRoot } from "../../cluster/harness/cluster.ts";
-import { must } from "../../e2e/support/run.ts";
-import { temporaryDirectory } from "../../integration/harness/temporary.ts";
+import { must } from "../../support/run.ts";
+import { temporaryDirectory } from "../../support/temporary.ts";
 
 /** A load balancer that reads MetalLB's resources, and has its Deployment and DaemonSet. */
 export interface Program {

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { type Cluster, patienceMs } from "../../cluster/harness/cluster.ts";
 import { commandOf } from "../../cluster/harness/control_plane.ts";
 import { addressesOf, type Machine, type NodeName, nodes } from "../../cluster/harness/plan.ts";
-import { eventually } from "../../e2e/support/eventually.ts";
 import { condaProgram } from "../../packages/conda.ts";
+import { eventually } from "../../support/eventually.ts";
 
 const manager = "kube-controller-manager";
 const peerOf = (node: NodeName): string => `http://${addressesOf(node).ipv4}:2380`;

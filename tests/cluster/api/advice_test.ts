@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { connectKubernetes, type KubeClient, resources } from "#k8s/mod.ts";
-import { eventually } from "../../e2e/support/eventually.ts";
-import { must } from "../../e2e/support/run.ts";
+import { eventually } from "../../support/eventually.ts";
+import { must } from "../../support/run.ts";
 import { ControlPlane, missingPrograms } from "../harness/control_plane.ts";
 import { metallb } from "../harness/objects.ts";
 import {

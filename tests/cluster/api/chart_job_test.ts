@@ -6,10 +6,10 @@ import { join } from "node:path";
 import { parse } from "yaml";
 import { ownerOf } from "#core/report/mod.ts";
 import { tlsPolicy } from "#server/tls/mod.ts";
-import { eventually } from "../../e2e/support/eventually.ts";
-import { type Finished, run } from "../../e2e/support/run.ts";
 import { documents, runHelm } from "../../helm/mod.ts";
 import { metallbCommand } from "../../program.ts";
+import { eventually } from "../../support/eventually.ts";
+import { type Finished, run } from "../../support/run.ts";
 import { ControlPlane, missingPrograms } from "../harness/control_plane.ts";
 import { namespace, pool, root, startController } from "./support.ts";
 

@@ -2,9 +2,9 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../e2e/support/run.ts";
-import { temporaryDirectory } from "../../integration/harness/temporary.ts";
 import { metallbCommand } from "../../program.ts";
+import { run } from "../../support/run.ts";
+import { temporaryDirectory } from "../../support/temporary.ts";
 import { baselineFlags, ControlPlane } from "../harness/control_plane.ts";
 import { pool } from "./support.ts";
 

@@ -2,8 +2,8 @@
 
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "bun:test";
 import { checkManifests } from "#cli/check/check_manifests.ts";
-import { run } from "../../e2e/support/run.ts";
 import { metallbCommand } from "../../program.ts";
+import { run } from "../../support/run.ts";
 import { ControlPlane } from "../harness/control_plane.ts";
 import { installDefinitions, namespace, pool } from "./support.ts";
 

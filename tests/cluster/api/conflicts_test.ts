@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { connectKubernetes, resources } from "#k8s/mod.ts";
 import { tlsPolicy } from "#server/tls/mod.ts";
 import { runSpeaker } from "#speaker/mod.ts";
-import { eventually } from "../../e2e/support/eventually.ts";
+import { eventually } from "../../support/eventually.ts";
 import { ControlPlane } from "../harness/control_plane.ts";
 import { installDefinitions, logLevel, namespace, pool, startController } from "./support.ts";
 

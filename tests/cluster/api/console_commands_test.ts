@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { openConsole } from "../../console/client.ts";
 import { makeWorld } from "../../console/world/mod.ts";
-import { run } from "../../e2e/support/run.ts";
+import { run } from "../../support/run.ts";
 import { ControlPlane } from "../harness/control_plane.ts";
 import { installDefinitions } from "./support.ts";
 

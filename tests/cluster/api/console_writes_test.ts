@@ -4,7 +4,7 @@ import { grantsOf } from "#controller/console/user_access.ts";
 import { type RunningController, runController } from "#controller/mod.ts";
 import { connectKubernetes, resources } from "#k8s/mod.ts";
 import { FormClient } from "../../console/form_client.ts";
-import { eventually } from "../../e2e/support/eventually.ts";
+import { eventually } from "../../support/eventually.ts";
 import { ControlPlane } from "../harness/control_plane.ts";
 import { addressOf, createService, installDefinitions, logLevel, namespace, pool } from "./support.ts";
 

@@ -4,8 +4,8 @@ import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { join } from "node:path";
-import { must, run } from "../../e2e/support/run.ts";
 import { metallbCommand } from "../../program.ts";
+import { must, run } from "../../support/run.ts";
 import { ControlPlane, type ControlPlaneLayout } from "../harness/control_plane.ts";
 
 const missing = ControlPlane.missing();

@@ -1,10 +1,10 @@
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "../../e2e/support/eventually.ts";
-import { must } from "../../e2e/support/run.ts";
 import { condaProgram } from "../../packages/conda.ts";
 import { metallbCommand } from "../../program.ts";
+import { eventually } from "../../support/eventually.ts";
+import { must } from "../../support/run.ts";
 import { ControlPlane, missingPrograms } from "../harness/control_plane.ts";
 import { addressOf, createService, installDefinitions, namespace, pool } from "./support.ts";
 

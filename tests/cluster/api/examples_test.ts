@@ -10,7 +10,7 @@ import {
   resources,
   secretFacts,
 } from "#k8s/mod.ts";
-import { eventually } from "../../e2e/support/eventually.ts";
+import { eventually } from "../../support/eventually.ts";
 import { ControlPlane } from "../harness/control_plane.ts";
 import { installDefinitions, namespace, root, startController } from "./support.ts";
 

@@ -1,9 +1,9 @@
 /** The former load balancer has left its finalizer on a Service. The command that we print ends the deletion. */
 
 import { expect, test } from "bun:test";
-import { eventually } from "../../e2e/support/eventually.ts";
-import { must, run } from "../../e2e/support/run.ts";
 import { metallbCommand } from "../../program.ts";
+import { eventually } from "../../support/eventually.ts";
+import { must, run } from "../../support/run.ts";
 import { ControlPlane } from "../harness/control_plane.ts";
 import { addressOf, installDefinitions, pool, startController } from "./support.ts";
 

@@ -5,7 +5,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { parseAllDocuments, stringify } from "yaml";
 import { tlsPolicy } from "#server/tls/mod.ts";
-import { eventually } from "../../e2e/support/eventually.ts";
+import { eventually } from "../../support/eventually.ts";
 import { ControlPlane } from "../harness/control_plane.ts";
 import { root, startController } from "./support.ts";
 

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { join } from "node:path";
 import { connectKubernetes, type KubeClient, resources } from "#k8s/mod.ts";
-import { eventually } from "../../e2e/support/eventually.ts";
+import { eventually } from "../../support/eventually.ts";
 import { ControlPlane } from "../harness/control_plane.ts";
 import { namespace, root } from "./support.ts";
 

@@ -1,7 +1,7 @@
 /** A cluster that is built from Git: its objects arrive in any order, and the controller comes last. */
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { eventually } from "../../e2e/support/eventually.ts";
+import { eventually } from "../../support/eventually.ts";
 import { ControlPlane } from "../harness/control_plane.ts";
 import { installDefinitions, namespace, pool, startController } from "./support.ts";
 

@@ -1,9 +1,9 @@
 /** A second load balancer writes the status of a Service. The API server's `managedFields` tell which one. */
 
 import { expect, test } from "bun:test";
-import { eventually } from "../../e2e/support/eventually.ts";
-import { run } from "../../e2e/support/run.ts";
 import { metallbCommand } from "../../program.ts";
+import { eventually } from "../../support/eventually.ts";
+import { run } from "../../support/run.ts";
 import { ControlPlane } from "../harness/control_plane.ts";
 import { addressOf, createService, installDefinitions, pool, startController } from "./support.ts";
 

@@ -3,8 +3,8 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from "bun:tes
 import { join } from "node:path";
 import { askApiServer, readyAmong } from "#controller/leader/api_server_probe.ts";
 import { type Credentials, connectKubernetes } from "#k8s/mod.ts";
-import { eventually } from "../../e2e/support/eventually.ts";
-import { must } from "../../e2e/support/run.ts";
+import { eventually } from "../../support/eventually.ts";
+import { must } from "../../support/run.ts";
 import { ControlPlane } from "../harness/control_plane.ts";
 
 const lacking = ControlPlane.missing();

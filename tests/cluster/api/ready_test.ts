@@ -6,9 +6,9 @@ import { parseAllDocuments } from "yaml";
 import { runController } from "#controller/mod.ts";
 import { connectKubernetes } from "#k8s/mod.ts";
 import { tlsPolicy } from "#server/tls/mod.ts";
-import { eventually } from "../../e2e/support/eventually.ts";
-import { must } from "../../e2e/support/run.ts";
 import { missingHistory, releases } from "../../released/release.ts";
+import { eventually } from "../../support/eventually.ts";
+import { must } from "../../support/run.ts";
 import { ControlPlane, freePorts } from "../harness/control_plane.ts";
 import { addressOf, createService, namespace, pool, root } from "./support.ts";
 

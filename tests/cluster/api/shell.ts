@@ -1,8 +1,8 @@
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { must } from "../../e2e/support/run.ts";
-import { temporaryDirectory } from "../../integration/harness/temporary.ts";
 import { condaProgram } from "../../packages/conda.ts";
+import { must } from "../../support/run.ts";
+import { temporaryDirectory } from "../../support/temporary.ts";
 import type { ControlPlane } from "../harness/control_plane.ts";
 import { root } from "./support.ts";
 

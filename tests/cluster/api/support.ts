@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { type ControllerOptions, runController } from "#controller/mod.ts";
-import { type Finished, run } from "../../e2e/support/run.ts";
 import { metallbCommand } from "../../program.ts";
+import { type Finished, run } from "../../support/run.ts";
 import type { ControlPlane } from "../harness/control_plane.ts";
 
 export const root: string = resolve(import.meta.dir, "../../..");

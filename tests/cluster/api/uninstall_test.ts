@@ -1,9 +1,9 @@
 /** Each way to install has a documented way to uninstall, after which the API server has the same objects as before. */
 import { afterAll, beforeAll, describe, expect, onTestFinished, setDefaultTimeout, test } from "bun:test";
-import { eventually } from "../../e2e/support/eventually.ts";
-import { must } from "../../e2e/support/run.ts";
 import { condaProgram } from "../../packages/conda.ts";
 import { metallbCommand } from "../../program.ts";
+import { eventually } from "../../support/eventually.ts";
+import { must } from "../../support/run.ts";
 import { ControlPlane, missingPrograms } from "../harness/control_plane.ts";
 import { documented } from "../harness/docs.ts";
 import { definition, foreignKinds } from "./foreign_kinds.ts";

@@ -1,7 +1,7 @@
 /** Reads what the rules of the chaos test judge: from Kubernetes, from the LAN, and from the product's own reports. */
 import { readFileSync } from "node:fs";
 import type { Availability, HistoryRow, Incident } from "#core/report/mod.ts";
-import { run } from "../../e2e/support/run.ts";
+import { run } from "../../support/run.ts";
 import type { Cluster } from "../harness/cluster.ts";
 import { persistently } from "../harness/injections.ts";
 import { hostOf } from "../harness/plan.ts";

@@ -2,9 +2,9 @@
 
 import { expect } from "bun:test";
 import { join } from "node:path";
-import { eventually } from "../../e2e/support/eventually.ts";
 import { holdConnections } from "../../e2e/support/held_connections.ts";
-import { must } from "../../e2e/support/run.ts";
+import { eventually } from "../../support/eventually.ts";
+import { must } from "../../support/run.ts";
 import type { Call, Request } from "./calls_child.ts";
 import { expectNoCut, until } from "./client.ts";
 import { patienceMs } from "./cluster.ts";

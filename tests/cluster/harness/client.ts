@@ -1,9 +1,9 @@
 /** What the client and the router see. */
 import { expect } from "bun:test";
-import { eventually } from "../../e2e/support/eventually.ts";
 import { type Held, whileHolding } from "../../e2e/support/held_connections.ts";
 import { whilePinging } from "../../e2e/support/http_pinger.ts";
 import type { Pinged } from "../../e2e/support/http_pinger_child.ts";
+import { eventually } from "../../support/eventually.ts";
 import { patienceMs } from "./cluster.ts";
 import type { Flows } from "./flows_child.ts";
 import { addressesOf, hostOf, macOf, type NodeName, nodes } from "./plan.ts";

@@ -3,10 +3,11 @@ import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { debianPrograms } from "#tools/image/foreign.ts";
 import { parsePlatforms } from "#tools/image/platform.ts";
-import { eventually, HelperFailed } from "../../e2e/support/eventually.ts";
-import { must } from "../../e2e/support/run.ts";
-import { temporaryDirectory } from "../../integration/harness/temporary.ts";
 import { condaProgram } from "../../packages/conda.ts";
+import { eventually } from "../../support/eventually.ts";
+import { HelperFailed } from "../../support/helper_failure.ts";
+import { must } from "../../support/run.ts";
+import { temporaryDirectory } from "../../support/temporary.ts";
 import {
   configureNode,
   configureProxy,

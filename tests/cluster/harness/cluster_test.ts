@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from "bun:test";
-import { eventually } from "../../e2e/support/eventually.ts";
+import { eventually } from "../../support/eventually.ts";
 import { Cluster, patienceMs } from "./cluster.ts";
 
 const lacking = Cluster.missing();

@@ -1,10 +1,10 @@
 import { openSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "../../e2e/support/eventually.ts";
-import { type Finished, must, run } from "../../e2e/support/run.ts";
-import { type SharedProcess, spawnShared } from "../../integration/harness/shared_process.ts";
-import { temporaryDirectory } from "../../integration/harness/temporary.ts";
 import { type CondaProgram, condaProgram } from "../../packages/conda.ts";
+import { eventually } from "../../support/eventually.ts";
+import { type Finished, must, run } from "../../support/run.ts";
+import { type SharedProcess, spawnShared } from "../../support/shared_process.ts";
+import { temporaryDirectory } from "../../support/temporary.ts";
 import { AuditLog, auditFlags, writeAuditPolicy } from "./audit.ts";
 import { apiAddress, dualStack, type Families, hostOf, inFamilies, serviceNetwork } from "./plan.ts";
 

@@ -1,8 +1,8 @@
 /** Traffic other than requests: streams, idle connections and UDP. It has its own Pods, because a UDP port delays a Pod's mark. */
 import { join } from "node:path";
 import { electionOrder } from "../../e2e/support/election_order.ts";
-import { eventually } from "../../e2e/support/eventually.ts";
-import { LineProcess } from "../../integration/harness/line_process.ts";
+import { eventually } from "../../support/eventually.ts";
+import { LineProcess } from "../../support/line_process.ts";
 import { type Cluster, patienceMs } from "./cluster.ts";
 import { stallLimitMs } from "./drill.ts";
 import type { Flows, Plan } from "./flows_child.ts";

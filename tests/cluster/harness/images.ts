@@ -1,8 +1,8 @@
 /** The images that a cluster would pull from the Internet, made of Debian's programs. */
 import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { must, run } from "../../e2e/support/run.ts";
 import { find } from "../../packages/replace.ts";
+import { must, run } from "../../support/run.ts";
 
 export const pauseImage = "localhost/pause:1";
 /** The name in `docs/examples`. */

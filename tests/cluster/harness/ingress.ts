@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { eventually } from "../../e2e/support/eventually.ts";
 import { condaProgram } from "../../packages/conda.ts";
+import { eventually } from "../../support/eventually.ts";
 import { type Cluster, patienceMs, projectRoot } from "./cluster.ts";
 import { writeImages } from "./images.ts";
 import { nodes } from "./plan.ts";

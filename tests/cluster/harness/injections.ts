@@ -2,7 +2,7 @@
  * The ways to break a cluster. Each function resolves when its fault is over, although the cluster may still have to recover. Two
  * faults may overlap, also on one node, so a fault skips a node that is off and waits for an API server that is away.
  */
-import { eventually } from "../../e2e/support/eventually.ts";
+import { eventually } from "../../support/eventually.ts";
 import { type Cluster, type Part, patienceMs } from "./cluster.ts";
 import type { NodeName } from "./plan.ts";
 

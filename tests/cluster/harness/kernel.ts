@@ -1,7 +1,7 @@
 /** Faults of the speakers' `nft`. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { must } from "../../e2e/support/run.ts";
+import { must } from "../../support/run.ts";
 import type { Cluster } from "./cluster.ts";
 import { nodes } from "./plan.ts";
 

@@ -2,8 +2,8 @@ import { mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { basename, join } from "node:path";
 import { debianPrograms } from "#tools/image/foreign.ts";
 import { parsePlatforms } from "#tools/image/platform.ts";
-import { must } from "../../e2e/support/run.ts";
 import { checkOutRelease, releases } from "../../released/release.ts";
+import { must } from "../../support/run.ts";
 import { patienceMs } from "./cluster.ts";
 
 /** The files of the last release, prepared so that its image builds without a download. They are removed when the process ends. */

@@ -1,7 +1,7 @@
 /** A build of the product whose optional features throw while a file exists. The product itself has no such switch. */
 import { chmodSync, cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { must } from "../../e2e/support/run.ts";
+import { must } from "../../support/run.ts";
 import { patienceMs, projectRoot } from "./cluster.ts";
 import { forgetInstallation, untilRolledOut } from "./product.ts";
 import { afterTest, cluster, system } from "./shared.ts";

@@ -1,8 +1,8 @@
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type Finished, must, run } from "../../e2e/support/run.ts";
 import { condaProgram } from "../../packages/conda.ts";
 import { metallbCommand } from "../../program.ts";
+import { type Finished, must, run } from "../../support/run.ts";
 import { type Cluster, patienceMs, projectRoot } from "./cluster.ts";
 import { nodes } from "./plan.ts";
 

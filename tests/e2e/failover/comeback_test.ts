@@ -1,8 +1,8 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "bun:test";
+import { eventually } from "../../support/eventually.ts";
 import { AnswerLog } from "../support/answer_log.ts";
 import { withoutStandIns } from "../support/cluster.ts";
-import { eventually } from "../support/eventually.ts";
 import { l2Advertisement } from "../support/manifests.ts";
 import { FailoverEnvironment, lacking, wonBy } from "./environment.ts";
 

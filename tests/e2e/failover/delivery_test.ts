@@ -4,11 +4,11 @@
  */
 
 import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
-import { spawnShared } from "../../integration/harness/shared_process.ts";
 import { metallbCommand } from "../../program.ts";
+import { eventually } from "../../support/eventually.ts";
+import { must, run } from "../../support/run.ts";
+import { spawnShared } from "../../support/shared_process.ts";
 import { missing } from "../support/cluster.ts";
-import { eventually } from "../support/eventually.ts";
-import { must, run } from "../support/run.ts";
 import { FailoverEnvironment } from "./environment.ts";
 
 setDefaultTimeout(120_000);

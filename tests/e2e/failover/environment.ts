@@ -1,11 +1,11 @@
 import type { SpeakerState } from "#core/cluster/mod.ts";
+import { eventually } from "../../support/eventually.ts";
+import { run } from "../../support/run.ts";
 import { missing, TestCluster } from "../support/cluster.ts";
 import { electionOrder } from "../support/election_order.ts";
-import { eventually } from "../support/eventually.ts";
 import { ClusterLan } from "../support/lan.ts";
 import { firstPool, l2Advertisement } from "../support/manifests.ts";
 import { announced, externalIp, leaderOf, serviceEvents } from "../support/observe.ts";
-import { run } from "../support/run.ts";
 import { Witness } from "../support/witness.ts";
 
 /** Why these tests cannot run here. */

@@ -1,7 +1,7 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "bun:test";
+import { eventually } from "../../support/eventually.ts";
 import { arpSockets, blockReceive } from "../support/block_receive.ts";
-import { eventually } from "../support/eventually.ts";
 import { firstPool } from "../support/manifests.ts";
 import { FailoverEnvironment, lacking } from "./environment.ts";
 

@@ -1,7 +1,7 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "bun:test";
+import { eventually } from "../../support/eventually.ts";
 import { withoutStandIns } from "../support/cluster.ts";
-import { eventually } from "../support/eventually.ts";
 import { FailoverEnvironment, lacking, type Served, startEnded } from "./environment.ts";
 
 describe.skipIf(lacking !== undefined)(`losses and cordons${lacking ? ` (needs ${lacking})` : ""}`, () => {

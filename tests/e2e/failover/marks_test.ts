@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { eventually } from "../support/eventually.ts";
+import { eventually } from "../../support/eventually.ts";
 import { FailoverEnvironment, lacking } from "./environment.ts";
 
 test.skipIf(lacking !== undefined)(

@@ -1,11 +1,11 @@
 // @lane quiet
 
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "bun:test";
-import { isAlive } from "../../integration/harness/temporary.ts";
 import { metallbCommand } from "../../program.ts";
+import { eventually } from "../../support/eventually.ts";
+import { must, run } from "../../support/run.ts";
+import { isAlive } from "../../support/temporary.ts";
 import { AnswerLog } from "../support/answer_log.ts";
-import { eventually } from "../support/eventually.ts";
-import { must, run } from "../support/run.ts";
 import { FailoverEnvironment, lacking } from "./environment.ts";
 
 const nodes = ["node1", "node2", "node3"];

@@ -1,6 +1,6 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "bun:test";
-import { eventually } from "../support/eventually.ts";
+import { eventually } from "../../support/eventually.ts";
 import { FailoverEnvironment, lacking } from "./environment.ts";
 
 const patienceMs = 30_000;

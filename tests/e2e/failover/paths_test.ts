@@ -13,9 +13,9 @@ import {
   test,
 } from "bun:test";
 import { metallbCommand } from "../../program.ts";
-import { eventually } from "../support/eventually.ts";
+import { eventually } from "../../support/eventually.ts";
+import { must, run } from "../../support/run.ts";
 import { whileHolding } from "../support/held_connections.ts";
-import { must, run } from "../support/run.ts";
 import { FailoverEnvironment, lacking } from "./environment.ts";
 
 setDefaultTimeout(120_000);

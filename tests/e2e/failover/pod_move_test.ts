@@ -1,7 +1,7 @@
 // @lane quiet
 /** A Service with externalTrafficPolicy Local whose only Pod moves between nodes while a client keeps asking. */
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "bun:test";
-import { eventually } from "../support/eventually.ts";
+import { eventually } from "../../support/eventually.ts";
 import { whilePinging } from "../support/http_pinger.ts";
 import { externalIp } from "../support/observe.ts";
 import { FailoverEnvironment, lacking } from "./environment.ts";

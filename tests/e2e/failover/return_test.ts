@@ -10,9 +10,9 @@ import {
   setDefaultTimeout,
   test,
 } from "bun:test";
+import { eventually } from "../../support/eventually.ts";
 import { withoutStandIns } from "../support/cluster.ts";
 import { electionOrder } from "../support/election_order.ts";
-import { eventually } from "../support/eventually.ts";
 import { whilePinging } from "../support/http_pinger.ts";
 import { FailoverEnvironment, lacking } from "./environment.ts";
 

@@ -3,10 +3,10 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { connectKubernetes, type KubeClient, resources } from "#k8s/mod.ts";
+import { eventually } from "../../support/eventually.ts";
+import { must } from "../../support/run.ts";
 import { missing, TestCluster } from "../support/cluster.ts";
-import { eventually } from "../support/eventually.ts";
 import { bgp } from "../support/manifests.ts";
-import { must } from "../support/run.ts";
 
 const lacking = missing("bird", "curl");
 const nodes = ["node1", "node2"];

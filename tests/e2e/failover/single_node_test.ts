@@ -1,8 +1,8 @@
 /** docs/delivery.md: a single node sends the SYN itself. */
 import { describe, expect, onTestFinished, test } from "bun:test";
 import { metallbCommand } from "../../program.ts";
-import { eventually } from "../support/eventually.ts";
-import { run } from "../support/run.ts";
+import { eventually } from "../../support/eventually.ts";
+import { run } from "../../support/run.ts";
 import { FailoverEnvironment, lacking } from "./environment.ts";
 
 describe.skipIf(lacking !== undefined)(`a single node${lacking ? ` (needs ${lacking})` : ""}`, () => {

@@ -1,8 +1,8 @@
 // @lane quiet
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "bun:test";
+import { eventually } from "../../support/eventually.ts";
 import { AnswerLog } from "../support/answer_log.ts";
 import { canLimitCpu, limitCpu } from "../support/cpu_limit.ts";
-import { eventually } from "../support/eventually.ts";
 import { whileHolding } from "../support/held_connections.ts";
 import { firstPool } from "../support/manifests.ts";
 import { FailoverEnvironment, lacking, wonBy } from "./environment.ts";

@@ -1,5 +1,5 @@
-import { type SharedProcess, spawnShared, timedOut } from "../../integration/harness/shared_process.ts";
-import { untilListening } from "../../integration/harness/tcpdump.ts";
+import { type SharedProcess, spawnShared, timedOut } from "../../support/shared_process.ts";
+import { untilListening } from "../../support/tcpdump.ts";
 import type { ClusterLan } from "./lan.ts";
 
 export interface Answer {

@@ -1,5 +1,5 @@
-import { LineProcess } from "../../integration/harness/line_process.ts";
-import { eventually } from "./eventually.ts";
+import { eventually } from "../../support/eventually.ts";
+import { LineProcess } from "../../support/line_process.ts";
 import { type ProberOrder, type Probes, patienceMs } from "./probe_ledger.ts";
 
 /** Sends ARP requests from `eth0` of a network namespace, and counts those with no answer or several. */

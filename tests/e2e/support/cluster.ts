@@ -8,10 +8,10 @@ import {
   type SandboxStatus,
   socketDirectory,
 } from "#sandbox/mod.ts";
-import { type SharedProcess, spawnShared } from "../../integration/harness/shared_process.ts";
 import { compiledProgram, metallbCommand } from "../../program.ts";
-import { eventually } from "./eventually.ts";
-import { type Finished, must, run } from "./run.ts";
+import { eventually } from "../../support/eventually.ts";
+import { type Finished, must, run } from "../../support/run.ts";
+import { type SharedProcess, spawnShared } from "../../support/shared_process.ts";
 
 /**
  * Requirements of an end-to-end test that the machine may lack; the first missing item is the reason to skip.

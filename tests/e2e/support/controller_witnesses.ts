@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { type KubeClient, type KubeObject, resources } from "#k8s/mod.ts";
-import { eventually } from "./eventually.ts";
+import { eventually } from "../../support/eventually.ts";
 
 /** Records every version of every Service from its start on, through the API's watch. */
 export class AddressWitness {

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { spawnShared, timedOut } from "../../integration/harness/shared_process.ts";
+import { eventually } from "../../support/eventually.ts";
+import { spawnShared, timedOut } from "../../support/shared_process.ts";
 import type { TestCluster } from "./cluster.ts";
-import { eventually } from "./eventually.ts";
 import { ClusterLan } from "./lan.ts";
 
 export interface DhcpServer {

@@ -1,4 +1,4 @@
-import { spawnShared } from "../../integration/harness/shared_process.ts";
+import { spawnShared } from "../../support/shared_process.ts";
 import type { Held } from "./held_connections_child.ts";
 
 export type { Held };

@@ -1,4 +1,4 @@
-import { spawnShared } from "../../integration/harness/shared_process.ts";
+import { spawnShared } from "../../support/shared_process.ts";
 import type { Pinged } from "./http_pinger_child.ts";
 
 /** A client that fetches from an address continuously while something happens. */

@@ -1,7 +1,7 @@
 import { planLab, type Station } from "#sandbox/lab/mod.ts";
 import { defaultOptions } from "#sandbox/mod.ts";
+import { type Finished, must, run } from "../../support/run.ts";
 import type { TestCluster } from "./cluster.ts";
-import { type Finished, must, run } from "./run.ts";
 
 /** The stations of a sandbox's LAN, reached directly because the sandbox may be stopped. */
 export class ClusterLan {

@@ -1,5 +1,5 @@
+import { must } from "../../support/run.ts";
 import type { TestCluster } from "./cluster.ts";
-import { must } from "./run.ts";
 
 export async function externalIp(cluster: TestCluster, service: string): Promise<string> {
   return cluster.kubectl("get", "service", service, "-o", "jsonpath={.status.loadBalancer.ingress[0].ip}");

@@ -1,5 +1,5 @@
 import { type KubeClient, type KubeObject, resources } from "#k8s/mod.ts";
-import { eventually } from "./eventually.ts";
+import { eventually } from "../../support/eventually.ts";
 
 const namespace = "default";
 

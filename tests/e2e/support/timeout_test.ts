@@ -1,9 +1,9 @@
 import { describe, expect, test } from "bun:test";
 import { join } from "node:path";
-import { isRunning } from "../../integration/harness/shared_process.ts";
+import { eventually } from "../../support/eventually.ts";
+import { runFixture } from "../../support/fixture.ts";
+import { isRunning } from "../../support/shared_process.ts";
 import { missing } from "./cluster.ts";
-import { eventually } from "./eventually.ts";
-import { runFixture } from "./fixture.ts";
 
 const lacking = missing();
 const fixture = join(import.meta.dir, "timeout_fixture.ts");

@@ -1,6 +1,6 @@
-import { type SharedProcess, spawnShared } from "../../integration/harness/shared_process.ts";
-import { untilListening } from "../../integration/harness/tcpdump.ts";
-import { unlessHelperFails } from "./helper_failure.ts";
+import { unlessHelperFails } from "../../support/helper_failure.ts";
+import { type SharedProcess, spawnShared } from "../../support/shared_process.ts";
+import { untilListening } from "../../support/tcpdump.ts";
 
 /** Identifies stations by the Ethernet address of a frame, and runs programs at them. */
 export interface WitnessedLan {

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import type { Cluster } from "../../cluster/harness/cluster.ts";
-import { watchDaemon } from "../../e2e/support/helper_failure.ts";
+import { watchDaemon } from "../../support/helper_failure.ts";
 import { guestRoot } from "./kernel.ts";
 
 /** Runs a script in the guest. Until the result is disposed of, the end of the guest or of a daemon ends the running wait. */

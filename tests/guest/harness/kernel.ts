@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync } f
 import { join, resolve } from "node:path";
 import { unpackDebianPackage } from "#tools/image/debian_package.ts";
 import { hasDebianMirror } from "#tools/image/debian_sources.ts";
-import { must } from "../../e2e/support/run.ts";
+import { must } from "../../support/run.ts";
 
 export const guestRoot: string = resolve(import.meta.dir, "../../../.tools/guest");
 const builtMark = join(guestRoot, "has-built-modules");

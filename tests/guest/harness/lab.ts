@@ -7,11 +7,11 @@ import { compileProgram } from "#tools/image/build.ts";
 import { Cluster, patienceMs, projectRoot } from "../../cluster/harness/cluster.ts";
 import { missingPrograms } from "../../cluster/harness/control_plane.ts";
 import { addressesOf, type NodeName, nodes, podCidrsOf } from "../../cluster/harness/plan.ts";
-import { eventually } from "../../e2e/support/eventually.ts";
-import { unlessHelperFails } from "../../e2e/support/helper_failure.ts";
-import { type Finished, run } from "../../e2e/support/run.ts";
-import { LineProcess } from "../../integration/harness/line_process.ts";
 import { condaProgram } from "../../packages/conda.ts";
+import { eventually } from "../../support/eventually.ts";
+import { unlessHelperFails } from "../../support/helper_failure.ts";
+import { LineProcess } from "../../support/line_process.ts";
+import { type Finished, run } from "../../support/run.ts";
 import { bootGuest } from "./guest.ts";
 import { missingForGuest, provideKernel } from "./kernel.ts";
 

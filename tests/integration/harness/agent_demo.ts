@@ -1,6 +1,6 @@
 import { resources } from "#k8s/mod.ts";
+import { eventually } from "../../support/eventually.ts";
 import { AgentLab } from "./agent_lab.ts";
-import { eventually } from "./eventually.ts";
 
 /** The address of the Service; the test sets which node announces it. */
 export const vip = "192.168.1.240";

@@ -19,10 +19,10 @@ import {
   stationNamed,
 } from "#sandbox/lab/mod.ts";
 import { startWorkload } from "#sandbox/workload/mod.ts";
-import { throwIfRefused, unlessHelperFails } from "../../e2e/support/helper_failure.ts";
-import { type SharedProcess, spawnShared } from "./shared_process.ts";
-import { untilListening } from "./tcpdump.ts";
-import { isAlive } from "./temporary.ts";
+import { throwIfRefused, unlessHelperFails } from "../../support/helper_failure.ts";
+import { type SharedProcess, spawnShared } from "../../support/shared_process.ts";
+import { untilListening } from "../../support/tcpdump.ts";
+import { isAlive } from "../../support/temporary.ts";
 
 const prefix = "mlbt-agent-";
 const relayPort = 6443;

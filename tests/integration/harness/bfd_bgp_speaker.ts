@@ -1,7 +1,7 @@
 import type { BfdSessionRow, BgpSessionRow } from "#core/cluster/mod.ts";
 import type { BfdProfile, BgpPeer } from "#core/config/mod.ts";
-import { eventually } from "./eventually.ts";
-import { LineProcess } from "./line_process.ts";
+import { eventually } from "../../support/eventually.ts";
+import { LineProcess } from "../../support/line_process.ts";
 
 export type BfdBgpCommand =
   | {

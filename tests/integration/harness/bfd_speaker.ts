@@ -1,6 +1,6 @@
 import type { BfdSessionSettings, BfdSessionStatus } from "#core/speaker/mod.ts";
-import { eventually } from "./eventually.ts";
-import { LineProcess } from "./line_process.ts";
+import { eventually } from "../../support/eventually.ts";
+import { LineProcess } from "../../support/line_process.ts";
 
 export type BfdCommand =
   | { do: "sessions"; sessions: BfdSessionSettings[] }

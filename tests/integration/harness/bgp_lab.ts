@@ -1,5 +1,5 @@
+import { eventually } from "../../support/eventually.ts";
 import { type ChildPeer, type ChildRoutes, SpeakerProcess } from "./bgp_speaker.ts";
-import { eventually } from "./eventually.ts";
 import { NetnsPair, run } from "./netns_pair.ts";
 
 /** A router of any kind, which can be stopped. */

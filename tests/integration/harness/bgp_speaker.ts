@@ -1,6 +1,6 @@
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import type { PeerMetrics, PeerSettings } from "#speaker/bgp/mod.ts";
-import { LineProcess } from "./line_process.ts";
+import { LineProcess } from "../../support/line_process.ts";
 
 /** PeerSettings with addresses as text. */
 export type ChildPeer = Omit<PeerSettings, "address" | "sourceAddress" | "routerID" | "port"> & {

@@ -1,8 +1,8 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "../../e2e/support/eventually.ts";
-import { type SharedProcess, spawnShared } from "./shared_process.ts";
-import { temporaryDirectory } from "./temporary.ts";
+import { eventually } from "../../support/eventually.ts";
+import { type SharedProcess, spawnShared } from "../../support/shared_process.ts";
+import { temporaryDirectory } from "../../support/temporary.ts";
 
 /** A real BIRD 2 inside a network namespace, queried over its control socket. */
 export class Bird {

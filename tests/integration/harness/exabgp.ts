@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type SharedProcess, spawnShared } from "./shared_process.ts";
-import { temporaryDirectory } from "./temporary.ts";
+import { type SharedProcess, spawnShared } from "../../support/shared_process.ts";
+import { temporaryDirectory } from "../../support/temporary.ts";
 
 interface Update {
   attribute?: object;

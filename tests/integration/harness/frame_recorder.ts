@@ -1,9 +1,9 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { spawnShared } from "../../support/shared_process.ts";
+import { untilListening } from "../../support/tcpdump.ts";
 import type { L2Lan } from "./l2_lan.ts";
-import { spawnShared } from "./shared_process.ts";
-import { untilListening } from "./tcpdump.ts";
 
 const fileHeaderBytes = 24;
 const recordHeaderBytes = 16;

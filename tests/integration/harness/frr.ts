@@ -1,10 +1,10 @@
 import { chownSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { lastLines, watchDaemon } from "../../e2e/support/helper_failure.ts";
+import { lastLines, watchDaemon } from "../../support/helper_failure.ts";
+import { isRunning } from "../../support/shared_process.ts";
+import { temporaryDirectory } from "../../support/temporary.ts";
 import { BgpdVty } from "./bgpd_vty.ts";
 import { run } from "./netns_pair.ts";
-import { isRunning } from "./shared_process.ts";
-import { temporaryDirectory } from "./temporary.ts";
 
 /**
  * A real FRR (zebra and bgpd, and bfdd if requested) inside a network namespace, configured and queried by

@@ -1,7 +1,7 @@
 import { deserialize, serialize } from "node:v8";
 import { type KernelState, withLease } from "#core/kernel/mod.ts";
 import { clientsOf, withClients } from "#core/traffic/mod.ts";
-import { LineProcess } from "./line_process.ts";
+import { LineProcess } from "../../support/line_process.ts";
 
 /** The speaker's own driver, in a process in that namespace. */
 export class KernelDriver {

@@ -1,6 +1,6 @@
+import { LineProcess } from "../../support/line_process.ts";
 import type { Answers, ClientCommand } from "./l2_client_child.ts";
 import type { L2Lan } from "./l2_lan.ts";
-import { LineProcess } from "./line_process.ts";
 
 /** A station of the LAN that times the answers to its ARP requests and Neighbor Solicitations. */
 export class L2Client extends LineProcess {

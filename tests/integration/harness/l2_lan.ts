@@ -1,5 +1,5 @@
 import { run, runTolerant } from "#sandbox/lab/mod.ts";
-import { throwIfRefused } from "../../e2e/support/helper_failure.ts";
+import { throwIfRefused } from "../../support/helper_failure.ts";
 import { removeLeftoverNamespaces } from "./leftover_namespaces.ts";
 
 /** Options of arping: a busy machine may answer this late. */

@@ -1,6 +1,6 @@
 import { encodeNdp, type NdpFrame } from "#core/l2/mod.ts";
 import { type IpAddress, macToBytes, parseAddress } from "#core/net/mod.ts";
-import { eventually } from "./eventually.ts";
+import { eventually } from "../../support/eventually.ts";
 import { L2Lan } from "./l2_lan.ts";
 import { L2NdpCapture } from "./l2_ndp_capture.ts";
 import { L2Node } from "./l2_node.ts";

@@ -1,7 +1,7 @@
 import type { DataPlaneAction, DataPlaneEvent } from "#core/speaker/mod.ts";
-import { unlessHelperFails } from "../../e2e/support/helper_failure.ts";
+import { unlessHelperFails } from "../../support/helper_failure.ts";
+import { spawnShared } from "../../support/shared_process.ts";
 import type { L2Lan } from "./l2_lan.ts";
-import { spawnShared } from "./shared_process.ts";
 
 type ReportOf<Type extends DataPlaneEvent["type"]> = Extract<DataPlaneEvent, { type: Type }>;
 

@@ -1,6 +1,6 @@
-import { unlessHelperFails } from "../../e2e/support/helper_failure.ts";
+import { unlessHelperFails } from "../../support/helper_failure.ts";
+import { spawnShared } from "../../support/shared_process.ts";
 import type { L2Lan } from "./l2_lan.ts";
-import { spawnShared } from "./shared_process.ts";
 
 export interface Pings {
   asked: number;

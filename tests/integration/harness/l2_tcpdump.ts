@@ -1,6 +1,6 @@
+import { spawnShared, timedOut } from "../../support/shared_process.ts";
+import { untilListening } from "../../support/tcpdump.ts";
 import type { L2Lan } from "./l2_lan.ts";
-import { spawnShared, timedOut } from "./shared_process.ts";
-import { untilListening } from "./tcpdump.ts";
 
 /** tcpdump at a station, as an independent witness: its output, line by line. */
 export class L2Tcpdump {

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { runTolerant } from "#sandbox/lab/mod.ts";
-import { isAlive } from "./temporary.ts";
+import { isAlive } from "../../support/temporary.ts";
 
 /** Exists only after the machine's first named namespace. */
 const directory = "/run/netns";

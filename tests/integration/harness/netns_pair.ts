@@ -1,4 +1,4 @@
-import { starting, throwIfRefused } from "../../e2e/support/helper_failure.ts";
+import { starting, throwIfRefused } from "../../support/helper_failure.ts";
 import { removeLeftoverNamespaces } from "./leftover_namespaces.ts";
 
 /** Runs a program to its end; throws with its output if it fails. */

@@ -1,9 +1,9 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "../../e2e/support/eventually.ts";
+import { eventually } from "../../support/eventually.ts";
+import { type SharedProcess, spawnShared } from "../../support/shared_process.ts";
+import { temporaryDirectory } from "../../support/temporary.ts";
 import { run } from "./netns_pair.ts";
-import { type SharedProcess, spawnShared } from "./shared_process.ts";
-import { temporaryDirectory } from "./temporary.ts";
 
 /** A path of `bgpctl -j show rib detail`, as far as tests need it. */
 export interface OpenBgpdPath {

@@ -1,9 +1,9 @@
 import { createSign, X509Certificate } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { must } from "../../e2e/support/run.ts";
-import { eventually } from "./eventually.ts";
-import { spawnShared } from "./shared_process.ts";
+import { eventually } from "../../support/eventually.ts";
+import { must } from "../../support/run.ts";
+import { spawnShared } from "../../support/shared_process.ts";
 
 /** As in the `auth` field of Docker's config.json. */
 export const credentials: string = btoa("maintainer:secret");

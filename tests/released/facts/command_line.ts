@@ -1,6 +1,6 @@
 import { join } from "node:path";
-import { type Finished, must, run } from "../../e2e/support/run.ts";
 import { metallbCommand } from "../../program.ts";
+import { type Finished, must, run } from "../../support/run.ts";
 import { todaysTree } from "../release.ts";
 
 export const inputs: string = join(import.meta.dir, "..", "inputs");

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { KubeObject } from "#k8s/mod.ts";
 import { TestCluster } from "../../e2e/support/cluster.ts";
-import { eventually } from "../../e2e/support/eventually.ts";
+import { eventually } from "../../support/eventually.ts";
 import { todaysTree } from "../release.ts";
 import { inputs, metallb } from "./command_line.ts";
 import { typeFacts, valueFacts } from "./leaves.ts";

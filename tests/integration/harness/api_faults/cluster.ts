@@ -7,14 +7,14 @@ import { type KubeClient, resources } from "#k8s/mod.ts";
 import { fastClock } from "#k8s/testing/mod.ts";
 import { type ApiServer, createApiServer, writeKubeconfig } from "#sandbox/api_server/mod.ts";
 import { type RunningSpeaker, runSpeaker } from "#speaker/mod.ts";
-import { eventually, installDefinitions, ownNamespace } from "../../controller_support.ts";
+import { eventually } from "../../../support/eventually.ts";
+import { installDefinitions, ownNamespace } from "../../controller_support.ts";
 import { FaultyProxy } from "./faulty_proxy.ts";
 
 export const token = "api-faults-token";
 const node = "node1";
 /** How much faster the product's clock runs; socket operations keep their speed. */
 const speed = 60;
-const limitMs = 10_000;
 
 interface Seen {
   readonly type: string;
@@ -139,10 +139,8 @@ export class FaultyCluster {
 
   /** The Service has an address, and the speaker reports it as announced. */
   async settled(name: string): Promise<string> {
-    const address = await eventually(`${name} has an address`, limitMs, async () => this.addressOf(name));
-    await eventually(`${name} is announced`, limitMs, async () =>
-      (await this.announced()).has(`default/${name}`),
-    );
+    const address = await eventually(`${name} has an address`, async () => this.addressOf(name));
+    await eventually(`${name} is announced`, async () => (await this.announced()).has(`default/${name}`));
     return address;
   }
 
@@ -150,11 +148,7 @@ export class FaultyCluster {
   async removed(name: string): Promise<void> {
     await this.client.remove(resources.services, name, "default");
     await this.client.remove(resources.endpointSlices, name, "default");
-    await eventually(
-      `${name} is gone`,
-      limitMs,
-      async () => !(await this.announced()).has(`default/${name}`),
-    );
+    await eventually(`${name} is gone`, async () => !(await this.announced()).has(`default/${name}`));
   }
 
   async addressOf(name: string): Promise<string | undefined> {

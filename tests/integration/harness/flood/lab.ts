@@ -5,13 +5,13 @@ import { writeKubeconfig } from "#sandbox/api_server/mod.ts";
 import { nthAddress } from "../../../bench/examples.ts";
 import type { Held } from "../../../bench/failover/api_server.ts";
 import { metallbCommand } from "../../../program.ts";
+import { eventually } from "../../../support/eventually.ts";
+import { LineProcess } from "../../../support/line_process.ts";
+import { type SharedProcess, spawnShared } from "../../../support/shared_process.ts";
+import { temporaryDirectory } from "../../../support/temporary.ts";
 import { Bird } from "../bird.ts";
-import { eventually } from "../eventually.ts";
 import { L2Client } from "../l2_client.ts";
 import { L2Lan } from "../l2_lan.ts";
-import { LineProcess } from "../line_process.ts";
-import { type SharedProcess, spawnShared } from "../shared_process.ts";
-import { temporaryDirectory } from "../temporary.ts";
 import { strangerAS } from "./flood.ts";
 import type { FloodName, StrangerCommand } from "./stranger.ts";
 

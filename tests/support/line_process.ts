@@ -1,4 +1,4 @@
-import { HelperFailed } from "../../e2e/support/helper_failure.ts";
+import { HelperFailed } from "./helper_failure.ts";
 import { type SharedProcess, spawnShared } from "./shared_process.ts";
 
 /** A script of ours inside a network namespace that answers each JSON line with one JSON line. */

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { lastLines } from "../../e2e/support/helper_failure.ts";
+import { lastLines } from "./helper_failure.ts";
 
 type Output = Bun.SpawnOptions.Readable;
 

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { HelperFailed, reportFailure, withdrawFailure } from "../../e2e/support/helper_failure.ts";
+import { HelperFailed, reportFailure, withdrawFailure } from "./helper_failure.ts";
 import { LastWords } from "./last_words.ts";
 
 type Input = Bun.SpawnOptions.Writable;

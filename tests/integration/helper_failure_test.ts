@@ -1,17 +1,16 @@
 import { afterAll, describe, expect, test } from "bun:test";
 import { openSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { Bird } from "../../integration/harness/bird.ts";
-import { eventually as withoutRetries } from "../../integration/harness/eventually.ts";
-import { L2Lan } from "../../integration/harness/l2_lan.ts";
-import { L2Tcpdump } from "../../integration/harness/l2_tcpdump.ts";
-import { LineProcess } from "../../integration/harness/line_process.ts";
-import { cannotRun } from "../../integration/harness/netns_pair.ts";
-import { spawnShared } from "../../integration/harness/shared_process.ts";
-import { temporaryDirectory } from "../../integration/harness/temporary.ts";
-import { eventually } from "./eventually.ts";
-import { HelperFailed, reportFailure, unlessHelperFails, watchDaemon } from "./helper_failure.ts";
-import { must, run } from "./run.ts";
+import { eventually } from "../support/eventually.ts";
+import { HelperFailed, reportFailure, unlessHelperFails, watchDaemon } from "../support/helper_failure.ts";
+import { LineProcess } from "../support/line_process.ts";
+import { must, run } from "../support/run.ts";
+import { spawnShared } from "../support/shared_process.ts";
+import { temporaryDirectory } from "../support/temporary.ts";
+import { Bird } from "./harness/bird.ts";
+import { L2Lan } from "./harness/l2_lan.ts";
+import { L2Tcpdump } from "./harness/l2_tcpdump.ts";
+import { cannotRun } from "./harness/netns_pair.ts";
 
 /** Longer than a test may take. */
 const hourMs = 3_600_000;
@@ -24,13 +23,10 @@ const forever = () => eventually("never", () => false, hourMs);
 const expectNoFailure = async () => expect(await eventually("at once", () => true)).toBe(true);
 
 describe("a helper that ends unasked", () => {
-  test.each([
-    ["the end-to-end tests", eventually],
-    ["the integration tests", withoutRetries],
-  ])("ends a wait of %s, in its probe and in its pause", async (_, wait) => {
+  test("ends a wait, in its probe and in its pause", async () => {
     for (const probe of [() => false, () => new Promise(() => {})]) {
       spawnShared(failing, { stderr: "ignore" });
-      await expect(wait("never", probe, hourMs, hourMs)).rejects.toThrow(itsWords);
+      await expect(eventually("never", probe, hourMs, hourMs)).rejects.toThrow(itsWords);
     }
   });
 

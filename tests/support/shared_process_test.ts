@@ -1,7 +1,7 @@
 import { describe, expect, test } from "bun:test";
 import { join } from "node:path";
-import { runFixture } from "../../e2e/support/fixture.ts";
 import { eventually } from "./eventually.ts";
+import { runFixture } from "./fixture.ts";
 import { isRunning, spawnShared } from "./shared_process.ts";
 
 const fixture = join(import.meta.dir, "shared_process_fixture.ts");
