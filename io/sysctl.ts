@@ -13,6 +13,14 @@ export function strictInterfaces(names: readonly string[]): string[] {
   return names.filter((name) => ipv4Setting(name, "rp_filter") === 1);
 }
 
+/** The interfaces besides these whose `rp_filter` is strict or loose. */
+export function filteringInterfacesBesides(names: ReadonlySet<string>): string[] {
+  return Array.from(
+    readKernelFile("/proc/net/dev").matchAll(/^ *([^\s:]+):/gm),
+    ([, name = ""]) => name,
+  ).filter((name) => !names.has(name) && ipv4Setting(name, "rp_filter") > 0);
+}
+
 /** True if the kernel forwards packets that arrive on the interface for other hosts (net.ipv4.conf.*.forwarding). */
 export function isForwarding(family: Family, interfaceName: string): boolean {
   return Number(readKernelFile(`/proc/sys/net/${family}/conf/${interfaceName}/forwarding`)) !== 0;

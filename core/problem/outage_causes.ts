@@ -180,6 +180,7 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
   "lint.bgp-inside-subnet": noArpReply,
   "lint.rp-filter": droppedByFilter,
   "lint.rp-filter-bgp": droppedByFilter,
+  "lint.rp-filter-no-address": droppedByFilter,
   "lint.replies-no-route": {
     en: "replies to other networks had no route",
     ko: "다른 네트워크로 가는 응답의 경로가 없었기 때문입니다",

@@ -28,6 +28,8 @@ export interface FoundLinks {
   readonly addresses: readonly { readonly name: string; readonly mac: Mac; readonly address: string }[];
   /** The interfaces with strict `rp_filter`. */
   readonly strict: readonly string[];
+  /** The interfaces with `rp_filter` and no IPv4 address. On these, Linux applies the strict check in loose mode too. */
+  readonly filteringWithoutAddress?: readonly string[];
   /** The interfaces with a default route. */
   readonly defaults: readonly string[];
   /** The interfaces with an on-link route to a single host. */

@@ -34,6 +34,7 @@ import {
   defaultInterfaces,
   deleteFlows,
   type FeatureScope,
+  filteringInterfacesBesides,
   hostRouteInterfaces,
   linkRoutes,
   type NetlinkWatch,
@@ -137,6 +138,7 @@ export class LinuxKernel {
       name,
       connected: addresses.flatMap(({ cidr }) => parsePrefix(cidr ?? "") ?? []),
     }));
+    const withIpv4 = all.filter(({ addresses }) => addresses.some(({ family }) => family === "IPv4"));
     const subnets = [...addressed, ...Array.from(linkRoutes(), ([name, connected]) => ({ name, connected }))];
     return {
       subnets,
@@ -146,6 +148,7 @@ export class LinuxKernel {
         ),
       ),
       strict: strictInterfaces(subnets.map(({ name }) => name)),
+      filteringWithoutAddress: filteringInterfacesBesides(new Set(withIpv4.map(({ name }) => name))),
       defaults: defaultInterfaces(),
       toHosts: hostRouteInterfaces(),
       gateways: defaultGateways(),

@@ -348,6 +348,17 @@ describe.skipIf(lacking !== undefined)(`the kernel's driver${lacking ? ` (${lack
     }
   }, 60_000);
 
+  test("loose rp_filter is found on an interface for as long as it has no IPv4 address", async () => {
+    const isFound = async () =>
+      (await driver.want({}, ["links"])).found.links.filteringWithoutAddress.includes("dmz");
+    lan.ip("node", "link", "add", "dmz", "up", "type", "veth", "peer", "dmz-port");
+    lan.ip("node", "link", "set", "dmz-port", "up");
+    lan.sysctl("node", "net.ipv4.conf.dmz.rp_filter=2");
+    await eventually("it is found", isFound);
+    lan.ip("node", "address", "add", "172.20.0.2/24", "dev", "dmz");
+    await eventually("it is no longer found", async () => !(await isFound()));
+  }, 60_000);
+
   test("a change of rp_filter is news", async () => {
     lan.sysctl("node", "net.ipv4.conf.all.rp_filter=0");
     lan.sysctl("node", "net.ipv4.conf.eth0.rp_filter=0");

@@ -28,6 +28,12 @@ export const returnPathSchema = about(
     strictInterfaces: v.optional(
       about("Those with strict `rp_filter` that no default route uses", list(text, 4_096)),
     ),
+    filteringWithoutAddress: v.optional(
+      about(
+        "Those with `rp_filter` that have no IPv4 address, and that no default route uses",
+        list(text, 4_096),
+      ),
+    ),
     strayReplies: v.optional(
       about("Interfaces that replies to other networks do not leave by", list(strayRepliesSchema, 4_096)),
     ),

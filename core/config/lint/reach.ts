@@ -33,6 +33,8 @@ interface Layer2Reach {
   /** The subnets on the advertised interfaces, and those on the other interfaces. */
   readonly subnets: readonly Subnet[];
   readonly otherSubnets: readonly Subnet[];
+  /** The nodes on which `rp_filter` drops the requests of every advertised interface, with those interfaces. */
+  readonly filtering: readonly { readonly node: string; readonly interfaces: readonly string[] }[];
   /** A node may have subnets that it did not report. */
   readonly isPartial: boolean;
   readonly requiresConnectedRoute: boolean;
@@ -77,7 +79,12 @@ export function lintReach(config: Config, facts: LintFacts): ConfigFinding[] {
       const misfit =
         layer2.length > 0 ? layer2Misfit(range, reach, bgp.length > 0) : bgpMisfit(range, everySubnet);
       const path = `spec.addresses[${index}]`;
-      return [...about(path, misfit?.why, misfit?.nodes), ...about(path, edgeIn(range, pool, everySubnet))];
+      const dropped = droppedWithoutAddress(range, reach, bgp.length > 0);
+      return [
+        ...about(path, misfit?.why, misfit?.nodes),
+        ...about(path, dropped?.why, dropped?.nodes),
+        ...about(path, edgeIn(range, pool, everySubnet)),
+      ];
     });
   });
 }
@@ -100,10 +107,16 @@ function layer2Reach(
     const network = networks.get(name);
     return network && !network.isTruncated && network.interfaces.length > 0;
   });
+  const advertised = known.flatMap((node) => {
+    const all = networks.get(node.name)?.interfaces.map(({ name }) => name) ?? [];
+    const interfaces = all.filter((name) => isAdvertised(node, name));
+    return interfaces.length > 0 ? { node: node.name, interfaces } : [];
+  });
   return {
-    nodes: known
-      .filter((node) => networks.get(node.name)?.interfaces.some(({ name }) => isAdvertised(node, name)))
-      .map(({ name }) => name),
+    nodes: advertised.map(({ node }) => node),
+    filtering: advertised.filter(({ node, interfaces }) =>
+      interfaces.every((name) => networks.get(node)?.returnPath?.filteringWithoutAddress?.includes(name)),
+    ),
     subnets: subnetsOf(known, networks, isAdvertised),
     otherSubnets: subnetsOf(known, networks, (node, name) => !isAdvertised(node, name)),
     isPartial: known.length < selected.length,
@@ -140,6 +153,11 @@ function layer2Misfit(range: AddressRange, reach: Layer2Reach, isRouted: boolean
   if (outside && !isRouted && !reach.isPartial) {
     const params = { range: formatRange(outside) };
     const others = reach.otherSubnets.filter((subnet) => rangeContains(subnet.range, outside.first));
+    // Interfaces without an address do not show which subnet their link has.
+    const hasAddress = reach.subnets.some(
+      ({ prefix }) => range.first.family === "ipv6" || prefix.address.family === "ipv4",
+    );
+    if (others.length === 0 && !hasAddress && reach.otherSubnets.length > 0) return undefined;
     const why =
       others.length > 0
         ? reason("lint.subnet-on-other-interface", { ...params, subnets: named(others) })
@@ -162,6 +180,25 @@ function layer2Misfit(range: AddressRange, reach: Layer2Reach, isRouted: boolean
     return { why, nodes: isRouted ? [] : lacking };
   }
   return undefined;
+}
+
+/** On an interface without an IPv4 address, even loose `rp_filter` drops a packet unless the route back uses that interface. */
+function droppedWithoutAddress(
+  range: AddressRange,
+  { filtering, subnets }: Layer2Reach,
+  isRouted: boolean,
+): Misfit | undefined {
+  if (range.first.family !== "ipv4" || filtering.length === 0) return undefined;
+  const nodes = filtering.map(({ node }) => node);
+  const why = reason("lint.rp-filter-no-address", {
+    nodes: listed(nodes),
+    interface: listed(filtering.flatMap(({ interfaces }) => interfaces)),
+  });
+  // A node with an on-link route still serves the clients in that subnet.
+  const onLink = subnets
+    .filter((subnet) => rangesOverlap(subnet.range, range))
+    .flatMap((subnet) => subnet.nodes);
+  return { why, nodes: isRouted ? [] : nodes.filter((node) => !onLink.includes(node)) };
 }
 
 function bgpMisfit(range: AddressRange, subnets: readonly Subnet[]): Misfit | undefined {

@@ -62,6 +62,7 @@ export interface NodeNetwork {
   /** How replies leave the node, as its speaker reports it. */
   readonly returnPath?: {
     readonly strictInterfaces?: readonly string[];
+    readonly filteringWithoutAddress?: readonly string[];
     readonly strayReplies?: readonly {
       readonly family: Family;
       readonly interface: string;

@@ -30,6 +30,18 @@ export const returnPathRows = {
       ko: "풀의 metallb.io/return-via를 peer로 지정하세요",
     },
   },
+  "lint.rp-filter-no-address": {
+    ...reportedFinding,
+    effect: "unreachable",
+    text: {
+      en: "on {nodes}, rp_filter drops the requests that arrive on {interface}. That interface has no IPv4 address, so Linux drops them even in loose mode",
+      ko: "{nodes} 노드에서 rp_filter가 {interface} 인터페이스의 요청을 버립니다. IPv4 주소가 없는 인터페이스에서는 리눅스가 loose 모드에서도 요청을 버립니다",
+    },
+    remedy: {
+      en: "Give {interface} an address in the pool's subnet, or set rp_filter=0 both for that interface and for net.ipv4.conf.all",
+      ko: "{interface} 인터페이스에 풀의 서브넷에 속한 주소를 지정하거나, 그 인터페이스와 net.ipv4.conf.all에 모두 rp_filter=0을 설정하세요",
+    },
+  },
   "lint.replies-no-route": {
     ...reportedFinding,
     effect: "some-clients",

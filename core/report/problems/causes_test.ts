@@ -87,6 +87,18 @@ describe("every surface says the same about", () => {
     expect(surfaces(onOne)).toEqual(fine("warning lint.rp-filter-bgp 0"));
   });
 
+  test("a pool on an interface without an address: down only if rp_filter drops the announcer's requests", () => {
+    const filteringOn = (...filtering) =>
+      running([routed, configOf("L2Advertisement", "l2", { interfaces: ["eth1"] })], (node) => ({
+        facts: { ...onLan, interfaces: [...onLan.interfaces, { name: "eth1", connected: [] }] },
+        announcements: node === "node1" ? [announcement("203.0.113.1")] : [],
+        returnPath: { filteringWithoutAddress: filtering.includes(node) ? ["eth1"] : [] },
+      }));
+    expect(surfaces(filteringOn())).toEqual(fine());
+    expect(surfaces(filteringOn("node1"))).toEqual(down("lint.rp-filter-no-address"));
+    expect(surfaces(filteringOn("node2"))).toEqual(fine("warning lint.rp-filter-no-address 0"));
+  });
+
   describe("another host with the address", () => {
     const [address, mac] = ["192.0.2.1", "02:00:00:00:00:99"];
     const conflict = {

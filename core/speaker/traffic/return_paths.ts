@@ -8,13 +8,7 @@ import { peersOfPool } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { isEmpty, type Routing } from "#core/kernel/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import {
-  type FoundLinks,
-  type ReturnRules,
-  returnPaths,
-  returnRules,
-  strayReplies,
-} from "#core/traffic/mod.ts";
+import { type ReturnRules, returnPaths, returnRules, strayReplies } from "#core/traffic/mod.ts";
 import type { KernelArea } from "../events.ts";
 import { type Handlers, type Inputs, kernelStatus, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
@@ -91,12 +85,8 @@ class ReturnPaths {
     const stray = found.links ? strayReplies({ links: found.links, interfaces, nodes }) : [];
     const all = {
       strayReplies: stray.length > 0 ? stray : undefined,
-      strictInterfaces:
-        found.links &&
-        strictWithoutDefaultRoute(
-          interfaces.map(({ name }) => name),
-          found.links,
-        ),
+      strictInterfaces: withoutDefaultRoute(view, found.links?.strict),
+      filteringWithoutAddress: withoutDefaultRoute(view, found.links?.filteringWithoutAddress),
       ...(isInUse && this.#plan(view, view.now.steadyMs)),
     };
     const state = Object.values(all).some((value) => value !== undefined) ? all : undefined;
@@ -159,11 +149,14 @@ function isAnnotated({ config }: ReturnPathsView): boolean {
   return config.pools.some(({ policy }) => policy?.returnVia);
 }
 
-/** Returns the interfaces that have strict `rp_filter` and no default route. They drop requests from remote clients. */
-function strictWithoutDefaultRoute(
-  names: readonly string[],
-  { strict, defaults }: FoundLinks,
+/** Returns those of the filtering interfaces that have no default route. They drop requests from remote clients. */
+function withoutDefaultRoute(
+  { interfaces = [], found }: ReturnPathsView,
+  filtering: readonly string[] = [],
 ): string[] | undefined {
-  const others = names.filter((name) => strict.includes(name) && !defaults.includes(name));
+  const defaults = found.links?.defaults ?? [];
+  const others = interfaces
+    .map(({ name }) => name)
+    .filter((name) => filtering.includes(name) && !defaults.includes(name));
   return defaults.length > 0 && others.length > 0 ? others : undefined;
 }
