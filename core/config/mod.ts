@@ -21,7 +21,13 @@ export {
   foreignSharingKey,
 } from "./annotations/foreign.ts";
 export { isHarmlessAnnotation } from "./annotations/harmless.ts";
-export { isFinding, isIgnored, pausingCode, switchedOffCode } from "./annotations/ignored_findings.ts";
+export {
+  isFinding,
+  isIgnored,
+  pausingCode,
+  standbyCodes,
+  switchedOffCode,
+} from "./annotations/ignored_findings.ts";
 export {
   addressCount,
   annotationsAsLabels,

@@ -13,8 +13,11 @@ export const pausingCode = "announce.no-endpoints";
 /** Ignoring this code on a Node allows it to be switched off. A speaker that fails on a running node is still a problem. */
 export const switchedOffCode = "speaker.silent";
 
+/** Ignoring one of these codes on a BGPPeer allows its router to be on standby. The loss of all routers is still a problem. */
+export const standbyCodes = ["bgp.session-down", "bgp.session-lost"] as const;
+
 const findingCodes: readonly string[] = problemCodes.filter(
-  (code) => code === pausingCode || code === switchedOffCode || isFinding({ code }),
+  (code) => [pausingCode, switchedOffCode, ...standbyCodes].includes(code) || isFinding({ code }),
 );
 
 function ignoredCodes(annotations: Annotations): string[] {

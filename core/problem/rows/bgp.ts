@@ -20,8 +20,8 @@ export const bgpRows = {
       ko: "{peer} 피어와 BGP 세션이 맺어지지 않았습니다",
     },
     remedy: {
-      en: "Compare the BGPPeer's address, AS numbers and password with the router's configuration, and allow the BGP port in the router's firewall",
-      ko: "BGPPeer의 주소, AS 번호, 비밀번호를 라우터의 설정과 비교하고 라우터의 TCP 포트를 여세요",
+      en: "Compare the BGPPeer's address, AS numbers and password with the router's configuration, and allow the BGP port in the router's firewall. If the router is a standby, annotate the BGPPeer with metallb.io/ignore-findings=bgp.session-down",
+      ko: "BGPPeer의 주소, AS 번호, 비밀번호를 라우터의 설정과 비교하고 라우터의 TCP 포트를 여세요. 대기 라우터라면 BGPPeer에 metallb.io/ignore-findings=bgp.session-down 애너테이션을 붙이세요",
     },
   },
   /** The reason of a problem `bgp.session-down` whose sessions have all worked before. */

@@ -371,6 +371,38 @@ test("the report's election waits for metallb.io/endpoint-delay, as the speakers
   expect(winner()).toBe(first);
 });
 
+describe("a standby router", () => {
+  const pair = ["tor", "standby"];
+  const annotatedPair = pair.map((name) => silenced(peer(name), "bgp.session-down,bgp.session-lost"));
+  const withSessions = (peers, upOn, advertisement = bgp()) => {
+    const names = peers.map(({ metadata }) => metadata.name);
+    return surfaces(
+      running([routed, advertisement, ...peers], (node) => ({
+        sessions: names.map((name) =>
+          session({ peer: name, state: upOn(node).includes(name) ? "Established" : "Idle" }),
+        ),
+        routes: [route(names)],
+      })),
+    );
+  };
+
+  test.each(pair)("needs no attention while %s is active, but only with the annotation", (active) => {
+    expect(withSessions(annotatedPair, () => [active])).toEqual(fine());
+    expect(withSessions([peer(), peer("standby")], () => [active]).exitCode).toBe(1);
+  });
+
+  test("does not hide the loss of both routers, by one node or by all", () => {
+    expect(withSessions(annotatedPair, (node) => (node === "node1" ? [] : ["tor"])).exitCode).toBe(1);
+    expect(withSessions(annotatedPair, () => []).page).toEqual([false, "bgp.session-down"]);
+  });
+
+  test("is not replaced by a third peer, or by one that does not get its routes", () => {
+    const collector = peer("collector", { peerAddress: "192.0.2.252" });
+    expect(withSessions([...annotatedPair, collector], () => ["collector"]).exitCode).toBe(1);
+    expect(withSessions(annotatedPair, () => ["tor"], bgp({ peers: ["standby"] })).exitCode).toBe(1);
+  });
+});
+
 describe("a preview", () => {
   function predict({ state }, event) {
     const prediction = new Prediction(state, state.after(event));

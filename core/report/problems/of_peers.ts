@@ -4,6 +4,7 @@ import { isProblemCode, type Subject } from "#core/problem/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { importProblems } from "../routing.ts";
 import { namedNodes, sessionRows, silentSpeakers } from "../speakers.ts";
+import { isOnStandby } from "../standby_routers.ts";
 import { type Detected, type Detector, grouped, problemOf } from "./detected.ts";
 
 export const peerDetectors: readonly Detector[] = [
@@ -23,7 +24,9 @@ function nodesOf(sessions: readonly BgpSessionRow[]): string[] {
 
 /** One for each BGPPeer, and one for each session of a speaker that does not answer. */
 function sessionsDown(state: ClusterState): Detected[] {
-  const down = sessionRows(state).filter((session) => session.state !== "Established");
+  const down = sessionRows(state)
+    .filter((session) => session.state !== "Established")
+    .filter((session) => !isOnStandby(state, session) || whyOtherAs(session));
   const reported = down.filter(({ node }) => state.speakers.announcers.stateOf(node));
   const silent = new Set(silentSpeakers(state).map(({ node }) => node));
   return [

@@ -16,6 +16,7 @@ import { withAnsweringInterface } from "../addresses_on_nodes.ts";
 import { endsByItself, isJustCreated, missingOf, whyUnannounced } from "../announcements.ts";
 import { isSilenced } from "../objects.ts";
 import { fullPools } from "../pool_refusals.ts";
+import { isOnStandby } from "../standby_routers.ts";
 import { type Detected, grouped, problemOf } from "./detected.ts";
 import { isAnnouncedElsewhere, unreachableServices } from "./reach.ts";
 
@@ -82,8 +83,8 @@ function affectedOf(state: ClusterState, record: ServiceRecord): Affected | unde
       ? undefined
       : { code: obstacle.code, why: obstacle.why, pool };
   if (status === "partial") {
-    const why = missingOf(state, key)[0]?.why;
-    return { code: "service.partial", why: why && withAnsweringInterface(state, why), pool };
+    const why = missingOf(state, key).find((each) => !isOnStandby(state, each))?.why;
+    return why && { code: "service.partial", why: withAnsweringInterface(state, why), pool };
   }
   if (isAnnouncedElsewhere(state, key)) return undefined;
   const why = whyUnannounced(state, key);
