@@ -116,6 +116,8 @@ function outcome(service: ServiceDetail, words: Words): string {
   const held = { service: subject, addresses, pool: service.pool ?? "–" };
   if (state === "announced" || state === "partial")
     return t("summary.announced", { ...held, who: announcersText(service, words) });
+  if (service.pending?.code === "announce.speaker-unread")
+    return t("summary.unread", { ...held, why: words.reason(service.pending) });
   if (service.isReachable) return t("summary.elsewhere", held);
   const why = service.pending === undefined ? undefined : words.reason(service.pending);
   return why === undefined ? t("summary.notYet", held) : t("summary.unannounced", { ...held, why });

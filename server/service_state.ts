@@ -18,6 +18,8 @@ export function serviceState(service: ServiceRow): { key: ServiceState; tone: To
 export function serviceMark(service: ServiceRow, { t }: Words): { tone: Tone; word: string } {
   const { key, tone } = serviceState(service);
   if (service.phase) return { tone: "info", word: t(`services.state.${service.phase}`) };
+  if (service.pending?.code === "announce.speaker-unread" && service.isReachable)
+    return { tone: "idle", word: t("services.state.unchecked") };
   if (key === "unannounced" && service.isReachable) return { tone: "idle", word: t("service.elsewhere") };
   if (service.announcers.length > 0 && !service.isReachable)
     return { tone: "critical", word: t("service.unreachable") };

@@ -166,6 +166,7 @@ function publishedMember(
   const isNodeDead = isDead(verdict) ? member.isNodeDead : undefined;
   const isNeeded =
     verdict?.quorum.slice(0, verdict.state === "failed" ? 2 : 1).includes(report.node) ||
+    (verdict?.state === "unreported" && member.state === "alive") ||
     (isCutOff && member.state === "dead") ||
     (isNodeDead && avoidsDeadNodes(report));
   return isNeeded || member.hasOtherKey ? { ...member, isNodeDead } : undefined;

@@ -74,3 +74,10 @@ test.each([
     failed,
   );
 });
+
+test("a reader learns that the other speakers hear a speaker that the controller cannot read", () => {
+  const members = ["node1", "node2"].map((node) => ({ node, address: "", state: "alive", since: 0 }));
+  const { state } = new TestCluster().speaker("node1", { members }).speaker("node2").silence("node2");
+  const { speakers } = parsePublishedReports(publishedReports(state, "controller-1"));
+  expect(speakers["speaker-node1"].state.members).toEqual([members[1]]);
+});

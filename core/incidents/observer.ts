@@ -6,7 +6,7 @@ import type { ClusterState } from "#core/cluster/mod.ts";
 import { isDraining } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import { failingNodes, type Harm, serviceVerdicts } from "#core/report/mod.ts";
+import { failingNodes, type Harm, presumedServices, serviceVerdicts } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { BlackoutWatch } from "./blackout.ts";
 import { type NodeFaults, nodeFaults, reportsArriveWithinMs, withMoves } from "./node_faults.ts";
@@ -135,7 +135,8 @@ export class Observer {
       [...new Set(all.values())].filter((verdict) => isUnconfirmed(state, verdict)),
     );
     const verdicts = new Map(all.entries().filter(([, verdict]) => !unconfirmed.has(verdict)));
-    this.#unconfirmedSince = unconfirmed.size > 0 ? Math.min(this.#unconfirmedSince, now) : Infinity;
+    const isUnsure = unconfirmed.size + presumedServices(state).size > 0;
+    this.#unconfirmedSince = isUnsure ? Math.min(this.#unconfirmedSince, now) : Infinity;
     const isGap = now - this.#unconfirmedSince >= unconfirmedMaxMs;
     const { observed } = this.#ongoing;
     const ended = {
@@ -163,7 +164,7 @@ export class Observer {
       planned: [...this.#phases.lasting(now), ...this.#drains.lasting(now)],
     };
     this.isWaiting =
-      (unconfirmed.size > 0 && !isGap) ||
+      (isUnsure && !isGap) ||
       lasting.outages.length < this.#affected.size ||
       reports.some(({ absences }) =>
         absences?.some(({ startedAt }) => now - startedAt < reportsArriveWithinMs),

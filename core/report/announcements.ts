@@ -26,6 +26,7 @@ import {
 import { expectedSessions } from "./expected_sessions.ts";
 import { clusterOf } from "./nodes.ts";
 import type { MissingAnnouncement, ServiceRow } from "./shapes/services.ts";
+import { unreadCandidate } from "./unread_speakers.ts";
 
 /** The nodes that answer for the address, the latest first. */
 export function answeringFor(state: ClusterState, address: string): readonly string[] {
@@ -152,8 +153,23 @@ export function whyNotYet(state: ClusterState, node: string, service: string, ad
   return withTimeLimit(state, service, reason(isProbing ? "state.probing" : "announce.about-to", { node }));
 }
 
-/** Why no node announces a Service that has addresses: the reason that a speaker reports, or else the expected one. */
+/** The reasons that follow from the lack of a report, and name no obstacle. */
+const inferredCodes: ReadonlySet<ReasonCode> = new Set([
+  "announce.about-to",
+  "announce.not-yet",
+  "announce.no-candidate",
+  "announce.speaker-absent",
+]);
+
+/** Why no speaker reports that it announces a Service that has addresses. */
 export function whyUnannounced(state: ClusterState, service: string): Reason {
+  const why = whyByReports(state, service);
+  const node = inferredCodes.has(why.code) ? unreadCandidate(state, service) : undefined;
+  return node === undefined ? why : reason("announce.speaker-unread", { node });
+}
+
+/** The reason that a speaker reports, or else the expected one. */
+function whyByReports(state: ClusterState, service: string): Reason {
   const [unreadable] = state.allocations.view(service)?.unreadableIngress ?? [];
   if (unreadable !== undefined) return reason("service.status-unreadable", { text: unreadable });
   const cause = causeOf(state, service);

@@ -45,7 +45,7 @@ export { poolDetail, poolRows } from "./pools.ts";
 export { eventOfNode, isSameOutcome, Prediction } from "./prediction.ts";
 export { type Detected, grouped } from "./problems/detected.ts";
 export { bugsConcerning } from "./problems/of_bugs.ts";
-export { isAnnouncedElsewhere } from "./problems/reach.ts";
+export { isAnnouncedElsewhere, presumedServices } from "./problems/reach.ts";
 export { needsAttention } from "./problems/views.ts";
 export { droppedBy, isProbed, proofOfAddress, reportedProofs } from "./proofs.ts";
 export { acceptedRoutes } from "./routing.ts";

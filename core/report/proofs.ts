@@ -3,6 +3,7 @@ import { type AddressProof, type ClusterState, compareNames, computedTable } fro
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { whyContested } from "./expected.ts";
 import type { Proof, ServiceTry } from "./shapes/services.ts";
+import { unreadCandidate } from "./unread_speakers.ts";
 
 /** Over BGP every node tries. */
 const triesShownMax = 12;
@@ -103,6 +104,8 @@ export function whyUnchecked(state: ClusterState, service: string): Reason {
   );
   if (address === undefined) return reason("proof.waiting");
   const ways = [...waysTo(state, service, address)];
+  const node = ways.length === 0 ? unreadCandidate(state, service) : undefined;
+  if (node !== undefined) return reason("announce.speaker-unread", { node });
   // At layer 2 an address for routers is only outside the subnets.
   const way =
     losingWay(state, service, address) ?? ways.find(({ protocol }) => protocol === "bgp") ?? ways[0];

@@ -28,6 +28,7 @@ export const nodeRows = {
     explains: [
       "announce.speaker-absent",
       "announce.not-yet",
+      "announce.speaker-unread",
       "bgp.session-down",
       "bgp.not-forwarded",
       "delivery.failed",

@@ -100,6 +100,8 @@ export const announcementsTexts = {
   "announce.no-candidate": "no node can announce this address",
   "announce.speaker-other-class":
     "the speaker on node {node} serves the loadBalancerClass {class}, and the controller {served}; give both the same --lb-class",
+  "announce.speaker-unread":
+    "node {node} may announce the address, but the controller cannot read its speaker",
   "announce.not-yet": "node {node} should announce the address, but its speaker does not report that it does",
   "announce.speaker-behind":
     "node {node} should announce the address, but its speaker does not reach the API server and may not know it",
@@ -110,7 +112,7 @@ export const announcementsTexts = {
   "announce.all-nodes": "{count} nodes announce this address over BGP",
   "node.down":
     "the other speakers have lost node {node} too, so it is down, isolated or still booting. Calls to its Pods from an ingress or by a cluster IP fail for about 50 s, unless the controller has --mark-dead-pods",
-  "speaker.ready-but-silent": "its Pod is ready, so a firewall on the node may be the cause",
+  "speaker.ready-but-silent": "its Pod is ready, so a firewall on the node or a wrong MTU may be the cause",
   "move.first": "announced for the first time",
   "move.node-lost": "node {from} stopped answering",
   "move.left": "the speaker on node {from} was stopped",

@@ -403,6 +403,39 @@ describe("a standby router", () => {
   });
 });
 
+describe("a speaker that the controller cannot read", () => {
+  const members = nodes.map((node) => ({ node, address: node, state: "alive", since: 0 }));
+  const unread = (node, objects = [lan, l2]) =>
+    running(objects, () => ({ members, sessions: [session()] })).silence(node);
+  const onlyOnNode2 = (cluster) => cluster.service("web", { externalTrafficPolicy: "Local" }).pass(20_000);
+  const presumed = { ...fine("critical speaker.silent 0"), exitCode: 1 };
+
+  test.each(nodes)("on %s may have the address, whichever node the report elects", (node) => {
+    const cluster = unread(node).pass(20_000);
+    expect(surfaces(cluster)).toEqual(presumed);
+    expect(serviceDetail(cluster.state, "default/web").pending).toEqual({
+      code: "announce.speaker-unread",
+      params: { node },
+    });
+  });
+
+  test("may send the only route", () => {
+    expect(surfaces(onlyOnNode2(unread("node2", [routed, bgp(), peer()])))).toEqual(presumed);
+  });
+
+  test("does not excuse a Service that it may not announce", () => {
+    expect(surfaces(onlyOnNode2(unread("node1"))).page).toEqual([false, "service.unannounced"]);
+    expect(surfaces(unread("node1", [lan]).pass(20_000)).reachable).toBe(0);
+  });
+
+  test("is the only problem if no speaker can be read", () => {
+    const cluster = unread("node1").silence("node2").silence("node3").pass(100_000);
+    expect(new Set(overview(cluster.state).problems.map(({ code }) => code))).toEqual(
+      new Set(["speaker.silent"]),
+    );
+  });
+});
+
 describe("a preview", () => {
   function predict({ state }, event) {
     const prediction = new Prediction(state, state.after(event));

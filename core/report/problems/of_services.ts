@@ -18,7 +18,7 @@ import { isSilenced } from "../objects.ts";
 import { fullPools } from "../pool_refusals.ts";
 import { isOnStandby } from "../standby_routers.ts";
 import { type Detected, grouped, problemOf } from "./detected.ts";
-import { isAnnouncedElsewhere, unreachableServices } from "./reach.ts";
+import { isAnnouncedElsewhere, presumedServices, unreachableServices } from "./reach.ts";
 
 /** One Service's part of a problem. */
 interface Affected {
@@ -86,7 +86,7 @@ function affectedOf(state: ClusterState, record: ServiceRecord): Affected | unde
     const why = missingOf(state, key).find((each) => !isOnStandby(state, each))?.why;
     return why && { code: "service.partial", why: withAnsweringInterface(state, why), pool };
   }
-  if (isAnnouncedElsewhere(state, key)) return undefined;
+  if (isAnnouncedElsewhere(state, key) || presumedServices(state).has(key)) return undefined;
   const why = whyUnannounced(state, key);
   const { code } = why;
   const hasOwnRow = code === "announce.no-endpoints" || code === "service.status-unreadable";

@@ -19,7 +19,7 @@ import { parseAddress } from "#core/net/mod.ts";
 import { isProblemCode, problemTable, rowOf } from "#core/problem/mod.ts";
 import type { Rows } from "#core/table/mod.ts";
 import { familyOf } from "#core/traffic/mod.ts";
-import { answeringFor, answeringNodes, routingNodes, whyUnrouted } from "../announcements.ts";
+import { answeringFor, answeringNodes, routingNodes, whyUnannounced, whyUnrouted } from "../announcements.ts";
 import { nodesWithAllPods } from "../dead_pods.ts";
 import { unansweredServices } from "../delivery.ts";
 import { announcedService, expectedRoutes, isAdvertised, whyContested } from "../expected.ts";
@@ -28,6 +28,7 @@ import { clusterOf } from "../nodes.ts";
 import { isSilenced } from "../objects.ts";
 import { droppedBy, proofsOf } from "../proofs.ts";
 import { downNodes, namedNodes } from "../speakers.ts";
+import { isHeardByOthers, unreadCandidate } from "../unread_speakers.ts";
 import { type Detected, grouped, inOrder, problemOf } from "./detected.ts";
 import { ofFinding } from "./of_configuration.ts";
 import { unservedPorts } from "./of_ports.ts";
@@ -37,9 +38,18 @@ export function isReachable(state: ClusterState, service: string): boolean {
   const status = state.services.get(service)?.status;
   if (!status || status === "pending") return false;
   const isAnnounced = state.basis ? announcingNodes(state, service).length > 0 : status !== "unannounced";
-  if (!isAnnounced) return isAnnouncedElsewhere(state, service);
+  if (!isAnnounced)
+    return isAnnouncedElsewhere(state, service) || (!state.basis && presumedServices(state).has(service));
   return state.basis ? !obstacleOf(state, service) : !unreachableServices(state).has(service);
 }
+
+/** The Services that the other speakers leave to a live speaker that the controller cannot read. */
+export const presumedServices: OfState<Rows<true>> = byService((state, { key, status }) => {
+  const node = status === "unannounced" ? unreadCandidate(state, key) : undefined;
+  if (node === undefined || !isHeardByOthers(state, node) || withoutLivingPod(state).has(key))
+    return undefined;
+  return whyUnannounced(state, key).code === "announce.speaker-unread" || undefined;
+});
 
 /** An admin has silenced the reason why we do not announce it. */
 export function isAnnouncedElsewhere(state: ClusterState, service: string): boolean {

@@ -42,6 +42,8 @@ export const en = {
   "summary.announced": "{service} has {addresses} from pool “{pool}”, announced by {who}",
   "summary.unannounced": "{service} has {addresses} from pool “{pool}”, but no node announces it: {why}",
   "summary.partial": "announced in part only, as {why}",
+  "summary.unread":
+    "{service} has {addresses} from pool “{pool}”, and its announcement is not confirmed: {why}",
   "summary.elsewhere":
     "{service} has {addresses} from pool “{pool}”. No node announces it, and the pool says that this is intended",
   "summary.cause": "the cause: {why}",
@@ -138,6 +140,8 @@ export const ko: Record<keyof typeof en, string> = {
   "summary.announced": "{service}: “{pool}” 풀의 {addresses} 사용 중. 광고 노드: {who}",
   "summary.unannounced": "{service}: “{pool}” 풀의 {addresses} 할당됨, 광고하는 노드 없음. {why}",
   "summary.partial": "일부만 광고됩니다. {why}",
+  "summary.unread":
+    "{service} 서비스는 “{pool}” 풀의 {addresses} 주소를 받았으며, 광고 여부는 확인되지 않았습니다: {why}",
   "summary.elsewhere":
     "{service}: “{pool}” 풀의 {addresses} 할당됨. 광고하는 노드는 없으며, 풀에 의도한 것으로 표시되어 있습니다",
   "summary.cause": "원인: {why}",

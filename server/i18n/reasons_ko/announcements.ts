@@ -103,6 +103,8 @@ export const announcementsKo = {
   "announce.no-candidate": "이 주소를 광고할 수 있는 노드가 없습니다",
   "announce.speaker-other-class":
     "{node} 노드의 스피커는 {class} 클래스를, 컨트롤러는 {served} 클래스를 처리합니다. 양쪽의 --lb-class를 같게 하세요",
+  "announce.speaker-unread":
+    "{node} 노드가 광고하고 있을 수 있지만 컨트롤러가 그 스피커의 상태를 읽지 못합니다",
   "announce.not-yet": "{node} 노드가 광고해야 하지만, 스피커가 아직 광고한다고 보고하지 않았습니다",
   "announce.speaker-behind":
     "{node} 노드가 광고해야 하지만, 스피커가 API 서버에 연결하지 못해 이 주소를 모를 수 있습니다",
@@ -113,7 +115,7 @@ export const announcementsKo = {
   "announce.all-nodes": "노드 {count}개가 이 주소를 BGP로 광고합니다",
   "node.down":
     "다른 스피커도 {node} 노드와 통신하지 못합니다. 노드가 꺼졌거나, 네트워크가 끊겼거나, 아직 부팅 중입니다. 컨트롤러에 --mark-dead-pods가 없으면 인그레스나 클러스터 IP로 그 파드에 보내는 요청이 약 50초 동안 실패합니다",
-  "speaker.ready-but-silent": "파드는 Ready이므로 노드의 방화벽이 원인일 수 있습니다",
+  "speaker.ready-but-silent": "파드는 Ready이므로 노드의 방화벽이나 잘못된 MTU가 원인일 수 있습니다",
   "move.first": "처음으로 광고했습니다",
   "move.node-lost": "{from} 노드에 장애가 났습니다",
   "move.left": "{from} 노드의 스피커가 중지되었습니다",
