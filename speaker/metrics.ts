@@ -166,8 +166,8 @@ export class SpeakerMetrics extends ComponentMetrics {
       "Other hosts that claim an address which this node announces or is to announce",
       ["ip", "node", "phase"],
       (gauge) => {
-        for (const { address, phase } of speaker.ask("layer2", ({ records }) => records.conflicts()))
-          gauge.inc({ ip: address, node: this.#node, phase });
+        for (const { address, phase, isProxy } of speaker.ask("layer2", ({ records }) => records.conflicts()))
+          if (!isProxy) gauge.inc({ ip: address, node: this.#node, phase });
       },
     );
   }

@@ -255,7 +255,8 @@ function summaryOf(
     // Failures are forgotten one by one, and only matter while the node is damped.
     facts: facts && { ...facts, flaps: parsed && dampedUntilMs(parsed) !== undefined ? facts.flaps : 0 },
     conflicts: report.conflicts
-      ?.slice(0, recordsMax)
+      ?.toSorted((a, b) => Number(a.isProxy ?? false) - Number(b.isProxy ?? false))
+      .slice(0, recordsMax)
       .map((conflict) => ({ ...conflict, lastAt: conflict.since })),
     addresses: report.addresses?.filter(isBlocked).slice(0, recordsMax),
     ring: ring?.isBlocked

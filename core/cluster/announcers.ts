@@ -83,12 +83,22 @@ export class AnnouncerIndex {
 
   /** Other hosts that use an address of ours, as the nodes report them. */
   conflicts(): (AddressConflict & { node: string })[] {
-    return [...this.#index.read(this.#conflicts).values()].flat();
+    return [...this.#index.read(this.#conflicts).values()].flat().filter(({ isProxy }) => !isProxy);
+  }
+
+  /** The answers of routers with proxy ARP. Speakers report them among the conflicts, but they take no traffic away. */
+  proxyAnswers(): (AddressConflict & { node: string })[] {
+    return [...this.#index.read(this.#conflicts).values()].flat().filter(({ isProxy }) => isProxy);
   }
 
   /** The conflicts of one address, the oldest first. */
   conflictsOf(address: string): readonly (AddressConflict & { node: string })[] {
-    return this.#index.read(this.#conflicts).get(address) ?? none;
+    return (
+      this.#index
+        .read(this.#conflicts)
+        .get(address)
+        ?.filter(({ isProxy }) => !isProxy) ?? none
+    );
   }
 
   /** Addresses that at least one speaker answers for, probes for or hands over. */

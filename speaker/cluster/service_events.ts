@@ -73,7 +73,8 @@ export class ServiceEvents {
   /** Another host uses an address of these Services. */
   addressConflict(services: readonly string[], conflict: AddressConflict): void {
     if (!this.#conflicts.admit(this.options.clock.steady(), `${conflict.address} ${conflict.mac}`)) return;
-    const { phase, since: _, lastAt: __, ...params } = conflict;
+    const { phase, address, mac, ownMac } = conflict;
+    const params = { address, mac, ownMac, interface: conflict.interface };
     const message = reasonText(reason(`conflict.${phase}`, { ...params, node: this.options.node }));
     for (const service of services) this.#record(service, "Warning", "addressConflict", message);
   }

@@ -7,6 +7,7 @@ import {
   addressesMax,
   count,
   durationMs,
+  flag,
   instant,
   list,
   protocol,
@@ -64,6 +65,9 @@ export const conflictSchema = about(
     phase: about(
       "`probe`: found before the node announced the address, which waits until that host stops using it",
       v.picklist(["probe", "owned"]),
+    ),
+    isProxy: v.optional(
+      about("The host answers for the node's own address too, as a router with proxy ARP does", flag),
     ),
     since: instant,
     lastAt: about("The host's last frame", instant),

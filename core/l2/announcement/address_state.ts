@@ -363,7 +363,7 @@ function noteConflict(
     situation.now.steadyMs,
   );
   const next = { ...record, conflicts };
-  if (!isNews) return withDerivedState(next, situation);
+  if (!isNews || reported.isProxy) return withDerivedState(next, situation);
   const { node } = situation;
   const { mac, ownMac, interface: on, phase } = reported;
   const why = reason(`conflict.${phase}`, { address, mac, ownMac, interface: on, node });

@@ -28,7 +28,7 @@ export function addConflict(
 ): { conflicts: readonly OpenConflict[]; isNews: boolean } {
   const known = conflicts.find(({ mac }) => mac === reported.mac);
   if (!known && conflicts.length >= hostsMax) return { conflicts, isNews: false };
-  const isNews = known?.phase !== reported.phase;
+  const isNews = known?.phase !== reported.phase || known.isProxy !== reported.isProxy;
   const since = isNews ? reported.since : known.since;
   const next = { ...reported, since, overAt: now + silenceMs[reported.phase] };
   return { conflicts: [...conflicts.filter((each) => each !== known), next], isNews };

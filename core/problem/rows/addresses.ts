@@ -36,6 +36,19 @@ export const addressRows = {
     },
     remedy: freeAddress,
   },
+  "conflict.proxy-arp": {
+    ...reportedFinding,
+    kind: "address-conflict",
+    effect: "none",
+    text: {
+      en: "a router with proxy ARP, MAC {mac}, also answers for the pool's addresses. That is usually the gateway ({gateway}). Clients that learn this MAC send their requests through the router",
+      ko: "프록시 ARP를 쓰는 라우터(MAC {mac})도 풀의 주소에 응답합니다. 보통 게이트웨이({gateway})입니다. 이 MAC을 학습한 클라이언트는 라우터를 거쳐 요청을 보냅니다",
+    },
+    remedy: {
+      en: "Turn off local proxy ARP or the NDP proxy on that router. If the network needs it, and the router forwards within the subnet, add conflict.proxy-arp to the pool's annotation metallb.io/ignore-findings",
+      ko: "그 라우터에서 로컬 프록시 ARP나 NDP 프록시를 끄세요. 네트워크에 필요하고 라우터가 서브넷 안에서 패킷을 전달한다면 풀의 metallb.io/ignore-findings 애너테이션에 conflict.proxy-arp를 추가하세요",
+    },
+  },
   "conflict.on-node": {
     ...reportedFinding,
     kind: "address-conflict",

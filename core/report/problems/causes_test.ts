@@ -127,6 +127,13 @@ describe("every surface says the same about", () => {
       ]);
     });
 
+    test("a router with proxy ARP is a warning that names the gateway, and that the pool can silence", () => {
+      const proxied = cluster({ conflicts: [{ ...conflict, isProxy: true }], gateways: ["192.0.2.254"] });
+      expect(surfaces(proxied)).toEqual(fine("warning conflict.proxy-arp 0"));
+      expect(reasonText(overview(proxied.state).problems[0].why)).toContain("gateway (192.0.2.254)");
+      expect(surfaces(proxied.configure(silenced(lan, "conflict.proxy-arp"), l2))).toEqual(fine());
+    });
+
     test("it stays reachable if the host is another speaker's node", () => {
       const interfaces = [{ name: "eth0", mac, isUsable: true, addresses: [] }];
       expect(

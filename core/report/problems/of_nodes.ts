@@ -12,6 +12,8 @@ import {
   pollingFeature,
   servingNodes,
 } from "#core/cluster/mod.ts";
+import { interfaceTo } from "#core/config/mod.ts";
+import { formatAddress, parseAddresses } from "#core/net/mod.ts";
 import { isProblemCode, type Subject } from "#core/problem/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { addressesOnNodes } from "../addresses_on_nodes.ts";
@@ -19,7 +21,7 @@ import { blockedPaths, whyRulesFail } from "../connections.ts";
 import { lossOf, whyLost } from "../dead_pods.ts";
 import { failingNodes, lossyServices, podNetworkFault, servicesFailingAlone } from "../delivery.ts";
 import { announcedService, whyConflict } from "../expected.ts";
-import { clusterOf } from "../nodes.ts";
+import { clusterOf, parseFacts } from "../nodes.ts";
 import { nodesAllowedOff, offNodes } from "../off_nodes.ts";
 import { sharedMacs } from "../shared_macs.ts";
 import { whyNotPassing } from "../shares.ts";
@@ -40,6 +42,7 @@ export const nodeDetectors: readonly Detector[] = [
   notDelivering,
   lossy,
   conflicts,
+  proxyRouters,
   clonedNodes,
   failingRules,
   cannotAvoidDeadPods,
@@ -278,6 +281,22 @@ function conflicts(state: ClusterState): Detected[] {
       return isProblemCode(code) ? problemOf(code, subject, params) : [];
     }),
   ];
+}
+
+/** One problem for each pool, because a proxy answers for all of its addresses. */
+function proxyRouters({ speakers: { announcers }, allocations, groups }: ClusterState): Detected[] {
+  const all = announcers.proxyAnswers().flatMap((answer) => {
+    const [service = ""] = groups.holdersOf(answer.address);
+    const pool = allocations.announced(service)?.pool;
+    return pool === undefined ? [] : { ...answer, pool };
+  });
+  return grouped(all, ({ pool }) => pool).map(([{ pool, mac, node, interface: card }]) => {
+    const { gateways = [], facts } = announcers.stateOf(node) ?? {};
+    const interfaces = facts ? parseFacts(facts).interfaces : [];
+    const gateway = parseAddresses(gateways).find((address) => interfaceTo({ address }, interfaces) === card);
+    const params = { mac, gateway: gateway ? formatAddress(gateway) : card };
+    return problemOf("conflict.proxy-arp", { kind: "IPAddressPool", name: pool }, params);
+  });
 }
 
 /** The switch sends the frames for a MAC to the node that used it last. */

@@ -606,6 +606,44 @@ describe("another host that answers a checking node's ARP request", () => {
     expect(actions.filter((each) => ["answer", "announce-again"].includes(each.do))).toEqual([]);
   });
 
+  describe("on a link where the node has an address", () => {
+    const own = "10.0.0.201";
+    function answered() {
+      const given = announcing();
+      const eth1 = {
+        name: "eth1",
+        index: 2,
+        mac: macOf("node1"),
+        isUp: true,
+        hasCarrier: true,
+        isUsable: true,
+      };
+      given.play({ type: "interfaces", interfaces: [{ ...eth1, addresses: [own] }] });
+      given.answer(printer);
+      expect(given.conflicts()).toEqual([]);
+      expect(given.network.sent.map(({ destination }) => destination.address)).toContain(own);
+      return given;
+    }
+
+    test.each([
+      ["is a proxy if it answers for that address too", [printer], true],
+      ["is a conflict if it does not", [], undefined],
+      ["is a conflict beside a proxy", ["02:00:00:00:00:98"], undefined],
+    ])("%s", (_, macs, isProxy) => {
+      const { play, conflicts, actions } = answered();
+      play({ type: "other-hosts", by: "node2", address: own, macs });
+      expect(conflicts()).toMatchObject([{ mac: printer, isProxy }]);
+      expect(actions.some((each) => each.do === "report-conflict")).toBe(!isProxy);
+    });
+
+    test("is a conflict at its next answer if the control request is lost", () => {
+      const { answer, conflicts, wait } = answered();
+      wait(30_000);
+      answer(printer);
+      expect(conflicts()).toMatchObject([{ mac: printer, isProxy: undefined }]);
+    });
+  });
+
   test("outlasts a lost answer, and ends 20 s after the host has stopped", () => {
     const { answer, conflicts, wait } = announcing();
     answer(printer);

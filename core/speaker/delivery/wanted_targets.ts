@@ -81,7 +81,7 @@ export function wantedTargets(
       path: "link",
       role: isAnswered ? "leading" : "standby",
       voter: undefined,
-      hasConflict: isAnswered && record.conflicts.length > 0,
+      hasConflict: isAnswered && record.conflicts.some(({ isProxy }) => !isProxy),
     } as const;
     const peers = (isRouted ? routers.get() : []).filter(
       ({ peer, mac }) => mac && routes.isSent(service, peer, isIpv6),

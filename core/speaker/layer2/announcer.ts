@@ -22,7 +22,8 @@ import { essentialPart, type Handlers, type Inputs, type ViewOf, type Yields } f
 import type { SpeakerSettings } from "../settings.ts";
 import type { ProvidedValues } from "../values.ts";
 import type { KnownAddresses } from "./addresses.ts";
-import { askedInterface, nodeMacs } from "./other_hosts.ts";
+import { addressesOn, askedLink, nodeMacs } from "./other_hosts.ts";
+import { ProxyArpCheck } from "./proxy_arp_check.ts";
 import { type Layer2Outcome, Layer2Records } from "./records.ts";
 import { SpeakerMacs } from "./speaker_macs.ts";
 
@@ -50,6 +51,7 @@ export const layer2Part = essentialPart({
 class Layer2Announcer {
   readonly records: Layer2Records;
   readonly #node: string;
+  readonly #proxies = new ProxyArpCheck();
   /** The number of failures of other speakers that the data plane has reported, and that the election has considered. */
   #lossesReported = 0;
   #lossesDecided = 0;
@@ -185,25 +187,44 @@ class Layer2Announcer {
     const isAlive = (node: string): boolean => view.members.isAlive(node);
     if (phase === "owned" && this.#macs.claimed(mac, address, isAlive, view.now.steadyMs))
       yield* this.#macsChanged(view);
+    const isProxy = (phase === "owned" && this.#proxies.isProxy(mac, view.now.steadyMs)) || undefined;
     yield* this.#apply(
-      [[address, { type: "conflict", conflict: { mac, ownMac, interface: on, phase }, at }]],
+      [[address, { type: "conflict", conflict: { mac, ownMac, interface: on, phase, isProxy }, at }]],
       view,
     );
     const record = this.records.get(address);
     const conflict = record?.conflicts.find((each) => each.mac === mac);
-    if (record && conflict)
+    if (record && conflict && !isProxy)
       yield { do: "report-conflict", services: record.services, conflict: shownConflict(conflict) };
   }
 
+  *#otherHosts(report: EventOf<"other-hosts">, view: Layer2View): Yields {
+    const { interfaces = [], now } = view;
+    const record = this.records.get(report.address);
+    if (!record)
+      for (const held of this.#proxies.takeHeld(report, now.steadyMs)) yield* this.#noteAnswers(held, view);
+    const link = record && askedLink(record, report.by, view);
+    if (!link) return;
+    const own = addressesOn(link, interfaces.find(({ name }) => name === link.to)?.addresses);
+    const address = report.macs.length > 0 && own.find((each) => !this.records.get(each));
+    // A control request that gets no result must not hide a conflict.
+    if (!address || this.#proxies.isOverdue(report.address, now.steadyMs))
+      yield* this.#noteAnswers(report, view);
+    const macs = view.nodeFacts.find(({ name }) => name === this.#node)?.facts?.macs ?? [link.mac];
+    if (address) yield* this.#proxies.hold(report, { address, from: link.from, macs }, now.steadyMs);
+  }
+
   /** The answers only change what is reported. The data plane does not defend the address against them. */
-  *#otherHosts({ by, address, macs }: EventOf<"other-hosts">, view: Layer2View): Yields {
+  *#noteAnswers({ by, address, macs }: EventOf<"other-hosts">, view: Layer2View): Yields {
     const record = this.records.get(address);
-    const on = record && askedInterface(record, by, view);
-    if (!on) return;
-    yield* this.#apply([[address, { type: "asked", interface: on.name }]], view);
-    const place = { address, ownMac: on.mac, interface: on.name };
+    const link = record && askedLink(record, by, view);
+    if (!link) return;
+    yield* this.#apply([[address, { type: "asked", interface: link.to }]], view);
+    const place = { address, ownMac: link.mac, interface: link.to };
     const ofNodes = nodeMacs(view);
-    for (const mac of macs.filter((each) => !ofNodes.has(each)))
+    for (const mac of macs.filter(
+      (each) => !ofNodes.has(each) || this.#proxies.isProxy(each, view.now.steadyMs),
+    ))
       yield* this.#conflict({ type: "conflict", ...place, mac, phase: "owned", at: view.now.wallMs }, view);
   }
 

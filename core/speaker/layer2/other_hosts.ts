@@ -1,18 +1,18 @@
 /* Interprets the answers that a checking node got when it asked for one of this node's addresses (core/delivery/other_hosts.ts). */
-import { sharedLinks } from "#core/cluster/mod.ts";
+import { type SharedLink, sharedLinks } from "#core/cluster/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
-import { parseAddress, prefixContains } from "#core/net/mod.ts";
+import { formatAddress, parseAddress, parseAddresses, prefixContains } from "#core/net/mod.ts";
 import type { View } from "../part.ts";
 
 /**
- * Returns the interface on which the request of the node `by` has arrived. The result is undefined if the address has begun to move
+ * Returns the link on which the request of the node `by` has arrived. The result is undefined if the address has begun to move
  * since the request, because two nodes may then answer.
  */
-export function askedInterface(
+export function askedLink(
   { address, state, standIn, sentOn }: Layer2Address,
   by: string,
   { nodeFacts, settings }: View<"nodeFacts">,
-): Layer2Address["sentOn"][number] | undefined {
+): SharedLink | undefined {
   const parsed = parseAddress(address);
   if (!parsed || state !== "announced" || standIn) return undefined;
   const [theirs, own] = [by, settings.nodeName].map(
@@ -20,7 +20,14 @@ export function askedInterface(
   );
   return sharedLinks(theirs, own)
     .filter(({ prefix }) => prefixContains(prefix, parsed))
-    .flatMap(({ to }) => sentOn.filter(({ name }) => name === to))[0];
+    .find(({ to }) => sentOn.some(({ name }) => name === to));
+}
+
+/** Returns those of the addresses that are in the link's subnet. */
+export function addressesOn({ prefix }: SharedLink, addresses: readonly string[] = []): string[] {
+  return parseAddresses(addresses)
+    .filter((address) => prefixContains(prefix, address))
+    .map(formatAddress);
 }
 
 /**
