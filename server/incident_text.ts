@@ -76,9 +76,19 @@ function nodeSentences({ fault, drainedNode, isMaintenance }: Incident, now: Wal
     fault &&
       t(`incident.fault.${fault.kind}`, {
         nodes: firstNames(fault.nodes, words),
-        length: lengthText(fault, now, words),
+        count: fault.nodes.length,
+        length: faultLength(fault, now, words),
       }),
   ].flatMap((sentence) => sentence || []);
+}
+
+/** Nodes that have failed together may return one by one. */
+function faultLength(fault: NonNullable<Incident["fault"]>, now: WallMs, words: Words): string {
+  const length = lengthText(fault, now, words);
+  const isOfCluster = fault.kind === "split" || fault.kind.startsWith("all-");
+  return fault.nodes.length === 1 || isOfCluster || fault.isOpen
+    ? length
+    : words.t("incident.upTo", { length });
 }
 
 /** The outages that one headline describes. The longest is first. */

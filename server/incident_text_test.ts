@@ -77,3 +77,8 @@ test.each([
     `default/d was down for 35 s because ${cause}.`,
   ]);
 });
+
+test("nodes that failed together share a headline", () => {
+  const fault = { kind: "cut-off", nodes: ["a", "b"], startedAt: 0, endedAt: 35_000 };
+  expect(summaryOf([], "en", { fault }).headlines).toEqual(["a, b were isolated for up to 35 s."]);
+});

@@ -22,6 +22,7 @@ import { namespaceOf } from "#core/delivery/mod.ts";
 import type { Incident, IncidentQuery, OutageRow, PastQuery } from "#core/report/mod.ts";
 import { incidentCause } from "#core/report/shapes/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
+import { jointFault, simultaneous } from "./joint_faults.ts";
 import {
   type Fault,
   type IncidentRecord,
@@ -30,7 +31,7 @@ import {
   type Outage,
   type PlannedSpan,
 } from "./record.ts";
-import { chainsBy, covers, lastOf, type Span } from "./spans.ts";
+import { type Chain, chainsBy, covers, lastOf, type Span } from "./spans.ts";
 
 /** An outage can begin this long after a node is back, while its Pods and its kube-proxy start. */
 const aftermathMs = 15_000;
@@ -128,9 +129,13 @@ const allIncidents = cachedBySelection((record, outages, { namespaces }): Incide
       return fault?.isPartial && startedAt - fault.startedAt > flappingMs ? undefined : fault;
     },
   );
+  const { drained = [], sudden = [] } = Object.groupBy(record.faults, (fault) =>
+    drainOf(nodeOf(fault), fault.startedAt) ? "drained" : "sudden",
+  );
   return [
-    ...record.faults.flatMap((fault) => {
-      const own = byFault.get(fault) ?? [];
+    ...[...drained.map((fault): Chain<Fault> => [fault]), ...simultaneous(sudden)].flatMap((group) => {
+      const fault = jointFault(group);
+      const own = group.flatMap((each) => byFault.get(each) ?? []);
       const drain = drainOf(nodeOf(fault), fault.startedAt);
       if (!namespaces) return incidentOf(record, own, fault, drain);
       return own.length > 0

@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { speakerState } from "#core/cluster/testing/mod.ts";
 import { availabilityOf } from "./availability.ts";
+import { incidentsOf } from "./incidents.ts";
 import { nodeFaults, wasIsolated } from "./node_faults.ts";
 import { emptyRecord, merged } from "./record.ts";
 
@@ -104,4 +105,26 @@ test("a node that has long been off does not make a split of two nodes one of th
     absences: [off, ...each.absences],
   }));
   expect(recordOf(reports).faults.find(({ kind }) => kind === "split").isPartial).toBe(true);
+});
+
+test("three of eight nodes that are cut off together are one incident, and a later fault is another", () => {
+  const lost = Object.fromEntries([..."abcdefgh"].map((node) => [node, node < "d" ? "defgh" : "abc"]));
+  const times = { startedAt: 110_000, endedAt: 130_000 };
+  const record = merged(recordOf(reportsOf(lost)), {
+    faults: [{ kind: "silent", nodes: ["h"], ...times }],
+    outages: ["a", "c"].map((node) => ({
+      service: `default/${node}`,
+      code: "pods.all-on-dead-node",
+      about: `Node/${node}`,
+      node,
+      ...times,
+    })),
+  });
+  expect(incidentsOf(record, { since: 0 })).toMatchObject([
+    { fault: { nodes: ["h"] }, outages: [] },
+    {
+      fault: { kind: "cut-off", nodes: ["a", "b", "c"] },
+      outages: [{ service: "default/a" }, { service: "default/c" }],
+    },
+  ]);
 });

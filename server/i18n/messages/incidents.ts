@@ -25,10 +25,13 @@ export const en = {
   "incident.atLeast": "at least {length}",
   "incident.upTo": "up to {length}",
   "incident.fault.not-delivering": "{nodes} failed the delivery check for {length}.",
-  "incident.fault.speaker": "The speaker on {nodes} was unreachable for {length}.",
-  "incident.fault.silent": "{nodes} became unreachable, and its speaker was missing for {length}.",
-  "incident.fault.restarted": "{nodes} was unreachable for {length} while it rebooted.",
-  "incident.fault.cut-off": "{nodes} was isolated for {length}.",
+  "incident.fault.speaker":
+    "The speaker on {nodes} was unreachable for {length}.|The speakers on {nodes} were unreachable for {length}.",
+  "incident.fault.silent":
+    "{nodes} became unreachable, and its speaker was missing for {length}.|{nodes} became unreachable together, and their speakers were missing for {length}.",
+  "incident.fault.restarted":
+    "{nodes} was unreachable for {length} while it rebooted.|{nodes} were unreachable for {length} while they rebooted.",
+  "incident.fault.cut-off": "{nodes} was isolated for {length}.|{nodes} were isolated for {length}.",
   "incident.fault.all-off": "All nodes were off for about {length}, and restarted.",
   "incident.fault.all-speakers": "All speakers restarted within {length}.",
   "incident.fault.split": "{nodes} could not reach each other for {length}.",
