@@ -74,7 +74,8 @@ function nodeSentences({ fault, drainedNode, isMaintenance }: Incident, now: Wal
   return [
     drainedNode && t(isMaintenance ? "incident.maintained" : "incident.drained", { node: drainedNode }),
     fault &&
-      t(`incident.fault.${fault.kind}`, {
+      t(`incident.fault.${fault.why ? "network" : fault.kind}`, {
+        why: fault.why ? words.outageCause({ code: fault.why.code, why: fault.why }) : "",
         nodes: firstNames(fault.nodes, words),
         count: fault.nodes.length,
         length: faultLength(fault, now, words),
@@ -184,7 +185,8 @@ export function firstNames(names: readonly string[], { t }: Words): string {
 /** What would have prevented it: one text for each kind of cause. */
 export function preventions({ fault, outages, preventable = [] }: Incident, words: Words): string[] {
   const { t } = words;
-  const causes = outages.flatMap((outage) => [outage, ...(outage.later ?? [])]);
+  const causes: Cause[] = outages.flatMap((outage) => [outage, ...(outage.later ?? [])]);
+  if (fault?.why) causes.push({ code: fault.why.code, why: fault.why });
   const ofOutages = [...new Map(causes.map((cause) => [cause.code, cause])).values()].map(({ code, why }) => {
     // The remedy of an unannounced Service is to look at its present state, which says nothing about the past.
     if (isForecastCode(code) || code === "service.unannounced") return undefined;

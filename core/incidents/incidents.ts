@@ -22,7 +22,7 @@ import { namespaceOf } from "#core/delivery/mod.ts";
 import type { Incident, IncidentQuery, OutageRow, PastQuery } from "#core/report/mod.ts";
 import { incidentCause } from "#core/report/shapes/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { jointFault, simultaneous } from "./joint_faults.ts";
+import { jointFault, simultaneous, withoutSymptoms } from "./joint_faults.ts";
 import {
   type Fault,
   type IncidentRecord,
@@ -30,6 +30,7 @@ import {
   nodeOf,
   type Outage,
   type PlannedSpan,
+  placeOf,
 } from "./record.ts";
 import { type Chain, chainsBy, covers, lastOf, type Span } from "./spans.ts";
 
@@ -105,7 +106,8 @@ function harmOf({ isMaintenance, endedAt, outages }: Incident): number {
 }
 
 const allIncidents = cachedBySelection((record, outages, { namespaces }): Incident[] => {
-  const faults = Map.groupBy(record.faults, nodeOf);
+  const allFaults = withoutSymptoms(record.faults);
+  const faults = Map.groupBy(allFaults, nodeOf);
   const during = (node: string, { startedAt, startWithinMs = 0 }: Outage): Fault | undefined =>
     faults.get(node)?.findLast((fault) => covers(fault, startedAt, startWithinMs, aftermathMs));
   const drains = record.planned?.filter(({ kind }) => kind === "drained") ?? [];
@@ -129,7 +131,7 @@ const allIncidents = cachedBySelection((record, outages, { namespaces }): Incide
       return fault?.isPartial && startedAt - fault.startedAt > flappingMs ? undefined : fault;
     },
   );
-  const { drained = [], sudden = [] } = Object.groupBy(record.faults, (fault) =>
+  const { drained = [], sudden = [] } = Object.groupBy(allFaults, (fault) =>
     drainOf(nodeOf(fault), fault.startedAt) ? "drained" : "sudden",
   );
   return [
@@ -185,7 +187,9 @@ function incidentOf(
   const all: Span[] = fault ? [fault, ...outages] : outages;
   const startedAt = Math.min(...all.slice(0, drain ? 2 : 1).map((each) => each.startedAt));
   const { endedAt, isOpen } = lastOf(all);
-  const name = fault ? nodeOf(fault) || "network" : (drain?.name ?? outages[0]?.service.replace("/", "."));
+  const name = fault
+    ? placeOf(fault).replace(" ", "-") || "network"
+    : (drain?.name ?? outages[0]?.service.replace("/", "."));
   const isObserved = (each: Fault): boolean =>
     !mayHideOutages(each) && observed.some((span) => covers(span, startedAt) && covers(span, each.endedAt));
   return {

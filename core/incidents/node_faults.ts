@@ -152,12 +152,16 @@ function faultOf(
 }
 
 /** Adds to a fault how many layer 2 addresses other nodes took over from the node, and how long the slowest failover took. */
-export function withMoves(fault: Fault, reports: readonly SpeakerState[]): Fault {
+export function withMoves(
+  fault: Fault,
+  reports: readonly SpeakerState[],
+  beforeMs: number = spreadMs,
+): Fault {
   const [node] = fault.nodes;
   const moves = reports.flatMap(({ node: by, history = [], clockOffsetMs = 0 }) =>
     history.filter(
       ({ kind, from, to, startedAt }) =>
-        kind === "moved" && from === node && to === by && covers(fault, startedAt + clockOffsetMs, spreadMs),
+        kind === "moved" && from === node && to === by && covers(fault, startedAt + clockOffsetMs, beforeMs),
     ),
   );
   const moved = moves.reduce((sum, { count }) => sum + count, 0);

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { speakerState } from "#core/cluster/testing/mod.ts";
+import { incidentCause } from "#core/report/shapes/mod.ts";
 import { availabilityOf } from "./availability.ts";
 import { incidentsOf } from "./incidents.ts";
 import { nodeFaults, wasIsolated } from "./node_faults.ts";
@@ -127,4 +128,17 @@ test("three of eight nodes that are cut off together are one incident, and a lat
       outages: [{ service: "default/a" }, { service: "default/c" }],
     },
   ]);
+});
+
+test.each([
+  ["explains a failed delivery check", 200, "not-delivering", ["network.unreachable"]],
+  ["is a symptom of the node's isolation", 200, "cut-off", ["cut-off"]],
+  ["stays apart from a reboot that it outlasts", 9_000, "restarted", ["network.unreachable", "restarted"]],
+])("the fault of a card %s", (_, endSecond, kind, causes) => {
+  const why = { code: "network.unreachable", params: { node: "a", interface: "eth1" } };
+  const faults = [
+    { kind, nodes: ["a"], startedAt: 100_000, endedAt: 190_000 },
+    { kind: "not-delivering", nodes: ["a"], why, startedAt: 110_000, endedAt: endSecond * 1_000 },
+  ];
+  expect(incidentsOf(merged(emptyRecord, { faults }), { since: 0 }).map(incidentCause)).toEqual(causes);
 });

@@ -6,10 +6,11 @@ import type { ClusterState } from "#core/cluster/mod.ts";
 import { isDraining } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import { failingNodes, type Harm, presumedServices, serviceVerdicts } from "#core/report/mod.ts";
+import { type Harm, presumedServices, serviceVerdicts } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { BlackoutWatch } from "./blackout.ts";
-import { type NodeFaults, nodeFaults, reportsArriveWithinMs, withMoves } from "./node_faults.ts";
+import { deliveryFaults } from "./delivery_faults.ts";
+import { type NodeFaults, nodeFaults, reportsArriveWithinMs } from "./node_faults.ts";
 import { causeOf, isUnconfirmed, timeOf } from "./outage_evidence.ts";
 import { PlannedSpans } from "./planned.ts";
 import {
@@ -22,6 +23,7 @@ import {
   type NodeBoot,
   nodeOf,
   type Outage,
+  placeOf,
   trimmed,
 } from "./record.ts";
 import type { Span } from "./spans.ts";
@@ -121,12 +123,7 @@ export class Observer {
     const reports = state.speakers.announcers.states();
     const before = this.#nodeFaults;
     const { faults, unreachableSpans } = nodeFaults(reports, this.record.faults, now);
-    for (const { node, since = now } of failingNodes(state)) {
-      const kind = "not-delivering";
-      const startedAt =
-        before.faults.find((each) => each.kind === kind && nodeOf(each) === node)?.startedAt ?? since;
-      faults.push(withMoves({ kind, nodes: [node], startedAt, endedAt: Infinity }, reports));
-    }
+    faults.push(...deliveryFaults(state, before.faults, now));
     this.#nodeFaults = { faults, unreachableSpans };
     this.#followDrains(state, now);
     const adopted = this.#followChanges(state, Math.max(observedAt, this.#observesFrom), now);
@@ -215,7 +212,7 @@ export class Observer {
    * The faults that no speaker reports as ongoing any more. The speakers know when an absence ended, unless they have restarted.
    */
   #vanished(now: WallMs): Fault[] {
-    const keyOf = (fault: Fault): string => `${nodeOf(fault)} ${fault.startedAt}`;
+    const keyOf = (fault: Fault): string => `${placeOf(fault)} ${fault.startedAt}`;
     const reported = new Set(
       this.#nodeFaults.faults.filter(({ endedAt }) => endedAt === Infinity).map(keyOf),
     );

@@ -40,7 +40,10 @@ const span = { startedAt: instant, endedAt: instant, isOpen: v.optional(v.boolea
 export const recordSchema = v.object({
   /** The spans in which a controller was observing the cluster. */
   observed: v.array(v.object(span)),
-  /** The faults of nodes and of the network. The kind "cut-off" means isolated, and "silent" means unreachable. */
+  /**
+   * The faults of nodes and of the network. The kind "cut-off" means isolated, and "silent" means unreachable.
+   * The fault of a network card is stored as "not-delivering" with `why`, because earlier releases refuse unknown kinds.
+   */
   faults: v.array(
     v.object({
       ...faultSchema.entries,
@@ -111,7 +114,7 @@ export function merged(
         ? record.planned
         : joined(joined([...(record.planned ?? []), ...planned], 0), handoverMs),
     observed: chains([...record.observed, ...observed]).map((chain) => spanOf(chain)),
-    faults: chainsBy([...record.faults, ...faults], nodeOf)
+    faults: chainsBy([...record.faults, ...faults], placeOf)
       .map(mergedFault)
       .filter((fault, _, all) => !isExplained(fault, all))
       .map((fault, _, all) => (hasRebooted(fault, all, lastBoots) ? { ...fault, kind: "restarted" } : fault)),
@@ -146,12 +149,17 @@ function lastTwoOf(boots: readonly NodeBoot[]): NodeBoot[] {
 function hasRebooted(fault: Fault, all: readonly Fault[], boots: readonly NodeBoot[]): boolean {
   const [, boot] = fault.kind === "silent" ? boots.filter(({ node }) => node === nodeOf(fault)) : [];
   if (!boot || !covers(fault, boot.seenAt, 0, bootMs)) return false;
-  return fault === all.findLast((each) => nodeOf(each) === boot.node && each.startedAt < boot.seenAt);
+  return fault === all.findLast((each) => placeOf(each) === boot.node && each.startedAt < boot.seenAt);
 }
 
 /** The node that had the fault, or an empty string for a split of the network. */
 export function nodeOf({ kind, nodes: [node = ""] }: Fault): string {
   return kind === "split" ? "" : node;
+}
+
+/** The node, or its network card. A card may be faulty for days, so its fault does not merge with a reboot during that time. */
+export function placeOf(fault: Fault): string {
+  return fault.why ? `${nodeOf(fault)} ${fault.why.params.interface}` : nodeOf(fault);
 }
 
 /**
@@ -194,6 +202,7 @@ function mergedFault(chain: Chain<Fault>): Fault {
   return {
     kind: faultKinds.findLast((kind) => chain.some((each) => each.kind === kind)) ?? "silent",
     nodes: [...new Set(chain.flatMap(({ nodes }) => nodes))].sort(),
+    why: chain[0].why,
     ...spanOf(chain, lagMs),
     blackout: blackoutKinds.findLast((kind) => chain.some((each) => each.blackout === kind)),
     isSeen: chain.some(({ isSeen }) => isSeen) || undefined,

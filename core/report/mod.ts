@@ -44,6 +44,7 @@ export { tryService } from "./playground.ts";
 export { poolDetail, poolRows } from "./pools.ts";
 export { eventOfNode, isSameOutcome, Prediction } from "./prediction.ts";
 export { type Detected, grouped } from "./problems/detected.ts";
+export { detectedProblems } from "./problems/explained.ts";
 export { bugsConcerning } from "./problems/of_bugs.ts";
 export { isAnnouncedElsewhere, presumedServices } from "./problems/reach.ts";
 export { needsAttention } from "./problems/views.ts";

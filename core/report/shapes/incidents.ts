@@ -64,6 +64,12 @@ export const faultSchema = v.object({
     v.picklist([...faultKinds, ...blackoutKinds]),
   ),
   nodes: texts,
+  why: v.optional(
+    about(
+      "With `not-delivering`: the fault of a network card, as a problem `network.*` of the first node",
+      reasonSchema,
+    ),
+  ),
   ...times,
   moved: v.optional(about("Layer 2 addresses that other nodes took", count)),
   movedMs: v.optional(about("The longest of these moves", durationMs)),
@@ -88,7 +94,11 @@ export type Incident = v.InferOutput<typeof incidentSchema>;
 
 /** A kind of fault, or a problem's code. */
 export function incidentCause({ isMaintenance, drainedNode, fault, outages }: Incident): string {
-  return isMaintenance ? "maintenance" : drainedNode ? "drain" : (fault?.kind ?? outages[0]?.code ?? "");
+  return isMaintenance
+    ? "maintenance"
+    : drainedNode
+      ? "drain"
+      : (fault?.why?.code ?? fault?.kind ?? outages[0]?.code ?? "");
 }
 
 export const incidentColumns: readonly Column<Incident>[] = [

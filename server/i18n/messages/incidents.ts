@@ -25,6 +25,8 @@ export const en = {
   "incident.atLeast": "at least {length}",
   "incident.upTo": "up to {length}",
   "incident.fault.not-delivering": "{nodes} failed the delivery check for {length}.",
+  "incident.fault.network":
+    "{nodes} had a network fault for {length}: {why}.|{nodes} had the same network fault for {length}: {why}.",
   "incident.fault.speaker":
     "The speaker on {nodes} was unreachable for {length}.|The speakers on {nodes} were unreachable for {length}.",
   "incident.fault.silent":
@@ -100,6 +102,7 @@ export const ko: Record<keyof typeof en, string> = {
   "incident.atLeast": "최소 {length}",
   "incident.upTo": "최대 {length}",
   "incident.fault.not-delivering": "{nodes} 노드가 {length} 동안 전달 점검에 실패했습니다.",
+  "incident.fault.network": "{nodes} 노드에 {length} 동안 네트워크 고장이 있었습니다. {why}.",
   "incident.fault.speaker": "{nodes} 노드의 스피커가 {length} 동안 응답하지 않았습니다.",
   "incident.fault.silent": "{nodes} 노드와 통신이 끊겼고, 스피커가 {length} 동안 응답하지 않았습니다.",
   "incident.fault.restarted": "{nodes} 노드가 재부팅하느라 {length} 동안 응답하지 않았습니다.",
