@@ -12,7 +12,7 @@ import {
 } from "#k8s/mod.ts";
 import { type ProbeAnswer, type Probes, startWithProbes } from "#server/speaker/mod.ts";
 import { carryOut, type Outputs } from "./actions.ts";
-import { SpeakerConfiguration, sendClusterEvents } from "./cluster/mod.ts";
+import { SpeakerConfiguration, sendClusterEvents, whyNoSuccessor } from "./cluster/mod.ts";
 import type { Connection, SpeakerDependencies } from "./connection.ts";
 import { openDataPlane } from "./data_plane/mod.ts";
 import { kernelTables } from "./kernel/mod.ts";
@@ -148,7 +148,7 @@ async function start(
         if (leavesSomething && (await isUninstalled())) send({ type: "uninstalled" });
       };
       const lastEvents = callAsync(drivers.events, (events) => events.flush());
-      await Promise.all([leave(speaker, outputs, inbox), removal(), lastEvents]);
+      await Promise.all([leave(connection, speaker, outputs, inbox), removal(), lastEvents]);
       inbox.close();
       const lastOrder = () => callAsync(drivers.kernel, (kernel) => kernel.stop());
       await Promise.all([loop.then(lastOrder), served.stop()]);
@@ -231,13 +231,17 @@ function countsOf(drivers: Drivers): Pick<Counters, "traffic" | "readAt" | "conn
 
 /**
  * Shuts the announcements down. The node keeps answering ARP and NDP until other nodes do, if any of them takes part in
- * handovers.
+ * handovers. Routes and addresses stay on the node only if another speaker will start there.
  */
 async function leave(
+  connection: Connection,
   speaker: Speaker,
   { dataPlane, gossip, bgp, drivers }: Outputs,
   inbox: Inbox,
 ): Promise<void> {
+  const why = await whyNoSuccessor(connection);
+  const isRestart = why === undefined;
+  connection.log.info(isRestart ? "a successor is expected" : "no successor is expected", { why });
   inbox.send({ type: "stop" });
   drivers.dhcp.call((dhcp) => dhcp.stop());
   const canHandOver = speaker.view.members
@@ -245,10 +249,10 @@ async function leave(
     .some(({ state, isCapable }) => state === "alive" && isCapable);
   const bfdMs = speaker.ask("bfd", (bfd) => bfd.isWatching) ? bfdGraceMs + bgp.gracefulShutdownMs : 0;
   // A stand-in is another speaker that answers ARP and NDP on behalf of this node while this speaker restarts.
-  const standIn = speaker.ask("stand-ins", (standIns, view) => standIns.choose(view));
+  const standIn = isRestart ? speaker.ask("stand-ins", (standIns, view) => standIns.choose(view)) : undefined;
   await Promise.all([
     dataPlane?.stop(Math.max(canHandOver ? handoverGraceMs : 0, bfdMs), standIn),
     gossip?.leave(),
-    bgp.stop("speaker shutting down").then(() => inbox.send({ type: "bgp-stopped" })),
+    bgp.stop("speaker shutting down", { isRestart }).then(() => inbox.send({ type: "bgp-stopped" })),
   ]);
 }

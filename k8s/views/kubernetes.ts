@@ -194,6 +194,7 @@ const shutdownTaints = [
   "node.kubernetes.io/out-of-service",
   "node.cloudprovider.kubernetes.io/shutdown",
   "ToBeDeletedByClusterAutoscaler",
+  "karpenter.sh/disrupted",
 ];
 
 export function nodeView(object: KubeObject): NodeView {
@@ -202,6 +203,7 @@ export function nodeView(object: KubeObject): NodeView {
   const podCIDRs = kubernetesPrefixes(spec.podCIDRs?.length ? spec.podCIDRs : [spec.podCIDR ?? ""]);
   const annotations = Object.entries(metadata.annotations).filter(([name]) => name.startsWith("metallb.io/"));
   const isShuttingDown =
+    Boolean(object.metadata.deletionTimestamp) ||
     conditions.some(({ message }) => message?.includes(shutdownMessage)) ||
     spec.taints.some(({ key }) => shutdownTaints.includes(key));
   const isUnreachable = conditions.some((each) => each.type === "Ready" && each.status === "Unknown");
@@ -259,6 +261,8 @@ export interface PodView {
   readonly skipsSessionWait?: true;
   /** `terminationGracePeriodSeconds`. */
   readonly terminationGraceMs?: number;
+  /** When the grace period of a Pod that is being deleted ends. */
+  readonly endsAt?: WallMs;
 }
 
 /** As Go's flag package reads it, and also inside a shell's command. */
@@ -287,12 +291,14 @@ export function podView(object: KubeObject): PodView {
   const { metadata, spec, status } = readShape(podSchema, object);
   const podIP = kubernetesAddress(status.podIP ?? "");
   const graceSeconds = spec.terminationGracePeriodSeconds;
+  const { deletionTimestamp } = object.metadata;
   const flags = spec.containers.flatMap(({ command, args }) => [command, args].flat());
   return {
     ...metadata,
     ...(ignoreExcludeFlag.test(flags.join(" ")) && { ignoresExcludeLabel: true }),
     ...(speakerPodAnnotations.waitForSessions.read(object.metadata) === false && { skipsSessionWait: true }),
     ...(typeof graceSeconds === "number" && { terminationGraceMs: graceSeconds * 1000 }),
+    ...(deletionTimestamp && { endsAt: Date.parse(deletionTimestamp) }),
     ...(spec.nodeName && { nodeName: spec.nodeName }),
     ...(podIP && { podIP }),
     ready: status.conditions.some((one) => one.type === "Ready" && one.status === "True"),

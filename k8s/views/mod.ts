@@ -36,5 +36,6 @@ export {
   standsInForAnnotation,
 } from "./service_l2_status.ts";
 export { ShapeError } from "./shape.ts";
+export { placesSpeakerOn } from "./speaker_placement.ts";
 export { statusWriterOf } from "./status_writer.ts";
 export { writtenServiceView } from "./written_service.ts";

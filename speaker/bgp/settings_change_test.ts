@@ -146,7 +146,7 @@ describe("GRACEFUL_SHUTDOWN (RFC 8326)", () => {
 
   test("is sent before a planned stop, by the configured time", async () => {
     const { speaker, first } = await establish({ gracefulShutdownMs: 5_000 });
-    const stopped = speaker.stop("upgrade");
+    const stopped = speaker.stop("upgrade", { isRestart: true });
     await pass(4_500);
     expect(words(first.received).at(-1)).toContain("COMMUNITIES 65535:0");
     expect(first.isClosed).toBe(false);

@@ -187,11 +187,12 @@ export class BgpSpeaker {
   }
 
   /**
-   * Ends all sessions because the process stops. Peers get Cease/Administrative Shutdown with the text (RFC 9003); if a
-   * peer keeps routes over a restart (RFC 4724), the connection just closes. Resolves when done, within 2 s. Peers with
-   * `gracefulShutdownMs` get GRACEFUL_SHUTDOWN that long before.
+   * Ends all sessions because the process stops. Peers get Cease/Administrative Shutdown with the text (RFC 9003), which
+   * removes our routes at once. With `isRestart`, the connection to a peer with graceful restart just closes, so that the peer
+   * keeps them (RFC 4724). Resolves when the peers have closed their ends, within 2 s. Peers with `gracefulShutdownMs` get
+   * GRACEFUL_SHUTDOWN that long before.
    */
-  async stop(text?: string): Promise<void> {
+  async stop(text?: string, { isRestart = false } = {}): Promise<void> {
     const sessions = [...this.#sessions.values()];
     const untilStop = this.gracefulShutdownMs;
     for (const session of sessions)
@@ -202,7 +203,7 @@ export class BgpSpeaker {
     this.#updateLinks();
     this.#watchAddresses();
     this.#listeners.stop();
-    await Promise.all(sessions.map((session) => session.stop("Administrative Shutdown", true, text)));
+    await Promise.all(sessions.map((session) => session.stop("Administrative Shutdown", isRestart, text)));
   }
 
   #session(peerName: string): PeerSession {

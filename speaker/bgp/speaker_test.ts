@@ -348,7 +348,7 @@ describe("BgpSpeaker", () => {
     speaker.setPeers([peer("a", { enableGracefulRestart: true }), peer("b")]);
     await settle();
     const [a, b] = router.connections;
-    await speaker.stop("upgrade");
+    await speaker.stop("upgrade", { isRestart: true });
     expect([a?.count("NOTIFICATION"), b?.count("NOTIFICATION")]).toEqual([0, 1]);
     expect([a?.isClosed, b?.isClosed]).toEqual([true, true]);
   });

@@ -117,7 +117,7 @@ describe.skipIf(reason !== undefined)(group, () => {
     await bothUp({ enableGracefulRestart: true });
     await speaker.send({ do: "churn", peer: "tor", changes: 1, busyMs: 0 });
     await eventually("FRR has the route", () => frrRoutes().length === 1);
-    await speaker.send({ do: "stop" });
+    await speaker.send({ do: "stop", isRestart: true });
     await eventually(
       "FRR's BFD ended",
       () => JSON.parse(frr.ask("show bfd peers json"))[0].status === "down",

@@ -97,7 +97,7 @@ export interface NodeView {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly networkUnavailable: boolean;
-  /** The kubelet or a taint says so. */
+  /** The kubelet or a taint says that the machine is going down, or the Node is being deleted. */
   readonly isShuttingDown?: true;
   /** The Ready condition is Unknown: Kubernetes has lost the kubelet, and has set the node's Pods NotReady. */
   readonly isUnreachable?: true;

@@ -195,6 +195,10 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, watch]
+  # A stopping speaker leaves its routes in the routers only if a DaemonSet will replace it.
+  - apiGroups: [apps]
+    resources: [daemonsets]
+    verbs: [list]
   # Passwords of BGPPeers.
   - apiGroups: [""]
     resources: [secrets]

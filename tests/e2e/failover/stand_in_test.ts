@@ -74,7 +74,19 @@ describe.skipIf(lacking !== undefined)(`stand-ins${lacking ? ` (needs ${lacking}
         if (role === "node")
           await env.lan.nft(`add chain netdev switch ${port} { type filter hook ingress device ${port} priority 0; }
             add rule netdev switch ${port} ${isForeign(mac)} counter name dropped drop`);
-      process.kill(await env.speakerPid(announcer), "SIGTERM");
+      // Without its finalizer, the Pod would be replaced before the test has seen the move.
+      const pod = ["-n", "metallb-system", "pod", (await env.state(announcer)).pod];
+      const setFinalizers = (finalizers) =>
+        env.cluster.kubectl(
+          "patch",
+          ...pod,
+          "--type=merge",
+          "-p",
+          JSON.stringify({ metadata: { finalizers } }),
+        );
+      await setFinalizers(["example.com/test"]);
+      await using _release = { [Symbol.asyncDispose]: () => setFinalizers([]) };
+      await env.cluster.kubectl("delete", ...pod, "--wait=false");
       await eventually("another node answers", async () => {
         return ![undefined, announcer].includes(await env.lan.answerer(address));
       });

@@ -54,10 +54,10 @@ function busy(ms: number): void {
 }
 
 /** As the speaker does when it ends. */
-async function stop(): Promise<void> {
+async function stop(isRestart: boolean): Promise<void> {
   await Promise.all([
     dataPlane.stop(2_000),
-    bgp.stop("the test ends").then(() => withBfd(() => part.tick({ peers: [] }))),
+    bgp.stop("the test ends", { isRestart }).then(() => withBfd(() => part.tick({ peers: [] }))),
   ]);
 }
 
@@ -102,7 +102,7 @@ async function obey(command: BfdBgpCommand): Promise<BfdBgpState> {
       if (each % 50 === 0) busy(command.busyMs);
       if (each % 10 === 0) await Bun.sleep(0);
     }
-  } else if (command.do === "stop") await stop();
+  } else if (command.do === "stop") await stop(command.isRestart);
   return { sessions: bgp.sessions(), bfd: bfd.list(), log };
 }
 

@@ -16,7 +16,7 @@ export type BfdBgpCommand =
     }
   | { do: "churn"; peer: string; changes: number; busyMs: number }
   | { do: "look" }
-  | { do: "stop" };
+  | { do: "stop"; isRestart: boolean };
 
 export interface BfdBgpState {
   sessions: Omit<BgpSessionRow, "node">[];

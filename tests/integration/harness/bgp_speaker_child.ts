@@ -82,7 +82,7 @@ async function obey(command: ChildCommand): Promise<unknown> {
       return undefined;
     }
     case "stop":
-      await speaker.stop(command.text);
+      await speaker.stop(command.text, { isRestart: true });
       return undefined;
   }
 }

@@ -217,7 +217,7 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
     await pod?.start();
   }),
   replace: onPods(async ([pod], last) => {
-    await Promise.all([pod?.terminate().then(() => pod.remove()), last()]);
+    await Promise.all([pod?.remove(), last()]);
     await pod?.start();
   }),
   stall: onPods(([pod], last, forMs) => {

@@ -68,7 +68,10 @@ export class Pod {
     await this.api.server.client.patch(resources.pods, target, "merge", { status });
   }
 
+  /** Deletes the Pod as Kubernetes does: it marks the object, sends SIGTERM, and removes the object when the process has ended. */
   async remove(): Promise<void> {
+    await this.api.server.client.remove(resources.pods, this.name, ownNamespace);
+    await this.terminate();
     this.#exists = false;
     await this.api.server.client.remove(resources.pods, this.name, ownNamespace, { gracePeriodSeconds: 0 });
   }

@@ -1,4 +1,5 @@
 import { type KubeObject, type ResourceType, resources } from "#k8s/mod.ts";
+import { speakerDaemonSet } from "#sandbox/cluster/base_objects.ts";
 import { configObject, readManifest, resourceOf } from "../../objects.ts";
 import { Injector } from "../bugs/injector.ts";
 import { Host, type Lan } from "../os/lan.ts";
@@ -16,6 +17,7 @@ const installation = [
   ...definitions.flatMap(({ plural }) => readManifest(`crds/${plural}.yaml`)),
   ...readManifest("manifests/base/namespace.yaml"),
   ...readManifest("manifests/base/rbac.yaml"),
+  { apiVersion: "apps/v1", kind: "DaemonSet", ...speakerDaemonSet("simulated") },
   ...tenants.map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } })),
   configObject("BFDProfile", "bfd", {}),
 ];
