@@ -76,7 +76,7 @@ export async function statusText(reading: ClusterReading, words: Wording): Promi
       ...poolLines(pools, translate),
       ...(reading.hasOldConfig ? [translate("oldConfig", { command: commandName() })] : []),
     ],
-    [...speakerLines(reading, translate), ...takeoverLines(state, words)],
+    [...speakerLines(reading, translate), ...drainLines(state, words), ...takeoverLines(state, words)],
     sessions.length === 0 ? [] : sessionLines(sessions, translate),
     services.reachable > 0 ? forecastLines(forecastOf(state), reading, words) : [],
     titled(
@@ -274,6 +274,12 @@ function speakerLines({ state }: ClusterReading, translate: Translate): string[]
   return [translate("speakers"), ...tableLines(["node", "pod", "state", "layer2", "bgp"], rows, translate)];
 }
 
+function drainLines(state: ClusterState, words: Words): string[] {
+  return speakerRows(state).flatMap(({ stillReceives: why }) =>
+    why ? `  ${printable(words.reason(why))}.` : [],
+  );
+}
+
 function takeoverLines(state: ClusterState, words: Words): string[] {
   const { delayMs = 0, why } = membership(state).takeover ?? {};
   const mode = words.t(delayMs > 0 ? "membership.delayed" : "membership.atOnce", {
@@ -282,7 +288,11 @@ function takeoverLines(state: ClusterState, words: Words): string[] {
   return why ? [`  ${mode} ${printable(words.reason(why))}.`] : [];
 }
 
-function readyText({ isDraining, connections: count }: SpeakerRow, translate: Translate): string {
+function readyText(
+  { isDraining, stillReceives, connections: count }: SpeakerRow,
+  translate: Translate,
+): string {
+  if (stillReceives) return translate("stillReceives");
   if (!isDraining) return translate("ready");
   return count === undefined ? translate("drained") : translate("drainedWith", { count });
 }

@@ -1,4 +1,6 @@
 /** Rebuilds the speakers' reports from the status objects that they write, for a process that cannot poll the speakers. */
+
+import { goesTo } from "#core/bgp/routes/mod.ts";
 import type { SpeakerState } from "#core/cluster/mod.ts";
 import {
   type ClusterEvent,
@@ -102,9 +104,7 @@ export class WrittenStates {
       for (const service of this.state.services.keys()) {
         const announced = written.has(service) ? undefined : announcedService(this.state, service);
         for (const route of announced ? offeredRoutes(this.state, announced, node).routes : []) {
-          const peers = down
-            .map(({ peer }) => peer)
-            .filter((peer) => route.peers.length === 0 || route.peers.includes(peer));
+          const peers = down.map(({ peer }) => peer).filter((peer) => goesTo(route, peer));
           if (peers.length > 0)
             routes.push({ prefix: formatPrefix(route.prefix), services: [service], peers, since: 0 });
         }

@@ -78,6 +78,7 @@ export {
   type Cluster,
   type NodeFacts,
   type NodeOwnAddress,
+  type RoutingSession,
   type SpeakerFacts,
   withdrawnMs,
 } from "./types.ts";

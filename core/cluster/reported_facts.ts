@@ -93,9 +93,15 @@ export class ReportedFacts {
       return facts;
     }
     const stableSince = Math.floor((wallMs - (steadyMs - awaitedSince)) / 1000);
-    // The node may have rebooted and lost its nftables rules, so it must not get forwarded packets yet.
+    // The node may have rebooted and lost its nftables rules and its BGP sessions, so no node may rely on them yet.
     return facts
-      ? { ...facts, passesOn: undefined, stableSince, flaps: Math.max(facts.flaps, flaps) }
+      ? {
+          ...facts,
+          passesOn: undefined,
+          sessions: undefined,
+          stableSince,
+          flaps: Math.max(facts.flaps, flaps),
+        }
       : this.#assumed(stableSince);
   }
 

@@ -14,7 +14,7 @@ import {
   type Prefix,
   parsePrefix,
 } from "#core/net/mod.ts";
-import type { SpeakerFacts } from "./types.ts";
+import type { RoutingSession, SpeakerFacts } from "./types.ts";
 
 /**
  * {@link SpeakerFacts} as bytes, for the ring's messages. Version 1, big-endian:
@@ -31,8 +31,9 @@ import type { SpeakerFacts } from "./types.ts";
  *   and UTF-8, and is present only if its flag is set.
  * - `failingAddresses` is a count and that many prefixes of full length. It is present only if its flag is set.
  *
- * After the last flags, `linkAddresses` and `blockedPaths` follow as a count and prefixes, and then one byte with the flags of
- * stopped features. The message may end where the rest is empty. Older releases end it earlier, and ignore what later ones add.
+ * After the last flags, `linkAddresses` and `blockedPaths` follow as a count and prefixes, then one more byte of flags, and then
+ * a count and the `sessions`. A session is the length and the UTF-8 of its peer's name, 4 bytes for the router, and a byte with
+ * a bit for each family. The message may end where the rest is empty. Older releases end it earlier, and ignore what later ones add.
  */
 const version = 1;
 const flag = { isTruncated: 1, isAnswering: 2, standsInFor: 64, failingAddresses: 128 } as const;
@@ -53,10 +54,16 @@ const lastFlagBits = [
   ["drainsOnCordon", 64],
   ["alignsDelays", 128],
 ] as const;
-const stoppedFlagBits = [
+const tailFlagBits = [
   ["isCheckStopped", 1],
   ["areStandInsStopped", 2],
+  ["withdrawsRoutes", 4],
 ] as const;
+/** This bit of the last byte of flags says that sessions follow. */
+const sessionsFlag = 8;
+const familyFlags = { ipv4: 1, ipv6: 2 } as const;
+/** The room for sessions, which is enough for about a dozen. */
+const sessionsBytesMax = 250;
 export const speakerFactsBytesMax = 1_000;
 /** Linux: IFNAMSIZ, 16 with the closing zero. */
 const nameBytesMax = 15;
@@ -77,11 +84,10 @@ export type SpeakerFactsFault = "version" | "too-long" | "short" | "name" | "pre
 export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
   const standsInForBytes = new TextEncoder().encode(facts.standsInFor);
   const lastFlags = bitsOf(lastFlagBits, facts);
-  const stoppedFlags = bitsOf(stoppedFlagBits, facts);
-  const hasLastFlags = lastFlags + stoppedFlags > 0;
+  const tail = tailBytes(facts);
+  const hasLastFlags = lastFlags + tail.length > 0;
   // Each byte of flags has two counts before it.
-  const stoppedBytes = stoppedFlags > 0 ? 3 : 0;
-  const lastBytes = (hasLastFlags ? 3 : 0) + stoppedBytes;
+  const lastBytes = (hasLastFlags ? 3 : 0) + (tail.length > 0 ? 2 + tail.length : 0);
   const interfaces = new Writer(
     speakerFactsBytesMax -
       headBytes -
@@ -132,16 +138,44 @@ export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
   if (hasMore && writer.free > 0) writer.u8(macs.length);
   for (const mac of macs) writer.bytes(macToBytes(mac));
   if (standsInForBytes.length > 0) writer.u8(standsInForBytes.length).bytes(standsInForBytes);
-  const stopped = stoppedFlags > 0 ? [stoppedFlags] : [];
-  const room = writer.free - stopped.length;
-  const hasPaths = stoppedFlags > 0 || (lastFlags > 0 && facts.linkAddresses && room >= 4);
+  const room = writer.free - tail.length;
+  const hasPaths = tail.length > 0 || (lastFlags > 0 && facts.linkAddresses && room >= 4);
   const links = hasPaths ? prefixList(facts.linkAddresses ?? [], room - 3) : [];
   const paths = hasPaths ? [...links, ...prefixList(facts.blockedPaths ?? [], room - 2 - links.length)] : [];
-  const last = hasLastFlags ? [lastFlags, ...paths, ...stopped] : [];
+  const last = hasLastFlags ? [lastFlags, ...paths, ...tail] : [];
   const fitting = prefixList(failing, writer.free - last.length);
   if (facts.failingAddresses && (fitting.length > 1 || hasLastFlags)) writer.bytes(Uint8Array.from(fitting));
   writer.bytes(Uint8Array.from(last));
   return writer.finish();
+}
+
+/** Encodes the last byte of flags and what follows it. The result is empty if no such fact is set. */
+function tailBytes(facts: SpeakerFacts): number[] {
+  const flags = bitsOf(tailFlagBits, facts);
+  if (facts.sessions) return [flags | sessionsFlag, ...sessionList(facts.sessions)];
+  return flags > 0 ? [flags] : [];
+}
+
+function sessionList(sessions: readonly RoutingSession[]): number[] {
+  const writer = new Writer(sessionsBytesMax);
+  let count = 0;
+  for (const { peer, router, families } of sessions) {
+    const name = new TextEncoder().encode(peer);
+    if (writer.free < name.length + 6) continue;
+    const bits = families.reduce((all, family) => all | familyFlags[family], 0);
+    writer.u8(name.length).bytes(name).u32(router).u8(bits);
+    count++;
+  }
+  return [count, ...writer.finish()];
+}
+
+function readSessions(reader: Reader): RoutingSession[] {
+  return Array.from({ length: reader.u8() }, () => {
+    const peer = new TextDecoder().decode(reader.bytes(reader.u8()));
+    const router = reader.u32();
+    const bits = reader.u8();
+    return { peer, router, families: (["ipv4", "ipv6"] as const).filter((each) => bits & familyFlags[each]) };
+  });
 }
 
 /** Encodes a count and as many of the prefixes as fit into `room` bytes, which include the count. */
@@ -203,10 +237,10 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
   const hasLists = reader.remaining > 0;
   const [links, blocked] = [readPrefixes(reader), readPrefixes(reader)];
   if (!failing || !links || !blocked) return "prefix";
-  const stoppedFlags = reader.remaining > 0 ? reader.u8() : 0;
+  const tailFlags = reader.remaining > 0 ? reader.u8() : 0;
   const last = flagsIn(lastFlagBits, lastFlags);
   // A speaker without NET_ADMIN sends empty lists only to reach the byte after them.
-  const hasPaths = hasLists && (stoppedFlags === 0 || last.hasNetAdmin);
+  const hasPaths = hasLists && (tailFlags === 0 || last.hasNetAdmin);
   const addressOf = ({ address }: Prefix): string => formatAddress(address);
   return {
     interfaces,
@@ -216,7 +250,8 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
     isAnswering: (flags & flag.isAnswering) !== 0,
     ...flagsIn(firstFlagBits, flags),
     ...last,
-    ...flagsIn(stoppedFlagBits, stoppedFlags),
+    ...flagsIn(tailFlagBits, tailFlags),
+    ...((tailFlags & sessionsFlag) !== 0 && { sessions: readSessions(reader) }),
     ...(hasPaths && { linkAddresses: links.map(addressOf) }),
     ...(blocked.length > 0 && { blockedPaths: blocked.map(formatPrefix) }),
     ...(standsInFor !== undefined && { standsInFor }),

@@ -6,7 +6,7 @@
  * and NDP on behalf of a node whose speaker restarts.
  */
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
-import type { Mac, Prefix } from "#core/net/mod.ts";
+import type { Family, Mac, Prefix } from "#core/net/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 
 /** A Service with addresses, and the facts that decide which nodes may announce it. `announcedServiceOf` makes one. */
@@ -98,6 +98,10 @@ export interface SpeakerFacts {
   readonly failingAddresses?: readonly string[];
   /** One of the speaker's BGP sessions is established. */
   readonly isRouting?: true;
+  /** The speaker's established BGP sessions over which it has sent its routes. A long list is shortened. */
+  readonly sessions?: readonly RoutingSession[];
+  /** The node is drained over BGP, so no other node may rely on its routes. */
+  readonly withdrawsRoutes?: true;
   /** The speaker has NET_ADMIN, and supports `metallb.io/serve-from`. */
   readonly hasNetAdmin?: true;
   /** The speaker has NET_ADMIN, and supports `metallb.io/egress`. */
@@ -130,6 +134,16 @@ export interface SpeakerFacts {
    * replies.
    */
   readonly areStandInsStopped?: true;
+}
+
+/** An established BGP session, as the other speakers know it. */
+export interface RoutingSession {
+  /** The name of the BGPPeer. */
+  readonly peer: string;
+  /** A checksum of the router's AS number and BGP identifier, and of the VRF. It is the same at all addresses of one router. */
+  readonly router: number;
+  /** The families whose routes the session carries. */
+  readonly families: Family[];
 }
 
 /**

@@ -2,7 +2,13 @@
  * What should be announced for a Service: the speakers' own election and routes, computed from the state. For the real
  * state this tells why something is not announced. For a predicted state it is all that there is.
  */
-import { announceBgp, type BgpAnnouncement, type BgpRoute } from "#core/bgp/routes/mod.ts";
+import {
+  announceBgp,
+  type BgpAnnouncement,
+  type BgpRoute,
+  goesTo,
+  withoutReplacedRoutes,
+} from "#core/bgp/routes/mod.ts";
 import {
   type AddressConflict,
   type AddressGroup,
@@ -176,7 +182,9 @@ export function offeredRoutes(
     node.hasSpeaker && !node.standIn
       ? whyOtherClass(state, node.name)
       : reason("announce.speaker-absent", { node: node.name });
-  return blocked ? { routes: [], blocked } : offered;
+  if (blocked) return { routes: [], blocked };
+  if (!node.isDraining) return offered;
+  return withoutReplacedRoutes(offered, { node, nodes, service, config: state.config, ignoreExcludeLabel });
 }
 
 export interface ExpectedRoute {
@@ -195,8 +203,8 @@ export function expectedRoutes(state: ClusterState, key: string): ExpectedRoute[
     const sessions = sessionsOf.get(node.name)?.filter((session) => session.state !== "down") ?? [];
     for (const route of sessions.length > 0 ? offeredRoutes(state, service, node).routes : [])
       for (const { peer, families } of sessions) {
-        const isForPeer = route.peers.length === 0 || route.peers.includes(peer);
-        if (isForPeer && families.includes(route.prefix.address.family)) found.push({ node, peer, route });
+        if (goesTo(route, peer) && families.includes(route.prefix.address.family))
+          found.push({ node, peer, route });
       }
   }
   return found;

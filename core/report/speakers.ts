@@ -14,6 +14,7 @@ import { formatAddress } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { deadNodes } from "./dead_pods.ts";
+import { whyStillReceiving } from "./drains.ts";
 import { clusterOf, zoneOf } from "./nodes.ts";
 import { offNodes } from "./off_nodes.ts";
 import type { MembershipSummary, SpeakerDetail, SpeakerRow } from "./shapes/speakers.ts";
@@ -77,6 +78,7 @@ function speakerRow(state: ClusterState, speaker: ReportingSpeaker): SpeakerRow 
     zone: zoneOf(view),
     isDraining: isDrained || undefined,
     isDrainedByCordon: (isDrained && !isDraining(view ?? {})) || undefined,
+    stillReceives: current && whyStillReceiving(state, current),
     connections: current?.netAdmin?.connections,
     failsCheck: current?.delivery?.failure && true,
     isRingBlocked: current?.ring?.isBlocked,

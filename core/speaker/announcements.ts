@@ -8,7 +8,7 @@
  * The delivery check tests whether a node delivers a Service's traffic to a Pod.
  */
 import type { BgpAnnouncement, RouteChange } from "#core/bgp/routes/mod.ts";
-import { announceBgp, NodeRoutes } from "#core/bgp/routes/mod.ts";
+import { announceBgp, NodeRoutes, withoutReplacedRoutes } from "#core/bgp/routes/mod.ts";
 import type { AddressGroup, AnnouncedService, NodeFacts } from "#core/cluster/mod.ts";
 import {
   AddressGroups,
@@ -34,7 +34,7 @@ import { Electorate, type Layer2Change, type Layer2Entry } from "#core/l2/electi
 import type { AddressText } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { neverSame, type Rows, Table } from "#core/table/mod.ts";
-import { type Moment, momentAt, type SteadyMs } from "#core/time/mod.ts";
+import { type Moment, momentAt, type SteadyMs, type WallMs } from "#core/time/mod.ts";
 import {
   type ProxyCheck,
   type ProxyCheckResult,
@@ -68,6 +68,8 @@ interface Sources {
   readonly services?: Rows<KnownService>;
   readonly config?: Config;
   readonly nodeFacts?: readonly NodeFacts[];
+  /** Whether this node is drained, and withdraws the routes that other nodes announce too. */
+  readonly withdrawsRoutes?: boolean;
 }
 
 /** The result of {@link Announcements.decide}. */
@@ -78,8 +80,10 @@ export interface AnnouncementChanges {
   readonly areBackupsChanged: boolean;
 }
 
-/** The nodes to which a node with terminating Pods leaves a Service. */
+/** The nodes to which a drained node, or one with terminating Pods, leaves a Service. */
 interface Succession {
+  /** When this node's Pods began to terminate, if they have. */
+  readonly since: WallMs | undefined;
   readonly successors: ReadonlySet<string>;
   /** When the next node will have had its endpoint for long enough to be a successor, or Infinity. */
   readonly nextAtMs: SteadyMs;
@@ -117,8 +121,8 @@ export class Announcements {
   readonly #groups = new AddressGroups();
   readonly #layer2: Layer2Ranks;
   readonly #routes = new NodeRoutes();
-  /** Services whose Pods on this node are terminating, so that their routes depend on other nodes. */
-  readonly #terminating = new Map<string, Succession>();
+  /** The Services with the policy Local that this node leaves to others, because it is drained or its Pods are terminating. */
+  readonly #successions = new Map<string, Succession>();
   /** The Services whose Pods use egress. Their routes depend on which nodes have those Pods. */
   readonly #usingEgress = new Set<string>();
   /** The Services that must be decided again. */
@@ -128,6 +132,7 @@ export class Announcements {
   #nodes: readonly NodeFacts[] = [];
   #nodeAddresses = new NodeAddresses([]);
   #hasDecided = false;
+  #withdrawsRoutes = false;
 
   constructor(
     options: AnnouncementsOptions,
@@ -145,7 +150,12 @@ export class Announcements {
   }
 
   /** Reads what has changed in the sources that are given. Call it after each change of a Service, because their order matters. */
-  follow({ services = this.#source, config, nodeFacts }: Sources): void {
+  follow({
+    services = this.#source,
+    config,
+    nodeFacts,
+    withdrawsRoutes = this.#withdrawsRoutes,
+  }: Sources): void {
     this.#source = services;
     const changed = services.changedSince(this.#sourceRevision) ?? [
       ...this.#known.keys(),
@@ -155,6 +165,8 @@ export class Announcements {
     for (const key of changed) this.#readService(key, services.get(key) ?? unknownService);
     if (config && config !== this.#config) this.#readConfig(config);
     if (nodeFacts && nodeFacts !== this.#nodes) this.#readNodes(nodeFacts);
+    if (withdrawsRoutes !== this.#withdrawsRoutes) this.#invalidateAll();
+    this.#withdrawsRoutes = withdrawsRoutes;
   }
 
   #readConfig(config: Config): void {
@@ -173,16 +185,16 @@ export class Announcements {
     const change = nodeChange(this.#nodes, nodes);
     const failures = failureChange(this.#nodes, nodes);
     this.#nodes = nodes;
-    // The routes of a node that fails the delivery check depend on all other nodes.
+    // The routes of a node that is drained or fails the delivery check depend on all other nodes.
     const { failsCheck, failingAddresses = [] } = nodes.find(({ name }) => name === node) ?? {};
-    if (failsCheck) this.#invalidateAll();
+    if (failsCheck || this.#withdrawsRoutes) this.#invalidateAll();
     for (const address of [...failures, ...failingAddresses])
       for (const service of this.holdersOf(address)) this.#invalidateGroup(service);
     for (const service of this.#usingEgress) this.#undecided.add(service);
     if (change === "any") this.#nodeAddresses = new NodeAddresses(nodes);
     else if (change.length + failures.length === 0) return;
     const isEverything = this.#layer2.setNodes(new Electorate({ nodes, ignoreExcludeLabel }), change);
-    for (const service of this.#terminating.keys()) this.#undecided.add(service);
+    for (const service of this.#successions.keys()) this.#undecided.add(service);
     if (isEverything || change === "any" || change.some(({ name }) => name === node)) this.#invalidateAll();
   }
 
@@ -400,7 +412,7 @@ export class Announcements {
       this.#history.next ?? Infinity,
       this.#proxyWaits.next,
       this.#routes.nextBatchAtMs ?? Infinity,
-      ...this.#terminating.values().map(({ nextAtMs }) => nextAtMs),
+      ...this.#successions.values().map(({ nextAtMs }) => nextAtMs),
     );
   }
 
@@ -408,14 +420,14 @@ export class Announcements {
     for (const service of this.#history.tick(now, this.#mayBeLocal)) this.#invalidateGroup(service);
     for (const service of this.#readyAgain.tick(now)) this.#undecided.add(service);
     for (const service of this.#proxyWaits.tick(now.steadyMs)) this.#invalidateGroup(service);
-    for (const [service, { nextAtMs }] of this.#terminating)
+    for (const [service, { nextAtMs }] of this.#successions)
       if (nextAtMs <= now.steadyMs) this.#undecided.add(service);
     const { isEverything, touched } = this.#layer2.tick(now);
     if (isEverything) this.#invalidateAll();
     const node = this.#nodes.find(({ name }) => name === this.#options.node);
     const routes: RouteChange[] = [];
     const isBgpInUse =
-      this.#config.bgpAdvertisements.length > 0 || !this.#routes.isEmpty || this.#terminating.size > 0;
+      this.#config.bgpAdvertisements.length > 0 || !this.#routes.isEmpty || this.#successions.size > 0;
     for (const key of isBgpInUse ? this.#undecided : []) {
       const announcement = this.skipped.attempt([key], () => this.#bgp(key, node, now)) ?? { routes: [] };
       const change = this.#routes.set(key, announcement, now.steadyMs);
@@ -434,14 +446,14 @@ export class Announcements {
   /** Forgets the Services that have caused an exception, so that the next decision withdraws their addresses. */
   #dropSkipped(): void {
     for (const key of this.skipped.keys()) {
-      this.#terminating.delete(key);
+      this.#successions.delete(key);
       if (this.#known.has(key)) this.#setKnown(key, unknownService, false);
     }
   }
 
   #bgp(key: string, node: NodeFacts | undefined, now: Moment): BgpAnnouncement {
-    const previous = this.#terminating.get(key);
-    this.#terminating.delete(key);
+    const previous = this.#successions.get(key);
+    this.#successions.delete(key);
     const service = this.announced(key);
     if (service?.egressNodes) this.#usingEgress.add(key);
     else this.#usingEgress.delete(key);
@@ -449,34 +461,50 @@ export class Announcements {
     if (this.#isWaitingForProxy(key))
       return { routes: [], blocked: reason("announce.serving-unproven", { node: node.name }) };
     const { ignoreExcludeLabel } = this.#options;
-    const ads = this.#config.bgpAdvertisements;
-    if (!isTerminatingOn(service, node.name))
-      return announceBgp(service, ads, node, ignoreExcludeLabel, this.#nodes);
-    const succession = this.#successionOf(key, service, previous, now);
-    this.#terminating.set(key, succession);
-    return announceBgp(service, ads, node, ignoreExcludeLabel, this.#nodes, succession.successors);
+    const [config, nodes] = [this.#config, this.#nodes];
+    const isLeaving = isTerminatingOn(service, node.name) || (this.#withdrawsRoutes && this.#mayBeLocal(key));
+    if (isLeaving) this.#successions.set(key, this.#successionOf(key, service, previous, now));
+    const successors = this.#successions.get(key)?.successors;
+    const offered = announceBgp(
+      service,
+      config.bgpAdvertisements,
+      node,
+      ignoreExcludeLabel,
+      nodes,
+      successors,
+    );
+    if (!this.#withdrawsRoutes) return offered;
+    return withoutReplacedRoutes(offered, { node, nodes, service, config, ignoreExcludeLabel, successors });
   }
 
   /**
    * The successors are the nodes whose ready endpoint is old enough for their route to be in use. A node whose Pods
-   * began to terminate later than this node's is a successor too, because this node's Pods stop first.
+   * began to terminate later than this node's is a successor too, because this node's Pods stop first. A drained node
+   * announces its route again only when it sees that this node's Pods terminate, so it becomes a successor a little later.
    */
   #successionOf(
     key: string,
-    { endpoints, endpointsSince }: AnnouncedService,
-    previous: Succession | undefined,
+    service: AnnouncedService,
+    last: Succession | undefined,
     now: Moment,
   ): Succession {
+    const { endpoints, endpointsSince } = service;
+    const previous = last?.since === undefined ? undefined : last;
     const ready = readyNodes(endpoints);
     const laterNodes = new Set([...ready, ...(previous?.laterNodes ?? [])]);
     const readySince = this.#readyAgain.of(key);
-    const inUseAtMs = (name: string) =>
-      Math.max(endpointsSince?.get(name) ?? -Infinity, readySince?.get(name) ?? -Infinity) + routeOverlapMs;
+    const since = isTerminatingOn(service, this.#options.node) ? (previous?.since ?? now.wallMs) : undefined;
+    const drained = this.#nodes.filter(({ facts }) => facts?.withdrawsRoutes).map(({ name }) => name);
+    const inUseAtMs = (name: string): WallMs => {
+      const readyAt = Math.max(endpointsSince?.get(name) ?? -Infinity, readySince?.get(name) ?? -Infinity);
+      const announcesAgainAt = since !== undefined && drained.includes(name) ? since : -Infinity;
+      return Math.max(readyAt + routeOverlapMs, announcesAgainAt + routeDelayMs);
+    };
     const young = [...ready].map(inUseAtMs).filter((atMs) => atMs > now.wallMs);
     const successors = new Set(
       [...laterNodes].filter((name) => !ready.has(name) || inUseAtMs(name) <= now.wallMs),
     );
-    return { successors, laterNodes, nextAtMs: momentAt(Math.min(...young), now).steadyMs };
+    return { since, successors, laterNodes, nextAtMs: momentAt(Math.min(...young), now).steadyMs };
   }
 
   /** Whether a Service has the address, and an L2Advertisement selects its pool. */

@@ -121,6 +121,8 @@ export type DataPlaneAction =
       facts: Pick<
         SpeakerFacts,
         | "isRouting"
+        | "sessions"
+        | "withdrawsRoutes"
         | "passesOn"
         | "blockedPaths"
         | "failsCheck"

@@ -19,7 +19,7 @@ const servicesPerPauseMs = 40;
 const pauseMaxMs = 250;
 
 const inputs = {
-  needs: ["config", "nodeFacts", "phase"],
+  needs: ["config", "nodeFacts", "bgpDrain", "phase"],
   consults: ["services", "members"],
 } as const satisfies Inputs;
 type ElectionsView = ViewOf<typeof inputs>;
@@ -81,7 +81,7 @@ class Elections {
   *decide(view: ElectionsView): Yields {
     const { config, nodeFacts, phase, now } = view;
     const announcements = this.#announcements;
-    announcements.follow({ config, nodeFacts });
+    announcements.follow({ config, nodeFacts, withdrawsRoutes: view.bgpDrain === "withdrawn" });
     if (!this.#hasDecided) this.#findAnnounced(view);
     this.#hasDecided = true;
     this.#isElecting = phase === "starting" || phase === "running";

@@ -6,7 +6,7 @@
  */
 import type { PeerImport } from "#core/bgp/accepted/mod.ts";
 import type { PeerProgress, RouteChange } from "#core/bgp/routes/mod.ts";
-import type { AddressChange, Conflict } from "#core/cluster/mod.ts";
+import type { AddressChange, BgpSessionRow, Conflict } from "#core/cluster/mod.ts";
 import type { BgpPeer, Config, Pool } from "#core/config/mod.ts";
 import type { EndpointView, LocalPod, NodeView, ReadyPods, ServiceView } from "#core/ipam/mod.ts";
 import type {
@@ -19,7 +19,7 @@ import type {
 } from "#core/kernel/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
-import type { FoundLinks, PathProbe, ReturnFacts } from "#core/traffic/mod.ts";
+import type { FoundLinks, PathProbe } from "#core/traffic/mod.ts";
 import type { DataPlaneAction, DataPlaneEvent } from "./data_plane.ts";
 import type { ProxyCheck, ProxyCheckResult } from "./delivery/proxy_waits.ts";
 import type { GossipMember, SpeakerPod } from "./members/members.ts";
@@ -108,7 +108,7 @@ export interface TcpTarget {
 /** The state of the BGP sessions, as the driver reports it. */
 export interface BgpView {
   /** The address of an unnumbered peer is found by its session. */
-  readonly sessions: ReturnFacts["sessions"];
+  readonly sessions: readonly Omit<BgpSessionRow, "node">[];
   readonly imports?: readonly PeerImport[];
 }
 

@@ -2,6 +2,7 @@
 import { acceptedRoutesPart } from "./bgp/accepted_routes.ts";
 import { bgpPart } from "./bgp/announcer.ts";
 import { bfdPart } from "./bgp/bfd_peers.ts";
+import { bgpDrainPart } from "./bgp/drain.ts";
 import { clusterObjectsPart } from "./cluster_objects.ts";
 import { deliveryCheckPart } from "./delivery/delivery.ts";
 import { standInsPart } from "./delivery/stand_ins.ts";
@@ -41,6 +42,7 @@ export const parts = {
   "dead-nodes": deadNodesPart,
   absences: absencesPart,
   "net-admin": netAdminPart,
+  "bgp-drain": bgpDrainPart,
   elections: electionsPart,
   "path-probes": pathProbesPart,
   "hold-down": holdDownPart,

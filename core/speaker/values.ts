@@ -100,6 +100,8 @@ export interface ProvidedValues {
   readonly layer2: Pick<Layer2Records, "get" | "values" | "ofService">;
   readonly routes: Pick<BgpRecords, "isAnnounced" | "isSent">;
   readonly peers: readonly BgpPeer[];
+  /** How far this node is drained over BGP: not at all, by the community GRACEFUL_SHUTDOWN, or also by withdrawing routes. */
+  readonly bgpDrain: "none" | "community" | "withdrawn";
   /** The BGP sessions. Undefined until they have been given their peers. */
   readonly bgp: BgpView | undefined;
 

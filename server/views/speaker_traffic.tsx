@@ -13,7 +13,12 @@ interface Props {
 }
 
 /** What a drain does to open connections, or how many still depend on the drained node. */
-export function DrainedConnections({ speaker: { isDraining, connections, keepConnectionsMs } }: Props) {
+export function DrainedConnections({ speaker }: Props) {
+  const { isDraining, stillReceives, connections, keepConnectionsMs } = speaker;
+  if (stillReceives) {
+    const text = `${words.reason(stillReceives)}.`;
+    return <MarkLine kind="calm" tone="warning" word={t("speaker.notDrained")} text={text} />;
+  }
   if (connections !== undefined) {
     const word =
       connections === 0 ? t("speaker.noConnections") : t("speaker.connections", { count: connections });

@@ -46,12 +46,12 @@ function SpeakerTable({ speakers }: { speakers: SpeakerRow[] }) {
       rowAttributes={({ node }) => ({ id: `speaker:${node}` })}
       columns={[
         column.state(t("column.state"), "rest", (row) => <SpeakerState speaker={row} />),
-        column.header(t("column.node"), 12, ({ node, isDraining }) => (
+        column.header(t("column.node"), 12, ({ node, isDraining, stillReceives }) => (
           <>
             <SpeakerLink node={node} />
             {isDraining ? (
               <div>
-                <span class="tag">{t("speakers.draining")}</span>
+                <span class="tag">{t(stillReceives ? "speakers.stillReceives" : "speakers.draining")}</span>
               </div>
             ) : null}
           </>

@@ -61,6 +61,8 @@ describe("BgpSpeaker", () => {
         flaps: 0,
         capabilities: ["ipv4-unicast", "route refresh", "4-octet AS"],
         families: [{ family: "ipv4", sent: 3, received: 0 }],
+        peerID: 0x0a_63_00_03,
+        routedFamilies: ["ipv4"],
         pending: 0,
         messages: {
           sent: { opens: 1, updates: 4, notifications: 0, keepalives: 1, routeRefreshes: 0 },

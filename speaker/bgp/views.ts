@@ -63,6 +63,7 @@ export function sessionRow({
     }),
     ...(negotiated && {
       holdTimeMs: negotiated.holdTimeMs,
+      peerID: negotiated.peerIdentifier,
       keepaliveTimeMs: Math.round(negotiated.keepaliveTimeMs),
     }),
     prefixesSent: ribOut.announced,
@@ -79,7 +80,12 @@ export function sessionRow({
     vrf: settings.vrf,
     ...(!address && { isWaiting: true }),
     ...(negotiated &&
-      session.state === "Established" && { families: familyCounts(negotiated, ribIn, ribOut) }),
+      session.state === "Established" && {
+        families: familyCounts(negotiated, ribIn, ribOut),
+        routedFamilies: negotiated.families
+          .flatMap((each) => familyOf(each) ?? [])
+          .filter((family) => ribOut.hasNextHop(family)),
+      }),
     ...(negotiated?.peerHostName && { peerName: shortened(negotiated.peerHostName) }),
     pending: ribOut.pending,
     messages: { sent: counters(journal.counts("sent")), received: counters(journal.counts("received")) },

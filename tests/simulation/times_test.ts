@@ -113,3 +113,22 @@ test.each(["IPv4", "IPv6"])(
     expect(answers.find(({ what }) => what.includes(node)).ms).toBeWithin(70_000, 90_000);
   },
 );
+
+test("a drained node withdraws its route after 5 s, and announces it again when it is the last node", async () => {
+  const setup = [
+    { set: "peer", name: "external", to: { holdSeconds: 90 } },
+    { set: "bgp", name: "bgp", to: { pools: ["lan"] } },
+    podsOn("node2", "node3"),
+    service({ isLocal: true }),
+  ];
+  const actions = [
+    { set: "node", name: "node2", to: { zone: "b", isDrained: true } },
+    { atMs: 20_000, fault: "reboot", node: "node2", forMs: 5_000 },
+    { atMs: 50_000, fault: "reboot", node: "node3", forMs: 5_000 },
+  ];
+  const updates = await after(setup, actions, /router node2 (announces|withdraws)/);
+  // The first update adds the community. The node's own reboot causes none.
+  expect(updates.map(({ what }) => what)).toEqual(["announces", "withdraws", "announces", "withdraws"]);
+  expect(updates[1].ms).toBeWithin(5_000, 5_500);
+  expect(updates[2].ms).toBeWithin(40_000, 41_000);
+});

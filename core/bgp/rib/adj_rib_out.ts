@@ -221,6 +221,10 @@ export class AdjRibOut {
     return true;
   }
 
+  hasNextHop(family: Family): boolean {
+    return this.#context?.nextHops[family] !== undefined;
+  }
+
   /** The node's addresses changed: announces routes again whose next hop changed. */
   setNextHops(nextHops: NextHops): void {
     if (!this.#context) return;

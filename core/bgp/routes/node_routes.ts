@@ -53,7 +53,7 @@ export class NodeRoutes {
   }
 }
 
-function exceptWeight({ prefix, localPref, steering, peers, communities }: BgpRoute): unknown {
+function exceptWeight({ prefix, localPref, steering, peers, withdrawnFrom, communities }: BgpRoute): unknown {
   const { asPathPrepend, med, weight, isFallback } = steering ?? {};
-  return [prefix, localPref, peers, communities, asPathPrepend, med, !weight, isFallback];
+  return [prefix, localPref, peers, withdrawnFrom, communities, asPathPrepend, med, !weight, isFallback];
 }

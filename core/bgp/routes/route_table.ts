@@ -1,6 +1,6 @@
 import { formatPrefix, type Prefix, type PrefixText } from "#core/net/mod.ts";
 import type { Steering } from "../rib/mod.ts";
-import type { BgpRoute, RouteChange } from "./service_routes.ts";
+import { type BgpRoute, goesTo, type RouteChange } from "./service_routes.ts";
 
 /** A peer's route for one prefix, merged from all its Services. */
 export type MergedRoute = Omit<BgpRoute, "advertisement" | "peers">;
@@ -71,8 +71,4 @@ function mergedSteering(routes: readonly BgpRoute[]): Steering | undefined {
     // The prefix would stay if only some of its Services were withdrawn, so it remains a normal route until all are leaving.
     isFallback: routes.every(({ steering }) => steering?.isFallback) || undefined,
   };
-}
-
-function goesTo(route: BgpRoute, peer: string): boolean {
-  return route.peers.length === 0 || route.peers.includes(peer);
 }

@@ -24,6 +24,8 @@ export interface BgpRoute {
   readonly advertisement: string;
   /** BGPPeer names; empty means every peer of the node. */
   readonly peers: readonly string[];
+  /** The BGPPeers from which a drained node has withdrawn the route. */
+  readonly withdrawnFrom?: readonly string[];
   readonly localPref?: number;
   readonly steering?: Steering;
   readonly communities: readonly string[];
@@ -77,9 +79,7 @@ export function announceBgp(
         isBetter(other) &&
         announceBgp(service, advertisements, other, ignoreExcludeLabel).routes.length > 0,
     );
-  // In the order of the layer 2 election.
-  const faultOf = (each: NodeFacts): number =>
-    (failsFor(each, service.view.ingress) ? 2 : 0) + (each.failsCheck ? 1 : 0);
+  const faultOf = (each: NodeFacts): number => deliveryFault(service, each);
   const fault = faultOf(node);
   if (fault > 0 && isReplacedBy((other) => faultOf(other) < fault && other.facts?.isRouting === true)) {
     const code = node.failsCheck ? "announce.not-delivering" : "announce.service-not-delivered";
@@ -94,6 +94,16 @@ export function announceBgp(
   if (caller && caller !== node.name && isReplacedBy((other) => isCaller(other) && faultOf(other) <= fault))
     return none(reason("announce.egress-elsewhere", { node: node.name, winner: caller }));
   return { routes: here.flatMap((ad) => routesOf(service, ad, node.name)) };
+}
+
+/** Whether the route is sent to this BGPPeer. */
+export function goesTo({ peers, withdrawnFrom }: BgpRoute, peer: string): boolean {
+  return (peers.length === 0 || peers.includes(peer)) && !withdrawnFrom?.includes(peer);
+}
+
+/** Ranks how badly a node fails the delivery check for a Service, in the order of the layer 2 election. 0 means that it passes. */
+export function deliveryFault(service: AnnouncedService, node: NodeFacts): number {
+  return (failsFor(node, service.view.ingress) ? 2 : 0) + (node.failsCheck ? 1 : 0);
 }
 
 /** Two advertisements that would give one prefix different attributes at one peer. As in MetalLB, neither is used. */

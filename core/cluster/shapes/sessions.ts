@@ -165,6 +165,10 @@ export const sessionSchema = v.object({
   families: v.optional(
     about("Absent unless Established", list(v.object({ family, sent: count, received: count }), 2)),
   ),
+  routedFamilies: v.optional(
+    about("The negotiated families for which the node has a next hop", list(family, 2)),
+  ),
+  peerID: v.optional(about("The peer's BGP identifier", count)),
   peerName: v.optional(about("The peer's host name", text)),
   pending: v.optional(about("Prefixes that are still to be sent or withdrawn", count)),
   routes: v.optional(list(routeGroupSchema)),

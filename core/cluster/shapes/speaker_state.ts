@@ -19,6 +19,7 @@ import {
   count,
   durationMs,
   type EntriesOf,
+  family,
   flag,
   type Instant,
   instant,
@@ -130,6 +131,13 @@ export const speakerFactsSchema = about(
     ),
     failingAddresses: v.optional(about("It fails the check for these, or did a short while ago", list(text))),
     isRouting: v.optional(about("One of its BGP sessions is established", v.literal(true))),
+    sessions: v.optional(
+      about(
+        "The established BGP sessions. Sessions with the same router have the same number in `router`",
+        readonly(list(v.object({ peer: text, router: count, families: list(family, 2) }))),
+      ),
+    ),
+    withdrawsRoutes: v.optional(about("The node is drained over BGP", v.literal(true))),
     hasNetAdmin: v.optional(about("It has NET_ADMIN, and knows `metallb.io/serve-from`", v.literal(true))),
     knowsRounds: v.optional(
       about("It has NET_ADMIN, and passes stray segments to the next node", v.literal(true)),

@@ -26,6 +26,13 @@ export const predictionsTexts = {
     "open connections to addresses that move to node {to} will break, because its speaker has --keep-connections=0",
   "connections.no-path":
     "node {to} cannot forward connections to node {from}, which needs a speaker of metallb-ts and an address of that family in the same subnet",
+  "drain.moving":
+    "{node} still receives new connections for a few seconds, until its addresses and routes have moved",
+  "drain.last-announcer": "{node} still receives new connections, because no other node can take {address}",
+  "drain.last-route":
+    "{node} still receives new connections, because no other node announces {service} to the same router. The route carries GRACEFUL_SHUTDOWN, and stays until the speaker stops",
+  "drain.unknown-nodes":
+    "{node} still receives new connections, because not all speakers exchange heartbeats. Open UDP 7947 between the nodes, and complete any migration from MetalLB",
   "takeover.kept": "the nodes forward packets to each other, so connections survive a short fault",
   "takeover.default": "a short fault breaks connections. --takeover-delay=auto keeps them",
   "takeover.set": "--takeover-delay is set",

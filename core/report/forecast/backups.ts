@@ -56,15 +56,20 @@ export function whyNoLayer2Backup(
   return next?.code && byReason([next]);
 }
 
-/** Why the other nodes send no route for the Service. */
-export function whyNoBgpBackup(state: ClusterState, service: string, announcer: string): ExcludedNodes[] {
+/** Why no other node would send a route if the Service's only routing node died. The result is undefined if one would. */
+export function whyNoBgpBackup(
+  state: ClusterState,
+  service: string,
+  [announcer, second]: readonly string[],
+): ExcludedNodes[] | undefined {
+  if (announcer === undefined || second !== undefined) return undefined;
   const announced = announcedService(state, service);
-  return byReason(
-    otherNodes(state, announcer).map((node) => {
-      const blocked = announced && offeredRoutes(state, announced, node).blocked;
-      return { node: node.name, code: (blocked ?? whyNoRoute(state, node.name, service)).code };
-    }),
-  );
+  const others = otherNodes(state, announcer).map((node) => {
+    const blocked = announced && offeredRoutes(state, announced, node).blocked;
+    return { node: node.name, code: (blocked ?? whyNoRoute(state, node.name, service)).code };
+  });
+  // A drained node announces its route again when it becomes the last one.
+  return others.some(({ code }) => code === "announce.draining") ? undefined : byReason(others);
 }
 
 function otherNodes(state: ClusterState, announcer: string): NodeFacts[] {

@@ -204,14 +204,15 @@ export function serviceRisks(state: ClusterState, record: ServiceRecord): Risk[]
     seconds: Infinity,
     excluded,
   });
+  const withoutBgpBackup = whyNoBgpBackup(state, key, routing);
   return [
     ...ofPods,
     ...Array.from(announcers, ([node, address]) => {
       const excluded = whyNoLayer2Backup(state, key, address, node);
       return excluded ? alone(node, excluded) : failover(state, node);
     }),
-    ...(routing.length === 1
-      ? routing.map((node) => alone(node, whyNoBgpBackup(state, key, node)))
+    ...(withoutBgpBackup
+      ? routing.map((node) => alone(node, withoutBgpBackup))
       : routeRisks(state, key, routing)),
   ];
 }

@@ -10,6 +10,7 @@ import {
   instant,
   interfaceSchema,
   memberSchema,
+  reasonSchema,
   ringSchema,
   speakerFactsSchema,
   takeoverSchema,
@@ -42,6 +43,9 @@ export const speakerSchema = v.object({
   zone: v.optional(about("The label `topology.kubernetes.io/zone` of its Node", text)),
   isDraining: v.optional(about("Its Node has `metallb.io/drain`, or a cordon that counts as a drain", flag)),
   isDrainedByCordon: v.optional(about("Only the cordon drains it", flag)),
+  stillReceives: v.optional(
+    about("Why new connections still arrive, although the node is being drained", reasonSchema),
+  ),
   connections: v.optional(
     about(
       "If it is drained and has `--net-admin`: the connections at layer 2 that still depend on it",

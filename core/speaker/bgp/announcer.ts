@@ -3,17 +3,17 @@
  * which routers have been sent each route, and turns that into status objects and Kubernetes events.
  */
 import { BgpRecords } from "#core/bgp/routes/mod.ts";
-import { isDraining, peersOf, type ReportTables } from "#core/cluster/mod.ts";
+import { Reader, sha256 } from "#core/bytes/mod.ts";
+import { peersOf, type ReportTables, type RoutingSession } from "#core/cluster/mod.ts";
 import type { BgpPeer } from "#core/config/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { searchNodesMax } from "#core/traffic/mod.ts";
 import type { BgpView, EventOf } from "../events.ts";
 import { essentialPart, type Handlers, type Inputs, type ViewOf, type Yields } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
 import type { ProvidedValues } from "../values.ts";
 
 const inputs = {
-  needs: ["config", "nodes", "nodeFacts", "decision"],
+  needs: ["config", "nodes", "bgpDrain", "decision"],
   consults: ["phase"],
 } as const satisfies Inputs;
 type AnnouncerView = ViewOf<typeof inputs>;
@@ -27,9 +27,9 @@ export const bgpPart = essentialPart({
 });
 
 class BgpAnnouncer {
-  #isDraining = false;
   #peers: readonly BgpPeer[] = [];
   #sessions: BgpView | undefined;
+  #routing: readonly RoutingSession[] = [];
   readonly records: BgpRecords;
   /** Services for which a `nodeAssigned` event was written. A session that comes back does not change the announcer. */
   readonly #assigned = new Set<string>();
@@ -43,7 +43,8 @@ class BgpAnnouncer {
     "bgp-sessions": (event) => {
       this.#sessions = event;
       const isRouting = event.sessions.some(({ state }) => state === "Established") || undefined;
-      return [{ do: "set-facts", facts: { isRouting } }];
+      this.#routing = event.sessions.flatMap((session) => this.#routingSession(session) ?? []);
+      return [{ do: "set-facts", facts: { isRouting, sessions: isRouting && this.#routing } }];
     },
   };
 
@@ -64,23 +65,24 @@ class BgpAnnouncer {
     return this.records.nextDeadline();
   }
 
-  *decide({ changed, settings, nodes, nodeFacts, config, decision, now }: AnnouncerView): Yields {
+  *decide({ changed, settings, nodes, bgpDrain, config, decision, now }: AnnouncerView): Yields {
     this.records.tick(now);
     const node = nodes.get(settings.nodeName) ?? { name: settings.nodeName, labels: {}, annotations: {} };
-    // `nodeFacts` may count a cordon as a drain, whereas `isDraining(node)` reads only the annotation
-    // `metallb.io/drain`. A drain makes routers move connections to other nodes, and these survive only because the
-    // nodes search one another for their conntrack entries. That search visits at most `searchNodesMax` nodes, so in a
-    // larger cluster only the annotation drains a node over BGP.
-    const own =
-      nodeFacts.length <= searchNodesMax ? nodeFacts.find(({ name }) => name === node.name) : undefined;
-    const wasDraining = this.#isDraining;
-    this.#isDraining = own?.isDraining ?? isDraining(node);
-    if ((changed("config", "nodes") || this.#isDraining !== wasDraining) && !settings.recordOnly) {
+    if (changed("config", "nodes", "bgpDrain") && !settings.recordOnly) {
       this.#peers = peersOf(node, config.peers);
-      yield { do: "set-peers", peers: this.#peers, isDraining: this.#isDraining };
+      yield { do: "set-peers", peers: this.#peers, isDraining: bgpDrain !== "none" };
     }
     if (changed("decision") && decision.routes.length > 0)
       yield { do: "change-routes", changes: decision.routes };
+  }
+
+  /** A session counts once its first routes have been sent, because a drained node withdraws its own as soon as it knows of it. */
+  #routingSession(session: BgpView["sessions"][number]): RoutingSession | undefined {
+    const { peer, state, pending, peerASN, peerID, vrf = "", routedFamilies: families = [] } = session;
+    if (state !== "Established") return undefined;
+    if (pending && !this.#routing.some((known) => known.peer === peer)) return undefined;
+    const digest = sha256(new TextEncoder().encode(`${peerASN} ${peerID} ${vrf}`));
+    return { peer, router: new Reader(digest).u32(), families };
   }
 
   *#progressed({ services }: EventOf<"routes-progressed">, { now, phase }: AnnouncerView): Yields {

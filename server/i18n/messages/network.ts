@@ -99,6 +99,7 @@ export const en = {
   "route.down": "No session",
 
   "speakers.draining": "draining",
+  "speakers.stillReceives": "still receives traffic",
   "speakers.ringBlocked": "ring port blocked",
   "speakers.by": "ring {ring}, memberlist {memberlist}, Pod {pod}",
   "speakers.search": "Node, pod or address",
@@ -172,7 +173,8 @@ export const en = {
   "speaker.drain": "Maintenance",
   "speaker.drainHint":
     "Moves the addresses of this node to other nodes, one by one. Addresses without another candidate stay:",
-  "speaker.undrainHint": "The node is drained. Addresses without another candidate stay on it. To end this:",
+  "speaker.undrainHint":
+    "The node is being drained. Addresses without another candidate stay on it. To end this:",
   "speaker.drainKeeps":
     "Open connections at layer 2 stay on this node for up to {duration}. Over BGP they may break.",
   "speaker.drainCuts":
@@ -186,6 +188,7 @@ export const en = {
   "speaker.traffic.bytesSent": "Bytes sent",
   "speaker.traffic.packetsPassedOn": "Packets forwarded",
   "speaker.conflicts": "Addresses that another host also uses",
+  "speaker.notDrained": "The drain is not complete.",
   "speaker.drainNow": "Drain",
   "speaker.undrain": "Resume",
   "speaker.whatIf": "What if this node fails?",
@@ -302,6 +305,7 @@ export const ko: Record<keyof typeof en, string> = {
   "route.down": "세션 없음",
 
   "speakers.draining": "드레인 중",
+  "speakers.stillReceives": "아직 트래픽 수신 중",
   "speakers.ringBlocked": "링 포트 막힘",
   "speakers.by": "링 {ring}, memberlist {memberlist}, 파드 {pod}",
   "speakers.search": "노드, 파드, 주소",
@@ -374,7 +378,8 @@ export const ko: Record<keyof typeof en, string> = {
   "speaker.interfacesNone": "아직 인터페이스 정보를 받지 못했습니다.",
   "speaker.drain": "유지 보수",
   "speaker.drainHint": "이 노드의 주소를 하나씩 다른 노드로 옮깁니다. 다른 후보가 없는 주소는 그대로 둡니다.",
-  "speaker.undrainHint": "드레인된 노드입니다. 다른 후보가 없는 주소는 이 노드에 남아 있습니다. 해제하려면:",
+  "speaker.undrainHint":
+    "드레인 중인 노드입니다. 다른 후보가 없는 주소는 이 노드에 남아 있습니다. 해제하려면:",
   "speaker.drainKeeps":
     "레이어 2의 열려 있는 연결은 최대 {duration} 동안 이 노드에 남습니다. BGP 연결은 끊어질 수 있습니다.",
   "speaker.drainCuts":
@@ -387,6 +392,7 @@ export const ko: Record<keyof typeof en, string> = {
   "speaker.traffic.bytesSent": "보낸 바이트",
   "speaker.traffic.packetsPassedOn": "포워딩한 패킷",
   "speaker.conflicts": "다른 호스트도 사용하는 주소",
+  "speaker.notDrained": "드레인이 완료되지 않았습니다.",
   "speaker.drainNow": "드레인",
   "speaker.undrain": "드레인 해제",
   "speaker.whatIf": "이 노드에 장애가 나면?",

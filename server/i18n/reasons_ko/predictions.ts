@@ -24,6 +24,12 @@ export const predictionsKo = {
     "{to} 노드의 스피커가 --keep-connections=0으로 실행 중이므로, 이 노드로 옮겨 가는 주소의 열려 있는 연결은 끊어집니다",
   "connections.no-path":
     "{to} 노드는 {from} 노드로 연결을 포워딩할 수 없습니다. 받는 노드에 metallb-ts 스피커와, 같은 서브넷에 있는 같은 주소 체계의 주소가 필요합니다",
+  "drain.moving": "주소와 경로가 이동할 때까지 몇 초 동안 {node} 노드가 새 연결을 계속 받습니다",
+  "drain.last-announcer": "{address} 주소를 넘겨받을 다른 노드가 없어 {node} 노드가 새 연결을 계속 받습니다",
+  "drain.last-route":
+    "같은 라우터에 {service} 서비스를 광고하는 다른 노드가 없어 {node} 노드가 새 연결을 계속 받습니다. 이 경로에는 GRACEFUL_SHUTDOWN이 붙으며, 스피커가 종료할 때까지 유지됩니다",
+  "drain.unknown-nodes":
+    "하트비트를 주고받지 않는 스피커가 있어 {node} 노드가 새 연결을 계속 받습니다. 노드 사이에 UDP 7947을 열고, MetalLB에서 마이그레이션 중이라면 완료하세요",
   "takeover.kept": "노드끼리 패킷을 포워딩하므로 짧은 장애에도 연결이 유지됩니다",
   "takeover.default": "짧은 장애에도 연결이 끊깁니다. --takeover-delay=auto를 쓰면 유지됩니다",
   "takeover.set": "--takeover-delay가 지정되어 있습니다",

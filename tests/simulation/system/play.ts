@@ -218,4 +218,5 @@ export async function act(
   addresses.changed();
   announcers.areObjectsChanged = true;
   disturbances.add(action.set === "peer" || action.set === "node" ? ["objects", "peers"] : ["objects"]);
+  if (operator.wanted.node.values().some(({ isDrained }) => isDrained)) disturbances.add(["drain"]);
 }

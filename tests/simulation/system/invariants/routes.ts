@@ -53,12 +53,16 @@ function wantedRoutes(
 ): Omit<Route, "asPath">[] {
   const { isDrained } = operator.wanted.node.get(node.name) ?? {};
   return addresses.all().flatMap((address) => {
-    const advertisement = operator.wanted.bgp
-      .values()
-      .find((each) =>
-        addresses.holdersOf(address).some((service) => operator.allows(each, node.name, service, address)),
-      );
-    if (!advertisement) return [];
+    const advertisementOf = ({ name }: Host) =>
+      operator.wanted.bgp
+        .values()
+        .find((each) =>
+          addresses.holdersOf(address).some((service) => operator.allows(each, name, service, address)),
+        );
+    const advertisement = advertisementOf(node);
+    const isReplacement = (other: Host) =>
+      !operator.wanted.node.get(other.name).isDrained && advertisementOf(other);
+    if (!advertisement || (isDrained && router.sessions.keys().some(isReplacement))) return [];
     const { community, localPref = 100 } = advertisement;
     const [length, nextHop] = address.includes(":") ? [128, node.ipv6] : [32, node.address];
     const preference = isDrained ? 0 : localPref;

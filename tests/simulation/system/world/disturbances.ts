@@ -4,6 +4,8 @@ export const recoveryMs = {
   objects: 4_000,
   /** A BGPPeer or a node's labels changed, which may end sessions once the speakers know. */
   peers: 4_000,
+  /** A node was drained. It withdraws its routes after 5 s, and its status objects follow 5 s later. */
+  drain: 11_000,
   /** Speakers failed, or did not reach each other. */
   members: 4_000,
   /** The LAN had no clear parts: it lost or delayed packets, or carried them one way. */
