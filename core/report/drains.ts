@@ -1,6 +1,8 @@
 /** Says whether a drained node is safe to reboot, and if not, why new connections can still arrive there. */
 import { type ClusterState, compareNames, type SpeakerState } from "#core/cluster/mod.ts";
+import { nodeAnnotations } from "#core/config/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import { whyCordonKeepsTraffic } from "./cordons.ts";
 import { announcedService, expectedAnswer, offeredRoutes } from "./expected.ts";
 import { clusterOf } from "./nodes.ts";
 
@@ -9,12 +11,16 @@ export function whyStillReceiving(state: ClusterState, report: SpeakerState): Re
   const { node } = report;
   const { electorate } = clusterOf(state);
   const own = electorate.node(node);
-  if (!own?.isDraining) return undefined;
+  const view = state.nodes.get(node);
+  const isOnlyCordoned = view?.isCordoned && nodeAnnotations.drain.text(view) === undefined;
+  const cordonLimit = isOnlyCordoned ? whyCordonKeepsTraffic(state, node) : undefined;
+  if (!own || !(own.isDraining || cordonLimit)) return undefined;
   const addresses = report.announcements
     .filter(({ standsInFor }) => standsInFor === undefined)
     .map(({ address }) => address);
   const routed = report.routes.filter(({ peers }) => peers.length > 0).flatMap(({ services }) => services);
   if (addresses.length + routed.length === 0) return undefined;
+  if (cordonLimit && (routed.length > 0 || !own.isDraining)) return cordonLimit;
   if (!electorate.areElectionExtensionsInForce) return reason("drain.unknown-nodes", { node });
 
   const address = addresses.sort(compareNames).find((each) => expectedAnswer(state, each).node === node);

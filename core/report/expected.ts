@@ -24,6 +24,7 @@ import {
 import { ElectionGroup, elect, type Layer2Election, planSpread } from "#core/l2/election/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
+import { drainedOverBgp } from "./cordons.ts";
 import { expectedSessions } from "./expected_sessions.ts";
 import { clusterOf } from "./nodes.ts";
 
@@ -183,7 +184,7 @@ export function offeredRoutes(
       ? whyOtherClass(state, node.name)
       : reason("announce.speaker-absent", { node: node.name });
   if (blocked) return { routes: [], blocked };
-  if (!node.isDraining) return offered;
+  if (!drainedOverBgp(state).has(node.name)) return offered;
   return withoutReplacedRoutes(offered, { node, nodes, service, config: state.config, ignoreExcludeLabel });
 }
 

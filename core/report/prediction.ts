@@ -13,6 +13,7 @@ import { coversPodsOnNode, type NodePod } from "#core/pod_readiness/mod.ts";
 import { type Reason, reason, withCause } from "#core/reason/mod.ts";
 import { announcerList, whyUnannounced } from "./announcements.ts";
 import { connectionsAfterMove, connectionsAmong } from "./connections.ts";
+import { drainedOverBgp, whyCordonKeepsTraffic } from "./cordons.ts";
 import { lossOf, nodesWithAllPods } from "./dead_pods.ts";
 import {
   type ExpectedAnswer,
@@ -211,6 +212,7 @@ export class Prediction {
         to === undefined ? [] : { node: to, addresses: length },
       ),
       shares: this.#shareEffects(servicesShown),
+      cordonLimit: whyCordonKeepsTraffic(this.before, node),
       staying: staying.size + stillRouted,
       bgp: { kept: routed.length - lost - stillRouted, lost },
       isPartial: this.#left.length > 0 || undefined,
@@ -385,7 +387,7 @@ function senderText({ node, route: { localPref, communities, steering } }: Expec
 
 /** The nodes that routers send to. They use a drained node only if there is no other. */
 function preferredNodes(state: ClusterState, { bgp }: Placement): readonly string[] {
-  const undrained = bgp.filter((node) => !clusterOf(state).electorate.node(node)?.isDraining);
+  const undrained = bgp.filter((node) => !drainedOverBgp(state).has(node));
   return undrained.length > 0 ? undrained : bgp;
 }
 

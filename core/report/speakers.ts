@@ -13,6 +13,7 @@ import {
 import { formatAddress } from "#core/net/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
+import { nodesApart, whyCordonKeepsTraffic } from "./cordons.ts";
 import { deadNodes } from "./dead_pods.ts";
 import { whyStillReceiving } from "./drains.ts";
 import { clusterOf, zoneOf } from "./nodes.ts";
@@ -45,6 +46,7 @@ export function speakerDetail(state: ClusterState, node: string): SpeakerDetail 
     speaker && {
       ...speakerRow(state, speaker),
       ...{ interfaces, fellows: members, conflicts, ring, facts, delivery },
+      cordonLimit: whyCordonKeepsTraffic(state, node),
       keepConnectionsMs: netAdmin?.keepConnectionsMs,
       traffic: traffic?.toSorted((a, b) => bytesOf(b) - bytesOf(a)).slice(0, busiestShown),
     }
@@ -188,15 +190,18 @@ export function membership(state: ClusterState): MembershipSummary {
 }
 
 /** The speaker that waits least decides, and the one that has the cause names it best. A single node has no takeover. */
-function takeover({ speakers }: ClusterState): MembershipSummary["takeover"] {
+function takeover(state: ClusterState): MembershipSummary["takeover"] {
+  const { speakers } = state;
   if (speakers.all().length < 2) return undefined;
   const vagueness = ({ code }: Reason): number =>
     ["takeover.blocked", "takeover.other-node", "takeover.untried"].indexOf(code);
-  return speakers.announcers
+  const [first] = speakers.announcers
     .states()
     .toSorted((a, b) => compareNames(a.node, b.node))
     .flatMap((each) => each.takeover ?? [])
-    .sort((a, b) => a.delayMs - b.delayMs || vagueness(a.why) - vagueness(b.why))[0];
+    .sort((a, b) => a.delayMs - b.delayMs || vagueness(a.why) - vagueness(b.why));
+  const apart = first?.why.code === "takeover.kept" && nodesApart(state);
+  return apart ? { ...first, why: { code: "takeover.kept-in-subnet", params: apart } } : first;
 }
 
 /** The first three nodes by name, and the number of the others. */

@@ -95,7 +95,7 @@ function Facts({ speaker }: { speaker: SpeakerDetail }) {
 
 /** Drain and resume, as a button and as a command. */
 function Maintenance(props: SpeakerProps) {
-  const { node, isDraining, isDrainedByCordon } = props.speaker;
+  const { node, isDraining, isDrainedByCordon, cordonLimit, stillReceives } = props.speaker;
   const change = annotate(
     { kind: "Node", name: node },
     nodeAnnotations.drain.patch(isDraining ? null : "true"),
@@ -119,6 +119,9 @@ function Maintenance(props: SpeakerProps) {
       </div>
       <pre>{command}</pre>
       <DrainedConnections speaker={props.speaker} />
+      {cordonLimit && !isDraining && !stillReceives ? (
+        <p class="muted">{words.reason(cordonLimit)}.</p>
+      ) : null}
     </Section>
   );
 }

@@ -26,6 +26,12 @@ export const predictionsTexts = {
     "open connections to addresses that move to node {to} will break, because its speaker has --keep-connections=0",
   "connections.no-path":
     "node {to} cannot forward connections to node {from}, which needs a speaker of metallb-ts and an address of that family in the same subnet",
+  "cordon.keeps-routes":
+    "{node} keeps its BGP routes while it is only cordoned, because connections would break if they moved to {other} in another subnet. The annotation metallb.io/drain=true moves them anyway",
+  "cordon.too-many-nodes":
+    "{node} keeps its BGP routes while it is only cordoned, because connections would break in a subnet with more than {limit} speakers. The annotation metallb.io/drain=true moves them anyway",
+  "cordon.keeps-addresses":
+    "{node} and {other} may announce the same layer 2 pool from different subnets. Connections would break between them, so a cordon moves no traffic. The annotation metallb.io/drain=true moves it anyway",
   "drain.moving":
     "{node} still receives new connections for a few seconds, until its addresses and routes have moved",
   "drain.last-announcer": "{node} still receives new connections, because no other node can take {address}",
@@ -34,6 +40,8 @@ export const predictionsTexts = {
   "drain.unknown-nodes":
     "{node} still receives new connections, because not all speakers exchange heartbeats. Open UDP 7947 between the nodes, and complete any migration from MetalLB",
   "takeover.kept": "the nodes forward packets to each other, so connections survive a short fault",
+  "takeover.kept-in-subnet":
+    "the nodes forward packets only within a subnet, so a connection breaks if it moves between subnets, as from {node} to {other}",
   "takeover.default": "a short fault breaks connections. --takeover-delay=auto keeps them",
   "takeover.set": "--takeover-delay is set",
   "takeover.untried":

@@ -97,6 +97,8 @@ export interface NodeOutcome extends NodeFailure {
   shares?: Effect<Share>[];
   /** Addresses and routes of a drained node that no other can take. */
   staying: number;
+  /** Why a cordon alone would not drain the node. */
+  cordonLimit?: Reason;
   /** Services whose routes the node announces: those that other nodes keep reachable, and those that nobody would announce. */
   bgp: { kept: number; lost: number };
 }

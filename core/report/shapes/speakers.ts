@@ -100,6 +100,7 @@ export const speakerDetailSchema = v.object({
   ring: v.optional(ringSchema),
   conflicts: v.array(conflictSchema),
   facts: v.optional(speakerFactsSchema),
+  cordonLimit: v.optional(about("Why a cordon alone would not drain the node", reasonSchema)),
   keepConnectionsMs: v.optional(
     about("With `--net-admin`: for how long after a move it keeps connections", durationMs),
   ),

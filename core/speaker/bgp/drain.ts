@@ -5,7 +5,7 @@
  */
 import { isDraining } from "#core/cluster/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { searchNodesMax } from "#core/traffic/mod.ts";
+import { whyCordonKeepsRoutes } from "#core/traffic/mod.ts";
 import { essentialPart, type Inputs, type ViewOf, type Yields } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
 
@@ -52,5 +52,6 @@ class BgpDrain {
 function isDrainedOverBgp({ settings, nodes, nodeFacts, config }: DrainView): boolean {
   const own = nodeFacts.find(({ name }) => name === settings.nodeName);
   if (!own?.isDraining || config.peers.length === 0) return false;
-  return isDraining(nodes.get(own.name) ?? {}) || nodeFacts.length <= searchNodesMax;
+  const cluster = { nodes: nodeFacts, ignoreExcludeLabel: settings.ignoreExcludeLabel };
+  return isDraining(nodes.get(own.name) ?? {}) || !whyCordonKeepsRoutes(own, cluster, config);
 }

@@ -9,7 +9,7 @@
  * Each speaker judges whether its own node keeps connections, and publishes that verdict to the others. The evidence is that
  * its path probes return, because they need the rules of both nodes, the switch, and a proxy that leaves the packets to
  * nftables. All speakers fail over without delay if some node keeps connections and none breaks them. Only then does a
- * cordon count as a drain too.
+ * cordon count as a drain too, and only if no layer 2 address could move to another subnet.
  *
  * A fault must not change the delay. A verdict therefore stands while there is no evidence, contrary evidence has to last,
  * and the speakers remember the verdict of a node that is dead or whose speaker restarts.
@@ -18,6 +18,7 @@ import type { SpeakerState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
+import { whyCordonKeepsAddresses } from "#core/traffic/mod.ts";
 import { log, type SpeakerAction } from "../events.ts";
 import { type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import { type SpeakerSettings, waitingDelayMs } from "../settings.ts";
@@ -76,12 +77,12 @@ class Takeover {
   /** The verdicts of the other nodes. `untilMs` is Infinity while the node's speaker is alive and publishes one. */
   readonly #others = new Map<string, { keeps: boolean; untilMs: SteadyMs }>();
   #state: NonNullable<SpeakerState["takeover"]>;
-  #isAnyBreaking: boolean;
+  #drainsOnCordon: boolean;
 
   /** After a restart of this part, the node's facts say that it resets connections, until other evidence has lasted. */
   constructor(settings: SpeakerSettings, isRestart: boolean) {
     this.#own = isRestart ? whileStopped(settings) : undefined;
-    this.#isAnyBreaking = this.#own !== undefined;
+    this.#drainsOnCordon = this.#own === undefined;
     this.#state = takeoverOf(settings, this.#own);
   }
 
@@ -98,10 +99,12 @@ class Takeover {
     yield* this.#judge(evidenceIn(view), view.now.steadyMs);
     this.#remember(view);
     const verdict = this.#ofCluster();
-    const isAnyBreaking = typeof verdict === "object";
-    if (view.settings.netAdmin.drainsOnCordon && isAnyBreaking !== this.#isAnyBreaking)
-      yield { do: "set-facts", facts: { drainsOnCordon: !isAnyBreaking || undefined } };
-    this.#isAnyBreaking = isAnyBreaking;
+    if (view.settings.netAdmin.drainsOnCordon) {
+      const drainsOnCordon = typeof verdict !== "object" && !wouldLeaveSubnet(view);
+      if (drainsOnCordon !== this.#drainsOnCordon)
+        yield { do: "set-facts", facts: { drainsOnCordon: drainsOnCordon || undefined } };
+      this.#drainsOnCordon = drainsOnCordon;
+    }
     const state = takeoverOf(view.settings, verdict);
     if (isEqual(state, this.#state)) return;
     this.#state = state;
@@ -151,6 +154,12 @@ class Takeover {
     if (node !== undefined) return reason("takeover.other-node", { node });
     return this.#others.size > 0 ? "keeps" : this.#own;
   }
+}
+
+function wouldLeaveSubnet({ nodeFacts: nodes, config, settings }: TakeoverView): boolean {
+  const own = nodes.find(({ name }) => name === settings.nodeName);
+  const cluster = { nodes, ignoreExcludeLabel: settings.ignoreExcludeLabel };
+  return own !== undefined && whyCordonKeepsAddresses(own, cluster, config) !== undefined;
 }
 
 function whileStopped({ netAdmin, nodeName: node }: SpeakerSettings): Reason | undefined {

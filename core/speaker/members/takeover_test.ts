@@ -10,6 +10,7 @@ const starting = { hasNetAdmin: true };
 const nodes = (node2, node3, dead = "") => ({
   nodeFacts: Object.entries({ node1: starting, node2, node3 }).map(([name, facts]) => ({
     name,
+    labels: {},
     facts,
     hasSpeaker: name !== dead,
   })),
@@ -18,7 +19,7 @@ const nodes = (node2, node3, dead = "") => ({
 
 function speaker(given = {}, flags = {}) {
   const settings = { nodeName: "node1", netAdmin, takeoverDelayMs: "auto", ...flags };
-  const config = { l2Advertisements: [{}] };
+  const config = { l2Advertisements: [{ nodeSelectors: [], pools: [] }] };
   const part = new LonePart("takeover-delay", {
     settings,
     netAdmin,

@@ -68,6 +68,7 @@ export function WhatIfResult({ whatIf }: { whatIf: WhatIf }) {
       <p class="muted">
         {t(`whatIf.hint.${event}`)} {isPartial ? t("effects.partial") : null}
       </p>
+      {event === "drained" && result.cordonLimit ? <p>{words.reason(result.cordonLimit)}.</p> : null}
       {total === 0 ? null : <Moves moves={moves} hidden={total - moves.length} />}
       {result.losing === 0 ? null : <Losses result={result} />}
       {markedPods.length === 0 ? null : (
