@@ -37,6 +37,7 @@ import {
   settledEgress,
   sharedMacs,
   silentSpeakers,
+  staleRoutes,
 } from "#core/report/mod.ts";
 import { parseSpeakerState } from "#server/controller/mod.ts";
 
@@ -72,6 +73,9 @@ const publishedSchema = v.object({
   /** Since when each starting Service has waited for its first ready Pod. */
   starting: v.optional(v.array(v.tuple([v.string(), v.number()]))),
   livingNodes: v.optional(v.array(v.string())),
+  staleRoutes: v.optional(
+    v.array(v.object({ node: v.string(), peers: v.array(v.string()), until: v.number() })),
+  ),
   fullController: v.optional(v.string()),
   isMarking: v.optional(v.boolean()),
   /** Dead nodes whose Pods stay ready because of the safety limit. */
@@ -125,6 +129,9 @@ export function publishedReports(state: ClusterState, by: string): string {
     overdue: listed(overdue),
     starting: listed([...startingServices(state)]),
     livingNodes: listed(state.latest("livingKubelets")?.nodes),
+    staleRoutes: listed(
+      staleRoutes(state).filter(({ node }) => silent.has(node) || isDead(state.nodeVerdicts.get(node))),
+    ),
     fullController: state.latest("fullController")?.name,
     isMarking: state.latest("settingNotReady") && true,
     heldBack: listed(state.latest("settingNotReady")?.heldBack),

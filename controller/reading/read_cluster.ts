@@ -156,6 +156,7 @@ async function loadSpeakers(context: Context): Promise<Loaded> {
   loop.send({ type: "contact", contact: { ...loop.state.contact, denials: published?.denials ?? [] } });
   loop.send({ type: "endpointAges", ages: published?.youngEndpoints ?? [] });
   loop.send({ type: "livingKubelets", nodes: published?.livingNodes ?? [] });
+  loop.send({ type: "staleRoutes", nodes: published?.staleRoutes ?? [] });
   loop.send({ type: "fullController", name: published?.fullController });
   if (published?.isMarking) loop.send({ type: "settingNotReady", heldBack: published.heldBack });
   loop.send({ type: "overdue", services: published?.overdue ?? [] });

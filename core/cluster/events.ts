@@ -8,6 +8,7 @@ import type { EndpointAge } from "./endpoint_history.ts";
 import type { OwnPod, PodRefusal } from "./own_pods.ts";
 import type { Instant, MissingRight, SkippedService } from "./shapes/mod.ts";
 import type { ReportEvent } from "./speaker_reports.ts";
+import type { StaleRoutes } from "./types.ts";
 import type { Workload } from "./workload.ts";
 
 /** Everything that can change a `ClusterState`. An absent object was deleted. Services are named `namespace/name`. */
@@ -55,6 +56,8 @@ export type LatestEvent =
       readonly type: "apiAddress";
       readonly findings: readonly { readonly service: string; readonly why: Reason }[];
     }
+  /** The routes that routers may keep for restarting speakers, as the leader has published them. */
+  | { readonly type: "staleRoutes"; readonly nodes: readonly StaleRoutes[] }
   /** The nodes that the speakers find dead, although their kubelets still write to the API server. */
   | { readonly type: "livingKubelets"; readonly nodes: readonly string[] }
   | {

@@ -79,7 +79,9 @@ export {
   type NodeFacts,
   type NodeOwnAddress,
   type RoutingSession,
+  restartTimeSeconds,
   type SpeakerFacts,
+  type StaleRoutes,
   withdrawnMs,
 } from "./types.ts";
 export { seenByRouter } from "./working_sessions.ts";

@@ -21,6 +21,8 @@ export interface SpeakerPodView extends OwnPod {
   /** Whether the Pod's arguments have `--ignore-exclude-lb`. This is used only for a speaker that does not report its flags. */
   readonly ignoresExcludeLabel?: true;
   readonly terminationGraceMs?: number;
+  /** When the grace period of a Pod that is being deleted ends. */
+  readonly endsAt?: WallMs;
 }
 
 /** A speaker's Pod has changed, the speaker has sent a report, or a poll has failed. `pod` is the Pod's name. */

@@ -35,6 +35,7 @@ import { dnsServices, servingNodes } from "./services.ts";
 import type { Instant, SpeakerState } from "./shapes/mod.ts";
 import { allocationStep, ServiceSkips } from "./skipped_services.ts";
 import { type ReportEvent, SpeakerReports } from "./speaker_reports.ts";
+import { restartTimeSeconds } from "./types.ts";
 import { WorkingSessions } from "./working_sessions.ts";
 
 /**
@@ -101,6 +102,8 @@ export const graceMs = {
   firstReport: 300_000,
   /** The Pods of a node that was switched off stay ready until Kubernetes notices, by default after 40 to 55 s. */
   staleReadiness: 90_000,
+  /** Routers have dropped the routes of a stopped speaker by this time, which allows for its Pod's grace period. */
+  staleRoutes: (restartTimeSeconds + 5) * 1_000,
   /** A program that runs removes its finalizer from a deleted Service within this time. */
   deletion: 10_000,
   /** After this time nothing is "about to" be announced any more. */
@@ -484,7 +487,8 @@ export class ClusterState {
     if (!speakers.get(event.pod)?.state) this.#tickAfter(graceMs.speakerStart);
     if (event.type === "speakerPod") this.#tickAfterKill(event.view);
     if (!known) this.#tickAfter(graceMs.firstReport);
-    if (!known?.silent && speakers.get(event.pod)?.silent) this.#tickAfter(graceMs.staleReadiness);
+    if (!known?.silent && speakers.get(event.pod)?.silent)
+      for (const delayMs of [graceMs.staleReadiness, graceMs.staleRoutes]) this.#tickAfter(delayMs);
     for (const since of speakers.get(event.pod)?.egressFaults?.values() ?? none)
       if (since === now.wallMs) this.#tickAfter(graceMs.egress);
     for (const address of addresses) {

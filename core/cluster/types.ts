@@ -151,3 +151,13 @@ export interface RoutingSession {
  * announcing node has written its own, and the record shows where the address went.
  */
 export const withdrawnMs = 15_000;
+
+/** How long peers keep our routes while the speaker is away: the default of FRR and MetalLB. */
+export const restartTimeSeconds = 120;
+
+/** The BGPPeers whose routers may keep the routes of a node whose speaker restarts, and until when. */
+export interface StaleRoutes {
+  readonly node: string;
+  readonly peers: string[];
+  readonly until: WallMs;
+}

@@ -148,6 +148,10 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
     en: "the router did not forward to the address",
     ko: "라우터가 그 주소로 패킷을 전달하지 않았기 때문입니다",
   },
+  "bgp.stale-routes": {
+    en: "a router kept its routes to an unreachable node",
+    ko: "라우터가 연결되지 않는 노드로 가는 경로를 유지했기 때문입니다",
+  },
   "pool.full": { en: "the pool had no free address", ko: "풀에 남은 주소가 없었기 때문입니다" },
   "pool.all-vanished": { en: "there was no IPAddressPool", ko: "IPAddressPool이 하나도 없었기 때문입니다" },
   "config.rejected": {

@@ -68,4 +68,5 @@ export {
   speakerDetail,
   speakerRows,
 } from "./speakers.ts";
+export { staleRoutes } from "./stale_routes.ts";
 export { type Tenant, tenantOf, visibleEffects, visibleTo } from "./tenant.ts";

@@ -12,6 +12,7 @@ import {
   newSession,
   type Session,
 } from "#core/bgp/mod.ts";
+import { restartTimeSeconds } from "#core/cluster/mod.ts";
 import { formatPrefix, type IpAddress, isLinkLocal, type Prefix, sameAddress } from "#core/net/mod.ts";
 import type { BfdState } from "#core/speaker/mod.ts";
 import { type Connection, turnBytes } from "./connection.ts";
@@ -31,7 +32,6 @@ import {
   liveParameters,
   type PeerSettings,
   type PeerTarget,
-  restartTimeSeconds,
   sessionParameters,
 } from "./peer_settings.ts";
 

@@ -2,6 +2,7 @@
  * Turns a BGPPeer into the parameters of its BGP session, and decides which changes need a new session.
  */
 import { ipv4Unicast, ipv6Unicast, type SessionParameters, unicastOf } from "#core/bgp/mod.ts";
+import { restartTimeSeconds } from "#core/cluster/mod.ts";
 import type { BgpPeer } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { formatAddress, type IpAddress } from "#core/net/mod.ts";
@@ -37,9 +38,6 @@ const defaultHoldTimeMs = 90_000;
 const defaultConnectTimeMs = 10_000;
 /** The pause after a first failure; it doubles up to the connect time. */
 const firstPauseMs = 250;
-
-/** How long peers keep our routes while the speaker is away: the default of FRR and MetalLB. */
-export const restartTimeSeconds = 120;
 
 /** MetalLB's fields as the state machine's parameters. */
 export function sessionParameters(

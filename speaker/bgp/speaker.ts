@@ -2,7 +2,7 @@ import { systemClock } from "#clock/mod.ts";
 import type { PeerImport } from "#core/bgp/accepted/mod.ts";
 import type { Route } from "#core/bgp/mod.ts";
 import type { PeerProgress } from "#core/bgp/routes/mod.ts";
-import type { BgpSessionRow } from "#core/cluster/mod.ts";
+import { type BgpSessionRow, restartTimeSeconds } from "#core/cluster/mod.ts";
 import { formatAddress, type Prefix } from "#core/net/mod.ts";
 import { RateLimit } from "#core/rate/mod.ts";
 import type { BfdState } from "#core/speaker/mod.ts";
@@ -11,13 +11,7 @@ import { acceptsPassword, dialPeer } from "./dial.ts";
 import { Listeners, listenForPeers } from "./listeners.ts";
 import { interfaceAddresses } from "./next_hops.ts";
 import { PeerSession, type SessionDependencies } from "./peer_session.ts";
-import {
-  keepsRoutes,
-  type PeerSettings,
-  peerLabel,
-  restartTimeSeconds,
-  sameSession,
-} from "./peer_settings.ts";
+import { keepsRoutes, type PeerSettings, peerLabel, sameSession } from "./peer_settings.ts";
 import { openRouterLink, UnnumberedLink } from "./unnumbered.ts";
 import { type PeerMetrics, peerMetrics, routeGroups, routeProgress, sessionRow } from "./views.ts";
 

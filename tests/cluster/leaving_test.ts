@@ -1,8 +1,15 @@
 // @lane cluster
 /** docs/bgp.md: with graceful restart, the router keeps a node's routes only while its speaker is being replaced. */
 import { expect, test } from "bun:test";
-import { expectNoCut, holding, nextHopsFor, untilAnswered, untilRoutedTo } from "./harness/client.ts";
-import { kill, restartSpeakers } from "./harness/injections.ts";
+import {
+  expectNoCut,
+  holding,
+  nextHopsFor,
+  untilAnswered,
+  untilRoutedTo,
+  untilSaid,
+} from "./harness/client.ts";
+import { dropMatching, healSwitch, kill, restartSpeakers } from "./harness/injections.ts";
 import { dualStackService, metallb, routerPeers, web } from "./harness/objects.ts";
 import { untilRolledOut } from "./harness/product.ts";
 import { onCluster } from "./harness/setup.ts";
@@ -69,6 +76,17 @@ onCluster("a node that leaves", { rights: "default", objects }, () => {
     await waysToLeave[way]();
     await untilRoutedTo(2, [address]);
     expect(await nextHopsFor(address)).toEqual(["node1", "node2"]);
+  });
+
+  test("is reported with its stale routes if it loses power while its speaker restarts", async () => {
+    await untilAllRoute();
+    // The next speaker must not get a session before the power cut.
+    await dropMatching(cluster, ["iifname node3 tcp dport 179 tcp flags == syn"]);
+    afterTest(() => healSwitch(cluster));
+    await deleteSpeaker();
+    await cluster.stop("node3");
+    console.log(await untilSaid("status", "bgp.stale-routes"));
+    expect(await nextHopsFor(address)).toContain("node3");
   });
 
   test("is not confused with an update, which keeps routes and connections", async () => {

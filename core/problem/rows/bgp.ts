@@ -64,6 +64,20 @@ export const bgpRows = {
       ko: "라우터의 수신 정책과 prefix-list를 확인하세요. FRR은 route-map이 없으면 eBGP 경로를 모두 버립니다. 방화벽이 노드의 접근만 막는 것이라면 BGPPeer의 metallb.io/ignore-findings 애너테이션에 bgp.not-forwarded를 추가하세요",
     },
   },
+  "bgp.stale-routes": {
+    ...reportedFault,
+    kind: "session-down",
+    severity: "critical",
+    effect: "some-requests",
+    text: {
+      en: "routers may still send requests to {node}, which is down. It failed while its speaker restarted, so the routers of {peers} may keep its routes until {until} (graceful restart)",
+      ko: "중단된 {node} 노드로 라우터가 요청을 계속 보낼 수 있습니다. 스피커가 재시작하는 동안 노드에 장애가 생겨, {peers} 피어의 라우터가 {until}까지 경로를 유지할 수 있습니다(그레이스풀 리스타트)",
+    },
+    remedy: {
+      en: "To remove the routes sooner, reset the node's BGP session on the router",
+      ko: "경로를 더 빨리 제거하려면 라우터에서 이 노드의 BGP 세션을 재설정하세요",
+    },
+  },
   "bgp.no-graceful-restart": {
     ...reportedFault,
     kind: "no-graceful-restart",

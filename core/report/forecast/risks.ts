@@ -8,6 +8,7 @@ import {
   computed,
   matchingAdvertisements,
   type OfState,
+  restartTimeSeconds,
   type ServiceRecord,
 } from "#core/cluster/mod.ts";
 import { isSentTo } from "#core/config/mod.ts";
@@ -21,6 +22,7 @@ import { grouped } from "../problems/detected.ts";
 import type { ExcludedNodes, FailureCost, ForecastCause } from "../shapes/forecast.ts";
 import { sharedService } from "../shares.ts";
 import { membership } from "../speakers.ts";
+import { hasStaleRoute, staleRoutes } from "../stale_routes.ts";
 import { whyNoBgpBackup, whyNoLayer2Backup } from "./backups.ts";
 
 export interface Risk {
@@ -207,6 +209,7 @@ export function serviceRisks(state: ClusterState, record: ServiceRecord): Risk[]
   const withoutBgpBackup = whyNoBgpBackup(state, key, routing);
   return [
     ...ofPods,
+    ...staleRouteRisks(state, key),
     ...Array.from(announcers, ([node, address]) => {
       const excluded = whyNoLayer2Backup(state, key, address, node);
       return excluded ? alone(node, excluded) : failover(state, node);
@@ -250,4 +253,16 @@ function routeRisks(state: ClusterState, key: string, routing: readonly string[]
     const { cause = "no-bfd", seconds = secondsUntil.holdTimeEnds } = slowestOf(nodes[0]) ?? {};
     return { nodes, cause, seconds, isPartial: true };
   });
+}
+
+/** While a speaker restarts, it has no session whose end would tell the router of its node's death. */
+function staleRouteRisks(state: ClusterState, key: string): Risk[] {
+  return staleRoutes(state)
+    .filter((stale) => hasStaleRoute(state, stale, key))
+    .map(({ node }) => ({
+      nodes: [node],
+      cause: "stale-routes",
+      seconds: restartTimeSeconds,
+      isPartial: true,
+    }));
 }

@@ -1,15 +1,19 @@
 /** Problems of BGPPeers and their routers. */
-import { type BgpSessionRow, type ClusterState, reportOf } from "#core/cluster/mod.ts";
+import { type BgpSessionRow, type ClusterState, compareNames, reportOf } from "#core/cluster/mod.ts";
 import { isProblemCode, type Subject } from "#core/problem/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import { isoSeconds } from "#core/time/mod.ts";
+import { deadNodes } from "../dead_pods.ts";
 import { importProblems } from "../routing.ts";
 import { namedNodes, sessionRows, silentSpeakers } from "../speakers.ts";
+import { hasStaleRoute, staleRoutes } from "../stale_routes.ts";
 import { isOnStandby } from "../standby_routers.ts";
 import { type Detected, type Detector, grouped, problemOf } from "./detected.ts";
 
 export const peerDetectors: readonly Detector[] = [
   sessionsDown,
   awaitedSessions,
+  routesToDeadNodes,
   withoutGracefulRestart,
   routesNotInstalled,
 ];
@@ -70,6 +74,20 @@ function awaitedSessions(state: ClusterState): Detected[] {
       namespace: pod.namespace ?? "metallb-system",
     };
     return problemOf("rollout.awaits-session", { kind: "Node", name: node }, params);
+  });
+}
+
+function routesToDeadNodes(state: ClusterState): Detected[] {
+  return staleRoutes(state).flatMap((stale) => {
+    const { node, peers, until } = stale;
+    if (!deadNodes(state).has(node) && !state.nodes.get(node)?.isUnreachable) return [];
+    const services = [...state.groups.services()].filter((service) => hasStaleRoute(state, stale, service));
+    if (services.length === 0) return [];
+    const params = { node, peers: peers.join(", "), until: isoSeconds(until) };
+    return {
+      ...problemOf("bgp.stale-routes", { kind: "Node", name: node }, params),
+      services: services.sort(compareNames),
+    };
   });
 }
 

@@ -10,6 +10,7 @@ export const forecastCauseSchema = about(
     "failover",
     "takeover-waits",
     "no-bfd",
+    "stale-routes",
     "dead-pods",
     "only-pods",
     "only-announcer",

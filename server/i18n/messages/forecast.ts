@@ -26,6 +26,7 @@ export const en = {
   "forecast.remedies": "Remedies",
   "forecast.cause.takeover-waits": "the failover is delayed",
   "forecast.cause.no-bfd": "without BFD the router waits for the hold time",
+  "forecast.cause.stale-routes": "its speaker restarts, so the router keeps its routes without a session",
   "forecast.cause.dead-pods": "kube-proxy goes on choosing the node's Pods",
   "forecast.cause.only-pods": "all its Pods run there|all their Pods run there",
   "forecast.cause.only-announcer": "no other node may announce it|no other node may announce them",
@@ -39,6 +40,7 @@ export const en = {
   "forecast.remedy.takeover-waits":
     "The wait keeps connections through a short fault. --takeover-delay=0s ends it, if UDP 7947 is open between the nodes.",
   "forecast.remedy.no-bfd": "Give the BGPPeer a bfdProfile, and turn BFD on at the router.",
+  "forecast.remedy.stale-routes": "Do not switch the node off until its speaker is ready again.",
   "forecast.remedy.dead-pods":
     "Requests avoid a dead node's Pods with profile=recommended. Calls inside the cluster also need a control plane that outlives the node.",
   "forecast.remedy.only-pods":
@@ -106,6 +108,7 @@ export const ko: Record<keyof typeof en, string> = {
   "forecast.remedies": "해결 방법",
   "forecast.cause.takeover-waits": "인계가 지연됩니다",
   "forecast.cause.no-bfd": "BFD가 없어 라우터가 홀드 타임까지 기다립니다",
+  "forecast.cause.stale-routes": "스피커가 재시작 중이어서 라우터가 세션 없이 경로를 유지합니다",
   "forecast.cause.dead-pods": "kube-proxy가 그 노드의 파드를 계속 선택합니다",
   "forecast.cause.only-pods": "파드가 모두 그 노드에 있습니다",
   "forecast.cause.only-announcer": "다른 노드는 주소를 광고할 수 없습니다",
@@ -120,6 +123,7 @@ export const ko: Record<keyof typeof en, string> = {
   "forecast.remedy.takeover-waits":
     "이 지연은 짧은 장애에서 연결을 지켜 줍니다. 노드 사이에 UDP 7947이 열려 있으면 --takeover-delay=0s로 없앨 수 있습니다.",
   "forecast.remedy.no-bfd": "BGPPeer에 bfdProfile을 지정하고 라우터에서 BFD를 켜세요.",
+  "forecast.remedy.stale-routes": "스피커가 다시 준비될 때까지 노드를 끄지 마세요.",
   "forecast.remedy.dead-pods":
     "profile=recommended를 쓰면 요청이 다운된 노드의 파드를 피합니다. 클러스터 내부 호출에는 그 노드 없이도 동작하는 컨트롤 플레인이 필요합니다.",
   "forecast.remedy.only-pods":

@@ -1,0 +1,76 @@
+/*
+ * Finds the routes that routers keep for a speaker that restarts (RFC 4724). They are harmless while the node runs. If it loses
+ * power before the next speaker has its sessions, neither the hold timer nor BFD tells the router, which goes on sending to the
+ * node until the restart time ends. No speaker can report that, so the evidence comes from the speaker's Pod.
+ */
+import { announceBgp, goesTo } from "#core/bgp/routes/mod.ts";
+import {
+  type ClusterState,
+  compareNames,
+  computed,
+  type OfState,
+  peersOf,
+  type ReportingSpeaker,
+  restartTimeSeconds,
+  type SpeakerPodView,
+  type StaleRoutes,
+} from "#core/cluster/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
+import { announcedService } from "./expected.ts";
+import { clusterOf } from "./nodes.ts";
+
+/** The nodes for which a router may keep stale routes. A command lacks the speakers' last reports, and takes the leader's list. */
+export const staleRoutes: OfState<readonly StaleRoutes[]> = computed((state) => {
+  const all =
+    state.latest("staleRoutes")?.nodes ?? state.speakers.all().flatMap((each) => keptFor(state, each) ?? []);
+  return all.filter(({ until }) => !state.isPast(until)).sort((a, b) => compareNames(a.node, b.node));
+});
+
+/** Whether the stale routes of a node include one for the Service. */
+export function hasStaleRoute(state: ClusterState, { node: name, peers }: StaleRoutes, key: string): boolean {
+  const { electorate, ignoreExcludeLabel } = clusterOf(state);
+  const [node, service] = [electorate.node(name), announcedService(state, key)];
+  if (!node || !service) return false;
+  // The node's Pods may have been set NotReady since, but the router has not learnt that.
+  const endpoints = service.endpoints.map((each) =>
+    each.nodeName === name ? { ...each, canServe: true } : each,
+  );
+  const { routes } = announceBgp(
+    { ...service, endpoints },
+    state.config.bgpAdvertisements,
+    node,
+    ignoreExcludeLabel,
+  );
+  return routes.some((route) => peers.some((peer) => goesTo(route, peer)));
+}
+
+function keptFor(
+  state: ClusterState,
+  { node, pod, silent, state: last, lastSeen = 0 }: ReportingSpeaker,
+): StaleRoutes | undefined {
+  const view = state.nodes.get(node);
+  const stoppedAt = restartOf(pod);
+  if (!silent || !view || view.isShuttingDown || stoppedAt === undefined) return undefined;
+  // A speaker whose sessions came up after the restart has replaced the stale routes.
+  const isSuccessor = pod.endsAt === undefined && last !== undefined && lastSeen > stoppedAt + podTimeStepMs;
+  const isAwaited = (peer: string): boolean =>
+    last?.sessions.some((each) => each.peer === peer && each.state !== "Established" && each.flaps === 0) ??
+    false;
+  const peers = peersOf(view, state.config.peers).filter(
+    ({ name, enableGracefulRestart }) => enableGracefulRestart && (!isSuccessor || isAwaited(name)),
+  );
+  if (peers.length === 0) return undefined;
+  return { node, peers: peers.map(({ name }) => name), until: stoppedAt + restartTimeSeconds * 1_000 };
+}
+
+/** Kubernetes stores the times of a Pod in whole seconds. */
+const podTimeStepMs = 1_000;
+
+/** When a speaker last stopped on the Pod's node without withdrawing its routes. */
+function restartOf({ endsAt, container }: SpeakerPodView): WallMs | undefined {
+  if (!container) return endsAt;
+  const { lastEnd, createdAt } = container;
+  if (!lastEnd) return createdAt;
+  // A speaker that ends in order although its Pod stays has withdrawn them.
+  return lastEnd.exitCode === 0 ? undefined : lastEnd.at;
+}

@@ -1,0 +1,64 @@
+import { expect, test } from "bun:test";
+import { configOf, facts, session, TestCluster } from "#core/cluster/testing/mod.ts";
+import { forecastOf } from "./forecast/forecast.ts";
+import { detectedProblems } from "./problems/explained.ts";
+
+const now = 1_000_000;
+const report = {
+  facts: facts(),
+  announcements: [],
+  sessions: [session()],
+  routes: [{ prefix: "192.0.2.1/32", services: ["default/web"], peers: ["tor"] }],
+};
+const container = (createdAt, exitCode) => ({
+  container: {
+    part: "speaker",
+    createdAt,
+    isRunning: true,
+    lastEnd: exitCode >= 0 ? { exitCode, at: now } : undefined,
+  },
+});
+
+/** The speaker of node c stops answering, and its Pod is as given. */
+function afterStop({ pod, enableGracefulRestart = true, node = {}, isDead = true }) {
+  const cluster = new TestCluster().pass(now);
+  cluster.configure(
+    configOf("IPAddressPool", "public", { addresses: ["192.0.2.1/32"] }),
+    configOf("BGPPeer", "tor", { myASN: 1, peerASN: 2, peerAddress: "10.0.0.1", enableGracefulRestart }),
+    configOf("BGPAdvertisement", "all", {}),
+  );
+  cluster.lead().service("web", {}, ["a", "b"]).node("c", node).speaker("c", report);
+  const view = { name: "speaker-c", nodeName: "c", podIP: "c", ready: true, ...pod };
+  cluster.send({ type: "speakerPod", pod: view.name, view }).silence("c");
+  const members = [{ node: "c", state: "left", isNodeDead: isDead || undefined }];
+  for (const name of "ab") cluster.speaker(name, { ...report, members });
+  return cluster;
+}
+
+const affected = ({ state }) =>
+  detectedProblems(state).find(({ code }) => code === "bgp.stale-routes")?.services;
+
+test.each([
+  ["its Pod is being deleted", { endsAt: now }],
+  ["its new Pod starts", container(now)],
+  ["its speaker has crashed", container(0, 137)],
+])("the routes to a node that dies while %s are reported for 120 s", (_, pod) => {
+  const cluster = afterStop({ pod });
+  expect(affected(cluster.pass(119_000))).toEqual(["default/web"]);
+  expect(affected(cluster.pass(2_000))).toBeUndefined();
+});
+
+test.each([
+  ["the node runs", { pod: { endsAt: now }, isDead: false }],
+  ["the peer has no graceful restart", { pod: { endsAt: now }, enableGracefulRestart: false }],
+  ["the node has announced its shutdown", { pod: { endsAt: now }, node: { isShuttingDown: true } }],
+  ["the speaker has withdrawn its routes", { pod: container(0, 0) }],
+  ["the new speaker had its session", { pod: container(now - 20_000) }],
+])("no stale routes are reported if %s", (_, given) => {
+  expect(affected(afterStop(given))).toBeUndefined();
+});
+
+test("the forecast has the restart time for a node whose speaker restarts", () => {
+  const { nodes } = forecastOf(afterStop({ pod: { endsAt: now }, isDead: false }).state);
+  expect(nodes[2].costs).toMatchObject([{ cause: "stale-routes", seconds: 120 }]);
+});
