@@ -1,0 +1,51 @@
+/** Draws a round. It depends only on the seed, the shape and its own number, so it can be played alone. */
+import { cardsOf, type RouterTraits, type Shape } from "../network/shapes.ts";
+import { Dice, randomFrom } from "../simulation/random.ts";
+import { type Fault, faultKinds } from "./faults.ts";
+import { targetsOf } from "./workload.ts";
+
+/** The steps of each planned operation. tools/promises.ts has a row for each step. */
+export const operations = {
+  cordon: ["cordon", "uncordon"],
+  reboot: ["drain", "shutDown", "boot", "uncordon"],
+  "replace-node": ["drain", "delete", "shutDown", "boot", "uncordon"],
+} as const;
+
+export interface Operation {
+  readonly name: keyof typeof operations;
+  readonly node: string;
+}
+
+export type Round = Fault | Operation;
+
+export const roundNames: readonly string[] = [...Object.keys(faultKinds), ...Object.keys(operations)];
+
+function diceFor(...values: unknown[]): Dice {
+  return new Dice(randomFrom(Bun.hash.murmur32v3(values.join())));
+}
+
+export function drawRouter(seed: number): RouterTraits {
+  const dice = diceFor(seed);
+  return {
+    honoursGracefulShutdown: dice.chance(0.5),
+    hasGracefulRestart: dice.chance(0.5),
+    hasBfd: dice.chance(0.5),
+  };
+}
+
+/** Draws one of the named rounds. The result is undefined if the shape can have none of them. */
+export function drawRound(shape: Shape, seed: number, number: number, names = roundNames): Round | undefined {
+  const dice = diceFor(seed, number);
+  const node = dice.pick(targetsOf(shape));
+  const card = dice.pick(cardsOf(shape, node));
+  const possible = names.flatMap((name) => {
+    const round = name in operations ? { node } : faultKinds[name](shape, card);
+    return round ? { name, ...round } : [];
+  });
+  return dice.pick(possible);
+}
+
+/** Such as "no-vlan node2 eth1". */
+export function describeRound(round: Round): string {
+  return [round.name, round.node, round.nodes, round.card?.name].filter(Boolean).join(" ");
+}

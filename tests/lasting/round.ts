@@ -1,0 +1,131 @@
+/** Plays one round on a site, and judges it. The simulator replaces the clock, so this code runs on virtual time there. */
+import { quietSeconds, reportedSeconds } from "#tools/promises.ts";
+import { type Operation, operations, type Round } from "./draw.ts";
+import type { Fault } from "./faults.ts";
+import * as rules from "./rules.ts";
+import type { Client, Site } from "./site.ts";
+
+export interface Result {
+  readonly violations: readonly string[];
+  /** The number of failed requests, and how long after the round's start the last one began, by the name of the Service. */
+  readonly losses: Readonly<Record<string, { readonly requests: number; readonly seconds: number }>>;
+}
+
+/** `status` is compared with the requests of this period. */
+const comparedMs = 5_000;
+/** A request that began earlier than this has been answered or has failed. */
+const decidedMs = 1_500;
+/** After each step, the admin waits for this time, in which a drained node withdraws its routes. */
+const stepPauseMs = 10_000;
+/** The kubelet's longest restart delay is five minutes. */
+const recoveryMaxMs = 330_000;
+
+/** Begins and ends with a healthy cluster. */
+export async function playRound(site: Site, network: rules.Network, round: Round): Promise<Result> {
+  await using client = await site.startClient();
+  const unhealthy = await untilHealthy(site, client);
+  if (unhealthy.length > 0)
+    return { violations: unhealthy.map((text) => `before the round, ${text}`), losses: {} };
+  const play = "damage" in round ? playFault : playOperation;
+  const { violations, losses } = await play(site, client, network, round);
+  const unrecovered = await untilHealthy(site, client);
+  return { violations: [...violations, ...unrecovered.map((text) => `after the round, ${text}`)], losses };
+}
+
+/** Rule 4 for the next `durationMs`. */
+export async function watchQuiet(site: Site, durationMs: number): Promise<string[]> {
+  const since = Date.now();
+  const announcers = [];
+  while (Date.now() < since + durationMs) {
+    announcers.push(await site.announcers());
+    await Bun.sleep(1_000);
+  }
+  return rules.isQuiet(announcers, await site.writesSince(since));
+}
+
+async function playFault(site: Site, client: Client, network: rules.Network, fault: Fault): Promise<Result> {
+  const repair = await site.damage(fault.damage);
+  const faultAt = Date.now();
+  try {
+    const unnamed = await untilNone(reportedSeconds * 1_000, async () =>
+      rules.statusNames(await site.status(), fault),
+    );
+    await Bun.sleep(Math.max(0, faultAt + reportedSeconds * 1_000 - Date.now()));
+    const disagreements = await compareStatus(site, client);
+    await Bun.sleep(Math.max(0, faultAt + quietSeconds * 1_000 - Date.now()));
+    const unrest = await watchQuiet(site, site.quietMs);
+    const lost = await client.lost();
+    const late = rules.servicesAnswer(network, fault, faultAt, lost);
+    return {
+      violations: [...late, ...unnamed, ...disagreements, ...unrest],
+      losses: lossesSince(faultAt, lost),
+    };
+  } finally {
+    await repair();
+  }
+}
+
+async function playOperation(
+  site: Site,
+  client: Client,
+  { shape }: rules.Network,
+  { name, node }: Operation,
+): Promise<Result> {
+  const startedAt = Date.now();
+  const isDrained = operations[name].includes("drain");
+  const violations: string[] = [];
+  let before = await client.lost();
+  for (const step of operations[name]) {
+    const broken = await site.holdConnections(async () => {
+      await site.admin[step](node);
+      await Bun.sleep(stepPauseMs);
+    });
+    const after = await client.lost();
+    const failed = mapValues(after, (times, service) => times.length - before[service].length);
+    violations.push(...rules.stepIsHarmless(shape, { step, node, isDrained }, failed, broken));
+    before = after;
+  }
+  return { violations, losses: lossesSince(startedAt, before) };
+}
+
+async function compareStatus(site: Site, client: Client): Promise<string[]> {
+  const status = await site.status();
+  const until = Date.now() - decidedMs;
+  return rules.statusAgrees(status, await client.lost(), until - comparedMs, until);
+}
+
+/** Waits until no request fails and `status` has no warning, and otherwise says what is wrong. */
+export function untilHealthy(site: Site, client: Client): Promise<string[]> {
+  return untilNone(recoveryMaxMs, async () => {
+    const lost = Object.entries(await client.lost());
+    const failing = lost.filter(([, times]) => times.some((at) => at > Date.now() - comparedMs));
+    if (failing.length > 0) return failing.map(([service]) => `requests to ${service} fail`);
+    const status = await site.status();
+    const hasWarning = status.exitCode !== 0 || status.problems.some(({ severity }) => severity !== "info");
+    return hasWarning ? [`status ends with ${status.exitCode}, and reports ${rules.codesOf(status)}`] : [];
+  });
+}
+
+/** Judges again and again until there is no violation, or the time is up. */
+async function untilNone(limitMs: number, judge: () => Promise<string[]>): Promise<string[]> {
+  const deadline = Date.now() + limitMs;
+  for (;;) {
+    await Bun.sleep(comparedMs);
+    const violations = await judge();
+    if (violations.length === 0 || Date.now() >= deadline) return violations;
+  }
+}
+
+function lossesSince(startedAt: number, lost: rules.Lost): Result["losses"] {
+  return mapValues(lost, (all) => {
+    const times = all.filter((at) => at >= startedAt);
+    return { requests: times.length, seconds: (Math.max(startedAt, ...times) - startedAt) / 1_000 };
+  });
+}
+
+function mapValues<From, To>(
+  all: Readonly<Record<string, From>>,
+  map: (value: From, key: string) => To,
+): Record<string, To> {
+  return Object.fromEntries(Object.entries(all).map(([key, value]) => [key, map(value, key)]));
+}

@@ -1,0 +1,110 @@
+/**
+ * The rules of a round. Each returns a sentence for each violation. They know the network from its description, and the limits
+ * from the manual's table, and never ask the product what it could have done.
+ */
+import { faultPromises, type StepName, stepPromises } from "#tools/promises.ts";
+import { type RouterTraits, racksOf, type Shape } from "../network/shapes.ts";
+import type { Fault } from "./faults.ts";
+import { requestEveryMs, type Status } from "./site.ts";
+import { entriesFor, holdSeconds, servicesOf, type WatchedService } from "./workload.ts";
+
+export interface Network {
+  readonly shape: Shape;
+  readonly router: RouterTraits;
+}
+
+/** When each failed request began, by the name of the Service. */
+export type Lost = Readonly<Record<string, readonly number[]>>;
+
+/** Every node has a Pod, so a healthy speaker in the right subnet could serve. */
+function couldBeServed(shape: Shape, { protocol }: WatchedService, without: readonly string[]): boolean {
+  return entriesFor(shape, protocol).some((node) => !without.includes(node));
+}
+
+/** For how long the manual allows the Service's requests to fail. */
+export function promisedSeconds({ shape, router }: Network, fault: Fault, service: WatchedService): number {
+  if (!couldBeServed(shape, service, fault.nodes)) return Infinity;
+  const { layer2, bgp, pods } = faultPromises[fault.name];
+  const hitsFirstCard = !fault.card || fault.card.name === "eth0";
+  // Within one subnet, the nodes reach each other's Pods without the gateway.
+  const hitsPods = hitsFirstCard && (fault.name !== "no-gateway" || racksOf(shape).length > 1);
+  const untilPodsAvoided = service.policy === "Cluster" && hitsPods ? pods : 0;
+  if (service.protocol === "layer2") return Math.max(layer2, untilPodsAvoided);
+  if (!hitsFirstCard) return 0;
+  const detection = router.hasBfd ? 1 : holdSeconds;
+  return Math.max(bgp * detection, untilPodsAvoided);
+}
+
+/** Rule 1: while a fault lasts, a Service that a healthy node could serve answers within the promised time. */
+export function servicesAnswer(network: Network, fault: Fault, faultAt: number, lost: Lost): string[] {
+  return servicesOf(network.shape).flatMap((service) => {
+    const promised = promisedSeconds(network, fault, service);
+    const seconds = (Math.max(...lost[service.name]) - faultAt) / 1_000;
+    if (seconds <= promised) return [];
+    return `rule 1: ${service.name} lost a request ${seconds.toFixed(1)} s after the fault, and the manual promises ${promised} s`;
+  });
+}
+
+/** Rule 2: `status` agrees with what the client has seen from `since` to `until`. */
+export function statusAgrees(status: Status, lost: Lost, since: number, until: number): string[] {
+  const shares = Object.values(lost).map(
+    (times) => (times.filter((at) => at >= since && at < until).length * requestEveryMs) / (until - since),
+  );
+  const answered = shares.filter((share) => share === 0).length;
+  const alive = shares.filter((share) => share < 0.9).length;
+  const { reachable } = status.services;
+  if (reachable < answered || reachable > alive)
+    return [
+      `rule 2: status counts ${reachable} reachable Services, but ${answered} answer every request, and ${alive} at least some (${codesOf(status)})`,
+    ];
+  return answered < shares.length && status.exitCode === 0
+    ? ["rule 2: requests fail, and status ends with 0"]
+    : [];
+}
+
+/** Rule 2: a problem of `status` names each faulty node. */
+export function statusNames(status: Status, { nodes }: Fault): string[] {
+  const text = JSON.stringify(status.problems);
+  const unnamed = nodes.filter((node) => !text.includes(node));
+  return unnamed.length > 0 ? [`rule 2: status does not name ${unnamed} (${codesOf(status)})`] : [];
+}
+
+/** Rule 3: a planned step fails no request, and breaks only the connections that the manual names. */
+export function stepIsHarmless(
+  shape: Shape,
+  { step, node, isDrained }: { step: StepName; node: string; isDrained: boolean },
+  failed: Readonly<Record<string, number>>,
+  broken: Readonly<Record<string, number>>,
+): string[] {
+  const { breaks } = stepPromises[step];
+  return servicesOf(shape)
+    .filter((service) => !isDrained || couldBeServed(shape, service, [node]))
+    .flatMap(({ name, protocol }) => {
+      const crossesSubnets = protocol === "bgp" && racksOf(shape).length > 1;
+      const mayBreak = breaks === "evicted" || (breaks === "between-subnets" && crossesSubnets);
+      return [
+        failed[name] > 0 && `rule 3: the step ${step} failed ${failed[name]} requests to ${name}`,
+        broken[name] > 0 &&
+          !mayBreak &&
+          `rule 3: the step ${step} broke ${broken[name]} connections to ${name}`,
+      ].filter(Boolean);
+    });
+}
+
+/** Rule 4: addresses have stopped moving, and the product writes nothing. */
+export function isQuiet(
+  announcers: readonly Record<string, string | undefined>[],
+  writes: readonly string[],
+): string[] {
+  const moves = Object.keys(announcers[0]).flatMap((service) => {
+    const nodes = new Set(announcers.flatMap((each) => each[service] ?? []));
+    return nodes.size > 1 ? `rule 4: ${service} still moves between ${[...nodes].join(" and ")}` : [];
+  });
+  return writes.length > 0
+    ? [...moves, `rule 4: the product made ${writes.length} more writes, such as ${writes[0]}`]
+    : moves;
+}
+
+export function codesOf({ problems }: Status): string {
+  return [...new Set(problems.map(({ code }) => code))].join(", ") || "no problem";
+}

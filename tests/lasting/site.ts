@@ -1,0 +1,65 @@
+/** What a round needs from the place where it is played. The real cluster and the simulator each implement it. */
+
+/** The switch drops this share of the frames that enter at one of the ports `from` and would leave at one of `to`. */
+export interface Drop {
+  readonly from: readonly string[];
+  readonly to: readonly string[];
+  readonly share: number;
+}
+
+/** What a fault does to the machines and the switches. */
+export interface Damage {
+  /** The nodes without power. */
+  readonly off?: readonly string[];
+  /** The ports without a carrier. */
+  readonly unplugged?: readonly string[];
+  readonly drops?: readonly Drop[];
+  /** The nodes on which the speaker's main thread is stopped. */
+  readonly stalled?: readonly string[];
+}
+
+/** What an admin does to a node. Each step resolves when the admin's command would. */
+export interface Admin {
+  cordon(node: string): Promise<unknown>;
+  /** Also waits until the node has its Pod of the workload. */
+  uncordon(node: string): Promise<unknown>;
+  /** `kubectl drain`: cordons the node, and evicts its Pods. They serve for 5 s after the eviction has begun. */
+  drain(node: string): Promise<unknown>;
+  /** A plain `poweroff`: the speaker gets SIGTERM, and the power goes when it has ended. No object changes. */
+  shutDown(node: string): Promise<unknown>;
+  /** `kubectl delete node`. */
+  delete(node: string): Promise<unknown>;
+  /** Switches the node on, and waits until its speaker is ready. A deleted Node registers again. */
+  boot(node: string): Promise<unknown>;
+}
+
+/** A client that opens a new connection to each Service every {@link requestEveryMs}. */
+export interface Client extends AsyncDisposable {
+  /** When each failed request has begun, by the name of the Service. A request fails if it needs a retransmission. */
+  lost(): Promise<Record<string, number[]>>;
+}
+
+export const requestEveryMs = 100;
+
+/** The exit code of `metallb status --json`, and the fields that the rules read. */
+export interface Status {
+  readonly exitCode: number;
+  readonly services: { readonly reachable: number };
+  readonly problems: readonly { readonly code: string; readonly severity: string }[];
+}
+
+export interface Site {
+  readonly admin: Admin;
+  /** For how long a round watches that a lasting fault is quiet. */
+  readonly quietMs: number;
+  /** Resolves when the damage is done, with the function that repairs it. */
+  damage(damage: Damage): Promise<() => Promise<unknown>>;
+  startClient(): Promise<Client>;
+  /** Keeps busy connections to each Service open during the work. Returns how many broke, by the name of the Service. */
+  holdConnections(work: () => Promise<unknown>): Promise<Record<string, number>>;
+  status(): Promise<Status>;
+  /** The node to which the client's requests for each layer 2 Service are delivered, by the name of the Service. */
+  announcers(): Promise<Record<string, string | undefined>>;
+  /** The product's writes to the API server since that time, except for the leader Lease and for token and access reviews. */
+  writesSince(time: number): Promise<string[]>;
+}

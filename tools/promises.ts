@@ -1,0 +1,121 @@
+/**
+ * What metallb-ts promises while a fault lasts, and during planned work. `bun run rendered` writes these tables into
+ * docs/promises.md, and the rounds in tests/lasting take their limits from them.
+ */
+import type { Translated } from "#core/config/mod.ts";
+
+/** The product does not heal the fault, so requests fail for as long as it lasts. */
+const never = Infinity;
+
+/** For how long requests fail at most after a fault has begun. */
+export interface FaultPromise {
+  readonly fault: Translated;
+  /** The seconds until a healthy node announces the layer 2 addresses. */
+  readonly layer2: number;
+  /** The time until the router avoids the node, as a multiple of the detection time of BFD, or else of the hold time. */
+  readonly bgp: number;
+  /** The seconds until the other nodes avoid the node's Pods, if the fault is on the way to them. */
+  readonly pods: number;
+}
+
+export const faultPromises = {
+  "node-off": {
+    fault: { en: "A node loses power.", ko: "노드의 전원이 꺼집니다." },
+    layer2: 1,
+    bgp: 1,
+    pods: 2,
+  },
+  "several-nodes": {
+    fault: {
+      en: "Several nodes lose power or their uplink together.",
+      ko: "여러 노드의 전원이나 업링크가 함께 끊깁니다.",
+    },
+    layer2: 3,
+    bgp: 1,
+    pods: 4,
+  },
+  "no-carrier": {
+    fault: { en: "A network card loses its carrier.", ko: "네트워크 카드가 캐리어를 잃습니다." },
+    layer2: 1,
+    bgp: 1,
+    pods: 2,
+  },
+  "no-vlan": {
+    fault: { en: "A switch port leaves its VLAN.", ko: "스위치 포트가 VLAN에서 빠집니다." },
+    layer2: 15,
+    bgp: 1,
+    pods: 2,
+  },
+  "cannot-send": {
+    fault: { en: "A card receives, but cannot send.", ko: "카드가 수신은 하지만 송신하지 못합니다." },
+    layer2: 15,
+    bgp: 1,
+    pods: 2,
+  },
+  "cannot-receive": {
+    fault: { en: "A card sends, but cannot receive.", ko: "카드가 송신은 하지만 수신하지 못합니다." },
+    layer2: 15,
+    bgp: 2,
+    pods: 15,
+  },
+  "no-gateway": {
+    fault: { en: "A node cannot reach its gateway.", ko: "노드가 게이트웨이에 도달하지 못합니다." },
+    layer2: 15,
+    bgp: 1,
+    pods: 60,
+  },
+  "packet-loss": {
+    fault: { en: "A card loses 30% of its packets.", ko: "카드가 패킷의 30%를 잃습니다." },
+    layer2: 40,
+    bgp: never,
+    pods: never,
+  },
+  "main-thread": {
+    fault: { en: "A speaker's main thread is stuck.", ko: "스피커의 메인 스레드가 멈춥니다." },
+    layer2: 0,
+    bgp: 0,
+    pods: 0,
+  },
+  "wrong-mtu": {
+    fault: {
+      en: "A link drops only large packets, because its MTU is wrong.",
+      ko: "MTU가 잘못되어 링크가 큰 패킷만 버립니다.",
+    },
+    layer2: never,
+    bgp: never,
+    pods: never,
+  },
+} as const satisfies Record<string, FaultPromise>;
+
+export type FaultName = keyof typeof faultPromises;
+
+/** `metallb status` names a faulty node within this time. The node may have run the controller, or the only one. */
+export const reportedSeconds = 75;
+/** After this time, a lasting fault causes no more moves and no more writes to the API server. */
+export const quietSeconds = 100;
+
+/** A step of planned work fails no request, and breaks only these connections. */
+export interface StepPromise {
+  readonly step: Translated;
+  readonly breaks: "none" | "evicted" | "between-subnets";
+}
+
+export const stepPromises = {
+  cordon: { step: { en: "You cordon a node.", ko: "노드를 cordon합니다." }, breaks: "none" },
+  drain: { step: { en: "You drain a node.", ko: "노드를 드레인합니다." }, breaks: "evicted" },
+  delete: {
+    step: { en: "You delete a drained Node.", ko: "드레인된 노드 오브젝트를 삭제합니다." },
+    breaks: "between-subnets",
+  },
+  shutDown: {
+    step: { en: "You shut a drained node down.", ko: "드레인된 노드를 종료합니다." },
+    breaks: "between-subnets",
+  },
+  boot: {
+    step: { en: "You boot or add a node.", ko: "노드를 부팅하거나 추가합니다." },
+    breaks: "between-subnets",
+  },
+  uncordon: { step: { en: "You uncordon a node.", ko: "노드를 uncordon합니다." }, breaks: "none" },
+} as const satisfies Record<string, StepPromise>;
+
+export type StepName = keyof typeof stepPromises;
