@@ -32,8 +32,19 @@ export async function playRound(site: Site, network: rules.Network, round: Round
   return { violations: [...violations, ...unrecovered.map((text) => `after the round, ${text}`)], losses };
 }
 
+/** Watches a cluster without a fault. It must lose no request, move no address, write nothing and report no warning. */
+export async function stayHealthy(site: Site, minutes: number): Promise<Result> {
+  await using client = await site.startClient();
+  await Bun.sleep(quietSeconds * 1_000);
+  const startedAt = Date.now();
+  const violations = await watchQuiet(site, minutes * 60_000);
+  // A warning that came and went would have been written.
+  violations.push(...(await whatIsUnhealthy(site, client, startedAt)));
+  return { violations, losses: lossesSince(startedAt, await client.lost()) };
+}
+
 /** Rule 4 for the next `durationMs`. */
-export async function watchQuiet(site: Site, durationMs: number): Promise<string[]> {
+async function watchQuiet(site: Site, durationMs: number): Promise<string[]> {
   const since = Date.now();
   const announcers = [];
   while (Date.now() < since + durationMs) {
@@ -96,14 +107,16 @@ async function compareStatus(site: Site, client: Client): Promise<string[]> {
 
 /** Waits until no request fails and `status` has no warning, and otherwise says what is wrong. */
 export function untilHealthy(site: Site, client: Client): Promise<string[]> {
-  return untilNone(recoveryMaxMs, async () => {
-    const lost = Object.entries(await client.lost());
-    const failing = lost.filter(([, times]) => times.some((at) => at > Date.now() - comparedMs));
-    if (failing.length > 0) return failing.map(([service]) => `requests to ${service} fail`);
-    const status = await site.status();
-    const hasWarning = status.exitCode !== 0 || status.problems.some(({ severity }) => severity !== "info");
-    return hasWarning ? [`status ends with ${status.exitCode}, and reports ${rules.codesOf(status)}`] : [];
-  });
+  return untilNone(recoveryMaxMs, () => whatIsUnhealthy(site, client, Date.now() - comparedMs));
+}
+
+async function whatIsUnhealthy(site: Site, client: Client, since: number): Promise<string[]> {
+  const lost = Object.entries(await client.lost());
+  const failing = lost.filter(([, times]) => times.some((at) => at > since));
+  if (failing.length > 0) return failing.map(([service]) => `requests to ${service} fail`);
+  const status = await site.status();
+  const hasWarning = status.exitCode !== 0 || status.problems.some(({ severity }) => severity !== "info");
+  return hasWarning ? [`status ends with ${status.exitCode}, and reports ${rules.codesOf(status)}`] : [];
 }
 
 /** Judges again and again until there is no violation, or the time is up. */

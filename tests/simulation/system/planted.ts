@@ -197,3 +197,13 @@ export const plantedMixUps: Readonly<Record<string, Edit>> = {
     replace: "const clock = { ...systemClock, steady: systemClock.now };",
   },
 };
+
+/** No speaker takes an address from a node that has failed. */
+export const withoutFailover: readonly Edit[] = [
+  {
+    file: "core/speaker/members/members.ts",
+    find: `return this.get(node)?.state === "alive";`,
+    replace: "return true;",
+  },
+  { file: "speaker/data_plane/worker.ts", find: "layer2.lost(", replace: "void (" },
+];

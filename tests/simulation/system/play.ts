@@ -7,6 +7,7 @@ import { watchProofs } from "./invariants/proofs.ts";
 import { watchRequests } from "./invariants/requests.ts";
 import { checkTables } from "./invariants/tables.ts";
 import { watchTenants } from "./invariants/tenants.ts";
+import type { Plug } from "./os/card.ts";
 import { takeRejections } from "./os/globals.ts";
 import { Lan } from "./os/lan.ts";
 import { runningControllers } from "./os/loader.ts";
@@ -40,18 +41,30 @@ const annotatedMs = 40_000;
 const tablesEveryMs = 4_700;
 
 /** Plays a scenario up to its end or its first failure. `trace` gets the logs and all that happens. */
-export async function play(
+export function play(
   scenario: Scenario,
   trace?: (line: string) => void,
   direct: Director = playEpisodes,
 ): Promise<Outcome> {
+  return simulate({ seed: scenario.seed, trace }, (lan) => start(lan, scenario, direct));
+}
+
+/** Runs the work on virtual time, up to its end or the first failure. */
+export async function simulate(
+  {
+    seed,
+    trace,
+    controlPlane,
+  }: { seed: number; trace?: (line: string) => void; controlPlane?: readonly Plug[] },
+  work: (lan: Lan) => Promise<void>,
+): Promise<Outcome> {
   // This turn also lets the last run be collected.
   await takeRejections();
-  const scheduler = new Scheduler(scenario.seed, trace);
-  const lan = new Lan(scheduler);
+  const scheduler = new Scheduler(seed, trace);
+  const lan = new Lan(scheduler, controlPlane);
   let isOver = false;
   lan.kernel.after(0, async () => {
-    await start(lan, scenario, direct).catch((error) => scheduler.crash(error));
+    await work(lan).catch((error) => scheduler.crash(error));
     isOver = true;
   });
   runningControllers.clear();

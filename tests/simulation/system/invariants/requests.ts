@@ -52,17 +52,22 @@ function avoidsPods({ chains, sets }): boolean {
 }
 
 /** The nodes of the Pods that a request may get at that node. */
-export function podChoices(
-  { operator }: World,
-  { tables }: Host,
-  service: string,
-  address: string,
-): string[] {
+export function podChoices({ operator }: World, host: Host, service: string, address: string): string[] {
   const listed = operator.wanted.endpoints.get(service).nodes;
-  const front = `${address} . tcp . ${operator.wanted.service.get(service).port}`;
+  return livingPods(host, address, operator.wanted.service.get(service).port, listed) ?? listed;
+}
+
+/** The listed Pods to which the speaker's rules send requests. The result is undefined if the rules leave the choice to kube-proxy. */
+export function livingPods<Pod>(
+  { tables }: Host,
+  address: string,
+  port: number,
+  listed: readonly Pod[],
+): Pod[] | undefined {
+  const front = `${address} . tcp . ${port}`;
   const lookUp = (set: string, key: string) =>
     tables.lookUp("ip metallb_dead_pods", set, key, performance.now());
-  if (!lookUp("lease", "0") || !lookUp("choices", front)) return listed;
+  if (!lookUp("lease", "0") || !lookUp("choices", front)) return undefined;
   const pods = listed.flatMap((_, at) => lookUp(`living_${at}`, front)?.value ?? []);
   return pods.map((pod) => listed[Number(/(\d+) \./.exec(pod)[1]) - 1]);
 }

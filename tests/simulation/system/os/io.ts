@@ -4,7 +4,8 @@ import type { LinkEvent } from "#core/l2/mod.ts";
 import { formatAddress, macToBytes } from "#core/net/mod.ts";
 import * as real from "#io/mod.ts";
 import { isOnlyOfSimulatedBugs } from "../bugs/injector.ts";
-import { gatewayAddress, type UdpPacket } from "./lan.ts";
+import type { Card } from "./card.ts";
+import type { UdpPacket } from "./lan.ts";
 import { type Like, Readable } from "./poll.ts";
 import { currentProcess } from "./process.ts";
 import { TcpSocket } from "./tcp.ts";
@@ -12,24 +13,26 @@ import { TcpSocket } from "./tcp.ts";
 export * from "#io/mod.ts";
 export { EventFd, PollSet } from "./poll.ts";
 
-const eth0 = 2;
-/** SKF_AD_PKTTYPE and SKF_AD_IFINDEX. */
-const ancillary = { unicast: { 4: 0, 8: eth0 }, broadcast: { 4: 1, 8: eth0 } };
+function cardNamed(name: string): Card | undefined {
+  return currentProcess().host.cards.find((card) => card.name === name);
+}
 
-export const interfaceIndex: typeof real.interfaceIndex = () => eth0;
-export const hasIndex: typeof real.hasIndex = (_, index) => index === eth0;
+export const interfaceIndex: typeof real.interfaceIndex = (name) => cardNamed(name).index;
+export const hasIndex: typeof real.hasIndex = (name, index) => cardNamed(name)?.index === index;
 export const muteSocket: typeof real.muteSocket = () => {};
 export const preferShortSlices = (): void => {};
 export const linkRoutes: typeof real.linkRoutes = () => new Map();
-export const defaultGateways: typeof real.defaultGateways = () => [gatewayAddress];
-export const defaultRoutes: typeof real.defaultRoutes = () => [{ gateway: gatewayAddress, device: "eth0" }];
+export const defaultGateways: typeof real.defaultGateways = () => [currentProcess().host.gateway];
+export const defaultRoutes: typeof real.defaultRoutes = () => [
+  { gateway: currentProcess().host.gateway, device: "eth0" },
+];
 export const neighbourMacs: typeof real.neighbourMacs = () =>
   new Map(
     currentProcess()
-      .host.lan.hosts.values()
-      .map(({ address, mac }) => [address, mac]),
+      .host.lan.cards.values()
+      .map(({ plug, mac }) => [plug.ipv4, mac]),
   );
-export const groupsOf: typeof real.groupsOf = () => new Set(currentProcess().host.groups.keys());
+export const groupsOf: typeof real.groupsOf = (name) => new Set(cardNamed(name).groups.keys());
 
 export const createLogger: typeof real.createLogger = (options) => {
   const { name, scheduler } = currentProcess();
@@ -43,21 +46,25 @@ export const createLogger: typeof real.createLogger = (options) => {
 };
 
 export class PacketSocket extends Readable<Uint8Array> implements Like<real.PacketSocket> {
+  readonly #card: Card;
+
   constructor(
-    _name: string,
+    name: string,
     _index: number,
     private readonly etherType: number,
     private filter: Uint8Array,
   ) {
     super();
-    this.process.host.packetSockets.add(this.#arrive);
+    this.#card = cardNamed(name);
+    this.#card.packetSockets.add(this.#arrive);
   }
 
   readonly #arrive = (frame: Uint8Array): void => {
     const etherType = ((frame[12] ?? 0) << 8) | (frame[13] ?? 0);
     if (etherType !== this.etherType && this.etherType !== real.everyEtherType) return;
-    const kind = (frame[0] ?? 0) & 1 ? "broadcast" : "unicast";
-    if (real.runBpf(this.filter, frame, ancillary[kind]) > 0) this.push(frame);
+    // SKF_AD_PKTTYPE and SKF_AD_IFINDEX.
+    const ancillary = { 4: frame[0] & 1, 8: this.#card.index };
+    if (real.runBpf(this.filter, frame, ancillary) > 0) this.push(frame);
   };
 
   attach(filter: Uint8Array): void {
@@ -69,18 +76,17 @@ export class PacketSocket extends Readable<Uint8Array> implements Like<real.Pack
   }
 
   send(frame: real.Region, length: number): number {
-    const { host } = this.process;
-    host.lan.sendFrame(host, frame.bytes.slice(0, length));
+    this.process.host.lan.sendFrame(this.#card, frame.bytes.slice(0, length));
     return 0;
   }
 
   look(): ReturnType<real.PacketSocket["look"]> {
     const filterSteps = this.filter.length / real.bpfInstructionBytes;
-    return { interfaceIndex: eth0, mac: macToBytes(this.process.host.mac), filterSteps };
+    return { interfaceIndex: this.#card.index, mac: macToBytes(this.#card.mac), filterSteps };
   }
 
   override close(): void {
-    this.process.host.packetSockets.delete(this.#arrive);
+    this.#card.packetSockets.delete(this.#arrive);
     super.close();
   }
 }
@@ -90,7 +96,7 @@ export class LocalTcpReplies extends Readable<never> {
   receive(): undefined {}
 }
 
-/** All nodes share a link, so nothing is routed. */
+/** The delivery check between subnets is not simulated. */
 export class TcpProbePorts implements Like<real.TcpProbePorts> {
   readonly ports: number[];
 
@@ -159,12 +165,9 @@ export class DatagramSocket extends BoundUdp implements Like<real.DatagramSocket
   receive(): real.Datagram | undefined {
     const packet = this.queue.shift();
     if (!packet) return undefined;
-    return {
-      ...packet,
-      source: packet.from.octets,
-      destination: this.process.host.octets,
-      interfaceIndex: eth0,
-    };
+    const { eth0 } = this.process.host;
+    const sender = packet.from.cardIn(eth0.plug.subnet) ?? packet.from.eth0;
+    return { ...packet, source: sender.octets, destination: eth0.octets, interfaceIndex: eth0.index };
   }
 
   send({ bytes }: real.Region, length: number, to: real.Endpoint): number {
@@ -181,8 +184,8 @@ export class LinkMonitor extends Readable<LinkEvent> implements Like<real.LinkMo
   }
 
   readonly #changed = (): void => {
-    const { ipv6 } = this.process.host;
-    if (ipv6 !== this.#ipv6) this.push({ type: "address-gone", index: eth0, address: this.#ipv6 });
+    const { ipv6, index } = this.process.host.eth0;
+    if (ipv6 !== this.#ipv6) this.push({ type: "address-gone", index, address: this.#ipv6 });
     this.#ipv6 = ipv6;
     for (const event of this.#present()) this.push(event);
   };
@@ -192,22 +195,15 @@ export class LinkMonitor extends Readable<LinkEvent> implements Like<real.LinkMo
   }
 
   #present(): LinkEvent[] {
-    const { mac, hasCarrier, address, ipv6, linkLocal } = this.process.host;
-    const link = {
-      index: eth0,
-      name: "eth0",
-      mac,
-      isUp: true,
-      hasCarrier,
-      canBroadcast: true,
-      isArpOff: false,
-    };
-    return [
-      { type: "link", link },
-      { type: "address", index: eth0, address, prefixLength: 16 },
-      { type: "address", index: eth0, address: ipv6, prefixLength: 64 },
-      { type: "address", index: eth0, address: linkLocal, prefixLength: 64 },
-    ];
+    return this.process.host.cards.flatMap(({ index, name, mac, hasCarrier, plug, ipv6, linkLocal }) => [
+      {
+        type: "link",
+        link: { index, name, mac, isUp: true, hasCarrier, canBroadcast: true, isArpOff: false },
+      },
+      { type: "address", index, address: plug.ipv4, prefixLength: plug.prefixLength },
+      { type: "address", index, address: ipv6, prefixLength: 64 },
+      { type: "address", index, address: linkLocal, prefixLength: 64 },
+    ]);
   }
 
   read(): LinkEvent[] {
@@ -222,7 +218,12 @@ export class LinkMonitor extends Readable<LinkEvent> implements Like<real.LinkMo
 
 export class Ipv6Groups extends Readable<never> implements Like<real.Ipv6Groups> {
   readonly isPending = false;
-  readonly #users = this.process.host.groups;
+  readonly #users: Card["groups"];
+
+  constructor(name: string) {
+    super();
+    this.#users = cardNamed(name).groups;
+  }
 
   add(group: Uint8Array): void {
     this.#users.set(group.toHex(), (this.#users.get(group.toHex()) ?? 0) + 1);

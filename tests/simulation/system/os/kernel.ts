@@ -1,4 +1,6 @@
+import type { RoutingChange } from "#core/kernel/difference.ts";
 import { elementChanges, noRouting } from "#core/kernel/mod.ts";
+import { parsePrefix } from "#core/net/mod.ts";
 import type { Kernel } from "../../../../speaker/kernel/mod.ts";
 import type { Host } from "./lan.ts";
 import { currentProcess } from "./process.ts";
@@ -14,9 +16,13 @@ export function kernelOf(host: Host): Kernel {
       table.sets.get("checked")?.elements.set("0", { counter: { packets: host.checks, bytes: 0 } });
       return table;
     },
-    readRoutes: async () => ({ main: noRouting, policy: noRouting, foreign: [] }),
+    readRoutes: async () => ({ main: noRouting, policy: host.policy, foreign: [] }),
     readLinks: async () => ({
-      subnets: [],
+      // Only return paths need the subnets, and only a node with several cards has those.
+      subnets: host.cards.slice(1).map(({ name, plug }) => ({
+        name,
+        connected: [`${plug.ipv4}/${plug.prefixLength}`, `${plug.ipv6}/64`].map(parsePrefix),
+      })),
       addresses: [],
       strict: [],
       defaults: [],
@@ -26,6 +32,7 @@ export function kernelOf(host: Host): Kernel {
     /** `nft` takes its time, so speakers disagree for a moment. */
     async apply(transaction) {
       const { table, changes } = transaction;
+      if (!table) return changeRouting(host, changes);
       globalThis.traceWork?.(elementChanges(transaction, performance.now()) ? "elementChanges" : "nft");
       const { random, scheduler, name } = currentProcess();
       await Bun.sleep(10 + random() ** 4 * 300);
@@ -40,22 +47,42 @@ export function kernelOf(host: Host): Kernel {
         each.tables.list(`${gateway.includes(":") ? "ip6" : "ip"} metallb_paths`, performance.now()).chains
           .size > 0;
       const returned = probes.filter(({ gateway }) => {
-        const to = lan.hosts.values().find(({ address, ipv6 }) => gateway === address || gateway === ipv6);
-        if (!to || lan.guards.values().some((drops) => drops(host, to))) return false;
+        const to = lan.cardWith(gateway);
+        const from = to && host.cardIn(to.plug.subnet);
+        if (!from || lan.guards.values().some((drops) => drops(host, to.host))) return false;
         return (
-          [host, to].every((each) => hasRules(each, gateway)) &&
-          lan.transitMs(host, to) &&
-          lan.transitMs(to, host)
+          [host, to.host].every((each) => hasRules(each, gateway)) &&
+          lan.frameMs(from, to) &&
+          lan.frameMs(to, from)
         );
       });
       await Bun.sleep(returned.length === probes.length ? 2 : 250);
       return returned.map(({ gateway }) => gateway);
     },
-    isResolved: async () => true,
+    async isResolved({ address }) {
+      const to = lan.cardWith(address);
+      const from = to && host.cardIn(to.plug.subnet);
+      // The kernel sends three requests.
+      return !from || [1, 2, 3].some(() => lan.frameMs(from, to) && lan.frameMs(to, from));
+    },
     countConnections: async () => 0,
     async deleteConntrackEntries() {},
     close() {},
   };
+}
+
+function changeRouting(host: Host, changes: readonly RoutingChange[]): void {
+  for (const { do: verb, route, rule } of changes) {
+    const added = (item: object | undefined) => (item && verb !== "delete" ? [item] : []);
+    const { routes, rules } = host.policy;
+    host.policy = {
+      routes: [
+        ...routes.filter((each) => each.prefix !== route?.prefix || each.table !== route.table),
+        ...added(route),
+      ],
+      rules: [...rules.filter((each) => !Bun.deepEquals(each, rule)), ...added(rule)],
+    };
+  }
 }
 
 export interface Segment {

@@ -1,7 +1,10 @@
 import { decodeSegment, encodeSegment, type Segment, tcpFlag } from "#core/delivery/mod.ts";
+import { noRouting } from "#core/kernel/mod.ts";
 import { TablesModel } from "#core/kernel/testing/mod.ts";
 import { arpOffsets, ndpOffsets, ndpType } from "#core/l2/mod.ts";
-import { addressFromBytes, formatAddress, type Mac, macFromBytes, macToBytes } from "#core/net/mod.ts";
+import { addressFromBytes, formatAddress, macToBytes } from "#core/net/mod.ts";
+import type { Drop } from "../../../lasting/site.ts";
+import { Card, type Plug } from "./card.ts";
 import { Process, type Thread } from "./process.ts";
 import type { Scheduler } from "./scheduler.ts";
 import type { Listener } from "./tcp.ts";
@@ -33,17 +36,18 @@ export interface Filter {
 /** True if packets from one host to the other are dropped. */
 export type Cut = (from: Host, to: Host) => boolean;
 
-/** A machine with one interface, eth0, in 192.168.0.0/16 and fd00::/64. */
+/** A machine. Its first card has its default route, and its address as a node. */
 export class Host {
-  readonly octets: Uint8Array;
-  readonly mac: Mac;
-  readonly linkLocal: string;
-  ipv6: string;
+  readonly cards: readonly Card[];
+  readonly eth0: Card;
+  readonly address: string;
+  readonly gateway: string;
   hasPower = true;
   hasNetAdmin = false;
   takeoverDelayMs: number | undefined;
   readonly tables = new TablesModel();
-  hasCarrier = true;
+  /** The speaker's routing rules, and its routes outside the main table. */
+  policy = noRouting;
   /** Its kernel passes SYNs for Services on to a Pod, which answers. */
   isDelivering = true;
   /** It receives no broadcast and no multicast. */
@@ -60,39 +64,43 @@ export class Host {
   starts = 0;
   readonly udpPorts = new Map<number, (packet: UdpPacket) => void>();
   readonly tcpPorts = new Map<number, Listener>();
-  readonly packetSockets = new Set<(frame: Uint8Array) => void>();
-  /** IPv6 multicast groups as hexadecimal text, with the number of their users. */
-  readonly groups = new Map<string, number>();
   readonly linkMonitors = new Set<() => void>();
 
+  /** With only an address, the machine has one card, in 192.168.0.0/16 and fd00::/64. */
   constructor(
     readonly lan: Lan,
     readonly name: string,
-    readonly address: string,
+    place: string | readonly Plug[],
   ) {
-    this.octets = Uint8Array.from(address.split("."), Number);
-    this.mac = macFromBytes(Uint8Array.from([2, 0, ...this.octets]));
-    const suffix = lan.hosts.size + 1;
-    this.linkLocal = `fe80::${suffix}`;
-    this.ipv6 = `fd00::${suffix}`;
-    lan.hosts.set(address, this);
+    const flat = {
+      ipv4: place,
+      ipv6: `fd00::${lan.hosts.size + 1}`,
+      prefixLength: 16,
+      subnet: 0,
+      port: name,
+    };
+    this.cards = (typeof place === "string" ? [flat] : place).map((plug, at) => new Card(this, at, plug));
+    [this.eth0] = this.cards;
+    this.address = this.eth0.plug.ipv4;
+    this.gateway = `192.168.${this.eth0.plug.subnet}.1`;
+    for (const { plug } of this.cards) lan.hosts.set(plug.ipv4, this);
   }
 
-  changeLink(changes: Partial<Pick<Host, "hasCarrier" | "ipv6">>): void {
-    Object.assign(this, changes);
-    for (const notify of this.linkMonitors) notify();
+  get ipv6(): string {
+    return this.eth0.ipv6;
   }
 
-  receiveFrame(frame: Uint8Array): void {
-    if (this.isDeaf && frame[0] & 1) return;
-    for (const receive of this.packetSockets) receive(frame);
+  cardIn(subnet: number): Card | undefined {
+    return this.cards.find(({ plug }) => plug.subnet === subnet);
   }
 }
 
-/** One switch with all hosts. */
+/** The switches with all hosts. A router forwards between subnets. */
 export class Lan {
-  /** By IPv4 address. */
+  /** The hosts and their cards, by IPv4 address. */
   readonly hosts = new Map<string, Host>();
+  readonly cards = new Map<string, Card>();
+  readonly drops = new Set<Drop>();
   readonly cuts = new Set<Cut>();
   /** They drop only datagrams to one port. */
   readonly firewalls = new Set<{ readonly udpPort: number; readonly isCut: Cut }>();
@@ -111,21 +119,51 @@ export class Lan {
   readonly kernel: Thread;
   readonly #random: () => number;
 
-  constructor(readonly scheduler: Scheduler) {
+  constructor(
+    readonly scheduler: Scheduler,
+    controlPlane: string | readonly Plug[] = "192.168.0.10",
+  ) {
     this.#random = scheduler.randomFor("lan");
-    this.kernel = new Process("simulator", new Host(this, "control-plane", "192.168.0.10")).main;
+    this.kernel = new Process("simulator", new Host(this, "control-plane", controlPlane)).main;
   }
 
+  /** Whether IP packets can pass from one host to the other, even if some are lost. */
   reaches(from: Host, to: Host): boolean {
-    if (!from.hasPower || !to.hasPower) return false;
-    if (from === to) return true;
-    for (const isCut of this.cuts) if (isCut(from, to)) return false;
-    return from.hasCarrier && to.hasCarrier;
+    return this.#routedShare(from, to) > 0;
   }
 
-  /** The time that the next packet takes; undefined if it is lost. */
+  /** The time that the next IP packet takes; undefined if it is lost. */
   transitMs(from: Host, to: Host): number | undefined {
-    if (!this.reaches(from, to)) return undefined;
+    return this.#timeFor(this.#routedShare(from, to));
+  }
+
+  /** The time that the next frame takes; undefined if it is lost. */
+  frameMs(from: Card, to: Card): number | undefined {
+    return this.#timeFor(this.#switchedShare(from, to));
+  }
+
+  /** Hosts talk to each other's first cards, and to the router's card in their own subnet. */
+  #routedShare(from: Host, to: Host): number {
+    if (from === to) return Number(from.hasPower);
+    const { subnet } = (to.route ? from : to).eth0.plug;
+    const out = from.cardIn(subnet);
+    if (out) return this.#switchedShare(out, to.cardIn(subnet));
+    const router = this.hosts.get(from.gateway);
+    return this.#routedShare(from, router) * this.#routedShare(router, to);
+  }
+
+  /** The share of the frames that arrive. */
+  #switchedShare(from: Card, to: Card): number {
+    if (!from.host.hasPower || !to.host.hasPower || !from.hasCarrier || !to.hasCarrier) return 0;
+    if (from.plug.subnet !== to.plug.subnet) return 0;
+    for (const isCut of this.cuts) if (isCut(from.host, to.host)) return 0;
+    for (const drop of this.drops)
+      if (drop.from.includes(from.plug.port) && drop.to.includes(to.plug.port)) return 1 - drop.share;
+    return 1;
+  }
+
+  #timeFor(share: number): number | undefined {
+    if (share === 0 || (share < 1 && this.#random() >= share)) return undefined;
     let transitMs = 0.1 + 0.2 * this.#random();
     for (const { loss, delayMs } of this.noises) {
       if (this.#random() < loss) return undefined;
@@ -138,10 +176,11 @@ export class Lan {
     const to = this.hosts.get(address);
     if (!to || packet.from.isMisrouted) return;
     for (const { udpPort, isCut } of this.firewalls) if (udpPort === port && isCut(packet.from, to)) return;
-    this.#send(packet.from, to, () => to.udpPorts.get(port)?.(packet));
+    this.#deliver(this.transitMs(packet.from, to), () => to.udpPorts.get(port)?.(packet));
   }
 
-  sendFrame(from: Host, frame: Uint8Array): void {
+  /** Sends a frame from a packet socket. */
+  sendFrame(from: Card, frame: Uint8Array): void {
     if (!from.hasCarrier) return;
     const segment = decodeSegment(frame);
     if (segment) {
@@ -149,22 +188,29 @@ export class Lan {
       return;
     }
     const isAnswer = frame[12] === 0x08 || frame[ndpOffsets.type] === ndpType.advertisement;
-    if (this.inspections > 0 && isAnswer && this.announcedIn(frame) !== from) return;
-    for (const tap of this.taps) tap(from, frame);
+    if (this.inspections > 0 && isAnswer && this.announcedIn(frame) !== from.host) return;
+    for (const tap of this.taps) tap(from.host, frame);
+    this.switchFrame(from, frame);
+  }
+
+  switchFrame(from: Card, frame: Uint8Array): void {
     const isMulticast = ((frame[0] ?? 0) & 1) === 1;
-    const receivers = isMulticast ? this.hosts.values() : [this.hostAt(frame, 0)];
-    for (const to of receivers)
-      if (to && to !== from && to.packetSockets.size > 0) this.#send(from, to, () => to.receiveFrame(frame));
+    const receivers = isMulticast ? this.cards.values() : [this.cardAt(frame, 0)];
+    for (const to of receivers) if (to && to !== from) this.#send(from, to, () => to.receiveFrame(frame));
   }
 
   /** The host whose MAC an ARP frame or a Neighbor Advertisement gives. A stand-in gives another node's. */
   announcedIn(frame: Uint8Array): Host | undefined {
-    return this.hostAt(frame, frame[12] === 0x08 ? arpOffsets.senderMac : ndpOffsets.options + 2);
+    return this.cardAt(frame, frame[12] === 0x08 ? arpOffsets.senderMac : ndpOffsets.options + 2)?.host;
   }
 
-  /** By the MAC at an offset. A host's MAC ends with its IPv4 address. */
-  hostAt(bytes: Uint8Array, at: number): Host | undefined {
-    return this.hosts.get(bytes.subarray(at + 2, at + 6).join("."));
+  cardWith(address: string): Card | undefined {
+    return this.cards.get(address) ?? this.cards.values().find(({ ipv6 }) => ipv6 === address);
+  }
+
+  /** Finds a card by the MAC at an offset. */
+  cardAt(bytes: Uint8Array, at: number): Card | undefined {
+    return this.cards.get(bytes.subarray(at + 2, at + 6).join("."));
   }
 
   /** Whether the node passes a SYN on to a Pod. */
@@ -180,33 +226,43 @@ export class Lan {
     return this.filters.values().find(({ isAbout }) => isAbout(address, port))?.refused ?? 0;
   }
 
-  #sendSegment(from: Host, sent: Segment): void {
-    const first = this.hostAt(macToBytes(sent.destinationMac), 0);
+  #sendSegment(from: Card, sent: Segment): void {
+    const first = this.cardAt(macToBytes(sent.destinationMac), 0);
     if (!first || sent.flags === tcpFlag.reset) return;
     const address = formatAddress(addressFromBytes(sent.destination));
-    const to = first.route ? first.route(address, sent.sourcePort) : first;
+    const { route } = first.host;
+    const to = route ? route(address, sent.sourcePort)?.eth0 : first;
     if (to === from) {
       const back = encodeSegment({ ...sent, sourceMac: first.mac, destinationMac: from.mac });
       this.#send(from, first, () => this.#send(first, from, () => from.receiveFrame(back)));
     }
-    if (!to || to === from || !this.reaches(first, to) || !this.delivers(to, address, sent.destinationPort))
-      return;
-    to.checks++;
+    if (!to || to === from || !this.reaches(first.host, to.host)) return;
+    if (!this.delivers(to.host, address, sent.destinationPort)) return;
+    to.host.checks++;
+    const isOnLink = to.plug.subnet === from.plug.subnet;
     const isSyn = sent.flags === tcpFlag.syn;
     const refused = this.refusedShare(address, sent.destinationPort);
     const answer = refused > 0 && this.#random() < refused ? tcpFlag.reset : tcpFlag.syn;
     const reply = encodeSegment({
-      ...{ sourceMac: to.mac, source: sent.destination, sourcePort: sent.destinationPort },
+      ...{
+        sourceMac: (isOnLink ? to : first).mac,
+        source: sent.destination,
+        sourcePort: sent.destinationPort,
+      },
       ...{ destinationMac: from.mac, destination: sent.source, destinationPort: sent.sourcePort },
       ...{ sequence: sent.acknowledgment, acknowledgment: sent.sequence + 1 },
       hops: 63,
       flags: isSyn ? answer | tcpFlag.ack : tcpFlag.reset,
     });
-    this.#send(from, first, () => this.#send(to, from, () => from.receiveFrame(reply)));
+    const backMs = () => (isOnLink ? this.frameMs(to, from) : this.transitMs(to.host, from.host));
+    this.#send(from, first, () => this.#deliver(backMs(), () => from.receiveFrame(reply)));
   }
 
-  #send(from: Host, to: Host, arrive: () => void): void {
-    const transitMs = this.transitMs(from, to);
+  #send(from: Card, to: Card, arrive: () => void): void {
+    this.#deliver(this.frameMs(from, to), arrive);
+  }
+
+  #deliver(transitMs: number | undefined, arrive: () => void): void {
     if (transitMs === undefined) return;
     this.kernel.after(transitMs, arrive);
     for (const { duplication } of this.noises)

@@ -38,7 +38,7 @@ export class Client {
     const targets = Array.from(addresses, (address) => this.#byAddress.get(address) ?? this.#add(address));
     for (const target of targets) {
       target.answering.clear();
-      for (const node of this.nodes) if (node.hasCarrier) node.receiveFrame(target.request);
+      for (const { eth0 } of this.nodes) if (eth0.hasCarrier) eth0.receiveFrame(target.request);
     }
     await Bun.sleep(answerWithinMs);
     for (const target of targets) target.answered = [...target.answering];

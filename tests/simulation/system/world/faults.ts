@@ -120,9 +120,9 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
     lan.guards.delete(drops);
   },
   unplug: onPods(async (pods, last) => {
-    pods[0]?.host.changeLink({ hasCarrier: false });
+    pods[0]?.host.eth0.change({ hasCarrier: false });
     await last("copies");
-    pods[0]?.host.changeLink({ hasCarrier: true });
+    pods[0]?.host.eth0.change({ hasCarrier: true });
   }),
   freeze: onPods((pods, last, forMs) => {
     for (const thread of pods.flatMap(({ process }) => process?.threads ?? [])) thread.pause(forMs);
@@ -201,7 +201,7 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
   },
   async renumber({ nodes, disturbances }, { node }) {
     const host = nodes.find(({ name }) => name === node);
-    host?.changeLink({ ipv6: host.ipv6.replace(/::(1:)?/, (_, one) => (one ? "::" : "::1:")) });
+    host?.eth0.change({ ipv6: host.ipv6.replace(/::(1:)?/, (_, one) => (one ? "::" : "::1:")) });
     disturbances.add(["objects"]);
   },
   async clock({ nodes }, { node, byMs }, last) {

@@ -1,6 +1,4 @@
 import { Reader } from "#core/bytes/mod.ts";
-import { arpOperation, decodeArp, encodeArp } from "#core/l2/mod.ts";
-import { ipv4Text } from "#core/l2/testing/mod.ts";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/mod.ts";
 import type { Host } from "../os/lan.ts";
 import { Process } from "../os/process.ts";
@@ -36,13 +34,14 @@ export class Router {
   onUpdate: (node: Host) => void = () => {};
   /** Addresses whose routes its import policy refuses. */
   readonly refused = new Set<string>();
+  /** Whether it avoids routes with GRACEFUL_SHUTDOWN (RFC 8326) while it has others. */
+  honoursGracefulShutdown = false;
   #process: Process | undefined;
 
   constructor(
     readonly host: Host,
     readonly asn: number,
   ) {
-    host.packetSockets.add((frame) => this.#answerArp(frame));
     host.route = (address, sourcePort) => {
       const hops = this.nextHops(address);
       return hops[sourcePort % hops.length] ?? host.lan.hosts.get(address);
@@ -70,21 +69,12 @@ export class Router {
   nextHops(address: string): Host[] {
     const parsed = parseAddress(address);
     const covers = ({ prefix: text }: Route) => prefixContains(parsePrefix(text), parsed);
-    const nodes = new Set([...this.sessions.keys(), ...this.stale.keys()]);
-    return this.refused.has(address) ? [] : [...nodes].filter((node) => this.routesFrom(node).some(covers));
-  }
-
-  /** The ring asks the gateway whether a node's own link works. */
-  #answerArp(frame: Uint8Array): void {
-    const { address, mac, lan } = this.host;
-    const arp = decodeArp(frame);
-    if (typeof arp === "string" || ipv4Text(arp.targetAddress) !== address) return;
-    const reply = encodeArp({
-      ...{ ...arp, destination: arp.source, source: mac, operation: arpOperation.reply },
-      ...{ senderMac: mac, senderAddress: arp.targetAddress },
-      ...{ targetMac: arp.senderMac, targetAddress: arp.senderAddress },
-    });
-    lan.sendFrame(this.host, reply);
+    const isPreferred = (route: Route) => covers(route) && !route.communities.includes("65535:0");
+    const nodes = [...new Set([...this.sessions.keys(), ...this.stale.keys()])];
+    const nodesWith = (matches: typeof covers) => nodes.filter((node) => this.routesFrom(node).some(matches));
+    if (this.refused.has(address)) return [];
+    const preferred = this.honoursGracefulShutdown ? nodesWith(isPreferred) : [];
+    return preferred.length > 0 ? preferred : nodesWith(covers);
   }
 }
 
@@ -180,7 +170,7 @@ class Session {
     this.#open = open;
     this.holdMs = Math.min(open.holdSeconds, holdSeconds) * 1_000;
     const keepalive = () => this.socket.write(message(messageType.keepalive));
-    this.socket.write(openMessage(this.router.asn, holdSeconds, this.router.host.octets));
+    this.socket.write(openMessage(this.router.asn, holdSeconds, this.router.host.eth0.octets));
     keepalive();
     this.#keepaliveTimer = setInterval(keepalive, this.holdMs / 3);
   }

@@ -13,13 +13,12 @@ import { Router } from "./router.ts";
 import { Stranger } from "./stranger.ts";
 
 const definitions = Object.values<ResourceType>(resources).filter(({ group }) => group === "metallb.io");
-const installation = [
+export const installation = [
   ...definitions.flatMap(({ plural }) => readManifest(`crds/${plural}.yaml`)),
   ...readManifest("manifests/base/namespace.yaml"),
   ...readManifest("manifests/base/rbac.yaml"),
   { apiVersion: "apps/v1", kind: "DaemonSet", ...speakerDaemonSet("simulated") },
   ...tenants.map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } })),
-  configObject("BFDProfile", "bfd", {}),
 ];
 
 /** Everything in a run. The controllers are on the first nodes. */
@@ -62,7 +61,8 @@ export class World {
   async install(clusterIps: "served" | "dropped" | undefined, hasNodeAddresses = false): Promise<void> {
     process.env.KUBERNETES_SERVICE_HOST = this.controlPlane.address;
     process.env.KUBERNETES_SERVICE_PORT = String(apiPort);
-    for (const object of installation) await this.api.server.client.create(resourceOf(object), object);
+    for (const object of [...installation, configObject("BFDProfile", "bfd", {})])
+      await this.api.server.client.create(resourceOf(object), object);
     for (const [index, { name, address, hasNetAdmin }] of this.nodes.entries()) {
       await this.operator.apply({ set: "node", name, to: { zone: index % 2 === 0 ? "a" : "b" } });
       const status = { addresses: [{ type: "InternalIP", address }] };

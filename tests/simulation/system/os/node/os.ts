@@ -3,6 +3,10 @@ import { currentProcess } from "../process.ts";
 export * from "node:os";
 
 export function networkInterfaces(): Record<string, { address: string; cidr: string }[]> {
-  const { address } = currentProcess().host;
-  return { eth0: [{ address, cidr: `${address}/16` }] };
+  return Object.fromEntries(
+    currentProcess().host.cards.map(({ name, plug }) => [
+      name,
+      [{ address: plug.ipv4, cidr: `${plug.ipv4}/${plug.prefixLength}` }],
+    ]),
+  );
 }

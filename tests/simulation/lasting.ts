@@ -1,0 +1,64 @@
+/** `bun run lasting`: the rounds of tests/lasting in the simulator. Each seed draws a router and one round, for a new cluster. */
+import { Command, Option } from "commander";
+import { describeRound, drawRound, drawRouter, type Round, roundNames } from "../lasting/draw.ts";
+import { playRound, type Result, stayHealthy } from "../lasting/round.ts";
+import { shapes } from "../network/shapes.ts";
+import { wholeNumber } from "../whole_number.ts";
+import { installLoader } from "./system/os/loader.ts";
+import { withoutFailover } from "./system/planted.ts";
+
+const options = new Command("bun run lasting")
+  .description("Plays lasting faults and planned operations on several networks, on virtual time.")
+  .option("--seed <number>", "the first seed", wholeNumber, 1)
+  .option("--seeds <count>", "how many seeds to play in each shape", wholeNumber, 1)
+  .addOption(
+    new Option("--shape <names...>", "the networks")
+      .choices(Object.keys(shapes))
+      .default(Object.keys(shapes), "all"),
+  )
+  .addOption(new Option("--only <names...>", "draw only these faults and operations").choices(roundNames))
+  .option("--healthy <minutes>", "instead of a round, watch a healthy cluster for this long", wholeNumber)
+  .option("--without-failover", "disable the product's failover, to see that the rules notice it")
+  .option("--losses", "also print the rounds that keep every rule")
+  .option("--trace", "print actions, logs and writes")
+  .parse()
+  .opts();
+
+installLoader(options.withoutFailover ? withoutFailover : []);
+const { simulate } = await import("./system/play.ts");
+const { SimulatedSite, plugsOf } = await import("./system/lasting/site.ts");
+const { replaceGlobals } = await import("./system/os/globals.ts");
+replaceGlobals();
+
+const total = { played: 0, failed: 0 };
+for (const name of options.shape)
+  for (let seed = options.seed; seed < options.seed + options.seeds; seed++) {
+    const round = drawRound(shapes[name], seed, 1, options.only);
+    if (!round) continue;
+    const { violations, losses } = await play(name, seed, round);
+    total.played++;
+    if (violations.length > 0) total.failed++;
+    else if (!options.losses) continue;
+    const lost = Object.entries(losses).map(([service, { seconds }]) => `${service} ${seconds.toFixed(1)} s`);
+    console.log(
+      `--shape ${name} --seed ${seed}: ${options.healthy ? "healthy" : describeRound(round)} (${lost.join(", ")})`,
+    );
+    for (const violation of violations) console.log(`  ✗ ${violation}`);
+  }
+console.log(`${total.played} played, ${total.failed} failed`);
+process.exitCode = total.failed > 0 ? 1 : 0;
+
+async function play(name: string, seed: number, round: Round): Promise<Result> {
+  const network = { shape: shapes[name], router: drawRouter(seed) };
+  const controlPlane = plugsOf(network.shape, "control");
+  let result: Result;
+  const { failure } = await simulate(
+    { seed, trace: options.trace && console.log, controlPlane },
+    async (lan) => {
+      const site = new SimulatedSite(lan, network);
+      await site.install();
+      result = await (options.healthy ? stayHealthy(site, options.healthy) : playRound(site, network, round));
+    },
+  );
+  return failure ? { violations: [`${failure.invariant}: ${failure.message}`], losses: {} } : result;
+}

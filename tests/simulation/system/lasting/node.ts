@@ -1,0 +1,115 @@
+import { resources } from "#k8s/mod.ts";
+import type { Host } from "../os/lan.ts";
+import type { Api } from "../world/api.ts";
+import { Pod } from "../world/pod.ts";
+
+/** Kubernetes sets a node and its Pods NotReady after this time without its kubelet. */
+const nodeGraceMs = 50_000;
+/** The `preStop` hook of the workload. */
+const terminationMs = 5_000;
+
+/** A node with the recommended settings, with what its kubelet and the node controller do. It has one Pod of the workload. */
+export class Node {
+  readonly pods: Pod[];
+  workload: "ready" | "terminating" | "gone" = "ready";
+  isReady = true;
+  #isRegistered = false;
+  #isCordoned = false;
+  #heardAtMs = performance.now();
+
+  constructor(
+    readonly host: Host,
+    private readonly api: Api,
+    private readonly options: {
+      readonly labels: Record<string, string>;
+      readonly components: readonly Pod["component"][];
+      endpointsChanged(): Promise<void>;
+    },
+  ) {
+    host.hasNetAdmin = true;
+    this.pods = options.components.map((component) => new Pod(component, host, api));
+    for (const pod of this.pods) pod.drainsOnCordon = true;
+    setInterval(() => this.#followKubelet(), 1_000);
+  }
+
+  get speaker(): Pod | undefined {
+    return this.pods.find(({ component }) => component === "speaker");
+  }
+
+  async register(): Promise<void> {
+    const { name, address, ipv6 } = this.host;
+    await this.api.server.client.create(resources.nodes, { metadata: { name, labels: this.options.labels } });
+    await this.#setStatus({
+      addresses: [address, ipv6].map((each) => ({ type: "InternalIP", address: each })),
+    });
+    this.#isRegistered = true;
+    this.#isCordoned = false;
+  }
+
+  async boot(): Promise<void> {
+    this.host.hasPower = true;
+    if (!this.#isRegistered) await this.register();
+    await this.#startPods();
+  }
+
+  cutPower(): void {
+    this.host.hasPower = false;
+    for (const { process } of this.pods) process?.kill();
+    this.host.tables.clear();
+  }
+
+  async shutDown(): Promise<void> {
+    await this.speaker.terminate();
+    this.cutPower();
+  }
+
+  async setCordoned(unschedulable: boolean): Promise<void> {
+    this.#isCordoned = unschedulable;
+    await this.api.server.client.patch(resources.nodes, { name: this.host.name }, "merge", {
+      spec: { unschedulable },
+    });
+    await this.#startPods();
+  }
+
+  async drain(): Promise<void> {
+    await this.setCordoned(true);
+    await this.#setWorkload("terminating");
+    const controller = this.pods.find(({ component }) => component === "controller");
+    await Promise.all([controller?.remove(), Bun.sleep(terminationMs)]);
+    await this.#setWorkload("gone");
+  }
+
+  async delete(): Promise<void> {
+    this.#isRegistered = false;
+    await this.api.server.client.remove(resources.nodes, this.host.name);
+  }
+
+  async #startPods(): Promise<void> {
+    for (const pod of this.#isCordoned ? [this.speaker] : this.pods)
+      if (!pod.process?.isAlive) await pod.start();
+    if (!this.#isCordoned) await this.#setWorkload("ready");
+  }
+
+  #setWorkload(state: Node["workload"]): Promise<void> {
+    this.workload = state;
+    return this.options.endpointsChanged();
+  }
+
+  #setStatus(status: object): Promise<unknown> {
+    const target = { name: this.host.name, subresource: "status" } as const;
+    return this.api.server.client.patch(resources.nodes, target, "merge", { status });
+  }
+
+  async #followKubelet(): Promise<void> {
+    const { host } = this;
+    const control = host.lan.kernel.process.host;
+    if (host.lan.reaches(host, control) && host.lan.reaches(control, host))
+      this.#heardAtMs = performance.now();
+    const isReady = performance.now() < this.#heardAtMs + nodeGraceMs;
+    if (isReady === this.isReady || !this.#isRegistered) return;
+    this.isReady = isReady;
+    await this.#setStatus({ conditions: [{ type: "Ready", status: isReady ? "True" : "Unknown" }] });
+    for (const pod of this.pods) await pod.setReady(isReady);
+    await this.options.endpointsChanged();
+  }
+}

@@ -1,0 +1,187 @@
+/** The simulator as a site for the rounds of tests/lasting. */
+import { resources } from "#k8s/mod.ts";
+import type { Network } from "../../../lasting/rules.ts";
+import {
+  type Admin,
+  type Client,
+  type Damage,
+  requestEveryMs,
+  type Site,
+  type Status,
+} from "../../../lasting/site.ts";
+import { labelsOf, objectsOf, servicesOf, type WatchedService } from "../../../lasting/workload.ts";
+import { cardsOf, nodesOf, type Shape } from "../../../network/shapes.ts";
+import { resourceOf, sliceOf } from "../../objects.ts";
+import { readStatus } from "../invariants/problems.ts";
+import type { Plug } from "../os/card.ts";
+import { Host, type Lan } from "../os/lan.ts";
+import { Api, apiPort } from "../world/api.ts";
+import { clusterAsn, routers } from "../world/changes.ts";
+import { Router } from "../world/router.ts";
+import { installation } from "../world/world.ts";
+import { Node } from "./node.ts";
+import { Traffic } from "./traffic.ts";
+
+const connectionsPerService = 20;
+/** The kubelet restarts a speaker whose liveness probe has failed three times, which takes about this long. */
+const livenessMs = 40_000;
+
+export function plugsOf(shape: Shape, machine: string): Plug[] {
+  return cardsOf(shape, machine).map((card) => ({ ...card, prefixLength: 24 }));
+}
+
+export class SimulatedSite implements Site {
+  readonly quietMs = 60_000;
+  readonly admin: Admin = {
+    cordon: (name) => this.#node(name).setCordoned(true),
+    uncordon: (name) => this.#node(name).setCordoned(false),
+    drain: (name) => this.#node(name).drain(),
+    shutDown: (name) => this.#node(name).shutDown(),
+    delete: (name) => this.#node(name).delete(),
+    boot: (name) => this.#node(name).boot(),
+  };
+  readonly #api: Api;
+  readonly #nodes: readonly Node[];
+  readonly #services: readonly WatchedService[];
+  readonly #traffic: Traffic;
+  readonly #writes: { at: number; text: string }[] = [];
+
+  constructor(
+    private readonly lan: Lan,
+    private readonly network: Network,
+  ) {
+    const { shape } = network;
+    const hostOf = (machine: string): Host => new Host(lan, machine, plugsOf(shape, machine));
+    this.#api = new Api(lan.scheduler);
+    this.#api.writeListeners.push(({ pod, method, path }) => {
+      if (!path.includes("/leases"))
+        this.#writes.push({ at: Date.now(), text: `${method} ${path} by ${pod}` });
+    });
+    this.#services = servicesOf(shape);
+    const names = nodesOf(shape);
+    // Rounds break the first nodes, and sometimes the last one too, so that they hit one controller but not both.
+    const withController = [names[0], names[Math.floor(names.length / 2)]];
+    this.#nodes = names.map((name) => {
+      const components = [
+        withController.includes(name) && "controller",
+        shape.machines[name].hasSpeaker && "speaker",
+      ].filter(Boolean);
+      const endpointsChanged = () => this.#writeEndpoints();
+      return new Node(hostOf(name), this.#api, {
+        labels: labelsOf(shape, name),
+        components,
+        endpointsChanged,
+      });
+    });
+    const router = new Router(hostOf("router"), routers.external.asn);
+    router.honoursGracefulShutdown = network.router.honoursGracefulShutdown;
+    router.start();
+    this.#traffic = new Traffic(hostOf("client"), router, this.#nodes, shape.poolSubnet);
+  }
+
+  async install(): Promise<void> {
+    process.env.KUBERNETES_SERVICE_HOST = this.lan.kernel.process.host.address;
+    process.env.KUBERNETES_SERVICE_PORT = String(apiPort);
+    const objects = [
+      ...installation,
+      ...objectsOf(this.network.shape, this.network.router, {
+        myASN: clusterAsn,
+        peerASN: routers.external.asn,
+      }),
+      ...this.#services.map(({ name }) => sliceOf(name, [], true)),
+    ];
+    for (const object of objects) await this.#api.server.client.create(resourceOf(object), object);
+    for (const node of this.#nodes) await node.register();
+    await Promise.all(this.#nodes.map((node) => Bun.sleep(Math.random() * 2_000).then(() => node.boot())));
+  }
+
+  async damage(damage: Damage): Promise<() => Promise<unknown>> {
+    const { off = [], unplugged = [], drops = [], stalled = [] } = damage;
+    const { lan } = this;
+    lan.scheduler.trace("operator", JSON.stringify(damage));
+    const cards = [...lan.cards.values()].filter(({ plug }) => unplugged.includes(plug.port));
+    for (const name of off) this.#node(name).cutPower();
+    for (const card of cards) card.change({ hasCarrier: false });
+    for (const drop of drops) lan.drops.add(drop);
+    for (const name of stalled) this.#stall(this.#node(name));
+    return async () => {
+      lan.scheduler.trace("operator", "repairs the fault");
+      lan.drops.clear();
+      for (const card of cards) card.change({ hasCarrier: true });
+      for (const name of off) await this.#node(name).boot();
+    };
+  }
+
+  async startClient(): Promise<Client> {
+    const lost = Object.fromEntries(this.#services.map(({ name }) => [name, []]));
+    const timer = setInterval(() => {
+      for (const service of this.#services) {
+        if (this.#traffic.connect(service)) continue;
+        lost[service.name].push(Date.now());
+        this.lan.scheduler.trace("client", `loses a request to ${service.name}`);
+      }
+    }, requestEveryMs);
+    return {
+      lost: async () => structuredClone(lost),
+      [Symbol.asyncDispose]: async () => clearInterval(timer),
+    };
+  }
+
+  async holdConnections(work: () => Promise<unknown>): Promise<Record<string, number>> {
+    const traffic = this.#traffic;
+    const all = this.#services
+      .flatMap((service) => Array.from({ length: connectionsPerService }, () => traffic.connect(service)))
+      .filter(Boolean);
+    const outcomes = new Map(all.map((connection) => [connection, "answered"]));
+    const timer = setInterval(() => {
+      for (const [connection, last] of outcomes)
+        if (last !== "reset") outcomes.set(connection, traffic.send(connection));
+    }, 200);
+    await work();
+    clearInterval(timer);
+    const broken = all.filter((connection) => outcomes.get(connection) !== "answered");
+    return Object.fromEntries(
+      this.#services.map((each) => [each.name, broken.filter(({ service }) => service === each).length]),
+    );
+  }
+
+  async status(): Promise<Status> {
+    const { status, text, needsAttention } = await readStatus({ controlPlane: this.lan.kernel.process.host });
+    this.lan.scheduler.trace("status", text);
+    return { ...status, exitCode: Number(needsAttention) };
+  }
+
+  async announcers(): Promise<Record<string, string | undefined>> {
+    const layer2 = this.#services.filter(({ protocol }) => protocol === "layer2");
+    return Object.fromEntries(
+      layer2.map(({ name, address }) => [name, this.#traffic.announcerOf(address)?.host.name]),
+    );
+  }
+
+  async writesSince(time: number): Promise<string[]> {
+    return this.#writes.filter(({ at }) => at >= time).map(({ text }) => text);
+  }
+
+  #node(name: string): Node {
+    return this.#nodes.find(({ host }) => host.name === name);
+  }
+
+  #stall({ speaker }: Node): void {
+    speaker.process.main.pause(2 * livenessMs);
+    setTimeout(() => speaker.process.kill(), livenessMs);
+    setTimeout(() => speaker.start(), livenessMs + 1_000);
+  }
+
+  async #writeEndpoints(): Promise<void> {
+    const listed = sliceOf("", nodesOf(this.network.shape), true).endpoints;
+    const endpoints = this.#nodes.flatMap(({ workload, isReady }, at) => {
+      const terminating = workload === "terminating";
+      const conditions = { ready: isReady && !terminating, serving: isReady, terminating };
+      return workload === "gone" ? [] : { ...listed[at], conditions };
+    });
+    for (const { name } of this.#services)
+      await this.#api.server.client.patch(resources.endpointSlices, { name, namespace: "default" }, "merge", {
+        endpoints,
+      });
+  }
+}

@@ -1,0 +1,138 @@
+/** Follows a client's packets through the switches, the router and the nodes' rules. No real packet is sent, except for ARP and NDP. */
+import { decodeArp, decodeNdp, ndpType, neighbourRequest } from "#core/l2/mod.ts";
+import { ipv4Text } from "#core/l2/testing/mod.ts";
+import { addressOfText, formatAddress } from "#core/net/mod.ts";
+import type { WatchedService } from "../../../lasting/workload.ts";
+import { livingPods } from "../invariants/requests.ts";
+import type { Card } from "../os/card.ts";
+import { delaysReset, passedOn } from "../os/kernel.ts";
+import type { Host } from "../os/lan.ts";
+import type { Router } from "../world/router.ts";
+import type { Node } from "./node.ts";
+
+/** Linux confirms a neighbour about this often. */
+const neighbourMs = 30_000;
+const hopsMax = 40;
+
+export interface Connection {
+  readonly service: WatchedService;
+  readonly sourcePort: number;
+  /** The node that has the conntrack entry, and the node of the Pod. */
+  readonly owner: Host;
+  readonly pod: Node;
+  /** When a node without the entry first had to reset it. */
+  unknownSinceMs?: number;
+}
+
+export class Traffic {
+  /** The neighbour cache of {@link #lastHop}. */
+  readonly #neighbours = new Map<string, { card: Card | undefined; askAtMs: number }>();
+  /** The card from which requests enter the pool's subnet: the client's, or else the router's. */
+  readonly #lastHop: Card;
+  readonly #random: () => number;
+
+  constructor(
+    private readonly client: Host,
+    private readonly router: Router,
+    private readonly nodes: readonly Node[],
+    poolSubnet: number,
+  ) {
+    this.#random = client.lan.scheduler.randomFor("traffic");
+    this.#lastHop = client.cardIn(poolSubnet) ?? router.host.cardIn(poolSubnet);
+    this.#lastHop.packetSockets.add((frame) => this.#learn(frame));
+  }
+
+  announcerOf(address: string): Card | undefined {
+    const entry = this.#neighbours.getOrInsert(address, { card: undefined, askAtMs: 0 });
+    if (performance.now() >= entry.askAtMs) {
+      const { mac, plug, linkLocal, host } = this.#lastHop;
+      const own = addressOfText(address.includes(":") ? linkLocal : plug.ipv4);
+      host.lan.switchFrame(this.#lastHop, neighbourRequest(mac, own, addressOfText(address)));
+      entry.askAtMs = performance.now() + 1_000;
+    }
+    return entry.card;
+  }
+
+  /** Opens a connection. The result is undefined if its first packet or the reply is lost. */
+  connect(service: WatchedService): Connection | undefined {
+    const sourcePort = Math.floor(this.#random() * 65_536);
+    const owner = this.#entryFor(service, sourcePort);
+    const pods = owner ? this.#podsAt(owner, service) : [];
+    const pod = pods[Math.floor(this.#random() * pods.length)];
+    const { lan } = this.client;
+    const isAnswered =
+      pod && pod.workload !== "gone" && lan.transitMs(owner, pod.host) && lan.transitMs(pod.host, owner);
+    return isAnswered ? { service, sourcePort, owner, pod } : undefined;
+  }
+
+  /** Sends one segment of an open connection. */
+  send(connection: Connection): "answered" | "lost" | "reset" {
+    const { service, sourcePort, owner, pod, unknownSinceMs } = connection;
+    if (pod.workload === "gone" || !owner.hasPower) return "reset";
+    const segment = {
+      address: service.address,
+      port: 80,
+      bucket: 0,
+      ttl: 64,
+      isStray: unknownSinceMs !== undefined,
+    };
+    let at = this.#entryFor(service, sourcePort);
+    for (let hops = 0; at?.hasPower && hops < hopsMax; hops++) {
+      if (at === owner) {
+        connection.unknownSinceMs &&= performance.now();
+        return "answered";
+      }
+      const hop = passedOn(at, segment);
+      if (hop === "dropped") break;
+      if (!hop) {
+        connection.unknownSinceMs ??= performance.now();
+        return delaysReset(at, service.address, connection.unknownSinceMs) ? "lost" : "reset";
+      }
+      segment.ttl = hop.ttl;
+      at = at.lan.cardWith(hop.gateway).host;
+    }
+    return "lost";
+  }
+
+  /** The node that gets a packet, if its reply also finds the way back. */
+  #entryFor({ address, protocol }: WatchedService, sourcePort: number): Host | undefined {
+    const { lan } = this.client;
+    if (protocol === "layer2") {
+      const card = this.announcerOf(address);
+      return card && lan.frameMs(this.#lastHop, card) && lan.frameMs(card, this.#lastHop)
+        ? card.host
+        : undefined;
+    }
+    const hops = this.router.nextHops(address).sort((a, b) => (a.name < b.name ? -1 : 1));
+    const node = hops[sourcePort % hops.length];
+    return node && lan.transitMs(this.router.host, node) && lan.transitMs(node, this.client)
+      ? node
+      : undefined;
+  }
+
+  /** The Pods among which the speaker's rules, or else kube-proxy, choose. Terminating Pods are kube-proxy's last resort. */
+  #podsAt(entry: Host, { address, policy }: WatchedService): Node[] {
+    if (policy === "Local") return this.nodes.filter(({ host }) => host === entry);
+    const inState = (state: Node["workload"]) =>
+      this.nodes.filter(({ workload, isReady }) => isReady && workload === state);
+    const ready = inState("ready");
+    return livingPods(entry, address, 80, this.nodes) ?? (ready.length > 0 ? ready : inState("terminating"));
+  }
+
+  #learn(frame: Uint8Array): void {
+    const entry = this.#neighbours.get(claimedAddress(frame));
+    const host = entry && this.client.lan.announcedIn(frame);
+    if (!host) return;
+    const card = host.cardIn(this.#lastHop.plug.subnet);
+    if (card !== entry.card)
+      host.lan.scheduler.trace("client", `${claimedAddress(frame)} is at ${host.name}`);
+    Object.assign(entry, { card, askAtMs: performance.now() + neighbourMs });
+  }
+}
+
+function claimedAddress(frame: Uint8Array): string | undefined {
+  const arp = decodeArp(frame);
+  if (typeof arp !== "string") return ipv4Text(arp.senderAddress);
+  const ndp = decodeNdp(frame);
+  return ndp.type === ndpType.advertisement ? formatAddress(ndp.target) : undefined;
+}
