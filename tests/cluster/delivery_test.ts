@@ -18,7 +18,7 @@ import {
   untilSaid,
 } from "./harness/client.ts";
 import { patienceMs } from "./harness/cluster.ts";
-import { configureRouter, modesOfRun } from "./harness/configuration.ts";
+import { configureRouter, modesOfRun, usualRouter } from "./harness/configuration.ts";
 import { apply, dualStackService, metallb, routerPeers, web } from "./harness/objects.ts";
 import { addressesOf, macOf, nodes, podCidrsOf } from "./harness/plan.ts";
 import { untilRolledOut } from "./harness/product.ts";
@@ -521,7 +521,11 @@ if (isAll)
       const finding =
         /BGPPeer ipv4 asks for graceful restart, but the router did not negotiate it with node1, node2, node3/;
       expect(await status()).not.toContain("graceful restart");
-      await runDuringTest("router", "router", configureRouter(cluster.state, "graceful restart off;"));
+      await runDuringTest(
+        "router",
+        "router",
+        configureRouter(cluster.state, { ...usualRouter, hasGracefulRestart: false }),
+      );
       await untilSaid("status", finding);
     });
   });

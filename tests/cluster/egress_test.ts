@@ -3,6 +3,7 @@
 import { beforeEach, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { ByFamily } from "../network/shapes.ts";
 import { isAll } from "../run_all/runs.ts";
 import { must } from "../support/run.ts";
 import {
@@ -25,7 +26,7 @@ import { modesOfRun } from "./harness/configuration.ts";
 import { documented } from "./harness/docs.ts";
 import { shellImage } from "./harness/images.ts";
 import { allBut, apply, dualStackService, metallb, routerPeers, web } from "./harness/objects.ts";
-import { addressesOf, type ByFamily, type NodeName, nodes } from "./harness/plan.ts";
+import { addressesOf, type NodeName, nodes } from "./harness/plan.ts";
 import { onCluster } from "./harness/setup.ts";
 import { afterTest, cluster, system, terminal } from "./harness/shared.ts";
 

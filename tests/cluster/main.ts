@@ -1,24 +1,39 @@
 /** `./run cluster`: real Kubernetes on this machine, which the tests of this folder use while it runs. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Argument, Command } from "commander";
+import { Argument, Command, Option } from "commander";
+import { type ShapeName, shapes } from "../network/shapes.ts";
 import { preparePackages } from "../packages.ts";
-import { Cluster, type Part, parts } from "./harness/cluster.ts";
+import { Cluster, type Part } from "./harness/cluster.ts";
 import { proxyModes } from "./harness/configuration.ts";
 import { freePorts } from "./harness/control_plane.ts";
-import { type Machine, machines } from "./harness/plan.ts";
+import type { Machine } from "./harness/plan.ts";
 import { Terminal } from "./harness/terminal.ts";
 
 const program = new Command("./run cluster")
-  .description("Real Kubernetes in network namespaces: three nodes, a BGP router and a client. Needs root.")
+  .description("Real Kubernetes in network namespaces: nodes, a BGP router and a client. Needs root.")
   .enablePositionalOptions();
-const part = new Argument("<part>").choices(parts);
+const part = new Argument("<part>", "a node, the router, or a program of the control plane");
+const machine = new Argument("<machine>", "a node, router, control or client");
+const kept = Cluster.kept();
+if (kept) {
+  part.choices(kept.parts);
+  machine.choices(Object.keys(kept.shape.machines));
+}
 
-program.command("up").description("Start the cluster. It runs until you call `down`").action(up);
+program
+  .command("up")
+  .description("Start the cluster. It runs until you call `down`")
+  .addOption(
+    new Option("--shape <name>", "the network of a new cluster; flat by default").choices(
+      Object.keys(shapes),
+    ),
+  )
+  .action(up);
 program
   .command("down")
   .description("Stop the cluster and remove its files")
-  .action(() => Cluster.kept()?.remove());
+  .action(() => kept?.remove());
 program
   .command("shell")
   .description(
@@ -32,10 +47,10 @@ program
 program
   .command("exec")
   .description("Run a program on one of the cluster's machines")
-  .addArgument(new Argument("<machine>").choices(machines))
+  .addArgument(machine)
   .argument("<command...>")
   .passThroughOptions()
-  .action((machine: Machine, argv: string[]) => attach(running().command(machine, ...argv)));
+  .action((name: Machine, argv: string[]) => attach(running().command(name, ...argv)));
 program
   .command("stop")
   .description("Kill a program, or power off a node")
@@ -54,18 +69,20 @@ program
 await program.parseAsync();
 
 function running(): Cluster {
-  return Cluster.kept() ?? program.error("No cluster runs. Start one with ./run cluster up");
+  return kept ?? program.error("No cluster runs. Start one with ./run cluster up");
 }
 
 async function attach(command: string[]): Promise<void> {
   process.exitCode = await Bun.spawn(command, { stdio: ["inherit", "inherit", "inherit"] }).exited;
 }
 
-async function up(): Promise<void> {
+async function up({ shape }: { shape?: ShapeName }): Promise<void> {
+  if (kept && shape && !Bun.deepEquals(kept.shape, shapes[shape]))
+    program.error(`The running cluster does not have the shape "${shape}". Stop it with ./run cluster down`);
   const notes = preparePackages();
   const lacking = Cluster.missing();
   if (lacking) program.error([`The cluster needs ${lacking}.`, ...notes].join("\n  "));
-  const cluster = Cluster.kept() ?? (await Cluster.create({ keep: true }));
+  const cluster = kept ?? (await Cluster.create({ keep: true, shape: shapes[shape ?? "flat"] }));
   await cluster.startAll();
   const kubeconfig = join(cluster.state, "kubeconfig.loopback");
   if (!cluster.isRunning("relay")) writeFileSync(kubeconfig, await cluster.relayApi(freePorts().api));

@@ -24,6 +24,7 @@ import { apply, drainable, dualStackService, metallb, routerPeers, web } from ".
 import { addressesOf, type Machine, type NodeName, nodes } from "./harness/plan.ts";
 import { onCluster } from "./harness/setup.ts";
 import { afterTest, cluster, terminal } from "./harness/shared.ts";
+import { hashFields } from "./harness/wiring.ts";
 
 /** node1 wins the election for each of these, unless it lacks an endpoint. One stays free, because a full pool is a problem. */
 const lanAddresses = Array.from({ length: 5 }, () => onLan()).flat();
@@ -284,15 +285,13 @@ onCluster("the fields of a Service", { rights: "profile", objects }, () => {
         await until(`one Pod answers at ${address}`, async () => (await podsAt(address)) === 1);
     };
     // Each node keeps its own affinity, so the router must choose the node without the client's port.
-    const hashBy = (fields: "addresses" | "ports") =>
-      routerSysctl("fib_multipath_hash_policy", fields === "ports" ? 1 : 3);
-    afterTest(() => hashBy("ports"));
-    // The policy 0 would also hash the IPv6 flow label. The policy 3 hashes these fields, which are the two addresses.
-    await routerSysctl("fib_multipath_hash_fields", 3);
+    const hashBy = (fields: keyof typeof hashFields) =>
+      routerSysctl("fib_multipath_hash_fields", hashFields[fields]);
+    afterTest(() => hashBy("fiveTuple"));
     await hashBy("addresses");
     await withoutAlarm(async () => {
       await untilSticky();
-      await hashBy("ports");
+      await hashBy("fiveTuple");
       await patch("service", names, { sessionAffinity: "None" });
       for (const address of [...layer2, ...shared, ...bgp])
         await until(`several Pods answer at ${address}`, async () => (await podsAt(address)) > 1);
@@ -301,7 +300,7 @@ onCluster("the fields of a Service", { rights: "profile", objects }, () => {
       await untilSticky();
       // The hash buckets bring a client's connections to one node, whichever node the router chooses.
       await kubectl("annotate", "service/sticky-bgp", "metallb.io/serve-from=all-nodes");
-      await hashBy("ports");
+      await hashBy("fiveTuple");
       await untilSticky();
     });
   });

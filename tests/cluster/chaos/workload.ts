@@ -1,16 +1,10 @@
 /** The Services of the chaos test: three at layer 2, each announced by another node, and one over BGP. */
 import { electionOrder } from "../../e2e/support/election_order.ts";
+import type { ByFamily } from "../../network/shapes.ts";
 import { flowContainer, flowPorts, flowVolumes } from "../harness/flows.ts";
 import { webImage } from "../harness/images.ts";
 import { drainable, metallb } from "../harness/objects.ts";
-import {
-  addressesOf,
-  type ByFamily,
-  type Families,
-  inFamilies,
-  type NodeName,
-  nodes,
-} from "../harness/plan.ts";
+import { addressesOf, type Families, inFamilies, type NodeName, nodes } from "../harness/plan.ts";
 
 export interface WatchedService {
   readonly name: string;

@@ -3,12 +3,13 @@
 import { expect } from "bun:test";
 import { join } from "node:path";
 import { holdConnections } from "../../e2e/support/held_connections.ts";
+import type { ByFamily } from "../../network/shapes.ts";
 import { eventually } from "../../support/eventually.ts";
 import { must } from "../../support/run.ts";
 import type { Call, Request } from "./calls_child.ts";
 import { expectNoCut, until } from "./client.ts";
 import { patienceMs } from "./cluster.ts";
-import { addressesOf, type ByFamily, type NodeName, nodes } from "./plan.ts";
+import { addressesOf, type NodeName, nodes } from "./plan.ts";
 import { afterTest, cluster, runDuringTest } from "./shared.ts";
 
 const child = [process.execPath, join(import.meta.dir, "calls_child.ts")];

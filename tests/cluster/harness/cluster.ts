@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { debianPrograms } from "#tools/image/foreign.ts";
 import { parsePlatforms } from "#tools/image/platform.ts";
+import { nodesOf, type RouterTraits, type Shape, shapes } from "../../network/shapes.ts";
 import { condaProgram } from "../../packages/conda.ts";
 import { eventually } from "../../support/eventually.ts";
 import { HelperFailed } from "../../support/helper_failure.ts";
@@ -14,26 +15,17 @@ import {
   configureRouter,
   type ProxyMode,
   usualMode,
+  usualRouter,
 } from "./configuration.ts";
 import { type ControlPlaneLayout, commandOf, missingPrograms, writeFiles } from "./control_plane.ts";
 import { writeBaseImages } from "./images.ts";
-import {
-  addressesOf,
-  dualStack,
-  type Families,
-  isNode,
-  type Machine,
-  machines,
-  type NodeName,
-  nodes,
-  plugIn,
-} from "./plan.ts";
+import { addressesOf, dualStack, type Families, isNode, type Machine, type NodeName } from "./plan.ts";
+import { addBridges, plugIn, removeCards } from "./wiring.ts";
 
 export const projectRoot: string = resolve(import.meta.dir, "../../..");
 const controlPlane = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"] as const;
 /** What can be stopped and started. */
-export const parts = ["router", ...controlPlane, ...nodes] as const;
-export type Part = (typeof parts)[number];
+export type Part = "router" | (typeof controlPlane)[number] | NodeName;
 
 /**
  * What one test file leaves for the next. `image`: the nodes have the checkout's image. `rights`: the product is installed
@@ -41,18 +33,24 @@ export type Part = (typeof parts)[number];
  */
 export type Note = "image" | "rights" | "fault";
 
-export interface ClusterOptions {
-  readonly proxyMode?: ProxyMode;
-  readonly families?: Families;
+interface Network {
+  readonly shape: Shape;
+  readonly router: RouterTraits;
+  readonly families: Families;
 }
 
+export interface ClusterOptions extends Partial<Network> {
+  readonly proxyMode?: ProxyMode;
+}
+
+const usualNetwork: Network = { shape: shapes.flat, router: usualRouter, families: dualStack };
 const keptState = join(tmpdir(), `mlbt-kept-cluster-${Bun.hash(projectRoot).toString(36)}`);
 const sharedVariable = "MLBT_CLUSTER";
 /** Long enough for a machine that is busy with other tests. */
 export const patienceMs = 180_000;
 
 /**
- * Real Kubernetes without a container engine: a control plane, three nodes, a router and a client, each in a network
+ * Real Kubernetes without a container engine: a control plane, nodes, a router and a client, each in a network
  * namespace. The object has no state of its own, so several processes can use one cluster.
  */
 export class Cluster {
@@ -90,7 +88,10 @@ export class Cluster {
   static async ofRun(): Promise<Cluster> {
     const state = process.env[sharedVariable];
     if (state) return new Cluster(state);
-    const cluster = Cluster.kept() ?? (await Cluster.create({ keep: false }));
+    const kept = Cluster.kept();
+    if (kept && !Bun.deepEquals(kept.shape, shapes.flat))
+      throw new Error('The tests need the shape "flat". Stop the running cluster with ./run cluster down');
+    const cluster = kept ?? (await Cluster.create({ keep: false }));
     // The checkout may have changed since the last run.
     for (const note of ["image", "rights"] as const) cluster.setNote(note, "");
     return cluster;
@@ -100,33 +101,34 @@ export class Cluster {
   static async create({
     keep,
     proxyMode = usualMode,
-    families = dualStack,
+    ...options
   }: ClusterOptions & { keep: boolean }): Promise<Cluster> {
     // The docs' commands build the image on the client, which cannot download anything.
     for (const platform of parsePlatforms()) await debianPrograms(platform);
     if (keep) rmSync(keptState, { recursive: true, force: true });
     const state = keep ? keptState : temporaryDirectory("cluster");
+    const network = { ...usualNetwork, ...options };
     const [cluster] = await Promise.all([
-      Cluster.#withSite(state, "cluster", keep, families),
+      Cluster.#withSite(state, "cluster", keep, network),
       writeBaseImages(join(state, "images")),
     ]);
-    for (const node of nodes) configureNode(state, node, families);
-    configureProxy(state, proxyMode, families);
+    for (const node of cluster.nodes) configureNode(state, node, network.families, network.shape);
+    configureProxy(state, proxyMode, network.families);
     await cluster.startAll();
     return cluster;
   }
 
   /** Only the LAN, the client and the API server. It ends with this process. */
   static async withoutNodes(name: string): Promise<Cluster> {
-    const cluster = await Cluster.#withSite(temporaryDirectory(name), name, false, dualStack);
+    const cluster = await Cluster.#withSite(temporaryDirectory(name), name, false, usualNetwork);
     for (const part of ["etcd", "kube-apiserver"] as const) await cluster.start(part);
     return cluster;
   }
 
   /** Its logs go to `.artifacts/NAME` at the end. */
-  static async #withSite(state: string, name: string, keep: boolean, families: Families): Promise<Cluster> {
+  static async #withSite(state: string, name: string, keep: boolean, network: Network): Promise<Cluster> {
     mkdirSync(join(state, "logs"), { recursive: true, mode: 0o700 });
-    writeFileSync(join(state, "families.json"), JSON.stringify(families));
+    writeFileSync(join(state, "network.json"), JSON.stringify(network));
     const cluster = new Cluster(state);
     const log = openSync(join(state, "logs", "site.log"), "a");
     const script = [join(import.meta.dir, "site.sh"), state, join(projectRoot, ".artifacts", name)];
@@ -137,7 +139,10 @@ export class Cluster {
     held.push(site.stdin);
     await writeFiles(cluster.layout);
     await cluster.#until("the namespaces exist", () => cluster.#isUp());
-    for (const machine of machines) if (!isNode(machine)) await cluster.onSwitch(plugIn(machine, families));
+    const { shape, families } = network;
+    await cluster.onSwitch(addBridges(shape));
+    for (const machine of Object.keys(shape.machines))
+      if (!isNode(machine)) await cluster.onSwitch(plugIn(shape, machine, families));
     return cluster;
   }
 
@@ -154,8 +159,24 @@ export class Cluster {
     writeFileSync(join(this.state, `${name}.note`), text);
   }
 
+  get #network(): Network {
+    return JSON.parse(readFileSync(join(this.state, "network.json"), "utf8"));
+  }
+
   get families(): Families {
-    return JSON.parse(readFileSync(join(this.state, "families.json"), "utf8"));
+    return this.#network.families;
+  }
+
+  get shape(): Shape {
+    return this.#network.shape;
+  }
+
+  get nodes(): NodeName[] {
+    return nodesOf(this.shape);
+  }
+
+  get parts(): Part[] {
+    return ["router", ...controlPlane, ...this.nodes];
   }
 
   get isKept(): boolean {
@@ -197,6 +218,7 @@ export class Cluster {
 
   /** Starts what does not run, and waits for the nodes. */
   async startAll(): Promise<void> {
+    const { parts, nodes } = this;
     if (parts.every((part) => this.isRunning(part))) return;
     for (const part of parts) await this.start(part);
     const ready = ["wait", "--for=condition=Ready", ...nodes.map((node) => `node/${node}`)];
@@ -228,7 +250,8 @@ export class Cluster {
   async start(part: Part): Promise<void> {
     if (this.isRunning(part)) return;
     if (isNode(part)) return this.#boot(part);
-    if (part === "router") return this.startDaemon(part, "router", configureRouter(this.state));
+    if (part === "router")
+      return this.startDaemon(part, "router", configureRouter(this.state, this.#network.router));
     await this.startDaemon(part, "control", commandOf(part, this.layout));
     if (part === "kube-apiserver")
       await this.#until(`${part} is ready`, () => this.kubectl("get", "--raw=/readyz"));
@@ -249,14 +272,16 @@ export class Cluster {
     return readFileSync(this.kubeconfig, "utf8").replace(api, `127.0.0.1:${port}`);
   }
 
-  /** SIGKILL. For a node this is a power cut: its link goes first, so that no peer sees its sockets close. */
+  /** SIGKILL. For a node this is a power cut: its links go first, so that no peer sees its sockets close. */
   async stop(name: string): Promise<void> {
     const pid = this.#pidOf(name);
     if (pid === undefined) return;
     this.#forget(name);
     if (isNode(name)) this.setNote("fault", `${name} lost power`);
     const kill = `kill -KILL ${pid} || true; while [ -e /proc/${pid} ]; do sleep 0.05; done`;
-    await this.onSwitch(isNode(name) ? `ip link delete ${name}; ${kill}; ip netns delete ${name}` : kill);
+    await this.onSwitch(
+      isNode(name) ? `${removeCards(this.shape, name)}; ${kill}; ip netns delete ${name}` : kill,
+    );
   }
 
   async setProxyMode(mode: ProxyMode): Promise<void> {
@@ -265,21 +290,21 @@ export class Cluster {
     this.setNote("fault", "kube-proxy changed its mode");
     // It removes the rules of the other mode when it starts.
     await this.restartProxies();
-    for (const node of nodes) {
+    for (const node of this.nodes) {
       const modeOf = (): Promise<string> => this.exec(node, "curl", "-s", "http://127.0.0.1:10249/proxyMode");
       await this.#until(`kube-proxy on ${node} uses ${mode}`, async () => (await modeOf()) === mode);
     }
   }
 
   async restartProxies(): Promise<void> {
-    for (const node of nodes.filter((each) => this.isRunning(each)))
+    for (const node of this.nodes.filter((each) => this.isRunning(each)))
       await this.#until(`kube-proxy on ${node} ends`, () =>
         this.exec(node, "sh", "-c", "kill $(cat /run/kube-proxy.pid)"),
       );
   }
 
   async #boot(node: NodeName): Promise<void> {
-    await this.onSwitch(plugIn(node, this.families));
+    await this.onSwitch(plugIn(this.shape, node, this.families));
     const programs = [condaProgram("kubelet") ?? "", condaProgram("kube-proxy") ?? ""];
     await this.#detach(node, this.#onLan(node), [
       "bash",
@@ -322,7 +347,7 @@ export class Cluster {
     return [...this.#inSite(), "nsenter", `--net=/run/netns/${machine}`];
   }
 
-  /** In the network namespace of the bridge. */
+  /** In the network namespace of the bridges. */
   onSwitch(script: string): Promise<string> {
     return must([...this.#inSite(), "--net", "bash", "-ec", script]);
   }

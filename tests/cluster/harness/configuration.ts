@@ -1,6 +1,8 @@
 /** The configuration files of the nodes' programs and of the router. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { labelsOf } from "../../lasting/workload.ts";
+import { type RouterTraits, type Shape, shapes } from "../../network/shapes.ts";
 import { inTurn } from "../../run_all/runs.ts";
 import { pauseImage } from "./images.ts";
 import {
@@ -26,9 +28,16 @@ function write(path: string, content: string | object): void {
   writeFileSync(path, typeof content === "string" ? content : JSON.stringify(content));
 }
 
-export function configureNode(state: string, node: NodeName, families: Families = dualStack): void {
+export function configureNode(
+  state: string,
+  node: NodeName,
+  families: Families = dualStack,
+  shape: Shape = shapes.flat,
+): void {
   const own = (...path: string[]): string => join(state, node, ...path);
-  write(own("addresses"), inFamilies(addressesOf(node), families).join());
+  write(own("addresses"), inFamilies(addressesOf(node, shape), families).join());
+  const labels = Object.entries(labelsOf(shape, node)).map(([name, value]) => `${name}=${value}`);
+  write(own("labels"), labels.join());
   write(
     own("registries", registryHost, "hosts.toml"),
     `[host."https://${registryHost}"]\nca = "${join(state, "ca.crt")}"\n`,
@@ -46,7 +55,7 @@ cni = { bin_dir = "/usr/lib/cni", conf_dir = "${own("cni")}" }
 registry = { config_path = "${own("registries")}" }
 `,
   );
-  const ranges = inFamilies(podCidrsOf(node), families).map((subnet) => [{ subnet }]);
+  const ranges = inFamilies(podCidrsOf(node, shape), families).map((subnet) => [{ subnet }]);
   write(own("cni", "pods.conflist"), {
     cniVersion: "1.0.0",
     name: "pods",
@@ -82,13 +91,28 @@ export function configureProxy(state: string, mode: ProxyMode, families: Familie
   });
 }
 
-/** BIRD in AS 64501 accepts sessions from the LAN, with or without BFD. Returns its command. */
-export function configureRouter(state: string, sessionOptions = ""): string[] {
+export const asns = { myASN: 64500, peerASN: 64501 };
+export const usualRouter: RouterTraits = {
+  honoursGracefulShutdown: false,
+  hasGracefulRestart: true,
+  hasBfd: true,
+};
+
+/**
+ * Configures BIRD to accept sessions from every subnet, and returns its command. A speaker need not use BFD. If it does, its own
+ * profile sets BIRD's detection time, which is 900 ms by default.
+ */
+export function configureRouter(state: string, traits: RouterTraits): string[] {
+  const imported = traits.honoursGracefulShutdown
+    ? "filter { if (65535, 0) ~ bgp_community then bgp_local_pref = 0; accept; }"
+    : "all";
   const family = (name: string, range: string): string => `
 protocol kernel { merge paths; ${name} { export where source = RTS_BGP; }; }
 protocol bgp ${name}_nodes {
-  local as 64501; neighbor range ${range} as 64500; dynamic name "${name}_"; bfd on; error wait time 1, 1; ${sessionOptions}
-  ${name} { import all; export none; };
+  local as ${asns.peerASN}; neighbor range ${range} as ${asns.myASN}; dynamic name "${name}_"; error wait time 1, 1;
+  bfd ${traits.hasBfd ? "on" : "off"};
+  graceful restart ${traits.hasGracefulRestart ? "aware" : "off"};
+  ${name} { import ${imported}; export none; };
 }`;
   const file = join(state, "bird.conf");
   write(
@@ -97,8 +121,8 @@ protocol bgp ${name}_nodes {
 log stderr all;
 protocol device {}
 protocol bfd {}
-${family("ipv4", "192.168.1.0/24")}
-${family("ipv6", "fd00:1::/64")}
+${family("ipv4", "192.168.0.0/16")}
+${family("ipv6", "fd00::/16")}
 `,
   );
   return ["bird", "-f", "-c", file, "-s", "/run/bird.ctl"];

@@ -103,7 +103,8 @@ echo "$pid" >"$state/$name.pid"
 service containerd containerd --config "$own/containerd.toml"
 until [ -S /run/containerd/containerd.sock ]; do sleep 0.1; done
 for image in "$state"/images/*.tar; do ctr -n k8s.io images import "$image"; done
-service kubelet "$kubelet" --config "$own/kubelet.json" --kubeconfig "$state/kubeconfig" --node-ip "$(cat "$own/addresses")" --v 2
+service kubelet "$kubelet" --config "$own/kubelet.json" --kubeconfig "$state/kubeconfig" \
+  --node-ip "$(cat "$own/addresses")" --node-labels "$(cat "$own/labels")" --v 2
 while [ -e "$own/proxy-waits" ]; do sleep 0.1; done
 service kube-proxy "$proxy" --config "$state/kube-proxy.json"
 wait

@@ -8,9 +8,11 @@
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { ByFamily } from "../../network/shapes.ts";
 import { until } from "./client.ts";
-import { type ByFamily, nodes } from "./plan.ts";
+import { nodes } from "./plan.ts";
 import { cluster } from "./shared.ts";
+import { hashSysctls } from "./wiring.ts";
 
 export const edge: ByFamily = { ipv4: "10.20.0.1", ipv6: "fd00:20::1" };
 export const remote: ByFamily = { ipv4: "172.30.0.2", ipv6: "fd00:30::2" };
@@ -41,7 +43,7 @@ export async function addSecondNetwork(): Promise<void> {
       `ip -n ${name} link set lo up`,
     ]),
     "ip netns exec edge sysctl -qw net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1",
-    "ip netns exec edge sysctl -qw net.ipv4.fib_multipath_hash_policy=1 net.ipv6.fib_multipath_hash_policy=1",
+    `ip netns exec edge sysctl -qw ${hashSysctls.join(" ")}`,
     "ip -n edge link add services type bridge forward_delay 0 mcast_snooping 0",
     ...addresses("edge", "services", edge.ipv4, edge.ipv6),
     ...nodes.flatMap((node, at) => [

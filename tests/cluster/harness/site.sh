@@ -10,7 +10,6 @@ if [ $$ = 1 ]; then
   read -r pid _ </proc/self/stat # still the machine's /proc, so this is the id that the machine knows
   mount -t proc proc /proc
   mount -t tmpfs -o mode=755 run /run
-  ip link add lan up type bridge forward_delay 0 mcast_snooping 0
   echo "$pid" >"$state/site.pid"
   # As the first process, bash also reaps the orphans while it waits.
   if [ "$lifetime" = keep ]; then sleep infinity; else cat >/dev/null; fi

@@ -4,7 +4,6 @@ import { condaProgram } from "../../packages/conda.ts";
 import { metallbCommand } from "../../program.ts";
 import { type Finished, must, run } from "../../support/run.ts";
 import { type Cluster, patienceMs, projectRoot } from "./cluster.ts";
-import { nodes } from "./plan.ts";
 
 export interface TerminalOptions {
   readonly helm?: "helm3" | "helm4";
@@ -32,7 +31,7 @@ export class Terminal {
     script(join(bin, "metallb"), `exec "${metallbCommand.join('" "')}" "$@"`);
     script(
       join(bin, "ctr"),
-      `for node in ${nodes.join(" ")}; do
+      `for node in ${cluster.nodes.join(" ")}; do
         nsenter --target "$(cat "${cluster.state}/$node.pid")" --all env --chdir="$PWD" "${Bun.which("ctr")}" "$@"
       done`,
     );
