@@ -1,12 +1,12 @@
 /** Reads what the rules of the chaos test judge: from Kubernetes, from the LAN, and from the product's own reports. */
 import { readFileSync } from "node:fs";
 import type { Availability, HistoryRow, Incident } from "#core/report/mod.ts";
+import type { WatchedService } from "../../lasting/workload.ts";
 import { run } from "../../support/run.ts";
 import type { Cluster } from "../harness/cluster.ts";
 import { persistently } from "../harness/injections.ts";
 import { hostOf } from "../harness/plan.ts";
 import { Terminal } from "../harness/terminal.ts";
-import type { WatchedService } from "./workload.ts";
 
 export interface PodState {
   readonly name: string;

@@ -1,6 +1,8 @@
 /** Plays one round of the chaos test on a cluster that has the workload, and judges it. */
 import type { HistoryRow } from "#core/report/mod.ts";
 import { callersOf } from "../../bench/kubernetes/callers.ts";
+import { requestEveryMs } from "../../lasting/site.ts";
+import type { WatchedService } from "../../lasting/workload.ts";
 import type { Cluster } from "../harness/cluster.ts";
 import { holdFlows } from "../harness/flows.ts";
 import type { Flows } from "../harness/flows_child.ts";
@@ -17,7 +19,6 @@ import {
 import { type Observer, type Recovery, reportsMs, untilRecovered } from "./recovery.ts";
 import type { DrawnFault } from "./rounds.ts";
 import * as rules from "./rules.ts";
-import type { WatchedService } from "./workload.ts";
 
 export interface Subject extends Pick<Target, "cluster" | "releases"> {
   readonly services: readonly WatchedService[];
@@ -47,7 +48,7 @@ export async function playRound(subject: Subject, faults: readonly DrawnFault[])
     Object.fromEntries(services.map(({ name }, at) => [name, values[at]]));
   const before = await podsOf(cluster);
   await using flowing = await holdFlows(cluster, flowsOfKind, addresses);
-  const callers = await callersOf(cluster, [{ addresses, everyMs: rules.requestEveryMs }]);
+  const callers = await callersOf(cluster, [{ addresses, everyMs: requestEveryMs }]);
   await callers.begin();
   const startedAt = Date.now();
   await Promise.all(

@@ -1,18 +1,17 @@
 /** What must hold after each round of the chaos test. Each rule returns one sentence for each violation. */
 import { chains, spanOf } from "#core/incidents/spans.ts";
 import type { HistoryRow } from "#core/report/mod.ts";
+import { requestEveryMs } from "../../lasting/site.ts";
+import type { WatchedService } from "../../lasting/workload.ts";
 import { type NodeName, nodes } from "../harness/plan.ts";
 import { faultKinds, faultsThatEndPods, nextNode } from "./faults.ts";
 import type { PodState, Status, StoredIncidents } from "./observe.ts";
 import type { DrawnFault } from "./rounds.ts";
-import type { WatchedService } from "./workload.ts";
 
 /** Every Service must answer this long after the last fault has ended. A node that boots needs most of that time. */
 export const recoveryMs = 60_000;
 /** The limit if kube-proxy can be out of date. It allows for two of kube-proxy's waits: one to reconnect, and one to list again. */
 export const staleProxyRecoveryMs = 120_000;
-/** The client sends a request to each Service this often. */
-export const requestEveryMs = 100;
 /** The record must have an outage of this length. docs/incidents.md says that it may miss a shorter one. */
 const recordedOutageMs = 10_000;
 /** The client's requests in this time before a move decide whether the delivery check was right. */

@@ -1,17 +1,11 @@
 /** The Services of the chaos test: three at layer 2, each announced by another node, and one over BGP. */
 import { electionOrder } from "../../e2e/support/election_order.ts";
+import { serviceObject, type WatchedService } from "../../lasting/workload.ts";
 import type { ByFamily } from "../../network/shapes.ts";
 import { flowContainer, flowPorts, flowVolumes } from "../harness/flows.ts";
 import { webImage } from "../harness/images.ts";
 import { drainable, metallb } from "../harness/objects.ts";
 import { addressesOf, type Families, inFamilies, type NodeName, nodes } from "../harness/plan.ts";
-
-export interface WatchedService {
-  readonly name: string;
-  readonly address: string;
-  readonly protocol: "layer2" | "bgp";
-  readonly policy: "Cluster" | "Local";
-}
 
 export interface Workload {
   readonly services: readonly WatchedService[];
@@ -53,7 +47,7 @@ export function workloadOf(families: Families, hasBfd: boolean): Workload {
       ...(hasBfd && { bfdProfile: "usual", enableGracefulRestart: true }),
     }),
     ...nodes.map(deploymentOn),
-    ...services.map(serviceObject),
+    ...services.map(serviceWithFlows),
   ];
   return { services, objects };
 }
@@ -66,17 +60,8 @@ function deploymentOn(node: NodeName): object {
   return deployment;
 }
 
-function serviceObject({ name, address, policy }: WatchedService): object {
-  return {
-    apiVersion: "v1",
-    kind: "Service",
-    metadata: { name, annotations: { "metallb.io/loadBalancerIPs": address } },
-    spec: {
-      type: "LoadBalancer",
-      ipFamilies: [address.includes(":") ? "IPv6" : "IPv4"],
-      externalTrafficPolicy: policy,
-      selector: { app: "web" },
-      ports: [{ name: "http", port: 80 }, ...flowPorts],
-    },
-  };
+function serviceWithFlows(service: WatchedService): object {
+  const object = serviceObject(service);
+  object.spec.ports.push(...flowPorts);
+  return object;
 }
