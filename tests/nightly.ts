@@ -5,6 +5,7 @@
 import { randomInt } from "node:crypto";
 import { join } from "node:path";
 import { Argument, Command, Option } from "commander";
+import { shapes } from "./network/shapes.ts";
 import { preparePackages } from "./packages.ts";
 import { wholeNumber } from "./whole_number.ts";
 
@@ -27,11 +28,17 @@ const parts: Record<string, (seed: number) => string[]> = {
   "chaos-default": chaos("default"),
   "chaos-bfd": chaos("bfd"),
   "chaos-ipv6": chaos("ipv6"),
+  lasting,
   soak: () => ["./run soak --minutes 45 --out .artifacts/soak"],
 };
 
 function chaos(setup: string): (seed: number) => string[] {
   return (seed) => [`bun run bench chaos --setup ${setup} --seed ${seed} --rounds 40`];
+}
+
+function lasting(seed: number): string[] {
+  const names = Object.keys(shapes);
+  return [`bun run bench lasting --shape ${names[seed % names.length]} --seed ${seed} --rounds 15`];
 }
 
 const command = new Command("./run nightly")

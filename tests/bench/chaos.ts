@@ -1,8 +1,4 @@
-/** The failure benchmark with random, overlapping faults. tests/cluster/chaos has the faults and the rules. */
-import { randomInt } from "node:crypto";
-import { appendFileSync, mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { Command, Option } from "commander";
+import { Option } from "commander";
 import { faultsThatEndPods } from "../cluster/chaos/faults.ts";
 import { lossesOf, playRound, type RoundResult, type Subject } from "../cluster/chaos/play.ts";
 import { type DrawnFault, describeRound, drawRound } from "../cluster/chaos/rounds.ts";
@@ -11,10 +7,10 @@ import { projectRoot } from "../cluster/harness/cluster.ts";
 import { buildImageOf, checkOutLastRelease } from "../cluster/harness/last_release.ts";
 import { dualStack, ipv6Only, nodes } from "../cluster/harness/plan.ts";
 import { requestEveryMs } from "../lasting/site.ts";
-import { wholeNumber } from "../whole_number.ts";
 import { cleanUpOnSignal } from "./ending.ts";
 import { applyArguments, Installed } from "./kubernetes/installed.ts";
-import { besideOption, ownPrograms, type Program } from "./kubernetes/programs.ts";
+import { ownPrograms, type Program } from "./kubernetes/programs.ts";
+import { inTurns, Series, type SeriesOptions, seriesCommand } from "./kubernetes/series.ts";
 import { table } from "./measure.ts";
 
 /** The clusters that the faults are played on. Only the first two suit MetalLB's native mode. */
@@ -25,46 +21,30 @@ const setups = {
   ipv6: { program: "recommended", proxyMode: "nftables", families: ipv6Only, hasBfd: true },
 } as const;
 
-/** The time between the rounds of two clusters, so that their failovers do not compete for the CPU. */
-const turnMs = 1_500;
-
-const options = new Command("bun run bench chaos")
+const options = seriesCommand("chaos")
   .description("Random, overlapping faults on real Kubernetes. A round takes about a minute.")
-  .addOption(
-    new Option("--seed <number>", "chooses the faults")
-      .argParser(wholeNumber)
-      .default(randomInt(1, 1e9), "a new one"),
-  )
-  .option("--rounds <count>", "how many rounds to play", wholeNumber, 10)
-  .option("--from <round>", "the first round; with --rounds 1 it is played alone", wholeNumber, 1)
   .addOption(
     new Option("--setup <name>", "the cluster and its settings")
       .choices(Object.keys(setups))
       .default("recommended"),
   )
-  .addOption(besideOption)
   .parse()
-  .opts<{ seed: number; rounds: number; from: number; setup: keyof typeof setups; beside: Program[] }>();
+  .opts<SeriesOptions & { setup: keyof typeof setups }>();
 
 const { seed } = options;
 const setup = setups[options.setup];
 const workload = workloadOf(setup.families, setup.hasBfd);
-const rounds = Array.from({ length: options.rounds }, (_, at) => options.from + at);
-const artifacts = join(projectRoot, ".artifacts", "chaos", `${options.setup}-${seed}`);
-mkdirSync(artifacts, { recursive: true });
-console.log(`Seed ${seed}, setup ${options.setup}. Results and logs are in ${artifacts}.`);
+const series = new Series("chaos", options.setup, ["--setup", options.setup], options);
 
 // The clusters end with this process, and an orderly exit also removes the images.
 cleanUpOnSignal(() => {});
 const ours = (await ownPrograms())[setup.program];
 const players = await Promise.all([ours, ...options.beside].map(start));
 const played: { faults: DrawnFault[]; results: RoundResult[] }[] = [];
-for (const round of rounds) {
+for (const round of series.rounds) {
   const faults = drawRound(seed, round);
   console.log(`\nRound ${round}: ${describeRound(faults)}`);
-  const results = await Promise.all(
-    players.map((player, at) => Bun.sleep(at * turnMs).then(() => play(player, round, faults))),
-  );
+  const results = await inTurns(players, (player) => play(player, round, faults));
   played.push({ faults, results });
 }
 printTotals();
@@ -82,13 +62,10 @@ async function start(program: Program): Promise<Player> {
     program,
     objects,
     services.map(({ address }) => address),
-    setup,
+    { ...setup, spreadsControllers: true },
   );
   const { cluster } = installed;
-  // The installation has put all controllers on one node.
-  for (const verb of ["restart", "status"])
-    await cluster.kubectl("-n", "metallb-system", "rollout", verb, "deployment/controller");
-  const needsLastRelease = rounds.some((round) =>
+  const needsLastRelease = series.rounds.some((round) =>
     drawRound(seed, round).some(({ name }) => name === "last-release"),
   );
   const releases = program === ours && needsLastRelease ? await provideLastRelease(installed) : undefined;
@@ -119,14 +96,7 @@ async function play(
   console.log(
     `  ${name}: ${requests} failed requests, ${connections} broken connections, ${udpFlows} moved UDP flows; recovered after ${Math.ceil(lastLostMs / 1_000)} s`,
   );
-  appendFileSync(join(artifacts, "rounds.jsonl"), `${JSON.stringify({ name, round, faults, ...result })}\n`);
-  if (result.violations.length === 0) return result;
-  for (const violation of result.violations)
-    console.log(`  ✗ ${name}: ${violation.replaceAll("\n", "\n      ")}`);
-  console.log(
-    `    Repeat it with: bun run bench chaos --setup ${options.setup} --seed ${seed} --from ${round} --rounds 1`,
-  );
-  writeFileSync(join(artifacts, `${name}, round ${round}.log`), await installed.logsSince(result.startedAt));
+  series.record(installed, round, { faults, ...result });
   return result;
 }
 

@@ -74,6 +74,12 @@ const benches: readonly Bench[] = [
     lacks: () => Cluster.missing(),
   },
   {
+    name: "lasting",
+    description: "on real Kubernetes: lasting faults and planned work from a seed; --shape NAME",
+    limitSeconds: 3_600,
+    lacks: () => Cluster.missing(),
+  },
+  {
     name: "delivery",
     description: "a speaker's CPU at rest with and without the delivery check",
     limitSeconds: 420,

@@ -17,7 +17,7 @@ export interface Calls {
   readonly everyMs?: number;
 }
 
-/** Starts the processes. `end` gives, for each address in order, the times at which the lost requests began. */
+/** Starts the processes. `lost` and `end` give, for each address in order, the times at which the lost requests began. */
 export async function callersOf(cluster: Cluster, all: readonly Calls[]) {
   const children: LineProcess[] = [];
   for (const { from, on = "client" } of all) {
@@ -28,6 +28,8 @@ export async function callersOf(cluster: Cluster, all: readonly Calls[]) {
     begin: () => Promise.all(children.map((child, at) => child.ask({ ...requests, ...all[at] }))),
     lastLostAt: async (): Promise<number> =>
       Math.max(...(await Promise.all(children.map((child) => child.ask("peek"))))),
+    lost: async (): Promise<number[][]> =>
+      (await Promise.all(children.map((child) => child.ask("list")))).flat(),
     end: async (): Promise<number[][]> =>
       (await Promise.all(children.map((child) => child.ask({}).finally(() => child.end())))).flat(),
   };

@@ -5,6 +5,7 @@ import { removeDup } from "../../cluster/harness/kernel.ts";
 import { dualStackService, metallb, routerPeers, web } from "../../cluster/harness/objects.ts";
 import { hostOf, nodes } from "../../cluster/harness/plan.ts";
 import { Terminal } from "../../cluster/harness/terminal.ts";
+import { speakersOf } from "../../network/shapes.ts";
 import { eventually } from "../../support/eventually.ts";
 import { must } from "../../support/run.ts";
 import { type Usage, usageOf } from "../cost/usage.ts";
@@ -41,26 +42,35 @@ const firstObjects = [
   ),
 ];
 
+interface InstallOptions extends ClusterOptions {
+  /** Whether the scheduler places the controllers. Otherwise all of them run on the last node. */
+  readonly spreadsControllers?: boolean;
+}
+
 /** One program with layer 2 Services and a Pod on every node, on a real cluster of its own. The cluster ends with this process. */
 export class Installed {
   private constructor(
     readonly name: string,
     readonly cluster: Cluster,
-    private readonly addresses: readonly string[],
+    readonly addresses: readonly string[],
   ) {}
 
   static async start(
     { name, manifest, images, variables, lacksDup }: Program,
     objects = firstObjects,
     addresses = firstAddresses,
-    options: ClusterOptions = {},
+    { spreadsControllers, ...options }: InstallOptions = {},
   ): Promise<Installed> {
     const cluster = await Cluster.create({ keep: false, proxyMode: "nftables", ...options });
+    const { nodes, shape } = cluster;
     for (const node of nodes) await cluster.exec(node, "ctr", "-n", "k8s.io", "images", "import", images);
     if (lacksDup) removeDup(cluster);
-    // Every controller runs on the same node.
-    await cluster.kubectl("cordon", "node1", "node2");
+    if (!spreadsControllers) await cluster.kubectl("cordon", ...nodes.slice(0, -1));
     await cluster.kubectl("apply", ...applyArguments(manifest));
+    if (speakersOf(shape).length < nodes.length) {
+      const patch = JSON.stringify({ spec: { template: { spec: { nodeSelector: { speaker: "true" } } } } });
+      await cluster.kubectl("-n", "metallb-system", "patch", "daemonset/speaker", "-p", patch);
+    }
     if (variables)
       await cluster.kubectl("-n", "metallb-system", "set", "env", "daemonset/speaker", ...variables);
     const installed = new Installed(name, cluster, addresses);
@@ -127,6 +137,8 @@ export class Installed {
 
   /** Waits until all Pods are ready, and the Services answer. Returns false if that was so at once. */
   async recover(): Promise<boolean> {
+    // The cluster needs its speakers, a web server on each node, and a controller.
+    const podsMin = speakersOf(this.cluster.shape).length + this.cluster.nodes.length + 1;
     let tries = 0;
     const isHealthy = async (): Promise<boolean> => {
       tries++;
@@ -134,8 +146,7 @@ export class Installed {
       const ready = items.filter(({ status }) =>
         status.conditions?.some((each) => each.type === "Ready" && each.status === "True"),
       );
-      // A speaker and a web server on each node, and the controller.
-      if (ready.length < Math.max(items.length, 2 * nodes.length + 1)) return false;
+      if (ready.length < Math.max(items.length, podsMin)) return false;
       for (const address of this.addresses) await this.#fetch(address);
       return true;
     };

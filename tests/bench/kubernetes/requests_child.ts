@@ -1,45 +1,54 @@
 /**
  * See `LineProcess`. The first line starts requests to its addresses: each over a new connection, or with `isKeptAlive` as a POST over
  * an open one, or with `isDns` as a query. The second ends them, and gets for each address the times at which the lost ones began.
- * The line "peek" in between gets the time of the last loss, or 0. The rate holds on a busy machine too: a late request is made up for.
+ * The line "peek" in between gets the time of the last loss, or 0, and the line "list" gets the losses so far.
+ * The rate holds on a busy machine too: a late request is made up for.
  */
 import { Resolver } from "node:dns/promises";
 import { fetchFrom } from "../../e2e/support/http_pinger_child.ts";
 
 let isEnding = false;
 let lastLostAt = 0;
-let lost: Promise<number[][]> | undefined;
+let lost: number[][] = [];
+let calling: Promise<unknown> | undefined;
 
-for await (const line of console) {
-  if (!line) continue;
-  if (line === '"peek"') {
-    console.log(JSON.stringify(lastLostAt));
-    continue;
-  }
-  const { addresses, everyMs, patienceMs, isKeptAlive, isDns } = JSON.parse(line);
-  isEnding = lost !== undefined;
-  lost ??= Promise.all(
-    addresses.map((address: string) =>
-      findLost(() => (isDns ? lookUp : isKeptAlive ? post : fetchFrom)(address, patienceMs), everyMs),
-    ),
-  );
-  console.log(JSON.stringify(isEnding ? await lost : "started"));
-}
+for await (const line of console) if (line) console.log(JSON.stringify(await answer(JSON.parse(line))));
 process.exit();
 
-async function findLost(request: () => Promise<string>, everyMs: number): Promise<number[]> {
-  const outcomes: Promise<number[]>[] = [];
+async function answer(question: string | object): Promise<unknown> {
+  if (question === "peek") return lastLostAt;
+  if (question === "list") return lost;
+  if (calling) {
+    isEnding = true;
+    await calling;
+    return lost.map((times) => times.toSorted((a, b) => a - b));
+  }
+  const { addresses, everyMs, patienceMs, isKeptAlive, isDns } = question;
+  const request = isDns ? lookUp : isKeptAlive ? post : fetchFrom;
+  lost = addresses.map(() => []);
+  calling = Promise.all(
+    addresses.map((address, at) => keepCalling(() => request(address, patienceMs), everyMs, lost[at])),
+  );
+  return "started";
+}
+
+async function keepCalling(
+  request: () => Promise<string>,
+  everyMs: number,
+  lostTimes: number[],
+): Promise<void> {
+  const call = async (): Promise<void> => {
+    const beganAt = Date.now();
+    if ((await request()) === "answered") return;
+    lastLostAt = Date.now();
+    lostTimes.push(beganAt);
+  };
+  const calls: Promise<void>[] = [];
   for (let dueMs = performance.now(); !isEnding; dueMs += everyMs) {
     await Bun.sleep(Math.max(0, dueMs - performance.now()));
-    const beganAt = Date.now();
-    const lostOf = (outcome: string): number[] => {
-      if (outcome === "answered") return [];
-      lastLostAt = Date.now();
-      return [beganAt];
-    };
-    outcomes.push(request().then(lostOf));
+    calls.push(call());
   }
-  return (await Promise.all(outcomes)).flat();
+  await Promise.all(calls);
 }
 
 function post(address: string, patienceMs: number): Promise<string> {

@@ -1,10 +1,17 @@
-/** The API server's audit log shows which requests of the product's accounts it refused. */
+/** The API server's audit log shows what the product's accounts wrote, and which of their requests it refused. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 const logFile = "audit.log";
 const policyFile = "audit-policy.json";
 
+const writingVerbs: ReadonlySet<string> = new Set([
+  "create",
+  "update",
+  "patch",
+  "delete",
+  "deletecollection",
+]);
 /** A missing right, or a request that is wrong. 404, 409, 410 and 429 are ordinary answers. */
 const refusalCodes: ReadonlySet<number> = new Set([400, 403, 405, 413, 415, 422]);
 /** No client can avoid this 403, because the namespace can be deleted while the request is on its way. */
@@ -50,19 +57,33 @@ export class AuditLog {
 
   /** The refusals since the last call, each once: `controller patch configurationstates/controller: 403 …`. */
   async read(): Promise<string[]> {
+    const lines = (await this.#takeEvents())
+      .filter(({ responseStatus }) => refusalCodes.has(responseStatus?.code))
+      .filter(({ responseStatus }) => !responseStatus.message?.endsWith(terminatingNamespace))
+      .map(describe);
+    return [...new Set(lines)];
+  }
+
+  /** The writes since that time, in the form of {@link read}. A review is a question, although its verb is `create`. */
+  static async writesSince(directory: string, time: number): Promise<string[]> {
+    return (await new AuditLog(directory).#takeEvents())
+      .filter(({ verb, objectRef }) => writingVerbs.has(verb) && !objectRef?.resource.endsWith("reviews"))
+      .filter(({ requestReceivedTimestamp }) => Date.parse(requestReceivedTimestamp) >= time)
+      .map(describe);
+  }
+
+  async #takeEvents(): Promise<object[]> {
     const added = await Bun.file(this.#file).slice(this.#readBytes).text();
     const whole = added.slice(0, added.lastIndexOf("\n") + 1);
     this.#readBytes += Buffer.byteLength(whole);
-    const lines = whole
+    return whole
       .split("\n")
       .slice(0, -1)
-      .map((line) => JSON.parse(line))
-      .filter(({ responseStatus }) => refusalCodes.has(responseStatus?.code))
-      .filter(({ responseStatus }) => !responseStatus.message?.endsWith(terminatingNamespace))
-      .map(({ user, verb, objectRef = {}, requestURI, responseStatus: { code, message } }) => {
-        const target = [objectRef.resource, objectRef.name, objectRef.subresource].filter(Boolean).join("/");
-        return `${user.username.split(":").at(-1)} ${verb} ${target || requestURI}: ${code} ${message ?? ""}`;
-      });
-    return [...new Set(lines)];
+      .map((line) => JSON.parse(line));
   }
+}
+
+function describe({ user, verb, objectRef = {}, requestURI, responseStatus: { code, message } }): string {
+  const target = [objectRef.resource, objectRef.name, objectRef.subresource].filter(Boolean).join("/");
+  return `${user.username.split(":").at(-1)} ${verb} ${target || requestURI}: ${code} ${message ?? ""}`;
 }

@@ -1,8 +1,9 @@
 /**
- * The ways to break a cluster. Each function resolves when its fault is over, although the cluster may still have to recover. Two
- * faults may overlap, also on one node, so a fault skips a node that is off and waits for an API server that is away.
+ * The ways to break a cluster. A function with a duration resolves when its fault is over, although the cluster may still have to recover.
+ * Two faults may overlap, also on one node, so a fault skips a node that is off and waits for an API server that is away.
  */
 import { eventually } from "../../support/eventually.ts";
+import { LineProcess } from "../../support/line_process.ts";
 import { type Cluster, type Part, patienceMs } from "./cluster.ts";
 import type { NodeName } from "./plan.ts";
 
@@ -102,6 +103,14 @@ export function freezeSpeaker(cluster: Cluster, node: NodeName, seconds: number)
   return onNode(cluster, node, stopFor(processesOf("speaker"), seconds));
 }
 
+/** Stops only the speaker's main thread, as an endless computation would. Returns the function that lets it continue. */
+export async function stallMainThread(cluster: Cluster, node: NodeName): Promise<() => Promise<unknown>> {
+  const pid = Number(await cluster.exec(node, "sh", "-c", `${processesOf("speaker")} --oldest`));
+  const tracer = new LineProcess(cluster.command(node), `${import.meta.dir}/stall_child.ts`);
+  await tracer.ask({ verb: "stop", pid });
+  return () => tracer.ask({ verb: "continue", pid }).finally(() => tracer.end());
+}
+
 export function kill(
   cluster: Cluster,
   node: NodeName,
@@ -125,6 +134,14 @@ export async function cutPower(cluster: Cluster, part: Part, seconds: number): P
     await cluster.exec(part, "sh", "-c", "ip route flush proto bird; ip -6 route flush proto bird");
   await Bun.sleep(seconds * 1_000);
   await cluster.start(part);
+}
+
+/** A plain `poweroff`. The kubelet stops first, so it neither reports nor restarts the speaker. systemd waits for 90 s at most. */
+export async function shutDown(cluster: Cluster, node: NodeName): Promise<void> {
+  await onNode(cluster, node, "kill -STOP $(cat /run/kubelet.pid)");
+  await kill(cluster, node, "speaker", "TERM");
+  await onNode(cluster, node, `while ((SECONDS < 90)) && ${processesOf("speaker")}; do sleep 0.05; done`);
+  await cluster.stop(node);
 }
 
 /** An orderly reboot. It resolves when the kubelet and kube-proxy run again. */

@@ -1,0 +1,77 @@
+/** Lasting faults and planned work on real Kubernetes. tests/lasting has the rounds and the rules. */
+import { Option } from "commander";
+import { ClusterSite } from "../cluster/lasting/site.ts";
+import { describeRound, drawRound, drawRouter, type Round, roundNames } from "../lasting/draw.ts";
+import { playRound, type Result } from "../lasting/round.ts";
+import { type ShapeName, shapes } from "../network/shapes.ts";
+import { cleanUpOnSignal } from "./ending.ts";
+import { ownPrograms } from "./kubernetes/programs.ts";
+import { inTurns, Series, type SeriesOptions, seriesCommand } from "./kubernetes/series.ts";
+
+const command = seriesCommand("lasting")
+  .description("Lasting faults and planned work on real Kubernetes. A round takes about three minutes.")
+  .addOption(new Option("--shape <name>", "the network").choices(Object.keys(shapes)).default("flat"))
+  .addOption(new Option("--only <names...>", "draws only these kinds of rounds").choices(roundNames))
+  .parse();
+const options = command.opts<SeriesOptions & { shape: ShapeName; only?: string[] }>();
+
+const { seed, only, beside } = options;
+const shape = shapes[options.shape];
+if (!drawRound(shape, seed, options.from, only))
+  command.error(`The shape "${options.shape}" cannot have the round "${only}".`);
+// MetalLB's native mode has neither BFD nor graceful restart.
+const router = {
+  ...drawRouter(seed),
+  ...(beside.length > 0 && { hasBfd: false, hasGracefulRestart: false }),
+};
+const network = { shape, router };
+const flags = [
+  `--shape ${options.shape}`,
+  ...(only ? ["--only", ...only] : []),
+  ...beside.map(({ manifest }) => `--beside ${manifest}`),
+];
+const series = new Series("lasting", options.shape, flags, options);
+console.log(`Router: ${JSON.stringify(router)}`);
+
+// The clusters end with this process, and an orderly exit also removes the images.
+cleanUpOnSignal(() => {});
+const { recommended } = await ownPrograms();
+const sites = await Promise.all(
+  [recommended, ...beside].map((program) => ClusterSite.start(program, network)),
+);
+let failedRounds = 0;
+for (const number of series.rounds) {
+  const round = drawRound(shape, seed, number, only);
+  console.log(`\nRound ${number}: ${describeRound(round)}`);
+  const [ownViolations] = await inTurns(sites, (site) => play(site, number, round));
+  if (ownViolations.length > 0) failedRounds++;
+}
+console.log(`\n${failedRounds} of ${series.rounds.length} rounds broke a rule.`);
+for (const { installed } of sites) await installed.cluster.remove();
+process.exit(failedRounds > 0 ? 1 : 0);
+
+/** Returns the violations. */
+async function play(site: ClusterSite, number: number, round: Round): Promise<string[]> {
+  const { installed } = site;
+  const startedAt = Date.now();
+  const { losses, violations: all } = await tryRound(site, round);
+  // The rules are the promises of metallb-ts, so they do not apply to another program.
+  const violations = all.filter((text) => site.isOurs || !text.startsWith("rule "));
+  for (const [service, { requests, seconds }] of Object.entries(losses)) {
+    const last = requests > 0 ? `, the last after ${seconds.toFixed(1)} s` : "";
+    console.log(`  ${installed.name}: ${requests} failed requests to ${service}${last}`);
+  }
+  const statuses = site.statuses.filter(({ at }) => at >= startedAt);
+  series.record(installed, number, { what: describeRound(round), startedAt, losses, violations }, statuses);
+  return violations;
+}
+
+async function tryRound(site: ClusterSite, round: Round): Promise<Result> {
+  try {
+    // The workload's Pod may still be starting on a node that the last round has switched off.
+    await site.installed.recover();
+    return await playRound(site, network, round);
+  } catch (error) {
+    return { losses: {}, violations: [`the round ended early: ${error}`] };
+  }
+}

@@ -1,0 +1,112 @@
+/** The real cluster as the site of the rounds in tests/lasting. */
+import { callersOf } from "../../bench/kubernetes/callers.ts";
+import { Installed } from "../../bench/kubernetes/installed.ts";
+import type { Program } from "../../bench/kubernetes/programs.ts";
+import { holdConnections } from "../../e2e/support/held_connections.ts";
+import type { Network } from "../../lasting/rules.ts";
+import {
+  type Admin,
+  type Client,
+  type Damage,
+  requestEveryMs,
+  type Site,
+  type Status,
+} from "../../lasting/site.ts";
+import { objectsOf, servicesOf, type WatchedService } from "../../lasting/workload.ts";
+import { cardsIn, nodesOf } from "../../network/shapes.ts";
+import { AuditLog } from "../harness/audit.ts";
+import type { Cluster } from "../harness/cluster.ts";
+import { asns } from "../harness/configuration.ts";
+import { drainable } from "../harness/objects.ts";
+import { Terminal } from "../harness/terminal.ts";
+import { adminOf } from "./admin.ts";
+import { inflict } from "./damage.ts";
+
+const connectionsPerService = 20;
+const emptyReport = { services: { reachable: 0 }, problems: [] };
+
+export class ClusterSite implements Site {
+  readonly quietMs = 20_000;
+  readonly admin: Admin;
+  /** What each `metallb status` has printed. */
+  readonly statuses: { readonly at: number; readonly status: Status; readonly stderr: string }[] = [];
+  readonly #cluster: Cluster;
+  readonly #services: readonly WatchedService[];
+
+  private constructor(
+    readonly installed: Installed,
+    readonly isOurs: boolean,
+  ) {
+    this.#cluster = installed.cluster;
+    this.#services = servicesOf(this.#cluster.shape);
+    this.admin = adminOf(this.#cluster);
+  }
+
+  /** Starts a cluster with the program and the workload. It ends with this process. */
+  static async start(program: Program, { shape, router }: Network): Promise<ClusterSite> {
+    const objects = [...objectsOf(shape, router, asns), ...nodesOf(shape).map((node) => drainable(node))];
+    const addresses = servicesOf(shape).map(({ address }) => address);
+    const installed = await Installed.start(program, objects, addresses, {
+      shape,
+      router,
+      spreadsControllers: true,
+    });
+    return new ClusterSite(installed, await installed.isOurs());
+  }
+
+  damage(damage: Damage): Promise<() => Promise<unknown>> {
+    return inflict(this.#cluster, damage);
+  }
+
+  async startClient(): Promise<Client> {
+    const { addresses } = this.installed;
+    const callers = await callersOf(this.#cluster, [{ addresses, everyMs: requestEveryMs }]);
+    await callers.begin();
+    return { lost: async () => this.#byName(await callers.lost()), [Symbol.asyncDispose]: callers.end };
+  }
+
+  /** If the connections cannot be opened, as while the only node is off, all of them count as broken. */
+  async holdConnections(work: () => Promise<unknown>): Promise<Record<string, number>> {
+    const { addresses } = this.installed;
+    await using held = await holdConnections(this.#cluster, addresses, connectionsPerService).catch(
+      () => undefined,
+    );
+    await work();
+    const results = await held?.end();
+    return this.#byName(addresses.map((address) => results?.[address].cut ?? connectionsPerService));
+  }
+
+  /** Another program has no such command, so only its client decides whether it is healthy. */
+  async status(): Promise<Status> {
+    if (!this.isOurs) return { ...emptyReport, exitCode: 0 };
+    using terminal = new Terminal(this.#cluster);
+    const { code, stdout, stderr } = await terminal.tryRun("metallb status --json");
+    // The command prints no report if it fails.
+    const status = { ...emptyReport, ...JSON.parse(stdout || "{}"), exitCode: code };
+    this.statuses.push({ at: Date.now(), status, stderr });
+    return status;
+  }
+
+  /** Reads the ARP and NDP caches of the machine that sends the requests into the pool's subnet. */
+  async announcers(): Promise<Record<string, string | undefined>> {
+    const { shape } = this.#cluster;
+    const cards = cardsIn(shape, shape.poolSubnet);
+    const lastHop = cards.some(({ machine }) => machine === "client") ? "client" : "router";
+    const neighbours = JSON.parse(await this.#cluster.exec(lastHop, "ip", "-json", "neighbour"));
+    const nodeFor = (address: string): string | undefined => {
+      const entry = neighbours.find(({ dst }) => dst === address);
+      return cards.find(({ mac }) => mac === entry?.lladdr)?.machine;
+    };
+    const atLayer2 = this.#services.filter(({ protocol }) => protocol === "layer2");
+    return Object.fromEntries(atLayer2.map(({ name, address }) => [name, nodeFor(address)]));
+  }
+
+  async writesSince(time: number): Promise<string[]> {
+    const writes = await AuditLog.writesSince(this.#cluster.state, time);
+    return writes.filter((write) => !/^controller \w+ leases\b/.test(write));
+  }
+
+  #byName<Value>(values: readonly Value[]): Record<string, Value> {
+    return Object.fromEntries(this.#services.map(({ name }, at) => [name, values[at]]));
+  }
+}
