@@ -2,7 +2,7 @@
 import { callersOf } from "../../bench/kubernetes/callers.ts";
 import { Installed } from "../../bench/kubernetes/installed.ts";
 import type { Program } from "../../bench/kubernetes/programs.ts";
-import { holdConnections } from "../../e2e/support/held_connections.ts";
+import { type HeldConnections, holdConnections } from "../../e2e/support/held_connections.ts";
 import type { Network } from "../../lasting/rules.ts";
 import {
   type Admin,
@@ -23,6 +23,11 @@ import { adminOf } from "./admin.ts";
 import { inflict } from "./damage.ts";
 
 const connectionsPerService = 20;
+/**
+ * Held connections take their source ports in turn from this range, which is below the kernel's own. A port that a request has just
+ * used would meet the limit "Reused source ports" of docs/how_connections.md, which `bun run bench source_ports` measures.
+ */
+const heldPorts = { first: 10_000, count: 20_000 };
 const emptyReport = { services: { reachable: 0 }, problems: [] };
 
 export class ClusterSite implements Site {
@@ -32,6 +37,7 @@ export class ClusterSite implements Site {
   readonly statuses: { readonly at: number; readonly status: Status; readonly stderr: string }[] = [];
   readonly #cluster: Cluster;
   readonly #services: readonly WatchedService[];
+  #usedPorts = 0;
 
   private constructor(
     readonly installed: Installed,
@@ -68,9 +74,7 @@ export class ClusterSite implements Site {
   /** If the connections cannot be opened, as while the only node is off, all of them count as broken. */
   async holdConnections(work: () => Promise<unknown>): Promise<Record<string, number>> {
     const { addresses } = this.installed;
-    await using held = await holdConnections(this.#cluster, addresses, connectionsPerService).catch(
-      () => undefined,
-    );
+    await using held = await this.#openConnections().catch(() => undefined);
     await work();
     const results = await held?.end();
     return this.#byName(addresses.map((address) => results?.[address].cut ?? connectionsPerService));
@@ -104,6 +108,14 @@ export class ClusterSite implements Site {
   async writesSince(time: number): Promise<string[]> {
     const writes = await AuditLog.writesSince(this.#cluster.state, time);
     return writes.filter((write) => !/^controller \w+ leases\b/.test(write));
+  }
+
+  #openConnections(): Promise<HeldConnections> {
+    const { addresses } = this.installed;
+    const [patienceMs, pauseMs] = [10_000, 200];
+    const firstPort = heldPorts.first + (this.#usedPorts % heldPorts.count);
+    this.#usedPorts += addresses.length * connectionsPerService;
+    return holdConnections(this.#cluster, addresses, connectionsPerService, patienceMs, pauseMs, firstPort);
   }
 
   #byName<Value>(values: readonly Value[]): Record<string, Value> {

@@ -19,6 +19,8 @@ export async function holdConnections(
   count: number,
   patienceMs = 10_000,
   pauseMs = 200,
+  /** The connections use the source ports from this one on. With 0, the kernel chooses them. */
+  firstPort = 0,
 ): Promise<HeldConnections> {
   const program = [
     process.execPath,
@@ -26,6 +28,7 @@ export async function holdConnections(
     `${count}`,
     `${patienceMs}`,
     `${pauseMs}`,
+    `${firstPort}`,
   ];
   const child = spawnShared(lan.command("client", ...program, ...addresses), {
     stdin: "pipe",

@@ -1,6 +1,6 @@
 /**
- * `COUNT PATIENCE_MS PAUSE_MS ADDRESS…`: opens COUNT HTTP connections to each address and prints "open". Each asks again and again until
- * standard input ends. Then it prints {@link Held} by address.
+ * `COUNT PATIENCE_MS PAUSE_MS FIRST_PORT ADDRESS…`: opens COUNT HTTP connections to each address and prints "open".
+ * Each asks again and again until standard input ends. Then it prints {@link Held} by address.
  */
 import { connect, type Socket } from "node:net";
 
@@ -15,11 +15,12 @@ export interface Held {
 
 const patienceMs = Number(process.argv[3]);
 const pauseMinMs = Number(process.argv[4]);
+let nextPort = Number(process.argv[5]);
 /** Of all connections together, so that client and servers can share a small machine. */
 const requestsPerSecondMax = 2_000;
 const openedAtOnce = 50;
 
-if (import.meta.main) await main(Number(process.argv[2]), process.argv.slice(5));
+if (import.meta.main) await main(Number(process.argv[2]), process.argv.slice(6));
 
 async function main(count: number, addresses: string[]): Promise<void> {
   const pauseMs = Math.max(pauseMinMs, (1_000 * count * addresses.length) / requestsPerSecondMax);
@@ -41,7 +42,9 @@ async function open(host: string, count: number): Promise<Socket[]> {
   while (sockets.length < count) {
     const length = Math.min(openedAtOnce, count - sockets.length);
     // An error is followed by "close", which `ask` sees.
-    const batch = Array.from({ length }, () => connect({ host, port: 80 }).on("error", () => {}));
+    const batch = Array.from({ length }, () =>
+      connect({ host, port: 80, localPort: nextPort > 0 ? nextPort++ : undefined }).on("error", () => {}),
+    );
     if ((await Promise.all(batch.map(ask))).includes(false)) {
       console.error(`a new connection to ${host} got no answer`);
       process.exit(1);
