@@ -158,10 +158,15 @@ export function withMoves(
   beforeMs: number = spreadMs,
 ): Fault {
   const [node] = fault.nodes;
+  // A speaker that the others still hear hands its addresses over, and reports those moves itself.
+  const isHandover = fault.kind === "not-delivering";
   const moves = reports.flatMap(({ node: by, history = [], clockOffsetMs = 0 }) =>
     history.filter(
       ({ kind, from, to, startedAt }) =>
-        kind === "moved" && from === node && to === by && covers(fault, startedAt + clockOffsetMs, beforeMs),
+        kind === "moved" &&
+        from === node &&
+        by === (isHandover ? from : to) &&
+        covers(fault, startedAt + clockOffsetMs, beforeMs),
     ),
   );
   const moved = moves.reduce((sum, { count }) => sum + count, 0);

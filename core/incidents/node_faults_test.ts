@@ -3,7 +3,7 @@ import { speakerState } from "#core/cluster/testing/mod.ts";
 import { incidentCause } from "#core/report/shapes/mod.ts";
 import { availabilityOf } from "./availability.ts";
 import { incidentsOf } from "./incidents.ts";
-import { nodeFaults, wasIsolated } from "./node_faults.ts";
+import { nodeFaults, wasIsolated, withMoves } from "./node_faults.ts";
 import { emptyRecord, merged } from "./record.ts";
 
 /** `lost`: by speaker, the nodes that it had lost from second 100 to 140. */
@@ -141,4 +141,13 @@ test.each([
     { kind: "not-delivering", nodes: ["a"], why, startedAt: 110_000, endedAt: endSecond * 1_000 },
   ];
   expect(incidentsOf(merged(emptyRecord, { faults }), { since: 0 }).map(incidentCause)).toEqual(causes);
+});
+
+test.each([
+  ["not-delivering", 2],
+  ["cut-off", 0],
+])("the moves that a node reports itself while it is %s count as %d", (kind, moved) => {
+  const history = [{ kind: "moved", from: "a", to: "b", startedAt: 100_000, count: 2 }];
+  const fault = { kind, nodes: ["a"], startedAt: 100_000, endedAt: Infinity };
+  expect(withMoves(fault, [speakerState({ node: "a", history })]).moved).toBe(moved);
 });
