@@ -23,7 +23,7 @@ export type BpfStep =
 /** Offsets from here read the kernel's metadata of a packet instead of its bytes. */
 const SKF_AD_OFF = 0xfffff000;
 /** The receiver of the frame; 3 (PACKET_OTHERHOST) is neither this host nor a group. */
-const bpfPacketType = SKF_AD_OFF + 4;
+export const bpfPacketType = SKF_AD_OFF + 4;
 /** The interface of the packet. Sockets on the parent of a VLAN get its frames too, with the VLAN's index. */
 const bpfInterfaceIndex = SKF_AD_OFF + 8;
 

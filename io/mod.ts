@@ -26,6 +26,7 @@ export {
   neighbourEtherTypes,
   neighbourFilter,
   routerFilter,
+  unicastNeighbourFilter,
   widenedArpFilter,
 } from "./neighbour_filters.ts";
 export { neighbourMacs } from "./neighbours.ts";

@@ -9,7 +9,7 @@ import {
   nextHeaderIcmpv6,
 } from "#core/l2/mod.ts";
 import { addressToBytes, type Family, type IpAddress } from "#core/net/mod.ts";
-import { assemble, type BpfStep, ofThisInterface, wholePacket } from "./bpf.ts";
+import { assemble, type BpfStep, bpfPacketType, ofThisInterface, wholePacket } from "./bpf.ts";
 import { memberSteps } from "./bpf_set.ts";
 
 /**
@@ -118,6 +118,22 @@ export function neighbourFilter(
   if (family === "ipv6") return ndpFilter(interfaceIndex, addresses.map(addressToBytes));
   const numbers = addresses.map(({ value }) => Number(value));
   return arpFilter(interfaceIndex, numbers);
+}
+
+/** Like {@link neighbourFilter}, but without the broadcasts by which all other hosts ask for these addresses. */
+export function unicastNeighbourFilter(
+  interfaceIndex: number,
+  family: Family,
+  addresses: readonly IpAddress[],
+): Uint8Array {
+  const packetHost = 0;
+  const before = assemble([
+    { load: 4, at: bpfPacketType },
+    { ifEqual: packetHost, matched: "filter" },
+    { keep: 0 },
+    { label: "filter" },
+  ]);
+  return Buffer.concat([before, neighbourFilter(interfaceIndex, family, addresses)]);
 }
 
 /** Passes Router Solicitations and Advertisements of exactly this interface, from this link (RFC 4861 §6.1). */

@@ -118,6 +118,7 @@ const exclusionRemedies = {
   "announce.no-matching-interface": "interfaces",
   "announce.no-usable-interface": "no-interface",
   "announce.no-connected-route": "subnet",
+  "announce.not-connected": "subnet",
   "announce.not-delivering": "delivery",
   "announce.service-not-delivered": "delivery",
   "announce.local-pref-conflict": "conflict",

@@ -54,6 +54,7 @@ const handlers: {
   "send-checks": toDataPlane,
   "ask-in-advance": toDataPlane,
   "end-stand-in": toDataPlane,
+  "check-networks": toDataPlane,
   "set-facts": toDataPlane,
 
   "set-kernel": (order, { drivers }) => drivers.kernel.call((kernel) => kernel.set(order)),

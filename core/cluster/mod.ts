@@ -11,6 +11,7 @@ export type { ApiStatus, ClusterEvent, ControllerFailures, StateChanges } from "
 export { allowedExternalIps, withExternalIps } from "./external_ips.ts";
 export { type AddressGroup, AddressGroups } from "./groups.ts";
 export { amountOf, memoryMinimumMi, memoryRecommendedMi } from "./memory.ts";
+export * from "./networks.ts";
 export { isDead } from "./node_verdicts.ts";
 export {
   allSpeakersHave,

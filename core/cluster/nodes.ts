@@ -10,6 +10,7 @@ import { isEqual } from "#core/equal/mod.ts";
 import type { NodeView } from "#core/ipam/mod.ts";
 import { type IpAddress, matchesInterface, prefixContains } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import { faultyNetworksOf } from "./networks.ts";
 import type { NodeFacts, NodeOwnAddress, SpeakerFacts } from "./types.ts";
 
 const excludeLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
@@ -25,8 +26,10 @@ export function nodeFacts(
   // node.
   const isCordonDrain =
     live.every(({ facts }) => facts?.drainsOnCordon) && live.some(({ facts }) => facts?.keepsConnections);
+  const areNetworksKnown = live.every(({ facts }) => facts?.networks);
   const nodes = all.map(({ node, ...speaker }): NodeFacts => {
     const { name, labels, networkUnavailable, isShuttingDown, internalIPs: addresses } = node;
+    const faultyNetworks = areNetworksKnown ? faultyNetworksOf(speaker.facts?.networks) : [];
     return {
       name,
       labels,
@@ -36,6 +39,7 @@ export function nodeFacts(
       isDraining:
         isDraining(node) ||
         (isCordonDrain && node.isCordoned === true && nodeAnnotations.drain.text(node) === undefined),
+      ...(faultyNetworks.length > 0 && { faultyNetworks }),
       ...speaker,
     };
   });
@@ -97,6 +101,7 @@ export function assumedFacts(stableSince: number): SpeakerFacts {
     alignsDelays: true,
     knowsDelivery: true,
     failingAddresses: [],
+    networks: [],
     hasNetAdmin: true,
     knowsEgress: true,
     drainsOnCordon: true,
@@ -228,6 +233,7 @@ export function nodeChange(
       previous.networkUnavailable === node.networkUnavailable &&
       (previous.isDraining ?? false) === (node.isDraining ?? false) &&
       previous.failsCheck === node.failsCheck &&
+      isEqual(previous.faultyNetworks, node.faultyNetworks) &&
       previous.standIn === node.standIn &&
       sameFacts(previous.facts, node.facts);
     if (!isSame) changed.push(node);

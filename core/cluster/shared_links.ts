@@ -1,5 +1,6 @@
 import { isEqual } from "#core/equal/mod.ts";
 import type { Mac, Prefix } from "#core/net/mod.ts";
+import { faultyNetworksOf, isCutOff, isInNetwork } from "./networks.ts";
 import type { SpeakerFacts } from "./types.ts";
 
 /** A subnet that two nodes have, with the interface of each. */
@@ -14,16 +15,18 @@ export interface SharedLink {
 
 /**
  * The links on which one node can send Ethernet frames directly to another. The list is empty if the receiving node's release
- * does not report a MAC for each interface.
+ * does not report a MAC for each interface. A network from which one of the nodes is cut off is left out.
  */
 export function sharedLinks(from: SpeakerFacts | undefined, to: SpeakerFacts | undefined): SharedLink[] {
   if (!from || !to?.knowsDelivery) return [];
+  const cut = [from, to].flatMap(({ networks }) => faultyNetworksOf(networks)).filter(isCutOff);
+  const isCut = ({ address }: Prefix): boolean => cut.some((network) => isInNetwork(network, address));
   const links: SharedLink[] = [];
   to.interfaces.forEach(({ name, connected }, index) => {
     const mac = to.macs?.[index];
     for (const prefix of connected) {
       const own = from.interfaces.find((each) => each.connected.some((other) => isEqual(other, prefix)));
-      if (own && mac !== undefined) links.push({ prefix, from: own.name, to: name, mac });
+      if (own && mac !== undefined && !isCut(prefix)) links.push({ prefix, from: own.name, to: name, mac });
     }
   });
   return links;

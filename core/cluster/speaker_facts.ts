@@ -1,20 +1,24 @@
 /** Encodes and decodes the facts that a speaker tells the other speakers about itself, such as its interfaces and features. */
 import { Reader, ShortReadError, Writer } from "#core/bytes/mod.ts";
 import {
-  addressFromBytes,
-  addressToBytes,
-  familyBits,
   formatAddress,
   formatPrefix,
-  hostPrefix,
   type Mac,
   macFromBytes,
   macToBytes,
-  maskAddress,
   type Prefix,
-  parsePrefix,
 } from "#core/net/mod.ts";
-import type { RoutingSession, SpeakerFacts } from "./types.ts";
+import {
+  networkList,
+  prefixBytes,
+  prefixList,
+  readNetworks,
+  readPrefix,
+  readPrefixes,
+  readSessions,
+  sessionList,
+} from "./fact_lists.ts";
+import type { SpeakerFacts } from "./types.ts";
 
 /**
  * {@link SpeakerFacts} as bytes, for the ring's messages. Version 1, big-endian:
@@ -25,15 +29,14 @@ import type { RoutingSession, SpeakerFacts } from "./types.ts";
  *     +-------+-------+---------------+-------+-------+--- - - - - ---+-------+--- - ---+--- - - - - -+--- - - - - - - --+-------+
  *
  * - An interface is the length and the UTF-8 of its name, the count of its prefixes, and the prefixes.
- * - A prefix is the number 4 or 6, its length in bits, and as many bytes of the address as these bits need.
+ * - fact_lists.ts describes prefixes, sessions and networks.
  * - A MAC has 6 bytes.
  * - `standsInFor` names the node for which this speaker answers ARP and NDP while that node's speaker restarts. It is a length
  *   and UTF-8, and is present only if its flag is set.
  * - `failingAddresses` is a count and that many prefixes of full length. It is present only if its flag is set.
  *
  * After the last flags, `linkAddresses` and `blockedPaths` follow as a count and prefixes, then one more byte of flags, and then
- * a count and the `sessions`. A session is the length and the UTF-8 of its peer's name, 4 bytes for the router, and a byte with
- * a bit for each family. The message may end where the rest is empty. Older releases end it earlier, and ignore what later ones add.
+ * `sessions` and `networks`. The message may end where the rest is empty. Older releases end it earlier, and ignore what later ones add.
  */
 const version = 1;
 const flag = { isTruncated: 1, isAnswering: 2, standsInFor: 64, failingAddresses: 128 } as const;
@@ -59,11 +62,8 @@ const tailFlagBits = [
   ["areStandInsStopped", 2],
   ["withdrawsRoutes", 4],
 ] as const;
-/** This bit of the last byte of flags says that sessions follow. */
-const sessionsFlag = 8;
-const familyFlags = { ipv4: 1, ipv6: 2 } as const;
-/** The room for sessions, which is enough for about a dozen. */
-const sessionsBytesMax = 250;
+/** These bits of the last byte of flags say which lists follow. */
+const listFlag = { sessions: 8, networks: 16 } as const;
 export const speakerFactsBytesMax = 1_000;
 /** Linux: IFNAMSIZ, 16 with the closing zero. */
 const nameBytesMax = 15;
@@ -151,43 +151,11 @@ export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
 
 /** Encodes the last byte of flags and what follows it. The result is empty if no such fact is set. */
 function tailBytes(facts: SpeakerFacts): number[] {
-  const flags = bitsOf(tailFlagBits, facts);
-  if (facts.sessions) return [flags | sessionsFlag, ...sessionList(facts.sessions)];
-  return flags > 0 ? [flags] : [];
-}
-
-function sessionList(sessions: readonly RoutingSession[]): number[] {
-  const writer = new Writer(sessionsBytesMax);
-  let count = 0;
-  for (const { peer, router, families } of sessions) {
-    const name = new TextEncoder().encode(peer);
-    if (writer.free < name.length + 6) continue;
-    const bits = families.reduce((all, family) => all | familyFlags[family], 0);
-    writer.u8(name.length).bytes(name).u32(router).u8(bits);
-    count++;
-  }
-  return [count, ...writer.finish()];
-}
-
-function readSessions(reader: Reader): RoutingSession[] {
-  return Array.from({ length: reader.u8() }, () => {
-    const peer = new TextDecoder().decode(reader.bytes(reader.u8()));
-    const router = reader.u32();
-    const bits = reader.u8();
-    return { peer, router, families: (["ipv4", "ipv6"] as const).filter((each) => bits & familyFlags[each]) };
-  });
-}
-
-/** Encodes a count and as many of the prefixes as fit into `room` bytes, which include the count. */
-function prefixList(texts: readonly string[], room: number): number[] {
-  const bytes = [0];
-  for (const prefix of texts.slice(0, 255).flatMap((text) => parsePrefix(hostPrefix(text)) ?? [])) {
-    const more = prefixBytes(prefix);
-    if (bytes.length + more.length > room) break;
-    bytes.push(...more);
-    bytes[0] = (bytes[0] ?? 0) + 1;
-  }
-  return bytes;
+  const { sessions, networks } = facts;
+  const flags =
+    bitsOf(tailFlagBits, facts) | (sessions ? listFlag.sessions : 0) | (networks ? listFlag.networks : 0);
+  if (flags === 0) return [];
+  return [flags, ...(sessions ? sessionList(sessions) : []), ...(networks ? networkList(networks) : [])];
 }
 
 type FlagBits = readonly (readonly [keyof SpeakerFacts, number])[];
@@ -238,6 +206,9 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
   const [links, blocked] = [readPrefixes(reader), readPrefixes(reader)];
   if (!failing || !links || !blocked) return "prefix";
   const tailFlags = reader.remaining > 0 ? reader.u8() : 0;
+  const sessions = tailFlags & listFlag.sessions ? readSessions(reader) : undefined;
+  const networks = tailFlags & listFlag.networks ? readNetworks(reader) : undefined;
+  if (tailFlags & listFlag.networks && !networks) return "prefix";
   const last = flagsIn(lastFlagBits, lastFlags);
   // A speaker without NET_ADMIN sends empty lists only to reach the byte after them.
   const hasPaths = hasLists && (tailFlags === 0 || last.hasNetAdmin);
@@ -251,7 +222,8 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
     ...flagsIn(firstFlagBits, flags),
     ...last,
     ...flagsIn(tailFlagBits, tailFlags),
-    ...((tailFlags & sessionsFlag) !== 0 && { sessions: readSessions(reader) }),
+    ...(sessions && { sessions }),
+    ...(networks && { networks }),
     ...(hasPaths && { linkAddresses: links.map(addressOf) }),
     ...(blocked.length > 0 && { blockedPaths: blocked.map(formatPrefix) }),
     ...(standsInFor !== undefined && { standsInFor }),
@@ -264,36 +236,6 @@ function readName(bytes: Uint8Array): string | undefined {
   if (bytes.length === 0 || bytes.length > nameBytesMax) return undefined;
   const name = new TextDecoder().decode(bytes);
   return name.includes("\ufffd") ? undefined : name;
-}
-
-/** Reads a count and that many prefixes. The list is empty at the end of the message, and undefined if a prefix is invalid. */
-function readPrefixes(reader: Reader): Prefix[] | undefined {
-  const prefixes: Prefix[] = [];
-  for (let left = reader.remaining > 0 ? reader.u8() : 0; left > 0; left--) {
-    const prefix = readPrefix(reader);
-    if (!prefix) return undefined;
-    prefixes.push(prefix);
-  }
-  return prefixes;
-}
-
-function readPrefix(reader: Reader): Prefix | undefined {
-  const family = reader.u8();
-  const length = reader.u8();
-  if ((family !== 4 && family !== 6) || length > (family === 4 ? 32 : 128)) return undefined;
-  const whole = new Uint8Array(family === 4 ? 4 : 16);
-  whole.set(reader.bytes(Math.ceil(length / 8)));
-  const address = addressFromBytes(whole);
-  return address && maskAddress(address, length);
-}
-
-function prefixBytes({ address, length }: Prefix): Uint8Array {
-  const bytes = addressToBytes(maskAddress(address, length).address).subarray(0, Math.ceil(length / 8));
-  return new Writer(2 + bytes.length)
-    .u8(familyBits(address.family) === 32 ? 4 : 6)
-    .u8(length)
-    .bytes(bytes)
-    .finish();
 }
 
 function clamped(value: number, most: number): number {

@@ -8,6 +8,7 @@
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
 import type { Family, Mac, Prefix } from "#core/net/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
+import type { FaultyNetwork, NetworkState } from "./networks.ts";
 
 /** A Service with addresses, and the facts that decide which nodes may announce it. `announcedServiceOf` makes one. */
 export interface AnnouncedService {
@@ -56,6 +57,8 @@ export interface NodeFacts {
   readonly failsCheck?: boolean;
   /** The addresses for which the node fails the delivery check, if all speakers support that. The set is never empty. */
   readonly failingAddresses?: ReadonlySet<string>;
+  /** The networks in which the node does not work, if all speakers support that. The list is never empty. */
+  readonly faultyNetworks?: readonly FaultyNetwork[];
   /** The node that answers on behalf of this one while its speaker restarts. This node then counts as having a speaker. */
   readonly standIn?: string;
 }
@@ -96,6 +99,8 @@ export interface SpeakerFacts {
    * node.
    */
   readonly failingAddresses?: readonly string[];
+  /** How the node works in the subnets of the layer 2 pools. Releases without this field do not consider that in elections. */
+  readonly networks?: readonly NetworkState[];
   /** One of the speaker's BGP sessions is established. */
   readonly isRouting?: true;
   /** The speaker's established BGP sessions over which it has sent its routes. A long list is shortened. */

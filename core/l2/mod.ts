@@ -50,6 +50,7 @@ export {
   writeNdpChecksum,
 } from "./ndp.ts";
 export { ndpFrameBytes, respondNdp, unsolicitedAdvertisement } from "./ndp_responder.ts";
+export { judgeLink, Neighbour } from "./network_check.ts";
 export {
   announcedMac,
   isOnInterface,
@@ -65,6 +66,7 @@ export {
   neighbourRequest,
   readNeighbourFrame,
   unaskedAnswer,
+  unicastRequest,
 } from "./probe_frames.ts";
 export { Probing } from "./probing.ts";
 export { respond } from "./responder.ts";

@@ -55,6 +55,15 @@ export function neighbourRequest(mac: Mac, from: IpAddress, address: IpAddress):
     : ndpSolicitation(mac, from, addressToBytes(address));
 }
 
+/** Turns a request into one that only the neighbour with this MAC receives (RFC 1122 §2.3.2.1; RFC 4861 §7.3.3). */
+export function unicastRequest(request: Uint8Array, destination: Mac): Uint8Array {
+  const ndp = decodeNdp(request);
+  if (typeof ndp !== "string") return encodeNdp({ ...ndp, destination, destinationAddress: ndp.target });
+  const frame = request.slice();
+  frame.set(macToBytes(destination));
+  return frame;
+}
+
 /**
  * An answer from `source` that gives the address another host's MAC, sent to one neighbour. It creates no cache entry
  * there (RFC 826; RFC 4861 §7.2.5), and needs none of the neighbour's addresses.

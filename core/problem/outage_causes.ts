@@ -66,6 +66,23 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
     en: "a node was isolated from the others",
     ko: "노드가 다른 노드로부터 고립되었기 때문입니다",
   },
+  "network.no-carrier": {
+    en: "{interface} of {node} had no carrier",
+    ko: "{node} 노드의 {interface} 인터페이스에 캐리어가 없었기 때문입니다",
+  },
+  "network.unreachable": {
+    en: "{interface} of {node} was cut off from its subnet",
+    ko: "{node} 노드의 {interface} 인터페이스가 서브넷에서 단절되었기 때문입니다",
+  },
+  "network.packet-loss": {
+    en: "{interface} of {node} lost packets",
+    ko: "{node} 노드의 {interface} 인터페이스가 패킷을 잃었기 때문입니다",
+  },
+  "network.no-gateway": {
+    en: "{interface} of {node} did not reach the gateway",
+    ko: "{node} 노드의 {interface} 인터페이스가 게이트웨이에 도달하지 못했기 때문입니다",
+  },
+  "network.shared-fault": noArpReply,
   "ring.other-key": {
     en: "the speakers had different memberlist keys",
     ko: "스피커들의 memberlist 키가 서로 달랐기 때문입니다",

@@ -37,6 +37,7 @@ export const problemKinds = [
   "memberlist-secret",
   "node-not-off",
   "restart-needed",
+  "network-fault",
 ] as const;
 export type ProblemKind = (typeof problemKinds)[number];
 

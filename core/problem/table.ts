@@ -5,6 +5,7 @@ import { bugRows } from "./rows/bugs.ts";
 import { clusterRows } from "./rows/cluster.ts";
 import { configurationRows } from "./rows/configuration.ts";
 import { egressRows } from "./rows/egress.ts";
+import { networkRows } from "./rows/networks.ts";
 import { nodeRows } from "./rows/nodes.ts";
 import { ownPodRows } from "./rows/own_pods.ts";
 import { poolRows } from "./rows/pools.ts";
@@ -19,6 +20,7 @@ const rows = {
   ...ownPodRows,
   ...bugRows,
   ...nodeRows,
+  ...networkRows,
   ...safetyLimitRows,
   ...serviceRows,
   ...addressRows,

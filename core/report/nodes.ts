@@ -68,13 +68,17 @@ export const subnetsOf: OfState<{ prefix: string; nodes: string[]; pools: string
 );
 
 /** A route that cannot be parsed is left out. */
-export function parseFacts({ interfaces, stableSince, ...rest }: SpeakerFactsState): SpeakerFacts {
+export function parseFacts({ interfaces, networks, stableSince, ...rest }: SpeakerFactsState): SpeakerFacts {
   return {
     ...rest,
     interfaces: interfaces.map(({ name, connected }) => ({
       name,
       connected: connected.flatMap((text) => parsePrefix(text) ?? []),
     })),
+    networks: networks?.flatMap((network) => {
+      const subnet = parsePrefix(network.subnet);
+      return subnet ? { ...network, subnet: formatPrefix(subnet) } : [];
+    }),
     stableSince: stableSince / 1000,
   };
 }

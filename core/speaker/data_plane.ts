@@ -8,11 +8,11 @@
  */
 
 import type { DiscardReason, SessionState } from "#core/bfd/mod.ts";
-import type { SpeakerFacts } from "#core/cluster/mod.ts";
+import type { NetworkResult, SpeakerFacts } from "#core/cluster/mod.ts";
 import type { CheckRequest, ReplyCounts, StandInRequest } from "#core/delivery/mod.ts";
 import type { Isolation, UnusableReason } from "#core/l2/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
-import type { Family, Mac } from "#core/net/mod.ts";
+import type { Family, Mac, PrefixText } from "#core/net/mod.ts";
 import type { StoppedFeature } from "#core/supervisor/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 
@@ -65,6 +65,20 @@ export interface InterfaceState {
   prefixes?: string[];
 }
 
+/** Tells the data plane how to test this node's link to one subnet (core/l2/network_check.ts). */
+export interface NetworkPlan {
+  readonly subnet: PrefixText;
+  /** The cards on which to ask. */
+  readonly cards: readonly string[];
+  /** The other nodes to ask. With `mac`, only an answer from that card counts. */
+  readonly nodes: readonly { readonly address: string; readonly mac?: Mac }[];
+  /** The gateways of `metallb.io/return-via`. The data plane adds the cards' default gateways. */
+  readonly gateways: readonly string[];
+  /** The time between two requests while all results are steady, and the shortest time between two requests to a gateway then. */
+  readonly everyMs: number;
+  readonly gatewayEveryMs: number;
+}
+
 /** An interface that the speaker does not use, but for whose addresses the kernel answers ARP. */
 export type AnsweredInterface = Pick<InterfaceState, "name" | "mac" | "unusable" | "addresses">;
 
@@ -115,12 +129,14 @@ export type DataPlaneAction =
   /** Asks another speaker in advance to answer for this node in case this speaker is killed. */
   | { do: "ask-in-advance"; standIn: StandInRequest | undefined }
   | { do: "end-stand-in" }
+  | { do: "check-networks"; plans: readonly NetworkPlan[] }
   /** Sets facts that this speaker publishes to the others. A fact that is left out keeps its value. */
   | {
       do: "set-facts";
       facts: Pick<
         SpeakerFacts,
         | "isRouting"
+        | "networks"
         | "sessions"
         | "withdrawsRoutes"
         | "passesOn"
@@ -136,6 +152,8 @@ export type DataPlaneAction =
 /** A report of the data plane to the main thread. */
 export type DataPlaneEvent =
   | { type: "ready" }
+  /** The result of the network check in a subnet has changed. */
+  | { type: "network-checked"; subnet: PrefixText; result: NetworkResult }
   /**
    * Sent once after the first "set-ring", when every live speaker has had time to send a heartbeat. Before that, a node
    * that has just started may seem to be alone, and must announce nothing.

@@ -18,6 +18,7 @@ import { deadNodesPart } from "./members/dead_nodes.ts";
 import { holdDownPart } from "./members/hold_down.ts";
 import { membershipPart } from "./members/membership.ts";
 import { takeoverDelayPart } from "./members/takeover.ts";
+import { networkCheckPart } from "./networks/network_check.ts";
 import { nodeReportPart } from "./node_report.ts";
 import { startupPart } from "./startup.ts";
 import { deadPodsPart } from "./traffic/dead_pods.ts";
@@ -42,6 +43,7 @@ export const parts = {
   "dead-nodes": deadNodesPart,
   absences: absencesPart,
   "net-admin": netAdminPart,
+  "network-check": networkCheckPart,
   "bgp-drain": bgpDrainPart,
   elections: electionsPart,
   "path-probes": pathProbesPart,

@@ -6,7 +6,7 @@
  *   and its backup node would both answer.
  * - joining: The speaker waits for the other speakers' facts, which say who can run the delivery check for this node,
  *   and who accepts forwarded packets.
- * - checking: Other parts delay the start until the node's service proxy and nftables rules work.
+ * - checking: Other parts delay the start until the node's networks are tested, and its service proxy and nftables rules work.
  * - starting: The speaker makes its first decision, about addresses that were most likely announced before. This lasts
  *   until the next tick.
  * - running: The speaker works normally.
@@ -88,7 +88,7 @@ class Startup {
     if (phase === "starting" || phase === "running") return Infinity;
     if (phase === "waiting")
       return view.isSynced && (view.isRingReady || !settings.hasDataPlane) ? -Infinity : Infinity;
-    if (!settings.hasDataPlane || !(settings.checksDelivery || settings.netAdmin)) return -Infinity;
+    if (!settings.hasDataPlane) return -Infinity;
     if (phase === "checking") return this.#since + Math.max(0, ...view.startDelayMs.values());
     const factsDueAt = view.reported.nextDeadline(now.steadyMs);
     return view.announcements.serviceCount > 0 && factsDueAt < Infinity ? factsDueAt : -Infinity;

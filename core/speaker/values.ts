@@ -69,6 +69,8 @@ export interface ProvidedValues {
   readonly suspects: readonly string[];
   /** Whether this node hears neither the speakers that it monitors nor its gateway. */
   readonly isIsolated: boolean;
+  /** The failover delay: for how long a fault must last before addresses move. */
+  readonly takeoverDelayMs: number;
   /** Whether every live speaker has had time to send a heartbeat since this speaker started. */
   readonly isRingReady: boolean;
   /** How often a speaker that had counted as dead has come back. */

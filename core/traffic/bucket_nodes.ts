@@ -8,6 +8,7 @@ import {
   type AnnouncedService,
   type Cluster,
   failsFor,
+  faultyNetworkOf,
   isServedOn,
   isTerminatingOn,
   matchingAdvertisements,
@@ -76,6 +77,7 @@ function weightsOf(
     (node) => failsFor(node, view.ingress),
     // That check fails for the node as a whole.
     (node) => node.failsCheck === true,
+    (node) => faultyNetworkOf(node, view.ingress) !== undefined,
     (node) => isTerminatingOn(service, node.name),
     // The node may be unable to forward packets.
     (node) => !node.hasSpeaker || !node.facts?.passesOn,

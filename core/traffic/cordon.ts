@@ -5,14 +5,14 @@
  * The speakers and the report both use these functions. A node whose speaker is missing counts as long as its facts are known,
  * because a fault or an update must not start a drain.
  */
-import { type Cluster, type NodeFacts, whyNodeIsExcluded } from "#core/cluster/mod.ts";
+import { type Cluster, isInNetwork, type NodeFacts, whyNodeIsExcluded } from "#core/cluster/mod.ts";
 import {
   type BgpAdvertisement,
   type Config,
   type L2Advertisement,
   matchesAnySelector,
 } from "#core/config/mod.ts";
-import { parseAddress, prefixContains } from "#core/net/mod.ts";
+import { type AddressRange, parseAddress, prefixContains } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { searchNodesMax } from "./forwarding.ts";
 import { subnetsIn } from "./paths.ts";
@@ -39,7 +39,12 @@ export function whyCordonKeepsAddresses(
 ): Reason | undefined {
   // With that annotation, an address moves only between nodes that have its subnet.
   const advertisements = config.l2Advertisements.filter(({ policy }) => !policy?.requiresConnectedRoute);
-  const other = firstInOtherSubnet(own, receiversFor(own, cluster, advertisements));
+  const wouldTake = ({ faultyNetworks }: NodeFacts, pool: string): boolean => {
+    const isOutside = ({ first }: AddressRange): boolean | undefined =>
+      faultyNetworks?.some((network) => network.fault === "not-connected" && isInNetwork(network, first));
+    return !faultyNetworks || !config.pools.find(({ name }) => name === pool)?.ranges.every(isOutside);
+  };
+  const other = firstInOtherSubnet(own, receiversFor(own, cluster, advertisements, wouldTake));
   return other === undefined ? undefined : reason("cordon.keeps-addresses", { node: own.name, other });
 }
 
@@ -48,12 +53,14 @@ function receiversFor(
   own: NodeFacts,
   { nodes, ignoreExcludeLabel }: Cluster,
   advertisements: readonly (L2Advertisement | BgpAdvertisement)[],
+  wouldTake: (node: NodeFacts, pool: string) => boolean = () => true,
 ): NodeFacts[] {
   const poolsOf = (node: NodeFacts): string[] => {
     if (!node.facts || whyNodeIsExcluded(node, ignoreExcludeLabel)) return [];
     return advertisements
       .filter(({ nodeSelectors }) => matchesAnySelector(nodeSelectors, node.labels))
-      .flatMap(({ pools }) => [...pools]);
+      .flatMap(({ pools }) => [...pools])
+      .filter((pool) => wouldTake(node, pool));
   };
   const ownPools = new Set(poolsOf(own));
   return nodes.filter((node) => node.name !== own.name && poolsOf(node).some((pool) => ownPools.has(pool)));

@@ -2,7 +2,7 @@
  * Finds the next hop by which one node forwards the packets for a Service's address to another node. The speakers and
  * the status report both use these functions, so they agree.
  */
-import type { NodeFacts, SpeakerFacts } from "#core/cluster/mod.ts";
+import { isCutOff, isInNetwork, type NodeFacts, type SpeakerFacts } from "#core/cluster/mod.ts";
 import {
   formatAddress,
   formatPrefix,
@@ -28,7 +28,8 @@ export interface ForwardingPath {
 /**
  * Chooses the path for packets to the address `text`. The link of that address is preferred, because there the
  * receiver's `rp_filter` treats a forwarded packet like the client's. Then comes the link of the receiver's InternalIP,
- * and then any other link that both nodes have.
+ * and then any other link that both nodes have. A network from which one of them is cut off is left out, so its fault does
+ * not count as a blocked path, which would delay every failover in the cluster.
  */
 export function pathTo(to: NodeFacts, from: NodeFacts, text: string): ForwardingPath | undefined {
   const address = parseAddress(text);
@@ -40,10 +41,17 @@ export function pathTo(to: NodeFacts, from: NodeFacts, text: string): Forwarding
   const [own, subnets] = [addressesOf(from), subnetsIn(from.facts)];
   const subnetOf = (each: IpAddress): Prefix | undefined =>
     subnets.find((subnet) => prefixContains(subnet, each));
+  const isWorking = (each: IpAddress): boolean =>
+    [from, to].every(
+      ({ faultyNetworks = [] }) =>
+        !faultyNetworks.some((network) => isCutOff(network) && isInNetwork(network, each)),
+    );
   // A bridge for containers may have the same address on every node.
-  const near = addressesOf(to).filter(
-    (each) => (from.facts?.isTruncated || subnetOf(each)) && !own.some(({ value }) => value === each.value),
-  );
+  const near = addressesOf(to)
+    .filter(isWorking)
+    .filter(
+      (each) => (from.facts?.isTruncated || subnetOf(each)) && !own.some(({ value }) => value === each.value),
+    );
   const gateway = near.find((each) => subnetOf(each) && subnetOf(each) === subnetOf(address)) ?? near[0];
   if (!gateway) return undefined;
   const subnet = subnetOf(gateway);

@@ -23,6 +23,7 @@ export class Facts {
       alignsDelays: true,
       knowsDelivery: true,
       failingAddresses: [],
+      networks: [],
     };
   }
 

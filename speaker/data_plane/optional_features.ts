@@ -16,6 +16,7 @@ import type { Facts } from "./facts.ts";
 import type { WorkerFeatureDefinition, WorkerFeatures, WorkerScope } from "./features.ts";
 import { GarbageTimer } from "./garbage.ts";
 import type { Layer2 } from "./layer2.ts";
+import { NetworkDriver } from "./networks/network_driver.ts";
 import type { Problems } from "./problems.ts";
 import type { WorkerOptions } from "./protocol.ts";
 import type { RingDriver } from "./ring/ring_driver.ts";
@@ -40,6 +41,7 @@ export interface Essentials {
 export interface CommandedFeatures {
   readonly delivery: Supervised<DeliveryDriver>;
   readonly standIns: Supervised<StandInDriver>;
+  readonly networks: Supervised<NetworkDriver>;
 }
 
 /** Starts all optional features under the supervisor. */
@@ -47,8 +49,9 @@ export function addOptionalFeatures(features: WorkerFeatures, essentials: Essent
   features.add(selfCheck(essentials));
   const standIns = features.add(standingIn(essentials, () => delivery));
   const delivery = features.add(deliveryCheck(essentials));
+  const networks = features.add(networkCheck(essentials));
   features.add(garbageCollection(essentials));
-  return { delivery, standIns };
+  return { delivery, standIns, networks };
 }
 
 /** While the self-check is stopped, nothing could end a fault that it has reported. The node therefore counts as answering. */
@@ -141,6 +144,11 @@ function standingIn(
     },
     whenRestarted: (now) => facts.set({ areStandInsStopped: undefined }, now),
   };
+}
+
+/** The main thread's part of the same name stops with this feature, withdraws its verdicts, and later sends its plans again. */
+function networkCheck({ problems, report }: Essentials): WorkerFeatureDefinition<NetworkDriver> {
+  return { name: "network-check", create: ({ essential }) => new NetworkDriver(problems, essential(report)) };
 }
 
 function garbageCollection({ clock, bfd }: Essentials): WorkerFeatureDefinition<GarbageTimer> {

@@ -91,7 +91,7 @@ const ending = new Ending(
 );
 /** This is set from the command to stop until the goodbye, while the speaker searches for a stand-in. */
 let leaving: { graceMs: number } | undefined;
-const { delivery, standIns } = addOptionalFeatures(features, {
+const { delivery, standIns, networks } = addOptionalFeatures(features, {
   ...{ options, clock, ring, layer2, bfd, facts, problems },
   report,
   socketsChanged: watch,
@@ -123,6 +123,7 @@ const handlers: {
   "send-checks": ({ requests }, now) => delivery.call((driver) => driver.send(requests, now)),
   "ask-in-advance": ({ standIn }, now) => standIns.call((driver) => driver.askInAdvance(standIn, now)),
   "end-stand-in": (_, now) => standIns.call((driver) => driver.end(now)),
+  "check-networks": ({ plans }) => networks.call((driver) => driver.setPlans(plans)),
   "set-facts": (command, now) => facts.set(command.facts, now),
   ping: () => report({ type: "ready" }),
   stop({ standIn, graceMs }, now) {

@@ -11,6 +11,7 @@
 import * as v from "valibot";
 import { type ConfigIssue, dhcpProblems } from "#core/config/mod.ts";
 import type { DhcpReport } from "#core/ipam/mod.ts";
+import { networkFaults } from "../networks.ts";
 import { addressRecordSchema, conflictSchema, historyEntrySchema } from "./address_record.ts";
 import { skippedServiceSchema, stoppedFeatureSchema } from "./failures.ts";
 import {
@@ -111,6 +112,19 @@ export const interfaceSchema = v.object({
 });
 export type SpeakerInterface = v.InferOutput<typeof interfaceSchema>;
 
+const networkStateSchema = v.object({
+  subnet: text,
+  interface: v.optional(
+    about("The node's card in the subnet. Absent if the node has no address there", text),
+  ),
+  fault: v.optional(
+    about("A fault that moves the subnet's addresses to other nodes", v.picklist(networkFaults)),
+  ),
+  sharedFault: v.optional(
+    about("A fault that moves nothing, because no node is known to do better", v.picklist(networkFaults)),
+  ),
+});
+
 export const speakerFactsSchema = about(
   "What the speaker tells the others about itself",
   v.object({
@@ -130,6 +144,9 @@ export const speakerFactsSchema = about(
       about("It fails the delivery check as a whole, or did a short while ago", v.literal(true)),
     ),
     failingAddresses: v.optional(about("It fails the check for these, or did a short while ago", list(text))),
+    networks: v.optional(
+      about("How the node works in the subnets of the layer 2 pools", list(networkStateSchema)),
+    ),
     isRouting: v.optional(about("One of its BGP sessions is established", v.literal(true))),
     sessions: v.optional(
       about(

@@ -38,6 +38,8 @@ interface Layer2Reach {
   /** A node may have subnets that it did not report. */
   readonly isPartial: boolean;
   readonly requiresConnectedRoute: boolean;
+  /** Whether the node's speaker has tested the subnet, so that the node gets its addresses only if it works there. */
+  hasTested(node: string, subnet: Prefix): boolean;
 }
 
 type Misfit = Pick<ConfigFinding, "why" | "nodes">;
@@ -121,6 +123,8 @@ function layer2Reach(
     otherSubnets: subnetsOf(known, networks, (node, name) => !isAdvertised(node, name)),
     isPartial: known.length < selected.length,
     requiresConnectedRoute: ads.some(({ policy }) => policy?.requiresConnectedRoute),
+    hasTested: (node, prefix) =>
+      networks.get(node)?.networks?.some(({ subnet }) => subnet === formatPrefix(prefix)) ?? false,
   };
 }
 
@@ -168,7 +172,7 @@ function layer2Misfit(range: AddressRange, reach: Layer2Reach, isRouted: boolean
   for (const subnet of overlapping.filter(isNetwork)) {
     const alike = overlapping.filter((other) => isNetwork(other) && rangesOverlap(other.range, subnet.range));
     const having = new Set(alike.flatMap(({ nodes }) => nodes));
-    const lacking = reach.nodes.filter((node) => !having.has(node));
+    const lacking = reach.nodes.filter((node) => !having.has(node) && !reach.hasTested(node, subnet.prefix));
     if (lacking.length === 0) continue;
     const why = reason("lint.subnet-on-some-nodes", {
       range: formatRange(range),

@@ -57,6 +57,8 @@ export interface NodeNetwork {
   readonly interfaces: readonly { readonly name: string; readonly connected: readonly Prefix[] }[];
   /** The node may have more. */
   readonly isTruncated: boolean;
+  /** The subnets for which the speaker has tested whether the node works there. Elections follow the result. */
+  readonly networks?: readonly { readonly subnet: string }[];
   /** Whether the node's speaker runs with `--net-admin`. */
   readonly hasNetAdmin?: boolean;
   /** How replies leave the node, as its speaker reports it. */

@@ -1,4 +1,11 @@
-import { failsFor, hasInterface, type NodeFacts } from "#core/cluster/mod.ts";
+import {
+  failsFor,
+  faultyNetworkOf,
+  hasInterface,
+  isCutOff,
+  type NodeFacts,
+  whyNetworkFails,
+} from "#core/cluster/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { isoSeconds } from "#core/time/mod.ts";
@@ -31,7 +38,8 @@ const failsForGroup: Criterion = {
 const criteria: readonly Criterion[] = [
   {
     isLastResort: true,
-    isBehind: ({ isUnable, node }, { group }) => isUnable || group.unroutedOn(node) !== undefined,
+    isBehind: ({ isUnable, node }, { group }) =>
+      isUnable || group.unroutedOn(node) !== undefined || isCutOff(faultyNetworkOf(node, group.addresses)),
     whyLost: ({ node }, { group }) => whyUnable(node, group),
   },
   failsForGroup,
@@ -39,6 +47,12 @@ const criteria: readonly Criterion[] = [
     isLastResort: true,
     isBehind: ({ node }) => node.failsCheck === true,
     whyLost: ({ node }) => reason("announce.not-delivering", { node: node.name }),
+  },
+  {
+    isLastResort: true,
+    // With packet loss or without its gateway, a node still serves more requests than one that delivers none.
+    isBehind: ({ node }, { group }) => faultyNetworkOf(node, group.addresses) !== undefined,
+    whyLost: ({ node }, { group }) => whyUnable(node, group),
   },
   {
     isLastResort: true,
@@ -170,6 +184,8 @@ function whySpreadElsewhere(
 
 function whyUnable(node: NodeFacts, group: ElectionGroup): Reason {
   const { name, facts } = node;
+  const network = faultyNetworkOf(node, group.addresses);
+  if (network) return whyNetworkFails(name, network);
   if (!facts?.isAnswering) return reason("announce.not-answering", { node: name });
   const named = interfacesOn(node, group.ads);
   if (!hasInterface(facts, named)) {

@@ -1,4 +1,5 @@
 import { assert, murmurFinalizer } from "#core/bytes/mod.ts";
+import { faultyNetworkOf } from "#core/cluster/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { withoutFailedAddresses } from "./criteria.ts";
 import { elect } from "./elect.ts";
@@ -55,9 +56,12 @@ function match(
   nowMs: WallMs,
 ): [string, SpreadPlace][] {
   const shared = new Map<string | ElectionGroup, Candidate[]>();
+  const faulty = electorate.nodes.filter(({ faultyNetworks }) => faultyNetworks);
   const seekers = domain.map((group): Seeker => {
-    const among = shared.getOrInsertComputed(group.placementKey ?? group, () =>
-      bestCandidates(group, electorate, nowMs),
+    const faults = faulty.map((node) => faultyNetworkOf(node, group.addresses)?.fault);
+    const among = shared.getOrInsertComputed(
+      group.placementKey ? `${group.placementKey} ${faults}` : group,
+      () => bestCandidates(group, electorate, nowMs),
     );
     const [only] = among;
     const key = group.firstAddress;

@@ -80,6 +80,8 @@ export const announcementsTexts = {
   "proof.elsewhere": "no speaker announces the address",
   "delivery.failed-by-others":
     "node {node} does not deliver traffic, as the other speakers report. The event nodeNotDelivering says what was checked",
+  "announce.not-connected":
+    "node {node} has no card in the subnet {subnet}; nodes that work there come first",
   "announce.draining": "node {node} is drained; other nodes come first (metallb.io/drain, or a cordon)",
   "announce.damped":
     "node {node} failed {flaps} times within a short time; other nodes come first until {until}",

@@ -3,9 +3,11 @@ import {
   type AddressGroup,
   type ClusterState,
   failsFor,
+  faultyNetworkOf,
   hasInterface,
   type NodeFacts,
   unroutedAddress,
+  whyNetworkFails,
 } from "#core/cluster/mod.ts";
 import { interfacesOn } from "#core/l2/election/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
@@ -39,6 +41,8 @@ export function whyNoLayer2Backup(
   const needsLink = isOnLink(electorate.node(announcer));
   // The election always has a last resort, but clients may not find that node.
   const whyUseless = (node: NodeFacts): ReasonCode | undefined => {
+    const network = faultyNetworkOf(node, [address]);
+    if (network) return whyNetworkFails(node.name, network).code;
     const named = interfacesOn(node, group.ads);
     if (node.facts && !hasInterface(node.facts, named))
       return named.length > 0 ? "announce.no-matching-interface" : "announce.no-usable-interface";

@@ -10,6 +10,7 @@ import { grouped, inOrder, problemKey } from "./detected.ts";
 import { bugProblems } from "./of_bugs.ts";
 import { configurationDetectors } from "./of_configuration.ts";
 import { egressProblems } from "./of_egress.ts";
+import { networkProblems } from "./of_networks.ts";
 import { nodeDetectors } from "./of_nodes.ts";
 import { ownPodProblems } from "./of_own_pods.ts";
 import { peerDetectors } from "./of_peers.ts";
@@ -19,6 +20,7 @@ import { unreachableProblems, unreachableServices } from "./reach.ts";
 /** Problems of one severity and harm stay in this order. */
 const detectors: readonly Detector[] = [
   ownPodProblems,
+  networkProblems,
   ...nodeDetectors,
   ...peerDetectors,
   unreachableProblems,

@@ -9,6 +9,7 @@ import {
   compareNames,
   computed,
   computedTable,
+  faultyNetworkOf,
   hasEgressPods,
   type OfState,
   unroutedAddress,
@@ -31,6 +32,7 @@ import { downNodes, namedNodes } from "../speakers.ts";
 import { isHeardByOthers, unreadCandidate } from "../unread_speakers.ts";
 import { type Detected, grouped, inOrder, problemOf } from "./detected.ts";
 import { ofFinding } from "./of_configuration.ts";
+import { announcerCutOff } from "./of_networks.ts";
 import { unservedPorts } from "./of_ports.ts";
 
 /** Whether the Service has an address, is announced by us or by another program, and has no known problem that blocks clients. */
@@ -58,6 +60,8 @@ export function isAnnouncedElsewhere(state: ClusterState, service: string): bool
 
 /** The problem that keeps requests from the Service although it is announced. */
 export function obstacleOf(state: ClusterState, service: string): Detected | undefined {
+  const cutOff = announcerCutOff(state, service);
+  if (cutOff) return cutOff;
   const finding = findingsOn(state, blockingByPool(state), service).find(
     ({ nodes }) => !nodes || announcingNodes(state, service).every((node) => nodes.includes(node)),
   );
@@ -232,16 +236,21 @@ function announcedInVain(state: ClusterState, service: string): Detected | undef
   return { code: "service.unannounced", subject, why: whyUnrouted(state, service) };
 }
 
-/** `metallb.io/require-connected-route` only prefers nodes. The last candidate announces although clients do not find it. */
+const hasNetworkFaults = computed((state) =>
+  clusterOf(state).nodes.some(({ faultyNetworks }) => faultyNetworks),
+);
+
+/** The election only prefers the nodes in an address's subnet. The last candidate announces although clients do not find it. */
 function outsideSubnet(state: ClusterState, service: string): Detected | undefined {
   const pool = state.allocations.announced(service)?.pool ?? "";
   const isRequired = state.config.l2Advertisements.some(
     ({ policy, pools }) => policy?.requiresConnectedRoute && pools.has(pool),
   );
-  if (!isRequired || routingNodes(state, service).length > 0) return undefined;
+  if (!(isRequired || hasNetworkFaults(state)) || routingNodes(state, service).length > 0) return undefined;
   for (const address of state.groups.addressesOf(service)) {
     const [node] = answeringFor(state, address);
     if (node === undefined || hasSubnet(state, node, address)) continue;
+    if (!isRequired && !faultyNetworkOf(clusterOf(state).electorate.node(node), [address])) continue;
     const problem = problemOf(
       "service.outside-subnet",
       { kind: "Service", name: service },

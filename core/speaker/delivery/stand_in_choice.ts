@@ -3,7 +3,7 @@
  * (core/delivery/stand_in.ts).
  */
 import { assert } from "#core/bytes/mod.ts";
-import { type NodeFacts, type SharedLink, sharedLinks } from "#core/cluster/mod.ts";
+import { faultyNetworkOf, type NodeFacts, type SharedLink, sharedLinks } from "#core/cluster/mod.ts";
 import {
   type AnswerTest,
   type Destination,
@@ -43,6 +43,14 @@ export function chooseStandIn(
   if (own.isShuttingDown || announced.length === 0) return undefined;
   for (const other of candidates) {
     if (other.facts?.standsInFor !== undefined || other.isShuttingDown) continue;
+    if (
+      other.faultyNetworks &&
+      faultyNetworkOf(
+        other,
+        announced.map(({ address }) => address),
+      )
+    )
+      continue;
     const examples = examplesOf(other, own, announced);
     const test = examples && observers && testOf(other, examples.slice(0, testAnswersMax), observers);
     if (!examples || (observers && !test)) continue;

@@ -199,12 +199,22 @@ function factsView({
   failingAddresses,
   linkAddresses,
   blockedPaths,
+  networks,
   macs: _,
   ...rest
 }: SpeakerFacts): SpeakerFactsState {
   return {
     ...rest,
     failingAddresses: failingAddresses && [...failingAddresses],
+    // The results of the last requests change too often for a report. A node without an address is listed once it has a verdict.
+    networks: networks
+      ?.filter(({ interface: card, link, fault }) => card || fault || link === "works" || link === "doubtful")
+      .map(({ subnet, interface: card, fault, sharedFault }) => ({
+        subnet,
+        interface: card,
+        fault,
+        sharedFault,
+      })),
     linkAddresses: linkAddresses && [...linkAddresses],
     blockedPaths: blockedPaths && [...blockedPaths],
     interfaces: interfaces.map(({ name, connected }) => ({ name, connected: connected.map(formatPrefix) })),

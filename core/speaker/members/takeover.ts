@@ -22,6 +22,7 @@ import { whyCordonKeepsAddresses } from "#core/traffic/mod.ts";
 import { log, type SpeakerAction } from "../events.ts";
 import { type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import { type SpeakerSettings, waitingDelayMs } from "../settings.ts";
+import type { ProvidedValues } from "../values.ts";
 
 /**
  * How long contrary evidence must last to change a verdict. It is longer than a delayed failover, and than a retry of `nft`.
@@ -63,6 +64,7 @@ type TakeoverView = ViewOf<typeof inputs>;
 /** Declares the speaker's feature "takeover-delay". core/speaker/part.ts explains parts and their inputs. */
 export const takeoverDelayPart = optionalPart({
   inputs,
+  provides: { takeoverDelayMs: waitingDelayMs },
   whenStopped: {
     actions: withdrawal,
     report: (settings) => ({ takeover: takeoverOf(settings, whileStopped(settings)) }),
@@ -84,6 +86,10 @@ class Takeover {
     this.#own = isRestart ? whileStopped(settings) : undefined;
     this.#drainsOnCordon = this.#own === undefined;
     this.#state = takeoverOf(settings, this.#own);
+  }
+
+  results(): Pick<ProvidedValues, "takeoverDelayMs"> {
+    return { takeoverDelayMs: this.#state.delayMs };
   }
 
   report(): Partial<SpeakerState> {

@@ -83,6 +83,8 @@ export const announcementsKo = {
   "proof.elsewhere": "이 주소를 광고하는 스피커가 없습니다",
   "delivery.failed-by-others":
     "다른 스피커의 보고에 따르면 {node} 노드가 트래픽을 전달하지 못합니다. 시도한 내용은 nodeNotDelivering 이벤트에 있습니다",
+  "announce.not-connected":
+    "{node} 노드에는 {subnet} 서브넷에 연결된 카드가 없습니다. 그 서브넷에서 동작하는 노드가 우선합니다",
   "announce.draining": "{node} 노드는 드레인 중입니다. 다른 노드가 우선합니다(metallb.io/drain 또는 cordon)",
   "announce.damped":
     "{node} 노드에 짧은 시간 동안 장애가 {flaps}번 났습니다. {until}까지 다른 노드가 우선합니다",

@@ -1,0 +1,88 @@
+/*
+ * Tests a node's link to one subnet, by ARP or NDP requests to a few neighbours: two other nodes and the gateway. Their kernels
+ * answer, so the result depends on no Pod and on no other speaker's CPU time, and each answer shows that both directions work.
+ *
+ * One neighbour that does not answer may be broken itself. The link is therefore judged by its best neighbour: it is unreachable
+ * only if all are silent, and lossy only if all lose requests. For example, if node1 loses 30% of its packets, it sees loss with
+ * node2 and with the gateway. node2 sees loss only with node1, and its link works.
+ */
+import type { NetworkResult } from "#core/cluster/mod.ts";
+
+/** A neighbour is silent after this many requests in a row without an answer. */
+const silentAfter = 4;
+/** The number of requests to each neighbour by which loss is judged, and the number that count as recent. */
+const remembered = 32;
+const recent = 12;
+/**
+ * A link is lossy if its neighbours have this many gaps on average, and none has fewer than two. A gap is a series of lost requests,
+ * so that one short outage does not count as loss. A loss of 30% causes about seven gaps, and one of 2% fewer than one.
+ */
+const gapsOfLoss = 3;
+
+/** A host that the check asks, with the outcomes of its last requests. */
+export class Neighbour {
+  /** Whether each request was answered, the oldest first. */
+  readonly #outcomes: boolean[] = [];
+
+  constructor(readonly isGateway: boolean) {}
+
+  asked(): void {
+    if (this.#outcomes.push(false) > remembered) this.#outcomes.shift();
+  }
+
+  /** A late answer counts too, until the next request. */
+  answered(): void {
+    if (this.#outcomes.length > 0) this.#outcomes[this.#outcomes.length - 1] = true;
+  }
+
+  get answers(): boolean {
+    return this.#outcomes.includes(true, -silentAfter);
+  }
+
+  get isSilent(): boolean {
+    return !this.answers && this.#outcomes.length >= silentAfter;
+  }
+
+  get gaps(): number {
+    return this.#outcomes.filter((isAnswered, at) => !isAnswered && this.#outcomes[at - 1] !== false).length;
+  }
+
+  hasLost(lastCount: number): boolean {
+    return this.#outcomes.includes(false, -lastCount);
+  }
+
+  /** Whether the recent requests were all answered, or all lost. */
+  get isSteady(): boolean {
+    return this.answers ? !this.hasLost(recent) : this.isSilent && !this.#outcomes.includes(true, -recent);
+  }
+
+  get isFlawless(): boolean {
+    return this.#outcomes.length === remembered && !this.hasLost(remembered);
+  }
+}
+
+/** Judges a link when the last request has had time for its answer. */
+export function judgeLink(neighbours: readonly Neighbour[], before: NetworkResult): NetworkResult {
+  return {
+    link: linkResult(neighbours, before),
+    gateway: gatewayResult(neighbours.filter(({ isGateway }) => isGateway)),
+  };
+}
+
+function linkResult(neighbours: readonly Neighbour[], before: NetworkResult): NetworkResult["link"] {
+  const answering = neighbours.filter(({ answers }) => answers);
+  if (answering.length === 0)
+    return neighbours.length > 0 && neighbours.every(({ isSilent }) => isSilent) ? "unreachable" : "untested";
+  // A lossy link has lucky streaks, so it needs more evidence than another.
+  if (before.link === "lossy") return answering.some(({ isFlawless }) => isFlawless) ? "works" : "lossy";
+  if (answering.some((neighbour) => !neighbour.hasLost(recent))) return "works";
+  const gaps = answering.map((neighbour) => neighbour.gaps);
+  const total = gaps.reduce((sum, each) => sum + each);
+  return Math.min(...gaps) >= 2 && total >= gapsOfLoss * gaps.length ? "lossy" : "doubtful";
+}
+
+function gatewayResult(gateways: readonly Neighbour[]): NetworkResult["gateway"] {
+  if (gateways.length === 0) return "none";
+  if (gateways.some(({ answers }) => answers)) return "answers";
+  return gateways.every(({ isSilent }) => isSilent) ? "silent" : "untested";
+}

@@ -1,0 +1,116 @@
+/** Finds the subnets in which this node may have to announce layer 2 addresses, and the cards by which it is attached to them. */
+import { isInNetwork, type NodeFacts } from "#core/cluster/mod.ts";
+import { type Config, matchesAnySelector, type Pool } from "#core/config/mod.ts";
+import { interfacesOn } from "#core/l2/election/mod.ts";
+import {
+  familyBits,
+  formatAddress,
+  formatPrefix,
+  matchesInterface,
+  type Prefix,
+  type PrefixText,
+  parseAddress,
+  prefixOfText,
+  prefixToRange,
+  rangesOverlap,
+} from "#core/net/mod.ts";
+import type { InterfaceState } from "../data_plane.ts";
+
+/** A speaker's facts have room for about this many networks. */
+const networksMax = 12;
+const cardsMax = 4;
+
+export interface Attachment {
+  readonly subnet: PrefixText;
+  /** The node's card and address in the subnet, if it has an address there. */
+  readonly interface?: string;
+  readonly address?: string;
+  /** The usable cards that may lead to the subnet. The list is empty if the node's card there has lost its carrier. */
+  readonly cards: readonly string[];
+  /** The gateways of `metallb.io/return-via`. */
+  readonly gateways: readonly string[];
+}
+
+interface Sources {
+  readonly own: NodeFacts;
+  readonly nodes: readonly NodeFacts[];
+  readonly interfaces: readonly InterfaceState[];
+  readonly config: Config;
+  /** The previous attachments. A card without a carrier reports no subnet, and neither does a speaker that has just started. */
+  readonly before: readonly Attachment[];
+}
+
+/** The node's own subnets come first, and then those that only other nodes have. */
+export function attachmentsOf(sources: Sources): Attachment[] {
+  const { own, nodes, before } = sources;
+  const subnets = new Set([
+    ...(own.facts?.interfaces ?? []).flatMap(({ connected }) =>
+      connected.filter(isNetwork).map(formatPrefix),
+    ),
+    ...before.flatMap((each) => (each.interface === undefined ? [] : each.subnet)),
+    ...nodes
+      .flatMap(({ facts }) => facts?.networks ?? [])
+      .flatMap(({ subnet, address }) => (address ? subnet : [])),
+    ...before.map(({ subnet }) => subnet),
+  ]);
+  const found: Attachment[] = [];
+  for (const subnet of subnets) {
+    // Nodes may disagree about a subnet's length.
+    const isKnown = found.some((each) => overlap(prefixOfText(each.subnet), prefixOfText(subnet)));
+    const attachment = !isKnown && found.length < networksMax && attachmentTo(subnet, sources);
+    if (attachment) found.push(attachment);
+  }
+  return found;
+}
+
+function attachmentTo(
+  subnet: PrefixText,
+  { own, interfaces, config, before }: Sources,
+): Attachment | undefined {
+  const range = prefixToRange(prefixOfText(subnet));
+  const pools = config.pools.filter(({ ranges }) => ranges.some((each) => rangesOverlap(each, range)));
+  const advertisements = config.l2Advertisements.filter(
+    (each) =>
+      matchesAnySelector(each.nodeSelectors, own.labels) && pools.some(({ name }) => each.pools.has(name)),
+  );
+  if (advertisements.length === 0) return undefined;
+  const named = interfacesOn(own, advertisements);
+  const advertised = interfaces.filter(({ name }) => named.length === 0 || matchesInterface(named, name));
+  const usable = advertised.filter(({ isUsable }) => isUsable);
+  const addressOn = ({ addresses }: InterfaceState): string | undefined =>
+    addresses.find((text) => isInNetwork({ subnet }, parseAddress(text)));
+  const namesOf = (cards: readonly InterfaceState[]): string[] =>
+    cards.slice(0, cardsMax).map(({ name }) => name);
+
+  const addressed = usable.filter(addressOn);
+  const [first] = addressed;
+  if (first)
+    return {
+      subnet,
+      interface: first.name,
+      address: addressOn(first),
+      cards: namesOf(addressed),
+      gateways: gatewaysOf(pools),
+    };
+  // Network managers remove the address of a card without a carrier.
+  const former = before.find((each) => each.subnet === subnet)?.interface;
+  const unplugged = advertised.find(
+    (card) => !card.hasCarrier && (card.name === former || (card.isUp && addressOn(card))),
+  );
+  if (unplugged) return { subnet, interface: unplugged.name, cards: [], gateways: [] };
+  // Only evidence from every card shows that the node is not connected.
+  return usable.length <= cardsMax ? { subnet, cards: namesOf(usable), gateways: [] } : undefined;
+}
+
+function gatewaysOf(pools: readonly Pool[]): string[] {
+  const all = pools.flatMap(({ policy }) => (typeof policy?.returnVia === "object" ? policy.returnVia : []));
+  return [...new Set(all.map(({ address }) => formatAddress(address)))];
+}
+
+function isNetwork({ address, length }: Prefix): boolean {
+  return length < familyBits(address.family);
+}
+
+function overlap(one: Prefix, other: Prefix): boolean {
+  return rangesOverlap(prefixToRange(one), prefixToRange(other));
+}

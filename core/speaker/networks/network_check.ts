@@ -1,0 +1,209 @@
+/*
+ * The part "network-check" of the speaker. It owns the state of this node in each subnet that holds a layer 2 pool
+ * (core/cluster/networks.ts). It tells the data plane which neighbours to ask, compares the results with those of the other nodes,
+ * and publishes results and verdicts among this node's facts.
+ */
+import { isInNetwork, type NetworkResult, type NetworkState, type NodeFacts } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
+import { type PrefixText, parseAddress } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+import type { NetworkPlan } from "../data_plane.ts";
+import { log } from "../events.ts";
+import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
+import { type Attachment, attachmentsOf } from "./attachments.ts";
+import { Verdict } from "./verdict.ts";
+
+const askedNodesMax = 2;
+/** The time between two requests at rest. A node in another rack asks seldom, because its requests are broadcasts. */
+const restEveryMs = { usual: 1_000, notConnected: 10_000 };
+/** At rest, a gateway gets at most ten requests a second from the whole cluster. */
+const gatewayEveryMs = { shortest: 2_500, perNode: 100 };
+/** All nodes notice a common failure within this many requests at rest. */
+const noticedAfterRequests = 5;
+/** The other nodes' facts arrive within this time, as when a switch takes the carrier from all of them. */
+const factsMs = 300;
+/** How long a new speaker waits for its first verdicts. The nodes that hand addresses over to it wait for 10 s. */
+const startLimitMs = 6_000;
+const untested: NetworkResult = { link: "untested", gateway: "untested" };
+
+/** Another node with an address in a subnet. */
+interface OtherNode extends NetworkState {
+  readonly address: string;
+  readonly node: NodeFacts;
+}
+
+const inputs = {
+  needs: ["nodeFacts", "config", "interfaces", "isIsolated"],
+  consults: ["takeoverDelayMs"],
+} as const satisfies Inputs;
+type NetworksView = ViewOf<typeof inputs>;
+
+/** Declares the speaker's feature "network-check". core/speaker/part.ts explains parts and their inputs. */
+export const networkCheckPart = optionalPart({
+  inputs,
+  requests: ["startDelayMs"],
+  from: "joining",
+  isEnabled: ({ hasDataPlane }) => hasDataPlane,
+  whenStopped: {
+    actions: () => [
+      { do: "check-networks", plans: [] },
+      { do: "set-facts", facts: { networks: [] } },
+    ],
+  },
+  create: () => new NetworkCheck(),
+});
+
+class NetworkCheck {
+  startDelayMs: number | undefined;
+  #attachments: readonly Attachment[] = [];
+  readonly #results = new Map<PrefixText, NetworkResult>();
+  readonly #verdicts = new Map<PrefixText, Verdict>();
+  #plans: readonly NetworkPlan[] = [];
+  #states: readonly NetworkState[] = [];
+  #decideAt: SteadyMs = Infinity;
+
+  readonly handles: Handlers = {
+    "network-checked": ({ subnet, result }) => {
+      this.#results.set(subnet, result);
+      this.#decideAt = -Infinity;
+    },
+  };
+
+  nextDeadline(): SteadyMs {
+    return this.#decideAt;
+  }
+
+  *decide(view: NetworksView): Yields {
+    const { nodeFacts: nodes, interfaces = [], config, settings } = view;
+    const own = nodes.find(({ name }) => name === settings.nodeName);
+    this.#attachments = own
+      ? attachmentsOf({ own, nodes, interfaces, config, before: this.#attachments })
+      : [];
+    for (const known of [this.#results, this.#verdicts])
+      for (const subnet of known.keys())
+        if (!this.#attachments.some((each) => each.subnet === subnet)) known.delete(subnet);
+
+    this.startDelayMs = undefined;
+    const plans: NetworkPlan[] = [];
+    const states: NetworkState[] = [];
+    for (const attachment of this.#attachments) {
+      const others = otherNodesIn(attachment, view);
+      const state = this.#judge(attachment, others, view);
+      states.push(state);
+      plans.push(planFor(attachment, state, others, restIntervalOf(this.#attachments)));
+    }
+    this.#decideAt = Math.min(...this.#verdicts.values().map(({ changesAt }) => changesAt));
+    if (!isEqual(plans, this.#plans)) yield { do: "check-networks", plans };
+    this.#plans = plans;
+    yield* this.#publish(states);
+    // The first election must already know of a fault, and the facts come back from the data plane only a moment later.
+    const isEchoed = ({ subnet, fault }: NetworkState): boolean =>
+      own?.facts?.networks?.find((each) => each.subnet === subnet)?.fault === fault;
+    if (!states.every(isEchoed)) this.startDelayMs = startLimitMs;
+  }
+
+  #judge(
+    { subnet, interface: card, address, cards }: Attachment,
+    others: readonly OtherNode[],
+    view: NetworksView,
+  ): NetworkState {
+    const hasAddress = card !== undefined;
+    const isUnplugged = hasAddress && cards.length === 0;
+    const own: NetworkResult = isUnplugged
+      ? { link: "no-carrier", gateway: "untested" }
+      : (this.#results.get(subnet) ?? untested);
+    const verdict = this.#verdicts.getOrInsertComputed(subnet, () => new Verdict());
+    const slowestMs = Math.max(
+      ...others.map(({ node }) => restIntervalOf(node.facts?.networks)),
+      restEveryMs.usual,
+    );
+    const noticeMs = noticedAfterRequests * slowestMs;
+    const lastingMs = isUnplugged ? factsMs : noticeMs;
+    // A node that has never worked in the subnet has no connections to lose.
+    const confirmMs = verdict.hasWorked ? Math.max(lastingMs, view.takeoverDelayMs) : factsMs;
+    // A node that the heartbeats do not reach has only outdated results of the others, and the ring moves its addresses anyway.
+    const isAlone = view.isIsolated || (isUnplugged && carriesHeartbeats(card, view));
+    const evidence = { own: isAlone ? untested : own, hasAddress, others, confirmMs, noticeMs };
+    verdict.judge(evidence, view.now.steadyMs);
+
+    const isAwaited = (other: OtherNode): boolean =>
+      other.link === "works" &&
+      (own.link === "untested" || (own.gateway === "untested" && other.gateway === "answers"));
+    if (!verdict.finding.fault && (verdict.changesAt < Infinity || others.some(isAwaited)))
+      this.startDelayMs = startLimitMs;
+    // A card may be removed while it has a fault.
+    if (!hasAddress) return { subnet, ...own, fault: verdict.finding.fault && "not-connected" };
+    return { subnet, interface: card, address, ...own, ...verdict.finding };
+  }
+
+  *#publish(states: readonly NetworkState[]): Yields {
+    if (isEqual(states, this.#states)) return;
+    for (const { subnet, interface: card, fault } of states) {
+      if (fault === this.#states.find((each) => each.subnet === subnet)?.fault) continue;
+      const message = fault ? "the node does not work in a network" : "the node works in a network again";
+      yield log(fault && card ? "warn" : "info", message, { subnet, interface: card, fault });
+    }
+    this.#states = states;
+    // If not all networks fit into the facts, those with a fault must.
+    yield {
+      do: "set-facts",
+      facts: { networks: states.toSorted((a, b) => Number(!a.fault) - Number(!b.fault)) },
+    };
+  }
+}
+
+/** Lists the nodes in the order of their names, beginning after this one, so that each node is asked by as many others as it asks. */
+function otherNodesIn(
+  attachment: Attachment,
+  { nodeFacts, settings: { nodeName } }: NetworksView,
+): OtherNode[] {
+  const isNeighbour = ({ address }: NetworkState): boolean =>
+    address !== undefined && address !== attachment.address && isInNetwork(attachment, parseAddress(address));
+  const placeOf = ({ node: { name } }: OtherNode): string => `${name > nodeName ? 0 : 1} ${name}`;
+  return nodeFacts
+    .filter(({ name, hasSpeaker }) => hasSpeaker && name !== nodeName)
+    .flatMap((node) => {
+      const state = node.facts?.networks?.find(isNeighbour);
+      return state?.address ? { ...state, address: state.address, node } : [];
+    })
+    .sort((a, b) => (placeOf(a) < placeOf(b) ? -1 : 1));
+}
+
+function planFor(
+  { subnet, cards, gateways, address }: Attachment,
+  { fault }: NetworkState,
+  others: readonly OtherNode[],
+  everyMs: number,
+): NetworkPlan {
+  const isBroken = (other: OtherNode): number =>
+    Number(other.fault !== undefined || other.link === "unreachable");
+  const asked = others.toSorted((a, b) => isBroken(a) - isBroken(b)).slice(0, askedNodesMax);
+  // Linux answers ARP for its addresses on all its cards, so a node that searches for the subnet must know which card has answered.
+  const macOf = ({ node: { facts }, interface: card }: OtherNode) =>
+    address === undefined
+      ? facts?.macs?.[facts.interfaces.findIndex(({ name }) => name === card)]
+      : undefined;
+  const isGatewayInDoubt = others.some((other) => other.gateway === "silent" && !other.fault);
+  return {
+    subnet,
+    cards,
+    gateways,
+    nodes: asked.map((other) => ({ address: other.address, mac: macOf(other) })),
+    everyMs: fault === "not-connected" ? restEveryMs.notConnected : everyMs,
+    gatewayEveryMs: Math.max(
+      gatewayEveryMs.shortest,
+      isGatewayInDoubt ? 0 : others.length * gatewayEveryMs.perNode,
+    ),
+  };
+}
+
+/** With many networks, a node asks less often in each, because they may be VLANs of one switch port. */
+function restIntervalOf(networks: readonly unknown[] = []): number {
+  return restEveryMs.usual * Math.max(1, networks.length / 4);
+}
+
+function carriesHeartbeats(card: string, { interfaces = [], settings }: NetworksView): boolean {
+  return interfaces.some(
+    ({ name, addresses }) => name === card && addresses.includes(settings.memberlistAddress),
+  );
+}

@@ -1,0 +1,99 @@
+/*
+ * Decides whether a bad result of the network check is this node's own fault.
+ *
+ * A node cannot tell that from its own result, because a failed switch or gateway looks the same. Nor is it enough that another node
+ * reports a good result, because that node may notice the same failure a moment later. A fault therefore counts only after another
+ * node has done better for longer than it needs to notice. For example, the gateway fails at 0 s. node1 finds it silent at 4 s,
+ * while node2 still reports that it answers. node2 finds it silent at 7 s, which ends node1's wait, and no address moves.
+ */
+import type { NetworkFault, NetworkResult, NetworkState } from "#core/cluster/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+
+/** A fault that returns within this time doubles the time for which the node must work before it gets its addresses back. */
+const relapseWithinMs = 600_000;
+const holdMs = { second: 5_000, longest: 320_000 };
+
+export interface Evidence {
+  readonly own: NetworkResult;
+  readonly hasAddress: boolean;
+  /** What the other live nodes with an address in the subnet report. */
+  readonly others: readonly NetworkState[];
+  /** How long a new fault must last. */
+  readonly confirmMs: number;
+  /** How long the other nodes need to notice a change. */
+  readonly noticeMs: number;
+}
+
+type Finding = Pick<NetworkState, "fault" | "sharedFault">;
+
+/** The verdict about this node in one subnet. */
+export class Verdict {
+  finding: Finding = {};
+  /** When the finding changes if the evidence stays as it is. */
+  changesAt: SteadyMs = Infinity;
+  /** Whether a neighbour, and whether the gateway, has ever answered. Some networks never let them, and work all the same. */
+  hasWorked = false;
+  #hadGateway = false;
+  #pending: { readonly kind: string; readonly since: SteadyMs } | undefined;
+  #holdMs = 0;
+  #recoveredAt: SteadyMs = -Infinity;
+
+  judge(evidence: Evidence, now: SteadyMs): void {
+    this.hasWorked ||= evidence.own.link === "works";
+    this.#hadGateway ||= evidence.own.gateway === "answers";
+    const next = this.#supportedBy(evidence);
+    this.changesAt = Infinity;
+    if (next.fault === this.finding.fault && next.sharedFault === this.finding.sharedFault) {
+      this.#pending = undefined;
+      return;
+    }
+    // Heavy loss looks like another fault now and then, which must not restart the wait.
+    const kind = Object.keys(next).join();
+    if (this.#pending?.kind !== kind) this.#pending = { kind, since: now };
+    const dueAt = this.#pending.since + this.#waitFor(next, evidence);
+    if (now < dueAt) this.changesAt = dueAt;
+    else this.#adopt(next, now);
+  }
+
+  #supportedBy({ own, hasAddress, others }: Evidence): Finding {
+    const { fault } = this.finding;
+    if (own.link === "untested") return fault && (others.length > 0 || !hasAddress) ? { fault } : {};
+    const found = faultIn(own, hasAddress);
+    if (!found) return fault && own.gateway === "untested" ? { fault } : {};
+    // If the other nodes fail later, moving the addresses back would help nobody.
+    if (found === fault || others.some((other) => doesBetter(other, own))) return { fault: found };
+    const isNew = found === "no-gateway" ? this.#hadGateway : this.hasWorked || found === "no-carrier";
+    return isNew && hasAddress ? { sharedFault: found } : {};
+  }
+
+  #waitFor(next: Finding, { confirmMs, noticeMs }: Evidence): number {
+    if (next.fault) return this.finding.fault ? noticeMs : confirmMs;
+    if (next.sharedFault) return 2 * noticeMs;
+    return this.finding.fault ? this.#holdMs : noticeMs;
+  }
+
+  #adopt(next: Finding, now: SteadyMs): void {
+    if (this.finding.fault && !next.fault) this.#recoveredAt = now;
+    if (next.fault && !this.finding.fault) {
+      const doubledMs = Math.min(holdMs.longest, Math.max(holdMs.second, 2 * this.#holdMs));
+      this.#holdMs = now < this.#recoveredAt + relapseWithinMs ? doubledMs : 0;
+    }
+    this.finding = next;
+    this.#pending = undefined;
+  }
+}
+
+function faultIn({ link, gateway }: NetworkResult, hasAddress: boolean): NetworkFault | undefined {
+  if (!hasAddress) return link === "unreachable" ? "not-connected" : undefined;
+  if (link === "no-carrier" || link === "unreachable") return link;
+  if (link === "lossy") return "packet-loss";
+  return gateway === "silent" ? "no-gateway" : undefined;
+}
+
+function doesBetter(other: NetworkState, own: NetworkResult): boolean {
+  if (own.link === "no-carrier") return !other.fault;
+  if (own.link === "unreachable") return other.link === "works" || other.link === "lossy";
+  if (other.link !== "works") return false;
+  if (own.link === "lossy") return other.gateway !== "silent" || own.gateway === "silent";
+  return other.gateway === "answers";
+}

@@ -1,0 +1,102 @@
+import { isEqual } from "#core/equal/mod.ts";
+import { prefixOfText } from "#core/net/mod.ts";
+import type { DataPlaneEvent, NetworkPlan } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+import { type DefaultRoute, defaultRoutes } from "#io/mod.ts";
+import type { WorkerFeature } from "../features.ts";
+import { checkSlackMs } from "../loop.ts";
+import type { UsableLink } from "../port_protocol.ts";
+import type { Problems } from "../problems.ts";
+import { SubnetCheck } from "./subnet_check.ts";
+
+/**
+ * The time between two requests while a result is in doubt. The subnets of one IP family share this rate, because switches with ARP
+ * inspection shut a port down at 15 packets a second by default.
+ */
+const doubtEveryMs = 250;
+/** How often the default gateways are read. They are also read as soon as one falls silent, because it may have been replaced. */
+const routesEveryMs = 60_000;
+
+/** Runs the network check in the subnets that the main thread names, and reports each change of a result. */
+export class NetworkDriver implements WorkerFeature {
+  #plans: readonly NetworkPlan[] = [];
+  #links: readonly UsableLink[] = [];
+  #checks: SubnetCheck[] = [];
+  #routes: readonly DefaultRoute[] = [];
+  #routesDueAt: SteadyMs = -Infinity;
+  #isChanged = false;
+  #dueAt: SteadyMs = Infinity;
+  /** At rest, the check wakes nobody, and uses the turns of the heartbeats. */
+  slackMs = 0;
+
+  constructor(
+    private readonly problems: Problems,
+    private readonly report: (event: DataPlaneEvent) => void,
+  ) {}
+
+  setPlans(plans: readonly NetworkPlan[]): void {
+    this.#plans = plans;
+    this.#isChanged = true;
+  }
+
+  setLinks(usable: readonly UsableLink[]): void {
+    if (isEqual(usable, this.#links)) return;
+    this.#links = usable;
+    this.#routesDueAt = -Infinity;
+    this.#isChanged = true;
+  }
+
+  nextDeadline(): SteadyMs {
+    return this.#isChanged ? -Infinity : this.#dueAt;
+  }
+
+  tick(now: SteadyMs): void {
+    if (now >= this.#routesDueAt) {
+      this.#routes = defaultRoutes();
+      this.#routesDueAt = now + routesEveryMs;
+      this.#isChanged = true;
+    }
+    if (this.#isChanged) this.#followPlans(now);
+    for (const check of this.#checks) if (check.dueAt <= now) this.#step(check, now);
+    this.#dueAt = Math.min(...this.#checks.map(({ dueAt }) => dueAt));
+    this.slackMs = this.#checks.every(({ isSteady }) => isSteady) ? checkSlackMs : 0;
+  }
+
+  close(): void {
+    for (const check of this.#checks) check.close();
+  }
+
+  #followPlans(now: SteadyMs): void {
+    this.#isChanged = false;
+    const before = this.#checks;
+    this.#checks = this.#plans.flatMap((plan) => {
+      const links = this.#links.filter(({ name }) => plan.cards.includes(name));
+      const known = before.find((each) => each.plan.subnet === plan.subnet && isEqual(each.links, links));
+      const check = known ?? new SubnetCheck(plan, prefixOfText(plan.subnet), links);
+      const prepare = (): true => {
+        if (!known) check.open();
+        check.update(plan, this.#routes);
+        return true;
+      };
+      if (!known) this.#reportResult(check);
+      if (this.problems.attempt(now, prepare, `Cannot check the network ${plan.subnet}`)) return check;
+      check.close();
+      return [];
+    });
+    for (const check of before) if (!this.#checks.includes(check)) check.close();
+  }
+
+  #step(check: SubnetCheck, now: SteadyMs): void {
+    const before = check.result;
+    check.step(now);
+    const isIpv6 = ({ plan }: SubnetCheck): boolean => plan.subnet.includes(":");
+    const inDoubt = this.#checks.filter((each) => !each.isSteady && isIpv6(each) === isIpv6(check));
+    check.dueAt = now + (check.isSteady ? check.plan.everyMs : doubtEveryMs * inDoubt.length);
+    if (check.result.gateway === "silent" && before.gateway === "answers") this.#routesDueAt = now;
+    if (!isEqual(before, check.result)) this.#reportResult(check);
+  }
+
+  #reportResult({ plan: { subnet }, result }: SubnetCheck): void {
+    this.report({ type: "network-checked", subnet, result });
+  }
+}

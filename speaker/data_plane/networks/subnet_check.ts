@@ -1,0 +1,163 @@
+import type { NetworkResult } from "#core/cluster/mod.ts";
+import { judgeLink, Neighbour, neighbourRequest, readNeighbourFrame, unicastRequest } from "#core/l2/mod.ts";
+import {
+  formatAddress,
+  type IpAddress,
+  isLinkLocal,
+  type Mac,
+  type Prefix,
+  parseAddress,
+  parseAddresses,
+  prefixContains,
+  sameAddress,
+} from "#core/net/mod.ts";
+import type { NetworkPlan } from "#core/speaker/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+import {
+  type DefaultRoute,
+  neighbourEtherTypes,
+  PacketSocket,
+  sendFrame,
+  unicastNeighbourFilter,
+  waitingFrames,
+} from "#io/mod.ts";
+import type { UsableLink } from "../port_protocol.ts";
+
+const gatewaysMax = 2;
+const framesPerRead = 256;
+
+interface Card {
+  readonly link: UsableLink;
+  readonly source: IpAddress;
+  readonly socket: PacketSocket;
+}
+
+interface Target {
+  readonly address: IpAddress;
+  readonly neighbour: Neighbour;
+  expectedMac?: Mac;
+  askedAt: SteadyMs;
+  /** The request for a neighbour that has answered. Other hosts of the subnet do not receive it. */
+  unicast?: { readonly card: Card; readonly frame: Uint8Array };
+}
+
+/** Sends the requests of the network check in one subnet, and reads the answers. Its sockets are read only at its own ticks. */
+export class SubnetCheck {
+  result: NetworkResult = { link: "untested", gateway: "untested" };
+  /** Whether more requests would tell nothing new. */
+  isSteady = false;
+  dueAt: SteadyMs = -Infinity;
+  readonly #cards: Card[] = [];
+  #targets = new Map<string, Target>();
+
+  constructor(
+    public plan: NetworkPlan,
+    private readonly subnet: Prefix,
+    readonly links: readonly UsableLink[],
+  ) {}
+
+  /** Throws if a card has gone meanwhile. */
+  open(): void {
+    const { family } = this.subnet.address;
+    for (const link of this.links) {
+      const source = sourceOn(link, this.subnet);
+      if (!source) continue;
+      const filter = unicastNeighbourFilter(link.index, family, []);
+      this.#cards.push({
+        link,
+        source,
+        socket: new PacketSocket(link.name, link.index, neighbourEtherTypes[family], filter),
+      });
+    }
+  }
+
+  /** Follows a change of the plan or of the default routes. A neighbour that stays keeps its history. */
+  update(plan: NetworkPlan, routes: readonly DefaultRoute[]): void {
+    this.plan = plan;
+    const before = this.#targets;
+    this.#targets = new Map();
+    const add = (address: IpAddress | undefined, isGateway: boolean, expectedMac?: Mac): void => {
+      if (!address) return;
+      const text = formatAddress(address);
+      const target = before.get(text) ?? { address, neighbour: new Neighbour(isGateway), askedAt: -Infinity };
+      this.#targets.set(text, Object.assign(target, { expectedMac }));
+    };
+    for (const { address, mac } of plan.nodes) add(parseAddress(address), false, mac);
+    for (const address of this.#gateways(routes)) add(address, true);
+    if (new Set(before.keys()).symmetricDifference(this.#targets).size === 0) return;
+    this.dueAt = -Infinity;
+    const addresses = Array.from(this.#targets.values(), ({ address }) => address);
+    for (const { socket, link } of this.#cards)
+      socket.attach(unicastNeighbourFilter(link.index, this.subnet.address.family, addresses));
+  }
+
+  /** Judges the answers so far, and asks the neighbour that has waited longest. New neighbours are all asked at once. */
+  step(now: SteadyMs): void {
+    for (const card of this.#cards) this.#read(card);
+    const targets = this.#cards.length > 0 ? [...this.#targets.values()] : [];
+    const neighbours = targets.map(({ neighbour }) => neighbour);
+    this.result = judgeLink(neighbours, this.result);
+    this.isSteady = this.result.link !== "lossy" && neighbours.every(({ isSteady }) => isSteady);
+    const isSpared = ({ neighbour, askedAt }: Target): boolean =>
+      this.isSteady && neighbour.isGateway && now < askedAt + this.plan.gatewayEveryMs;
+    const [first, ...others] = targets
+      .filter((each) => !isSpared(each))
+      .sort((a, b) => (a.askedAt < b.askedAt ? -1 : 1));
+    if (first) this.#ask(first, now);
+    for (const target of others) if (target.askedAt === -Infinity) this.#ask(target, now);
+  }
+
+  close(): void {
+    for (const { socket } of this.#cards.splice(0)) socket.close();
+  }
+
+  /** A card without an address in the subnet has no gateway there. */
+  #gateways(routes: readonly DefaultRoute[]): IpAddress[] {
+    const { subnet } = this;
+    const own = this.links.filter(({ connected }) =>
+      connected.some((each) => prefixContains(each, subnet.address)),
+    );
+    if (own.length === 0) return [];
+    const defaults = routes
+      .filter(({ device }) => own.some(({ name }) => name === device))
+      .map(({ gateway }) => gateway);
+    const isOfSubnet = (address: IpAddress): boolean =>
+      address.family === subnet.address.family && (isLinkLocal(address) || prefixContains(subnet, address));
+    const all = new Set([...this.plan.gateways, ...defaults]);
+    return parseAddresses([...all])
+      .filter(isOfSubnet)
+      .slice(0, gatewaysMax);
+  }
+
+  #ask(target: Target, now: SteadyMs): void {
+    // The neighbour may have another MAC now.
+    if (target.neighbour.hasLost(1)) target.unicast = undefined;
+    target.neighbour.asked();
+    target.askedAt = now;
+    if (target.unicast) sendFrame(target.unicast.card.socket, target.unicast.frame);
+    else for (const card of this.#cards) sendFrame(card.socket, requestFor(card, target));
+  }
+
+  #read(card: Card): void {
+    for (const frame of waitingFrames(card.socket, framesPerRead)) {
+      const answer = readNeighbourFrame(frame);
+      if (!answer?.isAnswer) continue;
+      const target = this.#targets.values().find(({ address }) => sameAddress(address, answer.address));
+      if (!target || answer.mac !== (target.expectedMac ?? answer.mac)) continue;
+      target.neighbour.answered();
+      target.unicast ??= { card, frame: unicastRequest(requestFor(card, target), answer.mac) };
+    }
+  }
+}
+
+function requestFor({ link, source }: Card, { address }: Target): Uint8Array {
+  return neighbourRequest(link.mac, source, address);
+}
+
+/** A card without an IPv4 address in the subnet sends ARP probes, which change no neighbour's cache (RFC 5227 §2.1.1). */
+function sourceOn({ addresses, linkLocal }: UsableLink, subnet: Prefix): IpAddress | undefined {
+  if (subnet.address.family === "ipv6") return linkLocal === undefined ? undefined : parseAddress(linkLocal);
+  return (
+    parseAddresses(addresses).find((address) => prefixContains(subnet, address)) ?? parseAddress("0.0.0.0")
+  );
+}
