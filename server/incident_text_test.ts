@@ -82,3 +82,11 @@ test("nodes that failed together share a headline", () => {
   const fault = { kind: "cut-off", nodes: ["a", "b"], startedAt: 0, endedAt: 35_000 };
   expect(summaryOf([], "en", { fault }).headlines).toEqual(["a, b were isolated for up to 35 s."]);
 });
+
+test("the headline of a network fault names the node, the card and the fault", () => {
+  const why = reason("network.no-carrier", { node: "a", interface: "eth1" });
+  const fault = { kind: "not-delivering", nodes: ["a"], why, startedAt: 0, endedAt: 35_000 };
+  expect(summaryOf([], "en", { fault }).headlines).toEqual([
+    "a had a network fault for 35 s: eth1 of a had no carrier.",
+  ]);
+});

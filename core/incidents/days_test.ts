@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { announcement, configOf, TestCluster } from "#core/cluster/testing/mod.ts";
+import { announcement, configOf, facts, TestCluster } from "#core/cluster/testing/mod.ts";
 import { layer2Page, overview, poolDetail, servicePage, serviceRow } from "#core/report/mod.ts";
 import { availabilityOf, endedAt, incidentsOf, Observer, upSharesOf } from "./mod.ts";
 
@@ -206,4 +206,21 @@ test("Services are sorted by their availability", () => {
   const query = { search: "", sort: "availability", state: "all", page: 1, pageSize: 9 };
   const { rows } = servicePage(site.state, query, upSharesOf(site.observer.record, site.state, site.now));
   expect(rows.map(({ name }) => name)).toEqual(["c", "b", "a"]);
+});
+
+test("the fault of a network card is an incident, although no Service was down", () => {
+  const site = new Site().pods("web", ["node3"]).pass(20);
+  const withCard = (fault?: string) => {
+    site.reports.node2.facts = {
+      ...facts(),
+      interfaces: [{ name: "eth1", connected: ["192.0.2.0/24"] }],
+      networks: [{ subnet: "192.0.2.0/24", interface: "eth1", fault }],
+    };
+    return site.pass(30).incidents();
+  };
+  const why = { code: "network.no-carrier", params: { node: "node2", interface: "eth1" } };
+  const incident = { fault: { kind: "not-delivering", nodes: ["node2"], why }, outages: [] };
+  const startedAt = site.now + 1_000;
+  expect(withCard("no-carrier")).toMatchObject([{ ...incident, startedAt, endedAt: undefined }]);
+  expect(withCard()).toMatchObject([{ ...incident, startedAt, endedAt: startedAt + 30_000 }]);
 });
