@@ -20,7 +20,7 @@ const askEveryMs = 5_000;
 const answerWithinMs = 500;
 
 const inputs = {
-  needs: ["members", "config", "deadNodes", "reported"],
+  needs: ["members", "config", "deadNodes", "reported", "isIsolated"],
   consults: ["defaultGateways"],
 } as const satisfies Inputs;
 type IsolationView = ViewOf<typeof inputs>;
@@ -76,8 +76,8 @@ class IsolationCheck {
 
   #find(view: IsolationView): Isolation | undefined {
     const { members, deadNodes, reported, tables } = view;
-    const lost = members.list().filter(({ state }) => state === "dead");
-    const isGatewayUnreachable = askedGateways(view).length > 0 && !this.#hasAnswer;
+    const lost = members.list().filter(({ state }) => state !== "left");
+    const isGatewayUnreachable = isUnplugged(view) || (askedGateways(view).length > 0 && !this.#hasAnswer);
     // The network works, and only speakers are gone. With IPVS their nodes' kernels may answer ARP.
     if (!isGatewayUnreachable && !lost.every(({ node }) => deadNodes.has(node))) return undefined;
     // A speaker that has started during the fault has no facts of the others.
@@ -108,8 +108,15 @@ function askedGateways({ defaultGateways, settings }: IsolationView): string[] {
   });
 }
 
-function isAlone({ members, config }: IsolationView): boolean {
+/** Without a carrier on its heartbeats' card, a node declares no other node dead. It may still answer on a second card. */
+function isUnplugged({ isIsolated, members }: IsolationView): boolean {
+  return isIsolated && members.list().some(({ state, by }) => state === "alive" && by === "ring");
+}
+
+function isAlone(view: IsolationView): boolean {
+  const { members, config } = view;
   if (config.l2Advertisements.length === 0) return false;
+  if (isUnplugged(view)) return true;
   const others = members.list();
   return others.some(({ state }) => state === "dead") && !others.some(({ node }) => members.isAlive(node));
 }
