@@ -182,6 +182,7 @@ export class SimulatedSite implements Site {
     for (const { name } of this.#services)
       await this.#api.server.client.patch(resources.endpointSlices, { name, namespace: "default" }, "merge", {
         endpoints,
+        ports: [{ name: "http", port: 80, protocol: "TCP" }],
       });
   }
 }
