@@ -55,6 +55,11 @@ export interface Layer2Options {
   messenger: Messenger;
   /** Returns whether other nodes may count this one as failed, and announce its addresses. */
   mayCountAsFailed(now: SteadyMs): boolean;
+  /**
+   * Returns whether this node's link may work only for sending. The node then announces each address once and repeats nothing,
+   * because each frame would take the clients away from a working node, which defends an address only every ten seconds.
+   */
+  hearsNothing(): boolean;
   /** Called when the set of sockets has changed. */
   portsChanged: () => void;
   /** Returns a number in [0, 1). */
@@ -266,6 +271,7 @@ export class Layer2 implements Timed {
   /** Looks for a request after each address, which costs a fraction of sending the address's frames. */
   #announceDue(port: Port, now: SteadyMs): void {
     for (const entry of port.schedule.takeDue(now, turnBudget)) {
+      if (this.options.hearsNothing() && this.#reports.isAnnounced(entry)) continue;
       const singleFrames = port.schedule.singleFramesOf(entry);
       if (this.#frames.announce(port, entry, now, singleFrames)) this.handover.announced(entry, now);
       this.#serve(port, 1, now);
@@ -408,6 +414,7 @@ export class Layer2 implements Timed {
   /** A stand-in changes no MAC. After a pause, another node may have the address until the probes say otherwise. */
   #macForGateway(entry: Owned, port: Port): Mac | undefined {
     if (!entry.isAnswered) return this.#givingWay.rivalOf(entry);
+    if (this.options.hearsNothing()) return undefined;
     return this.#isDisputed(entry) && !entry.macs && !this.#probing.has(entry) ? port.macText : undefined;
   }
 

@@ -17,6 +17,7 @@ function worker({ isPresumedDead = false } = {}) {
     timing: defaultGratuitousTiming,
     messenger: { send: () => {} },
     mayCountAsFailed: () => isPresumedDead,
+    hearsNothing: () => false,
     portsChanged: () => {},
     random: () => 0,
   });

@@ -50,6 +50,7 @@ const layer2 = new Layer2({
   },
   messenger: ring,
   mayCountAsFailed: (now) => ring.core.mayCountAsFailed(now),
+  hearsNothing: () => ring.hearsNothing,
   portsChanged: watch,
   random: Math.random,
 });

@@ -100,6 +100,8 @@ interface Open {
  * request. An interface without carrier is never asked and confirms nothing.
  */
 export class GatewayProbe implements Timed {
+  /** Whether the node had a default gateway at the last request. */
+  hasGateway = false;
   #links: readonly OwnLink[] = [];
   #open: Open[] = [];
   #endsAt: SteadyMs = Infinity;
@@ -119,7 +121,8 @@ export class GatewayProbe implements Timed {
   ask(now: SteadyMs): void {
     if (this.#open.length > 0) return;
     const gateways = this.gateways();
-    if (gateways.length === 0) {
+    this.hasGateway = gateways.length > 0;
+    if (!this.hasGateway) {
       this.answer("absent", now);
       return;
     }

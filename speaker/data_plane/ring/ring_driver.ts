@@ -101,6 +101,11 @@ export class RingDriver implements Source, Timed {
     return this.#socket.port;
   }
 
+  /** Whether this node has a gateway, and hears neither it nor another speaker. */
+  get hearsNothing(): boolean {
+    return this.#ring.isIsolated && this.#gateway.hasGateway;
+  }
+
   /** The calls that return no actions, and so need no driver. */
   get core(): Pick<
     Ring,
