@@ -1,5 +1,6 @@
 /** What the product gets in place of `#io/mod.ts`: the same, except for what calls the kernel. */
 import { constants } from "node:os";
+import { decodeTunnelled } from "#core/delivery/mod.ts";
 import type { LinkEvent } from "#core/l2/mod.ts";
 import { formatAddress, macToBytes } from "#core/net/mod.ts";
 import * as real from "#io/mod.ts";
@@ -96,7 +97,6 @@ export class LocalTcpReplies extends Readable<never> {
   receive(): undefined {}
 }
 
-/** The delivery check between subnets is not simulated. */
 export class TcpProbePorts implements Like<real.TcpProbePorts> {
   readonly ports: number[];
 
@@ -106,8 +106,12 @@ export class TcpProbePorts implements Like<real.TcpProbePorts> {
     this.ports = Array.from({ length: count }, (_, index) => first + index);
   }
 
-  send(): number {
-    return constants.errno.ENETUNREACH;
+  /** Only the node ports in another subnet are simulated, and not those of the node's own. */
+  send({ bytes }: real.Region, length: number): number {
+    const { host } = currentProcess();
+    return host.lan.routeSegment(host, decodeTunnelled(bytes.slice(0, length)))
+      ? 0
+      : constants.errno.ENETUNREACH;
   }
 
   close(): void {}

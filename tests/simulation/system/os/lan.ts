@@ -226,6 +226,18 @@ export class Lan {
     return this.filters.values().find(({ isAbout }) => isAbout(address, port))?.refused ?? 0;
   }
 
+  /** Sends a segment through the router to a node port. Returns false unless its destination is a node in another subnet. */
+  routeSegment(from: Host, sent: Segment): boolean {
+    const to = this.cardWith(formatAddress(addressFromBytes(sent.destination)));
+    if (!to || from.cardIn(to.plug.subnet)) return false;
+    if (sent.flags === tcpFlag.reset) return true;
+    const reply = replyTo(sent, this.cards.get(from.gateway), from.eth0, tcpFlag.syn);
+    this.#deliver(this.transitMs(from, to.host), () =>
+      this.#deliver(this.transitMs(to.host, from), () => from.eth0.receiveFrame(reply)),
+    );
+    return true;
+  }
+
   #sendSegment(from: Card, sent: Segment): void {
     const first = this.cardAt(macToBytes(sent.destinationMac), 0);
     if (!first || sent.flags === tcpFlag.reset) return;
@@ -240,20 +252,9 @@ export class Lan {
     if (!this.delivers(to.host, address, sent.destinationPort)) return;
     to.host.checks++;
     const isOnLink = to.plug.subnet === from.plug.subnet;
-    const isSyn = sent.flags === tcpFlag.syn;
     const refused = this.refusedShare(address, sent.destinationPort);
     const answer = refused > 0 && this.#random() < refused ? tcpFlag.reset : tcpFlag.syn;
-    const reply = encodeSegment({
-      ...{
-        sourceMac: (isOnLink ? to : first).mac,
-        source: sent.destination,
-        sourcePort: sent.destinationPort,
-      },
-      ...{ destinationMac: from.mac, destination: sent.source, destinationPort: sent.sourcePort },
-      ...{ sequence: sent.acknowledgment, acknowledgment: sent.sequence + 1 },
-      hops: 63,
-      flags: isSyn ? answer | tcpFlag.ack : tcpFlag.reset,
-    });
+    const reply = replyTo(sent, isOnLink ? to : first, from, answer);
     const backMs = () => (isOnLink ? this.frameMs(to, from) : this.transitMs(to.host, from.host));
     this.#send(from, first, () => this.#deliver(backMs(), () => from.receiveFrame(reply)));
   }
@@ -268,4 +269,15 @@ export class Lan {
     for (const { duplication } of this.noises)
       if (this.#random() < duplication) this.kernel.after(2 * transitMs, arrive);
   }
+}
+
+/** A SYN gets the flag `answer`, and any other segment a reset. */
+function replyTo(sent: Segment, lastHop: Card, sender: Card, answer: number): Uint8Array {
+  return encodeSegment({
+    ...{ sourceMac: lastHop.mac, source: sent.destination, sourcePort: sent.destinationPort },
+    ...{ destinationMac: sender.mac, destination: sent.source, destinationPort: sent.sourcePort },
+    ...{ sequence: sent.acknowledgment, acknowledgment: sent.sequence + 1 },
+    hops: 63,
+    flags: sent.flags === tcpFlag.syn ? answer | tcpFlag.ack : tcpFlag.reset,
+  });
 }
