@@ -4,12 +4,16 @@ import { idleWaitSeconds } from "#server/speaker/mod.ts";
 import type { Context, Runtime, Spawning } from "./context.ts";
 import { lostIn, pollSpeaker, type SpeakerFetch } from "./speaker_link.ts";
 
+const problemsMax = 16;
+
 interface Poll {
   readonly view: SpeakerPodView;
   readonly stop: AbortController;
   /** Aborting this controller makes the poll ask at once whether the speaker is still there. */
   doubt: AbortController;
   isLoggedSilent: boolean;
+  /** The errors since the last answer. A dead node alternates between a timeout and a failed ARP, which is no news. */
+  readonly problems: Set<string>;
 }
 
 /** The limit of polls per second for all speakers together while a console is open. */
@@ -45,7 +49,13 @@ export class SpeakerPolls {
     known?.stop.abort();
     this.#polls.delete(pod);
     if (view?.podIP === undefined) return;
-    const poll = { view, stop: new AbortController(), doubt: new AbortController(), isLoggedSilent: false };
+    const poll: Poll = {
+      view,
+      stop: new AbortController(),
+      doubt: new AbortController(),
+      isLoggedSilent: false,
+      problems: new Set(),
+    };
     this.#polls.set(pod, poll);
     const { clock, signal, spawn } = this.context;
     const polling = pollSpeaker({
@@ -67,6 +77,7 @@ export class SpeakerPolls {
     const pod = poll.view.name;
     if (poll.isLoggedSilent) log.info("speaker answers again", { node: state.node });
     poll.isLoggedSilent = false;
+    poll.problems.clear();
     // A node that fails closes no connection, but the other speakers report it within a second.
     const lost = lostIn(state).difference(lostIn(loop.state.speakers.get(pod)?.state));
     if (lost.size > 0)
@@ -77,7 +88,9 @@ export class SpeakerPolls {
   #silent(poll: Poll, problem: string): void {
     const { loop, log } = this.context;
     const { name: pod, nodeName } = poll.view;
-    if (poll.isLoggedSilent && loop.state.speakers.get(pod)?.silent?.problem === problem) return;
+    if (poll.isLoggedSilent && loop.state.speakers.get(pod)?.silent && poll.problems.has(problem)) return;
+    if (poll.problems.size >= problemsMax) poll.problems.clear();
+    poll.problems.add(problem);
     loop.send({ type: "speakerSilent", pod, problem });
     if (poll.isLoggedSilent || !silentSpeakers(loop.state).some(({ node }) => node === (nodeName ?? pod)))
       return;

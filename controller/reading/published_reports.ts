@@ -176,7 +176,8 @@ function publishedMember(
     (verdict?.state === "unreported" && member.state === "alive") ||
     (isCutOff && member.state === "dead") ||
     (isNodeDead && avoidsDeadNodes(report));
-  return isNeeded || member.hasOtherKey ? { ...member, isNodeDead } : undefined;
+  if (!isNeeded && !member.hasOtherKey) return undefined;
+  return { ...member, isNodeDead, lastHeardAt: undefined, roundTripMs: undefined };
 }
 
 function listed<Item>(all: readonly Item[] = []): Item[] | undefined {
@@ -273,8 +274,10 @@ function summaryOf(
   const down = report.sessions
     .filter((session) => session.state !== "Established" || session.lacksGracefulRestart)
     .map((session) => {
-      const { peer, downSince, lastError, lacksGracefulRestart } = session;
+      const { peer, lastError, lacksGracefulRestart } = session;
       if (lacksGracefulRestart) return [peer, { lacksGracefulRestart }];
+      // The speaker derives this time from its steady clock, so the milliseconds differ from one report to the next.
+      const downSince = session.downSince && Math.floor(session.downSince / 1_000) * 1_000;
       const fields = {
         downSince,
         lastError: lastError && { ...lastError, at: downSince ?? 0 },

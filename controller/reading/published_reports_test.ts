@@ -81,3 +81,20 @@ test("a reader learns that the other speakers hear a speaker that the controller
   const { speakers } = parsePublishedReports(publishedReports(state, "controller-1"));
   expect(speakers["speaker-node1"].state.members).toEqual([members[1]]);
 });
+
+test("measurements that vary while a fault lasts do not change the published reports", () => {
+  const published = (jitterMs: number) => {
+    const times = { since: 0, roundTripMs: jitterMs, lastHeardAt: jitterMs };
+    const members = [{ node: "node2", address: "", state: "alive", ...times }];
+    const sessions = [
+      { peer: "tor", address: "10.0.0.1", state: "Idle", since: 0, downSince: 5_400 + jitterMs },
+    ];
+    const { state } = new TestCluster()
+      .speaker("node1", { members, sessions })
+      .speaker("node2")
+      .silence("node2");
+    return publishedReports(state, "controller-1");
+  };
+  expect(published(1)).toContain('"downSince":5000');
+  expect(published(2)).toBe(published(1));
+});
