@@ -15,6 +15,7 @@ test("Facts sends all facts after each change, without link-local networks", () 
   const alone = {
     ranksReadiness: true,
     alignsDelays: true,
+    networks: [],
     knowsDelivery: true,
     failingAddresses: [],
     isTruncated: false,

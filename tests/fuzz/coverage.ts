@@ -6,7 +6,7 @@ const decoders: Readonly<Record<string, string>> = {
   BFD: "core/bfd/{packet,reception,echo}.ts",
   memberlist:
     "core/membership/memberlist/{encryption,fields,lzw,me[st]*,msgpack,stream,wire,wrappers,settings_file}.ts",
-  ring: "core/{membership/ring/wire,membership/ring/receiver,cluster/speaker_facts}.ts",
+  ring: "core/{membership/ring/wire,membership/ring/receiver,cluster/speaker_facts,cluster/fact_lists}.ts",
   DHCP: "core/dhcp/*",
   netlink: "io/netlink_{codec,watch}.ts",
   configuration: "{core/config,core/input,core/schema,yaml,k8s/yaml,k8s/schema,cli/convert}/**",

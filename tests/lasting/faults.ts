@@ -58,3 +58,15 @@ export const faultKinds: Partial<Record<FaultName, FaultKind>> = {
   })),
   "main-thread": (_, { machine }) => ({ nodes: [machine], damage: { stalled: [machine] } }),
 };
+
+/** Faults of the pool's whole subnet, which no move can heal. */
+export const sharedFaults = {
+  gateway: (cards) => ({
+    drops: between(
+      cards.filter(({ machine }) => machine === "router"),
+      cards,
+    ),
+  }),
+  switch: (cards) => ({ drops: [dropped(cards, cards)] }),
+  cables: (cards) => ({ unplugged: cards.map(({ port }) => port) }),
+} satisfies Record<string, (cards: readonly Card[]) => Damage>;

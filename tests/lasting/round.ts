@@ -3,7 +3,7 @@ import { quietSeconds, reportedSeconds } from "#tools/promises.ts";
 import { type Operation, operations, type Round } from "./draw.ts";
 import type { Fault } from "./faults.ts";
 import * as rules from "./rules.ts";
-import type { Client, Site } from "./site.ts";
+import type { Client, Damage, Site } from "./site.ts";
 
 export interface Result {
   readonly violations: readonly string[];
@@ -41,6 +41,21 @@ export async function stayHealthy(site: Site, minutes: number): Promise<Result> 
   // A warning that came and went would have been written.
   violations.push(...(await whatIsUnhealthy(site, client, startedAt)));
   return { violations, losses: lossesSince(startedAt, await client.lost()) };
+}
+
+/** Plays a fault that all nodes share. `status` must report it, and no address may move, not even at the repair. */
+export async function stayPut(site: Site, damage: Damage): Promise<Result> {
+  await using client = await site.startClient();
+  const violations = await untilHealthy(site, client);
+  const faultAt = Date.now();
+  const repair = await site.damage(damage);
+  await Bun.sleep(reportedSeconds * 1_000);
+  if ((await site.status()).exitCode === 0) violations.push("rule 2: status ends with 0");
+  await repair();
+  violations.push(...(await untilHealthy(site, client)));
+  const move = (await site.writesSince(faultAt)).find((write) => write.includes("servicel2statuses"));
+  if (move) violations.push(`rule 4: an address has moved: ${move}`);
+  return { violations, losses: lossesSince(faultAt, await client.lost()) };
 }
 
 /** Rule 4 for the next `durationMs`. */

@@ -1,8 +1,9 @@
 /** `bun run lasting`: the rounds of tests/lasting in the simulator. Each seed draws a router and one round, for a new cluster. */
 import { Command, Option } from "commander";
 import { describeRound, drawRound, drawRouter, type Round, roundNames } from "../lasting/draw.ts";
-import { playRound, type Result, stayHealthy } from "../lasting/round.ts";
-import { shapes } from "../network/shapes.ts";
+import { sharedFaults } from "../lasting/faults.ts";
+import { playRound, type Result, stayHealthy, stayPut } from "../lasting/round.ts";
+import { cardsIn, shapes } from "../network/shapes.ts";
 import { wholeNumber } from "../whole_number.ts";
 import { installLoader } from "./system/os/loader.ts";
 import { withoutFailover } from "./system/planted.ts";
@@ -18,6 +19,12 @@ const options = new Command("bun run lasting")
   )
   .addOption(new Option("--only <names...>", "draw only these faults and operations").choices(roundNames))
   .option("--healthy <minutes>", "instead of a round, watch a healthy cluster for this long", wholeNumber)
+  .addOption(
+    new Option(
+      "--shared <part>",
+      "instead of a round, break this part of the pool's subnet for all nodes",
+    ).choices(Object.keys(sharedFaults)),
+  )
   .option("--without-failover", "disable the product's failover, to see that the rules notice it")
   .option("--losses", "also print the rounds that keep every rule")
   .option("--trace", "print actions, logs and writes")
@@ -41,7 +48,7 @@ for (const name of options.shape)
     else if (!options.losses) continue;
     const lost = Object.entries(losses).map(([service, { seconds }]) => `${service} ${seconds.toFixed(1)} s`);
     console.log(
-      `--shape ${name} --seed ${seed}: ${options.healthy ? "healthy" : describeRound(round)} (${lost.join(", ")})`,
+      `--shape ${name} --seed ${seed}: ${options.healthy ? "healthy" : (options.shared ?? describeRound(round))} (${lost.join(", ")})`,
     );
     for (const violation of violations) console.log(`  ✗ ${violation}`);
   }
@@ -57,7 +64,10 @@ async function play(name: string, seed: number, round: Round): Promise<Result> {
     async (lan) => {
       const site = new SimulatedSite(lan, network);
       await site.install();
-      result = await (options.healthy ? stayHealthy(site, options.healthy) : playRound(site, network, round));
+      const cards = cardsIn(network.shape, network.shape.poolSubnet);
+      if (options.healthy) result = await stayHealthy(site, options.healthy);
+      else if (options.shared) result = await stayPut(site, sharedFaults[options.shared](cards));
+      else result = await playRound(site, network, round);
     },
   );
   return failure ? { violations: [`${failure.invariant}: ${failure.message}`], losses: {} } : result;

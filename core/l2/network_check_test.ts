@@ -1,0 +1,47 @@
+import { expect, test } from "bun:test";
+import { judgeLink, Neighbour } from "./network_check.ts";
+
+/** A neighbour with this history, in which "+" is an answer and "-" a lost request. */
+function neighbour(history: string, isGateway = false): Neighbour {
+  const made = new Neighbour(isGateway);
+  for (const outcome of history) {
+    made.asked();
+    if (outcome === "+") made.answered();
+  }
+  return made;
+}
+
+const good = "+".repeat(32);
+const lossy = "++-".repeat(10);
+const lost = `${good}----`;
+const linkOf = (histories: string[], link = "works") =>
+  judgeLink(
+    histories.map((history) => neighbour(history)),
+    { link, gateway: "none" },
+  ).link;
+
+test.each([
+  ["no neighbour", [], "untested"],
+  ["too few requests", ["---"], "untested"],
+  ["a dead and a good neighbour", [lost, good], "works"],
+  ["a lossy and a good neighbour", [lossy, good], "works"],
+  ["only silent neighbours", [lost, lost], "unreachable"],
+  ["only lossy neighbours", [lossy, lossy], "lossy"],
+  ["one short outage", [`${lost}++`, `${lost}++`], "doubtful"],
+])("a link with %s", (_, histories, expected) => {
+  expect(linkOf(histories)).toBe(expected);
+});
+
+test("a lucky streak does not end the verdict of loss", () => {
+  expect(linkOf([lossy + "+".repeat(20)], "lossy")).toBe("lossy");
+  expect(linkOf([lossy + good], "lossy")).toBe("works");
+});
+
+test.each([
+  [[], "none"],
+  [[lost], "silent"],
+  [[lost, good], "answers"],
+])("the gateways %p give the result %s", (histories, gateway) => {
+  const neighbours = [neighbour(good), ...histories.map((history) => neighbour(history, true))];
+  expect(judgeLink(neighbours, { link: "works", gateway: "answers" })).toEqual({ link: "works", gateway });
+});

@@ -1,0 +1,69 @@
+import { expect, test } from "bun:test";
+import { Verdict } from "./verdict.ts";
+
+const works = { link: "works", gateway: "answers" };
+const noGateway = { link: "works", gateway: "silent" };
+const cutOff = { link: "unreachable", gateway: "silent" };
+const lossy = { link: "lossy", gateway: "answers" };
+
+/** Returns a function that lets this node and one other report their results for some seconds. */
+function node(hasAddress = true) {
+  const verdict = new Verdict();
+  let now = 0;
+  return (seconds: number, own: object, other: object) => {
+    const evidence = { own, others: [other], hasAddress, confirmMs: 5_000, noticeMs: 5_000 };
+    verdict.judge(evidence, now);
+    now += seconds * 1_000;
+    verdict.judge(evidence, now);
+    return verdict.finding;
+  };
+}
+
+const faults = [
+  ["no-gateway", noGateway],
+  ["unreachable", cutOff],
+  ["packet-loss", lossy],
+];
+
+test.each(faults)(
+  "%s is the node's fault after another node has done better for a while",
+  (fault, result) => {
+    const pass = node();
+    expect(pass(4, result, works)).toEqual({});
+    expect(pass(1, result, works)).toEqual({ fault });
+    expect(pass(0, works, works)).toEqual({});
+  },
+);
+
+test.each(faults)(
+  "%s is only reported if the other node notices it a little later",
+  (sharedFault, result) => {
+    const pass = node();
+    pass(1, works, works);
+    pass(4, result, works);
+    expect(pass(3_600, result, result)).toEqual({ sharedFault });
+    // The other node also notices the repair first.
+    expect(pass(4, result, works)).toEqual({ sharedFault });
+    expect(pass(5, works, works)).toEqual({});
+  },
+);
+
+test("a network in which no node ever gets an answer has no fault", () => {
+  expect(node()(3_600, cutOff, cutOff)).toEqual({});
+});
+
+test("a node without an address is not connected only if it reaches nobody", () => {
+  expect(node(false)(5, cutOff, works)).toEqual({ fault: "not-connected" });
+  expect(node(false)(5, { link: "works", gateway: "none" }, works)).toEqual({});
+});
+
+test("each relapse doubles the time for which a node must work", () => {
+  const pass = node();
+  pass(5, cutOff, works);
+  pass(1, works, works);
+  for (const seconds of [5, 10, 20]) {
+    pass(5, cutOff, works);
+    expect(pass(seconds - 1, works, works)).toEqual({ fault: "unreachable" });
+    expect(pass(1, works, works)).toEqual({});
+  }
+});

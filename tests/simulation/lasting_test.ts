@@ -1,0 +1,43 @@
+// @lane background
+/** The promises of docs/promises.md, on virtual time. tests/lasting/README.md explains the rounds. */
+import { describe, expect, setDefaultTimeout, test } from "bun:test";
+import { isAll } from "../run_all/runs.ts";
+import { limitMs, simCommand } from "./sim_command.ts";
+
+setDefaultTimeout(limitMs);
+const { sim } = simCommand("lasting.ts");
+
+async function expectPassed(flags: string): Promise<void> {
+  const { output } = await sim(...flags.split(" "));
+  expect(output).toMatch(/^[1-9]\d* played, 0 failed\n$/);
+}
+
+test("an address leaves a node whose second card has lost its VLAN", () =>
+  expectPassed("--shape second-card --only no-vlan"));
+
+if (isAll)
+  describe("the longer rounds", () => {
+    test.each(["no-carrier", "cannot-receive", "no-gateway", "packet-loss"])(
+      "an address leaves a node whose second card has the fault %s",
+      (fault) => expectPassed(`--shape second-card --only ${fault}`),
+    );
+
+    test("a node whose first card has no carrier gives way on its second", () =>
+      expectPassed("--shape second-card --only no-carrier --seed 2"));
+
+    test("a node that receives nothing does not keep taking the clients away", () =>
+      expectPassed("--shape flat edge-nodes --only cannot-receive"));
+
+    test.each(["gateway", "switch", "cables"])("nothing moves when all nodes lose their %s", (part) =>
+      expectPassed(`--shape second-card --shared ${part}`),
+    );
+
+    test("a reboot fails no request in any shape", () => expectPassed("--only reboot"));
+
+    test("a healthy cluster of each shape has no warning and no move", () => expectPassed("--healthy 2"));
+
+    test("a product without failover breaks rule 1", async () => {
+      const { output } = await sim("--shape", "flat", "--only", "node-off", "--without-failover");
+      expect(output).toContain("✗ rule 1: local");
+    });
+  });
