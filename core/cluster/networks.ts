@@ -5,7 +5,6 @@
  */
 import { type IpAddress, type PrefixText, parseAddress, parsePrefix, prefixContains } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import type { NodeFacts } from "./types.ts";
 
 /**
  * What a node's ARP or NDP requests to its neighbours show. "doubtful" means that some requests were lost lately, and "lossy" that
@@ -51,7 +50,7 @@ export function faultyNetworksOf(networks: readonly NetworkState[] = []): Faulty
 
 /** The node's worst fault in the networks of these addresses. */
 export function faultyNetworkOf(
-  node: NodeFacts | undefined,
+  node: { readonly faultyNetworks?: readonly FaultyNetwork[] } | undefined,
   addresses: readonly string[],
 ): FaultyNetwork | undefined {
   return node?.faultyNetworks?.find((network) =>

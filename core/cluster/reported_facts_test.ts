@@ -84,6 +84,7 @@ describe("ReportedFacts", () => {
       alignsDelays: true,
       knowsDelivery: true,
       failingAddresses: [],
+      networks: [],
       stableSince: epoch + 5,
       flaps: 0,
       isAnswering: true,

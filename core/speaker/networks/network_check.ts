@@ -11,7 +11,7 @@ import type { NetworkPlan } from "../data_plane.ts";
 import { log } from "../events.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import { type Attachment, attachmentsOf } from "./attachments.ts";
-import { Verdict } from "./verdict.ts";
+import { NetworkVerdict } from "./verdict.ts";
 
 const askedNodesMax = 2;
 /** The time between two requests at rest. A node in another rack asks seldom, because its requests are broadcasts. */
@@ -57,7 +57,7 @@ class NetworkCheck {
   startDelayMs: number | undefined;
   #attachments: readonly Attachment[] = [];
   readonly #results = new Map<PrefixText, NetworkResult>();
-  readonly #verdicts = new Map<PrefixText, Verdict>();
+  readonly #verdicts = new Map<PrefixText, NetworkVerdict>();
   #plans: readonly NetworkPlan[] = [];
   #states: readonly NetworkState[] = [];
   #decideAt: SteadyMs = Infinity;
@@ -112,7 +112,7 @@ class NetworkCheck {
     const own: NetworkResult = isUnplugged
       ? { link: "no-carrier", gateway: "untested" }
       : (this.#results.get(subnet) ?? untested);
-    const verdict = this.#verdicts.getOrInsertComputed(subnet, () => new Verdict());
+    const verdict = this.#verdicts.getOrInsertComputed(subnet, () => new NetworkVerdict());
     const slowestMs = Math.max(
       ...others.map(({ node }) => restIntervalOf(node.facts?.networks)),
       restEveryMs.usual,
@@ -123,7 +123,10 @@ class NetworkCheck {
     const confirmMs = verdict.hasWorked ? Math.max(lastingMs, view.takeoverDelayMs) : factsMs;
     // A node that the heartbeats do not reach has only outdated results of the others, and the ring moves its addresses anyway.
     const isAlone = view.isIsolated || (isUnplugged && carriesHeartbeats(card, view));
-    const evidence = { own: isAlone ? untested : own, hasAddress, others, confirmMs, noticeMs };
+    const cardFaults = this.#states.flatMap(
+      (each) => (hasAddress && each.interface === card && each.fault) || [],
+    );
+    const evidence = { own: isAlone ? untested : own, hasAddress, others, cardFaults, confirmMs, noticeMs };
     verdict.judge(evidence, view.now.steadyMs);
 
     const isAwaited = (other: OtherNode): boolean =>

@@ -18,6 +18,8 @@ export interface Evidence {
   readonly hasAddress: boolean;
   /** What the other live nodes with an address in the subnet report. */
   readonly others: readonly NetworkState[];
+  /** The faults of the same card in its other subnets. An IPv6 subnet often has no gateway that could tell two nodes apart. */
+  readonly cardFaults: readonly NetworkFault[];
   /** How long a new fault must last. */
   readonly confirmMs: number;
   /** How long the other nodes need to notice a change. */
@@ -27,7 +29,7 @@ export interface Evidence {
 type Finding = Pick<NetworkState, "fault" | "sharedFault">;
 
 /** The verdict about this node in one subnet. */
-export class Verdict {
+export class NetworkVerdict {
   finding: Finding = {};
   /** When the finding changes if the evidence stays as it is. */
   changesAt: SteadyMs = Infinity;
@@ -55,13 +57,18 @@ export class Verdict {
     else this.#adopt(next, now);
   }
 
-  #supportedBy({ own, hasAddress, others }: Evidence): Finding {
+  #supportedBy({ own, hasAddress, others, cardFaults }: Evidence): Finding {
     const { fault } = this.finding;
     if (own.link === "untested") return fault && (others.length > 0 || !hasAddress) ? { fault } : {};
     const found = faultIn(own, hasAddress);
     if (!found) return fault && own.gateway === "untested" ? { fault } : {};
     // If the other nodes fail later, moving the addresses back would help nobody.
     if (found === fault || others.some((other) => doesBetter(other, own))) return { fault: found };
+    if (own.gateway === "none") {
+      if (cardFaults.includes(found)) return { fault: found };
+      // The only neighbours have faults of their own, which explain this result.
+      if (others.length > 0 && others.every((other) => other.fault) && found !== "no-carrier") return {};
+    }
     const isNew = found === "no-gateway" ? this.#hadGateway : this.hasWorked || found === "no-carrier";
     return isNew && hasAddress ? { sharedFault: found } : {};
   }

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { Verdict } from "./verdict.ts";
+import { NetworkVerdict } from "./verdict.ts";
 
 const works = { link: "works", gateway: "answers" };
 const noGateway = { link: "works", gateway: "silent" };
@@ -8,10 +8,10 @@ const lossy = { link: "lossy", gateway: "answers" };
 
 /** Returns a function that lets this node and one other report their results for some seconds. */
 function node(hasAddress = true) {
-  const verdict = new Verdict();
+  const verdict = new NetworkVerdict();
   let now = 0;
-  return (seconds: number, own: object, other: object) => {
-    const evidence = { own, others: [other], hasAddress, confirmMs: 5_000, noticeMs: 5_000 };
+  return (seconds: number, own: object, other: object, cardFaults = []) => {
+    const evidence = { own, others: [other], cardFaults, hasAddress, confirmMs: 5_000, noticeMs: 5_000 };
     verdict.judge(evidence, now);
     now += seconds * 1_000;
     verdict.judge(evidence, now);
@@ -47,6 +47,15 @@ test.each(faults)(
     expect(pass(5, works, works)).toEqual({});
   },
 );
+
+test("two nodes without a gateway are told apart by the same card's other subnet", () => {
+  const result = { link: "lossy", gateway: "none" };
+  const [faulty, healthy] = [node(), node()];
+  healthy(1, works, works);
+  expect(healthy(10, result, result)).toEqual({ sharedFault: "packet-loss" });
+  expect(faulty(5, result, result, ["packet-loss"])).toEqual({ fault: "packet-loss" });
+  expect(healthy(5, result, { ...result, fault: "packet-loss" })).toEqual({});
+});
 
 test("a network in which no node ever gets an answer has no fault", () => {
   expect(node()(3_600, cutOff, cutOff)).toEqual({});
