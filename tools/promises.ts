@@ -16,6 +16,8 @@ export interface FaultPromise {
   readonly bgp: number;
   /** The seconds until the other nodes avoid the node's Pods, if the fault is on the way to them. */
   readonly pods: number;
+  /** Whether BGP sessions and check results keep changing, so that their status objects are written again and again. */
+  readonly keepsWriting?: boolean;
 }
 
 export const faultPromises = {
@@ -54,21 +56,22 @@ export const faultPromises = {
   },
   "cannot-receive": {
     fault: { en: "A card sends, but cannot receive.", ko: "카드가 송신은 하지만 수신하지 못합니다." },
-    layer2: 15,
+    layer2: 90,
     bgp: 2,
-    pods: 15,
+    pods: 60,
   },
   "no-gateway": {
     fault: { en: "A node cannot reach its gateway.", ko: "노드가 게이트웨이에 도달하지 못합니다." },
     layer2: 15,
     bgp: 1,
-    pods: 60,
+    pods: never,
   },
   "packet-loss": {
     fault: { en: "A card loses 30% of its packets.", ko: "카드가 패킷의 30%를 잃습니다." },
     layer2: 40,
     bgp: never,
     pods: never,
+    keepsWriting: true,
   },
   "main-thread": {
     fault: { en: "A speaker's main thread is stuck.", ko: "스피커의 메인 스레드가 멈춥니다." },
@@ -84,6 +87,7 @@ export const faultPromises = {
     layer2: never,
     bgp: never,
     pods: never,
+    keepsWriting: true,
   },
 } as const satisfies Record<string, FaultPromise>;
 

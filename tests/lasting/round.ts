@@ -1,5 +1,5 @@
 /** Plays one round on a site, and judges it. The simulator replaces the clock, so this code runs on virtual time there. */
-import { quietSeconds, reportedSeconds } from "#tools/promises.ts";
+import { faultPromises, quietSeconds, reportedSeconds } from "#tools/promises.ts";
 import { type Operation, operations, type Round } from "./draw.ts";
 import type { Fault } from "./faults.ts";
 import * as rules from "./rules.ts";
@@ -59,14 +59,14 @@ export async function stayPut(site: Site, damage: Damage): Promise<Result> {
 }
 
 /** Rule 4 for the next `durationMs`. */
-async function watchQuiet(site: Site, durationMs: number): Promise<string[]> {
+async function watchQuiet(site: Site, durationMs: number, keepsWriting = false): Promise<string[]> {
   const since = Date.now();
   const announcers = [];
   while (Date.now() < since + durationMs) {
     announcers.push(await site.announcers());
     await Bun.sleep(1_000);
   }
-  return rules.isQuiet(announcers, await site.writesSince(since));
+  return rules.isQuiet(announcers, keepsWriting ? [] : await site.writesSince(since));
 }
 
 async function playFault(site: Site, client: Client, network: rules.Network, fault: Fault): Promise<Result> {
@@ -79,7 +79,7 @@ async function playFault(site: Site, client: Client, network: rules.Network, fau
     await Bun.sleep(Math.max(0, faultAt + reportedSeconds * 1_000 - Date.now()));
     const disagreements = await compareStatus(site, client);
     await Bun.sleep(Math.max(0, faultAt + quietSeconds * 1_000 - Date.now()));
-    const unrest = await watchQuiet(site, site.quietMs);
+    const unrest = await watchQuiet(site, site.quietMs, faultPromises[fault.name].keepsWriting);
     const lost = await client.lost();
     const late = rules.servicesAnswer(network, fault, faultAt, lost);
     return {

@@ -24,8 +24,9 @@ function couldBeServed(shape: Shape, { protocol }: WatchedService, without: read
 /** For how long the manual allows the Service's requests to fail. */
 export function promisedSeconds({ shape, router }: Network, fault: Fault, service: WatchedService): number {
   if (!couldBeServed(shape, service, fault.nodes)) return Infinity;
-  const { layer2, bgp, pods } = faultPromises[fault.name];
   const hitsFirstCard = !fault.card || fault.card.name === "eth0";
+  const row = fault.name === "cannot-receive" && !hitsFirstCard ? "no-vlan" : fault.name;
+  const { layer2, bgp, pods } = faultPromises[row];
   // Within one subnet, the nodes reach each other's Pods without the gateway.
   const hitsPods = hitsFirstCard && (fault.name !== "no-gateway" || racksOf(shape).length > 1);
   const untilPodsAvoided = service.policy === "Cluster" && hitsPods ? pods : 0;

@@ -1,0 +1,77 @@
+/** `bun run rendered` writes the tables of promises.ts between the markers in docs/promises.md. A test fails when they are stale. */
+import { join } from "node:path";
+import type { Translated } from "#core/config/mod.ts";
+import { type FaultPromise, faultPromises, quietSeconds, reportedSeconds, stepPromises } from "./promises.ts";
+
+type Language = keyof Translated;
+
+export const promisePages: Translated = {
+  en: join(import.meta.dir, "../docs/promises.md"),
+  ko: join(import.meta.dir, "../docs/promises.ko.md"),
+};
+
+const words = {
+  en: {
+    faults: ["Fault", "Layer 2", "BGP", "The node's Pods", "Writes stop"],
+    steps: ["Step", "Connections that break"],
+    seconds: " s",
+    detections: " × detection",
+    never: "Not healed",
+    harmless: "No outage",
+    yes: "Yes",
+    no: "No",
+    none: "None",
+    evicted: "Those to the evicted Pods",
+    "between-subnets": "Over BGP, those that the router moves to a node in another subnet",
+    times: `\`metallb status\` names the faulty node within ${reportedSeconds} s. After ${quietSeconds} s, no address moves any more. The last column says whether the writes to the API server also stop by then.`,
+  },
+  ko: {
+    faults: ["장애", "레이어 2", "BGP", "노드의 파드", "쓰기 중단"],
+    steps: ["작업", "끊어지는 연결"],
+    seconds: "초",
+    detections: " × 감지 시간",
+    never: "복구하지 않음",
+    harmless: "중단 없음",
+    yes: "예",
+    no: "아니요",
+    none: "없음",
+    evicted: "축출된 파드로 가는 연결",
+    "between-subnets": "BGP에서 라우터가 다른 서브넷의 노드로 옮기는 연결",
+    times: `\`metallb status\`는 ${reportedSeconds}초 안에 장애가 난 노드를 알려 줍니다. ${quietSeconds}초가 지나면 주소가 더 이상 이동하지 않습니다. 마지막 열은 그때까지 API 서버에 대한 쓰기도 멈추는지를 나타냅니다.`,
+  },
+} as const;
+
+/** Returns the page with current tables. */
+export function withPromises(page: string, language: Language): string {
+  const own = words[language];
+  const faults = Object.values(faultPromises).map((promise) => faultRow(promise, language));
+  const steps = Object.values(stepPromises).map(({ step, breaks }) => [step[language], own[breaks]]);
+  return page
+    .replace(between("faults"), `\n${table(own.faults, faults)}\n\n${own.times}\n\n`)
+    .replace(between("steps"), `\n${table(own.steps, steps)}\n\n`);
+}
+
+function faultRow({ fault, layer2, bgp, pods, keepsWriting }: FaultPromise, language: Language): string[] {
+  const own = words[language];
+  const time = (count: number, unit: string): string => {
+    if (count === Infinity) return own.never;
+    return count === 0 ? own.harmless : `${count}${unit}`;
+  };
+  const times = [time(layer2, own.seconds), time(bgp, own.detections), time(pods, own.seconds)];
+  return [fault[language], ...times, keepsWriting ? own.no : own.yes];
+}
+
+function table(head: readonly string[], rows: readonly string[][]): string {
+  return [head, head.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
+}
+
+function between(name: string): RegExp {
+  return new RegExp(`(?<=<!-- ${name}: generated from tools/promises.ts -->\n).*?(?=<!-- end -->)`, "s");
+}
+
+if (import.meta.main) {
+  for (const language of ["en", "ko"] as const) {
+    const file = Bun.file(promisePages[language]);
+    await file.write(withPromises(await file.text(), language));
+  }
+}
