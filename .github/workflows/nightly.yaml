@@ -23,7 +23,18 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [simulator, fuzzers, properties, chaos-recommended, chaos-default, chaos-bfd, chaos-ipv6, lasting, soak]
+        part:
+          [
+            simulator,
+            fuzzers,
+            properties,
+            chaos-recommended,
+            chaos-default,
+            chaos-bfd,
+            chaos-ipv6,
+            lasting,
+            soak,
+          ]
     # test.yaml explains this container.
     container:
       image: buildpack-deps:bookworm
