@@ -82,6 +82,7 @@ export class Node {
   async delete(): Promise<void> {
     this.#isRegistered = false;
     await this.api.server.client.remove(resources.nodes, this.host.name);
+    for (const pod of this.pods) pod.forget();
   }
 
   async #startPods(): Promise<void> {

@@ -76,6 +76,11 @@ export class Pod {
     await this.api.server.client.remove(resources.pods, this.name, ownNamespace, { gracePeriodSeconds: 0 });
   }
 
+  /** The object was deleted with its Node, so the next start creates another. */
+  forget(): void {
+    this.#exists = false;
+  }
+
   async #create(): Promise<void> {
     const { component, host } = this;
     const { server } = this.api;
