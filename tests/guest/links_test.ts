@@ -1,5 +1,5 @@
 // @lane quiet
-/** Less usual interfaces: a loopback with a Service's address, a VRF, and a bond in mode balance-alb. */
+/** Less usual interfaces: a loopback with a Service's address, a VRF, and bonds with VLANs. */
 import { beforeAll, describe, expect, onTestFinished, test } from "bun:test";
 import { patienceMs } from "../cluster/harness/cluster.ts";
 import { macOf, nodes } from "../cluster/harness/plan.ts";
@@ -63,6 +63,22 @@ inGuest("on Debian's kernel, with iptables", { withModules: false }, () => {
       expect(await lab.announcerOf(web[0])).toBe(announcer);
       await lab.untilProblems(...secondVlanHints);
     });
+  });
+
+  test("the addresses of a VLAN leave a node whose bond has lost that VLAN, and the others stay", async () => {
+    await lab.wire("bond active-backup");
+    await lab.startSpeakers();
+    for (const address of [...web, ...second]) await lab.untilAnswered(address);
+    await lab.untilProblems(...secondVlanHints);
+    const faulty = await lab.announcerOf(second[0]);
+    const ofFirstVlan = await lab.announcerOf(web[0]);
+
+    await lab.run(`for port in port${faulty.at(-1)}{0,1}; do bridge vlan del dev $port vid 2; done`);
+    for (const address of second) await lab.untilAnswered(address);
+    await until("status names the node and the device", async () =>
+      (await lab.metallb("status")).stdout.includes(`interface bond0.2 of ${faulty} reaches no neighbour`),
+    );
+    expect(await lab.announcerOf(web[0])).toBe(ofFirstVlan);
   });
 
   test("balance-alb: frames of another node's bond members are no conflict, and a host's are", async () => {
