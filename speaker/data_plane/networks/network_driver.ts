@@ -74,7 +74,7 @@ export class NetworkDriver implements WorkerFeature {
       const known = before.find((each) => each.plan.subnet === plan.subnet && isEqual(each.links, links));
       const check = known ?? new SubnetCheck(plan, prefixOfText(plan.subnet), links);
       const prepare = (): true => {
-        if (!known) check.open();
+        check.open();
         check.update(plan, this.#routes);
         return true;
       };
@@ -93,6 +93,11 @@ export class NetworkDriver implements WorkerFeature {
     const inDoubt = this.#checks.filter((each) => !each.isSteady && isIpv6(each) === isIpv6(check));
     check.dueAt = now + (check.isSteady ? check.plan.everyMs : doubtEveryMs * inDoubt.length);
     if (check.result.gateway === "silent" && before.gateway === "answers") this.#routesDueAt = now;
+    // A broken socket must not count as a broken link, so it is replaced before the verdict.
+    if (check.result.link === "unreachable" && before.link !== "unreachable") {
+      check.close();
+      this.#isChanged = true;
+    }
     if (!isEqual(before, check.result)) this.#reportResult(check);
   }
 

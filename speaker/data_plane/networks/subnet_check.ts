@@ -56,13 +56,14 @@ export class SubnetCheck {
     readonly links: readonly UsableLink[],
   ) {}
 
-  /** Throws if a card has gone meanwhile. */
+  /** Opens the sockets unless they are open. Throws if a card has gone meanwhile. */
   open(): void {
+    if (this.#cards.length > 0) return;
     const { family } = this.subnet.address;
     for (const link of this.links) {
       const source = sourceOn(link, this.subnet);
       if (!source) continue;
-      const filter = unicastNeighbourFilter(link.index, family, []);
+      const filter = unicastNeighbourFilter(link.index, family, this.#addresses());
       this.#cards.push({
         link,
         source,
@@ -86,9 +87,8 @@ export class SubnetCheck {
     for (const address of this.#gateways(routes)) add(address, true);
     if (new Set(before.keys()).symmetricDifference(this.#targets).size === 0) return;
     this.dueAt = -Infinity;
-    const addresses = Array.from(this.#targets.values(), ({ address }) => address);
     for (const { socket, link } of this.#cards)
-      socket.attach(unicastNeighbourFilter(link.index, this.subnet.address.family, addresses));
+      socket.attach(unicastNeighbourFilter(link.index, this.subnet.address.family, this.#addresses()));
   }
 
   /** Judges the answers so far, and asks the neighbour that has waited longest. New neighbours are all asked at once. */
@@ -109,6 +109,11 @@ export class SubnetCheck {
 
   close(): void {
     for (const { socket } of this.#cards.splice(0)) socket.close();
+    for (const target of this.#targets.values()) target.unicast = undefined;
+  }
+
+  #addresses(): IpAddress[] {
+    return Array.from(this.#targets.values(), ({ address }) => address);
   }
 
   /** A card without an address in the subnet has no gateway there. */
