@@ -33,6 +33,8 @@ const elsewhere: readonly RegExp[] = [
   /^controller \w+ configmaps$/,
   // With metallb.io/endpoints-from.
   /^controller (create|patch|delete) endpointslices$/,
+  // Used once, when a speaker stops: speaker/cluster/successor_test.ts runs without it.
+  /^speaker list daemonsets$/,
   // When the last pool is gone.
   /^speaker get customresourcedefinitions$/,
 ];
