@@ -20,7 +20,7 @@ const askEveryMs = 5_000;
 const answerWithinMs = 500;
 
 const inputs = {
-  needs: ["members", "config", "deadNodes", "reported", "isIsolated"],
+  needs: ["members", "config", "deadNodes", "reported", "isIsolated", "interfaces"],
   consults: ["defaultGateways"],
 } as const satisfies Inputs;
 type IsolationView = ViewOf<typeof inputs>;
@@ -109,8 +109,10 @@ function askedGateways({ defaultGateways, settings }: IsolationView): string[] {
 }
 
 /** Without a carrier on its heartbeats' card, a node declares no other node dead. It may still answer on a second card. */
-function isUnplugged({ isIsolated, members }: IsolationView): boolean {
-  return isIsolated && members.list().some(({ state, by }) => state === "alive" && by === "ring");
+function isUnplugged({ isIsolated, interfaces = [], members, settings }: IsolationView): boolean {
+  const card = interfaces.find(({ addresses }) => addresses.includes(settings.memberlistAddress));
+  if (!isIsolated || card?.hasCarrier) return false;
+  return members.list().some(({ state, by }) => state === "alive" && by === "ring");
 }
 
 function isAlone(view: IsolationView): boolean {
