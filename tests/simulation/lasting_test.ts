@@ -25,6 +25,9 @@ if (isAll)
     test("a node whose first card has no carrier gives way on its second", () =>
       expectPassed("--shape second-card --only no-carrier --seed 2"));
 
+    test("no speaker stands in for a node whose first card has no carrier", () =>
+      expectPassed("--shape second-card --only no-carrier --seed 89"));
+
     test("a node that receives nothing does not keep taking the clients away", () =>
       expectPassed("--shape flat edge-nodes --only cannot-receive"));
 

@@ -19,7 +19,15 @@ import { chooseStandIn } from "./stand_in_choice.ts";
 const choiceGapMs = { least: 1_000, perService: 0.5 };
 
 const inputs = {
-  needs: ["nodeFacts", "monitoringNodes", "standInChecks", "cpuLimitMillicores", "layer2", "decision"],
+  needs: [
+    "nodeFacts",
+    "monitoringNodes",
+    "standInChecks",
+    "cpuLimitMillicores",
+    "layer2",
+    "decision",
+    "deadNodes",
+  ],
   consults: ["announcements", "interfaces"],
 } as const satisfies Inputs;
 type StandInsView = ViewOf<typeof inputs>;
@@ -47,11 +55,11 @@ class StandIns {
   *decide(view: StandInsView): Yields {
     const { nodeFacts, monitoringNodes, settings, now } = view;
     const areNodesNew = view.changed("nodeFacts");
-    if (
-      areNodesNew &&
-      nodeFacts.some(({ standIn, isShuttingDown }) => standIn === settings.nodeName && isShuttingDown)
-    )
-      yield { do: "end-stand-in" };
+    if (view.changed("nodeFacts", "deadNodes")) {
+      // A node that is cut off from the other nodes may still reply on a second card, but it reaches only its own Pods.
+      const absent = nodeFacts.find(({ standIn }) => standIn === settings.nodeName);
+      if (absent && (absent.isShuttingDown || view.deadNodes.has(absent.name))) yield { do: "end-stand-in" };
+    }
     const isUrgent = view.changed("monitoringNodes", "standInChecks", "cpuLimitMillicores") || areNodesNew;
     const hasChanged = view.changed("layer2", "decision") || isUrgent;
     const gapMs = Math.max(
