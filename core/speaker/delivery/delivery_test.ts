@@ -24,7 +24,7 @@ function cluster({
   const actions: SpeakerAction[] = [];
   let steadyMs = 0;
   /** `reply` gives the field of the tally, or nothing. */
-  const network = { reply: (_target, _by) => "answered", sent: [] };
+  const network = { reply: (_target, _by) => "answered", sent: [], deadNodes: [] };
   const apply = (event: SpeakerEvent): SpeakerAction[] => {
     const done = speaker.apply(event, { wallMs: 1e9 + steadyMs, steadyMs });
     actions.push(...done);
@@ -36,6 +36,8 @@ function cluster({
       });
       apply({ type: "check-results", id, replies });
     }
+    for (const { node, targets } of done.filter((action) => action.do === "ask-node"))
+      if (!network.deadNodes.includes(node)) apply({ type: "node-answered", node, target: targets[0] });
     return done;
   };
   const wait = (ms: number) => {
@@ -529,6 +531,13 @@ describe("a stand-in", () => {
     const { play, last, node } = standingIn();
     expect(last("end-stand-in")).toBeUndefined();
     play(node("node2", { isShuttingDown: true }));
+    expect(last("end-stand-in")).toBeDefined();
+  });
+
+  test("ends when the node answers nothing at its own address", () => {
+    const { wait, last, network } = standingIn();
+    network.deadNodes.push("node2");
+    wait(2_000);
     expect(last("end-stand-in")).toBeDefined();
   });
 
