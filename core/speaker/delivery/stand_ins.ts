@@ -55,7 +55,7 @@ class StandIns {
   *decide(view: StandInsView): Yields {
     const { nodeFacts, monitoringNodes, settings, now } = view;
     const areNodesNew = view.changed("nodeFacts");
-    if (view.changed("nodeFacts", "deadNodes")) {
+    if (view.changed("deadNodes") || areNodesNew) {
       // A node that is cut off from the other nodes may still reply on a second card, but it reaches only its own Pods.
       const absent = nodeFacts.find(({ standIn }) => standIn === settings.nodeName);
       if (absent && (absent.isShuttingDown || view.deadNodes.has(absent.name))) yield { do: "end-stand-in" };
