@@ -88,7 +88,7 @@ class WantedKernel {
   decide(view: KernelView): Yields {
     const { config, interfaces = [], nodes, found, kernelReads, now } = view;
     let clients = this.#clients;
-    if (found.links && view.changed("config", "interfaces", "nodes", "found")) {
+    if (found.links && view.takeChanged("config", "interfaces", "nodes", "found")) {
       const internalIPs = [...nodes.values()].flatMap((node) => node.internalIPs);
       clients = clientsOf({ links: found.links, interfaces, config, internalIPs });
     }

@@ -35,8 +35,8 @@ export type View<Reads extends ValueName = never, Needs extends ValueName = neve
   readonly tables: KernelTables;
   /** A part does its work for one Service through this, so that one bad object harms only itself. */
   readonly skipped: SkippedServices;
-  /** Returns whether one of these values has changed since the part last asked about it. It is true the first time. */
-  readonly changed: (...names: Needs[]) => boolean;
+  /** Returns whether one of these values has changed, and forgets those changes. It is true the first time. */
+  readonly takeChanged: (...names: Needs[]) => boolean;
 };
 
 export type ViewOf<Declared extends Inputs> = View<
@@ -160,8 +160,8 @@ export function changedServices(
   view: View<"announcements", "decision" | "config">,
   known: Iterable<string>,
 ): ReadonlySet<string> {
-  const services = view.changed("decision") ? view.decision.services : new Set<string>();
-  return view.changed("config") ? new Set([...view.announcements.services(), ...known]) : services;
+  const services = view.takeChanged("decision") ? view.decision.services : new Set<string>();
+  return view.takeChanged("config") ? new Set([...view.announcements.services(), ...known]) : services;
 }
 
 /** Returns whether the driver has yet to try the part's desired kernel state, and why the last attempt failed. */

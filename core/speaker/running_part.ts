@@ -68,12 +68,12 @@ export class RunningPart {
     this.inputs = [...inputs.needs, ...(inputs.consults ?? [])];
     this.#needs = new Set(inputs.needs);
     this.#phases = new Set(phases.slice(phases.indexOf(from)));
-    const changed = (...names: ValueName[]): boolean =>
+    const takeChanged = (...names: ValueName[]): boolean =>
       names.filter((each) => this.#unasked.delete(each)).length > 0;
     this.skipped = definition.fallbacks
       ? new SkippedServices(name, context.actions, skippedServicesMax)
       : new SkippedServices(undefined, context.actions);
-    this.#view = { now, settings, tables, changed, skipped: this.skipped };
+    this.#view = { now, settings, tables, takeChanged, skipped: this.skipped };
     for (const input of this.inputs) this.#readInput(input);
     // The kernel gets the parts' states in the order of their rows, so each row exists from the start.
     this.#requestKernelState(undefined);

@@ -38,15 +38,15 @@ test("a pause holds changes of Services back, but not those of nodes", () => {
 });
 
 test("an idle part does not decide for a change of a Service, but sees it at its next decision", () => {
-  const at = reading({ needs: ["nodes", "services"] }, ({ changed }) => changed("services"), {
+  const at = reading({ needs: ["nodes", "services"] }, ({ takeChanged }) => takeChanged("services"), {
     members: { isIdle: true },
   });
   expect([at(0), at(1, service("a")), at(2, node("a"))]).toEqual([[true], [], [true]]);
 });
 
 test("a value counts as changed until the part has asked about it", () => {
-  const at = reading({ needs: ["nodes", "cpuLimitMillicores"] }, ({ cpuLimitMillicores, changed }) =>
-    cpuLimitMillicores ? "later" : changed("nodes"),
+  const at = reading({ needs: ["nodes", "cpuLimitMillicores"] }, ({ cpuLimitMillicores, takeChanged }) =>
+    cpuLimitMillicores ? "later" : takeChanged("nodes"),
   );
   const decisions = [
     at(0),

@@ -65,14 +65,14 @@ class BgpAnnouncer {
     return this.records.nextDeadline();
   }
 
-  *decide({ changed, settings, nodes, bgpDrain, config, decision, now }: AnnouncerView): Yields {
+  *decide({ takeChanged, settings, nodes, bgpDrain, config, decision, now }: AnnouncerView): Yields {
     this.records.tick(now);
     const node = nodes.get(settings.nodeName) ?? { name: settings.nodeName, labels: {}, annotations: {} };
-    if (changed("config", "nodes", "bgpDrain") && !settings.recordOnly) {
+    if (takeChanged("config", "nodes", "bgpDrain") && !settings.recordOnly) {
       this.#peers = peersOf(node, config.peers);
       yield { do: "set-peers", peers: this.#peers, isDraining: bgpDrain !== "none" };
     }
-    if (changed("decision") && decision.routes.length > 0)
+    if (takeChanged("decision") && decision.routes.length > 0)
       yield { do: "change-routes", changes: decision.routes };
   }
 

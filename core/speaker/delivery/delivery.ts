@@ -160,7 +160,7 @@ class Delivery {
     const { table } = this;
     const now = view.now.steadyMs;
     const isFirst = this.#updatedAt === -Infinity;
-    if (view.changed("cpuLimitMillicores")) table.setCpuLimit(view.cpuLimitMillicores);
+    if (view.takeChanged("cpuLimitMillicores")) table.setCpuLimit(view.cpuLimitMillicores);
     this.#follow(view);
     if (this.#updateAt() <= now) this.#update(view);
     if (this.#isOn && (isFirst || table.nextDeadline() <= now)) {
@@ -200,17 +200,17 @@ class Delivery {
   }
 
   #follow(view: DeliveryView): void {
-    const { announcements, changed } = view;
+    const { announcements, takeChanged } = view;
     const now = view.now.steadyMs;
-    const areNodesNew = changed("nodeFacts", "config", "interfaces");
-    const services = changed("decision") ? view.decision.services : new Set<string>();
+    const areNodesNew = takeChanged("nodeFacts", "config", "interfaces");
+    const services = takeChanged("decision") ? view.decision.services : new Set<string>();
     let isSampleOld = areNodesNew;
     if (areNodesNew) this.#followNodes(view);
     this.#wanted ??= new RowReader(announcements.decided, () =>
       this.table.targets.values().map(({ service }) => service),
     );
     const { routers, failing } = this.#sources;
-    if (changed("bgp")) routers.set(routersOf(view, routers.get()));
+    if (takeChanged("bgp")) routers.set(routersOf(view, routers.get()));
     if (areNodesNew || services.size > 0) failing.replace(failingByService(view));
     for (const service of services) {
       const targets = this.table.of(service);

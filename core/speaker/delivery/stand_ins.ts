@@ -54,14 +54,15 @@ class StandIns {
 
   *decide(view: StandInsView): Yields {
     const { nodeFacts, monitoringNodes, settings, now } = view;
-    const areNodesNew = view.changed("nodeFacts");
-    if (view.changed("deadNodes") || areNodesNew) {
+    const areNodesNew = view.takeChanged("nodeFacts");
+    if (view.takeChanged("deadNodes") || areNodesNew) {
       // A node that is cut off from the other nodes may still reply on a second card, but it reaches only its own Pods.
       const absent = nodeFacts.find(({ standIn }) => standIn === settings.nodeName);
       if (absent && (absent.isShuttingDown || view.deadNodes.has(absent.name))) yield { do: "end-stand-in" };
     }
-    const isUrgent = view.changed("monitoringNodes", "standInChecks", "cpuLimitMillicores") || areNodesNew;
-    const hasChanged = view.changed("layer2", "decision") || isUrgent;
+    const isUrgent =
+      view.takeChanged("monitoringNodes", "standInChecks", "cpuLimitMillicores") || areNodesNew;
+    const hasChanged = view.takeChanged("layer2", "decision") || isUrgent;
     const gapMs = Math.max(
       choiceGapMs.least,
       isUrgent ? 0 : view.announcements.serviceCount * choiceGapMs.perService,

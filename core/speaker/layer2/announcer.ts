@@ -145,13 +145,14 @@ class Layer2Announcer {
     if (this.#reassignAt <= now.steadyMs) yield* this.#reassign();
     for (const node of this.#absentNodes) if (members.isAlive(node)) this.#speakerBack(node);
     if (this.#macs.excuseLiving((node) => members.isAlive(node))) yield* this.#macsChanged(view);
-    const changes = view.changed("decision") ? view.decision.layer2 : [];
+    const changes = view.takeChanged("decision") ? view.decision.layer2 : [];
     const hasNewLosses = this.#lossesReported > this.#lossesDecided;
-    if (view.changed("members") || hasNewLosses || changes.length > 0) yield* this.#decided(changes, view);
-    if (view.changed("delayedAddresses") || this.#areOrdersChanged) yield this.#order(view);
+    if (view.takeChanged("members") || hasNewLosses || changes.length > 0)
+      yield* this.#decided(changes, view);
+    if (view.takeChanged("delayedAddresses") || this.#areOrdersChanged) yield this.#order(view);
     yield* this.#backUp(changes);
     // After a partition both sides may have announced, so the remaining announcer sends its frames again.
-    if (view.changed("speakerReturns") && view.speakerReturns > 0) yield* this.#announceAgain();
+    if (view.takeChanged("speakerReturns") && view.speakerReturns > 0) yield* this.#announceAgain();
   }
 
   *#decided(changes: readonly Layer2Change[], view: Layer2View): Yields {

@@ -87,7 +87,7 @@ class DeadNodes {
 
   *decide(view: DeadNodesView): Yields {
     this.#isStarted = view.isRingReady;
-    if (this.#isStarted && view.changed("members", "suspects")) this.#follow(view);
+    if (this.#isStarted && view.takeChanged("members", "suspects")) this.#follow(view);
     for (const [node, asked] of this.#asked) {
       yield* this.#judge(node, asked, view.now.steadyMs);
       if (asked.probeAt <= view.now.steadyMs) yield this.#ask(node, asked, view);

@@ -71,7 +71,8 @@ class DelayedResets {
     const isLate = isThrottled(view);
     this.#keepsSearches = !view.isHoldDownOver && (this.#keepsSearches || view.isIsolated);
     const kept = this.#keepsSearches && this.#rules?.searches.length ? this.#rules.searches : undefined;
-    if (view.changed("nodeFacts", "forwardingNodes", "paths")) this.#currentSearches = this.#searches(view);
+    if (view.takeChanged("nodeFacts", "forwardingNodes", "paths"))
+      this.#currentSearches = this.#searches(view);
     // Clients return before this node knows that it is reachable again, and a busy node needs over a second for new
     // rules.
     const isLongIsolation = view.isIsolated && view.deadNodes.size > 0;

@@ -137,7 +137,7 @@ class Forwarding {
     if (this.#found) this.kernelReads = ["links"];
     this.startDelayMs = this.#found ? undefined : rulesLimitMs;
     this.#bucketAddresses = view.bucketAddresses;
-    if (view.changed("nodeFacts")) this.#nodes = new Map(view.nodeFacts.map((node) => [node.name, node]));
+    if (view.takeChanged("nodeFacts")) this.#nodes = new Map(view.nodeFacts.map((node) => [node.name, node]));
     if (view.phase === "checking") return;
 
     let isCountedChanged = false;

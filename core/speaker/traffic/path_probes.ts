@@ -148,7 +148,7 @@ class PathProbes {
 
   *decide(view: ProbesView): Yields {
     const subnets = this.#subnets;
-    const areNodesNew = view.changed("nodeFacts");
+    const areNodesNew = view.takeChanged("nodeFacts");
     if (areNodesNew) this.#setNodes(view.nodeFacts);
     const targets = [...this.#targets.values()];
     const targeted = targets.map(({ service }) => service);

@@ -121,7 +121,7 @@ class ServeFrom {
     this.startDelayMs = rulesLimitMs;
     // The previous speaker's buckets stay until this one has probed its paths.
     if (!view.forwardingNodes) return;
-    const areNodesNew = view.changed("nodeFacts", "paths", "forwardingNodes", "joiningNodes");
+    const areNodesNew = view.takeChanged("nodeFacts", "paths", "forwardingNodes", "joiningNodes");
     if (areNodesNew) {
       this.#nodes = servingNodes(view);
       this.#groups.clear();
