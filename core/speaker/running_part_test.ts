@@ -27,7 +27,7 @@ test("a part decides once, and again only when a value that it needs has changed
 
 test("a part's view has no value that the part has not declared", () => {
   const at = reading({ needs: ["nodes"] }, (view) => Object.keys(view).sort());
-  expect(at(0)).toEqual([["changed", "nodes", "now", "settings", "skipped", "tables"]]);
+  expect(at(0)).toEqual([["nodes", "now", "settings", "skipped", "tables", "takeChanged"]]);
 });
 
 test("a pause holds changes of Services back, but not those of nodes", () => {
