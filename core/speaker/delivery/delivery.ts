@@ -104,6 +104,7 @@ class Delivery {
     routingBefore: new Cell<readonly NodeFacts[] | undefined>(undefined),
     failing: new Table(),
     nodes: undefined,
+    checks: new WeakMap(),
   };
   #lists = problemListsOf([], () => undefined);
   #nodeFacts: readonly NodeFacts[] = [];

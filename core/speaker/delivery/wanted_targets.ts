@@ -7,16 +7,25 @@
  */
 
 import type { NodeFacts } from "#core/cluster/mod.ts";
+import { serviceAnnotations } from "#core/config/mod.ts";
 import {
   type CheckPlan,
   type CheckTarget,
   clusterIpServices,
   leadingMax,
+  type ServiceCheck,
   type WantedTarget,
+  type WhyUnchecked,
 } from "#core/delivery/mod.ts";
 import type { Cell, Table } from "#core/table/mod.ts";
 import type { View } from "../part.ts";
-import { type CheckingNodes, checkOf, linkCheckOf, whyUncheckable } from "./check_paths.ts";
+import {
+  type CheckedService,
+  type CheckingNodes,
+  checkOf,
+  linkCheckOf,
+  whyUncheckable,
+} from "./check_paths.ts";
 import { destinationThroughRouter, type Router } from "./router_paths.ts";
 import type { DeliverySample } from "./sample.ts";
 
@@ -29,6 +38,14 @@ export interface TargetSources {
   /** Each Service's addresses that fail the check on some node, once for each such node. */
   readonly failing: Table<readonly string[]>;
   nodes: CheckingNodes | undefined;
+  /** The last check of each sampled target. At rest, planning it again would be much of the main thread's work. */
+  readonly checks: WeakMap<CheckTarget, PlannedCheck>;
+}
+
+/** A check through this node, with the inputs for which it holds. */
+interface PlannedCheck extends CheckedService {
+  readonly nodes: CheckingNodes;
+  readonly check: ServiceCheck | WhyUnchecked;
 }
 
 /** Returns the targets that the Service should have now. `present` are those that it has. */
@@ -97,20 +114,36 @@ export function wantedTargets(
 /** Returns the plan for the target's next attempt, or the reason why it cannot be checked. */
 export function planOf(
   target: CheckTarget,
-  { nodes, routers }: TargetSources,
+  { nodes, routers, checks }: TargetSources,
   speaker: View<"announcements" | "layer2">,
 ): CheckPlan {
   const { view, endpoints } = speaker.announcements.known(target.service);
   if (!view || !nodes || (nodes.isOnlyNode && target.role !== "leading")) return "no-sender";
-  const why = whyUncheckable({ view, endpoints }, nodes.own.name);
   const isUsed = (name: string): boolean =>
     target.role !== "leading" || !!speaker.layer2.get(target.address)?.sentOn.some((on) => on.name === name);
-  if (target.path === "link" && why !== "off") return linkCheckOf(target, nodes, isUsed) ?? "no-sender";
-  const check = why ?? checkOf({ view, endpoints }, target.address, nodes) ?? "no-sender";
+  if (target.path === "link" && serviceAnnotations.deliveryCheck.read(view))
+    return linkCheckOf(target, nodes, isUsed) ?? "no-sender";
+  const check = checkThroughNode(target, { view, endpoints }, nodes, checks);
   if (target.path === "node" || typeof check === "string") return check;
   const router = routers.get().find(({ peer }) => peer === target.peer);
   const toNode =
     router && destinationThroughRouter(router, target.address, nodes, speaker.settings.memberlistPort);
   const [checker] = check.checkers;
   return toNode && checker ? { toNode, checker } : "no-sender";
+}
+
+function checkThroughNode(
+  target: CheckTarget,
+  service: CheckedService,
+  nodes: CheckingNodes,
+  checks: TargetSources["checks"],
+): PlannedCheck["check"] {
+  const last = checks.get(target);
+  if (last?.view === service.view && last.endpoints === service.endpoints && last.nodes === nodes)
+    return last.check;
+  const check =
+    whyUncheckable(service, nodes.own.name) ?? checkOf(service, target.address, nodes) ?? "no-sender";
+  // The other targets are checked seldom, and there may be thousands of them.
+  if (target.voter) checks.set(target, { ...service, nodes, check });
+  return check;
 }
