@@ -2,8 +2,10 @@
  * The part "local-node" of the speaker. It stores what the drivers report about this node, such as its interfaces,
  * gateways and CPU limit, and provides that to the other parts.
  */
+
+import type { InterfaceState } from "./data_plane.ts";
 import { log } from "./events.ts";
-import { essentialPart, type Handlers } from "./part.ts";
+import { essentialPart, type Handlers, type View } from "./part.ts";
 import type { ProvidedValues } from "./values.ts";
 
 const provides = [
@@ -59,4 +61,9 @@ class LocalNode {
   results(): NodeValues {
     return this.#node;
   }
+}
+
+/** Returns the interface that carries this node's heartbeats. */
+export function heartbeatCardOf({ interfaces, settings }: View<"interfaces">): InterfaceState | undefined {
+  return interfaces?.find(({ addresses }) => addresses.includes(settings.memberlistAddress));
 }

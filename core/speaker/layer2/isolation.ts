@@ -10,6 +10,7 @@ import type { Isolation } from "#core/l2/mod.ts";
 import { isLinkLocal, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { log } from "../events.ts";
+import { heartbeatCardOf } from "../local_node.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 
 /** The gateway is asked like a node, under a name that no node can have. */
@@ -109,10 +110,9 @@ function askedGateways({ defaultGateways, settings }: IsolationView): string[] {
 }
 
 /** Without a carrier on its heartbeats' card, a node declares no other node dead. It may still answer on a second card. */
-function isUnplugged({ isIsolated, interfaces = [], members, settings }: IsolationView): boolean {
-  const card = interfaces.find(({ addresses }) => addresses.includes(settings.memberlistAddress));
-  if (!isIsolated || card?.hasCarrier) return false;
-  return members.list().some(({ state, by }) => state === "alive" && by === "ring");
+function isUnplugged(view: IsolationView): boolean {
+  if (!view.isIsolated || heartbeatCardOf(view)?.hasCarrier) return false;
+  return view.members.list().some(({ state, by }) => state === "alive" && by === "ring");
 }
 
 function isAlone(view: IsolationView): boolean {

@@ -9,6 +9,7 @@ import { type PrefixText, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { NetworkPlan } from "../data_plane.ts";
 import { log } from "../events.ts";
+import { heartbeatCardOf } from "../local_node.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import { type Attachment, attachmentsOf } from "./attachments.ts";
 import { NetworkVerdict } from "./verdict.ts";
@@ -122,7 +123,7 @@ class NetworkCheck {
     // A node that has never worked in the subnet has no connections to lose.
     const confirmMs = verdict.hasWorked ? Math.max(lastingMs, view.takeoverDelayMs) : factsMs;
     // A node that the heartbeats do not reach has only outdated results of the others, and the ring moves its addresses anyway.
-    const isAlone = view.isIsolated || (isUnplugged && carriesHeartbeats(card, view));
+    const isAlone = view.isIsolated || (isUnplugged && card === heartbeatCardOf(view)?.name);
     const cardFaults = this.#states.flatMap(
       (each) => (hasAddress && each.interface === card && each.fault) || [],
     );
@@ -203,10 +204,4 @@ function planFor(
 /** With many networks, a node asks less often in each, because they may be VLANs of one switch port. */
 function restIntervalOf(networks: readonly unknown[] = []): number {
   return restEveryMs.usual * Math.max(1, networks.length / 4);
-}
-
-function carriesHeartbeats(card: string, { interfaces = [], settings }: NetworksView): boolean {
-  return interfaces.some(
-    ({ name, addresses }) => name === card && addresses.includes(settings.memberlistAddress),
-  );
 }
