@@ -5,8 +5,14 @@ import type { KubeObject, ResourceType } from "#k8s/mod.ts";
 
 export const ownNamespace = "metallb-system";
 
+const manifests = new Map<string, KubeObject[]>();
+
 /** The objects of a file below k8s/. */
 export function readManifest(path: string): KubeObject[] {
+  return structuredClone(manifests.getOrInsertComputed(path, parseManifest));
+}
+
+function parseManifest(path: string): KubeObject[] {
   const text = readFileSync(new URL(`../../k8s/${path}`, import.meta.url), "utf8");
   return parseAllDocuments(text).map((document) => document.toJS() as KubeObject);
 }

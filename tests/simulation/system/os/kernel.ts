@@ -44,8 +44,7 @@ export function kernelOf(host: Host): Kernel {
     },
     async probe(probes) {
       const hasRules = (each: Host, gateway: string) =>
-        each.tables.list(`${gateway.includes(":") ? "ip6" : "ip"} metallb_paths`, performance.now()).chains
-          .size > 0;
+        each.tables.rulesOf(tableName(gateway, "metallb_paths"), "probe").length > 0;
       const returned = probes.filter(({ gateway }) => {
         const to = lan.cardWith(gateway);
         const from = to && host.cardIn(to.plug.subnet);
