@@ -49,13 +49,14 @@ export function rulesetsOf(family: string) {
     learnsUdpUntilMs: 10_000,
   };
   const path = pathOf(family);
-  const pod = (address) => ({ address, port: 8080 });
+  const pods = [ip("10.244.1.5"), ip("10.244.2.5")];
+  const manyPorts = Array.from({ length: 11 }, (_, at) => 5_000 + at);
   const steered = {
     address,
     protocol: "tcp",
-    port: 80,
-    living: [ip("10.244.1.5"), ip("10.244.2.5")].map(pod),
-    dead: [pod(ip("10.244.3.5"))],
+    ports: [80],
+    living: [{ pods, targetPorts: [8080] }],
+    dead: [ip("10.244.3.5")],
     isSticky: false,
   };
 
@@ -66,10 +67,21 @@ export function rulesetsOf(family: string) {
       steered,
       {
         ...steered,
-        port: 443,
+        ports: [443],
         isSticky: true,
         sources: [{ first: parseAddress(ip("198.51.100.0")), last: parseAddress(ip("198.51.100.255")) }],
       },
+      ...["tcp", "udp"].map((protocol) => ({
+        ...steered,
+        protocol,
+        ports: manyPorts,
+        living: [
+          { pods, targetPorts: manyPorts },
+          { pods: [ip("10.244.2.6")], targetPorts: manyPorts.map((port) => port + 1_000) },
+        ],
+        isSticky: protocol === "udp",
+        sources: [prefixToRange(parsePrefix(ip("198.51.100.0/24")))],
+      })),
     ]),
     egress: egressTables({
       sources: [

@@ -16,7 +16,7 @@ export { type BucketRules, bucketTable, bucketTables, type PortRule, portKey } f
 export { bucketOwners, shareOf } from "./buckets.ts";
 export { type Clients, clientsOf, type FoundLinks, withClients } from "./clients.ts";
 export { whyCordonKeepsAddresses, whyCordonKeepsRoutes } from "./cordon.ts";
-export { deadPodTables, type PodPort, type SteeredPort, selfTestPorts } from "./dead_pod_rules.ts";
+export { deadPodTables, type SteeredPorts, selfTestPorts } from "./dead_pod_rules.ts";
 export { sourceAddresses, whyNoEgress } from "./egress.ts";
 export { type EgressRules, egressTables, type ReplyRule, type SourceRule } from "./egress_rules.ts";
 export { familyOf, searchNodesMax } from "./forwarding.ts";

@@ -146,8 +146,8 @@ describe.skipIf(lacking !== undefined)(
       }, 30_000);
 
       test("a living Pod is chosen for clients, and the proxy chooses for Pods", async () => {
-        const [living, dead] = [routedPod, addressOf("host")].map((address) => [{ address, port: 7 }]);
-        await want({ pods: deadPodTables([{ address, protocol: "tcp", port: 7, living, dead }]) });
+        const [living, dead] = [[{ pods: [routedPod], targetPorts: [7] }], [addressOf("host")]];
+        await want({ pods: deadPodTables([{ address, protocol: "tcp", ports: [7], living, dead }]) });
         expect(await servers("client")).toBe("routed");
         for (const pod of pods) expect(await servers(pod), pod).toBe("A");
       }, 30_000);

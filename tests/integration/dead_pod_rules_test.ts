@@ -1,6 +1,6 @@
 /** The rules for a dead node's Pods in the kernel. The node's proxy always chooses the Pod that the test names. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "bun:test";
-import { parsePrefix, prefixToRange } from "#core/net/mod.ts";
+import { mergeRanges, parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import { deadPodTables } from "#core/traffic/mod.ts";
 import { eventually } from "../support/eventually.ts";
 import { LineProcess } from "../support/line_process.ts";
@@ -42,7 +42,7 @@ describe.skipIf(lacking !== undefined)(
       lan?.remove();
     });
 
-    describe.each([
+    const families = [
       {
         ip: "ip",
         address: "10.77.0.200",
@@ -57,158 +57,175 @@ describe.skipIf(lacking !== undefined)(
         lanPrefix: "fd77::/64",
         elsewhere: "2001:db8::/32",
       },
-    ])("$ip", ({ ip, address, clusterIp, lanPrefix, elsewhere }) => {
-      let round = 0;
-      const addressOf = (name) => (ip === "ip" ? lan.address(name) : lan.address6(name));
-      const send = (what, flow, to = address) =>
-        children.get("client").ask({ do: what, flow: `${ip} ${round} ${flow}`, address: to });
-      const servers = async (what, to = address) => {
-        const found = new Set();
-        for (let flow = 0; flow < 30; flow++) found.add(await send(what, `${to} ${flow}`, to));
-        return [...found].sort().join("");
-      };
-      /** It masquerades only what it has chosen itself, and by a mark of its own. `isStrict`: as iptables with the policy DROP. */
-      const proxyChooses = (pod: string, isStrict = false) =>
-        must(lan.command("node", "nft", "-f", "-"), {
-          input: `add table ${ip} proxy; delete table ${ip} proxy; table ${ip} proxy {
+    ];
+    // A Service with many ports has other rules than a small one.
+    const cases = families.flatMap((family) => [1, 40].map((portCount) => ({ ...family, portCount })));
+    let round = 0;
+
+    describe.each(cases)(
+      "$ip, $portCount ports",
+      ({ ip, address, clusterIp, lanPrefix, elsewhere, portCount }) => {
+        const numbers = Array.from({ length: portCount }, (_, at) => 7 + at);
+        const backends = (...names) => ({ pods: names.map(addressOf), targetPorts: numbers });
+        const addressOf = (name) => (ip === "ip" ? lan.address(name) : lan.address6(name));
+        const send = (what, flow, to = address) =>
+          children.get("client").ask({ do: what, flow: `${ip} ${round} ${flow}`, address: to });
+        const servers = async (what, to = address) => {
+          const found = new Set();
+          for (let flow = 0; flow < 30; flow++) found.add(await send(what, `${to} ${flow}`, to));
+          return [...found].sort().join("");
+        };
+        /** It masquerades only what it has chosen itself, and by a mark of its own. `isStrict`: as iptables with the policy DROP. */
+        const proxyChooses = (pod: string, isStrict = false) =>
+          must(lan.command("node", "nft", "-f", "-"), {
+            input: `add table ${ip} proxy; delete table ${ip} proxy; table ${ip} proxy {
           chain prerouting { type nat hook prerouting priority dstnat; ${ip} daddr { ${address}, ${clusterIp} } meta l4proto { tcp, udp } meta mark set 1 dnat to ${addressOf(pod)}; }
           chain forward { type filter hook forward priority 0; policy ${isStrict ? "drop" : "accept"}; meta mark & 1 == 1 accept; ct state established accept; }
           chain postrouting { type nat hook postrouting priority srcnat; meta mark 1 masquerade; }
         }`,
-        });
-      /** C is on the dead node. It still answers, so the client sees where a packet went. */
-      async function avoid(more = {}, leaseEndsAt?: number) {
-        const [living, dead] = [["A", "B"], ["C"]].map((some) =>
-          some.map((pod) => ({ address: addressOf(pod), port: 7 })),
-        );
-        const ports = ["tcp", "udp"].map((protocol) => ({
-          address,
-          protocol,
-          port: 7,
-          living,
-          dead,
-          isSticky: false,
-          ...more,
-        }));
-        expect((await driver.want({ pods: deadPodTables(ports) }, [], leaseEndsAt)).parts).toEqual({
-          pods: "done",
-        });
-      }
-      const ranges = (...texts) => texts.map((text) => prefixToRange(parsePrefix(text)));
-
-      beforeAll(() => {
-        for (const each of [address, clusterIp])
-          lan.ip("client", "neighbour", "replace", each, "lladdr", lan.mac("node"), "dev", "eth0");
-      });
-      beforeEach(async () => {
-        round++;
-        await driver.want({ pods: deadPodTables([]) });
-        await proxyChooses("C");
-      });
-
-      test("new connections and flows go to the other Pods, and those to a cluster IP do not", async () => {
-        await avoid();
-        expect([await servers("tcp"), await servers("udp"), await servers("tcp", clusterIp)]).toEqual([
-          "AB",
-          "AB",
-          "C",
-        ]);
-      }, 30_000);
-
-      test("only the connections to that Pod through our address are reset", async () => {
-        await send("tcp", "dead");
-        await send("tcp", "inside", clusterIp);
-        await proxyChooses("A");
-        await send("tcp", "living");
-        await avoid();
-        expect([
-          await send("tcp", "dead"),
-          await send("tcp", "inside", clusterIp),
-          await send("tcp", "living"),
-        ]).toEqual(["cut", "C", "A"]);
-      }, 30_000);
-
-      test("a UDP flow chooses again", async () => {
-        expect([await send("udp", "old"), await send("udp", "inside", clusterIp)]).toEqual(["C", "C"]);
-        await proxyChooses("A");
-        await avoid();
-        await driver.state({
-          forget: ["client", "C"].map((name) => ({
-            protocol: "udp",
-            destination: address,
-            replySource: addressOf(name),
-          })),
-        });
-        expect([await send("udp", "old"), await send("udp", "inside", clusterIp)]).toEqual([
-          expect.stringMatching(/A|B/),
-          "C",
-        ]);
-      }, 30_000);
-
-      test("a sticky client keeps its living Pod, and gets one other if its Pod is dead", async () => {
-        await avoid({ isSticky: true });
-        for (const pod of ["A", "B"]) {
-          await proxyChooses(pod);
-          expect(await send("tcp", pod)).toBe(pod);
+          });
+        /** C is on the dead node. It still answers, so the client sees where a packet went. */
+        async function avoid(more = {}, leaseEndsAt?: number) {
+          const ports = ["tcp", "udp"].map((protocol) => ({
+            address,
+            protocol,
+            ports: numbers,
+            living: [backends("A", "B")],
+            dead: [addressOf("C")],
+            isSticky: false,
+            ...more,
+          }));
+          expect((await driver.want({ pods: deadPodTables(ports) }, [], leaseEndsAt)).parts).toEqual({
+            pods: "done",
+          });
         }
-        await proxyChooses("C");
-        expect(await servers("tcp")).toMatch(/^[AB]$/);
-      }, 30_000);
+        const ranges = (...texts) => mergeRanges(texts.map((text) => prefixToRange(parsePrefix(text))));
 
-      test("a client outside the source ranges is left to the proxy", async () => {
-        await proxyChooses("B");
-        const onlyA = [{ address: addressOf("A"), port: 7 }];
-        for (const [sources, pod] of [
-          [ranges(elsewhere), "B"],
-          [[], "B"],
-          [ranges(elsewhere, lanPrefix, lanPrefix), "A"],
-        ]) {
-          await avoid({ living: onlyA, sources });
-          expect(await send("tcp", `${sources.length}`)).toBe(pod);
-        }
-      }, 30_000);
+        beforeAll(() => {
+          for (const each of [address, clusterIp])
+            lan.ip("client", "neighbour", "replace", each, "lladdr", lan.mac("node"), "dev", "eth0");
+        });
+        beforeEach(async () => {
+          round++;
+          await driver.want({ pods: deadPodTables([]) });
+          await proxyChooses("C");
+        });
 
-      test("behind a firewall that admits only the proxy's own mark, the other Pods answer", async () => {
-        await proxyChooses("A", true);
-        await avoid();
-        expect(await send("tcp", "first")).toBe("A");
-        await proxyChooses("C", true);
-        expect([await servers("tcp"), await servers("udp")]).toEqual(["AB", "AB"]);
-      }, 30_000);
+        test("new connections and flows go to the other Pods, and those to a cluster IP do not", async () => {
+          await avoid();
+          expect([await servers("tcp"), await servers("udp"), await servers("tcp", clusterIp)]).toEqual([
+            "AB",
+            "AB",
+            "C",
+          ]);
+        }, 30_000);
 
-      test("the proxy chooses for a Pod, until it has chosen a dead one", async () => {
-        const { facts } = driver;
-        // Nothing shows that clients come in by this interface.
-        driver.facts = { ...facts, internalIPs: [] };
-        await avoid().finally(() => (driver.facts = facts));
-        await proxyChooses("A");
-        expect(await servers("tcp")).toBe("A");
-        round++;
-        await proxyChooses("C");
-        expect(await send("tcp", "first")).toMatch(/^[AB]$/);
-        expect(await servers("tcp")).toBe("AB");
-      }, 30_000);
+        test("each Pod gets its connections on its own target port", async () => {
+          await avoid({ living: [backends("A"), backends("B")] });
+          expect(await servers("tcp")).toBe("AB");
+          round++;
+          await avoid({ living: [backends("A"), { ...backends("B"), targetPorts: numbers.map(() => 9) }] });
+          expect(await servers("tcp")).toBe("Acut");
+        }, 30_000);
 
-      test("after the lease the proxy decides alone", async () => {
-        await send("tcp", "old");
-        await avoid({}, Date.now() - 60_000);
-        expect([await send("tcp", "old"), await servers("tcp")]).toEqual(["C", "C"]);
-      }, 30_000);
+        test("only the connections to that Pod through our address are reset", async () => {
+          await send("tcp", "dead");
+          await send("tcp", "inside", clusterIp);
+          await proxyChooses("A");
+          await send("tcp", "living");
+          await avoid();
+          expect([
+            await send("tcp", "dead"),
+            await send("tcp", "inside", clusterIp),
+            await send("tcp", "living"),
+          ]).toEqual(["cut", "C", "A"]);
+        }, 30_000);
 
-      test("a listing of the table shows no difference", async () => {
-        await avoid({ isSticky: true, sources: ranges(lanPrefix) });
-        const { calls, repairs } = await driver.state();
-        await must(
-          lan.command(
-            "node",
-            "nft",
-            `add set ${ip} metallb_dead_pods passing { type mark; }; delete set ${ip} metallb_dead_pods passing`,
-          ),
-        );
-        await eventually("it has been read", async () => (await driver.state()).calls.length > calls.length);
-        await avoid({ isSticky: true, sources: ranges(lanPrefix) });
-        expect((await driver.state()).repairs).toEqual(repairs);
-      }, 30_000);
-    });
+        test("a UDP flow chooses again", async () => {
+          expect([await send("udp", "old"), await send("udp", "inside", clusterIp)]).toEqual(["C", "C"]);
+          await proxyChooses("A");
+          await avoid();
+          await driver.state({
+            forget: ["client", "C"].map((name) => ({
+              protocol: "udp",
+              destination: address,
+              replySource: addressOf(name),
+            })),
+          });
+          expect([await send("udp", "old"), await send("udp", "inside", clusterIp)]).toEqual([
+            expect.stringMatching(/A|B/),
+            "C",
+          ]);
+        }, 30_000);
+
+        test("a sticky client keeps its living Pod, and gets one other if its Pod is dead", async () => {
+          await avoid({ isSticky: true });
+          for (const pod of ["A", "B"]) {
+            await proxyChooses(pod);
+            expect(await send("tcp", pod)).toBe(pod);
+          }
+          await proxyChooses("C");
+          expect(await servers("tcp")).toMatch(/^[AB]$/);
+        }, 30_000);
+
+        test("a client outside the source ranges is left to the proxy", async () => {
+          await proxyChooses("B");
+          const onlyA = [backends("A")];
+          for (const [sources, pod] of [
+            [ranges(elsewhere), "B"],
+            [[], "B"],
+            [ranges(elsewhere, lanPrefix, lanPrefix), "A"],
+          ]) {
+            await avoid({ living: onlyA, sources });
+            expect(await send("tcp", `${sources.length}`)).toBe(pod);
+          }
+        }, 30_000);
+
+        test("behind a firewall that admits only the proxy's own mark, the other Pods answer", async () => {
+          await proxyChooses("A", true);
+          await avoid();
+          expect(await send("tcp", "first")).toBe("A");
+          await proxyChooses("C", true);
+          expect([await servers("tcp"), await servers("udp")]).toEqual(["AB", "AB"]);
+        }, 30_000);
+
+        test("the proxy chooses for a Pod, until it has chosen a dead one", async () => {
+          const { facts } = driver;
+          // Nothing shows that clients come in by this interface.
+          driver.facts = { ...facts, internalIPs: [] };
+          await avoid().finally(() => (driver.facts = facts));
+          await proxyChooses("A");
+          expect(await servers("tcp")).toBe("A");
+          round++;
+          await proxyChooses("C");
+          expect(await send("tcp", "first")).toMatch(/^[AB]$/);
+          expect(await servers("tcp")).toBe("AB");
+        }, 30_000);
+
+        test("after the lease the proxy decides alone", async () => {
+          await send("tcp", "old");
+          await avoid({}, Date.now() - 60_000);
+          expect([await send("tcp", "old"), await servers("tcp")]).toEqual(["C", "C"]);
+        }, 30_000);
+
+        test("a listing of the table shows no difference", async () => {
+          await avoid({ isSticky: true, sources: ranges(lanPrefix) });
+          const { calls, repairs } = await driver.state();
+          await must(
+            lan.command(
+              "node",
+              "nft",
+              `add set ${ip} metallb_dead_pods passing { type mark; }; delete set ${ip} metallb_dead_pods passing`,
+            ),
+          );
+          await eventually(
+            "it has been read",
+            async () => (await driver.state()).calls.length > calls.length,
+          );
+          await avoid({ isSticky: true, sources: ranges(lanPrefix) });
+          expect((await driver.state()).repairs).toEqual(repairs);
+        }, 30_000);
+      },
+    );
   },
 );

@@ -14,7 +14,7 @@ import type { SteadyMs } from "#core/time/mod.ts";
 import { log, type SpeakerAction, type TcpTarget } from "../events.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
-import { podsIn } from "./pods.ts";
+import { firstPodOn } from "./pods.ts";
 
 /** The time between two TCP probes of a node that answers, of one that has just stopped answering, and of a dead one. */
 const probeEveryMs = { answering: 250, silent: 50, dead: 1_000 } as const;
@@ -131,9 +131,10 @@ function podOn(node: string, { readyPods, deadPods, announcements }: DeadNodesVi
   const former = deadPods.map(({ service, slice }) => [service, [slice]] as const);
   for (const [service, slices] of [...readyPods, ...former])
     for (const slice of announcements.addressesOf(service).length > 0 ? slices : []) {
+      const address = firstPodOn(node, slice);
+      if (!address) continue;
       const port = (slice.ports.find(({ protocol }) => protocol === "TCP") ?? slice.ports[0])?.port;
-      const address = port && podsIn(slice).find((pod) => pod.node === node)?.address;
-      if (port && address) return { address, port, isPod: true };
+      if (port) return { address, port, isPod: true };
     }
   return undefined;
 }

@@ -19,3 +19,15 @@ export function podsOn(nodes: ReadonlySet<string>, slice: ReadyPods): ReadyPods[
   const pods = slice.pods.split(",").filter((pod) => nodes.has(pod.split(" ")[1] ?? ""));
   return pods.length > 0 ? [{ ...slice, pods: pods.join() }] : [];
 }
+
+/** Returns the address of a Pod on that node, and parses no other Pod. */
+export function firstPodOn(node: string, slice: ReadyPods): string | undefined {
+  const end = `${slice.pods},`.indexOf(` ${node},`);
+  if (end < 0) return undefined;
+  const pods = slice.pods.slice(slice.pods.lastIndexOf(",", end) + 1, end);
+  return podsIn({ ...slice, pods })[0]?.address;
+}
+
+export function podCount(slices: readonly ReadyPods[]): number {
+  return slices.reduce((count, { pods }) => count + pods.split(",").length, 0);
+}

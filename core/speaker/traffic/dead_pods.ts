@@ -1,19 +1,22 @@
 /*
  * The part "dead-pods" of the speaker. While a node is dead and Kubernetes still lists its Pods as ready, this part
  * requests nftables rules that send the requests for our addresses to the other Pods.
+ *
+ * Large Services must not delay the rules of the others. The first transaction after a death therefore has a limited
+ * size, which the namespaces share, and the remaining Services follow when the kernel has applied it.
  */
 import { isEqual } from "#core/equal/mod.ts";
-import type { ReadyPods, ServiceView } from "#core/ipam/mod.ts";
+import type { ReadyPods } from "#core/ipam/mod.ts";
 import type { FlowSelection, KernelState } from "#core/kernel/mod.ts";
-import { type Family, parsePrefix, prefixToRange } from "#core/net/mod.ts";
+import type { Family } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { deadPodTables, type PodPort, type SteeredPort, selfTestPorts } from "#core/traffic/mod.ts";
-import { podsIn, podsOn } from "../members/pods.ts";
+import { deadPodTables, type SteeredPorts, selfTestPorts } from "#core/traffic/mod.ts";
+import { podCount, podsOn } from "../members/pods.ts";
 import { hasNetAdmin, type Inputs, kernelStatus, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
+import { beyondFairShare } from "./fair_share.ts";
+import { canBeSteered, type ServiceWithPods, steeredPorts } from "./steered_ports.ts";
 
-/** kubernetes.io "Well-Known Labels": kube-proxy leaves such a Service alone. */
-const otherProxyLabel = "service.kubernetes.io/service-proxy-name";
 /** kube-proxy may still choose a Pod for this long after Kubernetes has stopped listing it as ready. */
 const proxyLagMs = 5_000;
 /**
@@ -23,7 +26,8 @@ const proxyLagMs = 5_000;
 const resetsMs = 10_000;
 /** The pause before rules that the kernel has refused are tested again. */
 const retestPauseMs = 60_000;
-const protocols = ["tcp", "udp", "sctp"] as const;
+/** The most ports, Pods and source ranges that the first transaction after a death adds. */
+const firstStepSize = 500;
 
 const inputs = {
   needs: [
@@ -62,6 +66,11 @@ class DeadPods {
   isIdle = true;
   /** The Pods on dead nodes. `untilMs` is Infinity while Kubernetes lists them as ready. */
   #dead: { service: string; slice: ReadyPods; untilMs: SteadyMs }[] = [];
+  /** The ports of each Service with dead Pods, and what they were computed from. */
+  #steered = new Map<string, { from: unknown; ports: readonly SteeredPorts[] }>();
+  /** The Services that wait for the first transaction, and when they go on if no transaction is under way. */
+  #deferred: ReadonlySet<string> = new Set();
+  #continueAt: SteadyMs = Infinity;
   #rules: Parameters<typeof deadPodTables> | undefined;
   /** The UDP flows whose conntrack entries were deleted, as `address pod`. */
   #forgotten = new Set<string>();
@@ -75,7 +84,8 @@ class DeadPods {
   }
 
   nextDeadline(): SteadyMs {
-    return this.#dead.reduce((at, { untilMs }) => Math.min(at, untilMs), this.#failure?.retryAt ?? Infinity);
+    const first = Math.min(this.#continueAt, this.#failure?.retryAt ?? Infinity);
+    return this.#dead.reduce((at, { untilMs }) => Math.min(at, untilMs), first);
   }
 
   *decide(view: DeadPodsView): Yields {
@@ -91,15 +101,7 @@ class DeadPods {
     const untested = this.#untested(view);
     this.isIdle = !isOn || deadNodes.size === 0;
     this.#dead = this.isIdle ? [] : this.#findDead(view);
-    const ports = [...Map.groupBy(this.#dead, ({ service }) => service)].flatMap(([key, dead]) => {
-      const slices = [...(view.readyPods.get(key) ?? []), ...dead.map(({ slice }) => slice)];
-      const service = view.services.get(key)?.view;
-      const addresses = view.announcements.addressesOf(key);
-      return (
-        view.skipped.attempt([key], () => service && steeredPorts(service, addresses, slices, deadNodes)) ??
-        []
-      );
-    });
+    const ports = this.#steer(view, isPending);
     const mayReturn = ports.length > 0 && !isHoldDownOver;
     this.#testing = isOn && deadNodes.size === 0 ? untested : new Set();
     ports.push(...[...this.#testing].flatMap(selfTestPorts));
@@ -107,6 +109,44 @@ class DeadPods {
       this.#rules = [ports, mayReturn];
       this.kernel = deadPodTables(ports, mayReturn);
     } else if (!mayReturn && !isPending && error === undefined) yield* this.#deleteConntrackEntries(ports);
+    const canContinue = this.#deferred.size > 0 && !kernelStatus(view, this.kernel).isPending;
+    this.#continueAt = canContinue ? view.now.steadyMs : Infinity;
+  }
+
+  /** Returns the ports that need rules now. A Service that has rules is never deferred, because outdated ones do harm. */
+  #steer(view: DeadPodsView, isPending: boolean): SteeredPorts[] {
+    const services = new Map(this.#servicesWithDeadPods(view));
+    const before = this.#steered;
+    if (view.takeChanged("deadNodes")) {
+      const added = services.entries().filter(([key]) => !before.has(key));
+      const sizes = new Map(added.map(([key, service]) => [key, roughSize(service)]));
+      this.#deferred = beyondFairShare(sizes, firstStepSize);
+    } else if (!isPending) this.#deferred = new Set();
+    this.#steered = new Map();
+    for (const [key, service] of services) {
+      if (this.#deferred.has(key)) continue;
+      const known = before.get(key);
+      const from = [service, view.deadNodes];
+      const ports = isEqual(from, known?.from)
+        ? known?.ports
+        : view.skipped.attempt([key], () => steeredPorts(service, view.deadNodes));
+      if (ports) this.#steered.set(key, { from, ports });
+    }
+    return [...this.#steered.values()].flatMap(({ ports }) => ports);
+  }
+
+  *#servicesWithDeadPods({
+    services,
+    readyPods,
+    announcements,
+  }: DeadPodsView): Generator<[string, ServiceWithPods]> {
+    for (const [key, dead] of Map.groupBy(this.#dead, ({ service }) => service)) {
+      const view = services.get(key)?.view;
+      if (!view || !canBeSteered(view)) continue;
+      const unlisted = dead.filter(({ untilMs }) => untilMs < Infinity).map(({ slice }) => slice);
+      const slices = [...(readyPods.get(key) ?? []), ...unlisted];
+      yield [key, { view, addresses: announcements.addressesOf(key), slices }];
+    }
   }
 
   /**
@@ -123,16 +163,21 @@ class DeadPods {
 
   #findDead({ readyPods, deadNodes, announcements, holdDownUntilMs, isHoldDownOver, now }: DeadPodsView) {
     const keptUntilMs = Math.max(now.steadyMs + proxyLagMs, isHoldDownOver ? 0 : holdDownUntilMs + resetsMs);
-    const listedOf = (service: string) =>
-      readyPods.get(service)?.flatMap((slice) => podsOn(deadNodes, slice)) ?? [];
-    const former = this.#dead.flatMap(({ service, slice: before, untilMs }) =>
-      podsOn(deadNodes, before)
-        .filter((slice) => untilMs > now.steadyMs && !listedOf(service).some((each) => isEqual(each, slice)))
-        .map((slice) => ({ service, slice, untilMs: untilMs < Infinity ? untilMs : keptUntilMs })),
-    );
     const listed = [...announcements.services()].flatMap((service) =>
-      listedOf(service).map((slice) => ({ service, slice, untilMs: Infinity })),
+      (readyPods.get(service) ?? [])
+        .flatMap((slice) => podsOn(deadNodes, slice))
+        .map((slice) => ({ service, slice, untilMs: Infinity })),
     );
+    const byPods = Map.groupBy(listed, ({ service, slice }) => `${service} ${slice.pods}`);
+    const isListed = (service: string, slice: ReadyPods) =>
+      byPods.get(`${service} ${slice.pods}`)?.some((each) => isEqual(each.slice, slice));
+    const former = this.#dead
+      .filter(({ service, slice, untilMs }) => untilMs > now.steadyMs && !isListed(service, slice))
+      .flatMap(({ service, slice: before, untilMs }) =>
+        podsOn(deadNodes, before)
+          .filter((slice) => !isListed(service, slice))
+          .map((slice) => ({ service, slice, untilMs: untilMs < Infinity ? untilMs : keptUntilMs })),
+      );
     return [...former, ...listed];
   }
 
@@ -140,11 +185,11 @@ class DeadPods {
    * Deletes the conntrack entries of UDP flows to dead Pods. UDP has no reset, so a flow would stay there as long as it
    * sends.
    */
-  *#deleteConntrackEntries(ports: readonly SteeredPort[]): Yields {
+  *#deleteConntrackEntries(ports: readonly SteeredPorts[]): Yields {
     const all = new Map<string, FlowSelection>();
     for (const { protocol, address: destination, dead } of ports) {
       if (protocol !== "udp") continue;
-      for (const { address: replySource } of dead)
+      for (const replySource of dead)
         all.set(`${destination} ${replySource}`, { protocol, destination, replySource });
     }
     const flows = [...all].flatMap(([key, flow]) => (this.#forgotten.has(key) ? [] : flow));
@@ -153,48 +198,7 @@ class DeadPods {
   }
 }
 
-/**
- * The limit for the source ranges times the ports of one Service. Above it, kube-proxy chooses the Pod, and a first
- * packet to a dead Pod is dropped.
- */
-const rangesMax = 4_096;
-
-/**
- * Returns the ports with both living and dead Pods. With the traffic policy Local, no request goes to another node's
- * Pods.
- */
-function steeredPorts(
-  view: ServiceView,
-  addresses: readonly string[],
-  slices: readonly ReadyPods[],
-  deadNodes: ReadonlySet<string>,
-): SteeredPort[] {
-  if (view.externalTrafficPolicy === "Local" || otherProxyLabel in view.labels) return [];
-  const pods = slices.flatMap((slice) => podsIn(slice).map((pod) => ({ ...pod, ports: slice.ports })));
-  const areTooMany = (view.sourceRanges?.length ?? 0) * view.ports.length > rangesMax;
-  const sources = areTooMany
-    ? []
-    : view.sourceRanges?.flatMap((text) => parsePrefix(text.trim()) ?? []).map(prefixToRange);
-  return addresses.flatMap((address) =>
-    view.ports.flatMap(({ name, protocol: written, port }) => {
-      // A named target port may have another number in each slice.
-      const on = (isDead: boolean): PodPort[] => {
-        const found = pods
-          .filter(
-            (pod) =>
-              deadNodes.has(pod.node) === isDead && pod.address.includes(":") === address.includes(":"),
-          )
-          .flatMap(({ address, ports }) =>
-            ports
-              .filter((each) => each.name === name && each.protocol === written)
-              .map(({ port }) => ({ address, port })),
-          );
-        return [...new Map(found.map((pod) => [pod.address, pod])).values()];
-      };
-      const protocol = protocols.find((each) => each.toUpperCase() === written);
-      const [living, dead] = [on(false), on(true)];
-      if (!protocol || living.length === 0 || dead.length === 0) return [];
-      return { address, protocol, port, living, dead, isSticky: view.hasSessionAffinity === true, sources };
-    }),
-  );
+/** The size is estimated, because counting it exactly would itself delay the first transaction. */
+function roughSize({ view, addresses, slices }: ServiceWithPods): number {
+  return addresses.length * (view.ports.length + (view.sourceRanges?.length ?? 0)) + podCount(slices);
 }

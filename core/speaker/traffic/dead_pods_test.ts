@@ -4,7 +4,7 @@ import { encodeSpeakerFacts } from "#core/cluster/mod.ts";
 import { parseConfig } from "#core/config/mod.ts";
 import { annotated, none, pools } from "#core/config/testing/mod.ts";
 import { view } from "#core/ipam/testing/mod.ts";
-import { noTable } from "#core/kernel/mod.ts";
+import { difference, nftScript, noTable } from "#core/kernel/mod.ts";
 import { netAdmin, testSpeaker } from "../testing/mod.ts";
 import { bypassedAfterMs } from "./bypass.ts";
 
@@ -37,6 +37,8 @@ class Node1 {
   asked = new Set<number>();
   forgotten = [];
   wanted;
+  /** The number of steered ports in each ruleset that the kernel got. */
+  steps = [];
   /** A word of the rules that its kernel refuses. */
   lacks;
   readonly speaker;
@@ -68,6 +70,7 @@ class Node1 {
         }
         if (action.do !== "set-kernel") continue;
         this.wanted = action.wanted["dead-pods"];
+        this.steps.push(this.table?.sets.get("steered")?.elements.size ?? 0);
         const found = Object.fromEntries(
           action.reads.filter((area) => area.startsWith("ip")).map((area) => [area, noTable]),
         );
@@ -123,7 +126,7 @@ test("with the ring's verdict, requests go to the other Pods, until the speaker 
   const node = new Node1().wait(500);
   expect([node.table, node.asked.size]).toEqual([noTable, 0]);
   expect([node.lose().living, node.isNodeDead]).toEqual([others, true]);
-  expect([...node.table.sets.get("dead").elements.keys()]).toEqual(["10.0.0.1 . tcp . 80 . 10.244.3.5"]);
+  expect([...node.table.sets.get("dead_pods").elements.keys()]).toEqual(["10.0.0.1 . 10.244.3.5"]);
   expect([node.play(member("node3", "alive")).wait(0).table, node.isNodeDead]).toEqual([noTable, undefined]);
 });
 
@@ -260,12 +263,61 @@ describe("there is no rule", () => {
   });
 });
 
-test("a Service with 500 ports and 20,000 source ranges gets no rule with them, and its dead Pod no request", () => {
-  const ports = Array.from({ length: 500 }, (_, at) => ({ ...web, name: `p${at}`, port: at + 1 }));
-  const sourceRanges = Array.from({ length: 20_000 }, (_, at) => `11.${at >> 8}.${at & 255}.1/32`);
-  const { sets } = new Node1([service({ ports, sourceRanges }), endpoints({ ...slice(names), ports })]).lose()
-    .table;
-  expect(["choices", "dead"].map((name) => sets.get(name).elements.size)).toEqual([0, 500]);
+describe("a large Service", () => {
+  const range = (length, make) => Array.from({ length }, (_, at) => make(at));
+  const reads = { count: 0 };
+  const counted = (object) =>
+    new Proxy(object, {
+      get(target, name) {
+        reads.count++;
+        return target[name];
+      },
+    });
+
+  function media({ ports: portCount = 100, pods: podCount = 24, ranges = 40 }) {
+    const ports = range(portCount, (at) =>
+      counted({ name: `rtp-${at}`, protocol: "UDP", port: 10_000 + at }),
+    );
+    const sourceRanges = range(ranges, (at) => `11.${at >> 8}.${at & 255}.1/32`);
+    const slices = range(podCount / 3, (at) =>
+      counted({
+        ports,
+        pods: names.map((node, index) => `10.${index + 1}.${at >> 8}.${at & 255} ${node}`).join(),
+      }),
+    );
+    const events = [
+      service({ name: "media", ingress: ["10.0.0.2"], ports, sourceRanges }),
+      endpoints(...slices),
+    ];
+    return events.map((event) => ({ ...event, service: "default/media" }));
+  }
+
+  /** Counts how often a death makes the speaker read a port or an EndpointSlice, and how long its script for `nft` is. */
+  function workFor(size) {
+    const node = new Node1(media(size)).wait(500);
+    reads.count = 0;
+    const [{ table, changes }] = difference({}, node.lose().wait(10_000).wanted);
+    expect(node.table.sets.get("choices").elements.size).toBe(1 + size.ports);
+    return { reads: reads.count, bytes: nftScript(table, changes, 0).length };
+  }
+
+  test("costs at most ten times as much with ten times the ports, Pods and source ranges together", () => {
+    const usual = workFor({ ports: 100, pods: 24, ranges: 40 });
+    const large = workFor({ ports: 1_000, pods: 240, ranges: 400 });
+    expect(large.reads).toBeLessThan(10.5 * usual.reads);
+    expect(large.bytes).toBeLessThan(10 * usual.bytes);
+  });
+
+  test("gets its rules after those of a small Service are in the kernel", () => {
+    const node = new Node1(media({ ports: 1_000 })).wait(500);
+    node.steps = [];
+    expect([...new Set(node.lose().steps.filter(Boolean))]).toEqual([1, 1_001]);
+  });
+
+  test("gets its rules at once if no other Service needs any", () => {
+    const node = new Node1([endpoints(slice(["node1"])), ...media({ ports: 1_000 })]);
+    expect(node.lose().steps.at(-1)).toBe(1_000);
+  });
 });
 
 test.each(["numgen", "jhash", "masquerade"])(
