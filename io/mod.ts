@@ -7,6 +7,7 @@
  * ```
  */
 
+export { closeDuplicate, duplicateSocket, monotonicMs, sendWithoutWaiting } from "./between_threads.ts";
 export { bpfInstructionBytes, runBpf } from "./bpf.ts";
 export { deleteFlows } from "./conntrack.ts";
 export { watchCpuLimit } from "./cpu_limit.ts";
@@ -47,7 +48,7 @@ export {
 } from "./routes.ts";
 export { preferShortSlices } from "./scheduling.ts";
 export type { Endpoint } from "./sockaddr.ts";
-export { hasIndex, interfaceIndex, muteSocket, tcpEnds, tcpUnacknowledged } from "./socket.ts";
+export { hasIndex, interfaceIndex, isReadable, muteSocket, tcpEnds, tcpUnacknowledged } from "./socket.ts";
 export { callAsync, type FeatureScope, TaskSupervisor } from "./supervised_tasks.ts";
 export { filteringInterfacesBesides, ipv4Setting, isForwarding, strictInterfaces } from "./sysctl.ts";
 export { type DialOptions, dialTcp, listenTcp, mayAnswerTcp, requireTtl, setTcpMd5 } from "./tcp.ts";

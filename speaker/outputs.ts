@@ -41,6 +41,7 @@ export function openOutputs(
 
   const bgp: BgpSpeaker = new BgpSpeaker({
     nodeName: options.nodeName,
+    keepAlive: dataPlane && ((order) => dataPlane.keepBgpAlive(order)),
     onChange(sessions) {
       send({ type: "bgp-sessions", sessions, imports: bgp.imports() });
       drivers["bgp-statuses"].call((statuses) => statuses.sessions(sessions));

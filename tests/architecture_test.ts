@@ -92,9 +92,10 @@ const sandboxArrows: Readonly<Record<string, readonly string[]>> = {
 
 /** Inside the speaker: a folder for each feature, and the files beside them connect them. */
 const speakerArrows: Readonly<Record<string, readonly string[]>> = {
-  bgp: [],
+  keepalives: [],
+  bgp: ["keepalives"],
   cluster: ["layer2"],
-  data_plane: [],
+  data_plane: ["keepalives"],
   delivery: [],
   dhcp: [],
   layer2: [],

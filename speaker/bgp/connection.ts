@@ -2,7 +2,9 @@
  * The TCP connection of a BGP session, as a stream of bytes with flow control.
  */
 import type { IpAddress } from "#core/net/mod.ts";
-import { setTcpMd5, tcpUnacknowledged } from "#io/mod.ts";
+import { isReadable, setTcpMd5, tcpUnacknowledged } from "#io/mod.ts";
+import type { SocketHandle } from "../keepalives/mod.ts";
+import { SendQueue } from "./send_queue.ts";
 
 /** Events of a connection. */
 export interface ConnectionEvents {
@@ -18,9 +20,14 @@ export interface ConnectionEvents {
 export interface Connection {
   /** Written data still waits for the kernel: the peer reads slowly, or not at all. */
   readonly isBlocked: boolean;
+  /** Data has arrived that the session has not been given yet. */
+  readonly hasUnread: boolean;
   /** Hands events to the session from now on, starting with those that arrived before. */
   start(events: ConnectionEvents): void;
+  /** Writes whole messages. */
   write(bytes: Uint8Array): void;
+  /** Lets the worker write between our messages. Returns undefined if it already may, or if that is not possible now. */
+  share(): SocketHandle | undefined;
   /** Sets another TCP MD5 key, or removes it. Throws if the kernel refuses. */
   rekey(peer: IpAddress, key: string | undefined): void;
   /** The number of segments that the peer has not acknowledged. */
@@ -35,17 +42,18 @@ export const turnBytes = 16_384;
 /** Time to send the last message, and for the peer to close after it. */
 const closeTimeMs = 1_000;
 
-/**
- * One TCP connection on a connected descriptor. Data that the kernel does not take waits here, in order: Bun's `write`
- * may take only a part and drops the rest.
- */
+/** One TCP connection on a connected descriptor. */
 export class TcpConnection implements Connection {
   #events: ConnectionEvents | undefined;
   /** Events from before start(). */
   readonly #early: ((events: ConnectionEvents) => void)[] = [];
   readonly #closed = Promise.withResolvers<void>();
   #socket: Bun.Socket<TcpConnection> | undefined;
-  #queue: Uint8Array[] = [];
+  readonly #queue = new SendQueue({
+    // The result is negative if the socket is closed, which the close event reports.
+    write: (bytes) => Math.max(0, this.#socket?.write(bytes) ?? 0),
+    drained: () => (this.#isClosing ? this.#sendEnd() : this.#handOn((events) => events.drained())),
+  });
   /** Received, but not handed to the session yet. */
   #unread: Uint8Array[] = [];
   /** Octets that may still be handed on in this turn of the event loop. */
@@ -84,7 +92,7 @@ export class TcpConnection implements Connection {
   static readonly #handler: Bun.SocketHandler<TcpConnection> = {
     binaryType: "uint8array",
     data: ({ data: connection }, chunk) => connection.#receive(chunk),
-    drain: ({ data: connection }) => connection.#flush(),
+    drain: ({ data: connection }) => connection.#queue.flush(),
     close: ({ data: connection }, error) => connection.#lose(error),
     error: ({ data: connection }, error) => connection.#lose(error),
   };
@@ -95,12 +103,20 @@ export class TcpConnection implements Connection {
   }
 
   get isBlocked(): boolean {
-    return this.#queue.length > 0;
+    return this.#queue.isBlocked;
+  }
+
+  get hasUnread(): boolean {
+    return !this.#isClosing && (this.#unread.length > 0 || isReadable(this.#fd, 0));
   }
 
   write(bytes: Uint8Array): void {
-    this.#queue.push(bytes);
-    if (this.#queue.length === 1) this.#send();
+    this.#queue.write(bytes);
+  }
+
+  share(): SocketHandle | undefined {
+    const isOpen = !this.#isClosing && this.#lossReason === undefined;
+    return isOpen ? this.#queue.share(this.#fd) : undefined;
   }
 
   rekey(peer: IpAddress, key: string | undefined): void {
@@ -162,26 +178,6 @@ export class TcpConnection implements Connection {
     else this.#socket?.resume();
   }
 
-  #flush(): void {
-    if (this.#queue.length === 0) return;
-    this.#send();
-    if (this.isBlocked) return;
-    if (this.#isClosing) this.#sendEnd();
-    else this.#handOn((events) => events.drained());
-  }
-
-  #send(): void {
-    for (let first = this.#queue[0]; first; first = this.#queue[0]) {
-      const taken = this.#socket?.write(first) ?? 0;
-      if (taken < first.length) {
-        // Negative if closed; the close event reports it.
-        this.#queue[0] = first.subarray(Math.max(taken, 0));
-        return;
-      }
-      this.#queue.shift();
-    }
-  }
-
   #sendEnd(): void {
     if (this.isBlocked || this.#isEndSent) return;
     this.#isEndSent = true;
@@ -189,7 +185,7 @@ export class TcpConnection implements Connection {
   }
 
   #lose(error: (Error & { code?: string }) | undefined): void {
-    this.#queue = [];
+    this.#queue.close();
     this.#closed.resolve();
     if (this.#isClosing) return;
     const cause = error?.code ?? error?.message;

@@ -2,6 +2,7 @@ import { type Clock, Deadline } from "#clock/mod.ts";
 import {
   BgpError,
   type BgpMessage,
+  backupKeepalives,
   decodeMessage,
   type Event,
   encodeMessage,
@@ -17,14 +18,23 @@ import {
   type SessionParameters,
   transition,
 } from "#core/bgp/mod.ts";
+import type { KeepaliveOrder } from "../keepalives/mod.ts";
 import type { Connection } from "./connection.ts";
 import type { Dial, Dialed } from "./dial.ts";
 import type { LocalEnd } from "./next_hops.ts";
 import type { PeerTarget } from "./peer_settings.ts";
 
+/** How soon an expired hold timer is checked again while received data waits to be read. */
+const unreadRetryMs = 10;
+
 /** What a state machine needs from its peer. */
 export interface FsmPeer {
-  readonly dependencies: { readonly clock: Clock; readonly random: () => number; readonly dial: Dial };
+  readonly dependencies: {
+    readonly clock: Clock;
+    readonly random: () => number;
+    readonly dial: Dial;
+    readonly keepAlive?: (order: KeepaliveOrder) => void;
+  };
   /** Octets, over all its connections. */
   readonly traffic: { sent: number };
   readonly journal: Journal;
@@ -139,6 +149,7 @@ export class FsmDriver {
   send(message: Exclude<BgpMessage, { type: "UPDATE" }>): void {
     this.peer.journal.record(this.peer.dependencies.clock.steady(), "sent", message);
     this.write(encodeMessage(message));
+    if (message.type === "KEEPALIVE") this.#shareWithWorker();
   }
 
   /** Events triggered by actions are queued. */
@@ -243,10 +254,24 @@ export class FsmDriver {
     }
   }
 
+  /** The peer's hold timer runs from our first KEEPALIVE. If the connection cannot be shared then, each later one tries again. */
+  #shareWithWorker(): void {
+    const { keepAlive } = this.peer.dependencies;
+    const holdTimeMs = this.#session.negotiated?.holdTimeMs;
+    if (!keepAlive || !holdTimeMs) return;
+    const handle = this.#connection?.share();
+    if (handle) keepAlive({ handle, ...backupKeepalives(holdTimeMs) });
+  }
+
+  /** After this thread has been busy, timers may run before sockets are read. The peer is not silent if its data waits there. */
   #wake(): void {
-    const [due] = expiredTimers(this.#session, this.peer.dependencies.clock.steady());
+    const now = this.peer.dependencies.clock.steady();
+    const due = expiredTimers(this.#session, now).find(
+      ({ type }) => type !== "HoldTimer_Expires" || !this.#connection?.hasUnread,
+    );
     if (due) this.dispatch(due);
-    this.#timer.set(nextDeadline(this.#session));
+    const deadline = nextDeadline(this.#session);
+    this.#timer.set(due || deadline > now ? deadline : now + unreadRetryMs);
   }
 
   #perform(action: FsmAction): void {

@@ -15,6 +15,7 @@ import {
 import { restartTimeSeconds } from "#core/cluster/mod.ts";
 import { formatPrefix, type IpAddress, isLinkLocal, type Prefix, sameAddress } from "#core/net/mod.ts";
 import type { BfdState } from "#core/speaker/mod.ts";
+import type { KeepaliveOrder } from "../keepalives/mod.ts";
 import { type Connection, turnBytes } from "./connection.ts";
 import { type Dial, lowTtlText } from "./dial.ts";
 import type { FsmDriver, RouteAction } from "./fsm_driver.ts";
@@ -441,6 +442,8 @@ export interface SessionDependencies {
   readonly random: () => number;
   readonly dial: Dial;
   readonly acceptsPassword: AcceptsPassword;
+  /** Asks the worker thread to send a session's KEEPALIVEs while this thread is busy. */
+  readonly keepAlive?: (order: KeepaliveOrder) => void;
   /** The process has just started, and peers may still hold the routes of the previous one. */
   readonly hasRestarted: boolean;
   /** State that users see has changed. */

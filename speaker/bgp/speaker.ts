@@ -7,6 +7,7 @@ import { formatAddress, type Prefix } from "#core/net/mod.ts";
 import { RateLimit } from "#core/rate/mod.ts";
 import type { BfdState } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
+import type { KeepaliveOrder } from "../keepalives/mod.ts";
 import { acceptsPassword, dialPeer } from "./dial.ts";
 import { Listeners, listenForPeers } from "./listeners.ts";
 import { interfaceAddresses } from "./next_hops.ts";
@@ -20,6 +21,8 @@ export interface BgpSpeakerOptions {
   readonly nodeName: string;
   /** A session, a prefix counter or an error changed; called at most once per turn of the event loop. */
   readonly onChange?: (sessions: Omit<BgpSessionRow, "node">[]) => void;
+  /** Asks the worker thread to send a session's KEEPALIVEs while this thread is busy. */
+  readonly keepAlive?: (order: KeepaliveOrder) => void;
   /** Writes one log line for a session event. */
   readonly log?: (level: "info" | "warn", peer: string, message: string) => void;
 }
@@ -213,6 +216,7 @@ export class BgpSpeaker {
       {
         ...this.#dependencies,
         nodeName,
+        keepAlive: this.#options.keepAlive,
         hasRestarted: replaced === undefined && this.#isStarting(),
         changed: () => this.#changed(),
         log: this.#logOf(peer),

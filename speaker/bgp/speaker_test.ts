@@ -222,6 +222,25 @@ describe("BgpSpeaker", () => {
     expect(speaker.sessions()[0]?.flaps).toBe(2);
   });
 
+  test.each([
+    ["a KEEPALIVE", "Established"],
+    ["no whole message", "Idle"],
+  ])("the hold timer waits for unread data. If that is %s, the session is then %s", async (data, state) => {
+    const router = new FakeRouter(64513, 3);
+    const { speaker } = speakerFor(router);
+    speaker.setPeers([peer("tor")]);
+    await settle();
+    router.last.isMute = true;
+    router.last.hasUnread = true;
+    await pass(4_000);
+    expect(speaker.sessions()[0]).toMatchObject({ state: "Established", flaps: 0 });
+    router.last.isMute = false;
+    if (data === "a KEEPALIVE") router.last.send({ type: "KEEPALIVE" });
+    router.last.hasUnread = false;
+    jest.advanceTimersByTime(10);
+    expect(speaker.sessions()[0]?.state).toBe(state);
+  });
+
   test("holds routes back while the peer does not read, and sends only the latest of each afterwards", async () => {
     const router = new FakeRouter(64513);
     const { speaker } = speakerFor(router);

@@ -88,6 +88,7 @@ class Wire {
 
 /** Delivers data in order, each octet after the current delay, and held-up data after the cut. */
 class End implements Connection {
+  readonly hasUnread = false;
   readonly isBlocked = false;
   isClosed = false;
   #events: ConnectionEvents | undefined;
@@ -115,6 +116,8 @@ class End implements Connection {
   }
 
   rekey(): void {}
+
+  share(): undefined {}
 
   unacknowledged(): number {
     return 0;

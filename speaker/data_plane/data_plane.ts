@@ -2,6 +2,7 @@ import { type StandInRequest, StandInSearch } from "#core/delivery/mod.ts";
 import type { DataPlaneAction } from "#core/speaker/mod.ts";
 import { EventFd } from "#io/mod.ts";
 import { workerEntry } from "#k8s/image/mod.ts";
+import type { KeepaliveOrder } from "../keepalives/mod.ts";
 import { AnswerPieces } from "./answer_pieces.ts";
 import type { Command, WorkerData, WorkerOptions, WorkerReport } from "./protocol.ts";
 
@@ -71,6 +72,11 @@ export class DataPlane {
   send(action: DataPlaneAction): void {
     if (this.#isStopping && action.do !== "set-bfd-sessions") return;
     this.#post(action.do === "answer" ? this.#answerPieces.take(action.addresses, action.losses) : [action]);
+  }
+
+  /** Lets the worker send the KEEPALIVEs of a BGP session whenever this thread is late. */
+  keepBgpAlive(order: KeepaliveOrder): void {
+    this.#post([{ do: "keep-bgp-alive", order }]);
   }
 
   /**

@@ -7,11 +7,13 @@ import type { MessagePort } from "node:worker_threads";
 import type { StandInRequest } from "#core/delivery/mod.ts";
 import type { DataPlaneAction, DataPlaneEvent, OwnedAddress } from "#core/speaker/mod.ts";
 import type { FeatureChange } from "#core/supervisor/mod.ts";
+import type { KeepaliveOrder } from "../keepalives/mod.ts";
 
 /** A message from the main thread to the worker. */
 export type Command =
   | Exclude<DataPlaneAction, { do: "answer" }>
   | ({ do: "answer" } & AnswerPiece)
+  | { do: "keep-bgp-alive"; order: KeepaliveOrder }
   /** The worker answers with `ready`. */
   | { do: "ping" }
   /**

@@ -14,6 +14,7 @@ import { defaultGratuitousTiming } from "#core/l2/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { EventFd, preferShortSlices } from "#io/mod.ts";
+import { BgpKeepalives } from "../keepalives/mod.ts";
 import { BfdSessions } from "./bfd/sessions.ts";
 import { Ending } from "./ending.ts";
 import { Facts } from "./facts.ts";
@@ -67,6 +68,7 @@ const { hasNetAdmin, drainsOnCordon } = options;
 facts.set({ hasNetAdmin, knowsEgress: hasNetAdmin, knowsRounds: hasNetAdmin, drainsOnCordon }, 0);
 ring.onFlaps = (count, now) => facts.setFlaps(count, Math.round(clock.now() / 1_000), now);
 const bfd = new BfdSessions(clock, report, problems, watch);
+const bgpKeepalives = new BgpKeepalives();
 const interfaces = new InterfaceWatch(
   options.excludedInterfaces,
   clock.steady(),
@@ -98,7 +100,8 @@ const { delivery, standIns, networks } = addOptionalFeatures(features, {
   socketsChanged: watch,
   goOnLeaving,
 });
-const loop = new Loop(clock, [ring, interfaces, layer2, bfd, ...features.timed(), outbox, ending], (now) => {
+const timed = [ring, interfaces, layer2, bfd, bgpKeepalives, ...features.timed(), outbox, ending];
+const loop = new Loop(clock, timed, (now) => {
   if (ring.core.isOverdue(now)) layer2.resume(now);
 });
 
@@ -121,6 +124,7 @@ const handlers: {
   "set-takeover-delay": ({ delayMs }) => ring.core.setTakeoverDelay(delayMs),
   answered: ({ node }, now) => ring.core.answered(node, now),
   "set-bfd-sessions": ({ sessions }, now) => bfd.set(sessions, now),
+  "keep-bgp-alive": ({ order }, now) => bgpKeepalives.add(order, now),
   "send-checks": ({ requests }, now) => delivery.call((driver) => driver.send(requests, now)),
   "ask-in-advance": ({ standIn }, now) => standIns.call((driver) => driver.askInAdvance(standIn, now)),
   "end-stand-in": (_, now) => standIns.call((driver) => driver.end(now)),

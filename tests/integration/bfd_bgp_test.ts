@@ -49,13 +49,13 @@ exit
 }
 
 /** The router as the only peer, with BFD if configured. */
-function peers(change: { bfdProfile?: string; enableGracefulRestart?: boolean } = {}): BfdBgpCommand {
+function peers(change = {}): BfdBgpCommand {
   const peer = { name: "tor", peerAddress: "10.99.0.3", ...change };
   return { do: "peers", peers: [peer], profiles: [{ name: "fast" }] };
 }
 
 /** FRR restarts its BFD session when BGP comes up, and treats that as a failure if it was up before. */
-async function bothUp(change: { enableGracefulRestart?: boolean } = {}): Promise<void> {
+async function bothUp(change = {}): Promise<void> {
   await speaker.send(peers(change));
   await speaker.until("BGP up", (bgp) => bgp.state === "Established");
   await speaker.send(peers({ ...change, bfdProfile: "fast" }));
@@ -90,12 +90,12 @@ describe.skipIf(reason !== undefined)(group, () => {
   });
 
   test("1,000 changes of routes while the main thread is blocked flap neither session", async () => {
-    start();
-    await bothUp();
+    start(true, " neighbor 10.99.0.8 password secret");
+    await bothUp({ holdTimeMs: 3_000, password: "secret" });
     const before = frrNeighbor().connectionsDropped;
-    // Blocked twice for longer than the BFD detection time of 1 s.
     await speaker.send({ do: "churn", peer: "tor", changes: 1_000, busyMs: 20 });
-    await speaker.send({ do: "churn", peer: "tor", changes: 100, busyMs: 1_300 });
+    // The thread is blocked twice for longer than the BFD detection time of 1 s, and than the hold time.
+    await speaker.send({ do: "churn", peer: "tor", changes: 100, busyMs: 3_500 });
     const { bfd, sessions } = await speaker.until("up", (_, bfd) => bfd?.state === "Up");
     expect(bfd[0]?.counters).toMatchObject({ up: 1, down: 0 });
     expect(sessions[0]).toMatchObject({ state: "Established", flaps: 0 });

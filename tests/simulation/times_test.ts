@@ -132,3 +132,24 @@ test("a drained node withdraws its route after 5 s, and announces it again when 
   expect(updates[1].ms).toBeWithin(5_000, 5_500);
   expect(updates[2].ms).toBeWithin(40_000, 41_000);
 });
+
+function sessionEndsInStall(forMs: number) {
+  const setup = [
+    { set: "peer", name: "external", to: { holdSeconds: 3 } },
+    { set: "bgp", name: "bgp", to: { pools: ["lan"] } },
+    podsOn(first),
+    service(),
+  ];
+  const stall = { fault: "stall", component: "speaker", node: first, forMs };
+  return after(setup, stall, /router the session of .* ended: (.*)/);
+}
+
+test("a BGP session outlives a main thread that is busy for a minute", async () => {
+  expect(await sessionEndsInStall(60_000)).toEqual([]);
+});
+
+test("a main thread that stays stuck loses its BGP session within a minute and the hold time", async () => {
+  const [end] = await sessionEndsInStall(70_000);
+  expect(end.what).toBe("hold timer expired");
+  expect(end.ms).toBeWithin(60_000, 63_000);
+});

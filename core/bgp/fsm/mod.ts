@@ -9,6 +9,8 @@
  *
  * Optional in the RFC and not implemented: DelayOpen, TrackTcpState, CollisionDetectEstablishedState.
  */
+
+export { type BackupKeepalives, backupKeepalives } from "./backup_keepalives.ts";
 export { losesCollision } from "./collision.ts";
 export { type Event, eventOfError, eventOfMessage } from "./event.ts";
 export { Journal, type JournalEntry, type MessageCounts } from "./journal.ts";

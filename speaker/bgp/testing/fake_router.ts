@@ -96,6 +96,7 @@ export class FakeRouter {
 }
 
 export class FakeConnection implements Connection {
+  hasUnread = false;
   /** Messages from the speaker. */
   readonly received: BgpMessage[] = [];
   readonly table = new Set<string>();
@@ -132,6 +133,8 @@ export class FakeConnection implements Connection {
   rekey(_peer: IpAddress, key: string | undefined): void {
     this.keys.push(key);
   }
+
+  share(): undefined {}
 
   unacknowledged(): number {
     return this.isDeaf ? 1 : 0;

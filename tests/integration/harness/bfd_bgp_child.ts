@@ -26,6 +26,7 @@ const part = new LonePart("bfd", { tables: kernelTables });
 const bfd = part.instance;
 const bgp = new BgpSpeaker({
   nodeName: "speaker",
+  keepAlive: (order) => dataPlane.keepBgpAlive(order),
   onChange: (sessions) => withBfd(() => part.tick({ bgp: { sessions } })),
   log: (level, peer, message) => log.push(`${level} ${peer}: ${message}`),
 });

@@ -10,6 +10,8 @@ import type { ChildCommand, ChildPeer, ChildRoutes } from "./bgp_speaker.ts";
 const log: string[] = [];
 const speaker = new BgpSpeaker({
   nodeName: "speaker",
+  // The sessions write through shared sockets, as in a speaker. bfd_bgp_child.ts also has the worker.
+  keepAlive() {},
   log: (level, peer, message) => log.push(`${level} ${peer}: ${message}`),
 });
 

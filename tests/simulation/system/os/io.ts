@@ -283,6 +283,20 @@ export const mayAnswerTcp: typeof real.mayAnswerTcp = (options) =>
 export const tcpUnacknowledged: typeof real.tcpUnacknowledged = (fd) =>
   (currentProcess().descriptors.get(fd) as TcpSocket | undefined)?.unacknowledged ?? 0;
 
+export const isReadable: typeof real.isReadable = (fd) =>
+  (currentProcess().descriptors.get(fd) as TcpSocket | undefined)?.unread > 0;
+
+export const duplicateSocket: typeof real.duplicateSocket = (fd) =>
+  currentProcess().open(currentProcess().descriptors.get(fd));
+export const closeDuplicate: typeof real.closeDuplicate = (fd) =>
+  void currentProcess().descriptors.delete(fd);
+export const monotonicMs: typeof real.monotonicMs = () => Math.floor(performance.now());
+
+export const sendWithoutWaiting: typeof real.sendWithoutWaiting = (fd, bytes) => {
+  (currentProcess().descriptors.get(fd) as TcpSocket).write(bytes.slice());
+  return bytes.length;
+};
+
 /** A simulated Pod has no limits. */
 export function watchCpuLimit(): void {}
 export function watchMemoryLimit(): void {}

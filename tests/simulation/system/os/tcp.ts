@@ -44,6 +44,8 @@ export class TcpSocket<Data = Uint8Array> implements Descriptor {
   onEnd: (error?: Error) => void = () => {};
   readonly fd: number;
   isClosed = false;
+  /** The number of segments that have arrived, and wait for the thread. */
+  unread = 0;
   #peer: TcpSocket<Data> | undefined;
   readonly #unsent: Segment<Data>[] = [];
 
@@ -120,7 +122,9 @@ export class TcpSocket<Data = Uint8Array> implements Descriptor {
 
   #receive(segment: Segment<Data>): void {
     if (this.isClosed) return;
+    this.unread++;
     this.thread.after(0, () => {
+      this.unread--;
       if (this.isClosed) return;
       if (typeof segment === "object") return this.onData(segment.data);
       if (segment === "SYN-ACK") return this.onOpen();
