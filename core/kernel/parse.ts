@@ -207,6 +207,22 @@ export function parseFlow(line: string): Flow | undefined {
       );
     });
   if ((protocol !== "tcp" && protocol !== "udp") || !original || !reply) return undefined;
-  const isOpen = protocol === "udp" || line.includes(" ESTABLISHED ");
-  return { protocol, isOpen, isAnswered: !line.includes("[UNREPLIED]"), original, reply };
+  return { protocol, isOpen: flowLine.isOpen(line), isAnswered: flowLine.isAnswered(line), original, reply };
+}
+
+/** Reads single fields from a line of `conntrack --dump`, which costs far less than {@link parseFlow}. */
+export const flowLine = {
+  source: (line: string): string => valueAt(line, line.indexOf(" src=")),
+  destination: (line: string): string => valueAt(line, line.indexOf(" dst=")),
+  replySource: (line: string): string => valueAt(line, line.lastIndexOf(" src=")),
+  replyDestination: (line: string): string => valueAt(line, line.lastIndexOf(" dst=")),
+  isTcpOrUdp: (line: string): boolean => line.startsWith("tcp ") || line.startsWith("udp "),
+  isOpen: (line: string): boolean =>
+    line.startsWith("udp ") || (line.startsWith("tcp ") && line.includes(" ESTABLISHED ")),
+  isAnswered: (line: string): boolean => !line.includes("[UNREPLIED]"),
+};
+
+function valueAt(line: string, fieldAt: number): string {
+  const start = fieldAt + " src=".length;
+  return line.slice(start, line.indexOf(" ", start));
 }

@@ -10,6 +10,7 @@ import {
   type Flow,
   type FlowSelection,
   type FoundRoutes,
+  flowLine,
   ipScript,
   lacksSource,
   listedSet,
@@ -48,6 +49,12 @@ import { readRouting } from "./routing.ts";
 
 /** The interface of {@link LinuxKernel}, which the simulator also implements. */
 export type Kernel = Pick<LinuxKernel, keyof LinuxKernel>;
+
+/** A count for each address, and how many conntrack entries had to be read for it. */
+interface FlowCounts<Count> {
+  readonly counts: ReadonlyMap<string, Count>;
+  readonly entriesRead: number;
+}
 
 const linkLocalOrLoopback = /^(fe[89ab].:|127\.|::1$)/;
 const flowFlags = {
@@ -198,55 +205,44 @@ export class LinuxKernel {
     return lladdr !== undefined;
   }
 
-  /** Counts the open TCP connections and UDP flows to these addresses. */
-  async countConnections(addresses: ReadonlySet<string>): Promise<number> {
-    let count = 0;
-    for (const family of Object.keys(ipFlags))
-      await eachFlow(["--family", family], ({ isOpen, original }) => {
-        if (isOpen && addresses.has(original.destination)) count++;
-      });
-    return count;
+  /** Counts the open TCP connections and UDP flows to each of these addresses. */
+  async countConnections(addresses: ReadonlySet<string>): Promise<FlowCounts<number>> {
+    const counts = new Map<string, number>();
+    const entriesRead = await eachFlowLine(addresses, [], (line) => {
+      const address = flowLine.destination(line);
+      if (addresses.has(address) && flowLine.isOpen(line))
+        counts.set(address, (counts.get(address) ?? 0) + 1);
+    });
+    return { counts, entriesRead };
   }
 
-  /** Counts the flows that SNAT has given this source address. */
-  async countFlowsFrom(address: string): Promise<{ flows: number; answered: number }> {
-    const counts = { flows: 0, answered: 0 };
-    await eachFlow(["--family", familyOf(address), "--reply-dst", address], ({ isAnswered }) => {
-      counts.flows++;
-      if (isAnswered) counts.answered++;
+  /** Counts the flows that SNAT has given each of these source addresses. */
+  async countFlowsFrom(
+    addresses: ReadonlySet<string>,
+  ): Promise<FlowCounts<{ flows: number; answered: number }>> {
+    const counts = new Map(addresses.values().map((address) => [address, { flows: 0, answered: 0 }]));
+    const entriesRead = await eachFlowLine(addresses, filterIfOne("--reply-dst", addresses), (line) => {
+      const count = counts.get(flowLine.replyDestination(line));
+      if (!count || !flowLine.isTcpOrUdp(line)) return;
+      count.flows++;
+      if (flowLine.isAnswered(line)) count.answered++;
     });
-    return counts;
+    return { counts, entriesRead };
   }
 
   /** Deletes the selected conntrack entries. */
   async deleteConntrackEntries(selections: readonly FlowSelection[]): Promise<void> {
-    const lines: string[] = [];
-    const flows: Flow[] = [];
-    // Each selection costs a walk through the whole table. A dead node causes one for each address and Pod, so those
-    // share a walk.
-    const { toPods = [], others = [] } = Object.groupBy(
-      selections,
-      ({ protocol, destination, replySource, ...rest }) =>
-        protocol === "udp" && destination && replySource && Object.keys(rest).length === 0
-          ? "toPods"
-          : "others",
-    );
-    const pairs = new Set(toPods.map(({ destination, replySource }) => `${destination} ${replySource}`));
-    for (const family of new Set(pairs.values().map(familyOf)))
-      await eachFlow(["--family", family, "--proto", "udp"], (flow) => {
-        if (pairs.has(`${flow.original.destination} ${flow.reply.source}`)) flows.push(flow);
-      });
-    for (const { lackingSource, ...fields } of others) {
+    // `conntrack` walks the whole table for each selection. The kinds that come with one selection for each Pod share a walk.
+    const { toPods = [], fromPods = [], others = [] } = Object.groupBy(selections, kindOf);
+    const flows = [...(await udpFlowsToPods(toPods)), ...(await flowsLackingSource(fromPods))];
+    const lines = others.map(({ lackingSource, ...fields }) => {
       const filter = Object.entries(fields).flatMap(([name, value]) =>
         value ? [flowFlags[name as keyof typeof fields], value] : [],
       );
       assert(filter.length > 0, "no selection is of all flows");
-      if (!lackingSource) lines.push(filter.join(" "));
-      else
-        await eachFlow(["--family", familyOf(lackingSource.address), ...filter], (flow) => {
-          if (lacksSource(flow, lackingSource)) flows.push(flow);
-        });
-    }
+      assert(!lackingSource, "flows that lack a source address are selected by their Pod alone");
+      return filter.join(" ");
+    });
     while (flows.length > 0) {
       deleteFlows(flows.splice(0, deletionsAtOnce));
       await Bun.sleep(0);
@@ -302,14 +298,60 @@ export class LinuxKernel {
   }
 }
 
-/** Reads the conntrack table line by line, because it may be too large to hold in memory. */
-async function eachFlow(filter: readonly string[], take: (flow: Flow) => void): Promise<void> {
-  let rest = "";
-  for await (const piece of outputOf(["conntrack", "--dump", ...filter])) {
-    const lines = (rest + piece).split("\n");
-    rest = lines.pop() ?? "";
-    for (const flow of lines.map(parseFlow)) if (flow) take(flow);
+function kindOf(selection: FlowSelection): "toPods" | "fromPods" | "others" {
+  const { protocol, source, destination, replySource, lackingSource } = selection;
+  const { length: fieldCount } = Object.keys(selection);
+  if (protocol === "udp" && destination && replySource && fieldCount === 3) return "toPods";
+  return source && lackingSource && fieldCount === 2 ? "fromPods" : "others";
+}
+
+async function udpFlowsToPods(selections: readonly FlowSelection[]): Promise<Flow[]> {
+  const pairs = new Set(selections.map(({ destination, replySource }) => `${destination} ${replySource}`));
+  const flows: Flow[] = [];
+  await eachFlowLine(pairs, ["--proto", "udp"], (line) => {
+    const flow = pairs.has(`${flowLine.destination(line)} ${flowLine.replySource(line)}`) && parseFlow(line);
+    if (flow) flows.push(flow);
+  });
+  return flows;
+}
+
+async function flowsLackingSource(selections: readonly FlowSelection[]): Promise<Flow[]> {
+  const byPod = new Map(selections.map(({ source = "", lackingSource }) => [source, lackingSource]));
+  const pods = new Set(byPod.keys());
+  const flows: Flow[] = [];
+  await eachFlowLine(pods, filterIfOne("--orig-src", pods), (line) => {
+    const wanted = byPod.get(flowLine.source(line));
+    const flow = wanted && parseFlow(line);
+    if (flow && lacksSource(flow, wanted)) flows.push(flow);
+  });
+  return flows;
+}
+
+/** `conntrack` filters faster than we do, but only by a single address. */
+function filterIfOne(flag: string, addresses: ReadonlySet<string>): string[] {
+  return addresses.size === 1 ? [flag, ...addresses] : [];
+}
+
+/**
+ * Reads the conntrack entries of the IP families of these addresses, and returns their number. It reads line by line,
+ * because the table may be too large to hold in memory.
+ */
+async function eachFlowLine(
+  addresses: ReadonlySet<string>,
+  filter: readonly string[],
+  take: (line: string) => void,
+): Promise<number> {
+  let count = 0;
+  for (const family of new Set(addresses.values().map(familyOf))) {
+    let rest = "";
+    for await (const piece of outputOf(["conntrack", "--dump", "--family", family, ...filter])) {
+      const lines = (rest + piece).split("\n");
+      rest = lines.pop() ?? "";
+      count += lines.length;
+      for (const line of lines) take(line);
+    }
   }
+  return count;
 }
 
 async function run(argv: readonly string[], input?: string): Promise<string> {

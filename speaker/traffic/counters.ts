@@ -15,6 +15,9 @@ const readEveryMsPerAddress = 10;
 const freshMs = 1_000;
 /** A drained node counts as in use for this long after the last packet that a router sent to it. */
 const routedWithinMs = 15_000;
+/** Counting reads the whole conntrack table, so the pause until the next count grows with the table, up to a limit. */
+const countPauseMsPerEntry = 1;
+const countPauseMsMax = 120_000;
 
 /**
  * Reads the kernel's counters regularly: the traffic of each Service address, the flows of egress, and the connections
@@ -26,7 +29,9 @@ export class Counters {
   /** The number of connections that the node still serves, if it is being drained. */
   connections: number | undefined;
   #reading: Promise<void> | undefined;
-  #flowsCountedAt: SteadyMs = -Infinity;
+  #countFlowsAt: SteadyMs = -Infinity;
+  /** The last count of a drained node's connections, and how many connections the node had ever accepted by then. */
+  #lastCount: { counts: ReadonlyMap<string, number>; accepted: number; untilMs: SteadyMs } | undefined;
   #triedAt: SteadyMs = -Infinity;
   /** While the node is being drained, the packet count of each address, and when it last grew. */
   readonly #received = new Map<string, { packets: number; grewAt: SteadyMs }>();
@@ -49,7 +54,10 @@ export class Counters {
       const before = this.traffic;
       await this.#refresh(Math.max(drained ? 0 : readEveryMs, addressCount * readEveryMsPerAddress));
       await this.#countFlows();
-      if (!drained) this.#received.clear();
+      if (!drained) {
+        this.#received.clear();
+        this.#lastCount = undefined;
+      }
       const connections = drained && (await this.#connections(drained, this.#stillReceiving(before)));
       if (connections !== this.connections) version.bump();
       this.connections = connections;
@@ -97,11 +105,11 @@ export class Counters {
   async #countFlows(): Promise<void> {
     const { clock, log } = this.options;
     const addresses = this.speaker.ask("egress", (egress) => egress.addresses) ?? new Set<string>();
-    if (addresses.size === 0 || clock.steady() < this.#flowsCountedAt + readEveryMs) return;
-    this.#flowsCountedAt = clock.steady();
+    if (addresses.size === 0 || clock.steady() < this.#countFlowsAt) return;
+    this.#countFlowsAt = clock.steady() + readEveryMs;
     try {
-      const counts = new Map<string, { flows: number; answered: number }>();
-      for (const address of addresses) counts.set(address, await this.kernel.countFlowsFrom(address));
+      const { counts, entriesRead } = await this.kernel.countFlowsFrom(addresses);
+      this.#countFlowsAt = Math.max(this.#countFlowsAt, clock.steady() + countPauseMs(entriesRead));
       this.send({ type: "flows-counted", counts });
     } catch (error) {
       log.debug("cannot count flows", { error: `${error}` });
@@ -127,7 +135,7 @@ export class Counters {
     const addresses = kept.union(receiving).union(this.#uncounted);
     if (addresses.size === 0) return 0;
     try {
-      const open = await this.kernel.countConnections(addresses);
+      const open = await this.#openConnections(addresses);
       // Short requests may all have ended when conntrack is read.
       return Math.max(open, receiving.difference(kept).size);
     } catch (error) {
@@ -135,4 +143,21 @@ export class Counters {
       return undefined;
     }
   }
+
+  async #openConnections(addresses: ReadonlySet<string>): Promise<number> {
+    const now = this.options.clock.steady();
+    const accepted = this.traffic.reduce((sum, { connections }) => sum + connections, 0);
+    if (!this.#lastCount || now >= this.#lastCount.untilMs) {
+      const { counts, entriesRead } = await this.kernel.countConnections(addresses);
+      this.#lastCount = { counts, accepted, untilMs: now + countPauseMs(entriesRead) };
+    }
+    const last = this.#lastCount;
+    const open = addresses.values().reduce((sum, address) => sum + (last.counts.get(address) ?? 0), 0);
+    // An old count must not call the node unused if a connection has begun since.
+    return accepted > last.accepted ? Math.max(open, 1) : open;
+  }
+}
+
+function countPauseMs(entriesRead: number): number {
+  return Math.min(entriesRead * countPauseMsPerEntry, countPauseMsMax);
 }

@@ -11,7 +11,7 @@ let reconciler: Reconciler | undefined;
 
 for await (const line of console) {
   if (!line) continue;
-  const { restart, order, forget, probes, links, counters } = JSON.parse(line);
+  const { restart, order, forget, probes, links, counters, count } = JSON.parse(line);
   if (links) {
     const kernel = new LinuxKernel(0, systemClock);
     console.log(JSON.stringify(serialize(await kernel.readLinks()).toString("base64")));
@@ -21,6 +21,13 @@ for await (const line of console) {
   if (counters) found = await kernel.readCounters(...deserialize(Buffer.from(counters, "base64")));
   if (restart) await start(restart.protocol);
   if (forget) await kernel.deleteConntrackEntries(forget);
+  if (count) {
+    const [to, from] = [
+      await kernel.countConnections(new Set(count)),
+      await kernel.countFlowsFrom(new Set(count)),
+    ];
+    found = { to, from };
+  }
   if (probes) returned = await kernel.probe(probes);
   if (order) reconciler.set({ ...deserialize(Buffer.from(order, "base64")), revision: ++revision });
   while (order && result?.revision !== revision) await Bun.sleep(2);

@@ -64,7 +64,7 @@ export function kernelOf(host: Host): Kernel {
       // The kernel sends three requests.
       return !from || [1, 2, 3].some(() => lan.frameMs(from, to) && lan.frameMs(to, from));
     },
-    countConnections: async () => 0,
+    countConnections: async () => ({ counts: new Map(), entriesRead: 0 }),
     async deleteConntrackEntries() {},
     close() {},
   };
