@@ -9,6 +9,9 @@ const texts = new Map<string, string>();
 const keysMax = 16_384;
 const keys = new Map<string, string>();
 const values = new Map<string, object>();
+/** One list of ports or source ranges can take a megabyte, and each edit adds another, so their length is limited too. */
+const valueCharactersMax = 1_000_000;
+let valueCharacters = 0;
 
 /** The first copy of a frequent string, because JSON parsing creates a new one each time. */
 export function sharedText<Text extends string>(text: Text): Text {
@@ -17,7 +20,15 @@ export function sharedText<Text extends string>(text: Text): Text {
 
 /** The same for JSON data that many objects have in common, such as ports. The result must not be changed. */
 export function sharedValue<Value extends object>(value: Value): Value {
-  return firstOf(values, JSON.stringify(value), value) as Value;
+  const key = JSON.stringify(value);
+  if (!values.has(key)) {
+    if (valueCharacters > valueCharactersMax) {
+      values.clear();
+      valueCharacters = 0;
+    }
+    valueCharacters += key.length;
+  }
+  return firstOf(values, key, value) as Value;
 }
 
 /** The first copy of a Service's `namespace/name`, which a dozen indexes hold. */
