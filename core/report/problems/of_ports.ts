@@ -18,11 +18,13 @@ export const unservedPorts: OfState<Rows<Detected>> = byService(
       Object.keys(view.selector).length === 0 || endpoints.some(({ isExternal }) => isExternal);
     // The EndpointSlices of a prediction are those of the real Service.
     const real = (state.basis ?? state).allocations.view(key)?.ports ?? [];
+    const realTargets = new Map(real.map((port) => [portKey(port), port.targetName ?? ""]));
+    const servedKeys = new Set(served);
     const unserved = view.ports.filter(
       (port) =>
         (isWritten || port.targetName !== undefined) &&
-        !served.includes(portKey(port)) &&
-        real.some((each) => portKey(each) === portKey(port) && each.targetName === port.targetName),
+        !servedKeys.has(portKey(port)) &&
+        realTargets.get(portKey(port)) === (port.targetName ?? ""),
     );
     const [first] = unserved;
     if (!first) return undefined;
