@@ -252,6 +252,7 @@ function summaryOf(
     secretFault: report.secretFault,
     stoppedFeatures: report.stoppedFeatures,
     skippedServices: report.skippedServices?.slice(0, recordsMax),
+    oversizedServices: report.oversizedServices?.slice(0, recordsMax),
     netAdmin: report.netAdmin,
     rollout: report.rollout?.awaitedPeers.length ? report.rollout : undefined,
     takeover: report.takeover,

@@ -33,6 +33,7 @@ export const problemKinds = [
   "own-memory",
   "feature-stopped",
   "service-skipped",
+  "size-limit",
   "reply-path",
   "memberlist-secret",
   "node-not-off",

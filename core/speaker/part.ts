@@ -164,6 +164,18 @@ export function changedServices(
   return view.takeChanged("config") ? new Set([...view.announcements.services(), ...known]) : services;
 }
 
+/** Like {@link changedServices}, and also returns the Services that have crossed the limit of ports since `before`. */
+export function changedOrLimitedServices(
+  view: View<"announcements" | "beyondPortLimit", "decision" | "config">,
+  known: Iterable<string>,
+  before: ReadonlySet<string>,
+): ReadonlySet<string> {
+  const changed = changedServices(view, known);
+  return before === view.beyondPortLimit
+    ? changed
+    : changed.union(before.symmetricDifference(view.beyondPortLimit));
+}
+
 /** Returns whether the driver has yet to try the part's desired kernel state, and why the last attempt failed. */
 export function kernelStatus(
   { applied }: View<"applied">,

@@ -30,6 +30,7 @@ import { netAdminPart } from "./traffic/net_admin.ts";
 import { pathProbesPart } from "./traffic/path_probes.ts";
 import { returnPathsPart } from "./traffic/return_paths.ts";
 import { serveFromPart } from "./traffic/serve_from.ts";
+import { sizeLimitsPart } from "./traffic/size_limits.ts";
 import type { ValueName } from "./values.ts";
 
 /**
@@ -48,6 +49,7 @@ export const parts = {
   elections: electionsPart,
   "path-probes": pathProbesPart,
   "hold-down": holdDownPart,
+  "size-limits": sizeLimitsPart,
   "dead-pods": deadPodsPart,
   "forwarding-nodes": forwardingNodesPart,
   "serve-from": serveFromPart,

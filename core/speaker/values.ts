@@ -88,6 +88,10 @@ export interface ProvidedValues {
   readonly holdDownUntilMs: SteadyMs;
 
   // What this node announces
+  /** The Services whose ports no feature may list in nftables, because they are too many. */
+  readonly beyondPortLimit: ReadonlySet<string>;
+  /** The Services whose Pods no feature may list. They include those of {@link beyondPortLimit}. */
+  readonly beyondEndpointLimit: ReadonlySet<string>;
   /** Answers questions about Services and elections. It is always the same object; {@link decision} signals its changes. */
   readonly announcements: Omit<
     Announcements,

@@ -35,6 +35,7 @@ export {
   lacksCounters,
   movesIn,
   noRules,
+  type TrafficRules,
   trafficIn,
   trafficTableNames,
   trafficTables,

@@ -45,6 +45,8 @@ export interface TrafficRules {
   readonly counted: readonly string[];
   /** The ports of all Services, each as `address . protocol . number`. */
   readonly open: readonly string[];
+  /** The addresses on which no port is rejected, because a Service there has too many ports to list. */
+  readonly allOpen?: readonly string[];
   readonly moved: readonly AddressRule[];
   /** Resets are delayed, so a TCP segment in a forwarding loop is not dropped, but searches all nodes (reset_rules.ts). */
   readonly delaysResets?: boolean;
@@ -78,6 +80,8 @@ const priorities = { prerouting: -120, ping: -105, forward: 10, postrouting: 120
 
 /** The chains are cached, because the kernel driver skips the comparison of a chain that is the same object. */
 const chainsByFamily = new Map<Family, Record<string, NftChain>>();
+/** The sets of open ports are cached for the same reason, so that a failover does no work for each port. */
+const openSets = { ipv4: new WeakMap<object, NftSet>(), ipv6: new WeakMap<object, NftSet>() };
 
 export function trafficTables(rules: TrafficRules, answersPing: boolean): KernelState {
   return familyTables("metallb", (family) => trafficTable(family, rules, answersPing));
@@ -105,7 +109,10 @@ function trafficTable(family: Family, rules: TrafficRules, answersPing: boolean)
     opened: counters,
     passed: counters,
     addresses,
-    open: nftSet(`type ${type} . inet_proto . inet_service;`, ours(rules.open)),
+    open: openSets[family].getOrInsertComputed(rules.open, () =>
+      nftSet(`type ${type} . inet_proto . inet_service;`, ours(rules.open)),
+    ),
+    all_open: nftSet(`type ${type};`, ours(rules.allOpen ?? [])),
     // A node stays in the list of announcers for longer than the nodes that announced before it.
     passing: timed(type, ({ receivesUntilMs, forwardTo }) => ({
       untilMs: receivesUntilMs ?? forwardTo?.untilMs,
@@ -196,6 +203,7 @@ function chainsOf(family: Family): Record<string, NftChain> {
         "ct state != new accept",
         `${ip} daddr != @addresses accept`,
         `${ip} daddr . meta l4proto . th dport @open accept`,
+        `${ip} daddr @all_open accept`,
         `${isLeaseOver} accept`,
         ...unlessFromClient("accept"),
         "meta l4proto tcp fib daddr . iif oif exists reject with tcp reset",

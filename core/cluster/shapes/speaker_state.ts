@@ -35,7 +35,13 @@ import { moveSchema } from "./moves.ts";
 import { addressProofSchema } from "./proofs.ts";
 import { returnPathSchema } from "./return_path.ts";
 import { acceptedSchema, bfdSessionSchema, sessionSchema } from "./sessions.ts";
-import { addressTrafficSchema, egressSchema, netAdminSchema, takeoverSchema } from "./traffic.ts";
+import {
+  addressTrafficSchema,
+  egressSchema,
+  netAdminSchema,
+  oversizedServiceSchema,
+  takeoverSchema,
+} from "./traffic.ts";
 
 const movesMax = 10_000;
 const issuesMax = 10_000;
@@ -367,6 +373,7 @@ export const speakerStateSchema = v.object({
   secretFault: v.optional(secretFaultSchema),
   stoppedFeatures: v.optional(list(stoppedFeatureSchema)),
   skippedServices: v.optional(list(skippedServiceSchema)),
+  oversizedServices: v.optional(list(oversizedServiceSchema)),
   /** All interfaces except those excluded by name. */
   interfaces: v.optional(list(interfaceSchema, 4_096)),
   facts: v.optional(speakerFactsSchema),

@@ -60,3 +60,12 @@ export const egressSchema = about(
   }),
 );
 export type EgressState = v.InferOutput<typeof egressSchema>;
+
+export const oversizedServiceSchema = v.object({
+  service: about("The Service that optional features skip because of its size. It is still announced", text),
+  measure: about("The limit that it exceeds", v.picklist(["ports", "endpoints"])),
+  size: count,
+  serviceMax: about("The limit for one Service", count),
+  totalMax: about("The limit for all large Services together", count),
+});
+export type OversizedService = v.InferOutput<typeof oversizedServiceSchema>;

@@ -4,6 +4,7 @@ import { checkNftables, openPorts, reportedFault, reportedFinding } from "./comm
 const ringFault = { ...reportedFault, kind: "ring-blocked", effect: "none" } as const;
 const rulesFault = { ...reportedFault, kind: "nftables", effect: "none" } as const;
 const rulesFinding = { ...reportedFinding, kind: "nftables", effect: "none" } as const;
+const sizeFinding = { ...reportedFinding, kind: "size-limit", effect: "none" } as const;
 const deadPods = { ...reportedFault, kind: "dead-pods", severity: "critical" } as const;
 
 /** A node that looks dead may only be unreachable, and Kubernetes detaches the volumes of a node with this taint by force. */
@@ -208,6 +209,28 @@ export const nodeRows = {
     remedy: {
       en: `${outOfService.en}. Pods without a local volume can then start elsewhere. Run stateless applications on several nodes`,
       ko: `${outOfService.ko}. 로컬 볼륨이 없는 파드는 다른 노드에서 시작할 수 있습니다. 상태가 없는 애플리케이션은 여러 노드에서 실행하세요`,
+    },
+  },
+  "service.port-limit": {
+    ...sizeFinding,
+    text: {
+      en: "Service {service} exceeds the port limit of the optional features. Its ports and egress destinations count as {size}, and the limit is {serviceMax} for one Service and {totalMax} for all large Services together. It is still announced and fails over. The speakers ignore its serve-from and egress annotations, do not reject its closed ports, and do not avoid its Pods on a dead node",
+      ko: "{service} 서비스가 부가 기능의 포트 한도를 넘습니다. 포트와 이그레스 목적지가 {size}개로 계산되며, 한도는 서비스 하나에 {serviceMax}개, 큰 서비스 전체에 {totalMax}개입니다. 광고와 장애 조치는 계속됩니다. 스피커는 이 서비스의 serve-from과 egress 어노테이션을 무시하고, 닫힌 포트를 거부하지 않으며, 다운된 노드의 파드를 피하지 않습니다",
+    },
+    remedy: {
+      en: "If the Service needs these features, reduce its ports, or those of other large Services",
+      ko: "이 기능이 필요하면 이 서비스나 다른 큰 서비스의 포트를 줄이세요",
+    },
+  },
+  "service.endpoint-limit": {
+    ...sizeFinding,
+    text: {
+      en: "Service {service} exceeds the size limit for avoiding a dead node's Pods. Its endpoints, ports and source ranges count as {size}, and the limit is {serviceMax} for one Service and {totalMax} for all large Services together. It is still announced and fails over, but requests can go to a dead node's Pods until they are NotReady",
+      ko: "{service} 서비스가 다운된 노드의 파드를 피하는 기능의 크기 한도를 넘습니다. 엔드포인트, 포트, 출발지 범위가 {size}개로 계산되며, 한도는 서비스 하나에 {serviceMax}개, 큰 서비스 전체에 {totalMax}개입니다. 광고와 장애 조치는 계속되지만, 다운된 노드의 파드가 NotReady가 될 때까지 요청이 그 파드로 갈 수 있습니다",
+    },
+    remedy: {
+      en: "Make this or other large Services smaller, or use externalTrafficPolicy: Local. With --mark-dead-pods, the controller sets a dead node's Pods NotReady within seconds",
+      ko: "이 서비스나 다른 큰 서비스의 크기를 줄이거나 externalTrafficPolicy: Local을 사용하세요. --mark-dead-pods를 켜면 컨트롤러가 다운된 노드의 파드를 몇 초 안에 NotReady로 바꿉니다",
     },
   },
   "pods.cannot-avoid": {

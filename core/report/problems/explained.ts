@@ -15,6 +15,7 @@ import { nodeDetectors } from "./of_nodes.ts";
 import { ownPodProblems } from "./of_own_pods.ts";
 import { peerDetectors } from "./of_peers.ts";
 import { serviceProblems, stuckDeletions } from "./of_services.ts";
+import { sizeProblems } from "./of_sizes.ts";
 import { unreachableProblems, unreachableServices } from "./reach.ts";
 
 /** Problems of one severity and harm stay in this order. */
@@ -28,6 +29,7 @@ const detectors: readonly Detector[] = [
   (state: ClusterState) => inOrder(stuckDeletions(state)),
   serviceProblems,
   egressProblems,
+  sizeProblems,
   // This one is last, because the others may skip a Service while they compute.
   bugProblems,
 ].map(computed);

@@ -68,3 +68,12 @@ test("each of many stopped features is named", () => {
   const { state } = announcing().speaker("node2", { stoppedFeatures: names.map((name) => stopped(name)) });
   expect(problems(state).map(({ subject }) => subject)).toEqual(names);
 });
+
+test.each([
+  ["ports", "service.port-limit"],
+  ["endpoints", "service.endpoint-limit"],
+])("a Service with too many %s is reported once, as a limit and not as a bug", (measure, code) => {
+  const params = { service: "default/web", size: 6_000, serviceMax: 5_000, totalMax: 15_000 };
+  const report = { oversizedServices: [{ ...params, measure }] };
+  expect(found(announcing().speaker("node2", report).speaker("node3", report))).toEqual([[code, params]]);
+});

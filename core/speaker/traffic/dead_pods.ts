@@ -40,6 +40,7 @@ const inputs = {
     "config",
     "phase",
     "readyPods",
+    "beyondEndpointLimit",
     "services",
     "decision",
   ],
@@ -139,10 +140,11 @@ class DeadPods {
     services,
     readyPods,
     announcements,
+    beyondEndpointLimit,
   }: DeadPodsView): Generator<[string, ServiceWithPods]> {
     for (const [key, dead] of Map.groupBy(this.#dead, ({ service }) => service)) {
       const view = services.get(key)?.view;
-      if (!view || !canBeSteered(view)) continue;
+      if (!view || !canBeSteered(view) || beyondEndpointLimit.has(key)) continue;
       const unlisted = dead.filter(({ untilMs }) => untilMs < Infinity).map(({ slice }) => slice);
       const slices = [...(readyPods.get(key) ?? []), ...unlisted];
       yield [key, { view, addresses: announcements.addressesOf(key), slices }];
@@ -161,9 +163,18 @@ class DeadPods {
     );
   }
 
-  #findDead({ readyPods, deadNodes, announcements, holdDownUntilMs, isHoldDownOver, now }: DeadPodsView) {
+  #findDead({
+    beyondEndpointLimit,
+    readyPods,
+    deadNodes,
+    announcements,
+    holdDownUntilMs,
+    isHoldDownOver,
+    now,
+  }: DeadPodsView) {
     const keptUntilMs = Math.max(now.steadyMs + proxyLagMs, isHoldDownOver ? 0 : holdDownUntilMs + resetsMs);
-    const listed = [...announcements.services()].flatMap((service) =>
+    const services = [...announcements.services()].filter((service) => !beyondEndpointLimit.has(service));
+    const listed = services.flatMap((service) =>
       (readyPods.get(service) ?? [])
         .flatMap((slice) => podsOn(deadNodes, slice))
         .map((slice) => ({ service, slice, untilMs: Infinity })),

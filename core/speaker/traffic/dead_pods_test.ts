@@ -314,6 +314,47 @@ describe("a large Service", () => {
     expect([...new Set(node.lose().steps.filter(Boolean))]).toEqual([1, 1_001]);
   });
 
+  test.each([
+    [{ ports: 2_501 }, "ports", 2_501],
+    [{ pods: 4_863 }, "endpoints", 5_003],
+    [{ ports: 500, ranges: 20_000 }, "endpoints", 20_524],
+  ])("with %j is reported before a death, and is the only one without rules", (large, measure, size) => {
+    const node = new Node1(media(large)).wait(500);
+    const { oversizedServices, skippedServices } = node.speaker.state();
+    expect([oversizedServices, skippedServices]).toMatchObject([
+      [{ service: "default/media", measure, size }],
+      undefined,
+    ]);
+    reads.count = 0;
+    expect([node.lose().steps.at(-1), node.living]).toEqual([1, others]);
+    // The search for a TCP port to probe reads each port once.
+    expect(reads.count).toBeLessThanOrEqual(large.ports ?? 100);
+    expect(
+      node
+        .play(...media({}))
+        .wait(500)
+        .steps.at(-1),
+    ).toBe(101);
+  });
+
+  test("keeps its rules beside a namespace whose Services exceed the total", () => {
+    const crowd = range(30, (at) => {
+      const [{ view }, pods] = media({ ports: 200 });
+      const key = `crowd/s${at}`;
+      return [
+        {
+          type: "service",
+          service: key,
+          view: { ...view, namespace: "crowd", name: `s${at}`, ingress: [`10.0.0.${10 + at}`] },
+        },
+        { ...pods, service: key },
+      ];
+    });
+    const node = new Node1([...crowd.flat(), ...media({ ports: 1_000 })]).lose();
+    const skipped = node.speaker.state().oversizedServices.map(({ service }) => service);
+    expect([skipped, node.steps.at(-1)]).toEqual([range(10, (at) => `crowd/s${20 + at}`), 5_001]);
+  });
+
   test("gets its rules at once if no other Service needs any", () => {
     const node = new Node1([endpoints(slice(["node1"])), ...media({ ports: 1_000 })]);
     expect(node.lose().steps.at(-1)).toBe(1_000);

@@ -67,6 +67,7 @@ const inputs = {
     "decision",
     "services",
     "localPods",
+    "beyondPortLimit",
     "otherBlocks",
     "config",
     "nodes",
@@ -106,6 +107,8 @@ class Egress {
   #rules: EgressRules | undefined;
   kernel: KernelState | undefined;
   #states: readonly EgressState[] = [];
+  /** The parsed destinations for each Service's annotations, because the list may be long. */
+  readonly #destinations = new WeakMap<object, SourceRule["destinations"]>();
   #counts: Counts = new Map();
   /** For each Pod, the rule to which its conntrack entries were last adjusted. */
   #inForce: ReadonlyMap<string, PodRule> = new Map();
@@ -169,13 +172,19 @@ class Egress {
   }
 
   /** A Pod of several Services gets the address of the first by name. */
-  #sources({ config, announcements }: EgressView): Source[] {
+  #sources({ config, announcements, beyondPortLimit }: EgressView): Source[] {
     const holdersOf = (address: string): AnnouncedService[] =>
       [...announcements.holdersOf(address)].flatMap((key) => announcements.announced(key) ?? []);
+    // The rules of an address list the ports of all its Services.
+    const skipped = new Set<string>(
+      beyondPortLimit.values().flatMap((key) => announcements.addressesOf(key)),
+    );
     const allowed = [...this.#asking].sort().flatMap((key) => {
       const service = announcements.announced(key);
       if (!service || whyNoEgress(service, service.view.ingress.flatMap(holdersOf))) return [];
-      return sourceAddresses(service).map((address) => ({ address, key, service }));
+      return sourceAddresses(service)
+        .filter((address) => !skipped.has(address))
+        .map((address) => ({ address, key, service }));
     });
     return Array.from(
       Map.groupBy(allowed, ({ address }) => address),
@@ -210,7 +219,9 @@ class Egress {
     // address.
     const isKept = !view.isHoldDownOver && this.addresses.has(address);
     for (const [key, service] of services) {
-      const destinations = egressDestinations(service.view);
+      const destinations = this.#destinations.getOrInsertComputed(service.view.annotations, () =>
+        egressDestinations(service.view),
+      );
       if (destinations?.every(({ first }) => first.family !== familyOf(address))) continue;
       const params = { service: key, node };
       const listed = (view.localPods.get(key) ?? []).filter(

@@ -260,3 +260,25 @@ test.each([
   const inside = [...new Node1(...nodes).table.sets.get("inside").elements.keys()].join();
   expect(inside.includes(ranges[1].split("/")[0])).toBe(isInside);
 });
+
+test.each([
+  ["ports", { ports: Array.from({ length: 2_501 }, (_, at) => ({ protocol: "UDP", port: at + 1 })) }],
+  [
+    "destinations",
+    {
+      annotations: {
+        ...asks,
+        "metallb.io/egress-to": Array.from(
+          { length: 2_500 },
+          (_, at) => `11.${at >> 8}.${at & 255}.1`,
+        ).join(),
+      },
+    },
+  ],
+])("a Service with too many %s gets no rules while it has them, and is reported", (_, large) => {
+  const node1 = new Node1(web(large));
+  expect(node1.table).toBe(noTable);
+  expect(node1.speaker.state().oversizedServices).toMatchObject([{ service, measure: "ports", size: 2_501 }]);
+  expect(node1.play(web()).source).toStartWith(address);
+  expect(node1.speaker.state().oversizedServices).toBeUndefined();
+});

@@ -15,23 +15,15 @@ import {
   type AddressRule,
   movesIn,
   noRules,
-  portKey,
   RecentAnnouncers,
   trafficTableNames,
   trafficTables,
 } from "#core/traffic/mod.ts";
 import { type KernelArea, log } from "../events.ts";
-import {
-  changedServices,
-  type Handlers,
-  hasNetAdmin,
-  type Inputs,
-  optionalPart,
-  type ViewOf,
-  type Yields,
-} from "../part.ts";
+import { type Handlers, hasNetAdmin, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
 import type { ProvidedValues } from "../values.ts";
+import { OpenPorts } from "./open_ports.ts";
 import { restartLimitMs, rulesLimitMs, udpLearningMs } from "./times.ts";
 
 /** An address whose announcement waits for a path probe and for its rules. */
@@ -47,6 +39,7 @@ const inputs = {
   needs: [
     "decision",
     "config",
+    "beyondPortLimit",
     "phase",
     "found",
     "applied",
@@ -86,8 +79,7 @@ class Forwarding {
   #nodes: ReadonlyMap<string, NodeFacts> = new Map();
   /** The addresses that all nodes serve by hash buckets. They need no list of announcers. */
   #bucketAddresses: ReadonlySet<string> = new Set();
-  /** For each Service, the ports on its addresses. */
-  readonly #open = new Map<string, readonly string[]>();
+  readonly #openPorts = new OpenPorts();
   #rules = noRules;
   readonly #rulesetNumbers = new WeakMap<KernelState, number>();
   #rulesetCount = 0;
@@ -200,20 +192,6 @@ class Forwarding {
     if (this.kernel && (isOwn || this.#announcers.own(address))) this.#decideAt = now;
   }
 
-  #openPorts(view: ForwardingView): readonly string[] {
-    let isChanged = false;
-    for (const service of changedServices(view, this.#open.keys())) {
-      const ports = view.announcements.known(service).view?.ports.map(portKey) ?? [];
-      const open = view.announcements
-        .addressesOf(service)
-        .flatMap((address) => ports.map((port) => `${address} . ${port}`));
-      isChanged ||= !isEqual(open, this.#open.get(service) ?? []);
-      if (open.length > 0) this.#open.set(service, open);
-      else this.#open.delete(service);
-    }
-    return isChanged ? [...this.#open.values()].flat() : this.#rules.open;
-  }
-
   /** Whether the node's speaker is alive, or another speaker answers on its behalf while it restarts. */
   #isUp(node: string): boolean {
     return this.#nodes.get(node)?.hasSpeaker ?? false;
@@ -287,13 +265,19 @@ class Forwarding {
   }
 
   #update(counted: readonly string[], view: ForwardingView): void {
-    const open = this.#openPorts(view);
+    const { open, allOpen } = this.#openPorts.update(view);
     const rules = [...this.#announcers.moved()].flatMap((address) => this.#ruleOf(address, view) ?? []);
     const moved = isEqual(rules, this.#rules.moved) ? this.#rules.moved : rules;
     const isSame =
       moved === this.#rules.moved && counted === this.#rules.counted && open === this.#rules.open;
     if (this.kernel && isSame) return;
-    this.#rules = { counted, open, moved, delaysResets: Boolean(view.settings.netAdmin?.resetDelayMs) };
+    this.#rules = {
+      counted,
+      open,
+      allOpen,
+      moved,
+      delaysResets: Boolean(view.settings.netAdmin?.resetDelayMs),
+    };
     const before = this.kernel?.tables;
     this.kernel = trafficTables(this.#rules, view.settings.netAdmin?.answersPing ?? false);
     for (const [name, table] of this.kernel.tables ?? [])

@@ -19,7 +19,7 @@ import {
   proxyDelayMs,
   shareOf,
 } from "#core/traffic/mod.ts";
-import { changedServices, hasNetAdmin, type Inputs, optionalPart, type ViewOf } from "../part.ts";
+import { changedOrLimitedServices, hasNetAdmin, type Inputs, optionalPart, type ViewOf } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
 import type { ProvidedValues } from "../values.ts";
 import { rulesLimitMs, udpLearningMs } from "./times.ts";
@@ -34,6 +34,7 @@ const inputs = {
   needs: [
     "decision",
     "config",
+    "beyondPortLimit",
     "nodeFacts",
     "paths",
     "forwardingNodes",
@@ -71,6 +72,7 @@ class ServeFrom {
   /** The group of each link. */
   readonly #groups = new Map<string, Group>();
   #addresses: ReadonlySet<string> = new Set();
+  #beyondPortLimit: ReadonlySet<string> = new Set();
   #lacksDup = false;
   rules: BucketRules | undefined;
   kernel: KernelState | undefined;
@@ -147,7 +149,9 @@ class ServeFrom {
   /** Returns true if a rule has changed. */
   #updateServices(view: ServeFromView, areNodesNew: boolean): boolean {
     const known = this.#services;
-    const open = new Set([...changedServices(view, known.keys()), ...(areNodesNew ? known.keys() : [])]);
+    const changed = changedOrLimitedServices(view, known.keys(), this.#beyondPortLimit);
+    this.#beyondPortLimit = view.beyondPortLimit;
+    const open = new Set([...changed, ...(areNodesNew ? known.keys() : [])]);
     for (const [service, atMs] of [...this.#ending, ...this.#awaitingProxy])
       if (atMs <= view.now.steadyMs) open.add(service);
     let isChanged = false;
@@ -171,7 +175,7 @@ class ServeFrom {
     const { announcements, settings, config, now } = view;
     const isOn = (each: AnnouncedService) =>
       isServedFromAll(each, config.l2Advertisements, config.bgpAdvertisements);
-    const service = announcements.announced(key);
+    const service = view.beyondPortLimit.has(key) ? undefined : announcements.announced(key);
     const holders = (service?.view.ingress ?? []).map((address) =>
       [...announcements.holdersOf(address)].flatMap((holder) =>
         holder === key ? (service ?? []) : (announcements.announced(holder) ?? []),

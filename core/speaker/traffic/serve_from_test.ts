@@ -220,3 +220,39 @@ test("Local Services with different Pods share an address, if every speaker can 
   expect([own.weights, own.answers]).toEqual([["10-", "01-"], 1]);
   expect(own.play(facts("node3", { hasNetAdmin: undefined })).answers).toBe(0);
 });
+
+test("a Service beyond the total of ports has no buckets and no closed ports, until another one makes room", () => {
+  const withPorts = (name, address, length) =>
+    service(name, {
+      ingress: [address],
+      ports: Array.from({ length }, (_, at) => ({ protocol: "UDP", port: at + 1 })),
+    });
+  const node1 = new Node1([withPorts("web", "10.0.0.1", 2_400), withPorts("a", "10.0.0.2", 2_000)]);
+  const listed = () => {
+    const { sets } = node1.order.wanted.forwarding.tables.get("ip metallb");
+    return [
+      node1.table.sets.get("ports").elements.size,
+      sets.get("open").elements.size,
+      [...sets.get("all_open").elements.keys()],
+    ];
+  };
+  expect(listed()).toEqual([4_400, 4_400, []]);
+  node1.nowMs += 1_000;
+  node1.play(withPorts("b", "10.0.0.3", 1_000));
+  expect(listed()).toEqual([3_000, 3_000, ["10.0.0.1"]]);
+  node1.nowMs += 1_000;
+  node1.play(withPorts("b", "10.0.0.3", 1));
+  expect(listed()).toEqual([4_401, 4_401, []]);
+});
+
+test("a failover does not build the set of open ports again", () => {
+  const services = [2, 3, 4, 5, 6, 7, 8, 9].map((host) =>
+    service(`s${host}`, { ingress: [`10.0.0.${host}`], annotations: {} }),
+  );
+  const node1 = new Node1(services.flatMap((each) => [each, pods(each.view.name, { node1: {}, node3: {} })]));
+  const table = () => node1.speaker.ask("forwarding", ({ kernel }) => kernel.tables.get("ip metallb"));
+  const before = table();
+  node1.nowMs += 1_000;
+  node1.play(member("node3", "dead"));
+  expect([table() === before, table().sets.get("open") === before.sets.get("open")]).toEqual([false, true]);
+});
