@@ -47,6 +47,7 @@ export {
   linkRoutes,
 } from "./routes.ts";
 export { preferShortSlices } from "./scheduling.ts";
+export { allowSharedPort } from "./shared_port.ts";
 export type { Endpoint } from "./sockaddr.ts";
 export { hasIndex, interfaceIndex, isReadable, muteSocket, tcpEnds, tcpUnacknowledged } from "./socket.ts";
 export { callAsync, type FeatureScope, TaskSupervisor } from "./supervised_tasks.ts";

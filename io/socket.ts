@@ -170,14 +170,14 @@ const SO_ATTACH_FILTER = 26;
  *
  * sock_fprog (16): length u16 | 6 bytes of padding | pointer to the program u64
  */
-export function attachFilter(fd: number, filter: Uint8Array): void {
+export function attachFilter(fd: number, filter: Uint8Array, option: number = SO_ATTACH_FILTER): void {
   const block = new MemoryBlock(filter.length + 16);
   const program = block.carve(filter.length);
   program.bytes.set(filter);
   const descriptor = block.carve(16);
   descriptor.view.setUint16(0, filter.length / bpfInstructionBytes, true);
   descriptor.view.setBigUint64(8, BigInt(program.pointer), true);
-  const result = libc().setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, descriptor.pointer, 16);
+  const result = libc().setsockopt(fd, SOL_SOCKET, option, descriptor.pointer, 16);
   check(result, "attach a socket filter", "setsockopt");
 }
 

@@ -2,6 +2,7 @@ import { type Family, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import { type Datagram, ReceivedMessage } from "./datagram_message.ts";
 import { EADDRINUSE, IPV6_V6ONLY, SO_RCVBUF, SOCK_DGRAM, SOL_SOCKET, SystemError } from "./libc.ts";
 import { MemoryBlock, type Region } from "./memory.ts";
+import { allowSharedPort, takeDatagramsWith } from "./shared_port.ts";
 import { type Endpoint, sockaddrBytesMax, writeSockaddr } from "./sockaddr.ts";
 import {
   attachFilter,
@@ -35,8 +36,11 @@ const receiveBufferBytes = 1 << 20;
 export class UdpSocket extends Socket {
   readonly port: number;
 
-  /** With port 0 the kernel chooses; the address need not exist yet. */
-  constructor(address: string, port: number) {
+  /**
+   * With port 0 the kernel chooses; the address need not exist yet. With `sharesPortFor`, another socket has the port already,
+   * and this one gets only the datagrams that begin with those 16 bits.
+   */
+  constructor(address: string, port: number, { sharesPortFor }: { sharesPortFor?: number } = {}) {
     const parsed = parseAddress(address);
     if (!parsed) throw new TypeError(`Cannot open UDP on "${address}": it is not an IP address`);
     const { domain, level, freeBind, trafficClass } = ipOptions[parsed.family];
@@ -45,7 +49,9 @@ export class UdpSocket extends Socket {
       setIntOption(fd, level, freeBind, 1, what);
       setIntOption(fd, level, trafficClass, networkControl, what);
       setIntOption(fd, SOL_SOCKET, SO_RCVBUF, receiveBufferBytes, what);
+      if (sharesPortFor) allowSharedPort(fd);
       bindSocket(fd, { address: parsed, port });
+      if (sharesPortFor) takeDatagramsWith(fd, sharesPortFor);
     });
     super(fd);
     this.port = localEndpoint(this.fd)?.port ?? port;

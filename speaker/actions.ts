@@ -49,7 +49,6 @@ const handlers: {
   "set-ring": toDataPlane,
   "set-gone": toDataPlane,
   "set-takeover-delay": toDataPlane,
-  answered: toDataPlane,
   "set-bfd-sessions": toDataPlane,
   "send-checks": toDataPlane,
   "ask-in-advance": toDataPlane,
@@ -79,7 +78,6 @@ const handlers: {
   "declare-dead": ({ node }, { gossip }) => gossip?.declareDead(node),
   "confirm-alive": ({ node }, { gossip }) => gossip?.confirmAlive(node),
   "ask-node": (action, { drivers }) => drivers["dead-nodes"].call((askNode) => askNode(action)),
-  "ask-member": ({ node }, { gossip }) => gossip?.askMember(node),
 
   "run-dhcp": ({ own, pools }, { drivers }) => drivers.dhcp.call((dhcp) => dhcp.set(own, pools)),
   "check-proxy"({ checks }, { drivers, memory }) {

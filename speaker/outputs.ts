@@ -37,7 +37,7 @@ export function openOutputs(
   gossip?.onChange(({ member }) => send({ type: "gossip", member }));
   gossip?.onOtherKey((address) => send({ type: "other-key", address }));
   if (dataPlane) gossip?.refuteAfter(() => dataPlane.ping());
-  gossip?.onAnswer((node) => dataPlane?.send({ do: "answered", node }));
+  gossip?.onListening((fd, port) => dataPlane?.sharePort(fd, port));
 
   const bgp: BgpSpeaker = new BgpSpeaker({
     nodeName: options.nodeName,

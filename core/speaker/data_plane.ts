@@ -120,8 +120,6 @@ export type DataPlaneAction =
   | { do: "set-takeover-delay"; delayMs: number }
   /** Says that this node reaches no other node. Undefined means that it reaches one again. */
   | { do: "set-isolation"; isolation: Isolation | undefined }
-  /** That node's speaker has answered an "ask-member". */
-  | { do: "answered"; node: string }
   /** All sessions. A session stays up if only its intervals change. */
   | { do: "set-bfd-sessions"; sessions: BfdSessionSettings[] }
   /** Sends one batch of requests of the delivery check. Each request gets one result event, unless a message is lost. */
@@ -179,8 +177,6 @@ export type DataPlaneEvent =
       /** The speaker's heartbeats are missing, but it has just answered on memberlist's port. Nothing was taken over. */
       isAnswering?: true;
     }
-  /** That node's heartbeats are missing, so the main thread should ask it on memberlist's port. */
-  | { type: "ask-member"; node: string }
   /** All nodes that this speaker monitors and that have missed two heartbeats, after each change. */
   | { type: "suspects"; nodes: string[] }
   /** Whether this node hears neither the speakers that it monitors nor its gateway, after each change. */

@@ -164,7 +164,6 @@ export type SpeakerAction =
   | { do: "confirm-alive"; node: string }
   /** Connects to each target. A target that accepts or refuses the connection leads to "node-answered". */
   | { do: "ask-node"; node: string; targets: readonly TcpTarget[] }
-  | { do: "ask-member"; node: string }
   // DHCP and kube-proxy
   /** The DHCP clients of the pools in `own` run on this node; those of the other `pools` on other nodes. */
   | { do: "run-dhcp"; own: readonly Pool[]; pools: readonly Pool[] }

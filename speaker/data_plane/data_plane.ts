@@ -1,6 +1,6 @@
 import { type StandInRequest, StandInSearch } from "#core/delivery/mod.ts";
 import type { DataPlaneAction } from "#core/speaker/mod.ts";
-import { EventFd } from "#io/mod.ts";
+import { allowSharedPort, EventFd } from "#io/mod.ts";
 import { workerEntry } from "#k8s/image/mod.ts";
 import type { KeepaliveOrder } from "../keepalives/mod.ts";
 import { AnswerPieces } from "./answer_pieces.ts";
@@ -66,6 +66,12 @@ export class DataPlane {
     const unsubscribe = this.onEvent(({ type }) => type === "ready" && resolve());
     if (!this.#isStopping) this.#post([{ do: "ping" }]);
     return promise.then(unsubscribe);
+  }
+
+  /** Lets the heartbeat ring send and receive on the port of memberlist's UDP socket too. */
+  sharePort(fd: number, port: number): void {
+    allowSharedPort(fd);
+    this.#post([{ do: "share-port", port }]);
   }
 
   /** Sends a command. After {@link stop}, only BFD sessions are still set, because the worker waits for the last one to end. */

@@ -16,6 +16,8 @@ export type Command =
   | { do: "keep-bgp-alive"; order: KeepaliveOrder }
   /** The worker answers with `ready`. */
   | { do: "ping" }
+  /** memberlist listens on this UDP port, and its socket lets the heartbeat ring share it. */
+  | { do: "share-port"; port: number }
   /**
    * The worker asks for the stand-in, which will answer for this node while its speaker restarts, and says goodbye to the
    * other speakers. It answers until other nodes announce every address or `graceMs` have passed, and then closes every

@@ -122,7 +122,10 @@ const handlers: {
   },
   "set-gone": ({ nodes }, now) => ring.setGone(nodes, now),
   "set-takeover-delay": ({ delayMs }) => ring.core.setTakeoverDelay(delayMs),
-  answered: ({ node }, now) => ring.core.answered(node, now),
+  "share-port"(command, now) {
+    ring.sharePort(command.port, now);
+    watch();
+  },
   "set-bfd-sessions": ({ sessions }, now) => bfd.set(sessions, now),
   "keep-bgp-alive": ({ order }, now) => bgpKeepalives.add(order, now),
   "send-checks": ({ requests }, now) => delivery.call((driver) => driver.send(requests, now)),
@@ -156,7 +159,7 @@ function watch(): void {
   loop.watch(() => [
     ...layer2.ports.all,
     commands,
-    ring,
+    ...ring.sources(),
     interfaces,
     ...bfd.sources(),
     ...features.sources(),

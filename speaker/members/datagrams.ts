@@ -42,6 +42,11 @@ export class Datagrams {
     return opened;
   }
 
+  get fd(): number {
+    // Bun's types do not declare the descriptor.
+    return (this.socket as unknown as { fd: number }).fd;
+  }
+
   get port(): number {
     return this.socket.port;
   }
@@ -95,10 +100,8 @@ export class Datagrams {
    * happens when a flood has left it short of memory.
    */
   #setMuted(isMuted: boolean): boolean {
-    // Bun's types do not declare the descriptor.
-    const { fd } = this.socket as unknown as { fd: number };
     try {
-      muteSocket(fd, isMuted);
+      muteSocket(this.fd, isMuted);
       return true;
     } catch (error) {
       if (error instanceof SystemError) return false;

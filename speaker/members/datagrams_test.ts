@@ -1,4 +1,5 @@
 import { expect, jest, test } from "bun:test";
+import { allowSharedPort, MemoryBlock, UdpSocket } from "#io/mod.ts";
 import { ENOMEM, failCalls } from "#io/testing/mod.ts";
 import { Datagrams } from "./datagrams.ts";
 
@@ -64,5 +65,23 @@ test.skipIf(process.platform !== "linux")(
     await heard.promise;
     sender.close();
     receiver.close();
+  },
+);
+
+test.skipIf(process.platform !== "linux").each(["127.0.0.1", "::1"])(
+  "a socket that shares the port on %s gets only its own datagrams, and the port stays taken",
+  async (address) => {
+    const { promise: received, resolve } = Promise.withResolvers<number[]>();
+    const first = await Datagrams.open({ address, port: 0 }, (bytes) => resolve([...bytes]));
+    const endpoint = { address, port: first.port };
+    allowSharedPort(first.fd);
+    const second = new UdpSocket(address, first.port, { sharesPortFor: 0x0102 });
+    for (const bytes of [Uint8Array.of(1, 2, 3), Uint8Array.of(1)]) first.send(bytes, endpoint);
+    expect(await received).toEqual([1]);
+    const into = new MemoryBlock(8).carve(8);
+    expect([second.receive(into), second.receive(into)]).toEqual([3, 0]);
+    await expect(Datagrams.open(endpoint, () => {})).rejects.toMatchObject({ code: "EADDRINUSE" });
+    second.close();
+    first.close();
   },
 );

@@ -62,7 +62,7 @@ export class Gossip {
   #datagrams: Datagrams | undefined;
   #rebind: Timer | undefined;
   #phase: "new" | "binding" | "listening" | "closed" = "new";
-  #answered: ((node: string) => void) | undefined;
+  #listening: ((fd: number, port: number) => void) | undefined;
   #otherKey: ((address: string) => void) | undefined;
   #proveAlive: (() => Promise<void>) | undefined;
   /** Set during a pause: the datagrams that have arrived since it began. */
@@ -140,13 +140,9 @@ export class Gossip {
     if (this.#phase === "listening") this.#do(this.#machine.confirmAlive(node, systemClock.steady()));
   }
 
-  /** See {@link Memberlist.ask}. */
-  askMember(node: string): void {
-    if (this.#phase === "listening") this.#do(this.#machine.ask(node));
-  }
-
-  onAnswer(listener: (node: string) => void): void {
-    this.#answered = listener;
+  /** Called with the UDP socket when the member listens, so that the heartbeat ring can share its port. */
+  onListening(listener: (fd: number, port: number) => void): void {
+    this.#listening = listener;
   }
 
   /** Called for each message from a speaker's address that this node's secret does not fit. */
@@ -233,6 +229,7 @@ export class Gossip {
     }
     this.#complaints.settled(address);
     this.#phase = "listening";
+    this.#listening?.(this.#datagrams.fd, port);
     this.#do(this.#machine.start(systemClock.steady()));
     this.#join();
   }
@@ -311,9 +308,6 @@ export class Gossip {
         this.#counters.refutations++;
         this.options.log.debug("memberlist: denied to be dead or suspect", { accuser: action.accuser });
         void this.#pauseUntilProven();
-        return;
-      case "answered":
-        this.#answered?.(action.node);
         return;
       case "exchanged":
         this.#complaints.settled(action.with.address);

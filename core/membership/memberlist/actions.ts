@@ -53,8 +53,6 @@ export type MemberlistAction =
   | { readonly type: "exchanged"; readonly with: Endpoint; readonly purpose: StreamPurpose }
   /** A member reported this node as suspect or dead, which it refuted. */
   | { readonly type: "refuted"; readonly accuser: string }
-  /** The member has answered `Memberlist.ask`. */
-  | { readonly type: "answered"; readonly node: string }
   /** Probes are answered over TCP only: UDP is blocked on the way. */
   | { readonly type: "tcp-only"; readonly node: string }
   /** This node's goodbye was sent often enough. */

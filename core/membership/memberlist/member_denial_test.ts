@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { type Alive, ackOf } from "./messages.ts";
+import type { Alive } from "./messages.ts";
 import { aliveOf, deadOf, suspectOf, TestMember } from "./testing/mod.ts";
 
 describe("reports about this node", () => {
@@ -66,16 +66,4 @@ describe("reports about this node", () => {
     one.do(one.machine.leave(one.now));
     expect(one.actions).toEqual([{ type: "left" }]);
   });
-});
-
-test("a member that is asked is not suspected, and only its refutation is an answer", () => {
-  const one = new TestMember(["node2"]);
-  const answers = (): unknown[] => one.actions.filter(({ type }) => type === "answered");
-  one.do(one.machine.ask("node2"));
-  expect(one.sent("suspect")).toMatchObject([{ to: "10.0.0.2", message: { node: "node2", incarnation: 1 } }]);
-  expect(one.stateOf("node2")).toBe("alive");
-  one.receive(ackOf(one.untilPing().seqNo), aliveOf("node2", 1));
-  expect(answers()).toEqual([]);
-  one.receive(aliveOf("node2", 2), aliveOf("node2", 3));
-  expect(answers()).toEqual([{ type: "answered", node: "node2" }]);
 });

@@ -31,8 +31,6 @@ export class Memberlist {
   readonly #prober: Prober;
   readonly #outbox: MemberlistOutbox;
   #actions: MemberlistAction[] = [];
-  /** Members that were asked, with their incarnation at that time. */
-  readonly #asked = new WeakMap<Node, number>();
   #nextGossipAt: SteadyMs = Infinity;
   #nextSyncAt: SteadyMs = Infinity;
   #isLeaving = false;
@@ -205,27 +203,6 @@ export class Memberlist {
     return this.#drain();
   }
 
-  /**
-   * Asks whether a speaker works, without suspecting it here. An ack would only show that its main thread runs. So it gets
-   * an accusation, which our speakers refute once their worker thread has answered. The ping in a second datagram waits
-   * for that too, and its ack brings the refutation sooner than gossip would.
-   */
-  ask(name: string): MemberlistAction[] {
-    const node = this.#roster.nodes.get(name);
-    if (!node || isGone(node) || this.#isLeaving) return [];
-    this.#asked.set(node, node.incarnation);
-    this.#outbox.sendDirectly(node, [this.#roster.accusation(node)]);
-    this.#outbox.sendDirectly(node, [this.#prober.unawaitedPing(name)]);
-    return this.#drain();
-  }
-
-  #noteAnswer(name: string): void {
-    const node = this.#roster.nodes.get(name);
-    if (node?.state !== "alive" || node.incarnation <= (this.#asked.get(node) ?? Infinity)) return;
-    this.#asked.delete(node);
-    this.#actions.push({ type: "answered", node: name });
-  }
-
   #take(message: PacketMessage, from: Endpoint, now: SteadyMs): void {
     const { name } = this.options;
     const answerTo = (addr: string, at: SteadyMs) =>
@@ -249,7 +226,6 @@ export class Memberlist {
         return;
       case "alive":
         this.#roster.alive(message, now);
-        this.#noteAnswer(message.node);
         return;
       case "dead":
         this.#roster.dead(message, now);

@@ -136,11 +136,6 @@ export class Prober {
     this.outbox.send(to, this.#ping(seqNo, request.node));
   }
 
-  /** A ping whose ack belongs to no probe. */
-  unawaitedPing(node: string): Ping {
-    return this.#ping(this.#nextSeqNo(), node);
-  }
-
   #begin(now: SteadyMs): void {
     const { settings, name } = this.options;
     const { nodes } = this.roster;

@@ -317,14 +317,14 @@ describe("a silent member that is asked on memberlist's port", () => {
   /** node2 is silent from 1,000 ms on, and found dead at 1,650 ms. */
   function answeringAt(atMs: number): TestRing {
     const own = afterSilence(atMs - 1_000);
-    own.ring.answered("node2", own.now);
+    own.receive("node2", { kind: "second-port", isReply: true });
     own.run(1_690 - atMs, own.without("node2"));
     return own;
   }
 
   test("is asked from its second missing heartbeat on, and not for ever if no verdict follows", () => {
-    const asked = afterSilence(5_000, 5, "silent").actionsOf("ask-member");
-    expect(new Set(asked.map(({ node }) => node))).toEqual(new Set(["node2"]));
+    const asked = afterSilence(5_000, 5, "silent").sent("second-port");
+    expect(new Set(asked.map(({ to }) => to))).toEqual(new Set(["node2"]));
     expect([asked.at(0)?.at, asked.at(-1)?.at]).toEqual([1_200, 2_900]);
   });
 
@@ -335,6 +335,13 @@ describe("a silent member that is asked on memberlist's port", () => {
     expect(own.member("node2")?.flaps).toBe(0);
   });
 
+  test("gets a reply to its own ping, but not to a replay of it", () => {
+    const own = afterSilence(100);
+    for (const _ of [1, 2])
+      own.receive("node2", { kind: "second-port", isReply: false }, { sequence: 9_999 });
+    expect(own.sent("second-port")).toMatchObject([{ to: "node2", isReply: true }]);
+  });
+
   test("has failed if its last answer is old", () => {
     const own = answeringAt(1_400);
     expect(own.actionsOf("member").map(({ isAnswering }) => isAnswering)).toEqual([undefined]);
@@ -343,7 +350,7 @@ describe("a silent member that is asked on memberlist's port", () => {
 
   test("is answering also if the verdict comes from a speaker that does not ask", () => {
     const own = afterSilence(300);
-    own.ring.answered("node2", own.now);
+    own.receive("node2", { kind: "second-port", isReply: true });
     own.receive("node3", verdictOf(reportOf("node2", { state: "dead" })));
     expect(own.actionsOf("member")).toMatchObject([{ state: "dead", isAnswering: true }]);
   });

@@ -271,7 +271,7 @@ export class FailureDetector {
         now - member.lastSignAt >= askFromMs &&
         now - this.#silenceBegan(member) < askUntilMs + takeoverDelayMs
       )
-        this.outbox.put({ type: "ask-member", node: member.node });
+        this.outbox.send(member, { kind: "second-port", isReply: false });
     }
     this.reconsider();
   }

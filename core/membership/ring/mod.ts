@@ -28,6 +28,7 @@ export {
   decodeDatagram,
   encodeDatagram,
   hmacBytes,
+  magic,
   nodeId,
   type RingAction,
   type RingMessage,

@@ -42,6 +42,8 @@ export class Receiver {
     else if (message.kind === "data") {
       const { topic, payload } = message;
       if (trust === "known") outbox.put({ type: "data", node: from.node, topic, payload });
+    } else if (message.kind === "second-port") {
+      if (trust === "known") this.#heardOnSecondPort(from, message, now);
     } else if (self.state !== "left") {
       if (trust === "known" && from.status?.state === "dead") statuses.remind(from, now);
       if (message.kind === "beat") this.#takeBeat(from, message, boot, trust, now);
@@ -62,6 +64,13 @@ export class Receiver {
     if (now - from.remindedAt < timing.intervalMs / 4) return;
     from.remindedAt = now;
     outbox.send(from, { kind: "probe", token: 0, digest: roster.digest }, boot);
+  }
+
+  /** A ping counts like a reply, so that nodes that miss each other's heartbeats need not wait for a round trip. */
+  #heardOnSecondPort(from: Member, { isReply }: MessageOf<"second-port">, now: SteadyMs): void {
+    const { self, timing, outbox } = this.context;
+    from.answersUntil = now + timing.answerValidMs;
+    if (!isReply && self.state !== "left") outbox.send(from, { kind: "second-port", isReply: true });
   }
 
   #takeBeat(from: Member, beat: MessageOf<"beat">, boot: Boot, trust: Trust, now: SteadyMs): void {

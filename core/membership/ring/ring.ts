@@ -223,13 +223,6 @@ export class Ring {
     return this.#done(now);
   }
 
-  /** Takes the answer to the action `ask-member`. */
-  answered(node: string, now: SteadyMs): void {
-    const { roster, timing } = this.#context;
-    const member = roster.get(node);
-    if (member) member.answersUntil = now + timing.answerValidMs;
-  }
-
   /** Handles an authenticated datagram. One from a node that is not listed is ignored. */
   receive(datagram: Datagram, now: SteadyMs): RingAction[] {
     this.#receiver.take(datagram, now);

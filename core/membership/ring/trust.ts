@@ -76,7 +76,7 @@ function assessKnown(member: Member, { boot, sequence, message }: Datagram, now:
  * only be able to send, so only its acknowledgments count.
  */
 function isSignOfLife({ kind }: RingMessage, member: Member): boolean {
-  return member.isGoneForMemberlist ? kind === "ack" : kind !== "probe";
+  return member.isGoneForMemberlist ? kind === "ack" : kind !== "probe" && kind !== "second-port";
 }
 
 function assessNewRun(member: Member, { boot, sequence, message }: Datagram, now: SteadyMs): Trust {

@@ -231,6 +231,8 @@ const messageTable = {
   welcome: { code: 15, ...struct({ flaps: count }) },
   /** The sender has rejected a datagram as a replay. It has seen sequence numbers up to `highest` from the receiver's run. */
   rejected: { code: 16, ...struct({ highest: u32, statuses }) },
+  /** A ping or its reply on memberlist's port, which tells a closed port of the ring from a failed speaker. */
+  "second-port": { code: 17, ...struct({ isReply: flag }) },
 };
 
 /** A message with its sender, its receiver and its sequence number. */
@@ -254,7 +256,8 @@ export type DatagramFault =
   | "bad-name"
   | "bad-field";
 
-const magic = 0x6d6c;
+/** The first two bytes of every datagram. No datagram of memberlist begins with them. */
+export const magic = 0x6d6c;
 /** Version 1 is an older format with plain heartbeats. */
 const version = 2;
 const nameBytesMax = 253;
@@ -355,8 +358,6 @@ export type RingAction =
   | { readonly type: "flaps"; readonly count: number }
   /** Ask the default gateway whether this node's own link works, and answer with `Ring.gatewayAnswered()`. */
   | { readonly type: "ask-gateway" }
-  /** Ask a member whose heartbeats are missing on memberlist's port, and pass an answer to `Ring.answered()`. */
-  | { readonly type: "ask-member"; readonly node: string }
   /**
    * The startup is over: every living member has had time to send something, or others have vouched for it. This comes once.
    */

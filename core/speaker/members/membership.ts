@@ -90,7 +90,6 @@ class Membership {
       this.#isIsolated = isIsolated;
     },
     "other-key": ({ address }) => void this.#members.noteOtherKey(address),
-    "ask-member": ({ node }) => [{ do: "ask-member", node }],
     facts: ({ node, facts: bytes }) => {
       const facts = decodeSpeakerFacts(bytes);
       if (typeof facts === "string")

@@ -6,6 +6,7 @@ import {
   decodeDatagram,
   encodeDatagram,
   type GatewayAnswer,
+  magic,
   Ring,
   type RingAction,
   receiverBootWordAt,
@@ -48,6 +49,10 @@ export class RingDriver implements Source, Timed {
   /** Called when the number of this node's recent failures, which flap damping uses, has changed. */
   onFlaps?: (count: number, now: SteadyMs) => void;
   readonly #socket: UdpSocket;
+  /** The socket on memberlist's port, on which a member whose heartbeats are missing is asked. */
+  #second: UdpSocket | undefined;
+  /** Passes only the datagrams that name this run of the speaker. */
+  readonly #strictFilter: Uint8Array;
   readonly #authenticator: Authenticator;
   readonly #ring: Ring;
   #peers = new Map<string, { peer: HeartbeatPeer; destination: UdpDestination }>();
@@ -73,8 +78,8 @@ export class RingDriver implements Source, Timed {
   ) {
     const { node, heartbeatIntervalMs: intervalMs, heartbeatAddress, heartbeatPort, heartbeatKey } = options;
     this.#socket = new UdpSocket(heartbeatAddress, heartbeatPort);
-    const word = { at: receiverBootWordAt, values: [boot % 2 ** 32] };
-    const attach = (isStrict: boolean) => this.#socket.attach(udpFilter(isStrict ? { word } : {}));
+    this.#strictFilter = udpFilter({ word: { at: receiverBootWordAt, values: [boot % 2 ** 32] } });
+    const attach = (isStrict: boolean) => this.#socket.attach(isStrict ? this.#strictFilter : udpFilter({}));
     attach(false);
     this.#guard = new FloodGuard(`Heartbeat port ${this.port}`, problems, attach);
     this.#authenticator = new Authenticator(heartbeatKey);
@@ -109,13 +114,7 @@ export class RingDriver implements Source, Timed {
   /** The calls that return no actions, and so need no driver. */
   get core(): Pick<
     Ring,
-    | "flaps"
-    | "isOverdue"
-    | "mayCountAsFailed"
-    | "heardAt"
-    | "answered"
-    | "takeoverDelayMs"
-    | "setTakeoverDelay"
+    "flaps" | "isOverdue" | "mayCountAsFailed" | "heardAt" | "takeoverDelayMs" | "setTakeoverDelay"
   > {
     return this.#ring;
   }
@@ -173,9 +172,23 @@ export class RingDriver implements Source, Timed {
     this.#carryOutRoutine(this.#ring.send(node, kind, payload, now), now);
   }
 
-  serve(now: SteadyMs): void {
+  /** Opens the socket on memberlist's port. The kernel gives it the ring's datagrams, and the main thread all others. */
+  sharePort(port: number, now: SteadyMs): void {
+    const open = (): void => {
+      this.#second = new UdpSocket(this.options.heartbeatAddress, port, { sharesPortFor: magic });
+      this.#second.attach(this.#strictFilter);
+    };
+    this.problems.attempt(now, open, "Cannot tell a closed heartbeat port from a failed speaker");
+  }
+
+  sources(): Source[] {
+    const second = this.#second;
+    return second ? [this, { fd: second.fd, serve: (now) => this.serve(now, second) }] : [this];
+  }
+
+  serve(now: SteadyMs, socket: UdpSocket = this.#socket): void {
     for (let count = 0; count < turnBudget && !this.#isClosed; count++) {
-      const length = this.#socket.receive(this.#received);
+      const length = socket.receive(this.#received);
       if (length === 0) return;
       const payload = this.#authenticator.open(this.#received.bytes.subarray(0, length));
       const datagram = payload && decodeDatagram(payload);
@@ -230,6 +243,7 @@ export class RingDriver implements Source, Timed {
     this.#isClosed = true;
     this.#gateway.close();
     this.#socket.close();
+    this.#second?.close();
   }
 
   #reportIsolation(): void {
@@ -263,15 +277,18 @@ export class RingDriver implements Source, Timed {
     } else if (action.type === "data") this.onMessage?.(action.node, action.topic, action.payload, now);
     else if (action.type === "flaps") this.onFlaps?.(action.count, now);
     else if (action.type === "ask-gateway") this.#gateway.ask(now);
-    else if (action.type === "ask-member" || action.type === "facts") this.report(action);
+    else if (action.type === "facts") this.report(action);
     else this.report({ type: "ring-ready", at: this.clock.now() });
   }
 
   #send(to: string, datagram: Datagram, now: SteadyMs): void {
-    const destination = this.#peers.get(to)?.destination;
-    if (!destination || this.#isClosed) return;
+    const known = this.#peers.get(to);
+    const socket = datagram.message.kind === "second-port" ? this.#second : this.#socket;
+    if (!known || !socket || this.#isClosed) return;
+    const destination =
+      socket === this.#socket ? known.destination : udpDestination(known.peer.address, socket.port);
     const length = this.#authenticator.seal(encodeDatagram(datagram), this.#sent.bytes);
-    const errno = this.#socket.send(this.#sent, length, destination);
+    const errno = destination ? socket.send(this.#sent, length, destination) : 0;
     if (errno !== 0)
       this.problems.report(`Cannot send heartbeats to ${to}: sendto: ${errnoName(errno)}`, now);
   }

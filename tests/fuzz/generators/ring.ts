@@ -54,6 +54,7 @@ export const anyMessage: fc.Arbitrary<RingMessage> = fc.oneof(
   fc.record({ kind: kind("ask-facts"), members: ids }),
   fc.record({ kind: kind("welcome"), flaps: u8 }),
   fc.record({ kind: kind("rejected"), highest: u32, statuses }),
+  fc.record({ kind: kind("second-port"), isReply: fc.boolean() }),
 );
 export const anyDatagram: fc.Arbitrary<Datagram> = fc.record({
   node: fc.stringMatching(/^[a-z0-9.-]{1,253}$/),

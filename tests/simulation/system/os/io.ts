@@ -21,6 +21,7 @@ function cardNamed(name: string): Card | undefined {
 export const interfaceIndex: typeof real.interfaceIndex = (name) => cardNamed(name).index;
 export const hasIndex: typeof real.hasIndex = (name, index) => cardNamed(name)?.index === index;
 export const muteSocket: typeof real.muteSocket = () => {};
+export const allowSharedPort: typeof real.allowSharedPort = () => {};
 export const preferShortSlices = (): void => {};
 export const linkRoutes: typeof real.linkRoutes = () => new Map();
 export const defaultGateways: typeof real.defaultGateways = () => [currentProcess().host.gateway];
@@ -144,8 +145,12 @@ export class BoundUdp extends Readable<UdpPacket> {
 }
 
 export class UdpSocket extends BoundUdp implements Like<real.UdpSocket> {
-  constructor(_address: string, port: number) {
+  constructor(_address: string, port: number, { sharesPortFor }: { sharesPortFor?: number } = {}) {
+    const { udpPorts } = currentProcess().host;
+    const first = udpPorts.get(port);
     super(port);
+    const isOwn = ({ payload }: UdpPacket): boolean => payload[0] * 256 + payload[1] === sharesPortFor;
+    if (sharesPortFor) udpPorts.set(port, (packet) => (isOwn(packet) ? this.push(packet) : first?.(packet)));
   }
 
   receive(into: real.Region): number {

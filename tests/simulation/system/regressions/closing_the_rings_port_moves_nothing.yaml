@@ -23,3 +23,7 @@ episodes:
   - - { atMs: 0, fault: firewall, nodes: [node3], direction: in, forMs: 8000 }
   - - { atMs: 0, fault: firewall, nodes: [node3], direction: out, forMs: 8000 }
   - - { atMs: 0, fault: firewall, nodes: [node3], direction: both, forMs: 8000 }
+  # The question on memberlist's port needed the main threads, so a late answer counted as a death.
+  - - { atMs: 0, fault: stall, component: speaker, node: node1, forMs: 1500 }
+    - { atMs: 0, fault: stall, component: speaker, node: node2, forMs: 1500 }
+    - { atMs: 10, fault: firewall, nodes: [node1, node2, node3], direction: in, forMs: 8000 }
