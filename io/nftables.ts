@@ -38,6 +38,7 @@ const ofCounter = { bytes: 1, packets: 2 } as const;
 export class NftablesSocket {
   readonly #fd = openSocket(AF_NETLINK, SOCK_RAW, NETLINK_NETFILTER, "reach nftables");
   readonly #datagram = new MemoryBlock(datagramBytes).carve(datagramBytes);
+  #lastCommit: Promise<unknown> = Promise.resolve();
 
   /** Those that have a default timeout. */
   setsWithTimeout(table: TableName): { kind: NftSet["kind"]; name: string }[] {
@@ -87,8 +88,15 @@ export class NftablesSocket {
     libc().close(this.#fd);
   }
 
+  /** Transactions take turns, because their answers would be mixed up. */
+  #commit(what: string, messages: readonly number[][]): Promise<void> {
+    const committed = this.#lastCommit.then(() => this.#send(what, messages));
+    this.#lastCommit = Promise.allSettled([committed]);
+    return committed;
+  }
+
   /** One transaction. The kernel first waits for those of other programs, so another thread sends it. Nothing may be asked meanwhile. */
-  async #commit(what: string, messages: readonly number[][]): Promise<void> {
+  async #send(what: string, messages: readonly number[][]): Promise<void> {
     const batch = [message(types.begin, flags.request), ...messages, message(types.end, flags.request)];
     await new Promise<void>((resolve, reject) =>
       write(this.#fd, Buffer.from(batch.flat()), (error) => (error ? reject(error) : resolve())),

@@ -63,13 +63,15 @@ export type SpeakerEvent =
   /** The contents of the kernel areas that "set-kernel" asked for, at first and after each change. */
   | { type: "kernel-found"; found: FoundAreas }
   /**
-   * The result of a "set-kernel", and of each retry. `lacking` names the optional features that the kernel does not
-   * support.
+   * The results of a "set-kernel", after each part and each retry. `lacking` names the optional features that the kernel
+   * does not support.
    */
   | {
       type: "kernel";
       revision: number;
       parts: Readonly<Record<string, KernelResult>>;
+      /** The parts for which this event is no result of that revision. Their entries in `parts` are of another one. */
+      pending?: readonly string[];
       lacking: readonly string[];
     }
   /** The result of "resolve-neighbours": the next hops that have no MAC address. */

@@ -42,8 +42,11 @@ class WantedKernel {
   /** The rules outlast the speaker by this time, in which other nodes may still forward packets to this one. */
   readonly #restartMs: number;
   #revision = 0;
-  /** The states that were sent to the driver by revision, beginning with the last one that has a result. */
+  /** The states that were sent to the driver by revision, beginning with the last complete one. */
   readonly #sent = new Map<number, DesiredStates>();
+  /** The last revision for which each part has a result, and the last one for which all have. */
+  readonly #triedRevisions = new Map<string, number>();
+  #completeRevision = 0;
   #applied: ReadonlyMap<string, AppliedState> = new Map();
   #results = noResults;
   /**
@@ -103,10 +106,15 @@ class WantedKernel {
     return [...leftBehind(view).values()].some((state) => !isEmpty(state ?? {}));
   }
 
-  *#noteResults({ revision, parts, lacking }: EventOf<"kernel">, { kernel }: KernelView): Yields {
-    this.#results = { parts, lacking };
-    for (const earlier of this.#sent.keys()) if (earlier < revision) this.#sent.delete(earlier);
+  *#noteResults(
+    { revision, parts, pending = [], lacking }: EventOf<"kernel">,
+    { kernel }: KernelView,
+  ): Yields {
+    // A starting speaker must not seem ready after the first of its tables.
+    if (pending.every((name) => name in parts)) this.#results = { parts, lacking };
     for (const name of kernel.keys()) {
+      if (pending.includes(name) || revision < (this.#triedRevisions.get(name) ?? 0)) continue;
+      this.#triedRevisions.set(name, revision);
       const before = this.#applied.get(name);
       const state = this.#sent.get(revision)?.get(name);
       const error = typeof parts[name] === "object" ? parts[name].error : undefined;
@@ -115,6 +123,8 @@ class WantedKernel {
       if (state !== before?.state || error !== before?.error)
         this.#applied = new Map(this.#applied).set(name, { state, error });
     }
+    this.#completeRevision = Math.min(...kernel.keys().map((name) => this.#triedRevisions.get(name) ?? 0));
+    for (const earlier of this.#sent.keys()) if (earlier < this.#completeRevision) this.#sent.delete(earlier);
   }
 
   *#want(

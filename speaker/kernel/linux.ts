@@ -76,8 +76,8 @@ export class LinuxKernel {
   readonly #watches: Partial<Record<"nftables" | "network", NetlinkWatch>> = {};
   /** The tables of the transaction whose messages are arriving. */
   readonly #touched = new Set<string>();
-  /** The table that our own `nft` is changing, until the kernel has reported that transaction. */
-  #expected: TableName | undefined;
+  /** The tables that our own `nft` is changing, until the kernel has reported each transaction. */
+  readonly #expected = new Set<TableName>();
   readonly #sockets = new Map<string, NftablesSocket>();
   #probes: PathProbeSocket | undefined;
 
@@ -176,7 +176,7 @@ export class LinuxKernel {
       return;
     }
     const { table, changes } = transaction;
-    this.#expected = table;
+    this.#expected.add(table);
     try {
       const elements = isDryRun ? undefined : elementChanges(transaction, this.clock.steady());
       if (elements) await this.#socket("writing").changeElements(table, elements);
@@ -188,7 +188,7 @@ export class LinuxKernel {
       else if (!isDryRun) await this.#socket("writing").deleteTable(table);
     } finally {
       this.#watches.nftables?.drain();
-      this.#expected = undefined;
+      this.#expected.delete(table);
     }
   }
 
@@ -278,8 +278,7 @@ export class LinuxKernel {
       if (name !== undefined) this.#touched.add(name);
       else {
         for (const table of this.#tables.intersection(this.#touched))
-          if (table === this.#expected) this.#expected = undefined;
-          else this.changed(table);
+          if (!this.#expected.delete(table)) this.changed(table);
         this.#touched.clear();
       }
     }

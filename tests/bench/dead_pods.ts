@@ -24,7 +24,7 @@ const octets = (at: number) => `${at >> 8}.${at & 255}`;
 const port = { name: "", protocol: "TCP", port: 80 };
 let done = Promise.withResolvers();
 const reconciler = new Reconciler(new LinuxKernel(109, systemClock), {
-  send: ({ parts }) => done.resolve(parts.pods),
+  send: ({ parts, pending }) => pending.length === 0 && done.resolve(parts.pods),
   repairing() {},
   log: console,
   clock: systemClock,

@@ -29,8 +29,10 @@ for await (const line of console) {
     found = { to, from };
   }
   if (probes) returned = await kernel.probe(probes);
-  if (order) reconciler.set({ ...deserialize(Buffer.from(order, "base64")), revision: ++revision });
-  while (order && result?.revision !== revision) await Bun.sleep(2);
+  const wanted = order && deserialize(Buffer.from(order, "base64"));
+  if (order) reconciler.set({ ...wanted, revision: ++revision });
+  const isDone = () => result?.revision === revision && wanted.reads.every((area) => area in found);
+  while (order && !isDone()) await Bun.sleep(2);
   const state = { ...result, returned, found, repairs, calls, now: systemClock.steady() };
   console.log(JSON.stringify(serialize(state).toString("base64")));
 }
@@ -45,8 +47,8 @@ async function start(protocol: number): Promise<void> {
     kernel[name] = (...args) => calls.push(name) && method(...args);
   }
   const send = (event) => {
-    if (event.type === "kernel") result = event;
-    else Object.assign(found, event.found);
+    if (event.type !== "kernel") Object.assign(found, event.found);
+    else if (event.pending.length === 0) result = event;
   };
   reconciler = new Reconciler(kernel, {
     send,
