@@ -46,6 +46,7 @@ export {
   hostRouteInterfaces,
   linkRoutes,
 } from "./routes.ts";
+export { signalToRules } from "./rule_signal.ts";
 export { preferShortSlices } from "./scheduling.ts";
 export { allowSharedPort } from "./shared_port.ts";
 export type { Endpoint } from "./sockaddr.ts";

@@ -54,6 +54,8 @@ const handlers: {
   "ask-in-advance": toDataPlane,
   "end-stand-in": toDataPlane,
   "check-networks": toDataPlane,
+  "hold-resets": toDataPlane,
+  "release-resets": toDataPlane,
   "set-facts": toDataPlane,
 
   "set-kernel": (order, { drivers }) => drivers.kernel.call((kernel) => kernel.set(order)),

@@ -61,6 +61,7 @@ const tailFlagBits = [
   ["isCheckStopped", 1],
   ["areStandInsStopped", 2],
   ["withdrawsRoutes", 4],
+  ["isLate", 32],
 ] as const;
 /** These bits of the last byte of flags say which lists follow. */
 const listFlag = { sessions: 8, networks: 16 } as const;

@@ -132,6 +132,8 @@ export interface SpeakerFacts {
   readonly blockedPaths?: readonly string[];
   /** The node whose speaker restarts, and for which this one answers. */
   readonly standsInFor?: string;
+  /** The speaker's nftables rules lag behind a change of the members, so no node may reset a connection yet. */
+  readonly isLate?: true;
   /** The speaker's delivery check has stopped because of a bug. It sends no packets for other nodes, and cannot stand in. */
   readonly isCheckStopped?: true;
   /**

@@ -128,6 +128,10 @@ export type DataPlaneAction =
   | { do: "ask-in-advance"; standIn: StandInRequest | undefined }
   | { do: "end-stand-in" }
   | { do: "check-networks"; plans: readonly NetworkPlan[] }
+  /** Begins or renews the worker's hold on TCP resets. */
+  | { do: "hold-resets" }
+  /** Ends that hold, if the worker has seen no more than this number of changes. It answers with "reset-hold". */
+  | { do: "release-resets"; changes: number }
   /** Sets facts that this speaker publishes to the others. A fact that is left out keeps its value. */
   | {
       do: "set-facts";
@@ -177,6 +181,8 @@ export type DataPlaneEvent =
       /** The speaker's heartbeats are missing, but it has just answered on memberlist's port. Nothing was taken over. */
       isAnswering?: true;
     }
+  /** The worker's hold on TCP resets, with the number of changes in the ring. `isLate` means that renewals are missing. */
+  | { type: "reset-hold"; changes: number; isHeld: boolean; isLate: boolean }
   /** All nodes that this speaker monitors and that have missed two heartbeats, after each change. */
   | { type: "suspects"; nodes: string[] }
   /** Whether this node hears neither the speakers that it monitors nor its gateway, after each change. */

@@ -30,7 +30,7 @@ type KernelView = ViewOf<typeof inputs>;
 /** Declares the speaker's feature "kernel". core/speaker/part.ts explains parts and their inputs. */
 export const kernelPart = optionalPart({
   inputs,
-  provides: { found: {}, applied: new Map(), kernelResults: noResults },
+  provides: { found: {}, applied: new Map(), kernelResults: noResults, kernelAwaitedSince: Infinity },
   from: "waiting",
   // Nothing is removed. The rules that can do harm stop acting by themselves, because their timeout is no longer
   // renewed.
@@ -43,7 +43,7 @@ class WantedKernel {
   readonly #restartMs: number;
   #revision = 0;
   /** The states that were sent to the driver by revision, beginning with the last complete one. */
-  readonly #sent = new Map<number, DesiredStates>();
+  readonly #sent = new Map<number, { states: DesiredStates; at: SteadyMs }>();
   /** The last revision for which each part has a result, and the last one for which all have. */
   readonly #triedRevisions = new Map<string, number>();
   #completeRevision = 0;
@@ -72,16 +72,21 @@ class WantedKernel {
     kernel: (event, view) => this.#noteResults(event, view),
     // These states stay in the kernel after shutdown, unless the product then turns out to be uninstalled.
     "bgp-stopped": (_, view) =>
-      this.#isUninstalled ? [] : this.#want(leftBehind(view), [], view.now.steadyMs),
+      this.#isUninstalled ? [] : this.#want(view, leftBehind(view), [], view.now.steadyMs),
     uninstalled: (_, view) => {
       this.#isUninstalled = true;
       const states = desiredStatesOf(view, ({ state }) => state && emptied(state));
-      return this.#want(states, [], this.#renewAt);
+      return this.#want(view, states, [], this.#renewAt);
     },
   };
 
-  results(): Pick<ProvidedValues, "found" | "applied" | "kernelResults"> {
-    return { found: this.#found, applied: this.#applied, kernelResults: this.#results };
+  results(): Pick<ProvidedValues, "found" | "applied" | "kernelResults" | "kernelAwaitedSince"> {
+    return {
+      found: this.#found,
+      applied: this.#applied,
+      kernelResults: this.#results,
+      kernelAwaitedSince: this.#sent.get(this.#completeRevision + 1)?.at ?? Infinity,
+    };
   }
 
   nextDeadline(): SteadyMs {
@@ -98,7 +103,7 @@ class WantedKernel {
     const areas = [...new Set([...kernelReads.values()].flat())];
     const renewAt = now.steadyMs >= this.#renewAt ? now.steadyMs + renewEveryMs : this.#renewAt;
     const states = desiredStatesOf(view, ({ state }) => state);
-    return this.#want(states, areas, renewAt, clients);
+    return this.#want(view, states, areas, renewAt, clients);
   }
 
   /** Whether any rules or routes would stay in the kernel after shutdown. */
@@ -116,7 +121,7 @@ class WantedKernel {
       if (pending.includes(name) || revision < (this.#triedRevisions.get(name) ?? 0)) continue;
       this.#triedRevisions.set(name, revision);
       const before = this.#applied.get(name);
-      const state = this.#sent.get(revision)?.get(name);
+      const state = this.#sent.get(revision)?.states.get(name);
       const error = typeof parts[name] === "object" ? parts[name].error : undefined;
       if (error !== undefined && error !== before?.error)
         yield log("warn", "cannot change the kernel", { part: name, error });
@@ -128,18 +133,19 @@ class WantedKernel {
   }
 
   *#want(
+    { now }: KernelView,
     states: DesiredStates,
     reads: readonly KernelArea[],
     renewAt: SteadyMs,
     clients = this.#clients,
   ): Yields {
-    const before = this.#sent.get(this.#revision);
+    const before = this.#sent.get(this.#revision)?.states;
     const isSame = states.entries().every(([name, state]) => state === before?.get(name));
     const hasNewTimeoutOrClients = renewAt !== this.#renewAt || !isEqual(clients, this.#clients);
     if (hasNewTimeoutOrClients) this.#filledIn = new WeakMap();
     this.#clients = clients;
     if (isSame && !(hasNewTimeoutOrClients && this.#hasRuleTimeout) && isEqual(reads, this.#areas)) return;
-    this.#sent.set(++this.#revision, states);
+    this.#sent.set(++this.#revision, { states, at: now.steadyMs });
     // An area that is no longer watched is dropped, because it would be out of date when it is needed again.
     this.#found = Object.fromEntries(reads.map((area) => [area, this.#found[area]])) as FoundAreas;
     this.#areas = reads;

@@ -151,6 +151,8 @@ export interface ProvidedValues {
   readonly applied: ReadonlyMap<string, AppliedState>;
   /** The driver's results for all parts, and the nftables features that the kernel lacks. */
   readonly kernelResults: Pick<EventOf<"kernel">, "parts" | "lacking">;
+  /** Since when the oldest desired state waits for the driver, or Infinity if none does. */
+  readonly kernelAwaitedSince: SteadyMs;
 }
 
 /** A desired kernel state that the driver has tried to install. */

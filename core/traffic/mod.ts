@@ -24,7 +24,13 @@ export { encodePathProbe, isReturned, type PathProbe, pathProbePort, pathProbeTa
 export { gatewayTo, isBlocked, linkOf, pathTo, returnsProbes, subnetsIn } from "./paths.ts";
 export { assignSlices, type PortRange, portsOfSlices, withoutPorts } from "./port_slices.ts";
 export { RecentAnnouncers } from "./recent_announcers.ts";
-export { type ClusterSearch, type ResetRules, resetTables } from "./reset_rules.ts";
+export {
+  type ClusterSearch,
+  type ResetRules,
+  resetHoldMaxMs,
+  resetSignals,
+  resetTables,
+} from "./reset_rules.ts";
 export { type ReturnFacts, returnPaths } from "./return_paths.ts";
 export { packetMarkStatementFor, type ReturnNumbers, type ReturnRules, returnRules } from "./return_rules.ts";
 export { type FoundRouting, remoteAddresses, strayReplies } from "./stray_replies.ts";

@@ -13,7 +13,8 @@
  *
  * The method. The segment goes to a Pod as usual, but the Pod's reset is dropped for a while. Conntrack keeps no entry
  * whose only reply is a reset, so the client's retransmission starts afresh. The rules drop a reset for one second by
- * themselves. In that second the speaker can begin a hold-down, during which all such resets are dropped.
+ * themselves. In that second the speaker can begin a hold-down, during which all such resets are dropped. Its worker
+ * thread also fills the set `held`, which drops them until a main thread that is late has caught up.
  *
  * The retransmission then makes a cluster search: each node forwards it to the next one, until a node has the
  * connection. Its TTL counts the nodes that are left, so the search ends where it began. During a hold-down, every
@@ -89,6 +90,11 @@ export interface ClusterSearch {
   readonly nodes: number;
 }
 
+/** The packet priorities by which the worker thread fills and empties the set `held`. */
+export const resetSignals = { hold: 0x6d6c_0001, release: 0x6d6c_0002 } as const;
+/** The set `held` empties itself this long after the last signal. */
+export const resetHoldMaxMs = 30_000;
+
 /** The priorities are explained in docs/kernel.md. */
 const priorities = { prerouting: -119, postrouting: 119 } as const;
 const isInHoldDown = "meta mark & 0 @settling";
@@ -118,6 +124,7 @@ function tableOf(family: Family, rules: ResetRules): NftTable {
   const sets = {
     pools: nftSet(`type ${type}; flags interval;`, pools),
     settling: nftSet("type mark; flags timeout;", [["0", { untilMs: holdDownUntilMs }]]),
+    held: filledByPackets("type mark", `${resetHoldMaxMs / 1_000}s`, 64),
     // The sequence numbers of the resets that were dropped. A retransmission causes the same reset, after 2 minutes at
     // most. In the connection's next fault, the number is a different one.
     seen: filledByPackets("typeof tcp sequence", "3m"),
@@ -168,6 +175,8 @@ function tableOf(family: Family, rules: ResetRules): NftTable {
     postrouting: {
       hook: { type: "filter", name: "postrouting", priority: priorities.postrouting },
       rules: [
+        `${isSignal("hold")} update @held { meta mark & 0 } drop`,
+        `${isSignal("release")} delete @held { meta mark & 0 } drop`,
         // No proxy translates a FIN or reset without a conntrack entry. If it were routed back to the LAN, it would
         // begin one search after another.
         `${ttl} ${searchEndTtl - 1} ${ip} daddr @pools oifname @interfaces drop`,
@@ -182,6 +191,7 @@ function tableOf(family: Family, rules: ResetRules): NftTable {
         `${reply} @checks accept`,
         "tcp sequence != @seen goto remember",
         "tcp sequence @recent drop",
+        "meta mark & 0 @held drop",
         // A lookup may find nothing while the set is being changed, so there are two.
         ...[1, 2].map(() => `${isInHoldDown} drop`),
       ],
@@ -194,4 +204,10 @@ function tableOf(family: Family, rules: ResetRules): NftTable {
       ],
     },
   });
+}
+
+/** nft writes a priority as a class of traffic control. */
+function isSignal(name: keyof typeof resetSignals): string {
+  const priority = resetSignals[name];
+  return `meta priority ${(priority >> 16).toString(16)}:${priority & 0xffff} oifname "lo"`;
 }

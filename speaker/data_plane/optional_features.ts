@@ -8,6 +8,8 @@ import type { Messenger } from "#core/l2/mod.ts";
 import type { DataPlaneEvent, SelfCheckFault } from "#core/speaker/mod.ts";
 import type { Supervised } from "#core/supervisor/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
+import { resetSignals } from "#core/traffic/mod.ts";
+import { signalToRules } from "#io/mod.ts";
 import type { BfdSessions } from "./bfd/sessions.ts";
 import { DeliveryDriver } from "./delivery/delivery_driver.ts";
 import { StandInDriver } from "./delivery/stand_in_driver.ts";
@@ -19,6 +21,7 @@ import type { Layer2 } from "./layer2.ts";
 import { NetworkDriver } from "./networks/network_driver.ts";
 import type { Problems } from "./problems.ts";
 import type { WorkerOptions } from "./protocol.ts";
+import { ResetHold } from "./reset_hold.ts";
 import type { RingDriver } from "./ring/ring_driver.ts";
 import { SelfCheck } from "./self_check.ts";
 
@@ -42,6 +45,7 @@ export interface CommandedFeatures {
   readonly delivery: Supervised<DeliveryDriver>;
   readonly standIns: Supervised<StandInDriver>;
   readonly networks: Supervised<NetworkDriver>;
+  readonly resetHold: Supervised<ResetHold>;
 }
 
 /** Starts all optional features under the supervisor. */
@@ -50,8 +54,9 @@ export function addOptionalFeatures(features: WorkerFeatures, essentials: Essent
   const standIns = features.add(standingIn(essentials, () => delivery));
   const delivery = features.add(deliveryCheck(essentials));
   const networks = features.add(networkCheck(essentials));
+  const resetHold = features.add(holdDown(essentials));
   features.add(garbageCollection(essentials));
-  return { delivery, standIns, networks };
+  return { delivery, standIns, networks, resetHold };
 }
 
 /** While the self-check is stopped, nothing could end a fault that it has reported. The node therefore counts as answering. */
@@ -149,6 +154,22 @@ function standingIn(
 /** The main thread's part of the same name stops with this feature, withdraws its verdicts, and later sends its plans again. */
 function networkCheck({ problems, report }: Essentials): WorkerFeatureDefinition<NetworkDriver> {
   return { name: "network-check", create: ({ essential }) => new NetworkDriver(problems, essential(report)) };
+}
+
+/** The main thread's part of the same name stops with this feature. A hold that is left in the kernel times out. */
+function holdDown({ facts, problems, report }: Essentials): WorkerFeatureDefinition<ResetHold> {
+  const setLate = (isLate: boolean, now: SteadyMs): void => facts.set({ isLate: isLate || undefined }, now);
+  return {
+    name: "hold-down",
+    create: ({ essential }) =>
+      new ResetHold({
+        signal: (what, now) =>
+          problems.attempt(now, () => signalToRules(resetSignals[what]), `Cannot ${what} TCP resets`),
+        setLate: essential(setLate),
+        report: essential(report),
+      }),
+    whenStopped: (now) => setLate(false, now),
+  };
 }
 
 function garbageCollection({ clock, bfd }: Essentials): WorkerFeatureDefinition<GarbageTimer> {

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { checkHopLimit } from "#core/delivery/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
-import { resetTables, trafficTables } from "#core/traffic/mod.ts";
+import { resetSignals, resetTables, trafficTables } from "#core/traffic/mod.ts";
 import { eventually } from "../support/eventually.ts";
 import { LineProcess } from "../support/line_process.ts";
 import { must } from "../support/run.ts";
@@ -101,6 +101,19 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
       await eventually("and another", async () => (await resetsOf("B")) > before);
       sendTo("A");
       expect(await answer).toBe("A");
+    });
+
+    test("gets its reset only when the worker thread has released the resets", async () => {
+      await setRules();
+      for (const signal of [resetSignals.hold, resetSignals.release, resetSignals.hold])
+        await drivers.get("B").state({ signal });
+      const answer = send();
+      await eventually("the Pod has sent a reset", async () => (await resetsOf("B")) > 0);
+      await on("B", "nft", `flush set ${ip} metallb_resets recent`);
+      const before = await resetsOf("B");
+      await eventually("and two more", async () => (await resetsOf("B")) > before + 1);
+      await drivers.get("B").state({ signal: resetSignals.release });
+      expect(await answer).toBe("cut");
     });
 
     test("gets no reset after the first second either, if its speaker is throttled", async () => {

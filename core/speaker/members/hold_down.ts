@@ -5,11 +5,16 @@
  * An unreachable node is usually back within seconds, and after its return the speakers need a moment to agree. Whatever
  * cannot be undone therefore waits for the end of the hold-down: a TCP reset, the end of a UDP flow, or an outgoing
  * connection from another source address.
+ *
+ * The time alone does not end a hold-down, because a speaker that is late may not know yet that the node is back. The kernel must
+ * have the current rules, no speaker may have been late, and the worker thread must confirm that this part knows of every change
+ * (speaker/data_plane/reset_hold.ts).
  */
 
 import { isEqual } from "#core/equal/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { type Inputs, optionalPart, type ViewOf } from "../part.ts";
+import { resetHoldMaxMs } from "#core/traffic/mod.ts";
+import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
 
 /**
@@ -20,9 +25,12 @@ import type { ProvidedValues } from "../values.ts";
  * Changes of nodes have no such limit. Otherwise every short outage of a flapping node would break its connections.
  */
 const pathDelaysMax = 3;
+/** How often the worker's hold is renewed. The kernel counts as behind when a desired state has waited for as long. */
+const renewEveryMs = 1_000;
 
 const inputs = {
   needs: ["nodeFacts", "blockedPaths", "deadNodes", "isIsolated", "members"],
+  consults: ["kernelAwaitedSince"],
 } as const satisfies Inputs;
 type HoldDownView = ViewOf<typeof inputs>;
 
@@ -36,7 +44,7 @@ export const holdDownPart = optionalPart({
 });
 
 class HoldDown {
-  /** The end of the hold-down. */
+  /** The end of the hold-down if no speaker is late. */
   #untilMs: SteadyMs = -Infinity;
   #isOver = true;
   #isIsolated = false;
@@ -45,23 +53,61 @@ class HoldDown {
   #pathsChangedAt: SteadyMs = -Infinity;
   /** The time beyond which the current series of path changes cannot prolong the hold-down. */
   #ceilingAt: SteadyMs = -Infinity;
+  #worker = { changes: 0, isHeld: false, isLate: false };
+  /** When this or another speaker was last known to be late. */
+  #lateAt: SteadyMs = -Infinity;
+  #renewAt: SteadyMs = -Infinity;
+  #decideAt: SteadyMs = Infinity;
 
   constructor(private readonly delayMs: number) {}
+
+  readonly handles: Handlers = {
+    "reset-hold": (hold, { now }) => {
+      this.#worker = hold;
+      if (hold.isLate) this.#lateAt = now.steadyMs;
+      this.#decideAt = now.steadyMs;
+    },
+  };
 
   results(): Pick<ProvidedValues, "isHoldDownOver" | "holdDownUntilMs"> {
     return { isHoldDownOver: this.#isOver && !this.#isIsolated, holdDownUntilMs: this.#untilMs };
   }
 
   nextDeadline(): SteadyMs {
-    return this.#isOver ? Infinity : this.#untilMs;
+    return this.#decideAt;
   }
 
-  decide({ nodeFacts, blockedPaths, deadNodes, isIsolated, members, now }: HoldDownView): void {
+  *decide(view: HoldDownView): Yields {
+    const now = view.now.steadyMs;
+    this.#followChanges(view);
+    const { isHeld } = this.#worker;
+    const isTimeOver = now >= this.#untilMs;
+    this.#isOver = isTimeOver && (this.#isOver || !isHeld);
+    if (isTimeOver && !isHeld) {
+      this.#decideAt = Infinity;
+      return;
+    }
+    if (now >= this.#renewAt) yield* this.#renewOrRelease(view);
+    this.#decideAt = this.#renewAt;
+  }
+
+  /** While the kernel is behind, the worker gets neither command, and soon tells the other speakers that this one is late. */
+  *#renewOrRelease({ kernelAwaitedSince, now: { steadyMs: now } }: HoldDownView): Yields {
+    const { changes, isLate } = this.#worker;
+    const afterLateness = Math.min(this.#lateAt + this.delayMs, this.#untilMs + resetHoldMaxMs);
+    const endsAt = Math.max(this.#untilMs, afterLateness);
+    this.#renewAt = Math.min(now + renewEveryMs, now < endsAt ? endsAt : Infinity);
+    if (now >= kernelAwaitedSince + renewEveryMs) return;
+    yield now < endsAt || isLate ? { do: "hold-resets" } : { do: "release-resets", changes };
+  }
+
+  #followChanges({ nodeFacts, blockedPaths, deadNodes, isIsolated, members, now }: HoldDownView): void {
     const { delayMs } = this;
     // An isolated node cannot tell whether the others are gone, so it waits until it hears them again.
     this.#isIsolated = isIsolated && members.list().length > 0;
     const living = nodeFacts.filter(({ hasSpeaker }) => hasSpeaker);
-    const nodes = [living.map(({ name }) => name), deadNodes, this.#isIsolated];
+    // A node may fail and return between two decisions, which only the worker's count shows.
+    const nodes = [living.map(({ name }) => name), deadNodes, this.#isIsolated, this.#worker.changes];
     const paths = [living.map(({ facts }) => facts?.blockedPaths), blockedPaths];
     if (!isEqual(nodes, this.#nodes)) {
       this.#untilMs = now.steadyMs + delayMs;
@@ -69,7 +115,7 @@ class HoldDown {
     } else if (!isEqual(paths, this.#paths)) this.#pathChanged(delayMs, now.steadyMs);
     this.#nodes = nodes;
     this.#paths = paths;
-    this.#isOver = now.steadyMs >= this.#untilMs;
+    if (living.some(({ facts }) => facts?.isLate)) this.#lateAt = now.steadyMs;
   }
 
   #pathChanged(delayMs: number, now: SteadyMs): void {

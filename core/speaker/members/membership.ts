@@ -200,6 +200,7 @@ function factsView({
   blockedPaths,
   networks,
   macs: _,
+  isLate: _isLate,
   ...rest
 }: SpeakerFacts): SpeakerFactsState {
   return {

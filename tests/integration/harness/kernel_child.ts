@@ -1,6 +1,7 @@
 /** A speaker's driver of the kernel in its network namespace, for `KernelDriver`. */
 import { deserialize, serialize } from "node:v8";
 import { systemClock } from "#clock/mod.ts";
+import { signalToRules } from "#io/mod.ts";
 import { LinuxKernel, Reconciler } from "#speaker/kernel/mod.ts";
 
 const log = { debug() {}, warn() {} };
@@ -11,7 +12,7 @@ let reconciler: Reconciler | undefined;
 
 for await (const line of console) {
   if (!line) continue;
-  const { restart, order, forget, probes, links, counters, count } = JSON.parse(line);
+  const { restart, order, forget, probes, links, counters, count, signal } = JSON.parse(line);
   if (links) {
     const kernel = new LinuxKernel(0, systemClock);
     console.log(JSON.stringify(serialize(await kernel.readLinks()).toString("base64")));
@@ -19,6 +20,7 @@ for await (const line of console) {
     continue;
   }
   if (counters) found = await kernel.readCounters(...deserialize(Buffer.from(counters, "base64")));
+  if (signal) signalToRules(signal);
   if (restart) await start(restart.protocol);
   if (forget) await kernel.deleteConntrackEntries(forget);
   if (count) {

@@ -108,6 +108,7 @@ export function flowScenarioOf(seed: number, size: Size = {}): Scenario {
       ...Array.from({ length: episodes }, () => author.flowEpisode(seed % 2 === 1)),
       author.guardEpisode(seed % 2 === 1),
       ...Array.from({ length: episodes }, () => author.outageEpisode()),
+      ...Array.from({ length: episodes }, () => author.lateEpisode()),
     ],
   };
 }
@@ -290,6 +291,26 @@ class Author {
       endMs = atMs + forMs;
       return faults.map((fault) => ({ atMs, forMs, ...fault }));
     });
+  }
+
+  /** A node is cut off for a short time, while each speaker's main thread and its `nft` may be late, independently of each other. */
+  lateEpisode(): Action[] {
+    const { dice } = this;
+    const node = dice.pick(this.#nodes);
+    const outage = dice.pick([
+      { fault: "partition", nodes: [node], keepsUplinks: false },
+      { fault: "unplug", node },
+    ]);
+    const delays = this.#nodes.flatMap((node) => [
+      { fault: "stall", component: "speaker", node },
+      { fault: "slow-nft", node, byMs: dice.between(300, dice.pick([2_000, 8_000])) },
+    ]);
+    const timed = dice
+      .some(delays, dice.pick([0.25, 0.5, 1]))
+      .map((delay) => ({ atMs: dice.between(0, 6_000), forMs: dice.between(1_000, 12_000), ...delay }));
+    return [{ atMs: 1_000, forMs: dice.between(700, 3_900), ...outage }, ...timed].sort(
+      (a, b) => a.atMs - b.atMs,
+    );
   }
 
   /** A fault that only packets show, for longer than a verdict may take. */

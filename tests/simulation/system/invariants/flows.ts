@@ -110,6 +110,7 @@ export function watchFlows(world: World, addresses: Addresses, client: Client): 
       for (const node of way) if (flow.resets.has(node)) flow.resets.set(node, undefined);
     // A flow's first stray segment at a node is always lost.
     const isStalled = isLost || (last !== flow.node && flow.resets.get(last) !== performance.now());
+    if (!world.disturbances.isCalm(["rules"])) return;
     if (isStalled && scheduler.nowMs > (outageAtMs ?? Infinity) + stallMaxMs) fail("stalls");
   };
   const hasBuckets = operator.wanted.l2.get("l2").servesFromAll;

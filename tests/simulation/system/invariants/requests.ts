@@ -23,6 +23,7 @@ export function watchRequests(world: World, addresses: Addresses, client: Client
     const { nowMs } = scheduler;
     if (dead.length === 0) poweredAtMs = nowMs;
     if (!nodes.every((node) => lan.reaches(routers[0].host, node))) missedAtMs = nowMs;
+    if (!world.disturbances.isCalm(["rules"])) return;
     for (const { name, tables } of nowMs > missedAtMs + rulesEndMs ? nodes : [])
       if (avoidsPods(tables.list("ip metallb_dead_pods", performance.now())))
         scheduler.fail("requests-answered", `${name} avoids Pods, although no node is dead`);

@@ -3,6 +3,7 @@ import { constants } from "node:os";
 import { decodeTunnelled } from "#core/delivery/mod.ts";
 import type { LinkEvent } from "#core/l2/mod.ts";
 import { formatAddress, macToBytes } from "#core/net/mod.ts";
+import { resetHoldMaxMs, resetSignals } from "#core/traffic/mod.ts";
 import * as real from "#io/mod.ts";
 import { isOnlyOfSimulatedBugs } from "../bugs/injector.ts";
 import type { Card } from "./card.ts";
@@ -22,6 +23,10 @@ export const interfaceIndex: typeof real.interfaceIndex = (name) => cardNamed(na
 export const hasIndex: typeof real.hasIndex = (name, index) => cardNamed(name)?.index === index;
 export const muteSocket: typeof real.muteSocket = () => {};
 export const allowSharedPort: typeof real.allowSharedPort = () => {};
+export const signalToRules: typeof real.signalToRules = (priority) => {
+  const isHold = priority === resetSignals.hold;
+  currentProcess().host.holdsResetsUntilMs = isHold ? performance.now() + resetHoldMaxMs : 0;
+};
 export const preferShortSlices = (): void => {};
 export const linkRoutes: typeof real.linkRoutes = () => new Map();
 export const defaultGateways: typeof real.defaultGateways = () => [currentProcess().host.gateway];

@@ -33,9 +33,10 @@ export function kernelOf(host: Host): Kernel {
     async apply(transaction) {
       const { table, changes } = transaction;
       if (!table) return changeRouting(host, changes);
-      globalThis.traceWork?.(elementChanges(transaction, performance.now()) ? "elementChanges" : "nft");
+      const runsNft = !elementChanges(transaction, performance.now());
+      globalThis.traceWork?.(runsNft ? "nft" : "elementChanges");
       const { random, scheduler, name } = currentProcess();
-      await Bun.sleep(10 + random() ** 4 * 300);
+      await Bun.sleep(10 + random() ** 4 * 300 + (runsNft ? host.nftDelayMs : 0));
       try {
         tables.apply(table, changes, performance.now());
       } catch (error) {
@@ -110,7 +111,7 @@ function leased({ tables }: Host, address: string) {
 
 /** Whether the node drops a reset that it first had to send at that time. */
 export function delaysReset(host: Host, address: string, firstAtMs: number): boolean {
-  const set = performance.now() < firstAtMs + 1_000 ? "lease" : "settling";
+  const set = performance.now() < Math.max(firstAtMs + 1_000, host.holdsResetsUntilMs) ? "lease" : "settling";
   return leased(host, address)("metallb_resets", set, "0") !== undefined;
 }
 

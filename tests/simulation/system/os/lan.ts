@@ -62,6 +62,10 @@ export class Host {
   clockErrorMs = 0;
   /** The number of processes that were started here. */
   starts = 0;
+  /** When the element of the nftables set `held` times out. */
+  holdsResetsUntilMs = 0;
+  /** How much longer than usual each run of `nft` takes. */
+  nftDelayMs = 0;
   readonly udpPorts = new Map<number, (packet: UdpPacket) => void>();
   readonly tcpPorts = new Map<number, Listener>();
   readonly linkMonitors = new Set<() => void>();

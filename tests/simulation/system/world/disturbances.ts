@@ -10,6 +10,8 @@ export const recoveryMs = {
   members: 4_000,
   /** The LAN had no clear parts: it lost or delayed packets, or carried them one way. */
   links: 4_000,
+  /** A speaker's main thread or its `nft` was late, so its rules may be outdated. */
+  rules: 3_000,
   /** Passed packets were dropped. The takeover delay changes back when the probes have returned for 10 s. */
   takeover: 11_000,
   /** Optional features have started again. They repeat their writes, and the takeover delay changes back after 10 s. */

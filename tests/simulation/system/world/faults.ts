@@ -58,6 +58,8 @@ interface Parameters {
   replace: OfPod;
   /** Only the main thread stops. */
   stall: OfPod;
+  /** Each run of `nft` takes this much longer. */
+  "slow-nft": OfNode & { byMs: number };
   /** Optional features throw. */
   exceptions: Exceptions;
   /** This is no fault. An admin runs `metallb status`, whose output goes to the trace. */
@@ -222,8 +224,16 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
   }),
   stall: onPods(([pod], last, forMs) => {
     pod?.process?.main.pause(forMs);
-    return last("copies", "links");
+    return last("copies", "links", "rules");
   }),
+  async "slow-nft"({ nodes, disturbances }, { node, byMs, forMs }, last) {
+    const host = nodes.find(({ name }) => name === node);
+    if (!host) return;
+    host.nftDelayMs += byMs;
+    disturbances.add(["rules", "members"], forMs + byMs);
+    await last();
+    host.nftDelayMs -= byMs;
+  },
   exceptions: throwInFeatures,
   status: checkProblems,
   async "router-restart"({ routers }, fault, last) {
