@@ -125,7 +125,7 @@ class NetworkCheck {
     // A node that the heartbeats do not reach has only outdated results of the others, and the ring moves its addresses anyway.
     const isAlone = view.isIsolated || (isUnplugged && card === heartbeatCardOf(view)?.name);
     const cardFaults = this.#states.flatMap(
-      (each) => (hasAddress && each.interface === card && each.fault) || [],
+      (each) => (hasAddress && each.interface === card && each.gateway !== "none" && each.fault) || [],
     );
     const evidence = { own: isAlone ? untested : own, hasAddress, others, cardFaults, confirmMs, noticeMs };
     verdict.judge(evidence, view.now.steadyMs);

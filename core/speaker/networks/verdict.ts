@@ -18,7 +18,7 @@ export interface Evidence {
   readonly hasAddress: boolean;
   /** What the other live nodes with an address in the subnet report. */
   readonly others: readonly NetworkState[];
-  /** The faults of the same card in its other subnets. An IPv6 subnet often has no gateway that could tell two nodes apart. */
+  /** The faults of the same card in the subnets that have a gateway. An IPv6 subnet often has no gateway that could tell two nodes apart. */
   readonly cardFaults: readonly NetworkFault[];
   /** How long a new fault must last. */
   readonly confirmMs: number;
@@ -61,6 +61,8 @@ export class NetworkVerdict {
     const { fault } = this.finding;
     if (own.link === "untested") return fault && (others.length > 0 || !hasAddress) ? { fault } : {};
     const found = faultIn(own, hasAddress);
+    // A router that only a static route names is not tested, but is usually the gateway of the card's other subnet.
+    if (!found && own.gateway === "none" && cardFaults.includes("no-gateway")) return { fault: "no-gateway" };
     if (!found) return fault && own.gateway === "untested" ? { fault } : {};
     // If the other nodes fail later, moving the addresses back would help nobody.
     if (found === fault || others.some((other) => doesBetter(other, own))) return { fault: found };
@@ -73,7 +75,9 @@ export class NetworkVerdict {
     return isNew && hasAddress ? { sharedFault: found } : {};
   }
 
-  #waitFor(next: Finding, { confirmMs, noticeMs }: Evidence): number {
+  #waitFor(next: Finding, { own, confirmMs, noticeMs }: Evidence): number {
+    // The other subnet's verdict has waited already.
+    if (next.fault === "no-gateway" && own.gateway === "none") return 0;
     if (next.fault) return this.finding.fault ? noticeMs : confirmMs;
     if (next.sharedFault) return 2 * noticeMs;
     return this.finding.fault ? this.#holdMs : noticeMs;

@@ -76,3 +76,10 @@ test("each relapse doubles the time for which a node must work", () => {
     expect(pass(1, works, works)).toEqual({});
   }
 });
+
+test("a subnet without a known gateway follows the gateway of the card's other subnet", () => {
+  const pass = node();
+  const result = { link: "works", gateway: "none" };
+  expect(pass(0, result, result, ["no-gateway"])).toEqual({ fault: "no-gateway" });
+  expect(pass(0, result, result)).toEqual({});
+});
