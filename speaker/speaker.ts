@@ -38,6 +38,11 @@ const probesStopped: ProbeAnswer = {
   },
 };
 
+const notConfigured: ProbeAnswer = {
+  status: 503,
+  body: { error: "this speaker has not read the IPAddressPools yet" },
+};
+
 export interface RunningSpeaker {
   /** Hands the addresses over, ends the sessions, then closes everything. */
   stop(): Promise<void>;
@@ -131,9 +136,11 @@ async function start(
     waitingFor,
     probe: recordOnly
       ? undefined
-      : async (request, signal) =>
-          (await callAsync(drivers["address-probes"], (prober) => prober.ask(request, signal))) ??
-          probesStopped,
+      : async (request, signal) => {
+          if (!speaker.view.isConfigured) return notConfigured;
+          const answer = await callAsync(drivers["address-probes"], (prober) => prober.ask(request, signal));
+          return answer ?? probesStopped;
+        },
   });
   probes.waitingFor = waitingFor;
   log.info("speaker started", { version: options.version, port: served.port, recordOnly });

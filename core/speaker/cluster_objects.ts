@@ -1,8 +1,4 @@
-/*
- * The part "cluster-objects" of the speaker. It stores what the watches of the Kubernetes API report (the
- * configuration, Nodes, Services and endpoints), and provides that to the other parts.
- */
-import type { Config } from "#core/config/mod.ts";
+import { noConfig } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { LocalPod, NodeView, ReadyPods } from "#core/ipam/mod.ts";
 import { neverSame, Table } from "#core/table/mod.ts";
@@ -16,14 +12,23 @@ type ObjectsView = ViewOf<typeof inputs>;
 /** Declares the speaker's feature "cluster-objects". core/speaker/part.ts explains parts and their inputs. */
 export const clusterObjectsPart = essentialPart({
   inputs,
-  provides: ["config", "nodes", "services", "otherBlocks", "readyPods", "localPods", "isSynced"],
+  provides: [
+    "config",
+    "isConfigured",
+    "nodes",
+    "services",
+    "otherBlocks",
+    "readyPods",
+    "localPods",
+    "isSynced",
+  ],
   create: () => new ClusterObjects(),
 });
 
 class ClusterObjects {
   readonly #objects = {
-    // The parts do not decide before the configuration has arrived, so their views need not allow for its absence.
-    config: undefined as unknown as Config,
+    config: noConfig,
+    isConfigured: false,
     nodes: new Table<NodeView>(),
     services: new Table<KnownService>(neverSame),
     /** The address blocks with the cluster IPs of those Services that are not in `services`. */
@@ -36,6 +41,7 @@ class ClusterObjects {
   readonly handles: Handlers<ObjectsView> = {
     config: ({ config }) => {
       this.#objects.config = config;
+      this.#objects.isConfigured = true;
     },
     node: ({ name, view }) => {
       this.#objects.nodes.put(name, view);

@@ -82,7 +82,6 @@ test("a new speaker has every value, except those that may be unknown", () => {
   const missing = all.flatMap(({ provides }) => provides).filter((value) => view[value] === undefined);
   expect(missing.sort()).toEqual([
     "bgp",
-    "config",
     "cpuLimitMillicores",
     "deadPodsError",
     "forwardingNodes",

@@ -157,8 +157,8 @@ export class RunningPart {
   dueAt(): SteadyMs {
     const at = Math.min(this.#wakesAt, this.#deadline);
     if (at === Infinity || !this.#canDecide) return Infinity;
-    const { config, phase, isStopped } = this.context.values.current;
-    return config && !isStopped && this.#phases.has(phase) ? at : Infinity;
+    const { isConfigured, phase, isStopped } = this.context.values.current;
+    return isConfigured && !isStopped && this.#phases.has(phase) ? at : Infinity;
   }
 
   report(): Partial<SpeakerState> | undefined {

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { essentialPart } from "./part.ts";
-import { LonePart } from "./testing/mod.ts";
+import { LonePart, testSpeaker } from "./testing/mod.ts";
 
 /** Runs a part whose decisions are the values that `read` returns. */
 function reading(inputs, read, { declared = {}, members = {} } = {}) {
@@ -62,4 +62,13 @@ test("a value that equals the last one wakes no reader", () => {
   const at = reading({ needs: ["defaultGateways"] }, ({ defaultGateways }) => defaultGateways.length);
   const gateways = () => ({ type: "gateways", gateways: ["192.168.1.1"] });
   expect([at(0), at(1, gateways()), at(2, gateways())]).toEqual([[0], [1], []]);
+});
+
+test("the configuration is empty until it has arrived, and no part decides with the empty one", () => {
+  const speaker = testSpeaker();
+  const now = { steadyMs: 0, wallMs: 0 };
+  const { config } = speaker.view;
+  expect([config.pools, speaker.nextDeadline(now)]).toEqual([[], Infinity]);
+  speaker.apply({ type: "config", config }, now);
+  expect(speaker.nextDeadline(now)).toBe(0);
 });

@@ -29,8 +29,10 @@ export type SpeakerPhase = (typeof phases)[number];
 /** Each of these values has exactly one part that provides it. */
 export interface ProvidedValues {
   // From the Kubernetes API
-  /** No part decides before the configuration has arrived, but an event handler may run earlier. */
+  /** The configuration is empty until {@link isConfigured}. */
   readonly config: Config;
+  /** Whether the configuration has arrived. No part decides before that, but handlers, reports and drivers may run. */
+  readonly isConfigured: boolean;
   readonly nodes: Rows<NodeView>;
   /** All Services that are watched, including those of other load balancers. */
   readonly services: Rows<KnownService>;

@@ -96,7 +96,7 @@ export class LonePart {
     for (const part of this.#all) {
       if (part.handledEvents.includes(event.type)) part.handle(event);
       // The test has given the configuration, so the part that stores events has none.
-      this.#set({ config });
+      this.#set({ config, isConfigured: true });
       this.#distributeChanges();
     }
   }
