@@ -5,20 +5,22 @@
  */
 import { type ReportTables, type SpeakerState, significantFields } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
-import type { KernelState } from "#core/kernel/mod.ts";
 import type { Supervised, Supervisor } from "#core/supervisor/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { SpeakerAction, SpeakerEvent } from "./events.ts";
 import type { Actions, Part, PartDefinition, View } from "./part.ts";
+import { PartRequests } from "./part_requests.ts";
 import type { SharedValues } from "./shared_values.ts";
 import { SkippedServices } from "./skipped_services.ts";
 import {
+  frequentValues,
   type ProvidedValues,
   phases,
   type Requests,
   serviceValues,
   type ValueName,
   type Values,
+  valuesByPart,
 } from "./values.ts";
 
 type Instance = Part<View, keyof ProvidedValues> & Partial<Requests>;
@@ -38,6 +40,7 @@ export class RunningPart {
   readonly inputs: readonly ValueName[];
   readonly skipped: SkippedServices;
   readonly #view: View;
+  readonly #requests: PartRequests;
   readonly #needs: ReadonlySet<ValueName>;
   readonly #phases: ReadonlySet<string>;
   /** Undefined while the part is turned off or suspended. An essential part has a handle that catches nothing. */
@@ -75,8 +78,7 @@ export class RunningPart {
       : new SkippedServices(undefined, context.actions);
     this.#view = { now, settings, tables, takeChanged, skipped: this.skipped };
     for (const input of this.inputs) this.#readInput(input);
-    // The kernel gets the parts' states in the order of their rows, so each row exists from the start.
-    this.#requestKernelState(undefined);
+    this.#requests = new PartRequests(name, definition, context.values, (work) => this.call(work));
     if (this.isEnabled) this.start();
     else this.#publishResults(definition.fallbacks);
   }
@@ -111,16 +113,13 @@ export class RunningPart {
     this.#handle = this.#supervised;
   }
 
-  /**
-   * Stops an optional part until {@link start}, because a feature that it requires has stopped. As when a speaker
-   * restarts, its kernel state stays, but the timeout of the rules that can do harm is no longer renewed.
-   */
+  /** Stops an optional part until {@link start}, because a feature that it requires has stopped. */
   suspend(): void {
     if (!this.#supervised) return;
     this.context.supervisor.release(this.#supervised);
     if (this.#supervised.isRunning) {
       this.#withdraw();
-      this.#requestKernelState(undefined);
+      this.#requests.suspend();
     }
     this.#supervised = undefined;
     this.#handle = undefined;
@@ -147,9 +146,8 @@ export class RunningPart {
     this.#mayReportHaveChanged = true;
     if (!this.#needs.has(name)) return;
     this.#unasked.add(name);
-    const isOfServices = serviceValues.has(name);
-    if (isOfServices && this.#isIdle) return;
-    const pauseMs = isOfServices || name === "bgp" ? (this.definition.pauseMs ?? 0) : 0;
+    if (this.#isIdle && serviceValues.has(name)) return;
+    const pauseMs = frequentValues.has(name) ? (this.definition.pauseMs ?? 0) : 0;
     this.#wakesAt = Math.min(this.#wakesAt, this.#decidedAt + pauseMs);
   }
 
@@ -214,21 +212,18 @@ export class RunningPart {
   /** Copies the current value into the view, and returns false if the change concerns only other parts. */
   #readInput(name: ValueName): boolean {
     const view = this.#view as unknown as Record<ValueName, unknown>;
-    const { current } = this.context.values;
-    const value = name === "applied" ? current.applied?.get(this.name) : current[name];
-    if (name === "applied" && value === view.applied) return false;
+    let value: unknown = this.context.values.current[name];
+    if (valuesByPart.has(name)) {
+      value = (value as ReadonlyMap<string, unknown> | undefined)?.get(this.name);
+      if (value === view[name]) return false;
+    }
     view[name] = value;
     return true;
   }
 
   #publish(part: Instance): void {
     this.#publishResults(part.results?.());
-    for (const name of this.definition.requests ?? []) {
-      if (name !== "kernel") this.context.values.request(name, this.name, part[name]);
-      // After a restart, the state that was declared for the stopped part stays until the new instance has one.
-      else if (part.kernel && part.kernel !== this.context.values.kernelStateOf(this.name))
-        this.#requestKernelState(part.kernel);
-    }
+    this.#requests.publish(part);
     this.#deadline = part.nextDeadline?.() ?? Infinity;
     this.#isIdle = part.isIdle ?? false;
     this.#mayReportHaveChanged = true;
@@ -239,22 +234,9 @@ export class RunningPart {
       this.context.values.set(name, results?.[name] as Values[typeof name]);
   }
 
-  #requestKernelState(state: KernelState | undefined): void {
-    if (!this.definition.requests?.includes("kernel")) return;
-    const { values } = this.context;
-    const leftBehind = (now: SteadyMs): KernelState | undefined => {
-      const own = this.call(
-        (part) => part.kernel && { state: part.leftBehind ? part.leftBehind(now) : state },
-      );
-      return own ? own.state : values.kernelStateOf(this.name);
-    };
-    values.request("kernel", this.name, { state, leftBehind });
-  }
-
   #stopAfterFailure(): void {
     this.#withdraw();
-    const { kernel = "keep" } = this.definition.whenStopped ?? {};
-    if (kernel !== "keep") this.#requestKernelState(kernel);
+    this.#requests.stopAfterFailure();
   }
 
   #withdraw(): void {
@@ -265,8 +247,6 @@ export class RunningPart {
     this.#tables = [];
     this.#mayReportHaveChanged = true;
     this.#publishResults(definition.fallbacks);
-    for (const name of definition.requests ?? [])
-      if (name !== "kernel") context.values.request(name, this.name, undefined);
     context.actions.push(...(definition.whenStopped?.actions?.(context.settings) ?? []));
   }
 }

@@ -207,6 +207,12 @@ export const serviceValues: ReadonlySet<ValueName> = new Set([
   "decision",
 ] as const);
 
+/** Changes of these values wait for the end of a part's `pauseMs`. The BGP sessions change with each UPDATE. */
+export const frequentValues: ReadonlySet<ValueName> = new Set([...serviceValues, "bgp"] as const);
+
+/** Each of these values is a Map by the name of a part, and a part's view has only its own entry. */
+export const valuesByPart: ReadonlySet<ValueName> = new Set(["applied"] as const);
+
 /** A new object counts as a change of these values. Their content is too large to compare, or is not plain data. */
 export const valuesComparedByIdentity: ReadonlySet<ValueName> = new Set([
   "config",
