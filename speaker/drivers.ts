@@ -6,10 +6,10 @@
  * commands again when the driver is back. The other drivers get their commands from `DriverMemory`, or need none.
  */
 import { addressCount } from "#core/config/mod.ts";
-import type { KernelOrder } from "#core/speaker/mod.ts";
+import { hasNetAdmin, type KernelOrder } from "#core/speaker/mod.ts";
 import { watchCpuLimit, watchMemoryLimit } from "#io/mod.ts";
 import { EventRecorder, guardedInformer, ownPod } from "#k8s/mod.ts";
-import { type BgpStatuses, openBgpStatuses } from "./bgp/mod.ts";
+import { BgpStatuses } from "./bgp/mod.ts";
 import { ServiceEvents, UninstallWatch } from "./cluster/mod.ts";
 import { excludedInterfacesFile } from "./data_plane/mod.ts";
 import { ProxyChecks } from "./delivery/mod.ts";
@@ -19,27 +19,34 @@ import { type Kernel, type KernelRequest, kernelAsker, LinuxKernel, Reconciler }
 import { L2Statuses, Prober } from "./layer2/mod.ts";
 import { nodeAsker, settingsFile } from "./members/mod.ts";
 import type { SpeakerMetrics } from "./metrics.ts";
+import type { SpeakerOptions } from "./options.ts";
 import { RolloutGate } from "./rollout_gate.ts";
 import { StartupFiles } from "./startup_files.ts";
 import { Counters } from "./traffic/mod.ts";
 
+export interface DriverDefinition {
+  /** A driver that the options turn off is never created. By default a driver is enabled. */
+  isEnabled?(options: SpeakerOptions): boolean;
+  create(context: DriverContext): unknown;
+}
+
 export const optionalDrivers = {
-  kernel,
-  "traffic-counters": trafficCounters,
-  "dead-nodes": deadNodes,
-  dhcp,
-  "proxy-checks": proxyChecks,
-  "layer2-statuses": layer2Statuses,
-  "bgp-statuses": bgpStatuses,
-  events,
-  metrics,
-  "address-probes": addressProbes,
-  "rollout-gate": rolloutGate,
-  "uninstall-watch": uninstallWatch,
-  "cpu-watch": cpuWatch,
-  "memory-watch": memoryWatch,
-  "file-watch": fileWatch,
-} as const;
+  kernel: { create: kernel },
+  "traffic-counters": { isEnabled: hasNetAdmin, create: trafficCounters },
+  "dead-nodes": { create: deadNodes },
+  dhcp: { create: dhcp },
+  "proxy-checks": { create: proxyChecks },
+  "layer2-statuses": { create: layer2Statuses },
+  "bgp-statuses": { isEnabled: ({ recordOnly }) => !recordOnly, create: bgpStatuses },
+  events: { create: events },
+  metrics: { create: metrics },
+  "address-probes": { create: addressProbes },
+  "rollout-gate": { create: rolloutGate },
+  "uninstall-watch": { isEnabled: hasNetAdmin, create: uninstallWatch },
+  "cpu-watch": { create: cpuWatch },
+  "memory-watch": { create: memoryWatch },
+  "file-watch": { create: fileWatch },
+} as const satisfies Record<string, DriverDefinition>;
 
 interface KernelDriver {
   set(order: KernelOrder): void;
@@ -71,9 +78,8 @@ function kernel(context: DriverContext): KernelDriver {
 }
 
 /** While the driver is stopped, the connections of a drained node are unknown, so the node is not shown as idle. */
-function trafficCounters(context: DriverContext): Counters | undefined {
+function trafficCounters(context: DriverContext): Counters {
   const { connection, scope, speaker, send } = context;
-  if (!connection.options.netAdmin) return undefined;
   const linux = openKernel(context);
   scope.defer(() => linux.close());
   const counters = new Counters(connection, linux, speaker, send);
@@ -133,12 +139,12 @@ function layer2Statuses({ connection, scope, incumbents, memory }: DriverContext
   return statuses;
 }
 
-function bgpStatuses({ connection, bgp, memory }: DriverContext): BgpStatuses | undefined {
+function bgpStatuses({ connection, bgp, memory }: DriverContext): BgpStatuses {
   const { options, client, namespace, log, clock, signal } = connection;
-  const statuses = openBgpStatuses({ options, client, namespace, log, clock, signal });
-  statuses?.sessions(bgp.sessions());
-  for (const [service, peers] of memory.bgpPeers) statuses?.servicePeers(service, peers);
-  if (memory.areStatusesComplete) statuses?.start();
+  const statuses = new BgpStatuses({ options, client, namespace, log, clock, signal });
+  statuses.sessions(bgp.sessions());
+  for (const [service, peers] of memory.bgpPeers) statuses.servicePeers(service, peers);
+  if (memory.areStatusesComplete) statuses.start();
   return statuses;
 }
 
@@ -181,8 +187,7 @@ function rolloutGate({ connection, scope, speaker, bgp, rollout }: DriverContext
 }
 
 /** Without the watch, every stop counts as a restart, and the tables that open connections need stay in the kernel. */
-function uninstallWatch({ connection, scope }: DriverContext): UninstallWatch | undefined {
-  if (!connection.options.netAdmin) return undefined;
+function uninstallWatch({ connection, scope }: DriverContext): UninstallWatch {
   const watch = new UninstallWatch(connection);
   scope.defer(() => watch.stop());
   return watch;

@@ -65,7 +65,7 @@ export interface FeatureInterfaces {
 
 export interface Feature<Base extends ControllerContext, Instance = unknown> {
   /** Whether the feature runs at all. By default it does. */
-  runsIf?(context: Base): boolean;
+  isEnabled?(context: Base): boolean;
   /**
    * Starts a run with fresh state. The context's clock, loop, caches and leadership pass exceptions to the supervisor, and their
    * timers and subscriptions end with the run. After a restart the loop sends an event with `areFactsChanged` and `isSettled`.

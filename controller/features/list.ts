@@ -29,7 +29,7 @@ import type { ControllerContext, FeatureList, LeaderContext } from "./feature.ts
 export const replicaFeatures: FeatureList<ControllerContext> = {
   metrics: { start: ({ metrics, loop }) => metrics.follow(loop) },
   "speaker-polls": {
-    runsIf: ({ options }) => !options.isShadow,
+    isEnabled: ({ options }) => !options.isShadow,
     start(context) {
       const { connection, options, lasting } = context;
       const polls = new SpeakerPolls(context, speakerFetch(), connection.bearerToken, options.marksDeadPods);
@@ -39,9 +39,9 @@ export const replicaFeatures: FeatureList<ControllerContext> = {
     whenStopped: ({ loop }) => forgetReports(loop),
   },
   // This is a feature of its own, so that Pods get their readiness back although the next feature has stopped.
-  "pod-readiness-restore": { runsIf: setsPodsNotReady, start: (context) => context },
+  "pod-readiness-restore": { isEnabled: setsPodsNotReady, start: (context) => context },
   "dead-node-pods": {
-    runsIf: setsPodsNotReady,
+    isEnabled: setsPodsNotReady,
     start: (context) =>
       new DeadPodReadiness(context, {
         podName: context.podName,
@@ -52,7 +52,7 @@ export const replicaFeatures: FeatureList<ControllerContext> = {
     whenStopped: ({ loop }) => loop.send({ type: "settingNotReadyStopped" }),
   },
   shadow: {
-    runsIf: ({ options }) => options.isShadow === true,
+    isEnabled: ({ options }) => options.isShadow === true,
     start(context) {
       const shadow = new Shadow(context);
       shadow.onChange(() => updateConsole(context, "services"));
@@ -99,7 +99,7 @@ export const replicaFeatures: FeatureList<ControllerContext> = {
   },
   "controller-pods": {
     // In shadow mode the Pods are those of MetalLB.
-    runsIf: ({ options }) => !options.isShadow,
+    isEnabled: ({ options }) => !options.isShadow,
     start: ownPodsOnDemand,
     whenStopped: ({ loop }) => loop.send({ type: "ownPods", controllers: [], refusals: [] }),
   },
@@ -112,9 +112,9 @@ export const replicaFeatures: FeatureList<ControllerContext> = {
     },
     whenStopped: ({ loop }) => loop.send({ type: "fullController", name: undefined }),
   },
-  "admission-warnings": { runsIf: servesWebhooks, start() {} },
+  "admission-warnings": { isEnabled: servesWebhooks, start() {} },
   "webhook-certificate": {
-    runsIf: servesWebhooks,
+    isEnabled: servesWebhooks,
     start(context) {
       const { webhooks, leadership, spawn } = context;
       if (webhooks) spawn(webhooks.keepCertificate({ ...context, client: leadership.client }));
@@ -126,7 +126,7 @@ export const replicaFeatures: FeatureList<ControllerContext> = {
 /** The features that run while this replica leads. */
 export const leaderFeatures: FeatureList<LeaderContext> = {
   "other-writers": {
-    runsIf: changesCluster,
+    isEnabled: changesCluster,
     start: (context) => new OtherWriters(context, (service) => resumeWrite(context, service)),
     whenStopped(context) {
       const { loop } = context;
@@ -137,7 +137,7 @@ export const leaderFeatures: FeatureList<LeaderContext> = {
     },
   },
   events: { start: startEvents },
-  "published-reports": { runsIf: changesCluster, start() {} },
+  "published-reports": { isEnabled: changesCluster, start() {} },
   "configuration-state": {
     start: writeConfigurationState,
     // The published reports stay in the object, so `metallb status` must learn from the Lease that they are out of date.
@@ -146,17 +146,17 @@ export const leaderFeatures: FeatureList<LeaderContext> = {
   },
   "configuration-events": { start: (context) => new ConfigurationEvents(context, recorderOf(context)) },
   "api-server-endpoints": {
-    runsIf: changesCluster,
+    isEnabled: changesCluster,
     start: (context) => new ApiServerEndpoints(context),
     // The EndpointSlices stay, as they do while no controller runs.
     whenStopped: ({ loop }) => loop.send({ type: "apiAddress", findings: [] }),
   },
   "pool-status": {
-    runsIf: changesCluster,
+    isEnabled: changesCluster,
     start: (context) => writePoolStatus(context, recorderOf(context)),
   },
   "configuration-status": {
-    runsIf: changesCluster,
+    isEnabled: changesCluster,
     start: (context) => writeConfigurationStatus(context, context.configuration),
   },
 };
@@ -165,7 +165,7 @@ export const leaderFeatures: FeatureList<LeaderContext> = {
 export const standbyFeatures: FeatureList<ControllerContext> = {
   "configuration-log": { start: (context) => new ConfigurationEvents(context) },
   "leader-findings": {
-    runsIf: changesCluster,
+    isEnabled: changesCluster,
     start: followLeaderFindings,
     whenStopped({ loop }) {
       for (const event of leaderFindings(loop.state, undefined)) loop.send(event);

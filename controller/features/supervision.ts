@@ -35,7 +35,7 @@ export class Features {
   /** Runs the features in their order, until the context's signal aborts. */
   start<Base extends ControllerContext>(list: FeatureList<Base>, context: Base): void {
     for (const [name, feature] of Object.entries<Feature<Base>>(list))
-      if (feature.runsIf?.(context) ?? true) this.#supervise(name, feature, context);
+      if (feature.isEnabled?.(context) ?? true) this.#supervise(name, feature, context);
   }
 
   /** Returns undefined if the feature does not run. If `work` throws, the feature stops. */

@@ -24,6 +24,7 @@ export type {
 } from "./events.ts";
 export type { GossipMember, Members, SpeakerPod } from "./members/members.ts";
 export type { PartDefinition } from "./part.ts";
+export { hasNetAdmin } from "./part.ts";
 export { feedbackLoops, parts } from "./parts.ts";
 export type { KernelTables, SpeakerSettings } from "./settings.ts";
 export { waitingDelayMs } from "./settings.ts";

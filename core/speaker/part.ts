@@ -148,7 +148,7 @@ export function optionalPart<
   return { ...declaration, provides: Object.keys(fallbacks) as Provides[], fallbacks };
 }
 
-export function hasNetAdmin({ netAdmin }: SpeakerSettings): boolean {
+export function hasNetAdmin({ netAdmin }: Pick<SpeakerSettings, "netAdmin">): boolean {
   return netAdmin !== undefined;
 }
 

@@ -13,5 +13,5 @@ export type { PeerSettings } from "./peer_settings.ts";
 export { peerSettings } from "./peer_settings.ts";
 export { Routes } from "./routes.ts";
 export { type BgpDependencies, BgpSpeaker } from "./speaker.ts";
-export { BgpStatuses, openBgpStatuses } from "./statuses.ts";
+export { BgpStatuses } from "./statuses.ts";
 export type { PeerMetrics } from "./views.ts";

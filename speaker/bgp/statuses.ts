@@ -13,7 +13,7 @@ import {
 import type { SpeakerOptions } from "../options.ts";
 
 interface Dependencies {
-  readonly options: Pick<SpeakerOptions, "nodeName" | "podName" | "recordOnly">;
+  readonly options: Pick<SpeakerOptions, "nodeName" | "podName">;
   readonly client: KubeClient;
   readonly namespace: string;
   readonly log: Logger;
@@ -112,9 +112,4 @@ export class BgpStatuses {
 function bgpStatus({ state, isWaiting }: Omit<BgpSessionRow, "node">): string {
   if (state === "Established") return "Established";
   return isWaiting ? "Idle" : "Active";
-}
-
-/** Returns the writer, or undefined for a speaker that only records, because it announces nothing. */
-export function openBgpStatuses(dependencies: Dependencies): BgpStatuses | undefined {
-  return dependencies.options.recordOnly ? undefined : new BgpStatuses(dependencies);
 }

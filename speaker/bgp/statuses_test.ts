@@ -2,7 +2,8 @@ import { afterEach, describe, expect, test } from "bun:test";
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import { resources } from "#k8s/mod.ts";
 import { keptLog, ManualClock, MemoryApi } from "#k8s/testing/mod.ts";
-import { BgpStatuses, openBgpStatuses } from "./statuses.ts";
+import { optionalDrivers } from "../drivers.ts";
+import { BgpStatuses } from "./statuses.ts";
 
 const namespace = "metallb-system";
 const services = resources.serviceBgpStatuses;
@@ -21,7 +22,7 @@ async function open(existing: { name: string; status: object }[] = []) {
     const ownerReferences = [{ apiVersion: "v1", kind: "Pod", name: "speaker-1", uid: "pod-1" }];
     api.put(services, { metadata: { name, namespace, labels: webLabels, ownerReferences }, status });
   }
-  const options = { nodeName: "node1", podName: "speaker-1", recordOnly: false };
+  const options = { nodeName: "node1", podName: "speaker-1" };
   const parts = { options, client: api, namespace, log: keptLog(), signal: end.signal, clock };
   const statuses = new BgpStatuses(parts);
   await clock.advance(0);
@@ -150,7 +151,7 @@ describe("BGPSessionState", () => {
   });
 });
 
-test("a speaker that only records writes nothing", async () => {
-  const { parts } = await open();
-  expect(openBgpStatuses({ ...parts, options: { ...parts.options, recordOnly: true } })).toBeUndefined();
+test("a speaker that only records writes nothing", () => {
+  const { isEnabled } = optionalDrivers["bgp-statuses"];
+  expect([true, false].map((recordOnly) => isEnabled({ recordOnly }))).toEqual([false, true]);
 });

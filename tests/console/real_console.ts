@@ -161,7 +161,7 @@ export async function openRealConsole(
   const polls = {
     ...replicaFeatures["speaker-polls"],
     // Without nodes the test sends the speakers' events itself.
-    runsIf: () => nodes > 0,
+    isEnabled: () => nodes > 0,
     start: (own) => new SpeakerPolls(own, fetch, async () => undefined),
   };
   await Promise.all(Object.values(caches).map((copy) => copy.whenAnswered()));
