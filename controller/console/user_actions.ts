@@ -7,7 +7,6 @@ import type { Clock } from "#k8s/mod.ts";
 import {
   type Connection,
   configObject,
-  type KubeClient,
   KubeError,
   type KubeObject,
   nodeView,
@@ -35,6 +34,7 @@ import { faulty, Refused, readObject } from "./read_object.ts";
 import { lineDiff, shownPart, shownText, writtenPart } from "./shown_object.ts";
 import { tryWrittenService } from "./try_service.ts";
 import { grantsOf } from "./user_access.ts";
+import { type UserClient, userClient } from "./user_client.ts";
 
 const kinds: Readonly<Record<WritableKind, ResourceType>> = {
   IPAddressPool: resources.ipAddressPools,
@@ -106,12 +106,12 @@ export class UserActions implements ActionPort {
   grants(token: string, scope: RightsScope): Promise<Outcome<Grant[] | undefined>> {
     const { namespace } = scope === "cluster" ? {} : scope === "configuration" ? this.connection : scope;
     const subjects = { ...kinds, "pods/proxy": { group: "", plural: "pods/proxy" } };
-    return attempt(() => grantsOf(this.connection.as(token), namespace, subjects));
+    return attempt(() => grantsOf(this.#clientOf(token), namespace, subjects));
   }
 
   read(token: string, target: ObjectName): Promise<Outcome<StoredObject>> {
     return attempt(async () => {
-      const object = await this.#get(this.connection.as(token), target);
+      const object = await this.#get(this.#clientOf(token), target);
       return {
         target,
         text: shownText(object),
@@ -125,7 +125,7 @@ export class UserActions implements ActionPort {
   preview(token: string, change: Change): Promise<Outcome<Preview>> {
     return attempt(async () => {
       const warnings: string[] = [];
-      const client = this.connection.as(token, (text) => warnings.push(text));
+      const client = this.#clientOf(token, (text) => warnings.push(text));
       const { target, before, after } = await this.#write(client, change, { dryRun: true });
       const text = after ? shownText(after) : "";
       const { configuration } = this.state;
@@ -153,12 +153,16 @@ export class UserActions implements ActionPort {
 
   apply(token: string, change: Change, sending?: () => void): Promise<Outcome<ObjectName>> {
     return attempt(
-      async () => (await this.#write(this.connection.as(token), change, { dryRun: false, sending })).target,
+      async () => (await this.#write(this.#clientOf(token), change, { dryRun: false, sending })).target,
     );
   }
 
+  #clientOf(token: string, warned?: (text: string) => void): UserClient {
+    return userClient(this.connection.as(token, warned));
+  }
+
   async #write(
-    client: KubeClient,
+    client: UserClient,
     change: Change,
     { dryRun, sending }: { dryRun: boolean; sending?: () => void },
   ): Promise<Omit<Prepared, "send">> {
@@ -190,7 +194,7 @@ export class UserActions implements ActionPort {
     if (faults.length > 0) throw new Refused({ code: "invalid", message, faults });
   }
 
-  #get(client: KubeClient, target: ObjectName): Promise<KubeObject> {
+  #get(client: UserClient, target: ObjectName): Promise<KubeObject> {
     return client.get(kinds[target.kind], target.name, this.#namespaceOf(target));
   }
 
@@ -199,7 +203,7 @@ export class UserActions implements ActionPort {
     return kind === "Service" ? namespace : this.connection.namespace;
   }
 
-  async #prepare(client: KubeClient, change: Change): Promise<Prepared> {
+  async #prepare(client: UserClient, change: Change): Promise<Prepared> {
     if (change.what === "create") return this.#creation(client, change);
     const { target } = change;
     const resource = kinds[target.kind];
@@ -221,7 +225,7 @@ export class UserActions implements ActionPort {
     return { target, before, after, send };
   }
 
-  #creation(client: KubeClient, { kind, text }: Extract<Change, { what: "create" }>): Prepared {
+  #creation(client: UserClient, { kind, text }: Extract<Change, { what: "create" }>): Prepared {
     const object = readObject(text, kinds[kind]);
     const { name } = object.metadata;
     const { namespace = "default" } = kind === "Service" ? object.metadata : this.connection;
@@ -275,8 +279,7 @@ async function attempt<T>(work: () => Promise<T>): Promise<Outcome<T>> {
     if (error instanceof Refused) return { ok: false, refusal: error.refusal };
     if (error instanceof KubeError) return { ok: false, refusal: refusalOf(error) };
     // A bug of ours must reach the log with its stack.
-    if (error instanceof TypeError && !("code" in error)) throw error;
-    return { ok: false, refusal: { code: "away", message: error instanceof Error ? error.message : "" } };
+    throw error;
   }
 }
 
