@@ -52,6 +52,7 @@ export interface Part<PartView = never, Provides extends keyof ProvidedValues = 
   nextDeadline?(): SteadyMs;
   /** While this is true, changes of Services do not make the part decide. */
   readonly isIdle?: boolean;
+  /** A value must be replaced when it changes, or have a `revision`. A Set that is changed in place wakes no reader. */
   results?(): Pick<ProvidedValues, Provides>;
   /** The kernel state that must last until the next speaker runs. By default it is the whole desired state. */
   leftBehind?(now: SteadyMs): KernelState | undefined;

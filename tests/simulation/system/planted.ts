@@ -172,6 +172,14 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     find: "if (!asked) return;",
     replace: "return;",
   },
+  /** A part changes a value in place, so its readers do not decide. */
+  "changed-in-place": {
+    breaks: "values-replaced",
+    seed: 1,
+    file: "core/speaker/local_node.ts",
+    find: /(this\.\S*[gG]ateways) = gateways;/,
+    replace: "$1.push(...gateways);",
+  },
   /** A change of endpoints blocks the speaker's event loop for two seconds. */
   "stalled-loop": {
     breaks: "on-time",

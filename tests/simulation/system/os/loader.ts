@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { bugEdits, withBackgroundHooks } from "../bugs/edits.ts";
+import { checkReplaced } from "../invariants/values.ts";
 
 const root = join(import.meta.dir, "../../../..");
 
@@ -25,7 +26,7 @@ const replacedModules: Readonly<Record<string, string>> = {
 
 /** The context of each controller, by its Pod. */
 export const runningControllers = new Map();
-Object.assign(globalThis, { runningControllers });
+Object.assign(globalThis, { runningControllers, checkReplaced });
 
 const worker = "speaker/data_plane/worker.ts";
 const adaptations: readonly Edit[] = [
@@ -41,6 +42,16 @@ const adaptations: readonly Edit[] = [
     file: "controller/servers.ts",
     find: /export async function openServers.*/,
     replace: "$& globalThis.runningControllers.set(context.options.podName, context);",
+  },
+  {
+    file: "core/speaker/shared_values.ts",
+    find: "const before = this.#versions.get(name);",
+    replace: "$& globalThis.checkReplaced(name, before, version);",
+  },
+  {
+    file: "core/speaker/shared_values.ts",
+    find: "if (table.put(part, row))",
+    replace: "globalThis.checkReplaced(name, table.get(part), row); $&",
   },
   // Nothing may reach the real kernel.
   {
