@@ -8,6 +8,7 @@ import { failingNodes } from "./delivery.ts";
 import { isAdvertised } from "./expected.ts";
 import { type Filled, intoBoxes, singlesMax, type Thing } from "./map_boxes.ts";
 import { afterChange, type MapService, mapServices, type Predicted } from "./map_services.ts";
+import { networkFaultsByNode } from "./network_faults.ts";
 import { clusterOf, subnetsOf, zoneOf } from "./nodes.ts";
 import { offNodes } from "./off_nodes.ts";
 import { grouped } from "./problems/detected.ts";
@@ -112,6 +113,8 @@ function draw(state: ClusterState, all: readonly MapService[], shown: ClusterSta
     "node",
     nodeThings.filter(({ name }) => !offNodes(state).has(name) && (part?.nodes.has(name) ?? true)),
   );
+  for (const { box, things } of nodes)
+    if (things.every(({ name }) => networkFaultsByNode(state).has(name))) box.hasNetworkFault = true;
   const nodeBoxes = boxesByName(nodes);
   const services = intoBoxes("service", all);
   for (const filled of services) connectService(filled, nodeBoxes, lines);
@@ -146,13 +149,15 @@ function nodesOf(state: ClusterState, shown: ClusterState): Thing[] {
   const dead = downNodes(state);
   return Array.from(new Set(state.speakers.all().map(({ node }) => node)).union(living), (name) => {
     const view = shown.nodes.get(name);
+    const fault = networkFaultsByNode(state).get(name);
     const states = {
       down: dead.has(name) || shown.failedNodes.has(name),
-      failing: failing.has(name),
+      failing: failing.has(name) || (fault && !fault.isShared),
       silent: silent.has(name),
+      partial: fault?.isShared,
       drained: clusterOf(shown).electorate.node(name)?.isDraining,
     };
-    const found = (["down", "failing", "silent", "drained"] as const).find((one) => states[one]);
+    const found = (["down", "failing", "silent", "partial", "drained"] as const).find((one) => states[one]);
     return { name, group: zoneOf(view) ?? "", state: found ?? "good" };
   });
 }

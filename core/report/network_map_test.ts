@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { announcement, configOf, facts, TestCluster } from "#core/cluster/testing/mod.ts";
 import { networkMap, serviceMap } from "./network_map.ts";
+import { overview } from "./overview.ts";
 
 const nodes = ["node1", "node2", "node3"];
 
@@ -60,4 +61,31 @@ test.each([
     .pass(ms);
   const moves = [{ at: 10_000 + ms, address: "192.0.2.1", from: "node1", to: "node2" }];
   expect(networkMap(cluster.speaker("node1", { absences, moves }).state).services[0].movedFrom).toBe(shown);
+});
+
+test.each([
+  [{ fault: "no-carrier" }, "failing", "network.no-carrier"],
+  [{ fault: "unreachable" }, "failing", "network.unreachable"],
+  [{ fault: "packet-loss" }, "failing", "network.packet-loss"],
+  [{ fault: "no-gateway" }, "failing", "network.no-gateway"],
+  [{ sharedFault: "no-carrier" }, "failing", "network.no-carrier"],
+  [{ sharedFault: "no-gateway" }, "partial", "network.shared-fault"],
+  [{ fault: "not-connected" }, "good", undefined],
+])("the map, the speakers and the problems agree about a node with %j", (fault, boxState, code) => {
+  const cluster = servedByAll();
+  const shownWith = (networks) => {
+    const { state } = cluster.speaker("node1", { facts: { ...facts(), networks } });
+    const { problems, speakers } = overview(state);
+    return [
+      networkMap(state).nodes.find(({ name }) => name === "node1").state,
+      speakers[0].networkFault?.why.code,
+      problems.find(({ kind }) => kind === "network-fault")?.code,
+    ];
+  };
+  expect(shownWith([{ subnet: "192.0.2.0/24", interface: "eth0", ...fault }])).toEqual([
+    boxState,
+    code,
+    code,
+  ]);
+  expect(shownWith([])).toEqual(["good", undefined, undefined]);
 });

@@ -16,6 +16,7 @@ import type { WallMs } from "#core/time/mod.ts";
 import { nodesApart, whyCordonKeepsTraffic } from "./cordons.ts";
 import { deadNodes } from "./dead_pods.ts";
 import { whyStillReceiving } from "./drains.ts";
+import { networkFaultsByNode } from "./network_faults.ts";
 import { clusterOf, zoneOf } from "./nodes.ts";
 import { offNodes } from "./off_nodes.ts";
 import type { MembershipSummary, SpeakerDetail, SpeakerRow } from "./shapes/speakers.ts";
@@ -83,6 +84,7 @@ function speakerRow(state: ClusterState, speaker: ReportingSpeaker): SpeakerRow 
     stillReceives: current && whyStillReceiving(state, current),
     connections: current?.netAdmin?.connections,
     failsCheck: current?.delivery?.failure && true,
+    networkFault: current && networkFaultsByNode(state).get(node),
     isRingBlocked: current?.ring?.isBlocked,
     cachedSince: current?.cachedSince,
     recordOnly: last?.recordOnly ?? false,

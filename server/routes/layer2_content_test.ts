@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { page, seen } from "#tests/console/client.ts";
-import { makeWorld } from "#tests/console/world/mod.ts";
+import { makeWorld, smallSize } from "#tests/console/world/mod.ts";
 
 describe("transient states of layer 2", () => {
   const middle = () => makeWorld({ nodes: 6, pools: 1, poolSize: 40, services: 30, peers: 1 });
@@ -67,4 +67,13 @@ describe("speakers", () => {
     expect(status).toBe(404);
     expect(seen(html)).toContain("There is no speaker on node elsewhere.");
   });
+});
+
+test("a node with a network fault does not count as working", async () => {
+  const world = makeWorld(smallSize);
+  expect(seen((await page("/", {}, world)).html)).toContain("Working nodes 3 / 3");
+  const params = { node: "node1", interface: "eth1", subnet: "192.0.2.0/24" };
+  world.speakers[0].networkFault = { why: { code: "network.no-carrier", params } };
+  expect(seen((await page("/", {}, world)).html)).toContain("Working nodes 2 / 3 1 with a network fault");
+  expect(seen((await page("/speakers", {}, world)).html)).toContain("Network fault");
 });

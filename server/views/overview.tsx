@@ -108,7 +108,10 @@ function Figures({ overview: { services, sessions, speakers } }: { overview: Ove
       </a>
     );
   const up = sessions.filter((session) => session.state === "Established").length;
-  const working = speakers.filter(({ answers, failsCheck }) => answers && !failsCheck).length;
+  const working = speakers.filter(
+    ({ answers, failsCheck, networkFault }) => answers && !failsCheck && !networkFault,
+  ).length;
+  const faulty = speakers.filter(({ networkFault }) => networkFault).length;
   const off = speakers.filter(({ isOff }) => isOff).length;
   const drained = speakers.filter(({ isDraining }) => isDraining).length;
   return (
@@ -127,6 +130,7 @@ function Figures({ overview: { services, sessions, speakers } }: { overview: Ove
         )}
       </Figure>
       <Figure term={t("figures.nodes")} of={[working, speakers.length - off]}>
+        {faulty > 0 && <a href="/speakers">{t("figures.networkFault", { count: faulty })}</a>}
         {off > 0 && (
           <a class="muted" href="/speakers">
             {t("figures.off", { count: off })}

@@ -91,6 +91,12 @@ export function SpeakerState({ speaker }: { speaker: SpeakerRow }) {
         )}
         {speaker.recordOnly ? <p class="muted">{t("speakers.recordOnly")}</p> : null}
         {speaker.failsCheck ? <MarkLine tone="critical" word={t("speaker.failsCheck")} /> : null}
+        {speaker.networkFault && (
+          <MarkLine
+            tone={speaker.networkFault.isShared ? "warning" : "critical"}
+            word={t("speaker.networkFault")}
+          />
+        )}
         {speaker.isRingBlocked ? <MarkLine tone="warning" word={t("speakers.ringBlocked")} /> : null}
       </>
     );

@@ -10,25 +10,13 @@ import {
 } from "#core/cluster/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import { answeringFor, routingNodes } from "../announcements.ts";
-import { clusterOf } from "../nodes.ts";
+import { cardFaults, sharedFaults } from "../network_faults.ts";
 import { namedNodes } from "../speakers.ts";
 import { type Detected, grouped, problemKey, problemOf } from "./detected.ts";
 
-const networks = computed((state) =>
-  clusterOf(state)
-    .nodes.toSorted((a, b) => compareNames(a.name, b.name))
-    .flatMap(({ name: node, facts }) => (facts?.networks ?? []).map((network) => ({ ...network, node })))
-    .filter(({ fault, sharedFault }) => fault || sharedFault),
-);
-
 /** One problem for each faulty card, with its subnets of both IP families. */
-const faultyCards = computed((state) => {
-  const faulty = networks(state).flatMap((network) => {
-    // A missing carrier needs no comparison with other nodes.
-    const fault = network.sharedFault === "no-carrier" ? network.sharedFault : network.fault;
-    return fault && fault !== "not-connected" ? { ...network, fault } : [];
-  });
-  return grouped(faulty, (each) => `${each.node} ${each.interface} ${each.fault}`).map((same) => {
+const faultyCards = computed((state) =>
+  grouped(cardFaults(state), (each) => `${each.node} ${each.interface} ${each.fault}`).map((same) => {
     const [first] = same;
     const { node, fault } = first;
     const problem = problemOf(
@@ -37,8 +25,8 @@ const faultyCards = computed((state) => {
       whyNetworkFails(node, first).params,
     );
     return { node, networks: same, problem };
-  });
-});
+  }),
+);
 
 /** The faulty card on which one of the Service's addresses is announced, for lack of a better node. */
 function cardUnder(state: ClusterState, service: string): ReturnType<typeof faultyCards>[number] | undefined {
@@ -71,8 +59,7 @@ export function networkProblems(state: ClusterState): Detected[] {
     );
     return { ...problem, services: services.length > 0 ? services.sort(compareNames) : undefined };
   });
-  const shared = networks(state).filter(({ sharedFault }) => sharedFault && sharedFault !== "no-carrier");
-  const ofSubnets = grouped(shared, ({ subnet }) => subnet).map((same) => {
+  const ofSubnets = grouped(sharedFaults(state), ({ subnet }) => subnet).map((same) => {
     const [{ subnet }] = same;
     const nodes = namedNodes(same.map(({ node }) => node));
     return problemOf("network.shared-fault", { kind: "Cluster", name: subnet }, { nodes, subnet });

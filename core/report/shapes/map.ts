@@ -35,6 +35,7 @@ const boxSchema = about(
       about("Of nodes in the map of one Service: their share of its new connections", count),
     ),
     isAnnouncer: v.optional(about("Of nodes in the map of one Service: it announces the Service", flag)),
+    hasNetworkFault: v.optional(about("Of nodes: each of them does not work in a network", flag)),
     podNames: v.optional(about("Of Pods in the map of one Service, if they are few", v.array(text))),
     amountDown: v.optional(about("Sessions that are down", count)),
     movedFrom: v.optional(

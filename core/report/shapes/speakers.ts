@@ -53,6 +53,17 @@ export const speakerSchema = v.object({
     ),
   ),
   failsCheck: v.optional(about("It fails the delivery check", flag)),
+  networkFault: v.optional(
+    about(
+      "Its node does not work in a network",
+      v.object({
+        why: reasonSchema,
+        isShared: v.optional(
+          about("No node is known to do better, so the switch or the gateway may be at fault", flag),
+        ),
+      }),
+    ),
+  ),
   isRingBlocked: v.optional(about("No other speaker is heard on the ring's port", flag)),
   cachedSince: v.optional(about("Without the API server since then", instant)),
   recordOnly: about("It lacks the privileges to announce, and records what it would do", flag),

@@ -118,6 +118,7 @@ export const en = {
   "speakers.none": "There are no speakers",
   "speakers.noneHint": "Without speakers no address is announced. Check their Pods:",
 
+  "speaker.networkFault": "Network fault",
   "speaker.failsCheck": "Does not deliver",
   "speaker.standsInFor": "Stands in for",
   "speaker.others": "Other speakers",
@@ -324,6 +325,7 @@ export const ko: Record<keyof typeof en, string> = {
   "speakers.none": "스피커가 없습니다",
   "speakers.noneHint": "스피커가 없으면 주소를 광고할 수 없습니다. 파드 상태를 확인하세요.",
 
+  "speaker.networkFault": "네트워크 장애",
   "speaker.failsCheck": "전달 실패",
   "speaker.standsInFor": "대신 응답 중인 노드",
   "speaker.others": "다른 스피커",

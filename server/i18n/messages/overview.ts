@@ -84,6 +84,7 @@ export const en = {
   "figures.pending": "{count} waiting",
   "figures.nodes": "Working nodes",
   "figures.off": "{count} switched off",
+  "figures.networkFault": "{count} with a network fault",
   "figures.drained": "{count} drained",
   "figures.sessions": "Established BGP sessions",
 
@@ -104,6 +105,7 @@ export const en = {
   "network.node.down": "down",
   "network.node.silent": "speaker does not answer",
   "network.node.failing": "does not deliver",
+  "network.node.networkFault": "network fault",
   "network.node.drained": "drained",
   "network.pods": "{count} endpoint|{count} endpoints",
   "network.services": "{count} Services",
@@ -250,6 +252,7 @@ export const ko: Record<keyof typeof en, string> = {
   "figures.pending": "{count}개 대기",
   "figures.nodes": "정상 노드",
   "figures.off": "{count}개 꺼짐",
+  "figures.networkFault": "{count}개 네트워크 장애",
   "figures.drained": "{count}개 드레인됨",
   "figures.sessions": "연결된 BGP 세션",
 
@@ -270,6 +273,7 @@ export const ko: Record<keyof typeof en, string> = {
   "network.node.down": "장애",
   "network.node.silent": "스피커 응답 없음",
   "network.node.failing": "트래픽 전달 실패",
+  "network.node.networkFault": "네트워크 장애",
   "network.node.drained": "드레인됨",
   "network.pods": "엔드포인트 {count}개",
   "network.services": "서비스 {count}개",

@@ -104,7 +104,9 @@ networkPages.get("/speakers", (c) => {
   const wanted = search.toLowerCase();
   const matching = port
     .speakers()
-    .toSorted((a, b) => Number(a.answers) - Number(b.answers))
+    .toSorted(
+      (a, b) => Number(a.answers) - Number(b.answers) || Number(!a.networkFault) - Number(!b.networkFault),
+    )
     .filter(({ node, pod, address, zone = "" }) =>
       `${node} ${pod} ${address} ${zone}`.toLowerCase().includes(wanted),
     );

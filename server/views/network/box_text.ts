@@ -57,12 +57,12 @@ const texts: Record<MapBox["kind"], Texts> = {
     href: "/layer2",
   }),
   node: (box) => {
-    const { state, amount, percent, isAnnouncer } = box;
-    const isTroubled = state === "down" || state === "silent" || state === "failing" || state === "drained";
+    const { amount, percent, isAnnouncer } = box;
+    const trouble = nodeTrouble(box);
     const announces =
-      amount !== undefined && (amount > 0 || !isTroubled) && t("network.announces", { count: amount });
+      amount !== undefined && (amount > 0 || !trouble) && t("network.announces", { count: amount });
     return nodeTexts(box, [
-      isTroubled && t(`network.node.${state}`),
+      trouble,
       announces,
       isAnnouncer === true && t("network.announcer"),
       percent !== undefined && t("network.serves", { percent }),
@@ -89,6 +89,12 @@ const texts: Record<MapBox["kind"], Texts> = {
     };
   },
 };
+
+function nodeTrouble({ state, hasNetworkFault }: MapBox): string | false {
+  if (hasNetworkFault && state !== "down") return t("network.node.networkFault");
+  const isTroubled = state === "down" || state === "silent" || state === "failing" || state === "drained";
+  return isTroubled && t(`network.node.${state}`);
+}
 
 function nodeTexts({ is, name, count }: MapBox, details: (string | false)[]): ReturnType<Texts> {
   if (is === "one") return { name, details, href: speakerPath(name) };
