@@ -1,5 +1,4 @@
-import type { ServicePhase } from "#core/cluster/mod.ts";
-import type { ServiceRow } from "#core/report/mod.ts";
+import type { Layer2Row, ServiceRow } from "#core/report/mod.ts";
 import type { Words } from "./i18n/mod.ts";
 import type { Tone } from "./views/parts/inline.tsx";
 
@@ -27,8 +26,12 @@ export function serviceMark(service: ServiceRow, { t }: Words): { tone: Tone; wo
   return { tone, word: t(key === "announced" ? "services.state.unchecked" : `service.${key}`) };
 }
 
-/** For an address without an announcer. */
-export function nobodyMark(phase: ServicePhase | undefined, { t }: Words): { tone: Tone; word: string } {
+/** For an address without a reported announcer. */
+export function nobodyMark(
+  { phase, isAnnouncerUnknown }: Pick<Layer2Row, "phase" | "isAnnouncerUnknown">,
+  { t }: Words,
+): { tone: Tone; word: string } {
+  if (isAnnouncerUnknown) return { tone: "idle", word: t("announcer.unknown") };
   return phase
     ? { tone: "info", word: t(`services.state.${phase}`) }
     : { tone: "critical", word: t("announcer.nobody") };

@@ -124,18 +124,19 @@ test("a standby misses nothing when the leader dies during an outage", async () 
 });
 
 test.each([
-  ["unknown", new Error("no route")],
-  ["down", undefined],
-])(
-  "while all speakers are silent a Service is %s, by whether the API server answers",
-  async (state, error) => {
-    const { cluster, link, periods } = await start();
-    link.error = error;
-    for (const node of ["node1", "node2", "node3"]) cluster.silence(node);
-    await pass(60);
-    expect(periods()).toEqual([error ? "up 10" : "up 20", `${state} 80`]);
-  },
-);
+  ["unknown if the API server does not answer", false, new Error("no route"), ["up 10", "unknown 80"]],
+  ["unknown if their Pods are ready", true, undefined, ["up 10", "unknown 80"]],
+  ["down if their Pods are not ready", false, undefined, ["up 20", "down 80"]],
+])("while all speakers are silent a Service is %s", async (_, ready, error, expected) => {
+  const { cluster, link, periods } = await start();
+  link.error = error;
+  for (const node of ["node1", "node2", "node3"]) {
+    const view = { name: `speaker-${node}`, nodeName: node, podIP: node, ready };
+    cluster.send({ type: "speakerPod", pod: view.name, view }).silence(node);
+  }
+  await pass(60);
+  expect(periods()).toEqual(expected);
+});
 
 test.each([
   [60, ["up 50", "unknown 120", "up 180"]],

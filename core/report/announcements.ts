@@ -168,6 +168,14 @@ export function whyUnannounced(state: ClusterState, service: string): Reason {
   return node === undefined ? why : reason("announce.speaker-unread", { node });
 }
 
+/** Whether a Service without a reported announcer may have one whose speaker the controller cannot read. */
+export function mayHaveUnreadAnnouncer(state: ClusterState, service: string): boolean {
+  return (
+    unreadCandidate(state, service) !== undefined &&
+    whyUnannounced(state, service).code === "announce.speaker-unread"
+  );
+}
+
 /** The reason that a speaker reports, or else the expected one. */
 function whyByReports(state: ClusterState, service: string): Reason {
   const [unreadable] = state.allocations.view(service)?.unreadableIngress ?? [];
@@ -196,6 +204,10 @@ function causeOf(state: ClusterState, service: string): Reason | Awaited {
 function expectedCause(state: ClusterState, key: string): Reason | Awaited {
   const service = announcedService(state, key);
   if (!service) return reason("announce.no-candidate");
+  // Without any report, no speaker is known to be alive, so the reasons below would blame a node that does not matter.
+  const unread = unreadCandidate(state, key);
+  if (unread !== undefined && clusterOf(state).living.size === 0)
+    return reason("announce.speaker-unread", { node: unread });
   if (isAdvertised(state, key, "l2Advertisements")) {
     const [address = ""] = service.view.ingress;
     const { node, why } = expectedAnswer(state, address);

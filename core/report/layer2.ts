@@ -6,6 +6,7 @@ import { electionOf, isAdvertised } from "./expected.ts";
 import { pageOf } from "./pages.ts";
 import type { Page } from "./shapes/common.ts";
 import type { Layer2Leader, Layer2Row } from "./shapes/layer2.ts";
+import { unreadAtLayer2 } from "./unread_speakers.ts";
 
 const advertised = byService((state, { key }) =>
   isAdvertised(state, key, "l2Advertisements") ? state.groups.addressesOf(key) : undefined,
@@ -62,6 +63,9 @@ function layer2Row(state: ClusterState, address: string): Layer2Row {
         yieldingTo,
       };
     }),
+    isAnnouncerUnknown:
+      (announcers.layer2Of(address).length === 0 && unreadAtLayer2(state, address) !== undefined) ||
+      undefined,
     phase: addressPhase(state, address),
     candidates: [...(election?.ranking ?? [])],
     conflicts: conflicts.length > 0 ? [...conflicts] : undefined,

@@ -1,7 +1,7 @@
 import { type ClusterState, compareNames } from "#core/cluster/mod.ts";
 import { type PoolUse, splitServiceKey } from "#core/ipam/mod.ts";
 import { compareAddress, type Family, formatAddress, formatRange, type IpAddress } from "#core/net/mod.ts";
-import { addressPhase, announcersOf } from "./announcements.ts";
+import { addressPhase, announcersOf, mayHaveUnreadAnnouncer } from "./announcements.ts";
 import { storedObject } from "./objects.ts";
 import { poolAllocation, poolPolicies } from "./pool_policies.ts";
 import { isReachable } from "./problems/reach.ts";
@@ -53,11 +53,15 @@ export function poolDetail(state: ClusterState, name: string): PoolDetail | unde
     })),
     holders: held.map(({ address, pool, services, kept }) => {
       const text = formatAddress(address);
+      const announcers = announcersOf(state, [text], services);
+      const isUnknown =
+        announcers.length === 0 && services.some((service) => mayHaveUnreadAnnouncer(state, service));
       return {
         address: text,
         pool,
         services: services.map((service) => ({ ...splitServiceKey(service), ports: portsOf(service) })),
-        announcers: announcersOf(state, [text], services),
+        announcers,
+        isAnnouncerUnknown: isUnknown || undefined,
         phase: addressPhase(state, text),
         kept,
       };

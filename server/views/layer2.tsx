@@ -107,7 +107,7 @@ function Leaders({ row }: { row: Layer2Row }) {
   const answering = leaders.filter(isAnswering);
   return (
     <>
-      {leaders.length === 0 ? <Mark {...nobodyMark(row.phase, words)} /> : null}
+      {leaders.length === 0 ? <Mark {...nobodyMark(row, words)} /> : null}
       {answering.length > 1 ? (
         <Mark tone="critical" word={t("layer2.conflict", { count: answering.length })} />
       ) : null}
@@ -164,6 +164,7 @@ function Succession({ row }: { row: Layer2Row }) {
   const { candidates, note } = row;
   const ranked = candidates.filter((one) => one.rank > 0).toSorted((a, b) => a.rank - b.rank);
   const excluded = candidates.filter((one) => one.rank === 0);
+  if (row.isAnnouncerUnknown && ranked.length === 0) return <span class="muted">–</span>;
   if (candidates.length === 0) return <span class="muted">{t("layer2.noCandidate")}</span>;
   const [, backup] = ranked;
   const more = ranked.length - 2;

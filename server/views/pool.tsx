@@ -130,9 +130,9 @@ function Holders({ pool, page }: PoolProps) {
           column.custom(t("nav.services"), "rest", (holder) =>
             servicesCell(holder, isOwner(holder) ? undefined : owners.get(holder.address)),
           ),
-          column.text(t("column.announcer"), 21, ({ announcers, phase }) =>
+          column.text(t("column.announcer"), 21, ({ announcers, ...holder }) =>
             announcers.length === 0 ? (
-              <Mark {...nobodyMark(phase, words)} />
+              <Mark {...nobodyMark(holder, words)} />
             ) : (
               <AnnouncerList announcers={announcers} />
             ),

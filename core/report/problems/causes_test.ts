@@ -2,7 +2,9 @@ import { describe, expect, test } from "bun:test";
 import { announcement, configOf, facts, session, TestCluster } from "#core/cluster/testing/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { electionOf } from "../expected.ts";
+import { layer2Page } from "../layer2.ts";
 import { overview } from "../overview.ts";
+import { poolDetail } from "../pools.ts";
 import { isSameOutcome, Prediction } from "../prediction.ts";
 import { serviceDetail, servicePage } from "../services.ts";
 import { needsAttention } from "./views.ts";
@@ -433,6 +435,48 @@ describe("a speaker that the controller cannot read", () => {
   test("does not excuse a Service that it may not announce", () => {
     expect(surfaces(onlyOnNode2(unread("node1"))).page).toEqual([false, "service.unannounced"]);
     expect(surfaces(unread("node1", [lan]).pass(20_000)).reachable).toBe(0);
+  });
+
+  const allUnread = (objects) => unread("node1", objects).silence("node2").silence("node3");
+  const unknownInLists = ({ state }) => [
+    layer2Page(state, { search: "", page: 1, pageSize: 9 }).rows[0].isAnnouncerUnknown,
+    poolDetail(state, "lan").holders[0].isAnnouncerUnknown,
+  ];
+
+  test("makes the announcer unknown in the lists, if it may be the announcer", () => {
+    expect(unknownInLists(unread("node1").pass(20_000))).toEqual([true, true]);
+    expect(unknownInLists(allUnread().pass(20_000))).toEqual([true, true]);
+    expect(unknownInLists(onlyOnNode2(unread("node1")))).toEqual([undefined, undefined]);
+  });
+
+  test.each([6_000, 100_000, 3_600_000])("takes no Service down after %d ms without any report", (ms) => {
+    const expected = { reachable: 1, listedAsDown: 0, exitCode: 1, page: [true, undefined] };
+    for (const objects of [
+      [lan, l2],
+      [routed, bgp(), peer()],
+    ]) {
+      expect(surfaces(allUnread(objects).pass(ms))).toMatchObject(expected);
+      expect(surfaces(onlyOnNode2(allUnread(objects).pass(ms)))).toMatchObject(expected);
+      expect(surfaces(allUnread(objects).service("web", {}, []).pass(ms)).reachable).toBe(0);
+    }
+  });
+
+  test("sends no route without a BGPPeer", () => {
+    expect(surfaces(allUnread([routed, bgp()]).pass(20_000)).reachable).toBe(0);
+  });
+
+  test.each([
+    ["its Pod is not ready", { ready: false }, {}],
+    ["its Pod is being deleted", { endsAt: 12_000 }, {}],
+    ["its node is unreachable", {}, { isUnreachable: true }],
+  ])("is gone if no speaker can be read and %s", (_, ofPod, ofNode) => {
+    const cluster = allUnread();
+    for (const node of nodes) {
+      const view = { name: `speaker-${node}`, nodeName: node, podIP: node, ready: true, ...ofPod };
+      cluster.node(node, ofNode).send({ type: "speakerPod", pod: view.name, view });
+    }
+    expect(surfaces(cluster.pass(20_000))).toMatchObject({ reachable: 0, listedAsDown: 1, exitCode: 1 });
+    expect(unknownInLists(cluster)).toEqual([undefined, undefined]);
   });
 
   test("is the only problem if no speaker can be read", () => {

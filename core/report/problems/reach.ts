@@ -20,7 +20,13 @@ import { parseAddress } from "#core/net/mod.ts";
 import { isProblemCode, problemTable, rowOf } from "#core/problem/mod.ts";
 import type { Rows } from "#core/table/mod.ts";
 import { familyOf } from "#core/traffic/mod.ts";
-import { answeringFor, answeringNodes, routingNodes, whyUnannounced, whyUnrouted } from "../announcements.ts";
+import {
+  answeringFor,
+  answeringNodes,
+  mayHaveUnreadAnnouncer,
+  routingNodes,
+  whyUnrouted,
+} from "../announcements.ts";
 import { nodesWithAllPods } from "../dead_pods.ts";
 import { unansweredServices } from "../delivery.ts";
 import { announcedService, expectedRoutes, isAdvertised, whyContested } from "../expected.ts";
@@ -29,7 +35,6 @@ import { clusterOf } from "../nodes.ts";
 import { isSilenced } from "../objects.ts";
 import { droppedBy, proofsOf } from "../proofs.ts";
 import { downNodes, namedNodes } from "../speakers.ts";
-import { isHeardByOthers, unreadCandidate } from "../unread_speakers.ts";
 import { type Detected, grouped, inOrder, problemOf } from "./detected.ts";
 import { ofFinding } from "./of_configuration.ts";
 import { announcerCutOff } from "./of_networks.ts";
@@ -45,13 +50,12 @@ export function isReachable(state: ClusterState, service: string): boolean {
   return state.basis ? !obstacleOf(state, service) : !unreachableServices(state).has(service);
 }
 
-/** The Services that the other speakers leave to a live speaker that the controller cannot read. */
-export const presumedServices: OfState<Rows<true>> = byService((state, { key, status }) => {
-  const node = status === "unannounced" ? unreadCandidate(state, key) : undefined;
-  if (node === undefined || !isHeardByOthers(state, node) || withoutLivingPod(state).has(key))
-    return undefined;
-  return whyUnannounced(state, key).code === "announce.speaker-unread" || undefined;
-});
+/** The Services that a running speaker may announce, although the controller cannot read it. */
+export const presumedServices: OfState<Rows<true>> = byService(
+  (state, { key, status }) =>
+    (status === "unannounced" && mayHaveUnreadAnnouncer(state, key) && !withoutLivingPod(state).has(key)) ||
+    undefined,
+);
 
 /** An admin has silenced the reason why we do not announce it. */
 export function isAnnouncedElsewhere(state: ClusterState, service: string): boolean {

@@ -5,6 +5,7 @@ import {
   announcementSchema,
   conflictSchema,
   count,
+  flag,
   frameCountsSchema,
   reasonSchema,
   text,
@@ -37,7 +38,10 @@ const candidateSchema = v.object({
 export const layer2Schema = v.object({
   address: text,
   services: v.array(v.object(serviceName)),
-  leaders: about("The announcers. Two are a conflict; with none nobody answers.", v.array(leaderSchema)),
+  leaders: about("The reported announcers. Two are a conflict.", v.array(leaderSchema)),
+  isAnnouncerUnknown: v.optional(
+    about("No announcer is reported, but the controller cannot read a speaker that may be one", flag),
+  ),
   phase: v.optional(about("Of its Services", v.picklist(servicePhases))),
   candidates: v.array(candidateSchema),
   conflicts: v.optional(

@@ -130,6 +130,9 @@ const holderSchema = about(
     pool: text,
     services: v.array(v.object({ ...serviceName, ports: texts })),
     announcers: v.array(announcerSchema),
+    isAnnouncerUnknown: v.optional(
+      about("No announcer is reported, but the controller cannot read a speaker that may be one", flag),
+    ),
     phase: v.optional(about("Of its Services", v.picklist(servicePhases))),
     kept: v.optional(
       about("The pool excludes the address, or no longer contains it", v.picklist(["excluded", "outside"])),

@@ -86,6 +86,7 @@ export const en = {
   "column.why": "Reason",
 
   "announcer.nobody": "nobody",
+  "announcer.unknown": "unknown",
 
   "nodes.count": "{count} node|{count} nodes",
   "nodes.more": "{count} more",
@@ -210,6 +211,7 @@ export const ko: Record<keyof typeof en, string> = {
   "column.why": "이유",
 
   "announcer.nobody": "없음",
+  "announcer.unknown": "알 수 없음",
 
   "nodes.count": "노드 {count}개",
   "nodes.more": "외 {count}개",
