@@ -14,6 +14,7 @@ import {
   issuesOf,
   serviceVerdicts,
   speakerRows,
+  standbyRouters,
 } from "#core/report/mod.ts";
 import { ComponentMetrics } from "#server/controller/mod.ts";
 import type { Context } from "./context.ts";
@@ -75,6 +76,14 @@ export class ControllerMetrics extends ComponentMetrics {
       "Speakers that do not answer because their node is off on purpose",
       [],
       (gauge) => gauge.set(speakerRows(state).filter(({ isOff }) => isOff).length),
+    );
+    this.#collected(
+      "metallb_controller_standby_router",
+      "1 for each router whose sessions are down on purpose",
+      ["peer", "vrf"],
+      (gauge) => {
+        for (const labels of standbyRouters(state)) gauge.set(labels, 1);
+      },
     );
   }
 

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from "bun:test";
-import { announcement, configOf, TestCluster } from "#core/cluster/testing/mod.ts";
+import { announcement, configOf, session, TestCluster } from "#core/cluster/testing/mod.ts";
 import { ManualClock } from "#k8s/testing/mod.ts";
 import { EventLoop } from "./event_loop.ts";
 import { isFailure } from "./leader/allocation_events.ts";
@@ -148,5 +148,42 @@ describe("ControllerMetrics", () => {
     expect(await read("metallb_build_info")).toEqual({ [`version="1.2.3",runtime="bun ${Bun.version}"`]: 1 });
     expect(await read("metallb_controller_speakers")).toEqual({ 'answers="true"': 1, 'answers="false"': 1 });
     expect((await read("process_resident_memory_bytes"))[""]).toBeGreaterThan(1e6);
+  });
+});
+
+describe("the metric of standby routers", () => {
+  const [up, down] = [{ state: "Established" }, { state: "Idle" }];
+  const otherAs = {
+    ...down,
+    peerASN: 64513,
+    lastError: { at: 0, text: "the peer says it is AS 7; expected 64513" },
+  };
+  const peers = ["a", "b"].map((name, index) => ({
+    ...configOf("BGPPeer", name, { myASN: 64512, peerASN: 64513, peerAddress: `192.0.2.${index + 1}` }),
+    metadata: { name, annotations: { "metallb.io/ignore-findings": "bgp.session-down" } },
+  }));
+
+  test.each([
+    ["names the standby", { a: up, b: down }, { a: up, b: down }, [2]],
+    [
+      "leaves the active router to alert for a node without both",
+      { a: up, b: down },
+      { a: down, b: down },
+      [2],
+    ],
+    ["names both if the nodes use different ones", { a: up, b: down }, { a: down, b: up }, [2, 1]],
+    ["is empty if all routers are lost", { a: down, b: down }, { a: down, b: down }, []],
+    ["leaves out a node's only router", { a: up, b: down }, { b: down }, []],
+    ["leaves out a router with another AS number", { a: up, b: down }, { a: up, b: otherAs }, []],
+  ])("%s", async (_, node1, node2, hosts) => {
+    const { cluster, read } = start();
+    cluster.configure(...peers);
+    for (const [node, all] of Object.entries({ node1, node2 }))
+      cluster.speaker(node, {
+        sessions: Object.entries(all).map(([peer, more]) => session({ node, peer, ...more })),
+      });
+    expect(await read("metallb_controller_standby_router")).toEqual(
+      Object.fromEntries(hosts.map((host) => [`peer="192.0.2.${host}",vrf="default"`, 1])),
+    );
   });
 });

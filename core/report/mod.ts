@@ -69,4 +69,5 @@ export {
   speakerRows,
 } from "./speakers.ts";
 export { staleRoutes } from "./stale_routes.ts";
+export { standbyRouters } from "./standby_routers.ts";
 export { type Tenant, tenantOf, visibleEffects, visibleTo } from "./tenant.ts";

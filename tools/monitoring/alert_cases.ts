@@ -33,6 +33,18 @@ const layer2 = (name: string) => `metallb_layer2_${name}_total{ip="192.0.2.9",no
 const members = (instance: string, state = "alive") =>
   `metallb_speaker_members{state="${state}",instance="${instance}"}`;
 
+/** A standby router is quiet. The alert fires if the controller has gone, or if it excuses only another router or VRF. */
+function standbyCases(alert: string, metric: string): AlertCase[] {
+  const down = { [`${metric}{${peer}}`]: "0x10" };
+  const standby = (address: string, vrf = "default"): string =>
+    `metallb_controller_standby_router{instance="c1",peer="${address}",vrf="${vrf}"}`;
+  const quiet = { ...down, [standby("192.0.2.1")]: "1x10" };
+  return [
+    { [standby("192.0.2.1")]: "1 1 stale" },
+    { [standby("192.0.2.2")]: "1x10", [standby("192.0.2.1", "red")]: "1x10" },
+  ].map((series) => ({ alert, at: "5m", firing: { ...down, ...series }, labels: peerLabels, quiet }));
+}
+
 export const alertCases: readonly AlertCase[] = [
   {
     alert: "MetalLBStaleConfig",
@@ -76,6 +88,7 @@ export const alertCases: readonly AlertCase[] = [
     labels: { pool: "a" },
     quiet: pool("95x20"),
   },
+  ...standbyCases("MetalLBBGPSessionDown", "metallb_bgp_session_up"),
   {
     alert: "MetalLBBGPSessionDown",
     at: "5m",
@@ -214,6 +227,7 @@ export const alertCases: readonly AlertCase[] = [
       [announced("n2")]: "1x30",
     },
   },
+  ...standbyCases("MetalLBBFDSessionDown", "metallb_bfd_session_up"),
   {
     alert: "MetalLBBFDSessionDown",
     at: "5m",

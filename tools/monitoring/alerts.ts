@@ -22,6 +22,8 @@ const usage = (percent: number): Alert => ({
 });
 
 const where = "{{ $labels.instance }}";
+/** Without a controller the series is missing, so every session that is down alerts. */
+const unlessStandby = "unless on (peer, vrf) metallb_controller_standby_router";
 
 /** The alerts that MetalLB has too. */
 const metallbs: readonly Alert[] = [
@@ -57,7 +59,7 @@ const metallbs: readonly Alert[] = [
   {
     name: "MetalLBBGPSessionDown",
     severity: "critical",
-    expr: "metallb_bgp_session_up == 0",
+    expr: `metallb_bgp_session_up == 0 ${unlessStandby}`,
     for: "1m",
     summary: `The BGP session of ${where} with {{ $labels.peer }} is down`,
     description: "The console's BGP page and kubectl get bgpsessionstates -A show its last error.",
@@ -179,7 +181,7 @@ const sessions: readonly Alert[] = [
   {
     name: "MetalLBBFDSessionDown",
     severity: "critical",
-    expr: "metallb_bfd_session_up == 0",
+    expr: `metallb_bfd_session_up == 0 ${unlessStandby}`,
     for: "1m",
     summary: `The BFD session of ${where} with {{ $labels.peer }} is down`,
     description: "The BGP session stays down until BFD is up again.",

@@ -1,11 +1,11 @@
 /** Problems of BGPPeers and their routers. */
 import { type BgpSessionRow, type ClusterState, compareNames, reportOf } from "#core/cluster/mod.ts";
 import { isProblemCode, type Subject } from "#core/problem/mod.ts";
-import { type Reason, reason } from "#core/reason/mod.ts";
+import { reason } from "#core/reason/mod.ts";
 import { isoSeconds } from "#core/time/mod.ts";
 import { deadNodes } from "../dead_pods.ts";
 import { importProblems } from "../routing.ts";
-import { namedNodes, sessionRows, silentSpeakers } from "../speakers.ts";
+import { namedNodes, sessionRows, silentSpeakers, whyOtherAs } from "../speakers.ts";
 import { hasStaleRoute, staleRoutes } from "../stale_routes.ts";
 import { isOnStandby } from "../standby_routers.ts";
 import { type Detected, type Detector, grouped, problemOf } from "./detected.ts";
@@ -89,15 +89,6 @@ function routesToDeadNodes(state: ClusterState): Detected[] {
       services: services.sort(compareNames),
     };
   });
-}
-
-function whyOtherAs({ lastError, address, peer, peerASN: asked }: BgpSessionRow): Reason | undefined {
-  if (lastError?.why) return lastError.why.code === "bgp.other-as" ? lastError.why : undefined;
-  // Speakers before 0.3.0 send only the text.
-  const [, actual] = /the peer says it is AS (\d+);/.exec(lastError?.text ?? "") ?? [];
-  return actual && asked
-    ? reason("bgp.other-as", { address, actual: Number(actual), peer, asked })
-    : undefined;
 }
 
 /** The router refuses it, or the BGPPeer does not ask for it. */

@@ -68,7 +68,7 @@ spec:
         {{- if .bgpSessionDown.enabled }}
         - alert: MetalLBBGPSessionDown
           expr: >-
-            metallb_bgp_session_up == 0
+            metallb_bgp_session_up == 0 unless on (peer, vrf) metallb_controller_standby_router
           for: 1m
           labels:
             {{- toYaml .bgpSessionDown.labels | nindent 12 }}
@@ -226,7 +226,7 @@ spec:
         {{- if and .moreAlerts.enabled (not (has "MetalLBBFDSessionDown" .moreAlerts.except)) }}
         - alert: MetalLBBFDSessionDown
           expr: >-
-            metallb_bfd_session_up == 0
+            metallb_bfd_session_up == 0 unless on (peer, vrf) metallb_controller_standby_router
           for: 1m
           labels:
             severity: critical

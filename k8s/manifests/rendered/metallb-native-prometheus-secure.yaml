@@ -3059,7 +3059,7 @@ spec:
           its last error.
         summary: The BGP session of {{ $labels.instance }} with {{ $labels.peer }}
           is down
-      expr: metallb_bgp_session_up == 0
+      expr: metallb_bgp_session_up == 0 unless on (peer, vrf) metallb_controller_standby_router
       for: 1m
       labels:
         severity: critical
@@ -3200,7 +3200,7 @@ spec:
         description: The BGP session stays down until BFD is up again.
         summary: The BFD session of {{ $labels.instance }} with {{ $labels.peer }}
           is down
-      expr: metallb_bfd_session_up == 0
+      expr: metallb_bfd_session_up == 0 unless on (peer, vrf) metallb_controller_standby_router
       for: 1m
       labels:
         severity: critical

@@ -48,7 +48,7 @@ groups:
           summary: "풀 {{ $labels.pool }}: 주소의 95% 넘게 사용 중입니다"
           description: 주소의 {{ printf "%.0f" $value }} %를 사용 중입니다. 범위를 추가하거나 풀을 새로 만드세요.
       - alert: MetalLBBGPSessionDown
-        expr: metallb_bgp_session_up == 0
+        expr: metallb_bgp_session_up == 0 unless on (peer, vrf) metallb_controller_standby_router
         for: 1m
         labels:
           severity: critical
@@ -161,7 +161,7 @@ groups:
           summary: "{{ $labels.instance }} → {{ $labels.peer }}: 광고하는 프리픽스가 없습니다"
           description: 다른 피어에는 광고하고 있습니다. 광고 설정에 피어가 지정되어 있거나 엔드포인트가 다른 노드에만 있다면 정상입니다.
       - alert: MetalLBBFDSessionDown
-        expr: metallb_bfd_session_up == 0
+        expr: metallb_bfd_session_up == 0 unless on (peer, vrf) metallb_controller_standby_router
         for: 1m
         labels:
           severity: critical

@@ -48,7 +48,7 @@ groups:
           summary: Pool {{ $labels.pool }} is more than 95 % full
           description: '{{ printf "%.0f" $value }} % of its addresses are in use. Add a range or another pool.'
       - alert: MetalLBBGPSessionDown
-        expr: metallb_bgp_session_up == 0
+        expr: metallb_bgp_session_up == 0 unless on (peer, vrf) metallb_controller_standby_router
         for: 1m
         labels:
           severity: critical
@@ -161,7 +161,7 @@ groups:
           summary: "{{ $labels.instance }} announces no prefix to {{ $labels.peer }}"
           description: Other peers receive routes. This is intended if advertisements select peers or all local endpoints are on other nodes.
       - alert: MetalLBBFDSessionDown
-        expr: metallb_bfd_session_up == 0
+        expr: metallb_bfd_session_up == 0 unless on (peer, vrf) metallb_controller_standby_router
         for: 1m
         labels:
           severity: critical
