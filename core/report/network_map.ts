@@ -1,6 +1,13 @@
 /* The way of the traffic as four columns: routers and LANs, nodes, Services, and the nodes of their Pods. */
 
-import { type ClusterState, compareNames, computed, type OfState, trafficStepMs } from "#core/cluster/mod.ts";
+import {
+  type ClusterState,
+  compareNames,
+  computed,
+  isCutOff,
+  type OfState,
+  trafficStepMs,
+} from "#core/cluster/mod.ts";
 import { bgpAdvertisementsOf, isSentTo } from "#core/config/mod.ts";
 import { splitServiceKey } from "#core/ipam/mod.ts";
 import { missingOf } from "./announcements.ts";
@@ -8,7 +15,7 @@ import { failingNodes } from "./delivery.ts";
 import { isAdvertised } from "./expected.ts";
 import { type Filled, intoBoxes, singlesMax, type Thing } from "./map_boxes.ts";
 import { afterChange, type MapService, mapServices, type Predicted } from "./map_services.ts";
-import { networkFaultsByNode } from "./network_faults.ts";
+import { cardFaults, networkFaultsByNode } from "./network_faults.ts";
 import { clusterOf, subnetsOf, zoneOf } from "./nodes.ts";
 import { offNodes } from "./off_nodes.ts";
 import { grouped } from "./problems/detected.ts";
@@ -253,7 +260,17 @@ function lansOf(state: ClusterState, part: Part | undefined): (Thing & { nodes: 
   if (wanted.length === 0) return [];
   const known = subnetsOf(state).filter(({ pools }) => pools.some((pool) => wanted.includes(pool)));
   const subnets = known.length > 0 ? known : [{ prefix: "", nodes: [...clusterOf(state).living] }];
-  return subnets.map(({ prefix, nodes }) => ({ name: prefix, group: "", state: "good", nodes }));
+  const cutOff = new Set(
+    cardFaults(state)
+      .filter(isCutOff)
+      .map(({ node, subnet }) => `${node} ${subnet}`),
+  );
+  return subnets.map(({ prefix, nodes }) => ({
+    name: prefix,
+    group: "",
+    state: "good",
+    nodes: nodes.filter((node) => !cutOff.has(`${node} ${prefix}`)),
+  }));
 }
 
 /** The Pods that serve the Services, by the nodes that they run on. If they are few and all `named`, the boxes list them. */

@@ -89,3 +89,11 @@ test.each([
   ]);
   expect(shownWith([])).toEqual(["good", undefined, undefined]);
 });
+
+test("no line leads from a LAN to a node that is cut off from it", () => {
+  const interfaces = [{ name: "eth0", connected: ["192.0.2.0/24"] }];
+  const networks = [{ subnet: "192.0.2.0/24", interface: "eth0", fault: "unreachable" }];
+  const { state } = servedByAll().speaker("node1", { facts: { ...facts(), interfaces, networks } });
+  const lines = networkMap(state).lines.filter(({ kind }) => kind === "lan");
+  expect(lines.map(({ to }) => to)).toEqual(["node:node2", "node:node3"]);
+});

@@ -30,7 +30,11 @@ export function SpeakerRegion(props: SpeakerProps) {
   return (
     <div {...region(regionId, speakerPath(speaker.node), ["speakers", "layer2", "history"])} class="stack">
       <Facts speaker={speaker} />
-      {speaker.networkFault && <p>{words.headline(speaker.networkFault.why)}.</p>}
+      {speaker.networkFault && (
+        <p>
+          <strong>{t("speaker.networkFault")}:</strong> {words.headline(speaker.networkFault.why)}.
+        </p>
+      )}
       {failure === undefined ? null : (
         <ul class="attention">
           <Notice tone="critical" since={failure.since}>
