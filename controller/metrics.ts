@@ -223,7 +223,7 @@ export class ControllerMetrics extends ComponentMetrics {
       "1 for each Service with an address: it answers, is announced and not checked, or is down",
       ["service", "health"],
       (gauge) => {
-        // Without the speakers' reports every Service would count as down, and fire an alert.
+        // Without the speakers' reports the health of every Service is unknown.
         if (hasStoppedPolling(state)) return;
         for (const [service, { health }] of serviceVerdicts(state))
           if (health) gauge.set({ service, health }, 1);
