@@ -3,9 +3,8 @@
  * gateways and CPU limit, and provides that to the other parts.
  */
 
-import type { InterfaceState } from "./data_plane.ts";
 import { log } from "./events.ts";
-import { essentialPart, type Handlers, type View } from "./part.ts";
+import { essentialPart, type Handlers } from "./part.ts";
 import type { ProvidedValues } from "./values.ts";
 
 const provides = [
@@ -61,9 +60,4 @@ class LocalNode {
   results(): NodeValues {
     return this.#node;
   }
-}
-
-/** Returns the interface that carries this node's heartbeats. */
-export function heartbeatCardOf({ interfaces, settings }: View<"interfaces">): InterfaceState | undefined {
-  return interfaces?.find(({ addresses }) => addresses.includes(settings.memberlistAddress));
 }

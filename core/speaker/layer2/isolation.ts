@@ -10,7 +10,7 @@ import type { Isolation } from "#core/l2/mod.ts";
 import { isLinkLocal, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { log } from "../events.ts";
-import { heartbeatCardOf } from "../local_node.ts";
+import { heartbeatCardOf } from "../heartbeat_card.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 
 /** The gateway is asked like a node, under a name that no node can have. */

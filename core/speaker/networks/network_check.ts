@@ -9,7 +9,7 @@ import { type PrefixText, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { NetworkPlan } from "../data_plane.ts";
 import { log } from "../events.ts";
-import { heartbeatCardOf } from "../local_node.ts";
+import { heartbeatCardOf } from "../heartbeat_card.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import { type Attachment, attachmentsOf } from "./attachments.ts";
 import { NetworkVerdict } from "./verdict.ts";
