@@ -28,3 +28,8 @@ export function preferShortSlices(): void {
   view.setUint32(24, sliceNs, true);
   libc().syscall(call.set, 0, pointer, 0, 0);
 }
+
+/** Returns the CPU time of this thread's own code. The kernel's is left out, because it grows when the node is short of memory. */
+export function threadUserMs(): number {
+  return process.threadCpuUsage().user / 1_000;
+}

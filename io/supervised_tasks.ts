@@ -2,6 +2,8 @@ import { type Clock, Deadline, momentOf } from "#clock/mod.ts";
 import {
   type FeatureChange,
   logLineOf,
+  type Meter,
+  noMeter,
   type StoppedFeature,
   type Supervised,
   Supervisor,
@@ -19,6 +21,8 @@ export interface FeatureScope {
   readonly signal: AbortSignal;
   /** Wraps a callback that the feature gives to other code. The wrapper does nothing after the run has ended. */
   guard<Args extends unknown[]>(callback: (...args: Args) => unknown): (...args: Args) => void;
+  /** Counts the CPU time of work that follows an `await` for this feature. Calls, timers and guarded callbacks always count. */
+  measure<Result>(work: () => Result): Result;
   /** Watches a promise that nobody awaits. */
   spawn(task: Promise<unknown>): void;
   /** Calls back when the run ends. Unlike in a listener of the signal, an exception there does not end the process. */
@@ -27,6 +31,7 @@ export interface FeatureScope {
 
 interface Runtime {
   readonly log: Logger;
+  readonly meter?: Meter;
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
@@ -66,6 +71,8 @@ export class TaskSupervisor {
     create: (scope: FeatureScope) => Instance,
     until: AbortSignal = this.runtime.signal,
   ): Supervised<Instance> {
+    const { meter } = this.runtime;
+    const measure: FeatureScope["measure"] = (work) => (meter ?? noMeter).measure(name, work);
     let run = new AbortController();
     let cleanUps = new DisposableStack();
     const end = (): void => {
@@ -74,11 +81,12 @@ export class TaskSupervisor {
     };
     const supervised: Supervised<Instance> = this.#supervisor.supervise({
       name,
+      meter,
       start: (fail) => {
         run = new AbortController();
         cleanUps = new DisposableStack();
         if (until.aborted) run.abort();
-        return create(scopeOf(this.runtime.clock, run.signal, cleanUps, fail));
+        return create(scopeOf(this.runtime.clock, run.signal, cleanUps, fail, measure));
       },
       stop: end,
     });
@@ -118,6 +126,7 @@ function scopeOf(
   signal: AbortSignal,
   cleanUps: DisposableStack,
   failFeature: (error: unknown) => void,
+  measure: FeatureScope["measure"],
 ): FeatureScope {
   // A late exception of an earlier run must not stop the current one.
   const fail = (error: unknown): void => {
@@ -129,7 +138,7 @@ function scopeOf(
     (...args) => {
       if (signal.aborted) return;
       try {
-        const result = callback(...args);
+        const result = measure(() => callback(...args));
         if (result instanceof Promise) spawn(result);
       } catch (error) {
         fail(error);
@@ -142,5 +151,5 @@ function scopeOf(
     after: (delayMs, callback) => clock.after(delayMs, guard(callback)),
   };
   const defer = (cleanUp: () => void): void => (cleanUps.disposed ? cleanUp() : cleanUps.defer(cleanUp));
-  return { clock: guardedClock, signal, guard, spawn, defer };
+  return { clock: guardedClock, signal, guard, measure, spawn, defer };
 }

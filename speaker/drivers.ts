@@ -88,7 +88,9 @@ function trafficCounters(context: DriverContext): Counters {
 }
 
 function openKernel({ connection: { options, clock }, scope, openKernel }: DriverContext): Kernel {
-  return openKernel?.() ?? new LinuxKernel(options.netAdmin?.routeProtocol ?? 0, clock, scope.guard);
+  return (
+    openKernel?.() ?? new LinuxKernel(options.netAdmin?.routeProtocol ?? 0, clock, scope.guard, scope.measure)
+  );
 }
 
 /** A question that was never asked gets no answer either. Core therefore counts no node as dead while this driver is stopped. */

@@ -14,6 +14,7 @@ import type { Supervised } from "#core/supervisor/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { ComponentMetrics } from "#server/metrics/mod.ts";
 import type { BgpSpeaker } from "./bgp/mod.ts";
+import type { FeatureTimes } from "./feature_times.ts";
 
 /** The Prometheus metrics of a speaker. Most of them are read from its current state at each scrape. */
 export class SpeakerMetrics extends ComponentMetrics {
@@ -62,6 +63,25 @@ export class SpeakerMetrics extends ComponentMetrics {
   /** Call this before {@link collectThrough}, so that these series are served while the others have stopped. */
   watchStoppedFeatures(speaker: Speaker): void {
     this.watchFeatures({ failures: this.#featureFailures, stopped: () => speaker.stoppedFeatures() });
+  }
+
+  watchFeatureTimes(times: FeatureTimes, features: ReadonlySet<string>): void {
+    this.liveCounter(
+      "metallb_feature_cpu_seconds_total",
+      "Sampled CPU time of the feature in the main thread",
+      ["feature"],
+      (counter) => {
+        for (const feature of features) counter.inc({ feature }, (times.totalsMs.get(feature) ?? 0) / 1_000);
+      },
+    );
+    this.live(
+      "metallb_feature_slow_seconds",
+      "The longest CPU time for which a slow feature has held the main thread",
+      ["feature"],
+      (gauge) => {
+        for (const { feature, cpuMs } of times.slowFeatures() ?? []) gauge.set({ feature }, cpuMs / 1_000);
+      },
+    );
   }
 
   countFailure(feature: string): void {

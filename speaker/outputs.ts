@@ -1,5 +1,5 @@
 import type { Speaker, SpeakerEvent } from "#core/speaker/mod.ts";
-import { logLineOf } from "#core/supervisor/mod.ts";
+import { logLineOf, type Meter } from "#core/supervisor/mod.ts";
 import { defaultGateways } from "#io/mod.ts";
 import { sharedValue } from "#k8s/mod.ts";
 import type { Outputs } from "./actions.ts";
@@ -13,12 +13,13 @@ import { superviseDrivers } from "./supervised_drivers.ts";
 interface Given extends Pick<Outputs, "dataPlane" | "gossip">, Pick<SpeakerDependencies, "openKernel"> {
   /** Aborts when the speaker has stopped. Some drivers still work after it has begun to stop. */
   readonly finished: AbortSignal;
+  readonly meter?: Meter;
 }
 
 /** Creates the drivers on which a speaker acts, and connects them so that what they learn reaches its core as events. */
 export function openOutputs(
   connection: Connection,
-  { dataPlane, gossip, openKernel, finished }: Given,
+  { dataPlane, gossip, openKernel, finished, meter }: Given,
   speaker: Speaker,
   send: (event: SpeakerEvent) => void,
 ): Outputs {
@@ -54,7 +55,7 @@ export function openOutputs(
   const rollout = new Rollout(connection, speaker, bgp);
   const memory = new DriverMemory();
   const essentials = { speaker, bgp, incumbents, rollout, memory, openKernel, send };
-  const drivers = superviseDrivers(connection, essentials, finished);
+  const drivers = superviseDrivers(connection, essentials, finished, meter);
   metrics.watchStoppedFeatures(speaker);
   metrics.collectThrough(drivers.metrics);
   return { dataPlane, gossip, bgp, routes, incumbents, rollout, drivers, memory, metrics, version, log };

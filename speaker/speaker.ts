@@ -15,6 +15,7 @@ import { carryOut, type Outputs } from "./actions.ts";
 import { SpeakerConfiguration, sendClusterEvents, whyNoSuccessor } from "./cluster/mod.ts";
 import type { Connection, SpeakerDependencies } from "./connection.ts";
 import { openDataPlane } from "./data_plane/mod.ts";
+import { FeatureTimes } from "./feature_times.ts";
 import { kernelTables } from "./kernel/mod.ts";
 import { Inbox, runLoop } from "./loop.ts";
 import { openMemberlist, ringSecret, SecretWatch, watchOwnAddress } from "./members/mod.ts";
@@ -79,17 +80,21 @@ async function start(
   const inbox = new Inbox();
   const { send } = inbox;
   const settings = { ...options, namespace, hasDataPlane: dataPlane !== undefined };
-  const speaker = new Speaker(settings, kernelTables, momentOf(clock), () => send({ type: "tick" }));
+  const times = new FeatureTimes(connection);
+  const { meter } = times;
+  const speaker = new Speaker(settings, kernelTables, momentOf(clock), () => send({ type: "tick" }), meter);
+  times.isStarting = () => speaker.view.phase !== "running";
   const finished = new AbortController();
   const outputs: Outputs = openOutputs(
     connection,
-    { dataPlane, gossip, openKernel: dependencies.openKernel, finished: finished.signal },
+    { dataPlane, gossip, meter, openKernel: dependencies.openKernel, finished: finished.signal },
     speaker,
     send,
   );
   const { drivers, rollout } = outputs;
   const configuration = new SpeakerConfiguration(connection, send);
   metrics.watch(speaker, outputs.bgp);
+  metrics.watchFeatureTimes(times, new Set([...speaker.partNames, ...Object.keys(drivers)]));
   if (options.netAdmin) metrics.watchTraffic(() => countsOf(drivers), speaker);
   const loop = runLoop(
     speaker,
@@ -127,6 +132,7 @@ async function start(
       changedFiles: drivers["file-watch"].call(({ changed }) =>
         changed.length > 0 ? [...changed] : undefined,
       ),
+      slowFeatures: times.slowFeatures(),
       secretFault: secretWatch?.fault,
       issues: [...configuration.issues],
     }),

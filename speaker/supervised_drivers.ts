@@ -1,4 +1,4 @@
-import type { Supervised } from "#core/supervisor/mod.ts";
+import type { Meter, Supervised } from "#core/supervisor/mod.ts";
 import { TaskSupervisor } from "#io/mod.ts";
 import type { Connection } from "./connection.ts";
 import type { Essentials } from "./driver_context.ts";
@@ -14,8 +14,9 @@ export function superviseDrivers(
   connection: Connection,
   essentials: Essentials,
   finished: AbortSignal,
+  meter: Meter | undefined,
 ): Drivers {
-  const supervisor: TaskSupervisor = new TaskSupervisor(connection, () =>
+  const supervisor: TaskSupervisor = new TaskSupervisor({ ...connection, meter }, () =>
     essentials.send({ type: "drivers-stopped", thread: "main", stopped: supervisor.stopped() }),
   );
   const entries = Object.entries<DriverDefinition>(optionalDrivers).map(([name, { isEnabled, create }]) => {

@@ -251,6 +251,7 @@ function summaryOf(
     changedFiles: report.changedFiles,
     secretFault: report.secretFault,
     stoppedFeatures: report.stoppedFeatures,
+    slowFeatures: report.slowFeatures,
     skippedServices: report.skippedServices?.slice(0, recordsMax),
     oversizedServices: report.oversizedServices?.slice(0, recordsMax),
     netAdmin: report.netAdmin,

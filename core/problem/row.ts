@@ -32,6 +32,7 @@ export const problemKinds = [
   "own-pod",
   "own-memory",
   "feature-stopped",
+  "feature-slow",
   "service-skipped",
   "size-limit",
   "reply-path",
@@ -77,6 +78,8 @@ export interface ProblemRow {
   readonly text: Readonly<Record<"en" | "ko", string>>;
   /** What an admin does. It can have the parameters of the text, unless the problem is also reported with other reasons. */
   readonly remedy: Readonly<Record<"en" | "ko", string>>;
+  /** The problem reports something that is over, so it does not make `status` end with 1. */
+  readonly isPast?: true;
   /** Explanations and lists repeat it for each Service or node, so its message lacks the remedy. */
   readonly isRepeated?: true;
 }

@@ -5,7 +5,7 @@
  */
 import { type ReportTables, type SpeakerState, significantFields } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
-import type { Supervised, Supervisor } from "#core/supervisor/mod.ts";
+import type { Meter, Supervised, Supervisor } from "#core/supervisor/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { SpeakerAction, SpeakerEvent } from "./events.ts";
 import type { Actions, Part, PartDefinition, View } from "./part.ts";
@@ -32,6 +32,7 @@ const skippedServicesMax = 16;
 export interface PartContext extends Pick<View, "now" | "settings" | "tables"> {
   readonly values: SharedValues;
   readonly supervisor: Supervisor;
+  readonly meter: Meter;
   /** The actions that the driver has yet to be given, in order. */
   readonly actions: SpeakerAction[];
 }
@@ -102,11 +103,12 @@ export class RunningPart {
   start(): void {
     if (!this.definition.fallbacks) {
       const part = this.#create();
-      this.#handle = { call: (work) => work(part) };
+      this.#handle = { call: (work) => this.context.meter.measure(this.name, () => work(part)) };
       return;
     }
     this.#supervised = this.context.supervisor.supervise({
       name: this.name,
+      meter: this.context.meter,
       start: () => this.#create(),
       stop: () => this.#stopAfterFailure(),
     });

@@ -5,7 +5,14 @@
  * the changes of one turn of the event loop are decided together.
  */
 import { listsIn, type ReportTables, type SpeakerState } from "#core/cluster/mod.ts";
-import { type FeatureChange, logLineOf, type StoppedFeature, Supervisor } from "#core/supervisor/mod.ts";
+import {
+  type FeatureChange,
+  logLineOf,
+  type Meter,
+  noMeter,
+  type StoppedFeature,
+  Supervisor,
+} from "#core/supervisor/mod.ts";
 import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import type { EventOf, SpeakerAction, SpeakerEvent } from "./events.ts";
 import type { PartDefinition } from "./part.ts";
@@ -54,12 +61,13 @@ export class Speaker {
     tables: KernelTables,
     now: Moment,
     private readonly onFeatureChange: (change: FeatureChange) => void,
+    meter: Meter = noMeter,
   ) {
     const supervisor = new Supervisor(
       () => this.#context.now,
       (change) => this.#featureChanged(change),
     );
-    this.#context = { settings, tables, now, supervisor, values: new SharedValues(), actions: [] };
+    this.#context = { settings, tables, now, supervisor, meter, values: new SharedValues(), actions: [] };
     for (const [name, definition] of Object.entries<PartDefinition>(parts)) {
       const part = new RunningPart(name, definition, this.#context);
       this.#parts.push(part);
@@ -71,6 +79,10 @@ export class Speaker {
   /** The current values of all parts, for the driver to read. */
   get view(): Values {
     return this.#context.values.current;
+  }
+
+  get partNames(): string[] {
+    return this.#parts.map(({ name }) => name);
   }
 
   /** The long lists of `GET /api/v1/state`. It is a new array after a part has stopped or started. */

@@ -9,6 +9,8 @@
  * supervisor.tick(supervisor.nextDeadline()); // starts the features whose pause is over
  * ```
  */
+export { CpuMeter, type Meter, noMeter } from "./cpu_meter.ts";
+export { type SlowFeature, SlowFeatures } from "./slow_features.ts";
 export {
   type FeatureChange,
   logLineOf,

@@ -7,6 +7,7 @@
  * because its state may be half updated, and creates a new one after a pause. The pause doubles with each failure in a row.
  */
 import type { Moment, SteadyMs, WallMs } from "#core/time/mod.ts";
+import type { Meter } from "./cpu_meter.ts";
 
 const firstPauseMs = 2_000;
 const pauseMaxMs = 300_000;
@@ -17,6 +18,8 @@ const errorLengthMax = 500;
 export interface OptionalFeature<Instance> {
   /** The name that users see in `status`, in the log and in metrics, such as "egress". */
   readonly name: string;
+  /** Measures the CPU time of each {@link Supervised.call}. */
+  readonly meter?: Meter;
   /** Creates the feature with fresh state. `fail` is {@link Supervised.fail}. */
   start(fail: (error: unknown) => void): Instance;
   /** Releases what a failed instance holds, such as sockets. The instance is undefined if `start` threw. */
@@ -109,6 +112,11 @@ export class Supervised<Instance> {
 
   /** Runs `work` on the feature. Returns undefined if the feature is stopped, or stops because `work` throws. */
   call<Result>(work: (instance: Instance) => Result): Result | undefined {
+    const { meter, name } = this.feature;
+    return meter ? meter.measure(name, () => this.#call(work)) : this.#call(work);
+  }
+
+  #call<Result>(work: (instance: Instance) => Result): Result | undefined {
     const instance = this.#instance;
     if (instance === undefined) return undefined;
     // An exception in a nested call must also end the outer one, which would otherwise go on with the dropped instance.

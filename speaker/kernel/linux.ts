@@ -85,6 +85,7 @@ export class LinuxKernel {
     private readonly protocol: number,
     private readonly clock: Clock,
     private readonly guard: FeatureScope["guard"] = (callback) => callback,
+    private readonly measure: FeatureScope["measure"] = (work) => work(),
   ) {}
 
   async readTable(table: TableName): Promise<NftTable> {
@@ -101,7 +102,7 @@ export class LinuxKernel {
     const text = await run(["nft", "--check", "--json", "--numeric-protocol", script]).catch((error) =>
       `${error}`.includes("No such file") ? undefined : Promise.reject(error),
     );
-    const found = text === undefined ? noTable : parseTable(text, this.clock.steady());
+    const found = text === undefined ? noTable : this.measure(() => parseTable(text, this.clock.steady()));
     return { ...found, sets: new Map(found.sets.entries().filter(([name]) => name !== listedSet)) };
   }
 
@@ -132,7 +133,8 @@ export class LinuxKernel {
       return { family, routes, rules };
     };
     // A kernel may lack IPv6.
-    return parseRoutes([await list("ipv4"), await list("ipv6").catch(() => [])].flat(), this.protocol);
+    const listed = [await list("ipv4"), await list("ipv6").catch(() => [])].flat();
+    return this.measure(() => parseRoutes(listed, this.protocol));
   }
 
   async readLinks(): Promise<FoundLinks> {
@@ -178,12 +180,14 @@ export class LinuxKernel {
     const { table, changes } = transaction;
     this.#expected.add(table);
     try {
-      const elements = isDryRun ? undefined : elementChanges(transaction, this.clock.steady());
+      const elements = isDryRun
+        ? undefined
+        : this.measure(() => elementChanges(transaction, this.clock.steady()));
       if (elements) await this.#socket("writing").changeElements(table, elements);
       else if (changes.at(-1)?.do !== "delete-table")
         await run(
           ["nft", ...(isDryRun ? ["--check"] : []), "--file", "-"],
-          selfContainedScript(transaction, this.clock.steady()),
+          this.measure(() => selfContainedScript(transaction, this.clock.steady())),
         );
       else if (!isDryRun) await this.#socket("writing").deleteTable(table);
     } finally {

@@ -63,6 +63,7 @@ test("status and explain, which read only the API server, name the stopped featu
   while (loop.state.speakers.all().length < nodes.length) await Bun.sleep(20);
   const failures = {
     stoppedFeatures: [{ feature: "egress", error: "another bug", since: Date.now(), failures: 1 }],
+    slowFeatures: [{ feature: "dead-pods", cpuMs: 7_000, since: Date.now() }],
     skippedServices: [{ service: "default/web", error: "a third bug", feature: "delivery-check" }],
   };
   for (const node of nodes)
@@ -73,6 +74,7 @@ test("status and explain, which read only the API server, name the stopped featu
   for (const text of [await metallb("en", "status"), await metallb("en", "explain", "web")]) {
     expect(text).toContain("pool-status in the controller Pod controller-test");
     expect(text).toContain("egress in the speaker on node1, node2");
+    expect(text).toContain("dead-pods has held the speaker on node1, node2 for up to 7.0 s");
     expect(text).toContain("delivery-check of the speaker on node1, node2 skips Service default/web");
   }
   expect(await metallb("en", "explain", "odd")).toContain("the controller skips Service default/odd");

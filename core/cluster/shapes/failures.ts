@@ -1,10 +1,10 @@
 /**
  * The schemas in which a process reports exceptions that it has caught and survived. Such an exception either stops one
- * optional feature, or makes the process skip one Service.
+ * optional feature, or makes the process skip one Service. A speaker also reports its slow features.
  */
 
 import * as v from "valibot";
-import type { StoppedFeature } from "#core/supervisor/mod.ts";
+import type { SlowFeature, StoppedFeature } from "#core/supervisor/mod.ts";
 import { about, count, type EntriesOf, instant, text } from "./fields.ts";
 
 export const stoppedFeatureSchema = v.object({
@@ -13,6 +13,12 @@ export const stoppedFeatureSchema = v.object({
   since: instant,
   failures: about("How often the feature has failed in a row", count),
 } satisfies EntriesOf<StoppedFeature>);
+
+export const slowFeatureSchema = v.object({
+  feature: about("The feature that has held the main thread for too long", text),
+  cpuMs: about("The most CPU time that it has used without a break", count),
+  since: instant,
+} satisfies EntriesOf<SlowFeature>);
 
 export const skippedServiceSchema = v.object({
   service: about("The Service that is skipped, because handling it throws an exception", text),

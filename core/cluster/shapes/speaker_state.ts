@@ -13,7 +13,7 @@ import { type ConfigIssue, dhcpProblems } from "#core/config/mod.ts";
 import type { DhcpReport } from "#core/ipam/mod.ts";
 import { networkFaults } from "../networks.ts";
 import { addressRecordSchema, conflictSchema, historyEntrySchema } from "./address_record.ts";
-import { skippedServiceSchema, stoppedFeatureSchema } from "./failures.ts";
+import { skippedServiceSchema, slowFeatureSchema, stoppedFeatureSchema } from "./failures.ts";
 import {
   about,
   addressesMax,
@@ -372,6 +372,7 @@ export const speakerStateSchema = v.object({
   changedFiles: v.optional(list(text)),
   secretFault: v.optional(secretFaultSchema),
   stoppedFeatures: v.optional(list(stoppedFeatureSchema)),
+  slowFeatures: v.optional(list(slowFeatureSchema)),
   skippedServices: v.optional(list(skippedServiceSchema)),
   oversizedServices: v.optional(list(oversizedServiceSchema)),
   /** All interfaces except those excluded by name. */

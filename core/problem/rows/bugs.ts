@@ -1,4 +1,4 @@
-/** Exceptions that a process has contained instead of ending. */
+/** Exceptions that a process has contained instead of ending, and features that are too slow. */
 import type { ProblemRow } from "../row.ts";
 import { fault } from "./common.ts";
 import { nodeRows } from "./nodes.ts";
@@ -51,6 +51,22 @@ export const bugRows = {
       ko: "{pod} 컨트롤러 파드에서 {feature} 부가 기능이 버그로 중지되어 어떤 서비스가 광고되는지 컨트롤러가 알 수 없습니다. 주소 할당과 스피커는 계속 동작하므로 중단으로 표시된 서비스도 실제로는 접속될 수 있습니다",
     },
     remedy: reportStop("controller"),
+  },
+  "feature.slow-in-speaker": {
+    ...fault,
+    kind: "feature-slow",
+    severity: "warning",
+    effect: "none",
+    needsSpeakers: true,
+    isPast: true,
+    text: {
+      en: "the feature {feature} has held the speaker on {nodes} for up to {seconds} s. ARP, NDP, BFD and the BGP sessions kept working, but changes of addresses, routes and nftables rules had to wait",
+      ko: "{nodes} 노드의 스피커를 {feature} 기능이 최대 {seconds}초 동안 점유했습니다. ARP, NDP, BFD, BGP 세션은 계속 동작했지만 주소, 경로, nftables 규칙의 변경은 지연되었습니다",
+    },
+    remedy: {
+      en: "Look for a Service with unusually many ports, endpoints or source ranges, and report the problem with a support bundle. The warning ends 10 minutes after the last delay",
+      ko: "포트, 엔드포인트, 소스 범위가 유난히 많은 서비스가 있는지 확인하고 지원 번들과 함께 문제를 제보하세요. 이 경고는 마지막 지연 후 10분이 지나면 사라집니다",
+    },
   },
   "service.skipped-by-controller": {
     ...skipped,

@@ -1,14 +1,19 @@
-/** The optional features that have stopped, and the Services that are skipped, in the speakers and in the controllers. */
+/** The features that have stopped or are slow, and the Services that are skipped, in the speakers and in the controllers. */
 import { type ClusterState, compareNames, pollingFeature, type SkippedService } from "#core/cluster/mod.ts";
 import type { Subject } from "#core/problem/mod.ts";
 import { namedNodes } from "../speakers.ts";
 import { type Detected, grouped, problemOf } from "./detected.ts";
 
 export function bugProblems(state: ClusterState): Detected[] {
-  return [...stoppedInControllers(state), ...stoppedInSpeakers(state), ...skippedServices(state)];
+  return [
+    ...stoppedInControllers(state),
+    ...stoppedInSpeakers(state),
+    ...slowInSpeakers(state),
+    ...skippedServices(state),
+  ];
 }
 
-/** The problems about bugs that may explain the Service's state: its own, and every stopped feature. */
+/** The problems about bugs that may explain the Service's state: its own, and every stopped or slow feature. */
 export function bugsConcerning(state: ClusterState, service: string): Detected[] {
   return bugProblems(state).filter(({ why }) => (why?.params.service ?? service) === service);
 }
@@ -48,6 +53,20 @@ function stoppedInSpeakers({ speakers }: ClusterState): Detected[] {
       text: error,
       since,
     };
+  });
+}
+
+function slowInSpeakers({ speakers }: ClusterState): Detected[] {
+  const reported = speakers.announcers
+    .states()
+    .flatMap(({ node, slowFeatures = [] }) => slowFeatures.map((each) => ({ ...each, node })))
+    .sort((a, b) => compareNames(a.feature, b.feature) || a.since - b.since);
+  return grouped(reported, ({ feature }) => feature).map((same) => {
+    const [{ feature, since }] = same;
+    const nodes = same.map(({ node }) => node).sort(compareNames);
+    const seconds = (Math.max(...same.map(({ cpuMs }) => cpuMs)) / 1_000).toFixed(1);
+    const params = { feature, nodes: namedNodes(nodes), seconds };
+    return { ...problemOf("feature.slow-in-speaker", featureSubject(feature), params), nodes, since };
   });
 }
 

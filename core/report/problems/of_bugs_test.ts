@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { announcement, configOf, TestCluster } from "#core/cluster/testing/mod.ts";
-import { problems } from "./views.ts";
+import { needsAttention, problems } from "./views.ts";
 
 const stopped = (feature: string, since = 0) => ({ feature, error: "a planted bug", since, failures: 1 });
 
@@ -76,4 +76,15 @@ test.each([
   const params = { service: "default/web", size: 6_000, serviceMax: 5_000, totalMax: 15_000 };
   const report = { oversizedServices: [{ ...params, measure }] };
   expect(found(announcing().speaker("node2", report).speaker("node3", report))).toEqual([[code, params]]);
+});
+
+test("a feature that is slow on several nodes is one problem, which does not change the exit code", () => {
+  const cluster = announcing()
+    .speaker("node3", { slowFeatures: [{ feature: "egress", cpuMs: 1_200, since: 5 }] })
+    .speaker("node2", { slowFeatures: [{ feature: "egress", cpuMs: 7_480, since: 9 }] });
+  expect(found(cluster)).toEqual([
+    ["feature.slow-in-speaker", { feature: "egress", nodes: "node2, node3", seconds: "7.5" }],
+  ]);
+  expect(problems(cluster.state).some(needsAttention)).toBe(false);
+  expect(found(cluster.speaker("node2").speaker("node3"))).toEqual([]);
 });

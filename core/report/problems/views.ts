@@ -26,7 +26,7 @@ export const problems: OfState<Problem[]> = computed((state) => {
         first.subject.kind === "Service" && causes.every(({ why }) => isEqual(why, first.why));
       const count = countOf(causes);
       // There are few features, and an admin needs the name of each.
-      const isListed = count <= foldAbove || problemTable[first.code].kind === "feature-stopped";
+      const isListed = count <= foldAbove || problemTable[first.code].kind.startsWith("feature-");
       if (isListed && !isOneReason) return alike.map((all) => problemOf(state, all, 1));
       return problemOf(state, [first, ...alike.flat().slice(1)], count);
     })
@@ -35,7 +35,8 @@ export const problems: OfState<Problem[]> = computed((state) => {
 
 /** Whether `status` ends with 1 because of it. */
 export function needsAttention({ code, effect }: Problem): boolean {
-  return !problemTable[code].mayBeIntended || effect !== undefined;
+  const { mayBeIntended, isPast } = problemTable[code];
+  return !(mayBeIntended || isPast) || effect !== undefined;
 }
 
 /** The older view: every problem, also if another explains it, and each session on its own. */

@@ -3,7 +3,7 @@
  */
 import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { Config } from "#core/config/mod.ts";
-import { type FeatureChange, Supervisor } from "#core/supervisor/mod.ts";
+import { type FeatureChange, noMeter, Supervisor } from "#core/supervisor/mod.ts";
 import { neverSame, Table } from "#core/table/mod.ts";
 import type { Moment } from "#core/time/mod.ts";
 import { Announcements } from "../announcements.ts";
@@ -72,7 +72,15 @@ export class LonePart {
     const settings = { ...defaultSettings, ...flags };
     const values = new SharedValues();
     const supervisor = new Supervisor(() => this.context.now, failTest);
-    this.context = { settings, tables, now: startOfTime, values, supervisor, actions: this.actions };
+    this.context = {
+      settings,
+      tables,
+      now: startOfTime,
+      values,
+      supervisor,
+      meter: noMeter,
+      actions: this.actions,
+    };
     const defaults = Object.entries(testSpeaker(settings).view).filter(
       ([name]) => !(name in values.requests),
     );

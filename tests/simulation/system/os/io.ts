@@ -28,6 +28,8 @@ export const signalToRules: typeof real.signalToRules = (priority) => {
   currentProcess().host.holdsResetsUntilMs = isHold ? performance.now() + resetHoldMaxMs : 0;
 };
 export const preferShortSlices = (): void => {};
+/** Simulated code takes no time. */
+export const threadUserMs = (): number => 0;
 export const linkRoutes: typeof real.linkRoutes = () => new Map();
 export const defaultGateways: typeof real.defaultGateways = () => [currentProcess().host.gateway];
 export const defaultRoutes: typeof real.defaultRoutes = () => [
