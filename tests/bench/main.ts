@@ -150,6 +150,12 @@ const benches: readonly Bench[] = [
     lacks: () => cannotRun("nft", "conntrack", "iperf3"),
   },
   {
+    name: "growth",
+    description: "CPU time of a change, a failover and a drain at ten times each size; --row N",
+    limitSeconds: 2_700,
+    lacks: () => cannotRun("nft", "conntrack"),
+  },
+  {
     name: "failover",
     description: "an announcer dies or goes, beside keepalived",
     limitSeconds: 200,

@@ -1,6 +1,6 @@
 /** The sandbox's API as a station of the LAN. Counts its requests, and answers each {@link ApiQuestion} with a JSON line. */
 
-import { resources } from "#k8s/mod.ts";
+import { type KubeObject, resources } from "#k8s/mod.ts";
 import { createApiServer, createCertificates, serveApiServer } from "#sandbox/api_server/mod.ts";
 import { applyBase, baseObjects } from "#sandbox/cluster/mod.ts";
 import { readManifest, resourceOf } from "../../simulation/objects.ts";
@@ -17,6 +17,7 @@ export type ApiQuestion =
   /** Services with two endpoints each. */
   | { do: "services"; count: number; perSecond: number }
   | { do: "delete" }
+  | { do: "put"; object: KubeObject }
   /** So far, by kind, such as `PATCH services/status`. */
   | { do: "requests" };
 
@@ -31,6 +32,7 @@ for await (const line of console) {
   const question = JSON.parse(line) as ApiQuestion;
   if (question.do === "services") await createServices(question.count, question.perSecond);
   if (question.do === "delete") await deleteServices();
+  if (question.do === "put") await put(question.object);
   console.log(JSON.stringify(question.do === "begin" ? await begin(question) : requests));
 }
 process.exit(0);
@@ -75,6 +77,15 @@ async function createSpeakerPod(nodeName: string, podIP: string): Promise<void> 
   });
   const status = { podIP, conditions: [{ type: "Ready", status: "True" }] };
   await client.patch(resources.pods, { ...pod, subresource: "status" }, "merge", { status });
+}
+
+async function put(object: KubeObject): Promise<void> {
+  const { name, namespace } = object.metadata;
+  const resource = resourceOf(object);
+  const exists = await client.get(resource, name, namespace).catch(() => undefined);
+  await (exists
+    ? client.patch(resource, { name, namespace }, "merge", object)
+    : client.create(resource, object));
 }
 
 async function deleteServices(): Promise<void> {

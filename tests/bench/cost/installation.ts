@@ -1,6 +1,7 @@
 import { openSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { memoryRecommendedMi } from "#core/cluster/mod.ts";
+import type { KubeObject } from "#k8s/mod.ts";
 import { writeKubeconfig } from "#sandbox/api_server/mod.ts";
 import { compileProgram } from "#tools/image/build.ts";
 import { runtimeEnvironment } from "../../../k8s/image/mod.ts";
@@ -24,6 +25,8 @@ type Part = "controller" | "speaker";
 type Api = Pick<BareOptions, "server" | "ca">;
 
 interface InstallationOptions {
+  /** The names of the nodes, if they are not the three {@link nodes}. */
+  readonly nodes?: readonly string[];
   /** More variables for all processes. */
   readonly environment?: Readonly<Record<string, string>>;
   /** Whether each part runs in a {@link Container} with the recommended memory limit. */
@@ -45,22 +48,31 @@ const scrapeEveryMs = 30_000;
 /** A controller and three speakers as the image runs them, with the manifests' rights and probes and a scrape, each in a namespace. */
 export class Installation {
   readonly #directory = temporaryDirectory("cost");
-  readonly #lan = new Lan([...nodes, "controller", "bare"], false);
-  readonly #api = new LineProcess(this.#lan.namespace("api"), join(import.meta.dir, "api_child.ts"));
+  readonly #nodes: readonly Process[];
+  readonly #lan: Lan;
+  readonly #api: LineProcess;
   readonly #children = new Map<Process, Bun.Subprocess>();
   readonly #containers = new Map<Process, Container>();
   readonly #probes = setInterval(() => void this.#areReady(), probeEveryMs);
   readonly #scrapes = setInterval(() => void this.#allAnswer("/metrics"), scrapeEveryMs);
   readonly #stopListening: () => void = cleanUpOnSignal(() => this.stop());
 
-  constructor(private readonly options: InstallationOptions = {}) {}
+  constructor(private readonly options: InstallationOptions = {}) {
+    this.#nodes = (options.nodes ?? nodes) as readonly Process[];
+    this.#lan = new Lan([...this.#nodes, "controller", "bare"], false);
+    this.#api = new LineProcess(this.#lan.namespace("api"), join(import.meta.dir, "api_child.ts"));
+  }
+
+  get lan(): Lan {
+    return this.#lan;
+  }
 
   /** `program`: another build to measure. Without it, these sources are compiled. */
   async start(program?: string): Promise<void> {
     const metallb = program ?? (await compileProgram(this.#directory));
     const api = await this.#startApi();
     await this.#startPart("controller", "controller", metallb, []);
-    for (const node of nodes) {
+    for (const node of this.#nodes) {
       await this.#startPart("speaker", node, metallb, [
         ...["--node-name", node],
         ...["--ml-bindaddr", this.#lan.reached(node), "--ml-secret-key-path", this.#directory],
@@ -108,6 +120,15 @@ export class Installation {
       600_000,
       500,
     );
+  }
+
+  /** Creates the objects, or merges them into those that exist. */
+  async put(objects: readonly KubeObject[]): Promise<void> {
+    for (const object of objects) await this.#ask({ do: "put", object });
+  }
+
+  async metrics(station: Process): Promise<string> {
+    return (await fetch("http://pod/metrics", { unix: this.#file(`${station}.sock`) })).text();
   }
 
   async deleteServices(): Promise<void> {
@@ -173,7 +194,7 @@ export class Installation {
     const { url: server, ca: caPem } = await this.#ask<{ url: string; ca: string }>({
       do: "begin",
       listen: this.#lan.reached("api"),
-      nodes: nodes.map((name) => ({ name, address: this.#lan.reached(name) })),
+      nodes: this.#nodes.map((name) => ({ name, address: this.#lan.reached(name) })),
       secretKey,
     });
     for (const token of ["controller", "speaker"])
