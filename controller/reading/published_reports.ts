@@ -254,6 +254,7 @@ function summaryOf(
     slowFeatures: report.slowFeatures,
     skippedServices: report.skippedServices?.slice(0, recordsMax),
     oversizedServices: report.oversizedServices?.slice(0, recordsMax),
+    servicesBeyondBucketLimit: report.servicesBeyondBucketLimit?.slice(0, recordsMax),
     netAdmin: report.netAdmin,
     rollout: report.rollout?.awaitedPeers.length ? report.rollout : undefined,
     takeover: report.takeover,

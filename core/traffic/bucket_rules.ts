@@ -64,6 +64,9 @@ export interface BucketTable {
   readonly isSticky: boolean;
 }
 
+/** The most different bucket tables on one node. docs/limits.md says what happens beyond that. */
+export const bucketTablesMax = 32;
+
 export function bucketTable(bucketNodes: BucketTable["bucketNodes"], isSticky: boolean): BucketTable {
   const digest = sha256(new TextEncoder().encode(JSON.stringify([bucketNodes, isSticky])));
   return { name: `t${digest.subarray(0, 8).toHex()}`, bucketNodes, isSticky };

@@ -12,7 +12,14 @@
  */
 
 export { bucketNodesOf, nodesWithConnections, proxyDelayMs } from "./bucket_nodes.ts";
-export { type BucketRules, bucketTable, bucketTables, type PortRule, portKey } from "./bucket_rules.ts";
+export {
+  type BucketRules,
+  bucketTable,
+  bucketTables,
+  bucketTablesMax,
+  type PortRule,
+  portKey,
+} from "./bucket_rules.ts";
 export { bucketOwners, shareOf } from "./buckets.ts";
 export { type Clients, clientsOf, type FoundLinks, withClients } from "./clients.ts";
 export { whyCordonKeepsAddresses, whyCordonKeepsRoutes } from "./cordon.ts";

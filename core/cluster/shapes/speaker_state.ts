@@ -375,6 +375,8 @@ export const speakerStateSchema = v.object({
   slowFeatures: v.optional(list(slowFeatureSchema)),
   skippedServices: v.optional(list(skippedServiceSchema)),
   oversizedServices: v.optional(list(oversizedServiceSchema)),
+  /** The Services whose new connections this node does not spread, because it has too many bucket tables. */
+  servicesBeyondBucketLimit: v.optional(list(text)),
   /** All interfaces except those excluded by name. */
   interfaces: v.optional(list(interfaceSchema, 4_096)),
   facts: v.optional(speakerFactsSchema),

@@ -215,7 +215,7 @@ export const nodeRows = {
     ...sizeFinding,
     text: {
       en: "Service {service} exceeds the port limit of the optional features. Its ports and egress destinations count as {size}, and the limit is {serviceMax} for one Service and {totalMax} for all large Services together. It is still announced and fails over. The speakers ignore its serve-from and egress annotations, do not reject its closed ports, and do not avoid its Pods on a dead node",
-      ko: "{service} 서비스가 부가 기능의 포트 한도를 넘습니다. 포트와 이그레스 목적지가 {size}개로 계산되며, 한도는 서비스 하나에 {serviceMax}개, 큰 서비스 전체에 {totalMax}개입니다. 광고와 장애 조치는 계속됩니다. 스피커는 이 서비스의 serve-from과 egress 어노테이션을 무시하고, 닫힌 포트를 거부하지 않으며, 다운된 노드의 파드를 피하지 않습니다",
+      ko: "{service} 서비스가 부가 기능의 포트 한도를 넘습니다. 포트와 이그레스 목적지가 {size}개로 계산되며, 한도는 서비스 하나에 {serviceMax}개, 큰 서비스 전체에 {totalMax}개입니다. 광고와 장애 조치는 계속됩니다. 스피커는 이 서비스의 serve-from과 egress 애너테이션을 무시하고, 닫힌 포트를 거부하지 않으며, 다운된 노드의 파드를 피하지 않습니다",
     },
     remedy: {
       en: "If the Service needs these features, reduce its ports, or those of other large Services",
@@ -231,6 +231,17 @@ export const nodeRows = {
     remedy: {
       en: "Make this or other large Services smaller, or use externalTrafficPolicy: Local. With --mark-dead-pods, the controller sets a dead node's Pods NotReady within seconds",
       ko: "이 서비스나 다른 큰 서비스의 크기를 줄이거나 externalTrafficPolicy: Local을 사용하세요. --mark-dead-pods를 켜면 컨트롤러가 다운된 노드의 파드를 몇 초 안에 NotReady로 바꿉니다",
+    },
+  },
+  "service.serve-from-limit": {
+    ...sizeFinding,
+    text: {
+      en: "Service {service} exceeds the limit of metallb.io/serve-from on {nodes}. A node spreads traffic for at most {limit} different placements of Pods. New connections to this Service stay on the node that receives them",
+      ko: "{service} 서비스가 {nodes} 노드에서 metallb.io/serve-from의 한도를 넘습니다. 노드 하나는 서로 다른 파드 배치 {limit}가지까지만 트래픽을 분산합니다. 이 서비스의 새 연결은 연결을 받은 노드가 처리합니다",
+    },
+    remedy: {
+      en: "Use the annotation for fewer Services with externalTrafficPolicy: Local. Services with the policy Cluster usually share one placement",
+      ko: "externalTrafficPolicy: Local인 서비스 가운데 이 애너테이션을 쓰는 서비스를 줄이세요. 정책이 Cluster인 서비스는 보통 배치 하나를 공유합니다",
     },
   },
   "pods.cannot-avoid": {

@@ -88,3 +88,10 @@ test("a feature that is slow on several nodes is one problem, which does not cha
   expect(problems(cluster.state).some(needsAttention)).toBe(false);
   expect(found(cluster.speaker("node2").speaker("node3"))).toEqual([]);
 });
+
+test("the limit of serve-from is reported with the node that has reached it", () => {
+  const cluster = announcing().speaker("node2", { servicesBeyondBucketLimit: ["default/web"] });
+  expect(found(cluster)).toEqual([
+    ["service.serve-from-limit", { service: "default/web", nodes: "node2", limit: 32 }],
+  ]);
+});

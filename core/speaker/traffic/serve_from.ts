@@ -3,12 +3,18 @@
  * into hash buckets, and requests the nftables rules that forward each bucket to the node that owns it.
  */
 import { assert } from "#core/bytes/mod.ts";
-import { type AnnouncedService, isServedFromAll, type NodeFacts } from "#core/cluster/mod.ts";
+import {
+  type AnnouncedService,
+  isServedFromAll,
+  type NodeFacts,
+  type SpeakerState,
+} from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { KernelState } from "#core/kernel/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
   type BucketRules,
+  type BucketTable,
   bucketNodesOf,
   bucketOwners,
   bucketTable,
@@ -22,6 +28,7 @@ import {
 import { changedOrLimitedServices, hasNetAdmin, type Inputs, optionalPart, type ViewOf } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
 import type { ProvidedValues } from "../values.ts";
+import { beyondBucketLimit } from "./bucket_limit.ts";
 import { rulesLimitMs, udpLearningMs } from "./times.ts";
 
 /** This node, and the nodes on one link to which it can forward packets. */
@@ -29,6 +36,8 @@ interface Group {
   readonly nodes: readonly NodeFacts[];
   readonly gateways: ReadonlyMap<string, string | undefined>;
 }
+
+const reportedMax = 100;
 
 const inputs = {
   needs: [
@@ -73,6 +82,7 @@ class ServeFrom {
   readonly #groups = new Map<string, Group>();
   #addresses: ReadonlySet<string> = new Set();
   #beyondPortLimit: ReadonlySet<string> = new Set();
+  #beyondBucketLimit: ReadonlySet<string> = new Set();
   #lacksDup = false;
   rules: BucketRules | undefined;
   kernel: KernelState | undefined;
@@ -84,6 +94,11 @@ class ServeFrom {
 
   results(): Pick<ProvidedValues, "bucketAddresses"> {
     return { bucketAddresses: this.#addresses };
+  }
+
+  report(): Partial<SpeakerState> {
+    const services = [...this.#beyondBucketLimit.values().take(reportedMax)];
+    return { servicesBeyondBucketLimit: services.length > 0 ? services : undefined };
   }
 
   /**
@@ -110,7 +125,7 @@ class ServeFrom {
       const { name = "", bucketNodes = [] } = first?.table ?? {};
       const share = known.get(name) ?? shareOf(bucketOwners(bucketNodes), this.settings.nodeName);
       known.set(name, share);
-      if (share > 0) yield [service, share];
+      if (share > 0 && !this.#beyondBucketLimit.has(service)) yield [service, share];
     }
   }
 
@@ -131,7 +146,7 @@ class ServeFrom {
     const { lacksDup = false } = view.netAdmin ?? {};
     const isChanged = this.#updateServices(view, areNodesNew) || !this.rules || lacksDup !== this.#lacksDup;
     if (isChanged) {
-      const ports = [...this.#services.values()].flat();
+      const ports = this.#rulesWithinLimit(view);
       this.#lacksDup = lacksDup;
       this.#addresses = new Set(ports.map(({ address }) => address));
       this.rules = { node: this.settings.nodeName, ports };
@@ -144,6 +159,19 @@ class ServeFrom {
       this.usedGateways = new Set(byLink.values().flatMap(of));
     }
     if (this.#addresses.size === 0 || view.applied) this.startDelayMs = undefined;
+  }
+
+  /** The Services beyond the limit share a table without weights. It keeps new connections here, and finds the existing ones. */
+  #rulesWithinLimit(view: ServeFromView): PortRule[] {
+    this.#beyondBucketLimit = new Set(beyondBucketLimit(this.#services));
+    const tables = new Map<Group, BucketTable>();
+    const unweighted = (rule: PortRule): PortRule => ({
+      ...rule,
+      table: tables.getOrInsertComputed(this.#groupFor(rule.address, view), unweightedTable),
+    });
+    return [...this.#services].flatMap(([service, rules]) =>
+      this.#beyondBucketLimit.has(service) ? rules.map(unweighted) : rules,
+    );
   }
 
   /** Returns true if a rule has changed. */
@@ -168,7 +196,8 @@ class ServeFrom {
       if (after.length > 0) known.set(service, after);
       else known.delete(service);
     }
-    return isChanged;
+    // The table that these Services share lists all nodes.
+    return isChanged || (areNodesNew && this.#beyondBucketLimit.size > 0);
   }
 
   #rulesOf(key: string, before: readonly PortRule[], view: ServeFromView): PortRule[] {
@@ -240,4 +269,11 @@ function servingNodes({ nodeFacts, forwardingNodes, joiningNodes, settings }: Se
         ? { ...node, facts: { ...node.facts, passesOn: undefined } }
         : node,
     );
+}
+
+function unweightedTable({ nodes, gateways }: Group): BucketTable {
+  return bucketTable(
+    nodes.map(({ name: node }) => ({ node, weight: 0, gateway: gateways.get(node) })),
+    false,
+  );
 }

@@ -256,3 +256,20 @@ test("a failover does not build the set of open ports again", () => {
   node1.play(member("node3", "dead"));
   expect([table() === before, table().sets.get("open") === before.sets.get("open")]).toEqual([false, true]);
 });
+
+test("a namespace with too many placements of Pods loses the weights of its last Services, and no other does", () => {
+  const crowd = Array.from({ length: 40 }, (_, at) =>
+    [
+      service(`s${at}`, { namespace: "crowd", ingress: [`10.0.0.${10 + at}`] }),
+      // The last one has the same placement as default/web.
+      pods(`s${at}`, { node1: {}, node2: { count: 41 - at }, node3: {} }),
+    ].map((event) => ({ ...event, service: `crowd/s${at}` })),
+  );
+  const node1 = new Node1(crowd.flat());
+  const limited = () => node1.speaker.state().servicesBeyondBucketLimit;
+  expect(limited()).toEqual([31, 32, 33, 34, 35, 36, 37, 38].map((at) => `crowd/s${at}`));
+  expect(["000", "121"].map((some) => node1.weights.filter((each) => each === some).length)).toEqual([8, 2]);
+  expect([...node1.table.sets.keys()].filter((name) => name.endsWith("_owner"))).toHaveLength(33);
+  node1.wait(1_000).play(...crowd.slice(0, 8).map(([event]) => ({ ...event, view: undefined })));
+  expect([limited(), node1.weights.includes("000")]).toEqual([undefined, false]);
+});
