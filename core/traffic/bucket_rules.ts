@@ -21,6 +21,7 @@ import {
   nftSet,
   nftTable,
   noTable,
+  ruleMark,
 } from "#core/kernel/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
@@ -79,6 +80,7 @@ export function portKey({ protocol, port }: { readonly protocol: string; readonl
 
 /** The chain's priority is explained in docs/kernel.md. */
 const priority = -121;
+const directPortsMax = 10;
 const maps = ["owner", "first", "next"] as const;
 
 /** The positions at which an ICMP error quotes the client's address and port, in bits from the ICMP header. */
@@ -104,9 +106,10 @@ function tableOf(family: Family, { node, ports }: BucketRules, previous = noTabl
     // These two maps keep the flag `timeout`, because speakers of release 0.3.0 add elements with a timeout.
     ports: nftSet(
       `type ${type} . inet_proto . inet_service : verdict; flags timeout;`,
-      ports.flatMap(({ address, ports, table }) =>
-        ports.map((port) => [`${address} . ${port}`, { value: `jump ${table.name}` }] as const),
-      ),
+      ports.flatMap((rule) => {
+        const verdict = { value: `jump ${ownChainOf(rule) ?? rule.table.name}` };
+        return rule.ports.map((port) => [`${rule.address} . ${port}`, verdict] as const);
+      }),
     ),
     errors: nftSet(
       `type ${type} : verdict; flags timeout;`,
@@ -132,7 +135,16 @@ function tableOf(family: Family, { node, ports }: BucketRules, previous = noTabl
     chains[name] = { rules: [...rulesOf(family, table, false), "accept"] };
     chains[`${name}_errors`] = { rules: rulesOf(family, table, true) };
   }
+  for (const rule of ports) {
+    const name = ownChainOf(rule);
+    if (name) chains[name] = { rules: [`goto ${rule.table.name}`] };
+  }
   return nftTable(sets, chains);
+}
+
+/** Many ports reach their table through a chain of their own, so that a failover changes one rule and not every port. */
+function ownChainOf({ address, ports }: PortRule): string | undefined {
+  return ports.length > directPortsMax ? `ports_${ruleMark(`${address} . ${ports[0]}`)}` : undefined;
 }
 
 function commonChains(family: Family): Record<string, NftChain> {

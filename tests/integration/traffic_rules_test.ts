@@ -209,9 +209,11 @@ describe.skipIf(lacking !== undefined)(`nftables rules${lacking ? ` (${lacking})
             weight: Number(digits[at]),
             gateway: node === own ? undefined : gatewayOf(node),
           }));
+          // Many ports reach their table through one more chain.
+          const more = Array.from({ length: own === "B" ? 20 : 0 }, (_, at) => `udp . ${100 + at}`);
           const port = {
             address,
-            ports: ["tcp . 7", "udp . 7"],
+            ports: ["tcp . 7", "udp . 7", ...more],
             table: bucketTable(members, isSticky),
             learnsUdpUntilMs,
           };

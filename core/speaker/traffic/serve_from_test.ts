@@ -3,7 +3,7 @@ import { encodeSpeakerFacts } from "#core/cluster/mod.ts";
 import { parseConfig } from "#core/config/mod.ts";
 import { annotated, none, pools } from "#core/config/testing/mod.ts";
 import { view } from "#core/ipam/testing/mod.ts";
-import { noTable } from "#core/kernel/mod.ts";
+import { difference, nftScript, noTable } from "#core/kernel/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import { proxyDelayMs } from "#core/traffic/mod.ts";
 import { netAdmin, testSpeaker } from "../testing/mod.ts";
@@ -272,4 +272,16 @@ test("a namespace with too many placements of Pods loses the weights of its last
   expect([...node1.table.sets.keys()].filter((name) => name.endsWith("_owner"))).toHaveLength(33);
   node1.wait(1_000).play(...crowd.slice(0, 8).map(([event]) => ({ ...event, view: undefined })));
   expect([limited(), node1.weights.includes("000")]).toEqual([undefined, false]);
+});
+
+test("a failover changes as much in the kernel for 1,000 ports as for 100", () => {
+  const [usual, large] = [100, 1_000].map((length) => {
+    const ports = Array.from({ length }, (_, at) => ({ protocol: "UDP", port: at + 1 }));
+    const node1 = new Node1([service("web", { ports })]);
+    const before = node1.order.wanted["serve-from"];
+    const steps = difference(before, node1.lose("node3", "dead").order.wanted["serve-from"]);
+    return steps.map(({ table, changes }) => nftScript(table, changes, 0)).join("").length;
+  });
+  expect(usual).toBeGreaterThan(0);
+  expect(large).toBe(usual);
 });
