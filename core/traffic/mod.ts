@@ -14,6 +14,7 @@
 export { bucketNodesOf, nodesWithConnections, proxyDelayMs } from "./bucket_nodes.ts";
 export {
   type BucketRules,
+  type BucketTable,
   bucketTable,
   bucketTables,
   bucketTablesMax,
