@@ -175,6 +175,20 @@ describe.skipIf(lacking !== undefined)(
         expect(await servers("client", "tcp", shared)).toBe("cut");
         for (const what of ["tcp", "udp"]) expect(await servers("vm", what, shared), what).toBe("host");
       }, 30_000);
+
+      // In this network, an IPv6 client gets no answer from the host through node A, even on an open port.
+      if (family === "ipv4")
+        test("no port is refused on an address whose ports are too many to list", async () => {
+          lan.ip("client", "neighbour", "replace", shared, "lladdr", lan.mac("A", "uplink"), "dev", "eth0");
+          const answerWith = async (lists) => {
+            await want({
+              counters: trafficTables({ counted: [shared], open: [], moved: [], ...lists }, true),
+            });
+            return children.get("client").ask({ do: "tcp", flow: `${family} ${flow++}`, address: shared });
+          };
+          expect(await answerWith({})).toBe("cut");
+          expect(await answerWith({ allOpen: [shared] })).toBe("host");
+        }, 30_000);
     });
   },
 );
