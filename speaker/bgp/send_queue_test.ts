@@ -125,3 +125,14 @@ test("a connection knows of data that the event loop has not read yet", async ()
   expect(connection.hasUnread).toBe(true);
   await closeAndRead();
 });
+
+test("the worker tries again soon if it finds the socket locked", async () => {
+  const { handle, worker, closeAndRead } = await sharedConnection();
+  const socket = new SharedSocket(handle);
+  socket.tryLock();
+  worker.tick(0);
+  socket.unlock(bytesOf(""));
+  expect(worker.nextDeadline()).toBeWithin(1, 100);
+  worker.tick(worker.nextDeadline());
+  expect(await closeAndRead()).toBe("K");
+});

@@ -3,6 +3,9 @@ import type { SteadyMs } from "#core/time/mod.ts";
 import { sendWithoutWaiting } from "#io/mod.ts";
 import { SharedSocket, type SocketHandle } from "./shared_socket.ts";
 
+/** The main thread may lose the CPU while it holds the lock, and be busy with something else as soon as it has unlocked. */
+const lockRetryMs = 10;
+
 /** Asks the worker to keep one BGP session alive until the main thread closes the socket. */
 export interface KeepaliveOrder extends BackupKeepalives {
   readonly handle: SocketHandle;
@@ -48,8 +51,7 @@ function sendIfLate({ socket, message, intervalMs, limitMs }: Session): number {
   if (silenceMs < intervalMs) return intervalMs - silenceMs;
   if (silenceMs > limitMs) return intervalMs;
   const rest = socket.tryLock();
-  // The main thread is writing at this moment.
-  if (!rest) return intervalMs;
+  if (!rest) return lockRetryMs;
   const bytes = rest.length > 0 ? rest : message;
   socket.unlock(bytes.subarray(sendWithoutWaiting(socket.handle.fd, bytes)));
   return intervalMs;
