@@ -90,8 +90,8 @@ export class EventRecorder {
   record(subject: EventSubject, type: EventType, reason: string, message: string): void {
     const { wallMs, steadyMs } = momentOf(this.#clock);
     const about = `${subject.kind}/${subject.namespace ?? ""}/${subject.name}/${subject.uid ?? ""}`;
-    if (!this.#buckets.admit(steadyMs, about)) return;
-    const key = `${about}/${type}/${reason}/${message}`;
+    if (!this.#buckets.admit(steadyMs, digest(about))) return;
+    const key = digest(`${about}/${type}/${reason}/${message}`);
     let series = this.#recorded.get(key);
     if (series && steadyMs - series.seenAt > forgetAfterMs) series = undefined;
     series ??= {
@@ -208,6 +208,11 @@ export class EventRecorder {
       lastTimestamp: isoSeconds(lastAt),
     };
   }
+}
+
+/** Returns a short key for a text, because thousands of keys are kept for an hour. It has 64 bits. */
+function digest(text: string): string {
+  return Bun.hash(text).toString(36);
 }
 
 /** Events about cluster-scoped objects are in `default`. */
