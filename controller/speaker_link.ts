@@ -4,7 +4,7 @@
  */
 import { connect } from "node:net";
 import type { SpeakerState } from "#core/cluster/mod.ts";
-import { ReportTimes } from "#core/cluster/mod.ts";
+import { packedEntry, RecentHistory, ReportTimes } from "#core/cluster/mod.ts";
 import { hostPort } from "#core/net/mod.ts";
 import {
   backoffMs,
@@ -87,6 +87,7 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
   const { clock, signal, answered, silent } = options;
   let received: ReceivedState | undefined;
   const times = new ReportTimes();
+  const history = new RecentHistory();
   let failures = 0;
   let holdMs = 0;
   let doubt = options.doubt();
@@ -100,6 +101,8 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
     // Only a failed request or an unreadable answer is retried. An exception in what follows is a bug of the controller.
     try {
       next = await poll(options, received, { waitSeconds, holdMs }, until);
+      if (next !== received)
+        next = { ...next, state: history.trim(next.state, next.isWhole, clock.steady()) };
       // A smaller version means that the speaker restarted.
       if (next.state.version !== received?.state.version)
         changed = times.convert(next.state, askedAt, clock.now());
@@ -115,7 +118,8 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
     if (changed) answered(changed);
     const changedRows = next === received ? 0 : next.changedRows;
     const before = received;
-    received = next;
+    // The cluster state has added the moves to its own list.
+    received = changed ? { ...next, state: { ...next.state, moves: [] } } : next;
     failures = 0;
     // A speaker reports that a node is dead just after it has reported the loss of that node's speaker.
     const isFailing = options.isUrgent && lostIn(next.state).size > lostIn(before?.state).size;
@@ -188,6 +192,7 @@ function compact(state: SpeakerState): SpeakerState {
     if (Bun.deepEquals(services, row.services)) Object.assign(row, { address, services });
     else row.services = row.services.map(sharedKey);
   }
+  state.history &&= state.history.map((entry) => packedEntry({ ...entry, why: sharedValue(entry.why) }));
   return state;
 }
 

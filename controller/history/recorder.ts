@@ -51,8 +51,8 @@ export class HistoryRecorder {
    * that.
    */
   readonly #held = new Map<string, string>();
-  /** How much of each entry in a speaker's own history was recorded, by speaker process and entry. */
-  readonly #known = new Map<string, Pick<HistoryEntry, "at" | "count">>();
+  /** How much of each entry in a speaker's own history was recorded, by node, and then by speaker process and entry. */
+  readonly #known = new Map<string, Map<string, Pick<HistoryEntry, "at" | "count">>>();
   /** The BGP sessions as last seen, by `node/peer`. */
   #sessions: Map<string, SeenSession> | undefined;
   #silent: Map<string, number> | undefined;
@@ -81,6 +81,7 @@ export class HistoryRecorder {
         this.#held.set(service, addresses.join(", "));
     this.#collecting = new Deadline(clock, signal, () => {
       for (const report of loop.state.speakers.announcers.states()) this.#readHistory(report);
+      this.#forgetDeletedSpeakers();
       this.#compareSessions();
       if (incidents.seesCluster) this.#compareSilent();
     });
@@ -167,26 +168,31 @@ export class HistoryRecorder {
 
   #readHistory(report: SpeakerState): void {
     const { node, startedAt, history = [] } = report;
+    const recorded = this.#known.getOrInsert(node, new Map());
     for (const entry of history) {
       const key = `${node} ${startedAt} ${entry.id}`;
       const { at, count } = entry;
-      const known = this.#known.get(key);
+      const known = recorded.get(key);
       if (known?.at === at && known.count === count) continue;
       if (
         entry.protocol === "layer2" &&
         wasIsolated(this.context.incidents.record, report, entry.startedAt, entry.from)
       )
         continue;
-      this.#known.set(key, { at, count });
+      recorded.set(key, { at, count });
       // The store keeps the subjects of an entry that grows, so it needs only those that a row shows, and new ones.
       const firstNew = entry.addresses.length - (count - (known?.count ?? 0));
       const addresses = entry.addresses.filter((_, index) => index < subjectsShownMax || index >= firstNew);
       this.#add(this.#withOthers(key, this.#announcement(key, node, { ...entry, addresses })));
     }
-    // A speaker keeps only its recent entries, and never sends older ones again.
+    // A report has only the recent entries, and older ones never return to it.
     const kept = new Set(history.map(({ id }) => `${node} ${startedAt} ${id}`));
-    for (const key of this.#known.keys())
-      if (key.startsWith(`${node} `) && !kept.has(key)) this.#known.delete(key);
+    for (const key of recorded.keys()) if (!kept.has(key)) recorded.delete(key);
+  }
+
+  #forgetDeletedSpeakers(): void {
+    const nodes = new Set(this.#state.speakers.all().map(({ node }) => node));
+    for (const node of this.#known.keys()) if (!nodes.has(node)) this.#known.delete(node);
   }
 
   #announcement(key: string, node: string, entry: HistoryEntry): Recorded {

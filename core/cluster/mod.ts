@@ -10,6 +10,7 @@ export { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 export type { ApiStatus, ClusterEvent, ControllerFailures, StateChanges } from "./events.ts";
 export { allowedExternalIps, withExternalIps } from "./external_ips.ts";
 export { type AddressGroup, AddressGroups } from "./groups.ts";
+export { packedEntry, RecentHistory } from "./history_entries.ts";
 export { amountOf, memoryMinimumMi, memoryRecommendedMi } from "./memory.ts";
 export * from "./networks.ts";
 export { isDead } from "./node_verdicts.ts";

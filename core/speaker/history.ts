@@ -2,7 +2,7 @@
  * The part "history" of the speaker. It keeps the recent changes of this node's addresses for the console and the API.
  */
 import type { AddressChange, HistoryEntry } from "#core/cluster/mod.ts";
-import { type Move, type ReportTables, rowKeys } from "#core/cluster/mod.ts";
+import { type Move, packedEntry, type ReportTables, rowKeys } from "#core/cluster/mod.ts";
 import { ComputedTable, Index, type Rows } from "#core/table/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { type Handlers, optionalPart } from "./part.ts";
@@ -27,11 +27,12 @@ interface Entry {
   readonly id: number;
   readonly startedAt: WallMs;
   last: AddressChange;
-  /** The addresses, the newest last. */
-  readonly addresses: Set<string>;
+  /** The addresses, the newest last. While the entry does not change, only `listed` has them. */
+  addresses: Set<string> | undefined;
+  addressCount: number;
   count: number;
   tookMs: number | undefined;
-  /** The cached row of this entry, which is undefined after a change. */
+  /** The row of this entry, with its addresses packed, which is undefined after a change. */
   listed?: HistoryEntry | undefined;
 }
 
@@ -64,11 +65,13 @@ export class History {
   add(change: AddressChange): void {
     let entry = this.#entries.find((each) => belongsTo(each, change));
     if (!entry) {
+      for (const each of this.#entries) if (Math.abs(change.at - each.last.at) > togetherMs) pack(each);
       entry = {
         id: this.#nextId++,
         startedAt: change.at,
         last: change,
         addresses: new Set(),
+        addressCount: 0,
         count: 0,
         tookMs: undefined,
       };
@@ -76,8 +79,9 @@ export class History {
     }
     const { tookMs = change.tookMs } = entry;
     entry.last = change;
+    unpacked(entry).add(change.address);
     entry.listed = undefined;
-    entry.addresses.add(change.address);
+    entry.addressCount++;
     entry.count++;
     entry.tookMs = tookMs === undefined ? undefined : Math.max(tookMs, change.tookMs ?? 0);
     this.#addressCount++;
@@ -109,26 +113,39 @@ export class History {
   }
 
   #trim(): void {
-    while (this.#entries.length > entriesMax) this.#addressCount -= this.#entries.pop()?.addresses.size ?? 0;
+    while (this.#entries.length > entriesMax) this.#addressCount -= this.#entries.pop()?.addressCount ?? 0;
     for (let index = this.#entries.length - 1; this.#addressCount > addressesMax && index >= 0; index--) {
       const entry = this.#entries[index] as Entry;
-      const { addresses } = entry;
+      if (entry.addressCount === 1) continue;
+      const addresses = unpacked(entry);
       for (const oldest of addresses) {
         if (this.#addressCount <= addressesMax || addresses.size === 1) break;
         addresses.delete(oldest);
         entry.listed = undefined;
+        entry.addressCount--;
         this.#addressCount--;
       }
     }
   }
 }
 
-function listed({ id, startedAt, last, addresses, count, tookMs }: Entry): HistoryEntry {
-  const { address: _, tookMs: __, ...shared } = last;
-  return { ...shared, id, startedAt, count, addresses: [...addresses], tookMs };
+function pack(entry: Entry): void {
+  entry.listed ??= listed(entry);
+  entry.addresses = undefined;
 }
 
-function belongsTo({ startedAt, last, addresses }: Entry, change: AddressChange): boolean {
+function unpacked(entry: Entry): Set<string> {
+  entry.addresses ??= new Set(entry.listed?.addresses);
+  return entry.addresses;
+}
+
+function listed({ id, startedAt, last, addresses, count, tookMs }: Entry): HistoryEntry {
+  const { address: _, tookMs: __, ...shared } = last;
+  return packedEntry({ ...shared, id, startedAt, count, addresses: [...(addresses ?? [])], tookMs });
+}
+
+function belongsTo(entry: Entry, change: AddressChange): boolean {
+  const { startedAt, last } = entry;
   return (
     Math.abs(change.at - last.at) <= togetherMs &&
     change.at - startedAt <= entryMaxMs &&
@@ -138,6 +155,6 @@ function belongsTo({ startedAt, last, addresses }: Entry, change: AddressChange)
     last.to === change.to &&
     last.why.code === change.why.code &&
     // A second change of the same address starts a new entry.
-    !addresses.has(change.address)
+    !unpacked(entry).has(change.address)
   );
 }

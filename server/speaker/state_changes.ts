@@ -66,19 +66,21 @@ export interface ReceivedState {
   readonly snapshot: string | undefined;
   /** New and changed rows in the last answer; 0 for a whole state. */
   readonly changedRows: number;
+  /** Whether the last answer had the whole state. */
+  readonly isWhole: boolean;
 }
 
 /** The reader's side. `parsed` is the state in the answer `json`. Changed rows come first in each list. */
 export function receiveState(json: unknown, parsed: SpeakerState, before?: ReceivedState): ReceivedState {
   const { snapshot, removed } = v.parse(changesSchema, json);
-  if (!removed) return { state: parsed, snapshot, changedRows: 0 };
+  if (!removed) return { state: parsed, snapshot, changedRows: 0, isWhole: true };
   if (!before)
     throw new Error("cannot read the speaker's state: it sent changes in place of the whole state");
   const merged = reportLists
     .filter((list) => parsed[list])
     .map((list) => [list, merge(list, before.state, parsed, removed[list] ?? [])]);
   const changedRows = reportLists.reduce((sum, list) => sum + rowsOf(list, parsed).length, 0);
-  return { state: { ...parsed, ...Object.fromEntries(merged) }, snapshot, changedRows };
+  return { state: { ...parsed, ...Object.fromEntries(merged) }, snapshot, changedRows, isWhole: false };
 }
 
 function merge<Name extends ReportList>(

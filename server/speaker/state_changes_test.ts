@@ -96,6 +96,7 @@ test("one change among 200 addresses sends one row of each list", () => {
 test("the whole state of an older speaker replaces what the reader has", () => {
   const before = read(newSpeaker(), stateOf([1, 1]));
   expect(receiveState(stateOf([2]), stateOf([2]), before)).toEqual({
+    isWhole: true,
     state: stateOf([2]),
     snapshot: undefined,
     changedRows: 0,
