@@ -55,7 +55,7 @@ export class LinkMonitor extends Socket {
 
   /** Adds to `events`. Returns why the dump is incomplete, if it is. */
   #dump(type: number, events: LinkEvent[]): string | undefined {
-    const sequence = ++this.#sequence;
+    const sequence = ++this.#sequence >>> 0;
     const request = encodeDumpRequest(type, sequence);
     this.#request.bytes.set(request);
     if (this.libc.send(this.fd, this.#request.pointer, request.length, 0) === -1)

@@ -62,6 +62,21 @@ describe("the Echo function (RFC 5880 §6.8.9, RFC 5881 §4)", () => {
     expect(detectionTime(bench.session)).toBe(3_000_000);
   });
 
+  test("the session stays up when the sequence number wraps around", () => {
+    const bench = echoing();
+    bench.session = { ...bench.session, echo: { ...bench.session.echo, sequence: 2 ** 32 - 3 } };
+    for (let now = 0; now <= 500; now += 50) {
+      bench.at(now);
+      const [sequence] = echoes(bench);
+      bench.apply({
+        type: "echo",
+        ...decodeEchoPacket(encodeEchoPacket({ localDiscr: 1, secret: 2, sequence })),
+      });
+      expect(bench.state).toBe("Up");
+    }
+    expect(bench.session.echo.sequence).toBe(8);
+  });
+
   test("missing echoes end the session after Detect Mult intervals", () => {
     const bench = echoing();
     for (let now = 0; now <= 100; now += 50) {

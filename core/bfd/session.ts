@@ -46,7 +46,7 @@ export type PollSequence = "none" | "next" | "active" | "again" | "pause";
 export interface EchoState {
   /** True if the driver can send Echo packets. */
   readonly hasPath: boolean;
-  /** Sequence number of the last one sent. */
+  /** Sequence number of the last one sent. It wraps around after 32 bits. */
   readonly sequence: number;
   /** True after one came back: the peer does loop them back, so missing ones are a failure. */
   readonly isProven: boolean;

@@ -140,7 +140,7 @@ function endPoll(session: BfdSession): BfdSession {
 function receiveEcho(session: BfdSession, sequence: number, context: BfdContext): BfdStep {
   const { echo, bfd } = session;
   const interval = echoInterval(session);
-  const isRecent = sequence <= echo.sequence && sequence > echo.sequence - bfd.DetectMult;
+  const isRecent = (echo.sequence - sequence) >>> 0 < bfd.DetectMult;
   if (echo.sendAt === undefined || interval === undefined || !isRecent) return [session, []];
   const detectAt = context.now + toMs(bfd.DetectMult * interval);
   return settle(session, { ...session, echo: { ...echo, isProven: true, detectAt } }, context);
@@ -201,7 +201,7 @@ function sendEcho(session: BfdSession, actions: SessionAction[], context: BfdCon
   const { echo } = session;
   const interval = echoInterval(session);
   if (interval === undefined || echo.sendAt === undefined || echo.sendAt > context.now) return session;
-  const sequence = echo.sequence + 1;
+  const sequence = (echo.sequence + 1) >>> 0;
   actions.push({ type: "sendEcho", sequence });
   const sendAt = nextPeriodicAt(interval, session.bfd.DetectMult, context);
   return { ...session, echo: { ...echo, sequence, sendAt } };

@@ -18,13 +18,15 @@ export interface InterfaceAddress {
 const silenceCsMax = 180_000;
 /** Routers answer a solicitation within half a second (RFC 4861 §6.2.6). */
 const togetherCs = 100;
+/** The kernel counts these times in timer ticks, which may be ahead of the uptime. */
+const aheadCsMax = 8_640_000;
 
 /**
  * The /64s of the global and unique local IPv6 addresses that are neither deprecated (RFC 4862 §5.5.4) nor stale, the
- * newest first.
+ * newest first. `uptimeMs` is the time since boot.
  */
-export function advertisedPrefixes(addresses: Iterable<InterfaceAddress>): string[] {
-  const preferred = [...addresses].filter(
+export function advertisedPrefixes(addresses: Iterable<InterfaceAddress>, uptimeMs: number): string[] {
+  const preferred = Array.from(addresses, (each) => unwrapped(each, uptimeMs)).filter(
     ({ address, isDeprecated, isTemporary }) =>
       !isDeprecated && !isTemporary && /^([23][0-9a-f]|f[cd])[0-9a-f]{2}:/.test(address),
   );
@@ -33,6 +35,16 @@ export function advertisedPrefixes(addresses: Iterable<InterfaceAddress>): strin
     .sort((a, b) => csBetween(a.createdAtCs, b.createdAtCs) || (a.address < b.address ? -1 : 1))
     .flatMap(({ address }) => parsePrefix(`${address}/64`) ?? []);
   return [...new Set(prefixes.map(formatPrefix))];
+}
+
+/** The kernel's times wrap around after 497 days. Each is taken as the latest one that is possible. */
+function unwrapped(address: InterfaceAddress, uptimeMs: number): InterfaceAddress {
+  const latest = (
+    cs: number | undefined,
+    limitCs = Math.floor(uptimeMs / 10) + aheadCsMax,
+  ): number | undefined => (cs === undefined ? undefined : limitCs - ((limitCs - cs) >>> 0));
+  const refreshedAtCs = latest(address.refreshedAtCs);
+  return { ...address, refreshedAtCs, createdAtCs: latest(address.createdAtCs, refreshedAtCs) };
 }
 
 /**
@@ -44,7 +56,7 @@ function isSuperseded(one: InterfaceAddress, other: InterfaceAddress): boolean {
   if (!isAdvertised(one) || !isAdvertised(other) || isLocal(one) !== isLocal(other)) return false;
   // Addresses that came together, as at boot, tell nothing about which one is old.
   const cameTogether = Math.abs(csBetween(one.createdAtCs, other.createdAtCs)) <= togetherCs;
-  const heardCs = csBetween(one.createdAtCs, one.refreshedAtCs) >>> 0;
+  const heardCs = csBetween(one.createdAtCs, one.refreshedAtCs);
   const allowedCs = cameTogether ? silenceCsMax : Math.min(silenceCsMax, 3 * heardCs + togetherCs);
   return csBetween(one.refreshedAtCs, other.refreshedAtCs) > allowedCs;
 }
@@ -62,5 +74,5 @@ function isLocal({ address }: InterfaceAddress): boolean {
 }
 
 function csBetween(from: number = 0, to: number = 0): number {
-  return (to - from) | 0;
+  return to - from;
 }

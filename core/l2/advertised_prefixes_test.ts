@@ -19,7 +19,7 @@ function heard(
   };
 }
 
-test.each<[string, InterfaceAddress[], Name[]]>([
+test.each<[string, InterfaceAddress[], Name[], number?]>([
   ["B has just replaced A", [heard("a", 0, day), heard("b", day + 60, day + 60)], ["b", "a"]],
   ["A is silent for over 30 minutes", [heard("a", 0, day), heard("b", day + 60, day + 1_801)], ["b"]],
   ["A is back after a short B", [heard("a", 0, day + 100), heard("b", day, day + 20)], ["a"]],
@@ -34,7 +34,22 @@ test.each<[string, InterfaceAddress[], Name[]]>([
     [heard("a", 0, 0), heard("b", 9, day), heard("a", day, day, { isTemporary: true })],
     ["b"],
   ],
-  ["the kernel's clock wraps", [heard("a", 496 * day, 497 * day), heard("b", 497 * day, 498 * day)], ["b"]],
-])("advertisedPrefixes(): %s", (_, addresses, expected) => {
-  expect(advertisedPrefixes(addresses)).toEqual(expected.map((name) => `${prefixes[name]}/64`));
+  [
+    "the kernel's clock wraps",
+    [heard("a", 496 * day, 497 * day), heard("b", 497 * day, 498 * day)],
+    ["b"],
+    498,
+  ],
+  ["B comes 300 days after A", [heard("a", 0, 300 * day), heard("b", 300 * day, 300 * day)], ["b", "a"], 300],
+  [
+    "both are set by hand, before and after the wrap",
+    [heard("a", 200 * day), heard("b", 600 * day)],
+    ["b", "a"],
+    601,
+  ],
+  ["A has been silent for 300 days", [heard("a", 0, day), heard("b", day, 301 * day)], ["b"], 301],
+])("advertisedPrefixes(): %s", (_, addresses, expected, uptimeDays = 3) => {
+  expect(advertisedPrefixes(addresses, uptimeDays * day * 1_000)).toEqual(
+    expected.map((name) => `${prefixes[name]}/64`),
+  );
 });

@@ -53,8 +53,8 @@ export class LinkTable {
     return [...prefixes].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, prefix]) => prefix);
   }
 
-  preferredPrefixes(index: number): string[] {
-    return advertisedPrefixes(this.addressDetails(index));
+  preferredPrefixes(index: number, uptimeMs: number): string[] {
+    return advertisedPrefixes(this.addressDetails(index), uptimeMs);
   }
 
   /** True if the event changed something. */

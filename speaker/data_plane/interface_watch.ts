@@ -8,7 +8,7 @@ import {
 } from "#core/l2/mod.ts";
 import type { DataPlaneEvent, InterfaceState } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { ipv4Setting, LinkMonitor, linkRoutes } from "#io/mod.ts";
+import { ipv4Setting, LinkMonitor, linkRoutes, monotonicMs } from "#io/mod.ts";
 import { checkSlackMs, type Source, type Timed } from "./loop.ts";
 import type { UsableLink } from "./port_protocol.ts";
 
@@ -156,7 +156,7 @@ export class InterfaceWatch implements Source, Timed {
     if (unusable === "excluded") return undefined;
     const { name, index, mac, isUp, hasCarrier } = link;
     const addresses = this.#table.addresses(index);
-    const prefixes = this.#table.preferredPrefixes(index);
+    const prefixes = this.#table.preferredPrefixes(index, monotonicMs());
     return {
       name,
       index,

@@ -193,6 +193,8 @@ export class RingWorld {
       boot,
       intervalMs,
       startedAt: startedAt ?? 1e12 + Math.floor(this.now + afterMs),
+      // Each run passes the limit of 32 bits at another moment of its first half minute.
+      countersStartAt: 2 ** 32 - 1 - ((boot * 67) % 200),
     };
     const seed = this.random() * 2 ** 32;
     const create = () => new Ring({ ...options, random: randomFrom(seed) });

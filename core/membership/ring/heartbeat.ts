@@ -24,14 +24,17 @@ interface OpenProbe {
 /** Sends probes to members, directly or through other members, and acknowledges their probes. */
 export class Probes {
   readonly #open = new Map<number, OpenProbe>();
-  #token = 0;
+  #token: number;
 
   constructor(
     private readonly roster: Roster,
     private readonly self: Self,
     private readonly outbox: Outbox,
     private readonly random: () => number,
-  ) {}
+    lastToken = 0,
+  ) {
+    this.#token = lastToken;
+  }
 
   ask(member: Member, now: SteadyMs): void {
     const token = this.#note({ member, askedAt: now });
@@ -93,7 +96,8 @@ export class Probes {
   }
 
   #note(probe: OpenProbe): number {
-    this.#token = (this.#token + 1) >>> 0;
+    // Token 0 is a greeting, which gets no answer.
+    this.#token = (this.#token + 1) >>> 0 || 1;
     setNewest(this.#open, this.#token, probe, openMax);
     return this.#token;
   }
@@ -188,7 +192,7 @@ export class Heartbeat {
   readonly #outside: Outside;
   /** A cache that is computed once for each version of the roster. `isWhole` is true if all members are in the ring. */
   #ring: { version: number; monitors: readonly Member[]; isWhole: boolean } | undefined;
-  #beatNumber = 0;
+  #beatNumber: number;
   #nextBeatAt: SteadyMs = Infinity;
   #nextRandomProbeAt: SteadyMs = -Infinity;
   #backups: readonly string[] = [];
@@ -196,6 +200,7 @@ export class Heartbeat {
   #backupsSentAt = new Map<Member, SteadyMs>();
 
   constructor(private readonly context: RingContext) {
+    this.#beatNumber = context.countersStartAt;
     this.#outside = new Outside(context.roster, context.probes);
   }
 
@@ -254,7 +259,7 @@ export class Heartbeat {
     const { digest } = roster;
     const beat = {
       kind: "beat",
-      number: ++this.#beatNumber,
+      number: ++this.#beatNumber >>> 0,
       incarnation,
       lateMs,
       awareness: awareness.level,

@@ -209,7 +209,7 @@ export class Roster {
   #unknown = 0;
   #gone: ReadonlySet<string> = new Set();
   /** The first sequence number for a new member. It is above all that were sent to a forgotten member. */
-  #sequenceFloor = 0;
+  #sequenceFloor: number;
   /** Increases with every change of the ring's members. */
   version = 0;
   /** During this node's startup, members that it has not seen yet count as alive. */
@@ -217,7 +217,11 @@ export class Roster {
 
   readonly ownId: NodeId;
 
-  constructor(readonly ownNode: string) {
+  constructor(
+    readonly ownNode: string,
+    sequenceFloor = 0,
+  ) {
+    this.#sequenceFloor = sequenceFloor;
     this.ownId = nodeId(ownNode);
   }
 

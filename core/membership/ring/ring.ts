@@ -24,6 +24,8 @@ export interface RingOptions {
   /** The extra time before a member is declared dead (`--takeover-delay`). */
   readonly takeoverDelayMs?: number;
   readonly startedAt: WallMs;
+  /** The initial value of the sequence numbers and other counters. The default is 0, and simulations start just below 2^32. */
+  readonly countersStartAt?: number;
   /** Returns a number in [0, 1). */
   readonly random: () => number;
 }
@@ -32,13 +34,14 @@ export interface RingOptions {
 export type RingContext = ReturnType<typeof buildContext>;
 
 /** Each component uses only those before it. */
-function buildContext({ node, boot, intervalMs, takeoverDelayMs, startedAt, random }: RingOptions) {
+function buildContext(options: RingOptions) {
+  const { node, boot, intervalMs, takeoverDelayMs, startedAt, random, countersStartAt = 0 } = options;
   const timing = timingOf(intervalMs, takeoverDelayMs);
   const awareness = new Awareness();
-  const roster = new Roster(node);
+  const roster = new Roster(node, countersStartAt);
   const self = new Self(node, boot, startedAt, roster);
   const outbox = new Outbox(self);
-  const probes = new Probes(roster, self, outbox, random);
+  const probes = new Probes(roster, self, outbox, random, countersStartAt);
   const gateway = new GatewayStatus(outbox, timing);
   const dissemination = new Dissemination(roster, self, outbox, random);
   const statuses = new StatusUpdates(roster, self, outbox, dissemination, timing);
@@ -47,6 +50,7 @@ function buildContext({ node, boot, intervalMs, takeoverDelayMs, startedAt, rand
   return {
     timing,
     random,
+    countersStartAt,
     awareness,
     roster,
     self,

@@ -10,10 +10,7 @@
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Member } from "./members.ts";
 import type { RingContext } from "./ring.ts";
-import type { Boot, Datagram, MessageOf } from "./wire.ts";
-
-/** A run that has ended has no valid sequence number left. */
-const sequenceMax = 2 ** 32 - 1;
+import { type Boot, type Datagram, type MessageOf, sequenceMax } from "./wire.ts";
 
 /** Tells a member that its heartbeat or probe was rejected. */
 export function reportRejection(
@@ -32,6 +29,7 @@ export function reportRejection(
   );
 }
 
+/** A run that has ended has no valid sequence number left. */
 function highestSeen({ retiredBoots, status, window, newRun }: Member, boot: Boot): number {
   if (retiredBoots.includes(boot)) return sequenceMax;
   if (boot !== status?.boot) return newRun?.window.highest ?? 0;

@@ -87,7 +87,7 @@ function assessNewRun(member: Member, { boot, sequence, message }: Datagram, now
   newRun.heardAt = now;
   member.freshBoot = boot;
   if (message.kind !== "beat") return "unproven";
-  newRun.inARow = message.number === newRun.lastNumber + 1 ? newRun.inARow + 1 : 1;
+  newRun.inARow = message.number === (newRun.lastNumber + 1) >>> 0 ? newRun.inARow + 1 : 1;
   newRun.lastNumber = message.number;
   if (newRun.inARow < beatsToTrust && boot !== member.provenBoot) return "unproven";
   member.heardAt = now;

@@ -176,13 +176,36 @@ const statuses: Format<readonly StatusReport[]> = {
   },
 };
 
+/** Sequence numbers have 48 bits, which last for 900 years at 10,000 datagrams a second. */
+export const sequenceMax = 2 ** 48 - 1;
+
+/** The upper 16 bits of a sequence number come last, where older releases ignore them. They are left out while they are 0. */
+const upperBits = {
+  bytes: 2,
+  write(writer, sequence) {
+    if (sequence >= 2 ** 32) writer.u16(Math.floor(sequence / 2 ** 32));
+  },
+  read: (reader) => (reader.remaining >= 2 ? reader.u16() * 2 ** 32 : 0),
+} satisfies Format<number>;
+
+const rejection: Format<{ highest: number; statuses: readonly StatusReport[] }> = {
+  write(writer, value) {
+    statuses.write(writer.u32(value.highest), value.statuses);
+    upperBits.write(writer, value.highest);
+  },
+  read(reader) {
+    const lowerBits = reader.u32();
+    return { statuses: statuses.read(reader), highest: upperBits.read(reader) + lowerBits };
+  },
+};
+
 /** The heartbeat's codec is written out for speed, because nearly every datagram is one. */
 const beat: Format<Record<"number" | "incarnation" | "lateMs" | "awareness" | "digest", number>> = {
   bytes: 17,
   write: (writer, { number, incarnation, lateMs, awareness, digest }) =>
     writer.u32(number).u48(incarnation).u16(clamp(lateMs)).u8(awareness).u32(digest),
   read: (reader) => ({
-    // The number increases by one with each interval.
+    // The number increases by one with each interval, and wraps around.
     number: reader.u32(),
     incarnation: reader.u48(),
     // The lateness of the sending loop shows a process that is alive but overloaded.
@@ -230,7 +253,7 @@ const messageTable = {
   /** Tells a member that is back how often it was declared dead lately. */
   welcome: { code: 15, ...struct({ flaps: count }) },
   /** The sender has rejected a datagram as a replay. It has seen sequence numbers up to `highest` from the receiver's run. */
-  rejected: { code: 16, ...struct({ highest: u32, statuses }) },
+  rejected: { code: 16, ...rejection },
   /** A ping or its reply on memberlist's port, which tells a closed port of the ring from a failed speaker. */
   "second-port": { code: 17, ...struct({ isReply: flag }) },
 };
@@ -268,7 +291,7 @@ export const hmacBytes = 32;
 export const datagramBytesMax = 1_400;
 /** The limit of opaque bytes in facts or in a `data` message. This many fit beside the longest node name. */
 export const payloadBytesMax = 1_000;
-const bodyBytesMax = datagramBytesMax - hmacBytes - headerBytesMax;
+const bodyBytesMax = datagramBytesMax - hmacBytes - headerBytesMax - upperBits.bytes;
 /** How many statuses fit into one datagram, beside an arc, a flag, their count and their bits. */
 export const statusesMax = Math.floor((bodyBytesMax - 21) / statusBytes);
 /** How many node ids fit into one datagram. */
@@ -289,16 +312,18 @@ let lastName = { node: "", bytes: new Uint8Array(0) };
 
 /**
  *  0 magic "ml" | 2 version 2 | 3 kind u8 | 4 boot 6 | 10 receiver's boot 6 | 16 sequence u32
- * 20 length n of the node's name u8 | 21 name, UTF-8 | 21+n length of the body u16 | 23+n body
+ * 20 length n of the node's name u8 | 21 name, UTF-8 | 21+n length of the body u16 | 23+n body | upper bits of the sequence u16
  *
- * A receiver ignores bytes after the body, so later versions can add some.
+ * A receiver ignores bytes after these, so later versions can add some.
  */
 export function encodeDatagram({ node, boot, receiverBoot, sequence, message }: Datagram): Uint8Array {
   if (lastName.node !== node) lastName = { node, bytes: new TextEncoder().encode(node) };
   const name = lastName.bytes;
   const row = rows[message.kind];
   const bodyBytes = row.bytes ?? Infinity;
-  const writer = new Writer(Math.min(23 + name.length + bodyBytes, datagramBytesMax - hmacBytes))
+  const writer = new Writer(
+    Math.min(23 + name.length + bodyBytes + upperBits.bytes, datagramBytesMax - hmacBytes),
+  )
     .u16(magic)
     .u8(version)
     .u8(row.code);
@@ -308,6 +333,7 @@ export function encodeDatagram({ node, boot, receiverBoot, sequence, message }: 
   const bodyAt = writer.length;
   row.write(writer, message);
   writer.patchU16(bodyAt - 2, writer.length - bodyAt);
+  upperBits.write(writer, sequence);
   return writer.finish();
 }
 
@@ -329,10 +355,11 @@ function decode(reader: Reader): Datagram | DatagramFault {
   if (kind === undefined) return "unknown-kind";
   const boot = reader.u48();
   const receiverBoot = reader.u48();
-  const sequence = reader.u32();
+  const lowerBits = reader.u32();
   const node = nameDecoder.decode(reader.bytes(reader.u8()));
   if (node === "" || node.includes("\ufffd")) return "bad-name";
   const body = reader.sub(reader.u16());
+  const sequence = upperBits.read(reader) + lowerBits;
   const message = rows[kind].read(body) as { kind?: MessageKind };
   message.kind = kind;
   return { node, boot, receiverBoot, sequence, message: message as RingMessage };
