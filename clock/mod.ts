@@ -1,4 +1,4 @@
-import type { Moment, SteadyMs, WallMs } from "#core/time/mod.ts";
+import { type Moment, type SteadyMs, type WallMs, WallOffset } from "#core/time/mod.ts";
 
 export interface TimeSource {
   /** Epoch milliseconds by the wall clock, which may be set: for times that people read. */
@@ -27,6 +27,13 @@ export const systemClock: Clock = {
 
 export function momentOf(clock: TimeSource): Moment {
   return { wallMs: clock.now(), steadyMs: clock.steady() };
+}
+
+const offsets = new WeakMap<TimeSource, WallOffset>();
+
+/** Converts a time of the steady clock for a report. The result stays the same until the wall clock is set. */
+export function wallTimeOf(clock: TimeSource, at: SteadyMs): WallMs {
+  return offsets.getOrInsertComputed(clock, () => new WallOffset()).toWall(at, momentOf(clock));
 }
 
 /** Resolves after `delayMs`, or at once when the signal aborts. */

@@ -279,7 +279,7 @@ function summaryOf(
     .map((session) => {
       const { peer, lastError, lacksGracefulRestart } = session;
       if (lacksGracefulRestart) return [peer, { lacksGracefulRestart }];
-      // The speaker derives this time from its steady clock, so the milliseconds differ from one report to the next.
+      // With a speaker of an older release, the milliseconds differ from one report to the next.
       const downSince = session.downSince && Math.floor(session.downSince / 1_000) * 1_000;
       const fields = {
         downSince,

@@ -43,7 +43,7 @@ export class WorkingSessions {
   }
 }
 
-/** A speaker converts a session's start from its monotonic clock for each report, so the result varies a little. */
+/** A speaker of an older release reports a slightly different start of a session each time. */
 const clockJitterMs = 100;
 
 /** The settings of a BGPPeer that can decide whether the router accepts the session. */

@@ -24,6 +24,31 @@ export function momentAt(wallMs: WallMs, now: Moment): Moment {
   return { wallMs, steadyMs: now.steadyMs + (wallMs - now.wallMs) };
 }
 
+/** A smaller change of the offset between the clocks may be a pause between their two readings. */
+const clockStepMs = 500;
+
+/**
+ * Converts times from the steady clock to the wall clock. The offset between the two differs a little at each reading. This class
+ * keeps it until the wall clock is set, so that a time that has not changed is reported unchanged.
+ */
+export class WallOffset {
+  #offsetMs: number | undefined;
+
+  /** Returns whether the wall clock has been set since the last reading. */
+  follow({ wallMs, steadyMs }: Moment): boolean {
+    const offsetMs = wallMs - steadyMs;
+    this.#offsetMs ??= offsetMs;
+    const wasSet = Math.abs(offsetMs - this.#offsetMs) > clockStepMs;
+    if (wasSet) this.#offsetMs = offsetMs;
+    return wasSet;
+  }
+
+  toWall(at: SteadyMs, now: Moment): WallMs {
+    this.follow(now);
+    return Math.round(at + (this.#offsetMs ?? 0));
+  }
+}
+
 /** `2026-01-31T12:00:00Z`, as metav1.Time has it. */
 export function isoSeconds(at: WallMs): string {
   return Temporal.Instant.fromEpochMilliseconds(Math.floor(at)).toString({ smallestUnit: "second" });

@@ -1,6 +1,8 @@
 /*
  * Converts the state of a BGP session into what users see: the console's rows, the progress of each route, and metrics.
  */
+
+import { wallTimeOf } from "#clock/mod.ts";
 import {
   type AdjRibIn,
   type AdjRibOut,
@@ -44,7 +46,7 @@ export function sessionRow({
   ribOut,
   dependencies: { clock },
 }: PeerSession): Omit<BgpSessionRow, "node"> {
-  const wall = (at: SteadyMs): Instant => Math.round(clock.now() - (clock.steady() - at));
+  const wall = (at: SteadyMs): Instant => wallTimeOf(clock, at);
   const { negotiated } = session;
   const peerASN = negotiated?.peerAS ?? (typeof settings.peerASN === "number" ? settings.peerASN : undefined);
   const names = { peer: settings.name, address: addressText(settings, address) };

@@ -1,4 +1,4 @@
-import { Deadline, momentOf, systemClock } from "#clock/mod.ts";
+import { Deadline, momentOf, systemClock, wallTimeOf } from "#clock/mod.ts";
 import type { MemberlistState } from "#core/cluster/mod.ts";
 import {
   type Cipher,
@@ -373,7 +373,7 @@ function gossipMember(view: MemberView): GossipMember {
     address: addr,
     port,
     state,
-    since: Math.round(since + (systemClock.now() - systemClock.steady())),
+    since: wallTimeOf(systemClock, since),
     incarnation,
     protocol: vsn.slice(0, 3),
     ...described,

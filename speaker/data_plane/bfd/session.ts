@@ -1,5 +1,5 @@
 /* Connects the state machine of one BFD session (core/bfd) to its sending socket, and keeps its counters. */
-import type { TimeSource } from "#clock/mod.ts";
+import { type TimeSource, wallTimeOf } from "#clock/mod.ts";
 import {
   type BfdContext,
   type BfdParameters,
@@ -92,7 +92,7 @@ export class DrivenSession {
 
   status(clock: TimeSource): BfdSessionStatus {
     const { settings, session, counters, lastDown, lastDiscard } = this;
-    const toWall = (at: SteadyMs): WallMs => Math.round(clock.now() - (clock.steady() - at));
+    const toWall = (at: SteadyMs): WallMs => wallTimeOf(clock, at);
     const { bfd, since, remote, transmitAt } = session;
     const detectionUs = detectionTime(session);
     const echoUs = isEchoActive(session) ? echoInterval(session) : undefined;

@@ -1,4 +1,4 @@
-import type { TimeSource } from "#clock/mod.ts";
+import { type TimeSource, wallTimeOf } from "#clock/mod.ts";
 import type { RingMessage, RingState } from "#core/membership/ring/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
@@ -51,8 +51,7 @@ export class RingReports {
     if (isRefresh && now - this.#reportedAt < refreshMs) return;
     this.#reported = text;
     this.#reportedAt = now;
-    const epoch = this.clock.now() - now;
-    const verdicts = state.verdicts.map((each) => ({ ...each, at: Math.round(epoch + each.at) }));
+    const verdicts = state.verdicts.map((each) => ({ ...each, at: wallTimeOf(this.clock, each.at) }));
     this.report({ type: "ring", ring: { ...state, verdicts }, isRefresh });
   }
 }
