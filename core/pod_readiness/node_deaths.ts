@@ -43,6 +43,7 @@ export class NodeDeaths<Pod extends NodePod> {
 
   /** Leaves the node's next deaths to Kubernetes, because its kubelet turned out to be alive. */
   distrust(node: string, now: SteadyMs): void {
+    for (const [other, until] of this.#distrustedUntil) if (until <= now) this.#distrustedUntil.delete(other);
     this.#distrustedUntil.set(node, now + distrustMs);
   }
 }

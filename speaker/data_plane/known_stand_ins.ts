@@ -10,7 +10,7 @@ import type { DataPlaneEvent } from "#core/speaker/mod.ts";
  */
 export class KnownStandIns {
   /** The node that each live speaker stands in for. */
-  readonly #absentNodes = new Map<string, string | undefined>();
+  readonly #absentNodes = new Map<string, string>();
 
   hasStandIn(node: string): boolean {
     return this.#absentNodes.values().some((absent) => absent === node);
@@ -19,7 +19,8 @@ export class KnownStandIns {
   observe(event: DataPlaneEvent): void {
     if (event.type === "facts") {
       const facts = decodeSpeakerFacts(event.facts);
-      this.#absentNodes.set(event.node, typeof facts === "string" ? undefined : facts.standsInFor);
+      if (typeof facts === "string" || !facts.standsInFor) this.#absentNodes.delete(event.node);
+      else this.#absentNodes.set(event.node, facts.standsInFor);
     } else if (event.type === "member" && event.state !== "alive") this.#absentNodes.delete(event.node);
   }
 }

@@ -147,8 +147,9 @@ class Layer2Announcer {
     if (this.#macs.excuseLiving((node) => members.isAlive(node))) yield* this.#macsChanged(view);
     const changes = view.takeChanged("decision") ? view.decision.layer2 : [];
     const hasNewLosses = this.#lossesReported > this.#lossesDecided;
-    if (view.takeChanged("members") || hasNewLosses || changes.length > 0)
-      yield* this.#decided(changes, view);
+    const areMembersNew = view.takeChanged("members");
+    if (areMembersNew) yield* this.#forgetDeletedNodes(view);
+    if (areMembersNew || hasNewLosses || changes.length > 0) yield* this.#decided(changes, view);
     if (view.takeChanged("delayedAddresses") || this.#areOrdersChanged) yield this.#order(view);
     yield* this.#backUp(changes);
     // After a partition both sides may have announced, so the remaining announcer sends its frames again.
@@ -175,6 +176,13 @@ class Layer2Announcer {
     if (isChanged(addresses.name)) yield* this.#writeStatus(service, view);
     if (isChanged(announcedAgain.name) && announcedAgain.name in after.annotations)
       yield* this.#announceAgain([...after.ingress, ...(after.externalIPs ?? [])]);
+  }
+
+  *#forgetDeletedNodes(view: Layer2View): Yields {
+    const names = new Set(view.nodeFacts.map(({ name }) => name));
+    const exists = (node: string): boolean => names.has(node) || view.members.get(node) !== undefined;
+    for (const node of this.#absentNodes) if (!exists(node)) this.#absentNodes.delete(node);
+    if (this.#macs.keepOnly(exists)) yield* this.#macsChanged(view);
   }
 
   #macsChanged(view: Layer2View): Yields {

@@ -37,6 +37,13 @@ export class SpeakerMacs {
     return true;
   }
 
+  /** Forgets the nodes that have left the cluster, which are now hosts like any other. */
+  keepOnly(exists: (node: string) => boolean): boolean {
+    const gone = [...this.#macs.keys()].filter((node) => !exists(node));
+    for (const node of gone) for (const known of [this.#macs, this.#claims, this.#rivals]) known.delete(node);
+    return gone.length > 0;
+  }
+
   /** Forgets the claims of the speakers that are alive again. */
   excuseLiving(isAlive: (node: string) => boolean): boolean {
     const before = this.#rivals.size;

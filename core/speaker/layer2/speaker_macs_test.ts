@@ -20,3 +20,10 @@ test("a failed speaker that claims one address for 20 s is a conflict, until it 
   expect([macs.excuseLiving(() => false), macs.excuseLiving(() => true)]).toEqual([false, true]);
   expect(isExcusedAfter("a", 200)).toBeTrue();
 });
+
+test("the MAC address of a deleted node is no longer excused", () => {
+  const macs = new SpeakerMacs();
+  for (const last of [2, 3]) macs.set(`node${last}`, [`02:00:00:00:00:0${last}`]);
+  expect(macs.keepOnly((node) => node === "node3")).toBe(true);
+  expect([...macs.excused()]).toEqual(["02:00:00:00:00:03"]);
+});

@@ -19,7 +19,10 @@ interface KnownAbsence extends Pick<Absence, "node" | "isNodeDead"> {
   readonly ended?: Moment;
 }
 
-const inputs = { needs: ["members", "deadNodes", "isIsolated"] } as const satisfies Inputs;
+const inputs = {
+  needs: ["members", "deadNodes", "isIsolated"],
+  consults: ["reported"],
+} as const satisfies Inputs;
 type AbsencesView = ViewOf<typeof inputs>;
 
 /** Declares the speaker's feature "absences". core/speaker/part.ts explains parts and their inputs. */
@@ -47,9 +50,11 @@ class Absences {
     };
   }
 
-  decide({ members, deadNodes, isIsolated, settings, now }: AbsencesView): void {
+  decide({ members, reported, deadNodes, isIsolated, settings, now }: AbsencesView): void {
     const delayMs = settings.takeoverDelayMs === "auto" ? waitingDelayMs : (settings.takeoverDelayMs ?? 0);
     for (const node of this.#open.keys()) if (!members.get(node)) this.#end(node, now);
+    for (const node of this.#booting)
+      if (!members.get(node) && !reported.last(node)) this.#booting.delete(node);
     for (const { node, state, by, lastHeardAt = 0 } of members.list()) {
       const open = this.#open.get(node);
       const isNodeDead = (state !== "alive" && deadNodes.has(node)) || undefined;
