@@ -167,7 +167,7 @@ export class HistoryRecorder {
   }
 
   #readHistory(report: SpeakerState): void {
-    const { node, startedAt, history = [] } = report;
+    const { node, startedAt, history = [], clockOffsetMs = 0 } = report;
     const recorded = this.#known.getOrInsert(node, new Map());
     for (const entry of history) {
       const key = `${node} ${startedAt} ${entry.id}`;
@@ -183,7 +183,8 @@ export class HistoryRecorder {
       // The store keeps the subjects of an entry that grows, so it needs only those that a row shows, and new ones.
       const firstNew = entry.addresses.length - (count - (known?.count ?? 0));
       const addresses = entry.addresses.filter((_, index) => index < subjectsShownMax || index >= firstNew);
-      this.#add(this.#withOthers(key, this.#announcement(key, node, { ...entry, addresses })));
+      const times = { at: at + clockOffsetMs, startedAt: entry.startedAt + clockOffsetMs };
+      this.#add(this.#withOthers(key, this.#announcement(key, node, { ...entry, ...times, addresses })));
     }
     // A report has only the recent entries, and older ones never return to it.
     const kept = new Set(history.map(({ id }) => `${node} ${startedAt} ${id}`));

@@ -92,6 +92,13 @@ describe("HistoryRecorder", () => {
     ]);
   });
 
+  test("a move has the controller's time although the speaker's clock is a year ahead", async () => {
+    const [now, yearMs] = [clock.now(), 365 * 86_400_000];
+    const history = [{ ...moved(1, "node1", 1), at: now + yearMs, startedAt: now + yearMs }];
+    await report([speakerState({ node: "node1", history, clockOffsetMs: -yearMs })]);
+    expect(rows()).toMatchObject([{ kind: "moved", at: now, startedAt: now }]);
+  });
+
   test("a standby records the address that the leader gives", () => {
     cluster.send({ type: "role", role: "standby" });
     decide("shop/old", ["192.0.2.9"], ["192.0.2.9"]);

@@ -6,7 +6,7 @@
  * Delays that overlap therefore end together, with the last of them. A node that keeps failing does not hold the others
  * back: its delay starts again at each return, and soon overlaps with no other.
  *
- * Delays count from a time that the node reports, so they are on the wall clock.
+ * Delays count from `stableSince`, which reported_facts.ts and report_times.ts convert to the reader's own wall clock.
  */
 import type { L2Advertisement } from "#core/config/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";

@@ -28,6 +28,7 @@ export class ReportTimes {
     };
     return {
       ...report,
+      ...(Math.abs(this.#offsetMs) > toleranceMs && shiftedTimes(report, this.#offsetMs)),
       clockOffsetMs: this.#offsetMs,
       startedAt: own(startedAt, startedMsAgo),
       absences: absences?.map((each) => ({
@@ -37,4 +38,17 @@ export class ReportTimes {
       })),
     };
   }
+}
+
+/** The speaker moves these times when its clock is set, so the present offset applies to them. */
+function shiftedTimes({ facts, sessions }: SpeakerState, offsetMs: number): Partial<SpeakerState> {
+  return {
+    facts: facts && { ...facts, stableSince: facts.stableSince + offsetMs },
+    sessions: sessions.map((each) => ({
+      ...each,
+      since: each.since + offsetMs,
+      downSince: each.downSince && each.downSince + offsetMs,
+      lastError: each.lastError && { ...each.lastError, at: each.lastError.at + offsetMs },
+    })),
+  };
 }

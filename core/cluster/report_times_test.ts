@@ -25,3 +25,15 @@ test.each([
 test("an answer that is read late moves no time", () => {
   expect(new ReportTimes().convert(report(0, 0), 1e6, 1e6 + 5_000)).toMatchObject(right);
 });
+
+test("a node's return and a session's end have their true times although the speaker's clock is behind", () => {
+  const behind = speakerState({
+    reportedAt: 5e5,
+    facts: { stableSince: 4e5 },
+    sessions: [{ since: 3e5, downSince: 2e5 }],
+  });
+  expect(new ReportTimes().convert(behind, 1e6, 1e6)).toMatchObject({
+    facts: { stableSince: 9e5 },
+    sessions: [{ since: 8e5, downSince: 7e5 }],
+  });
+});

@@ -1,10 +1,12 @@
 import { Table } from "#core/table/mod.ts";
-import type { Moment, SteadyMs } from "#core/time/mod.ts";
+import { type Moment, type SteadyMs, WallOffset } from "#core/time/mod.ts";
 import { assumedFacts } from "./nodes.ts";
 import type { SpeakerFacts } from "./types.ts";
 
 /** How long one of our speakers has to send its facts after it was found alive. */
 export const factsGraceMs = 3_000;
+/** Clocks that differ by less than this count as equal. It includes the rounding of `stableSince` to seconds. */
+const sameClockMs = 1_500;
 
 interface Reported {
   facts?: SpeakerFacts;
@@ -39,13 +41,16 @@ export class ReportedFacts {
   readonly #reported = new Map<string, Reported>();
   /** The facts as each node reported them last. */
   readonly #received = new Table<SpeakerFacts>();
+  /** Each node's `stableSince` on this node's steady clock. Its messages have different delays, which are no change. */
+  readonly #stableAt = new Table<SteadyMs>((a, b) => Math.abs(a - b) < sameClockMs / 3);
+  readonly #wallOffset = new WallOffset();
 
   constructor(node: string) {
     this.#node = node;
   }
 
   get revision(): number {
-    return this.#received.revision;
+    return this.#received.revision + this.#stableAt.revision;
   }
 
   /** Stores reported facts; returns true if they changed. */
@@ -60,10 +65,38 @@ export class ReportedFacts {
     return this.#received.put(node, facts) || awaitedSince !== undefined;
   }
 
+  /** Stores the time that follows from the age that came with the facts. Older releases send none. */
+  setStableAt(node: string, stableAt: SteadyMs | undefined): void {
+    this.#stableAt.put(node, stableAt);
+  }
+
+  /** Forgets the nodes that have left the cluster. */
+  keepOnly(exists: (node: string) => boolean): void {
+    for (const node of this.#reported.keys()) if (node !== this.#node && !exists(node)) this.#forget(node);
+  }
+
   /**
-   * The node's current facts. Call it at each decision, because the call also detects that a node went or came back.
+   * The node's current facts, with `stableSince` on this node's wall clock. Call it at each decision, because the call also
+   * detects that a node went or came back.
    */
-  of(
+  of(node: string, liveness: SpeakerLiveness, now: Moment): SpeakerFacts | undefined {
+    const facts = this.#current(node, liveness, now);
+    const stableAt = this.#stableAt.get(node);
+    const isAssumed = facts !== this.#reported.get(node)?.facts;
+    if (!facts || isAssumed || stableAt === undefined) return facts;
+    const byAgeMs = this.#wallOffset.toWall(stableAt, now);
+    // Speakers whose clocks agree all use the reported time, so that a delay ends for them at the same moment.
+    if (Math.abs(byAgeMs - facts.stableSince * 1000) < sameClockMs) return facts;
+    return { ...facts, stableSince: Math.round(byAgeMs / 1000) };
+  }
+
+  #forget(node: string): void {
+    this.#reported.delete(node);
+    this.#received.put(node, undefined);
+    this.#stableAt.put(node, undefined);
+  }
+
+  #current(
     node: string,
     { isAlive, hasFailed = false, isCapable }: SpeakerLiveness,
     { wallMs, steadyMs }: Moment,
@@ -81,8 +114,7 @@ export class ReportedFacts {
     }
     if (node === this.#node) return known.facts;
     if (!isCapable) {
-      this.#reported.delete(node);
-      this.#received.put(node, undefined);
+      this.#forget(node);
       return undefined;
     }
     if (known.awaitedSince === undefined && known.facts) return known.facts;

@@ -21,6 +21,24 @@ function ring() {
 const epoch = testEpochMs / 1_000;
 
 describe("ReportedFacts", () => {
+  test("a deleted node is forgotten, and this node never is", () => {
+    const reported = ring();
+    for (const node of ["node2", "node3"]) reported.receive(node, facts());
+    reported.keepOnly((node) => node === "node3");
+    expect(["node1", "node2", "node3"].filter((node) => reported.last(node))).toEqual(["node1", "node3"]);
+  });
+
+  test.each([
+    [1, 1],
+    [-3_600, 0],
+    [3_600, 0],
+  ])("a clock that is off by %d s shifts a node's return by %d s", (offBy, shift) => {
+    const reported = ring();
+    reported.receive("node2", { ...facts(), stableSince: epoch + offBy });
+    reported.setStableAt("node2", momentOf(0).steadyMs);
+    expect(reported.of("node2", alive, momentOf(9_000)).stableSince).toBe(epoch + shift);
+  });
+
   test("returns a speaker's facts, and whether they changed", () => {
     const reported = ring();
     expect(reported.receive("node2", facts())).toBe(true);

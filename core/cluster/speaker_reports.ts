@@ -103,7 +103,8 @@ export class SpeakerReports {
     const [previous, current] = [reportOf(before), reportOf(after)];
     const areFactsChanged = !isEqual(factsOf(before), factsOf(after));
     if (current && current !== previous) {
-      this.moves.add([...new Set(current.moves).difference(new Set(before?.state?.moves))]);
+      const added = new Set(current.moves).difference(new Set(before?.state?.moves));
+      this.moves.add(Array.from(added, (move) => ({ ...move, at: move.at + (current.clockOffsetMs ?? 0) })));
       this.traffic.add(before?.state, current);
       return { ...this.announcers.set(current.node, current), areFactsChanged };
     }

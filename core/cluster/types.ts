@@ -72,7 +72,7 @@ export interface SpeakerFacts {
   readonly interfaces: readonly { readonly name: string; readonly connected: readonly Prefix[] }[];
   /** Whether the message was too short for all interfaces. The node may then have any interface and any route. */
   readonly isTruncated: boolean;
-  /** Since when the speaker has run without a failure, in seconds since 1970 by its own clock. */
+  /** Since when the speaker has run without a failure, in seconds since 1970. A reader converts it to its own clock. */
   readonly stableSince: number;
   /**
    * The speaker's failures within ten minutes, as its monitoring nodes report them. A count that causes flap damping is kept for

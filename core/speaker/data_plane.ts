@@ -192,7 +192,13 @@ export type DataPlaneEvent =
   /** The ring as this node sees it, after changes, at most twice a second. A refresh has only new measurements. */
   | { type: "ring"; ring: RingState<WallMs>; isRefresh?: boolean }
   /** A speaker's description of itself, for `decodeSpeakerFacts`; also this node's own, when it changes. */
-  | { type: "facts"; node: string; facts: Uint8Array }
+  | {
+      type: "facts";
+      node: string;
+      facts: Uint8Array;
+      /** The facts' `stableSince` by this node's clock. It is unknown for older releases. */
+      stableAt?: WallMs;
+    }
   /**
    * A backup address was taken over because the node `from` has failed. `loss` is the number of that failure, counted
    * like `losses` of "answer". The next "answer" with as many losses should contain the address.

@@ -13,7 +13,7 @@ import {
   type StoppedFeature,
   Supervisor,
 } from "#core/supervisor/mod.ts";
-import type { Moment, SteadyMs } from "#core/time/mod.ts";
+import { type Moment, type SteadyMs, WallOffset } from "#core/time/mod.ts";
 import type { EventOf, SpeakerAction, SpeakerEvent } from "./events.ts";
 import type { PartDefinition } from "./part.ts";
 import { type PartName, parts } from "./parts.ts";
@@ -49,6 +49,7 @@ export class Speaker {
   readonly #readers = new Map<ValueName, RunningPart[]>();
   /** The running parts that have a handler for each type of event. */
   #handlers = new Map<string, RunningPart[]>();
+  readonly #wallOffset = new WallOffset();
   readonly #stoppedDrivers = new Map<string, readonly StoppedFeature[]>();
   /** Set when a feature has stopped or started, until the parts have been told. */
   #haveFeaturesChanged = true;
@@ -97,6 +98,7 @@ export class Speaker {
     if (event.type === "drivers-stopped") this.#driversStopped(event);
     if (event.type === "tick" && !this.view.isStopped) this.#context.supervisor.tick(now.steadyMs);
     this.#distributeChanges();
+    if (this.#wallOffset.follow(now)) this.#handle({ type: "clock-set" });
     this.#retrySkipped(event);
     this.#handle(event);
     if (decidingEvents.has(event.type)) this.#decide(now.steadyMs);

@@ -1,7 +1,7 @@
 import { encodeSpeakerFacts, type SpeakerFacts } from "#core/cluster/mod.ts";
 import type { Link } from "#core/l2/mod.ts";
 import { isLinkLocalPrefix, type Prefix, parseAddress, prefixContains } from "#core/net/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import type { UsableLink } from "./port_protocol.ts";
 
 /**
@@ -11,12 +11,15 @@ import type { UsableLink } from "./port_protocol.ts";
  */
 export class Facts {
   #facts: SpeakerFacts;
+  #stableAt: SteadyMs;
 
-  /** `stableSince` is in epoch seconds. Nothing is sent before the interfaces are known. */
+  /** Nothing is sent before the interfaces are known. */
   constructor(
-    stableSince: number,
-    private readonly send: (facts: Uint8Array, now: SteadyMs) => void,
+    started: Moment,
+    private readonly send: (facts: Uint8Array, now: SteadyMs, stableAt: SteadyMs) => void,
   ) {
+    this.#stableAt = started.steadyMs;
+    const stableSince = this.#stableSince(started);
     this.#facts = {
       ...{ interfaces: [], isTruncated: false, stableSince, flaps: 0, isAnswering: true },
       ranksReadiness: true,
@@ -46,14 +49,24 @@ export class Facts {
    * Sets how often others have recently declared this node dead. A new failure restarts the time for which it has been
    * stable.
    */
-  setFlaps(flaps: number, epochSeconds: number, now: SteadyMs): void {
-    const stableSince = flaps > this.#facts.flaps ? epochSeconds : this.#facts.stableSince;
-    this.set({ flaps, stableSince }, now);
+  setFlaps(flaps: number, now: Moment): void {
+    const hasFailed = flaps > this.#facts.flaps;
+    if (hasFailed) this.#stableAt = now.steadyMs;
+    this.set({ flaps, ...(hasFailed && { stableSince: this.#stableSince(now) }) }, now.steadyMs);
+  }
+
+  /** The controller and the speakers of older releases read `stableSince` as a time of the wall clock. */
+  clockWasSet(now: Moment): void {
+    this.set({ stableSince: this.#stableSince(now) }, now.steadyMs);
   }
 
   set(changes: Partial<SpeakerFacts>, now: SteadyMs): void {
     this.#facts = { ...this.#facts, ...changes };
-    if (this.#facts.macs) this.send(encodeSpeakerFacts(this.#facts), now);
+    if (this.#facts.macs) this.send(encodeSpeakerFacts(this.#facts), now, this.#stableAt);
+  }
+
+  #stableSince({ wallMs, steadyMs }: Moment): number {
+    return Math.round((wallMs - (steadyMs - this.#stableAt)) / 1_000);
   }
 }
 

@@ -8,11 +8,11 @@
  */
 
 import { receiveMessageOnPort, workerData } from "node:worker_threads";
-import { systemClock } from "#clock/mod.ts";
+import { momentOf, systemClock } from "#clock/mod.ts";
 import { decodeDelivery, deliveryTopic } from "#core/delivery/mod.ts";
 import { defaultGratuitousTiming } from "#core/l2/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { type SteadyMs, WallOffset } from "#core/time/mod.ts";
 import { EventFd, preferShortSlices } from "#io/mod.ts";
 import { BgpKeepalives } from "../keepalives/mod.ts";
 import { BfdSessions } from "./bfd/sessions.ts";
@@ -63,10 +63,12 @@ ring.onMessage = (node, topic, payload, now) => {
   const message = decodeDelivery(payload);
   if (message) features.receive(node, message, now);
 };
-const facts = new Facts(Math.round(clock.now() / 1_000), (bytes, now) => ring.setFacts(bytes, now));
+const wallOffset = new WallOffset();
+wallOffset.follow(momentOf(clock));
+const facts = new Facts(momentOf(clock), (bytes, now, stableAt) => ring.setFacts(bytes, now, stableAt));
 const { hasNetAdmin, drainsOnCordon } = options;
 facts.set({ hasNetAdmin, knowsEgress: hasNetAdmin, knowsRounds: hasNetAdmin, drainsOnCordon }, 0);
-ring.onFlaps = (count, now) => facts.setFlaps(count, Math.round(clock.now() / 1_000), now);
+ring.onFlaps = (count, now) => facts.setFlaps(count, { wallMs: clock.now(), steadyMs: now });
 const bfd = new BfdSessions(clock, report, problems, watch);
 const bgpKeepalives = new BgpKeepalives();
 const interfaces = new InterfaceWatch(
@@ -103,6 +105,10 @@ const { delivery, standIns, networks, resetHold } = addOptionalFeatures(features
 const timed = [ring, interfaces, layer2, bfd, bgpKeepalives, ...features.timed(), outbox, ending];
 const loop = new Loop(clock, timed, (now) => {
   if (ring.core.isOverdue(now)) layer2.resume(now);
+  const moment = { wallMs: clock.now(), steadyMs: now };
+  if (!wallOffset.follow(moment)) return;
+  facts.clockWasSet(moment);
+  ring.clockWasSet(now);
 });
 
 const handlers: {

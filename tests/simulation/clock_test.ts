@@ -53,6 +53,22 @@ function scenarioOf(byMs: number): Scenario {
   };
 }
 
+/** A board without a battery boots with a wrong clock, which NTP corrects after `wrongForMs`. */
+function failbackScenarioOf(byMs: number, wrongForMs: number): Scenario {
+  const scenario = scenarioOf(byMs);
+  return {
+    ...scenario,
+    setup: scenario.setup.with(1, { set: "l2", name: "l2", to: { pools: ["lan"], failback: "30s" } }),
+    episodes: [
+      [
+        { atMs: 40_000, fault: "reboot", node: "node2", forMs: 5_000 },
+        { atMs: 41_000, fault: "clock", node: "node2", byMs, forMs: wrongForMs },
+        ...podsOn(110_000, ["node1"]),
+      ],
+    ],
+  };
+}
+
 interface Run {
   /** Each change of the nodes that answer for an address. */
   readonly answers: { atMs: number; address: string; nodes: string }[];
@@ -60,9 +76,13 @@ interface Run {
   readonly failure: string | undefined;
 }
 
-async function runWith(byMs: number, ...flags: string[]): Promise<Run> {
-  const file = join(folder, `clock${byMs}.yaml`);
-  writeFileSync(file, formatScenario(scenarioOf(byMs)));
+function runWith(byMs: number, ...flags: string[]): Promise<Run> {
+  return play(scenarioOf(byMs), flags);
+}
+
+async function play(scenario: Scenario, flags: string[] = []): Promise<Run> {
+  const file = join(folder, "clock.yaml");
+  writeFileSync(file, formatScenario(scenario));
   const { output } = await sim("--trace", "--replay", file, ...flags);
   expect(output).toContain("1 played");
   const answers = Array.from(
@@ -77,14 +97,14 @@ function nodesAt({ answers }: Run, address: string, atMs: number): string | unde
 }
 
 /** Where the client got other answers than in the usual run, for longer than the tolerance. */
-function differences(run: Run): string[] {
+function differences(run: Run, expected = usual): string[] {
   if (run.failure) return [run.failure];
-  const changes = [...run.answers, ...usual.answers].sort((a, b) => a.atMs - b.atMs);
+  const changes = [...run.answers, ...expected.answers].sort((a, b) => a.atMs - b.atMs);
   return changes.flatMap(({ address, atMs }) => {
-    const isSameAt = (ms: number) => nodesAt(run, address, ms) === nodesAt(usual, address, ms);
+    const isSameAt = (ms: number) => nodesAt(run, address, ms) === nodesAt(expected, address, ms);
     const soon = changes.filter((each) => each.atMs >= atMs && each.atMs <= atMs + toleranceMs);
     if (soon.some((each) => isSameAt(each.atMs))) return [];
-    return `${atMs} ms: ${address} is at ${nodesAt(run, address, atMs)}, not at ${nodesAt(usual, address, atMs)}`;
+    return `${atMs} ms: ${address} is at ${nodesAt(run, address, atMs)}, not at ${nodesAt(expected, address, atMs)}`;
   });
 }
 
@@ -104,6 +124,19 @@ test("without a jump every invariant holds, and addresses fail over to each node
 test.each([hourMs, -hourMs])(
   "a wall clock that jumps by %d ms and back changes no answer, and no failover's time",
   async (byMs) => expect(differences(await runWith(byMs))).toEqual([]),
+  limitMs,
+);
+
+test(
+  "a failback delay lasts as long for a node that boots with a wrong clock, whenever NTP corrects it",
+  async () => {
+    const expected = await play(failbackScenarioOf(0, 20_000));
+    expect(expected.answers.at(-1).nodes).toBe("node2");
+    expect(expected.answers.at(-1).atMs).toBeGreaterThan(75_000);
+    for (const byMs of [-hourMs, hourMs])
+      for (const wrongForMs of [20_000, 60_000])
+        expect(differences(await play(failbackScenarioOf(byMs, wrongForMs)), expected)).toEqual([]);
+  },
   limitMs,
 );
 

@@ -5,7 +5,7 @@
  */
 import { setNewest } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { type Member, type Roster, type Self, segmentCount, supersedes } from "./members.ts";
+import { factsMessage, type Member, type Roster, type Self, segmentCount, supersedes } from "./members.ts";
 import type { Timing } from "./timing.ts";
 import {
   type Arc,
@@ -231,12 +231,10 @@ export class Sync {
     for (const [member, members] of perMember) this.outbox.send(member, { kind: "ask-facts", members });
   }
 
-  answerFacts(member: Member, { members }: MessageOf<"ask-facts">): void {
+  answerFacts(member: Member, { members }: MessageOf<"ask-facts">, now: SteadyMs): void {
     for (const id of members.slice(0, factsPerRequest)) {
       const known = id === this.self.id ? this.self.publishedFacts : this.roster.byId(id)?.facts;
-      if (!known) continue;
-      const { boot, version, bytes: facts } = known;
-      this.outbox.send(member, { kind: "facts", arc: undefined, member: id, boot, version, facts });
+      if (known) this.outbox.send(member, factsMessage(id, known, now));
     }
   }
 

@@ -12,6 +12,7 @@ import {
   type Boot,
   idsEnd,
   type MemberStatus,
+  type MessageOf,
   type NodeId,
   nodeId,
   type StatusReport,
@@ -81,7 +82,7 @@ export class Member {
   /** Undefined until the member is trusted or another member reports it. */
   status: MemberStatus | undefined;
   /** The newest facts that are known of the member. */
-  facts: { readonly boot: Boot; readonly version: number; readonly bytes: Uint8Array } | undefined;
+  facts: KnownFacts | undefined;
   /** The member's earlier runs, newest first. Their datagrams are refused, because they may be replays. */
   retiredBoots: readonly Boot[] = [];
   /** The run that was trusted before the member was missing from the list for a while. */
@@ -399,6 +400,24 @@ function isBetween(id: NodeId, start: NodeId, end: NodeId, step: 1 | -1): boolea
   return way(id) < way(end);
 }
 
+/** What a member has published about itself. */
+export interface KnownFacts {
+  readonly boot: Boot;
+  readonly version: number;
+  readonly bytes: Uint8Array;
+  /** Since when the member has run without a failure, by this node's clock. It is sent as an age, because clocks differ. */
+  readonly stableAt: SteadyMs | undefined;
+}
+
+export function factsMessage(
+  member: NodeId,
+  { boot, version, bytes, stableAt }: KnownFacts,
+  now: SteadyMs,
+): MessageOf<"facts"> {
+  const stableMs = stableAt === undefined ? undefined : now - stableAt;
+  return { kind: "facts", arc: undefined, member, boot, version, facts: bytes, stableMs };
+}
+
 /** This node, as it reports itself to the others. */
 export class Self {
   readonly id: NodeId;
@@ -409,6 +428,7 @@ export class Self {
   incarnation: number;
   #factsVersion: number;
   facts: Uint8Array | undefined;
+  #stableAt: SteadyMs | undefined;
   readonly #roster: Roster;
 
   constructor(
@@ -429,11 +449,19 @@ export class Self {
     return this.facts ? this.#factsVersion : 0;
   }
 
-  get publishedFacts(): { boot: Boot; version: number; bytes: Uint8Array } | undefined {
-    return this.facts && { boot: this.boot, version: this.#factsVersion, bytes: this.facts };
+  get publishedFacts(): KnownFacts | undefined {
+    return (
+      this.facts && {
+        boot: this.boot,
+        version: this.#factsVersion,
+        bytes: this.facts,
+        stableAt: this.#stableAt,
+      }
+    );
   }
 
-  setFacts(facts: Uint8Array): void {
+  setFacts(facts: Uint8Array, stableAt?: SteadyMs): void {
+    this.#stableAt = stableAt;
     this.facts = facts;
     this.#factsVersion++;
     this.#rehash();

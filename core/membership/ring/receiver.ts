@@ -10,6 +10,8 @@ import type { Boot, Datagram, MessageOf, RingMessage } from "./wire.ts";
 
 /** The kinds of message that get a greeting in reply if their sender does not know this node's present run. */
 const greeted: ReadonlySet<RingMessage["kind"]> = new Set(["beat", "probe", "data"]);
+/** Two ages of the same facts differ by the delays of their datagrams. */
+const sameAgeMs = 500;
 
 /**
  * Handles the datagrams that the heartbeat ring (failure_detector.ts) receives, with one handler for each kind of message. A
@@ -141,11 +143,15 @@ export class Receiver {
       const { roster, sync, dissemination, outbox } = this.context;
       const member = roster.byId(message.member);
       sync.gotFacts(message.member, message.version);
-      if (member && message.version > (member.facts?.version ?? 0)) {
-        const { boot, version, facts: bytes } = message;
-        member.facts = { boot, version, bytes };
-        roster.rehash(member.id, member.status, message.version);
-        outbox.put({ type: "facts", node: member.node, facts: message.facts });
+      const { boot, version, facts: bytes, stableMs } = message;
+      const stableAt = stableMs === undefined ? undefined : now - stableMs;
+      if (
+        member &&
+        (version > (member.facts?.version ?? 0) || (member === from && correctsAge(from, version, stableAt)))
+      ) {
+        member.facts = { boot, version, bytes, stableAt };
+        roster.rehash(member.id, member.status, version);
+        outbox.put({ type: "facts", node: member.node, facts: bytes, stableAt });
       }
       if (message.arc) dissemination.relayFacts(message.arc, message, from);
       sync.pump(now);
@@ -164,7 +170,7 @@ export class Receiver {
       if (!message.isReply) sync.answerStatuses(from, message);
       sync.pump(now);
     },
-    "ask-facts": (from, message) => this.context.sync.answerFacts(from, message),
+    "ask-facts": (from, message, now) => this.context.sync.answerFacts(from, message, now),
     welcome: (_, { flaps }, now) => this.#welcomed(flaps, now),
   };
 
@@ -178,4 +184,10 @@ export class Receiver {
     this.#welcomedIncarnation = incarnation;
     this.flapCount.reported(flaps, isNew, now);
   }
+}
+
+/** Whether a member's known facts have another age than it gives them now. */
+function correctsAge({ facts }: Member, version: number, stableAt: SteadyMs | undefined): boolean {
+  if (facts?.version !== version || stableAt === undefined) return false;
+  return Math.abs(stableAt - (facts.stableAt ?? Infinity)) > sameAgeMs;
 }

@@ -185,13 +185,28 @@ export class Ring {
     return this.#done(now);
   }
 
-  /** Publishes this node's facts to every member. They have at most {@link payloadBytesMax} bytes. */
-  setFacts(facts: Uint8Array, now: SteadyMs): RingAction[] {
+  /** Publishes this node's facts, and since when it is stable. The facts have at most {@link payloadBytesMax} bytes. */
+  setFacts(facts: Uint8Array, now: SteadyMs, stableAt?: SteadyMs): RingAction[] {
     if (facts.length > payloadBytesMax)
       throw new RangeError(`Cannot say ${facts.length} bytes of facts: ${payloadBytesMax} fit`);
     const { self, statuses } = this.#context;
-    self.setFacts(facts);
-    statuses.spreadOwnFacts();
+    self.setFacts(facts, stableAt);
+    statuses.spreadOwnFacts(now);
+    return this.#done(now);
+  }
+
+  /**
+   * Reports the living members' facts again, and asks for their ages. Call it when the wall clock has jumped: the machine may have
+   * slept, which the steady clock does not count.
+   */
+  refreshFacts(now: SteadyMs): RingAction[] {
+    const { roster, outbox } = this.#context;
+    for (const member of roster.living()) {
+      const { node, id, facts, status } = member;
+      if (!facts || facts.boot !== status?.boot) continue;
+      outbox.put({ type: "facts", node, facts: facts.bytes, stableAt: facts.stableAt });
+      outbox.send(member, { kind: "ask-facts", members: [id] });
+    }
     return this.#done(now);
   }
 

@@ -48,6 +48,20 @@ function believing(speaker: OtherSpeaker): Ring {
 }
 
 describe("Ring", () => {
+  test("passes facts on with their present age, and corrects that age after the machine has slept", () => {
+    const other = new OtherSpeaker("node2", 2);
+    const own = believing(other);
+    const facts = { kind: "facts", member: idOf("node2"), boot: 2, version: 1, facts: Uint8Array.of(1) };
+    const tell = (stableMs: number, now: number) => own.receive(other.says({ ...facts, stableMs }), now);
+    expect(tell(300, 700)).toMatchObject([{ type: "facts", stableAt: 400 }]);
+    expect(own.receive(other.says({ kind: "ask-facts", members: [facts.member] }), 900)).toMatchObject([
+      { datagram: { message: { stableMs: 500 } } },
+    ]);
+    expect(tell(490, 900)).toEqual([]);
+    expect(sent(own.refreshFacts(1_000))).toEqual(["ask-facts to node2"]);
+    expect(tell(60_000, 1_000)).toMatchObject([{ type: "facts", stableAt: -59_000 }]);
+  });
+
   test("a node without peers settles at once and stays quiet", () => {
     const own = ring("node1");
     expect(own.nextDeadline()).toBe(Infinity);

@@ -47,7 +47,7 @@ export function recoverFromRollback(
   // The incarnation and the version of the facts were rolled back too.
   for (const report of rejection.statuses) statuses.learn(report, from, "change", now);
   self.beginRun(nextBoot(self.boot, random()));
-  statuses.spreadOwnFacts();
+  statuses.spreadOwnFacts(now);
 }
 
 /** The lower 32 bits stay, because the socket's filter matches them. A boot that was used before is rejected and replaced again. */

@@ -7,7 +7,7 @@ import { assert } from "#core/bytes/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Dissemination } from "./dissemination.ts";
 import { type DetectedFailure, monitoringNodesOf } from "./failure_detector.ts";
-import { type Member, type Roster, type Self, supersedes } from "./members.ts";
+import { factsMessage, type Member, type Roster, type Self, supersedes } from "./members.ts";
 import type { Verdict } from "./state.ts";
 import { dampedFromFlaps, flapWindowMs, type Timing } from "./timing.ts";
 import type { MemberStatus, Outbox, StatusReport } from "./wire.ts";
@@ -140,14 +140,14 @@ export class StatusUpdates {
     });
     // The user of the ring may have dropped the facts with the lost member, and the member does not send them again.
     if (state === "alive" && facts?.boot === status.boot)
-      this.outbox.put({ type: "facts", node, facts: facts.bytes });
+      this.outbox.put({ type: "facts", node, facts: facts.bytes, stableAt: facts.stableAt });
   }
 
   /** Handles a report about a member. Returns true if it was new and was accepted. */
   learn(report: StatusReport, from: Member, channel: Channel, now: SteadyMs): boolean {
     if (Math.max(report.incarnation, report.factsVersion) > plausibleMax) return false;
     if (report.id === this.self.id) {
-      this.#learnAboutSelf(report, from);
+      this.#learnAboutSelf(report, from, now);
       return false;
     }
     const member = this.roster.byId(report.id);
@@ -230,11 +230,11 @@ export class StatusUpdates {
     this.outbox.send(member, { kind: "verdict", arc: undefined, statuses: [report] });
   }
 
-  #learnAboutSelf(report: StatusReport, from: Member): void {
+  #learnAboutSelf(report: StatusReport, from: Member, now: SteadyMs): void {
     const self = this.self;
     if (report.factsVersion > self.factsVersion && self.facts) {
       self.raiseFactsAbove(report.factsVersion);
-      this.spreadOwnFacts();
+      this.spreadOwnFacts(now);
     }
     if (report.boot !== self.boot) {
       if (report.incarnation >= self.incarnation) self.raiseAbove(report.incarnation);
@@ -250,9 +250,9 @@ export class StatusUpdates {
     this.outbox.send(from, { kind: "verdict", arc: undefined, statuses: [self.report()] });
   }
 
-  spreadOwnFacts(): void {
-    const { id: member, boot, factsVersion: version, facts } = this.self;
-    if (facts) this.dissemination.fanOut((arc) => ({ kind: "facts", arc, member, boot, version, facts }));
+  spreadOwnFacts(now: SteadyMs): void {
+    const { id, publishedFacts: facts } = this.self;
+    if (facts) this.dissemination.fanOut((arc) => ({ ...factsMessage(id, facts, now), arc }));
   }
 
   /** Tells a member that is back how often it was declared dead. Only its monitoring nodes do so. */

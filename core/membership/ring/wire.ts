@@ -95,6 +95,14 @@ const ms: Format<number> = {
 };
 const clamp = (timeMs: number): number => Math.min(Math.max(Math.round(timeMs), 0), 0xffff);
 
+/** An age in ms at the end of a message. Older releases neither send nor relay it. */
+const age: Format<number | undefined> = {
+  write(writer, ageMs) {
+    if (ageMs !== undefined) writer.u48(Math.max(0, Math.round(ageMs)));
+  },
+  read: (reader) => (reader.remaining >= 6 ? reader.u48() : undefined),
+};
+
 const opaque: Format<Uint8Array> = {
   write: (writer, value) => writer.u16(value.length).bytes(value),
   read: (reader) => reader.bytes(reader.u16()).slice(),
@@ -238,8 +246,8 @@ const messageTable = {
   ack: { code: 7, ...struct({ token: u32, target: u48, boot: u48, digest: u32 }) },
   /** Changes of members' statuses. */
   verdict: { code: 8, ...struct({ arc, statuses }) },
-  /** Facts that a member's run publishes about itself. */
-  facts: { code: 9, ...struct({ arc, member: u48, boot: u48, version: u48, facts: opaque }) },
+  /** Facts that a member's run publishes about itself, and for how long it has run without a failure. */
+  facts: { code: 9, ...struct({ arc, member: u48, boot: u48, version: u48, facts: opaque, stableMs: age }) },
   /** A message of another part of the speaker, which the ring only delivers. */
   data: { code: 10, ...struct({ topic: u8, payload: opaque }) },
   /** Tells the monitoring nodes which members to notify first, in this order, when the sender is declared dead. */
@@ -320,10 +328,8 @@ export function encodeDatagram({ node, boot, receiverBoot, sequence, message }: 
   if (lastName.node !== node) lastName = { node, bytes: new TextEncoder().encode(node) };
   const name = lastName.bytes;
   const row = rows[message.kind];
-  const bodyBytes = row.bytes ?? Infinity;
-  const writer = new Writer(
-    Math.min(23 + name.length + bodyBytes + upperBits.bytes, datagramBytesMax - hmacBytes),
-  )
+  const restBytes = (row.bytes ?? Infinity) + (sequence >= 2 ** 32 ? upperBits.bytes : 0);
+  const writer = new Writer(Math.min(23 + name.length + restBytes, datagramBytesMax - hmacBytes))
     .u16(magic)
     .u8(version)
     .u8(row.code);
@@ -377,8 +383,13 @@ export type RingAction =
       readonly lastHeardAt: SteadyMs;
       readonly isAnswering?: true;
     }
-  /** A member published new facts. */
-  | { readonly type: "facts"; readonly node: string; readonly facts: Uint8Array }
+  /** A member published new facts. It has run without a failure since `stableAt`. */
+  | {
+      readonly type: "facts";
+      readonly node: string;
+      readonly facts: Uint8Array;
+      readonly stableAt?: SteadyMs;
+    }
   /** A message from a member to this node; delivered at most once. */
   | { readonly type: "data"; readonly node: string; readonly topic: number; readonly payload: Uint8Array }
   /** The number of times that others found this node dead lately has changed. */

@@ -90,11 +90,15 @@ class Membership {
       this.#isIsolated = isIsolated;
     },
     "other-key": ({ address }) => void this.#members.noteOtherKey(address),
-    facts: ({ node, facts: bytes }) => {
+    facts: ({ node, facts: bytes, stableAt }, { now }) => {
       const facts = decodeSpeakerFacts(bytes);
       if (typeof facts === "string")
         return [log("warn", "cannot read the facts of a speaker", { member: node, fault: facts })];
       this.#reported.receive(node, facts);
+      this.#reported.setStableAt(node, stableAt === undefined ? undefined : momentAt(stableAt, now).steadyMs);
+    },
+    "clock-set": () => {
+      this.#factsDueAt = -Infinity;
     },
     ring: (event, view) => this.#ringReported(event, view),
   };
@@ -132,6 +136,7 @@ class Membership {
   *decide(view: MembershipView): Yields {
     const { members, reported, nodes, now } = view;
     if (this.#members.nextDeadline() <= now.steadyMs) yield* this.#review(view);
+    this.#reported.keepOnly((name) => nodes.has(name) || members.get(name) !== undefined);
     this.#nodeFacts = nodeFacts(nodes.values(), (name) => {
       const isAlive = members.isAlive(name);
       const { state, by } = members.get(name) ?? {};

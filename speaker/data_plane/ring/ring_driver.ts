@@ -1,4 +1,4 @@
-import type { TimeSource } from "#clock/mod.ts";
+import { type TimeSource, wallTimeOf } from "#clock/mod.ts";
 import {
   type Boot,
   type Datagram,
@@ -153,11 +153,15 @@ export class RingDriver implements Source, Timed {
   }
 
   /** Sets this node's own facts, at most 1,000 bytes. Unchanged facts have no effect. */
-  setFacts(facts: Uint8Array, now: SteadyMs): void {
+  setFacts(facts: Uint8Array, now: SteadyMs, stableAt?: SteadyMs): void {
     if (this.#facts && Buffer.compare(this.#facts, facts) === 0) return;
     this.#facts = facts;
-    this.report({ type: "facts", node: this.options.node, facts });
-    this.#carryOut(this.#ring.setFacts(facts, now), now);
+    this.#reportFacts(this.options.node, facts, stableAt);
+    this.#carryOut(this.#ring.setFacts(facts, now, stableAt), now);
+  }
+
+  clockWasSet(now: SteadyMs): void {
+    this.#carryOut(this.#ring.refreshFacts(now), now);
   }
 
   /** Sets this node's interfaces after each change. Without a carrier, the node reports no other node as failed. */
@@ -246,6 +250,11 @@ export class RingDriver implements Source, Timed {
     this.#second?.close();
   }
 
+  #reportFacts(node: string, facts: Uint8Array, since: SteadyMs | undefined): void {
+    const stableAt = since === undefined ? undefined : wallTimeOf(this.clock, since);
+    this.report({ type: "facts", node, facts, stableAt });
+  }
+
   #reportIsolation(): void {
     const { isIsolated } = this.#ring;
     if (isIsolated !== this.#isIsolated) this.report({ type: "isolated", isIsolated });
@@ -277,7 +286,7 @@ export class RingDriver implements Source, Timed {
     } else if (action.type === "data") this.onMessage?.(action.node, action.topic, action.payload, now);
     else if (action.type === "flaps") this.onFlaps?.(action.count, now);
     else if (action.type === "ask-gateway") this.#gateway.ask(now);
-    else if (action.type === "facts") this.report(action);
+    else if (action.type === "facts") this.#reportFacts(action.node, action.facts, action.stableAt);
     else this.report({ type: "ring-ready", at: this.clock.now() });
   }
 
