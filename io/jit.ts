@@ -2,12 +2,21 @@ import type { SteadyMs } from "#core/time/mod.ts";
 
 /** Multiplies the number of calls after which JavaScriptCore compiles a function. */
 const restScale = 100_000;
-/** Code that runs a few times for each Service is not worth compiling until there are hundreds of them. */
-const busyScale = 50;
-/** A thread at rest uses a fifth of this share of a core. A CPU limit must leave more, or the thread is never busy. */
-const restShare = 0.01;
-/** CPU time beyond that share that makes a thread busy. A scrape or a full collection takes less. */
-const busyMs = 200;
+
+/** A thread has reached a level of load when it has used `excessMs` of CPU time beyond `share` of a core. */
+interface Level {
+  readonly share: number;
+  readonly excessMs: number;
+  readonly scale: number;
+}
+
+/**
+ * A thread at rest uses a fifth of this share, and a scrape or a full collection takes less than the excess. A CPU limit must leave
+ * more, or the thread is never busy. Only the hottest functions are compiled, because compiled code stays in memory.
+ */
+const busy: Level = { share: 0.01, excessMs: 200, scale: 500 };
+/** Code that runs a few times for each Service is worth compiling when thousands of them keep the thread working. */
+const saturated: Level = { share: 0.3, excessMs: 300, scale: 50 };
 /** Starting takes this much, and runs most functions only once. */
 const startMs = 1_000;
 const intervalMs = 2_000;
@@ -17,15 +26,18 @@ export class ThreadLoad {
   #excessMs = 0;
   #usedMs = startMs;
 
-  constructor(private lookedAt: SteadyMs) {}
+  constructor(
+    private lookedAt: SteadyMs,
+    readonly level: Level = busy,
+  ) {}
 
   /** `usedMs` is the CPU time since the thread began. */
   isBusy(usedMs: number, now: SteadyMs): boolean {
-    const addedMs = Math.max(0, usedMs - this.#usedMs) - restShare * (now - this.lookedAt);
-    this.#excessMs = Math.min(Math.max(0, this.#excessMs + addedMs), 2 * busyMs);
+    const addedMs = Math.max(0, usedMs - this.#usedMs) - this.level.share * (now - this.lookedAt);
+    this.#excessMs = Math.min(Math.max(0, this.#excessMs + addedMs), 2 * this.level.excessMs);
     this.#usedMs = Math.max(usedMs, this.#usedMs);
     this.lookedAt = now;
-    return this.#excessMs > busyMs;
+    return this.#excessMs > this.level.excessMs;
   }
 }
 
@@ -35,10 +47,13 @@ export class ThreadLoad {
  * call this: it would save 6 MiB, but a speaker at rest would use half as much CPU time again.
  */
 export function compileOnlyWhileBusy(): void {
-  const load = new ThreadLoad(performance.now());
+  const loads = [busy, saturated].map((level) => new ThreadLoad(performance.now(), level));
   Bun.unsafe.setJITPolicy(restScale);
   setInterval(() => {
     const { user, system } = process.threadCpuUsage();
-    Bun.unsafe.setJITPolicy(load.isBusy((user + system) / 1_000, performance.now()) ? busyScale : restScale);
+    let scale = restScale;
+    for (const load of loads)
+      if (load.isBusy((user + system) / 1_000, performance.now())) scale = load.level.scale;
+    Bun.unsafe.setJITPolicy(scale);
   }, intervalMs).unref();
 }

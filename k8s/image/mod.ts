@@ -13,12 +13,17 @@ export const runtimeEnvironment: Readonly<Record<string, string>> = {
   // JavaScriptCore sizes its heap by the memory of the machine, which a Pod shares with all others. With 140 MB it
   // collects sooner. This is no limit: the heap still grows when it must.
   BUN_JSC_forceRAMSize: "140000000",
+  // A heap grows by a quarter between two collections instead of doubling. Most of it is code, which is never garbage.
+  BUN_JSC_smallHeapGrowthFactor: "1.25",
+  BUN_JSC_mediumHeapGrowthFactor: "1.25",
+  // A full collection is due when that quarter is less than this share of the heap. With the default of 1/3, it always would be.
+  BUN_JSC_minEdenToOldGenerationRatio: "0.16",
   // By default there is a marking thread for each core. On heaps this small they mostly wait for each other, spinning.
   BUN_JSC_numberOfGCMarkers: "1",
   // The last tier of the JIT takes more CPU time to compile than its code saves here.
   BUN_JSC_useFTLJIT: "0",
   // Milliseconds between collections that no allocation asks for. With the default of 1,000 they are a third of the CPU time at rest.
-  BUN_GC_TIMER_INTERVAL: "10000",
+  BUN_GC_TIMER_INTERVAL: "30000",
   // No reserve of heap blocks, and the free pages of a block go back to the kernel after every collection.
   BUN_JSC_useWarmUpMarkedBlocks: "0",
   BUN_JSC_decommitUnusedMarkedBlockPagesAfterEdenCollections: "1",

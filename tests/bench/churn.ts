@@ -7,6 +7,8 @@
  *
  * JavaScriptCore compiles a function after a number of calls, so compiled code grows until even the rarely called functions have had
  * that many. `--eagerness N` divides those numbers by N. The run then compiles what one of N times its length would compile.
+ *
+ * With `HEAP_SNAPSHOTS=FOLDER`, each process writes a snapshot of its main thread's heap there after the last round.
  */
 import type { ContainerMemory } from "./cost/container.ts";
 import { Installation, nodes } from "./cost/installation.ts";
@@ -49,6 +51,8 @@ try {
     samples.push(await playRound(round));
     if (round % roundsPerRow === 0 || round === options.rounds) await printRows(round, samples.splice(0));
   }
+  if (process.env.HEAP_SNAPSHOTS)
+    for (const station of stations) await installation.writeHeapSnapshot(station);
 } finally {
   await installation.stop();
 }

@@ -47,9 +47,12 @@ describe.skipIf(lacking !== undefined)(title, () => {
     expect(settings.Env).toEqual([
       "BUN_CONFIG_MAX_HTTP_REQUESTS=8192",
       "BUN_JSC_forceRAMSize=140000000",
+      "BUN_JSC_smallHeapGrowthFactor=1.25",
+      "BUN_JSC_mediumHeapGrowthFactor=1.25",
+      "BUN_JSC_minEdenToOldGenerationRatio=0.16",
       "BUN_JSC_numberOfGCMarkers=1",
       "BUN_JSC_useFTLJIT=0",
-      "BUN_GC_TIMER_INTERVAL=10000",
+      "BUN_GC_TIMER_INTERVAL=30000",
       "BUN_JSC_useWarmUpMarkedBlocks=0",
       "BUN_JSC_decommitUnusedMarkedBlockPagesAfterEdenCollections=1",
       "MIMALLOC_PURGE_HOLES_MIN_INTERVAL=5000",

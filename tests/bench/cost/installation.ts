@@ -157,6 +157,13 @@ export class Installation {
     );
   }
 
+  /** The process must have loaded heap_probe.js. It answers the second signal when it has written the file. */
+  async writeHeapSnapshot(station: Process): Promise<void> {
+    this.#children.get(station).kill("SIGWINCH");
+    await Bun.sleep(1_000);
+    await this.liveHeap(station);
+  }
+
   /** The installation must have limits. */
   memory(station: Process): ContainerMemory {
     const { exitCode, signalCode } = this.#children.get(station);
