@@ -322,7 +322,7 @@ let lastName = { node: "", bytes: new Uint8Array(0) };
  *  0 magic "ml" | 2 version 2 | 3 kind u8 | 4 boot 6 | 10 receiver's boot 6 | 16 sequence u32
  * 20 length n of the node's name u8 | 21 name, UTF-8 | 21+n length of the body u16 | 23+n body | upper bits of the sequence u16
  *
- * A receiver ignores bytes after these, so later versions can add some.
+ * A receiver ignores bytes after these, so later versions can add some if they always write the upper bits.
  */
 export function encodeDatagram({ node, boot, receiverBoot, sequence, message }: Datagram): Uint8Array {
   if (lastName.node !== node) lastName = { node, bytes: new TextEncoder().encode(node) };

@@ -87,7 +87,9 @@ describe("decodeDatagram()", () => {
     fc.assert(
       fc.property(anyDatagram, fc.uint8Array({ maxLength: 40 }), (datagram, extension) => {
         const encoded = encodeDatagram(datagram);
-        expect(decodeDatagram(new Uint8Array([...encoded, ...extension]))).toEqual(datagram);
+        expect(decodeDatagram(encoded)).toEqual(datagram);
+        const upperBits = datagram.sequence < 2 ** 32 ? [0, 0] : [];
+        expect(decodeDatagram(new Uint8Array([...encoded, ...upperBits, ...extension]))).toEqual(datagram);
       }),
     );
   });
