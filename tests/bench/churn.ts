@@ -11,10 +11,11 @@
  * With `HEAP_SNAPSHOTS=FOLDER`, each process writes a snapshot of its main thread's heap there after the last round.
  */
 import type { ContainerMemory } from "./cost/container.ts";
-import { Installation, nodes } from "./cost/installation.ts";
+import { Installation } from "./cost/installation.ts";
 import { readOptions } from "./cost/options.ts";
 
-const options = readOptions({ rounds: 60, services: 100, rate: 200, seconds: 1, eagerness: 1 });
+const options = readOptions({ rounds: 60, services: 100, rate: 200, seconds: 1, eagerness: 1, nodes: 3 });
+const nodes = Array.from({ length: options.nodes }, (_, index) => `node${index + 1}` as const);
 const stations = ["controller", ...nodes] as const;
 /** Measuring the live heap takes a full collection. One after every round would hide the garbage that a process really keeps. */
 const roundsPerRow = 20;
@@ -33,6 +34,7 @@ const columns = [
 ];
 
 const installation = new Installation({
+  nodes,
   hasLimits: true,
   environment: {
     BUN_OPTIONS: `--preload ${import.meta.dir}/cost/heap_probe.js`,

@@ -105,7 +105,12 @@ export class Installation {
         JSON.stringify(options),
       ]);
     }
-    await eventually("all parts are ready", () => this.#areReady(), 60_000, 250);
+    await eventually(
+      "all parts are ready",
+      () => this.#areReady(),
+      20_000 * Math.max(3, this.#nodes.length),
+      250,
+    );
   }
 
   /** Resolves when each is announced, and its ServiceL2Status is written. */
