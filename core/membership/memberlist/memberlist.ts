@@ -14,7 +14,7 @@ import {
 import { decodeMetadata } from "./metadata.ts";
 import { endpointOf, isGone, type Node, NodeTable } from "./node_table.ts";
 import { MemberlistOutbox } from "./outbox.ts";
-import { Prober } from "./prober.ts";
+import { Prober, rareIntervals } from "./prober.ts";
 import { incompatible, MemberlistRoster } from "./roster.ts";
 
 /**
@@ -32,6 +32,7 @@ export class Memberlist {
   readonly #outbox: MemberlistOutbox;
   #actions: MemberlistAction[] = [];
   #nextGossipAt: SteadyMs = Infinity;
+  #syncsToSkip = 0;
   #nextSyncAt: SteadyMs = Infinity;
   #isLeaving = false;
 
@@ -83,7 +84,7 @@ export class Memberlist {
     return this.#drain();
   }
 
-  /** While the ring of watchers watches every member, probes find nothing new, and nine of ten are left out. */
+  /** While the heartbeat ring monitors every member, probes and state exchanges find nothing new, and nine of ten are left out. */
   probeRarely(isRare: boolean, now: SteadyMs): void {
     this.#prober.setRare(isRare, now);
   }
@@ -97,7 +98,8 @@ export class Memberlist {
     const { settings } = this.options;
     if (this.#nextSyncAt <= now) {
       this.#nextSyncAt = now + pushPullIntervalMs(settings.pushPullIntervalMs, this.#roster.nodes.size);
-      this.#sync();
+      if (this.#syncsToSkip > 0 && this.#prober.isResting) this.#syncsToSkip--;
+      else this.#sync();
     }
     if (this.#nextGossipAt <= now) {
       this.#nextGossipAt = Math.max(this.#nextGossipAt + settings.gossipIntervalMs, now);
@@ -245,12 +247,14 @@ export class Memberlist {
    * others would declare it dead between two regular ones, while it goes on answering for its addresses.
    */
   #syncSoon(now: SteadyMs): void {
+    this.#syncsToSkip = 0;
     const { probeIntervalMs } = this.options.settings;
     const waitMs = pushPullIntervalMs(probeIntervalMs, this.#roster.nodes.size) - probeIntervalMs;
     if (this.#nextSyncAt !== Infinity) this.#nextSyncAt = Math.min(this.#nextSyncAt, now + waitMs);
   }
 
   #sync(): void {
+    this.#syncsToSkip = this.#prober.isResting ? rareIntervals - 1 : 0;
     const { name, settings } = this.options;
     const [node] = this.#roster.nodes.pick(1, (other) => other.name !== name && other.state === "alive");
     if (node) this.#outbox.open("sync", endpointOf(node), this.#outbox.state(false), settings.tcpTimeoutMs);

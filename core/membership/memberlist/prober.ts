@@ -28,7 +28,7 @@ interface Relay {
 
 const relaysMax = 1024;
 /** Intervals between two probes while they are rare. */
-const rareIntervals = 10;
+export const rareIntervals = 10;
 
 /**
  * SWIM's failure detector, one probe at a time: a ping, then pings through others and over TCP, then the verdict.
@@ -59,6 +59,13 @@ export class Prober {
   stop(): void {
     this.#nextAt = Infinity;
     this.#probe = undefined;
+  }
+
+  /** Whether probes are rare now. Dead members are forgotten at the end of a round, which must not take longer. */
+  get isResting(): boolean {
+    return (
+      this.#isRare && this.health === 0 && [...this.roster.nodes].every(({ state }) => state === "alive")
+    );
   }
 
   setRare(isRare: boolean, now: SteadyMs): void {
@@ -139,10 +146,9 @@ export class Prober {
   #begin(now: SteadyMs): void {
     const { settings, name } = this.options;
     const { nodes } = this.roster;
-    // Dead members are forgotten at the end of a round, which must not take longer.
-    const isRare = this.#isRare && this.health === 0 && [...nodes].every(({ state }) => state === "alive");
     // Missed ticks are skipped.
-    const ticks = (isRare ? rareIntervals : 1) + Math.floor((now - this.#nextAt) / settings.probeIntervalMs);
+    const ticks =
+      (this.isResting ? rareIntervals : 1) + Math.floor((now - this.#nextAt) / settings.probeIntervalMs);
     this.#nextAt += ticks * settings.probeIntervalMs;
     const isCandidate = (node: Node) => node.name !== name && !isGone(node);
     const node = nodes.next(isCandidate, now, settings.gossipToTheDeadTimeMs);

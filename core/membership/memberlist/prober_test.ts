@@ -17,6 +17,22 @@ test("rare probes are ten intervals apart, and the usual pace is back within one
   expect([untilProbeMs(), untilProbeMs()]).toEqual([1_000, 1_000]);
 });
 
+test("state exchanges are rare while probes are, and resume within one interval", () => {
+  const own = new TestMember(["node2"], { pushPullIntervalMs: 30_000 });
+  const exchangesIn = (forMs: number): number => {
+    let count = 0;
+    for (const until = own.now + forMs; own.now < until; own.forget()) {
+      own.receive(ackOf(own.untilPing().seqNo));
+      count += own.actions.filter((action) => "timeoutMs" in action).length;
+    }
+    return count;
+  };
+  own.machine.probeRarely(true, own.now);
+  expect(exchangesIn(450_000)).toBe(2);
+  own.machine.probeRarely(false, own.now);
+  expect(exchangesIn(30_000)).toBe(1);
+});
+
 /** Answers every probe for so long. */
 function answer(own: TestMember, forMs: number): void {
   for (const until = own.now + forMs; own.now < until; own.forget())
