@@ -103,7 +103,13 @@ function decodeLink(body: Uint8Array, isPresent: boolean): LinkEvent | undefined
   const index = view.getInt32(4, true);
   if (!isPresent) return { type: "link-gone", index };
   const flags = view.getUint32(8, true);
-  const attributes = decodeAttributes(body.subarray(16));
+  // A link has dozens of attributes, and every Pod's link is listed at each rescan.
+  const attributes = decodeAttributes(body.subarray(16), [
+    IFLA_IFNAME,
+    IFLA_ADDRESS,
+    IFLA_MASTER,
+    IFLA_LINKINFO,
+  ]);
   const name = attributes.get(IFLA_IFNAME);
   if (!name) return undefined;
   const mac = attributes.get(IFLA_ADDRESS);
@@ -173,13 +179,14 @@ function decodeTimes(bytes: Uint8Array | undefined): { createdAtCs?: number; ref
 }
 
 /** rtattr: length u16, itself included | type u16 | value, padded to 4. */
-export function decodeAttributes(bytes: Uint8Array): Map<number, Uint8Array> {
+export function decodeAttributes(bytes: Uint8Array, wanted?: readonly number[]): Map<number, Uint8Array> {
   const attributes = new Map<number, Uint8Array>();
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   for (let at = 0; at + 4 <= bytes.length; ) {
     const length = view.getUint16(at, true);
     if (length < 4 || at + length > bytes.length) break;
-    attributes.set(view.getUint16(at + 2, true) & 0x3fff, bytes.subarray(at + 4, at + length));
+    const type = view.getUint16(at + 2, true) & 0x3fff;
+    if (!wanted || wanted.includes(type)) attributes.set(type, bytes.subarray(at + 4, at + length));
     at += (length + 3) & ~3;
   }
   return attributes;

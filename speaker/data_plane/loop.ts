@@ -110,7 +110,10 @@ export class Loop {
 
   #nearest(): number {
     let nearest = Infinity;
-    for (const timed of this.timed) nearest = Math.min(nearest, timed.nextDeadline() + (timed.slackMs ?? 0));
+    for (const timed of this.timed) {
+      const deadline = timed.nextDeadline();
+      if (deadline < nearest) nearest = Math.min(nearest, deadline + (timed.slackMs ?? 0));
+    }
     return nearest;
   }
 }

@@ -50,6 +50,8 @@ export class SelfCheck implements Timed {
   #groupsAt: SteadyMs;
   /** The position at which the last run stopped. */
   #cursor: Iterator<Owned> | undefined;
+  /** The addresses whose request each filter has passed. A filter is replaced when it changes, so its verdicts stay valid. */
+  readonly #passed = new WeakMap<Uint8Array, WeakSet<Owned>>();
   #reported: SelfCheckFault[] = [];
 
   constructor(
@@ -127,7 +129,10 @@ export class SelfCheck implements Timed {
   /** Passes a request through the filter and the responder, as the kernel and the loop do. */
   #isAnswered(port: Port, entry: Owned): boolean {
     const selfCheckRequest = port.protocol.selfCheckRequest(port, entry);
-    if (runBpf(port.filter, selfCheckRequest, broadcastTo(port.index)) === 0) return false;
+    const passed = this.#passed.getOrInsertComputed(port.filter, () => new WeakSet());
+    if (!passed.has(entry) && runBpf(port.filter, selfCheckRequest, broadcastTo(port.index)) === 0)
+      return false;
+    passed.add(entry);
     const outcome = this.user.respond(port, selfCheckRequest, this.#reply);
     return outcome === entry && sameMacBytes(this.#reply, 6, port.mac, 0);
   }

@@ -95,8 +95,8 @@ export class SubnetCheck {
 
   /** Judges the answers so far, and asks the neighbour that has waited longest. New neighbours are all asked at once. */
   step(now: SteadyMs): void {
-    for (const card of this.#cards) this.#read(card);
     const targets = this.#cards.length > 0 ? [...this.#targets.values()] : [];
+    for (const card of this.#cards) this.#read(card, targets);
     // At rest, one more answer in a row changes nothing.
     if (!this.isSteady || !this.#lastAsked || this.#lastAsked.hasLost(2)) this.#judge(targets);
     let next: Target | undefined;
@@ -153,11 +153,11 @@ export class SubnetCheck {
     else for (const card of this.#cards) sendFrame(card.socket, requestFor(card, target));
   }
 
-  #read(card: Card): void {
+  #read(card: Card, targets: readonly Target[]): void {
     for (const frame of waitingFrames(card.socket, framesPerRead)) {
       const answer = readNeighbourFrame(frame);
       if (!answer?.isAnswer) continue;
-      const target = this.#targets.values().find(({ address }) => sameAddress(address, answer.address));
+      const target = targets.find(({ address }) => sameAddress(address, answer.address));
       if (!target || answer.mac !== (target.expectedMac ?? answer.mac)) continue;
       target.neighbour.answered();
       target.unicast ??= { card, frame: unicastRequest(requestFor(card, target), answer.mac) };
