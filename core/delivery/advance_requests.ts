@@ -42,7 +42,8 @@ export class AdvanceRequests {
   /** Each heartbeat postpones this deadline, so it causes no wake-up while all speakers run. */
   nextDeadline(): SteadyMs {
     let next = Infinity;
-    for (const node of this.#requests.keys()) next = Math.min(next, this.#silentAt(node));
+    if (this.#requests.size > 0)
+      for (const node of this.#requests.keys()) next = Math.min(next, this.#silentAt(node));
     return next;
   }
 

@@ -59,6 +59,7 @@ export class WorkerFeatures {
   /** An exception of essential code that a feature has called. The supervisor catches it on its way, so it is thrown again. */
   #fatal: { error: unknown } | undefined;
   #mayRestart = true;
+  #hasAnyFailed = false;
   /** A feature may fail while it is created, before the loop exists. */
   #isWatched = false;
 
@@ -94,7 +95,7 @@ export class WorkerFeatures {
     const restarts: Timed = {
       nextDeadline: () => {
         this.#throwIfFatal();
-        return this.#mayRestart ? this.#supervisor.nextDeadline() : Infinity;
+        return this.#mayRestart && this.#hasAnyFailed ? this.#supervisor.nextDeadline() : Infinity;
       },
       tick: (now) => this.#supervisor.tick(now),
     };
@@ -162,6 +163,7 @@ export class WorkerFeatures {
   }
 
   #changed(change: FeatureChange): void {
+    this.#hasAnyFailed = true;
     this.#throwIfFatal();
     const { clock, report, socketsChanged } = this.dependencies;
     const definition = this.#definitions.get(change.feature);

@@ -3,6 +3,7 @@
  * actions by which the ring tells its driver what to send and what has changed.
  */
 import { Reader, ShortReadError, sha256, Writer } from "#core/bytes/mod.ts";
+import { setNewest } from "#core/rate/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Member, Self } from "./members.ts";
 
@@ -315,6 +316,9 @@ const rows: Record<MessageKind, Format<object> & { code: number }> = messageTabl
 export const receiverBootWordAt = 12;
 
 const nameDecoder = new TextDecoder();
+/** The names of the last senders, because the same few send nearly all datagrams, and comparing is faster than decoding. */
+const recentNames = new Map<Boot, string>();
+const recentNamesMax = 16;
 /** The encoded name is cached, because a speaker always sends the same one. */
 let lastName = { node: "", bytes: new Uint8Array(0) };
 
@@ -346,7 +350,7 @@ export function encodeDatagram({ node, boot, receiverBoot, sequence, message }: 
 /** Reads an authenticated datagram, or returns what is wrong with it. */
 export function decodeDatagram(bytes: Uint8Array): Datagram | DatagramFault {
   try {
-    return decode(new Reader(bytes));
+    return decode(bytes);
   } catch (error) {
     if (error instanceof ShortReadError) return "short";
     if (error instanceof BadFieldError) return "bad-field";
@@ -354,7 +358,8 @@ export function decodeDatagram(bytes: Uint8Array): Datagram | DatagramFault {
   }
 }
 
-function decode(reader: Reader): Datagram | DatagramFault {
+function decode(bytes: Uint8Array): Datagram | DatagramFault {
+  const reader = new Reader(bytes);
   if (reader.u16() !== magic) return "not-of-the-ring";
   if (reader.u8() !== version) return "other-version";
   const kind = kindByCode.get(reader.u8());
@@ -362,13 +367,32 @@ function decode(reader: Reader): Datagram | DatagramFault {
   const boot = reader.u48();
   const receiverBoot = reader.u48();
   const lowerBits = reader.u32();
-  const node = nameDecoder.decode(reader.bytes(reader.u8()));
-  if (node === "" || node.includes("\ufffd")) return "bad-name";
+  const node = readName(reader, bytes, boot);
+  if (node === undefined) return "bad-name";
   const body = reader.sub(reader.u16());
   const sequence = upperBits.read(reader) + lowerBits;
   const message = rows[kind].read(body) as { kind?: MessageKind };
   message.kind = kind;
   return { node, boot, receiverBoot, sequence, message: message as RingMessage };
+}
+
+/** Returns undefined for a name that is empty or not UTF-8. */
+function readName(reader: Reader, bytes: Uint8Array, boot: Boot): string | undefined {
+  const { offset, remaining: length } = reader.sub(reader.u8());
+  const recent = recentNames.get(boot);
+  if (recent?.length === length && hasAsciiAt(bytes, offset, recent)) return recent;
+  const name = nameDecoder.decode(bytes.subarray(offset, offset + length));
+  if (name === "" || name.includes("\ufffd")) return undefined;
+  setNewest(recentNames, boot, name, recentNamesMax);
+  return name;
+}
+
+function hasAsciiAt(bytes: Uint8Array, offset: number, text: string): boolean {
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if (code > 0x7f || code !== bytes[offset + at]) return false;
+  }
+  return true;
 }
 
 /** What the driver has to do, in this order. */

@@ -94,6 +94,11 @@ describe("decodeDatagram()", () => {
     );
   });
 
+  test("tells senders with the same boot apart", () => {
+    for (const node of ["node1", "node1", "node2", "node22", "nodé", "nodé"])
+      expect(decodeDatagram(encodeDatagram({ ...beat, node }))).toEqual({ ...beat, node });
+  });
+
   test("ignores fields that a newer speaker appends to a body", () => {
     const longer = new Uint8Array([...bytes, 1, 2, 3]);
     longer[27] = 17 + 3;

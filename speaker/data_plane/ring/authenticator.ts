@@ -12,6 +12,8 @@ const blockBytes = 64;
  */
 export class Authenticator {
   readonly #inner = new Uint8Array(blockBytes + datagramBytesMax);
+  /** The used part of `#inner`. It rarely changes, because all heartbeats of a node have one length. */
+  #used = this.#inner;
   readonly #outer = new Uint8Array(blockBytes + authenticatorBytes);
   readonly #innerHash = this.#outer.subarray(blockBytes);
   readonly #hash = new Uint8Array(authenticatorBytes);
@@ -43,7 +45,9 @@ export class Authenticator {
   /** The result is valid until the next call. */
   #hmac(payload: Uint8Array): Uint8Array {
     this.#inner.set(payload, blockBytes);
-    Bun.SHA256.hash(this.#inner.subarray(0, blockBytes + payload.length), this.#innerHash);
+    const length = blockBytes + payload.length;
+    if (this.#used.length !== length) this.#used = this.#inner.subarray(0, length);
+    Bun.SHA256.hash(this.#used, this.#innerHash);
     Bun.SHA256.hash(this.#outer, this.#hash);
     return this.#hash;
   }

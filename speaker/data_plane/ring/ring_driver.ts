@@ -229,8 +229,9 @@ export class RingDriver implements Source, Timed {
     if (this.#ring.nextDeadline() <= now) {
       this.#carryOutRoutine(this.#ring.tick(now), now);
       const nodes = this.#ring.suspects(now);
-      if (nodes.join() !== this.#suspects) this.report({ type: "suspects", nodes });
-      this.#suspects = nodes.join();
+      const suspects = nodes.length > 0 ? nodes.join() : "";
+      if (suspects !== this.#suspects) this.report({ type: "suspects", nodes });
+      this.#suspects = suspects;
       this.#reportIsolation();
     }
     if (this.#reports.nextDeadline() <= now) this.#reports.look(this.#ring.state(now), now);
