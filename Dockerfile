@@ -16,7 +16,7 @@ RUN ./run image --complete --platform "linux/${TARGETARCH}" --root /root-filesys
 FROM scratch
 COPY --from=build /root-filesystem /
 # k8s/image/mod.ts explains these.
-ENV BUN_CONFIG_MAX_HTTP_REQUESTS=8192 BUN_JSC_forceRAMSize=140000000 BUN_JSC_smallHeapGrowthFactor=1.25 BUN_JSC_mediumHeapGrowthFactor=1.25 BUN_JSC_minEdenToOldGenerationRatio=0.16 BUN_JSC_numberOfGCMarkers=1 BUN_JSC_useFTLJIT=0 BUN_GC_TIMER_INTERVAL=30000 BUN_JSC_useWarmUpMarkedBlocks=0 BUN_JSC_decommitUnusedMarkedBlockPagesAfterEdenCollections=1 MIMALLOC_PURGE_HOLES_MIN_INTERVAL=5000
+ENV BUN_CONFIG_MAX_HTTP_REQUESTS=8192 BUN_JSC_forceRAMSize=140000000 BUN_JSC_smallHeapGrowthFactor=1.25 BUN_JSC_mediumHeapGrowthFactor=1.25 BUN_JSC_minEdenToOldGenerationRatio=0.16 BUN_JSC_numberOfGCMarkers=1 BUN_JSC_useFTLJIT=0 BUN_GC_TIMER_INTERVAL=15000 BUN_IDLE_GC_SECONDS=10,600 BUN_JSC_useWarmUpMarkedBlocks=0 BUN_JSC_decommitUnusedMarkedBlockPagesAfterEdenCollections=1 MIMALLOC_PURGE_HOLES_MIN_INTERVAL=5000
 # The controller's; the manifests run the speaker as root with two capabilities.
 USER 65534:65534
 WORKDIR /

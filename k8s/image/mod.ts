@@ -23,7 +23,9 @@ export const runtimeEnvironment: Readonly<Record<string, string>> = {
   // The last tier of the JIT takes more CPU time to compile than its code saves here.
   BUN_JSC_useFTLJIT: "0",
   // Milliseconds between collections that no allocation asks for. With the default of 1,000 they are a third of the CPU time at rest.
-  BUN_GC_TIMER_INTERVAL: "30000",
+  BUN_GC_TIMER_INTERVAL: "15000",
+  // Seconds until each full collection of an idle main thread. A collection drops rarely used code, which then has to be loaded again.
+  BUN_IDLE_GC_SECONDS: "10,600",
   // No reserve of heap blocks, and the free pages of a block go back to the kernel after every collection.
   BUN_JSC_useWarmUpMarkedBlocks: "0",
   BUN_JSC_decommitUnusedMarkedBlockPagesAfterEdenCollections: "1",

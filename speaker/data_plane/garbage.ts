@@ -9,17 +9,17 @@ const growthMaxBytes = 2 * 1024 * 1024;
 export interface Heap {
   /** Returns the size of the heap after the last collection. */
   bytes(): number;
-  collect(isFull: boolean): void;
+  collect(): void;
 }
 
 const ownHeap: Heap = {
   bytes: () => process.memoryUsage().heapUsed,
-  collect: (isFull) => Bun.gc(isFull),
+  collect: () => Bun.gc(true),
 };
 
 /**
- * Starts the worker thread's garbage collections. Bun does that from its event loop, to which this thread never returns, so
- * it would keep megabytes of garbage. Most collections run beside the loop, and free only young objects. A full one stops
+ * Starts the worker thread's full garbage collections. Bun does that from its event loop, to which this thread never returns, so
+ * it would keep megabytes of old garbage. The runtime frees young objects by itself. A full collection stops
  * the loop for about 10 ms with 3,000 addresses, so it runs only if `mayStop`.
  */
 export class GarbageTimer implements Timed {
@@ -42,11 +42,10 @@ export class GarbageTimer implements Timed {
   tick(now: SteadyMs): void {
     this.#dueAt = now + intervalMs;
     if (this.heap.bytes() - this.#liveBytes >= growthMaxBytes && this.mayStop()) this.collectAll();
-    else this.heap.collect(false);
   }
 
   collectAll(): void {
-    this.heap.collect(true);
+    this.heap.collect();
     this.#liveBytes = this.heap.bytes();
   }
 }

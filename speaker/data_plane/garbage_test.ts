@@ -1,23 +1,22 @@
 import { expect, test } from "bun:test";
 import { GarbageTimer } from "./garbage.ts";
 
-/** Whether each collection was a full one, on a heap that gains half a megabyte of old garbage in each interval. */
+/** Whether each tick has collected, on a heap that gains half a megabyte of old garbage in each interval. */
 function collections(count: number, mayStop: (turn: number) => boolean): boolean[] {
   const liveBytes = 7_000_000;
   let bytes = liveBytes;
   const done: boolean[] = [];
   const timer = new GarbageTimer(0, () => mayStop(done.length), {
     bytes: () => bytes,
-    collect(isFull) {
-      done.push(isFull);
-      if (isFull) bytes = liveBytes;
+    collect() {
+      bytes = liveBytes;
     },
   });
   timer.collectAll();
-  done.length = 0;
   while (done.length < count) {
     bytes += 512 * 1024;
     timer.tick(timer.nextDeadline());
+    done.push(bytes === liveBytes);
   }
   return done;
 }
