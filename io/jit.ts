@@ -49,11 +49,19 @@ export class ThreadLoad {
 export function compileOnlyWhileBusy(): void {
   const loads = [busy, saturated].map((level) => new ThreadLoad(performance.now(), level));
   Bun.unsafe.setJITPolicy(restScale);
-  setInterval(() => {
+  lookLater();
+
+  // The probe of the event loop's lag runs at the same multiples of the interval, so both share a wake-up.
+  function lookLater(): void {
+    setTimeout(look, Math.ceil(intervalMs - (performance.now() % intervalMs))).unref();
+  }
+
+  function look(): void {
     const { user, system } = process.threadCpuUsage();
     let scale = restScale;
     for (const load of loads)
       if (load.isBusy((user + system) / 1_000, performance.now())) scale = load.level.scale;
     Bun.unsafe.setJITPolicy(scale);
-  }, intervalMs).unref();
+    lookLater();
+  }
 }

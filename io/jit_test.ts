@@ -36,7 +36,7 @@ test("Bun compiles a hot function only after the thread has become busy", async 
     import { noInline, numberOfDFGCompiles } from "bun:jsc";
     import { compileOnlyWhileBusy } from "./jit.ts";
     let tick;
-    globalThis.setInterval = (callback) => ({ unref: () => (tick = callback) });
+    globalThis.setTimeout = (callback) => ({ unref: () => (tick = callback) });
     performance.now = () => 0;
     compileOnlyWhileBusy();
     const hot = (value) => value * 2 + 1;

@@ -2,7 +2,10 @@ import type { SteadyMs } from "#core/time/mod.ts";
 
 /** The longest delay within this time is reported. */
 const windowMs = 10_000;
-/** Each probe wakes the process, so they are frequent only while one in the window was late. */
+/**
+ * Each probe wakes the process, so they are frequent only while one in the window was late. At rest, they run at multiples of
+ * this time, and share their wake-ups with io/jit.ts.
+ */
 const restProbeMs = 2_000;
 const busyProbeMs = 500;
 const lateMs = 100;
@@ -20,7 +23,7 @@ export function watchEventLoop(report: (longestSeconds: number) => void): () => 
       lags = [...lags.filter(({ at }) => now - at < windowMs), { at: now, ms: now - expectedAt }];
       const longestMs = Math.max(0, ...lags.map(({ ms }) => ms));
       report(longestMs / 1000);
-      timer = probeAfter(longestMs >= lateMs ? busyProbeMs : restProbeMs);
+      timer = probeAfter(longestMs >= lateMs ? busyProbeMs : Math.ceil(restProbeMs - (now % restProbeMs)));
     }, delayMs);
   }
 }

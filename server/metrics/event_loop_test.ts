@@ -14,8 +14,10 @@ test("a delay is reported for ten seconds, and only then are probes frequent", (
     timer.callback();
     return [seconds, timer.delayMs];
   };
+  expect(fire(0)).toEqual([0, 1_500]);
   expect(fire(0)).toEqual([0, 2_000]);
   expect(fire(1_500)).toEqual([1.5, 500]);
   for (let probe = 1; probe < 20; probe++) expect(fire(0)).toEqual([1.5, 500]);
+  expect(fire(0)).toEqual([0, 500]);
   expect(fire(0)).toEqual([0, 2_000]);
 });
