@@ -7,6 +7,7 @@
  */
 import { rmSync } from "node:fs";
 import { compileProgram } from "#tools/image/build.ts";
+import { eventually } from "../support/eventually.ts";
 import { must } from "../support/run.ts";
 import { temporaryDirectory } from "../support/temporary.ts";
 import { ownNamespace } from "./cluster.ts";
@@ -86,8 +87,9 @@ async function measure(size: Size, program: string): Promise<number[]> {
     await Bun.sleep(restMs);
     const metadata = { name: "node1", annotations: { "metallb.io/drain": "true" } };
     const drain = await cpuMsAfter(() => installation.put([{ apiVersion: "v1", kind: "Node", metadata }]));
-    if (!(await installation.metrics("node1")).includes("metallb_traffic_drained_connections{"))
-      throw new Error("The drained speaker has not counted its connections");
+    const hasCounted = async () =>
+      (await installation.metrics("node1")).includes("metallb_traffic_drained_connections{");
+    await eventually("the drained speaker has counted its connections", hasCounted, spanMs, 1_000);
     return [rest, change, failover, drain, Math.round(installation.memory("node1").peakMiB)];
   } finally {
     await installation.stop();
