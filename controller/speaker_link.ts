@@ -11,7 +11,7 @@ import {
   type Clock,
   ConnectionPool,
   errorMessage,
-  sharedKey,
+  knownKey,
   sharedValue,
   sleep,
 } from "#k8s/mod.ts";
@@ -183,14 +183,14 @@ function compact(state: SpeakerState): SpeakerState {
   for (const row of records.values())
     Object.assign(
       row,
-      { why: sharedValue(row.why), services: row.services.map(sharedKey) },
+      { why: sharedValue(row.why), services: row.services.map(knownKey) },
       row.interfaces && { interfaces: sharedValue(row.interfaces) },
     );
   for (const row of state.announcements) {
     row.interfaces = sharedValue(row.interfaces);
     const { address, services } = records.get(row.address) ?? {};
     if (Bun.deepEquals(services, row.services)) Object.assign(row, { address, services });
-    else row.services = row.services.map(sharedKey);
+    else row.services = row.services.map(knownKey);
   }
   state.history &&= state.history.map((entry) => packedEntry({ ...entry, why: sharedValue(entry.why) }));
   return state;

@@ -51,4 +51,4 @@ export { listSlices } from "./own_slices.ts";
 export { proxyConfigGenerator, readProxyConfigMap } from "./proxy_config_map.ts";
 export * from "./types.ts";
 export * from "./views/mod.ts";
-export { sharedKey, sharedValue } from "./views/shared.ts";
+export { knownKey, sharedValue } from "./views/shared.ts";

@@ -36,6 +36,11 @@ export function sharedKey(key: string): string {
   return firstOf(keys, key, key, keysMax);
 }
 
+/** Like {@link sharedKey}, but it stores nothing. A speaker's report may name a Service that was deleted already. */
+export function knownKey(key: string): string {
+  return keys.get(key) ?? key;
+}
+
 /** The Service was deleted. */
 export function forgetKey(key: string): void {
   keys.delete(key);
