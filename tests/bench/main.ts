@@ -93,7 +93,7 @@ const benches: readonly Bench[] = [
   },
   {
     name: "churn",
-    description: "whether memory levels off while Services come and go and nodes fail; --rounds N",
+    description: "whether memory levels off while Services come and go and nodes fail; --rounds N, --nodes N",
     limitSeconds: 1_800,
     lacks: () => cannotRun("nft"),
   },
