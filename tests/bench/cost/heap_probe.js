@@ -7,7 +7,11 @@ process.on("SIGURG", () => {
 });
 
 // Writes a snapshot of the main thread's heap, which Chrome's developer tools can open.
-if (process.env.HEAP_SNAPSHOTS) process.on("SIGWINCH", () => {
-  const pod = process.argv[process.argv.indexOf("--pod-name") + 1];
-  require("node:fs").writeFileSync(`${process.env.HEAP_SNAPSHOTS}/${pod}.heapsnapshot`, Bun.generateHeapSnapshot("v8"));
-});
+if (process.env.HEAP_SNAPSHOTS)
+  process.on("SIGWINCH", () => {
+    const pod = process.argv[process.argv.indexOf("--pod-name") + 1];
+    require("node:fs").writeFileSync(
+      `${process.env.HEAP_SNAPSHOTS}/${pod}.heapsnapshot`,
+      Bun.generateHeapSnapshot("v8"),
+    );
+  });
