@@ -61,5 +61,8 @@ export const workload: readonly (readonly Action[])[] = [
     { fault: "other-balancer", service: "git", isAppended: true, forMs: 0 },
   ),
   atOnce({ fault: "unplug", node: "node3", forMs: 1_500 }),
-  atOnce({ fault: "reboot", node: "node3", forMs: 7_000 }),
+  atOnce(
+    { fault: "reboot", node: "node3", forMs: 7_000 },
+    { fault: "slow-nft", node: "node2", byMs: 4_000, forMs: 1_500 },
+  ),
 ];
