@@ -89,7 +89,9 @@ export class NetworkDriver implements WorkerFeature {
   #step(check: SubnetCheck, now: SteadyMs): void {
     const before = check.result;
     check.step(now);
-    check.dueAt = now + (check.isSteady ? check.plan.everyMs : this.#pauseInDoubtMs(check));
+    const isIpv6 = ({ plan }: SubnetCheck): boolean => plan.subnet.includes(":");
+    const inDoubt = this.#checks.filter((each) => !each.isSteady && isIpv6(each) === isIpv6(check));
+    check.dueAt = now + (check.isSteady ? check.plan.everyMs : doubtEveryMs * inDoubt.length);
     if (check.result.gateway === "silent" && before.gateway === "answers") this.#routesDueAt = now;
     // A broken socket must not count as a broken link, so it is replaced before the verdict.
     if (check.result.link === "unreachable" && before.link !== "unreachable") {
@@ -97,12 +99,6 @@ export class NetworkDriver implements WorkerFeature {
       this.#isChanged = true;
     }
     if (!isEqual(before, check.result)) this.#reportResult(check);
-  }
-
-  #pauseInDoubtMs(check: SubnetCheck): number {
-    const isIpv6 = ({ plan }: SubnetCheck): boolean => plan.subnet.includes(":");
-    const inDoubt = this.#checks.filter((each) => !each.isSteady && isIpv6(each) === isIpv6(check));
-    return doubtEveryMs * inDoubt.length;
   }
 
   #reportResult({ plan: { subnet }, result }: SubnetCheck): void {

@@ -49,7 +49,6 @@ export class SubnetCheck {
   dueAt: SteadyMs = -Infinity;
   readonly #cards: Card[] = [];
   #targets = new Map<string, Target>();
-  #lastAsked: Neighbour | undefined;
 
   constructor(
     public plan: NetworkPlan,
@@ -88,38 +87,29 @@ export class SubnetCheck {
     for (const address of this.#gateways(routes)) add(address, true);
     if (new Set(before.keys()).symmetricDifference(this.#targets).size === 0) return;
     this.dueAt = -Infinity;
-    this.isSteady = false;
     for (const { socket, link } of this.#cards)
       socket.attach(unicastNeighbourFilter(link.index, this.subnet.address.family, this.#addresses()));
   }
 
   /** Judges the answers so far, and asks the neighbour that has waited longest. New neighbours are all asked at once. */
   step(now: SteadyMs): void {
+    for (const card of this.#cards) this.#read(card);
     const targets = this.#cards.length > 0 ? [...this.#targets.values()] : [];
-    for (const card of this.#cards) this.#read(card, targets);
-    // At rest, one more answer in a row changes nothing.
-    if (!this.isSteady || !this.#lastAsked || this.#lastAsked.hasLost(2)) this.#judge(targets);
-    let next: Target | undefined;
-    for (const target of targets)
-      if (!this.#isSpared(target, now) && target.askedAt < (next?.askedAt ?? Infinity)) next = target;
-    if (next) this.#ask(next, now);
-    this.#lastAsked = next?.neighbour;
-    for (const target of targets) if (target.askedAt === -Infinity) this.#ask(target, now);
+    const neighbours = targets.map(({ neighbour }) => neighbour);
+    this.result = judgeLink(neighbours, this.result);
+    this.isSteady = this.result.link !== "lossy" && neighbours.every(({ isSteady }) => isSteady);
+    const isSpared = ({ neighbour, askedAt }: Target): boolean =>
+      this.isSteady && neighbour.isGateway && now < askedAt + this.plan.gatewayEveryMs;
+    const [first, ...others] = targets
+      .filter((each) => !isSpared(each))
+      .sort((a, b) => (a.askedAt < b.askedAt ? -1 : 1));
+    if (first) this.#ask(first, now);
+    for (const target of others) if (target.askedAt === -Infinity) this.#ask(target, now);
   }
 
   close(): void {
     for (const { socket } of this.#cards.splice(0)) socket.close();
     for (const target of this.#targets.values()) target.unicast = undefined;
-  }
-
-  #judge(targets: readonly Target[]): void {
-    const neighbours = targets.map(({ neighbour }) => neighbour);
-    this.result = judgeLink(neighbours, this.result);
-    this.isSteady = this.result.link !== "lossy" && neighbours.every(({ isSteady }) => isSteady);
-  }
-
-  #isSpared({ neighbour, askedAt }: Target, now: SteadyMs): boolean {
-    return this.isSteady && neighbour.isGateway && now < askedAt + this.plan.gatewayEveryMs;
   }
 
   #addresses(): IpAddress[] {
@@ -153,11 +143,11 @@ export class SubnetCheck {
     else for (const card of this.#cards) sendFrame(card.socket, requestFor(card, target));
   }
 
-  #read(card: Card, targets: readonly Target[]): void {
+  #read(card: Card): void {
     for (const frame of waitingFrames(card.socket, framesPerRead)) {
       const answer = readNeighbourFrame(frame);
       if (!answer?.isAnswer) continue;
-      const target = targets.find(({ address }) => sameAddress(address, answer.address));
+      const target = this.#targets.values().find(({ address }) => sameAddress(address, answer.address));
       if (!target || answer.mac !== (target.expectedMac ?? answer.mac)) continue;
       target.neighbour.answered();
       target.unicast ??= { card, frame: unicastRequest(requestFor(card, target), answer.mac) };
