@@ -81,7 +81,18 @@ describe("a tenant's reasons", () => {
       .map((code) => {
         // Numbers are never hidden.
         const { params } = marked(code);
-        const counts = { reserved: 1, cooling: 1, seconds: 1, has: 1, most: 1, weight: 1, flaps: 1 };
+        const counts = {
+          reserved: 1,
+          cooling: 1,
+          seconds: 1,
+          has: 1,
+          most: 1,
+          weight: 1,
+          flaps: 1,
+          size: 1,
+          serviceMax: 1,
+          totalMax: 1,
+        };
         return visibleTo(tenant, { message: reasonText(reason(code, { ...params, ...counts })) }).message;
       });
     expect(texts.filter((text) => text.includes("xyzzy"))).toEqual([]);
