@@ -20,7 +20,7 @@ beforeAll(async () => {
   commands = await commandsOf();
 }, 60_000);
 
-test.each(["command_line.md", "command_line.ko.md"])(
+test.each(["command_line.md", "ko/command_line.md"])(
   "%s lists exactly the commands of --help",
   async (page) => {
     const [, section] = (await Bun.file(join(root, "docs", page)).text()).split("\n## ");

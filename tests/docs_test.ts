@@ -106,9 +106,10 @@ test("every page that code, chart or manifests name exists, with its anchor", ()
 });
 
 describe("the manual", () => {
-  const manual = [...pages.keys()].filter((page) => dirname(page) === "docs");
-  const inKorean = (page: string): string => page.replace(/(\.ko)?\.md$/, ".ko.md");
-  const inEnglish = (page: string): string => page.replace(".ko.md", ".md");
+  // A page that ends in .ko.md only points to its successor in the Korean folder.
+  const manual = [...pages.keys()].filter((page) => /^docs\/(ko\/)?(internals\/)?\w+\.md$/.test(page));
+  const inEnglish = (page: string): string => page.replace("docs/ko/", "docs/");
+  const inKorean = (page: string): string => inEnglish(page).replace("docs/", "docs/ko/");
 
   test("has every page in English and Korean", () => {
     const twins = manual.flatMap((page) => [inEnglish(page), inKorean(page)]);
@@ -117,7 +118,7 @@ describe("the manual", () => {
 
   test.each([
     ["docs/README.md", inEnglish],
-    ["docs/README.ko.md", inKorean],
+    ["docs/ko/README.md", inKorean],
   ])("%s links to every page", (index, inLanguage) => {
     const linked = pages.get(index)?.targets.map((target) => resolve(index, target).split("#")[0]) ?? [];
     const wanted = manual.filter((page) => page !== index && page === inLanguage(page));

@@ -30,7 +30,7 @@ const texts = {
   intro: {
     en: `# Annotations
 
-[한국어](annotations.ko.md)
+[한국어](ko/annotations.md)
 
 Annotations turn on features for which MetalLB's [custom resources](configuration.md) have no field. All annotations are optional.
 MetalLB itself reads only the first three annotations in the Service table, and ignores the others.
@@ -41,15 +41,15 @@ If you misspell an annotation, the object gets an \`UnknownAnnotation\` event th
 peer with an invalid value is [rejected](configuration.md#what-is-rejected). \`metallb check\` finds both mistakes in a manifest.`,
     ko: `# 애너테이션
 
-[English](annotations.md)
+[English](../annotations.md)
 
-애너테이션으로 MetalLB의 [커스텀 리소스](configuration.ko.md)에 필드가 없는 기능을 켭니다. 애너테이션은 모두 선택 사항입니다.
+애너테이션으로 MetalLB의 [커스텀 리소스](configuration.md)에 필드가 없는 기능을 켭니다. 애너테이션은 모두 선택 사항입니다.
 MetalLB는 Service 표의 처음 세 애너테이션만 읽고 나머지는 무시합니다.
 
 기간은 Go 형식(\`500ms\`, \`1h30m\`)으로 씁니다. \`true\`와 \`false\` 대신 \`yes\`, \`no\`, \`on\`, \`off\`, \`1\`, \`0\`을 써도 됩니다.
 
 이름이 틀리면 \`UnknownAnnotation\` 이벤트가 올바른 이름을 알려 줍니다. 풀, 광고 설정, 피어에 잘못된 값을 쓰면 오브젝트가
-[거부됩니다](configuration.ko.md#거부되는-설정). 매니페스트에서는 \`metallb check\`로 둘 다 찾을 수 있습니다.`,
+[거부됩니다](configuration.md#거부되는-설정). 매니페스트에서는 \`metallb check\`로 둘 다 찾을 수 있습니다.`,
   },
   columns: { en: "| Annotation | Values | Default | Effect |", ko: "| 애너테이션 | 값 | 기본값 | 동작 |" },
   asOnService: {
@@ -60,7 +60,7 @@ MetalLB는 Service 표의 처음 세 애너테이션만 읽고 나머지는 무�
   formerName: { en: "Former name, which still works", ko: "옛 이름" },
   foreignNames: {
     en: "Names used by [other load balancers](migration.md#from-other-load-balancers)",
-    ko: "[다른 로드 밸런서](migration.ko.md#다른-로드-밸런서에서)의 이름",
+    ko: "[다른 로드 밸런서](migration.md#다른-로드-밸런서에서)의 이름",
   },
   stateTitle: { en: "Written by metallb-ts", ko: "metallb-ts가 기록하는 애너테이션" },
   stateColumns: { en: "| Object | Annotation | Content |", ko: "| 대상 | 애너테이션 | 내용 |" },
@@ -74,7 +74,7 @@ const sections: readonly Section[] = [
     annotations: Object.values(serviceAnnotations),
     note: {
       en: "An invalid value has no effect, and the Service gets an `UnknownAnnotation` event. If the requested address or pool is invalid, the\nService keeps its current address, or stays pending if it has none. See [Addresses](addresses.md#annotations-of-a-service).",
-      ko: "잘못된 값은 적용되지 않고 `UnknownAnnotation` 이벤트가 기록됩니다. 주소나 풀이 잘못되면 서비스는 지금 주소를 유지하거나 대기합니다.\n[주소](addresses.ko.md#서비스의-애너테이션)를 참고하세요.",
+      ko: "잘못된 값은 적용되지 않고 `UnknownAnnotation` 이벤트가 기록됩니다. 주소나 풀이 잘못되면 서비스는 지금 주소를 유지하거나 대기합니다.\n[주소](addresses.md#서비스의-애너테이션)를 참고하세요.",
     },
   },
   { title: kind("IPAddressPool"), annotations: Object.values(poolAnnotations) },
@@ -83,7 +83,7 @@ const sections: readonly Section[] = [
     annotations: Object.values(l2Annotations),
     note: {
       en: "Except for `metallb.io/interfaces`, these annotations are [election extensions](layer2.md#annotations), which influence the choice of the announcing node.\nThey apply only while all running speakers are metallb-ts speakers.",
-      ko: "`metallb.io/interfaces` 외에는 [선출 확장 기능](layer2.ko.md#애너테이션)이며, 살아 있는 스피커가 모두 metallb-ts의 스피커일 때만 적용됩니다.",
+      ko: "`metallb.io/interfaces` 외에는 [선출 확장 기능](layer2.md#애너테이션)이며, 살아 있는 스피커가 모두 metallb-ts의 스피커일 때만 적용됩니다.",
     },
   },
   {
@@ -91,7 +91,7 @@ const sections: readonly Section[] = [
     annotations: Object.values(bgpAnnotations),
     note: {
       en: "These annotations [influence which path a router chooses](bgp.md#steering).",
-      ko: "이 애너테이션으로 [라우터의 경로 선택을 조정](bgp.ko.md#트래픽-유도)합니다.",
+      ko: "이 애너테이션으로 [라우터의 경로 선택을 조정](bgp.md#트래픽-유도)합니다.",
     },
   },
   { title: kind("BGPPeer"), annotations: Object.values(peerAnnotations) },
@@ -113,7 +113,7 @@ const sections: readonly Section[] = [
 export function annotationPages(): Map<string, string> {
   return new Map([
     ["docs/annotations.md", page("en")],
-    ["docs/annotations.ko.md", page("ko")],
+    ["docs/ko/annotations.md", page("ko")],
   ]);
 }
 

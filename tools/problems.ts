@@ -11,7 +11,7 @@ const origin =
 const intro: Translated = {
   en: `# Problems
 
-[한국어](problems.ko.md)
+[한국어](ko/problems.md)
 
 This page lists every problem that \`metallb status\` and the web console report. Search it for the code that you see, such as
 \`pool.full\`. If you have a symptom but no code, start with [Troubleshooting](troubleshooting.md).
@@ -24,16 +24,16 @@ while it affects a Service. To [silence](configuration.md#warnings) such a probl
 \`metallb.io/ignore-findings\` of the object. If the problem concerns an address, annotate the Service that has the address.`,
   ko: `# 문제
 
-[English](problems.md)
+[English](../problems.md)
 
 이 문서는 \`metallb status\`와 웹 콘솔이 보고하는 모든 문제를 설명합니다. \`pool.full\`처럼 화면에 나온 코드로 검색하세요. 코드 없이 증상만
-있다면 [문제 해결](troubleshooting.ko.md)부터 읽으세요.
+있다면 [문제 해결](troubleshooting.md)부터 읽으세요.
 
 문제는 서비스에 미치는 영향에 따라 분류했습니다. 제목에 중단이라고 적힌 경우에만 서비스가 중단된 것으로 집계됩니다. {node}처럼 중괄호로 묶인
 부분에는 클러스터의 실제 값이 들어갑니다. 조치 중 상당수는 콘솔에서 바로 실행할 수 있습니다.
 
 문제가 있으면 \`metallb status\`는 종료 코드 1을 반환합니다. 다만 의도한 것일 수 있는 문제는 서비스에 영향을 주는 동안에만 종료 코드를 바꿉니다.
-이런 문제를 [숨기려면](configuration.ko.md#경고) 해당 오브젝트의 \`metallb.io/ignore-findings\` 애너테이션에 코드를 추가하세요. 주소에 관한
+이런 문제를 [숨기려면](configuration.md#경고) 해당 오브젝트의 \`metallb.io/ignore-findings\` 애너테이션에 코드를 추가하세요. 주소에 관한
 문제라면 그 주소를 가진 서비스에 애너테이션을 설정합니다.`,
 };
 
@@ -70,7 +70,7 @@ const headings: Readonly<Record<Section, Translated>> = {
 export function problemPages(): Map<string, string> {
   return new Map([
     ["docs/problems.md", page(words("en"))],
-    ["docs/problems.ko.md", page(words("ko"))],
+    ["docs/ko/problems.md", page(words("ko"))],
   ]);
 }
 

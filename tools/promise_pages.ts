@@ -7,7 +7,7 @@ type Language = keyof Translated;
 
 export const promisePages: Translated = {
   en: join(import.meta.dir, "../docs/promises.md"),
-  ko: join(import.meta.dir, "../docs/promises.ko.md"),
+  ko: join(import.meta.dir, "../docs/ko/promises.md"),
 };
 
 const words = {

@@ -50,7 +50,7 @@ export function rowOf({ code }: { readonly code: string }): ProblemRow | undefin
 
 /** The problem's entry in the manual. */
 export function problemLink(code: string, language: "en" | "ko" = "en"): string {
-  return `docs/problems${language === "ko" ? ".ko" : ""}.md#${code}`;
+  return `docs/${language === "ko" ? "ko/" : ""}problems.md#${code}`;
 }
 
 /** A problem's message ends with its remedy, because an event or a warning of kubectl has no other place for it. */

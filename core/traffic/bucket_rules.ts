@@ -78,7 +78,7 @@ export function portKey({ protocol, port }: { readonly protocol: string; readonl
   return `${protocol.toLowerCase()} . ${port}`;
 }
 
-/** The chain's priority is explained in docs/kernel.md. */
+/** The chain's priority is explained in docs/internals/kernel.md. */
 const priority = -121;
 const directPortsMax = 10;
 const maps = ["owner", "first", "next"] as const;

@@ -62,7 +62,7 @@ interface Choices {
 
 /** Ports get their own chain if they have more pairs of a port and a Pod than this, or more source ranges. */
 const sharedMax = 32;
-/** The priorities are explained in docs/kernel.md. */
+/** The priorities are explained in docs/internals/kernel.md. */
 const priorities = { prerouting: -104, forward: -1, forwarded: 99, postrouting: 101 } as const;
 /**
  * The packet mark with which kube-proxy requests masquerading by default. In iptables mode, only packets with it pass a

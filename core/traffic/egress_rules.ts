@@ -64,7 +64,7 @@ export interface ReplyRule {
   readonly next: string | undefined;
 }
 
-/** The priorities are explained in docs/kernel.md. */
+/** The priorities are explained in docs/internals/kernel.md. */
 const priorities = { replies: -123, gateway: 399, postrouting: 90 } as const;
 /** The position at which an ICMP error quotes the source port, in bits from the ICMP header. */
 const quotedPort = { ipv4: "@th,224,16", ipv6: "@th,384,16" } as const;

@@ -21,7 +21,7 @@
  *
  * C sets the TTL to 23, and each hop lowers it by one. A has the entry, and sends the replies straight to the client.
  * If A had no entry either, it would set the TTL to 8 and return the segment to C, which would leave it to kube-proxy.
- * A SYN stays at C, so no new connection depends on A or B. docs/kernel.md lists the meaning of every TTL.
+ * A SYN stays at C, so no new connection depends on A or B. docs/internals/kernel.md lists the meaning of every TTL.
  *
  * Three features use these rules, each with its own owner and search order:
  * - After a move, the owner is the announcing node, and the earlier announcers follow (traffic_rules.ts).
@@ -47,7 +47,7 @@ export const searchNodesMax = 32;
 /**
  * Rules that accept the packets of connections that this node has. A TCP segment from the middle of a foreign
  * connection leaves a conntrack entry if its Pod does not answer, so such an entry does not count. The entry of a closed
- * connection does count, because no rule can recognise it ("Reused source ports" in docs/how_connections.md).
+ * connection does count, because no rule can recognise it ("Reused source ports" in docs/internals/how_connections.md).
  */
 export const acceptKnownConnections: readonly string[] = [
   "ct status seen-reply accept",

@@ -44,7 +44,7 @@ const layouts = {
   ipv6: { headerBytes: 40, addressBytes: 16, ttlAt: 7, destinationAt: 24 },
 } as const;
 
-/** The priorities are explained in docs/kernel.md. */
+/** The priorities are explained in docs/internals/kernel.md. */
 const priorities = { raw: -301, prerouting: -122, input: -390 } as const;
 
 /** Returns the Ethernet frame that the speaker sends on the loopback interface. */

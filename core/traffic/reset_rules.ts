@@ -95,7 +95,7 @@ export const resetSignals = { hold: 0x6d6c_0001, release: 0x6d6c_0002 } as const
 /** The set `held` empties itself this long after the last signal. */
 export const resetHoldMaxMs = 30_000;
 
-/** The priorities are explained in docs/kernel.md. */
+/** The priorities are explained in docs/internals/kernel.md. */
 const priorities = { prerouting: -119, postrouting: 119 } as const;
 const isInHoldDown = "meta mark & 0 @settling";
 /**

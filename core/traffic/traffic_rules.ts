@@ -75,7 +75,7 @@ export const noRules: TrafficRules = { counted: [], open: [], moved: [] };
 
 export const trafficTableNames: readonly TableName[] = ["ip metallb", "ip6 metallb"];
 
-/** The priorities are explained in docs/kernel.md. */
+/** The priorities are explained in docs/internals/kernel.md. */
 const priorities = { prerouting: -120, ping: -105, forward: 10, postrouting: 120 } as const;
 
 /** The chains are cached, because the kernel driver skips the comparison of a chain that is the same object. */

@@ -1,6 +1,6 @@
 /**
  * How many connections a move breaks if they reuse the source port of a connection that has closed on the new announcing node
- * (docs/how_connections.md). Each case has its own address and its own returning node, and all run at the same time.
+ * (docs/internals/how_connections.md). Each case has its own address and its own returning node, and all run at the same time.
  */
 import { trafficTables } from "#core/traffic/mod.ts";
 import { KernelDriver } from "../integration/harness/kernel_driver.ts";

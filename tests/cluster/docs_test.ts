@@ -10,11 +10,12 @@ test.each(["README", "docs/start", "docs/installation", "docs/migration", "docs/
   "%s has the same commands in Korean",
   (page) => {
     expect(commandsOf(`${page}.md`).length).toBeGreaterThan(0);
-    expect(commandsOf(`${page}.ko.md`)).toEqual(commandsOf(`${page}.md`));
+    const korean = page === "README" ? "README.ko" : page.replace("docs/", "docs/ko/");
+    expect(commandsOf(`${korean}.md`)).toEqual(commandsOf(`${page}.md`));
   },
 );
 
-test.each(["installation.md", "installation.ko.md"])(
+test.each(["installation.md", "ko/installation.md"])(
   "%s gives the recommended memory limits",
   async (page) => {
     const text = await Bun.file(`${import.meta.dir}/../../docs/${page}`).text();
@@ -25,7 +26,7 @@ test.each(["installation.md", "installation.ko.md"])(
 
 // The default of Helm and Flux is five minutes, in which only about 27 speakers are replaced.
 test("every example that waits for an update gives a timeout", async () => {
-  const pages = [...new Bun.Glob("*.md").scanSync({ cwd: `${projectRoot}/docs`, absolute: true })];
+  const pages = [...new Bun.Glob("**/*.md").scanSync({ cwd: `${projectRoot}/docs`, absolute: true })];
   const texts = await Promise.all(pages.map((page) => Bun.file(page).text()));
   const waiting = /^helm .*(upgrade|rollback) .*--wait.*|^kind: HelmRelease[^`]+/gm;
   const examples = texts.flatMap((text) => text.match(waiting) ?? []);

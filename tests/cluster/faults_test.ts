@@ -64,7 +64,7 @@ const drilled = [...Object.values<Fault>(faults), lateRules].filter((fault) =>
   isAll ? fault.isHarmless && fault !== faults["drain-reboot"] : fault === faults["silent-4"],
 );
 /**
- * docs/how_connections.md: over BGP, a connection that has stalled beyond the reset delay loses one more retransmission for
+ * docs/internals/how_connections.md: over BGP, a connection that has stalled beyond the reset delay loses one more retransmission for
  * each node that the router chooses. After a fault that repeats, its next attempts come after about 27, 54 and 108 s.
  */
 const repeatedStallLimitMs = 125_000;

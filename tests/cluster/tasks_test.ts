@@ -50,7 +50,7 @@ test.each(["backup", "shared_address", "routers", "move_address", "troubleshooti
   (page) => {
     const commandsOf = (file: string) =>
       shellBlocks(file).map(({ script }) => script.replaceAll(/ +# .*/g, ""));
-    expect(commandsOf(`docs/${page}.ko.md`)).toEqual(commandsOf(`docs/${page}.md`));
+    expect(commandsOf(`docs/ko/${page}.md`)).toEqual(commandsOf(`docs/${page}.md`));
   },
 );
 
@@ -241,7 +241,7 @@ onCluster("docs/move_address.md", setup, () => {
 const frrTextOf = (page: string): string =>
   /```text\n(.*?)```/s.exec(readFileSync(join(projectRoot, page), "utf8"))[1];
 
-test.each(["docs/routers.md", "docs/routers.ko.md"])(
+test.each(["docs/routers.md", "docs/ko/routers.md"])(
   "%s has the console's FRR configuration, with the route maps last",
   (page) => {
     const [, manifests] = blocksOf("routers")("1. Configure the cluster").split("EOF");

@@ -26,7 +26,7 @@ test.skipIf(lacks !== undefined)(
       const text = (await scrape("controller")) + (await scrape("speaker-node1"));
       const served = sorted(Array.from(text.matchAll(/^# TYPE (\w+)/gm), ([, name = ""]) => name));
       expect(documented("docs/monitoring.md", "Metrics")).toEqual(served);
-      expect(documented("docs/monitoring.ko.md", "메트릭")).toEqual(served);
+      expect(documented("docs/ko/monitoring.md", "메트릭")).toEqual(served);
     } finally {
       await cluster.stop();
     }
@@ -48,5 +48,5 @@ test("the table of events", () => {
   expect(reasons.length).toBeGreaterThan(15);
   expect(reasons.filter((reason) => !table.includes(reason))).toEqual([]);
   expect(table.filter((reason) => !source.includes(`"${reason}"`))).toEqual([]);
-  expect(documented("docs/monitoring.ko.md", "이벤트")).toEqual(table);
+  expect(documented("docs/ko/monitoring.md", "이벤트")).toEqual(table);
 });

@@ -263,7 +263,9 @@ describe.skipIf(lacking !== undefined)(
   },
 );
 
-const pages = ["", ".ko"].map((end) => join(import.meta.dir, "../../docs", `troubleshooting${end}.md`));
+const pages = ["docs", "docs/ko"].map((folder) =>
+  join(import.meta.dir, "../..", folder, "troubleshooting.md"),
+);
 
 /** The read-only commands of a page's shell blocks, without their comments. */
 function typedLines(text: string): string[] {

@@ -54,7 +54,7 @@ test("every text for users has a Korean translation", () => {
   expect(Object.keys(koreanDashboard).filter((text) => !used.includes(text))).toEqual([]);
 });
 
-test.each(["monitoring.md", "monitoring.ko.md"])(
+test.each(["monitoring.md", "ko/monitoring.md"])(
   "docs/%s names every alert with its severity",
   async (name) => {
     const text = await Bun.file(join(import.meta.dir, "..", "..", "docs", name)).text();

@@ -1,4 +1,4 @@
-/** `./run release --registry HOST/PATH`; docs/releasing.md describes it. */
+/** `./run release --registry HOST/PATH`; docs/internals/releasing.md describes it. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { Command } from "commander";

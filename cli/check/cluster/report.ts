@@ -24,7 +24,7 @@ const texts = {
     head: "이 클러스터에 설치하려면 metallb-ts 체크아웃에서 다음 명령을 실행하세요.",
     afterwards: "위 조치를 마친 뒤 metallb-ts 체크아웃에서 다음 명령을 실행하세요.",
     migrate:
-      "마이그레이션(docs/migration.ko.md)에는 먼저 이미지가 필요합니다. metallb-ts 체크아웃에서 다음 명령을 실행하세요.",
+      "마이그레이션(docs/ko/migration.md)에는 먼저 이미지가 필요합니다. metallb-ts 체크아웃에서 다음 명령을 실행하세요.",
     upgrade:
       "업그레이드하거나 노드를 추가하려면 먼저 이미지가 필요합니다. metallb-ts 체크아웃에서 다음 명령을 실행하세요.",
     build: "이미지를 빌드하세요.",
@@ -32,7 +32,7 @@ const texts = {
     push: "노드가 이미지를 받을 수 있는 호스트/경로를 REGISTRY에 지정하고 이미지와 차트를 푸시하세요.",
     namespace: "네임스페이스가 스피커를 허용하게 하세요.",
     install: "노드 서브넷의 빈 주소(예: 192.168.1.240-192.168.1.250)를 ADDRESSES에 지정하고 설치하세요.",
-    more: "값 파일은 업그레이드할 때 필요하니 보관하세요. BGP 설정과 권장 설정에 필요한 권한은 docs/start.ko.md에 있습니다.",
+    more: "값 파일은 업그레이드할 때 필요하니 보관하세요. BGP 설정과 권장 설정에 필요한 권한은 docs/ko/start.md에 있습니다.",
   },
 } as const;
 

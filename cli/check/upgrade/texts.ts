@@ -49,7 +49,7 @@ export const findingTexts = {
     ],
     ko: [
       "{namespace} 네임스페이스에 metallb-ts가 이미 설치되어 있습니다",
-      "상태는 metallb status --namespace {namespace} 명령으로 확인하세요. 새 버전으로 바꾸려면 docs/upgrading.ko.md를 보세요",
+      "상태는 metallb status --namespace {namespace} 명령으로 확인하세요. 새 버전으로 바꾸려면 docs/ko/upgrading.md를 보세요",
     ],
   },
   "metallb.version": {
@@ -332,7 +332,7 @@ export const findingTexts = {
     ],
     ko: [
       "{part}의 메모리 제한({limit})은 새 버전에 너무 낮습니다. {least} 이상을 권장합니다",
-      "제한을 올리세요: docs/migration.ko.md의 메모리",
+      "제한을 올리세요: docs/ko/migration.md의 메모리",
     ],
   },
   "limit.memory-low": {
@@ -343,7 +343,7 @@ export const findingTexts = {
     ],
     ko: [
       "{part}의 메모리 제한은 {limit}입니다. {least}보다 낮으면 커널이 코드를 메모리에서 내보내 느려질 수 있습니다",
-      "제한을 올리세요: docs/migration.ko.md의 메모리",
+      "제한을 올리세요: docs/ko/migration.md의 메모리",
     ],
   },
   "limit.request": {
@@ -558,7 +558,7 @@ export const findingTexts = {
     ],
     ko: [
       "ConfigMap bgpextras에 FRR 설정이 {lines}줄 있습니다. FRR만 읽는 설정입니다",
-      "BGPPeer와 BGPAdvertisement의 필드로 바꾸세요. 필드 목록은 docs/configuration.ko.md에 있습니다",
+      "BGPPeer와 BGPAdvertisement의 필드로 바꾸세요. 필드 목록은 docs/ko/configuration.md에 있습니다",
     ],
   },
   "frr.configurations": {
@@ -602,7 +602,7 @@ export const findingTexts = {
     ],
     ko: [
       "{name} DaemonSet이 Helm 릴리스에 속해 있습니다. 업그레이드하면 삭제되어 모든 노드의 BGP 세션이 한꺼번에 끊깁니다",
-      "frr-k8s의 오브젝트에 helm.sh/resource-policy=keep 애너테이션을 붙이세요: docs/migration.ko.md의 Helm 릴리스 업그레이드",
+      "frr-k8s의 오브젝트에 helm.sh/resource-policy=keep 애너테이션을 붙이세요: docs/ko/migration.md의 Helm 릴리스 업그레이드",
     ],
   },
   "frr.made": {
@@ -613,7 +613,7 @@ export const findingTexts = {
     ],
     ko: [
       "MetalLB 스피커가 없어져도 frr-k8s가 FRRConfiguration {count}개로 계속 광고합니다",
-      "노드의 스피커를 교체할 때 그 노드의 오브젝트를 지우세요: docs/migration.ko.md의 frr-k8s 모드에서",
+      "노드의 스피커를 교체할 때 그 노드의 오브젝트를 지우세요: docs/ko/migration.md의 frr-k8s 모드에서",
     ],
   },
   "config.ok": {
@@ -864,7 +864,7 @@ export const findingTexts = {
     ],
     ko: [
       "{programs}이(가) 주소를 할당하고 있습니다",
-      "진행 순서는 docs/migration.ko.md#다른-로드-밸런서에서 에 있습니다",
+      "진행 순서는 docs/ko/migration.md#다른-로드-밸런서에서 에 있습니다",
     ],
   },
   "switch.keeps": {
@@ -897,7 +897,7 @@ export const findingTexts = {
     ],
     ko: [
       "{service}의 파드는 서비스 주소를 출발지로 쓰며, 풀이 이를 허용해야 합니다. kube-vip.io/egress-denied-networks와 egress-destination-ports는 읽지 않습니다",
-      '풀에 metallb.io/allow-egress: "true"를 설정하고 스피커에 NET_ADMIN을 주세요(docs/egress.ko.md)',
+      '풀에 metallb.io/allow-egress: "true"를 설정하고 스피커에 NET_ADMIN을 주세요(docs/ko/egress.md)',
     ],
   },
   "switch.leased": {
@@ -1015,6 +1015,6 @@ export const frame = {
     unknown: "알 수 없음",
     summary: "먼저 할 일 {act}건, 참고 {note}건, 알 수 없음 {unknown}건.",
     hidden: "할 일이 없는 {count}건은 --verbose로 볼 수 있습니다.",
-    head: "{namespace} 네임스페이스의 MetalLB를 교체하려면 docs/migration.ko.md를 따르세요. 이 클러스터의 점검 결과:",
+    head: "{namespace} 네임스페이스의 MetalLB를 교체하려면 docs/ko/migration.md를 따르세요. 이 클러스터의 점검 결과:",
   },
 } as const;

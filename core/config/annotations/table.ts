@@ -44,7 +44,7 @@ const serveFrom = annotation("serve-from", {
   label: { en: "Serve from", ko: "처리 노드" },
   help: {
     en: "With `all-nodes`, [every node handles](all_nodes.md) a share of the connections. A value on the Service overrides the value on its advertisements. Requires NET_ADMIN",
-    ko: "`all-nodes`이면 [모든 노드가 연결을 나누어 처리](all_nodes.ko.md)합니다. 서비스의 값이 광고 설정의 값보다 우선합니다. NET_ADMIN이 필요합니다",
+    ko: "`all-nodes`이면 [모든 노드가 연결을 나누어 처리](all_nodes.md)합니다. 서비스의 값이 광고 설정의 값보다 우선합니다. NET_ADMIN이 필요합니다",
   },
 });
 
@@ -86,7 +86,7 @@ export const serviceAnnotations = {
     label: { en: "Sharing key", ko: "공유 키" },
     help: {
       en: "Services with the same key can [share an address](addresses.md#annotations-of-a-service)",
-      ko: "키가 같은 서비스끼리 [주소를 함께 쓸 수 있습니다](addresses.ko.md#서비스의-애너테이션)",
+      ko: "키가 같은 서비스끼리 [주소를 함께 쓸 수 있습니다](addresses.md#서비스의-애너테이션)",
     },
   }),
   addresses: annotation("addresses", {
@@ -95,7 +95,7 @@ export const serviceAnnotations = {
     label: { en: "Number of addresses", ko: "주소 개수" },
     help: {
       en: "The Service gets [this many addresses](layer2.md#several-addresses-for-one-service) of each IP family. You cannot combine this annotation with a sharing key",
-      ko: "주소 체계마다 [여러 주소](layer2.ko.md#서비스-하나에-여러-주소)를 할당합니다. 공유 키와 함께 쓸 수 없습니다",
+      ko: "주소 체계마다 [여러 주소](layer2.md#서비스-하나에-여러-주소)를 할당합니다. 공유 키와 함께 쓸 수 없습니다",
     },
   }),
   reserve: annotation("reserve", {
@@ -126,7 +126,7 @@ export const serviceAnnotations = {
     example: "printer",
     help: {
       en: "Sets the host name that the Service's [DHCP client](addresses.md#addresses-by-dhcp) sends",
-      ko: "[DHCP 클라이언트](addresses.ko.md#dhcp로-주소-받기)가 보내는 호스트 이름을 지정합니다",
+      ko: "[DHCP 클라이언트](addresses.md#dhcp로-주소-받기)가 보내는 호스트 이름을 지정합니다",
     },
   }),
   announcedAgain: annotation("announced-again", {
@@ -140,7 +140,7 @@ export const serviceAnnotations = {
     value: anyText({ en: "any text, such as the time", ko: "시각 등 임의의 문자열" }),
     help: {
       en: "Whenever the value changes, the speakers [check the Service](delivery.md#three-states) immediately",
-      ko: "값이 바뀔 때마다 스피커가 곧바로 [서비스를 점검](delivery.ko.md#세-가지-상태)합니다",
+      ko: "값이 바뀔 때마다 스피커가 곧바로 [서비스를 점검](delivery.md#세-가지-상태)합니다",
     },
   }),
   deliveryCheck: annotation("delivery-check", {
@@ -148,7 +148,7 @@ export const serviceAnnotations = {
     default: "true",
     help: {
       en: "Allows speakers to send TCP SYNs to the Service for the [delivery check](delivery.md). Endpoints that are not Pods are checked only if you set `true` explicitly",
-      ko: "[노드가 트래픽을 전달하는지 점검](delivery.ko.md)하려고 스피커가 이 서비스에 SYN을 보낼 수 있습니다. 파드가 아닌 엔드포인트에는 직접 설정한 경우에만 보냅니다",
+      ko: "[노드가 트래픽을 전달하는지 점검](delivery.md)하려고 스피커가 이 서비스에 SYN을 보낼 수 있습니다. 파드가 아닌 엔드포인트에는 직접 설정한 경우에만 보냅니다",
     },
   }),
   serveFrom,
@@ -159,7 +159,7 @@ export const serviceAnnotations = {
     label: { en: "Use this address for egress", ko: "이 주소를 이그레스에 사용" },
     help: {
       en: "The Service's Pods use its address as the [source of outgoing connections](egress.md). Requires NET_ADMIN, and `metallb.io/allow-egress` on the pool",
-      ko: "파드가 [서비스 주소를 출발지로 사용](egress.ko.md)합니다. 풀의 `metallb.io/allow-egress`와 NET_ADMIN이 필요합니다",
+      ko: "파드가 [서비스 주소를 출발지로 사용](egress.md)합니다. 풀의 `metallb.io/allow-egress`와 NET_ADMIN이 필요합니다",
     },
   }),
   egressTo: annotation("egress-to", {
@@ -175,7 +175,7 @@ export const serviceAnnotations = {
     value: oneOf(["default/kubernetes"], "annotation.endpoints-from"),
     help: {
       en: "The Service gets [the API servers](api_server.md) as endpoints. The Service must be in MetalLB's namespace and have no selector",
-      ko: "[API 서버](api_server.ko.md)를 서비스의 엔드포인트로 사용합니다. MetalLB의 네임스페이스에 있고 셀렉터가 없는 서비스만 가능합니다",
+      ko: "[API 서버](api_server.md)를 서비스의 엔드포인트로 사용합니다. MetalLB의 네임스페이스에 있고 셀렉터가 없는 서비스만 가능합니다",
     },
   }),
   allocatedFromPool: state(
@@ -250,7 +250,7 @@ export const poolAnnotations = {
     label: { en: "IPv6 prefix from interface", ko: "IPv6 프리픽스를 가져올 인터페이스" },
     help: {
       en: "The pool's IPv6 ranges give only the host bits, and are combined with the [changing prefix](addresses.md#a-changing-ipv6-prefix) of this interface",
-      ko: "풀의 IPv6 범위를 이 인터페이스의 [바뀌는 프리픽스](addresses.ko.md#바뀌는-ipv6-프리픽스)에 붙일 호스트 부분으로 사용합니다",
+      ko: "풀의 IPv6 범위를 이 인터페이스의 [바뀌는 프리픽스](addresses.md#바뀌는-ipv6-프리픽스)에 붙일 호스트 부분으로 사용합니다",
     },
   }),
   prefixGrace: annotation("prefix-grace-period", {
@@ -267,7 +267,7 @@ export const poolAnnotations = {
     label: { en: "DHCP on interface (without addresses)", ko: "DHCP 인터페이스(주소는 비워 둠)" },
     help: {
       en: "The pool gets its addresses as [DHCP leases](addresses.md#addresses-by-dhcp) on this interface. Set `spec.addresses` to `[]`",
-      ko: "이 인터페이스에서 [DHCP로 주소를 임대](addresses.ko.md#dhcp로-주소-받기)합니다. `spec.addresses`는 `[]`로 설정하세요",
+      ko: "이 인터페이스에서 [DHCP로 주소를 임대](addresses.md#dhcp로-주소-받기)합니다. `spec.addresses`는 `[]`로 설정하세요",
     },
   }),
   externalIps: annotation("external-ips", {
@@ -276,7 +276,7 @@ export const poolAnnotations = {
     label: { en: "External IPs of Services", ko: "서비스의 외부 IP" },
     help: {
       en: "With `announce`, speakers also announce addresses of this pool that a Service lists in [`spec.externalIPs`](gateways.md#gateways-and-externalips), if the Service may use the pool",
-      ko: "`announce`로 설정하면 이 풀을 쓸 수 있는 서비스의 [`spec.externalIPs`](gateways.ko.md#게이트웨이와-externalips)에 있는 풀의 주소를 광고합니다",
+      ko: "`announce`로 설정하면 이 풀을 쓸 수 있는 서비스의 [`spec.externalIPs`](gateways.md#게이트웨이와-externalips)에 있는 풀의 주소를 광고합니다",
     },
   }),
   ignoreLoadBalancerIp: annotation("ignore-load-balancer-ip", {
@@ -285,7 +285,7 @@ export const poolAnnotations = {
     label: { en: "Ignore spec.loadBalancerIP", ko: "spec.loadBalancerIP 무시" },
     help: {
       en: "The controller ignores [`spec.loadBalancerIP`](addresses.md#another-tool-writes-loadbalancerip) on the pool's Services",
-      ko: "이 풀을 쓰는 서비스의 [`spec.loadBalancerIP`](addresses.ko.md#다른-도구가-loadbalancerip를-쓸-때)를 무시합니다",
+      ko: "이 풀을 쓰는 서비스의 [`spec.loadBalancerIP`](addresses.md#다른-도구가-loadbalancerip를-쓸-때)를 무시합니다",
     },
   }),
   returnVia: annotation("return-via", {
@@ -294,7 +294,7 @@ export const poolAnnotations = {
     label: { en: "Gateway for replies", ko: "응답 게이트웨이" },
     help: {
       en: "[Replies from the pool's addresses](several_networks.md) leave through this gateway, or through the BGP peers, instead of the default route. Requires NET_ADMIN",
-      ko: "[풀의 주소에서 나가는 응답](several_networks.ko.md)을 기본 경로 대신 이 게이트웨이나 BGP 피어로 보냅니다. NET_ADMIN이 필요합니다",
+      ko: "[풀의 주소에서 나가는 응답](several_networks.md)을 기본 경로 대신 이 게이트웨이나 BGP 피어로 보냅니다. NET_ADMIN이 필요합니다",
     },
   }),
   allowEgress: annotation("allow-egress", {
@@ -303,7 +303,7 @@ export const poolAnnotations = {
     label: { en: "Allow egress", ko: "이그레스 허용" },
     help: {
       en: "Allows Pods to use the pool's addresses as the [source of outgoing connections](egress.md)",
-      ko: "파드가 [풀의 주소를 출발지로 사용](egress.ko.md)할 수 있습니다",
+      ko: "파드가 [풀의 주소를 출발지로 사용](egress.md)할 수 있습니다",
     },
   }),
   egressSlices: state("egress-slices", {
@@ -386,7 +386,7 @@ export const l2Annotations = {
     label: { en: "Interfaces by pattern", ko: "인터페이스 패턴" },
     help: {
       en: "Selects [interfaces by pattern](layer2.md#interfaces-by-pattern)",
-      ko: "[패턴으로 인터페이스](layer2.ko.md#패턴으로-인터페이스-고르기)를 선택합니다",
+      ko: "[패턴으로 인터페이스](layer2.md#패턴으로-인터페이스-고르기)를 선택합니다",
     },
   }),
   serveFrom,
@@ -467,7 +467,7 @@ export const peerAnnotations = {
     label: { en: "Routes to accept", ko: "받을 경로" },
     help: {
       en: "Nodes install the [router's routes](bgp.md#routes-from-the-router) that match this filter. Requires `--net-admin`",
-      ko: "조건에 맞는 [라우터의 경로](bgp.ko.md#라우터에서-받는-경로)를 노드에 설치합니다. `--net-admin`이 필요합니다",
+      ko: "조건에 맞는 [라우터의 경로](bgp.md#라우터에서-받는-경로)를 노드에 설치합니다. `--net-admin`이 필요합니다",
     },
   }),
   acceptRoutesLimit: annotation("accept-routes-limit", {
@@ -539,7 +539,7 @@ export const podAnnotations = {
     example: "false",
     help: {
       en: "Decides whether the controller [sets the Pod NotReady](dead_nodes.md#set-its-pods-notready) when its node dies, regardless of the Pod's owner and volumes. A value on the Pod overrides the value on its namespace. An invalid value counts as `false`",
-      ko: "노드가 다운되었을 때 소유자와 볼륨에 관계없이 파드를 [NotReady로 설정](dead_nodes.ko.md#파드를-notready로-설정하기)할지 정합니다. 파드의 값이 네임스페이스의 값보다 우선하며, 잘못된 값은 `false`로 간주합니다",
+      ko: "노드가 다운되었을 때 소유자와 볼륨에 관계없이 파드를 [NotReady로 설정](dead_nodes.md#파드를-notready로-설정하기)할지 정합니다. 파드의 값이 네임스페이스의 값보다 우선하며, 잘못된 값은 `false`로 간주합니다",
     },
   }),
 };
@@ -550,7 +550,7 @@ export const speakerPodAnnotations = {
     default: "true",
     help: {
       en: "With `false`, this speaker becomes ready without [the BGP sessions that its predecessor had](bgp.md#rolling-updates)",
-      ko: "`false`이면 이 스피커는 [이전 스피커가 맺었던 BGP 세션](bgp.ko.md#롤링-업데이트)이 없어도 Ready 상태가 됩니다",
+      ko: "`false`이면 이 스피커는 [이전 스피커가 맺었던 BGP 세션](bgp.md#롤링-업데이트)이 없어도 Ready 상태가 됩니다",
     },
   }),
 };
@@ -561,12 +561,12 @@ export const commonAnnotations = {
     example: "lint.outside-subnets",
     help: {
       en: "Silences these [warnings](configuration.md#warnings) about the object. `announce.no-endpoints` lets a Service [scale to zero](incidents.md#planned-downtime) without counting as an outage, and `speaker.silent` lets a Node be [switched off](maintenance.md#keep-a-node-switched-off)",
-      ko: "이 오브젝트에 대한 해당 [경고](configuration.ko.md#경고)를 끕니다. `announce.no-endpoints`는 서비스의 [일시 중지](incidents.ko.md#계획된-다운타임)를, `speaker.silent`는 노드를 [꺼 두는 것](maintenance.ko.md#노드를-꺼-두기)을 허용합니다",
+      ko: "이 오브젝트에 대한 해당 [경고](configuration.md#경고)를 끕니다. `announce.no-endpoints`는 서비스의 [일시 중지](incidents.md#계획된-다운타임)를, `speaker.silent`는 노드를 [꺼 두는 것](maintenance.md#노드를-꺼-두기)을 허용합니다",
     },
   }),
   rejectedChange: state("rejected-change", {
     en: "The version of a [rejected](configuration.md#objects-that-conflict) configuration object that stays in effect",
-    ko: "[거부된](configuration.ko.md#충돌하는-오브젝트) 설정 오브젝트에 기록합니다. 계속 적용되는 버전입니다",
+    ko: "[거부된](configuration.md#충돌하는-오브젝트) 설정 오브젝트에 기록합니다. 계속 적용되는 버전입니다",
   }),
 };
 

@@ -90,7 +90,7 @@ class Scene {
   }
 }
 
-/** The order documented in docs/how_election.md. Each entry makes a node worse than the other by this criterion alone. */
+/** The order documented in docs/internals/how_election.md. Each entry makes a node worse than the other by this criterion alone. */
 const criteria: readonly [name: string, penalize: (scene: Scene, node: string, other: string) => void][] = [
   ["its speaker can answer", (scene, node) => Object.assign(scene.at(node), { isAnswering: false })],
   ["it has a ready endpoint", (scene, node) => Object.assign(scene.at(node), { isTerminating: true })],

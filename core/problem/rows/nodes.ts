@@ -106,7 +106,7 @@ export const nodeRows = {
     },
     remedy: {
       en: "Give all speakers the same memberlist Secret, and restart them all at once (docs/membership.md#change-the-key). During a migration, roll back, and run metallb check upgrade",
-      ko: "모든 스피커에 같은 memberlist 시크릿을 주고, 모든 스피커를 한꺼번에 재시작하세요(docs/membership.ko.md#키-변경). 마이그레이션 중이라면 되돌린 뒤 metallb check upgrade를 실행하세요",
+      ko: "모든 스피커에 같은 memberlist 시크릿을 주고, 모든 스피커를 한꺼번에 재시작하세요(docs/ko/membership.md#키-변경). 마이그레이션 중이라면 되돌린 뒤 metallb check upgrade를 실행하세요",
     },
   },
   "ring.secret-changed": {
@@ -117,7 +117,7 @@ export const nodeRows = {
     },
     remedy: {
       en: "Restore the previous Secret, or restart all speakers at once (docs/membership.md#change-the-key). Do not restart them one by one",
-      ko: "이전 시크릿을 복원하거나 모든 스피커를 한꺼번에 재시작하세요(docs/membership.ko.md#키-변경). 하나씩 재시작하면 안 됩니다",
+      ko: "이전 시크릿을 복원하거나 모든 스피커를 한꺼번에 재시작하세요(docs/ko/membership.md#키-변경). 하나씩 재시작하면 안 됩니다",
     },
   },
   "ring.secret-missing": {
@@ -128,7 +128,7 @@ export const nodeRows = {
     },
     remedy: {
       en: "Restore the Secret from a backup, or create a new key and restart all speakers at once (docs/membership.md#change-the-key)",
-      ko: "백업에서 시크릿을 복원하거나, 새 키를 만들고 모든 스피커를 한꺼번에 재시작하세요(docs/membership.ko.md#키-변경)",
+      ko: "백업에서 시크릿을 복원하거나, 새 키를 만들고 모든 스피커를 한꺼번에 재시작하세요(docs/ko/membership.md#키-변경)",
     },
   },
   "speaker.file-changed": {

@@ -127,7 +127,7 @@ export const ko: Record<keyof typeof en, string> = {
   "forecast.remedy.dead-pods":
     "profile=recommended를 쓰면 요청이 다운된 노드의 파드를 피합니다. 클러스터 내부 호출에는 그 노드 없이도 동작하는 컨트롤 플레인이 필요합니다.",
   "forecast.remedy.only-pods":
-    "상태가 없는 애플리케이션이면 파드 둘을 서로 다른 노드에서 실행하세요(docs/forecast.ko.md#두-번째-파드-추가). 그렇지 않으면 서비스에 metallb.io/accept-outage=true 애너테이션을 붙이세요.",
+    "상태가 없는 애플리케이션이면 파드 둘을 서로 다른 노드에서 실행하세요(docs/ko/forecast.md#두-번째-파드-추가). 그렇지 않으면 서비스에 metallb.io/accept-outage=true 애너테이션을 붙이세요.",
   "forecast.remedy.storage":
     "영구 스토리지를 쓰는 워크로드는 레플리카를 늘리지 마세요. 두 파드가 한 볼륨에 쓰면 데이터가 손상될 수 있습니다. 애플리케이션 자체의 복제 기능을 쓰거나 서비스에 metallb.io/accept-outage=true 애너테이션을 붙이세요.",
   "forecast.remedy.only-announcer":

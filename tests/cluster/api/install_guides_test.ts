@@ -20,7 +20,7 @@ function examplesOf(page: string) {
 const example = (kind: string) => examplesOf("gitops.md").find((each) => each.kind === kind);
 
 test.each(["gitops", "k3s"])("the page %s has the same objects in Korean", (page) => {
-  expect(examplesOf(`${page}.ko.md`)).toEqual(examplesOf(`${page}.md`));
+  expect(examplesOf(`ko/${page}.md`)).toEqual(examplesOf(`${page}.md`));
 });
 
 describe.skipIf(lacking !== undefined)(

@@ -25,7 +25,7 @@ import { inflict } from "./damage.ts";
 const connectionsPerService = 20;
 /**
  * Held connections take their source ports in turn from this range, which is below the kernel's own. A port that a request has just
- * used would meet the limit "Reused source ports" of docs/how_connections.md, which `bun run bench source_ports` measures.
+ * used would meet the limit "Reused source ports" of docs/internals/how_connections.md, which `bun run bench source_ports` measures.
  */
 const heldPorts = { first: 10_000, count: 20_000 };
 const emptyReport = { services: { reachable: 0 }, problems: [] };

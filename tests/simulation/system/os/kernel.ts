@@ -115,7 +115,7 @@ export function delaysReset(host: Host, address: string, firstAtMs: number): boo
   return leased(host, address)("metallb_resets", set, "0") !== undefined;
 }
 
-/** Where a node sends a TCP segment that it does not know (docs/kernel.md). Undefined: its proxy gets it. */
+/** Where a node sends a TCP segment that it does not know (docs/internals/kernel.md). Undefined: its proxy gets it. */
 export function passedOn(host: Host, segment: Segment): Hop {
   return (segment.ttl < 160 && byBucketOrMove(host, segment)) || byRound(host, segment);
 }
