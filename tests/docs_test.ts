@@ -105,6 +105,31 @@ test("every page that code, chart or manifests name exists, with its anchor", ()
   expect(broken.map(({ file, target }) => `${file}: ${target}`)).toEqual([]);
 });
 
+test("every page that a message of a released version names still exists, with its anchor", () => {
+  const released = [
+    "access.md",
+    "bgp.md",
+    "configuration.md",
+    "connections.md",
+    "dead_nodes.md",
+    "egress.md",
+    "egress.ko.md",
+    "forecast.md#add-a-second-pod",
+    "forecast.ko.md#두-번째-파드-추가",
+    "installation.md#console",
+    "membership.md#change-the-key",
+    "membership.ko.md#키-변경",
+    "migration.md#from-other-load-balancers",
+    "migration.ko.md#다른-로드-밸런서에서",
+    "monitoring.md",
+    "problems.md#pool.full",
+    "problems.ko.md#pool.full",
+    "start.md",
+    "upgrading.md",
+  ];
+  expect(released.filter((target) => !exists(`docs/${target}`))).toEqual([]);
+});
+
 describe("the manual", () => {
   // A page that ends in .ko.md only points to its successor in the Korean folder.
   const manual = [...pages.keys()].filter((page) => /^docs\/(ko\/)?(internals\/)?\w+\.md$/.test(page));
