@@ -6,7 +6,7 @@ import { shellBlocks } from "./harness/docs.ts";
 const commandsOf = (page: string) =>
   shellBlocks(page).map(({ script }) => script.replaceAll(/ +# .*|<[^<\n]+>/g, ""));
 
-test.each(["README", "docs/start", "docs/installation", "docs/migration", "docs/k3s"])(
+test.each(["README", "docs/start", "docs/installation", "docs/upgrading", "docs/migration", "docs/k3s"])(
   "%s has the same commands in Korean",
   (page) => {
     expect(commandsOf(`${page}.md`).length).toBeGreaterThan(0);

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { until, untilAnswered } from "./harness/client.ts";
+import { documented } from "./harness/docs.ts";
 import { registryHost } from "./harness/plan.ts";
 import { untilRolledOut } from "./harness/product.ts";
 import { onCluster } from "./harness/setup.ts";
@@ -69,8 +70,10 @@ onCluster("a release", { lacking }, () => {
     await expectExamplesAnswer();
     expect(await images()).toEqual([releasedImage()]);
 
-    await admin.run(`${step("Upgrade with Helm", "oci://").trim()} --set controller.replicas=3`);
-    await admin.run(step("Upgrade with Helm", "helm rollback"));
+    await admin.run(
+      `${documented("docs/upgrading.md", "Upgrade with Helm", "oci://").trim()} --set controller.replicas=3`,
+    );
+    await admin.run(documented("docs/upgrading.md", "Upgrade with Helm", "helm rollback"));
     expect(await admin.run("helm history metallb -n metallb-system")).toContain("Rollback to 1");
     await expectExamplesAnswer();
 

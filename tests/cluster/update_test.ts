@@ -96,7 +96,7 @@ onCluster(`an update from ${previous.slice(0, 8)}`, setup, () => {
     );
     await addService("after-update");
 
-    await changeVersion(step("Upgrade with kubectl", "rollout undo"), oldVersion);
+    await changeVersion(documented("docs/upgrading.md", "Upgrade with kubectl", "rollout undo"), oldVersion);
     await addService("after-rollback");
   });
 

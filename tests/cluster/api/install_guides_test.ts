@@ -58,7 +58,7 @@ describe.skipIf(lacking !== undefined)(
       );
       expect(await get("service/metallb-console", "{.metadata.annotations}")).toContain("sticky.cookie");
 
-      const step = (text: string) => documented("docs/installation.md", "Upgrade with Helm", text);
+      const step = (text: string) => documented("docs/upgrading.md", "Upgrade with Helm", text);
       const speaker = () => get("daemonset/metallb-speaker", "{.spec.template.spec}");
       const before = await speaker();
       await shell(
