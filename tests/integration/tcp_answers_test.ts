@@ -1,4 +1,4 @@
-/** docs/dead_nodes.md: a refusal is an answer, but only if the host itself sends it. */
+/** docs/internals/how_dead_nodes.md: a refusal is an answer, but only if the host itself sends it. */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { must } from "../support/run.ts";
 import { L2Lan } from "./harness/l2_lan.ts";

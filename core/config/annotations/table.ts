@@ -565,8 +565,8 @@ export const commonAnnotations = {
     },
   }),
   rejectedChange: state("rejected-change", {
-    en: "The version of a [rejected](configuration.md#objects-that-conflict) configuration object that stays in effect",
-    ko: "[거부된](configuration.md#충돌하는-오브젝트) 설정 오브젝트에 기록합니다. 계속 적용되는 버전입니다",
+    en: "The version of a [rejected](internals/how_allocation.md#objects-that-conflict) configuration object that stays in effect",
+    ko: "[거부된](internals/how_allocation.md#충돌하는-오브젝트) 설정 오브젝트에 기록합니다. 계속 적용되는 버전입니다",
   }),
 };
 
