@@ -1,7 +1,10 @@
 import type { Clock } from "#clock/mod.ts";
 import { limitsReadEveryMs, readCgroup } from "./cgroup.ts";
 
-/** Of the limit. The second is lower, so that garbage collections do not turn the warning on and off. */
+/**
+ * The shares of the limit at which the warning begins and ends. They differ, so that garbage collections do not turn the
+ * warning on and off.
+ */
 const shares = { full: 0.9, free: 0.8 } as const;
 /** The container's own cgroup, in version 2 and 1. Cached files do not count, because the kernel can drop them. */
 const versions = [

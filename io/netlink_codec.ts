@@ -28,7 +28,7 @@ const IFA_ADDRESS = 1;
 const IFA_LOCAL = 2;
 const IFA_CACHEINFO = 6;
 const INFINITY_LIFE_TIME = 0xffff_ffff;
-/** Of `ifaddrmsg`. */
+/** The flags of an address in `ifaddrmsg`. */
 const IFA_F_TEMPORARY = 0x01;
 const IFA_F_DADFAILED = 0x08;
 const IFA_F_DEPRECATED = 0x20;

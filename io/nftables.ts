@@ -40,7 +40,7 @@ export class NftablesSocket {
   readonly #datagram = new MemoryBlock(datagramBytes).carve(datagramBytes);
   #lastCommit: Promise<unknown> = Promise.resolve();
 
-  /** Those that have a default timeout. */
+  /** Lists the table's sets and maps that have a default timeout. */
   setsWithTimeout(table: TableName): { kind: NftSet["kind"]; name: string }[] {
     const sets: { kind: NftSet["kind"]; name: string }[] = [];
     this.#ask(`list the sets of ${table}`, message(types.sets, flags.dump, table), (set) => {

@@ -8,7 +8,7 @@ export function ipv4Setting(name: string, setting: "rp_filter" | "arp_ignore"): 
   );
 }
 
-/** Those of the interfaces whose `rp_filter` is strict; 2 is loose. */
+/** Returns the interfaces whose `rp_filter` is strict. The value 2 means loose. */
 export function strictInterfaces(names: readonly string[]): string[] {
   return names.filter((name) => ipv4Setting(name, "rp_filter") === 1);
 }

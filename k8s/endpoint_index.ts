@@ -54,7 +54,7 @@ export class EndpointIndex {
     return this.#of(service).flatMap(({ servingPods }) => servingPods ?? []);
   }
 
-  /** Of the endpoints that can serve; one that is in two slices counts once. */
+  /** Returns the addresses of the Service's serving endpoints. An endpoint that is in two slices counts once. */
   servingAddresses(service: string): Set<string> {
     return new Set(
       this.#of(service).flatMap(({ servingAddresses }) =>

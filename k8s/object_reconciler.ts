@@ -142,7 +142,7 @@ type Step =
 export class ObjectReconciler {
   readonly #options: ReconcilerOptions;
   readonly #clock: Clock;
-  /** Of its own objects. */
+  /** The labels by which the reconciler recognizes its own objects. */
   readonly #labels: readonly (readonly [name: string, value: string])[];
   readonly #queue: KeyedQueue;
   readonly #informer: Informer<StoredObject>;

@@ -14,7 +14,7 @@ export interface SpeakerServices extends Informer<ServiceView> {
   onBlock(listener: (block: string) => void): void;
 }
 
-/** Of the other Services, a speaker needs only to know where their cluster IPs are. */
+/** Watches the Services that a speaker works with. For all other Services, it keeps only the address blocks of their cluster IPs. */
 export function watchSpeakerServices(options: ClusterOptions): SpeakerServices {
   const { client, namespace: ownNamespace, log, signal, clock, after } = options;
   const checked = clusterIpServices(ownNamespace);

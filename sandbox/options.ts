@@ -49,7 +49,7 @@ export const defaultOptions = {
 } as const satisfies Omit<SandboxOptions, "version" | "auditLog" | "data" | "leaseDuration" | "standInTime">;
 
 export const metallbNamespace = "metallb-system";
-/** Of /metrics and the console, in every namespace. */
+/** The port of /metrics and the console, in every network namespace. */
 export const httpPort = 7472;
 /** Address of the API in each namespace, relayed from a Unix socket. */
 export const relayedApi = "127.0.0.1:6443";

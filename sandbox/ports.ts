@@ -20,7 +20,7 @@ export async function openHostPorts(
   paths: Paths,
   nodes: readonly string[],
   wantedPort: number,
-  /** Of the leading controller. */
+  /** Returns the socket on which the leading controller serves the console. */
   consoleSocket: () => string,
   options: { log: Logger; signal: AbortSignal },
 ): Promise<HostPorts> {

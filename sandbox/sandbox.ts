@@ -35,7 +35,7 @@ export interface Dependencies {
   client: KubeClient;
   ownPods: OwnPods;
   controllerPods: ControllerPods;
-  /** Of the leading controller. */
+  /** Returns the socket on which the leading controller serves the console. */
   consoleSocket(): string;
   processes: Processes;
   addresses: Addresses;

@@ -19,7 +19,7 @@ export interface SandboxStatus {
 export interface ProcessStatus {
   name: string;
   pid: number;
-  /** Of a controller: its Pod, and whether it holds the lease. */
+  /** Only a controller has these two fields, which give its Pod and whether it holds the leader Lease. */
   pod?: string;
   isLeader?: boolean;
   state: "ready" | "running" | "starting" | "ended";

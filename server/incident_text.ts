@@ -203,7 +203,7 @@ export function preventions({ fault, outages, preventable = [] }: Incident, word
   ];
 }
 
-/** Of the observed time. It is rounded down, so that any outage shows. */
+/** Formats the uptime as a percentage of the observed time. It is rounded down, so that any outage shows. */
 export function upShare({ upMs, partlyMs, downMs }: Availability): string {
   const observedMs = upMs + partlyMs + downMs;
   return observedMs === 0 ? "–" : `${Math.floor((10_000 * upMs) / observedMs) / 100}%`;

@@ -16,7 +16,7 @@ const files = Bun.spawnSync(["git", "ls-files", "-z", "--cached", "--others", "-
 
 interface Page {
   readonly anchors: ReadonlySet<string>;
-  /** Of links and images inside the repository, as written. */
+  /** The targets of the links and images that point into the repository, as written. */
   readonly targets: readonly string[];
 }
 

@@ -12,7 +12,7 @@ export interface Files {
   readonly config: Config;
   /** Names of the IPAddressPools, also of rejected ones. */
   readonly pools: readonly string[];
-  /** Of type LoadBalancer, and valid. The first is the oldest. */
+  /** The valid Services of type LoadBalancer. The first counts as the oldest. */
   readonly services: readonly KubeObject[];
   readonly namespaces: readonly KubeObject[];
 }
@@ -58,7 +58,7 @@ type Outcome = Record<"waiting" | "withoutEgress", WaitingService[]>;
 
 function outcomeIn(families: readonly Family[], files: Files): Outcome {
   const { config, pools } = files;
-  // Of two manifests of one Service the cluster keeps the last.
+  // If a Service has two manifests, the cluster keeps the last.
   const services = new Map(
     files.services.flatMap((manifest, age) => {
       const view = attempt(() => writtenServiceView({ ...manifest, status: undefined }, families, age));

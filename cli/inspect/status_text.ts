@@ -210,7 +210,7 @@ function servicesHead(services: Overview["services"], translate: Translate): str
     : translate("services", { total, reachable, down: downCount(services), pending });
 }
 
-/** Of the reachable Services. Those that are not checked are no alarm, so there is one line for each reason. */
+/** Describes the delivery check of the reachable Services. Unchecked Services are no alarm, so they share one line for each reason. */
 function checkLines({ state, hasMoreProofs }: ClusterReading, words: Wording): string[] {
   const { translate } = words;
   const query = { search: "", sort: "name", descending: false, page: 1, pageSize: 500 } as const;

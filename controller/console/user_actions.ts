@@ -49,6 +49,7 @@ const kinds: Readonly<Record<WritableKind, ResourceType>> = {
 
 /** The name that the objects' managedFields show for the console's writes. */
 const fieldManager = "metallb-console";
+/** How long a write waits for the answer of the API server. */
 const answerMaxMs = 5_000;
 /** How often a write is attempted if others keep changing the object between the read and the write. */
 const attemptsMax = 5;
@@ -70,6 +71,9 @@ interface Prepared {
 /**
  * Previews and applies the changes that a user makes in the console. Requests carry the user's own token, so the API server
  * decides what the user may do.
+ *
+ * A preview sends the change as a dry run, turns the result into the event that the controller would get, and predicts the
+ * effects of that event. {@link ActionPort} describes each public method.
  */
 export class UserActions implements ActionPort {
   constructor(
@@ -161,6 +165,10 @@ export class UserActions implements ActionPort {
     return userClient(this.connection.as(token, warned));
   }
 
+  /**
+   * Sends a change, and returns the object before and after it. If someone else writes the object in the meantime, the
+   * change is prepared again from the new version.
+   */
   async #write(
     client: UserClient,
     change: Change,
@@ -172,7 +180,7 @@ export class UserActions implements ActionPort {
       try {
         sending?.();
         const after = await send(dryRun);
-        // The webhook may not be installed.
+        // A preview validates the object here too, because the webhook may not be installed.
         if (dryRun) this.#refuseFaults(prepared);
         return { target, before, after };
       } catch (error) {
@@ -188,6 +196,7 @@ export class UserActions implements ActionPort {
     }
   }
 
+  /** Validates the changed object by our own rules, and throws a refusal that names each invalid field. */
   #refuseFaults(prepared: Prepared): void {
     const faults = faultsOf(prepared.target.kind, prepared, this.state.configuration);
     const message = faults.map(({ path, why }) => `${path}: ${reasonText(why)}`).join("; ");
@@ -203,6 +212,7 @@ export class UserActions implements ActionPort {
     return kind === "Service" ? namespace : this.connection.namespace;
   }
 
+  /** Builds the request for a change. An edit or a deletion reads the object first, and applies only to that version. */
   async #prepare(client: UserClient, change: Change): Promise<Prepared> {
     if (change.what === "create") return this.#creation(client, change);
     const { target } = change;
@@ -236,7 +246,7 @@ export class UserActions implements ActionPort {
     return { target, before: undefined, after: created, send };
   }
 
-  /** The change, as the event that the controller would get. */
+  /** Returns the event that the controller would get if the object were stored. An undefined object means a deletion. */
   #eventOf({ kind, name, namespace }: ObjectName, object: KubeObject | undefined): ClusterEvent {
     const { configuration, nodes } = this.state;
     if (kind === "Node") return { type: "node", name, view: object && nodeView(object) };
@@ -254,6 +264,7 @@ export class UserActions implements ActionPort {
     };
   }
 
+  /** Predicts the effects of an event. It pauses regularly, so that a large cluster does not block the controller's other work. */
   async #predict(event: ClusterEvent): Promise<Prediction> {
     const { state, clock } = this;
     const endsAt = clock.steady() + budgetMs;
@@ -267,11 +278,12 @@ export class UserActions implements ActionPort {
   }
 }
 
-/** After a dry run an object has no version yet. */
+/** Adds a resourceVersion if the object has none, as after the dry run of its creation. */
 function asStored(object: KubeObject): KubeObject {
   return { ...object, metadata: { resourceVersion: "0", ...object.metadata } };
 }
 
+/** Runs an action, and turns our own refusals and the API server's errors into an outcome that the console can show. */
 async function attempt<T>(work: () => Promise<T>): Promise<Outcome<T>> {
   try {
     return { ok: true, value: await work() };
@@ -283,6 +295,7 @@ async function attempt<T>(work: () => Promise<T>): Promise<Outcome<T>> {
   }
 }
 
+/** Classifies an error of the API server by what the console should tell the user. */
 function refusalOf({ code, message }: KubeError): Refusal {
   if (code === 401) return { code: "unauthenticated", message };
   // A webhook's refusal has the code 403, too; its message starts like this.

@@ -1,3 +1,14 @@
+/**
+ * Parses configuration objects one by one, and orders them for the check of conflicts.
+ *
+ * A bad edit must not take a working object away. An invalid object is therefore replaced by its last accepted version,
+ * and if two objects conflict, the one that has been in force longer stays. For example, if pool A is edited so that it
+ * overlaps pool B, then B stays as it is, and A keeps its earlier ranges.
+ *
+ * Each process remembers a different past, so memory alone would make them disagree. The leading controller therefore
+ * annotates each object whose change it has rejected (rejected_mark.ts). Once these marks are written, the objects without
+ * one do not conflict, and their order no longer matters.
+ */
 import { type Reason, reasonText } from "#core/reason/mod.ts";
 import { isContentAnnotation } from "./annotations/issues.ts";
 import { FieldReader, type Report, reject } from "./field_reader.ts";
@@ -6,31 +17,26 @@ import { origins } from "./origins.ts";
 import { type RejectedMark, readMark } from "./rejected_mark.ts";
 import type { ConfigIssue, Resource } from "./types.ts";
 
-/**
- * If two objects conflict, the one that was in force longer stays. Each process remembers another past, so the marks of
- * the leading controller come first: once they are written, the objects without one do not conflict, and the order
- * among them does not matter. Until then:
- *
- * 1. It was in force in the last configuration, in this version.
- * 2. An earlier version of it is in force.
- * 3. The time of the last edit, if known, or else `creationTimestamp`; then the kind, then the name.
- *
- * `unconfirmed` is an earlier version that this process remembers and the controller does not. It goes on serving, but
- * displaces nothing that the controller accepts. Existing objects come before remembered ones.
- */
+/** The precedence of an object in a conflict. The lower rank wins, and {@link comparePrecedence} breaks ties. */
 export const ranks = {
+  /** This version of the object is already in force. */
   inForce: 0,
+  /** The admission webhook is validating the object. */
   underAdmission: 1,
+  /** The object is new or edited since the last configuration. */
   changed: 2,
+  /** This process remembers the earlier version, but the controller does not. It displaces nothing that the controller accepts. */
   unconfirmed: 3,
+  /** The leading controller has marked this version as rejected. */
   marked: 4,
+  /** The object is gone from the API server, but stays in force (see VanishedObjects). */
   remembered: 5,
 } as const;
 
-/** Later than any creationTimestamp: used for an object under admission. */
+/** The creationTimestamp of an object under admission. It sorts after every real timestamp. */
 export const youngest = "\uffff";
 
-/** One object that is being checked. */
+/** An object that has been parsed, but not yet checked for conflicts with others. */
 export interface ParsedObject<T> {
   readonly resource: Resource;
   readonly rank: number;
@@ -39,21 +45,27 @@ export interface ParsedObject<T> {
   readonly issues: readonly ConfigIssue[];
   /** The version that can stay in force if this one is rejected. */
   readonly earlier: T | undefined;
+  /** Whether `value` is the earlier version. */
   readonly isEarlier: boolean;
-  /** There is an earlier version, and the controller does not deny it. */
+  /** Whether an earlier version exists, and the controller's mark does not deny that. */
   readonly isConfirmed: boolean;
 }
 
+/** Turns the spec of one kind into our type, and reports invalid fields through the reader. */
 export type Parse<T> = (spec: FieldReader, resource: Resource) => T;
 
+/** Identifies an object among all kinds, as in "IPAddressPool/first-pool". */
 export function keyOf({ kind, metadata }: Pick<Resource, "kind" | "metadata">): string {
   return `${kind}/${metadata.name}`;
 }
 
 /**
- * The objects of one kind, the oldest first, each with its value and its own issues. Invalid objects without an earlier
- * version are left out, and their issues go to `rejected`. `reverted` holds the issues of objects that are used in
- * their earlier version, by {@link keyOf}. `previous` is undefined if the last configuration has nothing of this kind.
+ * Parses the objects of one kind, and returns them with the oldest first. An invalid object gets the value of its earlier
+ * version, or is left out if it has none.
+ *
+ * @param previous The values in the last configuration, or undefined if that has nothing of this kind.
+ * @param reverted The issues of objects that must use their earlier version, by {@link keyOf}.
+ * @param rejected Receives the issues of the objects that are left out.
  */
 export function readEach<T extends { readonly name: string }>(
   resources: readonly Resource[],
@@ -99,7 +111,7 @@ export function readEach<T extends { readonly name: string }>(
   });
 }
 
-/** One fault is one issue: if the schema has reported it, our own rules do not. */
+/** Parses the spec, and appends its issues to `issues`. A field that the schema has already rejected gets no second issue. */
 function readValue<T extends object>(resource: Resource, issues: ConfigIssue[], parse: Parse<T>): T {
   const { issues: found = [] } = resource;
   issues.push(...found);
@@ -112,15 +124,18 @@ function readValue<T extends object>(resource: Resource, issues: ConfigIssue[], 
   return value;
 }
 
+/** Returns an empty list of issues for the object, and the function that adds to it. */
 export function issuesOf(resource: Resource): { issues: ConfigIssue[]; report: Report } {
   const issues: ConfigIssue[] = [];
   return { issues, report: (path, code, why) => issues.push({ ...issueOf(resource, path, why), code }) };
 }
 
+/** Builds the issue that says why the object's field at `path` is invalid. */
 export function issueOf({ kind, metadata: { name } }: Resource, path: string, why: Reason): ConfigIssue {
   return { kind, name, path, code: why.code, message: `${path}: ${reasonText(why)}`, why };
 }
 
+/** Parses the earlier version that the controller's mark holds. Returns undefined if it is missing or invalid. */
 function readEarlier<T extends object>(mark: RejectedMark | undefined, parse: Parse<T>): T | undefined {
   if (!mark?.inForce) return undefined;
   const issues: ConfigIssue[] = [];
@@ -155,6 +170,10 @@ function contentOf({ metadata: { labels = {}, annotations = {} }, spec }: Resour
 
 const kindOrder = ["BFDProfile", "IPAddressPool", "BGPPeer", "L2Advertisement", "BGPAdvertisement"];
 
+/**
+ * Sorts the winner of a conflict first. Within a rank, an object with a confirmed earlier version wins. After that, the
+ * earlier edit or creation decides, then the kind, and then the name.
+ */
 export function comparePrecedence(a: ParsedObject<object>, b: ParsedObject<object>): number {
   const [one, other] = [a.resource, b.resource];
   return (
@@ -166,7 +185,10 @@ export function comparePrecedence(a: ParsedObject<object>, b: ParsedObject<objec
   );
 }
 
-/** Not every process knows the time of an edit, so it does not order the objects that are marked. */
+/**
+ * Returns the time of the edit for a changed object, and otherwise the time of creation. Not every process knows the time
+ * of an edit, so that time must not order the marked objects.
+ */
 function sinceOf({ resource, rank }: ParsedObject<object>): string {
   return (rank === ranks.changed ? resource.editedAt : undefined) ?? ageOf(resource);
 }
@@ -175,7 +197,7 @@ function compareAge(a: Resource, b: Resource): number {
   return compareText(ageOf(a), ageOf(b)) || compareText(a.metadata.name, b.metadata.name);
 }
 
-/** An object without a time counts as young. */
+/** Returns the time of creation as sortable text. An object without one sorts after every real timestamp. */
 function ageOf({ metadata }: Resource): string {
   return metadata.creationTimestamp ?? "~";
 }

@@ -4,19 +4,24 @@ interface Named {
   readonly metadata: { readonly name: string };
 }
 
-/** Time to restore the other objects of a backup, once the first object of a lost kind is back. */
+/** How long the user has to restore the rest of a backup, once its first object is back. */
 const restoreMs = 60_000;
 
 interface Vanished<Item> {
   readonly item: Item;
-  /** Lost: the API server reported that the kind is gone too. Asked: it has not answered yet. */
+  /**
+   * A missing object starts as "vanished", and is "asked" while the question to the API server is open. It becomes "lost" if
+   * the answer is that its kind is gone too.
+   */
   state: "vanished" | "asked" | "lost";
 }
 
 /**
- * Objects of one kind that are no longer in the API. Someone deleted them, or an upgrade deleted their
- * CustomResourceDefinition and with it all objects. Only the API server knows which, so it is asked, and they stay in
- * force until it answers. Objects that were lost with their kind stay in force until they are restored.
+ * Keeps the configuration objects of one kind in force when they disappear together with their CustomResourceDefinition.
+ *
+ * An upgrade that deletes the definition deletes all its objects, which would take every address down. In a watch, that
+ * looks the same as a deletion on purpose. A missing object therefore stays in force until the API server has said whether
+ * the kind still exists. If it does, the object is dropped. Otherwise the object stays until the user restores a backup.
  *
  * ```ts
  * const kept = vanished.take(present, now);
@@ -29,8 +34,8 @@ export class VanishedObjects<Item extends Named> {
   #restoringSince: SteadyMs | undefined;
 
   /**
-   * Takes the current objects, with the time of the monotonic clock, and returns the missing ones that stay in force.
-   * `isRestoring`: the objects that belong to these are back.
+   * Records the objects that exist now, and returns the missing ones that stay in force. `isRestoring` says that a restore
+   * has begun, which starts the deadline for the lost objects. A speaker sets it for every kind once a pool is back.
    */
   take(present: readonly Item[], now: SteadyMs, isRestoring = present.length > 0): Item[] {
     const before = this.#present;
@@ -58,7 +63,10 @@ export class VanishedObjects<Item extends Named> {
     return true;
   }
 
-  /** Undefined: the speaker may not ask. Then losing all objects counts as losing the kind. */
+  /**
+   * Records whether the kind is still defined, and drops the objects that were deleted on purpose. Pass undefined if the
+   * process has no permission to ask. The kind then counts as lost if all its objects are gone.
+   */
   answer(isDefined: boolean | undefined): void {
     const wereDeleted = isDefined ?? this.#present.size > 0;
     for (const [name, vanished] of this.#vanished) {
@@ -70,7 +78,7 @@ export class VanishedObjects<Item extends Named> {
     if (wereDeleted && this.#present.size === 0) this.#drop("lost");
   }
 
-  /** When lost objects are given up; undefined if that does not depend on time alone. */
+  /** Returns when the time for a restore ends and `take` must be called again, or Infinity if no restore has begun. */
   nextDeadline(): SteadyMs {
     return (this.#restoringSince ?? Infinity) + restoreMs;
   }

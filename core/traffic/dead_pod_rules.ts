@@ -170,7 +170,10 @@ function addToSharedChain(family: Family, steered: SteeredPorts, { chains, names
   return name;
 }
 
-/** Of three Pods, the first gets a third of the connections, the second half of the rest, and the last all that remain. */
+/**
+ * Builds the chain that picks one of `count` Pods with equal chances. With three Pods, the first gets a third of the
+ * connections, the second half of the rest, and the last all that remain.
+ */
 function sharedDrawChain(family: Family, count: number, isSticky: boolean): NftChain {
   const { ip } = nftSyntax[family];
   const rules = Array.from({ length: count }, (_, index) => {

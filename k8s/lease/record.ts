@@ -14,7 +14,7 @@ export interface LeaseRecord {
   readonly renewTime: string;
   /** How often the holder has changed. */
   readonly transitions: number;
-  /** Of the holder's Pod. Absent: the holder runs in no Pod, or its release does not write the uid. */
+  /** The UID of the holder's Pod. It is absent if the holder runs in no Pod, or if its release does not write the UID. */
   readonly podUid?: string;
   /** Why the holder cannot update the speakers' reports. If it cannot write this either, the Lease expires. */
   readonly publishError?: string;

@@ -67,7 +67,10 @@ export function validateBySchema(object: Readonly<Record<string, unknown>>, sche
   return issues;
 }
 
-/** Of each sort. Each costs a search for its line and for a similar name. */
+/**
+ * At most this many unknown fields and this many invalid values are reported, because each costs a search for its line and
+ * for a similar name.
+ */
 const issuesMax = 100;
 
 /** Removes unknown fields from the draft, adds the defaults, and returns its issues. */

@@ -72,7 +72,7 @@ function containerOf(object: KubeObject): OwnContainer | undefined {
   };
 }
 
-/** Of an event with the reason FailedCreate. Undefined if it is about another workload. */
+/** Reads from a FailedCreate event why one of our Pods was refused. Returns undefined if the event is about another workload. */
 export function podRefusalView(object: KubeObject): PodRefusal | undefined {
   const { namespace, about, message, at } = eventView(object);
   const [, daemonSet, deployment] = /\/(?:(.*\bspeaker)|(.*\bcontroller)-\w+)$/.exec(about) ?? [];

@@ -245,7 +245,7 @@ const manifestKinds: readonly ResourceType[] = [
   { ...rbac, plural: "clusterrolebindings", kind: "ClusterRoleBinding", namespaced: false },
 ];
 
-/** Of an object in one of k8s/manifests that the sandbox applies. */
+/** Returns the resource type of an object that the sandbox applies from k8s/manifests. */
 export function manifestKind(kind: string | undefined): ResourceType {
   const found = manifestKinds.find((each) => each.kind === kind);
   if (!found) throw new Error(`the sandbox's manifests hold a ${kind}, a kind that it does not apply`);

@@ -41,7 +41,7 @@ export interface Station {
   readonly mac: string;
   /** The bridge's port in the LAN namespace. */
   readonly port: string;
-  /** Of a node only. */
+  /** The address range of a node's Pods. Other stations have none. */
   readonly podCidr?: string;
 }
 
@@ -51,7 +51,7 @@ export interface LabPlan {
   readonly id: string;
   readonly lan: string;
   readonly prefixLength: number;
-  /** Of {@link Station.address6}. */
+  /** The prefix length of each {@link Station.address6}. */
   readonly prefixLength6?: number;
   readonly podCidr: string;
   /** Holds the bridge `br0` and nothing else. */

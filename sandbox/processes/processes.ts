@@ -204,7 +204,7 @@ export class Processes implements Launcher {
     return stationNamed(places.plan, pod.component === "controller" ? at() : pod.node);
   }
 
-  /** Of a Pod's process, its log and its socket. */
+  /** Returns the name that a Pod's process, log and socket share. */
   #nameOf(pod: OwnPod): string {
     return pod.component === "controller" ? controllerAt(this.#slots.of(pod.uid)) : speakerName(pod.node);
   }

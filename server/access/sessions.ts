@@ -57,7 +57,8 @@ const carried = v.object({
   createdAt: v.number(),
   usedAt: v.number(),
   token: v.exactOptional(v.string()),
-  // Of a long token. Without its other cookies, the session is in memory only.
+  // The digest stands in for a token that is too long for this cookie. Without the cookies that hold the token's parts, the
+  // session exists only in memory.
   digest: v.exactOptional(v.string()),
   origin: v.exactOptional(v.string()),
   isOneTime: v.exactOptional(v.boolean()),

@@ -120,13 +120,17 @@ export interface ActionPort {
   poolsFor(namespace: string, name: string): string[];
   /** What would happen to the Services if the node failed now, or was drained. */
   whatIf(node: string, event: NodeEvent): Promise<NodeOutcome>;
-  /** Computed from memory; writes nothing. Assumes Pods on `podNodes`, or on every node if that is empty. */
+  /**
+   * Predicts what a Service manifest would get, and writes nothing. It assumes Pods on `podNodes`, or on every node if that
+   * is empty.
+   */
   tryService(text: string, podNodes: readonly string[]): Promise<Outcome<TriedService>>;
   /** What the user may write there; undefined if an authorizer of the cluster cannot list its rules. */
   grants(token: string, scope: RightsScope): Promise<Outcome<Grant[] | undefined>>;
+  /** Reads an object from the API server with the user's token, in the form that the editor shows. */
   read(token: string, target: ObjectName): Promise<Outcome<StoredObject>>;
-  /** A dry run on the API server, which stores nothing. */
+  /** Returns the diff, the warnings and the predicted effects of a change. It sends a dry run, which stores nothing. */
   preview(token: string, change: Change): Promise<Outcome<Preview>>;
-  /** `sending` is called right before the write is sent, so not after a conflict. */
+  /** Stores a change. `sending` is called right before each write, so it is not called if a conflict is found before that. */
   apply(token: string, change: Change, sending?: () => void): Promise<Outcome<ObjectName>>;
 }

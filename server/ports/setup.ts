@@ -51,7 +51,7 @@ export interface SetupPort {
   test(token: string, pool: string): Promise<void>;
   /** The result of this controller's last test of the pool. */
   lastTest(pool: string): AddressTest | undefined;
-  /** Of the BGPPeers that get the pool's routes. */
+  /** Returns the router's settings for each BGPPeer that gets the pool's routes. */
   routerSides(pool: string): RouterSide[];
   routerSide(peer: string): RouterSide | undefined;
 }

@@ -4,7 +4,7 @@ import { latest } from "./pages/past.tsx";
 
 export interface ShownRefusal extends Refusal {
   conflicts?: (Conflict & { user?: string })[];
-  /** Of an object that is missing. */
+  /** Who deleted the object, if the change was refused because the object is missing. */
   deletedBy?: string;
 }
 

@@ -5,7 +5,7 @@ import type { Words } from "../i18n/mod.ts";
 import type { Subject, WriteVerb } from "../ports.ts";
 import type { ConsoleEnv } from "../routes/context.ts";
 
-/** In the language of the current request. */
+/** The texts in the language of the current request. */
 export const words: Words = new Proxy({} as Words, {
   get: (_, name: keyof Words) => getContext<ConsoleEnv>().var.words[name],
 });
@@ -21,7 +21,10 @@ export function ownNamespace(): string {
   return getContext<ConsoleEnv>().var.features.installation.namespace;
 }
 
-/** Ask only in a component: that is rendered again when missing rights have been fetched. */
+/**
+ * Whether the reader may make this change. Ask only in a component, which is rendered again when missing permissions have
+ * been fetched.
+ */
 export function may(verb: WriteVerb, subject: Subject): boolean {
   return getContext<ConsoleEnv>().var.rights?.may(verb, subject) ?? false;
 }

@@ -133,7 +133,7 @@ export class InterfaceWatch implements Source, Timed {
     const all = this.#table.links();
     const usable = all
       .filter((link) => unusableReason(link, this.#excluded) === undefined)
-      // Of two interfaces with one subnet, other nodes send to the first.
+      // If two interfaces share a subnet, other nodes send to the first.
       .sort((a, b) => Number(a.masterKind === "vrf") - Number(b.masterKind === "vrf"))
       .map((link) => this.#serving(link));
     const interfaces = all.flatMap((link) => this.#state(link) ?? []);

@@ -119,7 +119,7 @@ function printRuns(
   );
 }
 
-/** Of one process of each part. */
+/** Measures the CPU and memory use per process during `work`, for each component of each installation. */
 async function measureAll(work: () => Promise<unknown>) {
   const meters = parts.flatMap((part) =>
     all.map((each) => ({ name: each.name, part, read: meter(each, part) })),

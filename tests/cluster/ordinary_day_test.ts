@@ -19,7 +19,7 @@ const objects = [
 const kubectl = (...args: string[]) => cluster.kubectl(...args);
 const untilCalm = () => untilSaid("status", "Nothing needs attention");
 
-/** Those since that time, once they have ended and one is of this kind. */
+/** Returns the incidents since that time, once they have ended and one is of this kind. */
 function incidentsWith(kind: string, since: number) {
   return until(
     `an incident of the kind ${kind} is over`,

@@ -25,7 +25,10 @@ export interface Stage {
 export interface StageResult extends TestReport {
   readonly name: string;
   readonly tookMs: number;
-  /** Of its processes, without those of the cluster. On two cores their sum decides how long a run takes. */
+  /**
+   * The CPU time of the stage's processes, without those of the cluster. On two cores, the sum of all stages decides how
+   * long a run takes.
+   */
   readonly cpuMs: number;
   readonly output: string;
   /** The file with the output. It grows while the stage runs. */

@@ -16,7 +16,7 @@ cluster.accounts = accounts;
 const elsewhere: readonly RegExp[] = [
   // Used where the webhooks are served, and the ring's key is created.
   /^controller \w+ (validatingwebhookconfigurations|customresourcedefinitions|secrets)$/,
-  // Of several replicas.
+  // Used where the controller has several replicas.
   /^controller \w+ (leases|deployments)$/,
   // With a router that answers.
   /^speaker (create|delete) (servicebgpstatuses|bgpsessionstates)$/,

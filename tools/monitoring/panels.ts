@@ -10,7 +10,7 @@ export interface Panel {
   readonly queries: readonly { readonly expr: string; readonly legend?: string }[];
   /** Columns of a table in order: label or `Value`, and heading. */
   readonly columns?: Readonly<Record<string, string>>;
-  /** Of a timeline: the word and the colour for each value, from 0. */
+  /** The word and the colour that a timeline shows for each value, starting at 0. */
   readonly states?: readonly { readonly text: string; readonly color: string }[];
   /** Colours, each from its value on. */
   readonly steps?: readonly {

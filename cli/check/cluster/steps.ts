@@ -8,7 +8,7 @@ export interface Step {
   readonly commands: readonly string[];
 }
 
-/** Those for which there is an image. */
+/** The CPU architectures for which the image can be built. */
 export const architectures: readonly string[] = ["amd64", "arm64"];
 
 /** How each distribution reaches its containerd. Talos has no shell. */

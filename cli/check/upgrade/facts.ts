@@ -35,11 +35,11 @@ export function installedObject(stored: KubeObject): InstalledObject {
 /** The objects of the cluster that both checks need. */
 export interface ClusterFacts {
   readonly namespace: string;
-  /** Of all namespaces where that is allowed, else of MetalLB's. */
+  /** The Deployments of all namespaces, or only of MetalLB's if the user may not list the others. */
   readonly deployments: Read<readonly KubeObject[]>;
   readonly daemonSets: Read<readonly KubeObject[]>;
   readonly definitions: Read<readonly KubeObject[]>;
-  /** Those of kube-system about the network, and for an upgrade MetalLB's, if present. */
+  /** The ConfigMaps of kube-system that describe the network. For an upgrade, MetalLB's are included if they exist. */
   readonly configMaps: ReadonlyMap<string, ObjectOf<V1ConfigMap>>;
   readonly namespaces: Read<readonly KubeObject[]>;
   readonly nodes: Read<readonly CheckedNode[]>;

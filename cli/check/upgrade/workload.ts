@@ -8,7 +8,7 @@ export interface Container {
   readonly image: string;
   /** `--lb-class=x`, `--lb-class x` and `--ml-wan-config` alike, by name without dashes. */
   readonly flags: ReadonlyMap<string, string>;
-  /** Those with a literal value; others as undefined. */
+  /** The environment variables by name. A variable without a literal value maps to undefined. */
   readonly variables: ReadonlyMap<string, string | undefined>;
   readonly hostPorts: readonly number[];
   readonly limits: Readonly<Record<string, string>>;

@@ -41,7 +41,7 @@ const objectVerbs: Readonly<Record<string, string>> = {
 
 const isOn = (value: string | null) => value !== null && value !== "false" && value !== "0";
 
-/** Of a request for a resource (apiserver `RequestInfo`). */
+/** Returns the attributes by which a request for a resource is authorized (apiserver `RequestInfo`). */
 export function resourceAttributes(
   method: string,
   query: URLSearchParams,

@@ -103,7 +103,10 @@ function wrongWith(object: KubeObject, converted: unknown, apiVersion: string): 
   return undefined;
 }
 
-/** Of the metadata a webhook may change labels and annotations only (apiextensions `restoreObjectMeta`). */
+/**
+ * Restores the metadata of a converted object, because a webhook may change only labels and annotations (apiextensions
+ * `restoreObjectMeta`).
+ */
 function withOwnMetadata(object: KubeObject, converted: KubeObject): KubeObject {
   const { labels: _labels, annotations: _annotations, ...own } = object.metadata;
   const { labels, annotations } = converted.metadata;

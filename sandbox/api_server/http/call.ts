@@ -17,7 +17,7 @@ export interface Call {
   readonly request: Request;
   readonly query: URLSearchParams;
   readonly kind: Kind;
-  /** Of the path; absent for all namespaces and for kinds that have none. */
+  /** The namespace in the path. It is undefined for a request across all namespaces, and for cluster-scoped kinds. */
   readonly namespace: string | undefined;
   readonly presenter: Presenter;
   /** Throws if the user lacks the right to create, because an apply or an update can create objects. */

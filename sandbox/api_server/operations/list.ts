@@ -68,7 +68,7 @@ export interface PageRequest {
   readonly key: string;
   /** 0 is no limit. */
   readonly limit: number;
-  /** Of the page before; empty for the first. */
+  /** The continue token of the previous page. It is empty for the first page. */
   readonly token: string;
   /** The list as it was then; the current one if absent. */
   readonly exactRevision?: number | undefined;

@@ -8,7 +8,7 @@ import { finalizersOf } from "./validate.ts";
 export interface DeleteOptions {
   readonly dryRun?: boolean | undefined;
   readonly propagationPolicy?: "Background" | "Foreground" | "Orphan" | undefined;
-  /** Of Pods; 0 removes at once. */
+  /** How long a Pod may take to terminate. With 0, it is removed at once. */
   readonly gracePeriodSeconds?: number | undefined;
   readonly preconditions?: { readonly uid?: string; readonly resourceVersion?: string } | undefined;
 }

@@ -137,7 +137,7 @@ function compareItems(
     if (!old.has(step)) old.set(step, item);
   }
   const difference = new Difference();
-  // Of duplicate elements the first counts.
+  // If an element occurs twice, only the first one counts.
   const seen = new Set<string>();
   for (const item of after) {
     const step = itemStep(item, merging, schema);

@@ -62,7 +62,7 @@ export function readManagedFields(given: unknown): readonly ManagedFields[] | un
   }));
 }
 
-/** Of a stored object; already checked. */
+/** Returns the managed fields of a stored object, which were validated when it was written. */
 export function managedFieldsOf(object: KubeObject | undefined): readonly ManagedFields[] {
   return (object?.metadata.managedFields as ManagedFields[] | undefined) ?? [];
 }

@@ -87,7 +87,7 @@ export class DataFile {
     this.#statements = Object.fromEntries(prepared);
   }
 
-  /** Of the last write, even if its object was deleted; 0 for a new file. */
+  /** The revision of the last write, even if its object was deleted. A new file has revision 0. */
   get revision(): number {
     return (this.#statements.revision.get() as { revision: number }).revision;
   }

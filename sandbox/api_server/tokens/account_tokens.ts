@@ -154,7 +154,7 @@ export function accountOfUsername(name: string): { namespace: string; name: stri
   return parts.length === 2 && namespace !== "" && account !== "" ? { namespace, name: account } : undefined;
 }
 
-/** Of every ServiceAccount in the namespace. */
+/** Returns the groups to which every ServiceAccount in the namespace belongs. */
 export function accountGroups(namespace: string): string[] {
   return ["system:serviceaccounts", `system:serviceaccounts:${namespace}`];
 }
@@ -183,7 +183,7 @@ const settingKey = "service-account-key";
 export class SigningKey {
   readonly #privateKey: KeyObject;
   readonly #publicKey: KeyObject;
-  /** Of the public key, as a real server names it in the token's header: the hash of its DER form. */
+  /** The key ID in a token's header. As on a real server, it is the hash of the public key's DER form. */
   readonly #id: string;
 
   constructor(pem: string) {

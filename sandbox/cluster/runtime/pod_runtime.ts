@@ -25,9 +25,9 @@ export interface SandboxRuntimeOptions {
   /** The process of one of MetalLB's own pods; undefined for any other pod. */
   find(uid: string): RunningPod | undefined;
   placeOf(pod: RunningPod["pod"]): PodPlace;
-  /** Of the agent in the pod's namespace. */
+  /** Returns the socket of the agent in the Pod's network namespace. */
   dialSocketOfPod(pod: RunningPod["pod"]): string;
-  /** Of a node's agent; undefined without agents. */
+  /** Returns the socket of the node's agent, or undefined if the sandbox runs no agents. */
   dialSocketOfNode(node: string): string | undefined;
   /** The port that MetalLB's pods listen on. */
   readonly httpPort: number;

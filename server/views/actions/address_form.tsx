@@ -14,7 +14,7 @@ import { FieldError, RefusalNote } from "./refusal.tsx";
 
 interface FormProps<Request> {
   request: Request;
-  /** Those to which the Service can move. */
+  /** The pools to which the Service can move. */
   pools: readonly string[];
   refusal?: ShownRefusal;
 }
@@ -106,7 +106,7 @@ export function ReserveForm({ pool, address, service, faults = [] }: ReserveForm
 
 interface ServiceActionsProps {
   service: ServiceDetail;
-  /** Those that can serve it. */
+  /** The pools that can give the Service an address. */
   pools: readonly string[];
 }
 

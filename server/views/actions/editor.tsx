@@ -24,7 +24,7 @@ export interface EditorProps {
   owner?: Owner;
   /** Other objects, whose names can be chosen. */
   objects: readonly ObjectName[];
-  /** Of the last attempt. */
+  /** Why the last attempt was refused. */
   refusal?: ShownRefusal;
   /** Shown below the usual fields. */
   children?: Child;

@@ -14,7 +14,7 @@ export interface PreviewProps {
   preview: Preview;
   /** It replaces a preview that the user has confirmed. */
   isOutdated?: boolean;
-  /** Of the form that led here, for Cancel; absent: a button did. */
+  /** The fields of the form that led here, which Cancel restores. They are absent if a button led here. */
   input?: Record<string, string>;
 }
 

@@ -2,7 +2,7 @@ import { dlopen } from "bun:ffi";
 import { readFileSync } from "node:fs";
 
 export interface Usage {
-  /** Of all threads and of the programs that it has run, since the process started. */
+  /** The CPU time since the process started, including all its threads and the programs that it has run. */
   readonly cpuMs: number;
   /** Anonymous memory and page tables: a container's working set, if the runtime has read the image's files. */
   readonly privateMiB: number;

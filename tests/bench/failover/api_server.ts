@@ -13,7 +13,7 @@ export interface Held {
   readonly nodes: readonly { readonly name: string; readonly address: string }[];
   /** One Service each. */
   readonly addresses: readonly string[];
-  /** Of the L2Advertisement. */
+  /** The interfaces that the L2Advertisement lists. */
   readonly interfaces: readonly string[];
   readonly secretKey: string;
 }

@@ -67,7 +67,7 @@ export const services = {
   },
 } satisfies Record<string, Row>;
 
-/** Of the Services in these pools, with one of these backends. */
+/** Returns the addresses of the Services that are in these pools and have one of these backends. */
 export function addressesIn(pools: Row["pool"][], ...only: Row["backend"][]): string[] {
   return Object.values(services)
     .filter(({ pool, backend }) => pools.includes(pool) && (only.length === 0 || only.includes(backend)))

@@ -8,7 +8,7 @@ import { connect } from "node:net";
 export interface Plan {
   readonly addresses: readonly string[];
   readonly port: number;
-  /** Of each kind but `late`, to each address. */
+  /** How many flows of each kind except `late` are opened to each address. */
   readonly count: number;
   readonly patienceMs: number;
 }

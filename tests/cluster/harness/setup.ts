@@ -8,7 +8,7 @@ import { provideProduct, type Rights, removeProduct, replaceSpeakers } from "./p
 import { audit, cluster, joinCluster, undoChanges } from "./shared.ts";
 
 export interface Setup {
-  /** Of the installed product. Without them a test begins on an empty cluster. */
+  /** The permissions with which the product is installed. Without them, a test begins on an empty cluster. */
   readonly rights?: Rights;
   /** The configuration and the workloads. All others are deleted. */
   readonly objects?: readonly object[];

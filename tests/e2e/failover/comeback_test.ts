@@ -59,7 +59,7 @@ describe.skipIf(lacking !== undefined)(
         process.kill(pid, "SIGCONT");
       }
       const answers = (await log.stop()).filter(({ atMs }) => atMs > pausedAt);
-      // Of 90 requests.
+      // The client sends 90 requests.
       expect(answers.length).toBeGreaterThan(45);
     }, 60_000);
 

@@ -117,7 +117,7 @@ describe.skipIf(lacking !== undefined)(`sessions under churn${lacking ? ` (needs
   async function standing(): Promise<{ line: string; sinceMs: number }[]> {
     const [protocols, bfd] = [await birdc("show", "protocols"), await birdc("show", "bfd", "sessions")];
     const sessions = protocols.split("\n").filter((line) => / BGP /.test(line));
-    // Of BFD: address, interface, state, since; the rest are intervals.
+    // A BFD line has the address, the interface, the state and its start. The other columns are intervals.
     const watched = bfd.split("\n").filter((line) => line.startsWith("192.168."));
     return [...sessions, ...watched].sort().map((line) => {
       const [text, hours, minutes, seconds] = /(\d\d):(\d\d):(\d\d\.\d{3})/.exec(line) ?? [];

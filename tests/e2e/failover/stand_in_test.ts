@@ -111,7 +111,7 @@ describe.skipIf(lacking !== undefined)(`stand-ins${lacking ? ` (needs ${lacking}
       await using _ = limitCpu(pid, 100, 20);
       const log = await AnswerLog.start(env.lan, address, 5_000);
       await Bun.sleep(5_000);
-      // Of 100 requests.
+      // The client sends 100 requests.
       expect((await log.stop()).length).toBeGreaterThan(50);
     },
     90_000,

@@ -16,7 +16,7 @@ export interface Held {
 const patienceMs = Number(process.argv[3]);
 const pauseMinMs = Number(process.argv[4]);
 let nextPort = Number(process.argv[5]);
-/** Of all connections together, so that client and servers can share a small machine. */
+/** The limit applies to all connections together, so that client and servers can share a small machine. */
 const requestsPerSecondMax = 2_000;
 const openedAtOnce = 50;
 

@@ -9,9 +9,9 @@ export interface CapturedArp {
   operation: "request" | "reply";
   /** The requested or announced address. */
   target: string;
-  /** Of a request: the sender's address. */
+  /** The sender's address, if the frame is a request. */
   sender?: string;
-  /** Of a reply: the MAC of the address. */
+  /** The MAC address in the answer, if the frame is a reply. */
   isAt?: string;
 }
 

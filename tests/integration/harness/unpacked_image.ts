@@ -12,7 +12,7 @@ export interface UnpackedImage {
   layout: string;
   /** The root directory, `/`. */
   root: string;
-  /** Of its environment, as NAME=VALUE. */
+  /** The image's environment variables, as NAME=VALUE. */
   variables: string[];
 }
 

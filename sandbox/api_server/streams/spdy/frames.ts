@@ -73,7 +73,7 @@ export function uint32s(...values: readonly number[]): Buffer {
 
 export type Headers = ReadonlyMap<string, string>;
 
-/** Of an uncompressed block. */
+/** The largest size of a header block after decompression. */
 const blockBytesMax = 64 * 1024;
 
 /** Reads name and value pairs (SPDY Protocol Draft 3 §2.6.10); throws if lengths do not fit. */

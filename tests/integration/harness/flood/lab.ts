@@ -69,7 +69,7 @@ export class FloodLab {
     }
   }
 
-  /** Of node1's speaker, as are `descriptors` and `log`. */
+  /** The process ID of node1's speaker. `descriptors` and `log` describe the same speaker. */
   get pid(): number {
     return this.#children.get("node1")?.pid ?? Number.NaN;
   }

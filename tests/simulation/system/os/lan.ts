@@ -54,7 +54,7 @@ export class Host {
   isDeaf = false;
   /** Its kernel sends no IP packet to the LAN. Packet sockets work. */
   isMisrouted = false;
-  /** Of a router: the next hop of a flow. */
+  /** Chooses the next hop of a flow. Only a router has this function. */
   route: ((address: string, sourcePort: number) => Host | undefined) | undefined;
   /** The packets of the delivery check that it has answered, which its rules count. */
   checks = 0;
