@@ -46,7 +46,7 @@ export async function checkProofs(world: World, client: Client): Promise<void> {
 export function watchProofs(world: World, client: Client, actions: readonly Action[]): () => void {
   if (!actions.every((action) => "fault" in action && silentFaults.includes(action.fault))) return () => {};
   const { scheduler } = world;
-  /** Only Services that have counted as answering are listed, because only they can be checked. */
+  /** When each Service's health last agreed with the client. A Service is listed once it has counted as answering. */
   const agreedAtMs = new Map<string, number>();
   const timer = setInterval(async () => {
     for (const { service, health, hasProblem, share } of await verdicts(world, client)) {
