@@ -20,7 +20,8 @@ Problems are grouped by their effect on Services. A Service counts as down only 
 such as {node}, stand for values from your cluster. The console can apply many of the remedies for you.
 
 A problem makes \`metallb status\` exit with code 1. The exception is a problem that may be intended, which changes the exit code only
-while it affects a Service. To [silence](configuration.md#warnings) such a problem, add its code to the annotation
+while it affects a Service. All [warnings](#warnings) may be intended, and so may the problems whose note says so.
+To [silence](configuration.md#warnings) such a problem, add its code to the annotation
 \`metallb.io/ignore-findings\` of the object. If the problem concerns an address, annotate the Service that has the address.`,
   ko: `# 문제
 
@@ -33,6 +34,7 @@ while it affects a Service. To [silence](configuration.md#warnings) such a probl
 부분에는 클러스터의 실제 값이 들어갑니다. 조치 중 상당수는 콘솔에서 바로 실행할 수 있습니다.
 
 문제가 있으면 \`metallb status\`는 종료 코드 1을 반환합니다. 다만 의도한 것일 수 있는 문제는 서비스에 영향을 주는 동안에만 종료 코드를 바꿉니다.
+모든 [경고](#경고)와, 참고에 그렇게 적힌 문제가 여기에 해당합니다.
 이런 문제를 [숨기려면](configuration.md#경고) 해당 오브젝트의 \`metallb.io/ignore-findings\` 애너테이션에 코드를 추가하세요. 주소에 관한
 문제라면 그 주소를 가진 서비스에 애너테이션을 설정합니다.`,
 };
@@ -99,7 +101,8 @@ function entry(code: ProblemCode, own: Words): string {
   const { language } = own;
   const notes = [
     severity === "critical" && labels.critical,
-    mayBeIntended && labels.mayBeIntended,
+    // The introduction says this once for all warnings.
+    mayBeIntended && sectionOf(code) !== "warning" && labels.mayBeIntended,
     needsSpeakers && labels.needsSpeakers,
   ].flatMap((note) => (note ? note[language] : []));
   const item = (label: Translated, text: string) => `- **${label[language]}:** ${text}`;

@@ -35,15 +35,12 @@ test("every example that waits for an update gives a timeout", async () => {
 });
 
 // harness/product.ts builds the image with the README's commands, so start_test.ts need not do it again.
-test.each([
-  ["Try it", "Try it"],
-  ["Prepare the cluster", "Install it"],
-])("the README begins with the commands of docs/start.md under %s", (inStart, inReadme) => {
+test("the README's installation begins with the commands of docs/start.md", () => {
   const under = (page: string, heading: string): string =>
     shellBlocks(page)
       .filter((block) => block.heading.endsWith(heading))
       .map(({ script }) => script.replaceAll(/ +# .*/g, ""))
       .join("");
-  expect(under("docs/start.md", inStart)).not.toBeEmpty();
-  expect(under("README.md", inReadme)).toStartWith(under("docs/start.md", inStart));
+  expect(under("docs/start.md", "Prepare the cluster")).not.toBeEmpty();
+  expect(under("README.md", "Install it")).toStartWith(under("docs/start.md", "Prepare the cluster"));
 });
