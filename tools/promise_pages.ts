@@ -1,7 +1,14 @@
 /** `bun run rendered` writes the tables of promises.ts between the markers in docs/promises.md. A test fails when they are stale. */
 import { join } from "node:path";
 import type { Translated } from "#core/config/mod.ts";
-import { type FaultPromise, faultPromises, quietSeconds, reportedSeconds, stepPromises } from "./promises.ts";
+import {
+  type FaultPromise,
+  faultPromises,
+  fullNodeSeconds,
+  quietSeconds,
+  reportedSeconds,
+  stepPromises,
+} from "./promises.ts";
 
 type Language = keyof Translated;
 
@@ -14,6 +21,7 @@ const words = {
   en: {
     faults: ["Fault", "Layer 2", "BGP", "The node's Pods", "Writes stop"],
     steps: ["Step", "Connections that break"],
+    fullNodes: "Any outage above happens on [full nodes](#full-nodes).",
     seconds: " s",
     detections: " × detection",
     never: "Not healed",
@@ -28,6 +36,7 @@ const words = {
   ko: {
     faults: ["장애", "레이어 2", "BGP", "노드의 파드", "쓰기 중단"],
     steps: ["작업", "끊어지는 연결"],
+    fullNodes: "위의 중단이 [CPU가 가득 찬 노드](#cpu가-가득-찬-노드)에서 일어납니다.",
     seconds: "초",
     detections: " × 감지 시간",
     never: "복구하지 않음",
@@ -45,6 +54,8 @@ const words = {
 export function withPromises(page: string, language: Language): string {
   const own = words[language];
   const faults = Object.values(faultPromises).map((promise) => faultRow(promise, language));
+  const extra = `+ ${fullNodeSeconds}${own.seconds}`;
+  faults.push([own.fullNodes, extra, extra, extra, ""]);
   const steps = Object.values(stepPromises).map(({ step, breaks }) => [step[language], own[breaks]]);
   return page
     .replace(between("faults"), `\n${table(own.faults, faults)}\n\n${own.times}\n\n`)

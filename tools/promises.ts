@@ -93,6 +93,13 @@ export const faultPromises = {
 
 export type FaultName = keyof typeof faultPromises;
 
+/** An outage lasts this much longer if the Pods use all the CPU time, so that a speaker gets only about its request of 50m. */
+export const fullNodeSeconds = 1;
+
+export function onFullNodes(outageSeconds: number): number {
+  return outageSeconds > 0 ? outageSeconds + fullNodeSeconds : 0;
+}
+
 /** `metallb status` names a faulty node within this time. The node may have run the controller, or the only one. */
 export const reportedSeconds = 75;
 /** After this time, a lasting fault causes no more moves and no more writes to the API server. */

@@ -12,8 +12,9 @@ const command = seriesCommand("lasting")
   .description("Lasting faults and planned work on real Kubernetes. A round takes about three minutes.")
   .addOption(new Option("--shape <name>", "the network").choices(Object.keys(shapes)).default("flat"))
   .addOption(new Option("--only <names...>", "draws only these kinds of rounds").choices(roundNames))
+  .option("--full-nodes", "lets the Pods use all the CPU time in every round, and not only in a quarter")
   .parse();
-const options = command.opts<SeriesOptions & { shape: ShapeName; only?: string[] }>();
+const options = command.opts<SeriesOptions & { shape: ShapeName; only?: string[]; fullNodes?: true }>();
 
 const { seed, only, beside } = options;
 const shape = shapes[options.shape];
@@ -28,6 +29,7 @@ const network = { shape, router };
 const flags = [
   `--shape ${options.shape}`,
   ...(only ? ["--only", ...only] : []),
+  ...(options.fullNodes ? ["--full-nodes"] : []),
   ...beside.map(({ manifest }) => `--beside ${manifest}`),
 ];
 const series = new Series("lasting", options.shape, flags, options);
@@ -42,6 +44,7 @@ const sites = await Promise.all(
 let failedRounds = 0;
 for (const number of series.rounds) {
   const round = drawRound(shape, seed, number, only);
+  round.hasFullNodes ||= options.fullNodes;
   console.log(`\nRound ${number}: ${describeRound(round)}`);
   const [ownViolations] = await inTurns(sites, (site) => play(site, number, round));
   if (ownViolations.length > 0) failedRounds++;

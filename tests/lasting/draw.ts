@@ -16,7 +16,8 @@ export interface Operation {
   readonly node: string;
 }
 
-export type Round = Fault | Operation;
+/** On full nodes, the Pods use all the CPU time, so a speaker gets only about its request. */
+export type Round = (Fault | Operation) & { hasFullNodes: boolean };
 
 export const roundNames: readonly string[] = [...Object.keys(faultKinds), ...Object.keys(operations)];
 
@@ -42,10 +43,13 @@ export function drawRound(shape: Shape, seed: number, number: number, names = ro
     const round = name in operations ? { node } : faultKinds[name](shape, card);
     return round ? { name, ...round } : [];
   });
-  return dice.pick(possible);
+  const round = dice.pick(possible);
+  return round && { ...round, hasFullNodes: dice.chance(0.25) };
 }
 
 /** Such as "no-vlan node2 eth1". */
 export function describeRound(round: Round): string {
-  return [round.name, round.node, round.nodes, round.card?.name].filter(Boolean).join(" ");
+  return [round.name, round.node, round.nodes, round.card?.name, round.hasFullNodes && "on full nodes"]
+    .filter(Boolean)
+    .join(" ");
 }

@@ -26,6 +26,7 @@ export async function playRound(site: Site, network: rules.Network, round: Round
   const unhealthy = await untilHealthy(site, client);
   if (unhealthy.length > 0)
     return { violations: unhealthy.map((text) => `before the round, ${text}`), losses: {} };
+  await using _load = round.hasFullNodes ? await site.fillNodes() : undefined;
   const play = "damage" in round ? playFault : playOperation;
   const { violations, losses } = await play(site, client, network, round);
   const unrecovered = await untilHealthy(site, client);

@@ -2,8 +2,9 @@
  * The rules of a round. Each returns a sentence for each violation. They know the network from its description, and the limits
  * from the manual's table, and never ask the product what it could have done.
  */
-import { faultPromises, type StepName, stepPromises } from "#tools/promises.ts";
+import { faultPromises, onFullNodes, type StepName, stepPromises } from "#tools/promises.ts";
 import { type RouterTraits, racksOf, type Shape } from "../network/shapes.ts";
+import type { Round } from "./draw.ts";
 import type { Fault } from "./faults.ts";
 import { requestEveryMs, type Status } from "./site.ts";
 import { entriesFor, holdSeconds, servicesOf, type WatchedService } from "./workload.ts";
@@ -37,9 +38,15 @@ export function promisedSeconds({ shape, router }: Network, fault: Fault, servic
 }
 
 /** Rule 1: while a fault lasts, a Service that a healthy node could serve answers within the promised time. */
-export function servicesAnswer(network: Network, fault: Fault, faultAt: number, lost: Lost): string[] {
+export function servicesAnswer(
+  network: Network,
+  fault: Fault & Round,
+  faultAt: number,
+  lost: Lost,
+): string[] {
   return servicesOf(network.shape).flatMap((service) => {
-    const promised = promisedSeconds(network, fault, service);
+    const usual = promisedSeconds(network, fault, service);
+    const promised = fault.hasFullNodes ? onFullNodes(usual) : usual;
     const seconds = (Math.max(...lost[service.name]) - faultAt) / 1_000;
     if (seconds <= promised) return [];
     return `rule 1: ${service.name} lost a request ${seconds.toFixed(1)} s after the fault, and the manual promises ${promised} s`;

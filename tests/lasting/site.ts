@@ -54,6 +54,8 @@ export interface Site {
   readonly quietMs: number;
   /** Resolves when the damage is done, with the function that repairs it. */
   damage(damage: Damage): Promise<() => Promise<unknown>>;
+  /** Lets the Pods use all the CPU time of every node. */
+  fillNodes(): Promise<AsyncDisposable>;
   startClient(): Promise<Client>;
   /** Keeps busy connections to each Service open during the work. Returns how many broke, by the name of the Service. */
   holdConnections(work: () => Promise<unknown>): Promise<Record<string, number>>;

@@ -25,6 +25,7 @@ const options = new Command("bun run lasting")
       "instead of a round, break this part of the pool's subnet for all nodes",
     ).choices(Object.keys(sharedFaults)),
   )
+  .option("--full-nodes", "let the Pods use all the CPU time in every round, and not only in a quarter")
   .option("--without-failover", "disable the product's failover, to see that the rules notice it")
   .option("--losses", "also print the rounds that keep every rule")
   .option("--trace", "print actions, logs and writes")
@@ -42,6 +43,7 @@ for (const name of options.shape)
   for (let seed = options.seed; seed < options.seed + options.seeds; seed++) {
     const round = drawRound(shapes[name], seed, 1, options.only);
     if (!round) continue;
+    round.hasFullNodes ||= options.fullNodes;
     const { violations, losses } = await play(name, seed, round);
     total.played++;
     if (violations.length > 0) total.failed++;

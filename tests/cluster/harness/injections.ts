@@ -111,6 +111,21 @@ export async function stallMainThread(cluster: Cluster, node: NodeName): Promise
   return () => tracer.ask({ verb: "continue", pid }).finally(() => tracer.end());
 }
 
+/**
+ * Runs busy loops in the cgroup of the node's web server, for at most 15 minutes, or until that Pod ends. Returns the function that
+ * ends them.
+ */
+export async function fillNode(cluster: Cluster, node: NodeName): Promise<() => Promise<unknown>> {
+  const script = `set -e
+    group=$(awk -F: '$2 ~ /(^|,)cpu(,|$)/ || $1 == 0 { print $2 $3; exit }' /proc/$(pgrep -ox nginx)/cgroup)
+    echo $$ >"/sys/fs/cgroup/$group/cgroup.procs"
+    for _ in $(seq $((2 * $(nproc)))); do
+      nsenter --target $(pgrep -ox nginx) --pid setsid -f timeout 900 sh -c 'while [ -e /run/full ]; do :; done' &>/dev/null </dev/null
+    done`;
+  await onNode(cluster, node, `touch /run/full; ${script}`);
+  return () => onNode(cluster, node, "rm -f /run/full");
+}
+
 export function kill(
   cluster: Cluster,
   node: NodeName,

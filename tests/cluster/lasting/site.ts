@@ -17,6 +17,7 @@ import { cardsIn, nodesOf } from "../../network/shapes.ts";
 import { AuditLog } from "../harness/audit.ts";
 import type { Cluster } from "../harness/cluster.ts";
 import { asns } from "../harness/configuration.ts";
+import { fillNode } from "../harness/injections.ts";
 import { drainable } from "../harness/objects.ts";
 import { Terminal } from "../harness/terminal.ts";
 import { adminOf } from "./admin.ts";
@@ -28,6 +29,8 @@ const connectionsPerService = 20;
  * used would meet the limit "Reused source ports" of docs/internals/how_connections.md, which `bun run bench source_ports` measures.
  */
 const heldPorts = { first: 10_000, count: 20_000 };
+/** On a full node, this request leaves a speaker a tenth of the workload's CPU time. */
+const resources = { requests: { cpu: "500m" } };
 const emptyReport = { services: { reachable: 0 }, problems: [] };
 
 export class ClusterSite implements Site {
@@ -50,7 +53,10 @@ export class ClusterSite implements Site {
 
   /** Starts a cluster with the program and the workload. It ends with this process. */
   static async start(program: Program, { shape, router }: Network): Promise<ClusterSite> {
-    const objects = [...objectsOf(shape, router, asns), ...nodesOf(shape).map((node) => drainable(node))];
+    const objects = [
+      ...objectsOf(shape, router, asns),
+      ...nodesOf(shape).map((node) => drainable(node, "web", { resources })),
+    ];
     const addresses = servicesOf(shape).map(({ address }) => address);
     const installed = await Installed.start(program, objects, addresses, {
       shape,
@@ -62,6 +68,11 @@ export class ClusterSite implements Site {
 
   damage(damage: Damage): Promise<() => Promise<unknown>> {
     return inflict(this.#cluster, damage);
+  }
+
+  async fillNodes(): Promise<AsyncDisposable> {
+    const ends = await Promise.all(nodesOf(this.#cluster.shape).map((node) => fillNode(this.#cluster, node)));
+    return { [Symbol.asyncDispose]: () => Promise.all(ends.map((end) => end())) };
   }
 
   async startClient(): Promise<Client> {

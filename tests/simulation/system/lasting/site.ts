@@ -25,6 +25,8 @@ import { Traffic } from "./traffic.ts";
 const connectionsPerService = 20;
 /** The kubelet restarts a speaker whose liveness probe has failed three times, which takes about this long. */
 const livenessMs = 40_000;
+/** On a full node, each of these waits for the CPU again and again, for a random time up to this one. */
+const fullNodeDelayMs = { main: 400, worker: 100, nft: 500 };
 
 export function plugsOf(shape: Shape, machine: string): Plug[] {
   return cardsOf(shape, machine).map((card) => ({ ...card, prefixLength: 24 }));
@@ -109,6 +111,24 @@ export class SimulatedSite implements Site {
       lan.drops.clear();
       for (const card of cards) card.change({ hasCarrier: true });
       for (const name of off) await this.#node(name).boot();
+    };
+  }
+
+  async fillNodes(): Promise<AsyncDisposable> {
+    const random = this.lan.scheduler.randomFor("full nodes");
+    const timer = setInterval(() => {
+      for (const { host, speaker } of this.#nodes) {
+        const [main, worker] = speaker?.process?.threads ?? [];
+        main?.pause(random() * fullNodeDelayMs.main);
+        worker?.pause(random() * fullNodeDelayMs.worker);
+        host.nftDelayMs = random() * fullNodeDelayMs.nft;
+      }
+    }, fullNodeDelayMs.main);
+    return {
+      [Symbol.asyncDispose]: async () => {
+        clearInterval(timer);
+        for (const { host } of this.#nodes) host.nftDelayMs = 0;
+      },
     };
   }
 
