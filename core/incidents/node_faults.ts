@@ -10,7 +10,7 @@
 import type { Absence, SpeakerState } from "#core/cluster/mod.ts";
 import { pastQuorum } from "#core/cluster/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { type Fault, type IncidentRecord, limits } from "./record.ts";
+import { type Fault, type IncidentRecord, limits, placeOf } from "./record.ts";
 import { type Chain, chainsBy, covers, type Span, spanOf } from "./spans.ts";
 
 /** The reports of all speakers about one fault arrive within this time. */
@@ -171,6 +171,15 @@ export function withMoves(
   );
   const moved = moves.reduce((sum, { count }) => sum + count, 0);
   return { ...fault, moved, movedMs: Math.round(Math.max(0, ...moves.map(({ tookMs = 0 }) => tookMs))) };
+}
+
+/** Keeps the moves that an earlier observation of the same fault has counted, because the reports list only recent moves. */
+export function withEarlierMoves(fault: Fault, earlier: readonly Fault[]): Fault {
+  const same = earlier.find(
+    (each) => Math.abs(each.startedAt - fault.startedAt) < spreadMs && placeOf(each) === placeOf(fault),
+  );
+  const { moved = 0, movedMs } = same ?? {};
+  return moved > (fault.moved ?? 0) ? { ...fault, moved, movedMs } : fault;
 }
 
 /**

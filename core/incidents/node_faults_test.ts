@@ -3,7 +3,7 @@ import { speakerState } from "#core/cluster/testing/mod.ts";
 import { incidentCause } from "#core/report/shapes/mod.ts";
 import { availabilityOf } from "./availability.ts";
 import { incidentsOf } from "./incidents.ts";
-import { nodeFaults, wasIsolated, withMoves } from "./node_faults.ts";
+import { nodeFaults, wasIsolated, withEarlierMoves, withMoves } from "./node_faults.ts";
 import { emptyRecord, merged } from "./record.ts";
 
 /** `lost`: by speaker, the nodes that it had lost from second 100 to 140. */
@@ -150,4 +150,15 @@ test.each([
   const history = [{ kind: "moved", from: "a", to: "b", startedAt: 100_000, count: 2 }];
   const fault = { kind, nodes: ["a"], startedAt: 100_000, endedAt: Infinity };
   expect(withMoves(fault, [speakerState({ node: "a", history })]).moved).toBe(moved);
+});
+
+test("a fault that lasts keeps its moves when the reports no longer list them", () => {
+  const fault = { kind: "silent", nodes: ["a"], startedAt: 100_000, endedAt: Infinity, moved: 0, movedMs: 0 };
+  const earlier = { ...fault, moved: 2, movedMs: 651 };
+  expect(withEarlierMoves(fault, [earlier])).toEqual(earlier);
+  const others = [
+    { ...earlier, nodes: ["b"] },
+    { ...earlier, startedAt: 50_000 },
+  ];
+  expect(withEarlierMoves(fault, others)).toEqual(fault);
 });

@@ -10,7 +10,7 @@ import { type Harm, presumedServices, serviceVerdicts } from "#core/report/mod.t
 import type { WallMs } from "#core/time/mod.ts";
 import { BlackoutWatch } from "./blackout.ts";
 import { deliveryFaults } from "./delivery_faults.ts";
-import { type NodeFaults, nodeFaults, reportsArriveWithinMs } from "./node_faults.ts";
+import { type NodeFaults, nodeFaults, reportsArriveWithinMs, withEarlierMoves } from "./node_faults.ts";
 import { causeOf, isUnconfirmed, timeOf } from "./outage_evidence.ts";
 import { PlannedSpans } from "./planned.ts";
 import {
@@ -122,8 +122,10 @@ export class Observer {
     if (blackout) this.learn(blackout, now);
     const reports = state.speakers.announcers.states();
     const before = this.#nodeFaults;
-    const { faults, unreachableSpans } = nodeFaults(reports, this.record.faults, now);
-    faults.push(...deliveryFaults(state, before.faults, now));
+    const { faults: absences, unreachableSpans } = nodeFaults(reports, this.record.faults, now);
+    const faults = [...absences, ...deliveryFaults(state, before.faults, now)].map((fault) =>
+      withEarlierMoves(fault, before.faults),
+    );
     this.#nodeFaults = { faults, unreachableSpans };
     this.#followDrains(state, now);
     const adopted = this.#followChanges(state, Math.max(observedAt, this.#observesFrom), now);
