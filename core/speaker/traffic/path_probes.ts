@@ -120,7 +120,7 @@ class PathProbes {
   /** The paths must be probed again at this time. It is cleared when the results of such a batch have arrived. */
   #reprobeAt: SteadyMs | undefined;
 
-  constructor(private readonly settings: Pick<SpeakerSettings, "nodeName" | "takeoverDelayMs">) {}
+  constructor(private readonly settings: SpeakerSettings) {}
 
   readonly handles: Handlers<ProbesView> = {
     kernel: ({ parts: { "path-probes": probes }, lacking }) => {
@@ -149,7 +149,7 @@ class PathProbes {
   *decide(view: ProbesView): Yields {
     const subnets = this.#subnets;
     const areNodesNew = view.takeChanged("nodeFacts");
-    if (areNodesNew) this.#setNodes(view.nodeFacts);
+    if (areNodesNew) this.#setNodes(view.nodeFacts.map((node) => this.#withLastLinks(node)));
     const targets = [...this.#targets.values()];
     const targeted = targets.map(({ service }) => service);
     const changed = changedServices(view, targeted);
@@ -241,6 +241,20 @@ class PathProbes {
 
   #makeDue(gateways: Iterable<string>): void {
     for (const gateway of gateways) if (this.#paths.get(gateway)?.isProbed) this.#due.add(gateway);
+  }
+
+  /**
+   * Keeps this node's links while the card of its heartbeats has no carrier. The rules that use its paths are needed as soon
+   * as the carrier returns, and a speaker with little CPU time would need seconds to probe the paths and install them again.
+   */
+  #withLastLinks(node: NodeFacts): NodeFacts {
+    const { nodeName, memberlistAddress } = this.settings;
+    const last = this.#nodes.get(nodeName)?.facts;
+    if (node.name !== nodeName || !node.facts || !last) return node;
+    const { interfaces, linkAddresses } = last;
+    const hasLostCard =
+      linkAddresses?.includes(memberlistAddress) && !node.facts.linkAddresses?.includes(memberlistAddress);
+    return hasLostCard ? { ...node, facts: { ...node.facts, interfaces, linkAddresses } } : node;
   }
 
   #setNodes(nodes: readonly NodeFacts[]): void {

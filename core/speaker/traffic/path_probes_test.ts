@@ -202,3 +202,14 @@ test("probes that return before the proxy has the first Service prove nothing", 
   }
   expect([...proofs]).toEqual([undefined, "blocked"]);
 });
+
+test.each([
+  ["outlast the carrier of the heartbeats' card", ipOf(1), 2],
+  ["end with the carrier of another card", "192.168.1.11", 0],
+])("the paths %s", (_, memberlistAddress, open) => {
+  const own = new Node1(3, { memberlistAddress }).useAll();
+  own.tick({ nodeFacts: own.nodes.with(0, node(1, { interfaces: [], linkAddresses: [] })) });
+  expect(own.open).toBe(open);
+  own.tick({ nodeFacts: own.nodes });
+  expect(own.open).toBe(open);
+});
