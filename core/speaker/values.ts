@@ -139,6 +139,8 @@ export interface ProvidedValues {
   readonly joiningNodes: ReadonlySet<string>;
   /** The addresses that several nodes serve because of `metallb.io/serve-from`. */
   readonly bucketAddresses: ReadonlySet<string>;
+  /** Whether the kernel has yet to get the current hash buckets of those addresses. */
+  readonly areBucketsPending: boolean;
   /** The addresses that wait for their nftables rules before they are announced. */
   readonly delayedAddresses: ReadonlySet<string>;
   /** How often the table of an IP family has been removed, with its counters, because the family had no address left. */

@@ -44,6 +44,7 @@ const inputs = {
     "found",
     "applied",
     "bucketAddresses",
+    "areBucketsPending",
     "paths",
     "probing",
     "nodeFacts",
@@ -325,13 +326,14 @@ class Forwarding {
       yield log("warn", "nft takes too long; announcing without its rules may cut connections");
   }
 
-  /** An address waits until its path has been probed. If it has forwarding rules, it then waits for the kernel's result. */
+  /** An address waits until its path has been probed. If it has forwarding rules or hash buckets, it then waits for the kernel's result. */
   #mustWait(address: string, delayed: DelayedAddress, view: ForwardingView): boolean {
     const isListed = this.#announcers.before(address).some(({ node }) => node === delayed.from);
-    if (!isListed || !this.#isUp(delayed.from) || this.#bucketAddresses.has(address)) return false;
+    if (!isListed || !this.#isUp(delayed.from)) return false;
     if (delayed.ruleset === undefined) {
       const gateway = view.paths.possibleGateway(delayed.from, address);
       if (gateway && (!view.probing.used.has(gateway) || view.probing.awaited.has(gateway))) return true;
+      if (this.#bucketAddresses.has(address)) return view.areBucketsPending;
       delayed.ruleset = this.#forwardingOf(address, view) ? this.#rulesetCount : 0;
     }
     return delayed.ruleset > (this.#rulesetNumbers.get(view.applied?.state ?? {}) ?? 0);

@@ -137,6 +137,19 @@ describe("a planned move", () => {
     expect(node.installed().isAnswering).toBe(true);
   });
 
+  test("of an address that all nodes serve waits for its hash buckets", () => {
+    const annotations = { "metallb.io/serve-from": "all-nodes" };
+    const node = new Node("node1", [
+      { type: "service", service, view: view("web", { ingress: [address], annotations }) },
+      ...names.map((name) => facts(name, { hasNetAdmin: true, passesOn: true, failingAddresses: [] })),
+      ...only("node2"),
+      status("node2"),
+    ]);
+    node.installed().play(...only("node1"));
+    expect(node.play().isAnswering).toBe(false);
+    expect(node.installed().isAnswering).toBe(true);
+  });
+
   test("is announced although nft hangs", () => {
     const node = taking();
     expect([node.wait(rulesLimitMs - 1).isAnswering, node.wait(1).isAnswering]).toEqual([false, true]);

@@ -25,7 +25,14 @@ import {
   proxyDelayMs,
   shareOf,
 } from "#core/traffic/mod.ts";
-import { changedOrLimitedServices, hasNetAdmin, type Inputs, optionalPart, type ViewOf } from "../part.ts";
+import {
+  changedOrLimitedServices,
+  hasNetAdmin,
+  type Inputs,
+  kernelStatus,
+  optionalPart,
+  type ViewOf,
+} from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
 import type { ProvidedValues } from "../values.ts";
 import { beyondBucketLimit } from "./bucket_limit.ts";
@@ -58,7 +65,7 @@ type ServeFromView = ViewOf<typeof inputs>;
 /** Declares the speaker's feature "serve-from". core/speaker/part.ts explains parts and their inputs. */
 export const serveFromPart = optionalPart({
   inputs,
-  provides: { bucketAddresses: new Set() },
+  provides: { bucketAddresses: new Set(), areBucketsPending: false },
   requests: ["kernel", "usedGateways", "startDelayMs"],
   isEnabled: hasNetAdmin,
   requires: ["kernel"],
@@ -84,6 +91,7 @@ class ServeFrom {
   #beyondPortLimit: ReadonlySet<string> = new Set();
   #beyondBucketLimit: ReadonlySet<string> = new Set();
   #lacksDup = false;
+  #isPending = false;
   rules: BucketRules | undefined;
   kernel: KernelState | undefined;
   usedGateways: ReadonlySet<string> | undefined;
@@ -92,8 +100,8 @@ class ServeFrom {
 
   constructor(private readonly settings: SpeakerSettings) {}
 
-  results(): Pick<ProvidedValues, "bucketAddresses"> {
-    return { bucketAddresses: this.#addresses };
+  results(): Pick<ProvidedValues, "bucketAddresses" | "areBucketsPending"> {
+    return { bucketAddresses: this.#addresses, areBucketsPending: this.#isPending };
   }
 
   report(): Partial<SpeakerState> {
@@ -158,6 +166,7 @@ class ServeFrom {
         nodeFacts.flatMap(({ name }) => paths.possibleGateway(name, address) ?? []);
       this.usedGateways = new Set(byLink.values().flatMap(of));
     }
+    this.#isPending = this.#addresses.size > 0 && kernelStatus(view, this.kernel).isPending;
     if (this.#addresses.size === 0 || view.applied) this.startDelayMs = undefined;
   }
 
