@@ -105,7 +105,7 @@ export interface OptionalTraits {
     readonly kernel?: KernelState | "keep";
     /** Withdraws what the part has told the data plane and the other nodes. */
     actions?(settings: SpeakerSettings): SpeakerAction[];
-    /** By default a stopped part reports nothing. */
+    /** Returns what the stopped part reports, which is nothing by default. */
     report?(settings: SpeakerSettings): Partial<SpeakerState>;
   };
 }
@@ -115,7 +115,7 @@ export interface PartDefinition<Instance = unknown, PartView = unknown>
   extends Omit<Declaration<Inputs, keyof Requests, Instance>, "create">,
     OptionalTraits {
   readonly provides: readonly (keyof ProvidedValues)[];
-  /** Undefined for an essential part. */
+  /** The values that readers get while an optional part does not run. An essential part has none. */
   readonly fallbacks: Partial<ProvidedValues> | undefined;
   create(view: PartView, isRestart: boolean): Instance;
 }

@@ -44,7 +44,7 @@ export class RunningPart {
   readonly #requests: PartRequests;
   readonly #needs: ReadonlySet<ValueName>;
   readonly #phases: ReadonlySet<string>;
-  /** Undefined while the part is turned off or suspended. An essential part has a handle that catches nothing. */
+  /** Calls the part, unless it is turned off or suspended. The handle of an essential part catches nothing. */
   #handle: Pick<Supervised<Instance>, "call"> | undefined;
   #supervised: Supervised<Instance> | undefined;
   #hasStarted = false;

@@ -53,7 +53,7 @@ export interface ProvidedValues {
   readonly defaultGateways: string[];
   /** The interfaces on which the speaker's self-test finds that ARP or NDP is not answered. */
   readonly faults: readonly SelfCheckFault[];
-  /** Undefined while the container has no CPU limit. */
+  /** The container's CPU limit, if it has one. */
   readonly cpuLimitMillicores: number | undefined;
   /** Whether the process is shutting down. No part decides after that. */
   readonly isStopped: boolean;

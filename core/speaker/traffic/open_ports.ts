@@ -8,7 +8,7 @@ type Lists = Pick<TrafficRules, "open" | "allOpen">;
 
 interface ServicePorts {
   readonly addresses: readonly string[];
-  /** Undefined if the Service has too many ports to list. */
+  /** The Service's ports, unless it has too many to list. */
   readonly ports: ServiceView["ports"] | undefined;
   readonly keys: readonly string[];
 }

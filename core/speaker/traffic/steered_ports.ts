@@ -29,7 +29,7 @@ interface PortGroup {
   readonly backends: { readonly slices: readonly ReadyPods[]; readonly targetPorts: number[] }[];
 }
 
-/** With the traffic policy Local, no request goes to another node's Pods. */
+/** Whether the rules may choose the Service's Pods. With the traffic policy Local, no request goes to another node's Pods. */
 export function canBeSteered({ externalTrafficPolicy, labels }: ServiceView): boolean {
   return externalTrafficPolicy !== "Local" && !(otherProxyLabel in labels);
 }
