@@ -60,14 +60,13 @@ export function podChoices({ operator }: World, host: Host, service: string, add
 
 /** The listed Pods to which the speaker's rules send requests. The result is undefined if the rules leave the choice to kube-proxy. */
 export function livingPods<Pod>(
-  { tables }: Host,
+  { tables, tableTime }: Host,
   address: string,
   port: number,
   listed: readonly Pod[],
 ): Pod[] | undefined {
   const front = `${address} . tcp . ${port}`;
-  const lookUp = (set: string, key: string) =>
-    tables.lookUp("ip metallb_dead_pods", set, key, performance.now());
+  const lookUp = (set: string, key: string) => tables.lookUp("ip metallb_dead_pods", set, key, tableTime);
   if (!lookUp("lease", "0") || !lookUp("choices", front)) return undefined;
   const pods = listed.flatMap((_, at) => lookUp(`living_${at}`, front)?.value ?? []);
   return pods.map((pod) => listed[Number(/(\d+) \./.exec(pod)[1]) - 1]);

@@ -8,11 +8,12 @@ import { currentProcess } from "./process.ts";
 /** A speaker's transactions, as data, go to its node's tables. What the rules do with a packet is tested on the real kernel. */
 export function kernelOf(host: Host): Kernel {
   const { tables, lan } = host;
+  host.speakerTimeOrigin = performance.timeOrigin;
   return {
     changed() {},
-    readTable: async (name) => tables.list(name, performance.now()),
+    readTable: async (name) => tables.list(name, host.tableTime),
     async readCounters(name) {
-      const table = tables.list(name, performance.now());
+      const table = tables.list(name, host.tableTime);
       table.sets.get("checked")?.elements.set("0", { counter: { packets: host.checks, bytes: 0 } });
       return table;
     },
@@ -33,12 +34,12 @@ export function kernelOf(host: Host): Kernel {
     async apply(transaction) {
       const { table, changes } = transaction;
       if (!table) return changeRouting(host, changes);
-      const runsNft = !elementChanges(transaction, performance.now());
+      const runsNft = !elementChanges(transaction, host.tableTime);
       globalThis.traceWork?.(runsNft ? "nft" : "elementChanges");
       const { random, scheduler, name } = currentProcess();
       await Bun.sleep(10 + random() ** 4 * 300 + (runsNft ? host.nftDelayMs : 0));
       try {
-        tables.apply(table, changes, performance.now());
+        tables.apply(table, changes, host.tableTime);
       } catch (error) {
         scheduler.fail("no-crash", `the kernel refuses a transaction of ${name}: ${error.message}`);
       }
@@ -100,12 +101,11 @@ type Hop = { gateway: string; ttl: number } | "dropped" | undefined;
 const tableName = (address: string, table: string) => `${address.includes(":") ? "ip6" : "ip"} ${table}`;
 
 /** Finds nothing after the table's lease. */
-function leased({ tables }: Host, address: string) {
+function leased(host: Host, address: string) {
+  const { tables } = host;
   return (table: string, set: string, key: string) => {
     const name = tableName(address, table);
-    return (
-      tables.lookUp(name, "lease", "0", performance.now()) && tables.lookUp(name, set, key, performance.now())
-    );
+    return tables.lookUp(name, "lease", "0", host.tableTime) && tables.lookUp(name, set, key, host.tableTime);
   };
 }
 

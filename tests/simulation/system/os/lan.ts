@@ -64,6 +64,13 @@ export class Host {
   starts = 0;
   /** When the element of the nftables set `held` times out. */
   holdsResetsUntilMs = 0;
+  speakerTimeOrigin = 0;
+
+  /** The time by which the elements of nftables sets expire, which is that of the speaker's steady clock. */
+  get tableTime(): number {
+    return this.speakerTimeOrigin + performance.now();
+  }
+
   /** How much longer than usual each run of `nft` takes. */
   nftDelayMs = 0;
   readonly udpPorts = new Map<number, (packet: UdpPacket) => void>();
