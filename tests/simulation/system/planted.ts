@@ -163,6 +163,15 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     find: "new Set(this.#delayed.keys())",
     replace: "new Set()",
   },
+  /** Only the main thread holds resets back, so they get through when it is late. */
+  "unheld-resets": {
+    breaks: "flows-kept",
+    seed: 3,
+    hasFlows: true,
+    file: "speaker/data_plane/reset_hold.ts",
+    find: `this.dependencies.signal("hold", now);`,
+    replace: "",
+  },
   /** A node is dead as soon as its speaker is gone. */
   "speaker-taken-for-node": {
     breaks: "requests-answered",

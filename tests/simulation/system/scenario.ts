@@ -302,7 +302,7 @@ class Author {
       { fault: "unplug", node },
     ]);
     const delays = this.#nodes.flatMap((node) => [
-      { fault: "stall", component: "speaker", node },
+      { fault: "late-thread", node },
       { fault: "slow-nft", node, byMs: dice.between(300, dice.pick([2_000, 8_000])) },
     ]);
     const timed = dice

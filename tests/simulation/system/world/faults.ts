@@ -58,6 +58,8 @@ interface Parameters {
   replace: OfPod;
   /** Only the main thread stops. */
   stall: OfPod;
+  /** The speaker's main thread stops, even if its node has another fault. */
+  "late-thread": OfNode;
   /** Each run of `nft` takes this much longer. */
   "slow-nft": OfNode & { byMs: number };
   /** Optional features throw. */
@@ -226,6 +228,11 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
     pod?.process?.main.pause(forMs);
     return last("copies", "links", "rules");
   }),
+  "late-thread"({ pods }, { node, forMs }, last) {
+    const pod = pods.find(({ host, component }) => host.name === node && component === "speaker");
+    pod?.process?.main.pause(forMs);
+    return last(...everything, "links", "rules");
+  },
   async "slow-nft"({ nodes, disturbances }, { node, byMs, forMs }, last) {
     const host = nodes.find(({ name }) => name === node);
     if (!host) return;
