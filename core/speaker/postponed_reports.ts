@@ -9,7 +9,7 @@ import type { SpeakerAction, SpeakerEvent } from "./events.ts";
 import type { Values } from "./values.ts";
 
 /** Reports wait no longer than this, even if `nft` hangs or more nodes fail. */
-export const postponedMaxMs = 1_000;
+export const postponedMaxMs = 2_000;
 
 const reports = new Set<SpeakerAction["do"]>([
   "write-l2-status",
