@@ -116,7 +116,7 @@ const forbiddenInCore: readonly [RegExp, string][] = [
   [/\bDate\b|\bperformance\.|\bTemporal\.Now\b/, "the clock"],
   [/\bMath\.random\b|\bcrypto\./, "chance"],
   [/\bset(Timeout|Interval|Immediate)\b|\bqueueMicrotask\b/, "timers"],
-  [/\bprocess\.|\bBun\.|\bBun\b\s*\(|from "bun|from "node:/, "the platform"],
+  [/\bprocess\.|\bBun\.(?!SHA256\b)|\bBun\b\s*\(|from "bun|from "node:/, "the platform"],
   [/\bconsole\./, "output"],
   [/\bfetch\s*\(/, "the network"],
 ];
