@@ -19,13 +19,12 @@ export interface BucketNode {
 
 /** Returns the owner of each bucket. The owners are undefined if no node has a weight. */
 export function bucketOwners(bucketNodes: readonly BucketNode[]): (string | undefined)[] {
-  const owners = new Array<string | undefined>(bucketCount).fill(undefined);
-  const best = new Float64Array(bucketCount).fill(Infinity);
+  const lowest = new LowestDraws();
   for (const { node, weight } of bucketNodes.filter(({ weight }) => weight > 0))
     drawsOf(node).forEach((draw, bucket) => {
-      if (draw / weight >= (best[bucket] as number)) return;
-      [owners[bucket], best[bucket]] = [node, draw / weight];
+      lowest.offer(bucket, node, draw / weight);
     });
+  const owners = lowest.nodes;
   assert(
     owners.includes(undefined) !== bucketNodes.some(({ weight }) => weight > 0),
     "every bucket has a home if a node has a weight",
@@ -50,19 +49,27 @@ export function searchOrder(
   own: string,
 ): Record<"first" | "next", (string | undefined)[]> {
   assert(new Set(bucketNodes.map(({ node }) => node)).size === bucketNodes.length, "a node is listed once");
-  const others = bucketNodes
-    .filter(({ node }) => node !== own)
-    .map(({ node }) => [node, drawsOf(node)] as const);
-  const lowestAbove = (bucket: number, floor: number, ceiling: number): string | undefined => {
-    let [found, lowest]: [string | undefined, number] = [undefined, ceiling];
-    for (const [node, { [bucket]: draw = Infinity }] of others)
-      if (draw > floor && draw < lowest) [found, lowest] = [node, draw];
-    return found;
-  };
-  return {
-    first: Array.from(drawsOf(own), (draw, bucket) => lowestAbove(bucket, 0, draw)),
-    next: Array.from(drawsOf(own), (draw, bucket) => lowestAbove(bucket, draw, Infinity)),
-  };
+  const ownDraws = drawsOf(own);
+  const [first, next] = [new LowestDraws(), new LowestDraws()];
+  for (const { node } of bucketNodes.filter(({ node }) => node !== own))
+    drawsOf(node).forEach((draw, bucket) => {
+      const ownDraw = ownDraws[bucket] as number;
+      if (draw < ownDraw) first.offer(bucket, node, draw);
+      if (draw > ownDraw) next.offer(bucket, node, draw);
+    });
+  return { first: first.nodes, next: next.nodes };
+}
+
+/** Finds the node with the lowest draw for each bucket. */
+class LowestDraws {
+  readonly nodes = new Array<string | undefined>(bucketCount).fill(undefined);
+  readonly #draws = new Float64Array(bucketCount).fill(Infinity);
+
+  offer(bucket: number, node: string, draw: number): void {
+    if (draw >= (this.#draws[bucket] as number)) return;
+    this.nodes[bucket] = node;
+    this.#draws[bucket] = draw;
+  }
 }
 
 const cachedDrawsMax = 2_048;
