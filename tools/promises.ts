@@ -93,8 +93,8 @@ export const faultPromises = {
 
 export type FaultName = keyof typeof faultPromises;
 
-/** An outage lasts this much longer if the Pods use all the CPU time, so that a speaker gets only about its request of 50m. */
-export const fullNodeSeconds = 1;
+/** An outage lasts up to this much longer if the Pods use all the CPU time, so that a speaker gets only about its request of 50m. */
+export const fullNodeSeconds = 4;
 
 export function onFullNodes(outageSeconds: number): number {
   return outageSeconds > 0 ? outageSeconds + fullNodeSeconds : 0;
