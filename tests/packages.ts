@@ -85,7 +85,11 @@ function withoutStartingServices<Result>(action: () => Result): Result {
   }
 }
 
-if (import.meta.main && process.argv[2] === "soak") {
+if (import.meta.main && ["--help", "-h"].includes(process.argv[2])) {
+  console.log(
+    "Usage: ./run packages [sandbox|soak]\n\nInstalls the programs that the tests need, or only those of the sandbox or the soak.",
+  );
+} else if (import.meta.main && process.argv[2] === "soak") {
   for (const note of provideDebianPrograms([...forSandbox, "arping"])) console.log(note);
 } else if (import.meta.main) {
   const notes = process.argv[2] === "sandbox" ? preparePackages(forSandbox) : preparePackages();

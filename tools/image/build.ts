@@ -1,8 +1,4 @@
-/**
- * `./run image [--complete] [--platform linux/amd64,linux/arm64] [FILE]` builds the container image without a container engine: an OCI
- * archive with the compiled program, its C library, nft, conntrack and ip, and an SBOM. `--root DIRECTORY` only writes the image's files, for the
- * Dockerfile. With `--complete`, the build fails if it cannot get Debian's packages.
- */
+/** `./run image` builds the container image without a container engine. */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -18,6 +14,16 @@ import { type ImagePlatform, isOwn, type Platform, parsePlatforms, platformName 
 import { created, projectRoot, version } from "./project.ts";
 import { fillRootFilesystem } from "./root_filesystem.ts";
 import { softwareBillOfMaterials } from "./sbom.ts";
+
+const usage = `Usage: ./run image [--complete] [--platform LIST] [FILE]
+
+Builds the container image as an OCI archive with an SBOM. FILE defaults to metallb-ts-${version}.oci.tar.
+
+  --complete        Fail if the image cannot include nft, which the recommended settings need.
+  --platform LIST   Build for linux/amd64, linux/arm64, or both with a comma. The default is this machine's architecture.
+  --root DIRECTORY  Write the image's files to a directory instead of an archive, as the Dockerfile does.
+
+A complete image needs Debian or Ubuntu. On other systems, see docs/installation.md#build-on-macos-or-fedora.`;
 
 export const entryPoints: readonly string[] = ["main.ts", ...workerScripts];
 const buildFlags = [
@@ -108,9 +114,15 @@ async function buildImage(
 
 async function main(work: string): Promise<void> {
   const { values, positionals } = parseArgs({
-    options: { platform: { type: "string" }, root: { type: "string" }, complete: { type: "boolean" } },
+    options: {
+      platform: { type: "string" },
+      root: { type: "string" },
+      complete: { type: "boolean" },
+      help: { type: "boolean", short: "h" },
+    },
     allowPositionals: true,
   });
+  if (values.help) return console.log(usage);
   const platforms = parsePlatforms(values.platform);
   const writeFiles = values.complete ? layOut : layOutOrFallBack;
   if (values.root === undefined) {

@@ -12,5 +12,6 @@ export function otherWays(): string {
     `${engine ? "Start" : "Install Podman, start"} a Debian container in the checkout, and run the command again in it:`,
     `  ${engine ?? "podman"} run --rm -it -v "$PWD:/src:z" -w /src ${image}`,
     "The container needs access to a Debian mirror and to npm.",
+    "To build only the image, you can also use the Dockerfile: docs/installation.md#build-on-macos-or-fedora",
   ].join("\n");
 }
