@@ -43,6 +43,9 @@ tls:
   speakerMetricsTLSSecret: ""
   # New: name of a Secret with tls.crt and tls.key. If set, the console is served over HTTPS.
   consoleTLSSecret: ""
+  # New: the cert-manager issuer of the webhooks' certificate, such as { kind: ClusterIssuer, name: internal-ca }. If this is not
+  # set, the controller generates and renews the certificate.
+  webhookIssuerRef:
 
 prometheus:
   # Add the annotations prometheus.io/scrape and prometheus.io/port to the Pods, unless metrics are served only over HTTPS.
@@ -194,6 +197,8 @@ controller:
     port: 17472
     periodSeconds: 5
     failureThreshold: 3
+  # New: additional command-line flags, for settings that have no value in this chart.
+  extraArgs: []
   extraContainers: []
 
 speaker:
@@ -295,6 +300,8 @@ speaker:
     enabled: false
     failureThreshold: 30
     periodSeconds: 5
+  # New: additional command-line flags, for settings that have no value in this chart.
+  extraArgs: []
   extraContainers: []
 
 # New: settings for serving the web console behind a reverse proxy (see docs/access.md). They never expose /metrics.

@@ -19,6 +19,9 @@ export function metadata(name: string, isNamespaced: boolean, component?: string
   ].join("\n");
 }
 
+/** The annotation that makes cert-manager fill in an object's `caBundle` fields. */
+export const caInjection = "cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/metallb-webhook";
+
 /** A top-level field of the document as YAML, with its comments. */
 export function field(document: Document, key: string): string {
   const node = document.get(key, true);

@@ -1,7 +1,12 @@
 import { type Document, parseAllDocuments } from "yaml";
-import { field, madeFrom, metadata, refuseTemplates } from "./template.ts";
+import { caInjection, field, madeFrom, metadata, refuseTemplates } from "./template.ts";
 
 const path = "k8s/manifests/base/webhook.yaml";
+
+const annotations = `  {{- if include "metallb.usesCertManager" . }}
+  annotations:
+    ${caInjection}
+  {{- end }}`;
 
 /** The Service, the Secret and the configuration of the webhooks. Their names are MetalLB's in every release. */
 export function webhookTemplate(text: string): string {
@@ -19,7 +24,7 @@ function part(document: Document): string {
     `kind: ${kind}`,
     metadata(name, isNamespaced, "controller"),
     ...(kind === "Service" ? [service(document)] : []),
-    ...(kind === "ValidatingWebhookConfiguration" ? [configuration(document)] : []),
+    ...(kind === "ValidatingWebhookConfiguration" ? [annotations, configuration(document)] : []),
   ].join("\n");
 }
 

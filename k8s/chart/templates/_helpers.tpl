@@ -87,6 +87,11 @@ app.kubernetes.io/component: {{ .component }}
 {{- if and .Values.controller.enabled (ne .Values.controller.webhookMode "disabled") -}}true{{- end -}}
 {{- end -}}
 
+{{- /* True if cert-manager issues the webhooks' certificate. */ -}}
+{{- define "metallb.usesCertManager" -}}
+{{- if and (include "metallb.hasWebhooks" .) .Values.tls.webhookIssuerRef -}}true{{- end -}}
+{{- end -}}
+
 {{- /* The HTTPS port of /metrics; empty if off. */ -}}
 {{- define "metallb.httpsPort" -}}
 {{- $port := .Values.prometheus.secureMetricsPort | default .Values.prometheus.metricsPort | int -}}
@@ -102,6 +107,9 @@ app.kubernetes.io/component: {{ .component }}
 {{- end }}
 {{- with .root.Values.loadBalancerClass }}
 - --lb-class={{ . }}
+{{- end }}
+{{- range .part.extraArgs }}
+- {{ quote . }}
 {{- end }}
 {{- end -}}
 

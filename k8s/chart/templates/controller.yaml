@@ -104,6 +104,9 @@ spec:
             {{- if ne (.Values.controller.webhookMode | default "enabled") "enabled" }}
             - --webhook-mode={{ .Values.controller.webhookMode }}
             {{- end }}
+            {{- if include "metallb.usesCertManager" . }}
+            - --disable-cert-rotation
+            {{- end }}
             {{- if .Values.tls.consoleTLSSecret }}
             - --console-cert-dir=/etc/console
             {{- end }}
@@ -196,7 +199,11 @@ spec:
         {{- end }}
         {{- if include "metallb.hasWebhooks" . }}
         - name: cert
+          {{- if include "metallb.usesCertManager" . }}
+          secret: { secretName: metallb-webhook-tls, defaultMode: 420, optional: true }
+          {{- else }}
           secret: { secretName: metallb-webhook-cert, defaultMode: 420, optional: true }
+          {{- end }}
         {{- end }}
         {{- with $metricsSecret }}
         - name: metrics-certs

@@ -35,6 +35,10 @@ metadata:
   labels:
     {{- include "metallb.labels" . | nindent 4 }}
     app.kubernetes.io/component: controller
+  {{- if include "metallb.usesCertManager" . }}
+  annotations:
+    cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/metallb-webhook
+  {{- end }}
 webhooks:
   - name: bgppeersvalidationwebhook.metallb.io
     admissionReviewVersions: [v1]

@@ -7,6 +7,9 @@ metadata:
   labels:
     {{- include "metallb.labels" . | nindent 4 }}
   annotations:
+    {{- if include "metallb.usesCertManager" . }}
+    cert-manager.io/inject-ca-from: {{ .Release.Namespace }}/metallb-webhook
+    {{- end }}
     helm.sh/resource-policy: keep
 spec:
   group: metallb.io
