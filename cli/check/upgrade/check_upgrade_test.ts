@@ -348,6 +348,19 @@ test("BGP: an explicit LOCAL_PREF of 0, which FRR ignored", () => {
   expect(codes(mine).filter((code) => code.startsWith("bgp.local-pref"))).toEqual([]);
 });
 
+test.each([
+  ["frr-k8s", [{}], ["frr.metrics"]],
+  ["frr-k8s", [{ bfdProfile: "fast" }], ["frr.metrics", "frr.bfd"]],
+  ["frr-k8s", [], []],
+  ["frr", [{ bfdProfile: "fast" }], []],
+])("BGP: %s mode with the peers %j gives the notes %j", (mode, specs, expected) => {
+  const router = { myASN: 64512, peerASN: 64513, peerAddress: "10.0.0.1" };
+  const peers = specs.map((spec) => metallbObject("BGPPeer", "tor", { ...router, ...spec }));
+  const daemonSets = [metallbSpeaker({ env: { METALLB_BGP_TYPE: mode } })];
+  const findings = found({ configuration: { ...configuration, peers }, daemonSets });
+  expect(["frr.metrics", "frr.bfd"].filter((code) => one(code, findings))).toEqual(expected);
+});
+
 test("BGP: settings that frr-k8s ignored take effect now", () => {
   const spec = { myASN: 64512, peerASN: 64513, peerAddress: "10.0.0.1", sourceAddress: "10.0.0.2" };
   const peers = { configuration: { ...configuration, peers: [metallbObject("BGPPeer", "tor", spec)] } };

@@ -59,6 +59,10 @@ function* checkBgp(
   const fields = passedOver.filter(hasUser).join(", ");
   if (fields && modeOf(installed).startsWith("frr-k8s"))
     yield finding("bgp.obeyed", { names: named(usersOf(passedOver)), fields });
+  if (modeOf(installed).startsWith("frr-k8s")) {
+    if (peers.length > 0) yield finding("frr.metrics");
+    if (hasUser("bfdProfile")) yield finding("frr.bfd");
+  }
   const hasInternal = config.peers.some(
     ({ myASN, peerASN, dynamicASN }) => myASN === peerASN || dynamicASN === "internal",
   );

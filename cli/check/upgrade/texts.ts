@@ -616,6 +616,28 @@ export const findingTexts = {
       "노드의 스피커를 교체할 때 그 노드의 오브젝트를 지우세요: docs/ko/migration.md의 frr-k8s 모드에서",
     ],
   },
+  "frr.metrics": {
+    severity: "note",
+    en: [
+      "the metrics frrk8s_bgp_* and frrk8s_bfd_* become metallb_bgp_* and metallb_bfd_*, so alerts on the old names stop firing",
+      "change your alerts, or relabel the metrics: docs/monitoring.md#alerts-for-frr-k8s",
+    ],
+    ko: [
+      "frrk8s_bgp_*, frrk8s_bfd_* 메트릭이 metallb_bgp_*, metallb_bfd_*로 바뀌므로 이전 이름을 쓰는 알림은 발생하지 않습니다",
+      "알림을 고치거나 메트릭 이름을 바꾸세요: docs/ko/monitoring.md#frr-k8s용-알림",
+    ],
+  },
+  "frr.bfd": {
+    severity: "note",
+    en: [
+      "frr-k8s holds the BFD ports that the new speakers need",
+      "remove frr-k8s from each node before you replace its speaker: docs/migration.md#from-frr-k8s-with-bfd",
+    ],
+    ko: [
+      "새 스피커에 필요한 BFD 포트를 frr-k8s가 점유하고 있습니다",
+      "스피커를 교체하기 전에 그 노드에서 frr-k8s를 제거하세요: docs/ko/migration.md#bfd를-쓰는-frr-k8s에서",
+    ],
+  },
   "config.ok": {
     severity: "ok",
     en: ["{count} objects of metallb.io are accepted as they are"],
