@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse, parseAllDocuments, stringify } from "yaml";
 import { alertGroups, panelRows } from "#tools/monitoring/mod.ts";
+import { valuesBlocks } from "../helm/documented.ts";
 import { eventually } from "../support/eventually.ts";
 import { must } from "../support/run.ts";
 import { type SharedProcess, spawnShared } from "../support/shared_process.ts";
@@ -16,7 +17,8 @@ const lacking = missing("prometheus", "promtool", "bird");
 
 describe.skipIf(lacking !== undefined)(`a real Prometheus${lacking ? ` (needs ${lacking})` : ""}`, () => {
   let cluster: TestCluster;
-  let prometheus: SharedProcess;
+  const servers: SharedProcess[] = [];
+  let config: string;
   let data: string;
   let url: string;
 
@@ -24,23 +26,8 @@ describe.skipIf(lacking !== undefined)(`a real Prometheus${lacking ? ` (needs ${
     cluster = await TestCluster.start();
     await cluster.apply([firstPool, l2Advertisement, demo, bgp, bgpService].join("---"));
     data = mkdtempSync(join(tmpdir(), "mlbt-prometheus-"));
-    const config = join(data, "prometheus.yml");
-    writeFileSync(
-      config,
-      asByTheOperator(readFileSync(join(cluster.stateDirectory, "prometheus.yml"), "utf8")),
-    );
-    await must(["promtool", "check", "config", config]);
-    const port = await freePort();
-    url = `http://127.0.0.1:${port}`;
-    prometheus = spawnShared(
-      [
-        "prometheus",
-        `--config.file=${config}`,
-        `--storage.tsdb.path=${data}`,
-        `--web.listen-address=127.0.0.1:${port}`,
-      ],
-      { stdout: "ignore", stderr: "ignore" },
-    );
+    config = asByTheOperator(readFileSync(join(cluster.stateDirectory, "prometheus.yml"), "utf8"));
+    url = await startPrometheus("plain", config);
     await eventually("the address is announced", () => leaderOf(cluster, "192.168.1.240"));
     const isScraped = async () =>
       (await query("up == 1")).length === 4 &&
@@ -49,8 +36,8 @@ describe.skipIf(lacking !== undefined)(`a real Prometheus${lacking ? ` (needs ${
   }, 150_000);
 
   afterAll(async () => {
-    prometheus?.kill("SIGKILL");
-    await prometheus?.exited;
+    for (const server of servers) server.kill("SIGKILL");
+    await Promise.all(servers.map(({ exited }) => exited));
     await cluster?.stop();
     if (data) rmSync(data, { recursive: true, force: true });
   });
@@ -164,6 +151,39 @@ describe.skipIf(lacking !== undefined)(`a real Prometheus${lacking ? ` (needs ${
     expect(rows.map(({ metric, value }) => [metric, value[1]])).toEqual([[{ namespace: "default" }, "2"]]);
   });
 
+  test("the manual's relabelling gives only the BGP and BFD metrics the names of frr-k8s", async () => {
+    const rules = valuesBlocks("docs/monitoring.md")
+      .flatMap(({ prometheus }) => prometheus?.podMonitor?.metricRelabelings ?? [])
+      .map(({ sourceLabels, targetLabel, ...rest }) => ({
+        ...rest,
+        source_labels: sourceLabels,
+        target_label: targetLabel,
+      }));
+    const changed = parse(config);
+    for (const job of changed.scrape_configs) job.metric_relabel_configs = rules;
+    const relabelled = await startPrometheus("relabelled", JSON.stringify(changed));
+    const count = async (expression: string) => (await query(expression, relabelled)).length;
+    const isScraped = async () => (await count("frrk8s_bgp_session_up == 1").catch(() => 0)) === 3;
+    await eventually("every session has the old name", isScraped, 60_000, 500);
+    expect(await count('{__name__=~"metallb_(bgp|bfd)_.+"}')).toBe(0);
+    expect(await count('{__name__=~"frrk8s_.+", __name__!~"frrk8s_(bgp|bfd)_.+"}')).toBe(0);
+  }, 90_000);
+
+  /** Starts a Prometheus with this configuration, and returns its URL. */
+  async function startPrometheus(name: string, text: string): Promise<string> {
+    const file = join(data, `${name}.yml`);
+    writeFileSync(file, text);
+    await must(["promtool", "check", "config", file]);
+    const address = `127.0.0.1:${await freePort()}`;
+    const flags = [
+      `--config.file=${file}`,
+      `--storage.tsdb.path=${join(data, name)}`,
+      `--web.listen-address=${address}`,
+    ];
+    servers.push(spawnShared(["prometheus", ...flags], { stdout: "ignore", stderr: "ignore" }));
+    return `http://${address}`;
+  }
+
   /** The queries of alerts and dashboard. */
   function expressions(): string[] {
     const panels = Object.values(panelRows).flat();
@@ -173,8 +193,9 @@ describe.skipIf(lacking !== undefined)(`a real Prometheus${lacking ? ` (needs ${
 
   async function query(
     expression: string,
+    server = url,
   ): Promise<{ metric: Record<string, string>; value: [number, string] }[]> {
-    const response = await fetch(`${url}/api/v1/query?query=${encodeURIComponent(expression)}`);
+    const response = await fetch(`${server}/api/v1/query?query=${encodeURIComponent(expression)}`);
     const body = (await response.json()) as { status: string; data?: { result: never[] }; error?: string };
     if (body.status !== "success") throw new Error(`${expression}: ${body.error}`);
     return body.data?.result ?? [];
