@@ -55,7 +55,7 @@ const options = new Command("bun run sim")
 
 const planted = plantedFaults[options.plant ?? ""];
 const edit = planted ?? plantedMixUps[options.plant ?? ""];
-installLoader([...(edit ? [edit] : []), ...(options.work ? workEdits : [])]);
+installLoader([...[edit, planted?.unguarded].filter(Boolean), ...(options.work ? workEdits : [])]);
 const { currentProcess } = await import("./system/os/process.ts");
 if (options.work)
   globalThis.traceWork = (what) => currentProcess().scheduler.trace(currentProcess().name, `work ${what}`);

@@ -9,6 +9,8 @@ export interface PlantedFault extends Edit {
   readonly isPreviewed?: true;
   /** It is found with `--flows`. */
   readonly hasFlows?: true;
+  /** Removes a safeguard that would make the mistake harmless. */
+  readonly unguarded?: Edit;
 }
 
 /** Mistakes that `--plant` puts into the product while it is loaded, to show that the simulator finds them. */
@@ -189,13 +191,14 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     find: /(this\.\S*[gG]ateways) = gateways;/,
     replace: "$1.push(...gateways);",
   },
-  /** A change of endpoints blocks the speaker's event loop for two seconds. */
+  /** A change of endpoints blocks the speaker's event loop for two seconds, and the worker sends no KEEPALIVEs for it. */
   "stalled-loop": {
     breaks: "on-time",
     seed: 716,
     file: "core/speaker/elections.ts",
     find: "endpoints: (_, { services }) =>",
     replace: "$& (this.#isElecting && Bun.sleepSync(2_000)) ||",
+    unguarded: { file: "speaker/keepalives/keepalives.ts", find: "silenceMs > limitMs", replace: "true" },
   },
 };
 
