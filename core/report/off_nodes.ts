@@ -15,8 +15,16 @@ export const nodesAllowedOff: OfState<readonly string[]> = computed(({ nodes }) 
 );
 
 export const offNodes: OfState<ReadonlySet<string>> = computed(
-  (state) => new Set(nodesAllowedOff(state).filter((node) => isOff(state, node))),
+  (state) =>
+    new Set([...nodesAllowedOff(state).filter((node) => isOff(state, node)), ...retiredNodes(state)]),
 );
+
+/** The deleted Nodes whose speaker has stopped. Kubernetes removes their Pods only after about a minute. */
+function retiredNodes(state: ClusterState): string[] {
+  // Without any Node, the list may not have been read.
+  if (state.nodes.size === 0) return [];
+  return state.speakers.all().flatMap(({ node, silent }) => (silent && !state.nodes.get(node) ? node : []));
+}
 
 /** The speakers notice it within seconds. Kubernetes takes a minute, but its verdict is also known while no controller runs. */
 function isOff(state: ClusterState, node: string): boolean {

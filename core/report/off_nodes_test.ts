@@ -56,3 +56,9 @@ test("a node that is back gets a warning about its annotation, which can be sile
   expect(overview(cluster.state).problems.some(needsAttention)).toBe(false);
   expect(codesOf(cluster.node("c", ignoring("speaker.silent,node.not-off")))).toEqual([]);
 });
+
+test("the Pod that a deleted Node leaves behind is no problem", () => {
+  const cluster = clusterWith({ members: cIsDead });
+  cluster.send({ type: "node", name: "c" });
+  expect(codesOf(cluster)).toEqual([]);
+});

@@ -122,7 +122,11 @@ describe("attention()", () => {
 
   test("a speaker that has never answered counts after ten seconds, and the state asks for a tick by then", () => {
     const view = { name: "speaker-node2", nodeName: "node2", ready: true };
-    const cluster = calm().pass(400_000).send({ type: "speakerPod", pod: view.name, view }).silence("node2");
+    const cluster = calm()
+      .node("node2")
+      .pass(400_000)
+      .send({ type: "speakerPod", pod: view.name, view })
+      .silence("node2");
     expect([kinds(cluster.pass(2_000)), cluster.state.nextDeadline()]).toEqual([[], 410_500]);
     expect(kinds(cluster.pass(8_000))).toEqual(["critical speaker-silent"]);
   });
