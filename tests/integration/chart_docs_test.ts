@@ -44,13 +44,11 @@ describe.skipIf(!hasHelm)(`the manual's Helm values${needsHelm}`, () => {
   });
 
   test.each(incomplete)("without its shell variables, %s is refused", async (json) => {
-    await expect(render(JSON.parse(json))).rejects.toThrow(
-      /layer2Addresses is empty|neither a CIDR|console.url/,
-    );
+    await expect(render(JSON.parse(json))).rejects.toThrow(/neither a CIDR|console.url/);
   });
 
-  test("an existing release with an empty layer2Addresses can be upgraded", async () => {
-    const args = ["template", "metallb", chart, "--is-upgrade", "-f", "-"];
+  test("an empty layer2Addresses still renders, as Argo CD needs for an existing release", async () => {
+    const args = ["template", "metallb", chart, "-f", "-"];
     expect(await runHelm("helm4", args, "configuration: { layer2Addresses: null }")).toContain("kind: Job");
   });
 

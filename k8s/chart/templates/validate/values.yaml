@@ -11,11 +11,6 @@ first, in reverse alphabetical order, so this comes before any template that cou
 {{- if or .Values.configInline .Values.existingConfigMap }}
 configInline and existingConfigMap: since MetalLB 0.13 the configuration consists of custom resources. Convert yours with "metallb convert", apply the result, and remove this value.
 {{- end }}
-{{- with .Values.configuration }}
-{{- if and $.Release.IsInstall (hasKey . "layer2Addresses") (not .layer2Addresses) (not .ipAddressPools) }}
-configuration.layer2Addresses is empty, so no Service would get an address. Set it to free addresses in the nodes' subnet, such as 192.168.1.240-192.168.1.250. To install without a pool, remove the value.
-{{- end }}
-{{- end }}
 {{- if and $prometheus.podMonitor.enabled $prometheus.serviceMonitor.enabled }}
 prometheus.podMonitor.enabled and prometheus.serviceMonitor.enabled: Prometheus would scrape everything twice. Enable one of them.
 {{- end }}
