@@ -31,6 +31,9 @@ if (isAll)
     test("a node that receives nothing does not keep taking the clients away", () =>
       expectPassed("--shape flat edge-nodes --only cannot-receive"));
 
+    test("a full node that the other rack reaches only through a relay never counts as dead", () =>
+      expectPassed("--shape two-racks --only no-gateway --full-nodes --seed 142"));
+
     test.each(["gateway", "switch", "cables"])("nothing moves when all nodes lose their %s", (part) =>
       expectPassed(`--shape second-card --shared ${part}`),
     );

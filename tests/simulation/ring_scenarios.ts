@@ -188,6 +188,17 @@ export const scenarios: Readonly<Record<string, Scenario>> = {
     return [...complaints, ...judge(world, since, [], world.now, 0)];
   },
 
+  "nobody is lost that only one speaker reaches, although that speaker is often late"(seed) {
+    const { world, intervalMs, complaints } = settledWorld(seed, 4, 6);
+    world.isCut = (...ends) => ends.includes("node1") && !ends.includes("node2");
+    const since = world.reports.length;
+    for (let turn = 0; turn < 100; turn++) {
+      world.freeze("node2", 0.7 * intervalMs);
+      world.run((0.8 + world.random()) * intervalMs);
+    }
+    return [...complaints, ...judge(world, since, [], world.now, 0)];
+  },
+
   "who is frozen for less than three intervals is not lost, and accuses nobody"(seed) {
     const { world, intervalMs, complaints } = settledWorld(seed, 2, 20);
     const since = world.reports.length;

@@ -26,8 +26,14 @@ describe("a silent member", () => {
     expect(own.member("node2")).toMatchObject({ state: "alive", accusations: 1 });
   });
 
+  test("is probed through its other monitoring nodes until it times out", () => {
+    const own = afterSilence(500);
+    for (const helper of own.without("node2")) expect(own.times("probe-for", helper)).toEqual([1_200, 1_300]);
+  });
+
   test("is dead 50 ms after a second monitoring node agrees, if two helpers get no answer either", () => {
     const own = afterSilence(410);
+    own.forget();
     own.receive("node3", accusation);
     own.run(80);
     expect(own.sent("probe-for")).toMatchObject([node2, node2]);
@@ -47,7 +53,8 @@ describe("a silent member", () => {
       const own = afterSilence(690, 5, gateway);
       expect(own.changes()).toEqual(["node2 dead at 1650"]);
       expect(own.actionsOf("ask-gateway")).toMatchObject([{ at: 1_500 }]);
-      expect(own.receivers("probe-for")).toEqual(["node3", "node4", "node5"]);
+      for (const helper of own.without("node2"))
+        expect(own.times("probe-for", helper)).toEqual([1_200, 1_300, 1_600]);
       // The regular probe, the direct one, and two for the helpers that are missing.
       expect(own.times("probe", "node2").filter((at) => at === 1_600)).toHaveLength(4);
       expect(own.ring.state(own.now).verdicts).toMatchObject([
@@ -82,7 +89,7 @@ describe("a silent member", () => {
     ["another probe", { token: 9_999 }, "dead"],
   ] as const)("is saved by a helper's answer only if that fits: %s", (_, change, state) => {
     const own = afterSilence(610);
-    const { to, token } = own.sent("probe-for")[0] ?? expect.unreachable();
+    const { to, token } = own.sent("probe-for").at(-1) ?? expect.unreachable();
     own.receive(to, { kind: "ack", token, ...node2, digest: own.digest, ...change });
     own.run(80);
     expect(own.member("node2")?.state).toBe(state);

@@ -15,13 +15,14 @@
  *
  * For example, with heartbeats every 150 ms, node3 loses power just after its heartbeat at time 0:
  *
- *     300 ms  node4 and node5, two of its monitoring nodes, probe it. They repeat that in each interval.
+ *     300 ms  node4 and node5, two of its monitoring nodes, probe it, directly and through its other monitoring nodes.
  *     600 ms  Four heartbeats are missing. Both suspect node3, and send a failure report to the other monitoring nodes.
  *     601 ms  node4 has node5's report, which makes a quorum of two. It probes node3 directly and through two other members.
  *     651 ms  No acknowledgment has come. node4 declares node3 dead, and tells its backup nodes and then all members.
  *
- * If only the path from node3 to node4 had failed, node5 would have answered node4's report at 600 ms with a veto. If
- * node4's own switch port had failed, its gateway would not have answered, and it would have declared nobody dead.
+ * If only the path from node3 to node4 had failed, node5 would have relayed node3's answer at 300 ms, or else have vetoed
+ * node4's report at 600 ms. If node4's own switch port had failed, its gateway would not have answered, and it would have
+ * declared nobody dead.
  *
  * "Dead" here means only that the speaker is unreachable. Its node and its Pods may still work.
  * core/cluster/node_verdicts.ts explains how the cluster decides that a node is dead.
@@ -262,15 +263,19 @@ export class FailureDetector {
     }
   }
 
-  /** Probes the monitored nodes that have given no recent sign of life. */
+  /**
+   * Probes the monitored nodes that have given no recent sign of life. Until a node times out, it is also probed through its
+   * other monitoring nodes. On a full node, a speaker can take longer to relay an answer than the last probes allow.
+   */
   tick(now: SteadyMs): void {
-    const { probeMs, askFromMs, askUntilMs, takeoverDelayMs } = this.timing;
+    const { probeMs, silenceMs, askFromMs, askUntilMs, takeoverDelayMs } = this.timing;
     for (const member of this.#monitored) {
-      if (now - member.lastSignAt >= probeMs) this.probes.ask(member, now);
-      if (
-        now - member.lastSignAt >= askFromMs &&
-        now - this.#silenceBegan(member) < askUntilMs + takeoverDelayMs
-      )
+      const silentMs = now - member.lastSignAt;
+      if (silentMs < probeMs) continue;
+      this.probes.ask(member, now);
+      if (silentMs < silenceMs)
+        for (const monitor of this.#otherMonitors(member)) this.probes.askThrough(monitor, member, now);
+      if (silentMs >= askFromMs && now - this.#silenceBegan(member) < askUntilMs + takeoverDelayMs)
         this.outbox.send(member, { kind: "second-port", isReply: false });
     }
     this.reconsider();

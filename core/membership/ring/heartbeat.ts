@@ -41,6 +41,13 @@ export class Probes {
     this.outbox.send(member, { kind: "probe", token, digest: this.roster.digest });
   }
 
+  /** Asks the helper to probe the target, and to relay the acknowledgment. */
+  askThrough(helper: Member, target: Member, now: SteadyMs): void {
+    const token = this.#note({ member: target, askedAt: now });
+    const boot = target.status?.boot ?? 0;
+    this.outbox.send(helper, { kind: "probe-for", token, target: target.id, boot });
+  }
+
   /**
    * Sends the last probes before a member is declared dead. One is direct. The others go through `helpers` other members, or
    * are direct too if there are too few of those.
@@ -50,13 +57,8 @@ export class Probes {
     this.ask(target, now);
     for (let count = 0; count < helpers; count++) {
       const [helper] = others.splice(Math.floor(this.random() * others.length), 1);
-      if (!helper) {
-        this.ask(target, now);
-        continue;
-      }
-      const token = this.#note({ member: target, askedAt: now });
-      const boot = target.status?.boot ?? 0;
-      this.outbox.send(helper, { kind: "probe-for", token, target: target.id, boot });
+      if (helper) this.askThrough(helper, target, now);
+      else this.ask(target, now);
     }
   }
 
