@@ -17,6 +17,7 @@ export interface WatchedService {
   readonly address: string;
   readonly protocol: "layer2" | "bgp";
   readonly policy: "Cluster" | "Local";
+  readonly isServedFromAll?: boolean;
 }
 
 export const holdSeconds = 9;
@@ -45,6 +46,13 @@ export function servicesOf(shape: Shape): WatchedService[] {
     { name: "cluster", address: wonBy(first, "ipv4")[0], protocol: "layer2", policy: "Cluster" },
     { name: "local", address: wonBy(first, "ipv4")[1], protocol: "layer2", policy: "Local" },
     { name: "ipv6", address: wonBy(second, "ipv6")[0], protocol: "layer2", policy: "Local" },
+    {
+      name: "all-nodes",
+      address: wonBy(first, "ipv4")[2],
+      protocol: "layer2",
+      policy: "Local",
+      isServedFromAll: true,
+    },
     { name: "routed", address: routedAddress, protocol: "bgp", policy: "Cluster" },
   ];
 }
@@ -91,11 +99,15 @@ export function objectsOf(
   ];
 }
 
-export function serviceObject({ name, address, policy }: WatchedService): object {
+export function serviceObject({ name, address, policy, isServedFromAll }: WatchedService): object {
+  const annotations = {
+    "metallb.io/loadBalancerIPs": address,
+    ...(isServedFromAll && { "metallb.io/serve-from": "all-nodes" }),
+  };
   return {
     apiVersion: "v1",
     kind: "Service",
-    metadata: { name, namespace: "default", annotations: { "metallb.io/loadBalancerIPs": address } },
+    metadata: { name, namespace: "default", annotations },
     spec: {
       type: "LoadBalancer",
       ipFamilies: [address.includes(":") ? "IPv6" : "IPv4"],

@@ -25,6 +25,9 @@ if (isAll)
     test("a node whose first card has no carrier gives way on its second", () =>
       expectPassed("--shape second-card --only no-carrier --seed 2"));
 
+    test("an address that all nodes serve leaves a second card without a carrier in time", () =>
+      expectPassed("--shape second-card --only no-carrier --seed 10"));
+
     test("no speaker stands in for a node whose first card has no carrier", () =>
       expectPassed("--shape second-card --only no-carrier --seed 89"));
 

@@ -2,6 +2,7 @@
 import { decodeArp, decodeNdp, ndpType, neighbourRequest } from "#core/l2/mod.ts";
 import { ipv4Text } from "#core/l2/testing/mod.ts";
 import { addressOfText, formatAddress } from "#core/net/mod.ts";
+import { bucketCount } from "#core/traffic/buckets.ts";
 import type { WatchedService } from "../../../lasting/workload.ts";
 import { livingPods } from "../invariants/requests.ts";
 import type { Card } from "../os/card.ts";
@@ -56,7 +57,8 @@ export class Traffic {
   /** Opens a connection. The result is undefined if its first packet or the reply is lost. */
   connect(service: WatchedService): Connection | undefined {
     const sourcePort = Math.floor(this.#random() * 65_536);
-    const owner = this.#entryFor(service, sourcePort);
+    const entry = this.#entryFor(service, sourcePort);
+    const owner = entry && this.#ownerOfBucket(entry, service, sourcePort);
     const pods = owner ? this.#podsAt(owner, service) : [];
     const pod = pods[Math.floor(this.#random() * pods.length)];
     const { lan } = this.client;
@@ -72,7 +74,7 @@ export class Traffic {
     const segment = {
       address: service.address,
       port: 80,
-      bucket: 0,
+      bucket: sourcePort % bucketCount,
       ttl: 64,
       isStray: unknownSinceMs !== undefined,
     };
@@ -108,6 +110,22 @@ export class Traffic {
     return node && lan.transitMs(this.router.host, node) && lan.transitMs(node, this.client)
       ? node
       : undefined;
+  }
+
+  /** The node that handles a new connection. With `serve-from`, the first node may forward it, and the reply takes the direct way. */
+  #ownerOfBucket(entry: Host, { address }: WatchedService, sourcePort: number): Host | undefined {
+    const hop = passedOn(entry, {
+      address,
+      port: 80,
+      bucket: sourcePort % bucketCount,
+      ttl: 64,
+      isSyn: true,
+    });
+    if (!hop) return entry;
+    const { lan } = entry;
+    const card = lan.cardWith(hop.gateway);
+    const isAnswered = lan.frameMs(entry.cardIn(card.plug.subnet), card) && lan.frameMs(card, this.#lastHop);
+    return isAnswered ? card.host : undefined;
   }
 
   /** The Pods among which the speaker's rules, or else kube-proxy, choose. Terminating Pods are kube-proxy's last resort. */
