@@ -42,6 +42,7 @@ const sites = await Promise.all(
   [recommended, ...beside].map((program) => ClusterSite.start(program, network)),
 );
 let failedRounds = 0;
+const failedRequests = new Map<string, number>();
 for (const number of series.rounds) {
   const round = drawRound(shape, seed, number, only);
   round.hasFullNodes ||= options.fullNodes;
@@ -50,6 +51,7 @@ for (const number of series.rounds) {
   if (ownViolations.length > 0) failedRounds++;
 }
 console.log(`\n${failedRounds} of ${series.rounds.length} rounds broke a rule.`);
+for (const [name, count] of failedRequests) console.log(`${name}: ${count} failed requests in total`);
 for (const { installed } of sites) await installed.cluster.remove();
 process.exit(failedRounds > 0 ? 1 : 0);
 
@@ -61,6 +63,7 @@ async function play(site: ClusterSite, number: number, round: Round): Promise<st
   // The rules are the promises of metallb-ts, so they do not apply to another program.
   const violations = all.filter((text) => site.isOurs || !text.startsWith("rule "));
   for (const [service, { requests, seconds }] of Object.entries(losses)) {
+    failedRequests.set(installed.name, (failedRequests.get(installed.name) ?? 0) + requests);
     const last = requests > 0 ? `, the last after ${seconds.toFixed(1)} s` : "";
     console.log(`  ${installed.name}: ${requests} failed requests to ${service}${last}`);
   }
