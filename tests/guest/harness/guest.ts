@@ -7,6 +7,11 @@ import { guestRoot } from "./kernel.ts";
 export async function bootGuest(cluster: Cluster, script: string, ...taps: string[]): Promise<Disposable> {
   const boot = ["bash", join(import.meta.dir, "boot.sh"), guestRoot, cluster.state];
   await cluster.startDaemon("guest", "switch", [...boot, script, ...taps]);
+  return watchDaemons(cluster);
+}
+
+/** Until the result is disposed of, the end of a daemon ends the running wait. */
+export function watchDaemons(cluster: Cluster): Disposable {
   return watchDaemon(() => {
     try {
       cluster.checkDaemons();

@@ -60,11 +60,19 @@ export class Lab {
   #flows = 0;
   #internal = "192.168.1.1";
 
-  constructor(readonly cluster: Cluster) {}
+  constructor(
+    readonly cluster: Cluster,
+    readonly nodeNames: readonly NodeName[] = nodes,
+  ) {}
 
   async start(): Promise<void> {
+    await Promise.all([this.#boot(), this.startWithoutNodes()]);
+  }
+
+  /** Installs the product, and starts the controller and the client. */
+  async startWithoutNodes(): Promise<void> {
     const { cluster } = this;
-    await Promise.all([compileProgram(cluster.state), this.#boot(), this.#install()]);
+    await Promise.all([compileProgram(cluster.state), this.#install()]);
     const flags = [
       "--pod-name",
       "controller",
@@ -117,12 +125,17 @@ export class Lab {
     this.#internal = isTunnel ? "100.64.0.1" : "192.168.1.1";
     for (const node of nodes) {
       const own = [this.#internal, isTunnel ? "fd00:64::1" : "fd00:1::1"].map((stem) => stem + node.at(-1));
-      const addresses = own.map((address) => ({ type: "InternalIP", address }));
-      await this.#setStatus(`node/${node}`, { addresses, conditions: [{ type: "Ready", status: "True" }] });
-      await this.#setRunning(`speaker-${node}`, own[0]);
+      await this.setReady(node, own);
       if (isTunnel)
         await this.cluster.exec("control", "ip", "route", "replace", own[0], "via", addressesOf(node).ipv4);
     }
+  }
+
+  /** Writes the status of the node and of its speaker's Pod, as a kubelet would. */
+  async setReady(node: NodeName, internalIps: string[]): Promise<void> {
+    const addresses = internalIps.map((address) => ({ type: "InternalIP", address }));
+    await this.#setStatus(`node/${node}`, { addresses, conditions: [{ type: "Ready", status: "True" }] });
+    await this.#setRunning(`speaker-${node}`, internalIps[0]);
   }
 
   /** Writes the ConfigMap `kube-proxy` as kubeadm does, and starts the proxies. */
@@ -192,7 +205,7 @@ export class Lab {
         },
         addressType,
         ports,
-        endpoints: nodes.map((nodeName) => ({
+        endpoints: this.nodeNames.map((nodeName) => ({
           nodeName,
           addresses: [podCidrsOf(nodeName)[addressType.toLowerCase()].replace(/0?\/\d+$/, "2")],
           conditions: { ready: true },
@@ -327,7 +340,7 @@ export class Lab {
     });
     await this.apply(
       pod("controller", "controller", "control"),
-      ...nodes.flatMap((name) => [
+      ...this.nodeNames.flatMap((name) => [
         {
           apiVersion: "v1",
           kind: "Node",

@@ -9,14 +9,19 @@ const [platform] = parsePlatforms();
 
 /** Returns a shell command that runs the nft of a Debian release with the libraries of that release. */
 export async function debianNft(suite: string): Promise<string> {
-  const unpacked = await packagesOf(suite);
+  return unpackedCommand(await packagesOf(suite), "sbin/nft")
+    .map(Bun.$.escape)
+    .join(" ");
+}
+
+/** The command that runs a program from the result of `unpackWithDependencies`, with the libraries there. */
+export function unpackedCommand(unpacked: string, program: string): string[] {
   const find = (path: string): string[] =>
     readdirSync(unpacked)
       .flatMap((folder) => [join(unpacked, folder, path), join(unpacked, folder, "usr", path)])
       .filter(existsSync);
   const [linker] = find(join(platform.libraries, basename(platform.linker)));
-  const command = [linker, "--library-path", find(platform.libraries).join(":"), ...find("sbin/nft")];
-  return command.map(Bun.$.escape).join(" ");
+  return [linker, "--library-path", find(platform.libraries).join(":"), ...find(program)];
 }
 
 function packagesOf(suite: string): Promise<string> {
