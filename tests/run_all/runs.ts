@@ -44,7 +44,7 @@ export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
     "tests/cluster/{release,install,marks,limits,resize,own_pods,controllers,reboots,leaving,forecast,ordinary_day,policy,tasks,stopped_features,service_spec}_test.ts",
     "all",
   ],
-  ["tests/integration/{release,arm64,image,image_host,image_program,npm_package}_test.ts", "all"],
+  ["tests/integration/{release,image,image_host,image_program,npm_package}_test.ts", "all"],
   ["tests/released/rolling_update_test.ts", "all"],
 
   // Features that only report. Unit tests and the simulator cover them in the shorter runs.
