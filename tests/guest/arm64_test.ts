@@ -134,7 +134,6 @@ describe.skipIf(lacking !== undefined)(`a speaker on arm64${lacking ? ` (needs $
 
     onTestFinished(() => cluster.kubectl("uncordon", "node1"));
     await cluster.kubectl("cordon", "node1");
-    await untilAnnouncedBy("node2");
     await untilServedBy("node2");
     for (const address of layer2) expect(await lab.send("tcp", address, "held")).toBe("node2");
     await cluster.kubectl("uncordon", "node1");
