@@ -329,10 +329,10 @@ describe("a silent member that is asked on memberlist's port", () => {
     return own;
   }
 
-  test("is asked from its second missing heartbeat on, and not for ever if no verdict follows", () => {
+  test("is asked from its second missing heartbeat on, for as long as no verdict follows", () => {
     const asked = afterSilence(5_000, 5, "silent").sent("second-port");
     expect(new Set(asked.map(({ to }) => to))).toEqual(new Set(["node2"]));
-    expect([asked.at(0)?.at, asked.at(-1)?.at]).toEqual([1_200, 2_900]);
+    expect([asked.at(0)?.at, asked.at(-1)?.at]).toEqual([1_200, 6_000]);
   });
 
   test("gets the verdict at the same time if it answers; the verdict says so, and counts as no failure", () => {
@@ -340,6 +340,30 @@ describe("a silent member that is asked on memberlist's port", () => {
     expect(own.actionsOf("member")).toMatchObject([{ state: "dead", at: 1_650, isAnswering: true }]);
     expect(own.sent("verdict", "node3")).toMatchObject([{ statuses: [{ isAnswering: true }] }]);
     expect(own.member("node2")?.flaps).toBe(0);
+  });
+
+  test("still counts as answering if the verdict has waited for the gateway", () => {
+    const own = afterSilence(0, 5, "silent");
+    for (let turn = 0; turn < 60; turn++) {
+      if (turn === 50) own.gateway = "confirms";
+      own.run(100, own.without("node2"));
+      if (own.times("second-port").includes(own.now))
+        own.receive("node2", { kind: "second-port", isReply: true });
+    }
+    expect(own.actionsOf("member")).toMatchObject([{ state: "dead", isAnswering: true }]);
+  });
+
+  test("still counts as answering if its last answer is three intervals late", () => {
+    expect(answeringAt(1_300).actionsOf("member")).toMatchObject([{ state: "dead", isAnswering: true }]);
+  });
+
+  test("keeps its answer while this node gets no CPU time", () => {
+    const own = afterSilence(300);
+    own.receive("node2", { kind: "second-port", isReply: true });
+    own.now += 1_000;
+    own.run(0, []);
+    own.receive("node3", verdictOf(reportOf("node2", { state: "dead" })));
+    expect(own.actionsOf("member")).toMatchObject([{ node: "node2", isAnswering: true }]);
   });
 
   test("gets a reply to its own ping, but not to a replay of it", () => {
@@ -350,7 +374,7 @@ describe("a silent member that is asked on memberlist's port", () => {
   });
 
   test("has failed if its last answer is old", () => {
-    const own = answeringAt(1_400);
+    const own = answeringAt(1_250);
     expect(own.actionsOf("member").map(({ isAnswering }) => isAnswering)).toEqual([undefined]);
     expect(own.member("node2")?.flaps).toBe(1);
   });

@@ -258,25 +258,26 @@ export class FailureDetector {
     for (const member of this.#monitored) {
       member.heardAt = later(member.heardAt);
       member.vouchedAt = later(member.vouchedAt);
+      member.answersUntil = Math.min(member.answersUntil + byMs, now + this.timing.answerValidMs);
       member.monitoring.adoptedAt = later(member.monitoring.adoptedAt);
       this.#clear(member);
     }
   }
 
   /**
-   * Probes the monitored nodes that have given no recent sign of life. Until a node times out, it is also probed through its
-   * other monitoring nodes. On a full node, a speaker can take longer to relay an answer than the last probes allow.
+   * Probes the monitored nodes that have given no recent sign of life, and pings them on memberlist's port. The pings have no
+   * time limit, because a late thread or a silent gateway can put the decision off for any time. Until a node times out, it is
+   * also probed through its other monitoring nodes, which on full nodes need longer to relay an answer than the last probes allow.
    */
   tick(now: SteadyMs): void {
-    const { probeMs, silenceMs, askFromMs, askUntilMs, takeoverDelayMs } = this.timing;
+    const { probeMs, silenceMs } = this.timing;
     for (const member of this.#monitored) {
       const silentMs = now - member.lastSignAt;
       if (silentMs < probeMs) continue;
       this.probes.ask(member, now);
+      this.outbox.send(member, { kind: "second-port", isReply: false });
       if (silentMs < silenceMs)
         for (const monitor of this.#otherMonitors(member)) this.probes.askThrough(monitor, member, now);
-      if (silentMs >= askFromMs && now - this.#silenceBegan(member) < askUntilMs + takeoverDelayMs)
-        this.outbox.send(member, { kind: "second-port", isReply: false });
     }
     this.reconsider();
   }

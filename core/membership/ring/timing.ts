@@ -36,13 +36,10 @@ export function timingOf(intervalMs: number, takeoverDelayMs = 0) {
     /** How long an answer of the gateway counts. */
     gatewayValidMs: silenceMs,
     /**
-     * Between these two times without a sign of life, a monitored node is also asked on memberlist's port. The late end is
-     * for a decision that waits because the gateway does not answer. The failover delay adds to it.
+     * How long an answer on memberlist's port counts. A late speaker has as much time there as for its heartbeats. If the member
+     * fails within this time, memberlist has to detect that.
      */
-    askFromMs: 2 * intervalMs,
-    askUntilMs: 20 * intervalMs,
-    /** How long an answer on memberlist's port counts. If the member fails within this time, memberlist has to detect that. */
-    answerValidMs: 2.5 * intervalMs,
+    answerValidMs: silenceMs,
   };
 }
 
