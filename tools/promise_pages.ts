@@ -54,8 +54,8 @@ const words = {
 export function withPromises(page: string, language: Language): string {
   const own = words[language];
   const faults = Object.values(faultPromises).map((promise) => faultRow(promise, language));
-  const extra = `+ ${fullNodeSeconds}${own.seconds}`;
-  faults.push([own.fullNodes, extra, extra, extra, ""]);
+  const extra = (work: keyof typeof fullNodeSeconds): string => `+ ${fullNodeSeconds[work]}${own.seconds}`;
+  faults.push([own.fullNodes, extra("announcement"), extra("announcement"), extra("rules"), ""]);
   const steps = Object.values(stepPromises).map(({ step, breaks }) => [step[language], own[breaks]]);
   return page
     .replace(between("faults"), `\n${table(own.faults, faults)}\n\n${own.times}\n\n`)

@@ -93,12 +93,11 @@ export const faultPromises = {
 
 export type FaultName = keyof typeof faultPromises;
 
-/** An outage lasts up to this much longer if the Pods use all the CPU time, so that a speaker gets only about its request of 50m. */
-export const fullNodeSeconds = 4;
-
-export function onFullNodes(outageSeconds: number): number {
-  return outageSeconds > 0 ? outageSeconds + fullNodeSeconds : 0;
-}
+/**
+ * An outage lasts up to this many seconds longer if the Pods use all the CPU time, so that a speaker gets only about its request of
+ * 50m. Announcing an address or a route takes less CPU time than changing the nftables rules, which avoid a node's Pods.
+ */
+export const fullNodeSeconds = { announcement: 4, rules: 12 } as const;
 
 /** `metallb status` names a faulty node within this time. The node may have run the controller, or the only one. */
 export const reportedSeconds = 75;

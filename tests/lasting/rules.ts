@@ -2,7 +2,7 @@
  * The rules of a round. Each returns a sentence for each violation. They know the network from its description, and the limits
  * from the manual's table, and never ask the product what it could have done.
  */
-import { faultPromises, onFullNodes, type StepName, stepPromises } from "#tools/promises.ts";
+import { faultPromises, fullNodeSeconds, type StepName, stepPromises } from "#tools/promises.ts";
 import { type RouterTraits, racksOf, type Shape } from "../network/shapes.ts";
 import type { Round } from "./draw.ts";
 import type { Fault } from "./faults.ts";
@@ -23,18 +23,21 @@ function couldBeServed(shape: Shape, { protocol }: WatchedService, without: read
 }
 
 /** For how long the manual allows the Service's requests to fail. */
-export function promisedSeconds({ shape, router }: Network, fault: Fault, service: WatchedService): number {
+function promisedSeconds({ shape, router }: Network, fault: Fault & Round, service: WatchedService): number {
   if (!couldBeServed(shape, service, fault.nodes)) return Infinity;
   const hitsFirstCard = !fault.card || fault.card.name === "eth0";
   const row = fault.name === "cannot-receive" && !hitsFirstCard ? "no-vlan" : fault.name;
   const { layer2, bgp, pods } = faultPromises[row];
   // Within one subnet, the nodes reach each other's Pods without the gateway.
   const hitsPods = hitsFirstCard && (fault.name !== "no-gateway" || racksOf(shape).length > 1);
-  const untilPodsAvoided = service.policy === "Cluster" && hitsPods ? pods : 0;
-  if (service.protocol === "layer2") return Math.max(layer2, untilPodsAvoided);
+  const until = (work: keyof typeof fullNodeSeconds, seconds: number): number =>
+    fault.hasFullNodes && seconds > 0 ? seconds + fullNodeSeconds[work] : seconds;
+  const untilPodsAvoided = service.policy === "Cluster" && hitsPods ? until("rules", pods) : 0;
+  if (service.protocol === "layer2")
+    return Math.max(until(service.isServedFromAll ? "rules" : "announcement", layer2), untilPodsAvoided);
   if (!hitsFirstCard) return 0;
   const detection = router.hasBfd ? 1 : holdSeconds;
-  return Math.max(bgp * detection, untilPodsAvoided);
+  return Math.max(until("announcement", bgp * detection), untilPodsAvoided);
 }
 
 /** Rule 1: while a fault lasts, a Service that a healthy node could serve answers within the promised time. */
@@ -45,8 +48,7 @@ export function servicesAnswer(
   lost: Lost,
 ): string[] {
   return servicesOf(network.shape).flatMap((service) => {
-    const usual = promisedSeconds(network, fault, service);
-    const promised = fault.hasFullNodes ? onFullNodes(usual) : usual;
+    const promised = promisedSeconds(network, fault, service);
     const seconds = (Math.max(...lost[service.name]) - faultAt) / 1_000;
     if (seconds <= promised) return [];
     return `rule 1: ${service.name} lost a request ${seconds.toFixed(1)} s after the fault, and the manual promises ${promised} s`;
