@@ -38,8 +38,9 @@ console.log(`Router: ${JSON.stringify(router)}`);
 // The clusters end with this process, and an orderly exit also removes the images.
 cleanUpOnSignal(() => {});
 const { recommended } = await ownPrograms();
+const programs = [recommended, ...beside];
 const sites = await Promise.all(
-  [recommended, ...beside].map((program) => ClusterSite.start(program, network)),
+  programs.map((program) => ClusterSite.start(program, network, programs.length)),
 );
 let failedRounds = 0;
 const failedRequests = new Map<string, number>();

@@ -14,6 +14,8 @@ export interface Calls {
   /** From that node itself. */
   readonly on?: NodeName;
   readonly isDns?: boolean;
+  /** No request reuses a source port for which a node may still have a conntrack entry. */
+  readonly hasFreshPorts?: boolean;
   readonly everyMs?: number;
 }
 

@@ -7,6 +7,9 @@
 import { Resolver } from "node:dns/promises";
 import { fetchFrom } from "../../e2e/support/http_pinger_child.ts";
 
+/** With `hasFreshPorts`, requests take their source ports in turn from this range. At 50 requests a second, it lasts for three minutes. */
+const freshPorts = { first: 1_024, count: 8_976 };
+
 let isEnding = false;
 let lastLostAt = 0;
 let lost: number[][] = [];
@@ -23,8 +26,12 @@ async function answer(question: string | object): Promise<unknown> {
     await calling;
     return lost.map((times) => times.toSorted((a, b) => a - b));
   }
-  const { addresses, everyMs, patienceMs, isKeptAlive, isDns } = question;
-  const request = isDns ? lookUp : isKeptAlive ? post : fetchFrom;
+  const { addresses, everyMs, patienceMs, isKeptAlive, isDns, hasFreshPorts } = question;
+  // The count starts from the time, so that this process continues behind the ports of an earlier one.
+  let usedPorts = Math.floor(Date.now() / everyMs) * addresses.length;
+  const nextPort = () => (hasFreshPorts ? freshPorts.first + (usedPorts++ % freshPorts.count) : undefined);
+  const get = (address: string) => fetchFrom(address, patienceMs, { localPort: nextPort() });
+  const request = isDns ? lookUp : isKeptAlive ? post : get;
   lost = addresses.map(() => []);
   calling = Promise.all(
     addresses.map((address, at) => keepCalling(() => request(address, patienceMs), everyMs, lost[at])),

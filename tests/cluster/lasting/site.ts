@@ -1,4 +1,5 @@
 /** The real cluster as the site of the rounds in tests/lasting. */
+import { availableParallelism } from "node:os";
 import { callersOf } from "../../bench/kubernetes/callers.ts";
 import { Installed } from "../../bench/kubernetes/installed.ts";
 import type { Program } from "../../bench/kubernetes/programs.ts";
@@ -29,9 +30,15 @@ const connectionsPerService = 20;
  * used would meet the limit "Reused source ports" of docs/internals/how_connections.md, which `bun run bench source_ports` measures.
  */
 const heldPorts = { first: 10_000, count: 20_000 };
-/** On a full node, this request leaves a speaker a tenth of the workload's CPU time. */
-const resources = { requests: { cpu: "500m" } };
 const emptyReport = { services: { reachable: 0 }, problems: [] };
+
+/**
+ * Returns the CPU request of each node's workload. A full node divides its CPU time by the requests of its Pods, and all nodes share
+ * this machine. A speaker therefore gets about its own request only if the workloads together request most of the machine, and no more.
+ */
+function workloadMillicores(nodeCount: number): number {
+  return Math.floor((750 * availableParallelism()) / nodeCount);
+}
 
 export class ClusterSite implements Site {
   readonly quietMs = 20_000;
@@ -51,8 +58,13 @@ export class ClusterSite implements Site {
     this.admin = adminOf(this.#cluster);
   }
 
-  /** Starts a cluster with the program and the workload. It ends with this process. */
-  static async start(program: Program, { shape, router }: Network): Promise<ClusterSite> {
+  /** Starts one of `clusterCount` clusters, with the program and the workload. It ends with this process. */
+  static async start(
+    program: Program,
+    { shape, router }: Network,
+    clusterCount: number,
+  ): Promise<ClusterSite> {
+    const resources = { requests: { cpu: `${workloadMillicores(clusterCount * nodesOf(shape).length)}m` } };
     const objects = [
       ...objectsOf(shape, router, asns),
       ...nodesOf(shape).map((node) => drainable(node, "web", { resources })),
@@ -77,7 +89,9 @@ export class ClusterSite implements Site {
 
   async startClient(): Promise<Client> {
     const { addresses } = this.installed;
-    const callers = await callersOf(this.#cluster, [{ addresses, everyMs: requestEveryMs }]);
+    const callers = await callersOf(this.#cluster, [
+      { addresses, everyMs: requestEveryMs, hasFreshPorts: true },
+    ]);
     await callers.begin();
     return { lost: async () => this.#byName(await callers.lost()), [Symbol.asyncDispose]: callers.end };
   }

@@ -34,7 +34,7 @@ async function main(host: string): Promise<void> {
   while (!isEnding) {
     const at = performance.now();
     pending.push(
-      fetchFrom(host, patienceMs, console.error).then((outcome) => {
+      fetchFrom(host, patienceMs, { complain: console.error }).then((outcome) => {
         if (outcome === "answered") answeredAt.push(at);
         else if (answeredAt.length > 0) lost[outcome]++;
       }),
@@ -57,10 +57,10 @@ type Outcome = "answered" | "failed" | "cut";
 export function fetchFrom(
   host: string,
   patienceMs: number,
-  complain?: (text: string) => void,
+  { complain, localPort }: { complain?: (text: string) => void; localPort?: number } = {},
 ): Promise<Outcome> {
   return new Promise((resolve) => {
-    const socket = connect({ host, port: 80 });
+    const socket = connect({ host, port: 80, localPort });
     let isConnected = false;
     let isEnded = false;
     const end = (outcome: Outcome, cause: string) => {
