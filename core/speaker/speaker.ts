@@ -24,15 +24,10 @@ import type { ValueName, Values } from "./values.ts";
 
 /**
  * The events after which the parts decide. "kernel-found" cannot wait for a tick, because the driver would restore a
- * route whose link has gone. For the results of the delivery check, a tick would be one more wake-up at rest.
+ * route whose link has gone. A frequent event must not be added: a speaker that is late would make one pass for each
+ * such event in its backlog, and would never catch up.
  */
-const decidingEvents = new Set<SpeakerEvent["type"]>([
-  "tick",
-  "synced",
-  "ring-ready",
-  "kernel-found",
-  "check-results",
-]);
+const decidingEvents = new Set<SpeakerEvent["type"]>(["tick", "synced", "ring-ready", "kernel-found"]);
 
 /** The controller accepts no longer list of skipped Services. */
 const reportedSkipsMax = 1_024;

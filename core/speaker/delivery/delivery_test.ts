@@ -145,6 +145,14 @@ const dropping =
   ({ address, macs }, by) =>
     by && (macs.length === 0 || pattern.test(address)) ? undefined : "answered";
 
+test("a late speaker takes a backlog of check results without a decision for each", () => {
+  const { speaker, start, service } = cluster();
+  start(...service(1));
+  const muchLater = { wallMs: 2e9, steadyMs: 60_000 };
+  expect(speaker.apply({ type: "check-results", id: 1, replies: [] }, muchLater)).toEqual([]);
+  expect(speaker.apply({ type: "tick" }, muchLater).map((action) => action.do)).toContain("send-checks");
+});
+
 describe("the sample", () => {
   test("goes to the node's MAC, and is compared with the other nodes; nothing is announced before its result", () => {
     const { speaker, start, play, last, service, network, facts } = cluster();
