@@ -66,8 +66,11 @@ export interface LinkOptions {
   signal: AbortSignal;
 }
 
-/** A request times out this long after the time for which the speaker may hold it. */
-const graceMs = 1_000;
+/**
+ * A request times out this long after the time for which the speaker may hold it. A speaker without spare CPU time answers
+ * seconds late, and each timeout makes it send its whole state again. Only requests for which somebody waits get the short time.
+ */
+const graceMs = { short: 1_000, long: 5_000 };
 /** The pause between two polls. Each answer is compared with the lists before it, so a large report is read less often. */
 const pauseMinMs = 100;
 const pauseMaxMs = 1_000;
@@ -100,7 +103,7 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
     let changed: SpeakerState | undefined;
     // Only a failed request or an unreadable answer is retried. An exception in what follows is a bug of the controller.
     try {
-      next = await poll(options, received, { waitSeconds, holdMs }, until);
+      next = await poll(options, received, { waitSeconds, holdMs, failures }, until);
       if (next !== received)
         next = { ...next, state: history.trim(next.state, next.isWhole, clock.steady()) };
       // A smaller version means that the speaker restarted.
@@ -143,7 +146,7 @@ function pauseAfter({ addresses = [], members }: SpeakerState, leastMs: number):
 async function poll(
   { podIP, fetch, clock, token }: LinkOptions,
   before: ReceivedState | undefined,
-  { waitSeconds, holdMs }: { waitSeconds: number; holdMs: number },
+  { waitSeconds, holdMs, failures }: { waitSeconds: number; holdMs: number; failures: number },
   until: readonly AbortSignal[],
 ): Promise<ReceivedState> {
   const after = before?.state.version;
@@ -151,7 +154,9 @@ async function poll(
   const query = after === undefined ? "" : `?after=${after}&wait=${waitSeconds}${hold}`;
   const bearer = await token();
   const limit = new AbortController();
-  const limitMs = (before ? Math.max(1, waitSeconds) : 0) * 1_000 + graceMs;
+  const isPatient = failures > 0 || waitSeconds === idleWaitSeconds;
+  const limitMs =
+    (before ? Math.max(1, waitSeconds) : 0) * 1_000 + (isPatient ? graceMs.long : graceMs.short);
   const cancel = clock.after(limitMs, () =>
     limit.abort(new Error(`it did not answer within ${limitMs / 1000} s`)),
   );

@@ -79,15 +79,22 @@ describe("pollSpeaker()", () => {
     expect(states).toHaveLength(2);
   });
 
-  test("a speaker without an answer counts as silent one second after the poll's limit", async () => {
+  test("a speaker without an answer counts as silent five seconds after the poll's limit", async () => {
     const { clock, problems } = follow([state(4), "never", "never"]);
-    await clock.advance(100 + 10_999);
+    await clock.advance(100 + 14_999);
     expect(problems).toEqual([]);
     await clock.advance(1);
-    expect(problems).toEqual(["it did not answer within 11 s"]);
-    // From now on it only checks whether the speaker is back.
-    await clock.advance(250 + 1_000);
-    expect(problems.at(-1)).toBe("it did not answer within 1 s");
+    expect(problems).toEqual(["it did not answer within 15 s"]);
+  });
+
+  test("a late speaker has five seconds for each retry, because each one asks for its whole state", async () => {
+    const { clock, problems, asked } = follow(["never", "never"]);
+    await clock.advance(1_000);
+    await clock.advance(250);
+    await clock.advance(4_000);
+    expect([problems, asked.length]).toEqual([["it did not answer within 1 s"], 2]);
+    await clock.advance(1_000);
+    expect(problems.at(-1)).toBe("it did not answer within 5 s");
   });
 
   test.each([
