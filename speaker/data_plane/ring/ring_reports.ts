@@ -5,7 +5,7 @@ import type { SteadyMs } from "#core/time/mod.ts";
 
 /** The minimum time between two reports. */
 const gapMs = 500;
-/** How often values that change all the time, such as round trips, are reported. */
+/** How often values that change all the time, such as round trips and local health, are reported. */
 const refreshMs = 10_000;
 
 /** Reports the heartbeat ring's state from the worker thread to the main thread, when it has changed and at a limited rate. */
@@ -14,8 +14,6 @@ export class RingReports {
   #lookedAt: SteadyMs = -Infinity;
   #reportedAt: SteadyMs = -Infinity;
   #reported = "";
-  /** Some node's local health (`awareness`) is above 0. It returns to 0 without a message of its own. */
-  #isRecovering = false;
 
   constructor(
     private readonly clock: TimeSource,
@@ -32,20 +30,17 @@ export class RingReports {
   }
 
   /**
-   * Notes a message that was sent or received. The messages of a healthy ring change only the values that are refreshed
-   * anyway.
+   * Notes a message that was sent or received. Heartbeats, probes and their answers change only the values that are
+   * refreshed anyway.
    */
   exchanged(message: RingMessage, now: SteadyMs): void {
-    if (!isRoutine(message) || this.#isRecovering || now - this.#reportedAt >= refreshMs) this.changed(now);
+    if (!routineKinds.has(message.kind) || now - this.#reportedAt >= refreshMs) this.changed(now);
   }
 
   /** Reports the state if it has changed, or if a refresh is due. Call it at {@link nextDeadline}. */
   look(state: RingState, now: SteadyMs): void {
     this.#dueAt = Infinity;
     this.#lookedAt = now;
-    this.#isRecovering =
-      state.awareness > 0 ||
-      state.members.some(({ node, awareness }) => awareness > 0 && state.targets.includes(node));
     const text = steadyPart(state);
     const isRefresh = text === this.#reported;
     if (isRefresh && now - this.#reportedAt < refreshMs) return;
@@ -56,13 +51,26 @@ export class RingReports {
   }
 }
 
-const routineKinds: ReadonlySet<RingMessage["kind"]> = new Set(["probe", "ack", "backups", "data"]);
+const routineKinds: ReadonlySet<RingMessage["kind"]> = new Set([
+  "beat",
+  "probe",
+  "probe-for",
+  "second-port",
+  "ack",
+  "backups",
+  "data",
+]);
 
-function isRoutine(message: RingMessage): boolean {
-  return message.kind === "beat" ? message.awareness === 0 : routineKinds.has(message.kind);
-}
-
-function steadyPart({ members, sent: _sent, received: _received, ...rest }: RingState): string {
-  const steady = members.map(({ roundTripMs: _trip, lateMs: _late, ...member }) => member);
+/** Local health changes each second on a node without spare CPU time, which can least afford a report of each change. */
+function steadyPart({
+  members,
+  sent: _sent,
+  received: _received,
+  awareness: _own,
+  ...rest
+}: RingState): string {
+  const steady = members.map(
+    ({ roundTripMs: _trip, lateMs: _late, awareness: _health, ...member }) => member,
+  );
   return JSON.stringify([rest, steady]);
 }
