@@ -39,7 +39,7 @@ const boot = Buffer.from(crypto.getRandomValues(new Uint8Array(6))).readUIntBE(0
 
 const features = new WorkerFeatures({ clock, report, socketsChanged: watch });
 const knownStandIns = new KnownStandIns();
-const ring = new RingDriver(options, boot, clock, reportOfRing, problems);
+const ring = new RingDriver(options, boot, clock, reportOfRing, problems, { socketsChanged: watch });
 const layer2 = new Layer2({
   clock,
   report,

@@ -38,6 +38,20 @@ test("an isolated node asks its gateway every 2 s, and stops after the answer", 
   expect(requests).toBe(10);
 });
 
+test("a node that is cut off but has a carrier soon asks its gateway only every 2 s", () => {
+  const world = new RingWorld({ seed: 1, names: nodes(3) });
+  let requests = 0;
+  world.run(3_000);
+  world.kill("node2", "node3");
+  world.gateway = () => {
+    requests++;
+    return "silent";
+  };
+  world.run(60_000);
+  expect(isIsolated(world)).toBe(true);
+  expect(requests).toBeWithin(30, 40);
+});
+
 test("a node without a default gateway is isolated until its carrier returns", () => {
   const world = isolatedWorld(2, 1_000);
   world.gateway = () => "absent";

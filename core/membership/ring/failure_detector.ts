@@ -173,7 +173,7 @@ export class GatewayStatus {
   }
 }
 
-/** How often an isolated node that monitors nobody asks its gateway. No failover waits for the answer. */
+/** How often a node asks its gateway while its isolation lasts. */
 const isolatedAskEveryMs = 2_000;
 
 /**
@@ -321,7 +321,8 @@ export class FailureDetector {
     this.#adopt(now);
     // If most monitored nodes are missing, it is more likely that this node is on the isolated side.
     const isInDoubt = this.overdueNodes(now).length * 2 > this.#monitored.length;
-    if (isInDoubt) this.gateway.ask(now);
+    const isLongIsolated = this.isIsolated && now - this.#isolatedAt >= longIsolationMs;
+    if (isInDoubt && !isLongIsolated) this.gateway.ask(now);
     else if (this.isIsolated) this.gateway.ask(now, isolatedAskEveryMs);
     if (this.#monitored.length > 0 || this.isIsolated) this.#judgeIsolation(now);
     const found: DetectedFailure[] = [];

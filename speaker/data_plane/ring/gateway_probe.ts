@@ -22,7 +22,7 @@ import {
   sendFrame,
   waitingFrames,
 } from "#io/mod.ts";
-import type { Timed } from "../loop.ts";
+import type { Source, Timed } from "../loop.ts";
 import type { Problems } from "../problems.ts";
 
 /** An interface on which the gateway can be asked. */
@@ -86,9 +86,7 @@ function isFrom(gateway: IpAddress, frame: Uint8Array, ownMac: Mac): boolean {
 const limitMs = 300;
 /** Requests are repeated, because one may be lost. */
 const repeatMs = 100;
-/** How often the sockets are read while a request is open, so that no descriptor has to join the loop. */
-const lookMs = 5;
-const framesPerLook = 64;
+const framesPerRead = 64;
 
 interface Open {
   readonly request: GatewayRequest;
@@ -105,13 +103,13 @@ export class GatewayProbe implements Timed {
   #links: readonly OwnLink[] = [];
   #open: Open[] = [];
   #endsAt: SteadyMs = Infinity;
-  #lookAt: SteadyMs = Infinity;
   #repeatAt: SteadyMs = Infinity;
 
   constructor(
     private readonly problems: Problems,
     private readonly answer: (answer: GatewayAnswer, now: SteadyMs) => void,
     private readonly gateways: () => readonly string[],
+    private readonly socketsChanged: () => void,
   ) {}
 
   setLinks(links: readonly OwnLink[]): void {
@@ -133,24 +131,34 @@ export class GatewayProbe implements Timed {
     else {
       this.#endsAt = now + limitMs;
       this.#repeat(now);
+      this.socketsChanged();
     }
   }
 
+  sources(): Source[] {
+    return this.#open.map(({ socket }) => ({ fd: socket.fd, serve: (now) => this.#read(now) }));
+  }
+
   nextDeadline(): SteadyMs {
-    return this.#open.length === 0 ? Infinity : Math.min(this.#lookAt, this.#endsAt);
+    return this.#open.length === 0 ? Infinity : Math.min(this.#repeatAt, this.#endsAt);
   }
 
   tick(now: SteadyMs): void {
-    if (this.#open.some(({ request, socket }) => waitingFrames(socket, framesPerLook).some(request.isAnswer)))
-      this.#end("confirms", now);
-    else if (now >= this.#endsAt) this.#end("silent", now);
-    else if (now >= this.#repeatAt) this.#repeat(now);
-    else this.#lookAt = now + lookMs;
+    // An answer that waits in a socket counts, however late this thread is.
+    this.#read(now);
+    if (this.#open.length === 0) return;
+    if (now >= this.#endsAt) this.#end("silent", now);
+    else this.#repeat(now);
   }
 
   close(): void {
     for (const { socket } of this.#open) socket.close();
     this.#open = [];
+  }
+
+  #read(now: SteadyMs): void {
+    if (this.#open.some(({ request, socket }) => waitingFrames(socket, framesPerRead).some(request.isAnswer)))
+      this.#end("confirms", now);
   }
 
   #start(link: OwnLink, request: GatewayRequest | undefined, now: SteadyMs): Open[] {
@@ -162,7 +170,6 @@ export class GatewayProbe implements Timed {
 
   #repeat(now: SteadyMs): void {
     this.#repeatAt = now + repeatMs;
-    this.#lookAt = now + lookMs;
     for (const { request, socket } of this.#open) {
       const errno = sendFrame(socket, request.frame);
       if (errno !== 0) this.problems.report(`Cannot ask the gateway: send: ${errnoName(errno)}`, now);
@@ -171,6 +178,7 @@ export class GatewayProbe implements Timed {
 
   #end(answer: GatewayAnswer, now: SteadyMs): void {
     this.close();
+    this.socketsChanged();
     this.answer(answer, now);
   }
 }

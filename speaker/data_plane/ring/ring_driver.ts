@@ -74,7 +74,7 @@ export class RingDriver implements Source, Timed {
     private readonly clock: TimeSource,
     private readonly report: (report: DataPlaneEvent) => void,
     private readonly problems: Problems,
-    { random = Math.random, gateways = defaultGateways } = {},
+    { random = Math.random, gateways = defaultGateways, socketsChanged = (): void => {} } = {},
   ) {
     const { node, heartbeatIntervalMs: intervalMs, heartbeatAddress, heartbeatPort, heartbeatKey } = options;
     this.#socket = new UdpSocket(heartbeatAddress, heartbeatPort);
@@ -93,7 +93,7 @@ export class RingDriver implements Source, Timed {
     });
     const answer = (each: GatewayAnswer, now: SteadyMs) =>
       this.#carryOut(this.#ring.gatewayAnswered(each, now), now);
-    this.#gateway = new GatewayProbe(problems, answer, gateways);
+    this.#gateway = new GatewayProbe(problems, answer, gateways, socketsChanged);
     this.#reports = new RingReports(clock, report);
   }
 
@@ -187,7 +187,8 @@ export class RingDriver implements Source, Timed {
 
   sources(): Source[] {
     const second = this.#second;
-    return second ? [this, { fd: second.fd, serve: (now) => this.serve(now, second) }] : [this];
+    const pings: Source[] = second ? [{ fd: second.fd, serve: (now) => this.serve(now, second) }] : [];
+    return [this, ...pings, ...this.#gateway.sources()];
   }
 
   serve(now: SteadyMs, socket: UdpSocket = this.#socket): void {
