@@ -58,9 +58,12 @@ interface DialedTcp {
   localAddress: string;
 }
 
-/** Interval of the first checks. A fast connect is noticed at once; a slow one costs 20 checks per second. */
+/**
+ * The first and the longest pause between two checks of a pending connection. A fast connect is noticed at once. The pause
+ * doubles, because a speaker keeps dialing each dead node and router for as long as the fault lasts.
+ */
 const firstLookMs = 1;
-const slowestLookMs = 50;
+const slowestLookMs = 500;
 
 /**
  * Connects with options that must be set before the SYN, which Bun does not support. It waits for the connection here,
@@ -155,7 +158,7 @@ async function connect(fd: number, peer: Endpoint, options: DialOptions): Promis
   const deadline = performance.now() + options.timeoutMs;
   for (let lookMs = firstLookMs; !isWritable(fd); lookMs = Math.min(lookMs * 2, slowestLookMs)) {
     if (performance.now() >= deadline) throw new SystemError(what, "connect", ETIMEDOUT);
-    await Bun.sleep(lookMs);
+    await Bun.sleep(Math.min(lookMs, Math.ceil(deadline - performance.now())));
     options.signal?.throwIfAborted();
   }
   const failure = getIntOption(fd, SOL_SOCKET, SO_ERROR, what);

@@ -16,8 +16,8 @@ import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } fr
 import type { ProvidedValues } from "../values.ts";
 import { firstPodOn } from "./pods.ts";
 
-/** The time between two TCP probes of a node that answers, of one that has just stopped answering, and of a dead one. */
-const probeEveryMs = { answering: 250, silent: 50, dead: 1_000 } as const;
+/** The time between two TCP probes of a node that answers, of one that has just stopped answering, and of one that stays silent. */
+const probeEveryMs = { answering: 250, silent: 50, staysSilent: 1_000 } as const;
 /** How long a node must leave probes unanswered to be dead. The time is short if its heartbeats have been missing all along. */
 const silenceMs = { afterHeartbeats: 150, alone: 500 } as const;
 /** A thread without CPU time sends no probes, so the time alone is no evidence. */
@@ -121,7 +121,10 @@ class DeadNodes {
     const others =
       probes > 0 || isDead ? [{ address, port: kubeletPort }, podOn(node, view) ?? []].flat() : [];
     if (asked.probes++ === 0) asked.silentSince = view.now.steadyMs;
-    asked.probeAt = view.now.steadyMs + (isDead ? probeEveryMs.dead : probeEveryMs.silent);
+    // An isolated speaker suspects all others for as long as the fault lasts, and never gets a verdict from the ring.
+    const staysSilent =
+      isDead || (probes >= probesMin && view.now.steadyMs >= asked.silentSince + silenceMs.alone);
+    asked.probeAt = view.now.steadyMs + (staysSilent ? probeEveryMs.staysSilent : probeEveryMs.silent);
     return { do: "ask-node", node, targets: [{ address, port: view.settings.memberlistPort }, ...others] };
   }
 }

@@ -35,6 +35,7 @@ class Node1 {
   /** Which of node3's ports answer. */
   open: number[] = [];
   asked = new Set<number>();
+  probes = 0;
   forgotten = [];
   wanted;
   /** The number of steered ports in each ruleset that the kernel got. */
@@ -63,6 +64,7 @@ class Node1 {
     for (const event of events)
       for (const action of this.speaker.apply(event, this.now)) {
         if (action.do === "delete-flows") this.forgotten.push(...action.flows);
+        if (action.do === "ask-node") this.probes++;
         for (const target of action.do === "ask-node" ? action.targets : []) {
           this.asked.add(target.port);
           if (this.open.includes(target.port))
@@ -128,6 +130,12 @@ test("with the ring's verdict, requests go to the other Pods, until the speaker 
   expect([node.lose().living, node.isNodeDead]).toEqual([others, true]);
   expect([...node.table.sets.get("dead_pods").elements.keys()]).toEqual(["10.0.0.1 . 10.244.3.5"]);
   expect([node.play(member("node3", "alive")).wait(0).table, node.isNodeDead]).toEqual([noTable, undefined]);
+});
+
+test("a suspect without a verdict is probed once a second, and is dead as soon as the verdict comes", () => {
+  const node = new Node1().wait(500).play({ type: "suspects", nodes: ["node3"] });
+  expect(node.wait(60_000).probes).toBeWithin(60, 75);
+  expect(node.play(member("node3", "dead")).wait(0).living).toEqual(others);
 });
 
 test("a speaker that does not watch the node needs 150 ms more", () => {
