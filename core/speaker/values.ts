@@ -67,6 +67,8 @@ export interface ProvidedValues {
   readonly nodeFacts: readonly NodeFacts[];
   /** The speakers that monitor this speaker's heartbeats. */
   readonly monitoringNodes: readonly string[];
+  /** The speakers whose main thread or `nft` was behind when they last sent their facts. */
+  readonly lateSpeakers: readonly string[];
   /** The speakers that this one monitors and that have missed two heartbeats. */
   readonly suspects: readonly string[];
   /** Whether this node hears neither the speakers that it monitors nor its gateway. */

@@ -29,7 +29,7 @@ const pathDelaysMax = 3;
 const renewEveryMs = 1_000;
 
 const inputs = {
-  needs: ["nodeFacts", "blockedPaths", "deadNodes", "isIsolated", "members"],
+  needs: ["nodeFacts", "blockedPaths", "deadNodes", "isIsolated", "members", "lateSpeakers"],
   consults: ["kernelAwaitedSince"],
 } as const satisfies Inputs;
 type HoldDownView = ViewOf<typeof inputs>;
@@ -101,7 +101,8 @@ class HoldDown {
     yield now < endsAt || isLate ? { do: "hold-resets" } : { do: "release-resets", changes };
   }
 
-  #followChanges({ nodeFacts, blockedPaths, deadNodes, isIsolated, members, now }: HoldDownView): void {
+  #followChanges(view: HoldDownView): void {
+    const { nodeFacts, blockedPaths, deadNodes, isIsolated, members, lateSpeakers, now } = view;
     const { delayMs } = this;
     // An isolated node cannot tell whether the others are gone, so it waits until it hears them again.
     this.#isIsolated = isIsolated && members.list().length > 0;
@@ -115,7 +116,7 @@ class HoldDown {
     } else if (!isEqual(paths, this.#paths)) this.#pathChanged(delayMs, now.steadyMs);
     this.#nodes = nodes;
     this.#paths = paths;
-    if (living.some(({ facts }) => facts?.isLate)) this.#lateAt = now.steadyMs;
+    if (living.some(({ name }) => lateSpeakers.includes(name))) this.#lateAt = now.steadyMs;
   }
 
   #pathChanged(delayMs: number, now: SteadyMs): void {

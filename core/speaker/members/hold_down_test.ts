@@ -7,7 +7,8 @@ function settling() {
   const part = holdDownPart.create({ settings: { netAdmin } });
   const at = (second: number, { isBlocked = false, hasSpeaker = true } = {}) => {
     const nodeFacts = [{ name: "node2", hasSpeaker, facts: { blockedPaths: isBlocked ? ["node3"] : [] } }];
-    part.decide({ nodeFacts, settings: { netAdmin }, now: { steadyMs: second * 1_000 } } as never).toArray();
+    const now = { steadyMs: second * 1_000 };
+    part.decide({ nodeFacts, lateSpeakers: [], settings: { netAdmin }, now } as never).toArray();
     return part.results().holdDownUntilMs / 1_000;
   };
   at(0);

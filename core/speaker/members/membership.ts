@@ -41,6 +41,7 @@ const provides = [
   "speakerReturns",
   "monitoringNodes",
   "suspects",
+  "lateSpeakers",
   "isIsolated",
   "isRingReady",
 ] as const;
@@ -61,6 +62,7 @@ class Membership {
   #factsDueAt: SteadyMs = Infinity;
   #speakerReturns = 0;
   #suspects: readonly string[] = [];
+  #lateSpeakers: readonly string[] = [];
   #isIsolated = false;
 
   constructor({ nodeName, isMemberlistDisabled }: SpeakerSettings) {
@@ -94,7 +96,10 @@ class Membership {
       const facts = decodeSpeakerFacts(bytes);
       if (typeof facts === "string")
         return [log("warn", "cannot read the facts of a speaker", { member: node, fault: facts })];
-      this.#reported.receive(node, facts);
+      // Most parts decide again when a node's facts change. Doing that for each lateness would make more speakers late.
+      const { isLate, ...lasting } = facts;
+      this.#lateSpeakers = [...this.#lateSpeakers.filter((each) => each !== node), ...(isLate ? [node] : [])];
+      this.#reported.receive(node, lasting);
       this.#reported.setStableAt(node, stableAt === undefined ? undefined : momentAt(stableAt, now).steadyMs);
     },
     "clock-set": () => {
@@ -112,6 +117,7 @@ class Membership {
       speakerReturns: this.#speakerReturns,
       monitoringNodes: watchers,
       suspects: this.#suspects,
+      lateSpeakers: this.#lateSpeakers,
       isIsolated: this.#isIsolated,
       isRingReady: this.#members.isSettled,
     };
@@ -205,7 +211,6 @@ function factsView({
   blockedPaths,
   networks,
   macs: _,
-  isLate: _isLate,
   ...rest
 }: SpeakerFacts): SpeakerFactsState {
   return {
