@@ -10,7 +10,6 @@ import type { Isolation } from "#core/l2/mod.ts";
 import { isLinkLocal, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { log } from "../events.ts";
-import { heartbeatCardOf } from "../heartbeat_card.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 
 /** The gateway is asked like a node, under a name that no node can have. */
@@ -21,7 +20,7 @@ const askEveryMs = 5_000;
 const answerWithinMs = 500;
 
 const inputs = {
-  needs: ["members", "config", "deadNodes", "reported", "isIsolated", "interfaces"],
+  needs: ["members", "config", "deadNodes", "reported", "isIsolated"],
   consults: ["defaultGateways"],
 } as const satisfies Inputs;
 type IsolationView = ViewOf<typeof inputs>;
@@ -78,7 +77,7 @@ class IsolationCheck {
   #find(view: IsolationView): Isolation | undefined {
     const { members, deadNodes, reported, tables } = view;
     const lost = members.list().filter(({ state }) => state !== "left");
-    const isGatewayUnreachable = isUnplugged(view) || (askedGateways(view).length > 0 && !this.#hasAnswer);
+    const isGatewayUnreachable = isCutOff(view) || (askedGateways(view).length > 0 && !this.#hasAnswer);
     // The network works, and only speakers are gone. With IPVS their nodes' kernels may answer ARP.
     if (!isGatewayUnreachable && !lost.every(({ node }) => deadNodes.has(node))) return undefined;
     // A speaker that has started during the fault has no facts of the others.
@@ -109,16 +108,18 @@ function askedGateways({ defaultGateways, settings }: IsolationView): string[] {
   });
 }
 
-/** Without a carrier on its heartbeats' card, a node declares no other node dead. It may still answer on a second card. */
-function isUnplugged(view: IsolationView): boolean {
-  if (!view.isIsolated || heartbeatCardOf(view)?.hasCarrier) return false;
-  return view.members.list().some(({ state, by }) => state === "alive" && by === "ring");
+/**
+ * A node that hears neither heartbeats nor its gateway declares no other node dead until memberlist does. That takes seconds, and
+ * minutes on a node without spare CPU time. Meanwhile the node may still answer on a second card.
+ */
+function isCutOff({ isIsolated, members }: IsolationView): boolean {
+  return isIsolated && members.list().some(({ state, by }) => state === "alive" && by === "ring");
 }
 
 function isAlone(view: IsolationView): boolean {
   const { members, config } = view;
   if (config.l2Advertisements.length === 0) return false;
-  if (isUnplugged(view)) return true;
+  if (isCutOff(view)) return true;
   const others = members.list();
   return others.some(({ state }) => state === "dead") && !others.some(({ node }) => members.isAlive(node));
 }
