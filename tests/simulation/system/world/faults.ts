@@ -111,11 +111,11 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
       (direction !== "in" && nodes.includes(from.name)) || (direction !== "out" && nodes.includes(to.name));
     const firewall = { udpPort: ringPort, isCut };
     lan.firewalls.add(firewall);
-    // Only the start and the end excuse anything.
-    disturbances.add(["members", "links"], ringGivesUpMs);
+    // Only the start and the end excuse anything. An address that an election extension has placed then moves without a handover.
+    disturbances.add(["members", "links", "incidents"], ringGivesUpMs);
     await Bun.sleep(forMs);
     lan.firewalls.delete(firewall);
-    disturbances.add(["members"]);
+    disturbances.add(["members", "incidents"]);
   },
   async "source-guard"({ lan }, { from, to }, last) {
     const drops: Cut = (a, b) => from.includes(a.name) && to.includes(b.name);
