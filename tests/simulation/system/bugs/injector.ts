@@ -182,8 +182,13 @@ export class Injector {
     const outer = this.#current;
     this.#current = run;
     try {
-      this.#throwIfDue(run, this.#entry(run, name));
-      return work();
+      const entry = this.#entry(run, name);
+      // Only a feature can close its own sockets, so its cleanup throws at its end.
+      const isCleanup = name === "close()";
+      if (!isCleanup) this.#throwIfDue(run, entry);
+      const result = work();
+      if (isCleanup) this.#throwIfDue(run, entry);
+      return result;
     } finally {
       this.#current = outer;
     }
