@@ -66,7 +66,7 @@ export async function onArm64Node(cluster: Cluster, script: string): Promise<str
   return output.slice(0, -"status 0\n".length);
 }
 
-/** They are unpacked into `.tools` instead of installed, so that the shorter runs need not download them. */
+/** Unpacks Debian packages into `.tools`. They are not installed, so that the shorter runs need not download them. */
 function debianPackages(architecture: string, ...names: string[]): Promise<string> {
   const { suite } = debianRelease;
   return downloaded(`debian-${suite}-${names[0]}-${architecture}`, (into) => {
