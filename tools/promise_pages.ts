@@ -31,7 +31,7 @@ const words = {
     none: "None",
     evicted: "Those to the evicted Pods",
     "between-subnets": "Over BGP, those that the router moves to a node in another subnet",
-    times: `\`metallb status\` names the faulty node within ${reportedSeconds} s. After ${quietSeconds} s, no address moves any more. The last column says whether the writes to the API server also stop by then.`,
+    times: `\`metallb status\` names the faulty node within ${reportedSeconds} s. After ${quietSeconds} s, no address moves any more, except when [flap damping](layer2.md#flap-damping) ends. The last column says whether the writes to the API server also stop by then.`,
   },
   ko: {
     faults: ["장애", "레이어 2", "BGP", "노드의 파드", "쓰기 중단"],
@@ -46,7 +46,7 @@ const words = {
     none: "없음",
     evicted: "축출된 파드로 가는 연결",
     "between-subnets": "BGP에서 라우터가 다른 서브넷의 노드로 옮기는 연결",
-    times: `\`metallb status\`는 ${reportedSeconds}초 안에 장애가 난 노드를 알려 줍니다. ${quietSeconds}초가 지나면 주소가 더 이상 이동하지 않습니다. 마지막 열은 그때까지 API 서버에 대한 쓰기도 멈추는지를 나타냅니다.`,
+    times: `\`metallb status\`는 ${reportedSeconds}초 안에 장애가 난 노드를 알려 줍니다. ${quietSeconds}초가 지나면 [플랩 감쇠](layer2.md#플랩-감쇠)가 끝날 때를 빼고는 주소가 더 이상 이동하지 않습니다. 마지막 열은 그때까지 API 서버에 대한 쓰기도 멈추는지를 나타냅니다.`,
   },
 } as const;
 
