@@ -68,7 +68,8 @@ export interface LinkOptions {
 
 /**
  * A request times out this long after the time for which the speaker may hold it. A speaker without spare CPU time answers
- * seconds late, and each timeout makes it send its whole state again. Only requests for which somebody waits get the short time.
+ * seconds late, and each timeout makes it send its whole state again. The short time applies to the first
+ * request, to requests while a console is open, and to a speaker that the others have reported as failed.
  */
 const graceMs = { short: 1_000, long: 5_000 };
 /** The pause between two polls. Each answer is compared with the lists before it, so a large report is read less often. */
