@@ -11,8 +11,11 @@ export const sourcePortCount = 16;
 export const replyWithinMs = 250;
 /** The limit of packets in flight. It bounds what other speakers can make this one send. */
 const openMax = 512;
-/** The limit of timeouts in one tick. Each sends a reset, while the thread's other work waits. */
-const endsPerTick = 32;
+/**
+ * The sender goes on sending for at most this long after its caller's `now`, because heartbeats and BFD wait meanwhile. On a node
+ * without spare CPU time, a single packet can take that long.
+ */
+const sendingMaxMs = 5;
 /** This many packets for one destination are sent only after an earlier one got no answer. */
 const burstMin = 4;
 /** A reset that the checked node generates itself arrives with this TTL or a higher one. */
@@ -48,7 +51,15 @@ interface PacketInFlight {
   readonly destination: Destination;
   readonly counts: ReplyCounts;
   readonly pending: PendingRun;
-  readonly endsAt: SteadyMs;
+  /** Infinity until the packet has been sent. */
+  endsAt: SteadyMs;
+}
+
+/** A segment that waits for its turn. `packet` is absent for a reset. */
+interface Unsent {
+  readonly segment: Segment;
+  readonly source: Source;
+  readonly packet?: PacketInFlight;
 }
 
 /**
@@ -58,6 +69,8 @@ interface PacketInFlight {
 export class Sender {
   /** The packets in flight, oldest first, by the sequence number that a reply repeats. */
   readonly #open = new Map<number, PacketInFlight>();
+  readonly #unsent: Unsent[] = [];
+  #sentAt: SteadyMs = -Infinity;
   #portTurn = 0;
   #renewedAt: SteadyMs = -Infinity;
 
@@ -65,6 +78,11 @@ export class Sender {
     private readonly links: SenderLinks,
     private readonly random: () => number,
   ) {}
+
+  /** Whether segments wait for the next {@link tick}. */
+  get isSending(): boolean {
+    return this.#unsent.length > 0;
+  }
 
   /**
    * Sends the packets. Calls `done` with the reply counts for each entry of `all`, once every packet has a reply or has
@@ -79,6 +97,7 @@ export class Sender {
     const pending: PendingRun = { replies: [], done, open: 0 };
     for (const packets of all) pending.replies.push(this.#start(packets, pending));
     if (pending.open === 0) done(pending.replies, now);
+    this.#sendSome(now);
   }
 
   receive(reply: Segment, now: SteadyMs): void {
@@ -97,17 +116,31 @@ export class Sender {
     const isForwarded = destination.macs.length > 0 && (reply.hops ?? linuxTtl) < linuxTtl;
     if (kind === "refused" && segment.flags === tcpFlag.syn && isForwarded) counts.isClosed = true;
     this.#end(key, found, now);
+    this.#sendSome(now);
   }
 
   nextDeadline(): SteadyMs {
+    if (this.isSending) return this.#sentAt;
     for (const { endsAt } of this.#open.values()) return endsAt;
     return Infinity;
   }
 
   /** Ends the packets that have timed out. Call {@link receive} for all waiting replies first, or they count as lost. */
   tick(now: SteadyMs): void {
-    for (const [key, open] of this.#open.entries().take(endsPerTick))
-      if (open.endsAt <= now) this.#end(key, open, now);
+    for (const [key, open] of this.#open) {
+      if (open.endsAt > now) break;
+      this.#end(key, open, now);
+    }
+    this.#sendSome(now);
+  }
+
+  #sendSome(now: SteadyMs): void {
+    while (this.#sentAt - now < sendingMaxMs) {
+      const next = this.#unsent.shift();
+      if (!next) return;
+      this.#sentAt = this.links.send(next.segment, next.source);
+      if (next.packet) next.packet.endsAt = this.#sentAt + replyWithinMs;
+    }
   }
 
   #start({ destination, syns, acks }: CheckPackets, pending: PendingRun): ReplyCounts {
@@ -131,8 +164,9 @@ export class Sender {
         flags: isSyn ? tcpFlag.syn : tcpFlag.ack,
         hops: destination.isRouter && hopLimit + 1,
       };
-      const endsAt = this.links.send(segment, source) + replyWithinMs;
-      this.#open.set(key, { segment, source, destination, counts, pending, endsAt });
+      const packet = { segment, source, destination, counts, pending, endsAt: Infinity };
+      this.#open.set(key, packet);
+      this.#unsent.push({ segment, source, packet });
       pending.open++;
     }
     this.#portTurn += counts.sent;
@@ -156,7 +190,8 @@ export class Sender {
   #end(key: number, { segment, source, pending }: PacketInFlight, now: SteadyMs): void {
     const wasOpen = this.#open.delete(key);
     assert(wasOpen && pending.open > 0, "each try ends once");
-    this.links.send({ ...segment, sequence: key, acknowledgment: 0, flags: tcpFlag.reset }, source);
+    const reset = { ...segment, sequence: key, acknowledgment: 0, flags: tcpFlag.reset };
+    this.#unsent.push({ segment: reset, source });
     if (--pending.open === 0) pending.done(pending.replies, now);
   }
 

@@ -36,7 +36,7 @@ function sending(syns: number, acks: number, to = destination, sentAt = 0) {
       1,
     );
   };
-  return { sender, sent, results, reply };
+  return { sender, sent, results, reply, links };
 }
 
 describe("Sender", () => {
@@ -54,16 +54,33 @@ describe("Sender", () => {
     expect(decodeDelivery(bytes.slice(0, -1)).replies).toEqual([counts]);
   });
 
-  test("many tries without an answer are reset over several ticks", () => {
-    const { sender, sent } = sending(0, 0);
+  test.each([
+    [0.125, 40],
+    [30, 1],
+  ])("if a segment takes %d ms, one call sends at most %d", (segmentMs, most) => {
+    const { sender, sent, links } = sending(0, 0);
+    let now = 0;
+    links.send = (segment) => {
+      sent.push(segment);
+      now += segmentMs;
+      return now;
+    };
     const all = [1, 2, 3, 4, 5].map((port) => ({ destination: { ...destination, port }, syns: 16, acks: 0 }));
-    sender.run(all, 0, () => {});
-    const resets = [1, 2, 3].map(() => {
-      sent.length = 0;
-      sender.tick(replyWithinMs);
-      return sent.length;
-    });
-    expect([resets, sender.nextDeadline()]).toEqual([[32, 32, 16], Infinity]);
+    const results = [];
+    sender.run(all, now, (replies) => results.push(...replies));
+    const counts = [sent.length];
+    while (sender.nextDeadline() < Infinity) {
+      const before = sent.length;
+      now = Math.max(now, sender.nextDeadline());
+      sender.tick(now);
+      counts.push(sent.length - before);
+    }
+    expect(Math.max(...counts)).toBe(most);
+    expect(sent.map(({ flags }) => flags)).toEqual([
+      ...Array(80).fill(tcpFlag.syn),
+      ...Array(80).fill(tcpFlag.reset),
+    ]);
+    expect(results.map((each) => each.sent)).toEqual([16, 16, 16, 16, 16]);
   });
 
   test("counts each kind of reply once, and resets every try", () => {

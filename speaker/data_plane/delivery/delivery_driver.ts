@@ -101,6 +101,7 @@ export class DeliveryDriver implements WorkerFeature {
     if (this.sender.nextDeadline() <= now) this.sockets.readBacklog(now);
     this.sender.tick(now);
     this.#waiting = this.#waiting.filter(([, askedAt]) => now - askedAt < waitMaxMs);
+    if (this.sender.isSending) return;
     for (const [packets, , done] of this.#waiting.splice(0, 1)) this.sender.run(packets, now, done);
     if (this.sender.nextDeadline() === Infinity) this.sockets.rest();
   }
