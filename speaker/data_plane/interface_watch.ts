@@ -36,12 +36,14 @@ export class InterfaceWatch implements Source, Timed {
   /** The routes of each interface. No event reports them, so they are read at each rescan. */
   #routes: ReturnType<typeof linkRoutes> = new Map();
 
+  /** `keepUp` is called between the parts of a rescan, each of which takes about 5 ms on a node with a hundred Pods. */
   constructor(
     excluded: readonly string[],
     now: SteadyMs,
     private readonly report: (report: DataPlaneEvent) => void,
     private readonly changed: (usable: UsableLink[], all: Link[]) => void,
     private readonly rescanMs: number = defaultRescanMs,
+    private readonly keepUp: () => void = () => {},
   ) {
     this.#excluded = compileExclusions(excluded);
     this.#nextRescanAt = now;
@@ -80,6 +82,7 @@ export class InterfaceWatch implements Source, Timed {
   /** Lists all interfaces again. The netlink socket is reused, because the process may have run out of file descriptors. */
   tick(now: SteadyMs): void {
     const { events, failure } = this.#monitor.list();
+    this.keepUp();
     if (failure === undefined) this.#rebuild(events, now);
     else this.#retryLater(events, failure, now);
   }
@@ -93,15 +96,17 @@ export class InterfaceWatch implements Source, Timed {
   }
 
   #rebuild(events: readonly LinkEvent[], now: SteadyMs): void {
+    this.#routes = linkRoutes();
+    this.keepUp();
     // Any interface may have been deleted and created again, even with the same name and index.
     if (this.#hasLostEvents) this.changed([], []);
     this.#hasLostEvents = false;
     this.#failures = 0;
     this.#nextRescanAt = now + this.rescanMs;
-    this.#routes = linkRoutes();
     this.#table = new LinkTable();
     for (const event of events) this.#table.apply(event);
     this.#reportChange();
+    this.keepUp();
     this.#reportKernelAnswers();
   }
 

@@ -1,4 +1,4 @@
-/* The event loop of the data-plane worker thread, and the two interfaces by which the worker's components join it. */
+/* The event loop of the data-plane worker thread, and the interfaces by which the worker's components join it. */
 import type { TimeSource } from "#clock/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { PollSet } from "#io/mod.ts";
@@ -21,9 +21,20 @@ export interface Timed {
   readonly slackMs?: number;
 }
 
+/** A component whose peers take its silence for a failure of this node, such as BFD. Its sources must not block. */
+export interface Urgent extends Timed {
+  sources(): readonly Source[];
+}
+
+/** A turn is slow if it has not read the urgent components' sockets for this long. */
+const slowTurnMs = 10;
+
 /**
  * Blocks the thread in poll(2) until a descriptor is readable or the nearest deadline is reached. Each turn reads first and
  * then handles deadlines, so that a speaker whose heartbeat waits in a socket is not considered unreachable.
+ *
+ * On a node without spare CPU time, a turn that computes for 15 ms can last a second. The urgent components therefore also run
+ * between the steps of a slow turn, and wait for one step instead of all.
  */
 export class Loop {
   readonly #poll = new PollSet();
@@ -33,11 +44,14 @@ export class Loop {
   isRunning = true;
   /** The next wake-up. It is known after a turn in which no deadline was reached. */
   #wakeAt: SteadyMs | undefined;
+  /** When the loop last looked at the sockets of the urgent components. */
+  #readAt: SteadyMs = 0;
 
-  /** `woken` is called at the start of each turn, before anything is read. */
+  /** `urgent` is a subset of `timed`. `woken` is called each time before the loop reads what has arrived. */
   constructor(
     private readonly clock: TimeSource,
     private readonly timed: readonly Timed[],
+    private readonly urgent: readonly Urgent[] = [],
     private readonly woken: (now: SteadyMs) => void = () => {},
   ) {}
 
@@ -68,9 +82,23 @@ export class Loop {
 
   /** Handles what {@link wait} has waited for. */
   turn(): void {
-    this.woken(this.clock.steady());
+    this.#readAt = this.clock.steady();
+    this.woken(this.#readAt);
     this.#serve();
     this.#tick();
+  }
+
+  /** Runs the urgent components if the turn is slow, and returns the time. A long step also calls it between its parts. */
+  keepUp(): SteadyMs {
+    const now = this.clock.steady();
+    if (now - this.#readAt < slowTurnMs || !this.isRunning) return now;
+    this.#readAt = now;
+    this.woken(now);
+    for (const urgent of this.urgent) {
+      for (const source of urgent.sources()) source.serve(now);
+      if (urgent.nextDeadline() <= now) urgent.tick(now);
+    }
+    return now;
   }
 
   stop(): void {
@@ -89,18 +117,22 @@ export class Loop {
    * are then skipped.
    */
   #serve(): void {
-    const now = this.clock.steady();
-    for (let index = 0; index < this.#sources.length && !this.#isStale && this.isRunning; index++)
-      if (this.#poll.isReady(index)) this.#sources[index]?.serve(now);
+    let now = this.#readAt;
+    for (let index = 0; index < this.#sources.length && !this.#isStale && this.isRunning; index++) {
+      if (!this.#poll.isReady(index)) continue;
+      this.#sources[index]?.serve(now);
+      now = this.keepUp();
+    }
   }
 
   #tick(): void {
-    const now = this.clock.steady();
+    let now = this.keepUp();
     let wakeAt: SteadyMs | undefined = Infinity;
     for (const timed of this.timed) {
       const deadline = timed.nextDeadline();
       if (deadline <= now) {
         timed.tick(now);
+        now = this.keepUp();
         wakeAt = undefined;
       } else if (wakeAt !== undefined && deadline < wakeAt)
         wakeAt = Math.min(wakeAt, deadline + (timed.slackMs ?? 0));

@@ -82,3 +82,33 @@ test("Loop handles a deadline with slack in the turn of a later one, without a w
   loop.turn();
   expect(expiredAt).toEqual([3, 3]);
 });
+
+test.each([
+  [1, ["step", "step", "step"]],
+  [200, ["step", "read", "step", "read", "send at 400", "step", "read"]],
+])(
+  "Loop runs an urgent component between steps of %d ms only if they make the turn slow",
+  (stepMs, expected) => {
+    const done: string[] = [];
+    let now = 0;
+    let sendAt = 300;
+    const urgent = {
+      sources: () => [{ fd: -1, serve: () => done.push("read") }],
+      nextDeadline: () => sendAt,
+      tick: (at) => {
+        done.push(`send at ${at}`);
+        sendAt = at + 300;
+      },
+    };
+    const step = {
+      nextDeadline: () => 0,
+      tick: () => {
+        done.push("step");
+        now += stepMs;
+      },
+    };
+    const loop = new Loop({ steady: () => now, now: () => 0 }, [urgent, step, step, step], [urgent]);
+    loop.turn();
+    expect(done).toEqual(expected);
+  },
+);

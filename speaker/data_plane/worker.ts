@@ -71,7 +71,7 @@ facts.set({ hasNetAdmin, knowsEgress: hasNetAdmin, knowsRounds: hasNetAdmin, dra
 ring.onFlaps = (count, now) => facts.setFlaps(count, { wallMs: clock.now(), steadyMs: now });
 const bfd = new BfdSessions(clock, report, problems, watch);
 const bgpKeepalives = new BgpKeepalives();
-const interfaces = new InterfaceWatch(
+const interfaces: InterfaceWatch = new InterfaceWatch(
   options.excludedInterfaces,
   clock.steady(),
   (each) => {
@@ -87,6 +87,7 @@ const interfaces = new InterfaceWatch(
     watch();
   },
   options.rescanMs,
+  () => loop.keepUp(),
 );
 const commands = { fd: bell.fd, serve: readCommands };
 const ending = new Ending(
@@ -103,7 +104,7 @@ const { delivery, standIns, networks, resetHold } = addOptionalFeatures(features
   goOnLeaving,
 });
 const timed = [ring, interfaces, layer2, bfd, bgpKeepalives, ...features.timed(), outbox, ending];
-const loop = new Loop(clock, timed, (now) => {
+const loop = new Loop(clock, timed, [bfd, ring], (now) => {
   if (ring.core.isOverdue(now)) layer2.resume(now);
   const moment = { wallMs: clock.now(), steadyMs: now };
   if (!wallOffset.follow(moment)) return;
