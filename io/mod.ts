@@ -47,7 +47,7 @@ export {
   linkRoutes,
 } from "./routes.ts";
 export { signalToRules } from "./rule_signal.ts";
-export { preferShortSlices, threadUserMs } from "./scheduling.ts";
+export { lowerOtherThreads, preferShortSlices, threadUserMs } from "./scheduling.ts";
 export { allowSharedPort } from "./shared_port.ts";
 export type { Endpoint } from "./sockaddr.ts";
 export { hasIndex, interfaceIndex, isReadable, muteSocket, tcpEnds, tcpUnacknowledged } from "./socket.ts";

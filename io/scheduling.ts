@@ -1,3 +1,6 @@
+import { readdirSync, readlinkSync } from "node:fs";
+import { getPriority, setPriority } from "node:os";
+import { basename } from "node:path";
 import { libc } from "./libc.ts";
 import { MemoryBlock } from "./memory.ts";
 
@@ -27,6 +30,27 @@ export function preferShortSlices(): void {
   view.setUint32(8, SCHED_FLAG_RESET_ON_FORK, true);
   view.setUint32(24, sliceNs, true);
   libc().syscall(call.set, 0, pointer, 0, 0);
+}
+
+/** A thread with this much more niceness gets a tenth of the CPU time for which it competes with another. */
+const lowerByNice = 10;
+const niceMax = 19;
+
+/**
+ * Lowers the priority of the process's other threads, and so of the threads and programs that they start later. Unlike raising
+ * this thread's priority, that needs no privilege. Call it only in a container. The kernel divides the CPU time between
+ * containers first, so the other threads then yield to this one, but not to other programs.
+ */
+export function lowerOtherThreads(): void {
+  const own = basename(readlinkSync("/proc/thread-self"));
+  const nice = Math.min(getPriority() + lowerByNice, niceMax);
+  for (const thread of readdirSync("/proc/self/task")) {
+    try {
+      if (thread !== own) setPriority(Number(thread), nice);
+    } catch {
+      // The thread has ended since it was listed, or a seccomp profile forbids the call. The speaker works without it.
+    }
+  }
 }
 
 /** Returns the CPU time of this thread's own code. The kernel's is left out, because it grows when the node is short of memory. */

@@ -37,6 +37,7 @@ export async function openDataPlane(
     excludedInterfaces: excluded.patterns,
     drainsOnCordon: options.netAdmin?.drainsOnCordon || undefined,
     hasNetAdmin: options.netAdmin && true,
+    isInPod: !options.kubeconfig && process.env.KUBERNETES_SERVICE_HOST !== undefined,
   });
 }
 

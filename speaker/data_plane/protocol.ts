@@ -67,6 +67,8 @@ export interface WorkerOptions {
   /** Regular expressions for the interfaces on which nothing is announced (metallb-excludel2). */
   excludedInterfaces: string[];
   hasNetAdmin?: true;
+  /** The speaker runs in a Pod, so its threads share that container's CPU time with no other program. */
+  isInPod?: boolean;
   /** The interval between listings of all interfaces. The default is 10 s. */
   rescanMs?: number;
 }

@@ -13,7 +13,7 @@ import { decodeDelivery, deliveryTopic } from "#core/delivery/mod.ts";
 import { defaultGratuitousTiming } from "#core/l2/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import { type SteadyMs, WallOffset } from "#core/time/mod.ts";
-import { EventFd, preferShortSlices } from "#io/mod.ts";
+import { EventFd, lowerOtherThreads, preferShortSlices } from "#io/mod.ts";
 import { BgpKeepalives } from "../keepalives/mod.ts";
 import { BfdSessions } from "./bfd/sessions.ts";
 import { Ending } from "./ending.ts";
@@ -152,6 +152,8 @@ const handlers: {
 };
 
 preferShortSlices();
+// On a full node, the main thread and the compiler would otherwise leave this thread a third of the speaker's CPU time.
+if (options.isInPod) lowerOtherThreads();
 watch();
 report({ type: "ready" });
 loop.run();

@@ -27,6 +27,7 @@ export const signalToRules: typeof real.signalToRules = (priority) => {
   const isHold = priority === resetSignals.hold;
   currentProcess().host.holdsResetsUntilMs = isHold ? performance.now() + resetHoldMaxMs : 0;
 };
+export const lowerOtherThreads = (): void => {};
 export const preferShortSlices = (): void => {};
 /** Simulated code takes no time. */
 export const threadUserMs = (): number => 0;
