@@ -17,8 +17,11 @@ import type { ProvidedValues } from "../values.ts";
 import { beyondFairShare } from "./fair_share.ts";
 import { canBeSteered, type ServiceWithPods, steeredPorts } from "./steered_ports.ts";
 
-/** kube-proxy may still choose a Pod for this long after Kubernetes has stopped listing it as ready. */
-const proxyLagMs = 5_000;
+/**
+ * kube-proxy may still choose a Pod for this long after Kubernetes has stopped listing it as ready. It usually needs a second, but
+ * it often has no CPU request, so it is the first to starve on a busy node.
+ */
+const proxyLagMs = 15_000;
 /**
  * How long the rules outlast the hold-down. A Pod that the controller sets NotReady leaves the endpoints before its
  * connections are reset, and TCP retransmits after 6 and 13 s.

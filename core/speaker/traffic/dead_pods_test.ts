@@ -176,7 +176,7 @@ test("a node that boots counts as dead until the proxy has forgotten its old Pod
   const node = new Node1().lose();
   node.open = [7946];
   node.wait(20_000).play(endpoints(slice(["node1", "node2"])));
-  expect([node.wait(4_900).living, node.wait(1_200).isNodeDead]).toEqual([others, undefined]);
+  expect([node.wait(14_900).living, node.wait(1_200).isNodeDead]).toEqual([others, undefined]);
 });
 
 test("a speaker that starts leaves its predecessor's rules until it knows as much", () => {
@@ -189,12 +189,13 @@ test("the rules outlast Kubernetes' own verdict by the proxy's lag, and follow t
     .lose()
     .wait(50_000)
     .play(endpoints(slice(["node1"])));
-  expect([node.wait(4_900).living, node.wait(200).table]).toEqual([[others[0]], noTable]);
+  expect([node.wait(14_900).living, node.wait(200).table]).toEqual([[others[0]], noTable]);
 });
 
 test("the rules of a Pod that is marked at once stay until its connections are reset", () => {
-  const node = new Node1().lose().play(endpoints(slice(["node1"])));
-  expect([node.wait(14_000).living, node.wait(2_000).table]).toEqual([[others[0]], noTable]);
+  const node = new Node1([], { netAdmin: { ...netAdmin, resetDelayMs: 20_000 } });
+  node.lose().play(endpoints(slice(["node1"])));
+  expect([node.wait(29_000).living, node.wait(2_000).table]).toEqual([[others[0]], noTable]);
 });
 
 test("a named port has the number of each slice", () => {
