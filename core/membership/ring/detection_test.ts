@@ -142,6 +142,14 @@ describe("a member that memberlist has lost", () => {
     expect([own.member("node2")?.state, own.ring.state(own.now).hasSilentTarget]).toEqual(["dead", false]);
   });
 
+  test("is not reported dead to the others by a node that receives nothing", () => {
+    const own = afterSilence(0, 3, "silent");
+    own.run(2_000, []);
+    own.do(own.ring.setGone(["node2"], own.now));
+    own.run(2_000, []);
+    expect([own.member("node2")?.state, own.receivers("verdict")]).toEqual(["dead", []]);
+  });
+
   test("stays alive for a monitoring node without a carrier", () => {
     const own = afterSilence(0, 2, "silent");
     own.do(own.ring.setCarrier(false, own.now));

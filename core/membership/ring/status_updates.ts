@@ -173,7 +173,7 @@ export class StatusUpdates {
 
   /**
    * Publishes the deaths that this node has detected: to the dead node's backup nodes first, then locally, then to all
-   * members.
+   * members. An isolated node tells nobody. Either nobody is left to tell, or this node only cannot receive, and is wrong.
    */
   publish(failures: readonly DetectedFailure[], isIsolated: boolean, now: SteadyMs): void {
     if (failures.length === 0) return;
@@ -181,7 +181,7 @@ export class StatusUpdates {
     const reports = failures.flatMap(({ member, silentMs }) => {
       const statuses = this.roster.reportsOf(member, silentMs).map((each) => deathOf(member, each, now));
       for (const backup of member.backups.map((id) => this.roster.byId(id)))
-        if (backup?.isAlive && !fallen.has(backup))
+        if (backup?.isAlive && !fallen.has(backup) && !isIsolated)
           this.outbox.send(backup, { kind: "verdict", arc: undefined, statuses });
       return statuses;
     });
@@ -194,7 +194,7 @@ export class StatusUpdates {
       if (status) this.set(member, deathOf(member, status, now), now, silentMs, isIsolated);
       this.#note({ at: now, node, by: this.self.node, accusers, hasWitness, silentMs: Math.round(silentMs) });
     }
-    this.dissemination.spread(reports);
+    if (!isIsolated) this.dissemination.spread(reports);
   }
 
   #note(verdict: Verdict): void {
