@@ -176,8 +176,8 @@ describe("Ring", () => {
       expect(states(asked)).toEqual([]);
       expect(sent(asked)).toEqual(["verdict to node3"]);
       if (!isListed) own.setPeers(peers("node2"), 720);
-      expect(states(own.tick(809))).toEqual([]);
-      expect(states(own.tick(811))).toEqual(isListed ? ["node3 dead"] : []);
+      expect(states(own.tick(1_309))).toEqual([]);
+      expect(states(own.tick(1_311))).toEqual(isListed ? ["node3 dead"] : []);
     }
   });
 

@@ -106,7 +106,7 @@ export class StatusUpdates {
       this.#unconfirmedDeaths.delete(member);
       member.unconfirmedDeath = undefined;
       const isListed = this.roster.isListed(member);
-      if (!unconfirmedDeath || !isListed || member.heardAt > unconfirmedDeath.until - this.#waitMs())
+      if (!unconfirmedDeath || !isListed || member.heardAt > unconfirmedDeath.until - this.timing.silenceMs)
         continue;
       this.set(member, unconfirmedDeath.status, now, unconfirmedDeath.silentMs);
       this.dissemination.spreadAt(member.id, now + this.timing.intervalMs);
@@ -217,13 +217,9 @@ export class StatusUpdates {
     return member.lostAt.filter((at) => now - at < flapWindowMs).length;
   }
 
-  #waitMs(): number {
-    return 2 * this.timing.verifyMs;
-  }
-
-  /** Gives a member that was reported dead the time to refute it. */
+  /** Gives a member that was reported dead as much time to refute that as it has for a heartbeat, because it may be short of CPU time. */
   #ask(member: Member, status: MemberStatus, silentMs: number, now: SteadyMs): void {
-    member.unconfirmedDeath = { status, silentMs, until: now + this.#waitMs() };
+    member.unconfirmedDeath = { status, silentMs, until: now + this.timing.silenceMs };
     this.#unconfirmedDeaths.add(member);
     const { id } = member;
     const report = { id, ...status, factsVersion: member.facts?.version ?? 0, silentMs };

@@ -32,20 +32,21 @@ describe("a reported death", () => {
     ]);
   });
 
-  test("otherwise counts after the member had 100 ms to refute it, and is then spread", () => {
+  test("otherwise counts after the member had four intervals to refute it, and is then spread", () => {
     const own = reported(199);
     own.receive("node3", verdictOf(death));
     expect(own.sent("verdict")).toMatchObject([{ to: "node2", statuses: [{ ...death, factsVersion: 5 }] }]);
-    own.run(250, ["node3"]);
-    expect(own.changes()).toEqual(["node2 dead at 1299"]);
-    expect(own.times("verdict", "node3")).toEqual([1_399]);
+    own.gateway = "silent";
+    own.run(550, ["node3"]);
+    expect(own.changes()).toEqual(["node2 dead at 1599"]);
+    expect(own.times("verdict", "node3")).toEqual([1_699]);
   });
 
-  test.each([10, 11])("is dropped after a heartbeat with incarnation %d", (incarnation) => {
+  test.each([10, 11])("is dropped after a late heartbeat with incarnation %d", (incarnation) => {
     const own = reported(50);
-    own.run(10);
+    own.run(300, ["node3"]);
     own.beat("node2", { incarnation });
-    own.run(200, ["node3"]);
+    own.run(300, ["node3"]);
     expect(own.changes()).toEqual([]);
   });
 
