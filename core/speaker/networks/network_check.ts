@@ -9,7 +9,6 @@ import { type PrefixText, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { NetworkPlan } from "../data_plane.ts";
 import { log } from "../events.ts";
-import { heartbeatCardOf } from "../heartbeat_card.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import { type Attachment, attachmentsOf } from "./attachments.ts";
 import { NetworkVerdict } from "./verdict.ts";
@@ -122,8 +121,11 @@ class NetworkCheck {
     const lastingMs = isUnplugged ? factsMs : noticeMs;
     // A node that has never worked in the subnet has no connections to lose.
     const confirmMs = verdict.hasWorked ? Math.max(lastingMs, view.takeoverDelayMs) : factsMs;
+    const heartbeatCard = view.interfaces?.find(({ addresses }) =>
+      addresses.includes(view.settings.memberlistAddress),
+    );
     // A node that the heartbeats do not reach has only outdated results of the others, and the ring moves its addresses anyway.
-    const isAlone = view.isIsolated || (isUnplugged && card === heartbeatCardOf(view)?.name);
+    const isAlone = view.isIsolated || (isUnplugged && card === heartbeatCard?.name);
     const cardFaults = this.#states.flatMap(
       (each) => (hasAddress && each.interface === card && each.gateway !== "none" && each.fault) || [],
     );
