@@ -16,6 +16,8 @@ export interface FaultPromise {
   readonly bgp: number;
   /** The seconds until the other nodes avoid the node's Pods, if the fault is on the way to them. */
   readonly pods: number;
+  /** Whether the node's speaker may stay alive, and hand its layer 2 addresses over. The next node first installs its forwarding rules. */
+  readonly handsOver?: boolean;
   /** Whether BGP sessions and check results keep changing, so that their status objects are written again and again. */
   readonly keepsWriting?: boolean;
 }
@@ -45,12 +47,14 @@ export const faultPromises = {
   "no-vlan": {
     fault: { en: "A switch port leaves its VLAN.", ko: "스위치 포트가 VLAN에서 빠집니다." },
     layer2: 15,
+    handsOver: true,
     bgp: 1,
     pods: 2,
   },
   "cannot-send": {
     fault: { en: "A card receives, but cannot send.", ko: "카드가 수신은 하지만 송신하지 못합니다." },
     layer2: 15,
+    handsOver: true,
     bgp: 1,
     pods: 2,
   },
@@ -63,12 +67,14 @@ export const faultPromises = {
   "no-gateway": {
     fault: { en: "A node cannot reach its gateway.", ko: "노드가 게이트웨이에 도달하지 못합니다." },
     layer2: 15,
+    handsOver: true,
     bgp: 1,
     pods: never,
   },
   "packet-loss": {
     fault: { en: "A card loses 30% of its packets.", ko: "카드가 패킷의 30%를 잃습니다." },
     layer2: 40,
+    handsOver: true,
     bgp: never,
     pods: never,
     keepsWriting: true,
@@ -98,6 +104,9 @@ export type FaultName = keyof typeof faultPromises;
  * 50m. Announcing an address or a route takes less CPU time than changing the nftables rules, which avoid a node's Pods.
  */
 export const fullNodeSeconds = { announcement: 4, rules: 12 } as const;
+
+/** Planned work fails no request if an evicted Pod keeps serving for this many seconds. */
+export const servingSeconds = { idle: 5, full: 25 } as const;
 
 /** `metallb status` names a faulty node within this time. The node may have run the controller, or the only one. */
 export const reportedSeconds = 75;

@@ -27,14 +27,15 @@ function promisedSeconds({ shape, router }: Network, fault: Fault & Round, servi
   if (!couldBeServed(shape, service, fault.nodes)) return Infinity;
   const hitsFirstCard = !fault.card || fault.card.name === "eth0";
   const row = fault.name === "cannot-receive" && !hitsFirstCard ? "no-vlan" : fault.name;
-  const { layer2, bgp, pods } = faultPromises[row];
+  const { layer2, bgp, pods, handsOver } = faultPromises[row];
   // Within one subnet, the nodes reach each other's Pods without the gateway.
   const hitsPods = hitsFirstCard && (fault.name !== "no-gateway" || racksOf(shape).length > 1);
   const until = (work: keyof typeof fullNodeSeconds, seconds: number): number =>
     fault.hasFullNodes && seconds > 0 ? seconds + fullNodeSeconds[work] : seconds;
   const untilPodsAvoided = service.policy === "Cluster" && hitsPods ? until("rules", pods) : 0;
+  const waitsForRules = service.isServedFromAll || handsOver;
   if (service.protocol === "layer2")
-    return Math.max(until(service.isServedFromAll ? "rules" : "announcement", layer2), untilPodsAvoided);
+    return Math.max(until(waitsForRules ? "rules" : "announcement", layer2), untilPodsAvoided);
   if (!hitsFirstCard) return 0;
   const detection = router.hasBfd ? 1 : holdSeconds;
   return Math.max(until("announcement", bgp * detection), untilPodsAvoided);

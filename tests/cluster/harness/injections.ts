@@ -113,7 +113,7 @@ export async function stallMainThread(cluster: Cluster, node: NodeName): Promise
 
 /**
  * Runs busy loops in the cgroup of the node's web server, for at most 15 minutes, or until that Pod ends. Returns the function that
- * ends them.
+ * ends them. Meanwhile, that Pod has the file `/full`.
  */
 export async function fillNode(cluster: Cluster, node: NodeName): Promise<() => Promise<unknown>> {
   const script = `set -e
@@ -122,8 +122,8 @@ export async function fillNode(cluster: Cluster, node: NodeName): Promise<() => 
     for _ in $(seq $((2 * $(nproc)))); do
       nsenter --target $(pgrep -ox nginx) --pid setsid -f timeout 900 sh -c 'while [ -e /run/full ]; do :; done' &>/dev/null </dev/null
     done`;
-  await onNode(cluster, node, `touch /run/full; ${script}`);
-  return () => onNode(cluster, node, "rm -f /run/full");
+  await onNode(cluster, node, `touch /run/full /proc/$(pgrep -ox nginx)/root/full; ${script}`);
+  return () => onNode(cluster, node, "rm -f /run/full /proc/$(pgrep -ox nginx)/root/full");
 }
 
 export function kill(

@@ -1,5 +1,6 @@
 /** The real cluster as the site of the rounds in tests/lasting. */
 import { availableParallelism } from "node:os";
+import { servingSeconds } from "#tools/promises.ts";
 import { callersOf } from "../../bench/kubernetes/callers.ts";
 import { Installed } from "../../bench/kubernetes/installed.ts";
 import type { Program } from "../../bench/kubernetes/programs.ts";
@@ -30,6 +31,9 @@ const connectionsPerService = 20;
  * used would meet the limit "Reused source ports" of docs/internals/how_connections.md, which `bun run bench source_ports` measures.
  */
 const heldPorts = { first: 10_000, count: 20_000 };
+/** An evicted Pod keeps serving for as long as the manual advises. */
+const serveOn = `if [ -e /full ]; then sleep ${servingSeconds.full}; else sleep ${servingSeconds.idle}; fi`;
+const lifecycle = { preStop: { exec: { command: ["/bin/sh", "-c", serveOn] } } };
 const emptyReport = { services: { reachable: 0 }, problems: [] };
 
 /**
@@ -67,7 +71,7 @@ export class ClusterSite implements Site {
     const resources = { requests: { cpu: `${workloadMillicores(clusterCount * nodesOf(shape).length)}m` } };
     const objects = [
       ...objectsOf(shape, router, asns),
-      ...nodesOf(shape).map((node) => drainable(node, "web", { resources })),
+      ...nodesOf(shape).map((node) => drainable(node, "web", { resources, lifecycle })),
     ];
     const addresses = servicesOf(shape).map(({ address }) => address);
     const installed = await Installed.start(program, objects, addresses, {
