@@ -7,7 +7,9 @@ import { parsePrefix } from "#core/net/mod.ts";
 import { DeliveryDriver } from "#speaker/data_plane/delivery/delivery_driver.ts";
 
 const [link, packets] = process.argv.slice(2).map((text) => JSON.parse(text));
-const now = () => performance.now();
+/** The clock stands still until the pause, so that all tries leave in one tick, and no reply is read before it. */
+let nowMs = 0;
+const now = () => nowMs;
 const driver = new DeliveryDriver({
   messenger: { send: (_node, _topic, bytes) => console.log(JSON.stringify(decodeDelivery(bytes))) },
   socketsChanged() {},
@@ -17,4 +19,5 @@ driver.sockets.setLinks([{ ...link, connected: link.connected.map(parsePrefix) }
 driver.receive("node2", { kind: "check", number: 1, packets }, now());
 driver.tick(now());
 Bun.sleepSync(2 * replyWithinMs);
+nowMs += 2 * replyWithinMs;
 driver.tick(now());
