@@ -309,13 +309,6 @@ export class Announcements {
     );
   }
 
-  /** Whether the node will go on serving the address. Unlike in {@link isServedBy}, a terminating Pod does not count. */
-  staysServedBy(address: string, node: string): boolean {
-    return [...this.#groups.holdersOf(address)].every(
-      (key) => !this.#mayBeLocal(key) || isReadyOn(this.known(key).endpoints, node),
-    );
-  }
-
   /** The addresses that the node announced last, and that have no announcer now. */
   *orphansOf(node: string): Generator<string> {
     for (const key of this.#groups.services()) {

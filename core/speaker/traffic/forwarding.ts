@@ -24,13 +24,13 @@ import { type Handlers, hasNetAdmin, type Inputs, optionalPart, type ViewOf, typ
 import type { SpeakerSettings } from "../settings.ts";
 import type { ProvidedValues } from "../values.ts";
 import { OpenPorts } from "./open_ports.ts";
-import { restartLimitMs, rulesLimitMs, udpLearningMs, unservedRulesLimitMs } from "./times.ts";
+import { restartLimitMs, rulesLimitMs, udpLearningMs } from "./times.ts";
 
 /** An address whose announcement waits for a path probe and for its rules. */
 interface DelayedAddress {
   /** The node that still serves the address. */
   readonly from: string;
-  readonly sinceMs: SteadyMs;
+  readonly untilMs: SteadyMs;
   /** The number of the first ruleset that has the address's rules. It is undefined while the path is being probed. */
   ruleset?: number;
 }
@@ -147,9 +147,11 @@ class Forwarding {
     this.usedGateways = new Set(this.#gatewaysOfMoves(view));
     this.#update(isCountedChanged ? [...this.#counted] : this.#rules.counted, view);
     yield* this.#release(view);
-    this.#decideAt = Math.min(...this.#stopped.values()) + restartLimitMs;
-    for (const [address, delayed] of this.#delayed)
-      this.#decideAt = Math.min(this.#decideAt, endOfDelay(address, delayed, view));
+    const [first] = this.#delayed.values();
+    this.#decideAt = Math.min(
+      first?.untilMs ?? Infinity,
+      Math.min(...this.#stopped.values()) + restartLimitMs,
+    );
   }
 
   /** The number of addresses whose traffic is counted. */
@@ -225,7 +227,7 @@ class Forwarding {
     announcers.announced(address, from, now);
     announcers.announced(address, this.#node, now);
     if (from !== this.#node && !this.#delayed.has(address))
-      this.#delayed.set(address, { from, sinceMs: now });
+      this.#delayed.set(address, { from, untilMs: now + rulesLimitMs });
   }
 
   /** Continues the forwarding for a move that happened before this speaker started. */
@@ -318,8 +320,8 @@ class Forwarding {
     for (const [address, delayed] of this.#delayed)
       if (!this.#mustWait(address, delayed, view)) this.#delayed.delete(address);
     const { size } = this.#delayed;
-    for (const [address, delayed] of this.#delayed)
-      if (endOfDelay(address, delayed, view) <= view.now.steadyMs) this.#delayed.delete(address);
+    for (const [address, { untilMs }] of this.#delayed)
+      if (untilMs <= view.now.steadyMs) this.#delayed.delete(address);
     if (this.#delayed.size < size)
       yield log("warn", "nft takes too long; announcing without its rules may cut connections");
   }
@@ -336,10 +338,6 @@ class Forwarding {
     }
     return delayed.ruleset > (this.#rulesetNumbers.get(view.applied?.state ?? {}) ?? 0);
   }
-}
-
-function endOfDelay(address: string, { from, sinceMs }: DelayedAddress, view: ForwardingView): SteadyMs {
-  return sinceMs + (view.announcements.staysServedBy(address, from) ? rulesLimitMs : unservedRulesLimitMs);
 }
 
 function isElected(address: string, { announcements }: ForwardingView): boolean {

@@ -9,7 +9,7 @@ import { type AddressRule, trafficTables } from "#core/traffic/mod.ts";
 import type { SpeakerAction, SpeakerEvent } from "../events.ts";
 import { netAdmin, testSpeaker } from "../testing/mod.ts";
 import { bypassedAfterMs } from "./bypass.ts";
-import { restartLimitMs, rulesLimitMs, udpLearningMs, unservedRulesLimitMs } from "./times.ts";
+import { restartLimitMs, rulesLimitMs, udpLearningMs } from "./times.ts";
 
 const address = "10.0.0.1";
 const service = "default/web";
@@ -153,14 +153,6 @@ describe("a planned move", () => {
   test("is announced although nft hangs", () => {
     const node = taking();
     expect([node.wait(rulesLimitMs - 1).isAnswering, node.wait(1).isAnswering]).toEqual([false, true]);
-  });
-
-  test("waits less for nft when the old node's Pod is evicted", () => {
-    const evicted = endpoints(...names);
-    evicted.endpoints[1].isTerminating = true;
-    const node = taking().wait(500).play(evicted);
-    expect(node.wait(unservedRulesLimitMs - 501).isAnswering).toBe(false);
-    expect(node.wait(1).isAnswering).toBe(true);
   });
 
   test("stops waiting when the old speaker fails, and passing on when its node is dead", () => {

@@ -8,10 +8,5 @@ export const restartLimitMs = 30_000;
  * for which the old announcing node keeps answering in a handover.
  */
 export const rulesLimitMs = 5_000;
-/**
- * A move waits only this long if the old node has no ready Pod for the address, as in a drain. New connections fail there as soon
- * as the evicted Pod stops, and the rules would only protect the connections to that Pod.
- */
-export const unservedRulesLimitMs = 2_000;
 /** Only UDP flows that send within this time after a change are forwarded, so that later flows depend on no other node. */
 export const udpLearningMs = 10_000;
