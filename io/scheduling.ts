@@ -32,7 +32,7 @@ export function preferShortSlices(): void {
   libc().syscall(call.set, 0, pointer, 0, 0);
 }
 
-/** A thread with this much more niceness gets a tenth of the CPU time for which it competes with another. */
+/** A thread whose nice value is this much higher gets a tenth of the CPU time when the two compete. */
 const lowerByNice = 10;
 const niceMax = 19;
 
@@ -42,14 +42,23 @@ const niceMax = 19;
  * containers first, so the other threads then yield to this one, but not to other programs.
  */
 export function lowerOtherThreads(): void {
-  const own = basename(readlinkSync("/proc/thread-self"));
   const nice = Math.min(getPriority() + lowerByNice, niceMax);
-  for (const thread of readdirSync("/proc/self/task")) {
+  for (const thread of otherThreads()) {
     try {
-      if (thread !== own) setPriority(Number(thread), nice);
+      setPriority(thread, nice);
     } catch {
       // The thread has ended since it was listed, or a seccomp profile forbids the call. The speaker works without it.
     }
+  }
+}
+
+/** Returns the IDs of the process's other threads, or none if the container may not read them in /proc. */
+function otherThreads(): number[] {
+  try {
+    const own = basename(readlinkSync("/proc/thread-self"));
+    return readdirSync("/proc/self/task").flatMap((thread) => (thread === own ? [] : Number(thread)));
+  } catch {
+    return [];
   }
 }
 
