@@ -173,7 +173,8 @@ export class StatusUpdates {
 
   /**
    * Publishes the deaths that this node has detected: to the dead node's backup nodes first, then locally, then to all
-   * members. An isolated node tells nobody. Either nobody is left to tell, or this node only cannot receive, and is wrong.
+   * members. An isolated node tells nobody, because it may merely be unable to receive. If it is right, the other members learn
+   * of the deaths when they compare their states with it.
    */
   publish(failures: readonly DetectedFailure[], isIsolated: boolean, now: SteadyMs): void {
     if (failures.length === 0) return;
