@@ -47,8 +47,11 @@ export async function downloaded(
   try {
     await download(unfinished);
     renameSync(unfinished, directory);
-    return directory;
+  } catch (error) {
+    // Another build may have filled the folder in the meantime.
+    if (!existsSync(directory)) throw error;
   } finally {
     rmSync(unfinished, { recursive: true, force: true });
   }
+  return directory;
 }
