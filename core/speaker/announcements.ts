@@ -70,6 +70,8 @@ interface Sources {
   readonly nodeFacts?: readonly NodeFacts[];
   /** Whether this node is drained, and withdraws the routes that other nodes announce too. */
   readonly withdrawsRoutes?: boolean;
+  /** Whether the caches are complete, so that an endpoint which arrives now is a new one. */
+  readonly isSynced?: boolean;
 }
 
 /** The result of {@link Announcements.decide}. */
@@ -131,7 +133,7 @@ export class Announcements {
   readonly #formerAddresses = new Set<string>();
   #nodes: readonly NodeFacts[] = [];
   #nodeAddresses = new NodeAddresses([]);
-  #hasDecided = false;
+  #isSynced = false;
   #withdrawsRoutes = false;
 
   constructor(
@@ -155,7 +157,9 @@ export class Announcements {
     config,
     nodeFacts,
     withdrawsRoutes = this.#withdrawsRoutes,
+    isSynced = this.#isSynced,
   }: Sources): void {
+    this.#isSynced = isSynced;
     this.#source = services;
     const changed = services.changedSince(this.#sourceRevision) ?? [
       ...this.#known.keys(),
@@ -438,7 +442,6 @@ export class Announcements {
     const layer2 = this.#layer2.decide(this.#undecided, this.#formerAddresses);
     this.#undecided.clear();
     this.#formerAddresses.clear();
-    this.#hasDecided = true;
     this.#dropSkipped();
     return { ...layer2, routes };
   }
@@ -533,7 +536,7 @@ export class Announcements {
   /** Requires a proxy check for the first endpoint on this node, unless the endpoint existed when the speaker started. */
   #updateProxyCheck(key: string, before: readonly EndpointView[], after: readonly EndpointView[]): void {
     const { node, checksProxy = false } = this.#options;
-    if (!checksProxy || !this.#hasDecided || !this.#mayBeLocal(key)) return;
+    if (!checksProxy || !this.#isSynced || !this.#mayBeLocal(key)) return;
     if (!isServedOn(after, node)) this.#proxyWaits.drop(key);
     else if (!isServedOn(before, node) && isReadyOn(after, node)) this.#proxyWaits.require(key);
   }

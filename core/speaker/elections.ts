@@ -20,7 +20,7 @@ const pauseMaxMs = 250;
 
 const inputs = {
   needs: ["config", "nodeFacts", "bgpDrain", "phase"],
-  consults: ["services", "members"],
+  consults: ["services", "members", "isSynced"],
 } as const satisfies Inputs;
 type ElectionsView = ViewOf<typeof inputs>;
 
@@ -60,7 +60,7 @@ class Elections {
 
   readonly handles: Handlers<ElectionsView> = {
     service: (_, { services }) => this.#announcements.follow({ services }),
-    endpoints: (_, { services }) => this.#announcements.follow({ services }),
+    endpoints: (_, { services, isSynced }) => this.#announcements.follow({ services, isSynced }),
     incumbent: (_, { services }) => this.#announcements.follow({ services }),
     "l2-status": (event, { phase }) => {
       if (phase === "waiting") this.#earlyStatuses.push(event);

@@ -231,7 +231,10 @@ describe("a node takes traffic once kube-proxy there serves the new endpoint", (
       speaker.setService("default/web", view("web", policy));
     }
     endpoints(ready(third));
-    for (const speaker of speakers.values()) speaker.decide(momentOf(0));
+    for (const speaker of speakers.values()) {
+      speaker.follow({ isSynced: true });
+      speaker.decide(momentOf(0));
+    }
     return { at, endpoints };
   };
   const placeAt = (speaker: LoneAnnouncements) =>

@@ -81,6 +81,22 @@ describe("Speaker", () => {
     ]);
   });
 
+  test.each([
+    ["before the caches are complete", false],
+    ["while the speaker waits for the other speakers", true],
+  ])("a local endpoint that becomes ready %s waits for kube-proxy: %p", (_, waits) => {
+    const { play } = listed();
+    const local = view("web", { ingress: [address], externalTrafficPolicy: "Local" });
+    const endpoints = [{ addresses: ["10.244.0.2"], nodeName: "node1", canServe: true }];
+    const events: SpeakerEvent[] = [{ type: "endpoints", service, endpoints }, { type: "synced" }];
+    play({ type: "service", service, view: local }, ...(waits ? events.toReversed() : events));
+
+    const answers = (event: SpeakerEvent) =>
+      only("answer", play(event, { type: "tick" })).some(({ addresses }) => addresses.length > 0);
+    expect(answers(settled)).toBe(!waits);
+    expect(answers({ type: "proxy-check", service, result: "serves" })).toBe(waits);
+  });
+
   test("has no deadline at rest, and none after it was stopped", () => {
     const { speaker, play } = announcing();
     expect(speaker.nextDeadline(now)).toBe(Infinity);
