@@ -22,6 +22,7 @@ import { essentialPart, type Handlers, type Inputs, type ViewOf, type Yields } f
 import type { SpeakerSettings } from "../settings.ts";
 import type { ProvidedValues } from "../values.ts";
 import type { KnownAddresses } from "./addresses.ts";
+import { AssignedEvents } from "./assigned_events.ts";
 import { addressesOn, askedLink, nodeMacs } from "./other_hosts.ts";
 import { ProxyArpCheck } from "./proxy_arp_check.ts";
 import { type Layer2Outcome, Layer2Records } from "./records.ts";
@@ -29,8 +30,6 @@ import { SpeakerMacs } from "./speaker_macs.ts";
 
 type AddressEvent = readonly [address: string, event: Layer2Event];
 
-/** The timestamps of Kubernetes events have whole seconds, and this node's event must be newer than the other node's. */
-const eventStepMs = 1_000;
 /** fe80::/10 (RFC 4291 §2.4): announcements over IPv6 come from such an address. */
 const linkLocalText = /^fe[89ab][0-9a-f]:/;
 
@@ -65,13 +64,7 @@ class Layer2Announcer {
   #recorded = 0;
   /** Handovers end one by one, even if there are thousands. The data plane gets one command for all of them. */
   #areOrdersChanged = false;
-  /** Services for which a `nodeAssigned` event was written. */
-  readonly #assigned = new Set<string>();
-  /** The assigned Services that another node has announced since, for example during a short outage of this one. */
-  readonly #displaced = new Set<string>();
-  /** The displaced Services that are back. Their `nodeAssigned` event is written again at `#reassignAt`. */
-  readonly #regained = new Set<string>();
-  #reassignAt: SteadyMs = Infinity;
+  readonly #assignedEvents: AssignedEvents;
   readonly #macs = new SpeakerMacs();
 
   constructor(
@@ -79,6 +72,7 @@ class Layer2Announcer {
     private readonly addresses: KnownAddresses,
   ) {
     this.#node = nodeName;
+    this.#assignedEvents = new AssignedEvents(nodeName);
     this.records = new Layer2Records(nodeName, { isRecordOnly: recordOnly, addresses });
   }
 
@@ -103,15 +97,8 @@ class Layer2Announcer {
       this.#lossesReported++;
       this.#lostNodes.add(node);
     },
-    // This is the only way in which a node that was isolated learns that another node replaced it.
-    incumbent: ({ service, node }, { now }) => {
-      if (node === undefined || !this.#assigned.has(service)) return;
-      if (node !== this.#node) this.#displaced.add(service);
-      else if (this.#displaced.delete(service)) {
-        this.#regained.add(service);
-        this.#reassignAt = now.steadyMs + eventStepMs;
-      }
-    },
+    incumbent: ({ service, node }, { now }) =>
+      this.#assignedEvents.incumbentChanged(service, node, now.steadyMs),
     service: (event, view) => this.#annotated(event, view),
   };
 
@@ -133,7 +120,7 @@ class Layer2Announcer {
 
   nextDeadline(): SteadyMs {
     const hasWork = this.#areOrdersChanged || this.#lostNodes.size > 0;
-    return hasWork ? -Infinity : Math.min(this.records.nextDeadline(), this.#reassignAt);
+    return hasWork ? -Infinity : Math.min(this.records.nextDeadline(), this.#assignedEvents.nextDeadline());
   }
 
   *decide(view: Layer2View): Yields {
@@ -142,7 +129,7 @@ class Layer2Announcer {
     if (this.#lostNodes.size > 0 && this.#lossesDecided === this.#lossesReported)
       yield* this.#findOrphans(view);
     if (this.records.nextDeadline() <= now.steadyMs) yield* this.#report(this.records.tick(now), view);
-    if (this.#reassignAt <= now.steadyMs) yield* this.#reassign();
+    yield* this.#assignedEvents.tick(now.steadyMs);
     for (const node of this.#absentNodes) if (members.isAlive(node)) this.#speakerBack(node);
     if (this.#macs.excuseLiving((node) => members.isAlive(node))) yield* this.#macsChanged(view);
     const changes = view.takeChanged("decision") ? view.decision.layer2 : [];
@@ -253,24 +240,16 @@ class Layer2Announcer {
     if (addresses.length > 0) yield { do: "announce-again", addresses };
   }
 
-  *#reassign(): Yields {
-    for (const service of this.#regained.difference(this.#displaced))
-      yield { do: "report-assigned", service, protocol: "layer2" };
-    this.#regained.clear();
-    this.#reassignAt = Infinity;
-  }
-
   /** Updates the ServiceL2Status and writes MetalLB's event. */
   *#writeStatus(service: string, view: Layer2View): Yields {
     const addresses = this.records.ofService(service);
-    if (!addresses.some(({ state, standIn }) => state === "announced" && !standIn))
-      for (const services of [this.#assigned, this.#displaced, this.#regained]) services.delete(service);
-    else if (!this.#assigned.has(service)) {
-      this.#assigned.add(service);
-      // After a restart the speaker finds that it announced the Service before.
-      if (view.announcements.incumbentOf(service) !== this.#node)
-        yield { do: "report-assigned", service, protocol: "layer2" };
-    }
+    if (addresses.some(({ state, standIn }) => state === "announced" && !standIn))
+      yield* this.#assignedEvents.announces(
+        service,
+        view.announcements.incumbentOf(service),
+        view.now.steadyMs,
+      );
+    else this.#assignedEvents.stopsAnnouncing(service);
     yield { do: "write-l2-status", service, addresses };
   }
 
