@@ -65,11 +65,15 @@ async function provideObjects(objects: readonly KubeObject[], restored: Set<stri
   const present = new Map(
     listed.filter(({ metadata }) => !metadata.ownerReferences).map((object) => [keyOf(object), object]),
   );
+  const outdated = [...present.values()].filter((object) => mustDelete(object, wanted.get(keyOf(object))));
   const changes = {
-    delete: [...present.values()].filter((object) => !wanted.has(keyOf(object))),
-    replace: [...wanted].flatMap(([key, object]) =>
-      present.has(key) && !restored.has(key) && differs(present.get(key), object) ? object : [],
-    ),
+    delete: outdated,
+    replace: [...wanted].flatMap(([key, object]) => {
+      const stored = present.get(key);
+      return stored && !outdated.includes(stored) && !restored.has(key) && differs(stored, object)
+        ? object
+        : [];
+    }),
     create: [...wanted].flatMap(([key, object]) => (present.has(key) ? [] : object)),
   };
   const refusals: unknown[] = [];
@@ -115,6 +119,12 @@ function withHash(object: KubeObject): KubeObject {
     [hashKey]: Bun.hash(JSON.stringify(object)).toString(36),
   };
   return { ...object, metadata: { ...object.metadata, annotations } };
+}
+
+/** A Service that another file has declared is created anew, because an update cannot change all its fields, such as `ipFamilies`. */
+function mustDelete({ kind, metadata }: KubeObject, wanted: KubeObject | undefined): boolean {
+  if (wanted === undefined) return true;
+  return kind === "Service" && metadata.annotations?.[hashKey] !== wanted.metadata.annotations[hashKey];
 }
 
 /** Another file has declared it, or a test has written to it. The second may stay true after it is restored. */
