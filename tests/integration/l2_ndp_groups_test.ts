@@ -144,7 +144,8 @@ describe.skipIf(skipReason !== undefined)(`NDP groups${skipReason ? `: ${skipRea
     const prefix = "ff0200000000000000000001ff08";
     // The kernel joins a group for the link-local address, which ends like the MAC. With a random MAC, that group would
     // have the prefix that this test counts in one of 256 runs.
-    lab.lan.ip("node1", "link", "set", "eth0", "down", "address", "02:00:00:00:00:77");
+    const mac = "02:00:00:00:00:77";
+    lab.lan.ip("node1", "link", "set", "eth0", "down", "address", mac);
     lab.lan.ip("node1", "link", "set", "eth0", "up");
     const node = await lab.start("node1");
     const addresses = Array.from({ length: 3_400 }, (_, index) => `fd77::8:${(index + 1).toString(16)}`);
@@ -152,12 +153,12 @@ describe.skipIf(skipReason !== undefined)(`NDP groups${skipReason ? `: ${skipRea
     await node.until("announced", ({ address }) => address === addresses.at(-1));
     const joined = () => lab.lan.groups("node1").filter((group) => group.startsWith(prefix));
     await eventually("all groups are joined", () => joined().length === 3_400, limitMs);
-    expect(lab.lan.ndisc6("client", addresses[0] ?? "")).toHaveLength(1);
-    expect(lab.lan.ndisc6("client", addresses.at(-1) ?? "")).toHaveLength(1);
+    await lab.answersWith(mac, addresses[0]);
+    await lab.answersWith(mac, addresses.at(-1));
     node.own(...addresses.slice(1, 3_000));
     await eventually("what is given up is left", () => joined().length === 2_999, limitMs);
     expect(lab.lan.ndisc6("client", addresses[0] ?? "")).toEqual([]);
-    expect(lab.lan.ndisc6("client", addresses[2_999] ?? "")).toHaveLength(1);
+    await lab.answersWith(mac, addresses[2_999]);
     expect(node.reports.filter(({ type }) => type === "problem")).toEqual([]);
   });
 });

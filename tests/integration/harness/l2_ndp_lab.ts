@@ -43,8 +43,11 @@ export class L2NdpLab {
   }
 
   /** Repeats requests until exactly this MAC answers. */
-  async answersWith(mac: string): Promise<void> {
-    await eventually(`only ${mac} answers for ${vip}`, () => this.lan.ndisc6("client", vip).join() === mac);
+  async answersWith(mac: string, address = vip): Promise<void> {
+    await eventually(
+      `only ${mac} answers for ${address}`,
+      () => this.lan.ndisc6("client", address).join() === mac,
+    );
   }
 
   linkLocal(name: string): string {
