@@ -19,14 +19,18 @@ const peer = (more = {}) => ({
   ...metallb("BGPPeer", "own", { myASN: 64500, peerASN: 64501, peerAddress: "192.168.1.1", ...more }),
   apiVersion: "metallb.io/v1beta2",
 });
+/** The network check keeps an address off a node that lacks its subnet, unless that node announces on more than four interfaces. */
+const manyCards = "for n in 1 2; do ip link add card$n up type veth peer port$n; ip link set port$n up; done";
 const secondSubnet = {
   client: "ip address add 10.20.0.1/24 dev eth0",
   node2: "ip address add 10.20.0.2/24 dev eth0",
+  node1: manyCards,
+  node3: manyCards,
 };
 const strict =
   "ip link add other up type veth peer other2; ip link set other2 up; ip route replace default dev other; sysctl -w net.ipv4.conf.eth0.rp_filter=1";
 const undo =
-  "ip address flush dev eth0 to 10.20.0.0/24; sysctl -w net.ipv4.conf.eth0.rp_filter=0; ip link delete other && ip route add default via 192.168.1.1; true";
+  "ip address flush dev eth0 to 10.20.0.0/24; sysctl -w net.ipv4.conf.eth0.rp_filter=0; ip link delete card1; ip link delete card2; ip link delete other && ip route add default via 192.168.1.1; true";
 
 /** `stays`: the problem that the button cannot end. */
 const cases = [
