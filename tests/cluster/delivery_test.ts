@@ -489,9 +489,11 @@ if (isAll)
           cluster.isRunning(victim) &&
           onVictim("kill -CONT $(cat /run/kubelet.pid); nft 'add table ip api; delete table ip api'"),
       );
-      await onVictim(
-        "kill -STOP $(cat /run/kubelet.pid); kill $(grep -lx metallb /proc/[0-9]*/comm | cut -d/ -f3)",
-      );
+      // A speaker asks for a stand-in only if its Pod is being replaced. The frozen kubelet starts no successor.
+      await onVictim("kill -STOP $(cat /run/kubelet.pid)");
+      const speaker = ["-l=component=speaker", `--field-selector=spec.nodeName=${victim}`];
+      await system("delete", "pods", ...speaker, "--wait=false");
+      await onVictim("kill $(grep -lx metallb /proc/[0-9]*/comm | cut -d/ -f3)");
       await until("another speaker stands in", async () => (await absent()).includes(victim));
       writeFileSync(waits, "");
       try {
