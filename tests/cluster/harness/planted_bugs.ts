@@ -14,7 +14,7 @@ export const plantedMessage = "a planted bug";
 /** Each of these statements then throws first. Together they are every way into a supervised feature. */
 const entries: Readonly<Record<string, readonly string[]>> = {
   "core/supervisor/supervisor.ts": ["this.#instance = this.feature.start(", "      return work(instance);"],
-  "io/supervised_tasks.ts": ["const result = callback("],
+  "io/supervised_tasks.ts": ["const result = measure("],
 };
 const throwIfAsked = `if (require("node:fs").existsSync(process.env.PLANTED_BUG ?? "")) throw new Error("${plantedMessage}");`;
 
