@@ -120,9 +120,9 @@ async function act(world: World, step: Step, written: Map<string, KubeObject>): 
     await Bun.sleep(3_000);
   } else {
     // The other speakers then read the addresses of its Pods, and the controller reads the Pods themselves.
-    world.nodes[2].changeLink({ hasCarrier: false });
+    world.nodes[2].eth0.change({ hasCarrier: false });
     await Bun.sleep(5_000);
-    world.nodes[2].changeLink({ hasCarrier: true });
+    world.nodes[2].eth0.change({ hasCarrier: true });
   }
 }
 
