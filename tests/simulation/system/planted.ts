@@ -196,7 +196,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     breaks: "on-time",
     seed: 716,
     file: "core/speaker/elections.ts",
-    find: "endpoints: (_, { services }) =>",
+    find: /endpoints: \(_, \{.*?\}\) =>/,
     replace: "$& (this.#isElecting && Bun.sleepSync(2_000)) ||",
     unguarded: { file: "speaker/keepalives/keepalives.ts", find: "silenceMs > limitMs", replace: "true" },
   },
