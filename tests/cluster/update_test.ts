@@ -21,7 +21,7 @@ import { apply, drain, dualStackService, metallb, web } from "./harness/objects.
 import { nodes } from "./harness/plan.ts";
 import { provideImage, readmeSteps, untilRolledOut } from "./harness/product.ts";
 import { onCluster } from "./harness/setup.ts";
-import { cluster, step, terminal } from "./harness/shared.ts";
+import { audit, cluster, step, terminal } from "./harness/shared.ts";
 
 const previous = releases.at(-1) ?? "";
 const addresses = new Map<string, string>();
@@ -129,6 +129,8 @@ onCluster(`an update from ${previous.slice(0, 8)}`, setup, () => {
       const first = await neighbourFor(moved[0]);
       await drain(first);
       await until("the address has moved", async () => (await neighbourFor(moved[0])) !== first);
+      // The way back restores the old Role before today's speakers stop, and they then ask in vain whether a successor follows.
+      await audit.intend(/^speaker list daemonsets: 403 /);
       for (const version of [todaysTree, tree]) {
         await install(version);
         for (const address of shared)
