@@ -129,9 +129,9 @@ onCluster(`an update from ${previous.slice(0, 8)}`, setup, () => {
       const first = await neighbourFor(moved[0]);
       await drain(first);
       await until("the address has moved", async () => (await neighbourFor(moved[0])) !== first);
-      // The way back restores the old Role before today's speakers stop, and they then ask in vain whether a successor follows.
-      await audit.intend(/^speaker list daemonsets: 403 /);
       for (const version of [todaysTree, tree]) {
+        // A stopping speaker lists the DaemonSets. The rollback has already restored the old Role, which does not allow that.
+        if (version === tree) await audit.intend(/^speaker list daemonsets: 403 /);
         await install(version);
         for (const address of shared)
           await until("two nodes serve", async () => (await podsAt(address)) === 2);
