@@ -11,7 +11,10 @@
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Yields } from "../part.ts";
 
-/** This is longer than the delay of a ServiceL2Status. It also orders two events, whose timestamps have whole seconds. */
+/**
+ * This is longer than `coalesceMs` in k8s/object_reconciler.ts, after which a ServiceL2Status is written. It also orders two events,
+ * whose timestamps have whole seconds. If many Services move at once, a rate limit can still delay a status beyond its event.
+ */
 const eventDelayMs = 1_000;
 
 export class AssignedEvents {
