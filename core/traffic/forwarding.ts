@@ -41,6 +41,11 @@ export const returnedTtl = 8;
  * packet has it, because clients begin with 64, 128 or 255.
  */
 export const searchEndTtl = 160;
+/**
+ * The lowest TTL that identifies a segment of that search. A node without these rules, such as one that has just booted,
+ * routes the segment instead of forwarding it. It then takes more hops than planned, and arrives below `searchEndTtl`.
+ */
+export const searchLowestTtl = 129;
 /** The largest number of nodes that such a search can visit. */
 export const searchNodesMax = 32;
 
@@ -73,11 +78,11 @@ export function familyTables(name: string, tableOf: (family: Family) => NftTable
 }
 
 /**
- * Matches a TCP segment that is visiting all nodes (reset_rules.ts). No other table may treat it as a client's packet,
- * because its search would then begin again.
+ * Matches a TCP segment that is visiting all nodes, or has done so (reset_rules.ts). No table may treat it as a client's
+ * packet, because its search would then begin again, and the segment could circle forever.
  */
 export function isInClusterSearch(family: Family): string {
-  return `${nftSyntax[family].ttl} ${searchEndTtl}-${searchEndTtl + searchNodesMax - 1}`;
+  return `${nftSyntax[family].ttl} ${searchLowestTtl}-${searchEndTtl + searchNodesMax - 1}`;
 }
 
 /**

@@ -57,6 +57,7 @@ import {
   isInClusterSearch,
   nftSyntax,
   searchEndTtl,
+  searchLowestTtl,
 } from "./forwarding.ts";
 import { interval } from "./return_rules.ts";
 
@@ -139,6 +140,7 @@ function tableOf(family: Family, rules: ResetRules): NftTable {
   };
   const flow = `${ip} saddr . tcp sport . ${ip} daddr`;
   const reply = `${ip} daddr . tcp dport . ${ip} saddr`;
+  const isSearchOver = `${ttl} ${searchLowestTtl}-${searchEndTtl}`;
   const addRecent = `add @recent { tcp sequence${firstDelayMs ? ` timeout ${firstDelayMs}ms` : ""} }`;
   const toNextNode = ({ subnet, gateway, nodes }: ClusterSearch): string[] => {
     const begin = `${ttl} set ${searchEndTtl + nodes} dup to ${gateway}`;
@@ -167,8 +169,8 @@ function tableOf(family: Family, rules: ResetRules): NftTable {
       rules: [
         `${isLeaseOver} accept`,
         ...unlessFromClient("accept"),
-        `${ttl} ${searchEndTtl} ${tooManyFailedSearches} delete @strays { ${flow} } update @flooded { ${ip} daddr timeout 250ms }`,
-        `${ttl} ${searchEndTtl} accept`,
+        `${isSearchOver} ${tooManyFailedSearches} delete @strays { ${flow} } update @flooded { ${ip} daddr timeout 250ms }`,
+        `${isSearchOver} accept`,
         ...searches.filter(({ gateway }) => familyOf(gateway) === family).flatMap(toNextNode),
       ],
     },
@@ -177,9 +179,9 @@ function tableOf(family: Family, rules: ResetRules): NftTable {
       rules: [
         `${isSignal("hold")} update @held { meta mark & 0 } drop`,
         `${isSignal("release")} delete @held { meta mark & 0 } drop`,
-        // No proxy translates a FIN or reset without a conntrack entry. If it were routed back to the LAN, it would
-        // begin one search after another.
-        `${ttl} ${searchEndTtl - 1} ${ip} daddr @pools oifname @interfaces drop`,
+        // No proxy translates a FIN or reset without a conntrack entry. After its search, it would be routed back to
+        // the LAN, and from there to a node again.
+        `${ttl} ${searchLowestTtl}-${searchEndTtl - 1} ${ip} daddr @pools oifname @interfaces drop`,
         // RFC 9293 §3.10.7.1: the reset that refuses a SYN has the flag ACK too.
         `tcp flags & (rst | ack) == rst ${ip} saddr @pools goto delay`,
       ],

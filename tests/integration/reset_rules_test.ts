@@ -57,7 +57,18 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
     const resetsOf = async (node: string) =>
       Number(/packets (\d+)/.exec(await on(node, "nft", `list chain ${ip} proxy resets`))[1]);
 
-    /** `round`: its nodes in order. */
+    /** The node has no proxy, and routes the Service's packets to `next`. The quota ends a loop. */
+    async function routeTo(node: string, next: string) {
+      const routed = `chain routed { type filter hook forward priority 0; counter quota over 50 kbytes drop; }`;
+      for (const setting of ["ipv4.ip_forward", "ipv6.conf.all.forwarding"])
+        lan.sysctl(node, `net.${setting}=1`);
+      lan.ip(node, "neighbour", "replace", address, "lladdr", lan.mac(next), "dev", "eth0");
+      await on(node, "nft", `flush chain ${ip} proxy pods; table ${ip} proxy { ${routed}; }`);
+    }
+    const routedBy = async (node: string) =>
+      Number(/packets (\d+)/.exec(await on(node, "nft", `list chain ${ip} proxy routed`))[1]);
+
+    /** `round` lists the nodes of the search in order. The `booted` nodes have no rules for the search. */
     async function setRules({
       round = "",
       holdDownUntilMs = 0,
@@ -66,9 +77,12 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
       leaseEndsAt,
       moved = {},
       counted = [address],
+      booted = "",
     } = {}) {
-      const ranges = [{ first: parseAddress(address), last: parseAddress(address) }];
       for (const node of nodes) {
+        const ranges = booted.includes(node)
+          ? []
+          : [{ first: parseAddress(address), last: parseAddress(address) }];
         const next = round.includes(node) && round[(round.indexOf(node) + 1) % round.length];
         const searches = next ? [{ gateway: addressOf(next), nodes: round.length }] : [];
         const resets = resetTables({ ranges, holdDownUntilMs, firstDelayMs, searches, sendsCopy });
@@ -184,20 +198,28 @@ describe.skipIf(lacking !== undefined)(`a stray segment${lacking ? ` (${lacking}
     test("that no proxy translates makes one round, although the nodes route it to each other", async () => {
       // The rules of a counted address refuse this segment, but not a FIN.
       await setRules({ round: "BC", holdDownUntilMs: inAnHour, counted: [] });
-      const routed = `chain routed { type filter hook forward priority 0; counter quota over 50 kbytes drop; }`;
-      for (const [node, other] of ["BC", "CB"]) {
-        for (const setting of ["ipv4.ip_forward", "ipv6.conf.all.forwarding"])
-          lan.sysctl(node, `net.${setting}=1`);
-        lan.ip(node, "neighbour", "replace", address, "lladdr", lan.mac(other), "dev", "eth0");
-        await on(node, "nft", `flush chain ${ip} proxy pods; table ${ip} proxy { ${routed}; }`);
-      }
-      const routedBy = async (node: string) =>
-        Number(/packets (\d+)/.exec(await on(node, "nft", `list chain ${ip} proxy routed`))[1]);
+      await routeTo("B", "C");
+      await routeTo("C", "B");
       const answer = send();
       await eventually("B has routed it", async () => (await routedBy("B")) > 0);
       sendTo("A");
       expect([await answer, await routedBy("C")]).toEqual(["A", 0]);
     });
+
+    test.each(["without", "with"])(
+      "does not circle if a booted node hands it to the router during its search, %s the rules of a move",
+      async (move) => {
+        const toC = [{ address, forwardTo: { gateway: addressOf("C"), untilMs: inAnHour } }];
+        await setRules({ round: "BC", booted: "AC", counted: [], moved: move === "with" ? { B: toC } : {} });
+        // A plays the router.
+        await routeTo("C", "A");
+        await routeTo("A", "B");
+        await on("A", "conntrack", "--flush");
+        const answer = await send();
+        expect(await routedBy("C")).toBeWithin(1, 100);
+        expect(answer).toBe("cut");
+      },
+    );
 
     test("is picked up after a flush of conntrack, also while the cluster settles", async () => {
       await setRules({ round: "ABC", holdDownUntilMs: inAnHour });
