@@ -27,7 +27,8 @@ remove_cgroups || true
 # When a test times out, `bun test` sends SIGTERM to all its children.
 trap : TERM
 unshare --pid --mount --net --fork --kill-child bash "$0" "$@" || true
-rm -rf "$logs"
+# The clusters of one benchmark share this folder, and another one may be filling it.
+rm -rf "$logs" || true
 mkdir -p "$(dirname "$logs")"
 mv "$state/logs" "$logs" || true
 rm -rf "$state"
