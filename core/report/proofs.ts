@@ -1,6 +1,7 @@
 /** Whether a packet came back from a Service, on a way that its clients take. */
 import { type AddressProof, type ClusterState, compareNames, computedTable } from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import { endsByItself, whyUnannounced } from "./announcements.ts";
 import { whyContested } from "./expected.ts";
 import type { Proof, ServiceTry } from "./shapes/services.ts";
 import { unreadCandidate } from "./unread_speakers.ts";
@@ -129,10 +130,14 @@ export function triesOf(state: ClusterState, service: string): ServiceTry[] {
     .slice(0, triesShownMax);
 }
 
-/** Whether each node that announces the Service, and reports proofs, has served this value of `metallb.io/probe`. */
+/**
+ * Whether each node that announces the Service, and reports proofs, has served this value of `metallb.io/probe`. The result is
+ * false while a node is about to announce the Service.
+ */
 export function isProbed(state: ClusterState, service: string, request: string): boolean {
   return state.groups.addressesOf(service).every((address) => {
     const found = Array.from(waysTo(state, service, address), (way) => way.found);
+    if (found.length === 0) return !endsByItself(whyUnannounced(state, service));
     const isServed = (one: Way["found"]): boolean =>
       typeof one !== "string" && one.probe?.request === request;
     if (found.every((one) => one === "unreported" || one === "unpublished")) return true;

@@ -140,6 +140,12 @@ describe.skipIf(lacking !== undefined)(`the delivery check${lacking ? ` (needs $
     await untilServed(address, (node) => node === announcer);
   });
 
+  test("--probe waits for the announcement of a Service that was just created", async () => {
+    await env.apply("fresh");
+    const { tries } = JSON.parse((await metallb("explain", "--json", "--probe", "fresh")).stdout);
+    expect(tries[0]).toMatchObject({ verdict: "passed", why: { code: "proof.answers" } });
+  });
+
   test("--probe is refused to a user who may read the Service, but not patch it", async () => {
     await env.serve("foreign");
     const { kubeconfig } = env.cluster;
