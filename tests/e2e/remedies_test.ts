@@ -88,6 +88,11 @@ describe.skipIf(lacking !== undefined)(`the remedy${lacking ? ` (needs ${lacking
     const kinds = "l2advertisements,bgpadvertisements,bgppeers,ipaddresspools";
     await env.cluster.kubectl("-n", "metallb-system", "delete", "--ignore-not-found", kinds, "own");
     for (const station of ["client", "node1", "node2", "node3"]) await on(station, undo);
+    // These objects outlast their routes by five seconds, and would count for the next case's Service, which has the same name.
+    await until(
+      "no ServiceBGPStatus is left",
+      async () => (await env.cluster.kubectl("get", "servicebgpstatuses", "-A", "-o=name")) === "",
+    );
   });
   afterAll(() => env?.stop());
 
