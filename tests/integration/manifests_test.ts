@@ -1,7 +1,7 @@
 /** k8s/manifests as an administrator applies them: with an unmodified kubectl, the first time and again. */
 
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, parseAllDocuments } from "yaml";
 import type { KubeObject } from "#k8s/mod.ts";
@@ -117,6 +117,21 @@ describe.skipIf(!hasKubectl)(`k8s/manifests${hasKubectl ? "" : " (needs kubectl)
     );
     expect(new Set(services)).toEqual(new Set(["metallb-webhook-service"]));
     expect(has("Service", "metallb-webhook-service")).toBe(true);
+  });
+
+  test("the manual's commands for monitoring apply all that with-prometheus adds, and nothing else", async () => {
+    const manual = readFileSync(join(root, "docs", "monitoring.md"), "utf8");
+    const objects = [];
+    for (const [, flag, path] of manual.matchAll(/^kubectl apply -([kf]) k8s\/manifests\/(\S+)$/gm)) {
+      if (flag === "k") objects.push(...(await rendered(path)));
+      else
+        objects.push(
+          ...parseAllDocuments(readFileSync(join(manifests, path), "utf8")).map((each) => each.toJS()),
+        );
+    }
+    expect(objects.map(({ metadata }) => metadata.labels.app)).toEqual(objects.map(() => "metallb"));
+    const together = [...(await rendered("native")), ...objects];
+    expect(new Set(together)).toEqual(new Set(await rendered("with-prometheus")));
   });
 
   test.each(["with-prometheus", "with-prometheus-secure", "networkpolicies"])(
