@@ -527,6 +527,13 @@ describe("a stand-in", () => {
     ]);
   });
 
+  test("goes on answering while a speaker of 0.1.0 starts, whose facts have no MAC addresses", () => {
+    const { play, last, facts } = standingIn();
+    const missing = { knowsDelivery: undefined, macs: undefined, failingAddresses: undefined };
+    play(facts("node2", { ...missing, stableSince: 2 }));
+    expect(last("answer").addresses).toMatchObject([{ macs: { eth1: macOf("node2") } }]);
+  });
+
   test("that is over takes the address with its own MAC, which is a move", () => {
     const { speaker, play, last, facts, announce } = standingIn();
     play(facts("node1"));

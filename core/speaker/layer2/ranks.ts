@@ -97,10 +97,13 @@ export class Layer2Ranks {
     this.#isRefreshed = true;
     const wasStandingIn = this.#absent !== undefined;
     const absent = electorate.nodes.find(({ standIn }) => standIn === this.#node);
-    this.#absent = absent && {
-      node: absent.name,
-      links: sharedLinks(electorate.node(this.#node)?.facts, absent.facts),
-    };
+    // After a rollback to 0.1.0, the starting speaker reports no MAC addresses, so the earlier links stay in use.
+    const keepsLinks = absent?.name === this.#absent?.node && !absent?.facts?.knowsDelivery;
+    if (!keepsLinks)
+      this.#absent = absent && {
+        node: absent.name,
+        links: sharedLinks(electorate.node(this.#node)?.facts, absent.facts),
+      };
     if (change === "any" || !isSameOrder || wasStandingIn || absent) return true;
     for (const { name } of change) this.#changed.add(name);
     return false;
