@@ -48,6 +48,14 @@ const keptState = join(tmpdir(), `mlbt-kept-cluster-${Bun.hash(projectRoot).toSt
 const sharedVariable = "MLBT_CLUSTER";
 /** Long enough for a machine that is busy with other tests. */
 export const patienceMs = 180_000;
+/**
+ * In nftables mode, kube-proxy 1.34 empties the chain of a removed endpoint, and deletes it only in a later update. After a restart it
+ * takes every existing chain as complete, so an endpoint that has returned meanwhile gets no traffic.
+ */
+const deleteEmptyChains = `for family in ip ip6; do
+  nft list table $family kube-proxy | grep -B1 '^[[:space:]]}' | grep -o 'endpoint-[^ ]* {$' | cut -d' ' -f1 |
+    xargs -r -n1 nft delete chain $family kube-proxy
+done 2>/dev/null`;
 
 /**
  * Real Kubernetes without a container engine: a control plane, nodes, a router and a client, each in a network
@@ -299,7 +307,7 @@ export class Cluster {
   async restartProxies(): Promise<void> {
     for (const node of this.nodes.filter((each) => this.isRunning(each)))
       await this.#until(`kube-proxy on ${node} ends`, () =>
-        this.exec(node, "sh", "-c", "kill $(cat /run/kube-proxy.pid)"),
+        this.exec(node, "sh", "-c", `${deleteEmptyChains}; kill $(cat /run/kube-proxy.pid)`),
       );
   }
 
