@@ -19,6 +19,7 @@ import {
   forgetConnections,
   holding,
   neighbourFor,
+  nextHopsFor,
   until,
   untilRoutedTo,
   untilSaid,
@@ -51,7 +52,8 @@ const calls = Math.ceil(connections / 3);
 const kept = addressesIn(["single", "shared", "shared-bgp"], "local", "far");
 const [ipv4, ipv6] = services["single-any"].addresses;
 const egressSource = () => ({ ipv4, ipv6 });
-const everyAddress = addressesIn(["single", "shared", "shared-bgp", "bgp"]);
+const atLayer2 = addressesIn(["single", "shared"]);
+const everyAddress = [...atLayer2, ...routed];
 const drilledConnections = 20;
 /** The clients retransmit after about 27 s, and then not for as long again. */
 const lateRules: Fault = {
@@ -59,6 +61,8 @@ const lateRules: Fault = {
   isHarmless: true,
   run: (on) => Promise.all([faults["switch-20"].run(on), Bun.sleep(19_000).then(() => delayNft(on, 11))]),
 };
+/** These faults end every BFD session. The router then refuses new connections until a session is back, a second after the switch. */
+const silentSwitches: Fault[] = [faults["switch-5"], faults["switch-20"], lateRules];
 /** Four seconds are long enough for the router's BFD. reboots_test.ts has the planned reboot. */
 const drilled = [...Object.values<Fault>(faults), lateRules].filter((fault) =>
   isAll ? fault.isHarmless && fault !== faults["drain-reboot"] : fault === faults["silent-4"],
@@ -74,6 +78,10 @@ let pods: Pod[];
 /** A drained node would count them. */
 const deleteConntrackEntries = () =>
   Promise.all(["tcp", "udp"].map((each) => forgetConnections(`--dport ${flowPort}`, each)));
+const untilRouted = () =>
+  until("the router has a route for each address", async () =>
+    (await Promise.all(routed.map(nextHopsFor))).every(({ length }) => length > 0),
+  );
 const tablesOf = (node: NodeName) => cluster.exec(node, "nft", "list", "tables");
 const untilNoTable = (name: string) =>
   until(
@@ -162,16 +170,23 @@ for (const proxyMode of modesOfRun.toReversed())
         afterTest(() => running);
         // By now other nodes have taken over from a silent one.
         await Bun.sleep(1_200);
-        await using later = await holdConnections(cluster, everyAddress, 10, stallLimitMs);
+        await using later = await holdConnections(cluster, atLayer2, 10, stallLimitMs);
+        if (silentSwitches.includes(fault)) await untilRouted();
+        await using laterRouted = await holdConnections(cluster, routed, 10, stallLimitMs);
         await running;
         await untilRoutedTo(3, routed);
         await untilPodsAnswer([...sharedLocal, ...withAnyPod], ...nodes);
         await untilSources(pods, egressSource);
-        const [before, during, flowed] = await Promise.all([held.end(), later.end(), flows.end()]);
+        const [before, during, duringRouted, flowed] = await Promise.all([
+          held.end(),
+          later.end(),
+          laterRouted.end(),
+          flows.end(),
+        ]);
         expectNoCut("opened before", before);
         for (const address of addressesIn(["single", "shared", "shared-bgp"]))
           expect(before[address].longestStallMs, address).toBeLessThan(stallLimitMs);
-        expectNoCut("opened meanwhile", during);
+        expectNoCut("opened meanwhile", { ...during, ...duringRouted });
         expectFlowsKept(flowed);
       };
       await expectCallsSurvive(fault.prepare ? pods.slice(1) : pods, 10, work, stallLimitMs);
