@@ -61,7 +61,7 @@ const lateRules: Fault = {
   isHarmless: true,
   run: (on) => Promise.all([faults["switch-20"].run(on), Bun.sleep(19_000).then(() => delayNft(on, 11))]),
 };
-/** These faults end every BFD session. The router then refuses new connections until a session is back, a second after the switch. */
+/** These faults end every BGP session. The router has no route until about a second after the switch works again. */
 const silentSwitches: Fault[] = [faults["switch-5"], faults["switch-20"], lateRules];
 /** Four seconds are long enough for the router's BFD. reboots_test.ts has the planned reboot. */
 const drilled = [...Object.values<Fault>(faults), lateRules].filter((fault) =>
@@ -78,7 +78,7 @@ let pods: Pod[];
 /** A drained node would count them. */
 const deleteConntrackEntries = () =>
   Promise.all(["tcp", "udp"].map((each) => forgetConnections(`--dport ${flowPort}`, each)));
-const untilRouted = () =>
+const untilAnyRoute = () =>
   until("the router has a route for each address", async () =>
     (await Promise.all(routed.map(nextHopsFor))).every(({ length }) => length > 0),
   );
@@ -171,7 +171,7 @@ for (const proxyMode of modesOfRun.toReversed())
         // By now other nodes have taken over from a silent one.
         await Bun.sleep(1_200);
         await using later = await holdConnections(cluster, atLayer2, 10, stallLimitMs);
-        if (silentSwitches.includes(fault)) await untilRouted();
+        if (silentSwitches.includes(fault)) await untilAnyRoute();
         await using laterRouted = await holdConnections(cluster, routed, 10, stallLimitMs);
         await running;
         await untilRoutedTo(3, routed);
