@@ -42,6 +42,10 @@ describe.skipIf(lacking !== undefined)(`data of 104f22a4${lacking ? ` (needs ${l
       "all is stored",
       async () => Object.keys(await storedAnnotations()).length === written.length,
     );
+    // The controller merges announcements into one entry of the history, so that entry changes until the last one is reported.
+    await until("the history has the announcement of the last address", async () =>
+      JSON.stringify((await history()).filter(({ kind }) => kind === "started")).includes("2001:db8:b::f0"),
+    );
     await cluster.kubectl("delete", "service", "reserved");
     before = { annotations: await storedAnnotations(), history: await history(), client: clientIn(server) };
     await cluster.stop();
