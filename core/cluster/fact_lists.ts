@@ -4,7 +4,9 @@
  * - A prefix is the number 4 or 6, its length in bits, and as many bytes of the address as these bits need.
  * - A session is its peer's name, 4 bytes for the router, and a byte with a bit for each family.
  * - A network is a list with its subnet and the node's address, the card's name, and a byte each for the two results and the two
- *   faults. Such a byte is the value's position in its list, counted from 1, or 0 for none.
+ *   faults. Such a byte is the value's position in its list, counted from 1, or 0 for none. A `loadFault` takes the place of
+ *   `fault`, with a number that older releases read as no fault.
+ * - A takeover is the other node's name, a byte for the kind of evidence, and a list with the subnet or the address, if it has one.
  * - A name is its length and its UTF-8.
  */
 import { type Reader, Writer } from "#core/bytes/mod.ts";
@@ -19,12 +21,14 @@ import {
   type Prefix,
   parsePrefix,
 } from "#core/net/mod.ts";
-import { gatewayResults, linkResults, type NetworkState, networkFaults } from "./networks.ts";
+import { gatewayResults, linkResults, loadFaults, type NetworkState, networkFaults } from "./networks.ts";
+import { evidenceKinds, type Takeover } from "./remedy_limits.ts";
 import type { RoutingSession } from "./types.ts";
 
 const familyFlags = { ipv4: 1, ipv6: 2 } as const;
 /** Each room is enough for about a dozen items. */
-const roomFor = { sessions: 200, networks: 350 };
+const roomFor = { sessions: 200, networks: 350, busyAddresses: 160, takeovers: 200 };
+const firstLoadFault = 64;
 
 /** `room` includes the count. */
 function listOf(items: readonly (readonly number[] | Uint8Array)[], room: number): number[] {
@@ -67,14 +71,16 @@ export function readSessions(reader: Reader): RoutingSession[] {
 
 export function networkList(networks: readonly NetworkState[]): number[] {
   const numberOf = (values: readonly string[], value = ""): number => values.indexOf(value) + 1;
-  const items = networks.map(({ subnet, address, interface: card, link, gateway, fault, sharedFault }) => [
-    ...prefixList(address === undefined ? [subnet] : [subnet, address], Infinity),
-    ...nameBytes(card),
-    numberOf(linkResults, link),
-    numberOf(gatewayResults, gateway),
-    numberOf(networkFaults, fault),
-    numberOf(networkFaults, sharedFault),
-  ]);
+  const items = networks.map(
+    ({ subnet, address, interface: card, link, gateway, fault, sharedFault, loadFault }) => [
+      ...prefixList(address === undefined ? [subnet] : [subnet, address], Infinity),
+      ...nameBytes(card),
+      numberOf(linkResults, link),
+      numberOf(gatewayResults, gateway),
+      loadFault ? firstLoadFault + loadFaults.indexOf(loadFault) : numberOf(networkFaults, fault),
+      numberOf(networkFaults, sharedFault),
+    ],
+  );
   return listOf(items, roomFor.networks);
 }
 
@@ -90,11 +96,45 @@ export function readNetworks(reader: Reader): NetworkState[] | undefined {
       interface: readText(reader) || undefined,
       link: linkResults[reader.u8() - 1],
       gateway: gatewayResults[reader.u8() - 1],
-      fault: networkFaults[reader.u8() - 1],
+      ...faultNumbered(reader.u8()),
       sharedFault: networkFaults[reader.u8() - 1],
     });
   }
   return networks;
+}
+
+function faultNumbered(number: number): Pick<NetworkState, "fault" | "loadFault"> {
+  return { fault: networkFaults[number - 1], loadFault: loadFaults[number - firstLoadFault] };
+}
+
+/** The result is undefined unless all addresses fit, because an address that is left out would count as quiet. */
+export function busyAddressList(addresses: readonly string[]): number[] | undefined {
+  const list = prefixList(addresses, roomFor.busyAddresses);
+  return list[0] === addresses.length ? list : undefined;
+}
+
+export function takeoverList(takeovers: readonly Takeover[], room: number): number[] {
+  const items = takeovers.map(({ from, kind, scope }) => [
+    ...nameBytes(from),
+    evidenceKinds.indexOf(kind),
+    ...prefixList(scope === undefined ? [] : [scope], Infinity),
+  ]);
+  return listOf(items, Math.min(room, roomFor.takeovers));
+}
+
+/** The result is undefined if a prefix is invalid. A kind of evidence that only a newer release knows is left out. */
+export function readTakeovers(reader: Reader): Takeover[] | undefined {
+  const takeovers: Takeover[] = [];
+  for (let left = reader.u8(); left > 0; left--) {
+    const from = readText(reader);
+    const kind = evidenceKinds[reader.u8()];
+    const prefixes = readPrefixes(reader);
+    if (!prefixes) return undefined;
+    const [prefix] = prefixes;
+    const scope = prefix && (kind === "network" ? formatPrefix(prefix) : formatAddress(prefix.address));
+    if (kind) takeovers.push({ from, kind, scope });
+  }
+  return takeovers;
 }
 
 export function prefixList(texts: readonly string[], room: number): number[] {

@@ -37,6 +37,7 @@ export type { OwnContainer, OwnPod, PodRefusal } from "./own_pods.ts";
 export { phaseOf, type ServicePhase, servicePhases } from "./phases.ts";
 export { anyPort, portKey } from "./ports.ts";
 export { activeNodes, countsTowardSafetyLimit, isMajority, pastQuorum } from "./quorum.ts";
+export * from "./remedy_limits.ts";
 export {
   listsIn,
   type ReportList,

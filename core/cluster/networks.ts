@@ -22,6 +22,10 @@ export const networkFaults = [
 ] as const;
 export type NetworkFault = (typeof networkFaults)[number];
 
+/** The faults that a full link can cause. */
+export const loadFaults = ["packet-loss", "no-gateway"] as const;
+export type LoadFault = (typeof loadFaults)[number];
+
 export interface NetworkResult {
   readonly link: (typeof linkResults)[number];
   readonly gateway: (typeof gatewayResults)[number];
@@ -37,6 +41,8 @@ export interface NetworkState extends Partial<NetworkResult> {
   readonly fault?: NetworkFault;
   /** A lasting fault while no node is known to do better. It is only reported. */
   readonly sharedFault?: NetworkFault;
+  /** A lasting fault of a busy card, which its traffic may cause. Only quiet addresses leave this node (remedy_limits.ts). */
+  readonly loadFault?: LoadFault;
 }
 
 export type FaultyNetwork = NetworkState & { readonly fault: NetworkFault };
@@ -69,6 +75,13 @@ export function isInNetwork(
 /** Whether no client reaches the node there. With the other faults, some requests still arrive. */
 export function isCutOff(network: FaultyNetwork | undefined): boolean {
   return network !== undefined && network.fault !== "packet-loss" && network.fault !== "no-gateway";
+}
+
+/** Whether the node loses some of its packets in a network, so that a lost probe to or from it shows nothing else. */
+export function losesPackets(networks: readonly NetworkState[] = []): boolean {
+  return networks.some(
+    ({ link, loadFault }) => link === "doubtful" || link === "lossy" || loadFault === "packet-loss",
+  );
 }
 
 /** The sentence that names the node, its card and the fault. */

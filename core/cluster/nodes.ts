@@ -102,6 +102,7 @@ export function assumedFacts(stableSince: number): SpeakerFacts {
     knowsDelivery: true,
     failingAddresses: [],
     networks: [],
+    takeovers: [],
     hasNetAdmin: true,
     knowsEgress: true,
     drainsOnCordon: true,

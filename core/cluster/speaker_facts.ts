@@ -9,6 +9,7 @@ import {
   type Prefix,
 } from "#core/net/mod.ts";
 import {
+  busyAddressList,
   networkList,
   prefixBytes,
   prefixList,
@@ -16,7 +17,9 @@ import {
   readPrefix,
   readPrefixes,
   readSessions,
+  readTakeovers,
   sessionList,
+  takeoverList,
 } from "./fact_lists.ts";
 import type { SpeakerFacts } from "./types.ts";
 
@@ -29,14 +32,15 @@ import type { SpeakerFacts } from "./types.ts";
  *     +-------+-------+---------------+-------+-------+--- - - - - ---+-------+--- - ---+--- - - - - -+--- - - - - - - --+-------+
  *
  * - An interface is the length and the UTF-8 of its name, the count of its prefixes, and the prefixes.
- * - fact_lists.ts describes prefixes, sessions and networks.
+ * - fact_lists.ts describes prefixes, sessions, networks and takeovers.
  * - A MAC has 6 bytes.
  * - `standsInFor` names the node for which this speaker answers ARP and NDP while that node's speaker restarts. It is a length
  *   and UTF-8, and is present only if its flag is set.
  * - `failingAddresses` is a count and that many prefixes of full length. It is present only if its flag is set.
  *
  * After the last flags, `linkAddresses` and `blockedPaths` follow as a count and prefixes, then one more byte of flags, and then
- * `sessions` and `networks`. The message may end where the rest is empty. Older releases end it earlier, and ignore what later ones add.
+ * `sessions`, `networks`, `busyAddresses` and `takeovers`. The message may end where the rest is empty. Older releases end it earlier,
+ * and ignore what later ones add.
  */
 const version = 1;
 const flag = { isTruncated: 1, isAnswering: 2, standsInFor: 64, failingAddresses: 128 } as const;
@@ -64,12 +68,14 @@ const tailFlagBits = [
   ["isLate", 32],
 ] as const;
 /** These bits of the last byte of flags say which lists follow. */
-const listFlag = { sessions: 8, networks: 16 } as const;
+const listFlag = { sessions: 8, networks: 16, busyAddresses: 64, takeovers: 128 } as const;
 export const speakerFactsBytesMax = 1_000;
 /** Linux: IFNAMSIZ, 16 with the closing zero. */
 const nameBytesMax = 15;
 const headBytes = 9;
 const macBytes = 6;
+/** The last lists leave room for the fixed fields, and for the longest name of a node in `standsInFor`. */
+const lastListsBytesMax = 725;
 
 /**
  * Why decoding failed. "version" is an unknown format, "short" a message that ends too early, and "name" and "prefix" an invalid
@@ -152,11 +158,19 @@ export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
 
 /** Encodes the last byte of flags and what follows it. The result is empty if no such fact is set. */
 function tailBytes(facts: SpeakerFacts): number[] {
-  const { sessions, networks } = facts;
-  const flags =
-    bitsOf(tailFlagBits, facts) | (sessions ? listFlag.sessions : 0) | (networks ? listFlag.networks : 0);
-  if (flags === 0) return [];
-  return [flags, ...(sessions ? sessionList(sessions) : []), ...(networks ? networkList(networks) : [])];
+  const { sessions, networks, busyAddresses, takeovers } = facts;
+  let flags = bitsOf(tailFlagBits, facts);
+  const lists: number[] = [];
+  const add = (name: keyof typeof listFlag, list: readonly number[] | undefined): void => {
+    if (!list) return;
+    flags |= listFlag[name];
+    lists.push(...list);
+  };
+  add("sessions", sessions && sessionList(sessions));
+  add("networks", networks && networkList(networks));
+  add("busyAddresses", busyAddresses && busyAddressList(busyAddresses));
+  add("takeovers", takeovers && takeoverList(takeovers, lastListsBytesMax - lists.length));
+  return flags === 0 ? [] : [flags, ...lists];
 }
 
 type FlagBits = readonly (readonly [keyof SpeakerFacts, number])[];
@@ -210,6 +224,10 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
   const sessions = tailFlags & listFlag.sessions ? readSessions(reader) : undefined;
   const networks = tailFlags & listFlag.networks ? readNetworks(reader) : undefined;
   if (tailFlags & listFlag.networks && !networks) return "prefix";
+  const busy = tailFlags & listFlag.busyAddresses ? readPrefixes(reader) : undefined;
+  if (tailFlags & listFlag.busyAddresses && !busy) return "prefix";
+  const takeovers = tailFlags & listFlag.takeovers ? readTakeovers(reader) : undefined;
+  if (tailFlags & listFlag.takeovers && !takeovers) return "prefix";
   const last = flagsIn(lastFlagBits, lastFlags);
   // A speaker without NET_ADMIN sends empty lists only to reach the byte after them.
   const hasPaths = hasLists && (tailFlags === 0 || last.hasNetAdmin);
@@ -225,6 +243,8 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
     ...flagsIn(tailFlagBits, tailFlags),
     ...(sessions && { sessions }),
     ...(networks && { networks }),
+    ...(busy && { busyAddresses: busy.map(addressOf) }),
+    ...(takeovers && { takeovers }),
     ...(hasPaths && { linkAddresses: links.map(addressOf) }),
     ...(blocked.length > 0 && { blockedPaths: blocked.map(formatPrefix) }),
     ...(standsInFor !== undefined && { standsInFor }),

@@ -9,6 +9,7 @@ import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
 import type { Family, Mac, Prefix } from "#core/net/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { FaultyNetwork, NetworkState } from "./networks.ts";
+import type { RemedyLimits, Takeover } from "./remedy_limits.ts";
 
 /** A Service with addresses, and the facts that decide which nodes may announce it. `announcedServiceOf` makes one. */
 export interface AnnouncedService {
@@ -59,6 +60,10 @@ export interface NodeFacts {
   readonly failingAddresses?: ReadonlySet<string>;
   /** The networks in which the node does not work, if all speakers support that. The list is never empty. */
   readonly faultyNetworks?: readonly FaultyNetwork[];
+  /** The networks in which the node's quiet addresses leave it. Only `withinLimits` sets this field and the next. */
+  readonly overloadedNetworks?: RemedyLimits["overloads"];
+  /** The node to which a fault of this one has followed its addresses. */
+  readonly faultMovedTo?: string;
   /** The node that answers on behalf of this one while its speaker restarts. This node then counts as having a speaker. */
   readonly standIn?: string;
 }
@@ -101,6 +106,10 @@ export interface SpeakerFacts {
   readonly failingAddresses?: readonly string[];
   /** How the node works in the subnets of the layer 2 pools. Releases without this field do not consider that in elections. */
   readonly networks?: readonly NetworkState[];
+  /** The moves to this node that may yet turn out not to help. Releases without this field put no limits on remedies. */
+  readonly takeovers?: readonly Takeover[];
+  /** The addresses that carry the load of a network with a `loadFault`. While this field is absent, no address leaves. */
+  readonly busyAddresses?: readonly string[];
   /** One of the speaker's BGP sessions is established. */
   readonly isRouting?: true;
   /** The speaker's established BGP sessions over which it has sent its routes. A long list is shortened. */

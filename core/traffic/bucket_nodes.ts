@@ -13,8 +13,12 @@ import {
   isTerminatingOn,
   matchingAdvertisements,
   type NodeFacts,
+  overloadedSubnetOf,
   podsByNode,
+  type RemedyLimits,
+  remedyLimitsOf,
   whyNodeIsExcluded,
+  withinLimits,
 } from "#core/cluster/mod.ts";
 import { type Config, matchesAnySelector } from "#core/config/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
@@ -24,6 +28,9 @@ export type Advertisements = Pick<Config, "l2Advertisements" | "bgpAdvertisement
 
 /** The time that a node's service proxy may need to install the rules for the node's first Pod of a Service. */
 export const proxyDelayMs = 2_000;
+
+/** All Services on a link have the same list of nodes, so its limits are found only once. */
+const limitsByGroup = new WeakMap<readonly NodeFacts[], RemedyLimits>();
 
 /**
  * Returns the nodes that may have connections to an address, with their weights for `service`. `holders` are all
@@ -64,12 +71,15 @@ function weightsOf(
 ): Map<string, number> {
   const { endpoints, endpointsSince, view } = service;
   const ads = matchingAdvertisements(service, [...l2Advertisements, ...bgpAdvertisements]);
-  const able = nodes.filter(
-    (node) =>
-      (!isLocal(service) || isServedOn(endpoints, node.name)) &&
-      !whyNodeIsExcluded(node, ignoreExcludeLabel) &&
-      ads.some(({ nodeSelectors }) => matchesAnySelector(nodeSelectors, node.labels)),
-  );
+  const limits = limitsByGroup.getOrInsertComputed(nodes, remedyLimitsOf);
+  const able = nodes
+    .map((node) => withinLimits(node, limits))
+    .filter(
+      (node) =>
+        (!isLocal(service) || isServedOn(endpoints, node.name)) &&
+        !whyNodeIsExcluded(node, ignoreExcludeLabel) &&
+        ads.some(({ nodeSelectors }) => matchesAnySelector(nodeSelectors, node.labels)),
+    );
   // The worst handicap comes first. Each one in turn excludes the nodes that have it, unless all remaining nodes do, as
   // in the layer 2 election.
   const handicaps: ((node: NodeFacts) => boolean)[] = [
@@ -82,6 +92,7 @@ function weightsOf(
     // The node may be unable to forward packets.
     (node) => !node.hasSpeaker || !node.facts?.passesOn,
     (node) => node.isDraining === true,
+    (node) => overloadedSubnetOf(node, view.ingress) !== undefined,
     // The node's service proxy may not know its first Pod yet.
     (node) => (endpointsSince?.get(node.name) ?? -Infinity) + proxyDelayMs > nowMs,
   ];

@@ -27,6 +27,7 @@ export class Facts {
       knowsDelivery: true,
       failingAddresses: [],
       networks: [],
+      takeovers: [],
     };
   }
 

@@ -11,7 +11,8 @@
 import * as v from "valibot";
 import { type ConfigIssue, dhcpProblems } from "#core/config/mod.ts";
 import type { DhcpReport } from "#core/ipam/mod.ts";
-import { networkFaults } from "../networks.ts";
+import { loadFaults, networkFaults } from "../networks.ts";
+import { evidenceKinds } from "../remedy_limits.ts";
 import { addressRecordSchema, conflictSchema, historyEntrySchema } from "./address_record.ts";
 import { skippedServiceSchema, slowFeatureSchema, stoppedFeatureSchema } from "./failures.ts";
 import {
@@ -39,6 +40,7 @@ import {
   addressTrafficSchema,
   egressSchema,
   netAdminSchema,
+  overloadSchema,
   oversizedServiceSchema,
   takeoverSchema,
 } from "./traffic.ts";
@@ -129,7 +131,18 @@ const networkStateSchema = v.object({
   sharedFault: v.optional(
     about("A fault that moves nothing, because no node is known to do better", v.picklist(networkFaults)),
   ),
+  loadFault: v.optional(
+    about(
+      "A fault of a busy card, which moves only the addresses with little traffic",
+      v.picklist(loadFaults),
+    ),
+  ),
 });
+
+const takeoversSchema = about(
+  "The moves to this node because of a fault of the node `from`. If the same fault appears here, the addresses stay",
+  readonly(list(v.object({ from: text, kind: v.picklist(evidenceKinds), scope: v.optional(text) }))),
+);
 
 export const speakerFactsSchema = about(
   "What the speaker tells the others about itself",
@@ -152,6 +165,13 @@ export const speakerFactsSchema = about(
     failingAddresses: v.optional(about("It fails the check for these, or did a short while ago", list(text))),
     networks: v.optional(
       about("How the node works in the subnets of the layer 2 pools", list(networkStateSchema)),
+    ),
+    takeovers: v.optional(takeoversSchema),
+    busyAddresses: v.optional(
+      about(
+        "The addresses that stay on the node during a `loadFault`. If absent, all stay",
+        readonly(list(text)),
+      ),
     ),
     isRouting: v.optional(about("One of its BGP sessions is established", v.literal(true))),
     sessions: v.optional(
@@ -362,6 +382,7 @@ export const speakerStateSchema = v.object({
   traffic: v.optional(list(addressTrafficSchema, addressesMax)),
   /** When `traffic` was read. */
   trafficAt: v.optional(instant),
+  overloads: v.optional(list(overloadSchema)),
   conflicts: v.optional(list(conflictSchema, addressesMax)),
   /** Since when the API server has been unreachable. The speaker then uses its last known state. */
   cachedSince: v.optional(instant),

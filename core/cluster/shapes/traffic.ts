@@ -3,7 +3,7 @@
  * move ("passing on"), the failover delay, and egress from a Service's address.
  */
 import * as v from "valibot";
-import { about, count, durationMs, reasonSchema, text } from "./fields.ts";
+import { about, count, durationMs, list, readonly, reasonSchema, text } from "./fields.ts";
 
 export const addressTrafficSchema = about(
   "The traffic of an address on one node, since its speaker started. Bytes are those of IP packets",
@@ -18,6 +18,23 @@ export const addressTrafficSchema = about(
   }),
 );
 export type AddressTraffic = v.InferOutput<typeof addressTrafficSchema>;
+
+export const overloadSchema = about(
+  "A card that loses packets while it carries much traffic. The rates follow only large changes",
+  v.object({
+    interface: text,
+    subnets: readonly(list(text)),
+    receivedBitsPerSecond: count,
+    sentBitsPerSecond: count,
+    addresses: v.optional(
+      about(
+        "The node's busiest Service addresses, each with its traffic in the busier direction. The list is empty if other traffic fills the link, and absent if the node does not count the traffic of addresses",
+        readonly(list(v.object({ address: text, bitsPerSecond: count }))),
+      ),
+    ),
+  }),
+);
+export type Overload = v.InferOutput<typeof overloadSchema>;
 
 export const netAdminSchema = about(
   "Present if the speaker runs with `--net-admin`",

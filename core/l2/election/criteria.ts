@@ -4,6 +4,7 @@ import {
   hasInterface,
   isCutOff,
   type NodeFacts,
+  overloadedSubnetOf,
   whyNetworkFails,
 } from "#core/cluster/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
@@ -29,8 +30,20 @@ const failsForGroup: Criterion = {
   isLastResort: true,
   isBehind: ({ node }, { group }) => failsFor(node, group.addresses),
   whyLost: ({ node }) =>
+    whyFaultFollowed(node) ??
     reason(node.failsCheck ? "announce.not-delivering" : "announce.service-not-delivered", {
       node: node.name,
+    }),
+};
+
+/** The addresses that fill the node's link are exempt, because they would fill the next link too. */
+const isOverloaded: Criterion = {
+  isLastResort: true,
+  isBehind: ({ node }, { group }) => overloadedSubnetOf(node, group.addresses) !== undefined,
+  whyLost: ({ node }, { group }) =>
+    reason("announce.overloaded", {
+      node: node.name,
+      subnet: overloadedSubnetOf(node, group.addresses) ?? "",
     }),
 };
 
@@ -46,13 +59,13 @@ const criteria: readonly Criterion[] = [
   {
     isLastResort: true,
     isBehind: ({ node }) => node.failsCheck === true,
-    whyLost: ({ node }) => reason("announce.not-delivering", { node: node.name }),
+    whyLost: ({ node }) => whyFaultFollowed(node) ?? reason("announce.not-delivering", { node: node.name }),
   },
   {
     isLastResort: true,
     // With packet loss or without its gateway, a node still serves more requests than one that delivers none.
     isBehind: ({ node }, { group }) => faultyNetworkOf(node, group.addresses) !== undefined,
-    whyLost: ({ node }, { group }) => whyUnable(node, group),
+    whyLost: ({ node }, { group }) => whyFaultFollowed(node) ?? whyUnable(node, group),
   },
   {
     isLastResort: true,
@@ -73,6 +86,7 @@ const criteria: readonly Criterion[] = [
     whyLost: ({ node: { name, facts }, dampedUntilMs }) =>
       reason("announce.damped", { node: name, flaps: facts?.flaps ?? 0, until: isoSeconds(dampedUntilMs) }),
   },
+  isOverloaded,
   {
     isBehind: ({ node }, { group: { caller }, electorate }) =>
       caller !== undefined && electorate.isEgressKnown && node.name !== caller,
@@ -130,9 +144,10 @@ export function penaltiesOf(candidate: Candidate, election: Layer2Election): num
   return penalties;
 }
 
-/** For bounded spread, which would move other addresses to make up for one that fails. */
-export function withoutFailedAddresses(penalties: number): number {
-  return penalties & ~(1 << (criteria.length - 1 - criteria.indexOf(failsForGroup)));
+/** For bounded spread, which would move other addresses to make up for those that leave a node one by one. */
+export function withoutSingleAddresses(penalties: number): number {
+  const bitOf = (criterion: Criterion): number => 1 << (criteria.length - 1 - criteria.indexOf(criterion));
+  return penalties & ~(bitOf(failsForGroup) | bitOf(isOverloaded));
 }
 
 /** Why the first of the candidates won. */
@@ -180,6 +195,10 @@ function whySpreadElsewhere(
   const address = spread?.address;
   if (address === undefined) return reason("announce.spread-elsewhere", { node, winner });
   return reason("announce.address-elsewhere", { node, winner, address });
+}
+
+function whyFaultFollowed({ name: node, faultMovedTo: other }: NodeFacts): Reason | undefined {
+  return other === undefined ? undefined : reason("announce.fault-followed", { node, other });
 }
 
 function whyUnable(node: NodeFacts, group: ElectionGroup): Reason {

@@ -1,12 +1,14 @@
-import type { Cluster, NodeFacts } from "#core/cluster/mod.ts";
+import type { Cluster, NodeFacts, RemedyLimits } from "#core/cluster/mod.ts";
 import {
   alignedEnds,
   allSpeakersHave,
   areElectionExtensionsInForce,
   dampingEnds,
   hasInterface,
+  remedyLimitsOf,
   stableAtMs,
   whyNodeIsExcluded,
+  withinLimits,
 } from "#core/cluster/mod.ts";
 import { type L2Advertisement, matchesAnySelector, matchesSelector } from "#core/config/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
@@ -15,6 +17,7 @@ import { type ElectionGroup, interfacesOn } from "./group.ts";
 
 /** A node that may announce under a set of advertisements, with the values that do not depend on the address. */
 export interface Candidate {
+  /** The node with the faults that count within the {@link Electorate.limits}. */
   readonly node: NodeFacts;
   /** Sum of the weights of preferredNodeSelectors. */
   readonly weight: number;
@@ -45,6 +48,7 @@ export class Electorate {
   /** Every speaker passes the ports of a shared address to the nodes with their Pods. */
   readonly isForwardingKnown: boolean;
   readonly isEgressKnown: boolean;
+  readonly limits: RemedyLimits;
   /** When flap damping ends, for each live node that has it. */
   readonly dampingEnds: ReadonlyMap<string, WallMs>;
   /** The aligned ends of the failback delay, by its duration and then by node. */
@@ -61,6 +65,7 @@ export class Electorate {
     this.isReadinessRanked = allSpeakersHave(nodes, "ranksReadiness");
     this.isForwardingKnown = allSpeakersHave(nodes, "hasNetAdmin");
     this.isEgressKnown = allSpeakersHave(nodes, "knowsEgress");
+    this.limits = remedyLimitsOf(nodes);
     this.dampingEnds = dampingEnds(nodes);
     this.#ignoreExcludeLabel = ignoreExcludeLabel;
     this.#byName = new Map(nodes.map((node) => [node.name, node]));
@@ -94,6 +99,7 @@ export class Electorate {
     if (known) return known;
     const all = this.nodes
       .filter((node) => !this.#whyNotAllowed(node, group))
+      .map((node) => withinLimits(node, this.limits))
       .map((node) => candidateOf(node, group.ads, this.dampingEnds.get(node.name) ?? -Infinity));
     const live = all.filter(({ node }) => node.hasSpeaker);
     const candidates = { all, live, byName: new Map(live.map((each) => [each.node.name, each])) };

@@ -1,7 +1,7 @@
 import { assert, murmurFinalizer } from "#core/bytes/mod.ts";
-import { faultyNetworkOf } from "#core/cluster/mod.ts";
+import { faultyNetworkOf, withinLimits } from "#core/cluster/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { withoutFailedAddresses } from "./criteria.ts";
+import { withoutSingleAddresses } from "./criteria.ts";
 import { elect } from "./elect.ts";
 import type { Candidate, Electorate } from "./electorate.ts";
 import type { ElectionGroup } from "./group.ts";
@@ -56,7 +56,9 @@ function match(
   nowMs: WallMs,
 ): [string, SpreadPlace][] {
   const shared = new Map<string | ElectionGroup, Candidate[]>();
-  const faulty = electorate.nodes.filter(({ faultyNetworks }) => faultyNetworks);
+  const faulty = electorate.nodes
+    .map((node) => withinLimits(node, electorate.limits))
+    .filter(({ faultyNetworks }) => faultyNetworks);
   const seekers = domain.map((group): Seeker => {
     const faults = faulty.map((node) => faultyNetworkOf(node, group.addresses)?.fault);
     const among = shared.getOrInsertComputed(
@@ -167,7 +169,7 @@ class Weights {
 function bestCandidates(group: ElectionGroup, electorate: Electorate, nowMs: WallMs): Candidate[] {
   const [election] = elect(group, electorate, nowMs);
   const admitted = electorate.candidatesFor(group).live.filter(({ node }) => group.admits(node.name));
-  const byPenalties = Map.groupBy(admitted, (each) => withoutFailedAddresses(election.rank(each).penalties));
+  const byPenalties = Map.groupBy(admitted, (each) => withoutSingleAddresses(election.rank(each).penalties));
   return byPenalties.get(Math.min(...byPenalties.keys())) ?? [];
 }
 

@@ -82,6 +82,10 @@ export const announcementsTexts = {
     "node {node} does not deliver traffic, as the other speakers report. The event nodeNotDelivering says what was checked",
   "announce.not-connected":
     "node {node} has no card in the subnet {subnet}; nodes that work there come first",
+  "announce.overloaded":
+    "the link of node {node} to {subnet} is full, and this address has little traffic; other nodes come first",
+  "announce.fault-followed":
+    "addresses left node {node} because of a fault, which then appeared on node {other}; they do not move again while it lasts",
   "announce.draining": "node {node} is drained; other nodes come first (metallb.io/drain, or a cordon)",
   "announce.damped":
     "node {node} failed {flaps} times within a short time; other nodes come first until {until}",

@@ -85,6 +85,10 @@ export const announcementsKo = {
     "다른 스피커의 보고에 따르면 {node} 노드가 트래픽을 전달하지 못합니다. 시도한 내용은 nodeNotDelivering 이벤트에 있습니다",
   "announce.not-connected":
     "{node} 노드에는 {subnet} 서브넷에 연결된 카드가 없습니다. 그 서브넷에서 동작하는 노드가 우선합니다",
+  "announce.overloaded":
+    "{node} 노드의 {subnet} 서브넷 링크가 포화 상태이고 이 주소의 트래픽은 적습니다. 다른 노드가 우선합니다",
+  "announce.fault-followed":
+    "장애 때문에 주소가 {node} 노드를 떠났지만 같은 장애가 {other} 노드에 나타났습니다. 장애가 계속되는 동안 주소는 다시 이동하지 않습니다",
   "announce.draining": "{node} 노드는 드레인 중입니다. 다른 노드가 우선합니다(metallb.io/drain 또는 cordon)",
   "announce.damped":
     "{node} 노드에 짧은 시간 동안 장애가 {flaps}번 났습니다. {until}까지 다른 노드가 우선합니다",

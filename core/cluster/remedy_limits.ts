@@ -1,0 +1,168 @@
+/*
+ * The limits of the remedy "move the addresses to another node". A check that finds a fault cannot know whether a move will help, so
+ * every check's result passes through this file before the election reads it. There are three limits:
+ *
+ * 1. A fault that follows the addresses moves them only once. Suppose that the traffic to an address makes node1 lose packets. The
+ *    address moves to node2, node1 recovers, and node2 begins to lose packets. Without a limit, the address would visit every node.
+ *    The election therefore keeps counting the fault against node1, and not against node2, so nothing moves while the fault lasts.
+ * 2. Packet loss and a silent gateway exclude at most half of the nodes of a subnet. Such evidence is partial, because the node still
+ *    serves some clients. If most nodes have it, they probably share a cause, and the remaining ones could not carry all traffic.
+ * 3. A link that is full loses only its quiet addresses, and only if their connections survive the move.
+ *
+ * No limit applies to a node that is dead, has no carrier or reaches no neighbour.
+ */
+import { type PrefixText, parseAddress, prefixOfText } from "#core/net/mod.ts";
+import { type FaultyNetwork, isCutOff, isInNetwork, type NetworkState } from "./networks.ts";
+import { compareText } from "./order.ts";
+import type { NodeFacts } from "./types.ts";
+
+/** The order of this list is part of the facts' encoding. */
+export const evidenceKinds = ["network", "node-check", "address-check"] as const;
+
+/** A check result that moves addresses away from a node that is alive. */
+export interface Evidence {
+  /** "network" comes from the network check, and the other two from the delivery check. */
+  readonly kind: (typeof evidenceKinds)[number];
+  /** The subnet or the address. It is absent if the whole node fails the delivery check. */
+  readonly scope?: string;
+}
+
+/** A move of addresses to this node because of evidence against the node `from`. */
+export interface Takeover extends Evidence {
+  readonly from: string;
+}
+
+export interface RemedyLimits {
+  /** The faults that have appeared on `node` after it took addresses over because of the same fault. */
+  readonly followed: readonly (Takeover & { readonly node: string })[];
+  /** The faults that do not count, because half of the subnet's nodes are excluded already. */
+  readonly beyondHalf: readonly NodeInSubnet[];
+  /** The overloaded nodes that lose all addresses of a subnet except the busy ones. */
+  readonly overloads: readonly (NodeInSubnet & { readonly busyAddresses: readonly string[] })[];
+}
+
+interface NodeInSubnet {
+  readonly node: string;
+  readonly subnet: PrefixText;
+}
+
+/** Lists the evidence against a node to which the limits apply. */
+export function evidenceAgainst({
+  faultyNetworks = [],
+  failsCheck,
+  failingAddresses = new Set(),
+}: NodeFacts): Evidence[] {
+  return [
+    ...faultyNetworks
+      .filter((each) => !isCutOff(each))
+      .map(({ subnet }) => ({ kind: "network", scope: subnet }) as const),
+    ...(failsCheck ? [{ kind: "node-check" } as const] : []),
+    ...Array.from(failingAddresses, (scope) => ({ kind: "address-check", scope }) as const),
+  ];
+}
+
+export function isSameEvidence(a: Evidence, b: Evidence): boolean {
+  return a.kind === b.kind && a.scope === b.scope;
+}
+
+/** Finds the limits that apply now. There are none beside a speaker of an older release, because it would elect another node. */
+export function remedyLimitsOf(nodes: readonly NodeFacts[]): RemedyLimits {
+  const live = nodes.filter(({ hasSpeaker }) => hasSpeaker).sort((a, b) => compareText(a.name, b.name));
+  if (!live.every(({ facts }) => facts?.takeovers)) return { followed: [], beyondHalf: [], overloads: [] };
+  const followed = live.flatMap(followedFaultsOf);
+  const faults = live
+    .flatMap((node) =>
+      (node.faultyNetworks ?? [])
+        .filter((each) => !isCutOff(each))
+        .map(({ subnet }) => ({ node: node.name, subnet })),
+    )
+    .filter(({ node, subnet }) => !followed.some((each) => each.node === node && each.scope === subnet));
+  const overloads = areConnectionsKept(live) ? live.flatMap(overloadsOf) : [];
+  const beyondHalf = beyondHalfOf([...faults, ...overloads], live);
+  return {
+    followed,
+    beyondHalf: beyondHalf.map(({ node, subnet }) => ({ node, subnet })),
+    overloads: overloads.filter((each) => !beyondHalf.includes(each)),
+  };
+}
+
+/** An admin who drains the node overrules the limit. */
+function followedFaultsOf(node: NodeFacts): RemedyLimits["followed"] {
+  const takeovers = node.isDraining ? [] : (node.facts?.takeovers ?? []);
+  return takeovers
+    .filter((takeover) => evidenceAgainst(node).some((each) => isSameEvidence(each, takeover)))
+    .map((takeover) => ({ ...takeover, node: node.name }));
+}
+
+/** A tenant can fill a link, and must not be able to break the connections of other namespaces in that way. */
+function areConnectionsKept(live: readonly NodeFacts[]): boolean {
+  return (
+    live.some(({ facts }) => facts?.keepsConnections) && !live.some(({ facts }) => facts?.cutsConnections)
+  );
+}
+
+function overloadsOf({ name: node, facts }: NodeFacts): RemedyLimits["overloads"] {
+  const { networks = [], busyAddresses } = facts ?? {};
+  if (!busyAddresses) return [];
+  return networks.filter(({ loadFault }) => loadFault).map(({ subnet }) => ({ node, subnet, busyAddresses }));
+}
+
+/** The exclusions at the beginning of the list take precedence. */
+function beyondHalfOf(exclusions: readonly NodeInSubnet[], live: readonly NodeFacts[]): NodeInSubnet[] {
+  return [...Map.groupBy(exclusions, ({ subnet }) => subnet)].flatMap(([subnet, same]) => {
+    const attached = live.filter((node) => isAttached(node, subnet));
+    return same.slice(Math.floor(attached.length / 2));
+  });
+}
+
+/** Nodes may disagree about a subnet's length. */
+function isAttached({ facts, faultyNetworks = [] }: NodeFacts, subnet: PrefixText): boolean {
+  const overlaps = (other: NetworkState): boolean =>
+    isInNetwork(other, prefixOfText(subnet).address) ||
+    isInNetwork({ subnet }, prefixOfText(other.subnet).address);
+  return (
+    (facts?.networks ?? []).some(overlaps) && !faultyNetworks.some((each) => overlaps(each) && isCutOff(each))
+  );
+}
+
+/** Returns the node with the faults that count in an election, which may differ from those that it has. */
+export function withinLimits(node: NodeFacts, { followed, beyondHalf, overloads }: RemedyLimits): NodeFacts {
+  const { name } = node;
+  const excused: Evidence[] = [
+    ...followed.filter((each) => each.node === name),
+    ...beyondHalf
+      .filter((each) => each.node === name)
+      .map(({ subnet }) => ({ kind: "network", scope: subnet }) as const),
+  ];
+  const inherited = followed.filter(({ from }) => from === name);
+  const overloadedNetworks = overloads.filter((each) => each.node === name);
+  if (excused.length + inherited.length + overloadedNetworks.length === 0) return node;
+
+  const counts = (evidence: Evidence): boolean => !excused.some((each) => isSameEvidence(each, evidence));
+  const counted = [...evidenceAgainst(node).filter(counts), ...inherited];
+  const scopesOf = (kind: Evidence["kind"]): string[] =>
+    counted.flatMap((each) => (each.kind === kind && each.scope) || []);
+  const own = node.faultyNetworks ?? [];
+  const networkOf = (subnet: string): FaultyNetwork =>
+    own.find((each) => each.subnet === subnet) ?? { subnet: subnet as PrefixText, fault: "packet-loss" };
+  return {
+    ...node,
+    faultyNetworks: [...own.filter(isCutOff), ...scopesOf("network").map(networkOf)],
+    failsCheck: counted.some(({ kind }) => kind === "node-check"),
+    failingAddresses: new Set(scopesOf("address-check")),
+    faultMovedTo: inherited[0]?.node,
+    overloadedNetworks,
+  };
+}
+
+/** Returns the subnet of these addresses in which the node is overloaded, unless they carry the load. */
+export function overloadedSubnetOf(
+  { overloadedNetworks }: NodeFacts,
+  addresses: readonly string[],
+): PrefixText | undefined {
+  return overloadedNetworks?.find(
+    (network) =>
+      addresses.some((text) => isInNetwork(network, parseAddress(text))) &&
+      !addresses.some((text) => network.busyAddresses.includes(text)),
+  )?.subnet;
+}
