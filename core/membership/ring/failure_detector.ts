@@ -13,6 +13,8 @@
  *   counts.
  * - A last set of probes, direct and through other members, must go unanswered.
  *
+ * A member that has lately lost most of its datagrams gets more time (loss.ts).
+ *
  * For example, with heartbeats every 150 ms, node3 loses power just after its heartbeat at time 0:
  *
  *     300 ms  node4 and node5, two of its monitoring nodes, probe it, directly and through its other monitoring nodes.
@@ -276,7 +278,7 @@ export class FailureDetector {
       if (silentMs < probeMs) continue;
       this.probes.ask(member, now);
       this.outbox.send(member, { kind: "second-port", isReply: false });
-      if (silentMs < silenceMs)
+      if (silentMs < silenceMs + member.loss.delayMs)
         for (const monitor of this.#otherMonitors(member)) this.probes.askThrough(monitor, member, now);
     }
     this.reconsider();
@@ -342,7 +344,7 @@ export class FailureDetector {
   #judgeIsolation(now: SteadyMs): void {
     const wasIsolated = this.isIsolated;
     this.isIsolated =
-      this.#monitored.every(({ heardAt }) => now - heardAt >= this.timing.silenceMs) &&
+      this.#monitored.every(({ heardAt, loss }) => now - heardAt >= this.timing.silenceMs + loss.delayMs) &&
       !(this.hasCarrier && this.gateway.confirms(now));
     if (this.isIsolated && !wasIsolated) this.#isolatedAt = now;
     if (wasIsolated && !this.isIsolated && now - this.#isolatedAt >= longIsolationMs)
@@ -458,7 +460,7 @@ export class FailureDetector {
   #deadline(member: Member): SteadyMs {
     const { intervalMs, silenceMs, adoptionMs, takeoverDelayMs } = this.timing;
     const isHeard = member.lastSignAt >= member.monitoring.adoptedAt;
-    const waitMs = (isHeard ? silenceMs : adoptionMs) + takeoverDelayMs;
+    const waitMs = (isHeard ? silenceMs : adoptionMs) + Math.max(takeoverDelayMs, member.loss.delayMs);
     const timeoutAt = this.#silenceBegan(member) + waitMs + this.awareness.extraTimeoutMs(intervalMs);
     return Math.max(timeoutAt, this.#reconnectedAt + reconnectMs);
   }

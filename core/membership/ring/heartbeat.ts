@@ -11,6 +11,8 @@ import { monitorsPerNode } from "./timing.ts";
 import type { MessageOf, Outbox } from "./wire.ts";
 
 const openMax = 512;
+/** The number of direct last probes. At the onset of an overload, nine of ten may be lost before any loss has been measured. */
+const lastProbes = 32;
 /** The weight of a new round trip time in the average, as in TCP (RFC 6298 §2.3). */
 const roundTripWeight = 1 / 8;
 
@@ -48,17 +50,13 @@ export class Probes {
     this.outbox.send(helper, { kind: "probe-for", token, target: target.id, boot });
   }
 
-  /**
-   * Sends the last probes before a member is declared dead. One is direct. The others go through `helpers` other members, or
-   * are direct too if there are too few of those.
-   */
+  /** Sends the last probes before a member is declared dead, directly and through up to `helpers` other members. */
   verify(target: Member, helpers: number, now: SteadyMs): void {
     const others = this.roster.living().filter((each) => each !== target && !each.monitoring.suspicion);
-    this.ask(target, now);
+    for (let count = 0; count < lastProbes; count++) this.ask(target, now);
     for (let count = 0; count < helpers; count++) {
       const [helper] = others.splice(Math.floor(this.random() * others.length), 1);
       if (helper) this.askThrough(helper, target, now);
-      else this.ask(target, now);
     }
   }
 

@@ -6,6 +6,7 @@
 import { assert, murmurFinalizer } from "#core/bytes/mod.ts";
 import { setNewest } from "#core/rate/mod.ts";
 import type { SteadyMs, WallMs } from "#core/time/mod.ts";
+import { DatagramLoss } from "./loss.ts";
 import { ReplayWindow } from "./trust.ts";
 import {
   type Arc,
@@ -89,6 +90,7 @@ export class Member {
   provenBoot: Boot = 0;
   newRun: UnprovenRun | undefined;
   window = new ReplayWindow();
+  loss = new DatagramLoss();
   /** The member's run that has addressed a datagram to this node's present run. */
   freshBoot: Boot = 0;
   /** The sequence number of the last datagram that was sent to the member. */
@@ -178,6 +180,7 @@ export function setStatus(member: Member, next: MemberStatus): void {
   const isNewRun = member.newRun?.boot === next.boot;
   member.window = isNewRun && member.newRun ? member.newRun.window : new ReplayWindow();
   member.newRun = undefined;
+  member.loss = new DatagramLoss();
   if (member.freshBoot !== next.boot) member.freshBoot = 0;
   if (!isNewRun) member.heardAt = -Infinity;
   member.vouchedAt = -Infinity;

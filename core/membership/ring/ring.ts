@@ -134,11 +134,11 @@ export class Ring {
     return this.#context.detector.isIsolated;
   }
 
-  /** Returns the last sign of life of a member that this node monitors, and Infinity for any other. */
+  /** Returns from when the silence of a member that this node monitors counts, and Infinity for any other member. */
   heardAt(node: string): SteadyMs {
     const member = this.#context.roster.get(node);
     return member?.monitoring.isMonitored
-      ? Math.max(member.lastSignAt, member.monitoring.adoptedAt)
+      ? Math.max(member.lastSignAt, member.monitoring.adoptedAt) + member.loss.delayMs
       : Infinity;
   }
 

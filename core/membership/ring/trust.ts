@@ -60,7 +60,10 @@ export function assess(member: Member, datagram: Datagram, ownBoot: Boot, now: S
 }
 
 function assessKnown(member: Member, { boot, sequence, message }: Datagram, now: SteadyMs): Trust {
+  const gap = Math.max(0, sequence - member.window.highest - 1);
   if (!member.window.accept(sequence)) return "nothing";
+  // If only these arrive, a firewall blocks the ring's port.
+  if (message.kind !== "second-port") member.loss.received(gap);
   // After its goodbye a process only hands over addresses. Every other message is a late one.
   if (member.status?.state === "left") return message.kind === "data" ? "known" : "nothing";
   member.freshBoot = boot;
