@@ -3,6 +3,7 @@
  * subnet of a layer 2 address. Each speaker therefore judges its own node in each such subnet (core/speaker/networks), and publishes
  * the result among its facts. Whatever depends on that state reads it with the functions of this file.
  */
+import type { CardLoad } from "#core/load/mod.ts";
 import { type IpAddress, type PrefixText, parseAddress, parsePrefix, prefixContains } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 
@@ -31,7 +32,15 @@ export interface NetworkResult {
   readonly gateway: (typeof gatewayResults)[number];
 }
 
-/** How a node works in a subnet that holds a layer 2 pool. Only speakers know the results from which it has judged that. */
+/** A result with the traffic of the card, which only the node itself knows. */
+export interface LinkResult extends NetworkResult {
+  /** Whether the card is busy, or was when it lost most of the requests. */
+  readonly isUnderLoad?: true;
+  /** The card's traffic, if it is busy. It follows only large changes. */
+  readonly load?: CardLoad;
+}
+
+/** How a node works in a subnet that holds a layer 2 pool or a BGP peer. Only speakers know the results from which it has judged that. */
 export interface NetworkState extends Partial<NetworkResult> {
   readonly subnet: PrefixText;
   /** The node's card and address in the subnet. Both are absent if it has no address there. */
@@ -77,11 +86,22 @@ export function isCutOff(network: FaultyNetwork | undefined): boolean {
   return network !== undefined && network.fault !== "packet-loss" && network.fault !== "no-gateway";
 }
 
-/** Whether the node loses some of its packets in a network, so that a lost probe to or from it shows nothing else. */
-export function losesPackets(networks: readonly NetworkState[] = []): boolean {
-  return networks.some(
-    ({ link, loadFault }) => link === "doubtful" || link === "lossy" || loadFault === "packet-loss",
+/** Whether the node loses some of its packets in the network of this address, so that a lost probe there shows nothing else. */
+export function losesPacketsIn(node: WithNetworks | undefined, address: IpAddress | undefined): boolean {
+  return (node?.facts?.networks ?? []).some(
+    (network) => (network.link === "doubtful" || network.link === "lossy") && isInNetwork(network, address),
   );
+}
+
+/** Whether one of the node's links is full, according to the last requests of the network check. */
+export function isOverloaded({ facts }: WithNetworks): boolean {
+  return (facts?.networks ?? []).some(
+    ({ link, loadFault }) => loadFault === "packet-loss" && link !== "works",
+  );
+}
+
+interface WithNetworks {
+  readonly facts?: { readonly networks?: readonly NetworkState[] };
 }
 
 /** The sentence that names the node, its card and the fault. */

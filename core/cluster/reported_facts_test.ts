@@ -103,6 +103,7 @@ describe("ReportedFacts", () => {
       knowsDelivery: true,
       failingAddresses: [],
       networks: [],
+      takeovers: [],
       stableSince: epoch + 5,
       flaps: 0,
       isAnswering: true,

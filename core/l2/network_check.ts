@@ -5,8 +5,10 @@
  * One neighbour that does not answer may be broken itself. The link is therefore judged by its best neighbour: it is unreachable
  * only if all are silent, and lossy only if all lose requests. For example, if node1 loses 30% of its packets, it sees loss with
  * node2 and with the gateway. node2 sees loss only with node1, and its link works.
+ *
+ * A full link loses requests too, and may lose nine of ten. The result therefore says whether the card was busy at the time.
  */
-import type { NetworkResult } from "#core/cluster/mod.ts";
+import type { LinkResult, NetworkResult } from "#core/cluster/mod.ts";
 
 /** A neighbour is silent after this many requests in a row without an answer. */
 const silentAfter = 4;
@@ -23,11 +25,14 @@ const gapsOfLoss = 3;
 export class Neighbour {
   /** Whether each request was answered, the oldest first. */
   readonly #outcomes: boolean[] = [];
+  /** Whether the card was busy at each of those requests. */
+  readonly #wasBusy: boolean[] = [];
 
   constructor(readonly isGateway: boolean) {}
 
-  asked(): void {
+  asked(isBusy = false): void {
     if (this.#outcomes.push(false) > remembered) this.#outcomes.shift();
+    if (this.#wasBusy.push(isBusy) > remembered) this.#wasBusy.shift();
   }
 
   /** A late answer counts too, until the next request. */
@@ -41,6 +46,15 @@ export class Neighbour {
 
   get isSilent(): boolean {
     return !this.answers && this.#outcomes.length >= silentAfter;
+  }
+
+  get hasAnswered(): boolean {
+    return this.#outcomes.includes(true);
+  }
+
+  /** Whether the card was busy, for each lost request. */
+  get losses(): boolean[] {
+    return this.#wasBusy.filter((_, at) => !this.#outcomes[at]);
   }
 
   get gaps(): number {
@@ -62,15 +76,28 @@ export class Neighbour {
 }
 
 /** Judges a link when the last request has had time for its answer. */
-export function judgeLink(neighbours: readonly Neighbour[], before: NetworkResult): NetworkResult {
-  return {
-    link: linkResult(neighbours, before),
-    gateway: gatewayResult(neighbours.filter(({ isGateway }) => isGateway)),
-  };
+export function judgeLink(
+  neighbours: readonly Neighbour[],
+  before: NetworkResult,
+  isBusy = false,
+): LinkResult {
+  const link = linkResult(neighbours, before, isBusy);
+  const gateway = gatewayResult(neighbours.filter(({ isGateway }) => isGateway));
+  // A link is still judged by its losses for some time after the load has ended.
+  const losses =
+    link === "lossy" || link === "doubtful"
+      ? neighbours.filter(({ answers }) => answers).flatMap((each) => each.losses)
+      : [];
+  const isUnderLoad = isBusy || 2 * losses.filter(Boolean).length > losses.length;
+  return { link, gateway, ...(isUnderLoad && { isUnderLoad }) };
 }
 
-function linkResult(neighbours: readonly Neighbour[], before: NetworkResult): NetworkResult["link"] {
-  const answering = neighbours.filter(({ answers }) => answers);
+function linkResult(
+  neighbours: readonly Neighbour[],
+  before: NetworkResult,
+  isBusy: boolean,
+): NetworkResult["link"] {
+  const answering = neighbours.filter(({ answers, hasAnswered }) => (isBusy ? hasAnswered : answers));
   if (answering.length === 0)
     return neighbours.length > 0 && neighbours.every(({ isSilent }) => isSilent) ? "unreachable" : "untested";
   // A lossy link has lucky streaks, so it needs more evidence than another.

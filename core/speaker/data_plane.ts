@@ -8,7 +8,7 @@
  */
 
 import type { DiscardReason, SessionState } from "#core/bfd/mod.ts";
-import type { NetworkResult, SpeakerFacts } from "#core/cluster/mod.ts";
+import type { LinkResult, SpeakerFacts } from "#core/cluster/mod.ts";
 import type { CheckRequest, ReplyCounts, StandInRequest } from "#core/delivery/mod.ts";
 import type { Isolation, UnusableReason } from "#core/l2/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
@@ -77,6 +77,8 @@ export interface NetworkPlan {
   /** The time between two requests while all results are steady, and the shortest time between two requests to a gateway then. */
   readonly everyMs: number;
   readonly gatewayEveryMs: number;
+  /** No request is sent while the card is quiet. */
+  readonly isOnlyUnderLoad?: boolean;
 }
 
 /** An interface that the speaker does not use, but for whose addresses the kernel answers ARP. */
@@ -139,6 +141,8 @@ export type DataPlaneAction =
         SpeakerFacts,
         | "isRouting"
         | "networks"
+        | "busyAddresses"
+        | "takeovers"
         | "sessions"
         | "withdrawsRoutes"
         | "passesOn"
@@ -155,7 +159,7 @@ export type DataPlaneAction =
 export type DataPlaneEvent =
   | { type: "ready" }
   /** The result of the network check in a subnet has changed. */
-  | { type: "network-checked"; subnet: PrefixText; result: NetworkResult }
+  | { type: "network-checked"; subnet: PrefixText; result: LinkResult }
   /**
    * Sent once after the first "set-ring", when every live speaker has had time to send a heartbeat. Before that, a node
    * that has just started may seem to be alone, and must announce nothing.
@@ -258,6 +262,8 @@ export interface BfdSessionSettings {
   /** Echo works only over one hop, and not with a link-local peer, because routers do not forward link-local packets. */
   echoMode: boolean;
   echoIntervalMs: number;
+  /** The session outlasts a silence of the peer while the card receives much traffic (speaker/data_plane/bfd/full_link.ts). */
+  outlastsFullLink?: boolean;
 }
 
 /** The counters of a BFD session since it began. */

@@ -6,7 +6,7 @@
  */
 import type { PeerImport } from "#core/bgp/accepted/mod.ts";
 import type { PeerProgress, RouteChange } from "#core/bgp/routes/mod.ts";
-import type { AddressChange, BgpSessionRow, Conflict } from "#core/cluster/mod.ts";
+import type { AddressChange, AddressTraffic, BgpSessionRow, Conflict } from "#core/cluster/mod.ts";
 import type { BgpPeer, Config, Pool } from "#core/config/mod.ts";
 import type { EndpointView, LocalPod, NodeView, ReadyPods, ServiceView } from "#core/ipam/mod.ts";
 import type {
@@ -82,6 +82,8 @@ export type SpeakerEvent =
   | { type: "paths-probed"; returned: readonly string[] }
   /** How many packets of the delivery check the rules have seen, at each reading of the counters. */
   | { type: "checks-counted"; count: number }
+  /** The counters of the addresses that have had traffic, at each reading. */
+  | { type: "traffic-counted"; traffic: readonly AddressTraffic[] }
   /** The conntrack entries of egress connections, for each source address that Pods on this node use. */
   | { type: "flows-counted"; counts: ReadonlyMap<string, { flows: number; answered: number }> }
   // From the network

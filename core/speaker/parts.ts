@@ -11,6 +11,7 @@ import { electionsPart } from "./elections.ts";
 import { historyPart } from "./history.ts";
 import { kernelPart } from "./kernel.ts";
 import { layer2Part } from "./layer2/announcer.ts";
+import { followedFaultsPart } from "./layer2/followed_faults.ts";
 import { isolationPart } from "./layer2/isolation.ts";
 import { localNodePart } from "./local_node.ts";
 import { absencesPart } from "./members/absences.ts";
@@ -19,6 +20,7 @@ import { holdDownPart } from "./members/hold_down.ts";
 import { membershipPart } from "./members/membership.ts";
 import { takeoverDelayPart } from "./members/takeover.ts";
 import { networkCheckPart } from "./networks/network_check.ts";
+import { overloadPart } from "./networks/overload.ts";
 import { nodeReportPart } from "./node_report.ts";
 import { startupPart } from "./startup.ts";
 import { deadPodsPart } from "./traffic/dead_pods.ts";
@@ -58,6 +60,8 @@ export const parts = {
   "takeover-delay": takeoverDelayPart,
   layer2: layer2Part,
   isolation: isolationPart,
+  overload: overloadPart,
+  "followed-faults": followedFaultsPart,
   bgp: bgpPart,
   bfd: bfdPart,
   dhcp: dhcpPart,

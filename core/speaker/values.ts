@@ -5,12 +5,13 @@
  * The delivery check tests whether a node delivers a Service's traffic to a Pod.
  */
 import type { BgpRecords, RouteChange } from "#core/bgp/routes/mod.ts";
-import type { NetAdminState, NodeFacts, ReportedFacts } from "#core/cluster/mod.ts";
+import type { LoadFault, NetAdminState, NodeFacts, ReportedFacts } from "#core/cluster/mod.ts";
 import type { BgpPeer, Config } from "#core/config/mod.ts";
 import type { LocalPod, NodeView, ReadyPods } from "#core/ipam/mod.ts";
 import type { KernelState } from "#core/kernel/mod.ts";
 import type { Layer2Change } from "#core/l2/election/mod.ts";
-import type { AddressText } from "#core/net/mod.ts";
+import type { CardLoad } from "#core/load/mod.ts";
+import type { AddressText, PrefixText } from "#core/net/mod.ts";
 import type { Rows } from "#core/table/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { ReturnRules } from "#core/traffic/mod.ts";
@@ -53,6 +54,10 @@ export interface ProvidedValues {
   readonly defaultGateways: string[];
   /** The interfaces on which the speaker's self-test finds that ARP or NDP is not answered. */
   readonly faults: readonly SelfCheckFault[];
+  /** The subnets in which a busy card loses packets. */
+  readonly loadedNetworks: readonly LoadedNetwork[];
+  /** Whether a card loses packets while it sends much traffic, so that other hosts may miss most of this node's packets. */
+  readonly isSendingOverloaded: boolean;
   /** The container's CPU limit, if it has one. */
   readonly cpuLimitMillicores: number | undefined;
   /** Whether the process is shutting down. No part decides after that. */
@@ -159,6 +164,20 @@ export interface ProvidedValues {
   readonly kernelResults: Pick<EventOf<"kernel">, "parts" | "lacking">;
   /** Since when the oldest desired state waits for the driver, or Infinity if none does. */
   readonly kernelAwaitedSince: SteadyMs;
+}
+
+/** A subnet in which a busy card loses packets, or did a short while ago. */
+export interface LoadedNetwork {
+  readonly subnet: PrefixText;
+  readonly interface: string;
+  /** The card's traffic, while it is busy. */
+  readonly load: CardLoad | undefined;
+  /** The network check's verdict, once the loss has lasted. */
+  readonly loadFault: LoadFault | undefined;
+  /** Whether all neighbours have lost recent requests. */
+  readonly isLosing: boolean;
+  /** Whether another node works in the subnet. */
+  readonly hasBetterNode: boolean;
 }
 
 /** A desired kernel state that the driver has tried to install. */

@@ -51,8 +51,9 @@ export class Counters {
     for (; !signal.aborted; await sleep(clock, checkEveryMs, signal)) {
       const drained = this.speaker.ask("forwarding", (part) => part.drainedAddresses(clock.steady()));
       const addressCount = this.speaker.ask("forwarding", (part) => part.addressCount) ?? 0;
+      const isUrgent = drained || this.speaker.ask("overload", (part) => part.isMeasuring);
       const before = this.traffic;
-      await this.#refresh(Math.max(drained ? 0 : readEveryMs, addressCount * readEveryMsPerAddress));
+      await this.#refresh(Math.max(isUrgent ? 0 : readEveryMs, addressCount * readEveryMsPerAddress));
       await this.#countFlows();
       if (!drained) {
         this.#received.clear();
@@ -98,6 +99,7 @@ export class Counters {
     this.send({ type: "checks-counted", count: tables.reduce((sum, table) => sum + checksIn(table), 0) });
     // Unchanged counters are reported too, because they show that the traffic has ended.
     this.traffic = tables.flatMap(trafficIn).sort((a, b) => compareNames(a.address, b.address));
+    this.send({ type: "traffic-counted", traffic: this.traffic });
     this.readAt = this.options.clock.now();
     this.options.version.refresh(0);
   }

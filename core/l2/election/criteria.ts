@@ -37,7 +37,7 @@ const failsForGroup: Criterion = {
 };
 
 /** The addresses that fill the node's link are exempt, because they would fill the next link too. */
-const isOverloaded: Criterion = {
+const leavesFullLink: Criterion = {
   isLastResort: true,
   isBehind: ({ node }, { group }) => overloadedSubnetOf(node, group.addresses) !== undefined,
   whyLost: ({ node }, { group }) =>
@@ -86,7 +86,7 @@ const criteria: readonly Criterion[] = [
     whyLost: ({ node: { name, facts }, dampedUntilMs }) =>
       reason("announce.damped", { node: name, flaps: facts?.flaps ?? 0, until: isoSeconds(dampedUntilMs) }),
   },
-  isOverloaded,
+  leavesFullLink,
   {
     isBehind: ({ node }, { group: { caller }, electorate }) =>
       caller !== undefined && electorate.isEgressKnown && node.name !== caller,
@@ -147,7 +147,7 @@ export function penaltiesOf(candidate: Candidate, election: Layer2Election): num
 /** For bounded spread, which would move other addresses to make up for those that leave a node one by one. */
 export function withoutSingleAddresses(penalties: number): number {
   const bitOf = (criterion: Criterion): number => 1 << (criteria.length - 1 - criteria.indexOf(criterion));
-  return penalties & ~(bitOf(failsForGroup) | bitOf(isOverloaded));
+  return penalties & ~(bitOf(failsForGroup) | bitOf(leavesFullLink));
 }
 
 /** Why the first of the candidates won. */

@@ -4,7 +4,13 @@
  *
  * A stand-in is a speaker that answers ARP and NDP on behalf of a node whose speaker restarts.
  */
-import { type AnnouncedService, isReadyOn, type NodeFacts, sharedLinks } from "#core/cluster/mod.ts";
+import {
+  type AnnouncedService,
+  isOverloaded,
+  isReadyOn,
+  type NodeFacts,
+  sharedLinks,
+} from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
 import {
   apiService,
@@ -39,7 +45,7 @@ export interface CheckingNodes {
   /** All other nodes that run the check. */
   readonly all: readonly NodeFacts[];
   readonly isOnlyNode?: boolean;
-  /** The first of them, from which the paths are chosen. */
+  /** The first of them, from which the paths are chosen. An overloaded node is left out, because its loss would count against this one. */
   readonly others: readonly NodeFacts[];
   /** The nodes with a BGP session whose names come before this node's. */
   readonly routingBefore: readonly NodeFacts[];
@@ -65,7 +71,7 @@ export function checkingNodes({
     ownMacs: interfaces.map(({ mac }) => mac).filter((mac) => mac !== ""),
     all,
     isOnlyNode: nodeFacts.length === 1,
-    others: all.slice(0, searchedNodesMax),
+    others: all.filter((node) => !isOverloaded(node)).slice(0, searchedNodesMax),
     routingBefore: all.filter(({ name, facts }) => name < own.name && facts?.isRouting),
   };
 }

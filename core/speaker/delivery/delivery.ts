@@ -64,7 +64,7 @@ const inputs = {
     "cpuLimitMillicores",
     "phase",
   ],
-  consults: ["announcements"],
+  consults: ["announcements", "loadedNetworks"],
 } as const satisfies Inputs;
 type DeliveryView = ViewOf<typeof inputs>;
 
@@ -332,10 +332,13 @@ class Delivery {
       ({ failsCheck: failures.node.failure && true, failingAddresses: failures.addresses }) as const;
     const before = factsOf();
     const known = new Set(failures.services.map(({ service }) => service));
-    failures.update(table.notable, sharersOf, now.steadyMs);
+    // A full link loses the SYNs too. A failure would move the load to the next node, so the failures stay as they are.
+    const isFull = view.loadedNetworks.some(({ load, isLosing }) => load && isLosing);
+    if (!isFull) failures.update(table.notable, sharersOf, now.steadyMs);
     const { failure } = failures.node;
     this.#publishedRevision = table.revision;
-    this.#publishAt = failure || failures.services.length > 0 ? now.steadyMs + checkIntervalMs : Infinity;
+    this.#publishAt =
+      isFull || failure || failures.services.length > 0 ? now.steadyMs + checkIntervalMs : Infinity;
     this.#standInChecks = failure ? [] : this.#answeringSample(view);
     if (!isEqual(factsOf(), before)) yield { do: "set-facts", facts: factsOf() };
     for (const each of failure ? [] : failures.services) {

@@ -1,6 +1,6 @@
-/** Finds the subnets in which this node may have to announce layer 2 addresses, and the cards by which it is attached to them. */
+/** Finds the subnets in which this node may announce layer 2 addresses or has a BGP peer, and the cards that attach it to them. */
 import { isInNetwork, type NodeFacts } from "#core/cluster/mod.ts";
-import { type Config, matchesAnySelector, type Pool } from "#core/config/mod.ts";
+import { type BgpPeer, type Config, matchesAnySelector, type Pool } from "#core/config/mod.ts";
 import { interfacesOn } from "#core/l2/election/mod.ts";
 import {
   familyBits,
@@ -27,8 +27,10 @@ export interface Attachment {
   readonly address?: string;
   /** The usable cards that may lead to the subnet. The list is empty if the node's card there has lost its carrier. */
   readonly cards: readonly string[];
-  /** The gateways of `metallb.io/return-via`. */
+  /** The gateways of `metallb.io/return-via`, or the BGP peers. */
   readonly gateways: readonly string[];
+  /** The subnet holds no layer 2 pool. It is checked only to report a full link, and no address leaves the node. */
+  readonly isOnlyForBgp?: true;
 }
 
 interface Sources {
@@ -36,11 +38,13 @@ interface Sources {
   readonly nodes: readonly NodeFacts[];
   readonly interfaces: readonly InterfaceState[];
   readonly config: Config;
+  /** The BGPPeers of this node. */
+  readonly peers: readonly BgpPeer[];
   /** The previous attachments. A card without a carrier reports no subnet, and neither does a speaker that has just started. */
   readonly before: readonly Attachment[];
 }
 
-/** The node's own subnets come first, and then those that only other nodes have. */
+/** The node's own subnets come first, then those that only other nodes have, and those without a layer 2 pool last. */
 export function attachmentsOf(sources: Sources): Attachment[] {
   const { own, nodes, before } = sources;
   const subnets = new Set([
@@ -54,13 +58,34 @@ export function attachmentsOf(sources: Sources): Attachment[] {
     ...before.map(({ subnet }) => subnet),
   ]);
   const found: Attachment[] = [];
-  for (const subnet of subnets) {
-    // Nodes may disagree about a subnet's length.
-    const isKnown = found.some((each) => overlap(prefixOfText(each.subnet), prefixOfText(subnet)));
-    const attachment = !isKnown && found.length < networksMax && attachmentTo(subnet, sources);
-    if (attachment) found.push(attachment);
-  }
+  for (const find of [attachmentTo, attachmentForBgp])
+    for (const subnet of subnets) {
+      // Nodes may disagree about a subnet's length.
+      const isKnown = found.some((each) => overlap(prefixOfText(each.subnet), prefixOfText(subnet)));
+      const attachment = !isKnown && found.length < networksMax && find(subnet, sources);
+      if (attachment) found.push(attachment);
+    }
   return found;
+}
+
+function attachmentForBgp(subnet: PrefixText, { peers, interfaces }: Sources): Attachment | undefined {
+  const gateways = peers.flatMap(({ peerAddress }) =>
+    peerAddress && isInNetwork({ subnet }, peerAddress) ? formatAddress(peerAddress) : [],
+  );
+  const card = interfaces.find((each) => each.isUsable && addressIn(subnet, each));
+  if (!card || gateways.length === 0) return undefined;
+  return {
+    subnet,
+    interface: card.name,
+    address: addressIn(subnet, card),
+    cards: [card.name],
+    gateways,
+    isOnlyForBgp: true,
+  };
+}
+
+function addressIn(subnet: PrefixText, { addresses }: InterfaceState): string | undefined {
+  return addresses.find((text) => isInNetwork({ subnet }, parseAddress(text)));
 }
 
 function attachmentTo(
@@ -77,8 +102,7 @@ function attachmentTo(
   const named = interfacesOn(own, advertisements);
   const advertised = interfaces.filter(({ name }) => named.length === 0 || matchesInterface(named, name));
   const usable = advertised.filter(({ isUsable }) => isUsable);
-  const addressOn = ({ addresses }: InterfaceState): string | undefined =>
-    addresses.find((text) => isInNetwork({ subnet }, parseAddress(text)));
+  const addressOn = (card: InterfaceState): string | undefined => addressIn(subnet, card);
   const namesOf = (cards: readonly InterfaceState[]): string[] =>
     cards.slice(0, cardsMax).map(({ name }) => name);
 

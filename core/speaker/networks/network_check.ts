@@ -3,15 +3,16 @@
  * (core/cluster/networks.ts). It tells the data plane which neighbours to ask, compares the results with those of the other nodes,
  * and publishes results and verdicts among this node's facts.
  */
-import { isInNetwork, type NetworkResult, type NetworkState, type NodeFacts } from "#core/cluster/mod.ts";
+import { isInNetwork, type LinkResult, type NetworkState, type NodeFacts } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { type PrefixText, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { NetworkPlan } from "../data_plane.ts";
 import { log } from "../events.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
+import type { LoadedNetwork, ProvidedValues } from "../values.ts";
 import { type Attachment, attachmentsOf } from "./attachments.ts";
-import { NetworkVerdict } from "./verdict.ts";
+import { doesBetter, NetworkVerdict } from "./verdict.ts";
 
 const askedNodesMax = 2;
 /** The time between two requests at rest. A node in another rack asks seldom, because its requests are broadcasts. */
@@ -24,7 +25,7 @@ const noticedAfterRequests = 5;
 const factsMs = 300;
 /** How long a new speaker waits for its first verdicts. The nodes that hand addresses over to it wait for 10 s. */
 const startLimitMs = 6_000;
-const untested: NetworkResult = { link: "untested", gateway: "untested" };
+const untested: LinkResult = { link: "untested", gateway: "untested" };
 
 /** Another node with an address in a subnet. */
 interface OtherNode extends NetworkState {
@@ -33,7 +34,7 @@ interface OtherNode extends NetworkState {
 }
 
 const inputs = {
-  needs: ["nodeFacts", "config", "interfaces", "isIsolated"],
+  needs: ["nodeFacts", "config", "peers", "interfaces", "isIsolated"],
   consults: ["takeoverDelayMs"],
 } as const satisfies Inputs;
 type NetworksView = ViewOf<typeof inputs>;
@@ -41,6 +42,7 @@ type NetworksView = ViewOf<typeof inputs>;
 /** Declares the speaker's feature "network-check". core/speaker/part.ts explains parts and their inputs. */
 export const networkCheckPart = optionalPart({
   inputs,
+  provides: { loadedNetworks: [] },
   requests: ["startDelayMs"],
   from: "joining",
   isEnabled: ({ hasDataPlane }) => hasDataPlane,
@@ -56,10 +58,11 @@ export const networkCheckPart = optionalPart({
 class NetworkCheck {
   startDelayMs: number | undefined;
   #attachments: readonly Attachment[] = [];
-  readonly #results = new Map<PrefixText, NetworkResult>();
+  readonly #results = new Map<PrefixText, LinkResult>();
   readonly #verdicts = new Map<PrefixText, NetworkVerdict>();
   #plans: readonly NetworkPlan[] = [];
   #states: readonly NetworkState[] = [];
+  #loaded: readonly LoadedNetwork[] = [];
   #decideAt: SteadyMs = Infinity;
 
   readonly handles: Handlers = {
@@ -69,15 +72,19 @@ class NetworkCheck {
     },
   };
 
+  results(): Pick<ProvidedValues, "loadedNetworks"> {
+    return { loadedNetworks: this.#loaded };
+  }
+
   nextDeadline(): SteadyMs {
     return this.#decideAt;
   }
 
   *decide(view: NetworksView): Yields {
-    const { nodeFacts: nodes, interfaces = [], config, settings } = view;
+    const { nodeFacts: nodes, interfaces = [], config, peers, settings } = view;
     const own = nodes.find(({ name }) => name === settings.nodeName);
     this.#attachments = own
-      ? attachmentsOf({ own, nodes, interfaces, config, before: this.#attachments })
+      ? attachmentsOf({ own, nodes, interfaces, config, peers, before: this.#attachments })
       : [];
     for (const known of [this.#results, this.#verdicts])
       for (const subnet of known.keys())
@@ -86,12 +93,15 @@ class NetworkCheck {
     this.startDelayMs = undefined;
     const plans: NetworkPlan[] = [];
     const states: NetworkState[] = [];
+    const loaded: LoadedNetwork[] = [];
     for (const attachment of this.#attachments) {
       const others = otherNodesIn(attachment, view);
       const state = this.#judge(attachment, others, view);
       states.push(state);
+      loaded.push(...loadedNetworkOf(state, this.#results.get(state.subnet) ?? untested, others));
       plans.push(planFor(attachment, state, others, restIntervalOf(this.#attachments)));
     }
+    this.#loaded = loaded;
     this.#decideAt = Math.min(...this.#verdicts.values().map(({ changesAt }) => changesAt));
     if (!isEqual(plans, this.#plans)) yield { do: "check-networks", plans };
     this.#plans = plans;
@@ -103,13 +113,13 @@ class NetworkCheck {
   }
 
   #judge(
-    { subnet, interface: card, address, cards }: Attachment,
+    { subnet, interface: card, address, cards, isOnlyForBgp }: Attachment,
     others: readonly OtherNode[],
     view: NetworksView,
   ): NetworkState {
     const hasAddress = card !== undefined;
     const isUnplugged = hasAddress && cards.length === 0;
-    const own: NetworkResult = isUnplugged
+    const own: LinkResult = isUnplugged
       ? { link: "no-carrier", gateway: "untested" }
       : (this.#results.get(subnet) ?? untested);
     const verdict = this.#verdicts.getOrInsertComputed(subnet, () => new NetworkVerdict());
@@ -131,6 +141,9 @@ class NetworkCheck {
     );
     const evidence = { own: isAlone ? untested : own, hasAddress, others, cardFaults, confirmMs, noticeMs };
     verdict.judge(evidence, view.now.steadyMs);
+    const result = { link: own.link, gateway: own.gateway };
+    if (isOnlyForBgp)
+      return { subnet, interface: card, address, ...result, loadFault: verdict.finding.loadFault };
 
     const isAwaited = (other: OtherNode): boolean =>
       other.link === "works" &&
@@ -138,8 +151,8 @@ class NetworkCheck {
     if (!verdict.finding.fault && (verdict.changesAt < Infinity || others.some(isAwaited)))
       this.startDelayMs = startLimitMs;
     // A card may be removed while it has a fault.
-    if (!hasAddress) return { subnet, ...own, fault: verdict.finding.fault && "not-connected" };
-    return { subnet, interface: card, address, ...own, ...verdict.finding };
+    if (!hasAddress) return { subnet, ...result, fault: verdict.finding.fault && "not-connected" };
+    return { subnet, interface: card, address, ...result, ...verdict.finding };
   }
 
   *#publish(states: readonly NetworkState[]): Yields {
@@ -156,6 +169,19 @@ class NetworkCheck {
       facts: { networks: states.toSorted((a, b) => Number(!a.fault) - Number(!b.fault)) },
     };
   }
+}
+
+/** Lists the subnet if its card is busy and loses requests, or has a fault that began so. */
+function loadedNetworkOf(
+  { subnet, interface: card, loadFault }: NetworkState,
+  own: LinkResult,
+  others: readonly OtherNode[],
+): LoadedNetwork[] {
+  const isLosing = own.link === "doubtful" || own.link === "lossy";
+  const isSuspect = own.load !== undefined && (isLosing || own.gateway === "silent");
+  if (card === undefined || !(isSuspect || loadFault)) return [];
+  const hasBetterNode = others.some((other) => !other.loadFault && doesBetter(other, own));
+  return [{ subnet, interface: card, load: own.load, loadFault, isLosing, hasBetterNode }];
 }
 
 /** Lists the nodes in the order of their names, beginning after this one, so that each node is asked by as many others as it asks. */
@@ -176,13 +202,13 @@ function otherNodesIn(
 }
 
 function planFor(
-  { subnet, cards, gateways, address }: Attachment,
+  { subnet, cards, gateways, address, isOnlyForBgp }: Attachment,
   { fault }: NetworkState,
   others: readonly OtherNode[],
   everyMs: number,
 ): NetworkPlan {
   const isBroken = (other: OtherNode): number =>
-    Number(other.fault !== undefined || other.link === "unreachable");
+    Number(other.fault !== undefined || other.loadFault !== undefined || other.link === "unreachable");
   const asked = others.toSorted((a, b) => isBroken(a) - isBroken(b)).slice(0, askedNodesMax);
   // Linux answers ARP for its addresses on all its cards, so a node that searches for the subnet must know which card has answered.
   const macOf = ({ node: { facts }, interface: card }: OtherNode) =>
@@ -194,6 +220,7 @@ function planFor(
     subnet,
     cards,
     gateways,
+    isOnlyUnderLoad: isOnlyForBgp,
     nodes: asked.map((other) => ({ address: other.address, mac: macOf(other) })),
     everyMs: fault === "not-connected" ? restEveryMs.notConnected : everyMs,
     gatewayEveryMs: Math.max(

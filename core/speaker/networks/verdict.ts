@@ -5,16 +5,21 @@
  * reports a good result, because that node may notice the same failure a moment later. A fault therefore counts only after another
  * node has done better for longer than it needs to notice. For example, the gateway fails at 0 s. node1 finds it silent at 4 s,
  * while node2 still reports that it answers. node2 finds it silent at 7 s, which ends node1's wait, and no address moves.
+ *
+ * Loss on a busy card may be nobody's fault, because a full link loses packets too. It is therefore a finding of its own.
  */
-import type { NetworkFault, NetworkResult, NetworkState } from "#core/cluster/mod.ts";
+import type { LinkResult, NetworkFault, NetworkResult, NetworkState } from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 
 /** A fault that returns within this time doubles the time for which the node must work before it gets its addresses back. */
 const relapseWithinMs = 600_000;
 const holdMs = { second: 5_000, longest: 320_000 };
+/** A card that is still busy must work for this long before its quiet addresses return, because TCP's losses come and go. */
+const busyHoldMs = 60_000;
 
 export interface Evidence {
-  readonly own: NetworkResult;
+  readonly own: LinkResult;
   readonly hasAddress: boolean;
   /** What the other live nodes with an address in the subnet report. */
   readonly others: readonly NetworkState[];
@@ -26,7 +31,7 @@ export interface Evidence {
   readonly noticeMs: number;
 }
 
-type Finding = Pick<NetworkState, "fault" | "sharedFault">;
+type Finding = Pick<NetworkState, "fault" | "sharedFault" | "loadFault">;
 
 /** The verdict about this node in one subnet. */
 export class NetworkVerdict {
@@ -45,7 +50,7 @@ export class NetworkVerdict {
     this.#hadGateway ||= evidence.own.gateway === "answers";
     const next = this.#supportedBy(evidence);
     this.changesAt = Infinity;
-    if (next.fault === this.finding.fault && next.sharedFault === this.finding.sharedFault) {
+    if (isEqual(next, this.finding)) {
       this.#pending = undefined;
       return;
     }
@@ -58,9 +63,15 @@ export class NetworkVerdict {
   }
 
   #supportedBy({ own, hasAddress, others, cardFaults }: Evidence): Finding {
-    const { fault } = this.finding;
+    const { fault, loadFault } = this.finding;
     if (own.link === "untested") return fault && (others.length > 0 || !hasAddress) ? { fault } : {};
     const found = faultIn(own, hasAddress);
+    if (own.isUnderLoad && hasAddress && (!fault || found !== fault)) {
+      if (found === "packet-loss") return { loadFault: found };
+      if (loadFault && own.link === "doubtful") return { loadFault };
+      if (found === "no-gateway" && others.some((other) => doesBetter(other, own)))
+        return { loadFault: found };
+    }
     // A router that only a static route names is not tested, but is usually the gateway of the card's other subnet.
     if (!found && own.gateway === "none" && cardFaults.includes("no-gateway")) return { fault: "no-gateway" };
     if (!found) return fault && own.gateway === "untested" ? { fault } : {};
@@ -69,7 +80,7 @@ export class NetworkVerdict {
     if (own.gateway === "none") {
       if (cardFaults.includes(found)) return { fault: found };
       // The only neighbours have faults of their own, which explain this result.
-      if (others.length > 0 && others.every((other) => other.fault) && found !== "no-carrier") return {};
+      if (others.length > 0 && others.every(movesAddresses) && found !== "no-carrier") return {};
     }
     const isNew = found === "no-gateway" ? this.#hadGateway : this.hasWorked || found === "no-carrier";
     return isNew && hasAddress ? { sharedFault: found } : {};
@@ -79,19 +90,25 @@ export class NetworkVerdict {
     // The other subnet's verdict has waited already.
     if (next.fault === "no-gateway" && own.gateway === "none") return 0;
     if (next.fault) return this.finding.fault ? noticeMs : confirmMs;
+    if (next.loadFault) return this.finding.loadFault ? noticeMs : confirmMs;
     if (next.sharedFault) return 2 * noticeMs;
+    if (this.finding.loadFault) return Math.max(this.#holdMs, own.load ? busyHoldMs : 0);
     return this.finding.fault ? this.#holdMs : noticeMs;
   }
 
   #adopt(next: Finding, now: SteadyMs): void {
-    if (this.finding.fault && !next.fault) this.#recoveredAt = now;
-    if (next.fault && !this.finding.fault) {
+    if (movesAddresses(this.finding) && !movesAddresses(next)) this.#recoveredAt = now;
+    if (movesAddresses(next) && !movesAddresses(this.finding)) {
       const doubledMs = Math.min(holdMs.longest, Math.max(holdMs.second, 2 * this.#holdMs));
       this.#holdMs = now < this.#recoveredAt + relapseWithinMs ? doubledMs : 0;
     }
     this.finding = next;
     this.#pending = undefined;
   }
+}
+
+function movesAddresses({ fault, loadFault }: Finding): boolean {
+  return fault !== undefined || loadFault !== undefined;
 }
 
 function faultIn({ link, gateway }: NetworkResult, hasAddress: boolean): NetworkFault | undefined {
@@ -101,7 +118,7 @@ function faultIn({ link, gateway }: NetworkResult, hasAddress: boolean): Network
   return gateway === "silent" ? "no-gateway" : undefined;
 }
 
-function doesBetter(other: NetworkState, own: NetworkResult): boolean {
+export function doesBetter(other: NetworkState, own: NetworkResult): boolean {
   if (own.link === "no-carrier") return !other.fault;
   if (own.link === "unreachable") return other.link === "works" || other.link === "lossy";
   if (other.link !== "works") return false;

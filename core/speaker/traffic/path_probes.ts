@@ -8,10 +8,10 @@
  * paths in use, and all nodes test a gateway that one of them reports as blocked.
  */
 
-import { isServedFromAll, type NodeFacts } from "#core/cluster/mod.ts";
+import { isServedFromAll, losesPacketsIn, type NodeFacts } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { emptied, type KernelState } from "#core/kernel/mod.ts";
-import { type Family, formatPrefix, hostPrefix, type Prefix } from "#core/net/mod.ts";
+import { type Family, formatPrefix, hostPrefix, type Prefix, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
   familyOf,
@@ -59,6 +59,8 @@ const blockedMax = 16;
 interface PathState {
   probe: PathProbe;
   subnet: Prefix | undefined;
+  /** Whether one of the two nodes loses packets anyway, so that only a probe that returns is evidence. */
+  isLossy: boolean;
   /** Whether the other node's speaker runs and has its rules. Otherwise the path is not probed, and keeps its state. */
   isProbed: boolean;
   /** Whether the probes return. It is undefined until that is known. */
@@ -216,9 +218,18 @@ class PathProbes {
   }
 
   *#count(path: PathState, isBack: boolean): Yields {
+    if (path.isLossy && !isBack) {
+      path.contradictions = 0;
+      if (path.isWorking) this.#due.delete(path.probe.gateway);
+      else this.#due.add(path.probe.gateway);
+      return;
+    }
     path.contradictions = isBack === path.isWorking ? 0 : path.contradictions + 1;
     if (path.contradictions === resultsToTryAll) this.#makeDue(isBack ? this.#paths.keys() : this.#used);
-    if (path.contradictions >= resultsToChange || (isBack && path.isWorking === undefined)) {
+    if (
+      path.contradictions >= resultsToChange ||
+      (isBack && (path.isWorking === undefined || path.isLossy))
+    ) {
       const message = isBack ? "a path carries passed packets again" : "a path drops passed packets";
       if (!isBack || path.isWorking === false)
         yield log(isBack ? "info" : "warn", message, { ...path.probe });
@@ -315,7 +326,8 @@ class PathProbes {
         if (gateway === undefined || sender === undefined || this.#paths.has(gateway)) continue;
         // A node with a `standIn` has no running speaker. Another speaker answers for it during a restart.
         const isProbed = to.hasSpeaker && to.standIn === undefined && to.facts?.passesOn === true;
-        const found = { probe: { gateway, sender, address, port }, subnet, isProbed };
+        const isLossy = [own, to].some((each) => losesPacketsIn(each, parseAddress(gateway)));
+        const found = { probe: { gateway, sender, address, port }, subnet, isProbed, isLossy };
         const known = before.get(gateway);
         if (known?.isProbed !== isProbed) this.#due.add(gateway);
         this.#paths.set(

@@ -1,8 +1,9 @@
 import { isEqual } from "#core/equal/mod.ts";
+import { CardLoads } from "#core/load/mod.ts";
 import { prefixOfText } from "#core/net/mod.ts";
 import type { DataPlaneEvent, NetworkPlan } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { type DefaultRoute, defaultRoutes } from "#io/mod.ts";
+import { cardBytes, type DefaultRoute, defaultRoutes } from "#io/mod.ts";
 import type { WorkerFeature } from "../features.ts";
 import { checkSlackMs } from "../loop.ts";
 import type { UsableLink } from "../port_protocol.ts";
@@ -16,12 +17,15 @@ import { SubnetCheck } from "./subnet_check.ts";
 const doubtEveryMs = 250;
 /** How often the default gateways are read. They are also read as soon as one falls silent, because it may have been replaced. */
 const routesEveryMs = 60_000;
+/** How often the cards' counters are read. That takes longer with many interfaces, and matters only after a loss. */
+const loadEveryMs = { steady: 2_500, inDoubt: 500 };
 
 /** Runs the network check in the subnets that the main thread names, and reports each change of a result. */
 export class NetworkDriver implements WorkerFeature {
   #plans: readonly NetworkPlan[] = [];
   #links: readonly UsableLink[] = [];
   #checks: SubnetCheck[] = [];
+  readonly #loads = new CardLoads();
   #routes: readonly DefaultRoute[] = [];
   #routesDueAt: SteadyMs = -Infinity;
   #isChanged = false;
@@ -88,7 +92,9 @@ export class NetworkDriver implements WorkerFeature {
 
   #step(check: SubnetCheck, now: SteadyMs): void {
     const before = check.result;
-    check.step(now);
+    if (now >= this.#loads.readAt + (check.isSteady ? loadEveryMs.steady : loadEveryMs.inDoubt))
+      this.#loads.update(cardBytes(), now);
+    check.step(this.#loads, now);
     const isIpv6 = ({ plan }: SubnetCheck): boolean => plan.subnet.includes(":");
     const inDoubt = this.#checks.filter((each) => !each.isSteady && isIpv6(each) === isIpv6(check));
     check.dueAt = now + (check.isSteady ? check.plan.everyMs : doubtEveryMs * inDoubt.length);

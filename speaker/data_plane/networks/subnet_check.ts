@@ -1,5 +1,6 @@
-import type { NetworkResult } from "#core/cluster/mod.ts";
+import type { LinkResult } from "#core/cluster/mod.ts";
 import { judgeLink, Neighbour, neighbourRequest, readNeighbourFrame, unicastRequest } from "#core/l2/mod.ts";
+import { type CardLoad, type CardLoads, isSimilarRate } from "#core/load/mod.ts";
 import {
   formatAddress,
   type IpAddress,
@@ -43,7 +44,7 @@ interface Target {
 
 /** Sends the requests of the network check in one subnet, and reads the answers. Its sockets are read only at its own ticks. */
 export class SubnetCheck {
-  result: NetworkResult = { link: "untested", gateway: "untested" };
+  result: LinkResult = { link: "untested", gateway: "untested" };
   /** Whether more requests would tell nothing new. */
   isSteady = false;
   dueAt: SteadyMs = -Infinity;
@@ -92,24 +93,51 @@ export class SubnetCheck {
   }
 
   /** Judges the answers so far, and asks the neighbour that has waited longest. New neighbours are all asked at once. */
-  step(now: SteadyMs): void {
+  step(loads: CardLoads, now: SteadyMs): void {
+    const load = this.#loadOf(loads);
+    const isBusy = load !== undefined;
+    if (this.plan.isOnlyUnderLoad && !isBusy) {
+      this.#rest();
+      return;
+    }
     for (const card of this.#cards) this.#read(card);
     const targets = this.#cards.length > 0 ? [...this.#targets.values()] : [];
     const neighbours = targets.map(({ neighbour }) => neighbour);
-    this.result = judgeLink(neighbours, this.result);
+    this.result = { ...judgeLink(neighbours, this.result, isBusy), load };
     this.isSteady = this.result.link !== "lossy" && neighbours.every(({ isSteady }) => isSteady);
     const isSpared = ({ neighbour, askedAt }: Target): boolean =>
       this.isSteady && neighbour.isGateway && now < askedAt + this.plan.gatewayEveryMs;
     const [first, ...others] = targets
       .filter((each) => !isSpared(each))
       .sort((a, b) => (a.askedAt < b.askedAt ? -1 : 1));
-    if (first) this.#ask(first, now);
-    for (const target of others) if (target.askedAt === -Infinity) this.#ask(target, now);
+    if (first) this.#ask(first, isBusy, now);
+    for (const target of others) if (target.askedAt === -Infinity) this.#ask(target, isBusy, now);
   }
 
   close(): void {
     for (const { socket } of this.#cards.splice(0)) socket.close();
     for (const target of this.#targets.values()) target.unicast = undefined;
+  }
+
+  /** Forgets the results, because they would be out of date when the card is busy again. */
+  #rest(): void {
+    if (this.isSteady && this.result.link === "untested") return;
+    for (const target of this.#targets.values())
+      Object.assign(target, { neighbour: new Neighbour(target.neighbour.isGateway), askedAt: -Infinity });
+    this.result = { link: "untested", gateway: "untested" };
+    this.isSteady = true;
+  }
+
+  /** Keeps the last load unless it has changed much, because each new result wakes the main thread. */
+  #loadOf(loads: CardLoads): CardLoad | undefined {
+    const [load] = this.links.flatMap(({ name }) => loads.of(name) ?? []);
+    const last = this.result.load;
+    const isSimilar =
+      load &&
+      last &&
+      isSimilarRate(load.receivedBitsPerSecond, last.receivedBitsPerSecond) &&
+      isSimilarRate(load.sentBitsPerSecond, last.sentBitsPerSecond);
+    return isSimilar ? last : load;
   }
 
   #addresses(): IpAddress[] {
@@ -134,10 +162,10 @@ export class SubnetCheck {
       .slice(0, gatewaysMax);
   }
 
-  #ask(target: Target, now: SteadyMs): void {
+  #ask(target: Target, isBusy: boolean, now: SteadyMs): void {
     // The neighbour may have another MAC now.
     if (target.neighbour.hasLost(1)) target.unicast = undefined;
-    target.neighbour.asked();
+    target.neighbour.asked(isBusy);
     target.askedAt = now;
     if (target.unicast) sendFrame(target.unicast.card.socket, target.unicast.frame);
     else for (const card of this.#cards) sendFrame(card.socket, requestFor(card, target));

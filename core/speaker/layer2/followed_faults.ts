@@ -1,0 +1,118 @@
+/*
+ * The part "followed-faults" of the speaker. It remembers from which node this one has taken addresses, and because of which check's
+ * evidence. If the same evidence then appears here, the election lets the addresses stay (core/cluster/remedy_limits.ts).
+ *
+ * A takeover is published before the fault appears, because the addresses would otherwise leave in the moment between the two
+ * messages. It is withdrawn if the old node does not recover, which shows that the fault was that node's own.
+ *
+ * The delivery check must move an address from node to node within seconds, to find the one through which it answers. Its takeovers
+ * are therefore published only after the fault has come and gone with the addresses once.
+ */
+import {
+  type Evidence,
+  evidenceAgainst,
+  isInNetwork,
+  isSameEvidence,
+  type NodeFacts,
+  type Takeover,
+} from "#core/cluster/mod.ts";
+import { isEqual } from "#core/equal/mod.ts";
+import { type PrefixText, parseAddress } from "#core/net/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
+import { type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
+
+/** The old node must recover within this time. The network check needs about 25 s to find a lossy link free of loss. */
+const recoveryMs = 60_000;
+/** How long it is remembered that a fault has come and gone with the addresses. */
+const rememberedMs = 600_000;
+
+interface KnownTakeover {
+  readonly takeover: Takeover;
+  readonly at: SteadyMs;
+  /** Whether the same evidence has appeared on this node since, and whether the old node has recovered. */
+  hasAppeared: boolean;
+  hasRecovered: boolean;
+  readonly isPublished: boolean;
+}
+
+const inputs = { needs: ["nodeFacts", "decision"] } as const satisfies Inputs;
+type FollowedView = ViewOf<typeof inputs>;
+
+/** Declares the speaker's feature "followed-faults". core/speaker/part.ts explains parts and their inputs. */
+export const followedFaultsPart = optionalPart({
+  inputs,
+  whenStopped: { actions: () => [{ do: "set-facts", facts: { takeovers: [] } }] },
+  create: () => new FollowedFaults(),
+});
+
+class FollowedFaults {
+  #known: KnownTakeover[] = [];
+  /** The evidence that has come and gone with the addresses, and until when that counts. */
+  #proven: { evidence: Evidence; untilMs: SteadyMs }[] = [];
+  #published: readonly Takeover[] = [];
+  /** The evidence against each live node that has any. */
+  #evidence: ReadonlyMap<string, readonly Evidence[]> = new Map();
+
+  nextDeadline(): SteadyMs {
+    return Math.min(
+      ...this.#known.map(({ at, hasRecovered }) => (hasRecovered ? Infinity : at + recoveryMs)),
+    );
+  }
+
+  *decide(view: FollowedView): Yields {
+    const now = view.now.steadyMs;
+    if (view.takeChanged("nodeFacts")) this.#evidence = evidenceByNode(view.nodeFacts);
+    this.#proven = this.#proven.filter(({ untilMs }) => now < untilMs);
+    if (view.takeChanged("decision") && this.#evidence.size > 0) this.#noteMoves(view);
+    this.#known = this.#known.filter((known) => this.#follow(known, view));
+    const takeovers = this.#known.filter(({ isPublished }) => isPublished).map(({ takeover }) => takeover);
+    if (!isEqual(takeovers, this.#published)) yield { do: "set-facts", facts: { takeovers } };
+    this.#published = takeovers;
+  }
+
+  #noteMoves({ decision, settings, now }: FollowedView): void {
+    for (const { address, before, after } of decision.layer2) {
+      const from = after?.rank === "first" && before?.rank !== "first" ? before?.winner : undefined;
+      if (from === undefined) continue;
+      for (const evidence of this.#evidence.get(from) ?? []) {
+        const isKnown = this.#known.some(({ takeover }) => isSameEvidence(takeover, evidence));
+        if (isKnown || !concerns(evidence, address) || this.#has(settings.nodeName, evidence)) continue;
+        this.#known.push({
+          takeover: { ...evidence, from },
+          at: now.steadyMs,
+          hasAppeared: false,
+          hasRecovered: false,
+          isPublished:
+            evidence.kind === "network" ||
+            this.#proven.some((each) => isSameEvidence(each.evidence, evidence)),
+        });
+      }
+    }
+  }
+
+  /** Updates what has happened since a takeover. Returns false when the takeover no longer matters. */
+  #follow(known: KnownTakeover, { settings, now }: FollowedView): boolean {
+    const { takeover, at } = known;
+    const isHere = this.#has(settings.nodeName, takeover);
+    known.hasAppeared ||= isHere;
+    known.hasRecovered ||= !this.#has(takeover.from, takeover);
+    if (!known.hasRecovered) return now.steadyMs < at + recoveryMs;
+    if (isHere) return true;
+    if (known.hasAppeared) this.#proven.push({ evidence: takeover, untilMs: now.steadyMs + rememberedMs });
+    return false;
+  }
+
+  #has(node: string, evidence: Evidence): boolean {
+    return this.#evidence.get(node)?.some((each) => isSameEvidence(each, evidence)) ?? false;
+  }
+}
+
+function evidenceByNode(nodes: readonly NodeFacts[]): Map<string, Evidence[]> {
+  const all = nodes.map((node) => [node.name, evidenceAgainst(node)] as const);
+  return new Map(all.filter(([, evidence]) => evidence.length > 0));
+}
+
+function concerns({ kind, scope }: Evidence, address: string): boolean {
+  if (kind === "network") return isInNetwork({ subnet: scope as PrefixText }, parseAddress(address));
+  return kind === "node-check" || scope === address;
+}
