@@ -40,4 +40,4 @@ export {
   toMs,
   transmitInterval,
 } from "./timing.ts";
-export { newSession, nextDeadline, tick, transition } from "./transition.ts";
+export { newSession, nextDeadline, tick, timeoutAt, transition } from "./transition.ts";

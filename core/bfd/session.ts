@@ -70,6 +70,8 @@ export interface BfdSession {
   readonly echo: EchoState;
   /** When the last accepted packet arrived. */
   readonly receivedAt?: SteadyMs;
+  /** Missing control packets and Echo packets do not end the session before this time. */
+  readonly postponedUntil?: SteadyMs;
   readonly sentAt?: SteadyMs;
   readonly lastSent?: ControlPacket;
   /** When the next periodic packet is due, and the interval used for it, in microseconds. */
@@ -82,6 +84,8 @@ export type SessionEvent =
   | { readonly type: "packet"; readonly packet: ControlPacket }
   /** An Echo packet of this session came back. */
   | { readonly type: "echo"; readonly sequence: number }
+  /** The peer's silence does not end the session before this time. */
+  | { readonly type: "postpone"; readonly until: SteadyMs }
   /** Whether Echo packets can be sent. */
   | { readonly type: "echoPath"; readonly isOpen: boolean }
   /** The administrator changed something; the session stays up (§6.8.3, §6.8.12). */

@@ -65,6 +65,8 @@ export function transition(session: BfdSession, event: SessionEvent, context: Bf
       return receivePacket(session, event.packet, context);
     case "echo":
       return receiveEcho(session, event.sequence, context);
+    case "postpone":
+      return [{ ...session, postponedUntil: event.until }, []];
     case "echoPath":
       return settle(session, { ...session, echo: { ...session.echo, hasPath: event.isOpen } }, context);
     case "parameters":
@@ -148,17 +150,19 @@ function receiveEcho(session: BfdSession, sequence: number, context: BfdContext)
 
 /** When to call {@link tick} at the latest; Infinity for never. */
 export function nextDeadline(session: BfdSession): SteadyMs {
-  return Math.min(
-    session.transmitAt ?? Infinity,
-    detectAt(session) ?? Infinity,
-    session.echo.sendAt ?? Infinity,
-    session.echo.detectAt ?? Infinity,
-  );
+  return Math.min(session.transmitAt ?? Infinity, session.echo.sendAt ?? Infinity, timeoutAt(session));
+}
+
+/** When missing control packets or Echo packets end the session; Infinity for never. */
+export function timeoutAt(session: BfdSession): SteadyMs {
+  const due = Math.min(detectAt(session) ?? Infinity, session.echo.detectAt ?? Infinity);
+  return Math.max(due, session.postponedUntil ?? -Infinity);
 }
 
 /** Handles all expired deadlines: silence of the peer first, then packets to send. */
 export function tick(session: BfdSession, context: BfdContext): BfdStep {
-  const timedOut = withEchoFailure(withSilence(session, context), context);
+  const timedOut =
+    timeoutAt(session) > context.now ? session : withEchoFailure(withSilence(session, context), context);
   const [settled, actions] = timedOut === session ? [session, []] : settle(session, timedOut, context);
   const sent: SessionAction[] = [...actions];
   let next = settled;

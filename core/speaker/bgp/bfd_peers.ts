@@ -4,14 +4,18 @@
  * §3.2, §4.2).
  */
 import type { BfdSessionRow, SpeakerState } from "#core/cluster/mod.ts";
-import type { BfdProfile, BgpPeer } from "#core/config/mod.ts";
+import type { BfdProfile, BgpPeer, Config } from "#core/config/mod.ts";
 import { formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import type { BfdSessionSettings, BfdSessionStatus } from "../data_plane.ts";
 import { bfdPeerText } from "../data_plane.ts";
 import { type BfdState, log, type SpeakerAction } from "../events.ts";
 import { essentialPart, type Handlers, type Inputs, type ViewOf, type Yields } from "../part.ts";
 
-const inputs = { needs: ["peers", "config", "bgp"] } as const satisfies Inputs;
+/** While a full link loses what this node sends, the router is asked to wait this long for a packet, as the other speakers do. */
+const overloadedDetectionMs = 6_000;
+const detectMultiplierMax = 255;
+
+const inputs = { needs: ["peers", "config", "bgp", "isSendingOverloaded"] } as const satisfies Inputs;
 type BfdView = ViewOf<typeof inputs>;
 
 /** Declares the speaker's feature "bfd". core/speaker/part.ts explains parts and their inputs. */
@@ -32,10 +36,15 @@ class BfdPeers {
   }
 
   /** The BGP sessions know the addresses of unnumbered peers. */
-  decide({ peers, config, bgp, tables }: BfdView): Yields {
+  decide({ peers, config, bgp, tables, isSendingOverloaded }: BfdView): Yields {
     const addresses = new Map(bgp?.sessions.map(({ peer, address }) => [peer, address]));
     const paths = { addressOf: (peer: string) => addresses.get(peer), isConnected: tables.isConnected };
-    return this.#choose(wantedSessions(peers, config.bfdProfiles, paths));
+    const profiles = isSendingOverloaded ? config.bfdProfiles.map(withLongDetection) : config.bfdProfiles;
+    const sessions = wantedSessions(peers, profiles, paths).map(({ settings, peers: names }) => {
+      const isNextHop = peers.some((peer) => names.includes(peer.name) && mayBeNextHop(peer, config));
+      return { settings: { ...settings, outlastsFullLink: !isNextHop }, peers: names };
+    });
+    return this.#choose(sessions);
   }
 
   report(): Partial<SpeakerState> {
@@ -86,6 +95,17 @@ class BfdPeers {
     if (JSON.stringify(sessions) !== JSON.stringify(previous.map(({ settings }) => settings)))
       yield { do: "set-bfd-sessions", sessions };
   }
+}
+
+/** RFC 5880 §6.8.12 allows a new multiplier at any time. */
+function withLongDetection(profile: BfdProfile): BfdProfile {
+  const needed = Math.min(detectMultiplierMax, Math.ceil(overloadedDetectionMs / profile.transmitIntervalMs));
+  return { ...profile, detectMultiplier: Math.max(profile.detectMultiplier, needed) };
+}
+
+/** If this node sends traffic to the router because of the session, it must notice the router's failure in time. */
+function mayBeNextHop({ routeImport }: BgpPeer, { pools }: Config): boolean {
+  return routeImport !== undefined || pools.some(({ policy }) => typeof policy?.returnVia === "string");
 }
 
 function stateForBgp(settings: BfdSessionSettings, state: BfdState): SpeakerAction {

@@ -64,6 +64,8 @@ export class DrivenSession {
   readonly echoSecret = crypto.getRandomValues(new Uint32Array(1))[0] ?? 0;
   lastDown: { at: SteadyMs; why: string } | undefined;
   lastDiscard: { at: SteadyMs; why: DiscardReason } | undefined;
+  /** Where and when the last control packet arrived. */
+  lastPacket: { interfaceIndex: number; at: SteadyMs } | undefined;
   #session: BfdSession;
   #deadline: SteadyMs = Infinity;
 

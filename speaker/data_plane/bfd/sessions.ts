@@ -1,5 +1,5 @@
 import type { TimeSource } from "#clock/mod.ts";
-import { receiveControlPacket } from "#core/bfd/mod.ts";
+import { receiveControlPacket, timeoutAt } from "#core/bfd/mod.ts";
 import type { Link } from "#core/l2/mod.ts";
 import { addressFromBytes, formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
 import type { BfdSessionSettings, BfdSessionStatus } from "#core/speaker/mod.ts";
@@ -8,6 +8,7 @@ import type { Datagram } from "#io/mod.ts";
 import type { Source, Timed } from "../loop.ts";
 import type { Problems } from "../problems.ts";
 import { Echo, EchoMirror } from "./echo.ts";
+import { FullLinks } from "./full_link.ts";
 import { DrivenSession, sendsEcho, sessionParameters, tickMs } from "./session.ts";
 import { kindOf, SessionBook } from "./session_book.ts";
 import { type Receiver, Receivers, Sender } from "./sockets.ts";
@@ -33,6 +34,7 @@ export class BfdSessions implements Timed {
   #reportAt: SteadyMs = -Infinity;
   readonly #receivers: Receivers;
   readonly #echo: Echo;
+  readonly #fullLinks = new FullLinks();
   readonly #book = new SessionBook();
   /** Sessions that send AdminDown until the given time and are then removed. */
   readonly #leaving = new Map<DrivenSession, number>();
@@ -92,6 +94,7 @@ export class BfdSessions implements Timed {
 
   setLinks(links: readonly Link[], now: SteadyMs): void {
     this.#echo.setLinks(links, now);
+    this.#fullLinks.setLinks(links);
     this.#nearest = now;
   }
 
@@ -213,6 +216,8 @@ export class BfdSessions implements Timed {
     if (!("discarded" in received)) {
       const { session, packet } = received;
       session.receive(packet, now);
+      session.lastPacket = { interfaceIndex: datagram.interfaceIndex, at: now };
+      if (session.settings.outlastsFullLink) this.#fullLinks.packetReceived(now);
       if (session.session.parameters.echoIntervalMs !== undefined)
         this.#echo.peerSeen(session, datagram, now);
       return true;
@@ -247,7 +252,15 @@ export class BfdSessions implements Timed {
     session.close();
   }
 
+  #outlastFullLink(session: DrivenSession, now: SteadyMs): void {
+    const { settings, lastPacket } = session;
+    if (!settings.outlastsFullLink || !lastPacket) return;
+    const until = this.#fullLinks.waitsUntil(lastPacket, now);
+    if (until !== undefined) session.apply({ type: "postpone", until }, now);
+  }
+
   #expireOne(session: DrivenSession, now: SteadyMs): void {
+    if (timeoutAt(session.session) <= now) this.#outlastFullLink(session, now);
     if (session.nextDeadline() <= now) session.tick(now);
     this.#nearest = Math.min(this.#nearest, session.nextDeadline());
   }
