@@ -105,6 +105,12 @@ export type FaultName = keyof typeof faultPromises;
  */
 export const fullNodeSeconds = { announcement: 4, rules: 12 } as const;
 
+/**
+ * While a link is full, its quiet addresses `leave` it within this many seconds, and they `return` within this many after the load.
+ * A `failover` from the overloaded node itself takes up to this much longer, because its heartbeats are often lost anyway.
+ */
+export const overloadSeconds = { leave: 60, return: 60, failover: 6 } as const;
+
 /** Planned work fails no request if an evicted Pod keeps serving for this many seconds. */
 export const servingSeconds = { idle: 5, full: 25 } as const;
 

@@ -21,16 +21,18 @@ export type Round = (Fault | Operation) & { hasFullNodes: boolean };
 
 export const roundNames: readonly string[] = [...Object.keys(faultKinds), ...Object.keys(operations)];
 
-function diceFor(...values: unknown[]): Dice {
+export function diceFor(...values: unknown[]): Dice {
   return new Dice(randomFrom(Bun.hash.murmur32v3(values.join())));
 }
 
-export function drawRouter(seed: number): RouterTraits {
+/** Rounds with load have the default hold time of BGP, because a full link delays keepalives by seconds. */
+export function drawRouter(seed: number, hasLoad = false): RouterTraits {
   const dice = diceFor(seed);
   return {
     honoursGracefulShutdown: dice.chance(0.5),
     hasGracefulRestart: dice.chance(0.5),
     hasBfd: dice.chance(0.5),
+    holdSeconds: hasLoad ? 90 : 9,
   };
 }
 

@@ -136,7 +136,7 @@ async function whatIsUnhealthy(site: Site, client: Client, since: number): Promi
 }
 
 /** Judges again and again until there is no violation, or the time is up. */
-async function untilNone(limitMs: number, judge: () => Promise<string[]>): Promise<string[]> {
+export async function untilNone(limitMs: number, judge: () => Promise<string[]>): Promise<string[]> {
   const deadline = Date.now() + limitMs;
   for (;;) {
     await Bun.sleep(comparedMs);
@@ -145,7 +145,7 @@ async function untilNone(limitMs: number, judge: () => Promise<string[]>): Promi
   }
 }
 
-function lossesSince(startedAt: number, lost: rules.Lost): Result["losses"] {
+export function lossesSince(startedAt: number, lost: rules.Lost): Result["losses"] {
   return mapValues(lost, (all) => {
     const times = all.filter((at) => at >= startedAt);
     return { requests: times.length, seconds: (Math.max(startedAt, ...times) - startedAt) / 1_000 };

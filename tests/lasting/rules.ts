@@ -7,7 +7,7 @@ import { type RouterTraits, racksOf, type Shape } from "../network/shapes.ts";
 import type { Round } from "./draw.ts";
 import type { Fault } from "./faults.ts";
 import { requestEveryMs, type Status } from "./site.ts";
-import { entriesFor, holdSeconds, servicesOf, type WatchedService } from "./workload.ts";
+import { entriesFor, servicesOf, type WatchedService } from "./workload.ts";
 
 export interface Network {
   readonly shape: Shape;
@@ -23,7 +23,11 @@ function couldBeServed(shape: Shape, { protocol }: WatchedService, without: read
 }
 
 /** For how long the manual allows the Service's requests to fail. */
-function promisedSeconds({ shape, router }: Network, fault: Fault & Round, service: WatchedService): number {
+export function promisedSeconds(
+  { shape, router }: Network,
+  fault: Fault & Round,
+  service: WatchedService,
+): number {
   if (!couldBeServed(shape, service, fault.nodes)) return Infinity;
   const hitsFirstCard = !fault.card || fault.card.name === "eth0";
   const row = fault.name === "cannot-receive" && !hitsFirstCard ? "no-vlan" : fault.name;
@@ -37,7 +41,7 @@ function promisedSeconds({ shape, router }: Network, fault: Fault & Round, servi
   if (service.protocol === "layer2")
     return Math.max(until(waitsForRules ? "rules" : "announcement", layer2), untilPodsAvoided);
   if (!hitsFirstCard) return 0;
-  const detection = router.hasBfd ? 1 : holdSeconds;
+  const detection = router.hasBfd ? 1 : router.holdSeconds;
   return Math.max(until("announcement", bgp * detection), untilPodsAvoided);
 }
 

@@ -1,5 +1,8 @@
 /** What a round needs from the place where it is played. The real cluster and the simulator each implement it. */
 
+import type { Card } from "../network/shapes.ts";
+import type { WatchedService } from "./workload.ts";
+
 /** The switch drops this share of the frames that enter at one of the ports `from` and would leave at one of `to`. */
 export interface Drop {
   readonly from: readonly string[];
@@ -18,6 +21,24 @@ export interface Damage {
   readonly stalled?: readonly string[];
 }
 
+/** While there is load, each node's cards have this rate in both directions, and a queue of {@link queuedPackets}. */
+export const linkBitsPerSecond = 100_000_000;
+/** A queue that counts bytes would let small packets pass, and so spare the product's probes. */
+export const queuedPackets = 64;
+
+/** Traffic between the client and a Service, or else a node's own address on a card. It consists of many flows. */
+export interface Load {
+  readonly service?: WatchedService;
+  readonly card?: Card;
+  /** The traffic goes "in" to the cluster, or "out" to the client. */
+  readonly direction: "in" | "out";
+  readonly protocol: "tcp" | "udp";
+  /** The rate of a UDP stream for each link. TCP takes what it gets. */
+  readonly timesLinkRate?: number;
+  /** The number of links among which the router divides the traffic. */
+  readonly links: number;
+}
+
 /** What an admin does to a node. Each step resolves when the admin's command would. */
 export interface Admin {
   cordon(node: string): Promise<unknown>;
@@ -31,6 +52,8 @@ export interface Admin {
   delete(node: string): Promise<unknown>;
   /** Switches the node on, and waits until its speaker is ready. A deleted Node registers again. */
   boot(node: string): Promise<unknown>;
+  /** One step of a rolling update: deletes the speaker's Pod, and waits until the next one is ready. */
+  replaceSpeaker(node: string): Promise<unknown>;
 }
 
 /** A client that opens a new connection to each Service every {@link requestEveryMs}. */
@@ -56,9 +79,14 @@ export interface Site {
   damage(damage: Damage): Promise<() => Promise<unknown>>;
   /** Lets the Pods use all the CPU time of every node. */
   fillNodes(): Promise<AsyncDisposable>;
+  /** Limits the rate of the nodes' links, and sends the traffic. */
+  addLoad(load: Load): Promise<AsyncDisposable>;
   startClient(): Promise<Client>;
-  /** Keeps busy connections to each Service open during the work. Returns how many broke, by the name of the Service. */
-  holdConnections(work: () => Promise<unknown>): Promise<Record<string, number>>;
+  /**
+   * Keeps busy connections to each Service open during the work. Returns how many broke, by the name of the Service. With "resets",
+   * a connection that only stalls does not count, because a full link stalls some with any load balancer.
+   */
+  holdConnections(work: () => Promise<unknown>, counted?: "resets"): Promise<Record<string, number>>;
   status(): Promise<Status>;
   /** The node to which the client's requests for each layer 2 Service are delivered, by the name of the Service. */
   announcers(): Promise<Record<string, string | undefined>>;

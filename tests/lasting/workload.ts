@@ -20,7 +20,6 @@ export interface WatchedService {
   readonly isServedFromAll?: boolean;
 }
 
-export const holdSeconds = 9;
 const routedAddress = "203.0.113.10";
 const poolHosts = { first: 101, last: 250 };
 
@@ -78,7 +77,7 @@ export function objectsOf(
     configObject("BGPPeer", `rack-${rack}`, {
       ...asns,
       peerAddress: addressesIn(rack, 1).ipv4,
-      holdTime: `${holdSeconds}s`,
+      holdTime: `${router.holdSeconds}s`,
       nodeSelectors: [{ matchLabels: { rack: `${rack}` } }],
       enableGracefulRestart: router.hasGracefulRestart,
       ...(router.hasBfd && { bfdProfile: "usual" }),

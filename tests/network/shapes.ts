@@ -33,6 +33,8 @@ export interface RouterTraits {
   readonly honoursGracefulShutdown: boolean;
   readonly hasGracefulRestart: boolean;
   readonly hasBfd: boolean;
+  /** The hold time that the nodes' BGPPeers ask for. */
+  readonly holdSeconds?: number;
 }
 
 interface Outline {

@@ -2,6 +2,8 @@
 import { Command, Option } from "commander";
 import { describeRound, drawRound, drawRouter, type Round, roundNames } from "../lasting/draw.ts";
 import { sharedFaults } from "../lasting/faults.ts";
+import { describeLoadRound, drawLoadRound, type LoadRound, loadRoundNames } from "../lasting/load.ts";
+import { playLoadRound } from "../lasting/load_round.ts";
 import { playRound, type Result, stayHealthy, stayPut } from "../lasting/round.ts";
 import { cardsIn, shapes } from "../network/shapes.ts";
 import { wholeNumber } from "../whole_number.ts";
@@ -18,6 +20,9 @@ const options = new Command("bun run lasting")
       .default(Object.keys(shapes), "all"),
   )
   .addOption(new Option("--only <names...>", "draw only these faults and operations").choices(roundNames))
+  .addOption(
+    new Option("--load [names...]", "draw rounds with load instead, or only these").choices(loadRoundNames),
+  )
   .option("--healthy <minutes>", "instead of a round, watch a healthy cluster for this long", wholeNumber)
   .addOption(
     new Option(
@@ -38,10 +43,13 @@ const { SimulatedSite, plugsOf } = await import("./system/lasting/site.ts");
 const { replaceGlobals } = await import("./system/os/globals.ts");
 replaceGlobals();
 
+const [describe, playDrawn] = options.load ? [describeLoadRound, playLoadRound] : [describeRound, playRound];
 const total = { played: 0, failed: 0 };
 for (const name of options.shape)
   for (let seed = options.seed; seed < options.seed + options.seeds; seed++) {
-    const round = drawRound(shapes[name], seed, 1, options.only);
+    const round = options.load
+      ? drawLoadRound(shapes[name], seed, 1, options.load === true ? undefined : options.load)
+      : drawRound(shapes[name], seed, 1, options.only);
     if (!round) continue;
     round.hasFullNodes ||= options.fullNodes;
     const { violations, losses } = await play(name, seed, round);
@@ -50,15 +58,15 @@ for (const name of options.shape)
     else if (!options.losses) continue;
     const lost = Object.entries(losses).map(([service, { seconds }]) => `${service} ${seconds.toFixed(1)} s`);
     console.log(
-      `--shape ${name} --seed ${seed}: ${options.healthy ? "healthy" : (options.shared ?? describeRound(round))} (${lost.join(", ")})`,
+      `--shape ${name} --seed ${seed}: ${options.healthy ? "healthy" : (options.shared ?? describe(round))} (${lost.join(", ")})`,
     );
     for (const violation of violations) console.log(`  ✗ ${violation}`);
   }
 console.log(`${total.played} played, ${total.failed} failed`);
 process.exitCode = total.failed > 0 ? 1 : 0;
 
-async function play(name: string, seed: number, round: Round): Promise<Result> {
-  const network = { shape: shapes[name], router: drawRouter(seed) };
+async function play(name: string, seed: number, round: Round | LoadRound): Promise<Result> {
+  const network = { shape: shapes[name], router: drawRouter(seed, Boolean(options.load)) };
   const controlPlane = plugsOf(network.shape, "control");
   let result: Result;
   const { failure } = await simulate(
@@ -69,7 +77,7 @@ async function play(name: string, seed: number, round: Round): Promise<Result> {
       const cards = cardsIn(network.shape, network.shape.poolSubnet);
       if (options.healthy) result = await stayHealthy(site, options.healthy);
       else if (options.shared) result = await stayPut(site, sharedFaults[options.shared](cards));
-      else result = await playRound(site, network, round);
+      else result = await playDrawn(site, network, round);
     },
   );
   return failure ? { violations: [`${failure.invariant}: ${failure.message}`], losses: {} } : result;

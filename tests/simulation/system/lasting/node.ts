@@ -7,6 +7,8 @@ import { Pod } from "../world/pod.ts";
 const nodeGraceMs = 50_000;
 /** The `preStop` hook of the workload. */
 const terminationMs = 5_000;
+/** A new speaker passes its readiness probe after about this time. */
+const speakerReadyMs = 15_000;
 
 /** A node with the recommended settings, with what its kubelet and the node controller do. It has one Pod of the workload. */
 export class Node {
@@ -61,6 +63,12 @@ export class Node {
   async shutDown(): Promise<void> {
     await this.speaker.terminate();
     this.cutPower();
+  }
+
+  async replaceSpeaker(): Promise<void> {
+    await this.speaker.remove();
+    await this.speaker.start();
+    await Bun.sleep(speakerReadyMs);
   }
 
   async setCordoned(unschedulable: boolean): Promise<void> {

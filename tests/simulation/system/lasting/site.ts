@@ -5,6 +5,7 @@ import {
   type Admin,
   type Client,
   type Damage,
+  type Load,
   requestEveryMs,
   type Site,
   type Status,
@@ -19,6 +20,7 @@ import { Api, apiPort } from "../world/api.ts";
 import { clusterAsn, routers } from "../world/changes.ts";
 import { Router } from "../world/router.ts";
 import { installation } from "../world/world.ts";
+import { SimulatedLoad } from "./load.ts";
 import { Node } from "./node.ts";
 import { Traffic } from "./traffic.ts";
 
@@ -41,6 +43,7 @@ export class SimulatedSite implements Site {
     shutDown: (name) => this.#node(name).shutDown(),
     delete: (name) => this.#node(name).delete(),
     boot: (name) => this.#node(name).boot(),
+    replaceSpeaker: (name) => this.#node(name).replaceSpeaker(),
   };
   readonly #api: Api;
   readonly #nodes: readonly Node[];
@@ -132,6 +135,11 @@ export class SimulatedSite implements Site {
     };
   }
 
+  async addLoad(load: Load): Promise<AsyncDisposable> {
+    this.lan.scheduler.trace("operator", "starts the load");
+    return new SimulatedLoad(this.lan, this.#traffic, load);
+  }
+
   async startClient(): Promise<Client> {
     const lost = Object.fromEntries(this.#services.map(({ name }) => [name, []]));
     const timer = setInterval(() => {
@@ -147,7 +155,7 @@ export class SimulatedSite implements Site {
     };
   }
 
-  async holdConnections(work: () => Promise<unknown>): Promise<Record<string, number>> {
+  async holdConnections(work: () => Promise<unknown>, counted?: "resets"): Promise<Record<string, number>> {
     const traffic = this.#traffic;
     const all = this.#services
       .flatMap((service) => Array.from({ length: connectionsPerService }, () => traffic.connect(service)))
@@ -159,7 +167,8 @@ export class SimulatedSite implements Site {
     }, 200);
     await work();
     clearInterval(timer);
-    const broken = all.filter((connection) => outcomes.get(connection) !== "answered");
+    const isBroken = (outcome: string): boolean => (counted ? outcome === "reset" : outcome !== "answered");
+    const broken = all.filter((connection) => isBroken(outcomes.get(connection)));
     return Object.fromEntries(
       this.#services.map((each) => [each.name, broken.filter(({ service }) => service === each).length]),
     );

@@ -96,20 +96,38 @@ export class Traffic {
     return "lost";
   }
 
-  /** The node that gets a packet, if its reply also finds the way back. */
-  #entryFor({ address, protocol }: WatchedService, sourcePort: number): Host | undefined {
-    const { lan } = this.client;
-    if (protocol === "layer2") {
-      const card = this.announcerOf(address);
-      return card && lan.frameMs(this.#lastHop, card) && lan.frameMs(card, this.#lastHop)
-        ? card.host
-        : undefined;
-    }
+  /** The card to which the network sends a flow. */
+  entryCardOf({ address, protocol }: WatchedService, sourcePort: number): Card | undefined {
+    if (protocol === "layer2") return this.announcerOf(address);
     const hops = this.router.nextHops(address).sort((a, b) => (a.name < b.name ? -1 : 1));
-    const node = hops[sourcePort % hops.length];
-    return node && lan.transitMs(this.router.host, node) && lan.transitMs(node, this.client)
-      ? node
-      : undefined;
+    return hops[sourcePort % hops.length]?.eth0;
+  }
+
+  /** The card from which the client's packets reach a node's card. */
+  lastHopTo({ plug }: Card): Card {
+    return this.client.cardIn(plug.subnet) ?? this.router.host.cardIn(plug.subnet);
+  }
+
+  /** The node that handles a flow which arrives at `entry`. It stays with its `known` node if the rules forward it. */
+  ownerOf(entry: Host, { address }: WatchedService, sourcePort: number, known: Host | undefined): Host {
+    const segment = { address, port: 80, bucket: (sourcePort * 7) % bucketCount, ttl: 64 };
+    if (known === entry) return entry;
+    const isKept = known?.hasPower && passedOn(entry, segment) && known.cardIn(this.#lastHop.plug.subnet);
+    if (isKept) return known;
+    const hop = passedOn(entry, { ...segment, isSyn: true });
+    return hop ? entry.lan.cardWith(hop.gateway).host : entry;
+  }
+
+  /** The node that gets a packet, if its reply also finds the way back. */
+  #entryFor(service: WatchedService, sourcePort: number): Host | undefined {
+    const { lan } = this.client;
+    const card = this.entryCardOf(service, sourcePort);
+    if (!card) return undefined;
+    const isAnswered =
+      service.protocol === "layer2"
+        ? lan.frameMs(this.#lastHop, card) && lan.frameMs(card, this.#lastHop)
+        : lan.transitMs(this.router.host, card.host) && lan.transitMs(card.host, this.client);
+    return isAnswered ? card.host : undefined;
   }
 
   /** The node that handles a new connection. With `serve-from`, the first node may forward it, and the reply takes the direct way. */

@@ -22,6 +22,9 @@ export class Card {
   readonly linkLocal: string;
   ipv6: string;
   hasCarrier = true;
+  /** The share of the frames that a full link lets through, and the bytes of the load that fills it. */
+  passing = { received: 1, sent: 1 };
+  readonly bytes = { received: 0, sent: 0 };
   readonly packetSockets = new Set<(frame: Uint8Array) => void>();
   /** IPv6 multicast groups as hexadecimal text, with the number of their users. */
   readonly groups = new Map<string, number>();

@@ -15,6 +15,11 @@ export function kernelOf(host: Host): Kernel {
     async readCounters(name) {
       const table = tables.list(name, host.tableTime);
       table.sets.get("checked")?.elements.set("0", { counter: { packets: host.checks, bytes: 0 } });
+      for (const [address, counted] of host.addressBytes)
+        for (const [set, bytes] of Object.entries(counted)) {
+          const elements = table.sets.get(set)?.elements;
+          if (elements?.has(address)) elements.set(address, { counter: { packets: 1, bytes } });
+        }
       return table;
     },
     readRoutes: async () => ({ main: noRouting, policy: host.policy, foreign: [] }),

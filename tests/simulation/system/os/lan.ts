@@ -58,6 +58,8 @@ export class Host {
   route: ((address: string, sourcePort: number) => Host | undefined) | undefined;
   /** The packets of the delivery check that it has answered, which its rules count. */
   checks = 0;
+  /** The bytes of the load that its rules count, by address. */
+  readonly addressBytes = new Map<string, { received: number; sent: number }>();
   /** How far its wall clock is ahead. */
   clockErrorMs = 0;
   /** The number of processes that were started here. */
@@ -143,6 +145,11 @@ export class Lan {
     return this.#routedShare(from, to) > 0;
   }
 
+  /** Whether frames can pass from one card to the other, even if some are lost. */
+  connects(from: Card, to: Card): boolean {
+    return this.#switchedShare(from, to) > 0;
+  }
+
   /** The time that the next IP packet takes; undefined if it is lost. */
   transitMs(from: Host, to: Host): number | undefined {
     return this.#timeFor(this.#routedShare(from, to));
@@ -168,9 +175,11 @@ export class Lan {
     if (!from.host.hasPower || !to.host.hasPower || !from.hasCarrier || !to.hasCarrier) return 0;
     if (from.plug.subnet !== to.plug.subnet) return 0;
     for (const isCut of this.cuts) if (isCut(from.host, to.host)) return 0;
+    const share = from.passing.sent * to.passing.received;
     for (const drop of this.drops)
-      if (drop.from.includes(from.plug.port) && drop.to.includes(to.plug.port)) return 1 - drop.share;
-    return 1;
+      if (drop.from.includes(from.plug.port) && drop.to.includes(to.plug.port))
+        return share * (1 - drop.share);
+    return share;
   }
 
   #timeFor(share: number): number | undefined {

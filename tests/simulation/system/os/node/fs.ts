@@ -14,6 +14,9 @@ export function readFileSync(path: string, encoding?: string): string | Buffer {
     const own = route && host.cardIn(plug.subnet);
     return own ? `\n${plug.ipv4} 0x1 0x2 ${mac} * ${own.name}` : "";
   };
+  const counterLine = ({ name, bytes }: Card): string =>
+    `\n${name}: ${bytes.received} 0 0 0 0 0 0 0 ${bytes.sent}`;
+  if (path === "/proc/net/dev") return `\n${host.cards.map(counterLine).join("")}`;
   if (path === "/proc/net/arp") return Array.from(host.lan.cards.values(), routerLine).join("");
   const text = path.endsWith("/net/if_inet6") ? host.cards.flatMap(addressLines).join("") : files.get(path);
   if (text === undefined) throw Object.assign(new Error(`There is no file ${path}`), { code: "ENOENT" });

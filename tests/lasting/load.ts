@@ -1,0 +1,66 @@
+/** Draws a round with load: traffic that fills a link, alone or together with a fault, a drain or an update. */
+import { type Card, cardsIn, cardsOf, type Shape, speakersOf } from "../network/shapes.ts";
+import { diceFor } from "./draw.ts";
+import { type Fault, faultKinds } from "./faults.ts";
+import type { Load } from "./site.ts";
+import { servicesOf, targetsOf } from "./workload.ts";
+
+/** TCP slows down when it loses packets, and a UDP stream offers this multiple of the link's rate. */
+const traffics = {
+  tcp: { protocol: "tcp" },
+  stream: { protocol: "udp", timesLinkRate: 1.6 },
+  flood: { protocol: "udp", timesLinkRate: 10 },
+} as const;
+
+export const loadRoundNames = ["load", "load-and-fault", "load-and-drain", "load-and-update"] as const;
+
+export interface LoadRound {
+  readonly name: (typeof loadRoundNames)[number];
+  readonly load: Load;
+  /** The fault that begins, or the node that is drained, when the load has lasted for a while. */
+  readonly fault?: Fault;
+  readonly node?: string;
+}
+
+/** Draws one of the named rounds. It depends only on the seed, the shape and its own number. */
+export function drawLoadRound(shape: Shape, seed: number, number: number, names = loadRoundNames): LoadRound {
+  const dice = diceFor("load", seed, number);
+  const name = dice.pick(names);
+  const load = dice.pick(dice.pick(loadsByDestination(shape)));
+  const node = dice.pick(targetsOf(shape));
+  if (name === "load-and-drain") return { name, load, node };
+  if (name !== "load-and-fault") return { name, load };
+  const card = dice.pick(cardsOf(shape, node));
+  const faults = Object.entries(faultKinds).flatMap(([name, kind]) => {
+    const fault = kind(shape, card);
+    return fault ? { name, ...fault } : [];
+  });
+  return { name, load, fault: dice.pick(faults) };
+}
+
+/** The possible loads on each Service, and on the first node's own address. */
+function loadsByDestination(shape: Shape): Load[][] {
+  const inPool = cardsIn(shape, shape.poolSubnet);
+  const own: Card = inPool.find(({ machine }) => machine === targetsOf(shape)[0]);
+  const all = (destination: Partial<Load>, directions: string[], kinds = Object.values(traffics)): Load[] =>
+    directions.flatMap((direction) => kinds.map((kind) => ({ ...destination, ...kind, direction })));
+  const ofServices = servicesOf(shape).map((service) => {
+    // Replies that start on several nodes would fill all their links.
+    const hasOneSender = service.policy === "Local" && !service.isServedFromAll;
+    if (service.protocol === "layer2")
+      return all({ service, links: 1 }, hasOneSender ? ["in", "out"] : ["in"]);
+    // The router divides the load among all speakers. TCP, and so BGP, does not work when nine of ten packets are lost.
+    return all({ service, links: speakersOf(shape).length }, ["in"], [traffics.tcp, traffics.stream]);
+  });
+  return [...ofServices, all({ card: own, links: 1 }, ["in", "out"])];
+}
+
+/** Such as "udp 1.6× to local, and no-vlan node2 eth1". */
+export function describeLoadRound({ name, load, fault, node }: LoadRound): string {
+  const rate = load.timesLinkRate ? ` ${load.timesLinkRate}×` : "";
+  const traffic = `${load.protocol}${rate} ${load.direction === "in" ? "to" : "from"} ${load.service?.name ?? load.card.machine}`;
+  if (fault)
+    return `${traffic}, and ${[fault.name, fault.nodes, fault.card?.name].filter(Boolean).join(" ")}`;
+  if (name === "load-and-drain") return `${traffic}, and a drain of ${node}`;
+  return name === "load-and-update" ? `${traffic}, and an update` : traffic;
+}

@@ -1,0 +1,108 @@
+/** Plays one round with load on a site, and judges it. */
+import { overloadSeconds, quietSeconds } from "#tools/promises.ts";
+import { speakersOf } from "../network/shapes.ts";
+import type { LoadRound } from "./load.ts";
+import * as loadRules from "./load_rules.ts";
+import { lossesSince, type Result, untilHealthy, untilNone } from "./round.ts";
+import * as rules from "./rules.ts";
+import type { Client, Site, Status } from "./site.ts";
+import { servicesOf } from "./workload.ts";
+
+/** The load lasts this long before anything else happens. The last part shows that the quiet addresses have left. */
+const aloneMs = (overloadSeconds.leave + 15) * 1_000;
+
+/** Begins and ends with a healthy cluster. */
+export async function playLoadRound(site: Site, network: rules.Network, round: LoadRound): Promise<Result> {
+  await using client = await site.startClient();
+  const unhealthy = await untilHealthy(site, client);
+  if (unhealthy.length > 0)
+    return { violations: unhealthy.map((text) => `before the round, ${text}`), losses: {} };
+  const home = await site.announcers();
+  let result: Result;
+  const broken = await site.holdConnections(async () => {
+    result = await playUnderLoad(site, client, network, round);
+    if (round.name === "load")
+      result.violations.push(
+        ...(await untilNone(overloadSeconds.return * 1_000, async () =>
+          loadRules.addressesReturn(home, await site.announcers()),
+        )),
+      );
+  }, "resets");
+  const reset = servicesOf(network.shape).filter(
+    ({ name, protocol }) => round.name === "load" && protocol === "layer2" && broken[name] > 0,
+  );
+  const unrecovered = await untilHealthy(site, client);
+  return {
+    violations: [
+      ...result.violations,
+      ...reset.map(({ name }) => `rule 5: ${broken[name]} connections to ${name} were reset`),
+      ...unrecovered.map((text) => `after the round, ${text}`),
+    ],
+    losses: result.losses,
+  };
+}
+
+async function playUnderLoad(
+  site: Site,
+  client: Client,
+  network: rules.Network,
+  round: LoadRound,
+): Promise<Result> {
+  const startedAt = Date.now();
+  const placements: loadRules.Placement[] = [];
+  const changes: number[] = [];
+  const watch = async (durationMs: number, work?: Promise<unknown>): Promise<void> => {
+    let endsAt = work ? Infinity : Date.now() + durationMs;
+    const finish = (): void => {
+      endsAt = Date.now() + durationMs;
+    };
+    work?.then(finish, finish);
+    for (; Date.now() < endsAt; await Bun.sleep(1_000))
+      placements.push({ at: Date.now(), nodes: await site.announcers() });
+    await work;
+  };
+  // The repair comes after the end of the load, because the stack is unwound in reverse.
+  await using undo = new AsyncDisposableStack();
+  await using _load = await site.addLoad(round.load);
+  await watch(aloneMs);
+  const violations = [
+    ...statusShowsLoad(await site.status(), network, round, placements[0].nodes),
+    ...loadRules.routesStay(network, round, await site.writesSince(startedAt)),
+  ];
+  if (round.fault) {
+    undo.defer(await site.damage(round.fault.damage));
+    changes.push(Date.now());
+    await watch(quietSeconds * 1_000);
+  } else if (round.name === "load-and-drain") {
+    undo.defer(() => site.admin.uncordon(round.node));
+    changes.push(Date.now());
+    await watch(aloneMs, site.admin.drain(round.node));
+  } else if (round.name === "load-and-update") {
+    for (const node of speakersOf(network.shape)) {
+      changes.push(Date.now());
+      await watch(0, site.admin.replaceSpeaker(node));
+    }
+    await watch(aloneMs);
+  }
+  const observed = { placements, changes, lost: await client.lost() };
+  violations.push(
+    ...loadRules.loadStays(round, observed),
+    ...loadRules.othersAnswer(network, round, observed),
+  );
+  return { violations, losses: lossesSince(startedAt, observed.lost) };
+}
+
+/** Rule 2: `status` says which node's link is full, and names the address that fills it. */
+function statusShowsLoad(
+  status: Status,
+  { shape }: rules.Network,
+  { load }: LoadRound,
+  home: loadRules.Placement["nodes"],
+): string[] {
+  const node = load.card?.machine ?? home[load.service.name] ?? speakersOf(shape)[0];
+  const text = JSON.stringify(status.problems.filter(({ code }) => code === "network.overloaded"));
+  const isShown = status.exitCode !== 0 && text.includes(node) && text.includes(load.service?.address ?? "");
+  return isShown
+    ? []
+    : [`rule 2: status does not say what fills the link of ${node} (${rules.codesOf(status)})`];
+}

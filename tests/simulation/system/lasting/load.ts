@@ -1,0 +1,100 @@
+/*
+ * Fills the simulated links. No packet of the load is sent: ten times a second, each flow is followed through the network, and adds
+ * its rate to the cards on its way. A card that is offered more than its rate loses the same share of every other packet, as a
+ * queue does that counts packets.
+ */
+import { type Load, linkBitsPerSecond } from "../../../lasting/site.ts";
+import type { Card } from "../os/card.ts";
+import type { Host, Lan } from "../os/lan.ts";
+import type { Traffic } from "./traffic.ts";
+
+const stepMs = 100;
+const flowCount = 96;
+/** Many TCP connections keep a queue so full that it loses about a fifth of the packets. */
+const tcpTimesLinkRate = 1.25;
+/** The acknowledgments of TCP have this share of the data's bytes. */
+const acknowledgedShare = 0.025;
+
+type Direction = "received" | "sent";
+
+/** One passage of a flow through a card. `counted` is set where the speaker's rules count the flow for its address. */
+interface Passage {
+  readonly card: Card;
+  readonly direction: Direction;
+  readonly isCounted?: boolean;
+}
+
+export class SimulatedLoad implements AsyncDisposable {
+  readonly #timer = setInterval(() => this.#step(), stepMs);
+  /** The node that has each flow's conntrack entry. */
+  readonly #owners: (Host | undefined)[] = [];
+
+  constructor(
+    private readonly lan: Lan,
+    private readonly traffic: Traffic,
+    private readonly load: Load,
+  ) {}
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    clearInterval(this.#timer);
+    for (const card of this.lan.cards.values()) card.passing = { received: 1, sent: 1 };
+  }
+
+  #step(): void {
+    const { protocol, timesLinkRate = tcpTimesLinkRate, links } = this.load;
+    const flows = Array.from({ length: flowCount }, (_, flow) => this.#passagesOf(flow));
+    const rate = (timesLinkRate * links * linkBitsPerSecond) / flowCount;
+    const offered = new Map<Card, Record<Direction, number>>();
+    for (const passages of flows) {
+      let left = rate;
+      for (const { card, direction, isCounted } of passages) {
+        offered.getOrInsert(card, { received: 0, sent: 0 })[direction] += left;
+        left *= card.passing[direction];
+        const bytes = Math.round((left * stepMs) / 8_000);
+        this.#count(card, direction, bytes, isCounted);
+        const back = direction === "received" ? "sent" : "received";
+        if (protocol === "tcp") this.#count(card, back, Math.round(bytes * acknowledgedShare), isCounted);
+      }
+    }
+    for (const card of this.lan.cards.values()) {
+      const { received = 0, sent = 0 } = offered.get(card) ?? {};
+      const least = protocol === "tcp" ? 1 / tcpTimesLinkRate : 0;
+      const shareOf = (bits: number): number => Math.min(1, Math.max(least, linkBitsPerSecond / bits));
+      card.passing = { received: shareOf(received), sent: shareOf(sent) };
+    }
+  }
+
+  #count(card: Card, direction: Direction, bytes: number, isCounted: boolean): void {
+    card.bytes[direction] += bytes;
+    if (isCounted)
+      card.host.addressBytes.getOrInsert(this.load.service.address, { received: 0, sent: 0 })[direction] +=
+        bytes;
+  }
+
+  /** TCP needs both directions to work. A UDP stream needs only its own. */
+  #passagesOf(flow: number): Passage[] {
+    const { service, direction, protocol } = this.load;
+    const entry = service ? this.traffic.entryCardOf(service, flow) : this.lan.cards.get(this.load.card.ipv4);
+    if (!entry) return [];
+    const outside = this.traffic.lastHopTo(entry);
+    const [isReceiving, isSending] = [this.lan.connects(outside, entry), this.lan.connects(entry, outside)];
+    if (protocol === "tcp" ? !(isReceiving && isSending) : !(direction === "in" ? isReceiving : isSending))
+      return [];
+    if (!service) return [{ card: entry, direction: direction === "in" ? "received" : "sent" }];
+
+    const owner = this.traffic.ownerOf(entry.host, service, flow, this.#owners[flow]);
+    this.#owners[flow] = owner;
+    const own = owner.cardIn(entry.plug.subnet);
+    if (direction === "out") return [{ card: own, direction: "sent", isCounted: true }];
+    // The rules of `serve-from` forward a packet before it is counted.
+    const passages: Passage[] = [
+      { card: entry, direction: "received", isCounted: own === entry || !service.isServedFromAll },
+    ];
+    if (own !== entry)
+      passages.push(
+        { card: entry, direction: "sent" },
+        { card: own, direction: "received", isCounted: true },
+      );
+    return passages;
+  }
+}
