@@ -254,7 +254,7 @@ export class Heartbeat {
   }
 
   #beat(lateMs: number, now: SteadyMs): void {
-    const { roster, self, outbox, awareness } = this.context;
+    const { roster, self, outbox, awareness, detector } = this.context;
     const { incarnation } = self;
     const { digest } = roster;
     const beat = {
@@ -264,6 +264,7 @@ export class Heartbeat {
       lateMs,
       awareness: awareness.level,
       digest,
+      receivesLittle: detector.monitoredNodes().some(({ loss }) => loss.isHeavy(now)) || undefined,
     } as const;
     for (const monitor of this.#monitors(now)) {
       outbox.send(monitor, beat);

@@ -8,24 +8,37 @@
  * The measure is the average gap in the member's sequence numbers. A loss of 30% gives gaps of 0.4 on average, and one of 90%
  * gaps of 9. A single outage is one long gap, which must not delay the next failover, so each gap counts as at most 8.
  */
+import type { SteadyMs } from "#core/time/mod.ts";
 
 /** The extra time before a member is suspected while most of its datagrams are lost. */
-export const heavyLossDelayMs = 5_000;
+const heavyLossDelayMs = 5_000;
+/** After this time without any datagram, the loss is no longer heavy, but complete. */
+const completeAfterMs = 2 * heavyLossDelayMs;
 
 const gapMax = 8;
 const newGapWeight = 1 / 4;
-/** This average gap means that about 70% of the datagrams are lost. No single gap reaches it. */
-const heavyFromGap = 2.5;
+/** The loss becomes heavy at about 70%, which no single gap reaches. It ends at about 40%, so that a lucky streak does not end it. */
+const heavyGap = { begins: 2.5, ends: 0.7 };
 
 export class DatagramLoss {
   #averageGap = 0;
+  #isHeavy = false;
+  #receivedAt: SteadyMs = -Infinity;
 
   /** Notes a datagram, and how many before it were lost. */
-  received(gap: number): void {
+  received(gap: number, now: SteadyMs): void {
+    this.#receivedAt = now;
     this.#averageGap += (Math.min(gap, gapMax) - this.#averageGap) * newGapWeight;
+    this.#isHeavy = this.#averageGap > (this.#isHeavy ? heavyGap.ends : heavyGap.begins);
   }
 
+  /** Whether most datagrams are lost, but some still arrive. */
+  isHeavy(now: SteadyMs): boolean {
+    return this.#isHeavy && now - this.#receivedAt < completeAfterMs;
+  }
+
+  /** How much longer the member may be silent. */
   get delayMs(): number {
-    return this.#averageGap > heavyFromGap ? heavyLossDelayMs : 0;
+    return this.#isHeavy ? heavyLossDelayMs : 0;
   }
 }

@@ -63,11 +63,11 @@ function assessKnown(member: Member, { boot, sequence, message }: Datagram, now:
   const gap = Math.max(0, sequence - member.window.highest - 1);
   if (!member.window.accept(sequence)) return "nothing";
   // If only these arrive, a firewall blocks the ring's port.
-  if (message.kind !== "second-port") member.loss.received(gap);
+  if (message.kind !== "second-port") member.loss.received(gap, now);
   // After its goodbye a process only hands over addresses. Every other message is a late one.
   if (member.status?.state === "left") return message.kind === "data" ? "known" : "nothing";
   member.freshBoot = boot;
-  if (isSignOfLife(message, member)) member.heardAt = now;
+  if (isSignOfLife(message, member, now)) member.heardAt = now;
   // While the trusted run still sends, no other run of the node can be starting.
   member.newRun = undefined;
   return "known";
@@ -76,10 +76,12 @@ function assessKnown(member: Member, { boot, sequence, message }: Datagram, now:
 /**
  * Where datagrams pass in one direction only, both sides must lose each other, or they would elect different nodes. A probe
  * therefore does not count, because members also probe those that they consider dead. A member that memberlist has lost may
- * only be able to send, so only its acknowledgments count.
+ * only be able to send, so only its acknowledgments count, unless a full link on either side explains why memberlist has lost it.
  */
-function isSignOfLife({ kind }: RingMessage, member: Member): boolean {
-  return member.isGoneForMemberlist ? kind === "ack" : kind !== "probe" && kind !== "second-port";
+function isSignOfLife(message: RingMessage, member: Member, now: SteadyMs): boolean {
+  const { kind } = message;
+  if (!member.isGoneForMemberlist) return kind !== "probe" && kind !== "second-port";
+  return kind === "ack" || (kind === "beat" && (message.receivesLittle || member.loss.isHeavy(now)));
 }
 
 function assessNewRun(member: Member, { boot, sequence, message }: Datagram, now: SteadyMs): Trust {

@@ -209,10 +209,14 @@ const rejection: Format<{ highest: number; statuses: readonly StatusReport[] }> 
 };
 
 /** The heartbeat's codec is written out for speed, because nearly every datagram is one. */
-const beat: Format<Record<"number" | "incarnation" | "lateMs" | "awareness" | "digest", number>> = {
-  bytes: 17,
-  write: (writer, { number, incarnation, lateMs, awareness, digest }) =>
-    writer.u32(number).u48(incarnation).u16(clamp(lateMs)).u8(awareness).u32(digest),
+const beat: Format<
+  Record<"number" | "incarnation" | "lateMs" | "awareness" | "digest", number> & { receivesLittle?: true }
+> = {
+  bytes: 18,
+  write(writer, { number, incarnation, lateMs, awareness, digest, receivesLittle }) {
+    writer.u32(number).u48(incarnation).u16(clamp(lateMs)).u8(awareness).u32(digest);
+    if (receivesLittle) writer.u8(1);
+  },
   read: (reader) => ({
     // The number increases by one with each interval, and wraps around.
     number: reader.u32(),
@@ -223,6 +227,8 @@ const beat: Format<Record<"number" | "incarnation" | "lateMs" | "awareness" | "d
     awareness: reader.u8(),
     // The digest covers all that the sender knows about the members. See `statusHash`.
     digest: reader.u32(),
+    // The sender loses most of the datagrams that are sent to it, but not all (loss.ts).
+    receivesLittle: (reader.remaining > 0 && reader.u8() === 1) || undefined,
   }),
 };
 
