@@ -139,7 +139,14 @@ class NetworkCheck {
     const cardFaults = this.#states.flatMap(
       (each) => (hasAddress && each.interface === card && each.gateway !== "none" && each.fault) || [],
     );
-    const evidence = { own: isAlone ? untested : own, hasAddress, others, cardFaults, confirmMs, noticeMs };
+    const evidence = {
+      own: isAlone ? { ...untested, load: own.load } : own,
+      hasAddress,
+      others,
+      cardFaults,
+      confirmMs,
+      noticeMs,
+    };
     verdict.judge(evidence, view.now.steadyMs);
     const result = { link: own.link, gateway: own.gateway };
     if (isOnlyForBgp)

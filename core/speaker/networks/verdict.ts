@@ -64,6 +64,7 @@ export class NetworkVerdict {
 
   #supportedBy({ own, hasAddress, others, cardFaults }: Evidence): Finding {
     const { fault, loadFault } = this.finding;
+    if (own.link === "untested" && loadFault && own.load) return { loadFault };
     if (own.link === "untested") return fault && (others.length > 0 || !hasAddress) ? { fault } : {};
     const found = faultIn(own, hasAddress);
     if (own.isUnderLoad && hasAddress && (!fault || found !== fault)) {
@@ -120,7 +121,9 @@ function faultIn({ link, gateway }: NetworkResult, hasAddress: boolean): Network
 
 export function doesBetter(other: NetworkState, own: NetworkResult): boolean {
   if (own.link === "no-carrier") return !other.fault;
-  if (own.link === "unreachable") return other.link === "works" || other.link === "lossy";
+  // Without a gateway, a lossy node may be this node's only neighbour, and the reason for its result.
+  if (own.link === "unreachable")
+    return other.link === "works" || (other.link === "lossy" && own.gateway !== "none");
   if (other.link !== "works") return false;
   if (own.link === "lossy") return other.gateway !== "silent" || own.gateway === "silent";
   return other.gateway === "answers";
