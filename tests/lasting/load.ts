@@ -26,7 +26,10 @@ export interface LoadRound {
 export function drawLoadRound(shape: Shape, seed: number, number: number, names = loadRoundNames): LoadRound {
   const dice = diceFor("load", seed, number);
   const name = dice.pick(names);
-  const load = dice.pick(dice.pick(loadsByDestination(shape)));
+  // A new speaker needs TCP to reach the API server, so an update stops at a flooded node.
+  const isPossible = ({ timesLinkRate }: Load): boolean =>
+    name !== "load-and-update" || timesLinkRate !== traffics.flood.timesLinkRate;
+  const load = dice.pick(dice.pick(loadsByDestination(shape)).filter(isPossible));
   const node = dice.pick(targetsOf(shape));
   if (name === "load-and-drain") return { name, load, node };
   if (name !== "load-and-fault") return { name, load };

@@ -9,7 +9,8 @@ import type { Host, Lan } from "../os/lan.ts";
 import type { Traffic } from "./traffic.ts";
 
 const stepMs = 100;
-const flowCount = 96;
+const flowCount = 24;
+const passagesMax = 3;
 /** Many TCP connections keep a queue so full that it loses about a fifth of the packets. */
 const tcpTimesLinkRate = 1.25;
 /** The acknowledgments of TCP have this share of the data's bytes. */
@@ -41,26 +42,41 @@ export class SimulatedLoad implements AsyncDisposable {
   }
 
   #step(): void {
-    const { protocol, timesLinkRate = tcpTimesLinkRate, links } = this.load;
     const flows = Array.from({ length: flowCount }, (_, flow) => this.#passagesOf(flow));
-    const rate = (timesLinkRate * links * linkBitsPerSecond) / flowCount;
-    const offered = new Map<Card, Record<Direction, number>>();
-    for (const passages of flows) {
-      let left = rate;
-      for (const { card, direction, isCounted } of passages) {
-        offered.getOrInsert(card, { received: 0, sent: 0 })[direction] += left;
-        left *= card.passing[direction];
-        const bytes = Math.round((left * stepMs) / 8_000);
-        this.#count(card, direction, bytes, isCounted);
-        const back = direction === "received" ? "sent" : "received";
-        if (protocol === "tcp") this.#count(card, back, Math.round(bytes * acknowledgedShare), isCounted);
-      }
+    // What a card loses does not reach the next one, so the shares are found once for each card on the longest way.
+    for (let pass = 0; pass < passagesMax; pass++) this.#limitRates(flows);
+    for (const { card, direction, isCounted, passedBits } of this.#follow(flows)) {
+      const bytes = Math.round((passedBits * stepMs) / 8_000);
+      const back = direction === "received" ? "sent" : "received";
+      this.#count(card, direction, bytes, isCounted);
+      if (this.load.protocol === "tcp")
+        this.#count(card, back, Math.round(bytes * acknowledgedShare), isCounted);
     }
-    for (const card of this.lan.cards.values()) {
-      const { received = 0, sent = 0 } = offered.get(card) ?? {};
-      const least = protocol === "tcp" ? 1 / tcpTimesLinkRate : 0;
-      const shareOf = (bits: number): number => Math.min(1, Math.max(least, linkBitsPerSecond / bits));
-      card.passing = { received: shareOf(received), sent: shareOf(sent) };
+  }
+
+  #limitRates(flows: readonly Passage[][]): void {
+    const offered = new Map<Card, Record<Direction, number>>();
+    for (const { card, direction, offeredBits } of this.#follow(flows))
+      offered.getOrInsert(card, { received: 0, sent: 0 })[direction] += offeredBits;
+    const least = this.load.protocol === "tcp" ? 1 / tcpTimesLinkRate : 0;
+    const shareOf = (bits = 0): number => Math.min(1, Math.max(least, linkBitsPerSecond / bits));
+    for (const card of this.lan.cards.values())
+      card.passing = {
+        received: shareOf(offered.get(card)?.received),
+        sent: shareOf(offered.get(card)?.sent),
+      };
+  }
+
+  /** Yields each passage with the bits per second that are offered to its card, and that get through. */
+  *#follow(flows: readonly Passage[][]): Generator<Passage & { offeredBits: number; passedBits: number }> {
+    const { timesLinkRate = tcpTimesLinkRate, links } = this.load;
+    for (const passages of flows) {
+      let offeredBits = (timesLinkRate * links * linkBitsPerSecond) / flowCount;
+      for (const { card, direction, isCounted } of passages) {
+        const passedBits = offeredBits * card.passing[direction];
+        yield { card, direction, isCounted, offeredBits, passedBits };
+        offeredBits = passedBits;
+      }
     }
   }
 

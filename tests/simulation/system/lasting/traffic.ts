@@ -110,7 +110,7 @@ export class Traffic {
 
   /** The node that handles a flow which arrives at `entry`. It stays with its `known` node if the rules forward it. */
   ownerOf(entry: Host, { address }: WatchedService, sourcePort: number, known: Host | undefined): Host {
-    const segment = { address, port: 80, bucket: (sourcePort * 7) % bucketCount, ttl: 64 };
+    const segment = { address, port: 80, bucket: sourcePort % bucketCount, ttl: 64 };
     if (known === entry) return entry;
     const isKept = known?.hasPower && passedOn(entry, segment) && known.cardIn(this.#lastHop.plug.subnet);
     if (isKept) return known;
