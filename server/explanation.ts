@@ -70,7 +70,11 @@ export function briefSummaryOf(
   return { summary, details: [...new Set(reasons.flatMap(words.details))] };
 }
 
-function checkText({ proofs = [], unchecked, announcers }: ServiceDetail, { t, reason }: Words): string[] {
+function checkText(
+  { proofs = [], unchecked, announcers, isLosing }: ServiceDetail,
+  { t, reason }: Words,
+): string[] {
+  if (isLosing) return [t("summary.losing")];
   if (unchecked) return announcers.length > 0 ? [t("summary.unchecked", { why: reason(unchecked) })] : [];
   return proofs.slice(0, 1).map(({ port, from, node, peer, at, since }) => {
     const path = peer === undefined ? `${from} → ${node}` : t("summary.router", { node, peer });

@@ -22,6 +22,7 @@ export function serviceMark(service: ServiceRow, { t }: Words): { tone: Tone; wo
   if (key === "unannounced" && service.isReachable) return { tone: "idle", word: t("service.elsewhere") };
   if (service.announcers.length > 0 && !service.isReachable)
     return { tone: "critical", word: t("service.unreachable") };
+  if (service.isLosing) return { tone: "warning", word: t("service.losing") };
   if (tone === "good") return { tone, word: t("service.answers") };
   return { tone, word: t(key === "announced" ? "services.state.unchecked" : `service.${key}`) };
 }

@@ -71,7 +71,7 @@ export async function statusText(reading: ClusterReading, words: Wording): Promi
   const sections = [
     [translate("of", { namespace: connection.namespace })],
     problemLines("attention", alarms, { failures, namespace: connection.namespace }, words),
-    [servicesHead(services, translate), ...checkLines(reading, words)],
+    [servicesHead(services, translate), ...checkLines(reading, services, words)],
     [
       ...poolLines(pools, translate),
       ...(reading.hasOldConfig ? [translate("oldConfig", { command: commandName() })] : []),
@@ -149,8 +149,11 @@ function problemLines(
       message === undefined
         ? [why && words.headline(why), ...ours, quoted].flatMap((line) => line || [])
         : [translate("lastEvent", { message })];
-    const { down = 0, waiting = 0, partial = 0, services = [] } = effect ?? {};
-    const examples = [...services, ...(down + waiting + partial > services.length ? ["…"] : [])].join(", ");
+    const { down = 0, waiting = 0, partial = 0, losing = 0, services = [] } = effect ?? {};
+    const examples = [
+      ...services,
+      ...(down + waiting + partial + losing > services.length ? ["…"] : []),
+    ].join(", ");
     const command = remedy && commandOf(remedy, namespace, translate);
     return [
       `  ${needsAttention(problem) ? "✗" : "!"} ${title}: ${subject}`,
@@ -211,18 +214,24 @@ function servicesHead(services: Overview["services"], translate: Translate): str
 }
 
 /** Describes the delivery check of the reachable Services. Unchecked Services are no alarm, so they share one line for each reason. */
-function checkLines({ state, hasMoreProofs }: ClusterReading, words: Wording): string[] {
+function checkLines(
+  { state, hasMoreProofs }: ClusterReading,
+  { losing = 0 }: Overview["services"],
+  words: Wording,
+): string[] {
   const { translate } = words;
   const query = { search: "", sort: "name", descending: false, page: 1, pageSize: 500 } as const;
   const { rows, total, counts } = servicePage(state, { ...query, state: "unchecked" });
-  const reasons = [...Map.groupBy(rows, ({ unchecked }) => unchecked?.code).values()].map((same) => {
+  const notLosing = rows.filter(({ isLosing }) => !isLosing);
+  const reasons = [...Map.groupBy(notLosing, ({ unchecked }) => unchecked?.code).values()].map((same) => {
     const [{ namespace, name, unchecked } = { namespace: "", name: "" }] = same;
     const others = same.length > 1 ? ` ${translate("more", { count: same.length - 1 })}` : "";
     return printable(`      ${namespace}/${name}${others}: ${unchecked ? words.reason(unchecked) : ""}`);
   });
   return [
     ...(counts?.answers ? [`  ✓ ${translate("answering", { count: counts.answers })}`] : []),
-    ...(total > 0 ? [`  – ${translate("unchecked", { count: total })}`, ...reasons] : []),
+    ...(losing > 0 ? [`  ✗ ${translate("losing", { count: losing })}`] : []),
+    ...(total > losing ? [`  – ${translate("unchecked", { count: total - losing })}`, ...reasons] : []),
     ...servicePhases.flatMap((phase) => {
       const { rows, total: count } = servicePage(state, { ...query, state: phase, pageSize: 3 });
       const names = [

@@ -9,6 +9,7 @@ const english = {
   answering: "answering: {count}",
   starting: "starting, without a ready Pod so far: {count} ({names})",
   paused: "paused: {count} ({names})",
+  losing: "losing requests: {count}",
   unchecked: "announced, not checked: {count}",
   moreProofs:
     "There are too many addresses to publish all results. The console has them, and explain --probe shows one.",
@@ -94,6 +95,7 @@ const korean: Readonly<Record<TextKey, string>> = {
   answering: "응답함: {count}",
   starting: "시작 중, 아직 준비된 파드 없음: {count} ({names})",
   paused: "일시 중지: {count} ({names})",
+  losing: "일부 요청 실패: {count}",
   unchecked: "광고 중, 점검 안 됨: {count}",
   moreProofs:
     "주소가 많아 결과를 모두 게시하지 못했습니다. 전체 결과는 콘솔에서, 하나는 explain --probe로 볼 수 있습니다.",

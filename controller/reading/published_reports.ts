@@ -258,6 +258,8 @@ function summaryOf(
     netAdmin: report.netAdmin,
     rollout: report.rollout?.awaitedPeers.length ? report.rollout : undefined,
     takeover: report.takeover,
+    // Only the busiest address is shown, and the rates of the others would cause needless writes.
+    overloads: report.overloads?.map((each) => ({ ...each, addresses: each.addresses?.slice(0, 1) })),
     returnPath: report.returnPath,
     egress: settledEgress(state, report)?.slice(0, servicesMax),
     delivery: report.delivery,

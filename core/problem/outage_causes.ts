@@ -78,6 +78,10 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
     en: "{interface} of {node} lost packets",
     ko: "{node} 노드의 {interface} 인터페이스가 패킷을 잃었기 때문입니다",
   },
+  "network.overloaded": {
+    en: "the link of {node} on {interface} was full",
+    ko: "{node} 노드의 {interface} 링크가 포화되었기 때문입니다",
+  },
   "network.no-gateway": {
     en: "{interface} of {node} did not reach the gateway",
     ko: "{node} 노드의 {interface} 인터페이스가 게이트웨이에 도달하지 못했기 때문입니다",

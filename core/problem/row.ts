@@ -40,6 +40,7 @@ export const problemKinds = [
   "node-not-off",
   "restart-needed",
   "network-fault",
+  "link-full",
 ] as const;
 export type ProblemKind = (typeof problemKinds)[number];
 

@@ -8,6 +8,7 @@
  */
 export { causeIn, withCause } from "./cause.ts";
 export { hiddenValue, type ParameterKind, parameterKind } from "./parameters.ts";
+export { formatRate } from "./rate.ts";
 export type { Reason, ReasonParams } from "./reason.ts";
 export { isReasonCode, reason, reasonText } from "./reason.ts";
 export { fillTemplate } from "./template.ts";

@@ -39,6 +39,7 @@ const byCode: { readonly [Code in ReasonCode]?: Readonly<Record<string, Paramete
   "address.family": { actual: "plain" },
   "address.other-pool": { actual: "pool" },
   "address.outside-pools": { ranges: "ranges" },
+  "announce.fault-followed": { other: "plain" },
   "announce.local-pref-conflict": { theirs: "plain" },
   "announce.steering-conflict": { setting: "plain", theirs: "plain" },
   "announce.lost-preference": { theirs: "plain" },

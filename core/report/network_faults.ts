@@ -1,5 +1,6 @@
 /** The network faults that users are told about. The problems, the list of speakers and the map all read them here. */
 import {
+  type ClusterState,
   compareNames,
   computed,
   type FaultyNetwork,
@@ -9,6 +10,7 @@ import {
 } from "#core/cluster/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { clusterOf } from "./nodes.ts";
+import { cardKey, fullLinks, whyFull } from "./overloads.ts";
 import type { SpeakerRow } from "./shapes/speakers.ts";
 
 type OnNode<Network> = Network & { readonly node: string };
@@ -17,7 +19,7 @@ const networks = computed((state) =>
   clusterOf(state)
     .nodes.toSorted((a, b) => compareNames(a.name, b.name))
     .flatMap(({ name: node, facts }) => (facts?.networks ?? []).map((network) => ({ ...network, node })))
-    .filter(({ fault, sharedFault }) => fault || sharedFault),
+    .filter(({ fault, sharedFault, loadFault }) => fault || sharedFault || loadFault),
 );
 
 type CardFault = OnNode<FaultyNetwork> & { readonly fault: Exclude<FaultyNetwork["fault"], "not-connected"> };
@@ -25,11 +27,18 @@ type CardFault = OnNode<FaultyNetwork> & { readonly fault: Exclude<FaultyNetwork
 /** The faults that are known to be the node's own. */
 export const cardFaults: OfState<CardFault[]> = computed((state) =>
   networks(state).flatMap((network) => {
-    // A missing carrier needs no comparison with other nodes.
-    const fault = network.sharedFault === "no-carrier" ? network.sharedFault : network.fault;
+    const fault = ownFaultOf(state, network);
     return fault && fault !== "not-connected" ? { ...network, fault } : [];
   }),
 );
+
+function ownFaultOf(state: ClusterState, network: OnNode<NetworkState>): NetworkState["fault"] {
+  // A missing carrier needs no comparison with other nodes.
+  if (network.sharedFault === "no-carrier") return network.sharedFault;
+  // The packet loss of a busy card is reported as a full link, which also explains a silent gateway.
+  if (network.loadFault !== "no-gateway") return network.fault;
+  return fullLinks(state).some((link) => cardKey(link) === cardKey(network)) ? undefined : network.loadFault;
+}
 
 /** The faults that may be those of the switch or the gateway, because no node is known to do better. */
 export const sharedFaults: OfState<OnNode<NetworkState>[]> = computed((state) =>
@@ -42,6 +51,7 @@ export const networkFaultsByNode: OfState<ReadonlyMap<string, SpeakerRow["networ
     const found = new Map<string, SpeakerRow["networkFault"]>();
     for (const fault of cardFaults(state))
       found.getOrInsert(fault.node, { why: whyNetworkFails(fault.node, fault) });
+    for (const link of fullLinks(state)) found.getOrInsert(link.node, { why: whyFull(state, link) });
     for (const [node, verdict] of state.nodeVerdicts)
       if (verdict.state === "isolated") found.getOrInsert(node, { why: reason("ring.cut-off", { node }) });
     for (const { node, subnet } of sharedFaults(state))

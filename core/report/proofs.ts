@@ -103,7 +103,8 @@ export function whyUnchecked(state: ClusterState, service: string): Reason {
   const address = addresses.find(
     (each) => !proofOfAddress(state, service, each) || losingWay(state, service, each),
   );
-  if (address === undefined) return reason("proof.waiting");
+  // If every address has answered, only a problem that loses requests keeps the Service from counting as answering.
+  if (address === undefined) return reason(addresses.length > 0 ? "proof.losing" : "proof.waiting");
   const ways = [...waysTo(state, service, address)];
   const node = ways.length === 0 ? unreadCandidate(state, service) : undefined;
   if (node !== undefined) return reason("announce.speaker-unread", { node });

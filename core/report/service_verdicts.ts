@@ -39,18 +39,29 @@ const harmless = {
   down: { health: "down" },
 } as const;
 
-/** The verdict about each Service. The table counts its rows by phase, or else by health. */
+/** The verdict about each Service. The table counts its rows by phase, as "losing", or else by health. */
 export const serviceVerdicts: OfState<DerivedTable<ServiceVerdict>> = byService<ServiceVerdict>(
   (state, record) => {
     const { key, status } = record;
     const harm = harms(state).get(key);
     if (status === "pending") return { harm };
-    const health = !isReachable(state, key) ? "down" : proofsOf(state, key) ? "answers" : "announced";
+    // One answered SYN says little about a Service that is known to lose requests.
+    const isAnswering = !harm?.isPartial && proofsOf(state, key);
+    const health = !isReachable(state, key) ? "down" : isAnswering ? "answers" : "announced";
     const phase = health === "down" && phaseOf(state, record);
     return harm ? { health, harm } : phase ? { health, phase } : harmless[health];
   },
-  ({ phase, health }) => phase ?? health,
+  (verdict) => verdict.phase ?? (losesRequests(verdict) ? "losing" : verdict.health),
 );
+
+function losesRequests({ health, harm }: ServiceVerdict): boolean {
+  return health === "announced" && harm?.isPartial === true;
+}
+
+/** Whether the Service is reachable, but a problem makes a share of its requests fail. */
+export function isLosing(state: ClusterState, service: string): boolean {
+  return !state.basis && losesRequests(serviceVerdicts(state).get(service) ?? {});
+}
 
 export function healthOf(state: ClusterState, service: string): Health | undefined {
   if (!state.basis) return serviceVerdicts(state).get(service)?.health;

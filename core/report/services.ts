@@ -20,7 +20,7 @@ import { poolRefusals } from "./pool_refusals.ts";
 import { problemsByService } from "./problems/explained.ts";
 import { isReachable, obstacleOf, unreachableServices } from "./problems/reach.ts";
 import { proofsOf, triesOf, whyUnchecked } from "./proofs.ts";
-import { healthOf, shownPhase } from "./service_verdicts.ts";
+import { healthOf, isLosing, shownPhase } from "./service_verdicts.ts";
 import type {
   ServiceCounts,
   ServiceDetail,
@@ -152,6 +152,7 @@ export function serviceRow(state: ClusterState, service: string): ServiceRow | u
     isReachable: isReachable(state, service),
     health,
     phase: shownPhase(state, service),
+    isLosing: isLosing(state, service) || undefined,
     proofs: health === "answers" ? proofsOf(state, service) : undefined,
     unchecked: health === "announced" ? whyUnchecked(state, service) : undefined,
     problem: shownProblem(state, service),

@@ -34,15 +34,6 @@ export function formatElapsed(language: Language, ms: number): string {
   return formatDuration(language, ms);
 }
 
-const rateUnits = ["bit/s", "kbit/s", "Mbit/s", "Gbit/s", "Tbit/s"];
-
-/** With two or three digits: `840 kbit/s`, `1.2 Gbit/s`. */
-export function formatRate(bitsPerSecond: number): string {
-  let [value, unit] = [bitsPerSecond, 0];
-  for (; value >= 999.5 && unit < rateUnits.length - 1; unit++) value /= 1_000;
-  return `${value.toFixed(unit > 0 && value < 9.95 ? 1 : 0)} ${rateUnits[unit]}`;
-}
-
 export const numberFormats = { en: new Intl.NumberFormat("en"), ko: new Intl.NumberFormat("ko") };
 
 const superscripts = "⁰¹²³⁴⁵⁶⁷⁸⁹";

@@ -6,16 +6,9 @@ import {
   problemTable,
   rowOf,
 } from "#core/problem/mod.ts";
-import { causeIn, hiddenValue, type Reason, reason, reasonTexts } from "#core/reason/mod.ts";
+import { causeIn, formatRate, hiddenValue, type Reason, reason, reasonTexts } from "#core/reason/mod.ts";
 import { foreignText, valueLengthMax } from "./foreign_text.ts";
-import {
-  formatCount,
-  formatDuration,
-  formatElapsed,
-  formatRate,
-  formatShare,
-  numberFormats,
-} from "./format.ts";
+import { formatCount, formatDuration, formatElapsed, formatShare, numberFormats } from "./format.ts";
 import type { Language } from "./language.ts";
 import { messagesEn, messagesKo } from "./messages/mod.ts";
 import { reasonsKo } from "./reasons_ko/mod.ts";

@@ -103,12 +103,17 @@ function ServiceTable({ services, days, query }: ServicesProps) {
   );
 }
 
+function stateHint({ isLosing, problem, unchecked }: ServiceRow): string | undefined {
+  if (isLosing) return problem?.why && words.headline(problem.why);
+  return unchecked && t("summary.unchecked", { why: words.reason(unchecked) });
+}
+
 function Row({ service, day }: { day?: Availability; service: ServiceRow }) {
   const state = serviceState(service);
   const fullName = `${service.namespace}/${service.name}`;
   return (
     <tr id={`service:${fullName}`} data-state={state.key}>
-      <td title={service.unchecked && t("summary.unchecked", { why: words.reason(service.unchecked) })}>
+      <td title={stateHint(service)}>
         <Mark {...serviceMark(service, words)} />
       </td>
       <th scope="row" class="clip" title={fullName}>

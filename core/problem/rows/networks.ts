@@ -39,6 +39,7 @@ export const networkRows = {
   },
   "network.packet-loss": {
     ...networkFault,
+    explains: ["delivery.partly", "delivery.nodes-apart"],
     effect: "some-requests",
     text: {
       en: `interface {interface} of {node} loses many packets in {subnet}. ${moves.en}`,
@@ -47,6 +48,31 @@ export const networkRows = {
     remedy: {
       en: "Check the cable, and the error counters of the card and the switch port. If the Pod network uses this card, drain the node",
       ko: "케이블을 확인하고 카드와 스위치 포트의 오류 카운터를 확인하세요. 파드 네트워크가 이 카드를 쓴다면 노드를 드레인하세요",
+    },
+  },
+  "network.overloaded": {
+    ...networkFault,
+    kind: "link-full",
+    effect: "some-requests",
+    explains: [
+      "delivery.partly",
+      "delivery.nodes-apart",
+      "delivery.unanswered",
+      "delivery.no-arp",
+      "delivery.deaf",
+      "delivery.cannot-move",
+      "delivery.service-failed",
+      "delivery.failed",
+      "delivery.failed-by-others",
+      "connections.path-blocked",
+    ],
+    text: {
+      en: "the link of {node} is full: {interface} loses packets while it receives {received} and sends {sent}. {details}",
+      ko: "{node} 노드의 링크가 포화되어 {interface} 인터페이스가 패킷을 잃습니다(수신 {received}, 송신 {sent}). {details}",
+    },
+    remedy: {
+      en: "Limit the traffic, or use a faster link. To spread a Service's traffic over several nodes, use BGP with ECMP or several addresses (metallb.io/addresses). To keep it away from other Services, give it its own pool and L2Advertisement. metallb.io/serve-from: all-nodes spreads only the replies, because requests still enter through one node. If the rate is far below the link's speed, check the cable, because a faulty cable on a busy card looks the same",
+      ko: "트래픽을 제한하거나 더 빠른 링크를 사용하세요. 서비스의 트래픽을 여러 노드로 분산하려면 BGP ECMP나 여러 주소(metallb.io/addresses)를 사용하세요. 다른 서비스와 분리하려면 전용 풀과 L2Advertisement를 주세요. metallb.io/serve-from: all-nodes 설정은 요청이 여전히 한 노드로 들어오므로 응답만 분산합니다. 트래픽이 많은 카드에서는 케이블 불량도 똑같이 보이므로, 전송률이 링크 속도보다 훨씬 낮다면 케이블을 확인하세요",
     },
   },
   "network.no-gateway": {

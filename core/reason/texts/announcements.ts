@@ -70,6 +70,7 @@ export const announcementsTexts = {
   "proof.rejected":
     "SYNs to {address}, port {port}, are refused with a reset through {nodes}. A policy may reject only the nodes, or clients may use another port. Otherwise check the targetPort",
   "proof.partly": "only some of the SYNs to {address}, port {port}, are answered through {nodes}",
+  "proof.losing": "the last SYN was answered, but a share of the requests fails",
   "proof.resolved": "another node asked for {address} by ARP or NDP, and {node} answered",
   "pods.marked":
     "{controller} set this Pod NotReady, because no other node can reach {node}, where it runs. The Pod's readiness is restored when the node is back",

@@ -4,6 +4,7 @@ import { actionsTexts } from "./actions.ts";
 import { addressesTexts } from "./addresses.ts";
 import { announcementsTexts } from "./announcements.ts";
 import { ignoredSettingsTexts } from "./ignored_settings.ts";
+import { overloadsTexts } from "./overloads.ts";
 import { predictionsTexts } from "./predictions.ts";
 import { returnPathsTexts } from "./return_paths.ts";
 import { rightsTexts } from "./rights.ts";
@@ -21,6 +22,7 @@ export const reasonTexts = {
   ...addressesTexts,
   ...announcementsTexts,
   ...ignoredSettingsTexts,
+  ...overloadsTexts,
   ...predictionsTexts,
   ...actionsTexts,
   ...returnPathsTexts,

@@ -12,6 +12,7 @@ import { configurationDetectors } from "./of_configuration.ts";
 import { egressProblems } from "./of_egress.ts";
 import { networkProblems } from "./of_networks.ts";
 import { nodeDetectors } from "./of_nodes.ts";
+import { overloadProblems } from "./of_overloads.ts";
 import { ownPodProblems } from "./of_own_pods.ts";
 import { peerDetectors } from "./of_peers.ts";
 import { serviceProblems, stuckDeletions } from "./of_services.ts";
@@ -21,6 +22,7 @@ import { unreachableProblems, unreachableServices } from "./reach.ts";
 /** Problems of one severity and harm stay in this order. */
 const detectors: readonly Detector[] = [
   ownPodProblems,
+  overloadProblems,
   networkProblems,
   ...nodeDetectors,
   ...peerDetectors,

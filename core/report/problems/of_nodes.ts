@@ -195,7 +195,11 @@ function droppingPaths(state: ClusterState): Detected[] {
   const all = blockedPaths(nodes.toSorted((a, b) => compareNames(a.name, b.name)));
   const count = new Set(all.map(({ from, to }) => [from, to].sort().join())).size;
   const [first] = all;
-  return first ? [problemOf("connections.path-blocked", node(first.from), { ...first, count })] : [];
+  if (!first) return [];
+  const causes = [first.from, first.to]
+    .filter((name) => all.every(({ from, to }) => name === from || name === to))
+    .map(node);
+  return [{ ...problemOf("connections.path-blocked", node(first.from), { ...first, count }), causes }];
 }
 
 const losses = byService((state, { key: service }) => {
@@ -232,10 +236,15 @@ function notDelivering(state: ClusterState): Detected[] {
     why.code === "delivery.deaf" ? "deaf" : "alone",
   );
   for (const [{ why, nodes: [name = ""] = [] }] of grouped(deaf, ({ nodes }) => nodes?.[0]))
-    found.push({ code: "delivery.deaf", subject: node(name), why });
-  for (const { service: name, why } of alone)
+    found.push({ code: "delivery.deaf", subject: node(name), why, causes: [node(name)] });
+  for (const { service: name, why, nodes = [] } of alone)
     if (!podNetwork?.services.has(name) && !unreachableServices(state).has(name))
-      found.push({ code: "delivery.service-failed", subject: { kind: "Service", name }, why });
+      found.push({
+        code: "delivery.service-failed",
+        subject: { kind: "Service", name },
+        why,
+        causes: nodes.map(node),
+      });
   return found;
 }
 
@@ -246,10 +255,13 @@ function lossy(state: ClusterState): Detected[] {
   );
   all.sort((a, b) => compareNames(a.service, b.service));
   return grouped(all, ({ service, nodes }) => nodes?.join() ?? service).map((same): Detected => {
-    const [{ service: name, why, nodes: [first] = [] }] = same;
+    const [{ service: name, why, nodes = [] }] = same;
+    const [first] = nodes;
     const services = same.map(({ service }) => service);
-    if (first !== undefined) return { code: "delivery.nodes-apart", subject: node(first), why, services };
-    const causes = Array.from(servingNodes(announcedService(state, name)?.endpoints ?? []), node);
+    if (first !== undefined)
+      return { code: "delivery.nodes-apart", subject: node(first), why, services, causes: nodes.map(node) };
+    const serving = servingNodes(announcedService(state, name)?.endpoints ?? []);
+    const causes = [...serving, ...announcingNodes(state, name)].map(node);
     return { code: "delivery.partly", subject: { kind: "Service", name }, why, services, causes };
   });
 }

@@ -96,20 +96,22 @@ function effectOf(all: Explained): Problem["effect"] {
   const suffering = all.filter(({ services }) => services);
   if (suffering.length === 0) return undefined;
   const harmed = suffering.filter(({ code }) => problemTable[code].effect !== "none");
+  // A cause and its symptom may list the same Service.
   const having = (...effects: ProblemEffect[]): number =>
-    suffering
-      .filter(({ code }) => effects.includes(problemTable[code].effect))
-      .reduce((sum, { services = [] }) => sum + services.length, 0);
+    new Set(
+      suffering
+        .filter(({ code }) => effects.includes(problemTable[code].effect))
+        .flatMap(({ services = [] }) => services),
+    ).size;
+  const named = (harmed.length > 0 ? harmed : suffering)
+    .slice(0, namedMax)
+    .flatMap(({ services = [] }) => services.slice(0, namedMax));
   return {
     down: having("unannounced", "unreachable"),
     partial: having("partial"),
     waiting: having("waiting"),
     losing: having("some-requests") || undefined,
-    services: (harmed.length > 0 ? harmed : suffering)
-      .slice(0, namedMax)
-      .flatMap(({ services = [] }) => services.slice(0, namedMax))
-      .slice(0, namedMax)
-      .sort(compareNames),
+    services: [...new Set(named)].slice(0, namedMax).sort(compareNames),
   };
 }
 

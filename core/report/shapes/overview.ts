@@ -108,6 +108,7 @@ export const overviewSchema = v.object({
     assigned: count,
     pending: count,
     reachable: about("Announced, and nothing is known that keeps clients from them", count),
+    losing: v.optional(about("Reachable, but a share of their requests fails", count)),
     answering: about("Those of the reachable ones from which a packet came back", count),
     starting: v.optional(count),
     paused: v.optional(count),

@@ -72,7 +72,7 @@ export const serviceSchema = v.object({
   isReachable: about("It is announced, and nothing is known that keeps clients from it", flag),
   health: v.optional(
     about(
-      "`answers`: a packet came back from each address. `announced`: reachable, but not checked. Absent while it waits",
+      "`answers`: a packet came back from each address. `announced`: reachable, but not checked or losing requests. Absent while it waits",
       v.picklist(healths),
     ),
   ),
@@ -81,6 +81,9 @@ export const serviceSchema = v.object({
       "It is `down` as planned: its first Pod is not ready yet, or it may have none",
       v.picklist(servicePhases),
     ),
+  ),
+  isLosing: v.optional(
+    about("It is `announced`, and a share of its requests fails because of `problem`", flag),
   ),
   proofs: v.optional(about("While it answers: one for each address", v.array(proofSchema))),
   /** Why it is only announced. */

@@ -73,6 +73,7 @@ export const announcementsKo = {
   "proof.rejected":
     "{nodes} 노드를 거쳐 {address}의 {port} 포트로 보낸 SYN이 리셋으로 거부됩니다. 정책이 노드만 거부하거나 클라이언트가 다른 포트를 쓸 수 있습니다. 그렇지 않다면 targetPort를 확인하세요",
   "proof.partly": "{nodes} 노드를 거쳐 {address}의 {port} 포트로 보낸 SYN 중 일부에만 응답이 옵니다",
+  "proof.losing": "마지막 SYN에는 응답이 왔지만 요청 중 일부가 실패합니다",
   "proof.resolved": "다른 노드가 ARP 또는 NDP로 {address} 주소를 질의했고 {node} 노드가 응답했습니다",
   "pods.marked":
     "{node} 노드가 다른 노드에 응답하지 않아 {controller} 컨트롤러가 이 파드를 NotReady로 설정했습니다. 노드가 돌아오면 준비 상태가 복원됩니다",

@@ -5,6 +5,7 @@ import { actionsKo } from "./actions.ts";
 import { addressesKo } from "./addresses.ts";
 import { announcementsKo } from "./announcements.ts";
 import { ignoredSettingsKo } from "./ignored_settings.ts";
+import { overloadsKo } from "./overloads.ts";
 import { predictionsKo } from "./predictions.ts";
 import { returnPathsKo } from "./return_paths.ts";
 import { rightsKo } from "./rights.ts";
@@ -23,6 +24,7 @@ export const reasonsKo: Readonly<Record<ReasonCode, string>> = {
   ...addressesKo,
   ...announcementsKo,
   ...ignoredSettingsKo,
+  ...overloadsKo,
   ...predictionsKo,
   ...actionsKo,
   ...returnPathsKo,
