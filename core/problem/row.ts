@@ -41,6 +41,7 @@ export const problemKinds = [
   "restart-needed",
   "network-fault",
   "link-full",
+  "addresses-stay",
 ] as const;
 export type ProblemKind = (typeof problemKinds)[number];
 

@@ -9,6 +9,7 @@ import { networkRows } from "./rows/networks.ts";
 import { nodeRows } from "./rows/nodes.ts";
 import { ownPodRows } from "./rows/own_pods.ts";
 import { poolRows } from "./rows/pools.ts";
+import { remedyLimitRows } from "./rows/remedy_limits.ts";
 import { returnPathRows } from "./rows/return_paths.ts";
 import { rolloutRows } from "./rows/rollout.ts";
 import { safetyLimitRows } from "./rows/safety_limit.ts";
@@ -21,6 +22,7 @@ const rows = {
   ...bugRows,
   ...nodeRows,
   ...networkRows,
+  ...remedyLimitRows,
   ...safetyLimitRows,
   ...serviceRows,
   ...addressRows,

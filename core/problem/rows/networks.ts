@@ -11,6 +11,11 @@ const moves = {
   en: "The subnet's layer 2 addresses stay on the node only if no other node can take them",
   ko: "이 서브넷의 레이어 2 주소는 넘겨받을 다른 노드가 없을 때만 이 노드에 남습니다",
 };
+/** After a partial fault, the limits in core/cluster/remedy_limits.ts may keep the addresses on the node. */
+const mayMove = {
+  en: "The subnet's layer 2 addresses move to other nodes only if that is likely to help",
+  ko: "이 서브넷의 레이어 2 주소는 도움이 될 것으로 보일 때만 다른 노드로 이동합니다",
+};
 
 export const networkRows = {
   "network.no-carrier": {
@@ -42,8 +47,8 @@ export const networkRows = {
     explains: ["delivery.partly", "delivery.nodes-apart"],
     effect: "some-requests",
     text: {
-      en: `interface {interface} of {node} loses many packets in {subnet}. ${moves.en}`,
-      ko: `{node} 노드의 {interface} 인터페이스가 {subnet} 서브넷에서 패킷을 많이 잃습니다. ${moves.ko}`,
+      en: `interface {interface} of {node} loses many packets in {subnet}. ${mayMove.en}`,
+      ko: `{node} 노드의 {interface} 인터페이스가 {subnet} 서브넷에서 패킷을 많이 잃습니다. ${mayMove.ko}`,
     },
     remedy: {
       en: "Check the cable, and the error counters of the card and the switch port. If the Pod network uses this card, drain the node",
@@ -79,8 +84,8 @@ export const networkRows = {
     ...networkFault,
     effect: "some-clients",
     text: {
-      en: `interface {interface} of {node} does not reach the gateway of {subnet}. ${moves.en}`,
-      ko: `{node} 노드의 {interface} 인터페이스가 {subnet} 서브넷의 게이트웨이에 도달하지 못합니다. ${moves.ko}`,
+      en: `interface {interface} of {node} does not reach the gateway of {subnet}. ${mayMove.en}`,
+      ko: `{node} 노드의 {interface} 인터페이스가 {subnet} 서브넷의 게이트웨이에 도달하지 못합니다. ${mayMove.ko}`,
     },
     remedy: {
       en: "Check the switches between the node and the gateway, their port isolation, and the node's default route",

@@ -206,8 +206,8 @@ export const serviceRows = {
     severity: "warning",
     effect: "none",
     text: {
-      en: "ARP or NDP requests for {address} do not reach {nodes}, but do reach {reference}. Other nodes are preferred for this address",
-      ko: "{address} 주소의 ARP 또는 NDP 요청이 {reference} 노드에는 도착하지만 {nodes} 노드에는 도착하지 않습니다. 다른 노드가 먼저 주소를 맡습니다",
+      en: "ARP or NDP requests for {address} do not reach {nodes}, but do reach {reference}. Other nodes are preferred for this address, unless the fault has followed it from one of them",
+      ko: "{address} 주소의 ARP 또는 NDP 요청이 {reference} 노드에는 도착하지만 {nodes} 노드에는 도착하지 않습니다. 장애가 다른 노드에서 주소를 따라온 경우가 아니면 다른 노드가 먼저 주소를 맡습니다",
     },
     remedy: letRequestsPass,
   },
@@ -230,8 +230,8 @@ export const serviceRows = {
     severity: "warning",
     effect: "none",
     text: {
-      en: "SYNs to {address}, port {port}, get no answer through {nodes}, but do through node {reference}. Only this Service's address moves to another node. It stays if a working Service in another namespace shares it",
-      ko: "{address}의 {port} 포트로 보낸 SYN에 {nodes} 노드를 거치면 응답이 없고, {reference} 노드를 거치면 응답이 옵니다. 이 서비스의 주소만 옮기며, 주소를 공유하는 다른 네임스페이스가 정상이면 옮기지 않습니다",
+      en: "SYNs to {address}, port {port}, get no answer through {nodes}, but do through node {reference}. Only this Service's address moves to another node. It stays if a working Service in another namespace shares it, or if the fault has followed it from another node",
+      ko: "{address}의 {port} 포트로 보낸 SYN에 {nodes} 노드를 거치면 응답이 없고, {reference} 노드를 거치면 응답이 옵니다. 이 서비스의 주소만 옮기며, 주소를 공유하는 다른 네임스페이스가 정상이거나 장애가 다른 노드에서 주소를 따라왔으면 옮기지 않습니다",
     },
     remedy: {
       en: 'Check the Service\'s network policies and the firewall of its endpoints. If they allow clients but block the nodes, annotate the Service with metallb.io/delivery-check: "false"',

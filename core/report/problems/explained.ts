@@ -15,6 +15,7 @@ import { nodeDetectors } from "./of_nodes.ts";
 import { overloadProblems } from "./of_overloads.ts";
 import { ownPodProblems } from "./of_own_pods.ts";
 import { peerDetectors } from "./of_peers.ts";
+import { faultsBeyondHalf, followedFaults } from "./of_remedy_limits.ts";
 import { serviceProblems, stuckDeletions } from "./of_services.ts";
 import { sizeProblems } from "./of_sizes.ts";
 import { unreachableProblems, unreachableServices } from "./reach.ts";
@@ -24,6 +25,8 @@ const detectors: readonly Detector[] = [
   ownPodProblems,
   overloadProblems,
   networkProblems,
+  followedFaults,
+  faultsBeyondHalf,
   ...nodeDetectors,
   ...peerDetectors,
   unreachableProblems,
