@@ -51,10 +51,18 @@ export function incidentSummary(incident: Incident, now: WallMs, words: Words): 
     ],
     details: [
       ...(moved > 0 ? [moves] : []),
+      ...loadDetails(incident, words),
       ...groups.flatMap((group) => outageDetails(group, words)),
       ...(incident.isUnobserved ? [t("incident.unobserved")] : []),
     ],
   };
+}
+
+/** The rates and the busiest address of a full link, unless the details of an outage have them. */
+function loadDetails({ fault, outages }: Incident, words: Words): string[] {
+  const why = fault?.why;
+  if (why?.code !== "network.overloaded" || outages.some(({ code }) => code === why.code)) return [];
+  return [words.t("incident.reported", { why: words.cause(why) })];
 }
 
 /** The cause alone, for a list that has columns for the Services and the length. */

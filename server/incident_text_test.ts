@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { reason } from "#core/reason/mod.ts";
+import { reason, withCause } from "#core/reason/mod.ts";
 import { words } from "./i18n/mod.ts";
 import { incidentSummary, outageCauseText } from "./incident_text.ts";
 
@@ -89,4 +89,18 @@ test("the headline of a network fault names the node, the card and the fault", (
   expect(summaryOf([], "en", { fault }).headlines).toEqual([
     "a had a network fault for 35 s: eth1 of a had no carrier.",
   ]);
+});
+
+test("the details of a full link name its rates once, also if no Service had an outage", () => {
+  const why = withCause(
+    "network.overloaded",
+    { node: "a", interface: "eth1", received: "98 Mbit/s", sent: "2.0 Mbit/s" },
+    withCause("overload.by-other-traffic", {}, reason("overload.quiet-left")),
+  );
+  const fault = { kind: "not-delivering", nodes: ["a"], why, startedAt: 0, endedAt: 35_000 };
+  for (const outages of [[], [outage("d", why.code, why, { isPartial: true })]]) {
+    const { headlines, details } = summaryOf(outages, "en", { fault });
+    expect(headlines[0]).toBe("a had a network fault for 35 s: the link of a on eth1 was full.");
+    expect(details).toEqual([expect.stringContaining("receives 98 Mbit/s")]);
+  }
 });

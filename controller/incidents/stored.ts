@@ -13,6 +13,7 @@ import {
 } from "#core/incidents/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { ignoreMissing, type KubeClient, resources } from "#k8s/mod.ts";
+import { withRestoredReasons, withStoredReasons } from "./stored_reasons.ts";
 
 /** The name of the ConfigMap. */
 export const recordName = "metallb-incidents";
@@ -39,7 +40,7 @@ export interface Stored {
  * Compresses the record as of the time `at`, and drops outages until it fits. `by` is the writer's identity in the leader Lease.
  */
 export function encode(record: IncidentRecord, at: WallMs, by: string | undefined): string {
-  const ended = endedAt(record, at);
+  const ended = withStoredReasons(endedAt(record, at));
   for (
     let most = Math.min(limits.outages, record.outages.length + (record.planned?.length ?? 0));
     ;
@@ -60,7 +61,8 @@ export function decode(text: string | undefined, leader?: { holder: string; unti
   if (text === undefined) return emptyRecord;
   try {
     const json = gunzipSync(Buffer.from(text, "base64"), { maxOutputLength: jsonBytesMax }).toString();
-    const { at, by, ...record } = v.parse(storedSchema, JSON.parse(json), { abortEarly: true });
+    const { at, by, ...stored } = v.parse(storedSchema, JSON.parse(json), { abortEarly: true });
+    const record = withRestoredReasons(stored);
     return leader && leader.holder === by ? extended(record, at, leader.until) : record;
   } catch (cause) {
     throw new Error(`Cannot read ${format.key} of the ConfigMap ${recordName}: ${cause}`, { cause });
