@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { TestCluster } from "#core/cluster/testing/mod.ts";
-import { parsePublishedReports, publishedReports } from "./published_reports.ts";
+import { parsePublishedReports, publishedEvent, publishedReports } from "./published_reports.ts";
 
 test("reports that are too long even when compressed are cut, and a silent speaker stays", () => {
   const cluster = new TestCluster();
@@ -97,4 +97,18 @@ test("measurements that vary while a fault lasts do not change the published rep
   };
   expect(published(1)).toContain('"downSince":5000');
   expect(published(2)).toBe(published(1));
+});
+
+test("a reader learns of a full link, and the rates of less busy addresses cause no write", () => {
+  const cluster = new TestCluster().speaker("node1");
+  const written = cluster.state.speakers.announcers.stateOf("node1");
+  const link = { interface: "eth0", subnets: [], receivedBitsPerSecond: 98e6, sentBitsPerSecond: 2e6 };
+  const busiest = { address: "192.0.2.1", bitsPerSecond: 94e6 };
+  const published = (bitsPerSecond: number) => {
+    const overloads = [{ ...link, addresses: [busiest, { address: "192.0.2.2", bitsPerSecond }] }];
+    return publishedReports(cluster.speaker("node1", { overloads }).state, "controller-1");
+  };
+  expect(published(1e6)).toBe(published(3e6));
+  const { state } = publishedEvent(written, parsePublishedReports(published(1e6)).speakers["speaker-node1"]);
+  expect(state.overloads).toEqual([{ ...link, addresses: [busiest] }]);
 });
