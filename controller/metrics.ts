@@ -10,6 +10,7 @@ import { isEqual } from "#core/equal/mod.ts";
 import type { Decision, ServiceAllocations } from "#core/ipam/mod.ts";
 import {
   forecastOf,
+  fullLinks,
   isAnnouncedElsewhere,
   issuesOf,
   serviceVerdicts,
@@ -60,6 +61,7 @@ export class ControllerMetrics extends ComponentMetrics {
     this.#holders(state.allocations);
     this.#services(state, clock);
     this.#configuration(state);
+    this.#fullLinks(state);
     this.#collected(
       "metallb_controller_speakers",
       "Speakers by whether they answer",
@@ -262,6 +264,32 @@ export class ControllerMetrics extends ComponentMetrics {
         for (const { key } of pending)
           oldest = Math.min(oldest, state.allocations.view(key)?.creationTimestampMs ?? now);
         gauge.set((now - oldest) / 1000);
+      },
+    );
+  }
+
+  #fullLinks(state: ClusterState): void {
+    this.#collected(
+      "metallb_controller_full_link_bits_per_second",
+      "The traffic of each card that loses packets under load, by direction: received or sent",
+      ["node", "interface", "direction"],
+      (gauge) => {
+        for (const { node, interface: card, receivedBitsPerSecond, sentBitsPerSecond } of fullLinks(state)) {
+          gauge.set({ node, interface: card, direction: "received" }, receivedBitsPerSecond);
+          gauge.set({ node, interface: card, direction: "sent" }, sentBitsPerSecond);
+        }
+      },
+    );
+    this.#collected(
+      "metallb_controller_full_link_address_bits_per_second",
+      "The traffic of the busiest address of each card that loses packets under load",
+      ["node", "interface", "ip", "service"],
+      (gauge) => {
+        for (const { node, interface: card, busiest } of fullLinks(state)) {
+          if (!busiest) continue;
+          const { address: ip, services, bitsPerSecond } = busiest;
+          gauge.set({ node, interface: card, ip, service: services.join(",") }, bitsPerSecond);
+        }
       },
     );
   }

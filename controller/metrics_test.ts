@@ -40,6 +40,26 @@ function start() {
 }
 
 describe("ControllerMetrics", () => {
+  test("a full link has series with its rates and its busiest address until the load ends", async () => {
+    const { configure, add, read, cluster } = start();
+    configure({ a: "192.0.2.1-192.0.2.9" });
+    add("web");
+    const series = async () => [
+      await read("metallb_controller_full_link_bits_per_second"),
+      await read("metallb_controller_full_link_address_bits_per_second"),
+    ];
+    const link = { interface: "eth0", subnets: [], receivedBitsPerSecond: 98e6, sentBitsPerSecond: 2e6 };
+    const addresses = [{ address: "192.0.2.1", bitsPerSecond: 94e6 }];
+    cluster.speaker("node1", { overloads: [{ ...link, addresses }] });
+    const card = 'node="node1",interface="eth0"';
+    expect(await series()).toEqual([
+      { [`${card},direction="received"`]: 98e6, [`${card},direction="sent"`]: 2e6 },
+      { [`${card},ip="192.0.2.1",service="default/web"`]: 94e6 },
+    ]);
+    cluster.speaker("node1");
+    expect(await series()).toEqual([{}, {}]);
+  });
+
   test("unavailable addresses of a pool are counted by cause, until the cause ends", async () => {
     const { allocations, configure, add, read } = start();
     const states = async () => {

@@ -36,6 +36,7 @@ export { networkMap, serviceMap, trafficOf } from "./network_map.ts";
 export { clusterOf } from "./nodes.ts";
 export { storedObject } from "./objects.ts";
 export { offNodes } from "./off_nodes.ts";
+export { fullLinks } from "./overloads.ts";
 export { contactOf, overview } from "./overview.ts";
 export { type Owner, ownerOf } from "./owner.ts";
 export { pageOf } from "./pages.ts";

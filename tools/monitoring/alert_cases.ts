@@ -27,6 +27,10 @@ const announced = (node: string, service = "default/web", protocol = "layer2") =
   `metallb_speaker_announced{ip="192.0.2.9",node="${node}",protocol="${protocol}",service="${service}",instance="${node}"}`;
 const health = (value: string): string =>
   `metallb_controller_service_health{service="default/web",health="${value}"}`;
+const fullLink =
+  'metallb_controller_full_link_bits_per_second{node="n1",interface="eth0",direction="received"}';
+const busiestAddress =
+  'metallb_controller_full_link_address_bits_per_second{node="n1",interface="eth0",ip="192.0.2.9",service="default/web"}';
 const holds = (service: string) =>
   `metallb_allocator_ip_addresses_in_use_total{pool="a",namespace="default",service="${service}"}`;
 const layer2 = (name: string) => `metallb_layer2_${name}_total{ip="192.0.2.9",node="n1"}`;
@@ -137,6 +141,22 @@ export const alertCases: readonly AlertCase[] = [
     labels: { service: "default/web" },
     // Not checked is no alarm.
     quiet: { [health("announced")]: "1x20", [announced("n1", "default/web")]: "1x20" },
+  },
+  {
+    alert: "MetalLBLinkFull",
+    at: "5m",
+    firing: { [fullLink]: "98000000x10", [busiestAddress]: "94000000x10" },
+    labels: { node: "n1", interface: "eth0", ip: "192.0.2.9", service: "default/web" },
+    // A short burst is no alarm.
+    quiet: { [fullLink]: "_x5 98000000", [busiestAddress]: "_x5 94000000" },
+  },
+  {
+    alert: "MetalLBLinkFull",
+    at: "5m",
+    // Other traffic fills the link.
+    firing: { [fullLink]: "98000000x10" },
+    labels: { node: "n1", interface: "eth0" },
+    quiet: { [fullLink]: "98000000x2 stale" },
   },
   {
     alert: "MetalLBTwoAnnouncers",

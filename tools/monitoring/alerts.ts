@@ -112,6 +112,17 @@ const announcement: readonly Alert[] = [
     description: "metallb explain --probe checks it step by step, and names the cause.",
   },
   {
+    name: "MetalLBLinkFull",
+    severity: "warning",
+    // The value is the rate of the busiest address, or that of the card if no address is known to fill it.
+    expr: "max by (node, interface, ip, service) (metallb_controller_full_link_address_bits_per_second) or on (node, interface) max by (node, interface) (metallb_controller_full_link_bits_per_second)",
+    for: "1m",
+    summary:
+      "The link of {{ $labels.node }} on {{ $labels.interface }} is full: {{ if $labels.ip }}{{ $labels.ip }} ({{ $labels.service }}){{ else }}the card{{ end }} carries {{ humanize $value }}bit/s",
+    description:
+      "Services on this link lose requests. Limit the traffic, spread it over several nodes, or use a faster link. metallb status has the details.",
+  },
+  {
     name: "MetalLBTwoAnnouncers",
     severity: "critical",
     expr: 'count by (ip) (max by (ip, node) (metallb_speaker_announced{protocol="layer2"})) > 1',

@@ -50,6 +50,12 @@ export const koreanAlerts: Readonly<Record<string, { summary: string; descriptio
     summary: "{{ $labels.service }}: 광고 중이지만 클라이언트가 접근할 수 없습니다",
     description: "metallb explain --probe가 단계별로 점검하고 원인을 알려 줍니다.",
   },
+  MetalLBLinkFull: {
+    summary:
+      "{{ $labels.node }} 노드의 {{ $labels.interface }} 링크가 포화 상태입니다. {{ if $labels.ip }}{{ $labels.ip }}({{ $labels.service }}) 주소{{ else }}카드{{ end }}의 전송률은 {{ humanize $value }}bit/s입니다",
+    description:
+      "이 링크를 쓰는 서비스의 요청 일부가 실패합니다. 트래픽을 제한하거나 여러 노드로 분산하거나 더 빠른 링크를 사용하세요. 자세한 내용은 metallb status에 나옵니다.",
+  },
   MetalLBTwoAnnouncers: {
     summary: "{{ $labels.ip }}: 노드 {{ $value }}개가 레이어 2로 광고합니다",
     description: "스피커가 서로를 보지 못하고 있습니다. 두 노드 사이의 네트워크를 확인하세요.",

@@ -107,6 +107,28 @@ describe.skipIf(promtool === null)(`alerts${promtool ? "" : " (needs promtool)"}
     expect(await runPromtool("cases.json", tests)).toBe("");
   }, 180_000);
 
+  test("the alert of a full link names the address and its rate", async () => {
+    const labels = { node: "n1", interface: "eth0", ip: "192.0.2.9", service: "shop/web" };
+    const series = Object.entries(labels).map(([name, value]) => `${name}="${value}"`);
+    const alert = {
+      exp_labels: { ...labels, severity: "warning" },
+      exp_annotations: {
+        summary: "The link of n1 on eth0 is full: 192.0.2.9 (shop/web) carries 94Mbit/s",
+        description: alerts.find(({ name }) => name === "MetalLBLinkFull").description,
+      },
+    };
+    const wrong = await runPromtool("full_link.json", [
+      {
+        interval: "1m",
+        input_series: inputs({
+          [`metallb_controller_full_link_address_bits_per_second{${series}}`]: "94000000x10",
+        }),
+        alert_rule_test: [{ alertname: "MetalLBLinkFull", eval_time: "5m", exp_alerts: [alert] }],
+      },
+    ]);
+    expect(wrong).toBe("");
+  });
+
   test("the text describes the problem with the actual values", async () => {
     const wrong = await runPromtool("words.json", [
       {

@@ -3084,6 +3084,18 @@ spec:
       for: 5m
       labels:
         severity: warning
+    - alert: MetalLBLinkFull
+      annotations:
+        description: Services on this link lose requests. Limit the traffic, spread
+          it over several nodes, or use a faster link. metallb status has the details.
+        summary: 'The link of {{ $labels.node }} on {{ $labels.interface }} is full:
+          {{ if $labels.ip }}{{ $labels.ip }} ({{ $labels.service }}){{ else }}the
+          card{{ end }} carries {{ humanize $value }}bit/s'
+      expr: max by (node, interface, ip, service) (metallb_controller_full_link_address_bits_per_second)
+        or on (node, interface) max by (node, interface) (metallb_controller_full_link_bits_per_second)
+      for: 1m
+      labels:
+        severity: warning
     - alert: MetalLBTwoAnnouncers
       annotations:
         description: Their speakers do not see each other. Check the network between

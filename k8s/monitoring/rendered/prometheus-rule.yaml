@@ -106,6 +106,14 @@ spec:
           annotations:
             summary: "{{ $labels.service }} is announced, but clients do not reach it"
             description: metallb explain --probe checks it step by step, and names the cause.
+        - alert: MetalLBLinkFull
+          expr: max by (node, interface, ip, service) (metallb_controller_full_link_address_bits_per_second) or on (node, interface) max by (node, interface) (metallb_controller_full_link_bits_per_second)
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: "The link of {{ $labels.node }} on {{ $labels.interface }} is full: {{ if $labels.ip }}{{ $labels.ip }} ({{ $labels.service }}){{ else }}the card{{ end }} carries {{ humanize $value }}bit/s"
+            description: Services on this link lose requests. Limit the traffic, spread it over several nodes, or use a faster link. metallb status has the details.
         - alert: MetalLBTwoAnnouncers
           expr: count by (ip) (max by (ip, node) (metallb_speaker_announced{protocol="layer2"})) > 1
           for: 1m
