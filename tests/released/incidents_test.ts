@@ -1,34 +1,65 @@
-/** A controller of 0.5.0 wrote the ConfigMap while nodes were cut off, and a Service lost its Pods and its advertisement. */
-import { expect, test } from "bun:test";
+/**
+ * Today's code opens the ConfigMaps of incidents that earlier controllers wrote. With 0.5.0, nodes were cut off, and a Service lost
+ * its Pods and its advertisement. With 0.8.0, network cards failed, as `record_card_incidents.ts` describes.
+ */
+import { describe, expect, test } from "bun:test";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { incidentsOf } from "#core/incidents/mod.ts";
+import { type IncidentRecord, incidentsOf } from "#core/incidents/mod.ts";
+import { incidentCause } from "#core/report/shapes/mod.ts";
+import { words } from "#server/mod.ts";
 import { decode, encode, readStored } from "../../controller/incidents/stored.ts";
+import { incidentCauseText } from "../../server/incident_text.ts";
 import { folderOf } from "./recordings.ts";
-import { releases } from "./release.ts";
+import { type Release, releases } from "./release.ts";
 
-const read = (file: string): Promise<string> => Bun.file(join(folderOf(releases[5]), file)).text();
+const recorded = { "0.5.0": releases[5], "0.8.0": releases[8] };
+
+const read = (release: Release, file: string): Promise<string> =>
+  Bun.file(join(folderOf(release), file)).text();
+const configMapOf = async (release: Release) => parse(await read(release, "incidents.yaml"));
 const unpacked = (text: string) =>
   JSON.parse(Buffer.from(Bun.gunzipSync(Buffer.from(text, "base64"))).toString());
 
-const configMap = parse(await read("incidents.yaml"));
-const written = unpacked(configMap.binaryData["format-1.json.gz"]);
-const client = { get: async (_, name: string) => (name === configMap.metadata.name ? configMap : undefined) };
-const open = async () => decode((await readStored(client, "metallb-system")).text);
+async function open(release: Release): Promise<IncidentRecord> {
+  const configMap = await configMapOf(release);
+  const client = {
+    get: async (_, name: string) => (name === configMap.metadata.name ? configMap : undefined),
+  };
+  return decode((await readStored(client, "metallb-system")).text);
+}
 
-test("a record of format 1 opens whole, and is written again without a loss", async () => {
-  const again = unpacked(encode(await open(), written.at, written.by));
-  for (const list of ["observed", "faults", "outages"]) {
-    expect(written[list]).not.toBeEmpty();
-    expect(again[list]).toHaveLength(written[list].length);
-    expect(again[list]).toEqual(
-      expect.arrayContaining(written[list].map((row) => expect.objectContaining(row))),
-    );
-  }
-  expect(again.unknownUntil).toEqual(written.unknownUntil);
+describe.each(Object.entries(recorded))("the record of %s", (_, release) => {
+  test("opens whole, and is written again without a loss", async () => {
+    const written = unpacked((await configMapOf(release)).binaryData["format-1.json.gz"]);
+    const again = unpacked(encode(await open(release), written.at, written.by));
+    for (const list of ["observed", "faults", "outages"]) {
+      expect(written[list]).not.toBeEmpty();
+      expect(again[list]).toHaveLength(written[list].length);
+      expect(again[list]).toEqual(
+        expect.arrayContaining(written[list].map((row) => expect.objectContaining(row))),
+      );
+    }
+    expect(again.unknownUntil).toEqual(written.unknownUntil);
+  });
+
+  test("has incidents that keep the ids that the release gave them", async () => {
+    const ids = incidentsOf(await open(release), { since: 0 }).map(({ id }) => id);
+    expect(ids).toEqual((await read(release, "incident_ids.txt")).trim().split("\n"));
+  });
 });
 
-test("its incidents keep the ids that the release gave them", async () => {
-  const ids = incidentsOf(await open(), { since: 0 }).map(({ id }) => id);
-  expect(ids).toEqual((await read("incident_ids.txt")).trim().split("\n"));
-});
+test.each(["network.no-carrier", "network.packet-loss"])(
+  "a stored incident with the cause %s still names its node and its card in both languages",
+  async (cause) => {
+    const incidents = incidentsOf(await open(recorded["0.8.0"]), { since: 0 });
+    const incident = incidents.find((each) => incidentCause(each) === cause);
+    expect(incident.endedAt).toBeGreaterThan(incident.startedAt);
+    for (const language of ["en", "ko"]) {
+      const text = incidentCauseText(incident, incident.endedAt, words(language));
+      expect(text).toContain(incident.fault.nodes[0]);
+      expect(text).toContain("eth1");
+      expect(text).not.toMatch(/[{}]|undefined/);
+    }
+  },
+);

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { must } from "../support/run.ts";
 import { temporaryDirectory } from "../support/temporary.ts";
 
-/** The commits of the earlier releases, oldest first. The first two call themselves 0.1.0, the others 0.2.0 to 0.7.0. */
+/** The commits of the earlier releases, oldest first. The first two call themselves 0.1.0, the others 0.2.0 to 0.8.0. */
 export const releases = [
   "9927fa4b2c7da8b16ba7e711bb3692098489aa49",
   "104f22a43809724c392b1df44b1a9988e80a5742",
@@ -12,6 +12,7 @@ export const releases = [
   "3f718f4d661ea3633d22bbcdcfb82144f468b70b",
   "450185519d1edba391986fce772eebe5df272f05",
   "17a0313ac5b0f011e995584874442224d3ad505e",
+  "4b0dde1a6f30857b5efb3171f2e825deafa2edc2",
 ] as const;
 export type Release = (typeof releases)[number];
 

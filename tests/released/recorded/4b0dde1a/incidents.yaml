@@ -1,0 +1,10 @@
+apiVersion: v1
+binaryData:
+  format-1.json.gz: H4sIAAAAAAAAA72TS2sbMRCA/0qYs/alfeuWYw8hgVB6CKZoV7O2sCwZSRuTGv/3ItmkNqxDD6W3ZXZmpO+b0RG4B1a0fZ+3Fe062rQEhg9gMBrtrVEKbdI1VV8NdTeJZK2n4ddPTrFDMQkgYAaH9h0FsLcjOM+tR/F41bKsy64hgFrcxi9HSfe8Rw3M2xlPKwITn5V3sdlWagEMtPGJQCXf0Uq9BgLaCAwZ8aOAFYHD5gPYEUYjMBSgPxi7TbVJRm6tRAsE9tzynQtZoSq2DcUEpPZoJz6GGPpNCLl50OiBQdHStCzSPs0zWsHpRJYA27pv+iVAmvddAHzFT0Dyl1Tlfao9H7foE2Wcu4dV/gusqqM1XcBqyratbrEI7EzcgCJM0MyeryPKEcJqyHgHgXGy2Q49V2pIBO4MLB7c1F1ZX/78kH4j9ZMDVud5fl/yxZGS2qdm9k4KTM64QdKtyDtJf0xartd4rYlWeVbST4PurDR/KHqaFk2XFlEkeYjBSeQ5KxjLmrNaPpg5SP/28iiERedejFHZJK3zyd4YBQRGPrvz7L9Iej2rzBZFrggo7tFG6dcP+rKcX72M//V4wm6gFrcjDcFZb7U56O/aSwXsbXX6DVlB0X6UBAAA
+kind: ConfigMap
+metadata:
+  creationTimestamp: "2027-01-04T14:50:35Z"
+  name: metallb-incidents
+  namespace: metallb-system
+  resourceVersion: "1799074227309"
+  uid: f4afea3b-6a43-4d3a-986a-98819a6eda59
