@@ -88,7 +88,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: controller
-          image: localhost/metallb-ts:0.8.0
+          image: localhost/metallb-ts:0.9.0
           args: [controller, --shadow]
           env:
             - name: METALLB_POD_NAME

@@ -2682,7 +2682,7 @@ spec:
           value: app=metallb,component=speaker
         - name: METALLB_CONSOLE_PORT
           value: "7480"
-        image: localhost/metallb-ts:0.8.0
+        image: localhost/metallb-ts:0.9.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
@@ -2818,7 +2818,7 @@ spec:
           value: memberlist
         - name: METALLB_ML_SECRET_KEY_PATH
           value: /etc/ml_secret_key
-        image: localhost/metallb-ts:0.8.0
+        image: localhost/metallb-ts:0.9.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
