@@ -55,47 +55,46 @@ export function CachedBanner({ contact: { cachedSince } }: { contact: Contact })
   );
 }
 
-/** Shown on every page of a replica that is not simply the leader, because another one acts. */
+/** Shown on every page while leader election is not in its usual state. */
 export function LeadershipMark({ leadership }: { leadership: LeadershipView }) {
-  const { role, leader, problem } = leadership;
-  if (role === "leader" || role === "sole") return null;
-  const isLed =
-    role === "shadow" || (role === "standby" && leader !== undefined && !isReclaimingLease(leadership));
+  const notice = noticeOf(leadership);
+  if (!notice) return null;
   return (
-    <span id="leadership" title={problem}>
-      <Mark tone={isLed ? "info" : "warning"} word={t(wordOf(leadership), { leader: leader ?? "" })} />
+    <span id="leadership" title={leadership.problem}>
+      <Mark tone={notice.tone} word={t(notice.word)} />
     </span>
   );
 }
 
-/** The replica waits for the Lease of its own previous run, so it is not a standby. */
-function isReclaimingLease({ role, leader, self, isOnly }: LeadershipView): boolean {
-  return role === "standby" && (isOnly === true || leader === self);
-}
-
-function wordOf(leadership: LeadershipView) {
-  const { role, leader } = leadership;
-  if (isReclaimingLease(leadership)) return "leadership.taking";
-  if (role === "alone") return "leadership.alone";
-  if (role === "waiting") return "leadership.unknown";
-  if (role === "shadow") return "leadership.shadow";
-  return leader === undefined ? "leadership.nobody" : "leadership.standby";
-}
-
-/** Shown on the overview unless this controller is simply the leader. */
+/** The overview's explanation of {@link LeadershipMark}. */
 export function LeadershipLine({ leadership }: { leadership: LeadershipView }) {
-  const { role, self, leader = "", problem } = leadership;
-  if (role === "sole" || role === "leader") return null;
-  const sentence = {
-    standby: leader === "" ? "leadership.isWithoutLeader" : "leadership.isStandby",
-    alone: "leadership.isAlone",
-    waiting: "leadership.isWaiting",
-    shadow: "leadership.isShadow",
-  } as const;
+  const { self, problem } = leadership;
+  const notice = noticeOf(leadership);
+  if (!notice) return null;
   return (
     <p class="muted" id="leadership-line">
-      {t(isReclaimingLease(leadership) ? "leadership.isTaking" : sentence[role], { self, leader })}
+      {t(notice.sentence, { self })}
       {problem === undefined ? null : <> {problem}</>}
     </p>
   );
+}
+
+const notices = {
+  shadow: { tone: "info", word: "leadership.shadow", sentence: "leadership.isShadow" },
+  alone: { tone: "warning", word: "leadership.alone", sentence: "leadership.isAlone" },
+  waiting: { tone: "warning", word: "leadership.unknown", sentence: "leadership.isWaiting" },
+  taking: { tone: "warning", word: "leadership.taking", sentence: "leadership.isTaking" },
+  withoutLeader: { tone: "warning", word: "leadership.nobody", sentence: "leadership.isWithoutLeader" },
+  refused: { tone: "warning", word: "leadership.refused", sentence: "leadership.isRefused" },
+} as const;
+type Notice = (typeof notices)[keyof typeof notices];
+
+/** A standby that follows a leader needs no notice, because its visitors need not act. */
+function noticeOf({ role, leader, self, isOnly, problem }: LeadershipView): Notice | undefined {
+  if (role === "leader" || role === "sole") return undefined;
+  if (role !== "standby") return notices[role];
+  // The replica waits for the Lease of its own previous run, so it is not a standby.
+  if (isOnly || leader === self) return notices.taking;
+  if (leader === undefined) return notices.withoutLeader;
+  return problem === undefined ? undefined : notices.refused;
 }

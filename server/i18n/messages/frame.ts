@@ -42,7 +42,7 @@ export const en = {
   "cached.meaning":
     "The API server does not answer. Announced addresses stay announced. Changes take effect once it is back.",
 
-  "leadership.standby": "Standby; leader: {leader}",
+  "leadership.refused": "Standby; cannot use the Lease",
   "leadership.nobody": "Standby; no leader now",
   "leadership.taking": "Becoming the leader",
   "leadership.unknown": "Leader not known yet",
@@ -50,8 +50,8 @@ export const en = {
   "leadership.shadow": "Shadow mode",
   "leadership.isShadow":
     "{self} (this controller) runs in shadow mode: it writes nothing. The page Shadow shows what it would do differently.",
-  "leadership.isStandby":
-    "Leader: {leader}. This controller, {self}, is on standby. To see the leader's console: kubectl port-forward pod/{leader} 7472",
+  "leadership.isRefused":
+    "{self} (this controller) cannot take over from the leader, because the API server has refused its request for the Lease.",
   "leadership.isWithoutLeader":
     "No leader now. This controller, {self}, is on standby. Services keep their addresses; new ones get theirs from the next leader.",
   "leadership.isTaking":
@@ -167,7 +167,7 @@ export const ko: Record<keyof typeof en, string> = {
   "cached.meaning":
     "API 서버가 응답하지 않습니다. 주소 광고는 계속되며, 변경 사항은 API 서버가 복구되면 적용됩니다.",
 
-  "leadership.standby": "스탠바이, 리더: {leader}",
+  "leadership.refused": "스탠바이, Lease 사용 불가",
   "leadership.nobody": "스탠바이, 현재 리더 없음",
   "leadership.taking": "리더로 전환 중",
   "leadership.unknown": "리더 확인 중",
@@ -175,8 +175,8 @@ export const ko: Record<keyof typeof en, string> = {
   "leadership.shadow": "섀도 모드",
   "leadership.isShadow":
     "현재 접속한 컨트롤러({self})는 섀도 모드로 동작하며 아무것도 쓰지 않습니다. 무엇이 달라지는지는 섀도 모드 페이지에서 볼 수 있습니다.",
-  "leadership.isStandby":
-    "현재 접속한 컨트롤러({self})는 스탠바이입니다. 리더: {leader}. 리더의 콘솔을 보려면: kubectl port-forward pod/{leader} 7472",
+  "leadership.isRefused":
+    "API 서버가 Lease 요청을 거부했기 때문에 현재 접속한 컨트롤러({self})는 리더 역할을 넘겨받을 수 없습니다.",
   "leadership.isWithoutLeader":
     "현재 리더가 없습니다. 현재 접속한 컨트롤러({self})는 스탠바이입니다. 할당된 주소는 유지되고, 새 주소는 다음 리더가 할당합니다.",
   "leadership.isTaking":
