@@ -53,6 +53,7 @@ export function consolePort(context: ControllerContext): ConsolePort {
       };
     },
     map: () => report.networkMap(state),
+    traffic: () => report.clusterTraffic(state),
     forecast: (namespaces) => report.forecastOf(state, namespaces),
     pools: () => report.poolRows(state).map(withForecast),
     pool(name) {

@@ -13,6 +13,7 @@ export { type AddressGroup, AddressGroups } from "./groups.ts";
 export { packedEntry, RecentHistory } from "./history_entries.ts";
 export { amountOf, memoryMinimumMi, memoryRecommendedMi } from "./memory.ts";
 export * from "./networks.ts";
+export { busierRate, type NodeRates } from "./node_rates.ts";
 export { isDead } from "./node_verdicts.ts";
 export {
   allSpeakersHave,

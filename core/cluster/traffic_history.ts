@@ -1,5 +1,6 @@
 import { assert } from "#core/bytes/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
+import { type CountedBytes, type NodeRates, nodeRates, withoutAddress } from "./node_rates.ts";
 import type { Instant, SpeakerState } from "./shapes/mod.ts";
 
 /** The resolution of the traffic history: each value covers this time. */
@@ -31,6 +32,7 @@ export class TrafficHistory {
   /** The series of each node (as `node NAME`) and of each address that has had traffic. */
   readonly #series = new Map<string, Series>();
   readonly #readings = new Map<string, Reading>();
+  readonly #nodeRates = new Map<string, NodeRates>();
   /** The start of the history. Nothing is known about earlier traffic. */
   #since: WallMs = Number.POSITIVE_INFINITY;
 
@@ -42,9 +44,14 @@ export class TrafficHistory {
     if (to !== undefined && !this.#readings.has(node))
       this.#readings.set(node, { at: to, rates: new Map(), released: new Map() });
     const from = before?.startedAt === startedAt ? before.trafficAt : undefined;
-    if (from === undefined || to === undefined || to <= from || to - from > keptMs) return;
+    if (from === undefined || to === undefined || to - from > keptMs) {
+      this.#nodeRates.delete(node);
+      return;
+    }
+    if (to <= from) return;
     const earlier = new Map(before?.traffic?.map((row) => [row.address, row]));
     const rates = new Map<string, number>();
+    const counted: CountedBytes[] = [];
     const released = this.#readings.get(node)?.released ?? new Map<string, number>();
     for (const { address, bytesReceived, bytesSent } of traffic) {
       const last = earlier.get(address);
@@ -54,6 +61,7 @@ export class TrafficHistory {
       const sent = bytesSent - (isReset ? 0 : last.bytesSent);
       if (received + sent === 0) continue;
       this.#spread(`node ${node}`, from, to, [received, sent]);
+      counted.push({ address, received, sent, isReleased: released.has(address) });
       if (released.has(address)) continue;
       rates.set(address, ((received + sent) * 8_000) / (to - from));
       this.#spread(address, from, to, [received, sent]);
@@ -64,8 +72,13 @@ export class TrafficHistory {
     }
     this.#since = Math.min(this.#since, from);
     this.#readings.set(node, { at: to, rates, released });
+    this.#nodeRates.set(node, nodeRates(counted, from, to));
     for (const [key, { newest }] of this.#series) if (newest <= stepOf(to) - steps) this.#series.delete(key);
-    for (const [name, { at }] of this.#readings) if (at < to - keptMs) this.#readings.delete(name);
+    for (const [name, { at }] of this.#readings) {
+      if (at >= to - keptMs) continue;
+      this.#readings.delete(name);
+      this.#nodeRates.delete(name);
+    }
   }
 
   /** A Service has given the address up. Whoever has it now must not see that Service's traffic. */
@@ -75,6 +88,12 @@ export class TrafficHistory {
       rates.delete(address);
       released.set(address, readingsAfterRelease);
     }
+    for (const [node, rates] of this.#nodeRates) this.#nodeRates.set(node, withoutAddress(rates, address));
+  }
+
+  /** The node's rates at its last reading. They are undefined until its present speaker has read the counters twice. */
+  nodeRatesOf(node: string): NodeRates | undefined {
+    return this.#nodeRates.get(node);
   }
 
   /** Bits per second by address, at the node's last reading. */

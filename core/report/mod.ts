@@ -33,6 +33,7 @@ export {
 export { forecastOf, isStillExposed, servicesOnOneNode } from "./forecast/forecast.ts";
 export { layer2Page } from "./layer2.ts";
 export { networkMap, serviceMap, trafficOf } from "./network_map.ts";
+export { clusterTraffic } from "./node_traffic.ts";
 export { clusterOf } from "./nodes.ts";
 export { storedObject } from "./objects.ts";
 export { offNodes } from "./off_nodes.ts";

@@ -76,6 +76,12 @@ export const operations: readonly Operation[] = [
     read: ({ port }) => port.map?.() ?? { networks: [], nodes: [], services: [], pods: [], lines: [] },
   }),
   operation({
+    path: "/traffic",
+    summary: "The traffic of each node with its busiest addresses, the busiest node first",
+    answer: shapes.clusterTrafficSchema,
+    read: ({ port }) => port.traffic?.(),
+  }),
+  operation({
     path: "/pools",
     summary: "All pools",
     query: poolSchema,

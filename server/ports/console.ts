@@ -3,6 +3,7 @@ import type { ConfigFinding, ConfigIssue } from "#core/config/mod.ts";
 import type {
   AcceptedRoutes,
   Availability,
+  ClusterTraffic,
   Contact,
   Forecast,
   HistoryPage,
@@ -34,6 +35,7 @@ export interface ConsolePort {
   /** Without it, the first overview after a pause may lack why one of our Pods is missing. */
   loadOwnPods?(): Promise<void>;
   map?(): NetworkMap;
+  traffic?(): ClusterTraffic;
   pools(): PoolSummary[];
   pool(name: string): PoolDetail | undefined;
   services(query: ServiceQuery): ServicePage;

@@ -2,13 +2,21 @@
 
 import type { Child } from "hono/jsx";
 import { type ServicePhase, servicePhases } from "#core/cluster/mod.ts";
-import type { Forecast, HistoryRow, NetworkMap, Overview, ServiceQuery } from "#core/report/mod.ts";
+import type {
+  ClusterTraffic,
+  Forecast,
+  HistoryRow,
+  NetworkMap,
+  Overview,
+  ServiceQuery,
+} from "#core/report/mod.ts";
 import { downCount, topics } from "#core/report/shapes/mod.ts";
 import { ForecastCard, ForecastSection } from "./forecast.tsx";
 import { largeRegionThrottleMs, region } from "./hx.ts";
 import { type Past, PastSection } from "./incidents.tsx";
 import { NetworkMapView } from "./network/network_map.tsx";
 import { type WhatIf, WhatIfForm, WhatIfResult } from "./network/what_if.tsx";
+import { TrafficSection } from "./node_traffic.tsx";
 import { Fact, Section } from "./parts/blocks.tsx";
 import { HistoryList } from "./parts/history_list.tsx";
 import { PoolMeters } from "./parts/pool_meter.tsx";
@@ -22,6 +30,7 @@ import { LeadershipLine } from "./strip.tsx";
 interface OverviewProps {
   overview: Overview;
   map: NetworkMap | undefined;
+  traffic: ClusterTraffic | undefined;
   /** Shown on the map instead of the present. */
   whatIf: WhatIf | undefined;
   /** Recent announcements and moves. */
@@ -53,6 +62,7 @@ export function OverviewRegion(props: OverviewProps) {
           <ProblemCards problems={problems} />
         </Section>
       )}
+      {isNew ? null : <TrafficSection {...props} />}
       {isNew ? null : <PastSection {...props} isUnchecked={services.answering === 0} />}
       {isNew ? null : <Network {...props} />}
       {isNew || whatIf ? null : <ForecastSection {...props} />}

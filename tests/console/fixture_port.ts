@@ -16,6 +16,7 @@ import type { AuthPort, ConsolePort, Identity } from "#server/mod.ts";
 import { madeUpHistory } from "./world/history.ts";
 import { madeUpIncidents } from "./world/incidents.ts";
 import { madeUpRoutes, membershipOf, speakerDetail, type World } from "./world/mod.ts";
+import { madeUpTraffic } from "./world/traffic.ts";
 
 /** A ConsolePort over a {@link World}: test data, with simple versions of the real port's search and order. */
 export class FixturePort implements ConsolePort {
@@ -72,6 +73,10 @@ export class FixturePort implements ConsolePort {
       issues,
       ...this.contact(),
     };
+  }
+
+  traffic() {
+    return madeUpTraffic(this.world);
   }
 
   pools() {

@@ -42,6 +42,8 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
   const lineStart = (service) =>
     page.evaluate((id) => {
       const line = document.getElementById(id);
+      // Only points on the screen have an element.
+      line.scrollIntoView({ block: "center" });
       const start = line.getPointAtLength(0).matrixTransform(line.getScreenCTM());
       return document
         .elementFromPoint(start.x - 10, start.y)
@@ -69,6 +71,22 @@ describe.skipIf(noBrowser !== undefined)(`the overview${noBrowser ? ` (skipped: 
     expect(await page.locator(".cards > li:not([data-severity=info])").count()).toBe(1);
     await page.keyboard.press("Enter");
     await page.waitForURL("**/services/data/postgres");
+  });
+
+  test("the traffic of the nodes follows the load without a reload, and names the Service that causes it", async () => {
+    await open();
+    expect(await page.locator("#traffic").count()).toBe(0);
+    const busiest = page.locator(".node-traffic > li").first();
+    for (const service of ["shop/web", "data/postgres", "shop/api"]) {
+      scene.load(service, 940e6);
+      await busiest.locator("ol > li", { hasText: service }).waitFor();
+      expect(await busiest.getAttribute("id")).toBe(`traffic:${announcerOf(service)}`);
+      expect(await busiest.locator("ol > li").first().textContent()).toMatch(/940\sMbit\/s/);
+    }
+    const { violations } = await page.evaluate(`axe.run("#traffic")`);
+    expect(violations.map(({ id }) => id)).toEqual([]);
+    await page.setViewportSize({ width: 390, height: 844 });
+    expect(await overflow()).toBe(0);
   });
 
   test("a failure and a drain play on the map without changing anything, and the drain can then be made", async () => {

@@ -178,6 +178,18 @@ export async function openScene({ nodes: nodeCount = 3, services = 6, tenant = "
         }));
       }
     },
+    /** Two more readings of the counters, between which only the Service's address receives traffic. */
+    load(service, bitsPerSecond) {
+      const [address] = state.groups.addressesOf(service);
+      const from = state.speakers.announcers.stateOf(nodes[0]).trafficAt ?? Date.now();
+      const bytes = { bytesReceived: (bitsPerSecond * 15) / 8, bytesSent: 0 };
+      const packets = { packetsReceived: 1, packetsSent: 0, connections: 0, packetsPassedOn: 0 };
+      report(() => ({ trafficAt: from + 15_000, traffic: [] }));
+      report((_, addresses) => ({
+        trafficAt: from + 30_000,
+        traffic: addresses.includes(address) ? [{ address, ...bytes, ...packets }] : [],
+      }));
+    },
     async close() {
       await served.stop();
       opened.stop();

@@ -65,6 +65,17 @@ test("a Service does not inherit the traffic of its address's former holder", as
   expect(await withTraffic("tenant", "front")).toEqual([]);
 });
 
+test("a tenant gets the traffic of the nodes neither on the overview nor from the API", async () => {
+  scene.countTraffic();
+  const text = async (token: string, path: string) => (await get(token, path)).text();
+  expect(await text(realToken, "/")).toContain('id="traffic:edge-1"');
+  expect(await text(realToken, "/api/v1/traffic")).toContain("data/postgres");
+  const overview = await get("tenant", "/");
+  expect(overview.status).toBe(200);
+  expect(await overview.text()).not.toMatch(/id="traffic|bit\/s|data\/postgres/);
+  expect((await get("tenant", "/api/v1/traffic")).status).toBe(403);
+});
+
 /** Follows every link from the first page on, and returns the status of each. */
 async function crawl(token: string): Promise<Map<string, number>> {
   const statuses = new Map<string, number>();

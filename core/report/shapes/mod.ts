@@ -15,3 +15,4 @@ export * from "./routes.ts";
 export * from "./services.ts";
 export * from "./shadow.ts";
 export * from "./speakers.ts";
+export * from "./traffic.ts";

@@ -54,6 +54,16 @@ export const en = {
   "overview.allOf": "All: {title}",
   "overview.morePools": "{count} more pool|{count} more pools",
 
+  "traffic.title": "Traffic by node, and the busiest addresses",
+  "traffic.scale": "A full bar is the highest rate of any node, not the speed of its link.",
+  "traffic.busiestOf": "The busiest addresses of {node}",
+  "traffic.received": "received",
+  "traffic.sent": "sent",
+  "traffic.stale": "Last report",
+  "traffic.none": "No Service address has traffic at the moment.",
+  "traffic.more": "{count} quieter node is not shown.|{count} quieter nodes are not shown.",
+  "traffic.uncounted": "{count} node reports no traffic counters.|{count} nodes report no traffic counters.",
+
   "problems.down": "{count} Service is down|{count} Services are down",
   "problems.waiting": "{count} Service waits|{count} Services wait",
   "problems.starting": "{count} Service is starting|{count} Services are starting",
@@ -224,6 +234,16 @@ export const ko: Record<keyof typeof en, string> = {
   "overview.all": "전체 보기",
   "overview.allOf": "전체 보기: {title}",
   "overview.morePools": "외 풀 {count}개",
+
+  "traffic.title": "노드별 트래픽과 상위 주소",
+  "traffic.scale": "가득 찬 막대는 링크 속도가 아니라 노드 중 가장 높은 전송률입니다.",
+  "traffic.busiestOf": "{node}에서 트래픽이 가장 많은 주소",
+  "traffic.received": "수신",
+  "traffic.sent": "송신",
+  "traffic.stale": "마지막 보고",
+  "traffic.none": "현재 트래픽이 있는 서비스 주소가 없습니다.",
+  "traffic.more": "트래픽이 더 적은 노드 {count}개는 표시하지 않습니다.",
+  "traffic.uncounted": "노드 {count}개는 트래픽 카운터를 보고하지 않습니다.",
 
   "problems.down": "서비스 {count}개 중단",
   "problems.waiting": "서비스 {count}개 대기",

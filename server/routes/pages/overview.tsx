@@ -30,6 +30,7 @@ overviewPages.get("/", async (c) => {
   const props = {
     whatIf: asked && { ...asked, result: await actions.whatIf(asked.node, asked.event) },
     map: port.map?.(),
+    traffic: port.traffic?.(),
     overview: port.overview(),
     forecast: port.forecast(),
     past: pastOf(port, [1]),
