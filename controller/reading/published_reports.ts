@@ -260,6 +260,7 @@ function summaryOf(
     takeover: report.takeover,
     // Only the busiest address is shown, and the rates of the others would cause needless writes.
     overloads: report.overloads?.map((each) => ({ ...each, addresses: each.addresses?.slice(0, 1) })),
+    overloadedNodes: report.overloadedNodes,
     returnPath: report.returnPath,
     egress: settledEgress(state, report)?.slice(0, servicesMax),
     delivery: report.delivery,

@@ -21,8 +21,8 @@ import {
   type Prefix,
   parsePrefix,
 } from "#core/net/mod.ts";
+import { evidenceKinds, type Takeover } from "./evidence.ts";
 import { gatewayResults, linkResults, loadFaults, type NetworkState, networkFaults } from "./networks.ts";
-import { evidenceKinds, type Takeover } from "./remedy_limits.ts";
 import type { RoutingSession } from "./types.ts";
 
 const familyFlags = { ipv4: 1, ipv6: 2 } as const;

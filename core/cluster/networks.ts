@@ -3,7 +3,6 @@
  * subnet of a layer 2 address. Each speaker therefore judges its own node in each such subnet (core/speaker/networks), and publishes
  * the result among its facts. Whatever depends on that state reads it with the functions of this file.
  */
-import type { CardLoad } from "#core/load/mod.ts";
 import { type IpAddress, type PrefixText, parseAddress, parsePrefix, prefixContains } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 
@@ -30,14 +29,6 @@ export type LoadFault = (typeof loadFaults)[number];
 export interface NetworkResult {
   readonly link: (typeof linkResults)[number];
   readonly gateway: (typeof gatewayResults)[number];
-}
-
-/** A result with the traffic of the card, which only the node itself knows. */
-export interface LinkResult extends NetworkResult {
-  /** Whether the card is busy, or was when it lost most of the requests. */
-  readonly isUnderLoad?: true;
-  /** The card's traffic, if it is busy. It follows only large changes. */
-  readonly load?: CardLoad;
 }
 
 /** How a node works in a subnet that holds a layer 2 pool or a BGP peer. Only speakers know the results from which it has judged that. */

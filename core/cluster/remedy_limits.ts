@@ -12,25 +12,10 @@
  * No limit applies to a node that is dead, has no carrier or reaches no neighbour.
  */
 import { type PrefixText, parseAddress, prefixOfText } from "#core/net/mod.ts";
+import { type FaultEvidence, isSameEvidence, subnetOf, type Takeover } from "./evidence.ts";
 import { type FaultyNetwork, isCutOff, isInNetwork, type NetworkState } from "./networks.ts";
 import { compareText } from "./order.ts";
 import type { NodeFacts } from "./types.ts";
-
-/** The order of this list is part of the facts' encoding. */
-export const evidenceKinds = ["network", "node-check", "address-check"] as const;
-
-/** A check result that moves addresses away from a node that is alive. */
-export interface Evidence {
-  /** "network" comes from the network check, and the other two from the delivery check. */
-  readonly kind: (typeof evidenceKinds)[number];
-  /** The subnet or the address. It is absent if the whole node fails the delivery check. */
-  readonly scope?: string;
-}
-
-/** A move of addresses to this node because of evidence against the node `from`. */
-export interface Takeover extends Evidence {
-  readonly from: string;
-}
 
 export interface RemedyLimits {
   /** The faults that have appeared on `node` after it took addresses over because of the same fault. */
@@ -51,7 +36,7 @@ export function evidenceAgainst({
   faultyNetworks = [],
   failsCheck,
   failingAddresses = new Set(),
-}: NodeFacts): Evidence[] {
+}: NodeFacts): FaultEvidence[] {
   return [
     ...faultyNetworks
       .filter((each) => !isCutOff(each))
@@ -59,10 +44,6 @@ export function evidenceAgainst({
     ...(failsCheck ? [{ kind: "node-check" } as const] : []),
     ...Array.from(failingAddresses, (scope) => ({ kind: "address-check", scope }) as const),
   ];
-}
-
-export function isSameEvidence(a: Evidence, b: Evidence): boolean {
-  return a.kind === b.kind && a.scope === b.scope;
 }
 
 /** Finds the limits that apply now. There are none beside a speaker of an older release, because it would elect another node. */
@@ -128,7 +109,7 @@ function isAttached({ facts, faultyNetworks = [] }: NodeFacts, subnet: PrefixTex
 /** Returns the node with the faults that count in an election, which may differ from those that it has. */
 export function withinLimits(node: NodeFacts, { followed, beyondHalf, overloads }: RemedyLimits): NodeFacts {
   const { name } = node;
-  const excused: Evidence[] = [
+  const excused: FaultEvidence[] = [
     ...followed.filter((each) => each.node === name),
     ...beyondHalf
       .filter((each) => each.node === name)
@@ -138,18 +119,22 @@ export function withinLimits(node: NodeFacts, { followed, beyondHalf, overloads 
   const overloadedNetworks = overloads.filter((each) => each.node === name);
   if (excused.length + inherited.length + overloadedNetworks.length === 0) return node;
 
-  const counts = (evidence: Evidence): boolean => !excused.some((each) => isSameEvidence(each, evidence));
+  const counts = (evidence: FaultEvidence): boolean =>
+    !excused.some((each) => isSameEvidence(each, evidence));
   const counted = [...evidenceAgainst(node).filter(counts), ...inherited];
-  const scopesOf = (kind: Evidence["kind"]): string[] =>
-    counted.flatMap((each) => (each.kind === kind && each.scope) || []);
   const own = node.faultyNetworks ?? [];
-  const networkOf = (subnet: string): FaultyNetwork =>
-    own.find((each) => each.subnet === subnet) ?? { subnet: subnet as PrefixText, fault: "packet-loss" };
+  const networkOf = (subnet: PrefixText): FaultyNetwork =>
+    own.find((each) => each.subnet === subnet) ?? { subnet, fault: "packet-loss" };
   return {
     ...node,
-    faultyNetworks: [...own.filter(isCutOff), ...scopesOf("network").map(networkOf)],
+    faultyNetworks: [
+      ...own.filter(isCutOff),
+      ...counted.flatMap((each) => subnetOf(each) ?? []).map(networkOf),
+    ],
     failsCheck: counted.some(({ kind }) => kind === "node-check"),
-    failingAddresses: new Set(scopesOf("address-check")),
+    failingAddresses: new Set(
+      counted.flatMap(({ kind, scope }) => (kind === "address-check" && scope) || []),
+    ),
     faultMovedTo: inherited[0]?.node,
     overloadedNetworks,
   };

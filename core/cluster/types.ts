@@ -6,10 +6,10 @@
  * and NDP on behalf of a node whose speaker restarts.
  */
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
-import type { Family, Mac, Prefix } from "#core/net/mod.ts";
+import type { Family, Mac, Prefix, PrefixText } from "#core/net/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
+import type { Takeover } from "./evidence.ts";
 import type { FaultyNetwork, NetworkState } from "./networks.ts";
-import type { RemedyLimits, Takeover } from "./remedy_limits.ts";
 
 /** A Service with addresses, and the facts that decide which nodes may announce it. `announcedServiceOf` makes one. */
 export interface AnnouncedService {
@@ -61,7 +61,10 @@ export interface NodeFacts {
   /** The networks in which the node does not work, if all speakers support that. The list is never empty. */
   readonly faultyNetworks?: readonly FaultyNetwork[];
   /** The networks in which the node's quiet addresses leave it. Only `withinLimits` sets this field and the next. */
-  readonly overloadedNetworks?: RemedyLimits["overloads"];
+  readonly overloadedNetworks?: readonly {
+    readonly subnet: PrefixText;
+    readonly busyAddresses: readonly string[];
+  }[];
   /** The node to which a fault of this one has followed its addresses. */
   readonly faultMovedTo?: string;
   /** The node that answers on behalf of this one while its speaker restarts. This node then counts as having a speaker. */

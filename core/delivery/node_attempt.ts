@@ -111,7 +111,14 @@ function* measure(
     const apart = podNodes.filter((node, at) => !heard[at] && (last?.loss?.apart.includes(node) ?? true));
     const before = last?.loss ?? { lost: 0, sent: 0 };
     const loss = { lost: fading * before.lost + lost, sent: fading * before.sent + own.sent, apart };
-    return { result: lost >= lostMin ? "lossy" : "answers", port: port.port, by: checker.node, loss };
+    const usesNodePort = isRouted(ours) || undefined;
+    return {
+      result: lost >= lostMin ? "lossy" : "answers",
+      port: port.port,
+      by: checker.node,
+      usesNodePort,
+      loss,
+    };
   }
   return undefined;
 }

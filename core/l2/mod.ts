@@ -50,7 +50,7 @@ export {
   writeNdpChecksum,
 } from "./ndp.ts";
 export { ndpFrameBytes, respondNdp, unsolicitedAdvertisement } from "./ndp_responder.ts";
-export { judgeLink, Neighbour } from "./network_check.ts";
+export { judgeLink, type LinkResult, Neighbour } from "./network_check.ts";
 export {
   announcedMac,
   isOnInterface,

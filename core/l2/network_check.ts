@@ -8,7 +8,8 @@
  *
  * A full link loses requests too, and may lose nine of ten. The result therefore says whether the card was busy at the time.
  */
-import type { LinkResult, NetworkResult } from "#core/cluster/mod.ts";
+import type { NetworkResult } from "#core/cluster/mod.ts";
+import type { CardLoad } from "#core/load/mod.ts";
 
 /** A neighbour is silent after this many requests in a row without an answer. */
 const silentAfter = 4;
@@ -20,6 +21,14 @@ const recent = 12;
  * so that one short outage does not count as loss. A loss of 30% causes about seven gaps, and one of 2% fewer than one.
  */
 const gapsOfLoss = 3;
+
+/** A result with the traffic of the card, which only the node itself knows. */
+export interface LinkResult extends NetworkResult {
+  /** Whether the card is busy, or was when it lost most of the requests. */
+  readonly isUnderLoad?: true;
+  /** The card's traffic, if it is busy. It follows only large changes. */
+  readonly load?: CardLoad;
+}
 
 /** A host that the check asks, with the outcomes of its last requests. */
 export class Neighbour {
@@ -97,7 +106,11 @@ function linkResult(
   before: NetworkResult,
   isBusy: boolean,
 ): NetworkResult["link"] {
-  const answering = neighbours.filter(({ answers, hasAnswered }) => (isBusy ? hasAnswered : answers));
+  // A flooded link often loses four requests in a row, so an older answer counts too.
+  const countsOlderAnswers = isBusy && before.link !== "unreachable";
+  const answering = neighbours.filter(({ answers, hasAnswered }) =>
+    countsOlderAnswers ? hasAnswered : answers,
+  );
   if (answering.length === 0)
     return neighbours.length > 0 && neighbours.every(({ isSilent }) => isSilent) ? "unreachable" : "untested";
   // A lossy link has lucky streaks, so it needs more evidence than another.

@@ -8,9 +8,9 @@
  */
 
 import type { DiscardReason, SessionState } from "#core/bfd/mod.ts";
-import type { LinkResult, SpeakerFacts } from "#core/cluster/mod.ts";
+import type { SpeakerFacts } from "#core/cluster/mod.ts";
 import type { CheckRequest, ReplyCounts, StandInRequest } from "#core/delivery/mod.ts";
-import type { Isolation, UnusableReason } from "#core/l2/mod.ts";
+import type { Isolation, LinkResult, UnusableReason } from "#core/l2/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
 import type { Family, Mac, PrefixText } from "#core/net/mod.ts";
 import type { StoppedFeature } from "#core/supervisor/mod.ts";

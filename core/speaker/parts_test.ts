@@ -49,6 +49,7 @@ test("an essential part reads a value of an optional part only if it has a fallb
   expect([...new Set(ofOptional.map(({ value }) => value))]).toEqual([
     "deadNodes",
     "delayedAddresses",
+    "isSendingOverloaded",
     "startDelayMs",
   ]);
   expect(all.filter(({ fallbacks, requires }) => !fallbacks && requires)).toEqual([]);

@@ -111,6 +111,7 @@ function Glances({ overview, moves }: OverviewProps) {
 /** The cluster in one line. A Service that cannot be checked is no fault, so it leads with those that are down. */
 function Figures({ overview: { services, sessions, speakers } }: { overview: Overview }) {
   const down = downCount(services);
+  const { losing = 0 } = services;
   const link = (state: ServiceQuery["state"], label: "answering" | "unchecked" | ServicePhase, count = 0) =>
     count > 0 && (
       <a class="muted" href={servicesPath({ state })}>
@@ -133,7 +134,10 @@ function Figures({ overview: { services, sessions, speakers } }: { overview: Ove
         of={[down, services.total]}
       >
         {link("answers", "answering", services.answering)}
-        {link("unchecked", "unchecked", services.reachable - services.answering)}
+        {losing > 0 && (
+          <a href={servicesPath({ state: "unchecked" })}>{t("figures.losing", { count: losing })}</a>
+        )}
+        {link("unchecked", "unchecked", services.reachable - services.answering - losing)}
         {servicePhases.map((phase) => link(phase, phase, services[phase]))}
         {services.pending > 0 && (
           <a href={servicesPath({ state: "pending" })}>{t("figures.pending", { count: services.pending })}</a>

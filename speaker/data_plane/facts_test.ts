@@ -16,6 +16,7 @@ test("Facts sends all facts after each change, without link-local networks", () 
     ranksReadiness: true,
     alignsDelays: true,
     networks: [],
+    takeovers: [],
     knowsDelivery: true,
     failingAddresses: [],
     isTruncated: false,

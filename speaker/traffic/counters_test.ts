@@ -48,7 +48,10 @@ async function readOnce(counter) {
 
 test("counters at zero mean that no packet has arrived", async () => {
   expect(await readOnce({ packets: 0, bytes: 0 })).toEqual({
-    events: [{ type: "checks-counted", count: 0 }],
+    events: [
+      { type: "checks-counted", count: 0 },
+      { type: "traffic-counted", traffic: [] },
+    ],
     readAt: 1_000,
     connections: 0,
   });

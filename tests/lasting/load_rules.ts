@@ -59,16 +59,16 @@ function isExcusedByFault(
   const [changedAt = Infinity] = observed.changes;
   const { fault, node } = round;
   if (at < changedAt - slackMs) return false;
-  if (node) return entriesFor(network.shape, service.protocol).every((each) => each === node);
-  if (!fault) return false;
-  // The times of a fault assume another node that is healthy, and has room on its link.
+  if (!fault && !node) return false;
+  // The promises assume another node that is healthy, and has room on its link.
   const loaded = loadedNodes(network, round, observed, changedAt);
   if (
     entriesFor(network.shape, service.protocol).every(
-      (each) => loaded.has(each) || fault.nodes.includes(each),
+      (each) => loaded.has(each) || (fault?.nodes ?? [node]).includes(each),
     )
   )
     return true;
+  if (!fault) return false;
   const isOverloaded = fault.nodes.some((each) => loaded.has(each));
   const seconds = promisedSeconds(network, fault, service) + (isOverloaded ? overloadSeconds.failover : 0);
   return at <= changedAt + seconds * 1_000;

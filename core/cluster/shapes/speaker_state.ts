@@ -11,8 +11,8 @@
 import * as v from "valibot";
 import { type ConfigIssue, dhcpProblems } from "#core/config/mod.ts";
 import type { DhcpReport } from "#core/ipam/mod.ts";
+import { evidenceKinds } from "../evidence.ts";
 import { loadFaults, networkFaults } from "../networks.ts";
-import { evidenceKinds } from "../remedy_limits.ts";
 import { addressRecordSchema, conflictSchema, historyEntrySchema } from "./address_record.ts";
 import { skippedServiceSchema, slowFeatureSchema, stoppedFeatureSchema } from "./failures.ts";
 import {
@@ -383,6 +383,8 @@ export const speakerStateSchema = v.object({
   /** When `traffic` was read. */
   trafficAt: v.optional(instant),
   overloads: v.optional(list(overloadSchema)),
+  /** The other nodes whose link is full, according to their facts. */
+  overloadedNodes: v.optional(list(text, nodesMax)),
   conflicts: v.optional(list(conflictSchema, addressesMax)),
   /** Since when the API server has been unreachable. The speaker then uses its last known state. */
   cachedSince: v.optional(instant),

@@ -55,8 +55,8 @@ describe("a silent member", () => {
       expect(own.actionsOf("ask-gateway")).toMatchObject([{ at: 1_500 }]);
       for (const helper of own.without("node2"))
         expect(own.times("probe-for", helper)).toEqual([1_200, 1_300, 1_600]);
-      // The regular probe, the direct one, and two for the helpers that are missing.
-      expect(own.times("probe", "node2").filter((at) => at === 1_600)).toHaveLength(4);
+      // The regular probe, and the last ones.
+      expect(own.times("probe", "node2").filter((at) => at === 1_600)).toHaveLength(1 + 32);
       expect(own.ring.state(own.now).verdicts).toMatchObject([
         { accusers: [], hasWitness: gateway === "confirms" },
       ]);

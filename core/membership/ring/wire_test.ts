@@ -100,8 +100,8 @@ describe("decodeDatagram()", () => {
   });
 
   test("ignores fields that a newer speaker appends to a body", () => {
-    const longer = new Uint8Array([...bytes, 1, 2, 3]);
-    longer[27] = 17 + 3;
+    const longer = new Uint8Array([...bytes, 0, 1, 2, 3]);
+    longer[27] = 18 + 3;
     expect(decodeDatagram(longer)).toEqual(beat);
   });
 

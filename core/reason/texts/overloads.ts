@@ -11,5 +11,7 @@ export const overloadsTexts = {
     "Some layer 2 addresses with little traffic are still on the node, because no other node has taken them over",
   "overload.quiet-stay":
     "The node keeps its layer 2 addresses. Those with little traffic leave only if the speakers count traffic and keep connections, and if at most half of the nodes lose packets",
+  "overload.speaker-silent":
+    "the other speakers report that its link is full, so find and limit the traffic to or from that node",
   "overload.nothing-moves": "The load moves no address and withdraws no BGP route",
 } as const;

@@ -93,6 +93,9 @@ function missingRights({ contact, speakers }: ClusterState): Detected[] {
 function ofSpeakers(state: ClusterState): Detected[] {
   const dead = downNodes(state);
   const ready = nodesWithReadyPod(state);
+  const overloaded = new Set(
+    state.speakers.announcers.states().flatMap(({ overloadedNodes = [] }) => overloadedNodes),
+  );
   // At the first start, all speakers wait for the controller to create their Secret.
   const mayWait =
     !state.speakers.all().some(({ pod }) => pod.ready) &&
@@ -111,7 +114,8 @@ function ofSpeakers(state: ClusterState): Detected[] {
           since,
           causes: [featureSubject(pollingFeature)],
         };
-      const hint = ready.has(name) ? reason("speaker.ready-but-silent") : undefined;
+      const guess = ready.has(name) ? reason("speaker.ready-but-silent") : undefined;
+      const hint = overloaded.has(name) ? reason("overload.speaker-silent") : guess;
       const why = dead.has(name) ? reason("node.down", { node: name }) : hint;
       return {
         code: "speaker.silent",

@@ -46,7 +46,7 @@ function lab(peers: BgpPeer[] = [peer], profiles = [profile]) {
   const part = new LonePart("bfd", {});
   const { actions } = part;
   const bfd = Object.assign(part.instance, {
-    setPeers: (peers, bfdProfiles) => part.tick({ peers, config: { bfdProfiles } }),
+    setPeers: (peers, bfdProfiles) => part.tick({ peers, config: { bfdProfiles, pools: [] } }),
     setSessions: (sessions) => part.tick({ bgp: { sessions } }),
     update: (sessions) => part.play({ type: "bfd", sessions }),
   });

@@ -9,15 +9,14 @@
  * are therefore published only after the fault has come and gone with the addresses once.
  */
 import {
-  type Evidence,
   evidenceAgainst,
-  isInNetwork,
+  type FaultEvidence,
   isSameEvidence,
+  movesAddress,
   type NodeFacts,
   type Takeover,
 } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
-import { type PrefixText, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 
@@ -48,10 +47,10 @@ export const followedFaultsPart = optionalPart({
 class FollowedFaults {
   #known: KnownTakeover[] = [];
   /** The evidence that has come and gone with the addresses, and until when that counts. */
-  #proven: { evidence: Evidence; untilMs: SteadyMs }[] = [];
+  #proven: { evidence: FaultEvidence; untilMs: SteadyMs }[] = [];
   #published: readonly Takeover[] = [];
   /** The evidence against each live node that has any. */
-  #evidence: ReadonlyMap<string, readonly Evidence[]> = new Map();
+  #evidence: ReadonlyMap<string, readonly FaultEvidence[]> = new Map();
 
   nextDeadline(): SteadyMs {
     return Math.min(
@@ -76,7 +75,7 @@ class FollowedFaults {
       if (from === undefined) continue;
       for (const evidence of this.#evidence.get(from) ?? []) {
         const isKnown = this.#known.some(({ takeover }) => isSameEvidence(takeover, evidence));
-        if (isKnown || !concerns(evidence, address) || this.#has(settings.nodeName, evidence)) continue;
+        if (isKnown || !movesAddress(evidence, address) || this.#has(settings.nodeName, evidence)) continue;
         this.#known.push({
           takeover: { ...evidence, from },
           at: now.steadyMs,
@@ -102,17 +101,12 @@ class FollowedFaults {
     return false;
   }
 
-  #has(node: string, evidence: Evidence): boolean {
+  #has(node: string, evidence: FaultEvidence): boolean {
     return this.#evidence.get(node)?.some((each) => isSameEvidence(each, evidence)) ?? false;
   }
 }
 
-function evidenceByNode(nodes: readonly NodeFacts[]): Map<string, Evidence[]> {
+function evidenceByNode(nodes: readonly NodeFacts[]): Map<string, FaultEvidence[]> {
   const all = nodes.map((node) => [node.name, evidenceAgainst(node)] as const);
   return new Map(all.filter(([, evidence]) => evidence.length > 0));
-}
-
-function concerns({ kind, scope }: Evidence, address: string): boolean {
-  if (kind === "network") return isInNetwork({ subnet: scope as PrefixText }, parseAddress(address));
-  return kind === "node-check" || scope === address;
 }

@@ -3,8 +3,9 @@
  * (core/cluster/networks.ts). It tells the data plane which neighbours to ask, compares the results with those of the other nodes,
  * and publishes results and verdicts among this node's facts.
  */
-import { isInNetwork, type LinkResult, type NetworkState, type NodeFacts } from "#core/cluster/mod.ts";
+import { isInNetwork, type NetworkState, type NodeFacts, peersOf } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
+import type { LinkResult } from "#core/l2/mod.ts";
 import { type PrefixText, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { NetworkPlan } from "../data_plane.ts";
@@ -12,7 +13,7 @@ import { log } from "../events.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import type { LoadedNetwork, ProvidedValues } from "../values.ts";
 import { type Attachment, attachmentsOf } from "./attachments.ts";
-import { doesBetter, NetworkVerdict } from "./verdict.ts";
+import { isOutdone, NetworkVerdict } from "./verdict.ts";
 
 const askedNodesMax = 2;
 /** The time between two requests at rest. A node in another rack asks seldom, because its requests are broadcasts. */
@@ -34,8 +35,8 @@ interface OtherNode extends NetworkState {
 }
 
 const inputs = {
-  needs: ["nodeFacts", "config", "peers", "interfaces", "isIsolated"],
-  consults: ["takeoverDelayMs"],
+  needs: ["nodeFacts", "config", "interfaces", "isIsolated"],
+  consults: ["takeoverDelayMs", "nodes"],
 } as const satisfies Inputs;
 type NetworksView = ViewOf<typeof inputs>;
 
@@ -81,7 +82,9 @@ class NetworkCheck {
   }
 
   *decide(view: NetworksView): Yields {
-    const { nodeFacts: nodes, interfaces = [], config, peers, settings } = view;
+    const { nodeFacts: nodes, interfaces = [], config, settings } = view;
+    const node = view.nodes.get(settings.nodeName);
+    const peers = node ? peersOf(node, config.peers) : [];
     const own = nodes.find(({ name }) => name === settings.nodeName);
     this.#attachments = own
       ? attachmentsOf({ own, nodes, interfaces, config, peers, before: this.#attachments })
@@ -136,14 +139,17 @@ class NetworkCheck {
     );
     // A node that the heartbeats do not reach has only outdated results of the others, and the ring moves its addresses anyway.
     const isAlone = view.isIsolated || (isUnplugged && card === heartbeatCard?.name);
-    const cardFaults = this.#states.flatMap(
-      (each) => (hasAddress && each.interface === card && each.gateway !== "none" && each.fault) || [],
+    const withGateway = this.#states.filter(
+      (each) => hasAddress && each.interface === card && each.gateway !== "none",
     );
+    const cardFaults = withGateway.flatMap(({ fault }) => fault ?? []);
+    const isCardWorking = withGateway.some(({ link }) => link === "works");
     const evidence = {
       own: isAlone ? { ...untested, load: own.load } : own,
       hasAddress,
       others,
       cardFaults,
+      isCardWorking,
       confirmMs,
       noticeMs,
     };
@@ -187,7 +193,7 @@ function loadedNetworkOf(
   const isLosing = own.link === "doubtful" || own.link === "lossy";
   const isSuspect = own.load !== undefined && (isLosing || own.gateway === "silent");
   if (card === undefined || !(isSuspect || loadFault)) return [];
-  const hasBetterNode = others.some((other) => !other.loadFault && doesBetter(other, own));
+  const hasBetterNode = isOutdone(own, others);
   return [{ subnet, interface: card, load: own.load, loadFault, isLosing, hasBetterNode }];
 }
 

@@ -3,7 +3,7 @@
  * the traffic. It publishes them, so that only the other addresses leave the node (core/cluster/remedy_limits.ts), and reports the
  * overload. If it cannot tell, it publishes nothing, and no address moves.
  */
-import type { Overload, SpeakerState } from "#core/cluster/mod.ts";
+import { isOverloaded, type Overload, type SpeakerState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import {
   type AddressLoad,
@@ -13,6 +13,7 @@ import {
   isBusyRate,
   isSimilarRate,
 } from "#core/load/mod.ts";
+import type { SteadyMs } from "#core/time/mod.ts";
 import { log } from "../events.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import type { LoadedNetwork, ProvidedValues } from "../values.ts";
@@ -21,7 +22,7 @@ const reportedAddressesMax = 3;
 
 const inputs = {
   needs: ["loadedNetworks"],
-  consults: ["netAdmin", "bucketAddresses", "announcements"],
+  consults: ["netAdmin", "bucketAddresses", "announcements", "nodeFacts"],
 } as const satisfies Inputs;
 type OverloadView = ViewOf<typeof inputs>;
 
@@ -39,7 +40,7 @@ class OverloadedCards {
   #busyAddresses: readonly string[] | undefined;
   #overloads: readonly Overload[] = [];
   #isSendingOverloaded = false;
-  #decideAt = Infinity;
+  #decideAt: SteadyMs = Infinity;
 
   readonly handles: Handlers<OverloadView> = {
     "traffic-counted": ({ traffic }, { netAdmin, now }) => {
@@ -59,11 +60,18 @@ class OverloadedCards {
     return { isSendingOverloaded: this.#isSendingOverloaded };
   }
 
-  report(): Partial<SpeakerState> {
-    return { overloads: this.#overloads.length > 0 ? [...this.#overloads] : undefined };
+  /** The controller often cannot reach the speaker of a flooded node, so the other speakers name that node too. */
+  report({ nodeFacts, settings }: OverloadView): Partial<SpeakerState> {
+    const others = nodeFacts.filter(
+      (node) => node.hasSpeaker && node.name !== settings.nodeName && isOverloaded(node),
+    );
+    return {
+      overloads: this.#overloads.length > 0 ? [...this.#overloads] : undefined,
+      overloadedNodes: others.length > 0 ? others.map(({ name }) => name) : undefined,
+    };
   }
 
-  nextDeadline(): number {
+  nextDeadline(): SteadyMs {
     return this.#decideAt;
   }
 

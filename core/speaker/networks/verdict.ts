@@ -8,8 +8,9 @@
  *
  * Loss on a busy card may be nobody's fault, because a full link loses packets too. It is therefore a finding of its own.
  */
-import type { LinkResult, NetworkFault, NetworkResult, NetworkState } from "#core/cluster/mod.ts";
+import type { NetworkFault, NetworkResult, NetworkState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
+import type { LinkResult } from "#core/l2/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 
 /** A fault that returns within this time doubles the time for which the node must work before it gets its addresses back. */
@@ -25,6 +26,8 @@ export interface Evidence {
   readonly others: readonly NetworkState[];
   /** The faults of the same card in the subnets that have a gateway. An IPv6 subnet often has no gateway that could tell two nodes apart. */
   readonly cardFaults: readonly NetworkFault[];
+  /** Whether the same card works in a subnet that has a gateway. */
+  readonly isCardWorking: boolean;
   /** How long a new fault must last. */
   readonly confirmMs: number;
   /** How long the other nodes need to notice a change. */
@@ -62,22 +65,22 @@ export class NetworkVerdict {
     else this.#adopt(next, now);
   }
 
-  #supportedBy({ own, hasAddress, others, cardFaults }: Evidence): Finding {
+  #supportedBy({ own, hasAddress, others, cardFaults, isCardWorking }: Evidence): Finding {
     const { fault, loadFault } = this.finding;
     if (own.link === "untested" && loadFault && own.load) return { loadFault };
     if (own.link === "untested") return fault && (others.length > 0 || !hasAddress) ? { fault } : {};
     const found = faultIn(own, hasAddress);
     if (own.isUnderLoad && hasAddress && (!fault || found !== fault)) {
-      if (found === "packet-loss") return { loadFault: found };
+      // Without a gateway, the only neighbour may be the one that is overloaded.
+      if (found === "packet-loss") return own.gateway === "none" && isCardWorking ? {} : { loadFault: found };
       if (loadFault && own.link === "doubtful") return { loadFault };
-      if (found === "no-gateway" && others.some((other) => doesBetter(other, own)))
-        return { loadFault: found };
+      if (found === "no-gateway" && isOutdone(own, others)) return { loadFault: found };
     }
     // A router that only a static route names is not tested, but is usually the gateway of the card's other subnet.
     if (!found && own.gateway === "none" && cardFaults.includes("no-gateway")) return { fault: "no-gateway" };
     if (!found) return fault && own.gateway === "untested" ? { fault } : {};
     // If the other nodes fail later, moving the addresses back would help nobody.
-    if (found === fault || others.some((other) => doesBetter(other, own))) return { fault: found };
+    if (found === fault || isOutdone(own, others)) return { fault: found };
     if (own.gateway === "none") {
       if (cardFaults.includes(found)) return { fault: found };
       // The only neighbours have faults of their own, which explain this result.
@@ -119,11 +122,16 @@ function faultIn({ link, gateway }: NetworkResult, hasAddress: boolean): Network
   return gateway === "silent" ? "no-gateway" : undefined;
 }
 
-export function doesBetter(other: NetworkState, own: NetworkResult): boolean {
+/** Whether another node's result shows that this node's bad result is its own. */
+export function isOutdone(own: NetworkResult, others: readonly NetworkState[]): boolean {
+  // Two nodes without a gateway can ask only each other, so their results differ only by chance.
+  const areAlone = others.length === 1 && own.gateway === "none" && others[0]?.gateway === "none";
+  return !areAlone && others.some((other) => doesBetter(other, own));
+}
+
+function doesBetter(other: NetworkState, own: NetworkResult): boolean {
   if (own.link === "no-carrier") return !other.fault;
-  // Without a gateway, a lossy node may be this node's only neighbour, and the reason for its result.
-  if (own.link === "unreachable")
-    return other.link === "works" || (other.link === "lossy" && own.gateway !== "none");
+  if (own.link === "unreachable") return other.link === "works" || other.link === "lossy";
   if (other.link !== "works") return false;
   if (own.link === "lossy") return other.gateway !== "silent" || own.gateway === "silent";
   return other.gateway === "answers";

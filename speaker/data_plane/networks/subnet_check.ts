@@ -1,5 +1,11 @@
-import type { LinkResult } from "#core/cluster/mod.ts";
-import { judgeLink, Neighbour, neighbourRequest, readNeighbourFrame, unicastRequest } from "#core/l2/mod.ts";
+import {
+  judgeLink,
+  type LinkResult,
+  Neighbour,
+  neighbourRequest,
+  readNeighbourFrame,
+  unicastRequest,
+} from "#core/l2/mod.ts";
 import { type CardLoad, type CardLoads, isSimilarRate } from "#core/load/mod.ts";
 import {
   formatAddress,

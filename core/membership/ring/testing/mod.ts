@@ -42,7 +42,7 @@ export class TestRing {
   gateway: GatewayAnswer = "confirms";
   /** The digest of node1's last heartbeat. The others repeat it, and so agree with node1. */
   digest = 0;
-  #sequence = 0;
+  readonly #sequences = new Map<string, number>();
   readonly #beats = new Map<string, number>();
 
   /** Creates a node that has just started, and has heard from nobody. */
@@ -85,7 +85,9 @@ export class TestRing {
   }
 
   receive(node: string, message: RingMessage, header: Partial<Datagram> = {}): void {
-    const datagram = { node, boot: bootOf(node), receiverBoot: 1, sequence: ++this.#sequence, message };
+    const sequence = (this.#sequences.get(node) ?? 0) + 1;
+    this.#sequences.set(node, sequence);
+    const datagram = { node, boot: bootOf(node), receiverBoot: 1, sequence, message };
     this.do(this.ring.receive({ ...datagram, ...header }, this.now));
   }
 

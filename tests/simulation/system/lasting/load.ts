@@ -100,13 +100,13 @@ export class SimulatedLoad implements AsyncDisposable {
 
     const owner = this.traffic.ownerOf(entry.host, service, flow, this.#owners[flow]);
     this.#owners[flow] = owner;
-    const own = owner.cardIn(entry.plug.subnet);
+    const own = owner.cardIn(entry.plug.subnet) ?? entry;
     if (direction === "out") return [{ card: own, direction: "sent", isCounted: true }];
     // The rules of `serve-from` forward a packet before it is counted.
     const passages: Passage[] = [
       { card: entry, direction: "received", isCounted: own === entry || !service.isServedFromAll },
     ];
-    if (own !== entry)
+    if (own !== entry && this.lan.connects(entry, own))
       passages.push(
         { card: entry, direction: "sent" },
         { card: own, direction: "received", isCounted: true },
