@@ -20,7 +20,7 @@ import { isEqual } from "#core/equal/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 
-/** The old node must recover within this time. The network check needs about 25 s to find a lossy link free of loss. */
+/** The old node must recover within this time. A verdict of packet loss lasts for at least 40 s. */
 const recoveryMs = 60_000;
 /** How long it is remembered that a fault has come and gone with the addresses. */
 const rememberedMs = 600_000;

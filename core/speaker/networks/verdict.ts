@@ -16,6 +16,8 @@ import type { SteadyMs } from "#core/time/mod.ts";
 /** A fault that returns within this time doubles the time for which the node must work before it gets its addresses back. */
 const relapseWithinMs = 600_000;
 const holdMs = { second: 5_000, longest: 320_000 };
+/** The next node finds loss within this time. If the addresses came back sooner, nobody would learn that the loss follows them. */
+const lossLastsMs = 40_000;
 /** A card that is still busy must work for this long before its quiet addresses return, because TCP's losses come and go. */
 const busyHoldMs = 60_000;
 
@@ -47,6 +49,8 @@ export class NetworkVerdict {
   #pending: { readonly kind: string; readonly since: SteadyMs } | undefined;
   #holdMs = 0;
   #recoveredAt: SteadyMs = -Infinity;
+  /** The present fault does not end before this time. */
+  #lastsUntil: SteadyMs = -Infinity;
 
   judge(evidence: Evidence, now: SteadyMs): void {
     this.hasWorked ||= evidence.own.link === "works";
@@ -60,7 +64,10 @@ export class NetworkVerdict {
     // Heavy loss looks like another fault now and then, which must not restart the wait.
     const kind = Object.keys(next).join();
     if (this.#pending?.kind !== kind) this.#pending = { kind, since: now };
-    const dueAt = this.#pending.since + this.#waitFor(next, evidence);
+    const dueAt = Math.max(
+      this.#pending.since + this.#waitFor(next, evidence),
+      next.fault ? -Infinity : this.#lastsUntil,
+    );
     if (now < dueAt) this.changesAt = dueAt;
     else this.#adopt(next, now);
   }
@@ -106,6 +113,7 @@ export class NetworkVerdict {
       const doubledMs = Math.min(holdMs.longest, Math.max(holdMs.second, 2 * this.#holdMs));
       this.#holdMs = now < this.#recoveredAt + relapseWithinMs ? doubledMs : 0;
     }
+    this.#lastsUntil = next.fault === "packet-loss" ? now + lossLastsMs : -Infinity;
     this.finding = next;
     this.#pending = undefined;
   }

@@ -31,7 +31,9 @@ test.each(faults)(
     const pass = node();
     expect(pass(4, result, works)).toEqual({});
     expect(pass(1, result, works)).toEqual({ fault });
-    expect(pass(0, works, works)).toEqual({});
+    // After loss, the addresses stay away until the next node would have found the same loss.
+    if (fault === "packet-loss") expect(pass(39, works, works)).toEqual({ fault });
+    expect(pass(fault === "packet-loss" ? 1 : 0, works, works)).toEqual({});
   },
 );
 
@@ -82,4 +84,35 @@ test("a subnet without a known gateway follows the gateway of the card's other s
   const result = { link: "works", gateway: "none" };
   expect(pass(0, result, result, ["no-gateway"])).toEqual({ fault: "no-gateway" });
   expect(pass(0, result, result)).toEqual({});
+});
+
+const busy = { isUnderLoad: true, load: { receivedBitsPerSecond: 1e8, sentBitsPerSecond: 0 } };
+
+test("loss on a busy card is no fault, with or without another node that does better", () => {
+  for (const other of [works, lossy])
+    expect(node()(5, { ...lossy, ...busy }, other)).toEqual({ loadFault: "packet-loss" });
+  expect(node()(5, { ...noGateway, ...busy }, works)).toEqual({ loadFault: "no-gateway" });
+});
+
+test("a busy card that reaches nobody has a fault", () => {
+  expect(node()(5, { ...cutOff, ...busy }, works)).toEqual({ fault: "unreachable" });
+});
+
+test("a lossy card keeps its fault when traffic comes", () => {
+  const pass = node();
+  pass(5, lossy, works);
+  expect(pass(60, { ...lossy, ...busy }, works)).toEqual({ fault: "packet-loss" });
+});
+
+test("an overload ends with the load, or after a minute without loss", () => {
+  const [ended, lighter] = [node(), node()];
+  for (const pass of [ended, lighter]) pass(5, { ...lossy, ...busy }, works);
+  expect(ended(0, works, works)).toEqual({});
+  expect(lighter(59, { ...works, ...busy }, works)).toEqual({ loadFault: "packet-loss" });
+  expect(lighter(1, { ...works, ...busy }, works)).toEqual({});
+});
+
+test("two nodes without a gateway do not blame each other because their results differ by chance", () => {
+  const other = { link: "lossy", gateway: "none" };
+  expect(node()(60, { link: "unreachable", gateway: "none" }, other).fault).toBeUndefined();
 });
