@@ -197,3 +197,54 @@ test("an interface with a longer name than Linux allows is left out", () => {
     isTruncated: true,
   });
 });
+
+describe("the facts about load", () => {
+  const networks = [
+    {
+      subnet: "192.168.1.0/24",
+      interface: "eth0",
+      link: "lossy",
+      gateway: "answers",
+      loadFault: "packet-loss",
+    },
+  ];
+  const takeovers = [
+    { from: "node2", kind: "network", scope: "fd00:1::/64" },
+    { from: "node2", kind: "node-check" },
+    { from: "node3", kind: "address-check", scope: "192.168.1.200" },
+  ];
+
+  test.each([[[]], [["192.168.1.200", "fd00:1::200"]]])(
+    "come back as they went, with the busy addresses %p",
+    (busyAddresses) => {
+      const one = { ...facts, networks, busyAddresses, takeovers };
+      expect(decodeSpeakerFacts(encodeSpeakerFacts(one))).toEqual(one);
+    },
+  );
+
+  test("list no busy address unless all fit, so that none counts as quiet", () => {
+    const busyAddresses = Array.from({ length: 27 }, (_, at) => `192.168.1.${at}`);
+    const listed = (all: string[]) =>
+      decodeSpeakerFacts(encodeSpeakerFacts({ ...facts, busyAddresses: all })).busyAddresses;
+    expect([listed(busyAddresses), listed(busyAddresses.slice(1))]).toEqual([
+      undefined,
+      busyAddresses.slice(1),
+    ]);
+  });
+
+  test("fit beside the longest other lists", () => {
+    const many = (item: unknown) => Array(100).fill(item);
+    const one = {
+      ...facts,
+      standsInFor: "n".repeat(253),
+      sessions: many({ peer: "p", router: 1, families: [] }),
+      networks: many(networks[0]),
+      busyAddresses: many("192.168.1.200").slice(0, 26),
+      takeovers: many(takeovers[1]),
+    };
+    expect(decodeSpeakerFacts(encodeSpeakerFacts(one))).toMatchObject({
+      standsInFor: one.standsInFor,
+      busyAddresses: one.busyAddresses,
+    });
+  });
+});

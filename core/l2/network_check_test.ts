@@ -45,3 +45,27 @@ test.each([
   const neighbours = [neighbour(good), ...histories.map((history) => neighbour(history, true))];
   expect(judgeLink(neighbours, { link: "works", gateway: "answers" })).toEqual({ link: "works", gateway });
 });
+
+/** A neighbour that was asked while the card was busy, and then while it was quiet. */
+function underLoad(busy: string, quiet = ""): Neighbour {
+  const made = new Neighbour(false);
+  for (const [at, outcome] of [...busy, ...quiet].entries()) {
+    made.asked(at < busy.length);
+    if (outcome === "+") made.answered();
+  }
+  return made;
+}
+
+test("a flooded link is lossy, and is unreachable only if no request is answered", () => {
+  const resultOf = (history: string, link: string) => judgeLink([underLoad(history)], { link }, true).link;
+  expect(resultOf("---+-------+---+--------", "works")).toBe("lossy");
+  expect(resultOf("-".repeat(32), "lossy")).toBe("unreachable");
+  expect(resultOf("+++++--------", "unreachable")).toBe("unreachable");
+});
+
+test("losses belong to a load that has ended, until most of them have happened without it", () => {
+  const isUnderLoad = (quiet: string) => judgeLink([underLoad(lossy, quiet)], { link: "lossy" }).isUnderLoad;
+  expect(isUnderLoad("+".repeat(20))).toBe(true);
+  expect(isUnderLoad("++-+++")).toBe(true);
+  expect(isUnderLoad("++-".repeat(6))).toBeUndefined();
+});

@@ -12,7 +12,16 @@ const traffics = {
   flood: { protocol: "udp", timesLinkRate: 10 },
 } as const;
 
-export const loadRoundNames = ["load", "load-and-fault", "load-and-drain", "load-and-update"] as const;
+/** A link of this rate fills before the product calls its card busy. */
+const slowLinkBitsPerSecond = 3_000_000;
+
+export const loadRoundNames = [
+  "load",
+  "load-and-fault",
+  "load-and-drain",
+  "load-and-update",
+  "slow-links",
+] as const;
 
 export interface LoadRound {
   readonly name: (typeof loadRoundNames)[number];
@@ -26,6 +35,21 @@ export interface LoadRound {
 export function drawLoadRound(shape: Shape, seed: number, number: number, names = loadRoundNames): LoadRound {
   const dice = diceFor("load", seed, number);
   const name = dice.pick(names);
+  if (name === "slow-links") {
+    const service = dice.pick(
+      servicesOf(shape).filter(({ policy, isServedFromAll }) => policy === "Local" && !isServedFromAll),
+    );
+    return {
+      name,
+      load: {
+        service,
+        ...traffics.stream,
+        direction: "in",
+        links: 1,
+        linkBitsPerSecond: slowLinkBitsPerSecond,
+      },
+    };
+  }
   // A new speaker needs TCP to reach the API server, so an update stops at a flooded node.
   const isPossible = ({ timesLinkRate }: Load): boolean =>
     name !== "load-and-update" || timesLinkRate !== traffics.flood.timesLinkRate;
@@ -65,5 +89,6 @@ export function describeLoadRound({ name, load, fault, node }: LoadRound): strin
   if (fault)
     return `${traffic}, and ${[fault.name, fault.nodes, fault.card?.name].filter(Boolean).join(" ")}`;
   if (name === "load-and-drain") return `${traffic}, and a drain of ${node}`;
+  if (name === "slow-links") return `${traffic}, on slow links`;
   return name === "load-and-update" ? `${traffic}, and an update` : traffic;
 }

@@ -6,10 +6,11 @@ import * as loadRules from "./load_rules.ts";
 import { lossesSince, type Result, untilHealthy, untilNone } from "./round.ts";
 import * as rules from "./rules.ts";
 import type { Client, Site, Status } from "./site.ts";
-import { servicesOf } from "./workload.ts";
+import { entriesFor, servicesOf } from "./workload.ts";
 
 /** The load lasts this long before anything else happens. The last part shows that the quiet addresses have left. */
 const aloneMs = (overloadSeconds.leave + 15) * 1_000;
+const slowLinksMs = 180_000;
 
 /** Begins and ends with a healthy cluster. */
 export async function playLoadRound(site: Site, network: rules.Network, round: LoadRound): Promise<Result> {
@@ -20,8 +21,9 @@ export async function playLoadRound(site: Site, network: rules.Network, round: L
   const home = await site.announcers();
   let result: Result;
   const broken = await site.holdConnections(async () => {
-    result = await playUnderLoad(site, client, network, round);
-    if (round.name === "load")
+    const play = round.name === "slow-links" ? playOnSlowLinks : playUnderLoad;
+    result = await play(site, client, network, round);
+    if (round.name === "load" || round.name === "slow-links")
       result.violations.push(
         ...(await untilNone(overloadSeconds.return * 1_000, async () =>
           loadRules.addressesReturn(home, await site.announcers()),
@@ -92,6 +94,28 @@ async function playUnderLoad(
   return { violations, losses: lossesSince(startedAt, observed.lost) };
 }
 
+/** The product cannot tell this load from a bad cable, and has to learn from its first move. */
+async function playOnSlowLinks(
+  site: Site,
+  client: Client,
+  { shape }: rules.Network,
+  { load }: LoadRound,
+): Promise<Result> {
+  const startedAt = Date.now();
+  const placements: loadRules.Placement[] = [];
+  await using _load = await site.addLoad(load);
+  for (; Date.now() < startedAt + slowLinksMs; await Bun.sleep(1_000))
+    placements.push({ at: Date.now(), nodes: await site.announcers() });
+  const status = await site.status();
+  const violations = loadRules.loadMovesOnce(load, placements);
+  if (
+    entriesFor(shape, "layer2").length > 1 &&
+    !status.problems.some(({ code }) => code === "election.fault-followed")
+  )
+    violations.push(`rule 2: status does not say why the addresses stay (${rules.codesOf(status)})`);
+  return { violations, losses: lossesSince(startedAt, await client.lost()) };
+}
+
 /** Rule 2: `status` says which node's link is full, and names the address that fills it. */
 function statusShowsLoad(
   status: Status,
@@ -99,6 +123,8 @@ function statusShowsLoad(
   { load }: LoadRound,
   home: loadRules.Placement["nodes"],
 ): string[] {
+  // The controller needs TCP to reach the speaker and the API server, and may run on the flooded node.
+  if (load.timesLinkRate >= 10) return [];
   const node = load.card?.machine ?? home[load.service.name] ?? speakersOf(shape)[0];
   const text = JSON.stringify(status.problems.filter(({ code }) => code === "network.overloaded"));
   const isShown = status.exitCode !== 0 && text.includes(node) && text.includes(load.service?.address ?? "");

@@ -3,6 +3,7 @@ import { overloadSeconds } from "#tools/promises.ts";
 import { cardsOf, speakersOf } from "../network/shapes.ts";
 import type { LoadRound } from "./load.ts";
 import { type Lost, type Network, promisedSeconds } from "./rules.ts";
+import type { Load } from "./site.ts";
 import { entriesFor, servicesOf, type WatchedService } from "./workload.ts";
 
 /** The node that has received the requests for each layer 2 Service at one time. */
@@ -23,14 +24,25 @@ const slackMs = 2_000;
 
 /** Rule 5: the address that carries the load moves only if a fault or the admin makes it. */
 export function loadStays({ load }: LoadRound, { placements, changes }: Observed): string[] {
-  const visits = placements
-    .map(({ at, nodes }) => ({ at, node: nodes[load.service?.name] }))
-    .filter(({ node }) => node !== undefined)
-    .filter(({ node }, index, all) => node !== all[index - 1]?.node);
+  const visits = visitsOf(load, placements);
   const isEarly = visits[1]?.at < (changes[0] ?? Infinity);
   // A restarted speaker hands its addresses over, and takes them back.
   if (!isEarly && visits.length - 1 <= 2 * changes.length) return [];
   return [`rule 5: the load has moved from ${visits.map(({ node }) => node).join(" to ")}`];
+}
+
+/** Rule 5: a fault that follows its address moves it only once. */
+export function loadMovesOnce(load: Load, placements: readonly Placement[]): string[] {
+  const nodes = visitsOf(load, placements).map(({ node }) => node);
+  return nodes.length > 2 ? [`rule 5: the load has moved from ${nodes.join(" to ")}`] : [];
+}
+
+/** The nodes that have announced the loaded address one after the other, each with the time of its arrival. */
+function visitsOf(load: Load, placements: readonly Placement[]): { at: number; node: string }[] {
+  return placements
+    .map(({ at, nodes }) => ({ at, node: nodes[load.service?.name] }))
+    .filter(({ node }) => node !== undefined)
+    .filter(({ node }, index, all) => node !== all[index - 1]?.node);
 }
 
 /** Rule 5: a Service whose requests do not cross a full link loses none, and a quiet one leaves such a link in time. */

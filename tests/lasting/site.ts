@@ -37,6 +37,8 @@ export interface Load {
   readonly timesLinkRate?: number;
   /** The number of links among which the router divides the traffic. */
   readonly links: number;
+  /** The rate of the links, if it is not the usual one. */
+  readonly linkBitsPerSecond?: number;
 }
 
 /** What an admin does to a node. Each step resolves when the admin's command would. */

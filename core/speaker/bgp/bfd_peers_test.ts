@@ -211,3 +211,22 @@ describe("wantedSessions()", () => {
     expect(sessions.map(({ peers }) => peers)).toEqual([["tor", "tor2"], ["tor3"]]);
   });
 });
+
+describe("a full link", () => {
+  function sessionWith(values: object) {
+    const part = new LonePart("bfd", {});
+    part.tick({ peers: [peer], config: { bfdProfiles: [profile], pools: [] }, ...values });
+    return part.actions.at(-1).sessions[0];
+  }
+
+  test("makes the router wait for 6 s if it loses what the node sends", () => {
+    expect(sessionWith({}).detectMultiplier).toBe(4);
+    expect(sessionWith({ isSendingOverloaded: true }).detectMultiplier).toBe(100);
+  });
+
+  test("does not prolong the session with a router to which the node sends traffic", () => {
+    const config = { bfdProfiles: [profile], pools: [{ policy: { returnVia: "peer" } }] };
+    const sessions = [{}, { peers: [{ ...peer, routeImport: {} }] }, { config }].map(sessionWith);
+    expect(sessions.map(({ outlastsFullLink }) => outlastsFullLink)).toEqual([true, false, false]);
+  });
+});

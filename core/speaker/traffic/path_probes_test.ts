@@ -213,3 +213,14 @@ test.each([
   own.tick({ nodeFacts: own.nodes });
   expect(own.open).toBe(open);
 });
+
+test("lost probes do not block the path to a node that loses packets anyway", () => {
+  const own = new Node1(3, { takeoverDelayMs: "auto" });
+  own.wait(5_000);
+  own.drops = () => true;
+  own.tick({
+    nodeFacts: [node(1), node(2, { networks: [{ subnet: "10.0.0.0/16", link: "lossy" }] }), node(3)],
+  });
+  own.wait(60_000);
+  expect(own.blocked).toEqual([`${ipOf(3)}/32`]);
+});

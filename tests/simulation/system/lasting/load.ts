@@ -41,6 +41,10 @@ export class SimulatedLoad implements AsyncDisposable {
     for (const card of this.lan.cards.values()) card.passing = { received: 1, sent: 1 };
   }
 
+  get #linkRate(): number {
+    return this.load.linkBitsPerSecond ?? linkBitsPerSecond;
+  }
+
   #step(): void {
     const flows = Array.from({ length: flowCount }, (_, flow) => this.#passagesOf(flow));
     // What a card loses does not reach the next one, so the shares are found once for each card on the longest way.
@@ -59,7 +63,7 @@ export class SimulatedLoad implements AsyncDisposable {
     for (const { card, direction, offeredBits } of this.#follow(flows))
       offered.getOrInsert(card, { received: 0, sent: 0 })[direction] += offeredBits;
     const least = this.load.protocol === "tcp" ? 1 / tcpTimesLinkRate : 0;
-    const shareOf = (bits = 0): number => Math.min(1, Math.max(least, linkBitsPerSecond / bits));
+    const shareOf = (bits = 0): number => Math.min(1, Math.max(least, this.#linkRate / bits));
     for (const card of this.lan.cards.values())
       card.passing = {
         received: shareOf(offered.get(card)?.received),
@@ -71,7 +75,7 @@ export class SimulatedLoad implements AsyncDisposable {
   *#follow(flows: readonly Passage[][]): Generator<Passage & { offeredBits: number; passedBits: number }> {
     const { timesLinkRate = tcpTimesLinkRate, links } = this.load;
     for (const passages of flows) {
-      let offeredBits = (timesLinkRate * links * linkBitsPerSecond) / flowCount;
+      let offeredBits = (timesLinkRate * links * this.#linkRate) / flowCount;
       for (const { card, direction, isCounted } of passages) {
         const passedBits = offeredBits * card.passing[direction];
         yield { card, direction, isCounted, offeredBits, passedBits };
