@@ -77,9 +77,11 @@ export class NetworkVerdict {
     if (own.link === "untested" && loadFault && own.load) return { loadFault };
     if (own.link === "untested") return fault && (others.length > 0 || !hasAddress) ? { fault } : {};
     const found = faultIn(own, hasAddress);
+    // Without a gateway, the only neighbour may be the one that loses packets.
+    if (found === "packet-loss" && own.gateway === "none" && isCardWorking && !isOutdone(own, others))
+      return {};
     if (own.isUnderLoad && hasAddress && (!fault || found !== fault)) {
-      // Without a gateway, the only neighbour may be the one that is overloaded.
-      if (found === "packet-loss") return own.gateway === "none" && isCardWorking ? {} : { loadFault: found };
+      if (found === "packet-loss") return { loadFault: found };
       if (loadFault && own.link === "doubtful") return { loadFault };
       if (found === "no-gateway" && isOutdone(own, others)) return { loadFault: found };
     }
