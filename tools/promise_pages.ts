@@ -5,6 +5,7 @@ import {
   type FaultPromise,
   faultPromises,
   fullNodeSeconds,
+  overloadPromises,
   quietSeconds,
   reportedSeconds,
   stepPromises,
@@ -21,6 +22,7 @@ const words = {
   en: {
     faults: ["Fault", "Layer 2", "BGP", "The node's Pods", "Writes stop"],
     steps: ["Step", "Connections that break"],
+    load: ["While a link is full", "Promise"],
     fullNodes: "Any outage above happens on [full nodes](#full-nodes).",
     seconds: " s",
     detections: " × detection",
@@ -36,6 +38,7 @@ const words = {
   ko: {
     faults: ["장애", "레이어 2", "BGP", "노드의 파드", "쓰기 중단"],
     steps: ["작업", "끊어지는 연결"],
+    load: ["링크가 포화된 동안", "약속"],
     fullNodes: "위의 중단이 [CPU가 가득 찬 노드](#cpu가-가득-찬-노드)에서 일어납니다.",
     seconds: "초",
     detections: " × 감지 시간",
@@ -57,7 +60,9 @@ export function withPromises(page: string, language: Language): string {
   const extra = (work: keyof typeof fullNodeSeconds): string => `+ ${fullNodeSeconds[work]}${own.seconds}`;
   faults.push([own.fullNodes, extra("announcement"), extra("announcement"), extra("rules"), ""]);
   const steps = Object.values(stepPromises).map(({ step, breaks }) => [step[language], own[breaks]]);
+  const load = overloadPromises.map(({ what, promise }) => [what[language], promise[language]]);
   return page
+    .replace(between("load"), `\n${table(own.load, load)}\n\n`)
     .replace(between("faults"), `\n${table(own.faults, faults)}\n\n${own.times}\n\n`)
     .replace(between("steps"), `\n${table(own.steps, steps)}\n\n`);
 }

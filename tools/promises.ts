@@ -111,6 +111,35 @@ export const fullNodeSeconds = { announcement: 4, rules: 12 } as const;
  */
 export const overloadSeconds = { leave: 60, return: 60, failover: 6 } as const;
 
+/** What happens while a link is full. tests/lasting/load_rules.ts checks each row. */
+export const overloadPromises: readonly { readonly what: Translated; readonly promise: Translated }[] = [
+  {
+    what: { en: "The address that carries the load", ko: "부하를 받는 주소" },
+    promise: {
+      en: "It stays on its node, and loses requests.",
+      ko: "그 노드에 남으며 요청 일부가 실패합니다.",
+    },
+  },
+  {
+    what: { en: "A `Local` Service on another node", ko: "다른 노드의 `Local` 서비스" },
+    promise: { en: "It loses no request.", ko: "실패하는 요청이 없습니다." },
+  },
+  {
+    what: { en: "A quiet `Local` Service on the same node", ko: "같은 노드의 한산한 `Local` 서비스" },
+    promise: {
+      en: `It leaves within ${overloadSeconds.leave} s, and returns within ${overloadSeconds.return} s after the load. No connection is reset.`,
+      ko: `${overloadSeconds.leave}초 안에 떠나고, 부하가 끝난 뒤 ${overloadSeconds.return}초 안에 돌아옵니다. 리셋되는 연결은 없습니다.`,
+    },
+  },
+  {
+    what: { en: "A fault of the overloaded node itself", ko: "과부하가 걸린 노드 자체의 장애" },
+    promise: {
+      en: `The failover takes up to ${overloadSeconds.failover} s longer.`,
+      ko: `장애 조치가 최대 ${overloadSeconds.failover}초 더 걸립니다.`,
+    },
+  },
+];
+
 /** Planned work fails no request if an evicted Pod keeps serving for this many seconds. */
 export const servingSeconds = { idle: 5, full: 25 } as const;
 

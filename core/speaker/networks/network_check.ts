@@ -102,7 +102,14 @@ class NetworkCheck {
       const state = this.#judge(attachment, others, view);
       states.push(state);
       loaded.push(...loadedNetworkOf(state, this.#results.get(state.subnet) ?? untested, others));
-      plans.push(planFor(attachment, state, others, restIntervalOf(this.#attachments)));
+      plans.push(
+        planFor(
+          attachment,
+          state,
+          others,
+          restIntervalOf(this.#attachments.filter(({ isOnlyForBgp }) => !isOnlyForBgp)),
+        ),
+      );
     }
     this.#loaded = loaded;
     this.#decideAt = Math.min(...this.#verdicts.values().map(({ changesAt }) => changesAt));
@@ -127,7 +134,9 @@ class NetworkCheck {
       : (this.#results.get(subnet) ?? untested);
     const verdict = this.#verdicts.getOrInsertComputed(subnet, () => new NetworkVerdict());
     const slowestMs = Math.max(
-      ...others.map(({ node }) => restIntervalOf(node.facts?.networks)),
+      ...others.map(({ node }) =>
+        restIntervalOf(node.facts?.networks?.filter(({ link }) => link !== "untested")),
+      ),
       restEveryMs.usual,
     );
     const noticeMs = noticedAfterRequests * slowestMs;
