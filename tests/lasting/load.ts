@@ -50,9 +50,7 @@ export function drawLoadRound(shape: Shape, seed: number, number: number, names 
       },
     };
   }
-  // A new speaker needs TCP to reach the API server, so an update stops at a flooded node.
-  const isPossible = ({ timesLinkRate }: Load): boolean =>
-    name !== "load-and-update" || timesLinkRate !== traffics.flood.timesLinkRate;
+  const isPossible = (load: Load): boolean => name !== "load-and-update" || allowsRestart(load);
   const load = dice.pick(dice.pick(loadsByDestination(shape)).filter(isPossible));
   const node = dice.pick(targetsOf(shape));
   if (name === "load-and-drain") return { name, load, node };
@@ -60,9 +58,14 @@ export function drawLoadRound(shape: Shape, seed: number, number: number, names 
   const card = dice.pick(cardsOf(shape, node));
   const faults = Object.entries(faultKinds).flatMap(([name, kind]) => {
     const fault = kind(shape, card);
-    return fault ? { name, ...fault } : [];
+    return fault && (name !== "main-thread" || allowsRestart(load)) ? { name, ...fault } : [];
   });
   return { name, load, fault: dice.pick(faults) };
+}
+
+/** On a flooded link, a new speaker reaches neither the API server nor the ring reliably, as docs/overload.md says. */
+function allowsRestart({ timesLinkRate }: Load): boolean {
+  return timesLinkRate !== traffics.flood.timesLinkRate;
 }
 
 /** The possible loads on each Service, and on the first node's own address. */

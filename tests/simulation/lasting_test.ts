@@ -15,6 +15,9 @@ async function expectPassed(flags: string): Promise<void> {
 test("an address leaves a node whose second card has lost its VLAN", () =>
   expectPassed("--shape second-card --only no-vlan"));
 
+test("a stream that fills a link moves only the quiet addresses", () =>
+  expectPassed("--shape flat --load load --seed 9"));
+
 if (isAll)
   describe("the longer rounds", () => {
     test.each(["no-carrier", "cannot-receive", "no-gateway", "packet-loss"])(
@@ -40,6 +43,14 @@ if (isAll)
     test.each(["gateway", "switch", "cables"])("nothing moves when all nodes lose their %s", (part) =>
       expectPassed(`--shape second-card --shared ${part}`),
     );
+
+    test.each(["load", "load-and-fault", "load-and-drain", "load-and-update", "slow-links"])(
+      "the rounds %s keep their rules in every shape",
+      (name) => expectPassed(`--load ${name}`),
+    );
+
+    test("a flooded node stays in the ring after memberlist has lost it", () =>
+      expectPassed("--shape flat two-nodes --load load --seed 6"));
 
     test("a reboot fails no request in any shape", () => expectPassed("--only reboot"));
 
