@@ -2,6 +2,8 @@
 import { Option } from "commander";
 import { ClusterSite } from "../cluster/lasting/site.ts";
 import { describeRound, drawRound, drawRouter, type Round, roundNames } from "../lasting/draw.ts";
+import { describeLoadRound, drawLoadRound, type LoadRound, loadRoundNames } from "../lasting/load.ts";
+import { playLoadRound } from "../lasting/load_round.ts";
 import { playRound, type Result } from "../lasting/round.ts";
 import { type ShapeName, shapes } from "../network/shapes.ts";
 import { cleanUpOnSignal } from "./ending.ts";
@@ -13,16 +15,26 @@ const command = seriesCommand("lasting")
   .addOption(new Option("--shape <name>", "the network").choices(Object.keys(shapes)).default("flat"))
   .addOption(new Option("--only <names...>", "draws only these kinds of rounds").choices(roundNames))
   .option("--full-nodes", "lets the Pods use all the CPU time in every round, and not only in a quarter")
+  .addOption(
+    new Option("--load [names...]", "draws rounds with load instead, or only these")
+      .choices(loadRoundNames)
+      .conflicts(["only", "fullNodes"]),
+  )
   .parse();
-const options = command.opts<SeriesOptions & { shape: ShapeName; only?: string[]; fullNodes?: true }>();
+const options = command.opts<
+  SeriesOptions & { shape: ShapeName; only?: string[]; fullNodes?: true; load?: true | LoadRound["name"][] }
+>();
 
 const { seed, only, beside } = options;
+const hasLoad = options.load !== undefined;
+const loadNames = options.load === true ? undefined : options.load;
+const [describe, playDrawn] = hasLoad ? [describeLoadRound, playLoadRound] : [describeRound, playRound];
 const shape = shapes[options.shape];
 if (!drawRound(shape, seed, options.from, only))
   command.error(`The shape "${options.shape}" cannot have the round "${only}".`);
 // MetalLB's native mode has neither BFD nor graceful restart.
 const router = {
-  ...drawRouter(seed),
+  ...drawRouter(seed, hasLoad),
   ...(beside.length > 0 && { hasBfd: false, hasGracefulRestart: false }),
 };
 const network = { shape, router };
@@ -30,9 +42,10 @@ const flags = [
   `--shape ${options.shape}`,
   ...(only ? ["--only", ...only] : []),
   ...(options.fullNodes ? ["--full-nodes"] : []),
+  ...(hasLoad ? ["--load", ...(loadNames ?? [])] : []),
   ...beside.map(({ manifest }) => `--beside ${manifest}`),
 ];
-const series = new Series("lasting", options.shape, flags, options);
+const series = new Series("lasting", hasLoad ? `${options.shape}-load` : options.shape, flags, options);
 console.log(`Router: ${JSON.stringify(router)}`);
 
 // The clusters end with this process, and an orderly exit also removes the images.
@@ -40,14 +53,16 @@ cleanUpOnSignal(() => {});
 const { recommended } = await ownPrograms();
 const programs = [recommended, ...beside];
 const sites = await Promise.all(
-  programs.map((program) => ClusterSite.start(program, network, programs.length)),
+  programs.map((program) => ClusterSite.start(program, network, programs.length, hasLoad)),
 );
 let failedRounds = 0;
 const failedRequests = new Map<string, number>();
 for (const number of series.rounds) {
-  const round = drawRound(shape, seed, number, only);
+  const round = hasLoad
+    ? drawLoadRound(shape, seed, number, loadNames)
+    : drawRound(shape, seed, number, only);
   round.hasFullNodes ||= options.fullNodes;
-  console.log(`\nRound ${number}: ${describeRound(round)}`);
+  console.log(`\nRound ${number}: ${describe(round)}`);
   const [ownViolations] = await inTurns(sites, (site) => play(site, number, round));
   if (ownViolations.length > 0) failedRounds++;
 }
@@ -57,7 +72,7 @@ for (const { installed } of sites) await installed.cluster.remove();
 process.exit(failedRounds > 0 ? 1 : 0);
 
 /** Returns the violations. */
-async function play(site: ClusterSite, number: number, round: Round): Promise<string[]> {
+async function play(site: ClusterSite, number: number, round: Round | LoadRound): Promise<string[]> {
   const { installed } = site;
   const startedAt = Date.now();
   const { losses, violations: all } = await tryRound(site, round);
@@ -69,15 +84,15 @@ async function play(site: ClusterSite, number: number, round: Round): Promise<st
     console.log(`  ${installed.name}: ${requests} failed requests to ${service}${last}`);
   }
   const statuses = site.statuses.filter(({ at }) => at >= startedAt);
-  series.record(installed, number, { what: describeRound(round), startedAt, losses, violations }, statuses);
+  series.record(installed, number, { what: describe(round), startedAt, losses, violations }, statuses);
   return violations;
 }
 
-async function tryRound(site: ClusterSite, round: Round): Promise<Result> {
+async function tryRound(site: ClusterSite, round: Round | LoadRound): Promise<Result> {
   try {
     // The workload's Pod may still be starting on a node that the last round has switched off.
     await site.installed.recover();
-    return await playRound(site, network, round);
+    return await playDrawn(site, network, round);
   } catch (error) {
     return { losses: {}, violations: [`the round ended early: ${error}`] };
   }

@@ -66,6 +66,7 @@ export function objectsOf(
   shape: Shape,
   router: RouterTraits,
   asns: { myASN: number; peerASN: number },
+  morePorts: readonly object[] = [],
 ): object[] {
   const { poolSubnet } = shape;
   const [first, last, gateway] = [poolHosts.first, poolHosts.last, 1].map((host) =>
@@ -94,11 +95,14 @@ export function objectsOf(
     configObject("BGPAdvertisement", "routed", { ipAddressPools: ["routed"] }),
     ...(router.hasBfd ? [configObject("BFDProfile", "usual", {})] : []),
     ...racksOf(shape).map(peerOf),
-    ...servicesOf(shape).map(serviceObject),
+    ...servicesOf(shape).map((service) => serviceObject(service, morePorts)),
   ];
 }
 
-export function serviceObject({ name, address, policy, isServedFromAll }: WatchedService): object {
+export function serviceObject(
+  { name, address, policy, isServedFromAll }: WatchedService,
+  morePorts: readonly object[] = [],
+): object {
   const annotations = {
     "metallb.io/loadBalancerIPs": address,
     ...(isServedFromAll && { "metallb.io/serve-from": "all-nodes" }),
@@ -112,7 +116,7 @@ export function serviceObject({ name, address, policy, isServedFromAll }: Watche
       ipFamilies: [address.includes(":") ? "IPv6" : "IPv4"],
       externalTrafficPolicy: policy,
       selector: { app: "web" },
-      ports: [{ name: "http", port: 80 }],
+      ports: [{ name: "http", port: 80 }, ...morePorts],
     },
   };
 }

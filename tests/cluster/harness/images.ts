@@ -7,6 +7,7 @@ import { must, run } from "../../support/run.ts";
 export const pauseImage = "localhost/pause:1";
 /** The name in `docs/examples`. */
 export const webImage = "nginx:1.27-alpine";
+export const webCommand = ["/usr/sbin/nginx", "-c", "/nginx.conf"];
 /** The name in `docs/egress.md`. */
 export const shellImage = "busybox:1.37";
 
@@ -22,7 +23,7 @@ http {
 /** Writes `base.tar`. */
 export async function writeBaseImages(directory: string): Promise<void> {
   const root = join(directory, "base.tar.work/root");
-  const [sleep, nginx] = ["/bin/sleep", "/usr/sbin/nginx"];
+  const [sleep, nginx] = ["/bin/sleep", webCommand[0]];
   cpSync(find("busybox"), join(root, "bin/busybox"), { dereference: true });
   for (const applet of ["sh", "wget"]) symlinkSync("busybox", join(root, "bin", applet));
   for (const folder of ["etc", "var/lib/nginx"]) mkdirSync(join(root, folder), { recursive: true });
@@ -31,7 +32,7 @@ export async function writeBaseImages(directory: string): Promise<void> {
   writeFileSync(join(root, "nginx.conf"), nginxConfiguration);
   const commands = {
     [pauseImage]: [sleep, "infinity"],
-    [webImage]: [nginx, "-c", "/nginx.conf"],
+    [webImage]: webCommand,
     [shellImage]: ["sh"],
   };
   await writeImages(join(directory, "base.tar"), commands, [sleep, nginx], [process.execPath]);

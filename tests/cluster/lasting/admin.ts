@@ -20,6 +20,11 @@ export function adminOf(cluster: Cluster): Admin {
       await cluster.start(node);
       await untilReady(cluster, node, "component=speaker", bootedAt);
     },
+    async replaceSpeaker(node) {
+      const speaker = ["--selector=component=speaker", `--field-selector=spec.nodeName=${node}`];
+      await cluster.kubectl("-n", "metallb-system", "delete", "pods", ...speaker);
+      await untilReady(cluster, node, "component=speaker");
+    },
   };
 }
 

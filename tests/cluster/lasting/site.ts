@@ -10,6 +10,7 @@ import {
   type Admin,
   type Client,
   type Damage,
+  type Load,
   requestEveryMs,
   type Site,
   type Status,
@@ -24,6 +25,7 @@ import { drainable } from "../harness/objects.ts";
 import { Terminal } from "../harness/terminal.ts";
 import { adminOf } from "./admin.ts";
 import { inflict } from "./damage.ts";
+import { loadContainer, loadPorts, loadVolumes, startLoad } from "./load.ts";
 
 const connectionsPerService = 20;
 /**
@@ -31,6 +33,8 @@ const connectionsPerService = 20;
  * used would meet the limit "Reused source ports" of docs/internals/how_connections.md, which `bun run bench source_ports` measures.
  */
 const heldPorts = { first: 10_000, count: 20_000 };
+/** A connection that stalls on a full link is watched for longer, because its next retransmission may still get a reset. */
+const patienceMs = { usual: 10_000, resets: 90_000 };
 /** An evicted Pod keeps serving for as long as the manual advises. */
 const serveOn = `if [ -e /full ]; then sleep ${servingSeconds.full}; else sleep ${servingSeconds.idle}; fi`;
 const lifecycle = { preStop: { exec: { command: ["/bin/sh", "-c", serveOn] } } };
@@ -62,16 +66,23 @@ export class ClusterSite implements Site {
     this.admin = adminOf(this.#cluster);
   }
 
-  /** Starts one of `clusterCount` clusters, with the program and the workload. It ends with this process. */
+  /**
+   * Starts one of `clusterCount` clusters, with the program and the workload. It ends with this process. The Services have the ports
+   * for {@link addLoad} only with `hasLoad`, because a UDP port changes how soon the product sets a dead node's Pods NotReady.
+   */
   static async start(
     program: Program,
     { shape, router }: Network,
     clusterCount: number,
+    hasLoad: boolean,
   ): Promise<ClusterSite> {
     const resources = { requests: { cpu: `${workloadMillicores(clusterCount * nodesOf(shape).length)}m` } };
+    const container = { resources, lifecycle, ...(hasLoad && loadContainer) };
     const objects = [
-      ...objectsOf(shape, router, asns),
-      ...nodesOf(shape).map((node) => drainable(node, "web", { resources, lifecycle })),
+      ...objectsOf(shape, router, asns, hasLoad ? loadPorts : []),
+      ...nodesOf(shape).map((node) =>
+        drainable(node, "web", container, hasLoad ? { volumes: loadVolumes } : {}),
+      ),
     ];
     const addresses = servicesOf(shape).map(({ address }) => address);
     const installed = await Installed.start(program, objects, addresses, {
@@ -91,6 +102,10 @@ export class ClusterSite implements Site {
     return { [Symbol.asyncDispose]: () => Promise.all(ends.map((end) => end())) };
   }
 
+  addLoad(load: Load): Promise<AsyncDisposable> {
+    return startLoad(this.#cluster, load, (line) => console.log(`  ${this.installed.name}: ${line}`));
+  }
+
   async startClient(): Promise<Client> {
     const { addresses } = this.installed;
     const callers = await callersOf(this.#cluster, [
@@ -101,12 +116,13 @@ export class ClusterSite implements Site {
   }
 
   /** If the connections cannot be opened, as while the only node is off, all of them count as broken. */
-  async holdConnections(work: () => Promise<unknown>): Promise<Record<string, number>> {
+  async holdConnections(work: () => Promise<unknown>, counted?: "resets"): Promise<Record<string, number>> {
     const { addresses } = this.installed;
-    await using held = await this.#openConnections().catch(() => undefined);
+    await using held = await this.#openConnections(patienceMs[counted ?? "usual"]).catch(() => undefined);
     await work();
     const results = await held?.end();
-    return this.#byName(addresses.map((address) => results?.[address].cut ?? connectionsPerService));
+    const broken = counted === "resets" ? "closed" : "cut";
+    return this.#byName(addresses.map((address) => results?.[address][broken] ?? connectionsPerService));
   }
 
   /** Another program has no such command, so only its client decides whether it is healthy. */
@@ -139,12 +155,19 @@ export class ClusterSite implements Site {
     return writes.filter((write) => !/^controller \w+ leases\b/.test(write));
   }
 
-  #openConnections(): Promise<HeldConnections> {
+  #openConnections(answerWithinMs: number): Promise<HeldConnections> {
     const { addresses } = this.installed;
-    const [patienceMs, pauseMs] = [10_000, 200];
+    const pauseMs = 200;
     const firstPort = heldPorts.first + (this.#usedPorts % heldPorts.count);
     this.#usedPorts += addresses.length * connectionsPerService;
-    return holdConnections(this.#cluster, addresses, connectionsPerService, patienceMs, pauseMs, firstPort);
+    return holdConnections(
+      this.#cluster,
+      addresses,
+      connectionsPerService,
+      answerWithinMs,
+      pauseMs,
+      firstPort,
+    );
   }
 
   #byName<Value>(values: readonly Value[]): Record<string, Value> {

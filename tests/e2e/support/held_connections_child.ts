@@ -8,6 +8,8 @@ export interface Held {
   readonly connections: number;
   /** Reset, closed by the other end, or without an answer in time. */
   cut: number;
+  /** Those among `cut` that were reset or closed by the other end. */
+  closed: number;
   answers: number;
   /** The longest time between a request and its answer. */
   longestStallMs: number;
@@ -30,7 +32,7 @@ async function main(count: number, addresses: string[]): Promise<void> {
   const ended = new AbortController();
   void Bun.stdin.text().then(() => ended.abort());
   const results = opened.map(async ({ address, sockets }) => {
-    const held: Held = { connections: count, cut: 0, answers: 0, longestStallMs: 0 };
+    const held: Held = { connections: count, cut: 0, closed: 0, answers: 0, longestStallMs: 0 };
     await Promise.all(sockets.map((socket) => keepBusy(socket, held, pauseMs, ended.signal)));
     return [address, held];
   });
@@ -63,6 +65,7 @@ async function keepBusy(socket: Socket, held: Held, pauseMs: number, ended: Abor
     const askedAt = performance.now();
     if (!(await ask(socket))) {
       const how = socket.destroyed || socket.readableEnded ? "closed" : "no answer";
+      if (how === "closed") held.closed++;
       const waitedMs = Math.round(performance.now() - askedAt);
       if (held.cut++ < 3) console.error(`${new Date().toISOString()} ${name}: ${how} after ${waitedMs} ms`);
       break;
