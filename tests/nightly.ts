@@ -9,12 +9,13 @@ import { shapes } from "./network/shapes.ts";
 import { preparePackages } from "./packages.ts";
 import { wholeNumber } from "./whole_number.ts";
 
-/** Each part takes less than an hour on two cores. */
+/** Each part takes at most about an hour on two cores. */
 const parts: Record<string, (seed: number) => string[]> = {
   simulator: (seed) => [
     `bun run sim --seed ${seed} --seeds 500`,
     `bun run sim --seed ${seed} --seeds 50 --flows`,
     `bun run sim --seed ${seed} --seeds 50 --previews`,
+    `bun run lasting --load --seed ${seed} --seeds 5`,
   ],
   fuzzers: (seed) => [
     `bun run fuzz --seed ${seed}`,
@@ -38,7 +39,8 @@ function chaos(setup: string): (seed: number) => string[] {
 
 function lasting(seed: number): string[] {
   const names = Object.keys(shapes);
-  return [`bun run bench lasting --shape ${names[seed % names.length]} --seed ${seed} --rounds 15`];
+  const series = `bun run bench lasting --shape ${names[seed % names.length]} --seed ${seed}`;
+  return [`${series} --rounds 15`, `${series} --rounds 5 --load`];
 }
 
 const command = new Command("./run nightly")
