@@ -17,10 +17,11 @@ const silentAfter = 4;
 const remembered = 32;
 const recent = 12;
 /**
- * A link is lossy if its neighbours have this many gaps on average, and none has fewer than two. A gap is a series of lost requests,
- * so that one short outage does not count as loss. A loss of 30% causes about seven gaps, and one of 2% fewer than one.
+ * A link is lossy if each neighbour has a number of gaps, and all have a number on average. A gap is a series of lost requests, so
+ * that one short outage does not count as loss. A loss of 30% causes about seven gaps, and one of 2% fewer than one. A link that
+ * TCP fills loses only about a tenth of the requests, so fewer gaps are enough on a busy card.
  */
-const gapsOfLoss = 3;
+const gapsOfLoss = { quiet: { each: 2, average: 3 }, busy: { each: 1, average: 2 } };
 
 /** A result with the traffic of the card, which only the node itself knows. */
 export interface LinkResult extends NetworkResult {
@@ -118,7 +119,8 @@ function linkResult(
   if (answering.some((neighbour) => !neighbour.hasLost(recent))) return "works";
   const gaps = answering.map((neighbour) => neighbour.gaps);
   const total = gaps.reduce((sum, each) => sum + each);
-  return Math.min(...gaps) >= 2 && total >= gapsOfLoss * gaps.length ? "lossy" : "doubtful";
+  const needed = isBusy ? gapsOfLoss.busy : gapsOfLoss.quiet;
+  return Math.min(...gaps) >= needed.each && total >= needed.average * gaps.length ? "lossy" : "doubtful";
 }
 
 function gatewayResult(gateways: readonly Neighbour[]): NetworkResult["gateway"] {

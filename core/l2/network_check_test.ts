@@ -69,3 +69,9 @@ test("losses belong to a load that has ended, until most of them have happened w
   expect(isUnderLoad("++-+++")).toBe(true);
   expect(isUnderLoad("++-".repeat(6))).toBeUndefined();
 });
+
+test("a busy card needs fewer gaps, because a link that TCP fills loses little", () => {
+  const history = `${"+".repeat(14)}-+++++++++-+++++++`;
+  expect(judgeLink([underLoad(history)], { link: "works" }, true).link).toBe("lossy");
+  expect(judgeLink([underLoad("", history)], { link: "works" }).link).toBe("doubtful");
+});

@@ -148,9 +148,8 @@ class NetworkCheck {
     );
     // A node that the heartbeats do not reach has only outdated results of the others, and the ring moves its addresses anyway.
     const isAlone = view.isIsolated || (isUnplugged && card === heartbeatCard?.name);
-    const withGateway = this.#states.filter(
-      (each) => hasAddress && each.interface === card && each.gateway !== "none",
-    );
+    const onCard = this.#states.filter((each) => hasAddress && each.interface === card);
+    const withGateway = onCard.filter(({ gateway }) => gateway !== "none");
     const cardFaults = withGateway.flatMap(({ fault }) => fault ?? []);
     const isCardWorking = withGateway.some(({ link }) => link === "works");
     const evidence = {
@@ -159,6 +158,7 @@ class NetworkCheck {
       others,
       cardFaults,
       isCardWorking,
+      isCardFull: onCard.some(({ link, loadFault }) => link === "lossy" && loadFault === "packet-loss"),
       confirmMs,
       noticeMs,
     };
@@ -202,7 +202,9 @@ function loadedNetworkOf(
   const isLosing = own.link === "doubtful" || own.link === "lossy";
   const isSuspect = own.load !== undefined && (isLosing || own.gateway === "silent");
   if (card === undefined || !(isSuspect || loadFault)) return [];
-  const hasBetterNode = isOutdone(own, others);
+  // A full link sometimes works for a moment.
+  const hasBetterNode =
+    isOutdone(own, others) && others.some((other) => other.link === "works" && !other.loadFault);
   return [{ subnet, interface: card, load: own.load, loadFault, isLosing, hasBetterNode }];
 }
 

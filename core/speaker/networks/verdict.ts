@@ -30,6 +30,8 @@ export interface Evidence {
   readonly cardFaults: readonly NetworkFault[];
   /** Whether the same card works in a subnet that has a gateway. */
   readonly isCardWorking: boolean;
+  /** Whether the same card has been found full in a subnet, and still loses requests there. */
+  readonly isCardFull: boolean;
   /** How long a new fault must last. */
   readonly confirmMs: number;
   /** How long the other nodes need to notice a change. */
@@ -72,7 +74,7 @@ export class NetworkVerdict {
     else this.#adopt(next, now);
   }
 
-  #supportedBy({ own, hasAddress, others, cardFaults, isCardWorking }: Evidence): Finding {
+  #supportedBy({ own, hasAddress, others, cardFaults, isCardWorking, isCardFull }: Evidence): Finding {
     const { fault, loadFault } = this.finding;
     if (own.link === "untested" && loadFault && own.load) return { loadFault };
     if (own.link === "untested") return fault && (others.length > 0 || !hasAddress) ? { fault } : {};
@@ -82,6 +84,7 @@ export class NetworkVerdict {
       return {};
     if (own.isUnderLoad && hasAddress && (!fault || found !== fault)) {
       if (found === "packet-loss") return { loadFault: found };
+      if (!found && isCardFull) return { loadFault: "packet-loss" };
       if (loadFault && own.link === "doubtful") return { loadFault };
       if (found === "no-gateway" && isOutdone(own, others)) return { loadFault: found };
     }

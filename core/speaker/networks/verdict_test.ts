@@ -10,8 +10,16 @@ const lossy = { link: "lossy", gateway: "answers" };
 function node(hasAddress = true) {
   const verdict = new NetworkVerdict();
   let now = 0;
-  return (seconds: number, own: object, other: object, cardFaults = []) => {
-    const evidence = { own, others: [other], cardFaults, hasAddress, confirmMs: 5_000, noticeMs: 5_000 };
+  return (seconds: number, own: object, other: object, cardFaults = [], isCardFull = false) => {
+    const evidence = {
+      own,
+      others: [other],
+      cardFaults,
+      isCardFull,
+      hasAddress,
+      confirmMs: 5_000,
+      noticeMs: 5_000,
+    };
     verdict.judge(evidence, now);
     now += seconds * 1_000;
     verdict.judge(evidence, now);
@@ -92,6 +100,11 @@ test("loss on a busy card is no fault, with or without another node that does be
   for (const other of [works, lossy])
     expect(node()(5, { ...lossy, ...busy }, other)).toEqual({ loadFault: "packet-loss" });
   expect(node()(5, { ...noGateway, ...busy }, works)).toEqual({ loadFault: "no-gateway" });
+});
+
+test("a card that is full in one subnet is full in its others", () => {
+  expect(node()(5, { ...works, ...busy }, works, [], true)).toEqual({ loadFault: "packet-loss" });
+  expect(node()(5, works, works, [], true)).toEqual({});
 });
 
 test("a busy card that reaches nobody has a fault", () => {
