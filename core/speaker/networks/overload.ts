@@ -97,7 +97,10 @@ class OverloadedCards {
       return undefined;
     const rates = Array.from(peaks, ([address, bitsPerSecond]) => ({ address, bitsPerSecond }));
     const counted = loads.flatMap((load) => addressesWithLoad(rates, load)).map(({ address }) => address);
-    return [...new Set([...counted, ...(loads.some(mayBeForwarded) ? announcedBucketAddresses(view) : [])])];
+    const forwarded = loads.some((load) => mayBeForwarded(load, current))
+      ? announcedBucketAddresses(view)
+      : [];
+    return [...new Set([...counted, ...forwarded])];
   }
 
   *#report(networks: readonly LoadedNetwork[]): Yields {
@@ -128,10 +131,12 @@ function sendsMost({ receivedBitsPerSecond, sentBitsPerSecond }: CardLoad): bool
 
 /**
  * With `serve-from`, the announcing node forwards most packets before it counts them. They enter and leave by the same card, so
- * they cannot be the load if one direction carries little.
+ * they cannot be the load if the card sends little, or if the counters explain what it receives.
  */
-function mayBeForwarded({ receivedBitsPerSecond: received, sentBitsPerSecond: sent }: CardLoad): boolean {
-  return Math.min(received, sent) > Math.max(received, sent) / 10;
+function mayBeForwarded(load: CardLoad, rates: readonly AddressLoad[]): boolean {
+  const { receivedBitsPerSecond: received, sentBitsPerSecond: sent } = load;
+  const uncounted = rates.reduce((rest, { bitsPerSecond }) => rest - bitsPerSecond, received);
+  return Math.min(uncounted, sent) > Math.max(received, sent) / 10;
 }
 
 function announcedBucketAddresses({ bucketAddresses, announcements }: OverloadView): string[] {

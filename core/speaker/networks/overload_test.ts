@@ -87,6 +87,7 @@ test("an address whose load pauses during the last reading is not quiet", () => 
 test("an address with serve-from stays if the load may be forwarded before it is counted", () => {
   const forwarding = { ...full, load: { ...load, sentBitsPerSecond: 98e6 } };
   expect(overloaded({}, forwarding).published).toEqual([[spread]]);
+  expect(overloaded({ [busy]: 98 }, forwarding).published).toEqual([[busy]]);
 });
 
 test("nothing is published without a better node", () => {
