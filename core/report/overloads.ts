@@ -72,8 +72,9 @@ function passesThrough(state: ClusterState, service: string, card: Card): boolea
     const routers = state.speakers.announcers.stateOf(card.node)?.sessions ?? [];
     if (routers.length === 0 || routers.some(({ address }) => mayUse(state, card, address))) return true;
   }
+  // The rows are not recomputed as time passes, so a node counts even while it waits for its proxy.
   return (
-    sharesOf(state, service).some(({ node }) => node === card.node) &&
+    sharesOf(state, service, Infinity).some(({ node }) => node === card.node) &&
     state.groups.addressesOf(service).some((address) => mayUse(state, card, address))
   );
 }

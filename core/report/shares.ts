@@ -11,6 +11,7 @@ import {
 import { serviceAnnotations } from "#core/config/mod.ts";
 import { formatPrefix } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
+import type { WallMs } from "#core/time/mod.ts";
 import {
   bucketNodesOf,
   bucketOwners,
@@ -39,7 +40,7 @@ export function sharedService(state: ClusterState, key: string): AnnouncedServic
 }
 
 /** For its first address, if each node that announces it gets an equal part. Empty without the annotation. */
-export function sharesOf(state: ClusterState, key: string): Share[] {
+export function sharesOf(state: ClusterState, key: string, nowMs: WallMs = state.now.wallMs): Share[] {
   const service = sharedService(state, key);
   const [address] = service?.view.ingress ?? [];
   if (!service || address === undefined) return [];
@@ -54,7 +55,7 @@ export function sharesOf(state: ClusterState, key: string): Share[] {
     const receiving = of.filter((node) => receivers.has(node));
     if (receiving.length === 0) continue;
     const cluster = { ...clusterOf(state), nodes };
-    const homes = bucketOwners(bucketNodesOf(service, [service], cluster, state.config, state.now.wallMs));
+    const homes = bucketOwners(bucketNodesOf(service, [service], cluster, state.config, nowMs));
     for (const { name } of nodes)
       parts.set(name, (parts.get(name) ?? 0) + shareOf(homes, name) * receiving.length);
   }
