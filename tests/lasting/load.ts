@@ -58,9 +58,17 @@ export function drawLoadRound(shape: Shape, seed: number, number: number, names 
   const card = dice.pick(cardsOf(shape, node));
   const faults = Object.entries(faultKinds).flatMap(([name, kind]) => {
     const fault = kind(shape, card);
-    return fault && (name !== "main-thread" || allowsRestart(load)) ? { name, ...fault } : [];
+    return fault ? { name, ...fault } : [];
   });
-  return { name, load, fault: dice.pick(faults) };
+  const isPromised = (fault: Fault): boolean =>
+    (fault.name !== "main-thread" || allowsRestart(load)) && !floodsSwitch(load, fault);
+  return { name, load, fault: dice.pick(faults.filter(isPromised)) };
+}
+
+/** A switch sends a stream to all its ports once the receiver's port is down, and so fills every link. */
+function floodsSwitch({ card, protocol, direction }: Load, { nodes, damage }: Fault): boolean {
+  const isPortDown = damage.off !== undefined || damage.unplugged !== undefined;
+  return protocol === "udp" && direction === "in" && isPortDown && nodes.includes(card?.machine);
 }
 
 /** On a flooded link, a new speaker reaches neither the API server nor the ring reliably, as docs/overload.md says. */

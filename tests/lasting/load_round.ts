@@ -67,8 +67,10 @@ async function playUnderLoad(
   await using undo = new AsyncDisposableStack();
   await using _load = await site.addLoad(round.load);
   await watch(aloneMs);
+  const status = site.status();
+  await watch(0, status);
   const violations = [
-    ...statusShowsLoad(await site.status(), network, round, placements[0].nodes),
+    ...statusShowsLoad(await status, network, round, placements[0].nodes),
     ...loadRules.routesStay(network, round, await site.writesSince(startedAt)),
   ];
   if (round.fault) {

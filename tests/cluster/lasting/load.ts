@@ -34,11 +34,11 @@ export const loadPorts = ["TCP", "UDP"].map((protocol) => ({
 /** When the load ends, `report` gets a line for each queue that has dropped packets. */
 export async function startLoad(
   cluster: Cluster,
-  { service, card, protocol, direction, links, timesLinkRate = 1 }: Load,
+  { service, card, protocol, direction, links, timesLinkRate = 1, linkBitsPerSecond: slowRate }: Load,
   report: (line: string) => void,
 ): Promise<AsyncDisposable> {
   const affordable = Math.round(offeredBitsPerSecondMax / (timesLinkRate * links));
-  const linkRate = Math.max(linkBitsPerSecondMin, Math.min(linkBitsPerSecond, affordable));
+  const linkRate = slowRate ?? Math.max(linkBitsPerSecondMin, Math.min(linkBitsPerSecond, affordable));
   const plan: Plan = {
     address: service?.address ?? card.ipv4,
     protocol,
