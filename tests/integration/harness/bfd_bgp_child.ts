@@ -90,7 +90,7 @@ async function obey(command: BfdBgpCommand): Promise<BfdBgpState> {
       }),
     );
     bgp.setPeers(peerSettings(peers));
-    withBfd(() => part.tick({ peers, config: { bfdProfiles: profiles } }));
+    withBfd(() => part.tick({ peers, config: { bfdProfiles: profiles, pools: [] } }));
   } else if (command.do === "churn") {
     // Services are created and deleted while other work blocks the main thread.
     for (let each = 0; each < command.changes; each++) {
