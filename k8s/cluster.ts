@@ -1,4 +1,5 @@
 import { type Clock, systemClock } from "#clock/mod.ts";
+import { safeModeName } from "#core/cluster/mod.ts";
 import type { ConfigIssue } from "#core/config/mod.ts";
 import type { ConfigurationResult } from "./configuration_state.ts";
 import { createInformer, type Informer, type InformerOptions } from "./informer.ts";
@@ -122,6 +123,13 @@ function watchShared<Pod>(
       namespace,
       labelSelector: speakerLabels,
       project: podOf,
+    }),
+    /** It holds one object while the cluster is in safe mode. */
+    safeMode: watch({
+      resource: resources.configMaps,
+      namespace,
+      fieldSelector: `metadata.name=${safeModeName}`,
+      project: ({ metadata }) => ({ since: metadata.creationTimestamp }),
     }),
     ...byConfigKind((kind) => watch({ resource: configResources[kind], namespace, project })),
   };

@@ -49,6 +49,7 @@ const handlers: {
   "set-ring": toDataPlane,
   "set-gone": toDataPlane,
   "set-takeover-delay": toDataPlane,
+  "set-safe-mode": toDataPlane,
   "set-bfd-sessions": toDataPlane,
   "send-checks": toDataPlane,
   "ask-in-advance": toDataPlane,

@@ -74,6 +74,8 @@ interface Sources {
   readonly withdrawsRoutes?: boolean;
   /** Whether the caches are complete, so that an endpoint which arrives now is a new one. */
   readonly isSynced?: boolean;
+  /** In safe mode, no announcement waits for the service proxy or for ARP probes. */
+  readonly isSafeMode?: boolean;
 }
 
 /** The result of {@link Announcements.decide}. */
@@ -137,6 +139,7 @@ export class Announcements {
   #limits = remedyLimitsOf([]);
   #nodeAddresses = new NodeAddresses([]);
   #isSynced = false;
+  #isSafeMode = false;
   #withdrawsRoutes = false;
 
   constructor(
@@ -150,6 +153,7 @@ export class Announcements {
       announced: (key: string) => this.announced(key),
       incumbentOf: (key: string) => this.incumbentOf(key),
       isWaitingForProxy: (key: string) => this.#isWaitingForProxy(key),
+      probesAddresses: () => !this.#isSafeMode,
     };
     this.#layer2 = new Layer2Ranks(options.node, services, this.addresses);
   }
@@ -161,6 +165,7 @@ export class Announcements {
     nodeFacts,
     withdrawsRoutes = this.#withdrawsRoutes,
     isSynced = this.#isSynced,
+    isSafeMode = this.#isSafeMode,
   }: Sources): void {
     this.#isSynced = isSynced;
     this.#source = services;
@@ -172,8 +177,9 @@ export class Announcements {
     for (const key of changed) this.#readService(key, services.get(key) ?? unknownService);
     if (config && config !== this.#config) this.#readConfig(config);
     if (nodeFacts && nodeFacts !== this.#nodes) this.#readNodes(nodeFacts);
-    if (withdrawsRoutes !== this.#withdrawsRoutes) this.#invalidateAll();
+    if (withdrawsRoutes !== this.#withdrawsRoutes || isSafeMode !== this.#isSafeMode) this.#invalidateAll();
     this.#withdrawsRoutes = withdrawsRoutes;
+    this.#isSafeMode = isSafeMode;
   }
 
   #readConfig(config: Config): void {
@@ -541,7 +547,7 @@ export class Announcements {
   /** Requires a proxy check for the first endpoint on this node, unless the endpoint existed when the speaker started. */
   #updateProxyCheck(key: string, before: readonly EndpointView[], after: readonly EndpointView[]): void {
     const { node, checksProxy = false } = this.#options;
-    if (!checksProxy || !this.#isSynced || !this.#mayBeLocal(key)) return;
+    if (!checksProxy || this.#isSafeMode || !this.#isSynced || !this.#mayBeLocal(key)) return;
     if (!isServedOn(after, node)) this.#proxyWaits.drop(key);
     else if (!isServedOn(before, node) && isReadyOn(after, node)) this.#proxyWaits.require(key);
   }

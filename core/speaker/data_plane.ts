@@ -120,6 +120,8 @@ export type DataPlaneAction =
   /** All speakers that memberlist reports dead or left. */
   | { do: "set-gone"; nodes: string[] }
   | { do: "set-takeover-delay"; delayMs: number }
+  /** In safe mode, the published facts contain no result of a check. */
+  | { do: "set-safe-mode"; isOn: boolean }
   /** Says that this node reaches no other node. Undefined means that it reaches one again. */
   | { do: "set-isolation"; isolation: Isolation | undefined }
   /** All sessions. A session stays up if only its intervals change. */

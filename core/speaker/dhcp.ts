@@ -13,6 +13,7 @@ export const dhcpPart = optionalPart({
   from: "starting",
   isEnabled: ({ recordOnly }) => !recordOnly,
   // The DHCP clients keep running while this part is stopped, because their leases must be renewed.
+  staysInSafeMode: true,
   create: () => new DhcpElection(),
 });
 

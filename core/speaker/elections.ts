@@ -19,7 +19,7 @@ const servicesPerPauseMs = 40;
 const pauseMaxMs = 250;
 
 const inputs = {
-  needs: ["config", "nodeFacts", "bgpDrain", "phase"],
+  needs: ["config", "nodeFacts", "bgpDrain", "phase", "isSafeMode"],
   consults: ["services", "members", "isSynced"],
 } as const satisfies Inputs;
 type ElectionsView = ViewOf<typeof inputs>;
@@ -79,9 +79,9 @@ class Elections {
   }
 
   *decide(view: ElectionsView): Yields {
-    const { config, nodeFacts, phase, now } = view;
+    const { config, nodeFacts, isSafeMode, phase, now } = view;
     const announcements = this.#announcements;
-    announcements.follow({ config, nodeFacts, withdrawsRoutes: view.bgpDrain === "withdrawn" });
+    announcements.follow({ config, nodeFacts, isSafeMode, withdrawsRoutes: view.bgpDrain === "withdrawn" });
     if (!this.#hasDecided) this.#findAnnounced(view);
     this.#hasDecided = true;
     this.#isElecting = phase === "starting" || phase === "running";

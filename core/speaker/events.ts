@@ -39,6 +39,7 @@ export type SpeakerEvent =
   /** Every cache is complete, and the configuration was sent. */
   | { type: "synced" }
   | { type: "config"; config: Config }
+  | { type: "safe-mode"; isOn: boolean }
   /** A Node has changed. An event without a `view` means that the object was deleted. */
   | { type: "node"; name: string; view?: NodeView }
   | { type: "service"; service: string; view?: ServiceView; previous?: ServiceView }

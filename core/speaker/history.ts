@@ -41,6 +41,7 @@ export const historyPart = optionalPart({
   inputs: { needs: [] },
   // The controller cannot read a state that lacks this list.
   whenStopped: { report: () => ({ moves: [] }) },
+  staysInSafeMode: true,
   create: () => new History(),
 });
 

@@ -5,8 +5,17 @@
  * It also renews the rule timeout. Rules that could do harm without a speaker act only while the nftables set `lease`
  * has an element, and that element expires unless a speaker renews it.
  */
+import type { KeptInKernel, SpeakerState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
-import { emptied, hasLease, isEmpty, type KernelState, withLease } from "#core/kernel/mod.ts";
+import {
+  emptied,
+  hasLease,
+  isAbsent,
+  isEmpty,
+  type KernelState,
+  noRouting,
+  withLease,
+} from "#core/kernel/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { type Clients, clientsOf, withClients } from "#core/traffic/mod.ts";
 import { type EventOf, type FoundAreas, type KernelArea, log } from "./events.ts";
@@ -24,6 +33,7 @@ const noResults: ProvidedValues["kernelResults"] = { parts: {}, lacking: [] };
 
 const inputs = {
   needs: ["kernel", "kernelReads", "found", "config", "interfaces", "nodes"],
+  consults: ["isSafeMode"],
 } as const satisfies Inputs;
 type KernelView = ViewOf<typeof inputs>;
 
@@ -35,6 +45,7 @@ export const kernelPart = optionalPart({
   // Nothing is removed. The rules that can do harm stop acting by themselves, because their timeout is no longer
   // renewed.
   whenStopped: { actions: () => [{ do: "set-kernel", wanted: {}, reads: [], revision: 0 }] },
+  staysInSafeMode: true,
   create: ({ settings }) => new WantedKernel(settings),
 });
 
@@ -87,6 +98,10 @@ class WantedKernel {
       kernelResults: this.#results,
       kernelAwaitedSince: this.#sent.get(this.#completeRevision + 1)?.at ?? Infinity,
     };
+  }
+
+  report({ isSafeMode }: KernelView): Partial<SpeakerState> {
+    return { safeMode: isSafeMode ? [...this.#applied].flatMap(keptInKernel) : undefined };
   }
 
   nextDeadline(): SteadyMs {
@@ -170,4 +185,19 @@ function desiredStatesOf(
 
 function leftBehind(view: KernelView): DesiredStates {
   return desiredStatesOf(view, (request) => request.leftBehind(view.now.steadyMs));
+}
+
+/** A state that the kernel has refused is listed even if it is empty, because the earlier one may still be there. */
+function keptInKernel([feature, { state = {}, error }]: [string, AppliedState]): KeptInKernel[] {
+  const { tables = new Map(), main = noRouting, policy = noRouting } = state;
+  if (isEmpty(state) && error === undefined) return [];
+  return [
+    {
+      feature,
+      tables: [...tables].flatMap(([name, table]) => (isAbsent(table) ? [] : name)),
+      routes: main.routes.length + policy.routes.length,
+      routingRules: policy.rules.length,
+      error,
+    },
+  ];
 }

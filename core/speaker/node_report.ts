@@ -15,7 +15,7 @@ const inputs = {
 type ReportView = ViewOf<typeof inputs>;
 
 /** Declares the speaker's feature "node-report". core/speaker/part.ts explains parts and their inputs. */
-export const nodeReportPart = optionalPart({ inputs, create: () => new NodeReport() });
+export const nodeReportPart = optionalPart({ inputs, staysInSafeMode: true, create: () => new NodeReport() });
 
 class NodeReport {
   report(view: ReportView): Partial<SpeakerState> {

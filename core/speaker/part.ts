@@ -100,6 +100,8 @@ export interface OptionalTraits {
   isEnabled?(settings: SpeakerSettings): boolean;
   /** The part is also stopped while one of these features is. A driver with the part's own name counts without being listed. */
   readonly requires?: readonly string[];
+  /** Safe mode stops the part as a failure does, unless it declares here that it stays, or when. */
+  readonly staysInSafeMode?: true | ((values: Values) => boolean);
   readonly whenStopped?: {
     /** A part that requests kernel state says what becomes of it: the state with its tables removed, or "keep". */
     readonly kernel?: KernelState | "keep";
@@ -151,6 +153,11 @@ export function optionalPart<
 
 export function hasNetAdmin({ netAdmin }: Pick<SpeakerSettings, "netAdmin">): boolean {
   return netAdmin !== undefined;
+}
+
+/** Whether packets are forwarded because a Service asks for it. A speaker that starts does not know yet, and keeps its rules. */
+export function forwardsOnRequest({ phase, bucketAddresses, isEgressUsed }: Values): boolean {
+  return phase !== "running" || bucketAddresses.size > 0 || isEgressUsed;
 }
 
 /**

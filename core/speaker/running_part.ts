@@ -92,6 +92,12 @@ export class RunningPart {
     return this.#handle === undefined && this.isEnabled;
   }
 
+  get isOffInSafeMode(): boolean {
+    const { fallbacks, staysInSafeMode: stays } = this.definition;
+    const { current } = this.context.values;
+    return current.isSafeMode && fallbacks !== undefined && stays !== true && !stays?.(current);
+  }
+
   get tables(): ReportTables {
     return this.#tables;
   }
@@ -125,6 +131,13 @@ export class RunningPart {
     }
     this.#supervised = undefined;
     this.#handle = undefined;
+  }
+
+  /** Stops an optional part until {@link start}, and gives the kernel the state that the part has declared for a failure. */
+  turnOff(): void {
+    if (!this.isEnabled) return;
+    this.suspend();
+    this.#requests.stopAfterFailure();
   }
 
   /** Returns undefined if the part does not run, or if it is optional and `work` throws. */

@@ -46,6 +46,7 @@ export class Speaker {
   #handlers = new Map<string, RunningPart[]>();
   readonly #wallOffset = new WallOffset();
   readonly #stoppedDrivers = new Map<string, readonly StoppedFeature[]>();
+  #offInSafeMode: ReadonlySet<RunningPart> = new Set();
   /** Set when a feature has stopped or started, until the parts have been told. */
   #haveFeaturesChanged = true;
   #hasUnreportedFeatureChange = false;
@@ -181,23 +182,34 @@ export class Speaker {
   #distributeChanges(): void {
     for (const name of this.#context.values.takeChanged())
       for (const reader of this.#readers.get(name) ?? []) reader.inputChanged(name);
+    if (this.view.isSafeMode || this.#offInSafeMode.size > 0) this.#followSafeMode();
     if (!this.#haveFeaturesChanged) return;
     this.#haveFeaturesChanged = false;
     this.#followStoppedFeatures();
     this.#distributeChanges();
   }
 
+  #followSafeMode(): void {
+    const before = this.#offInSafeMode;
+    if (this.#parts.every((part) => part.isOffInSafeMode === before.has(part))) return;
+    this.#offInSafeMode = new Set(this.#parts.filter(({ isOffInSafeMode }) => isOffInSafeMode));
+    for (const part of this.#offInSafeMode.difference(before)) part.turnOff();
+    this.#haveFeaturesChanged = true;
+    this.#hasUnreportedFeatureChange = true;
+  }
+
   /** Suspends the parts whose driver or required feature has stopped, and starts those for which that is over. */
   #followStoppedFeatures(): void {
     const drivers = new Set([...this.#stoppedDrivers.values()].flat().map(({ feature }) => feature));
     const failed = new Set(this.stoppedFeatures().map(({ feature }) => feature));
-    for (const part of this.#parts) {
+    const wanted = this.#parts.filter((part) => !this.#offInSafeMode.has(part));
+    for (const part of wanted) {
       const { requires = [] } = part.definition;
       const mustWait = drivers.has(part.name) || requires.some((name) => failed.has(name));
       if (mustWait) part.suspend();
       else if (part.isSuspended && !this.view.isStopped) part.start();
     }
-    const suspended = this.#parts.filter(({ isSuspended }) => isSuspended).map(({ name }) => name);
+    const suspended = wanted.filter(({ isSuspended }) => isSuspended).map(({ name }) => name);
     this.#context.values.set("stoppedFeatures", new Set([...failed, ...suspended]));
     this.#tables = this.#parts.flatMap(({ tables }) => tables);
     this.#handlers = new Map();

@@ -45,6 +45,7 @@ export interface ProvidedValues {
   readonly localPods: Rows<readonly LocalPod[]>;
   /** Whether every watch has completed its first list. */
   readonly isSynced: boolean;
+  readonly isSafeMode: boolean;
 
   // This node and this process
   /** The interfaces that are not excluded by name. Undefined until the data plane has listed them. */
@@ -146,6 +147,8 @@ export interface ProvidedValues {
   readonly joiningNodes: ReadonlySet<string>;
   /** The addresses that several nodes serve because of `metallb.io/serve-from`. */
   readonly bucketAddresses: ReadonlySet<string>;
+  /** Whether some Service asks for egress. */
+  readonly isEgressUsed: boolean;
   /** Whether the kernel has yet to get the current hash buckets of those addresses. */
   readonly areBucketsPending: boolean;
   /** The addresses that wait for their nftables rules before they are announced. */

@@ -45,6 +45,10 @@ export async function sendClusterEvents(
     changed: (view) => send({ type: "node", name: view.name, view }),
     removed: ({ name }) => send({ type: "node", name }),
   });
+  cluster.safeMode.subscribe({
+    changed: () => send({ type: "safe-mode", isOn: true }),
+    removed: () => send({ type: "safe-mode", isOn: false }),
+  });
   incumbents.onChange((service, node) => send({ type: "incumbent", service, node }));
   cluster.l2Statuses.subscribe({
     changed(status, previous) {

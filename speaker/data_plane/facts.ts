@@ -1,4 +1,4 @@
-import { encodeSpeakerFacts, type SpeakerFacts } from "#core/cluster/mod.ts";
+import { encodeSpeakerFacts, factsInSafeMode, type SpeakerFacts } from "#core/cluster/mod.ts";
 import type { Link } from "#core/l2/mod.ts";
 import { isLinkLocalPrefix, type Prefix, parseAddress, prefixContains } from "#core/net/mod.ts";
 import type { Moment, SteadyMs } from "#core/time/mod.ts";
@@ -12,6 +12,7 @@ import type { UsableLink } from "./port_protocol.ts";
 export class Facts {
   #facts: SpeakerFacts;
   #stableAt: SteadyMs;
+  #isSafeMode = false;
 
   /** Nothing is sent before the interfaces are known. */
   constructor(
@@ -61,9 +62,15 @@ export class Facts {
     this.set({ stableSince: this.#stableSince(now) }, now.steadyMs);
   }
 
+  setSafeMode(isOn: boolean, now: SteadyMs): void {
+    this.#isSafeMode = isOn;
+    this.set({}, now);
+  }
+
   set(changes: Partial<SpeakerFacts>, now: SteadyMs): void {
     this.#facts = { ...this.#facts, ...changes };
-    if (this.#facts.macs) this.send(encodeSpeakerFacts(this.#facts), now, this.#stableAt);
+    const published = this.#isSafeMode ? factsInSafeMode(this.#facts) : this.#facts;
+    if (published.macs) this.send(encodeSpeakerFacts(published), now, this.#stableAt);
   }
 
   #stableSince({ wallMs, steadyMs }: Moment): number {

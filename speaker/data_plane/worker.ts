@@ -129,6 +129,7 @@ const handlers: {
   },
   "set-gone": ({ nodes }, now) => ring.setGone(nodes, now),
   "set-takeover-delay": ({ delayMs }) => ring.core.setTakeoverDelay(delayMs),
+  "set-safe-mode": ({ isOn }, now) => facts.setSafeMode(isOn, now),
   "share-port"(command, now) {
     ring.sharePort(command.port, now);
     watch();

@@ -35,6 +35,7 @@ import {
 import { moveSchema } from "./moves.ts";
 import { addressProofSchema } from "./proofs.ts";
 import { returnPathSchema } from "./return_path.ts";
+import { keptInKernelSchema } from "./safe_mode.ts";
 import { acceptedSchema, bfdSessionSchema, sessionSchema } from "./sessions.ts";
 import {
   addressTrafficSchema,
@@ -394,6 +395,8 @@ export const speakerStateSchema = v.object({
   /** The files that the speaker reads only at its start, and that have changed since. */
   changedFiles: v.optional(list(text)),
   secretFault: v.optional(secretFaultSchema),
+  /** This is present while the speaker is in safe mode. It lists what each feature still has in the kernel. */
+  safeMode: v.optional(list(keptInKernelSchema)),
   stoppedFeatures: v.optional(list(stoppedFeatureSchema)),
   slowFeatures: v.optional(list(slowFeatureSchema)),
   skippedServices: v.optional(list(skippedServiceSchema)),

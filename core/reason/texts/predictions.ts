@@ -55,6 +55,7 @@ export const predictionsTexts = {
   "takeover.rules-fail": "a faster failover would break connections, because nft fails on {node}",
   "takeover.feature-stopped":
     "a faster failover would break connections, because the feature {feature} has stopped on {node}",
+  "takeover.safe-mode": "safe mode is on, so a failover takes as long as with MetalLB",
   "takeover.blocked":
     "a faster failover would break connections, because a switch, a firewall or an eBPF proxy drops the packets that {node} forwards",
   "takeover.other-speaker":

@@ -29,6 +29,7 @@ export const acceptedRoutesPart = optionalPart({
   requires: ["kernel"],
   // The node may reach its clients only by these routes.
   whenStopped: { kernel: "keep" },
+  staysInSafeMode: true,
   create: () => new AcceptedRoutes(),
 });
 

@@ -48,6 +48,8 @@ export interface ServiceSource {
   incumbentOf(service: string): string | undefined;
   /** Whether this node still waits for its service proxy to serve the Service's new local endpoint. */
   isWaitingForProxy(service: string): boolean;
+  /** Whether a new address is first probed for another host that uses it. */
+  probesAddresses(): boolean;
 }
 
 /** This node's rank in every layer 2 election. {@link tick} finds the groups to decide, and {@link decide} decides them. */
@@ -322,7 +324,7 @@ export class Layer2Ranks {
     const { address } = known;
     const services =
       group.services.length === 1 ? group.services : [...this.#services.groups.holdersOf(address)].sort();
-    const needsProbe = known.wasAnnounced ? undefined : true;
+    const needsProbe = known.wasAnnounced || !this.#services.probesAddresses() ? undefined : true;
     if (standIn) {
       const interfaces = Object.keys(standIn.macs).map(exactInterface);
       return { address, services, rank: rank.rank, interfaces, winner: standIn.node, needsProbe, standIn };

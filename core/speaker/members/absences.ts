@@ -26,7 +26,12 @@ const inputs = {
 type AbsencesView = ViewOf<typeof inputs>;
 
 /** Declares the speaker's feature "absences". core/speaker/part.ts explains parts and their inputs. */
-export const absencesPart = optionalPart({ inputs, from: "joining", create: () => new Absences() });
+export const absencesPart = optionalPart({
+  inputs,
+  from: "joining",
+  staysInSafeMode: true,
+  create: () => new Absences(),
+});
 
 class Absences {
   #ended: readonly KnownAbsence[] = [];

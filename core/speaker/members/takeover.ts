@@ -57,6 +57,7 @@ const inputs = {
     "isIsolated",
     "suspects",
     "config",
+    "isSafeMode",
   ],
 } as const satisfies Inputs;
 type TakeoverView = ViewOf<typeof inputs>;
@@ -69,6 +70,7 @@ export const takeoverDelayPart = optionalPart({
     actions: withdrawal,
     report: (settings) => ({ takeover: takeoverOf(settings, whileStopped(settings)) }),
   },
+  staysInSafeMode: true,
   create: ({ settings }, isRestart) => new Takeover(settings, isRestart),
 });
 
@@ -101,17 +103,18 @@ class Takeover {
   }
 
   *decide(view: TakeoverView): Yields {
-    if (!view.settings.netAdmin) return;
-    yield* this.#judge(evidenceIn(view), view.now.steadyMs);
-    this.#remember(view);
+    if (view.settings.netAdmin) {
+      yield* this.#judge(evidenceIn(view), view.now.steadyMs);
+      this.#remember(view);
+    }
     const verdict = this.#ofCluster();
-    if (view.settings.netAdmin.drainsOnCordon) {
+    if (view.settings.netAdmin?.drainsOnCordon) {
       const drainsOnCordon = typeof verdict !== "object" && !wouldLeaveSubnet(view);
       if (drainsOnCordon !== this.#drainsOnCordon)
         yield { do: "set-facts", facts: { drainsOnCordon: drainsOnCordon || undefined } };
       this.#drainsOnCordon = drainsOnCordon;
     }
-    const state = takeoverOf(view.settings, verdict);
+    const state = view.isSafeMode ? takeoverInSafeMode(view.settings) : takeoverOf(view.settings, verdict);
     if (isEqual(state, this.#state)) return;
     this.#state = state;
     yield log("info", "takeover delay", {
@@ -193,6 +196,12 @@ export function takeoverOf(
   if (delayMs !== "auto") return { delayMs, why: reason("takeover.set") };
   if (verdict === "keeps") return { delayMs: 0, why: reason("takeover.kept") };
   return { delayMs: waitingDelayMs, why: verdict ?? reason(netAdmin ? "takeover.untried" : "takeover.off") };
+}
+
+/** A longer delay that the user has set stays. */
+function takeoverInSafeMode({ takeoverDelayMs = 0 }: SpeakerSettings): NonNullable<SpeakerState["takeover"]> {
+  const delayMs = Math.max(waitingDelayMs, takeoverDelayMs === "auto" ? 0 : takeoverDelayMs);
+  return { delayMs, why: reason("takeover.safe-mode") };
 }
 
 /** Returns the verdict that the present evidence supports, or undefined if this node cannot tell. */

@@ -45,6 +45,7 @@ import {
   type ViewOf,
   type Yields,
 } from "../part.ts";
+import type { ProvidedValues } from "../values.ts";
 
 /** One source address, with all Services whose Pods use it for egress. */
 interface Source {
@@ -88,6 +89,7 @@ type EgressView = ViewOf<typeof inputs>;
 /** Declares the speaker's feature "egress". core/speaker/part.ts explains parts and their inputs. */
 export const egressPart = optionalPart({
   inputs,
+  provides: { isEgressUsed: false },
   requests: ["kernel", "usedGateways"],
   from: "starting",
   pauseMs: 100,
@@ -95,6 +97,7 @@ export const egressPart = optionalPart({
   requires: ["kernel"],
   // An outdated rule would give the Service's address to whichever Pod gets the same IP next.
   whenStopped: { kernel: egressTables({ sources: [], replies: [], inside: [] }) },
+  staysInSafeMode: true,
   create: (view) => new Egress(view),
 });
 
@@ -126,6 +129,10 @@ class Egress {
       this.#counts = counts;
     },
   };
+
+  results(): Pick<ProvidedValues, "isEgressUsed"> {
+    return { isEgressUsed: this.#asking.size > 0 };
+  }
 
   /** Reports the state of the Services that have Pods on this node. */
   report(): Partial<SpeakerState> {

@@ -3,7 +3,7 @@
  * nodes that report working rules (the fact `passesOn`), including nodes whose speaker is restarting.
  */
 import type { SteadyMs } from "#core/time/mod.ts";
-import { hasNetAdmin, type Inputs, optionalPart, type ViewOf } from "../part.ts";
+import { forwardsOnRequest, hasNetAdmin, type Inputs, optionalPart, type ViewOf } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
 import { restartLimitMs, rulesLimitMs } from "./times.ts";
 
@@ -22,6 +22,7 @@ export const forwardingNodesPart = optionalPart({
   provides: { forwardingNodes: new Set(), joiningNodes: new Set() },
   isEnabled: hasNetAdmin,
   requires: ["kernel"],
+  staysInSafeMode: forwardsOnRequest,
   create: () => new ForwardingNodes(),
 });
 

@@ -28,6 +28,7 @@ export const netAdminPart = optionalPart({
     // Without this field the controller would conclude that the speaker lacks NET_ADMIN.
     report: (settings) => ({ netAdmin: flagsOf(settings) }),
   },
+  staysInSafeMode: true,
   create: ({ settings }) => new NetAdmin(settings),
 });
 

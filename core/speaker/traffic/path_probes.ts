@@ -25,6 +25,7 @@ import {
 import { log } from "../events.ts";
 import {
   changedServices,
+  forwardsOnRequest,
   type Handlers,
   hasNetAdmin,
   type Inputs,
@@ -91,6 +92,7 @@ export const pathProbesPart = optionalPart({
     kernel: pathProbeTables([]),
     actions: () => [{ do: "set-facts", facts: { blockedPaths: [] } }],
   },
+  staysInSafeMode: forwardsOnRequest,
   create: ({ settings }) => new PathProbes(settings),
 });
 

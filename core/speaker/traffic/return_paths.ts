@@ -36,6 +36,7 @@ export const returnPathsPart = optionalPart({
   requires: ["kernel"],
   // Replies to clients would be lost without these rules.
   whenStopped: { kernel: "keep" },
+  staysInSafeMode: true,
   create: () => new ReturnPaths(),
 });
 

@@ -71,6 +71,7 @@ export const serveFromPart = optionalPart({
   requires: ["kernel"],
   // The announcer then serves new connections itself, and the delayed resets find the existing ones on their nodes.
   whenStopped: { kernel: bucketTables({ node: "", ports: [] }) },
+  staysInSafeMode: true,
   create: ({ settings }) => new ServeFrom(settings),
 });
 

@@ -38,6 +38,7 @@ export const sizeLimitsPart = optionalPart({
   provides: { beyondPortLimit: new Set(), beyondEndpointLimit: new Set() },
   from: "joining",
   isEnabled: hasNetAdmin,
+  staysInSafeMode: true,
   create: (view) => new SizeLimits(view),
 });
 

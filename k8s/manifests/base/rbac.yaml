@@ -150,6 +150,11 @@ rules:
     resources: [deployments]
     resourceNames: [controller]
     verbs: [get]
+  # Safe mode is on while this ConfigMap exists.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [metallb-safe-mode]
+    verbs: [list, watch]
   # The record of incidents.
   - apiGroups: [""]
     resources: [configmaps]
@@ -199,6 +204,11 @@ rules:
   - apiGroups: [apps]
     resources: [daemonsets]
     verbs: [list]
+  # Safe mode is on while this ConfigMap exists.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [metallb-safe-mode]
+    verbs: [list, watch]
   # Passwords of BGPPeers.
   - apiGroups: [""]
     resources: [secrets]

@@ -2111,6 +2111,15 @@ rules:
 - apiGroups:
   - ""
   resourceNames:
+  - metallb-safe-mode
+  resources:
+  - configmaps
+  verbs:
+  - list
+  - watch
+- apiGroups:
+  - ""
+  resourceNames:
   - metallb-incidents
   resources:
   - configmaps
@@ -2230,6 +2239,15 @@ rules:
   - daemonsets
   verbs:
   - list
+- apiGroups:
+  - ""
+  resourceNames:
+  - metallb-safe-mode
+  resources:
+  - configmaps
+  verbs:
+  - list
+  - watch
 - apiGroups:
   - ""
   resources:

@@ -1,0 +1,29 @@
+/* Safe mode turns off what metallb-ts does by itself and MetalLB does not (docs/safe_mode.md). */
+import type { SpeakerFacts } from "./types.ts";
+
+/** The cluster is in safe mode while a ConfigMap of this name exists in the installation's namespace. Its content does not matter. */
+export const safeModeName = "metallb-safe-mode";
+
+/**
+ * Returns the facts that a speaker publishes in safe mode. They contain no result of a check, so all speakers, including those of
+ * older releases, elect as MetalLB does. What the user has configured still counts, such as the interfaces of an advertisement.
+ */
+export function factsInSafeMode(facts: SpeakerFacts): SpeakerFacts {
+  return {
+    ...facts,
+    flaps: 0,
+    isAnswering: true,
+    ranksReadiness: undefined,
+    failsCheck: undefined,
+    failingAddresses: [],
+    networks: [],
+    takeovers: [],
+    busyAddresses: undefined,
+    standsInFor: undefined,
+    isCheckStopped: true,
+    areStandInsStopped: true,
+    keepsConnections: undefined,
+    cutsConnections: facts.hasNetAdmin,
+    drainsOnCordon: undefined,
+  };
+}
