@@ -5,7 +5,7 @@
  */
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { Member } from "./members.ts";
-import { beatsToTrust } from "./timing.ts";
+import { beatsToTrust, silentIntervals } from "./timing.ts";
 import type { Boot, Datagram, RingMessage } from "./wire.ts";
 
 /** How far behind the highest number duplicates are still recognised. RFC 4303 §3.4.3 requires at least 32. */
@@ -92,7 +92,9 @@ function assessNewRun(member: Member, { boot, sequence, message }: Datagram, now
   newRun.heardAt = now;
   member.freshBoot = boot;
   if (message.kind !== "beat") return "unproven";
-  newRun.inARow = message.number === (newRun.lastNumber + 1) >>> 0 ? newRun.inARow + 1 : 1;
+  // A full link loses single heartbeats. They interrupt the row only if a trusted run would have become suspect.
+  const step = (message.number - newRun.lastNumber) >>> 0;
+  newRun.inARow = step > 0 && step < silentIntervals ? newRun.inARow + 1 : 1;
   newRun.lastNumber = message.number;
   if (newRun.inARow < beatsToTrust && boot !== member.provenBoot) return "unproven";
   member.heardAt = now;

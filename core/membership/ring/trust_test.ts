@@ -50,9 +50,11 @@ describe("assess()", () => {
     ]);
   });
 
-  test("starts counting again after a missing heartbeat", () => {
-    const heard = trusts(new Member("node2"), [...row(oldBoot, 1, 4), ...row(oldBoot, 6, 5)]);
-    expect(heard.indexOf("proven")).toBe(8);
+  test("starts counting again after three missing heartbeats, but not after two", () => {
+    const provenAfter = (next: number) =>
+      trusts(new Member("node2"), [...row(oldBoot, 1, 4), ...row(oldBoot, next, 5)]).indexOf("proven");
+    expect(provenAfter(7)).toBe(4);
+    expect(provenAfter(8)).toBe(8);
   });
 
   test("other datagrams between the heartbeats make no difference", () => {
