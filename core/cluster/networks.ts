@@ -80,7 +80,9 @@ export function isCutOff(network: FaultyNetwork | undefined): boolean {
 /** Whether the node loses some of its packets in the network of this address, so that a lost probe there shows nothing else. */
 export function losesPacketsIn(node: WithNetworks | undefined, address: IpAddress | undefined): boolean {
   return (node?.facts?.networks ?? []).some(
-    (network) => (network.link === "doubtful" || network.link === "lossy") && isInNetwork(network, address),
+    (network) =>
+      (network.link === "doubtful" || network.link === "lossy" || network.loadFault === "packet-loss") &&
+      isInNetwork(network, address),
   );
 }
 

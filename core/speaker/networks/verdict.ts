@@ -83,8 +83,7 @@ export class NetworkVerdict {
     if (found === "packet-loss" && own.gateway === "none" && isCardWorking && !isOutdone(own, others))
       return {};
     if (own.isUnderLoad && hasAddress && (!fault || found !== fault)) {
-      if (found === "packet-loss") return { loadFault: found };
-      if (!found && isCardFull) return { loadFault: "packet-loss" };
+      if (found === "packet-loss" || isCardFull) return { loadFault: "packet-loss" };
       if (loadFault && own.link === "doubtful") return { loadFault };
       if (found === "no-gateway" && isOutdone(own, others)) return { loadFault: found };
     }

@@ -104,6 +104,7 @@ test("loss on a busy card is no fault, with or without another node that does be
 
 test("a card that is full in one subnet is full in its others", () => {
   expect(node()(5, { ...works, ...busy }, works, [], true)).toEqual({ loadFault: "packet-loss" });
+  expect(node()(5, { ...cutOff, ...busy }, works, [], true)).toEqual({ loadFault: "packet-loss" });
   expect(node()(5, works, works, [], true)).toEqual({});
 });
 
