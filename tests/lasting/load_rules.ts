@@ -81,6 +81,12 @@ function isExcusedByFault(
   )
     return true;
   if (!fault) return false;
+  // A faulty card that gets a share of the load counts as a second full link, and at most half of the nodes are excluded.
+  const { policy, isServedFromAll } = round.load.service ?? {};
+  const isPartial = fault.name === "packet-loss" || fault.name === "no-gateway";
+  const isBeyondHalf =
+    2 * new Set([...loaded, ...fault.nodes]).size > entriesFor(network.shape, "layer2").length;
+  if (isPartial && isBeyondHalf && (policy === "Cluster" || isServedFromAll)) return true;
   const isOverloaded = fault.nodes.some((each) => loaded.has(each));
   const seconds = promisedSeconds(network, fault, service) + (isOverloaded ? overloadSeconds.failover : 0);
   return at <= changedAt + seconds * 1_000;
