@@ -116,11 +116,14 @@ function linkResult(
     return neighbours.length > 0 && neighbours.every(({ isSilent }) => isSilent) ? "unreachable" : "untested";
   // A lossy link has lucky streaks, so it needs more evidence than another.
   if (before.link === "lossy") return answering.some(({ isFlawless }) => isFlawless) ? "works" : "lossy";
-  if (answering.some((neighbour) => !neighbour.hasLost(recent))) return "works";
   const gaps = answering.map((neighbour) => neighbour.gaps);
   const total = gaps.reduce((sum, each) => sum + each);
   const needed = isBusy ? gapsOfLoss.busy : gapsOfLoss.quiet;
-  return Math.min(...gaps) >= needed.each && total >= needed.average * gaps.length ? "lossy" : "doubtful";
+  const hasManyGaps = Math.min(...gaps) >= needed.each && total >= needed.average * gaps.length;
+  // With so little loss, one of the neighbours has usually answered all recent requests.
+  if (isBusy && hasManyGaps) return "lossy";
+  if (answering.some((neighbour) => !neighbour.hasLost(recent))) return "works";
+  return hasManyGaps ? "lossy" : "doubtful";
 }
 
 function gatewayResult(gateways: readonly Neighbour[]): NetworkResult["gateway"] {

@@ -74,4 +74,5 @@ test("a busy card needs fewer gaps, because a link that TCP fills loses little",
   const history = `${"+".repeat(14)}-+++++++++-+++++++`;
   expect(judgeLink([underLoad(history)], { link: "works" }, true).link).toBe("lossy");
   expect(judgeLink([underLoad("", history)], { link: "works" }).link).toBe("doubtful");
+  expect(judgeLink([underLoad(`+-+++-${"+".repeat(20)}`)], { link: "works" }, true).link).toBe("lossy");
 });
