@@ -309,3 +309,69 @@ describe("a Service whose handling throws", () => {
     expect(() => new Node1().play(...all)).toThrow("the elections work for some Service");
   });
 });
+
+describe("safe mode, which stops the optional parts on purpose", () => {
+  const [on, off] = [true, false].map((isOn) => ({ type: "safe-mode", isOn }));
+  /** With these events, no Service asks for egress or serve-from. */
+  const plainServices = [...service(2), ...service(3)];
+  const checks = ["send-checks", "probe-paths", "check-networks", "ask-in-advance", "hold-resets"];
+
+  /** Lets a minute pass, and returns the kinds of checks that the speaker has started in that time. */
+  function checksOf(node: Node1): string[] {
+    const { length } = node.actions;
+    const actions = node.wait(60_000).actions.slice(length);
+    return checks.filter((name) => actions.some((action) => action.do === name));
+  }
+
+  test("safe mode empties the kernel and ends the checks, and the announcements go on", () => {
+    const node = new Node1(...plainServices);
+    expect(checksOf(node)).toEqual(["send-checks", "probe-paths"]);
+    node.play(on).play(...service(4));
+    expect(node.inKernel).toEqual([]);
+    expect(checksOf(node)).toEqual([]);
+    expect([node.answered, node.routed.size]).toEqual([[...addresses, "10.0.0.4"], 4]);
+    expect(
+      node.last("answer").addresses.find(({ address }) => address === "10.0.0.4").needsProbe,
+    ).toBeUndefined();
+    expect(node.last("set-takeover-delay").delayMs).toBe(5_000);
+    expect(node.speaker.state()).toMatchObject({ safeMode: [], stoppedFeatures: undefined });
+  });
+
+  test("egress and serve-from stay, with the probes of their paths, and are reported", () => {
+    const node = new Node1().play(on);
+    expect(checksOf(node)).toEqual(["probe-paths"]);
+    const { safeMode, egress } = node.speaker.state();
+    expect(safeMode.map(({ feature }) => feature)).toEqual(["path-probes", "serve-from", "egress"]);
+    expect(safeMode.at(-1)).toMatchObject({ tables: ["ip metallb_egress"], routes: 0, routingRules: 0 });
+    expect(egress).toMatchObject([{ service: "default/s2", pods: 1 }]);
+    expect(node.facts.passesOn).toBe(true);
+  });
+
+  test("the path probes start when a Service asks for serve-from in safe mode", () => {
+    const node = new Node1(...plainServices)
+      .play(on)
+      .play(...service(3, { "metallb.io/serve-from": "all-nodes" }));
+    expect(node.wait(5_000).inKernel).toEqual(["path-probes", "serve-from"]);
+  });
+
+  test("a speaker that starts in safe mode removes the rules of its predecessor", () => {
+    const node = new Node1(on, ...plainServices);
+    expect(Object.keys(node.last("set-kernel").wanted)).toContain("forwarding");
+    expect([node.inKernel, node.answered]).toEqual([[], addresses]);
+    expect(node.actions.filter((action) => action.do === "send-checks")).toEqual([]);
+  });
+
+  test("a feature that recovers from a bug does not start those that safe mode has turned off", () => {
+    const node = new Node1(...plainServices).play(on).fail("kernel");
+    expect(node.wait(30_000).inKernel).toEqual([]);
+  });
+
+  test.each([
+    ["has entered it later", () => new Node1().play(on)],
+    ["has started in it", () => new Node1(on)],
+  ])("after safe mode, every feature works again in a speaker that %s", (_, inSafeMode) => {
+    const node = inSafeMode().wait(30_000).play(off).wait(30_000);
+    expect(outcomeOf(node)).toEqual(outcomeOf(new Node1()));
+    expect(node.speaker.state().safeMode).toBeUndefined();
+  });
+});
