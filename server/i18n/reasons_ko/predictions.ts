@@ -50,7 +50,7 @@ export const predictionsKo = {
   "takeover.bypassed": "{node} 노드의 프록시가 Cilium처럼 nftables를 우회하므로 더 빠르면 연결이 끊깁니다",
   "takeover.rules-fail": "{node} 노드에서 nft가 실패하므로 더 빠르면 연결이 끊깁니다",
   "takeover.feature-stopped": "{node} 노드에서 {feature} 기능이 멈춰 있으므로 더 빠르면 연결이 끊깁니다",
-  "takeover.safe-mode": "안전 모드가 켜져 있어 페일오버에 MetalLB와 같은 시간이 걸립니다",
+  "takeover.safe-mode": "안전 모드가 켜져 있어 장애 조치에 MetalLB와 같은 시간이 걸립니다",
   "takeover.blocked":
     "{node} 노드가 포워딩하는 패킷을 스위치, 방화벽 또는 eBPF 프록시가 버리므로 더 빠르면 연결이 끊깁니다",
   "takeover.other-speaker":
