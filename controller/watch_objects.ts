@@ -33,6 +33,7 @@ export function watchObjects({
   forward(caches.nodes, ({ name }, view) => ({ type: "node", name, view }));
   forward(caches.namespaces, ({ name }, view) => ({ type: "namespace", name, labels: view?.labels }));
   forward(caches.speakers, ({ name }, view) => ({ type: "speakerPod", pod: name, view }));
+  forward(caches.safeMode, (_, view) => ({ type: "safeMode", isOn: view !== undefined, since: view?.since }));
   forward(caches.pools, ({ metadata }, view) => {
     return { type: "storedFindings", pool: metadata.name, findings: view ? storedFindings(view) : [] };
   });

@@ -129,7 +129,7 @@ function watchShared<Pod>(
       resource: resources.configMaps,
       namespace,
       fieldSelector: `metadata.name=${safeModeName}`,
-      project: ({ metadata }) => ({ since: metadata.creationTimestamp }),
+      project: ({ metadata }) => ({ since: Date.parse(String(metadata.creationTimestamp)) || undefined }),
     }),
     ...byConfigKind((kind) => watch({ resource: configResources[kind], namespace, project })),
   };

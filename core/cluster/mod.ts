@@ -54,7 +54,7 @@ export { ReportedFacts } from "./reported_facts.ts";
 export { whyDown } from "./reported_rows.ts";
 export { type ComponentName, effectOfMissingRight, otherConfigResources } from "./rights.ts";
 export { isSessionAwaited, nextEstablishedOn, type SessionIdentity, sessionHistories } from "./rollout.ts";
-export { factsInSafeMode, safeModeName } from "./safe_mode.ts";
+export { factsInSafeMode, isSafeMode, safeModeName } from "./safe_mode.ts";
 export {
   announcedServiceOf,
   dnsServices,

@@ -1,8 +1,14 @@
 /* Safe mode turns off what metallb-ts does by itself and MetalLB does not (docs/safe_mode.md). */
+import type { ClusterState } from "./state.ts";
 import type { SpeakerFacts } from "./types.ts";
 
 /** The cluster is in safe mode while a ConfigMap of this name exists in the installation's namespace. Its content does not matter. */
 export const safeModeName = "metallb-safe-mode";
+
+/** Whether the ConfigMap exists. Each speaker watches it too, and reports by itself whether it has entered safe mode. */
+export function isSafeMode(state: Pick<ClusterState, "latest">): boolean {
+  return state.latest("safeMode")?.isOn === true;
+}
 
 /**
  * Returns the facts that a speaker publishes in safe mode. They contain no result of a check, so all speakers, including those of

@@ -390,6 +390,7 @@ export class ClusterState {
         this.otherWriters.put(event.service, event.why);
         return { services: [event.service] };
       case "ownFailures":
+      case "safeMode":
         this.#latest.put(event.type, event);
         return { areFactsChanged: true };
       case "settingNotReadyStopped":
