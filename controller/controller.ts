@@ -85,6 +85,7 @@ async function start(
   const caches = watchForController({
     ...api,
     speakerLabels,
+    isOnlooker: isShadow,
     after: leadership.start(),
   });
   const watching: Context = { ...api, caches, loop, credentials: connection.credentials };

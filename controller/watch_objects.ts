@@ -34,6 +34,10 @@ export function watchObjects({
   forward(caches.namespaces, ({ name }, view) => ({ type: "namespace", name, labels: view?.labels }));
   forward(caches.speakers, ({ name }, view) => ({ type: "speakerPod", pod: name, view }));
   forward(caches.safeMode, (_, view) => ({ type: "safeMode", isOn: view !== undefined, since: view?.since }));
+  // An empty list calls no handler, and must be told from a list that the API server has refused.
+  void caches.safeMode.whenSynced().then(() => {
+    if (caches.safeMode.size === 0) loop.send({ type: "safeMode", isOn: false });
+  });
   forward(caches.pools, ({ metadata }, view) => {
     return { type: "storedFindings", pool: metadata.name, findings: view ? storedFindings(view) : [] };
   });

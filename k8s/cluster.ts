@@ -34,6 +34,8 @@ export interface ClusterOptions {
   readonly speakerLabels?: string | undefined;
   /** Lists start only after this has resolved. */
   readonly after?: Promise<unknown> | undefined;
+  /** Set by a process that only looks on, and so need not report that it may not read the ConfigMap of safe mode. */
+  readonly isOnlooker?: boolean | undefined;
 }
 
 /** The kinds of the configuration, under the names that `parseConfig` expects. */
@@ -129,6 +131,7 @@ function watchShared<Pod>(
       resource: resources.configMaps,
       namespace,
       fieldSelector: `metadata.name=${safeModeName}`,
+      mayLackPermission: options.isOnlooker,
       project: ({ metadata }) => ({ since: Date.parse(String(metadata.creationTimestamp)) || undefined }),
     }),
     ...byConfigKind((kind) => watch({ resource: configResources[kind], namespace, project })),

@@ -82,8 +82,8 @@ class Store<T> implements ReflectorSink {
   readonly #hasServices: boolean;
 
   constructor(private readonly options: InformerOptions<T>) {
-    const { namespace, labelSelector, fieldSelector } = options;
-    this.scope = { namespace, labelSelector, fieldSelector };
+    const { namespace, labelSelector, fieldSelector, mayLackPermission } = options;
+    this.scope = { namespace, labelSelector, fieldSelector, mayLackPermission };
     this.#clock = options.clock ?? systemClock;
     this.#hasServices = options.resource.kind === "Service";
   }

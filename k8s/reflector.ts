@@ -104,7 +104,9 @@ export async function reflect(options: ReflectorOptions): Promise<void> {
       attempt: failures,
       retryInMs: Math.round(delayMs),
     };
-    const isReported = failures === (isRefusal(problem) ? 1 : reportedFailures);
+    const isReported = isRefusal(problem)
+      ? failures === 1 && !sink.scope.mayLackPermission
+      : failures === reportedFailures;
     log[isReported ? "warn" : "debug"]("lost the watch", fields);
     await sleep(clock, delayMs, AbortSignal.any([signal, sink.relist]));
   }

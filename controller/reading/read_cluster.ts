@@ -87,7 +87,11 @@ export async function readCluster(options: ReadingOptions): Promise<ClusterReadi
   await client.list(resources.ipAddressPools, { namespace }).catch(explainRefusal);
   const clock = await connection.serverClock();
   const api = { client, namespace, log: warningCollector(refused), clock, signal: ended.signal };
-  const caches = watchForController({ ...api, speakerLabels: await speakerLabels(client, namespace) });
+  const caches = watchForController({
+    ...api,
+    isOnlooker: true,
+    speakerLabels: await speakerLabels(client, namespace),
+  });
   const context = { ...api, caches, loop: new EventLoop(api, { loadBalancerClass, isSnapshot: true }) };
   const { state } = context.loop;
   try {

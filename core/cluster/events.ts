@@ -87,7 +87,7 @@ export type LatestEvent =
    * nodes ready.
    */
   | { readonly type: "settingNotReady"; readonly heldBack?: readonly string[] }
-  /** Whether the ConfigMap that turns on safe mode exists, and when it was created. */
+  /** Whether the ConfigMap that turns on safe mode exists, and when it was created. No event is sent without the right to read it. */
   | { readonly type: "safeMode"; readonly isOn: boolean; readonly since?: Instant }
   /** The workloads by Service. Only the command line sends this, because the controller may not read them. */
   | { readonly type: "workloads"; readonly byService: Readonly<Record<string, Workload>> }

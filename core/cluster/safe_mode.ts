@@ -5,9 +5,11 @@ import type { SpeakerFacts } from "./types.ts";
 /** The cluster is in safe mode while a ConfigMap of this name exists in the installation's namespace. Its content does not matter. */
 export const safeModeName = "metallb-safe-mode";
 
-/** Whether the ConfigMap exists. Each speaker watches it too, and reports by itself whether it has entered safe mode. */
-export function isSafeMode(state: Pick<ClusterState, "latest">): boolean {
-  return state.latest("safeMode")?.isOn === true;
+/** Whether the ConfigMap exists. A process that may not read it believes the speakers, which watch it too. */
+export function isSafeMode(state: ClusterState): boolean {
+  return (
+    state.latest("safeMode")?.isOn ?? state.speakers.announcers.states().some(({ safeMode }) => safeMode)
+  );
 }
 
 /**
