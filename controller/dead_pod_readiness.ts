@@ -1,9 +1,9 @@
 /*
  * Carries out `--mark-dead-pods`: reads the Pods of a dead node, sets them NotReady through the API server, and
- * restores their readiness if the node returns. The decisions are made in core/pod_readiness. Flags and log messages
- * say "mark a Pod" for setting it NotReady.
+ * restores their readiness if the node returns or safe mode begins. The decisions are made in core/pod_readiness. Flags
+ * and log messages say "mark a Pod" for setting it NotReady.
  */
-import type { ClusterState } from "#core/cluster/mod.ts";
+import { type ClusterState, isSafeMode } from "#core/cluster/mod.ts";
 import { apiService } from "#core/delivery/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import {
@@ -87,7 +87,7 @@ export class DeadPodReadiness {
       const watch = new AbortController();
       this.#watches.set(death.node, watch);
       spawn(this.#watch(death, AbortSignal.any([signal, watch.signal])));
-      this.dependencies.spawnRestore((runtime) => this.#undoOnReturn(death, runtime));
+      this.dependencies.spawnRestore((runtime) => this.#restoreReadiness(death, runtime));
     }
     const { heldBack } = this.#deaths;
     if (!isEqual(heldBack, loop.state.latest("settingNotReady")?.heldBack ?? []))
@@ -121,7 +121,7 @@ export class DeadPodReadiness {
   async #setNotReadyUntilAlive(death: NodeDeath<StoredPod>, signal: AbortSignal): Promise<boolean> {
     const { clock, log } = this.context;
     const { node } = death;
-    const client = this.#liveApiClient();
+    const client = this.#liveApiClient(this.#deaths.nodes);
     for (let failures = 0; !signal.aborted && clock.steady() < death.watchedUntil; ) {
       try {
         const checkedAt = clock.steady();
@@ -183,21 +183,24 @@ export class DeadPodReadiness {
   }
 
   /** Runs concurrently with the task that sets Pods NotReady, whose last write may arrive after the node's return. */
-  async #undoOnReturn(death: NodeDeath<StoredPod>, { clock, log, signal }: Runtime): Promise<void> {
+  async #restoreReadiness(death: NodeDeath<StoredPod>, { clock, log, signal }: Runtime): Promise<void> {
     const { loop } = this.context;
     const { node } = death;
     const due = () => death.writesToUndo(loop.state, clock.steady());
-    for (let failures = 0; !signal.aborted && clock.steady() < death.undoUntil; ) {
+    for (let failures = 0; !signal.aborted && clock.steady() < death.watchedUntil; ) {
       await sleep(clock, undoEveryMs + failures * retryMs, signal);
-      if (due().length === 0 || !(await this.#isNodeAnswering(node))) continue;
-      const client = this.#liveApiClient();
+      if (due().length === 0) continue;
+      const mayBeDead = isSafeMode(loop.state);
+      if (!mayBeDead && !(await this.#isNodeAnswering(node))) continue;
+      const client = this.#liveApiClient(mayBeDead ? [node] : this.#deaths.nodes);
       let pods = 0;
       const [error] = await writeEach(due(), async (write) => {
         if (!due().includes(write)) return;
         if (await setReady(client, { ...write.pod, resourceVersion: write.resourceVersion }, {})) pods++;
         death.forget(write);
       });
-      if (pods > 0) log.info("took the marks off the Pods of a node that is back", { node, pods });
+      if (pods > 0 && mayBeDead) log.info("took the marks off Pods, because safe mode is on", { node, pods });
+      else if (pods > 0) log.info("took the marks off the Pods of a node that is back", { node, pods });
       if (error && failures++ === 0)
         log.warn("cannot take a mark off; the kubelet will", { node, error: String(error) });
       // The admission policy of an earlier release refuses this write.
@@ -220,10 +223,10 @@ export class DeadPodReadiness {
    * A client for an API server that is not on a dead node. A connection to a dead one hangs, and the cluster IP still leads there
    * for some seconds.
    */
-  #liveApiClient(): KubeClient {
+  #liveApiClient(deadNodes: Iterable<string>): KubeClient {
     const { loop, caches, client } = this.context;
     const { servingAddresses = "", port } = caches.slices.get(apiService) ?? {};
-    const dead = [...this.#deaths.nodes].flatMap((node) => loop.state.nodes.get(node)?.internalIPs ?? []);
+    const dead = [...deadNodes].flatMap((node) => loop.state.nodes.get(node)?.internalIPs ?? []);
     const { lost, living: [first] = [] } = Object.groupBy(servingAddresses.split(","), (each) =>
       dead.some((address) => address === each) ? "lost" : "living",
     );

@@ -1,8 +1,8 @@
 /*
  * The timeline of one dead node: when the controller sets the node's Pods NotReady, when it stops because the kubelet turns out
- * to be alive, and when it restores the Pods' readiness because the node is back.
+ * to be alive, and when it restores the Pods' readiness because the node is back or safe mode is on.
  */
-import type { ClusterState } from "#core/cluster/mod.ts";
+import { type ClusterState, isSafeMode } from "#core/cluster/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { ChosenPod, NodePod } from "./pod_selection.ts";
 
@@ -30,7 +30,7 @@ export interface NotReadyWrite<Pod> {
  */
 export class NodeDeath<Pod extends NodePod> {
   readonly watchedUntil: SteadyMs;
-  readonly undoUntil: SteadyMs;
+  readonly #undoUntil: SteadyMs;
   readonly #writes = new Set<NotReadyWrite<Pod>>();
   readonly #notReady = new Set<string>();
   readonly #renewals = new Set<unknown>();
@@ -43,7 +43,7 @@ export class NodeDeath<Pod extends NodePod> {
     readonly terms: { startsAt: SteadyMs; resetDelayMs: number; maySetNotReady: boolean },
   ) {
     this.watchedUntil = terms.startsAt + watchedMs;
-    this.undoUntil = foundAt + undoWithinMs;
+    this.#undoUntil = foundAt + undoWithinMs;
     this.#resetDelayEndsAt = foundAt + terms.resetDelayMs;
   }
 
@@ -80,11 +80,18 @@ export class NodeDeath<Pod extends NodePod> {
     this.#notReady.add(write.pod.uid);
   }
 
-  /** The writes to revert now, because the node is back. */
+  /** The writes to revert now, because the node is back or because safe mode is on. */
   writesToUndo(state: ClusterState, now: SteadyMs): NotReadyWrite<Pod>[] {
+    if (isSafeMode(state)) {
+      // Kubernetes sets the Pods NotReady only once, when it declares their node unreachable. That must not be undone.
+      const node = state.nodes.get(this.node);
+      return node && !node.isUnreachable ? [...this.#writes] : [];
+    }
     // The node's speaker must be heard: a booting node answers before its kubelet has reported that the old Pods are gone.
     const verdict = state.nodeVerdicts.get(this.node)?.state;
-    return now < this.undoUntil && (verdict === "alive" || verdict === "unreported") ? [...this.#writes] : [];
+    return now < this.#undoUntil && (verdict === "alive" || verdict === "unreported")
+      ? [...this.#writes]
+      : [];
   }
 
   forget(write: NotReadyWrite<Pod>): void {

@@ -17,6 +17,7 @@ function said(byA: object, byB = byA, more = {}) {
     .speaker("a", { members: [{ node: "c", ...byA }], ...more })
     .speaker("b", { members: [{ node: "c", ...byB }], ...more }).state;
 }
+const setSafeMode = (state, isOn: boolean) => state.apply({ type: "safeMode", isOn }, state.now);
 const deathAt = (now: number, more = {}) => new NodeDeaths().follow(said(dead, dead, more), now).begun[0];
 
 test.each([
@@ -82,4 +83,29 @@ test("marks wait 5 s after a fault of the network", () => {
   const deaths = new NodeDeaths();
   expect(deaths.follow(said(dead, { ...dead, node: "a" }), 0).begun).toEqual([]);
   expect(deaths.follow(said(dead), 3_000).begun[0].terms.startsAt).toBe(8_000);
+});
+
+test("safe mode ends a death, and a node that is still dead afterwards has a new one", () => {
+  const [deaths, state] = [new NodeDeaths(), said(dead)];
+  deaths.follow(state, 0);
+  setSafeMode(state, true);
+  expect(deaths.follow(state, 1_000)).toEqual({ begun: [], ended: new Set("c") });
+  setSafeMode(state, false);
+  expect(deaths.follow(state, 2_000).begun).toMatchObject([{ node: "c" }]);
+});
+
+test.each([
+  ["comes off although the node is dead", { name: "c", labels: {} }, 1],
+  [
+    "stays if Kubernetes has declared the node unreachable",
+    { name: "c", labels: {}, isUnreachable: true },
+    0,
+  ],
+  ["stays if the Node was deleted", undefined, 0],
+])("in safe mode, a mark %s", (_, view, count) => {
+  const [death, state] = [deathAt(0), said(dead)];
+  death.recordWrite({ pod, resourceVersion: "2" });
+  state.apply({ type: "node", name: "c", view }, state.now);
+  setSafeMode(state, true);
+  expect(death.writesToUndo(state, 30_000)).toHaveLength(count);
 });

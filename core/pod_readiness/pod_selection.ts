@@ -2,7 +2,7 @@
  * Selects the Pods of a dead node that the controller sets NotReady, so that proxies stop sending requests to them. A Pod is
  * selected only if that helps, which needs ready Pods on other nodes, and if it does no harm should the node return at once.
  */
-import type { ClusterState } from "#core/cluster/mod.ts";
+import { type ClusterState, isSafeMode } from "#core/cluster/mod.ts";
 import { podAnnotations } from "#core/config/mod.ts";
 import { roundRobin } from "#core/delivery/mod.ts";
 import { type EndpointView, type ServiceView, serviceKey } from "#core/ipam/mod.ts";
@@ -64,7 +64,7 @@ const dnsNamespaces = ["kube-system", "openshift-dns"];
 
 /**
  * The dead node's Pods that Pods on other nodes can replace, in the order of writing: first the cluster's DNS, and then
- * round-robin by namespace. `annotationsOf` returns the annotations of a namespace.
+ * round-robin by namespace. `annotationsOf` returns the annotations of a namespace. In safe mode, no Pod is chosen.
  */
 export function podsToSetNotReady<Pod extends NodePod>(
   state: ClusterState,
@@ -72,6 +72,7 @@ export function podsToSetNotReady<Pod extends NodePod>(
   dead: ReadonlySet<string>,
   annotationsOf: (namespace: string) => TextsByName | undefined,
 ): ChosenPod<Pod>[] {
+  if (isSafeMode(state)) return [];
   const servicesOf = servicesByPod(state);
   const listed = Map.groupBy(workloads.slices ?? [], ({ service }) => service);
   const liveEndpoints = (view: ServiceView): EndpointView[] =>

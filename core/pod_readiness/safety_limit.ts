@@ -9,6 +9,7 @@ import {
   countsTowardSafetyLimit,
   isDead,
   isMajority,
+  isSafeMode,
 } from "#core/cluster/mod.ts";
 
 interface DeadNodesWithinLimit {
@@ -25,8 +26,9 @@ interface DeadNodesWithinLimit {
   readonly mustYield: boolean;
 }
 
-/** The nodes whose verdict is dead, after applying the safety limit. */
+/** The nodes whose verdict is dead, after applying the safety limit. In safe mode, there are none. */
 export function deadNodesWithinLimit(state: ClusterState): DeadNodesWithinLimit {
+  if (isSafeMode(state)) return { dead: new Set(), isNetworkFault: false, heldBack: [], mustYield: false };
   const withPod = state.speakers.all().map(({ node }) => node);
   const dead = new Set(withPod.filter((node) => isDead(state.nodeVerdicts.get(node))).sort());
   const active = [...activeNodes(state)].sort();
