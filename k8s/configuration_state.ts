@@ -1,10 +1,12 @@
+import * as v from "valibot";
 import { systemClock } from "#clock/mod.ts";
+import { type KeptInKernel, keptInKernelSchema } from "#core/cluster/shapes/mod.ts";
 import type { ClusterOptions } from "./cluster.ts";
 import { createInformer } from "./informer.ts";
 import { objectName } from "./names.ts";
 import { ObjectReconciler, type StoredObject } from "./object_reconciler.ts";
 import { ownPod } from "./own_pod.ts";
-import { resources } from "./types.ts";
+import { type KubeObject, resources } from "./types.ts";
 
 /** A component's result of reading the configuration. */
 export interface ConfigurationResult {
@@ -26,6 +28,12 @@ interface Options extends Pick<ClusterOptions, "client" | "namespace" | "log" | 
 
 /** Limit of metav1.Condition, in characters. */
 const messageMax = 32_768;
+/**
+ * A speaker has this condition while it is in safe mode, so that `metallb status` can verify that without a controller. The
+ * message lists in JSON what stays in the node's kernel.
+ */
+const safeModeCondition = { type: "SafeMode", status: "True", reason: "Entered" } as const;
+const messageSchema = v.pipe(v.string(), v.parseJson(), v.array(keptInKernelSchema));
 
 /**
  * Keeps the component's ConfigurationState up to date: `controller`, or `speaker-<node>`, with MetalLB's labels,
@@ -36,6 +44,8 @@ export class ConfigurationStateWriter {
   readonly #annotations: ObjectReconciler | undefined;
   readonly #name: string;
   readonly #conditionType: string;
+  #result: ConfigurationResult | undefined;
+  #keptInSafeMode: readonly KeptInKernel[] | undefined;
 
   constructor({ component, podName, onOutdated, ...options }: Options) {
     const { client, namespace, log, signal, clock = systemClock } = options;
@@ -76,8 +86,32 @@ export class ConfigurationStateWriter {
   }
 
   report(result: ConfigurationResult): void {
-    this.#objects.set(this.#name, { status: configurationStatus(result, this.#conditionType) });
+    this.#result = result;
+    this.#write();
   }
+
+  /** Only for a speaker. `kept` is undefined while it is not in safe mode. */
+  reportSafeMode(kept: readonly KeptInKernel[] | undefined): void {
+    if (Bun.deepEquals(kept, this.#keptInSafeMode)) return;
+    this.#keptInSafeMode = kept;
+    this.#write();
+  }
+
+  #write(): void {
+    if (!this.#result) return;
+    const { conditions, ...validity } = configurationStatus(this.#result, this.#conditionType);
+    const kept = this.#keptInSafeMode;
+    const safeMode = kept ? [{ ...safeModeCondition, message: JSON.stringify(kept) }] : [];
+    this.#objects.set(this.#name, { status: { ...validity, conditions: [...conditions, ...safeMode] } });
+  }
+}
+
+/** What a speaker's ConfigurationState lists as kept in safe mode. The result is undefined without a readable condition. */
+export function keptInSafeMode({ status }: KubeObject): KeptInKernel[] | undefined {
+  const { conditions = [] } = (status ?? {}) as { conditions?: { type: string; message: string }[] };
+  const condition = conditions.find(({ type }) => type === safeModeCondition.type);
+  const parsed = v.safeParse(messageSchema, condition?.message);
+  return parsed.success ? parsed.output : undefined;
 }
 
 export function configurationStatus({ issues, unknown }: ConfigurationResult, type: string) {

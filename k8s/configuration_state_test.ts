@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { ConfigurationStateWriter, configurationStatus } from "./configuration_state.ts";
+import { ConfigurationStateWriter, configurationStatus, keptInSafeMode } from "./configuration_state.ts";
 import { keptLog, ManualClock, MemoryApi } from "./testing/mod.ts";
 import { KubeError, resources } from "./types.ts";
 
@@ -22,6 +22,19 @@ describe("ConfigurationStateWriter", () => {
     await clock.advance(200);
     expect(client.writes).toEqual(["create speaker-node1", "patch status speaker-node1"]);
     expect(stored()).toMatchObject([{ status: { result: "Valid", errorSummary: "" } }]);
+    stop();
+  });
+
+  test("has the condition SafeMode only while the speaker is in safe mode", async () => {
+    const { clock, writer, stored, stop } = open();
+    const egress = { feature: "egress", tables: ["inet metallb_egress"], routes: 2, routingRules: 1 };
+    writer.report({ issues: [] });
+    for (const kept of [undefined, [egress], [], undefined]) {
+      writer.reportSafeMode(kept);
+      await clock.advance(1_000);
+      expect(stored().map(keptInSafeMode)).toEqual([kept]);
+      expect(stored()).toMatchObject([{ status: { result: "Valid" } }]);
+    }
     stop();
   });
 

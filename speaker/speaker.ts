@@ -101,7 +101,10 @@ async function start(
     inbox,
     clock,
     (action) => carryOut(action, outputs),
-    (isUrgent) => connection.version.bump(isUrgent),
+    (isUrgent) => {
+      connection.version.bump(isUrgent);
+      configuration.reportSafeMode(speaker.ask("kernel", (kernel, view) => kernel.report(view).safeMode));
+    },
   );
   // Not awaited, so that metrics and state are served even if the API server is unavailable.
   void sendClusterEvents(cluster, outputs.incumbents, configuration, send);

@@ -250,6 +250,7 @@ function summaryOf(
     isMemoryFull: report.isMemoryFull,
     changedFiles: report.changedFiles,
     secretFault: report.secretFault,
+    safeMode: report.safeMode,
     stoppedFeatures: report.stoppedFeatures,
     slowFeatures: report.slowFeatures,
     skippedServices: report.skippedServices?.slice(0, recordsMax),

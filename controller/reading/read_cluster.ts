@@ -144,7 +144,7 @@ async function loadSpeakers(context: Context): Promise<Loaded> {
   ]);
   const own = configurationStates.find(({ metadata }) => metadata.name === "controller");
   const { published, publishError, isControllerDown } = await readLeader(context, own);
-  const written = new WrittenStates(loop.state, objects);
+  const written = new WrittenStates(loop.state, objects, configurationStates);
   const unreported = new Set<string>();
   const sendSpeakers = (): void => {
     for (const { pod, node } of loop.state.speakers.all()) {

@@ -13,7 +13,13 @@ import { isSentTo } from "#core/config/mod.ts";
 import { formatPrefix } from "#core/net/mod.ts";
 import { announcedService, clusterOf, issuesOf, offeredRoutes } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import { announcedAddresses, type KubeObject, resources, standsInForAnnotation } from "#k8s/mod.ts";
+import {
+  announcedAddresses,
+  type KubeObject,
+  keptInSafeMode,
+  resources,
+  standsInForAnnotation,
+} from "#k8s/mod.ts";
 
 /** The kinds in which speakers write their state. MetalLB's speakers write the first two. */
 export const statusKinds = [
@@ -23,7 +29,7 @@ export const statusKinds = [
 ] as const;
 
 /** The state of one node, from its status objects. */
-type NodeState = Pick<SpeakerState, "announcements" | "routes" | "sessions">;
+type NodeState = Pick<SpeakerState, "announcements" | "routes" | "sessions" | "safeMode">;
 
 /** The validation errors that only speakers have found and that no problem covers yet, each with its sorted nodes. */
 export function rejectedBySpeakers(
@@ -34,15 +40,22 @@ export function rejectedBySpeakers(
     `${kind} "${name}": ${message}`;
   const known = issuesOf(state).map(lineOf);
   const found = new Map<string, string[]>();
-  for (const object of configurationStates) {
-    if (object.metadata.labels?.["metallb.io/component-type"] !== "speaker") continue;
-    const node = object.metadata.name.replace(/^speaker-/, "");
+  for (const object of configurationStates.filter(isOfSpeaker)) {
+    const node = nodeOf(object);
     const report = state.speakers.announcers.stateOf(node);
     for (const message of report?.build ? report.issues.map(lineOf) : errorLines(object))
       if (!known.some((line) => line.startsWith(message)))
         found.set(message, [...(found.get(message) ?? []), node].sort());
   }
   return Array.from(found, ([message, nodes]) => ({ message, nodes }));
+}
+
+function isOfSpeaker(configurationState: KubeObject): boolean {
+  return configurationState.metadata.labels?.["metallb.io/component-type"] === "speaker";
+}
+
+function nodeOf(configurationState: KubeObject): string {
+  return configurationState.metadata.name.replace(/^speaker-/, "");
 }
 
 /** This text is all that is known about MetalLB's speakers, and about those whose reports no controller publishes. */
@@ -60,7 +73,10 @@ export class WrittenStates {
   constructor(
     private readonly state: ClusterState,
     [layer2 = [], bgp = [], sessions = []]: readonly Iterable<KubeObject>[],
+    configurationStates: readonly KubeObject[] = [],
   ) {
+    for (const object of configurationStates.filter(isOfSpeaker))
+      this.#of(nodeOf(object)).safeMode = keptInSafeMode(object);
     for (const object of layer2) this.#addLayer2(object);
     for (const object of sessions) this.#addSession(object);
     for (const object of bgp) this.#addBgp(object);

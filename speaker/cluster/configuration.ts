@@ -1,4 +1,5 @@
 import { Deadline } from "#clock/mod.ts";
+import type { KeptInKernel } from "#core/cluster/mod.ts";
 import { type Config, type ConfigIssue, parseConfig } from "#core/config/mod.ts";
 import type { SpeakerEvent } from "#core/speaker/mod.ts";
 import {
@@ -47,6 +48,11 @@ export class SpeakerConfiguration {
     const { cluster, options } = this.connection;
     onConfigChange(cluster, options.nodeName, () => this.#nextRead.within(0));
     this.#read();
+  }
+
+  /** Adds to the ConfigurationState what the kernel keeps in safe mode. `kept` is undefined while safe mode is off. */
+  reportSafeMode(kept: readonly KeptInKernel[] | undefined): void {
+    this.#state.reportSafeMode(kept);
   }
 
   /** If an object is rejected, its previous version stays in force. */

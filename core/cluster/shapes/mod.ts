@@ -10,7 +10,7 @@ export * from "./fields.ts";
 export * from "./moves.ts";
 export * from "./proofs.ts";
 export * from "./return_path.ts";
-export type { KeptInKernel } from "./safe_mode.ts";
+export * from "./safe_mode.ts";
 export * from "./sessions.ts";
 export * from "./speaker_state.ts";
 export * from "./traffic.ts";
