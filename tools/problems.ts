@@ -44,6 +44,10 @@ const labels = {
   remedy: { en: "Remedy", ko: "조치" },
   note: { en: "Note", ko: "참고" },
   critical: { en: "This problem is critical.", ko: "심각한 문제입니다." },
+  isNotice: {
+    en: "This problem does not change the exit code of `metallb status`.",
+    ko: "이 문제는 `metallb status`의 종료 코드를 바꾸지 않습니다.",
+  },
   mayBeIntended: {
     en: "This may be intended, so you can silence it.",
     ko: "의도한 것일 수 있으므로 숨길 수 있습니다.",
@@ -97,12 +101,13 @@ function sectionOf(code: ProblemCode): Section {
 }
 
 function entry(code: ProblemCode, own: Words): string {
-  const { severity, mayBeIntended, needsSpeakers } = problemTable[code];
+  const { severity, mayBeIntended, isNotice, needsSpeakers } = problemTable[code];
   const { language } = own;
   const notes = [
     severity === "critical" && labels.critical,
     // The introduction says this once for all warnings.
     mayBeIntended && sectionOf(code) !== "warning" && labels.mayBeIntended,
+    isNotice && labels.isNotice,
     needsSpeakers && labels.needsSpeakers,
   ].flatMap((note) => (note ? note[language] : []));
   const item = (label: Translated, text: string) => `- **${label[language]}:** ${text}`;

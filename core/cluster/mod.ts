@@ -52,9 +52,9 @@ export {
 export { ReportTimes } from "./report_times.ts";
 export { ReportedFacts } from "./reported_facts.ts";
 export { whyDown } from "./reported_rows.ts";
-export { type ComponentName, effectOfMissingRight, otherConfigResources } from "./rights.ts";
+export { type ComponentName, effectOfMissingRight, hidesSafeMode, otherConfigResources } from "./rights.ts";
 export { isSessionAwaited, nextEstablishedOn, type SessionIdentity, sessionHistories } from "./rollout.ts";
-export { factsInSafeMode, isSafeMode, safeModeName } from "./safe_mode.ts";
+export { factsInSafeMode, featuresKeptInKernel, isSafeMode, safeModeName } from "./safe_mode.ts";
 export {
   announcedServiceOf,
   dnsServices,

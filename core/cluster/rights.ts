@@ -1,5 +1,6 @@
 /** Says what stops working when the controller or a speaker lacks an RBAC permission. */
 import type { ReasonCode } from "#core/reason/mod.ts";
+import type { MissingRight } from "./shapes/mod.ts";
 
 export type ComponentName = "controller" | "speaker";
 
@@ -49,6 +50,7 @@ const rows: readonly Row[] = [
   ["controller", "read", "events", warning("right.read-events")],
   // Secrets hold the webhooks' certificate and the speakers' shared key.
   ["controller", "any", "secrets", warning("right.controller-secrets")],
+  ["any", "read", "configmaps", warning("right.safe-mode")],
   ["any", "any", "leases", critical("right.leases")],
   ["any", "write", "events", warning("right.write-events")],
   // Token reviews authenticate logins to the console, and requests for a speaker's state.
@@ -92,6 +94,11 @@ const rows: readonly Row[] = [
 ];
 
 const reads: ReadonlySet<string> = new Set(["get", "list", "watch"]);
+
+/** Whether this refusal keeps a component from seeing the ConfigMap of safe mode, which is the only one that it watches. */
+export function hidesSafeMode({ resource }: MissingRight): boolean {
+  return resource === "configmaps";
+}
 
 /** What it means for users that the API server refuses this verb on this resource, and how severe that is. */
 export function effectOfMissingRight(part: ComponentName, verb: string, resource: string): Effect {

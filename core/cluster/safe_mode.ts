@@ -5,6 +5,15 @@ import type { SpeakerFacts } from "./types.ts";
 /** The cluster is in safe mode while a ConfigMap of this name exists in the installation's namespace. Its content does not matter. */
 export const safeModeName = "metallb-safe-mode";
 
+/** The speaker's features that may keep rules or routes in safe mode, because a user has asked for them. */
+export const featuresKeptInKernel: ReadonlySet<string> = new Set([
+  "accepted-routes",
+  "egress",
+  "path-probes",
+  "return-paths",
+  "serve-from",
+]);
+
 /** Whether the ConfigMap exists. A process that may not read it believes the speakers, which watch it too. */
 export function isSafeMode(state: ClusterState): boolean {
   return (

@@ -108,6 +108,8 @@ export const graceMs = {
   deletion: 10_000,
   /** After this time nothing is "about to" be announced any more. */
   passing: 15_000,
+  /** The speakers enter safe mode within 10 s, and the leader has published their reports after this time. */
+  safeMode: 15_000,
   /** A speaker that starts has probed its paths after this time, and has counted its egress connections twice. */
   egress: 45_000,
   /** A kill for lack of memory is shown for this long, unless the Pod is replaced. */
@@ -389,8 +391,12 @@ export class ClusterState {
       case "otherWriter":
         this.otherWriters.put(event.service, event.why);
         return { services: [event.service] };
-      case "ownFailures":
       case "safeMode":
+        if (event.since !== undefined)
+          this.#tickAfter(Math.max(0, event.since + graceMs.safeMode - this.now.wallMs));
+        this.#latest.put(event.type, event);
+        return { areFactsChanged: true };
+      case "ownFailures":
         this.#latest.put(event.type, event);
         return { areFactsChanged: true };
       case "settingNotReadyStopped":

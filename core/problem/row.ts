@@ -42,6 +42,9 @@ export const problemKinds = [
   "network-fault",
   "link-full",
   "addresses-stay",
+  "safe-mode",
+  "safe-mode-incomplete",
+  "safe-mode-unavailable",
 ] as const;
 export type ProblemKind = (typeof problemKinds)[number];
 
@@ -82,6 +85,8 @@ export interface ProblemRow {
   readonly remedy: Readonly<Record<"en" | "ko", string>>;
   /** The problem reports something that is over, so it does not make `status` end with 1. */
   readonly isPast?: true;
+  /** The problem reports a state that is no fault. It cannot be silenced, and does not make `status` end with 1. */
+  readonly isNotice?: true;
   /** Explanations and lists repeat it for each Service or node, so its message lacks the remedy. */
   readonly isRepeated?: true;
 }

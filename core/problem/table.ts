@@ -12,12 +12,14 @@ import { poolRows } from "./rows/pools.ts";
 import { remedyLimitRows } from "./rows/remedy_limits.ts";
 import { returnPathRows } from "./rows/return_paths.ts";
 import { rolloutRows } from "./rows/rollout.ts";
+import { safeModeRows } from "./rows/safe_mode.ts";
 import { safetyLimitRows } from "./rows/safety_limit.ts";
 import { serviceRows } from "./rows/services.ts";
 
 /** A new problem is a row in one of these, and a detector in `core/report/problems` or `core/config/lint`. */
 const rows = {
   ...clusterRows,
+  ...safeModeRows,
   ...ownPodRows,
   ...bugRows,
   ...nodeRows,

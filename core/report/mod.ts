@@ -65,6 +65,7 @@ export { sharedMacs } from "./shared_macs.ts";
 export {
   hasWorked,
   membership,
+  namedNodes,
   sessionRows,
   silentSpeakers,
   speakerDetail,

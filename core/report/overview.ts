@@ -2,6 +2,7 @@ import type { ClusterState } from "#core/cluster/mod.ts";
 import { findingsOf, issuesOf } from "./findings.ts";
 import { poolRows } from "./pools.ts";
 import { attention, problems } from "./problems/views.ts";
+import { safeModeSummary } from "./safe_mode.ts";
 import { serviceVerdicts } from "./service_verdicts.ts";
 import type { Contact, Overview } from "./shapes/overview.ts";
 import { sessionRows, speakerRows } from "./speakers.ts";
@@ -38,6 +39,7 @@ export function overview(state: ClusterState): Overview {
     },
     issues: issuesOf(state),
     findings: findingsOf(state),
+    safeMode: safeModeSummary(state),
     ...contactOf(state),
   };
 }

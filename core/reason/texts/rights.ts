@@ -18,6 +18,7 @@ export const rightsTexts = {
   "right.controller-secrets":
     "{part} may not {verb} {resource}: it cannot create or keep the webhooks' certificate and the speakers' shared key",
   "right.mark-pods": "{part} may not {verb} {resource}: a dead node's Pods are not set NotReady",
+  "right.safe-mode": "{part} may not {verb} {resource}: it does not notice when safe mode is turned on",
   "right.leases":
     "{part} may not {verb} {resource}: replicas cannot elect a leader; only a single controller keeps working",
   "right.write-events": "{part} may not {verb} {resource}: it records no events; see its log and the console",

@@ -16,12 +16,14 @@ import { overloadProblems } from "./of_overloads.ts";
 import { ownPodProblems } from "./of_own_pods.ts";
 import { peerDetectors } from "./of_peers.ts";
 import { faultsBeyondHalf, followedFaults } from "./of_remedy_limits.ts";
+import { safeModeProblems } from "./of_safe_mode.ts";
 import { serviceProblems, stuckDeletions } from "./of_services.ts";
 import { sizeProblems } from "./of_sizes.ts";
 import { unreachableProblems, unreachableServices } from "./reach.ts";
 
 /** Problems of one severity and harm stay in this order. */
 const detectors: readonly Detector[] = [
+  safeModeProblems,
   ownPodProblems,
   overloadProblems,
   networkProblems,

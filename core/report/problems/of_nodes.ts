@@ -8,6 +8,7 @@ import {
   effectOfMissingRight,
   graceMs,
   hasStoppedPolling,
+  hidesSafeMode,
   type MissingRight,
   pollingFeature,
   servingNodes,
@@ -67,7 +68,7 @@ function ofController({
   return found;
 }
 
-/** One for each right, also if many speakers lack it. */
+/** One for each right, also if many speakers lack it. The right that safe mode needs has problems of its own. */
 function missingRights({ contact, speakers }: ClusterState): Detected[] {
   const missing = (part: ComponentName, who: string, { verb, resource, since }: MissingRight): Detected => {
     const { why, severity } = effectOfMissingRight(part, verb, resource);
@@ -81,9 +82,12 @@ function missingRights({ contact, speakers }: ClusterState): Detected[] {
   const reported = speakers.announcers
     .states()
     .flatMap(({ node, denials = [] }) => denials.map((denial) => ({ ...denial, node })))
+    .filter((denial) => !hidesSafeMode(denial))
     .sort((a, b) => a.since - b.since);
   return [
-    ...contact.denials.map((denial) => missing("controller", "controller", denial)),
+    ...contact.denials
+      .filter((denial) => !hidesSafeMode(denial))
+      .map((denial) => missing("controller", "controller", denial)),
     ...grouped(reported, ({ verb, resource }) => `${verb} ${resource}`).map((all) =>
       missing("speaker", `speaker ${namedNodes(all.map(({ node }) => node))}`, all[0]),
     ),

@@ -35,8 +35,8 @@ export const problems: OfState<Problem[]> = computed((state) => {
 
 /** Whether `status` ends with 1 because of it. */
 export function needsAttention({ code, effect }: Problem): boolean {
-  const { mayBeIntended, isPast } = problemTable[code];
-  return !(mayBeIntended || isPast) || effect !== undefined;
+  const { mayBeIntended, isPast, isNotice } = problemTable[code];
+  return !(mayBeIntended || isPast || isNotice) || effect !== undefined;
 }
 
 /** The older view: every problem, also if another explains it, and each session on its own. */

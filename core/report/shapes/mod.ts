@@ -12,6 +12,7 @@ export * from "./map.ts";
 export * from "./overview.ts";
 export * from "./pools.ts";
 export * from "./routes.ts";
+export * from "./safe_mode.ts";
 export * from "./services.ts";
 export * from "./shadow.ts";
 export * from "./speakers.ts";

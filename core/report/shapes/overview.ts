@@ -16,6 +16,7 @@ import { problemKinds, subjectKinds } from "#core/problem/mod.ts";
 import { objectName, problemCodeSchema } from "./common.ts";
 import { leadershipSchema } from "./leadership.ts";
 import { poolSchema } from "./pools.ts";
+import { safeModeSchema } from "./safe_mode.ts";
 import { refusalSchema } from "./services.ts";
 import { speakerSchema } from "./speakers.ts";
 
@@ -115,6 +116,7 @@ export const overviewSchema = v.object({
   }),
   issues: v.array(issueSchema),
   findings: v.optional(v.array(findingSchema)),
+  safeMode: v.optional(safeModeSchema),
   ...contactSchema.entries,
   leadership: v.optional(leadershipSchema),
 });

@@ -20,6 +20,7 @@ export const rightsKo = {
     "{part}에 {verb} {resource} 권한이 없습니다. 웹훅 인증서와 스피커 공유 키를 만들거나 저장할 수 없습니다",
   "right.mark-pods":
     "{part}에 {resource} {verb} 권한이 없어 다운된 노드의 파드를 NotReady로 설정하지 못합니다",
+  "right.safe-mode": "{part}에 {verb} {resource} 권한이 없습니다. 안전 모드가 켜져도 알지 못합니다",
   "right.leases":
     "{part}에 {verb} {resource} 권한이 없습니다. 리더를 선출할 수 없어 컨트롤러가 하나일 때만 동작합니다",
   "right.write-events":

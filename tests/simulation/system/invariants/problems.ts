@@ -24,7 +24,8 @@ export async function checkProblems(world: World): Promise<void> {
     const wrong = difference(seen, wanted);
     if (wrong) scheduler.fail("same-problems", `${what} ${wrong}`);
   };
-  const isHarmful = ({ code, effect }: Problem) => effect || !problemTable[code].mayBeIntended;
+  const isHarmful = ({ code, effect }: Problem) =>
+    effect || !(problemTable[code].mayBeIntended || problemTable[code].isNotice);
   if (status.problems.some(isHarmful) && !needsAttention)
     scheduler.fail("same-problems", "status ends with 0");
   for (const { component, url, name } of pods) {
