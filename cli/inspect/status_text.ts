@@ -25,6 +25,7 @@ import { printable, table } from "../layout.ts";
 import { commandName } from "../translate.ts";
 import { type AnnounceFailures, lastFailureOf, readAnnounceFailures } from "./announce_failures.ts";
 import { forecastLines } from "./forecast_lines.ts";
+import { safeModeLines } from "./safe_mode_lines.ts";
 import type { TextKey, Translate, Wording } from "./texts.ts";
 
 /** Longer lists are truncated, so their problems come first. */
@@ -44,7 +45,7 @@ export async function statusText(reading: ClusterReading, words: Wording): Promi
   const { translate } = words;
   const { state, connection, refused, rejectedBySpeakers } = reading;
   const failures = await readAnnounceFailures(connection.client);
-  const { problems, services, sessions, issues, pools, findings: found = [] } = overview(state);
+  const { problems, services, sessions, issues, pools, safeMode, findings: found = [] } = overview(state);
   const findings = found
     .filter(({ why }) => rowOf(why)?.kind === "config-lint")
     .map(
@@ -71,6 +72,7 @@ export async function statusText(reading: ClusterReading, words: Wording): Promi
   const sections = [
     [translate("of", { namespace: connection.namespace })],
     problemLines("attention", alarms, { failures, namespace: connection.namespace }, words),
+    safeModeLines(safeMode, translate),
     [servicesHead(services, translate), ...checkLines(reading, services, words)],
     [
       ...poolLines(pools, translate),
