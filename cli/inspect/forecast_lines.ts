@@ -6,7 +6,10 @@ import { printable, table } from "../layout.ts";
 /** Each is several lines long, and `explain` has that of any Service. */
 const commandsMax = 3;
 
-/** Only a speaker's own report shows whether the settings that these remedies recommend are already in effect. */
+/**
+ * Only a speaker's own report shows whether the settings that these remedies recommend are already in effect. In safe mode, the
+ * settings would not help.
+ */
 const causesInSettings = ["takeover-waits", "dead-pods"] as const;
 
 export function forecastLines(
@@ -19,7 +22,9 @@ export function forecastLines(
   if (forecast.isSingleNode) return [`${t("forecast.title")}: ${t("forecast.single")}`];
   const { rows, hidden, remedies } = forecastText(forecast, words);
   const unfounded =
-    unreported.length > 0 ? causesInSettings.map((cause) => forecastRemedy(cause, words)) : [];
+    unreported.length > 0 || forecast.isSafeMode
+      ? causesInSettings.map((cause) => forecastRemedy(cause, words))
+      : [];
   return [
     t("forecast.title"),
     ...(unreported.length > 0 ? [`  ${t("forecast.withoutReports")}`] : []),

@@ -39,3 +39,10 @@ test("without a speaker's report, the forecast says so and only has the remedies
     `  Remedy: ${words("en").t("forecast.remedy.only-pods")}`,
   ]);
 });
+
+test("in safe mode, the forecast does not recommend the settings that safe mode overrides", () => {
+  const lines = forecastLines({ ...forecast, isSafeMode: true }, { unreported: [] }, words("en"));
+  expect(lines.filter((line) => line.includes("Remedy"))).toEqual([
+    `  Remedy: ${words("en").t("forecast.remedy.only-pods")}`,
+  ]);
+});

@@ -13,9 +13,9 @@ export const deadNodes: OfState<ReadonlySet<string>> = computed(
   ({ nodeVerdicts }) => new Set(nodeVerdicts.keys().filter((node) => isDead(nodeVerdicts.get(node)))),
 );
 
-export function avoidsDeadNodes({ netAdmin }: SpeakerState): boolean {
+export function avoidsDeadNodes({ netAdmin, safeMode }: SpeakerState): boolean {
   const { avoidsDeadNodes: isOn = false, problem, ebpfProxy, deadPodsError } = netAdmin ?? {};
-  return isOn && (problem ?? ebpfProxy ?? deadPodsError) === undefined;
+  return isOn && !safeMode && (problem ?? ebpfProxy ?? deadPodsError) === undefined;
 }
 
 /** The ready Pods of a Service, some of which are on dead nodes. */

@@ -1,5 +1,11 @@
 /** Whether a packet came back from a Service, on a way that its clients take. */
-import { type AddressProof, type ClusterState, compareNames, computedTable } from "#core/cluster/mod.ts";
+import {
+  type AddressProof,
+  type ClusterState,
+  compareNames,
+  computedTable,
+  type SpeakerState,
+} from "#core/cluster/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { endsByItself, whyUnannounced } from "./announcements.ts";
 import { whyContested } from "./expected.ts";
@@ -21,12 +27,15 @@ export function droppedBy(
     );
 }
 
+/** Why a node has no results at all. */
+type Absence = "unreported" | "unpublished" | "safe-mode";
+
 /** A node that announces an address, and what it has found. */
 interface Way {
   readonly address: string;
   readonly node: string;
   readonly protocol: "layer2" | "bgp";
-  readonly found: AddressProof | "waiting" | "unreported" | "unpublished";
+  readonly found: AddressProof | "waiting" | Absence;
   /** Another host uses the address. The check's SYNs go to the node's MAC, so they are answered while a client's may not be. */
   readonly conflict: Reason | undefined;
 }
@@ -36,12 +45,18 @@ function* waysTo(state: ClusterState, service: string, address: string): Generat
   for (const protocol of ["layer2", "bgp"] as const)
     for (const node of protocol === "bgp" ? announcers.bgpOf(service) : announcers.answeringFor(address)) {
       const all = announcers.rowsOf(node)?.proofsOf(service);
-      // A report that was rebuilt from status objects has no build, and never has results.
-      const absence = announcers.stateOf(node)?.build === "" ? "unpublished" : "unreported";
-      const found = all ? (all.find((proof) => proof.address === address) ?? "waiting") : absence;
+      const found = all
+        ? (all.find((proof) => proof.address === address) ?? "waiting")
+        : absenceIn(announcers.stateOf(node));
       const conflict = protocol === "layer2" ? whyContested(state, address) : undefined;
       yield { address, node, protocol, found, conflict };
     }
+}
+
+function absenceIn(report: SpeakerState | undefined): Absence {
+  if (report?.safeMode) return "safe-mode";
+  // A report that was rebuilt from status objects has no build, and never has results.
+  return report?.build === "" ? "unpublished" : "unreported";
 }
 
 /** What the announcers of a Service have found, whatever the result. `since` and `after` are on this process's clock. */
@@ -141,7 +156,7 @@ export function isProbed(state: ClusterState, service: string, request: string):
     if (found.length === 0) return !endsByItself(whyUnannounced(state, service));
     const isServed = (one: Way["found"]): boolean =>
       typeof one !== "string" && one.probe?.request === request;
-    if (found.every((one) => one === "unreported" || one === "unpublished")) return true;
+    if (found.every((one) => typeof one === "string" && one !== "waiting")) return true;
     // In a large cluster, the results of only some nodes are published.
     return found.some(isServed) && found.every((one) => typeof one === "string" || isServed(one));
   });

@@ -75,6 +75,7 @@ export const announcementsTexts = {
   "pods.marked":
     "{controller} set this Pod NotReady, because no other node can reach {node}, where it runs. The Pod's readiness is restored when the node is back",
   "proof.waiting": "the first check has no result yet",
+  "proof.safe-mode": "the delivery check is off on {node}, because safe mode is on",
   "proof.unreported":
     "there are no results from {node}. Its speaker may be older, or have the delivery check off",
   "proof.unpublished": "no running controller has published the results from {node}",

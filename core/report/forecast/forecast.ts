@@ -1,5 +1,5 @@
 /** What each node's death would cost (docs/forecast.md). It is no problem, because one Pod is often intended. */
-import { byService, type ClusterState, computed, dnsServices } from "#core/cluster/mod.ts";
+import { byService, type ClusterState, computed, dnsServices, isSafeMode } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
 import { namespaceOf } from "#core/delivery/mod.ts";
 import { offNodes } from "../off_nodes.ts";
@@ -146,6 +146,7 @@ function withCommands(state: ClusterState, rows: readonly NodeForecast[]): Forec
       : cost;
   return {
     isSingleNode: state.nodes.size - offNodes(state).size === 1,
+    isSafeMode: isSafeMode(state) || undefined,
     unaffectedCount: hostsOf(state).nodes.length - rows.length || undefined,
     nodes: rows.map((row) => ({ ...row, costs: row.costs.map(complete) })),
   };

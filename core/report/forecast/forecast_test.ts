@@ -78,6 +78,7 @@ test.each([
   ["the default rights", { report: {} }, "failover 1", "dead-pods 55"],
   ["the same with Local", { report: {}, pods: "ab", service: local }, "failover 1", ""],
   ["marks", { report: {}, events: marks }, "failover 1", "failover 3"],
+  ["safe mode", { report: { ...profile, safeMode: [] }, events: marks }, "failover 1", "dead-pods 55"],
   ["marks by one controller", { report: {}, events: [marks[0], { type: "controllers", nodes: ["b"] }] }, "failover 1", "only-controller 355, dead-pods 55"],
   ["a takeover delay", { report: { ...profile, takeover: { delayMs: 5_000, why: {} } } }, "takeover-waits 6", "takeover-waits 6"],
   ["one Pod", { pods: "b" }, "failover 1", "only-pods 355"],

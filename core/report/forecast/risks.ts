@@ -6,6 +6,7 @@ import {
   type ClusterState,
   compareNames,
   computed,
+  isSafeMode,
   matchingAdvertisements,
   type OfState,
   restartTimeSeconds,
@@ -96,7 +97,7 @@ function mayRunEtcd(state: ClusterState, node: string): boolean {
 
 /** The nodes whose Pods another node's controller would set NotReady. */
 const coveredNodes = computed((state) => {
-  if (!state.latest("settingNotReady")) return new Set<string>();
+  if (!state.latest("settingNotReady") || isSafeMode(state)) return new Set<string>();
   const { nodes, controllers } = hostsOf(state);
   const { living } = clusterOf(state);
   return new Set(

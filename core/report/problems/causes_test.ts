@@ -201,6 +201,13 @@ describe("every surface says the same about", () => {
     });
   });
 
+  test("a Service is not checked because safe mode is on", () => {
+    expect(detail(running([routed, bgp(), peer()], () => ({ ...sending, safeMode: [] })))).toMatchObject({
+      health: "announced",
+      unchecked: { code: "proof.safe-mode" },
+    });
+  });
+
   test("a Service that works, and is silent through a node that fails as a whole or gets no clients", () => {
     const unanswered = [{ service: "default/web", address: "203.0.113.1", port: 80 }];
     const failure = { why: { code: "delivery.failed-by-others", params: { node: "node3" } }, since: 0 };

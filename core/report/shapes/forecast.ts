@@ -66,6 +66,7 @@ export const forecastSchema = about(
   "What each node's failure would cost. Scheduling constraints, tolerations and the applications behind an ingress are not known",
   v.object({
     isSingleNode: flag,
+    isSafeMode: v.optional(about("Safe mode is on, so no setting shortens a failover", flag)),
     unaffectedCount: v.optional(
       about("Nodes that are not listed, because their failure costs these Services nothing", count),
     ),

@@ -78,6 +78,7 @@ export const announcementsKo = {
   "pods.marked":
     "{node} 노드가 다른 노드에 응답하지 않아 {controller} 컨트롤러가 이 파드를 NotReady로 설정했습니다. 노드가 돌아오면 준비 상태가 복원됩니다",
   "proof.waiting": "첫 점검의 결과가 아직 없습니다",
+  "proof.safe-mode": "안전 모드이므로 {node} 노드의 전달 점검이 꺼져 있습니다",
   "proof.unreported":
     "{node} 노드의 결과가 없습니다. 스피커가 이전 버전이거나 전달 점검이 꺼져 있을 수 있습니다",
   "proof.unpublished": "{node} 노드의 결과를 게시한 컨트롤러가 실행 중이지 않습니다",
