@@ -4,6 +4,7 @@ import {
   type ClusterEvent,
   type ClusterState,
   hasStoppedPolling,
+  isSafeMode,
   type ValidatedConfiguration,
 } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
@@ -13,6 +14,7 @@ import {
   fullLinks,
   isAnnouncedElsewhere,
   issuesOf,
+  safeModeSummary,
   serviceVerdicts,
   speakerRows,
   standbyRouters,
@@ -62,6 +64,7 @@ export class ControllerMetrics extends ComponentMetrics {
     this.#services(state, clock);
     this.#configuration(state);
     this.#fullLinks(state);
+    this.#safeMode(state);
     this.#collected(
       "metallb_controller_speakers",
       "Speakers by whether they answer",
@@ -291,6 +294,18 @@ export class ControllerMetrics extends ComponentMetrics {
           gauge.set({ node, interface: card, ip, service: services.join(",") }, bitsPerSecond);
         }
       },
+    );
+  }
+
+  #safeMode(state: ClusterState): void {
+    this.#collected("metallb_controller_safe_mode", "1 while safe mode is on", [], (gauge) =>
+      gauge.set(isSafeMode(state) ? 1 : 0),
+    );
+    this.#collected(
+      "metallb_controller_safe_mode_unfinished_speakers",
+      "Speakers that have not entered safe mode although it is on, or have not removed their rules",
+      [],
+      (gauge) => gauge.set(safeModeSummary(state)?.unfinished.length ?? 0),
     );
   }
 

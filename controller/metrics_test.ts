@@ -40,6 +40,19 @@ function start() {
 }
 
 describe("ControllerMetrics", () => {
+  test("safe mode has a series, and so have the speakers that have not entered it", async () => {
+    const { read, cluster } = start();
+    const values = async () => [
+      (await read("metallb_controller_safe_mode"))[""],
+      (await read("metallb_controller_safe_mode_unfinished_speakers"))[""],
+    ];
+    expect(await values()).toEqual([0, 0]);
+    cluster.send({ type: "safeMode", isOn: true });
+    expect(await values()).toEqual([1, 1]);
+    cluster.speaker("node1", { safeMode: [] });
+    expect(await values()).toEqual([1, 0]);
+  });
+
   test("a full link has series with its rates and its busiest address until the load ends", async () => {
     const { configure, add, read, cluster } = start();
     configure({ a: "192.0.2.1-192.0.2.9" });

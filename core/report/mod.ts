@@ -52,6 +52,7 @@ export { isAnnouncedElsewhere, presumedServices } from "./problems/reach.ts";
 export { needsAttention } from "./problems/views.ts";
 export { droppedBy, isProbed, proofOfAddress, reportedProofs } from "./proofs.ts";
 export { acceptedRoutes } from "./routing.ts";
+export { safeModeSummary } from "./safe_mode.ts";
 export { type Harm, serviceVerdicts } from "./service_verdicts.ts";
 export { serviceDetail, servicePage, serviceRow } from "./services.ts";
 export {

@@ -322,6 +322,13 @@ export const alertCases: readonly AlertCase[] = [
     quiet: { 'metallb_tls_certificate_not_after_seconds{use="webhooks",instance="c1"}': "2000000x100" },
   },
   {
+    alert: "MetalLBSafeMode",
+    at: "5m",
+    firing: { metallb_controller_safe_mode: "0 1x10" },
+    labels: {},
+    quiet: { metallb_controller_safe_mode: "1 1 1 0x10" },
+  },
+  {
     alert: "MetalLBFeatureStopped",
     at: "5m",
     firing: { [`metallb_feature_stopped{${egress}}`]: "0 1x10" },

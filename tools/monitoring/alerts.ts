@@ -258,6 +258,15 @@ const health: readonly Alert[] = [
       "Renew the certificate in the folder of the flag --*-cert-dir; those that MetalLB creates renew themselves.",
   },
   {
+    name: "MetalLBSafeMode",
+    severity: "warning",
+    expr: "max(metallb_controller_safe_mode) == 1",
+    for: "1m",
+    summary: "Safe mode is on",
+    description:
+      "The checks and automatic actions are off, and a failover takes about 5 seconds. To leave safe mode, delete the ConfigMap metallb-safe-mode.",
+  },
+  {
     name: "MetalLBFeatureStopped",
     severity: "warning",
     // The first pauses are shorter than a scrape interval, so the gauge alone misses a feature that fails again and again.

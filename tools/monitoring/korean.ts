@@ -124,6 +124,11 @@ export const koreanAlerts: Readonly<Record<string, { summary: string; descriptio
     summary: `${where}: {{ $labels.use }} 인증서가 {{ $value | humanizeDuration }} 뒤에 만료됩니다`,
     description: "--*-cert-dir 폴더의 인증서를 갱신하세요. MetalLB가 만든 인증서는 자동으로 갱신됩니다.",
   },
+  MetalLBSafeMode: {
+    summary: "안전 모드가 켜져 있습니다",
+    description:
+      "점검과 자동 조치가 꺼져 있으며 장애 조치에 약 5초가 걸립니다. 안전 모드를 끝내려면 metallb-safe-mode 컨피그맵을 삭제하세요.",
+  },
   MetalLBFeatureStopped: {
     summary: "{{ or $labels.pod $labels.instance }}: {{ $labels.feature }} 부가 기능이 버그로 중지되었습니다",
     description:

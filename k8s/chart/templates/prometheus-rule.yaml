@@ -323,6 +323,17 @@ spec:
             summary: {{ `"The {{ $labels.use }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"` }}
             description: {{ `"Renew the certificate in the folder of the flag --*-cert-dir; those that MetalLB creates renew themselves."` }}
         {{- end }}
+        {{- if and .moreAlerts.enabled (not (has "MetalLBSafeMode" .moreAlerts.except)) }}
+        - alert: MetalLBSafeMode
+          expr: >-
+            max(metallb_controller_safe_mode) == 1
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: {{ `"Safe mode is on"` }}
+            description: {{ `"The checks and automatic actions are off, and a failover takes about 5 seconds. To leave safe mode, delete the ConfigMap metallb-safe-mode."` }}
+        {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBFeatureStopped" .moreAlerts.except)) }}
         - alert: MetalLBFeatureStopped
           expr: >-

@@ -3272,6 +3272,15 @@ spec:
       for: 1h
       labels:
         severity: warning
+    - alert: MetalLBSafeMode
+      annotations:
+        description: The checks and automatic actions are off, and a failover takes
+          about 5 seconds. To leave safe mode, delete the ConfigMap metallb-safe-mode.
+        summary: Safe mode is on
+      expr: max(metallb_controller_safe_mode) == 1
+      for: 1m
+      labels:
+        severity: warning
     - alert: MetalLBFeatureStopped
       annotations:
         description: Addresses are still allocated and announced, and the feature

@@ -233,6 +233,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: {{ $labels.use }} 인증서가 {{ $value | humanizeDuration }} 뒤에 만료됩니다"
           description: --*-cert-dir 폴더의 인증서를 갱신하세요. MetalLB가 만든 인증서는 자동으로 갱신됩니다.
+      - alert: MetalLBSafeMode
+        expr: max(metallb_controller_safe_mode) == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 안전 모드가 켜져 있습니다
+          description: 점검과 자동 조치가 꺼져 있으며 장애 조치에 약 5초가 걸립니다. 안전 모드를 끝내려면 metallb-safe-mode 컨피그맵을 삭제하세요.
       - alert: MetalLBFeatureStopped
         expr: metallb_feature_stopped == 1 or increase(metallb_feature_failures_total[30m]) > 1.5
         for: 1m

@@ -241,6 +241,14 @@ spec:
           annotations:
             summary: The {{ $labels.use }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
             description: Renew the certificate in the folder of the flag --*-cert-dir; those that MetalLB creates renew themselves.
+        - alert: MetalLBSafeMode
+          expr: max(metallb_controller_safe_mode) == 1
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: Safe mode is on
+            description: The checks and automatic actions are off, and a failover takes about 5 seconds. To leave safe mode, delete the ConfigMap metallb-safe-mode.
         - alert: MetalLBFeatureStopped
           expr: metallb_feature_stopped == 1 or increase(metallb_feature_failures_total[30m]) > 1.5
           for: 1m
