@@ -16,6 +16,7 @@ const apart = (forMs: number, ...some: string[]) => ({
 });
 
 const off = (node: string, atMs: number, forMs: number) => ({ atMs, fault: "power-off", node, forMs });
+const safeMode = (atMs: number, forMs: number) => ({ atMs, fault: "safe-mode", forMs });
 
 function traceOf(actions: object[]): Promise<string> {
   const setup = [
@@ -56,6 +57,16 @@ test.each([
       ...nodes.map((node) => ({ ...apart(8_000, node), atMs: 50_000 })),
     ],
     ["node5 is marked 0", "node4 is marked 4"],
+  ],
+  [
+    "safe mode restores the Pods of a dead node, and marks no others",
+    [off("node5", 0, 38_000), safeMode(24_000, 30_000), off("node4", 26_000, 10_000)],
+    ["node5 is marked 0", "node5 is ready 24"],
+  ],
+  [
+    "safe mode leaves the Pods of a node that Kubernetes has given up",
+    [off("node5", 0, 70_000), safeMode(44_000, 10_000)],
+    ["node5 is marked 0"],
   ],
   ["a silent switch marks nothing", nodes.map((node) => apart(8_000, node)), []],
 ])("%s", async (_, actions, expected) => {

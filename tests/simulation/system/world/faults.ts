@@ -1,3 +1,4 @@
+import { safeModeName } from "#core/cluster/mod.ts";
 import { resources } from "#k8s/mod.ts";
 import { ownNamespace } from "../../objects.ts";
 import { type Exceptions, throwInFeatures } from "../bugs/fault.ts";
@@ -66,6 +67,8 @@ interface Parameters {
   exceptions: Exceptions;
   /** This is no fault. An admin runs `metallb status`, whose output goes to the trace. */
   status: object;
+  /** This is no fault. An admin turns safe mode on, and off again. */
+  "safe-mode": object;
   "router-restart": { router: string };
   /** An invalid edit of a pool, which the operator takes back. */
   typo: { pool: string };
@@ -243,6 +246,12 @@ const faults: { readonly [N in Name]: (world: World, fault: Fault<N>, last: Last
   },
   exceptions: throwInFeatures,
   status: checkProblems,
+  async "safe-mode"({ api }, _, last) {
+    const { client } = api.server;
+    await client.create(resources.configMaps, { metadata: { name: safeModeName, namespace: ownNamespace } });
+    await last("members", "takeover", "features", "delivery");
+    await client.remove(resources.configMaps, safeModeName, ownNamespace);
+  },
   async "router-restart"({ routers }, fault, last) {
     const router = routers.find(({ host }) => host.name === fault.router);
     router?.stop();
