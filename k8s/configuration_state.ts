@@ -1,12 +1,11 @@
-import * as v from "valibot";
 import { systemClock } from "#clock/mod.ts";
-import { type KeptInKernel, keptInKernelSchema } from "#core/cluster/shapes/mod.ts";
+import type { KeptInKernel } from "#core/cluster/mod.ts";
 import type { ClusterOptions } from "./cluster.ts";
 import { createInformer } from "./informer.ts";
 import { objectName } from "./names.ts";
 import { ObjectReconciler, type StoredObject } from "./object_reconciler.ts";
 import { ownPod } from "./own_pod.ts";
-import { type KubeObject, resources } from "./types.ts";
+import { resources } from "./types.ts";
 
 /** A component's result of reading the configuration. */
 export interface ConfigurationResult {
@@ -32,8 +31,7 @@ const messageMax = 32_768;
  * A speaker has this condition while it is in safe mode, so that `metallb status` can verify that without a controller. The
  * message lists in JSON what stays in the node's kernel.
  */
-const safeModeCondition = { type: "SafeMode", status: "True", reason: "Entered" } as const;
-const messageSchema = v.pipe(v.string(), v.parseJson(), v.array(keptInKernelSchema));
+export const safeModeCondition = { type: "SafeMode", status: "True", reason: "Entered" } as const;
 
 /**
  * Keeps the component's ConfigurationState up to date: `controller`, or `speaker-<node>`, with MetalLB's labels,
@@ -104,14 +102,6 @@ export class ConfigurationStateWriter {
     const safeMode = kept ? [{ ...safeModeCondition, message: JSON.stringify(kept) }] : [];
     this.#objects.set(this.#name, { status: { ...validity, conditions: [...conditions, ...safeMode] } });
   }
-}
-
-/** What a speaker's ConfigurationState lists as kept in safe mode. The result is undefined without a readable condition. */
-export function keptInSafeMode({ status }: KubeObject): KeptInKernel[] | undefined {
-  const { conditions = [] } = (status ?? {}) as { conditions?: { type: string; message: string }[] };
-  const condition = conditions.find(({ type }) => type === safeModeCondition.type);
-  const parsed = v.safeParse(messageSchema, condition?.message);
-  return parsed.success ? parsed.output : undefined;
 }
 
 export function configurationStatus({ issues, unknown }: ConfigurationResult, type: string) {

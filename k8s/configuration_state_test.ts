@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { ConfigurationStateWriter, configurationStatus, keptInSafeMode } from "./configuration_state.ts";
+import { ConfigurationStateWriter, configurationStatus } from "./configuration_state.ts";
 import { keptLog, ManualClock, MemoryApi } from "./testing/mod.ts";
 import { KubeError, resources } from "./types.ts";
 
@@ -32,8 +32,9 @@ describe("ConfigurationStateWriter", () => {
     for (const kept of [undefined, [egress], [], undefined]) {
       writer.reportSafeMode(kept);
       await clock.advance(1_000);
-      expect(stored().map(keptInSafeMode)).toEqual([kept]);
-      expect(stored()).toMatchObject([{ status: { result: "Valid" } }]);
+      const safeMode = kept ? [{ type: "SafeMode", status: "True", message: JSON.stringify(kept) }] : [];
+      const conditions = [{ type: "configReconcilerValid" }, ...safeMode];
+      expect(stored()).toMatchObject([{ status: { result: "Valid", conditions } }]);
     }
     stop();
   });

@@ -28,7 +28,7 @@ export {
   whenAllocatable,
   whenAnswered,
 } from "./cluster.ts";
-export { ConfigurationStateWriter, keptInSafeMode } from "./configuration_state.ts";
+export { ConfigurationStateWriter, safeModeCondition } from "./configuration_state.ts";
 export { type Connection, type ConnectOptions, connectKubernetes } from "./connect.ts";
 export { ApiContact } from "./contact/mod.ts";
 export type { Credentials } from "./credentials.ts";

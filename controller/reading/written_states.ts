@@ -13,13 +13,8 @@ import { isSentTo } from "#core/config/mod.ts";
 import { formatPrefix } from "#core/net/mod.ts";
 import { announcedService, clusterOf, issuesOf, offeredRoutes } from "#core/report/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
-import {
-  announcedAddresses,
-  type KubeObject,
-  keptInSafeMode,
-  resources,
-  standsInForAnnotation,
-} from "#k8s/mod.ts";
+import { announcedAddresses, type KubeObject, resources, standsInForAnnotation } from "#k8s/mod.ts";
+import { keptInSafeMode } from "./kept_in_safe_mode.ts";
 
 /** The kinds in which speakers write their state. MetalLB's speakers write the first two. */
 export const statusKinds = [
