@@ -176,8 +176,11 @@ describe.skipIf(!hasHelm)(`the chart${needsHelm}`, () => {
         .flatMap(({ resources = [], resourceNames = [] }) =>
           resources.flatMap((resource) => resourceNames.map((name) => `${resource}/${name}`)),
         );
-      // kube-proxy's ConfigMap belongs to Kubernetes.
-      expect([...new Set(named).difference(new Set(existing))]).toEqual(["configmaps/kube-proxy"]);
+      // kube-proxy's ConfigMap belongs to Kubernetes, and the admin creates that of safe mode.
+      expect([...new Set(named).difference(new Set(existing))]).toEqual([
+        "configmaps/kube-proxy",
+        "configmaps/metallb-safe-mode",
+      ]);
       expect(named).toContain("configurationstates/controller");
       expect(named).toContain(`deployments/${variableOf(objects, "Deployment", "METALLB_DEPLOYMENT")}`);
     });
