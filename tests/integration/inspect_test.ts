@@ -415,6 +415,42 @@ describe("the exit code of status in a cluster without a fault", () => {
   test("0 for a user who may not read Secrets", async () =>
     expectStatus(0, calm, [], await userWithout("secrets")));
 
+  test("in safe mode, 0 also for a user who may not read ConfigMaps, who learns of it from the speakers", async () => {
+    const kubeconfig = await userWithout("configmaps");
+    await expectStatus(0, calm, [], kubeconfig);
+    await publish(nodes, () => ({ safeMode: [] }));
+    const { code, stdout } = await metallb(["status"], {}, kubeconfig);
+    expect([code, stdout]).toEqual([0, expect.stringContaining("Safe mode: entered by 2 of 2 speakers")]);
+  });
+
+  test("without a controller, the speakers' ConfigurationStates show what stays in safe mode", async () => {
+    onTestFinished(discardCluster);
+    await renew("controller-1", 3_600_000);
+    await cluster.client.create(configMaps, {
+      metadata: { name: "metallb-safe-mode", namespace: ownNamespace },
+    });
+    const kept = { feature: "egress", tables: ["ip metallb_egress"], routes: 2, routingRules: 1 };
+    const condition = {
+      type: "SafeMode",
+      status: "True",
+      reason: "Entered",
+      lastTransitionTime: "2026-01-01T00:00:00Z",
+    };
+    const labels = { "metallb.io/component-type": "speaker" };
+    const target = { name: "speaker-node1", namespace: ownNamespace };
+    await cluster.client.create(resources.configurationStates, { metadata: { ...target, labels } });
+    await cluster.client.patch(resources.configurationStates, { ...target, subresource: "status" }, "merge", {
+      status: { conditions: [{ ...condition, message: JSON.stringify([kept]) }] },
+    });
+    const { safeMode } = JSON.parse((await metallb(["status", "--json"])).stdout);
+    expect(safeMode).toMatchObject({
+      entered: ["node1"],
+      unfinished: ["node2"],
+      kept: [{ ...kept, nodes: ["node1"] }],
+    });
+    await expectStatus(1, "egress   node1  ip metallb_egress  2       1");
+  });
+
   test("0 with 400 speakers, whose reports fit only when compressed", async () => {
     onTestFinished(discardCluster);
     const workers = Array.from({ length: 398 }, (_, index) => `worker${index}`);
