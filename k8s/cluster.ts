@@ -132,6 +132,7 @@ function watchShared<Pod>(
       namespace,
       fieldSelector: `metadata.name=${safeModeName}`,
       mayLackPermission: options.isOnlooker,
+      startsWithoutPermission: true,
       project: ({ metadata }) => ({ since: Date.parse(String(metadata.creationTimestamp)) || undefined }),
     }),
     ...byConfigKind((kind) => watch({ resource: configResources[kind], namespace, project })),

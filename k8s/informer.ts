@@ -20,6 +20,11 @@ export interface InformerOptions<T> extends ListOptions {
   clock?: Clock;
   /** Lists start only after this has resolved. */
   after?: Promise<unknown>;
+  /**
+   * Roles of earlier releases lack the right, and the start must not wait for it. A refusal of the first list therefore comes at
+   * once. Later refusals are retried and reported as usual.
+   */
+  startsWithoutPermission?: boolean;
 }
 
 /** Called by an informer; `before` is undefined for a new object, and `key` is that of {@link Informer.get}. */
@@ -82,7 +87,8 @@ class Store<T> implements ReflectorSink {
   readonly #hasServices: boolean;
 
   constructor(private readonly options: InformerOptions<T>) {
-    const { namespace, labelSelector, fieldSelector, mayLackPermission } = options;
+    const { namespace, labelSelector, fieldSelector } = options;
+    const mayLackPermission = options.mayLackPermission || options.startsWithoutPermission;
     this.scope = { namespace, labelSelector, fieldSelector, mayLackPermission };
     this.#clock = options.clock ?? systemClock;
     this.#hasServices = options.resource.kind === "Service";
@@ -250,6 +256,8 @@ class Store<T> implements ReflectorSink {
 
   connection(problem: string | undefined, isRefused: boolean): void {
     if (isRefused) this.#firstAnswer.resolve();
+    if (this.options.startsWithoutPermission && (isRefused || this.synced))
+      this.scope = { ...this.scope, mayLackPermission: this.options.mayLackPermission };
     this.isRefused = isRefused;
     this.lastError = problem;
     const isConnected = problem === undefined;
