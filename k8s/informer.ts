@@ -150,7 +150,7 @@ class Store<T> implements ReflectorSink {
       this.#call(() => handler.changed(value, undefined, key));
   }
 
-  /** Calls back when {@link connected} changes, until the signal aborts. */
+  /** Calls back when {@link connected} or {@link isRefused} changes, until the signal aborts. */
   onConnection(listener: (connected: boolean) => void, signal?: AbortSignal): void {
     if (signal?.aborted) return;
     this.#connectionListeners.add(listener);
@@ -258,10 +258,11 @@ class Store<T> implements ReflectorSink {
     if (isRefused) this.#firstAnswer.resolve();
     if (this.options.startsWithoutPermission && (isRefused || this.synced))
       this.scope = { ...this.scope, mayLackPermission: this.options.mayLackPermission };
+    const isConnected = problem === undefined;
+    const hasChanged = isConnected !== this.connected || isRefused !== this.isRefused;
     this.isRefused = isRefused;
     this.lastError = problem;
-    const isConnected = problem === undefined;
-    if (isConnected === this.connected) return;
+    if (!hasChanged) return;
     this.connected = isConnected;
     for (const listener of this.#connectionListeners) this.#call(() => listener(isConnected));
   }

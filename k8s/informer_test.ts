@@ -35,6 +35,15 @@ function start(client: FakeClient, project = (object: KubeObject) => object.meta
 }
 
 describe("createInformer()", () => {
+  test("tells its listeners of a refusal, although it was never connected", async () => {
+    const client = new FakeClient();
+    client.lists.push(new KubeError(403, "Forbidden", "nodes is forbidden"));
+    const { abort, calls } = start(client);
+    await settle();
+    expect(calls).toEqual(["away"]);
+    abort.abort();
+  });
+
   test("lists, then watches from the list's version, and passes old and new objects", async () => {
     const client = new FakeClient();
     client.lists.push({ items: [node("a", "1", "x")], resourceVersion: "5" });
