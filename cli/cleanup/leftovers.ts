@@ -4,6 +4,7 @@ import type {
   V1ServiceStatus,
 } from "@kubernetes/client-node";
 import { recordName } from "#controller/mod.ts";
+import { safeModeName } from "#core/cluster/mod.ts";
 import { poolAnnotation, takenOverAnnotation } from "#core/ipam/mod.ts";
 import type { Json } from "#k8s/mod.ts";
 import {
@@ -73,6 +74,7 @@ export async function findLeftovers(client: KubeClient, namespace: string): Prom
     ...(await Promise.all(kinds.map((definition) => kindOf(client, definition)))),
     ...(await named(resources.leases, "metallb-controller")),
     ...(await named(resources.configMaps, recordName)),
+    ...(await named(resources.configMaps, safeModeName)),
   ];
 }
 
