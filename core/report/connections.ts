@@ -51,6 +51,8 @@ export const connectionsAmong: (state: ClusterState, address: string) => Connect
   },
 );
 
+export const cutInSafeMode: ConnectionEffect = { areKept: false, why: reason("connections.safe-mode") };
+
 /** What happens to an address's connections in a planned move at layer 2. */
 export function connectionsAfterMove(
   state: ClusterState,

@@ -53,6 +53,7 @@ export { needsAttention } from "./problems/views.ts";
 export { droppedBy, isProbed, proofOfAddress, reportedProofs } from "./proofs.ts";
 export { acceptedRoutes } from "./routing.ts";
 export { safeModeSummary } from "./safe_mode.ts";
+export { safeModeOutcome } from "./safe_mode_outcome.ts";
 export { type Harm, serviceVerdicts } from "./service_verdicts.ts";
 export { serviceDetail, servicePage, serviceRow } from "./services.ts";
 export {

@@ -1,6 +1,7 @@
 import {
   type Cluster,
   computed,
+  factsInSafeMode,
   NodeAddresses,
   nodeFacts,
   type OfState,
@@ -20,17 +21,20 @@ interface ReportedCluster extends Cluster {
 }
 
 /** The nodes as the speakers see them in their own elections. */
-export const clusterOf: OfState<ReportedCluster> = computed(({ speakers, nodes: views, failedNodes }) => {
+export const clusterOf: OfState<ReportedCluster> = computed((state) => {
+  const { speakers, nodes: views, failedNodes, basis } = state;
+  // Real speakers publish the facts of safe mode by themselves, but a prediction has only their earlier reports.
+  const entersSafeMode = basis !== undefined && state.latest("safeMode")?.isOn;
   const states = speakers.announcers.states();
   // Every speaker has the same list of members.
   const members = states[0]?.members.filter((member) => member.state === "alive") ?? [];
   const living = new Set([...members, ...states].map(({ node }) => node)).difference(failedNodes);
   const nodes = nodeFacts(views.values(), (name) => {
     const hasSpeaker = living.has(name);
-    const state = hasSpeaker ? speakers.announcers.stateOf(name) : undefined;
+    const report = hasSpeaker ? speakers.announcers.stateOf(name) : undefined;
     // Facts reach the other speakers over the ring.
-    const facts = state?.ring?.isBlocked ? undefined : state?.facts;
-    return { hasSpeaker, facts: facts && parseFacts(facts) };
+    const facts = report?.facts && !report.ring?.isBlocked ? parseFacts(report.facts) : undefined;
+    return { hasSpeaker, facts: facts && entersSafeMode ? factsInSafeMode(facts) : facts };
   });
   const ignoreExcludeLabel = speakers
     .all()

@@ -5,14 +5,20 @@
  */
 
 import { sha256 } from "#core/bytes/mod.ts";
-import { type ClusterEvent, type ClusterState, compareNames, drainAnnotation } from "#core/cluster/mod.ts";
+import {
+  type ClusterEvent,
+  type ClusterState,
+  compareNames,
+  drainAnnotation,
+  isSafeMode,
+} from "#core/cluster/mod.ts";
 import { type ConfigFinding, serviceAnnotations } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { formatPrefix, matchesInterface } from "#core/net/mod.ts";
 import { coversPodsOnNode, type NodePod } from "#core/pod_readiness/mod.ts";
 import { type Reason, reason, withCause } from "#core/reason/mod.ts";
 import { announcerList, whyUnannounced } from "./announcements.ts";
-import { connectionsAfterMove, connectionsAmong } from "./connections.ts";
+import { connectionsAfterMove, connectionsAmong, cutInSafeMode } from "./connections.ts";
 import { drainedOverBgp, whyCordonKeepsTraffic } from "./cordons.ts";
 import { lossOf, nodesWithAllPods } from "./dead_pods.ts";
 import {
@@ -35,6 +41,7 @@ import type {
   AddressMove,
   ConnectionEffect,
   Effects,
+  Layer2Move,
   NodeEvent,
   NodeOutcome,
   RouteEffect,
@@ -151,6 +158,11 @@ export class Prediction {
     ];
     const compared = [unreachable, staying, announcers].map(names);
     return (isPartial ? [complete] : [complete, compared]).map(digestOf).join(".");
+  }
+
+  /** The layer 2 addresses that another node would announce. An address is listed once for each of its Services. */
+  layer2Moves(): Layer2Move[] {
+    return this.#compared.flatMap(movesOf);
   }
 
   /** The map after the change. */
@@ -289,14 +301,14 @@ export class Prediction {
     ];
   }
 
-  #connectionEffects({ service, before, after }: Compared): ConnectionEffect[] {
+  #connectionEffects(compared: Compared): ConnectionEffect[] {
+    const { service, before, after } = compared;
     const [first = ""] = this.before.groups.addressesOf(service);
     if (before.shares.length > 1 && !whyNotPassing(this.before, service))
       return isEqual(before, after) ? [] : [connectionsAmong(this.before, first)];
-    const moved = [...after.layer2].flatMap(([address, { node: to }]) => {
-      const from = before.layer2.get(address)?.node;
-      return from && to && from !== to ? connectionsAfterMove(this.before, address, { from, to }) : [];
-    });
+    const moved = movesOf(compared).map((move) =>
+      isSafeMode(this.after) ? cutInSafeMode : connectionsAfterMove(this.before, move.address, move),
+    );
     const [current, next] = [preferredNodes(this.before, before), preferredNodes(this.after, after)];
     const isRerouted = current.length > 0 && next.length > 0 && !isEqual(current, next);
     return isRerouted ? [...moved, { areKept: false, why: reason("connections.bgp") }] : moved;
@@ -379,6 +391,13 @@ function placementOf(state: ClusterState, service: string): Placement {
     bgp: [...new Set(expected.map(({ node }) => node.name))],
     routes: new Map(Array.from(routes, ([key, all]) => [key, all.map(senderText).join()])),
   };
+}
+
+function movesOf({ service, before, after }: Compared): Layer2Move[] {
+  return [...after.layer2].flatMap(([address, { node: to }]) => {
+    const from = before.layer2.get(address)?.node;
+    return from && to && from !== to ? { address, service, from, to } : [];
+  });
 }
 
 function senderText({ node, route: { localPref, communities, steering } }: ExpectedRoute): string {

@@ -24,6 +24,12 @@ export const predictionsTexts = {
     "open connections to addresses that move to node {to} will break, because its speaker runs without --net-admin",
   "connections.off":
     "open connections to addresses that move to node {to} will break, because its speaker has --keep-connections=0",
+  "connections.safe-mode":
+    "open connections to addresses that move will break, because no node forwards connections in safe mode",
+  "connections.drained-node":
+    "node {node} is drained and still serves open connections ({count}). Those that reach it through another node will break",
+  "connections.earlier-node":
+    "addresses have recently moved away from {nodes}. Any connections that are still forwarded there will break",
   "connections.no-path":
     "node {to} cannot forward connections to node {from}, which needs a speaker of metallb-ts and an address of that family in the same subnet",
   "cordon.keeps-routes":
@@ -69,5 +75,11 @@ export const predictionsTexts = {
   "predict.stays": "no other node can announce it, so it stays on node {node}",
   "predict.stays-local":
     "its externalTrafficPolicy is Local, and no other node that may announce it has a ready Pod. It stays on node {node} until its Pods move",
+  "predict.older-speakers":
+    "the speakers run different releases. A release without safe mode keeps its checks on, so other addresses may move",
+  "predict.checks-restart":
+    "the checks start again without their earlier results. If they find a fault on a node, its addresses move away",
+  "predict.cordons-count":
+    "cordoned nodes ({nodes}) hand their addresses over if the speakers run with --drain-on-cordon and can keep the connections",
   "predict.not-shown": "a part of the result cannot be predicted",
 } as const;

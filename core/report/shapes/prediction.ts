@@ -83,6 +83,25 @@ export interface AddressMove {
   why?: Reason;
 }
 
+/** A Service's layer 2 address whose announcing node changes. */
+export interface Layer2Move {
+  address: string;
+  /** `namespace/name` */
+  service: string;
+  from: string;
+  to: string;
+  /** The fault or the cordon because of which the election avoids the new node now. */
+  whyAvoided?: Reason;
+}
+
+/** What entering or leaving safe mode would do. */
+export interface SafeModeOutcome {
+  /** The list of announcers leaves out the Services of `moves`. */
+  effects: Effects;
+  /** The moves to nodes that are avoided now come first. Further moves are counted in `effects.more`. */
+  moves: Layer2Move[];
+}
+
 export const nodeEvents = ["fails", "drained"] as const;
 export type NodeEvent = (typeof nodeEvents)[number];
 

@@ -22,6 +22,12 @@ export const predictionsKo = {
     "{to} 노드의 스피커가 --net-admin 없이 실행 중이므로, 이 노드로 옮겨 가는 주소의 열려 있는 연결은 끊어집니다",
   "connections.off":
     "{to} 노드의 스피커가 --keep-connections=0으로 실행 중이므로, 이 노드로 옮겨 가는 주소의 열려 있는 연결은 끊어집니다",
+  "connections.safe-mode":
+    "안전 모드에서는 어느 노드도 연결을 포워딩하지 않으므로, 이동하는 주소의 열려 있는 연결은 끊어집니다",
+  "connections.drained-node":
+    "드레인된 {node} 노드가 아직 연결 {count}개를 처리하고 있습니다. 그중 다른 노드를 거쳐 오는 연결은 끊어집니다",
+  "connections.earlier-node":
+    "최근에 {nodes} 노드에서 주소가 이동했습니다. 아직 그 노드로 포워딩되는 연결이 있다면 끊어집니다",
   "connections.no-path":
     "{to} 노드는 {from} 노드로 연결을 포워딩할 수 없습니다. 받는 노드에 metallb-ts 스피커와, 같은 서브넷에 있는 같은 주소 체계의 주소가 필요합니다",
   "cordon.keeps-routes":
@@ -64,5 +70,11 @@ export const predictionsKo = {
   "predict.stays": "다른 노드가 광고할 수 없어 {node} 노드에 남습니다",
   "predict.stays-local":
     "externalTrafficPolicy가 Local이고, 광고할 수 있는 다른 노드에 준비된 파드가 없습니다. 파드가 옮겨 갈 때까지 {node} 노드에 남습니다",
+  "predict.older-speakers":
+    "스피커의 릴리스가 서로 다릅니다. 안전 모드가 없는 릴리스는 점검을 계속하므로 다른 주소가 이동할 수 있습니다",
+  "predict.checks-restart":
+    "점검이 이전 결과 없이 다시 시작됩니다. 점검에서 장애가 발견된 노드의 주소는 다른 노드로 이동합니다",
+  "predict.cordons-count":
+    "스피커가 --drain-on-cordon으로 실행 중이고 연결을 유지할 수 있다면, cordon된 노드({nodes})는 주소를 인계합니다",
   "predict.not-shown": "결과의 일부는 예측할 수 없습니다",
 } as const satisfies Partial<Record<ReasonCode, string>>;
