@@ -14,7 +14,7 @@ rules:
     verbs: [list]
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [kube-proxy, metallb-incidents]
+    resourceNames: [kube-proxy, metallb-incidents, metallb-safe-mode]
     verbs: [get]
   # Without BGPPeers, which can hold passwords.
   - apiGroups: [metallb.io]
@@ -47,6 +47,11 @@ rules:
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, list, patch]
+  # To enter and leave safe mode. The console creates the ConfigMap with a server-side apply, which needs create and patch.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [metallb-safe-mode]
+    verbs: [get, create, patch, delete]
   # For the cluster check and the support bundle.
   - apiGroups: [metallb.io]
     resources: [configurationstates, servicel2statuses, servicebgpstatuses, bgpsessionstates]

@@ -2297,6 +2297,17 @@ rules:
   - list
   - patch
 - apiGroups:
+  - ""
+  resourceNames:
+  - metallb-safe-mode
+  resources:
+  - configmaps
+  verbs:
+  - get
+  - create
+  - patch
+  - delete
+- apiGroups:
   - metallb.io
   resources:
   - configurationstates
@@ -2348,6 +2359,7 @@ rules:
   resourceNames:
   - kube-proxy
   - metallb-incidents
+  - metallb-safe-mode
   resources:
   - configmaps
   verbs:

@@ -2270,6 +2270,17 @@ rules:
   - list
   - patch
 - apiGroups:
+  - ""
+  resourceNames:
+  - metallb-safe-mode
+  resources:
+  - configmaps
+  verbs:
+  - get
+  - create
+  - patch
+  - delete
+- apiGroups:
   - metallb.io
   resources:
   - configurationstates
@@ -2321,6 +2332,7 @@ rules:
   resourceNames:
   - kube-proxy
   - metallb-incidents
+  - metallb-safe-mode
   resources:
   - configmaps
   verbs:
