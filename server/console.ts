@@ -31,6 +31,7 @@ import { overviewPages } from "./routes/pages/overview.tsx";
 import { pastPages } from "./routes/pages/past.tsx";
 import { setupPages } from "./routes/pages/setup.tsx";
 import { InvalidQuery } from "./routes/query.ts";
+import { safeModeRoutes } from "./routes/safe_mode.tsx";
 import { showMessage, showMissing } from "./routes/show.tsx";
 import { writeRoutes } from "./routes/writes.tsx";
 import { strictHeaders } from "./strict_headers.ts";
@@ -99,6 +100,7 @@ export function createConsole(options: ConsoleOptions): Hono {
   );
   app.route("/", writeRoutes(port, features.actions));
   app.route("/", diagnosticsRoutes(port, diagnostics));
+  app.route("/", safeModeRoutes);
   app.route("/", setupPages(setup));
   for (const pages of [overviewPages, addressPages, networkPages, pastPages]) app.route("/", pages);
   app.notFound((c) => showMissing(c, c.var.words.t("message.notFound", { path: c.req.path })));

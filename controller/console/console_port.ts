@@ -1,5 +1,5 @@
 import type { Move } from "#core/cluster/mod.ts";
-import { computedFor } from "#core/cluster/mod.ts";
+import { computedFor, isSafeMode } from "#core/cluster/mod.ts";
 import {
   availabilityOf,
   incidentsOf,
@@ -41,6 +41,7 @@ export function consolePort(context: ControllerContext): ConsolePort {
   return {
     now: () => clock.now(),
     contact: () => report.contactOf(state),
+    isSafeMode: () => isSafeMode(state),
     loadOwnPods,
     overview() {
       void loadOwnPods();

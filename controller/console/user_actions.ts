@@ -1,8 +1,15 @@
-import { type ClusterEvent, type ClusterState, configurationAfter } from "#core/cluster/mod.ts";
+import { type ClusterEvent, type ClusterState, configurationAfter, safeModeName } from "#core/cluster/mod.ts";
 import { listOfKind } from "#core/config/mod.ts";
 import { reason, reasonText } from "#core/reason/mod.ts";
 import type { TriedService } from "#core/report/mod.ts";
-import { eventOfNode, type NodeEvent, type NodeOutcome, ownerOf, Prediction } from "#core/report/mod.ts";
+import {
+  eventOfNode,
+  type NodeEvent,
+  type NodeOutcome,
+  ownerOf,
+  Prediction,
+  safeModeOutcome,
+} from "#core/report/mod.ts";
 import type { Clock } from "#k8s/mod.ts";
 import {
   type Connection,
@@ -23,6 +30,7 @@ import type {
   Preview,
   Refusal,
   RightsScope,
+  SafeModePreview,
   StoredObject,
   WritableKind,
 } from "#server/ports.ts";
@@ -109,7 +117,11 @@ export class UserActions implements ActionPort {
 
   grants(token: string, scope: RightsScope): Promise<Outcome<Grant[] | undefined>> {
     const { namespace } = scope === "cluster" ? {} : scope === "configuration" ? this.connection : scope;
-    const subjects = { ...kinds, "pods/proxy": { group: "", plural: "pods/proxy" } };
+    const subjects = {
+      ...kinds,
+      ConfigMap: resources.configMaps,
+      "pods/proxy": { group: "", plural: "pods/proxy" },
+    };
     return attempt(() => grantsOf(this.#clientOf(token), namespace, subjects));
   }
 
@@ -159,6 +171,32 @@ export class UserActions implements ActionPort {
     return attempt(
       async () => (await this.#write(this.#clientOf(token), change, { dryRun: false, sending })).target,
     );
+  }
+
+  previewSafeMode(token: string, isOn: boolean): Promise<Outcome<SafeModePreview>> {
+    return attempt(async () => {
+      const client = this.#clientOf(token);
+      await this.#writeSafeMode(client, isOn, { dryRun: true });
+      const { namespace } = this.connection;
+      const owner = isOn
+        ? undefined
+        : ownerOf(await client.get(resources.configMaps, safeModeName, namespace));
+      const prediction = await this.#predict({ type: "safeMode", isOn });
+      return { ...safeModeOutcome(prediction), isOn, owner, outcome: prediction.outcome() };
+    });
+  }
+
+  setSafeMode(token: string, isOn: boolean): Promise<Outcome<void>> {
+    return attempt(() => this.#writeSafeMode(this.#clientOf(token), isOn, { dryRun: false }));
+  }
+
+  /** RBAC can limit `create` to one name only if the name is in the URL, so a server-side apply creates the ConfigMap. */
+  async #writeSafeMode(client: UserClient, isOn: boolean, { dryRun }: { dryRun: boolean }): Promise<void> {
+    const metadata = { name: safeModeName, namespace: this.connection.namespace };
+    const options = { dryRun, timeoutMs: answerMaxMs };
+    if (!isOn) return await client.remove(resources.configMaps, metadata.name, metadata.namespace, options);
+    const configMap = { apiVersion: "v1", kind: "ConfigMap", metadata };
+    await client.patch(resources.configMaps, metadata, "apply", configMap, { ...options, fieldManager });
   }
 
   #clientOf(token: string, warned?: (text: string) => void): UserClient {

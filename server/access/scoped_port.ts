@@ -23,14 +23,16 @@ export function filtered<Port extends object>(tenant: Tenant, port: Port): Port 
 }
 
 /**
- * The port for a user who may list Services in some namespaces only: these Services, their history, and whether the
- * controller is in contact with the cluster. Pools, sessions and nodes belong to the whole cluster and are empty.
+ * The port for a user who may list Services in some namespaces only: these Services, their history, whether the
+ * controller is in contact with the cluster, and whether safe mode is on. Pools, sessions and nodes belong to the whole cluster
+ * and are empty.
  */
 function ownPort({ namespaces }: Tenant, port: ConsolePort): ConsolePort {
   const services: ConsolePort["services"] = (query) => port.services({ ...query, namespaces });
   return {
     now: () => port.now(),
     contact: () => port.contact(),
+    isSafeMode: () => port.isSafeMode(),
     overview: () => ownOverview(port, services),
     services,
     loadEvents: async (namespace, name) =>

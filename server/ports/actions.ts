@@ -1,6 +1,13 @@
 import type { objectKinds } from "#core/problem/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
-import type { Effects, NodeEvent, NodeOutcome, Owner, TriedService } from "#core/report/mod.ts";
+import type {
+  Effects,
+  NodeEvent,
+  NodeOutcome,
+  Owner,
+  SafeModeOutcome,
+  TriedService,
+} from "#core/report/mod.ts";
 
 /** The kinds that the console can write. Those of metallb.io are in the product's namespace. */
 export type WritableKind = (typeof objectKinds)[number];
@@ -37,9 +44,12 @@ export function annotate(target: ObjectName, annotations: Record<string, string 
 export const writeVerbs = ["create", "patch", "delete"] as const;
 export type WriteVerb = (typeof writeVerbs)[number];
 
-/** What a right is about. `pods/proxy` is that of the speakers, through which the network is asked. */
+/**
+ * What a right is about. `pods/proxy` is that of the speakers, through which the network is asked, and the ConfigMap is the one
+ * that turns on safe mode.
+ */
 export interface Subject {
-  kind: WritableKind | "pods/proxy";
+  kind: WritableKind | "pods/proxy" | "ConfigMap";
   namespace?: string;
   name?: string;
 }
@@ -77,6 +87,11 @@ export interface Preview {
   owner?: Owner;
   /** The change to apply: it refers to the previewed version. */
   change: Change;
+}
+
+export interface SafeModePreview extends SafeModeOutcome, Pick<Preview, "outcome" | "owner"> {
+  /** Whether safe mode would be on afterwards. */
+  isOn: boolean;
 }
 
 /** Why nothing was done, with the API server's message, which names the missing right or the wrong field. */
@@ -133,4 +148,8 @@ export interface ActionPort {
   preview(token: string, change: Change): Promise<Outcome<Preview>>;
   /** Stores a change. `sending` is called right before each write, so it is not called if a conflict is found before that. */
   apply(token: string, change: Change, sending?: () => void): Promise<Outcome<ObjectName>>;
+  /** Returns the predicted effects of entering or leaving safe mode. It sends a dry run, which stores nothing. */
+  previewSafeMode(token: string, isOn: boolean): Promise<Outcome<SafeModePreview>>;
+  /** Creates or deletes the ConfigMap that turns on safe mode. */
+  setSafeMode(token: string, isOn: boolean): Promise<Outcome<void>>;
 }

@@ -31,6 +31,7 @@ import type {
 export interface ConsolePort {
   now(): Instant;
   contact(): Contact;
+  isSafeMode(): boolean;
   overview(): Overview;
   /** Without it, the first overview after a pause may lack why one of our Pods is missing. */
   loadOwnPods?(): Promise<void>;

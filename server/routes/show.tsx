@@ -5,6 +5,7 @@ import type { Child } from "hono/jsx";
 import type { JSX } from "hono/jsx/jsx-runtime";
 import type { Topic } from "#core/report/mod.ts";
 import { withTenantLinks } from "../access/tenant_paths.ts";
+import type { Refusal } from "../ports.ts";
 import type { ConsoleSection } from "../views/header.tsx";
 import { sectionPath } from "../views/header.tsx";
 import { region } from "../views/hx.ts";
@@ -15,6 +16,16 @@ import type { PageContext } from "./context.ts";
 
 type Element = JSX.Element;
 type Status = 200 | 401 | 403 | 404 | 409 | 413 | 422 | 429 | 500 | 503;
+
+/** The status of the page that shows a refused change. */
+export const refusalStatuses: Readonly<Record<Refusal["code"], Status>> = {
+  unauthenticated: 401,
+  forbidden: 403,
+  missing: 404,
+  conflict: 409,
+  invalid: 422,
+  away: 503,
+};
 
 /** htmx requests a part of a page with this header; whole pages, boosted links and the browser's history use `full`. */
 export function isFragment(c: Context): boolean {
@@ -42,6 +53,7 @@ export async function show(c: PageContext, page: Element, view: View): Promise<R
       {...c.var}
       hasInput={view.hasInput || c.req.method === "POST"}
       overview={session === undefined || status === 500 ? undefined : port.overview()}
+      isSafeMode={port.isSafeMode()}
       done={outcomes.find((one) => one === c.req.query("done"))}
     >
       {page}

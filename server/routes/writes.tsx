@@ -35,18 +35,9 @@ import { type ConsoleEnv, type PageContext, tokenOf, userOf } from "./context.ts
 import { notUnderstood } from "./guard.ts";
 import { type ShownRefusal, withWriters } from "./other_writers.ts";
 import { RightsCache } from "./rights.ts";
-import { render, show, showRegion } from "./show.tsx";
+import { refusalStatuses, render, show, showRegion } from "./show.tsx";
 
 type Form = Record<string, unknown>;
-
-const statuses = {
-  unauthenticated: 401,
-  forbidden: 403,
-  missing: 404,
-  conflict: 409,
-  invalid: 422,
-  away: 503,
-} as const;
 
 /**
  * A form or button leads to a preview, which is a dry run on the API server, and then to the write. Both use the token
@@ -149,7 +140,7 @@ async function showPreview(c: PageContext, props: PreviewProps): Promise<Respons
   return await show(c, <PreviewPage {...props} />, {
     title: `${target.kind} ${target.name}`,
     section: sectionOf(target),
-    status: props.isOutdated ? statuses.conflict : undefined,
+    status: props.isOutdated ? refusalStatuses.conflict : undefined,
   });
 }
 
@@ -187,7 +178,7 @@ async function showEditor(
     {
       title: name ?? kind,
       section: "configuration",
-      status: refusal && statuses[refusal.code],
+      status: refusal && refusalStatuses[refusal.code],
       hasInput: true,
     },
   );
@@ -206,14 +197,14 @@ async function showAddressForm(
   return await show(c, <AddressFormPage request={request} pools={pools} refusal={refusal} />, {
     title: name,
     section: sectionOf(target),
-    status: refusal && statuses[refusal.code],
+    status: refusal && refusalStatuses[refusal.code],
   });
 }
 
 async function showRefusal(c: PageContext, refusal: ShownRefusal, change?: Change): Promise<Response> {
   return await showRegion(c, <RefusalPage refusal={refusal} change={change} />, {
     title: t("refused.title"),
-    status: statuses[refusal.code],
+    status: refusalStatuses[refusal.code],
   });
 }
 

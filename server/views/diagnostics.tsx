@@ -5,6 +5,7 @@ import type { OtherComponents, ProbeOutcome, ProbeQuestion, ProbeResult } from "
 import { Section } from "./parts/blocks.tsx";
 import { Clock, Mark, Quoted, type Tone } from "./parts/inline.tsx";
 import { column, ListTable } from "./parts/table.tsx";
+import { safeModePath } from "./paths.ts";
 import { may, now, t } from "./reader.ts";
 
 interface DiagnosticsProps {
@@ -15,13 +16,18 @@ interface DiagnosticsProps {
   outcome?: ProbeOutcome;
 }
 
-/** Problems in the cluster, a question to the network from one node, and the support bundle. */
+/** Problems in the cluster, a question to the network from one node, safe mode, and the support bundle. */
 export function DiagnosticsPage(props: DiagnosticsProps) {
   const mayAsk = may("create", { kind: "pods/proxy" }) || may("create", { kind: "IPAddressPool" });
   return (
     <div class="stack">
       {mayAsk || props.outcome ? <Probe {...props} /> : null}
       <Preflight {...props} />
+      <Section name="safe-mode" title={t("safeMode.title")} hint={t("safeMode.hint")}>
+        <a class="button" href={safeModePath}>
+          {t("safeMode.open")}
+        </a>
+      </Section>
       <Section name="bundle" title={t("bundle.title")} hint={t("bundle.hint")}>
         <form class="actions" method="post" action="/diagnostics/bundle" hx-boost="false">
           <button type="submit">{t("bundle.download")}</button>

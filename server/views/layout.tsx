@@ -10,7 +10,7 @@ import { Header } from "./header.tsx";
 import { Heading } from "./parts/blocks.tsx";
 import { Mark, plainLink } from "./parts/inline.tsx";
 import { now, t, words } from "./reader.ts";
-import { CachedBanner } from "./strip.tsx";
+import { Banners } from "./strip.tsx";
 
 export const outcomes = ["create", "replace", "delete", "probe"] as const;
 
@@ -25,6 +25,7 @@ export interface Frame {
 
 export interface LayoutProps extends Frame, Pick<ConsoleEnv["Variables"], "theme" | "features" | "session"> {
   overview?: Overview;
+  isSafeMode: boolean;
   /** The write that redirected here. */
   done?: (typeof outcomes)[number];
   children?: Child;
@@ -63,7 +64,7 @@ export function Layout(props: LayoutProps) {
           {t("skip")}
         </a>
         <Header {...props} />
-        {overview && <CachedBanner contact={overview} />}
+        {overview && <Banners contact={overview} isSafeMode={props.isSafeMode} />}
         <p id="notice" role="alert" hidden data-away={t("notice.away")} data-slow={t("notice.slow")} />
         <main id="main">
           {props.done === undefined ? null : (

@@ -15,6 +15,8 @@ export function speakerPath(node: string): string {
   return `/speakers/${encodeURIComponent(node)}`;
 }
 
+export const safeModePath = "/safe-mode";
+
 /** The overview, whose map shows the present or what would happen to a node. */
 export function whatIfPath(whatIf: { node: string; event: NodeEvent } | undefined): string {
   return withQuery("/", { node: whatIf?.node, if: whatIf?.event });

@@ -1,10 +1,12 @@
 /** @jsxImportSource hono/jsx */
 
+import type { Instant } from "#core/cluster/mod.ts";
 import type { Contact, LeadershipView, Overview } from "#core/report/mod.ts";
 import { downCount, topics } from "#core/report/shapes/mod.ts";
 import { utcText } from "../i18n/mod.ts";
 import { region } from "./hx.ts";
 import { Age, Mark, type Tone } from "./parts/inline.tsx";
+import { safeModePath } from "./paths.ts";
 import { t } from "./reader.ts";
 
 /** The same on every page: what needs attention, how many Services are down, and whether the page is live. */
@@ -39,14 +41,30 @@ export function Strip({ overview }: { overview: Overview }) {
   );
 }
 
-/** Shown on every page while the API server is away, because the data is old. Otherwise an empty placeholder. */
-export function CachedBanner({ contact: { cachedSince } }: { contact: Contact }) {
-  const place = region("cached", "/cached", topics, 1_000);
-  if (cachedSince === undefined) return <div {...place} />;
-  const since = utcText(cachedSince);
+/** The banners above every page. They share one region, which is usually empty, so that one request refreshes them all. */
+export function Banners({ contact: { cachedSince }, isSafeMode }: { contact: Contact; isSafeMode: boolean }) {
   return (
-    <div {...place} class="banner" role="status">
-      <Mark tone="critical" word={t("cached.since", { since })} />
+    <div {...region("cached", "/cached", topics, 1_000)}>
+      {cachedSince === undefined ? null : <CachedBanner cachedSince={cachedSince} />}
+      {isSafeMode ? <SafeModeBanner /> : null}
+    </div>
+  );
+}
+
+function SafeModeBanner() {
+  return (
+    <div class="banner" role="status">
+      <Mark tone="info" word={<a href={safeModePath}>{t("safeMode.isOn")}</a>} />
+      <span>{t("safeMode.meaning")}</span>
+    </div>
+  );
+}
+
+/** While the API server is away, the data is old. */
+function CachedBanner({ cachedSince }: { cachedSince: Instant }) {
+  return (
+    <div class="banner" role="status">
+      <Mark tone="critical" word={t("cached.since", { since: utcText(cachedSince) })} />
       <span class="number">
         <Age at={cachedSince} />
       </span>

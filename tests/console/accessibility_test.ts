@@ -42,6 +42,7 @@ const actingPaths = [
   "/configuration/new/BGPPeer",
   "/configuration/new/BGPAdvertisement",
   "/configuration/edit/IPAddressPool/first",
+  "/safe-mode",
   "/playground#preview",
   "/speakers/node1#preview",
 ];

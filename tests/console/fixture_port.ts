@@ -47,6 +47,10 @@ export class FixturePort implements ConsolePort {
     };
   }
 
+  isSafeMode(): boolean {
+    return this.world.isSafeMode === true;
+  }
+
   overview(): Overview {
     const { pools, sessions, speakers, moves, issues, attention, services, layer2 } = this.world;
     const leaders = new Map<string, number>();

@@ -35,6 +35,7 @@ const acting: Record<string, string> = {
   configuration: "/configuration",
   editor: "/configuration/edit/IPAddressPool/first",
   peer: "/configuration/new/BGPPeer",
+  safemode: "/safe-mode",
   preview: "/playground",
 };
 const pages: Record<string, string> = {

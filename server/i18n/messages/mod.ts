@@ -10,6 +10,7 @@ import * as incidents from "./incidents.ts";
 import * as network from "./network.ts";
 import * as overview from "./overview.ts";
 import * as pools from "./pools.ts";
+import * as safeMode from "./safe_mode.ts";
 import * as services from "./services.ts";
 import * as setup from "./setup.ts";
 
@@ -24,6 +25,7 @@ export const messagesEn = {
   ...network.en,
   ...overview.en,
   ...pools.en,
+  ...safeMode.en,
   ...services.en,
   ...setup.en,
 } as const;
@@ -39,6 +41,7 @@ export const messagesKo: Readonly<Record<keyof typeof messagesEn, string>> = {
   ...network.ko,
   ...overview.ko,
   ...pools.ko,
+  ...safeMode.ko,
   ...services.ko,
   ...setup.ko,
 };

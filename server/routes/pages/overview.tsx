@@ -9,7 +9,7 @@ import { OverviewRegion } from "../../views/overview.tsx";
 import { ProblemHelpPage } from "../../views/problems.tsx";
 import { t } from "../../views/reader.ts";
 import { ShadowRegion } from "../../views/shadow.tsx";
-import { CachedBanner, Strip } from "../../views/strip.tsx";
+import { Banners, Strip } from "../../views/strip.tsx";
 import type { ConsoleEnv, PageContext } from "../context.ts";
 import { parseQuery, parseWhatIf, searchSchema } from "../query.ts";
 import { isFragment, show, showMissing, showRegion } from "../show.tsx";
@@ -44,7 +44,10 @@ overviewPages.get("/", async (c) => {
 });
 
 overviewPages.get("/strip", (c) => showPart(c, <Strip overview={c.var.port.overview()} />));
-overviewPages.get("/cached", (c) => showPart(c, <CachedBanner contact={c.var.port.contact()} />));
+overviewPages.get("/cached", (c) => {
+  const { port } = c.var;
+  return showPart(c, <Banners contact={port.contact()} isSafeMode={port.isSafeMode()} />);
+});
 
 function showPart(c: PageContext, part: JSX.Element): Response | Promise<Response> {
   return isFragment(c) ? show(c, part, { title: "" }) : c.redirect("/", 303);

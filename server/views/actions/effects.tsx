@@ -1,7 +1,15 @@
 /** @jsxImportSource hono/jsx */
 
 import type { Child } from "hono/jsx";
-import type { Effect, Effects, RouteEffect, ServiceNote, SessionEffect } from "#core/report/mod.ts";
+import type {
+  Effect,
+  Effects,
+  Layer2Move,
+  RouteEffect,
+  ServiceNote,
+  SessionEffect,
+} from "#core/report/mod.ts";
+import { grouped } from "#core/report/mod.ts";
 import { AnnouncerList, ShareList } from "../parts/announcers.tsx";
 import { MarkLine, Section } from "../parts/blocks.tsx";
 import { Mark, MarkedNotes, type Note, ServiceLink, type Tone } from "../parts/inline.tsx";
@@ -12,13 +20,16 @@ interface EffectListProps {
   effects: Effects;
   /** The page has warnings about the change elsewhere. */
   hasWarnings: boolean;
+  /** Addresses that are listed one by one, in addition to the Services of `effects`. */
+  moves?: readonly Layer2Move[];
 }
 
 /** What a change would do. It is green only if everything was compared, and nothing changes or is unknown. */
-export function EffectList({ effects, hasWarnings }: EffectListProps) {
+export function EffectList({ effects, hasWarnings, moves = [] }: EffectListProps) {
   const { connections = [], totals, more, isPartial, ...lists } = effects;
   const { unreachable, staying, addresses, announcers, shares, refused, sessions, routes, unknown } = lists;
-  const isEmpty = Object.values(lists).every((list) => !list?.length);
+  const isEmpty = [moves, ...Object.values(lists)].every((list) => !list?.length);
+  const avoided = moves.flatMap(({ service, whyAvoided: why }) => (why ? { service, why } : []));
   const doubts = [...unknown.map(words.reason), ...(isPartial ? [t("effects.partial")] : [])];
   return (
     <Section name="effects" title={t("effects.title")} class="stack effects">
@@ -26,6 +37,11 @@ export function EffectList({ effects, hasWarnings }: EffectListProps) {
         tone="critical"
         title={t("effects.unreachable", { count: totals?.unreachable ?? unreachable.length })}
         notes={unreachable}
+      />
+      <ServiceNotes
+        tone="warning"
+        title={t("effects.avoided")}
+        notes={grouped(avoided, (note) => JSON.stringify(note)).map(([first]) => first)}
       />
       <ServiceNotes
         tone="warning"
@@ -51,6 +67,7 @@ export function EffectList({ effects, hasWarnings }: EffectListProps) {
       <MarkedNotes
         notes={lists.replies?.map((why) => ["idle", `${t("effects.replies")}:`, words.reason(why)])}
       />
+      <EffectTable title={t("effects.moves")} subject={t("column.address")} rows={moves.map(moveRow)} />
       <EffectTable title={t("effects.sessions")} subject="BGPPeer" rows={sessions.map(sessionRow)} />
       <EffectTable title={t("effects.routes")} subject="BGPPeer" rows={routes.map(routeRow)} />
       <EffectTable
@@ -109,6 +126,18 @@ interface Row {
   after: Child;
   /** Below the subject. */
   note?: string;
+}
+
+function moveRow({ address, service, from, to, whyAvoided }: Layer2Move): Row {
+  return {
+    subject: (
+      <>
+        <span class="address">{address}</span> <ServiceLink service={service} />
+      </>
+    ),
+    before: from,
+    after: whyAvoided ? <Mark tone="warning" word={to} /> : to,
+  };
 }
 
 const sessionTones: Record<SessionEffect["after"], Tone> = {

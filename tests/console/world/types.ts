@@ -18,6 +18,7 @@ export interface World {
   findings: Finding[];
   attention: AttentionItem[];
   apiConnected: boolean;
+  isSafeMode?: boolean;
 }
 
 /** 2030-03-04 05:06:07 UTC. */

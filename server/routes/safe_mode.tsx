@@ -1,0 +1,64 @@
+/** @jsxImportSource hono/jsx */
+
+import { Hono } from "hono";
+import * as v from "valibot";
+import { isSameOutcome } from "#core/report/mod.ts";
+import type { Refusal, SafeModePreview } from "../ports.ts";
+import { safeModePath } from "../views/paths.ts";
+import { t } from "../views/reader.ts";
+import { SafeModeRegion } from "../views/safe_mode/page.tsx";
+import { SafeModePreviewPage, SafeModeRefusal } from "../views/safe_mode/preview.tsx";
+import { type ConsoleEnv, type PageContext, tokenOf } from "./context.ts";
+import { notUnderstood } from "./guard.ts";
+import { refusalStatuses, show, showRegion } from "./show.tsx";
+
+const request = v.object({
+  isOn: v.pipe(
+    v.picklist(["true", "false"]),
+    v.transform((text) => text === "true"),
+  ),
+  /** The outcome of the preview that the user has confirmed. Without it, the request asks for the preview. */
+  outcome: v.optional(v.string()),
+});
+
+/** The page about safe mode. Its button leads to a preview and then to the write, both with the token of the logged-in user. */
+export const safeModeRoutes = new Hono<ConsoleEnv>();
+
+safeModeRoutes.get(safeModePath, (c) => {
+  const { safeMode } = c.var.port.overview();
+  return showRegion(c, <SafeModeRegion safeMode={safeMode} />, {
+    title: t("safeMode.title"),
+    section: "diagnostics",
+    crumbs: <a href="/diagnostics">{t("nav.diagnostics")}</a>,
+  });
+});
+
+safeModeRoutes.post(safeModePath, async (c) => {
+  const form = v.safeParse(request, await c.req.parseBody());
+  if (!form.success) return await notUnderstood(c);
+  const { isOn, outcome } = form.output;
+  const { actions } = c.var.features;
+  const preview = await actions.previewSafeMode(tokenOf(c), isOn);
+  if (!preview.ok) return await showRefusal(c, preview.refusal, isOn);
+  if (outcome === undefined) return await showPreview(c, preview.value, false);
+  if (!isSameOutcome(outcome, preview.value.outcome)) return await showPreview(c, preview.value, true);
+  const written = await actions.setSafeMode(tokenOf(c), isOn);
+  if (!written.ok) return await showRefusal(c, written.refusal, isOn);
+  return c.redirect(`${safeModePath}?done=replace`, 303);
+});
+
+function showPreview(c: PageContext, preview: SafeModePreview, isOutdated: boolean): Promise<Response> {
+  return show(c, <SafeModePreviewPage preview={preview} isOutdated={isOutdated} />, {
+    title: t("safeMode.title"),
+    section: "diagnostics",
+    status: isOutdated ? refusalStatuses.conflict : undefined,
+  });
+}
+
+function showRefusal(c: PageContext, refusal: Refusal, isOn: boolean): Promise<Response> {
+  return showRegion(c, <SafeModeRefusal refusal={refusal} isOn={isOn} />, {
+    title: t("refused.title"),
+    section: "diagnostics",
+    status: refusalStatuses[refusal.code],
+  });
+}
