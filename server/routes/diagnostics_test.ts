@@ -111,6 +111,7 @@ describe("the page", () => {
   test("checks kube-proxy, and has the support bundle", async () => {
     const client = await openWith(new FixtureDiagnostics());
     const text = seen(await (await client.get("/diagnostics")).text());
+    expect(text).toContain("Other components");
     expect(text).toContain("Critical kube-proxy It runs in IPVS mode without strictARP");
     const bundle = await client.post("/diagnostics/bundle", {});
     expect(bundle.headers.get("Content-Disposition")).toContain("metallb-bundle.tar.gz");

@@ -147,12 +147,12 @@ function Preflight({ overview, otherComponents }: DiagnosticsProps) {
   if (hasOldConfig && overview.pools.length === 0)
     checks.push({ tone: "warning", title: "ConfigMap config", found: t("check.oldConfig") });
   return (
-    <Section name="check" title={t("check.title")}>
+    <Section name="check" title={t("check.components")}>
       <p class="muted lead">
         {t("check.at")} <Clock at={now()} /> · <a href="/diagnostics">{t("check.again")}</a>
       </p>
       <ListTable<Check>
-        caption={t("check.title")}
+        caption={t("check.components")}
         rows={checks}
         columns={[
           column.text(t("column.state"), 8, ({ tone }) => <Mark tone={tone} word={wordOf(tone)} />),

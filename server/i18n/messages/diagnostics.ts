@@ -57,7 +57,7 @@ export const en = {
   "probe.refused": "The speaker on {node} refuses:",
   "probe.limited": "Too many requests. The next one is possible in {seconds} s.",
 
-  "check.title": "Other components",
+  "check.components": "Other components",
   "check.at": "Checked at",
   "check.again": "Check again",
   "check.what": "Check",
@@ -133,7 +133,7 @@ export const ko: Record<keyof typeof en, string> = {
   "probe.refused": "{node} 노드의 스피커가 거부함:",
   "probe.limited": "요청이 너무 많습니다. {seconds}초 뒤에 다시 시도할 수 있습니다.",
 
-  "check.title": "다른 구성 요소",
+  "check.components": "다른 구성 요소",
   "check.at": "점검 시각",
   "check.again": "다시 점검",
   "check.what": "항목",
