@@ -7,6 +7,8 @@ import type { Words } from "./i18n/mod.ts";
 
 const rowsShownMax = 10;
 const namedMax = 3;
+/** The remedies for these causes recommend a setting, which would not help in safe mode. */
+const causesInSettings: readonly ForecastCause[] = ["takeover-waits", "dead-pods"];
 
 interface Line {
   readonly text: string;
@@ -31,7 +33,11 @@ export interface ForecastText {
 }
 
 /** Says once what holds for every node, and then lists the exceptions. */
-export function forecastText({ nodes, unaffectedCount = 0 }: Forecast, words: Words): ForecastText {
+export function forecastText(
+  { nodes, unaffectedCount = 0, isSafeMode }: Forecast,
+  words: Words,
+  { areSettingsKnown = true } = {},
+): ForecastText {
   const { t } = words;
   const all = nodes.map((node) => ({ ...node, lines: linesOf(node, words) }));
   const coversAll = all.length > 1 && unaffectedCount === 0;
@@ -67,7 +73,9 @@ export function forecastText({ nodes, unaffectedCount = 0 }: Forecast, words: Wo
   const costs = all.flatMap(({ lines }) =>
     lines.flatMap(({ text, cost }) => (cost && shown.has(text) ? cost : [])),
   );
-  return { rows, hidden, remedies: remediesOf(costs, words) };
+  const mayRecommendSettings = areSettingsKnown && !isSafeMode;
+  const remediable = costs.filter(({ cause }) => mayRecommendSettings || !causesInSettings.includes(cause));
+  return { rows, hidden, remedies: remediesOf(remediable, words) };
 }
 
 function linesOf({ costs }: NodeForecast, words: Words): Line[] {

@@ -43,3 +43,9 @@ test("each reason that keeps nodes out has its own remedy", () => {
     "metallb explain shows what keeps d from announcing the Service.",
   ]);
 });
+
+test("safe mode gets no remedy that recommends a setting", () => {
+  const costs = { a: [{ cause: "takeover-waits", seconds: 6, count: 1, services: ["default/web"] }] };
+  expect(textOf(costs).remedies).toHaveLength(1);
+  expect(textOf(costs, { isSafeMode: true }).remedies).toEqual([]);
+});

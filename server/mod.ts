@@ -10,7 +10,7 @@
 
 export { type ConsoleOptions, createConsole } from "./console.ts";
 export { briefSummaryOf, egressText, explanationOf } from "./explanation.ts";
-export { forecastRemedy, forecastText } from "./forecast_text.ts";
+export { forecastText } from "./forecast_text.ts";
 export { utcText, type Words, words } from "./i18n/mod.ts";
 export { availabilityText, incidentSummary, periodText, preventions } from "./incident_text.ts";
 export type * from "./ports.ts";

@@ -1,16 +1,10 @@
 import type { ClusterReading } from "#controller/mod.ts";
 import type { Forecast } from "#core/report/mod.ts";
-import { forecastRemedy, forecastText, type Words } from "#server/mod.ts";
+import { forecastText, type Words } from "#server/mod.ts";
 import { printable, table } from "../layout.ts";
 
 /** Each is several lines long, and `explain` has that of any Service. */
 const commandsMax = 3;
-
-/**
- * Only a speaker's own report shows whether the settings that these remedies recommend are already in effect. In safe mode, the
- * settings would not help.
- */
-const causesInSettings = ["takeover-waits", "dead-pods"] as const;
 
 export function forecastLines(
   forecast: Forecast | undefined,
@@ -20,11 +14,10 @@ export function forecastLines(
   const { t } = words;
   if (!forecast?.nodes.some(({ costs }) => costs.length > 0)) return [];
   if (forecast.isSingleNode) return [`${t("forecast.title")}: ${t("forecast.single")}`];
-  const { rows, hidden, remedies } = forecastText(forecast, words);
-  const unfounded =
-    unreported.length > 0 || forecast.isSafeMode
-      ? causesInSettings.map((cause) => forecastRemedy(cause, words))
-      : [];
+  // Only a speaker's own report shows whether a setting is already in effect.
+  const { rows, hidden, remedies } = forecastText(forecast, words, {
+    areSettingsKnown: unreported.length === 0,
+  });
   return [
     t("forecast.title"),
     ...(unreported.length > 0 ? [`  ${t("forecast.withoutReports")}`] : []),
@@ -36,7 +29,6 @@ export function forecastLines(
     ),
     ...(hidden > 0 ? [`  ${t("attention.more", { count: hidden })}`] : []),
     ...remedies
-      .filter(({ text }) => !unfounded.includes(text))
       .flatMap(({ text, commands }) => [
         `  ${t("problems.remedy")}: ${text}`,
         ...commands.slice(0, commandsMax).map((each) => `    ${each}`),
