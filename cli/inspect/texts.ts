@@ -51,7 +51,7 @@ const english = {
   nothingKept: "The speakers have no nftables tables, routes or routing rules in the kernel.",
   nothingKeptSoFar:
     "The speakers that have entered it have no nftables tables, routes or routing rules in the kernel.",
-  kept: "The following stays in the kernel. The numbers are totals of the nodes.",
+  kept: "The following stays in the kernel. The numbers are summed over the nodes.",
   "column.feature": "feature",
   "column.nodes": "nodes",
   "column.tables": "nftables tables",
