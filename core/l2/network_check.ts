@@ -86,11 +86,7 @@ export class Neighbour {
 }
 
 /** Judges a link when the last request has had time for its answer. */
-export function judgeLink(
-  neighbours: readonly Neighbour[],
-  before: NetworkResult,
-  isBusy = false,
-): LinkResult {
+export function judgeLink(neighbours: readonly Neighbour[], before: LinkResult, isBusy = false): LinkResult {
   const link = linkResult(neighbours, before, isBusy);
   const gateway = gatewayResult(neighbours.filter(({ isGateway }) => isGateway));
   // A link is still judged by its losses for some time after the load has ended.
@@ -98,7 +94,12 @@ export function judgeLink(
     link === "lossy" || link === "doubtful"
       ? neighbours.filter(({ answers }) => answers).flatMap((each) => each.losses)
       : [];
-  const isUnderLoad = isBusy || 2 * losses.filter(Boolean).length > losses.length;
+  // New neighbours have no losses, but must answer for a while before a lossy link works again.
+  const wasUnderLoad =
+    link === "lossy" && losses.length === 0
+      ? before.isUnderLoad
+      : 2 * losses.filter(Boolean).length > losses.length;
+  const isUnderLoad = isBusy || wasUnderLoad;
   return { link, gateway, ...(isUnderLoad && { isUnderLoad }) };
 }
 

@@ -76,3 +76,9 @@ test("a busy card needs fewer gaps, because a link that TCP fills loses little",
   expect(judgeLink([underLoad("", history)], { link: "works" }).link).toBe("doubtful");
   expect(judgeLink([underLoad(`+-+++-${"+".repeat(20)}`)], { link: "works" }, true).link).toBe("lossy");
 });
+
+test("the losses of a load do not become a fault when other neighbours are asked", () => {
+  const before = { link: "lossy", isUnderLoad: true };
+  expect(judgeLink([underLoad("", "++++")], before)).toMatchObject(before);
+  expect(judgeLink([underLoad("", "++++")], { link: "lossy" }).isUnderLoad).toBeUndefined();
+});
