@@ -140,6 +140,13 @@ export const overloadPromises: readonly { readonly what: Translated; readonly pr
   },
 ];
 
+/**
+ * No Service does worse with the recommended settings than in safe mode, beyond this tolerance. It may fail the requests of
+ * `outageSeconds` more, and lose `connections` more of the 40 that a round holds. Where packets are lost at random, the two counts may
+ * also differ by this number of standard `deviations`.
+ */
+export const safeModeTolerance = { outageSeconds: 2, connections: 2, deviations: 3 } as const;
+
 /** Planned work fails no request if an evicted Pod keeps serving for this many seconds. */
 export const servingSeconds = { idle: 5, full: 25 } as const;
 

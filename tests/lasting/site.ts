@@ -41,7 +41,7 @@ export interface Load {
   readonly linkBitsPerSecond?: number;
 }
 
-/** What an admin does to a node. Each step resolves when the admin's command would. */
+/** What an admin does to a node or to the cluster. Each step resolves when the admin's command would. */
 export interface Admin {
   cordon(node: string): Promise<unknown>;
   /** Also waits until the node has its Pod of the workload. */
@@ -56,6 +56,9 @@ export interface Admin {
   boot(node: string): Promise<unknown>;
   /** One step of a rolling update: deletes the speaker's Pod, and waits until the next one is ready. */
   replaceSpeaker(node: string): Promise<unknown>;
+  /** Creates the ConfigMap that turns safe mode on. The speakers follow a moment later. */
+  enterSafeMode(): Promise<unknown>;
+  leaveSafeMode(): Promise<unknown>;
 }
 
 /** A client that opens a new connection to each Service every {@link requestEveryMs}. */
@@ -86,7 +89,8 @@ export interface Site {
   startClient(): Promise<Client>;
   /**
    * Keeps busy connections to each Service open during the work. Returns how many broke, by the name of the Service. With "resets",
-   * a connection that only stalls does not count, because a full link stalls some with any load balancer.
+   * a connection that only stalls does not count, because a full link stalls some with any load balancer. Otherwise, a connection
+   * that cannot be opened counts too.
    */
   holdConnections(work: () => Promise<unknown>, counted?: "resets"): Promise<Record<string, number>>;
   status(): Promise<Status>;

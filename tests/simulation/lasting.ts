@@ -1,14 +1,17 @@
 /** `bun run lasting`: the rounds of tests/lasting in the simulator. Each seed draws a router and one round, for a new cluster. */
 import { Command, Option } from "commander";
-import { describeRound, drawRound, drawRouter, type Round, roundNames } from "../lasting/draw.ts";
+import { describeComparedRound, drawComparedRound } from "../lasting/compared_draw.ts";
+import { type Harm, isNoWorse, measureHarm } from "../lasting/compared_round.ts";
+import { describeRound, drawRound, drawRouter, roundNames } from "../lasting/draw.ts";
 import { sharedFaults } from "../lasting/faults.ts";
-import { describeLoadRound, drawLoadRound, type LoadRound, loadRoundNames } from "../lasting/load.ts";
+import { describeLoadRound, drawLoadRound, loadRoundNames } from "../lasting/load.ts";
 import { playLoadRound } from "../lasting/load_round.ts";
 import { playRound, type Result, stayHealthy, stayPut } from "../lasting/round.ts";
-import { cardsIn, shapes } from "../network/shapes.ts";
+import type { Network } from "../lasting/rules.ts";
+import { cardsIn, type ShapeName, shapes } from "../network/shapes.ts";
 import { wholeNumber } from "../whole_number.ts";
 import { installLoader } from "./system/os/loader.ts";
-import { withoutFailover } from "./system/planted.ts";
+import { harmfulRemedy, withoutFailover } from "./system/planted.ts";
 
 const options = new Command("bun run lasting")
   .description("Plays lasting faults and planned operations on several networks, on virtual time.")
@@ -23,6 +26,7 @@ const options = new Command("bun run lasting")
   .addOption(
     new Option("--load [names...]", "draw rounds with load instead, or only these").choices(loadRoundNames),
   )
+  .option("--compare", "draw wider rounds instead, and compare each with the same round in safe mode")
   .option("--healthy <minutes>", "instead of a round, watch a healthy cluster for this long", wholeNumber)
   .addOption(
     new Option(
@@ -32,53 +36,101 @@ const options = new Command("bun run lasting")
   )
   .option("--full-nodes", "let the Pods use all the CPU time in every round, and not only in a quarter")
   .option("--without-failover", "disable the product's failover, to see that the rules notice it")
+  .option("--harmful-remedy", "plant a remedy that does harm, to see that the comparison notices it")
   .option("--losses", "also print the rounds that keep every rule")
   .option("--trace", "print actions, logs and writes")
   .parse()
   .opts();
 
-installLoader(options.withoutFailover ? withoutFailover : []);
+installLoader([
+  ...(options.withoutFailover ? withoutFailover : []),
+  ...(options.harmfulRemedy ? harmfulRemedy : []),
+]);
 const { simulate } = await import("./system/play.ts");
 const { SimulatedSite, plugsOf } = await import("./system/lasting/site.ts");
 const { replaceGlobals } = await import("./system/os/globals.ts");
 replaceGlobals();
 
-const [describe, playDrawn] = options.load ? [describeLoadRound, playLoadRound] : [describeRound, playRound];
+/** What is printed about a round. */
+interface Verdict {
+  readonly description: string;
+  readonly losses: readonly string[];
+  readonly violations: readonly string[];
+}
+
 const total = { played: 0, failed: 0 };
 for (const name of options.shape)
   for (let seed = options.seed; seed < options.seed + options.seeds; seed++) {
-    const round = options.load
-      ? drawLoadRound(shapes[name], seed, 1, options.load === true ? undefined : options.load)
-      : drawRound(shapes[name], seed, 1, options.only);
-    if (!round) continue;
-    round.hasFullNodes ||= options.fullNodes;
-    const { violations, losses } = await play(name, seed, round);
+    const verdict = await (options.compare ? playPair : playOnce)(name, seed);
+    if (!verdict) continue;
+    const { description, losses, violations } = verdict;
     total.played++;
     if (violations.length > 0) total.failed++;
     else if (!options.losses) continue;
-    const lost = Object.entries(losses).map(([service, { seconds }]) => `${service} ${seconds.toFixed(1)} s`);
-    console.log(
-      `--shape ${name} --seed ${seed}: ${options.healthy ? "healthy" : (options.shared ?? describe(round))} (${lost.join(", ")})`,
-    );
+    console.log(`--shape ${name} --seed ${seed}: ${description} (${losses.join(", ")})`);
     for (const violation of violations) console.log(`  ✗ ${violation}`);
   }
 console.log(`${total.played} played, ${total.failed} failed`);
 process.exitCode = total.failed > 0 ? 1 : 0;
 
-async function play(name: string, seed: number, round: Round | LoadRound): Promise<Result> {
+async function playOnce(name: ShapeName, seed: number): Promise<Verdict | undefined> {
   const network = { shape: shapes[name], router: drawRouter(seed, Boolean(options.load)) };
-  const controlPlane = plugsOf(network.shape, "control");
-  let result: Result;
-  const { failure } = await simulate(
-    { seed, trace: options.trace && console.log, controlPlane },
-    async (lan) => {
-      const site = new SimulatedSite(lan, network);
-      await site.install();
-      const cards = cardsIn(network.shape, network.shape.poolSubnet);
-      if (options.healthy) result = await stayHealthy(site, options.healthy);
-      else if (options.shared) result = await stayPut(site, sharedFaults[options.shared](cards));
-      else result = await playDrawn(site, network, round);
-    },
+  const [describe, playDrawn] = options.load
+    ? [describeLoadRound, playLoadRound]
+    : [describeRound, playRound];
+  const round = options.load
+    ? drawLoadRound(network.shape, seed, 1, options.load === true ? undefined : options.load)
+    : drawRound(network.shape, seed, 1, options.only);
+  if (!round) return undefined;
+  round.hasFullNodes ||= options.fullNodes;
+  let result: Result = { violations: [], losses: {} };
+  const failures = await onNewSite(network, seed, async (site) => {
+    await site.install();
+    const cards = cardsIn(network.shape, network.shape.poolSubnet);
+    if (options.healthy) result = await stayHealthy(site, options.healthy);
+    else if (options.shared) result = await stayPut(site, sharedFaults[options.shared](cards));
+    else result = await playDrawn(site, network, round);
+  });
+  return {
+    description: options.healthy ? "healthy" : (options.shared ?? describe(round)),
+    losses: Object.entries(result.losses).map(
+      ([service, { seconds }]) => `${service} ${seconds.toFixed(1)} s`,
+    ),
+    violations: [...failures, ...result.violations],
+  };
+}
+
+async function playPair(name: ShapeName, seed: number): Promise<Verdict> {
+  const round = drawComparedRound(name, seed);
+  round.hasFullNodes ||= options.fullNodes;
+  const description = describeComparedRound(round);
+  const network = { shape: shapes[name], router: drawRouter(seed, round.load !== undefined) };
+  const harms: Harm[] = [];
+  for (const isSafeMode of [false, true]) {
+    const mode = isSafeMode ? "in safe mode" : "with the recommended settings";
+    if (options.trace) console.log(`The round ${mode}:`);
+    const [failure] = await onNewSite(network, seed, async (site) => {
+      await site.install({ device: round.device, isSafeMode });
+      harms.push(await measureHarm(site, round));
+    });
+    if (failure) return { description, losses: [], violations: [`${mode}, ${failure}`] };
+  }
+  const [recommended, safe] = harms;
+  const losses = Object.keys(safe).map(
+    (service) => `${service} ${recommended[service].requests}:${safe[service].requests}`,
   );
-  return failure ? { violations: [`${failure.invariant}: ${failure.message}`], losses: {} } : result;
+  return { description, losses, violations: isNoWorse(round, recommended, safe) };
+}
+
+/** Returns the simulator's own failure, such as a crash, if there is one. */
+async function onNewSite(
+  network: Network,
+  seed: number,
+  work: (site: InstanceType<typeof SimulatedSite>) => Promise<void>,
+): Promise<string[]> {
+  const controlPlane = plugsOf(network.shape, "control");
+  const { failure } = await simulate({ seed, trace: options.trace && console.log, controlPlane }, (lan) =>
+    work(new SimulatedSite(lan, network)),
+  );
+  return failure ? [`${failure.invariant}: ${failure.message}`] : [];
 }

@@ -1,5 +1,6 @@
 /** The steps of planned work on the real cluster. */
 
+import { safeModeName } from "#core/cluster/mod.ts";
 import type { Admin } from "../../lasting/site.ts";
 import { eventually } from "../../support/eventually.ts";
 import { type Cluster, patienceMs } from "../harness/cluster.ts";
@@ -25,6 +26,8 @@ export function adminOf(cluster: Cluster): Admin {
       await cluster.kubectl("-n", "metallb-system", "delete", "pods", ...speaker);
       await untilReady(cluster, node, "component=speaker");
     },
+    enterSafeMode: () => cluster.kubectl("-n", "metallb-system", "create", "configmap", safeModeName),
+    leaveSafeMode: () => cluster.kubectl("-n", "metallb-system", "delete", "configmap", safeModeName),
   };
 }
 

@@ -227,3 +227,14 @@ export const withoutFailover: readonly Edit[] = [
   },
   { file: "speaker/data_plane/worker.ts", find: "layer2.lost(", replace: "void (" },
 ];
+
+/** The network check blames the nodes that work, so the addresses go to a faulty node. Safe mode turns this remedy off with the check. */
+export const harmfulRemedy: readonly Edit[] = [
+  {
+    file: "core/speaker/networks/verdict.ts",
+    find: "const found = faultIn(own, hasAddress);",
+    replace: `$&
+      if (found) return {};
+      if (others.some(({ link }) => link === "lossy" || link === "unreachable")) return { fault: "packet-loss" };`,
+  },
+];

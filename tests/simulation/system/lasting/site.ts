@@ -1,5 +1,7 @@
 /** The simulator as a site for the rounds of tests/lasting. */
+import { safeModeName } from "#core/cluster/mod.ts";
 import { resources } from "#k8s/mod.ts";
+import type { Device } from "../../../lasting/compared_draw.ts";
 import type { Network } from "../../../lasting/rules.ts";
 import {
   type Admin,
@@ -12,7 +14,7 @@ import {
 } from "../../../lasting/site.ts";
 import { labelsOf, objectsOf, servicesOf, type WatchedService } from "../../../lasting/workload.ts";
 import { cardsOf, nodesOf, type Shape } from "../../../network/shapes.ts";
-import { resourceOf, sliceOf } from "../../objects.ts";
+import { ownNamespace, resourceOf, sliceOf } from "../../objects.ts";
 import { readStatus } from "../invariants/problems.ts";
 import type { Plug } from "../os/card.ts";
 import { Host, type Lan } from "../os/lan.ts";
@@ -20,11 +22,14 @@ import { Api, apiPort } from "../world/api.ts";
 import { clusterAsn, routers } from "../world/changes.ts";
 import { Router } from "../world/router.ts";
 import { installation } from "../world/world.ts";
+import { addDevice } from "./devices.ts";
 import { SimulatedLoad } from "./load.ts";
 import { Node } from "./node.ts";
-import { Traffic } from "./traffic.ts";
+import { type Connection, Traffic } from "./traffic.ts";
 
 const connectionsPerService = 20;
+/** Linux sends a SYN this often before it gives up. */
+const synCount = 7;
 /** The kubelet restarts a speaker whose liveness probe has failed three times, which takes about this long. */
 const livenessMs = 40_000;
 /** On a full node, each of these waits for the CPU again and again, for a random time up to this one. */
@@ -44,6 +49,11 @@ export class SimulatedSite implements Site {
     delete: (name) => this.#node(name).delete(),
     boot: (name) => this.#node(name).boot(),
     replaceSpeaker: (name) => this.#node(name).replaceSpeaker(),
+    enterSafeMode: () =>
+      this.#api.server.client.create(resources.configMaps, {
+        metadata: { name: safeModeName, namespace: ownNamespace },
+      }),
+    leaveSafeMode: () => this.#api.server.client.remove(resources.configMaps, safeModeName, ownNamespace),
   };
   readonly #api: Api;
   readonly #nodes: readonly Node[];
@@ -84,7 +94,10 @@ export class SimulatedSite implements Site {
     this.#traffic = new Traffic(hostOf("client"), router, this.#nodes, shape.poolSubnet);
   }
 
-  async install(): Promise<void> {
+  /** The device is in the network, and safe mode is on, before any node boots. */
+  async install({ device, isSafeMode }: { device?: Device; isSafeMode?: boolean } = {}): Promise<void> {
+    const hosts = this.#nodes.map(({ host }) => host);
+    if (device) addDevice(this.lan, hosts, device);
     process.env.KUBERNETES_SERVICE_HOST = this.lan.kernel.process.host.address;
     process.env.KUBERNETES_SERVICE_PORT = String(apiPort);
     const objects = [
@@ -96,6 +109,7 @@ export class SimulatedSite implements Site {
       ...this.#services.map(({ name }) => sliceOf(name, [], true)),
     ];
     for (const object of objects) await this.#api.server.client.create(resourceOf(object), object);
+    if (isSafeMode) await this.admin.enterSafeMode();
     for (const node of this.#nodes) await node.register();
     await Promise.all(this.#nodes.map((node) => Bun.sleep(Math.random() * 2_000).then(() => node.boot())));
   }
@@ -111,7 +125,7 @@ export class SimulatedSite implements Site {
     for (const name of stalled) this.#stall(this.#node(name));
     return async () => {
       lan.scheduler.trace("operator", "repairs the fault");
-      lan.drops.clear();
+      for (const drop of drops) lan.drops.delete(drop);
       for (const card of cards) card.change({ hasCarrier: true });
       for (const name of off) await this.#node(name).boot();
     };
@@ -158,7 +172,7 @@ export class SimulatedSite implements Site {
   async holdConnections(work: () => Promise<unknown>, counted?: "resets"): Promise<Record<string, number>> {
     const traffic = this.#traffic;
     const all = this.#services
-      .flatMap((service) => Array.from({ length: connectionsPerService }, () => traffic.connect(service)))
+      .flatMap((service) => Array.from({ length: connectionsPerService }, () => this.#open(service)))
       .filter(Boolean);
     const outcomes = new Map(all.map((connection) => [connection, "answered"]));
     const timer = setInterval(() => {
@@ -168,10 +182,17 @@ export class SimulatedSite implements Site {
     await work();
     clearInterval(timer);
     const isBroken = (outcome: string): boolean => (counted ? outcome === "reset" : outcome !== "answered");
-    const broken = all.filter((connection) => isBroken(outcomes.get(connection)));
-    return Object.fromEntries(
-      this.#services.map((each) => [each.name, broken.filter(({ service }) => service === each).length]),
-    );
+    const brokenOf = (service: WatchedService): number => {
+      const opened = all.filter((connection) => connection.service === service);
+      const unopened = counted ? 0 : connectionsPerService - opened.length;
+      return unopened + opened.filter((connection) => isBroken(outcomes.get(connection))).length;
+    };
+    return Object.fromEntries(this.#services.map((service) => [service.name, brokenOf(service)]));
+  }
+
+  #open(service: WatchedService): Connection | undefined {
+    // Each attempt is made, so that the client draws the same source ports in both halves of a pair.
+    return Array.from({ length: synCount }, () => this.#traffic.connect(service)).find(Boolean);
   }
 
   async status(): Promise<Status> {

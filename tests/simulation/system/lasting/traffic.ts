@@ -13,6 +13,8 @@ import type { Node } from "./node.ts";
 
 /** Linux confirms a neighbour about this often. */
 const neighbourMs = 30_000;
+/** Linux stops using a neighbour that has not answered for this much longer. */
+const unansweredMs = 8_000;
 const hopsMax = 40;
 
 export interface Connection {
@@ -27,7 +29,7 @@ export interface Connection {
 
 export class Traffic {
   /** The neighbour cache of {@link #lastHop}. */
-  readonly #neighbours = new Map<string, { card: Card | undefined; askAtMs: number }>();
+  readonly #neighbours = new Map<string, { card: Card | undefined; askAtMs: number; failsAtMs?: number }>();
   /** The card from which requests enter the pool's subnet: the client's, or else the router's. */
   readonly #lastHop: Card;
   readonly #random: () => number;
@@ -50,6 +52,7 @@ export class Traffic {
       const own = addressOfText(address.includes(":") ? linkLocal : plug.ipv4);
       host.lan.switchFrame(this.#lastHop, neighbourRequest(mac, own, addressOfText(address)));
       entry.askAtMs = performance.now() + 1_000;
+      entry.failsAtMs ??= performance.now() + unansweredMs;
     }
     return entry.card;
   }
@@ -122,7 +125,7 @@ export class Traffic {
   #entryFor(service: WatchedService, sourcePort: number): Host | undefined {
     const { lan } = this.client;
     const card = this.entryCardOf(service, sourcePort);
-    if (!card) return undefined;
+    if (!card || performance.now() > this.#neighbours.get(service.address)?.failsAtMs) return undefined;
     const isAnswered =
       service.protocol === "layer2"
         ? lan.frameMs(this.#lastHop, card) && lan.frameMs(card, this.#lastHop)
@@ -157,12 +160,12 @@ export class Traffic {
 
   #learn(frame: Uint8Array): void {
     const entry = this.#neighbours.get(claimedAddress(frame));
-    const host = entry && this.client.lan.announcedIn(frame);
-    if (!host) return;
-    const card = host.cardIn(this.#lastHop.plug.subnet);
+    if (!entry) return;
+    const { lan } = this.client;
+    const card = lan.announcedIn(frame)?.cardIn(this.#lastHop.plug.subnet);
     if (card !== entry.card)
-      host.lan.scheduler.trace("client", `${claimedAddress(frame)} is at ${host.name}`);
-    Object.assign(entry, { card, askAtMs: performance.now() + neighbourMs });
+      lan.scheduler.trace("client", `${claimedAddress(frame)} is at ${card?.host.name ?? "an unknown MAC"}`);
+    Object.assign(entry, { card, askAtMs: performance.now() + neighbourMs, failsAtMs: undefined });
   }
 }
 

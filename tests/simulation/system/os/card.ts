@@ -19,6 +19,8 @@ export class Card {
   readonly index: number;
   readonly octets: Uint8Array;
   readonly mac: Mac;
+  /** The MAC that other hosts see. It differs behind a bridge that rewrites MACs. */
+  outerMac: Mac;
   readonly linkLocal: string;
   ipv6: string;
   hasCarrier = true;
@@ -42,6 +44,7 @@ export class Card {
     this.index = position + 2;
     this.octets = Uint8Array.from(plug.ipv4.split("."), Number);
     this.mac = macFromBytes(Uint8Array.from([2, 0, ...this.octets]));
+    this.outerMac = this.mac;
     this.ipv6 = plug.ipv6;
     this.linkLocal = `fe80::${host.lan.cards.size + 1}`;
     this.#link = {

@@ -36,6 +36,9 @@ export interface Filter {
 /** True if packets from one host to the other are dropped. */
 export type Cut = (from: Host, to: Host) => boolean;
 
+/** What a device does with an ARP or NDP frame at a card. It returns the frame that passes, or undefined if none does. */
+export type FrameHook = (card: Card, frame: Uint8Array) => Uint8Array | undefined;
+
 /** A machine. Its first card has its default route, and its address as a node. */
 export class Host {
   readonly cards: readonly Card[];
@@ -60,6 +63,8 @@ export class Host {
   checks = 0;
   /** The bytes of the load that its rules count, by address. */
   readonly addressBytes = new Map<string, { received: number; sent: number }>();
+  /** Each packet from or to this host takes this much longer. */
+  delayMs = 0;
   /** How far its wall clock is ahead. */
   clockErrorMs = 0;
   /** The number of processes that were started here. */
@@ -126,6 +131,8 @@ export class Lan {
   inspections = 0;
   /** Sees every ARP and NDP frame that a host sends. */
   readonly taps: ((from: Host, frame: Uint8Array) => void)[] = [];
+  onSend: FrameHook = (_, frame) => frame;
+  onReceive: FrameHook = (_, frame) => frame;
   /** Called in the step in which a speaker starts or stops answering for an address. */
   answersChanged: () => void = () => {};
   /** Runs what goes on whatever a process does: packets under way, and the simulator's own work. */
@@ -152,12 +159,12 @@ export class Lan {
 
   /** The time that the next IP packet takes; undefined if it is lost. */
   transitMs(from: Host, to: Host): number | undefined {
-    return this.#timeFor(this.#routedShare(from, to));
+    return this.#timeFor(this.#routedShare(from, to), from, to);
   }
 
   /** The time that the next frame takes; undefined if it is lost. */
   frameMs(from: Card, to: Card): number | undefined {
-    return this.#timeFor(this.#switchedShare(from, to));
+    return this.#timeFor(this.#switchedShare(from, to), from.host, to.host);
   }
 
   /** Hosts talk to each other's first cards, and to the router's card in their own subnet. */
@@ -175,16 +182,15 @@ export class Lan {
     if (!from.host.hasPower || !to.host.hasPower || !from.hasCarrier || !to.hasCarrier) return 0;
     if (from.plug.subnet !== to.plug.subnet) return 0;
     for (const isCut of this.cuts) if (isCut(from.host, to.host)) return 0;
-    const share = from.passing.sent * to.passing.received;
+    let share = from.passing.sent * to.passing.received;
     for (const drop of this.drops)
-      if (drop.from.includes(from.plug.port) && drop.to.includes(to.plug.port))
-        return share * (1 - drop.share);
+      if (drop.from.includes(from.plug.port) && drop.to.includes(to.plug.port)) share *= 1 - drop.share;
     return share;
   }
 
-  #timeFor(share: number): number | undefined {
+  #timeFor(share: number, from: Host, to: Host): number | undefined {
     if (share === 0 || (share < 1 && this.#random() >= share)) return undefined;
-    let transitMs = 0.1 + 0.2 * this.#random();
+    let transitMs = 0.1 + 0.2 * this.#random() + (from === to ? 0 : from.delayMs + to.delayMs);
     for (const { loss, delayMs } of this.noises) {
       if (this.#random() < loss) return undefined;
       transitMs += delayMs * this.#random();
@@ -213,10 +219,17 @@ export class Lan {
     this.switchFrame(from, frame);
   }
 
-  switchFrame(from: Card, frame: Uint8Array): void {
+  switchFrame(from: Card, sent: Uint8Array): void {
+    const frame = this.onSend(from, sent);
+    if (!frame) return;
     const isMulticast = ((frame[0] ?? 0) & 1) === 1;
     const receivers = isMulticast ? this.cards.values() : [this.cardAt(frame, 0)];
-    for (const to of receivers) if (to && to !== from) this.#send(from, to, () => to.receiveFrame(frame));
+    for (const to of receivers) if (to && to !== from) this.#send(from, to, () => this.#receive(to, frame));
+  }
+
+  #receive(to: Card, arrived: Uint8Array): void {
+    const frame = this.onReceive(to, arrived);
+    if (frame) to.receiveFrame(frame);
   }
 
   /** The host whose MAC an ARP frame or a Neighbor Advertisement gives. A stand-in gives another node's. */
@@ -228,9 +241,11 @@ export class Lan {
     return this.cards.get(address) ?? this.cards.values().find(({ ipv6 }) => ipv6 === address);
   }
 
-  /** Finds a card by the MAC at an offset. */
+  /** Finds a card by the MAC at an offset. Behind a bridge that rewrites MACs, a card's own MAC finds nothing. */
   cardAt(bytes: Uint8Array, at: number): Card | undefined {
-    return this.cards.get(bytes.subarray(at + 2, at + 6).join("."));
+    const card = this.cards.get(bytes.subarray(at + 2, at + 6).join("."));
+    const isHidden = card && card.outerMac !== card.mac && bytes[at] !== macToBytes(card.outerMac)[0];
+    return isHidden ? undefined : card;
   }
 
   /** Whether the node passes a SYN on to a Pod. */
@@ -294,7 +309,7 @@ export class Lan {
 /** A SYN gets the flag `answer`, and any other segment a reset. */
 function replyTo(sent: Segment, lastHop: Card, sender: Card, answer: number): Uint8Array {
   return encodeSegment({
-    ...{ sourceMac: lastHop.mac, source: sent.destination, sourcePort: sent.destinationPort },
+    ...{ sourceMac: lastHop.outerMac, source: sent.destination, sourcePort: sent.destinationPort },
     ...{ destinationMac: sender.mac, destination: sent.source, destinationPort: sent.sourcePort },
     ...{ sequence: sent.acknowledgment, acknowledgment: sent.sequence + 1 },
     hops: 63,

@@ -1,0 +1,62 @@
+/** Plays one half of a pair, and compares the two halves. All times are fixed, so that both halves get the same requests. */
+import { safeModeTolerance } from "#tools/promises.ts";
+import { type ComparedRound, hasRandomLoss, type TimedFault } from "./compared_draw.ts";
+import { requestEveryMs, type Site } from "./site.ts";
+
+/** The speakers start during `start`, the faults and the load last for `faults`, and the addresses return during `recovery`. */
+const phaseMs = { start: 20_000, calm: 2_000, faults: 70_000, recovery: 20_000 };
+
+/** The failed requests and the lost connections, by the name of the Service. */
+export type Harm = Readonly<Record<string, { readonly requests: number; readonly connections: number }>>;
+
+/** Begins with a cluster that has just been installed. Connections are opened before the faults, and again while they last. */
+export async function measureHarm(site: Site, round: ComparedRound): Promise<Harm> {
+  await Bun.sleep(phaseMs.start);
+  await using client = await site.startClient();
+  await Bun.sleep(phaseMs.calm);
+  await using _fullNodes = round.hasFullNodes ? await site.fillNodes() : undefined;
+  const whole = Bun.sleep(phaseMs.faults + phaseMs.recovery);
+  const [early, late] = await Promise.all([
+    site.holdConnections(() => Promise.all([whole, disturb(site, round)])),
+    Bun.sleep(phaseMs.faults / 2).then(() => site.holdConnections(() => whole)),
+  ]);
+  const lost = Object.entries(await client.lost());
+  return Object.fromEntries(
+    lost.map(([name, times]) => [name, { requests: times.length, connections: early[name] + late[name] }]),
+  );
+}
+
+async function disturb(site: Site, { faults, load }: ComparedRound): Promise<void> {
+  const endsAt = Date.now() + phaseMs.faults;
+  await using _load = load && (await site.addLoad(load));
+  await Promise.all([Bun.sleep(phaseMs.faults), ...faults.map((fault) => inflict(site, fault, endsAt))]);
+}
+
+async function inflict(site: Site, { damage, afterMs, flapping }: TimedFault, endsAt: number): Promise<void> {
+  const { brokenMs, workingMs } = flapping ?? { brokenMs: Infinity, workingMs: 0 };
+  for (let at = Date.now() + afterMs; at < endsAt; at += brokenMs + workingMs) {
+    await sleepUntil(at);
+    const repair = await site.damage(damage);
+    await sleepUntil(Math.min(at + brokenMs, endsAt));
+    await repair();
+  }
+}
+
+function sleepUntil(time: number): Promise<void> {
+  return Bun.sleep(Math.max(0, time - Date.now()));
+}
+
+/** Rule 6: no Service fails more requests, or loses more connections, than in safe mode. */
+export function isNoWorse(round: ComparedRound, recommended: Harm, safe: Harm): string[] {
+  const { outageSeconds, connections, deviations } = safeModeTolerance;
+  const tolerated = { requests: (outageSeconds * 1_000) / requestEveryMs, connections };
+  return Object.keys(safe).flatMap((service) =>
+    Object.entries(tolerated).flatMap(([what, fixed]) => {
+      const [count, safeCount] = [recommended[service][what], safe[service][what]];
+      // The variance of a count of independent losses is at most that count, and the variances of the two halves add up.
+      const byChance = hasRandomLoss(round) ? deviations * Math.sqrt(count + safeCount) : 0;
+      if (count <= safeCount + fixed + byChance) return [];
+      return `rule 6: ${service} lost ${count} ${what}, and ${safeCount} in safe mode`;
+    }),
+  );
+}
