@@ -142,7 +142,7 @@ export const overloadPromises: readonly { readonly what: Translated; readonly pr
 
 /**
  * No Service does worse with the recommended settings than in safe mode, beyond this tolerance. It may fail the requests of
- * `outageSeconds` more, and lose `connections` more of the 40 that a round holds. Where packets are lost at random, the two counts may
+ * `outageSeconds` more, and lose `connections` more of the 20 that a round holds. Where packets are lost at random, the two counts may
  * also differ by this number of standard `deviations`.
  */
 export const safeModeTolerance = { outageSeconds: 2, connections: 2, deviations: 3 } as const;

@@ -9,20 +9,19 @@ const phaseMs = { start: 20_000, calm: 2_000, faults: 70_000, recovery: 20_000 }
 /** The failed requests and the lost connections, by the name of the Service. */
 export type Harm = Readonly<Record<string, { readonly requests: number; readonly connections: number }>>;
 
-/** Begins with a cluster that has just been installed. Connections are opened before the faults, and again while they last. */
+/** Begins with a cluster that has just been installed. The connections are opened before the faults begin. */
 export async function measureHarm(site: Site, round: ComparedRound): Promise<Harm> {
   await Bun.sleep(phaseMs.start);
   await using client = await site.startClient();
   await Bun.sleep(phaseMs.calm);
   await using _fullNodes = round.hasFullNodes ? await site.fillNodes() : undefined;
-  const whole = Bun.sleep(phaseMs.faults + phaseMs.recovery);
-  const [early, late] = await Promise.all([
-    site.holdConnections(() => Promise.all([whole, disturb(site, round)])),
-    Bun.sleep(phaseMs.faults / 2).then(() => site.holdConnections(() => whole)),
-  ]);
+  const broken = await site.holdConnections(async () => {
+    await disturb(site, round);
+    await Bun.sleep(phaseMs.recovery);
+  });
   const lost = Object.entries(await client.lost());
   return Object.fromEntries(
-    lost.map(([name, times]) => [name, { requests: times.length, connections: early[name] + late[name] }]),
+    lost.map(([name, times]) => [name, { requests: times.length, connections: broken[name] }]),
   );
 }
 

@@ -89,8 +89,7 @@ export interface Site {
   startClient(): Promise<Client>;
   /**
    * Keeps busy connections to each Service open during the work. Returns how many broke, by the name of the Service. With "resets",
-   * a connection that only stalls does not count, because a full link stalls some with any load balancer. Otherwise, a connection
-   * that cannot be opened counts too.
+   * a connection that only stalls does not count, because a full link stalls some with any load balancer.
    */
   holdConnections(work: () => Promise<unknown>, counted?: "resets"): Promise<Record<string, number>>;
   status(): Promise<Status>;

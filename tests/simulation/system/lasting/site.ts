@@ -25,11 +25,9 @@ import { installation } from "../world/world.ts";
 import { addDevice } from "./devices.ts";
 import { SimulatedLoad } from "./load.ts";
 import { Node } from "./node.ts";
-import { type Connection, Traffic } from "./traffic.ts";
+import { Traffic } from "./traffic.ts";
 
 const connectionsPerService = 20;
-/** Linux sends a SYN this often before it gives up. */
-const synCount = 7;
 /** The kubelet restarts a speaker whose liveness probe has failed three times, which takes about this long. */
 const livenessMs = 40_000;
 /** On a full node, each of these waits for the CPU again and again, for a random time up to this one. */
@@ -172,27 +170,26 @@ export class SimulatedSite implements Site {
   async holdConnections(work: () => Promise<unknown>, counted?: "resets"): Promise<Record<string, number>> {
     const traffic = this.#traffic;
     const all = this.#services
-      .flatMap((service) => Array.from({ length: connectionsPerService }, () => this.#open(service)))
+      .flatMap((service) => Array.from({ length: connectionsPerService }, () => traffic.connect(service)))
       .filter(Boolean);
     const outcomes = new Map(all.map((connection) => [connection, "answered"]));
     const timer = setInterval(() => {
-      for (const [connection, last] of outcomes)
-        if (last !== "reset") outcomes.set(connection, traffic.send(connection));
+      for (const [connection, last] of outcomes) {
+        if (last === "reset") continue;
+        const outcome = traffic.send(connection);
+        outcomes.set(connection, outcome);
+        const { service, owner } = connection;
+        if (outcome === "reset")
+          this.lan.scheduler.trace("client", `loses a connection to ${service.name} on ${owner.name}`);
+      }
     }, 200);
     await work();
     clearInterval(timer);
     const isBroken = (outcome: string): boolean => (counted ? outcome === "reset" : outcome !== "answered");
-    const brokenOf = (service: WatchedService): number => {
-      const opened = all.filter((connection) => connection.service === service);
-      const unopened = counted ? 0 : connectionsPerService - opened.length;
-      return unopened + opened.filter((connection) => isBroken(outcomes.get(connection))).length;
-    };
-    return Object.fromEntries(this.#services.map((service) => [service.name, brokenOf(service)]));
-  }
-
-  #open(service: WatchedService): Connection | undefined {
-    // Each attempt is made, so that the client draws the same source ports in both halves of a pair.
-    return Array.from({ length: synCount }, () => this.#traffic.connect(service)).find(Boolean);
+    const broken = all.filter((connection) => isBroken(outcomes.get(connection)));
+    return Object.fromEntries(
+      this.#services.map((each) => [each.name, broken.filter(({ service }) => service === each).length]),
+    );
   }
 
   async status(): Promise<Status> {

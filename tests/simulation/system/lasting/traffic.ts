@@ -13,6 +13,8 @@ import type { Node } from "./node.ts";
 
 /** Linux confirms a neighbour about this often. */
 const neighbourMs = 30_000;
+/** Linux repeats a request a little later than after a second. An exact second would always meet a rate limit in the same phase. */
+const retryMs = 1_024;
 /** Linux stops using a neighbour that has not answered for this much longer. */
 const unansweredMs = 8_000;
 const hopsMax = 40;
@@ -51,7 +53,7 @@ export class Traffic {
       const { mac, plug, linkLocal, host } = this.#lastHop;
       const own = addressOfText(address.includes(":") ? linkLocal : plug.ipv4);
       host.lan.switchFrame(this.#lastHop, neighbourRequest(mac, own, addressOfText(address)));
-      entry.askAtMs = performance.now() + 1_000;
+      entry.askAtMs = performance.now() + retryMs;
       entry.failsAtMs ??= performance.now() + unansweredMs;
     }
     return entry.card;
