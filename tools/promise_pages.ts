@@ -8,7 +8,9 @@ import {
   overloadPromises,
   quietSeconds,
   reportedSeconds,
+  safeModeTolerance,
   stepPromises,
+  trades,
 } from "./promises.ts";
 
 type Language = keyof Translated;
@@ -18,11 +20,15 @@ export const promisePages: Translated = {
   ko: join(import.meta.dir, "../docs/ko/promises.md"),
 };
 
+const { outageSeconds, connections, deviations } = safeModeTolerance;
+
 const words = {
   en: {
     faults: ["Fault", "Layer 2", "BGP", "The node's Pods", "Writes stop"],
     steps: ["Step", "Connections that break"],
     load: ["While a link is full", "Promise"],
+    trades: ["Situation", "What can be worse than in safe mode"],
+    tolerance: `The tests allow each Service ${outageSeconds} s more of failed requests, and ${connections} more lost connections out of 20. Where packets are lost at random, they also allow ${deviations} standard deviations of the difference. The following exceptions are deliberate:`,
     fullNodes: "Any outage above happens on [full nodes](#full-nodes).",
     seconds: " s",
     detections: " × detection",
@@ -39,6 +45,8 @@ const words = {
     faults: ["장애", "레이어 2", "BGP", "노드의 파드", "쓰기 중단"],
     steps: ["작업", "끊어지는 연결"],
     load: ["링크가 포화된 동안", "약속"],
+    trades: ["상황", "안전 모드보다 나빠질 수 있는 점"],
+    tolerance: `테스트는 서비스마다 ${outageSeconds}초 분량의 요청이 더 실패하고 연결 20개 중 ${connections}개가 더 끊어지는 것까지 허용합니다. 패킷이 무작위로 손실되는 경우에는 차이의 표준 편차의 ${deviations}배도 허용합니다. 다음은 의도한 예외입니다.`,
     fullNodes: "위의 중단이 [CPU가 가득 찬 노드](#cpu가-가득-찬-노드)에서 일어납니다.",
     seconds: "초",
     detections: " × 감지 시간",
@@ -61,7 +69,9 @@ export function withPromises(page: string, language: Language): string {
   faults.push([own.fullNodes, extra("announcement"), extra("announcement"), extra("rules"), ""]);
   const steps = Object.values(stepPromises).map(({ step, breaks }) => [step[language], own[breaks]]);
   const load = overloadPromises.map(({ what, promise }) => [what[language], promise[language]]);
+  const costs = Object.values(trades).map(({ when, cost }) => [when[language], cost[language]]);
   return page
+    .replace(between("trades"), `\n${own.tolerance}\n\n${table(own.trades, costs)}\n\n`)
     .replace(between("load"), `\n${table(own.load, load)}\n\n`)
     .replace(between("faults"), `\n${table(own.faults, faults)}\n\n${own.times}\n\n`)
     .replace(between("steps"), `\n${table(own.steps, steps)}\n\n`);

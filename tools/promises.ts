@@ -147,6 +147,32 @@ export const overloadPromises: readonly { readonly what: Translated; readonly pr
  */
 export const safeModeTolerance = { outageSeconds: 2, connections: 2, deviations: 3 } as const;
 
+/** A case in which a Service may deliberately do worse than in safe mode. tests/lasting/compared_round.ts knows no other exception. */
+export interface Trade {
+  readonly when: Translated;
+  readonly cost: Translated;
+}
+
+export const trades = {
+  "load-follows-failover": {
+    when: {
+      en: "A node fails while one of its addresses fills a link.",
+      ko: "노드의 주소 하나가 링크를 포화시키는 동안 그 노드에 장애가 납니다.",
+    },
+    cost: {
+      en: "The load reaches the next node sooner, or stays there longer, so a Service on that node can fail more requests. All Services together do not.",
+      ko: "부하가 다음 노드에 더 일찍 도달하거나 더 오래 머무르므로 그 노드의 서비스는 요청이 더 많이 실패할 수 있습니다. 모든 서비스의 합계는 늘지 않습니다.",
+    },
+  },
+  "udp-changes-pod": {
+    when: { en: "A node is unreachable for less than 5 s.", ko: "노드에 5초 미만 동안 도달할 수 없습니다." },
+    cost: {
+      en: "Its addresses move at once, so its [UDP flows can change their Pod](connections.md#short-faults).",
+      ko: "주소가 즉시 이동하므로 그 노드의 [UDP 흐름은 파드가 바뀔 수 있습니다](connections.md#짧은-장애).",
+    },
+  },
+} as const satisfies Record<string, Trade>;
+
 /** Planned work fails no request if an evicted Pod keeps serving for this many seconds. */
 export const servingSeconds = { idle: 5, full: 25 } as const;
 

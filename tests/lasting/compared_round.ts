@@ -6,6 +6,11 @@ import { requestEveryMs, type Site } from "./site.ts";
 /** The speakers start during `start`, the faults and the load last for `faults`, and the addresses return during `recovery`. */
 const phaseMs = { start: 20_000, calm: 2_000, faults: 70_000, recovery: 20_000 };
 
+const tolerated = {
+  requests: (safeModeTolerance.outageSeconds * 1_000) / requestEveryMs,
+  connections: safeModeTolerance.connections,
+};
+
 /** The failed requests and the lost connections, by the name of the Service. */
 export type Harm = Readonly<Record<string, { readonly requests: number; readonly connections: number }>>;
 
@@ -47,15 +52,23 @@ function sleepUntil(time: number): Promise<void> {
 
 /** Rule 6: no Service fails more requests, or loses more connections, than in safe mode. */
 export function isNoWorse(round: ComparedRound, recommended: Harm, safe: Harm): string[] {
-  const { outageSeconds, connections, deviations } = safeModeTolerance;
-  const tolerated = { requests: (outageSeconds * 1_000) / requestEveryMs, connections };
-  return Object.keys(safe).flatMap((service) =>
-    Object.entries(tolerated).flatMap(([what, fixed]) => {
-      const [count, safeCount] = [recommended[service][what], safe[service][what]];
-      // The variance of a count of independent losses is at most that count, and the variances of the two halves add up.
-      const byChance = hasRandomLoss(round) ? deviations * Math.sqrt(count + safeCount) : 0;
-      if (count <= safeCount + fixed + byChance) return [];
-      return `rule 6: ${service} lost ${count} ${what}, and ${safeCount} in safe mode`;
-    }),
-  );
+  const compare = (who: string, what: keyof typeof tolerated, services: readonly string[]): string[] => {
+    const [count, safeCount] = [recommended, safe].map((harm) =>
+      services.reduce((sum, service) => sum + harm[service][what], 0),
+    );
+    // The variance of a count of independent losses is at most that count, and the variances of the two halves add up.
+    const byChance = hasRandomLoss(round) ? safeModeTolerance.deviations * Math.sqrt(count + safeCount) : 0;
+    if (count <= safeCount + tolerated[what] + byChance) return [];
+    return [`rule 6: ${who} lost ${count} ${what}, and ${safeCount} in safe mode`];
+  };
+  const services = Object.keys(safe);
+  const each = (what: keyof typeof tolerated): string[] =>
+    services.flatMap((service) => compare(service, what, [service]));
+  const requests = mayMoveLoad(round) ? compare("all Services", "requests", services) : each("requests");
+  return [...requests, ...each("connections")];
+}
+
+/** Whether the trade "load-follows-failover" of tools/promises.ts applies. */
+function mayMoveLoad({ load, faults }: ComparedRound): boolean {
+  return load?.service?.protocol === "layer2" && faults.length > 0;
 }
