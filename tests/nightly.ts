@@ -30,11 +30,18 @@ const parts: Record<string, (seed: number) => string[]> = {
   "chaos-bfd": chaos("bfd"),
   "chaos-ipv6": chaos("ipv6"),
   lasting,
+  ...Object.fromEntries(Object.keys(shapes).map((shape) => [`compare-${shape}`, compare(shape)])),
   soak: () => ["./run soak --minutes 45 --out .artifacts/soak"],
 };
 
 function chaos(setup: string): (seed: number) => string[] {
   return (seed) => [`bun run bench chaos --setup ${setup} --seed ${seed} --rounds 40`];
+}
+
+/** The parts of all shapes together play 1,000 pairs. */
+function compare(shape: string): (seed: number) => string[] {
+  const count = Math.ceil(1_000 / Object.keys(shapes).length);
+  return (seed) => [`bun run lasting --compare --shape ${shape} --seed ${seed} --seeds ${count}`];
 }
 
 function lasting(seed: number): string[] {

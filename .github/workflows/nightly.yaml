@@ -33,6 +33,13 @@ jobs:
             chaos-bfd,
             chaos-ipv6,
             lasting,
+            compare-one-node,
+            compare-two-nodes,
+            compare-flat,
+            compare-second-card,
+            compare-two-racks,
+            compare-edge-nodes,
+            compare-hypervisor,
             soak,
           ]
     # test.yaml explains this container.
