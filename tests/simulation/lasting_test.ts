@@ -18,6 +18,14 @@ test("an address leaves a node whose second card has lost its VLAN", () =>
 test("a stream that fills a link moves only the quiet addresses", () =>
   expectPassed("--shape flat --load load --seed 9"));
 
+test("a node without power does no more harm than in safe mode", () =>
+  expectPassed("--compare --shape two-nodes --seed 11"));
+
+test("a harmful remedy breaks rule 6", async () => {
+  const { output } = await sim(..."--compare --shape two-nodes --seed 11 --harmful-remedy".split(" "));
+  expect(output).toContain("✗ rule 6: cluster");
+});
+
 if (isAll)
   describe("the longer rounds", () => {
     test.each(["no-carrier", "cannot-receive", "no-gateway", "packet-loss"])(

@@ -228,13 +228,11 @@ export const withoutFailover: readonly Edit[] = [
   { file: "speaker/data_plane/worker.ts", find: "layer2.lost(", replace: "void (" },
 ];
 
-/** The network check blames the nodes that work, so the addresses go to a faulty node. Safe mode turns this remedy off with the check. */
+/** The rules that should avoid a dead node's Pods avoid all others instead. Safe mode has no such rules. */
 export const harmfulRemedy: readonly Edit[] = [
   {
-    file: "core/speaker/networks/verdict.ts",
-    find: "const found = faultIn(own, hasAddress);",
-    replace: `$&
-      if (found) return {};
-      if (others.some(({ link }) => link === "lossy" || link === "unreachable")) return { fault: "packet-loss" };`,
+    file: "core/speaker/traffic/dead_pods.ts",
+    find: "steeredPorts(service, view.deadNodes)",
+    replace: "steeredPorts(service, { has: (node) => !view.deadNodes.has(node) })",
   },
 ];
