@@ -60,6 +60,9 @@ if (isAll)
     test("a flooded node stays in the ring after memberlist has lost it", () =>
       expectPassed("--shape flat two-nodes --load load --seed 6"));
 
+    test("the network check leaves the clients some of a port's limited ARP rate", () =>
+      expectPassed("--compare --shape two-nodes --seed 37"));
+
     test("a reboot fails no request in any shape", () => expectPassed("--only reboot"));
 
     test("a healthy cluster of each shape has no warning and no move", () => expectPassed("--healthy 2"));

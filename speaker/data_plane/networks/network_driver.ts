@@ -15,6 +15,12 @@ import { SubnetCheck } from "./subnet_check.ts";
  * inspection shut a port down at 15 packets a second by default.
  */
 const doubtEveryMs = 250;
+/**
+ * The time between two requests once a quiet card has been found to lose packets. The cause may be a device that limits the rate of ARP or
+ * NDP. At the higher rate, the check would keep that limit exceeded for ever, and the node's answers to clients would be dropped too.
+ * At this rate, the check still sees a recovery within the 40 s for which packet loss counts anyway.
+ */
+const lossyEveryMs = 400;
 /** How often the default gateways are read. They are also read as soon as one falls silent, because it may have been replaced. */
 const routesEveryMs = 60_000;
 /** How often the cards' counters are read. That takes longer with many interfaces, and matters only after a loss. */
@@ -97,7 +103,9 @@ export class NetworkDriver implements WorkerFeature {
     check.step(this.#loads, now);
     const isIpv6 = ({ plan }: SubnetCheck): boolean => plan.subnet.includes(":");
     const inDoubt = this.#checks.filter((each) => !each.isSteady && isIpv6(each) === isIpv6(check));
-    check.dueAt = now + (check.isSteady ? check.plan.everyMs : doubtEveryMs * inDoubt.length);
+    const leastMs = check.result.link === "lossy" && !check.result.isUnderLoad ? lossyEveryMs : 0;
+    check.dueAt =
+      now + (check.isSteady ? check.plan.everyMs : Math.max(leastMs, doubtEveryMs * inDoubt.length));
     if (check.result.gateway === "silent" && before.gateway === "answers") this.#routesDueAt = now;
     // A broken socket must not count as a broken link, so it is replaced before the verdict.
     if (check.result.link === "unreachable" && before.link !== "unreachable") {
