@@ -20,7 +20,7 @@ export const destinationsMax = 5;
  * requested.
  */
 export const neighbourPort = 0;
-const macsMax = 12;
+export const macsMax = 12;
 /** The limit of test answers in a request for a stand-in. This many fit beside the request's three destinations. */
 export const testAnswersMax = 4;
 

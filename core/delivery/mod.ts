@@ -23,6 +23,7 @@ export {
   neighbourPort,
   testAnswersMax,
 } from "./messages.ts";
+export { withoutMisaddressed } from "./misaddressed.ts";
 export { type OtherHosts, OtherHostWatch, otherHostsWithinMs } from "./other_hosts.ts";
 export { namespaceOf, roundRobin } from "./round_robin.ts";
 export {

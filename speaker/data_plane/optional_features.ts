@@ -9,7 +9,7 @@ import type { DataPlaneEvent, SelfCheckFault } from "#core/speaker/mod.ts";
 import type { Supervised } from "#core/supervisor/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { resetSignals } from "#core/traffic/mod.ts";
-import { signalToRules } from "#io/mod.ts";
+import { neighbourMacs, signalToRules } from "#io/mod.ts";
 import type { BfdSessions } from "./bfd/sessions.ts";
 import { DeliveryDriver } from "./delivery/delivery_driver.ts";
 import { StandInDriver } from "./delivery/stand_in_driver.ts";
@@ -113,6 +113,7 @@ function deliveryCheck(essentials: Essentials): WorkerFeatureDefinition<Delivery
         report: scope.essential(report),
         socketsChanged: scope.essential(socketsChanged),
         now: () => clock.steady(),
+        macOf: (node) => neighbourMacs().get(ring.addressOf(node) ?? ""),
       }),
     whenStopped: (now) =>
       facts.set({ isCheckStopped: true, failsCheck: undefined, failingAddresses: [] }, now),

@@ -63,6 +63,9 @@ if (isAll)
     test("the network check leaves the clients some of a port's limited ARP rate", () =>
       expectPassed("--compare --shape two-nodes --seed 37"));
 
+    test("a node behind a bridge that rewrites MACs keeps its addresses", () =>
+      expectPassed("--compare --shape flat --seed 45"));
+
     test("a reboot fails no request in any shape", () => expectPassed("--only reboot"));
 
     test("a healthy cluster of each shape has no warning and no move", () => expectPassed("--healthy 2"));

@@ -6,8 +6,10 @@ import {
   neighbourPort,
   replyWithinMs,
   Sender,
+  withoutMisaddressed,
 } from "#core/delivery/mod.ts";
 import type { Link, Messenger } from "#core/l2/mod.ts";
+import type { Mac } from "#core/net/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { WorkerFeature } from "../features.ts";
@@ -24,6 +26,8 @@ export interface DeliveryDependencies {
   report(event: DataPlaneEvent): void;
   socketsChanged(): void;
   now(): SteadyMs;
+  /** The MAC that this node's ARP table has for another speaker's node. */
+  macOf(node: string): Mac | undefined;
 }
 
 /** A request that has waited this long is dropped, because its result would come too late. */
@@ -84,7 +88,10 @@ export class DeliveryDriver implements WorkerFeature {
       this.#run(
         message.packets,
         now,
-        (replies, at) => this.#send(node, { kind: "result", number, replies }, at),
+        (counts, at) => {
+          const replies = withoutMisaddressed(message.packets, counts, () => this.dependencies.macOf(node));
+          this.#send(node, { kind: "result", number, replies }, at);
+        },
         (hosts, at) => this.#send(node, { kind: "other-hosts", number: 0, ...hosts }, at),
       );
   }

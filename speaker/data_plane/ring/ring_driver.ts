@@ -119,6 +119,11 @@ export class RingDriver implements Source, Timed {
     return this.#ring;
   }
 
+  /** The IP address from which another speaker sends. */
+  addressOf(node: string): string | undefined {
+    return this.#peers.get(node)?.peer.address;
+  }
+
   /** Sets all other speakers. If the address of one changes, its state is dropped and it must prove itself again. */
   setPeers(peers: readonly HeartbeatPeer[], now: SteadyMs): void {
     const earlier = this.#peers;

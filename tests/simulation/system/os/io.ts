@@ -40,7 +40,7 @@ export const neighbourMacs: typeof real.neighbourMacs = () =>
   new Map(
     currentProcess()
       .host.lan.cards.values()
-      .map(({ plug, mac }) => [plug.ipv4, mac]),
+      .map(({ plug, outerMac }) => [plug.ipv4, outerMac]),
   );
 export const groupsOf: typeof real.groupsOf = (name) => new Set(cardNamed(name).groups.keys());
 
