@@ -25,9 +25,12 @@ import { installation } from "../world/world.ts";
 import { addDevice } from "./devices.ts";
 import { SimulatedLoad } from "./load.ts";
 import { Node } from "./node.ts";
-import { Traffic } from "./traffic.ts";
+import { type Connection, Traffic } from "./traffic.ts";
 
 const connectionsPerService = 20;
+const segmentEveryMs = 200;
+/** A client gives a connection up after this long without an answer, as it does on the real cluster. */
+const patienceMs = 10_000;
 /** The kubelet restarts a speaker whose liveness probe has failed three times, which takes about this long. */
 const livenessMs = 40_000;
 /** On a full node, each of these waits for the CPU again and again, for a random time up to this one. */
@@ -172,23 +175,26 @@ export class SimulatedSite implements Site {
     const all = this.#services
       .flatMap((service) => Array.from({ length: connectionsPerService }, () => traffic.connect(service)))
       .filter(Boolean);
-    const outcomes = new Map(all.map((connection) => [connection, "answered"]));
+    const answeredAt = new Map(all.map((connection) => [connection, Date.now()]));
+    const broken = new Set<Connection>();
     const timer = setInterval(() => {
-      for (const [connection, last] of outcomes) {
-        if (last === "reset") continue;
+      for (const [connection, lastAt] of answeredAt) {
         const outcome = traffic.send(connection);
-        outcomes.set(connection, outcome);
-        const { service, owner } = connection;
-        if (outcome === "reset")
+        if (outcome === "answered") answeredAt.set(connection, Date.now());
+        else if (outcome === "reset" || (!counted && Date.now() > lastAt + patienceMs)) {
+          answeredAt.delete(connection);
+          broken.add(connection);
+          const { service, owner } = connection;
           this.lan.scheduler.trace("client", `loses a connection to ${service.name} on ${owner.name}`);
+        }
       }
-    }, 200);
+    }, segmentEveryMs);
     await work();
     clearInterval(timer);
-    const isBroken = (outcome: string): boolean => (counted ? outcome === "reset" : outcome !== "answered");
-    const broken = all.filter((connection) => isBroken(outcomes.get(connection)));
+    for (const [connection, lastAt] of answeredAt)
+      if (!counted && Date.now() > lastAt + segmentEveryMs) broken.add(connection);
     return Object.fromEntries(
-      this.#services.map((each) => [each.name, broken.filter(({ service }) => service === each).length]),
+      this.#services.map((each) => [each.name, [...broken].filter(({ service }) => service === each).length]),
     );
   }
 
