@@ -1,5 +1,7 @@
 import { resources } from "#k8s/mod.ts";
 import type { Host } from "../os/lan.ts";
+import { Process } from "../os/process.ts";
+import { listen } from "../os/tcp.ts";
 import type { Api } from "../world/api.ts";
 import { Pod } from "../world/pod.ts";
 
@@ -46,6 +48,19 @@ export class Node {
     });
     this.#isRegistered = true;
     this.#isCordoned = false;
+  }
+
+  /** kube-proxy answers on the health check port of each `Local` Service. It programs an endpoint at once, as traffic.ts assumes. */
+  answerHealthChecks(ports: readonly number[]): void {
+    new Process("kube-proxy", this.host).main.after(0, () => {
+      for (const port of ports)
+        listen(port, (socket) => {
+          socket.onData = () => {
+            socket.write(Buffer.from(`HTTP/1.0 ${this.workload === "ready" ? 200 : 503}\r\n\r\n`));
+            socket.close();
+          };
+        });
+    });
   }
 
   async boot(): Promise<void> {

@@ -109,7 +109,12 @@ export class SimulatedSite implements Site {
       }),
       ...this.#services.map(({ name }) => sliceOf(name, [], true)),
     ];
-    for (const object of objects) await this.#api.server.client.create(resourceOf(object), object);
+    const healthPorts: number[] = [];
+    for (const object of objects) {
+      const { spec } = await this.#api.server.client.create(resourceOf(object), object);
+      if (spec?.healthCheckNodePort) healthPorts.push(spec.healthCheckNodePort);
+    }
+    for (const node of this.#nodes) node.answerHealthChecks(healthPorts);
     if (isSafeMode) await this.admin.enterSafeMode();
     for (const node of this.#nodes) await node.register();
     await Promise.all(this.#nodes.map((node) => Bun.sleep(Math.random() * 2_000).then(() => node.boot())));
