@@ -38,7 +38,7 @@ const severalNodes: FaultKind = (shape, card) => {
     );
     return { nodes: behind.map(({ machine }) => machine), damage: { drops: between(behind, others) } };
   }
-  const nodes = [card.machine, nodesOf(shape).at(-1)];
+  const nodes = [...new Set([card.machine, nodesOf(shape).at(-1)])];
   return speakersOf(shape).length > 2 ? { nodes, damage: { off: nodes } } : undefined;
 };
 
