@@ -156,12 +156,12 @@ export interface Trade {
 export const trades = {
   "load-follows-failover": {
     when: {
-      en: "A node fails while one of its addresses fills a link.",
-      ko: "노드의 주소 하나가 링크를 포화시키는 동안 그 노드에 장애가 납니다.",
+      en: "A fault begins while a layer 2 address fills a link.",
+      ko: "레이어 2 주소 하나가 링크를 포화시키는 동안 장애가 납니다.",
     },
     cost: {
-      en: "The load reaches the next node sooner, or stays there longer, so a Service on that node can fail more requests. All Services together do not.",
-      ko: "부하가 다음 노드에 더 일찍 도달하거나 더 오래 머무르므로 그 노드의 서비스는 요청이 더 많이 실패할 수 있습니다. 모든 서비스의 합계는 늘지 않습니다.",
+      en: "A failover takes the load along. It reaches the next node sooner, or stays there longer, so a Service on that node can fail more requests. All Services together do not.",
+      ko: "장애 조치는 부하도 함께 옮깁니다. 부하가 다음 노드에 더 일찍 도달하거나 더 오래 머무르므로 그 노드의 서비스는 요청이 더 많이 실패할 수 있습니다. 모든 서비스의 합계는 늘지 않습니다.",
     },
   },
   "udp-changes-pod": {
