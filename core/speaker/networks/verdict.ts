@@ -79,9 +79,9 @@ export class NetworkVerdict {
     if (own.link === "untested" && loadFault && own.load) return { loadFault };
     if (own.link === "untested") return fault && (others.length > 0 || !hasAddress) ? { fault } : {};
     const found = faultIn(own, hasAddress);
-    // Without a gateway, the only neighbour may be the one that loses packets.
-    if (found === "packet-loss" && own.gateway === "none" && isCardWorking && !isOutdone(own, others))
-      return {};
+    // Without a gateway, the neighbours may be the ones that lose packets. A bad cable would lose them in the other subnet too.
+    const mayBeOverloaded = own.isUnderLoad && isOutdone(own, others);
+    if (found === "packet-loss" && own.gateway === "none" && isCardWorking && !mayBeOverloaded) return {};
     if (own.isUnderLoad && hasAddress && (!fault || found !== fault)) {
       if (found === "packet-loss" || isCardFull) return { loadFault: "packet-loss" };
       if (loadFault && own.link === "doubtful") return { loadFault };

@@ -130,3 +130,22 @@ test("two nodes without a gateway do not blame each other because their results 
   const other = { link: "lossy", gateway: "none" };
   expect(node()(60, { link: "unreachable", gateway: "none" }, other).fault).toBeUndefined();
 });
+
+test("loss in a subnet without a gateway is no fault while the same card works with its gateway", () => {
+  const findingOf = (isCardWorking: boolean) => {
+    const verdict = new NetworkVerdict();
+    const [own, others] = [{ link: "lossy", gateway: "none" }, [works, lossy]];
+    const evidence = {
+      own,
+      others,
+      cardFaults: [],
+      isCardWorking,
+      hasAddress: true,
+      confirmMs: 0,
+      noticeMs: 0,
+    };
+    verdict.judge(evidence, 0);
+    return verdict.finding;
+  };
+  expect([findingOf(true), findingOf(false)]).toEqual([{}, { fault: "packet-loss" }]);
+});
