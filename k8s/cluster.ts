@@ -126,7 +126,7 @@ function watchShared<Pod>(
       labelSelector: speakerLabels,
       project: podOf,
     }),
-    /** It holds one object while the cluster is in safe mode. */
+    /** The ConfigMap that turns safe mode on. This cache is empty while safe mode is off. */
     safeMode: watch({
       resource: resources.configMaps,
       namespace,

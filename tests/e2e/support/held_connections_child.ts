@@ -8,7 +8,7 @@ export interface Held {
   readonly connections: number;
   /** Reset, closed by the other end, or without an answer in time. */
   cut: number;
-  /** Those among `cut` that were reset or closed by the other end. */
+  /** The number of connections in `cut` that the other end has reset or closed. */
   closed: number;
   answers: number;
   /** The longest time between a request and its answer. */

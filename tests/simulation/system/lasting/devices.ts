@@ -88,7 +88,7 @@ function arpCache(lan: Lan, answersUnicast: boolean): FrameHook {
 }
 
 /**
- * The bridge writes its own MAC into each frame that the card sends, also inside ARP and NDP, and passes on the frames that it gets.
+ * The bridge writes its own MAC into each frame that the card sends, also inside ARP and NDP, and forwards the frames that it gets.
  * A frame from outside to the card's real MAC reaches nobody.
  */
 function rewriteMac(card: Card): void {
