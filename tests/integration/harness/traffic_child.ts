@@ -34,10 +34,12 @@ async function carryOut(command: TrafficCommand): Promise<string> {
   if (command.do === "tcp") {
     const socket =
       tcp.get(flow) ??
-      connect({ host: address, port, localAddress: command.from, localPort: command.localPort }).on(
-        "error",
-        () => {},
-      );
+      connect({
+        host: address,
+        port,
+        localAddress: command.from,
+        localPort: command.localPort ?? unusedPort(),
+      }).on("error", () => {});
     tcp.set(flow, socket);
     socket.write("?");
     return new Promise((resolve) => {
@@ -57,6 +59,14 @@ async function carryOut(command: TrafficCommand): Promise<string> {
     socket.once("message", (data) => resolve(`${data}`));
     setTimeout(resolve, patienceMs, "silent");
   });
+}
+
+/**
+ * The kernel may choose the port of a connection that an earlier test has had reset. For 10 s, conntrack would send the new
+ * connection to the old one's Pod. These ports lie above the kernel's range, and none is used twice.
+ */
+function unusedPort(): number {
+  return 61_000 + tcp.size;
 }
 
 async function serve(name: string): Promise<string> {
