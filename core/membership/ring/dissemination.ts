@@ -135,7 +135,8 @@ function chunks<T>(list: readonly T[], size: number): T[][] {
   return parts;
 }
 
-const syncWaitMaxMs = 30_000;
+/** The longest pause between two comparisons. A repair takes four datagrams, so on a lossy link most attempts fail. */
+const syncWaitMaxMs = { usual: 30_000, lossy: 1_000 };
 /** How many members' facts are requested at a time, so that the answers fit into the receive buffer of the socket. */
 const factsPerRequest = 32;
 const factsAnswerMs = 100;
@@ -169,10 +170,11 @@ export class Sync {
       return;
     }
     if (++member.sync.mismatches < 2 && !isUrgent) return;
-    if (now < member.sync.nextAt) return;
     // Some differences last, such as different lists of speakers, so the comparisons back off exponentially.
-    member.sync.waitMs = Math.min(Math.max(2 * member.sync.waitMs, this.timing.intervalMs), syncWaitMaxMs);
-    member.sync.nextAt = now + member.sync.waitMs;
+    const waitMs = Math.min(member.sync.waitMs, syncWaitMaxMs[member.loss.isLossy ? "lossy" : "usual"]);
+    if (now < member.sync.comparedAt + waitMs) return;
+    member.sync.waitMs = Math.max(2 * waitMs, this.timing.intervalMs);
+    member.sync.comparedAt = now;
     this.outbox.send(member, { kind: "digest", segments: this.roster.segments });
   }
 

@@ -121,6 +121,17 @@ describe("the repair of lost news", () => {
     expect(own.times("digest")).toEqual([2_300, 2_400, 2_600, 3_000]);
   });
 
+  test.each([
+    ["no datagram is lost", 0, 25_600],
+    ["every other datagram is lost", 1, 1_000],
+  ])("is repeated after a long difference if %s", (_, gap, pauseMs) => {
+    const own = TestRing.among(2);
+    for (let sequence = 100; own.now <= 60_000; own.now += 100, sequence += 1 + gap)
+      own.beat("node2", { digest: 1 }, { sequence });
+    const [before, last] = own.times("digest").slice(-2);
+    expect(last - before).toBe(pauseMs);
+  });
+
   test.each(["probe", "ack"] as const)("starts at the first %s after a start", (kind) => {
     const own = new TestRing(2);
     own.receive("node2", { kind, token: 0, target: 0, boot: 0, digest: 1 });

@@ -19,6 +19,8 @@ const gapMax = 8;
 const newGapWeight = 1 / 4;
 /** The loss becomes heavy at about 70%, which no single gap reaches. It ends at about 40%, so that a lucky streak does not end it. */
 const heavyGap = { begins: 2.5, ends: 0.7 };
+/** The average gap stays above this for eight datagrams after a lost one. */
+const lossyGap = 0.025;
 
 export class DatagramLoss {
   #averageGap = 0;
@@ -30,6 +32,11 @@ export class DatagramLoss {
     this.#receivedAt = now;
     this.#averageGap += (Math.min(gap, gapMax) - this.#averageGap) * newGapWeight;
     this.#isHeavy = this.#averageGap > (this.#isHeavy ? heavyGap.ends : heavyGap.begins);
+  }
+
+  /** Whether one of the last few datagrams was lost. */
+  get isLossy(): boolean {
+    return this.#averageGap > lossyGap;
   }
 
   /** Whether most datagrams are lost, but some still arrive. */

@@ -129,8 +129,8 @@ export class Member {
     suspicion: undefined,
     failureReports: undefined,
   };
-  /** The state of {@link Sync}: the number of differing digests in a row, and when the two nodes may compare again. */
-  readonly sync = { mismatches: 0, nextAt: -Infinity, waitMs: 0 };
+  /** The state of {@link Sync}: the number of differing digests in a row, the last comparison, and the pause after it. */
+  readonly sync = { mismatches: 0, comparedAt: -Infinity, waitMs: 0 };
   /** Values for the console and the metrics, which no decision uses. {@link RingMemberState} explains them. */
   readonly stats = {
     roundTripMs: undefined as number | undefined,
