@@ -60,6 +60,10 @@ if (isAll)
     test("a flooded node stays in the ring after memberlist has lost it", () =>
       expectPassed("--shape flat two-nodes --load load --seed 6"));
 
+    test("the load stays on one of two nodes when facts or heartbeats are lost", async () => {
+      for (const seed of [11, 23]) await expectPassed(`--shape two-nodes --load --seed ${seed}`);
+    });
+
     test("the network check leaves the clients some of a port's limited ARP rate", () =>
       expectPassed("--compare --shape two-nodes --seed 37"));
 

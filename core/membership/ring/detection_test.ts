@@ -56,7 +56,7 @@ describe("a silent member", () => {
       for (const helper of own.without("node2"))
         expect(own.times("probe-for", helper)).toEqual([1_200, 1_300, 1_600]);
       // The regular probe, and the last ones.
-      expect(own.times("probe", "node2").filter((at) => at === 1_600)).toHaveLength(1 + 32);
+      expect(own.times("probe", "node2").filter((at) => at === 1_600)).toHaveLength(1 + 64);
       expect(own.ring.state(own.now).verdicts).toMatchObject([
         { accusers: [], hasWitness: gateway === "confirms" },
       ]);

@@ -11,8 +11,11 @@ import { monitorsPerNode } from "./timing.ts";
 import type { MessageOf, Outbox } from "./wire.ts";
 
 const openMax = 512;
-/** The number of direct last probes. At the onset of an overload, nine of ten may be lost before any loss has been measured. */
-const lastProbes = 32;
+/**
+ * The number of direct last probes. At the onset of an overload, nine of ten may be lost before any loss has been measured. The only
+ * monitoring node of a cluster of two then gets no answer in about one of 1,000 cases.
+ */
+const lastProbes = 64;
 /** The weight of a new round trip time in the average, as in TCP (RFC 6298 §2.3). */
 const roundTripWeight = 1 / 8;
 
