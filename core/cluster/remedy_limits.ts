@@ -7,6 +7,7 @@
  *    The election therefore keeps counting the fault against node1, and not against node2, so nothing moves while the fault lasts.
  * 2. Packet loss and a silent gateway exclude at most half of the nodes of a subnet. Such evidence is partial, because the node still
  *    serves some clients. If most nodes have it, they probably share a cause, and the remaining ones could not carry all traffic.
+ *    A node beyond this limit keeps its own addresses, but gets none from the excluded nodes.
  * 3. A link that is full loses only its quiet addresses, and only if their connections survive the move.
  *
  * No limit applies to a node that is dead, has no carrier or reaches no neighbour.
@@ -15,7 +16,7 @@ import { type PrefixText, parseAddress, prefixOfText } from "#core/net/mod.ts";
 import { type FaultEvidence, isSameEvidence, subnetOf, type Takeover } from "./evidence.ts";
 import { type FaultyNetwork, isCutOff, isInNetwork, type NetworkState } from "./networks.ts";
 import { compareText } from "./order.ts";
-import type { NodeFacts } from "./types.ts";
+import type { ImpairedNetwork, NodeFacts } from "./types.ts";
 
 export interface RemedyLimits {
   /** The faults that have appeared on `node` after it took addresses over because of the same fault. */
@@ -23,12 +24,11 @@ export interface RemedyLimits {
   /** The faults that do not count, because half of the subnet's nodes are excluded already. */
   readonly beyondHalf: readonly NodeInSubnet[];
   /** The overloaded nodes that lose all addresses of a subnet except the busy ones. */
-  readonly overloads: readonly (NodeInSubnet & { readonly busyAddresses: readonly string[] })[];
+  readonly overloads: readonly NodeInSubnet[];
 }
 
-interface NodeInSubnet {
+interface NodeInSubnet extends ImpairedNetwork {
   readonly node: string;
-  readonly subnet: PrefixText;
 }
 
 /** Lists the evidence against a node to which the limits apply. */
@@ -55,14 +55,14 @@ export function remedyLimitsOf(nodes: readonly NodeFacts[]): RemedyLimits {
     .flatMap((node) =>
       (node.faultyNetworks ?? [])
         .filter((each) => !isCutOff(each))
-        .map(({ subnet }) => ({ node: node.name, subnet })),
+        .map(({ subnet }) => ({ node: node.name, subnet, busyAddresses: [] })),
     )
     .filter(({ node, subnet }) => !followed.some((each) => each.node === node && each.scope === subnet));
   const overloads = areConnectionsKept(live) ? live.flatMap(overloadsOf) : [];
   const beyondHalf = beyondHalfOf([...faults, ...overloads], live);
   return {
     followed,
-    beyondHalf: beyondHalf.map(({ node, subnet }) => ({ node, subnet })),
+    beyondHalf,
     overloads: overloads.filter((each) => !beyondHalf.includes(each)),
   };
 }
@@ -109,11 +109,10 @@ function isAttached({ facts, faultyNetworks = [] }: NodeFacts, subnet: PrefixTex
 /** Returns the node with the faults that count in an election, which may differ from those that it has. */
 export function withinLimits(node: NodeFacts, { followed, beyondHalf, overloads }: RemedyLimits): NodeFacts {
   const { name } = node;
+  const networksBeyondHalf = beyondHalf.filter((each) => each.node === name);
   const excused: FaultEvidence[] = [
     ...followed.filter((each) => each.node === name),
-    ...beyondHalf
-      .filter((each) => each.node === name)
-      .map(({ subnet }) => ({ kind: "network", scope: subnet }) as const),
+    ...networksBeyondHalf.map(({ subnet }) => ({ kind: "network", scope: subnet }) as const),
   ];
   const inherited = followed.filter(({ from }) => from === name);
   const overloadedNetworks = overloads.filter((each) => each.node === name);
@@ -137,15 +136,25 @@ export function withinLimits(node: NodeFacts, { followed, beyondHalf, overloads 
     ),
     faultMovedTo: inherited[0]?.node,
     overloadedNetworks,
+    networksBeyondHalf,
   };
 }
 
 /** Returns the subnet of these addresses in which the node is overloaded, unless they carry the load. */
-export function overloadedSubnetOf(
-  { overloadedNetworks }: NodeFacts,
+export function overloadedSubnetOf(node: NodeFacts, addresses: readonly string[]): PrefixText | undefined {
+  return subnetOfQuiet(addresses, node.overloadedNetworks);
+}
+
+/** Returns the subnet of these addresses in which the node has a fault beyond the limit, unless they carry the load. */
+export function subnetBeyondHalfOf(node: NodeFacts, addresses: readonly string[]): PrefixText | undefined {
+  return subnetOfQuiet(addresses, node.networksBeyondHalf);
+}
+
+function subnetOfQuiet(
   addresses: readonly string[],
+  networks: readonly ImpairedNetwork[] | undefined,
 ): PrefixText | undefined {
-  return overloadedNetworks?.find(
+  return networks?.find(
     (network) =>
       addresses.some((text) => isInNetwork(network, parseAddress(text))) &&
       !addresses.some((text) => network.busyAddresses.includes(text)),

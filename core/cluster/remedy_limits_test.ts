@@ -116,6 +116,23 @@ describe("the share of excluded nodes", () => {
     expect(announcing([lossy, lossy, lossy, healthy])).toEqual(["node3", "node4"]);
   });
 
+  test("leaves a further faulty node its own addresses, and gives it no others", () => {
+    const full = speaker({ loadFault: "packet-loss" }, { busyAddresses: [] });
+    for (const second of [lossy, full])
+      expect(winners([lossy, second, healthy])).toEqual(
+        home.map((node) => (node === "node1" ? "node3" : node)),
+      );
+    expect(winners([lossy, full])).toEqual(winners([healthy, healthy]));
+  });
+
+  test("leaves a full link the busy address that it has taken over", () => {
+    const at = winners([lossy, healthy, healthy]).findIndex(
+      (node, at) => node === "node2" && home[at] === "node1",
+    );
+    const full = speaker({ loadFault: "packet-loss" }, { busyAddresses: [addresses[at]] });
+    expect(winners([lossy, full, healthy])[at]).toBe("node2");
+  });
+
   test("has no limit for nodes that are cut off", () => {
     expect(
       announcing([speaker({ fault: "no-carrier" }), speaker({ fault: "unreachable" }), healthy]),

@@ -5,6 +5,7 @@ import {
   isCutOff,
   type NodeFacts,
   overloadedSubnetOf,
+  subnetBeyondHalfOf,
   whyNetworkFails,
 } from "#core/cluster/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
@@ -47,6 +48,32 @@ const leavesFullLink: Criterion = {
     }),
 };
 
+/** With packet loss or without its gateway, a node still serves more requests than one that delivers none. */
+const hasFaultyNetwork: Criterion = {
+  isLastResort: true,
+  isBehind: ({ node }, { group }) => faultyNetworkOf(node, group.addresses) !== undefined,
+  whyLost: ({ node }, { group }) => whyFaultFollowed(node) ?? whyUnable(node, group),
+};
+
+/** An address must not leave one faulty node for another, even if the other one's fault excludes it from nothing else. */
+const getsNoFurtherAddress: Criterion = {
+  isLastResort: true,
+  isBehind: ({ node }, election) =>
+    subnetBeyondHalfOf(node, election.group.addresses) !== undefined && election.usualWinner !== node.name,
+  whyLost: ({ node }, { group }) =>
+    reason("announce.beyond-half", {
+      node: node.name,
+      subnet: subnetBeyondHalfOf(node, group.addresses) ?? "",
+    }),
+};
+
+/** The criteria that rest on packet loss, a full link or a silent gateway. */
+const onPartialEvidence: ReadonlySet<Criterion> = new Set([
+  getsNoFurtherAddress,
+  hasFaultyNetwork,
+  leavesFullLink,
+]);
+
 /** The extras of the election in order: the first difference between two candidates decides. */
 const criteria: readonly Criterion[] = [
   {
@@ -61,12 +88,8 @@ const criteria: readonly Criterion[] = [
     isBehind: ({ node }) => node.failsCheck === true,
     whyLost: ({ node }) => whyFaultFollowed(node) ?? reason("announce.not-delivering", { node: node.name }),
   },
-  {
-    isLastResort: true,
-    // With packet loss or without its gateway, a node still serves more requests than one that delivers none.
-    isBehind: ({ node }, { group }) => faultyNetworkOf(node, group.addresses) !== undefined,
-    whyLost: ({ node }, { group }) => whyFaultFollowed(node) ?? whyUnable(node, group),
-  },
+  getsNoFurtherAddress,
+  hasFaultyNetwork,
   {
     isLastResort: true,
     isBehind: ({ node }, { group, electorate }) =>
@@ -144,10 +167,18 @@ export function penaltiesOf(candidate: Candidate, election: Layer2Election): num
   return penalties;
 }
 
+/** The penalties that the candidate would have if no node lost packets or its gateway. A node that is cut off keeps its penalty. */
+export function usualPenaltiesOf(candidate: Candidate, election: Layer2Election): number {
+  return criteria.reduce((penalties, criterion) => {
+    const isBehind = !onPartialEvidence.has(criterion) && criterion.isBehind(candidate, election);
+    return penalties * 2 + Number(isBehind);
+  }, 0);
+}
+
 /** For bounded spread, which would move other addresses to make up for those that leave a node one by one. */
 export function withoutSingleAddresses(penalties: number): number {
   const bitOf = (criterion: Criterion): number => 1 << (criteria.length - 1 - criteria.indexOf(criterion));
-  return penalties & ~(bitOf(failsForGroup) | bitOf(leavesFullLink));
+  return penalties & ~(bitOf(failsForGroup) | bitOf(leavesFullLink) | bitOf(getsNoFurtherAddress));
 }
 
 /** Why the first of the candidates won. */
