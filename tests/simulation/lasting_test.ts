@@ -64,8 +64,10 @@ if (isAll)
       for (const seed of [11, 23]) await expectPassed(`--shape two-nodes --load --seed ${seed}`);
     });
 
-    test("the network check leaves the clients some of a port's limited ARP rate", () =>
-      expectPassed("--compare --shape two-nodes --seed 37"));
+    test.each(["two-nodes --seed 37", "edge-nodes --seed 214"])(
+      "the network check leaves the clients some of a port's limited ARP rate: %s",
+      (round) => expectPassed(`--compare --shape ${round}`),
+    );
 
     test("a node behind a bridge that rewrites MACs keeps its addresses", () =>
       expectPassed("--compare --shape flat --seed 45"));

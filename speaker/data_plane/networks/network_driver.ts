@@ -16,8 +16,8 @@ import { SubnetCheck } from "./subnet_check.ts";
  */
 const doubtEveryMs = 250;
 /**
- * The time between two requests once a quiet card has been found to lose packets. The cause may be a device that limits the rate of ARP or
- * NDP. At the higher rate, the check would keep that limit exceeded for ever, and the node's answers to clients would be dropped too.
+ * The time between two requests on a quiet card that loses only some of them. The cause may be a device that limits the rate of ARP or
+ * NDP. At the higher rate, the check would keep that limit exceeded, and the node's answers to clients would be dropped too.
  * At this rate, the check still sees a recovery within the 40 s for which packet loss counts anyway.
  */
 const lossyEveryMs = 400;
@@ -103,7 +103,8 @@ export class NetworkDriver implements WorkerFeature {
     check.step(this.#loads, now);
     const isIpv6 = ({ plan }: SubnetCheck): boolean => plan.subnet.includes(":");
     const inDoubt = this.#checks.filter((each) => !each.isSteady && isIpv6(each) === isIpv6(check));
-    const leastMs = check.result.link === "lossy" && !check.result.isUnderLoad ? lossyEveryMs : 0;
+    const { link, isUnderLoad } = check.result;
+    const leastMs = (link === "lossy" || check.wasAnswered) && !isUnderLoad ? lossyEveryMs : 0;
     check.dueAt =
       now + (check.isSteady ? check.plan.everyMs : Math.max(leastMs, doubtEveryMs * inDoubt.length));
     if (check.result.gateway === "silent" && before.gateway === "answers") this.#routesDueAt = now;

@@ -53,6 +53,8 @@ export class SubnetCheck {
   result: LinkResult = { link: "untested", gateway: "untested" };
   /** Whether more requests would tell nothing new. */
   isSteady = false;
+  /** Whether an answer has arrived between the last two steps. */
+  wasAnswered = false;
   dueAt: SteadyMs = -Infinity;
   readonly #cards: Card[] = [];
   #targets = new Map<string, Target>();
@@ -106,6 +108,7 @@ export class SubnetCheck {
       this.#rest();
       return;
     }
+    this.wasAnswered = false;
     for (const card of this.#cards) this.#read(card);
     const targets = this.#cards.length > 0 ? [...this.#targets.values()] : [];
     const neighbours = targets.map(({ neighbour }) => neighbour);
@@ -184,6 +187,7 @@ export class SubnetCheck {
       const target = this.#targets.values().find(({ address }) => sameAddress(address, answer.address));
       if (!target || answer.mac !== (target.expectedMac ?? answer.mac)) continue;
       target.neighbour.answered();
+      this.wasAnswered = true;
       target.unicast ??= { card, frame: unicastRequest(requestFor(card, target), answer.mac) };
     }
   }
