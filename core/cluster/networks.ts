@@ -72,6 +72,12 @@ export function isInNetwork(
   return prefix !== undefined && address !== undefined && prefixContains(prefix, address);
 }
 
+/** Returns a node's IPv4 address on the card that is in the subnet of this address. The ARP table has no IPv6 addresses. */
+export function ipv4AddressNear(address: string, networks: readonly NetworkState[]): string | undefined {
+  const card = networks.find((each) => isInNetwork(each, parseAddress(address)))?.interface;
+  return networks.find((each) => each.interface === card && each.address?.includes("."))?.address;
+}
+
 /** Whether no client reaches the node there. With the other faults, some requests still arrive. */
 export function isCutOff(network: FaultyNetwork | undefined): boolean {
   return network !== undefined && network.fault !== "packet-loss" && network.fault !== "no-gateway";

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { faultyNetworkOf } from "./networks.ts";
+import { faultyNetworkOf, ipv4AddressNear } from "./networks.ts";
 import { assumedFacts, nodeFacts } from "./nodes.ts";
 import { decodeSpeakerFacts, encodeSpeakerFacts } from "./speaker_facts.ts";
 
@@ -36,4 +36,19 @@ test("a fault applies to the addresses of its subnet, and the worst one to a dua
 
 test("no fault counts while an older speaker runs, because that speaker would elect another node", () => {
   expect(faultOf(["10.0.1.80"], undefined)).toBeUndefined();
+});
+
+test.each([
+  ["192.168.2.200", "192.168.2.11"],
+  ["fd00:2::200", "192.168.2.11"],
+  ["192.168.3.200", undefined],
+  ["203.0.113.1", undefined],
+])("the node's address near %s is %s", (address, expected) => {
+  const networks = [
+    { subnet: "192.168.1.0/24", interface: "eth0", address: "192.168.1.11" },
+    { subnet: "fd00:2::/64", interface: "eth1", address: "fd00:2::11" },
+    { subnet: "192.168.2.0/24", interface: "eth1", address: "192.168.2.11" },
+    { subnet: "192.168.3.0/24" },
+  ];
+  expect(ipv4AddressNear(address, networks)).toBe(expected);
 });

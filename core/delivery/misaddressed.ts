@@ -8,12 +8,12 @@ import type { CheckPackets, ReplyCounts } from "./types.ts";
 
 /**
  * Reports unanswered SYNs as not sent, if the network knows the checked node by a MAC that is not its own. `knownMac` reads that MAC
- * from the ARP table, and is called only if some SYNs got no reply at all.
+ * for the link of an address from the ARP table, and is called only if some SYNs got no reply at all.
  */
 export function withoutMisaddressed(
   packets: readonly CheckPackets[],
   replies: readonly ReplyCounts[],
-  knownMac: () => Mac | undefined,
+  knownMac: (address: string) => Mac | undefined,
 ): ReplyCounts[] {
   return replies.map((counts, at) => {
     const destination = packets[at]?.destination;
@@ -21,7 +21,7 @@ export function withoutMisaddressed(
     if (!isSilent || !destination || destination.port === neighbourPort) return counts;
     // A routed SYN names no MAC, and a full list may have been cut short.
     if (destination.macs.length === 0 || destination.macs.length >= macsMax) return counts;
-    const mac = knownMac();
+    const mac = knownMac(destination.address);
     return mac === undefined || destination.macs.includes(mac) ? counts : { ...counts, sent: 0 };
   });
 }

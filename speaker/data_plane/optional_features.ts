@@ -4,6 +4,7 @@
  */
 
 import type { TimeSource } from "#clock/mod.ts";
+import { decodeSpeakerFacts, ipv4AddressNear, type NetworkState } from "#core/cluster/mod.ts";
 import type { Messenger } from "#core/l2/mod.ts";
 import type { DataPlaneEvent, SelfCheckFault } from "#core/speaker/mod.ts";
 import type { Supervised } from "#core/supervisor/mod.ts";
@@ -113,12 +114,19 @@ function deliveryCheck(essentials: Essentials): WorkerFeatureDefinition<Delivery
         report: scope.essential(report),
         socketsChanged: scope.essential(socketsChanged),
         now: () => clock.steady(),
-        macOf: (node) => neighbourMacs().get(ring.addressOf(node) ?? ""),
+        macOf: (node, address) =>
+          neighbourMacs().get(ipv4AddressNear(address, networksOf(node, ring)) ?? ring.addressOf(node) ?? ""),
       }),
     whenStopped: (now) =>
       facts.set({ isCheckStopped: true, failsCheck: undefined, failingAddresses: [] }, now),
     whenRestarted: (now) => facts.set({ isCheckStopped: undefined }, now),
   };
+}
+
+function networksOf(node: string, ring: RingDriver): readonly NetworkState[] {
+  const bytes = ring.core.factsOf(node);
+  const facts = bytes && decodeSpeakerFacts(bytes);
+  return (typeof facts === "object" && facts.networks) || [];
 }
 
 /**

@@ -69,8 +69,10 @@ if (isAll)
       (round) => expectPassed(`--compare --shape ${round}`),
     );
 
-    test("a node behind a bridge that rewrites MACs keeps its addresses", () =>
-      expectPassed("--compare --shape flat --seed 45"));
+    test.each(["flat --seed 45", "second-card --seed 32"])(
+      "a node behind a bridge that rewrites MACs keeps its addresses: %s",
+      (round) => expectPassed(`--compare --shape ${round}`),
+    );
 
     test("a reboot fails no request in any shape", () => expectPassed("--only reboot"));
 

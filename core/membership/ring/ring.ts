@@ -142,6 +142,11 @@ export class Ring {
       : Infinity;
   }
 
+  /** Returns the last facts that a member has published. */
+  factsOf(node: string): Uint8Array | undefined {
+    return this.#context.roster.get(node)?.facts?.bytes;
+  }
+
   /** Returns the monitored nodes that have missed two heartbeats. They are declared dead after four. */
   suspects(now: SteadyMs): string[] {
     const { detector, timing } = this.#context;

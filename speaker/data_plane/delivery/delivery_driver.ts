@@ -26,8 +26,8 @@ export interface DeliveryDependencies {
   report(event: DataPlaneEvent): void;
   socketsChanged(): void;
   now(): SteadyMs;
-  /** The MAC that this node's ARP table has for another speaker's node. */
-  macOf(node: string): Mac | undefined;
+  /** The MAC that this node's ARP table has for another speaker's node, on the link of this address. */
+  macOf(node: string, address: string): Mac | undefined;
 }
 
 /** A request that has waited this long is dropped, because its result would come too late. */
@@ -89,7 +89,9 @@ export class DeliveryDriver implements WorkerFeature {
         message.packets,
         now,
         (counts, at) => {
-          const replies = withoutMisaddressed(message.packets, counts, () => this.dependencies.macOf(node));
+          const replies = withoutMisaddressed(message.packets, counts, (address) =>
+            this.dependencies.macOf(node, address),
+          );
           this.#send(node, { kind: "result", number, replies }, at);
         },
         (hosts, at) => this.#send(node, { kind: "other-hosts", number: 0, ...hosts }, at),

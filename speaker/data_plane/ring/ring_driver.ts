@@ -114,7 +114,13 @@ export class RingDriver implements Source, Timed {
   /** The calls that return no actions, and so need no driver. */
   get core(): Pick<
     Ring,
-    "flaps" | "isOverdue" | "mayCountAsFailed" | "heardAt" | "takeoverDelayMs" | "setTakeoverDelay"
+    | "factsOf"
+    | "flaps"
+    | "isOverdue"
+    | "mayCountAsFailed"
+    | "heardAt"
+    | "takeoverDelayMs"
+    | "setTakeoverDelay"
   > {
     return this.#ring;
   }
