@@ -61,7 +61,7 @@ if (isAll)
       expectPassed("--shape flat two-nodes --load load --seed 6"));
 
     test("the load stays on one of two nodes when facts or heartbeats are lost", async () => {
-      for (const seed of [11, 23]) await expectPassed(`--shape two-nodes --load --seed ${seed}`);
+      for (const seed of [11, 23, 92]) await expectPassed(`--shape two-nodes --load --seed ${seed}`);
     });
 
     test.each(["two-nodes --seed 37", "edge-nodes --seed 214"])(

@@ -7,6 +7,7 @@
  *
  * The measure is the average gap in the member's sequence numbers. A loss of 30% gives gaps of 0.4 on average, and one of 90%
  * gaps of 9. A single outage is one long gap, which must not delay the next failover, so each gap counts as at most 8.
+ * A lone datagram between two long gaps is no single outage, so the member gets the extra time in the second gap already.
  */
 import type { SteadyMs } from "#core/time/mod.ts";
 
@@ -16,6 +17,7 @@ const heavyLossDelayMs = 5_000;
 const completeAfterMs = 2 * heavyLossDelayMs;
 
 const gapMax = 8;
+const longGap = 4;
 const newGapWeight = 1 / 4;
 /** The loss becomes heavy at about 70%, which no single gap reaches. It ends at about 40%, so that a lucky streak does not end it. */
 const heavyGap = { begins: 2.5, ends: 0.7 };
@@ -24,12 +26,14 @@ const lossyGap = 0.025;
 
 export class DatagramLoss {
   #averageGap = 0;
+  #lastGap = 0;
   #isHeavy = false;
   #receivedAt: SteadyMs = -Infinity;
 
   /** Notes a datagram, and how many before it were lost. */
   received(gap: number, now: SteadyMs): void {
     this.#receivedAt = now;
+    this.#lastGap = gap;
     this.#averageGap += (Math.min(gap, gapMax) - this.#averageGap) * newGapWeight;
     this.#isHeavy = this.#averageGap > (this.#isHeavy ? heavyGap.ends : heavyGap.begins);
   }
@@ -46,6 +50,6 @@ export class DatagramLoss {
 
   /** How much longer the member may be silent. */
   get delayMs(): number {
-    return this.#isHeavy ? heavyLossDelayMs : 0;
+    return this.#isHeavy || this.#lastGap >= longGap ? heavyLossDelayMs : 0;
   }
 }

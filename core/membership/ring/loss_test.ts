@@ -16,14 +16,15 @@ function deathAfter(gaps: number[]): string[] {
 test.each([
   ["no loss", []],
   ["a loss of 40%", [1, 0, 2, 0, 1, 0, 0, 3, 0, 0]],
-  ["one outage", [500]],
-  ["two outages, a second apart", [40, 0, 0, 0, 0, 0, 0, 40]],
+  ["one outage", [500, 0]],
+  ["two outages, a second apart", [40, 0, 0, 0, 0, 0, 0, 40, 0]],
   ["a flood that has ended", [9, 9, 9, 9, 0, 0, 0, 0, 0, 0, 0, 0]],
 ])("a failover is as fast as ever after %s", (_, gaps) => {
   expect(deathAfter(gaps)).toEqual(["node2 dead at 1450"]);
 });
 
 test.each([
+  ["the first datagram of a flood", [7]],
   ["a flood", [9, 9]],
   ["a lucky streak in a flood", [9, 9, 9, 0, 0, 0, 0]],
 ])("a member gets 5 s more after %s", (_, gaps) => {
