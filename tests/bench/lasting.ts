@@ -15,6 +15,7 @@ const command = seriesCommand("lasting")
   .addOption(new Option("--shape <name>", "the network").choices(Object.keys(shapes)).default("flat"))
   .addOption(new Option("--only <names...>", "draws only these kinds of rounds").choices(roundNames))
   .option("--full-nodes", "lets the Pods use all the CPU time in every round, and not only in a quarter")
+  .option("--safe-mode", "plays the rounds in safe mode, and only counts the failed requests")
   .addOption(
     new Option("--load [names...]", "draws rounds with load instead, or only these")
       .choices(loadRoundNames)
@@ -22,7 +23,13 @@ const command = seriesCommand("lasting")
   )
   .parse();
 const options = command.opts<
-  SeriesOptions & { shape: ShapeName; only?: string[]; fullNodes?: true; load?: true | LoadRound["name"][] }
+  SeriesOptions & {
+    shape: ShapeName;
+    only?: string[];
+    fullNodes?: true;
+    safeMode?: true;
+    load?: true | LoadRound["name"][];
+  }
 >();
 
 const { seed, only, beside } = options;
@@ -42,6 +49,7 @@ const flags = [
   `--shape ${options.shape}`,
   ...(only ? ["--only", ...only] : []),
   ...(options.fullNodes ? ["--full-nodes"] : []),
+  ...(options.safeMode ? ["--safe-mode"] : []),
   ...(hasLoad ? ["--load", ...(loadNames ?? [])] : []),
   ...beside.map(({ manifest }) => `--beside ${manifest}`),
 ];
@@ -51,7 +59,8 @@ console.log(`Router: ${JSON.stringify(router)}`);
 // The clusters end with this process, and an orderly exit also removes the images.
 cleanUpOnSignal(() => {});
 const { recommended } = await ownPrograms();
-const programs = [recommended, ...beside];
+const ours = options.safeMode ? { ...recommended, name: "safe mode", isSafeMode: true } : recommended;
+const programs = [ours, ...beside];
 const sites = await Promise.all(
   programs.map((program) => ClusterSite.start(program, network, programs.length, hasLoad)),
 );
@@ -76,8 +85,7 @@ async function play(site: ClusterSite, number: number, round: Round | LoadRound)
   const { installed } = site;
   const startedAt = Date.now();
   const { losses, violations: all } = await tryRound(site, round);
-  // The rules are the promises of metallb-ts, so they do not apply to another program.
-  const violations = all.filter((text) => site.isOurs || !text.startsWith("rule "));
+  const violations = all.filter((text) => site.isJudged || !text.startsWith("rule "));
   for (const [service, { requests, seconds }] of Object.entries(losses)) {
     failedRequests.set(installed.name, (failedRequests.get(installed.name) ?? 0) + requests);
     const last = requests > 0 ? `, the last after ${seconds.toFixed(1)} s` : "";

@@ -16,6 +16,8 @@ export interface Program {
   readonly variables?: readonly string[];
   /** The nodes' kernel cannot pass packets on. */
   readonly lacksDup?: boolean;
+  /** The cluster is put into safe mode before the first round. */
+  readonly isSafeMode?: boolean;
 }
 
 export const besideOption: Option = new Option(

@@ -59,7 +59,8 @@ export class ClusterSite implements Site {
 
   private constructor(
     readonly installed: Installed,
-    readonly isOurs: boolean,
+    /** Whether the promises apply, which they do neither to another program nor in safe mode. */
+    readonly isJudged: boolean,
   ) {
     this.#cluster = installed.cluster;
     this.#services = servicesOf(this.#cluster.shape);
@@ -90,7 +91,9 @@ export class ClusterSite implements Site {
       router,
       spreadsControllers: true,
     });
-    return new ClusterSite(installed, await installed.isOurs());
+    const site = new ClusterSite(installed, !program.isSafeMode && (await installed.isOurs()));
+    if (program.isSafeMode) await site.admin.enterSafeMode();
+    return site;
   }
 
   damage(damage: Damage): Promise<() => Promise<unknown>> {
@@ -125,9 +128,9 @@ export class ClusterSite implements Site {
     return this.#byName(addresses.map((address) => results?.[address][broken] ?? connectionsPerService));
   }
 
-  /** Another program has no such command, so only its client decides whether it is healthy. */
+  /** Another program has no such command. Where no promise applies, only the client decides whether the cluster is healthy. */
   async status(): Promise<Status> {
-    if (!this.isOurs) return { ...emptyReport, exitCode: 0 };
+    if (!this.isJudged) return { ...emptyReport, exitCode: 0 };
     using terminal = new Terminal(this.#cluster);
     const { code, stdout, stderr } = await terminal.tryRun("metallb status --json");
     // The command prints no report if it fails.
