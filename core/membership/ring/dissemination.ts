@@ -140,6 +140,8 @@ const syncWaitMaxMs = { usual: 30_000, lossy: 1_000 };
 /** How many members' facts are requested at a time, so that the answers fit into the receive buffer of the socket. */
 const factsPerRequest = 32;
 const factsAnswerMs = 100;
+/** For this long after a change, a node repeats its own facts in each interval to a member whose digest differs. */
+const factsRepeatedMs = 30_000;
 
 /**
  * The anti-entropy protocol, which repairs lost messages. Each heartbeat carries one digest of everything that its sender
@@ -170,6 +172,7 @@ export class Sync {
       return;
     }
     if (++member.sync.mismatches < 2 && !isUrgent) return;
+    this.#repeatOwnFacts(member, now);
     // Some differences last, such as different lists of speakers, so the comparisons back off exponentially.
     const waitMs = Math.min(member.sync.waitMs, syncWaitMaxMs[member.loss.isLossy ? "lossy" : "usual"]);
     if (now < member.sync.comparedAt + waitMs) return;
@@ -238,6 +241,16 @@ export class Sync {
       const known = id === this.self.id ? this.self.publishedFacts : this.roster.byId(id)?.facts;
       if (known) this.outbox.send(member, factsMessage(id, known, now));
     }
+  }
+
+  /** If nine of ten datagrams are lost, a comparison hardly ever succeeds, but a single datagram soon arrives. */
+  #repeatOwnFacts(member: Member, now: SteadyMs): void {
+    const { id, publishedFacts, factsChangedAt } = this.self;
+    const isDue =
+      now < factsChangedAt + factsRepeatedMs && now >= member.sync.factsSentAt + this.timing.intervalMs / 2;
+    if (!publishedFacts || !isDue) return;
+    member.sync.factsSentAt = now;
+    this.outbox.send(member, factsMessage(id, publishedFacts, now));
   }
 
   #sendAll(member: Member, { from, to }: Arc): void {

@@ -132,6 +132,15 @@ describe("the repair of lost news", () => {
     expect(last - before).toBe(pauseMs);
   });
 
+  test("repeats new facts in each interval while a member's digest differs, for 30 s", () => {
+    const own = TestRing.among(2);
+    const changedAt = own.now;
+    own.ring.setFacts(bytes, changedAt);
+    for (; own.now <= 60_000; own.now += 100) own.beat("node2", { digest: 1 });
+    const times = own.times("facts").map((at) => at - changedAt);
+    expect([times.length, times.at(-1)]).toEqual([299, 29_900]);
+  });
+
   test.each(["probe", "ack"] as const)("starts at the first %s after a start", (kind) => {
     const own = new TestRing(2);
     own.receive("node2", { kind, token: 0, target: 0, boot: 0, digest: 1 });

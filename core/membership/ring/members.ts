@@ -129,8 +129,8 @@ export class Member {
     suspicion: undefined,
     failureReports: undefined,
   };
-  /** The state of {@link Sync}: the number of differing digests in a row, the last comparison, and the pause after it. */
-  readonly sync = { mismatches: 0, comparedAt: -Infinity, waitMs: 0 };
+  /** The state of {@link Sync}: the number of differing digests in a row, the last comparison, the pause after it, and the last repetition of facts. */
+  readonly sync = { mismatches: 0, comparedAt: -Infinity, waitMs: 0, factsSentAt: -Infinity };
   /** Values for the console and the metrics, which no decision uses. {@link RingMemberState} explains them. */
   readonly stats = {
     roundTripMs: undefined as number | undefined,
@@ -431,6 +431,7 @@ export class Self {
   incarnation: number;
   #factsVersion: number;
   facts: Uint8Array | undefined;
+  factsChangedAt: SteadyMs = -Infinity;
   #stableAt: SteadyMs | undefined;
   readonly #roster: Roster;
 
@@ -463,7 +464,8 @@ export class Self {
     );
   }
 
-  setFacts(facts: Uint8Array, stableAt?: SteadyMs): void {
+  setFacts(facts: Uint8Array, now: SteadyMs, stableAt?: SteadyMs): void {
+    this.factsChangedAt = now;
     this.#stableAt = stableAt;
     this.facts = facts;
     this.#factsVersion++;

@@ -195,7 +195,7 @@ export class Ring {
     if (facts.length > payloadBytesMax)
       throw new RangeError(`Cannot say ${facts.length} bytes of facts: ${payloadBytesMax} fit`);
     const { self, statuses } = this.#context;
-    self.setFacts(facts, stableAt);
+    self.setFacts(facts, now, stableAt);
     statuses.spreadOwnFacts(now);
     return this.#done(now);
   }
