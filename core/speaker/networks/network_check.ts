@@ -163,7 +163,9 @@ class NetworkCheck {
       noticeMs,
     };
     verdict.judge(evidence, view.now.steadyMs);
-    const result = { link: own.link, gateway: own.gateway };
+    // Others excuse lost path probes while a link loses some packets. A quiet node that hears nobody loses all of them.
+    const isDeaf = view.isIsolated && !own.load && (own.link === "doubtful" || own.link === "lossy");
+    const result = { link: isDeaf ? "untested" : own.link, gateway: own.gateway } as const;
     if (isOnlyForBgp)
       return { subnet, interface: card, address, ...result, loadFault: verdict.finding.loadFault };
 

@@ -8,7 +8,7 @@
  * paths in use, and all nodes test a gateway that one of them reports as blocked.
  */
 
-import { isServedFromAll, losesPacketsIn, type NodeFacts } from "#core/cluster/mod.ts";
+import { isOverloaded, isServedFromAll, losesPacketsIn, type NodeFacts } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { emptied, type KernelState } from "#core/kernel/mod.ts";
 import { type Family, formatPrefix, hostPrefix, type Prefix, parseAddress } from "#core/net/mod.ts";
@@ -66,6 +66,7 @@ interface PathState {
   isProbed: boolean;
   /** Whether the probes return. It is undefined until that is known. */
   isWorking?: boolean;
+  hasWorked?: boolean;
   /** The number of consecutive results that contradict `isWorking`. */
   contradictions: number;
 }
@@ -220,13 +221,14 @@ class PathProbes {
   }
 
   *#count(path: PathState, isBack: boolean): Yields {
+    path.contradictions = isBack === path.isWorking ? 0 : path.contradictions + 1;
+    // A link that has failed completely looks lossy at first. Its lost probes count as soon as that has become clear.
     if (path.isLossy && !isBack) {
-      path.contradictions = 0;
-      if (path.isWorking) this.#due.delete(path.probe.gateway);
+      if (path.isWorking && path.contradictions >= resultsToChange) this.#due.delete(path.probe.gateway);
       else this.#due.add(path.probe.gateway);
       return;
     }
-    path.contradictions = isBack === path.isWorking ? 0 : path.contradictions + 1;
+    path.hasWorked ||= isBack;
     if (path.contradictions === resultsToTryAll) this.#makeDue(isBack ? this.#paths.keys() : this.#used);
     if (
       path.contradictions >= resultsToChange ||
@@ -332,6 +334,8 @@ class PathProbes {
         const found = { probe: { gateway, sender, address, port }, subnet, isProbed, isLossy };
         const known = before.get(gateway);
         if (known?.isProbed !== isProbed) this.#due.add(gateway);
+        // A flood loses the probes for some seconds before its node reports it.
+        if (known?.hasWorked && [own, to].some((each) => each && isOverloaded(each))) known.isWorking = true;
         this.#paths.set(
           gateway,
           Object.assign(known ?? { contradictions: 0 }, found, !isProbed && { contradictions: 0 }),

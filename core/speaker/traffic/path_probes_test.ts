@@ -224,3 +224,25 @@ test("lost probes do not block the path to a node that loses packets anyway", ()
   own.wait(60_000);
   expect(own.blocked).toEqual([`${ipOf(3)}/32`]);
 });
+
+test("the probes that were lost while a link was in doubt count once it is unreachable", () => {
+  const own = new Node1(2).useAll();
+  const report = (link) =>
+    own.tick({ nodeFacts: [node(1), node(2, { networks: [{ subnet: "10.0.0.0/16", link }] })] });
+  own.drops = () => true;
+  report("doubtful");
+  own.wait(4_000);
+  report("unreachable");
+  own.wait(1_300);
+  expect(own.blocked).toEqual([`${ipOf(2)}/32`]);
+});
+
+test("a path that a flood has blocked opens when its node reports the overload", () => {
+  const own = new Node1(2).useAll();
+  own.drops = () => true;
+  own.wait(4_000);
+  expect(own.open).toBe(0);
+  const networks = [{ subnet: "10.0.0.0/16", link: "lossy", loadFault: "packet-loss" }];
+  own.tick({ nodeFacts: [node(1), node(2, { networks })] });
+  expect(own.open).toBe(1);
+});
