@@ -90,7 +90,8 @@ export class Member {
   provenBoot: Boot = 0;
   newRun: UnprovenRun | undefined;
   window = new ReplayWindow();
-  loss = new DatagramLoss();
+  /** The loss belongs to the link, so it outlasts a run. */
+  readonly loss = new DatagramLoss();
   /** The member's run that has addressed a datagram to this node's present run. */
   freshBoot: Boot = 0;
   /** The sequence number of the last datagram that was sent to the member. */
@@ -180,7 +181,6 @@ export function setStatus(member: Member, next: MemberStatus): void {
   const isNewRun = member.newRun?.boot === next.boot;
   member.window = isNewRun && member.newRun ? member.newRun.window : new ReplayWindow();
   member.newRun = undefined;
-  member.loss = new DatagramLoss();
   if (member.freshBoot !== next.boot) member.freshBoot = 0;
   if (!isNewRun) member.heardAt = -Infinity;
   member.vouchedAt = -Infinity;

@@ -45,7 +45,7 @@ export class ReplayWindow {
  * - "nothing": it is a duplicate or a replay of an earlier run, or was sent after its sender had left.
  * - "misdirected": it is addressed to another run of this node. It is a replay, or the sender does not know this run yet.
  * - "unproven": it is addressed to this run, by a run that has not sent five heartbeats in a row yet.
- * - "proven": it is the fifth heartbeat in a row, or the first of a run that was trusted before.
+ * - "proven": it is the fifth heartbeat in a row, or the first of a run that was trusted before or that sends over a flooded link.
  * - "known": it comes from the sender's trusted run.
  */
 export type Trust = "nothing" | "misdirected" | "unproven" | "proven" | "known";
@@ -96,7 +96,9 @@ function assessNewRun(member: Member, { boot, sequence, message }: Datagram, now
   const step = (message.number - newRun.lastNumber) >>> 0;
   newRun.inARow = step > 0 && step < silentIntervals ? newRun.inARow + 1 : 1;
   newRun.lastNumber = message.number;
-  if (newRun.inARow < beatsToTrust && boot !== member.provenBoot) return "unproven";
+  // While nine of ten datagrams are lost, no row would ever be complete, and this node would take the member's addresses.
+  const isProven = newRun.inARow >= beatsToTrust || boot === member.provenBoot || member.loss.isHeavy(now);
+  if (!isProven) return "unproven";
   member.heardAt = now;
   return "proven";
 }

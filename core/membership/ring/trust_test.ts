@@ -139,3 +139,10 @@ test("ReplayWindow accepts the largest numbers that a datagram can carry", () =>
     false,
   ]);
 });
+
+test("a speaker that restarts behind a flooded link is trusted at once, and keeps its extra time", () => {
+  const member = believed();
+  trusts(member, [beat(oldBoot, 15), beat(oldBoot, 25)]);
+  expect(trusts(member, [beat(newBoot, 9)])).toEqual(["proven"]);
+  expect(member.loss.delayMs).toBe(5_000);
+});
