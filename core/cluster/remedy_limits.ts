@@ -145,9 +145,9 @@ export function overloadedSubnetOf(node: NodeFacts, addresses: readonly string[]
   return subnetOfQuiet(addresses, node.overloadedNetworks);
 }
 
-/** Returns the subnet of these addresses in which the node has a fault beyond the limit, unless they carry the load. */
-export function subnetBeyondHalfOf(node: NodeFacts, addresses: readonly string[]): PrefixText | undefined {
-  return subnetOfQuiet(addresses, node.networksBeyondHalf);
+/** Like {@link overloadedSubnetOf}, but a fault beyond the limit of half of the nodes counts too. */
+export function impairedSubnetOf(node: NodeFacts, addresses: readonly string[]): PrefixText | undefined {
+  return overloadedSubnetOf(node, addresses) ?? subnetOfQuiet(addresses, node.networksBeyondHalf);
 }
 
 function subnetOfQuiet(

@@ -44,7 +44,7 @@ function elections(speakers: object[], drained?: string) {
       pool: "p",
       endpoints: [{ addresses: ["10.0.0.1"], nodeName: "node1", canServe: true }],
     };
-    return electOne([service], address, [advertisement], { nodes, ignoreExcludeLabel: false });
+    return electOne([service], address, [advertisement], { nodes, ignoreExcludeLabel: false }, {}, 0);
   });
 }
 
@@ -73,6 +73,13 @@ describe("a full link", () => {
     ["an older speaker runs", [full, healthy, speaker({}, { takeovers: undefined })]],
   ])("loses no address if %s", (_, speakers) => {
     expect(winners(speakers)).toEqual(home);
+  });
+
+  test("neither gets addresses from a node with flap damping, nor sends it any", () => {
+    const damped = speaker({}, { flaps: 3 });
+    expect(new Set(winners([healthy, damped]))).toEqual(new Set(["node1"]));
+    const after = winners([speaker({ loadFault: "packet-loss" }, { busyAddresses: [] }), damped]);
+    expect(after).toEqual(winners([healthy, healthy]));
   });
 
   test("does not send its quiet addresses to a drained node", () => {

@@ -2,10 +2,10 @@ import {
   failsFor,
   faultyNetworkOf,
   hasInterface,
+  impairedSubnetOf,
   isCutOff,
   type NodeFacts,
   overloadedSubnetOf,
-  subnetBeyondHalfOf,
   whyNetworkFails,
 } from "#core/cluster/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
@@ -55,22 +55,32 @@ const hasFaultyNetwork: Criterion = {
   whyLost: ({ node }, { group }) => whyFaultFollowed(node) ?? whyUnable(node, group),
 };
 
-/** An address must not leave one faulty node for another, even if the other one's fault excludes it from nothing else. */
+/** An incumbent that failed but announces again keeps the address, because another move would not help. */
+const isDamped: Criterion = {
+  isLastResort: true,
+  isBehind: ({ node, dampedUntilMs }, { group, nowMs }) =>
+    dampedUntilMs > nowMs && !group.isIncumbent(node.name),
+  whyLost: ({ node: { name, facts }, dampedUntilMs }) =>
+    reason("announce.damped", { node: name, flaps: facts?.flaps ?? 0, until: isoSeconds(dampedUntilMs) }),
+};
+
+/** An address must not leave a node that works in part for one whose link is full, or whose fault is beyond the limit of half. */
 const getsNoFurtherAddress: Criterion = {
   isLastResort: true,
   isBehind: ({ node }, election) =>
-    subnetBeyondHalfOf(node, election.group.addresses) !== undefined && election.usualWinner !== node.name,
+    impairedSubnetOf(node, election.group.addresses) !== undefined && election.usualWinner !== node.name,
   whyLost: ({ node }, { group }) =>
-    reason("announce.beyond-half", {
+    reason("announce.no-further-address", {
       node: node.name,
-      subnet: subnetBeyondHalfOf(node, group.addresses) ?? "",
+      subnet: impairedSubnetOf(node, group.addresses) ?? "",
     }),
 };
 
-/** The criteria that rest on packet loss, a full link or a silent gateway. */
+/** The criteria that put a node behind although it still serves some requests. */
 const onPartialEvidence: ReadonlySet<Criterion> = new Set([
   getsNoFurtherAddress,
   hasFaultyNetwork,
+  isDamped,
   leavesFullLink,
 ]);
 
@@ -101,14 +111,7 @@ const criteria: readonly Criterion[] = [
     isBehind: ({ node }) => node.isDraining === true,
     whyLost: ({ node }) => reason("announce.draining", { node: node.name }),
   },
-  {
-    isLastResort: true,
-    // An incumbent that failed but announces again keeps the address: another move would not help.
-    isBehind: ({ node, dampedUntilMs }, { group, nowMs }) =>
-      dampedUntilMs > nowMs && !group.isIncumbent(node.name),
-    whyLost: ({ node: { name, facts }, dampedUntilMs }) =>
-      reason("announce.damped", { node: name, flaps: facts?.flaps ?? 0, until: isoSeconds(dampedUntilMs) }),
-  },
+  isDamped,
   leavesFullLink,
   {
     isBehind: ({ node }, { group: { caller }, electorate }) =>
@@ -167,7 +170,7 @@ export function penaltiesOf(candidate: Candidate, election: Layer2Election): num
   return penalties;
 }
 
-/** The penalties that the candidate would have if no node lost packets or its gateway. A node that is cut off keeps its penalty. */
+/** The penalties that the candidate would have if no node were put behind on partial evidence. */
 export function usualPenaltiesOf(candidate: Candidate, election: Layer2Election): number {
   return criteria.reduce((penalties, criterion) => {
     const isBehind = !onPartialEvidence.has(criterion) && criterion.isBehind(candidate, election);

@@ -106,7 +106,7 @@ export class Layer2Election {
     return this.#winner?.node.name;
   }
 
-  /** The winner if no node lost packets or its gateway. */
+  /** The winner if no node lost packets or its gateway, and none had flap damping. */
   get usualWinner(): string | undefined {
     this.#usualWinner ??= this.#best(undefined, usualPenaltiesOf);
     return this.#usualWinner?.node.name;

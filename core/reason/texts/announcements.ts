@@ -86,7 +86,7 @@ export const announcementsTexts = {
     "node {node} has no card in the subnet {subnet}; nodes that work there come first",
   "announce.overloaded":
     "the link of node {node} to {subnet} is full, and this address has little traffic; other nodes come first",
-  "announce.beyond-half":
+  "announce.no-further-address":
     "node {node} has a fault or a full link in {subnet}, so it gets no addresses from other nodes",
   "announce.fault-followed":
     "addresses left node {node} because of a fault, which then appeared on node {other}; they do not move again while it lasts",
