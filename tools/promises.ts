@@ -153,15 +153,48 @@ export interface Trade {
   readonly cost: Translated;
 }
 
+/** An address that meets a second fault after a move may need one more failover, which takes at most as long as in safe mode. */
+export const secondFaultSeconds = 5;
+
 export const trades = {
   "load-follows-failover": {
     when: {
-      en: "A fault begins while a layer 2 address fills a link.",
-      ko: "레이어 2 주소 하나가 링크를 포화시키는 동안 장애가 납니다.",
+      en: "A fault hits the node whose layer 2 address fills a link.",
+      ko: "레이어 2 주소로 링크가 포화된 노드에 장애가 납니다.",
     },
     cost: {
-      en: "A failover takes the load along. It reaches the next node sooner, or stays there longer, so a Service on that node can fail more requests. All Services together do not.",
-      ko: "장애 조치는 부하도 함께 옮깁니다. 부하가 다음 노드에 더 일찍 도달하거나 더 오래 머무르므로 그 노드의 서비스는 요청이 더 많이 실패할 수 있습니다. 모든 서비스의 합계는 늘지 않습니다.",
+      en: "The failover takes the load along, so other Services can lose more requests and connections. If the fault lasts, and safe mode moves that address too, all Services together lose no more requests.",
+      ko: "장애 조치가 부하도 함께 옮기므로 다른 서비스의 요청과 연결이 더 많이 실패할 수 있습니다. 장애가 계속되고 안전 모드에서도 그 주소가 이동하는 경우라면 모든 서비스의 실패한 요청 합계는 늘지 않습니다.",
+    },
+  },
+  "second-fault": {
+    when: {
+      en: "An address has moved, and a second fault hits its old node or its new one.",
+      ko: "주소가 이동한 뒤 이전 노드나 새 노드에 두 번째 장애가 납니다.",
+    },
+    cost: {
+      en: `Its connections depend on both nodes, and can break. Its requests can fail for ${secondFaultSeconds} s longer.`,
+      ko: `그 주소의 연결은 두 노드 모두에 의존하므로 끊어질 수 있습니다. 요청은 ${secondFaultSeconds}초 더 실패할 수 있습니다.`,
+    },
+  },
+  "damped-onto-full-link": {
+    when: {
+      en: "One of a subnet's two nodes keeps failing, and the link of the other one is full.",
+      ko: "서브넷의 두 노드 중 하나에 장애가 반복되고, 다른 노드의 링크는 포화 상태입니다.",
+    },
+    cost: {
+      en: "Flap damping can keep the first node's addresses on the full link.",
+      ko: "플랩 감쇠 때문에 첫 번째 노드의 주소가 포화된 링크에 머무를 수 있습니다.",
+    },
+  },
+  "checks-share-arp-rate": {
+    when: {
+      en: "A switch port or the router admits fewer than 5 ARP or ICMPv6 frames a second.",
+      ko: "스위치 포트나 라우터가 ARP 또는 ICMPv6 프레임을 1초에 5개 미만만 허용합니다.",
+    },
+    cost: {
+      en: "The checks send about two frames a second from each node, and compete with the clients for that rate. Raise the limit to 15.",
+      ko: "점검이 노드마다 1초에 약 두 개의 프레임을 보내므로 클라이언트와 그 한도를 두고 경쟁합니다. 한도를 15로 올리세요.",
     },
   },
   "udp-changes-pod": {

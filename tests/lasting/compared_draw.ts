@@ -37,6 +37,9 @@ export interface ComparedRound {
   readonly hasFullNodes: boolean;
 }
 
+/** No machine returns from a power cut sooner than this. */
+const bootMs = 15_000;
+
 /** The round depends only on the shape and the seed. */
 export function drawComparedRound(name: ShapeName, seed: number): ComparedRound {
   const shape = shapes[name];
@@ -59,7 +62,7 @@ function drawDevice(shape: Shape, dice: Dice): Device {
       kind: "rate-limit",
       protocol: dice.pick(["ARP", "ICMPv6"]),
       place: dice.pick(["ports", "router"]),
-      perSecond: dice.pick([2, 5, 15]),
+      perSecond: dice.pick([5, 10, 15]),
     },
     { kind: "arp-cache", answersUnicast: dice.chance(0.5) },
     { kind: "mac-rewriting", port: card?.port ?? node },
@@ -73,8 +76,9 @@ function drawFault(shape: Shape, dice: Dice, nodes: readonly string[], afterMs: 
     return fault ? { name, ...fault } : [];
   });
   const fault = dice.pick(possible);
+  const brokenMs = dice.pick([500, 2_000, 4_000, 8_000, bootMs]);
   const flapping = {
-    brokenMs: dice.pick([500, 2_000, 4_000, 8_000, 15_000]),
+    brokenMs: fault.damage.off ? bootMs : brokenMs,
     workingMs: dice.pick([1_000, 3_000, 8_000, 15_000]),
   };
   // Only the kubelet ends the stall of a main thread.

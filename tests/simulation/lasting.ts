@@ -10,6 +10,7 @@ import { playRound, type Result, stayHealthy, stayPut } from "../lasting/round.t
 import type { Network } from "../lasting/rules.ts";
 import { cardsIn, type ShapeName, shapes } from "../network/shapes.ts";
 import { wholeNumber } from "../whole_number.ts";
+import { separateTimers } from "./system/lasting/separate_timers.ts";
 import { installLoader } from "./system/os/loader.ts";
 import { harmfulRemedy, withoutFailover } from "./system/planted.ts";
 
@@ -43,6 +44,7 @@ const options = new Command("bun run lasting")
   .opts();
 
 installLoader([
+  ...(options.compare ? separateTimers : []),
   ...(options.withoutFailover ? withoutFailover : []),
   ...(options.harmfulRemedy ? harmfulRemedy : []),
 ]);
@@ -110,8 +112,8 @@ async function playPair(name: ShapeName, seed: number): Promise<Verdict> {
     const mode = isSafeMode ? "in safe mode" : "with the recommended settings";
     if (options.trace) console.log(`The round ${mode}:`);
     const [failure] = await onNewSite(network, seed, async (site) => {
-      await site.install({ device: round.device, isSafeMode });
-      harms.push(await measureHarm(site, round));
+      await site.install(round.device);
+      harms.push(await measureHarm(site, round, isSafeMode));
     });
     if (failure) return { description, losses: [], violations: [`${mode}, ${failure}`] };
   }
@@ -119,7 +121,7 @@ async function playPair(name: ShapeName, seed: number): Promise<Verdict> {
   const losses = Object.keys(safe).map(
     (service) => `${service} ${recommended[service].requests}:${safe[service].requests}`,
   );
-  return { description, losses, violations: isNoWorse(round, recommended, safe) };
+  return { description, losses, violations: isNoWorse(network.shape, round, recommended, safe) };
 }
 
 /** Returns the simulator's own failure, such as a crash, if there is one. */

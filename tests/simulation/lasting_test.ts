@@ -74,6 +74,13 @@ if (isAll)
       (round) => expectPassed(`--compare --shape ${round}`),
     );
 
+    test.each([
+      ["serve-from avoids a node that keeps going deaf", "flat --seed 122"],
+      ["the facts of a flooded node reach the others", "flat --seed 40"],
+      ["a flooded node trusts a speaker that restarts", "edge-nodes --seed 48"],
+      ["a full link gets no address from a lossy node", "second-card --seed 211"],
+    ])("%s", (_, round) => expectPassed(`--compare --shape ${round}`));
+
     test("a reboot fails no request in any shape", () => expectPassed("--only reboot"));
 
     test("a healthy cluster of each shape has no warning and no move", () => expectPassed("--healthy 2"));

@@ -95,8 +95,8 @@ export class SimulatedSite implements Site {
     this.#traffic = new Traffic(hostOf("client"), router, this.#nodes, shape.poolSubnet);
   }
 
-  /** The device is in the network, and safe mode is on, before any node boots. */
-  async install({ device, isSafeMode }: { device?: Device; isSafeMode?: boolean } = {}): Promise<void> {
+  /** The device is in the network before any node boots. */
+  async install(device?: Device): Promise<void> {
     const hosts = this.#nodes.map(({ host }) => host);
     if (device) addDevice(this.lan, hosts, device);
     process.env.KUBERNETES_SERVICE_HOST = this.lan.kernel.process.host.address;
@@ -115,7 +115,6 @@ export class SimulatedSite implements Site {
       if (spec?.healthCheckNodePort) healthPorts.push(spec.healthCheckNodePort);
     }
     for (const node of this.#nodes) node.answerHealthChecks(healthPorts);
-    if (isSafeMode) await this.admin.enterSafeMode();
     for (const node of this.#nodes) await node.register();
     await Promise.all(this.#nodes.map((node) => Bun.sleep(Math.random() * 2_000).then(() => node.boot())));
   }

@@ -52,6 +52,8 @@ export class Process {
   timers = 0;
   isAlive = true;
   #nextFd = 3;
+  readonly #start: string;
+  readonly #sequences = new Map<string, () => number>();
 
   constructor(
     readonly name: string,
@@ -59,7 +61,15 @@ export class Process {
   ) {
     this.clockErrorAtStartMs = host.clockErrorMs;
     this.scheduler = host.lan.scheduler;
-    this.random = this.scheduler.randomFor(`${name} ${host.starts++}`);
+    this.#start = `${name} ${host.starts++}`;
+    this.random = this.scheduler.randomFor(this.#start);
+  }
+
+  /** Returns a sequence of random numbers from which no other user draws. */
+  randomOf(user: string): () => number {
+    return this.#sequences.getOrInsertComputed(user, () =>
+      this.scheduler.randomFor(`${this.#start} ${user}`),
+    );
   }
 
   open(descriptor: Descriptor): number {
