@@ -177,14 +177,14 @@ export const trades = {
       ko: `그 주소의 연결은 두 노드 모두에 의존하므로 끊어질 수 있습니다. 요청은 ${secondFaultSeconds}초 더 실패할 수 있습니다.`,
     },
   },
-  "damped-onto-full-link": {
+  "only-a-full-link": {
     when: {
-      en: "One of a subnet's two nodes keeps failing, and the link of the other one is full.",
-      ko: "서브넷의 두 노드 중 하나에 장애가 반복되고, 다른 노드의 링크는 포화 상태입니다.",
+      en: "One of a subnet's two nodes fails, and the link of the other one is full.",
+      ko: "서브넷의 두 노드 중 하나에 장애가 나고, 다른 노드의 링크는 포화 상태입니다.",
     },
     cost: {
-      en: "Flap damping can keep the first node's addresses on the full link.",
-      ko: "플랩 감쇠 때문에 첫 번째 노드의 주소가 포화된 링크에 머무를 수 있습니다.",
+      en: "The first node's addresses can reach the full link sooner, and stay there longer, as with flap damping.",
+      ko: "첫 번째 노드의 주소가 포화된 링크로 더 일찍 옮겨 가고, 플랩 감쇠 등으로 더 오래 머무를 수 있습니다.",
     },
   },
   "checks-share-arp-rate": {

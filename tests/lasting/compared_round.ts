@@ -109,12 +109,12 @@ function meetsSecondFault({ faults }: ComparedRound, { nodes: visited }: Service
   return visited.length > 1 && hitting.length > 1;
 }
 
-/** Whether the trade "damped-onto-full-link" of tools/promises.ts applies. */
+/** Whether the trade "only-a-full-link" of tools/promises.ts applies. */
 function waitsOnFullLink(
   shape: Shape,
   { faults, load }: ComparedRound,
   { nodes: [home, other] }: ServiceHarm,
 ): boolean {
-  const isFlapping = faults.some(({ nodes, flapping }) => flapping && nodes.includes(home));
-  return isFlapping && other !== undefined && load !== undefined && entriesFor(shape, "layer2").length === 2;
+  const hasFailed = faults.some(({ nodes }) => nodes.includes(home));
+  return hasFailed && other !== undefined && load !== undefined && entriesFor(shape, "layer2").length === 2;
 }
