@@ -68,8 +68,8 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
     breaks: "stranger-first",
     seed: 35,
     file: "core/speaker/layer2/ranks.ts",
-    find: "const needsProbe = known.wasAnnounced ?",
-    replace: `const needsProbe = known.wasAnnounced || (rank.rank === "first" && known.entry?.rank === "second") ?`,
+    find: "const needsProbe = known.wasAnnounced",
+    replace: `const needsProbe = known.wasAnnounced || (rank.rank === "first" && known.entry?.rank === "second")`,
   },
   /** The backup of a node that failed does not probe. */
   "unprobed-takeover": {
