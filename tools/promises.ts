@@ -147,7 +147,7 @@ export const overloadPromises: readonly { readonly what: Translated; readonly pr
  */
 export const safeModeTolerance = { outageSeconds: 2, connections: 2, deviations: 3 } as const;
 
-/** A case in which a Service may deliberately do worse than in safe mode. tests/lasting/compared_round.ts knows no other exception. */
+/** A case in which a Service may deliberately do worse than in safe mode. tests/lasting/compared_rule.ts knows no other exception. */
 export interface Trade {
   readonly when: Translated;
   readonly cost: Translated;
@@ -185,6 +185,16 @@ export const trades = {
     cost: {
       en: "The first node's addresses can reach the full link sooner, and stay there longer, as with flap damping.",
       ko: "첫 번째 노드의 주소가 포화된 링크로 더 일찍 옮겨 가고, 플랩 감쇠 등으로 더 오래 머무를 수 있습니다.",
+    },
+  },
+  "dead-on-first-card": {
+    when: {
+      en: "The card that carries a node's heartbeats fails, while its card in the pool's subnet works.",
+      ko: "노드의 하트비트를 전달하는 카드에 장애가 나고, 풀의 서브넷에 있는 카드는 동작합니다.",
+    },
+    cost: {
+      en: "The node counts as dead, so its connections of a Service with `serve-from` are reset after 5 s. Safe mode keeps them for 30 s.",
+      ko: "노드가 다운된 것으로 간주되므로 `serve-from`을 쓰는 서비스의 그 노드 연결은 5초 뒤에 리셋됩니다. 안전 모드에서는 30초 동안 유지됩니다.",
     },
   },
   "checks-share-arp-rate": {

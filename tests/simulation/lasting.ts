@@ -1,7 +1,8 @@
 /** `bun run lasting`: the rounds of tests/lasting in the simulator. Each seed draws a router and one round, for a new cluster. */
 import { Command, Option } from "commander";
 import { describeComparedRound, drawComparedRound } from "../lasting/compared_draw.ts";
-import { type Harm, isNoWorse, measureHarm } from "../lasting/compared_round.ts";
+import { type Harm, measureHarm } from "../lasting/compared_round.ts";
+import { isNoWorse } from "../lasting/compared_rule.ts";
 import { describeRound, drawRound, drawRouter, roundNames } from "../lasting/draw.ts";
 import { sharedFaults } from "../lasting/faults.ts";
 import { describeLoadRound, drawLoadRound, loadRoundNames } from "../lasting/load.ts";

@@ -1,0 +1,78 @@
+/** Rule 6: no Service fails more requests, or loses more connections, than in safe mode. Its only exceptions are the trades of tools/promises.ts. */
+import { safeModeTolerance, secondFaultSeconds, type trades } from "#tools/promises.ts";
+import type { Shape } from "../network/shapes.ts";
+import { type ComparedRound, hasRandomLoss } from "./compared_draw.ts";
+import type { Harm } from "./compared_round.ts";
+import { requestEveryMs } from "./site.ts";
+import { entriesFor, servicesOf, type WatchedService } from "./workload.ts";
+
+type Counts = Readonly<Record<"requests" | "connections", number>>;
+
+/** A trade that concerns one Service. `visited` are the nodes that have had its address with the recommended settings. */
+interface ServiceTrade {
+  readonly allows: Counts;
+  applies(shape: Shape, round: ComparedRound, service: WatchedService, visited: readonly string[]): boolean;
+}
+
+const requestsIn = (seconds: number): number => (seconds * 1_000) / requestEveryMs;
+
+const tolerated: Counts = {
+  requests: requestsIn(safeModeTolerance.outageSeconds),
+  connections: safeModeTolerance.connections,
+};
+
+const serviceTrades: Partial<Record<keyof typeof trades, ServiceTrade>> = {
+  "second-fault": {
+    allows: { requests: requestsIn(secondFaultSeconds), connections: Infinity },
+    applies: (_, { faults }, __, visited) =>
+      visited.length > 1 &&
+      faults.filter(({ nodes }) => nodes.some((node) => visited.includes(node))).length > 1,
+  },
+  "only-a-full-link": {
+    allows: { requests: Infinity, connections: Infinity },
+    applies: (shape, round, _, visited) =>
+      round.load !== undefined &&
+      entriesFor(shape, "layer2").length === 2 &&
+      hasLeftFaultyNode(round, visited),
+  },
+  "dead-on-first-card": {
+    allows: { requests: 0, connections: Infinity },
+    applies: ({ poolSubnet }, { faults }, { isServedFromAll }) =>
+      isServedFromAll && faults.some(({ card }) => card && card.subnet !== poolSubnet),
+  },
+};
+
+/** Returns the violations. */
+export function isNoWorse(shape: Shape, round: ComparedRound, recommended: Harm, safe: Harm): string[] {
+  const compare = (who: string, what: keyof Counts, names: readonly string[], traded = 0): string[] => {
+    const [count, safeCount] = [recommended, safe].map((harm) =>
+      names.reduce((sum, name) => sum + harm[name][what], 0),
+    );
+    // The variance of a count of independent losses is at most that count, and the variances of the two halves add up.
+    const byChance = hasRandomLoss(round) ? safeModeTolerance.deviations * Math.sqrt(count + safeCount) : 0;
+    if (count <= safeCount + tolerated[what] + traded + byChance) return [];
+    return [`rule 6: ${who} lost ${count} ${what}, and ${safeCount} in safe mode`];
+  };
+
+  // The trade "load-follows-failover" concerns all Services.
+  const movesLoad = (harm: Harm): boolean =>
+    hasLeftFaultyNode(round, harm[round.load?.service?.name]?.nodes ?? []);
+  if (movesLoad(recommended)) {
+    const isComparable = movesLoad(safe) && !round.faults.some(({ flapping }) => flapping);
+    return isComparable ? compare("all Services", "requests", Object.keys(safe)) : [];
+  }
+
+  return servicesOf(shape).flatMap((service) => {
+    const { name } = service;
+    const applying = Object.values(serviceTrades).filter(({ applies }) =>
+      applies(shape, round, service, recommended[name].nodes),
+    );
+    return (["requests", "connections"] as const).flatMap((what) =>
+      compare(name, what, [name], Math.max(0, ...applying.map(({ allows }) => allows[what]))),
+    );
+  });
+}
+
+function hasLeftFaultyNode({ faults }: ComparedRound, [first, second]: readonly string[]): boolean {
+  return second !== undefined && faults.some(({ nodes }) => nodes.includes(first));
+}
