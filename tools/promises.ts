@@ -169,8 +169,8 @@ export const trades = {
   },
   "second-fault": {
     when: {
-      en: "An address has moved, and a second fault hits its old node or its new one.",
-      ko: "주소가 이동한 뒤 이전 노드나 새 노드에 두 번째 장애가 납니다.",
+      en: `An address has moved, and a second fault hits its old node or its new one, or a fault of more than ${secondFaultSeconds} s returns.`,
+      ko: `주소가 이동한 뒤 이전 노드나 새 노드에 두 번째 장애가 나거나, ${secondFaultSeconds}초가 넘는 장애가 되풀이됩니다.`,
     },
     cost: {
       en: `Its connections depend on both nodes, and can break. Its requests can fail for ${secondFaultSeconds} s longer.`,
@@ -183,8 +183,8 @@ export const trades = {
       ko: "서브넷의 두 노드 중 하나에 장애가 나고, 다른 노드의 링크는 포화 상태입니다.",
     },
     cost: {
-      en: "The first node's addresses can reach the full link sooner, and stay there longer, as with flap damping.",
-      ko: "첫 번째 노드의 주소가 포화된 링크로 더 일찍 옮겨 가고, 플랩 감쇠 등으로 더 오래 머무를 수 있습니다.",
+      en: "The first node's addresses can reach the full link sooner, and stay there longer, as with flap damping. A Service with `serve-from` keeps using that link.",
+      ko: "첫 번째 노드의 주소가 포화된 링크로 더 일찍 옮겨 가고, 플랩 감쇠 등으로 더 오래 머무를 수 있습니다. `serve-from`을 쓰는 서비스는 그 링크를 계속 사용합니다.",
     },
   },
   "dead-on-first-card": {
@@ -193,8 +193,8 @@ export const trades = {
       ko: "노드의 하트비트를 전달하는 카드에 장애가 나고, 풀의 서브넷에 있는 카드는 동작합니다.",
     },
     cost: {
-      en: "The node counts as dead, so its connections of a Service with `serve-from` are reset after 5 s. Safe mode keeps them for 30 s.",
-      ko: "노드가 다운된 것으로 간주되므로 `serve-from`을 쓰는 서비스의 그 노드 연결은 5초 뒤에 리셋됩니다. 안전 모드에서는 30초 동안 유지됩니다.",
+      en: "The node counts as dead, so its connections are reset after 5 s. Safe mode can keep them longer, and for 30 s with `serve-from`.",
+      ko: "노드가 다운된 것으로 간주되므로 그 노드의 연결은 5초 뒤에 리셋됩니다. 안전 모드에서는 더 오래 유지될 수 있으며, `serve-from`을 쓰면 30초 동안 유지됩니다.",
     },
   },
   "checks-share-arp-rate": {

@@ -1,5 +1,5 @@
 /** Plays one half of a pair. All times are fixed, so that both halves get the same requests. */
-import type { ComparedRound, TimedFault } from "./compared_draw.ts";
+import { type ComparedRound, hasRandomLoss, type TimedFault } from "./compared_draw.ts";
 import type { Site } from "./site.ts";
 
 /**
@@ -28,11 +28,13 @@ export async function measureHarm(site: Site, round: ComparedRound, isSafeMode: 
   await using _fullNodes = round.hasFullNodes ? await site.fillNodes() : undefined;
   const placements = [await site.announcers()];
   const watch = setInterval(async () => placements.push(await site.announcers()), placementEveryMs);
+  // One lost ARP reply or BGP message can stall all connections of a Service, so chance would decide which half has more stalls.
+  const counted = hasRandomLoss(round) && !isSafeMode ? "resets" : undefined;
   const broken = await site.holdConnections(async () => {
     await disturb(site, round);
     clearInterval(watch);
     await Bun.sleep(phaseMs.recovery);
-  });
+  }, counted);
   const lost = Object.entries(await client.lost());
   return Object.fromEntries(
     lost.map(([name, times]) => {

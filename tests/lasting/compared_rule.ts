@@ -24,21 +24,25 @@ const tolerated: Counts = {
 const serviceTrades: Partial<Record<keyof typeof trades, ServiceTrade>> = {
   "second-fault": {
     allows: { requests: requestsIn(secondFaultSeconds), connections: Infinity },
-    applies: (_, { faults }, __, visited) =>
-      visited.length > 1 &&
-      faults.filter(({ nodes }) => nodes.some((node) => visited.includes(node))).length > 1,
+    applies(_, { faults }, __, visited) {
+      const hitting = faults.filter(({ nodes }) => nodes.some((node) => visited.includes(node)));
+      const returns = hitting.some(({ flapping }) => flapping?.brokenMs > secondFaultSeconds * 1_000);
+      return visited.length > 1 && (hitting.length > 1 || returns);
+    },
   },
   "only-a-full-link": {
     allows: { requests: Infinity, connections: Infinity },
-    applies: (shape, round, _, visited) =>
-      round.load !== undefined &&
-      entriesFor(shape, "layer2").length === 2 &&
-      hasLeftFaultyNode(round, visited),
+    applies(shape, round, { isServedFromAll }, visited) {
+      const isAffected = hasLeftFaultyNode(round, visited) || (isServedFromAll && round.faults.length > 0);
+      return isAffected && round.load !== undefined && entriesFor(shape, "layer2").length === 2;
+    },
   },
   "dead-on-first-card": {
     allows: { requests: 0, connections: Infinity },
-    applies: ({ poolSubnet }, { faults }, { isServedFromAll }) =>
-      isServedFromAll && faults.some(({ card }) => card && card.subnet !== poolSubnet),
+    applies: ({ poolSubnet }, { faults }, { isServedFromAll }, [first]) =>
+      faults.some(
+        ({ card }) => card && card.subnet !== poolSubnet && (isServedFromAll || card.machine === first),
+      ),
   },
 };
 
