@@ -169,8 +169,8 @@ export const trades = {
   },
   "second-fault": {
     when: {
-      en: `An address has moved, and a second fault hits its old node or its new one, or a fault of more than ${secondFaultSeconds} s returns.`,
-      ko: `주소가 이동한 뒤 이전 노드나 새 노드에 두 번째 장애가 나거나, ${secondFaultSeconds}초가 넘는 장애가 되풀이됩니다.`,
+      en: `An address has moved, and a second fault hits its old node or its new one. A fault that returns counts too, if it lasts for more than ${secondFaultSeconds} s or hits several nodes.`,
+      ko: `주소가 이동한 뒤 이전 노드나 새 노드에 두 번째 장애가 납니다. 되풀이되는 장애도 ${secondFaultSeconds}초를 넘거나 여러 노드에 걸치면 여기에 해당합니다.`,
     },
     cost: {
       en: `Its connections depend on both nodes, and can break. Its requests can fail for ${secondFaultSeconds} s longer.`,

@@ -26,7 +26,10 @@ const serviceTrades: Partial<Record<keyof typeof trades, ServiceTrade>> = {
     allows: { requests: requestsIn(secondFaultSeconds), connections: Infinity },
     applies(_, { faults }, __, visited) {
       const hitting = faults.filter(({ nodes }) => nodes.some((node) => visited.includes(node)));
-      const returns = hitting.some(({ flapping }) => flapping?.brokenMs > secondFaultSeconds * 1_000);
+      const returns = hitting.some(
+        ({ flapping, nodes }) =>
+          flapping && (flapping.brokenMs > secondFaultSeconds * 1_000 || nodes.length > 1),
+      );
       return visited.length > 1 && (hitting.length > 1 || returns);
     },
   },
