@@ -60,6 +60,9 @@ if (isAll)
     test("a flooded node stays in the ring after memberlist has lost it", () =>
       expectPassed("--shape flat two-nodes --load load --seed 6"));
 
+    test("a fault in a subnet without a gateway is found before the old node gets the load back", () =>
+      expectPassed("--shape edge-nodes --load --seed 44"));
+
     test("the load stays on one of two nodes when facts or heartbeats are lost", async () => {
       for (const seed of [11, 23, 92]) await expectPassed(`--shape two-nodes --load --seed ${seed}`);
     });

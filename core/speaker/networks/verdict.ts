@@ -101,9 +101,9 @@ export class NetworkVerdict {
     return isNew && hasAddress ? { sharedFault: found } : {};
   }
 
-  #waitFor(next: Finding, { own, confirmMs, noticeMs }: Evidence): number {
+  #waitFor(next: Finding, { own, cardFaults, confirmMs, noticeMs }: Evidence): number {
     // The other subnet's verdict has waited already.
-    if (next.fault === "no-gateway" && own.gateway === "none") return 0;
+    if (next.fault && own.gateway === "none" && cardFaults.includes(next.fault)) return 0;
     if (next.fault) return this.finding.fault ? noticeMs : confirmMs;
     if (next.loadFault) return this.finding.loadFault ? noticeMs : confirmMs;
     if (next.sharedFault) return 2 * noticeMs;
