@@ -7,8 +7,8 @@
  *    The election therefore keeps counting the fault against node1, and not against node2, so nothing moves while the fault lasts.
  * 2. Packet loss and a silent gateway exclude at most half of the nodes of a subnet. Such evidence is partial, because the node still
  *    serves some clients. If most nodes have it, they probably share a cause, and the remaining ones could not carry all traffic.
- *    A node beyond this limit keeps its own addresses, but gets none from the excluded nodes.
- * 3. A link that is full loses only its quiet addresses, and only if their connections survive the move.
+ * 3. A link that is full loses only its quiet addresses, and only if their connections survive the move. It gets none from other
+ *    nodes, even if the second limit lets it keep its own.
  *
  * No limit applies to a node that is dead, has no carrier or reaches no neighbour.
  */
@@ -16,20 +16,23 @@ import { type PrefixText, parseAddress, prefixOfText } from "#core/net/mod.ts";
 import { type FaultEvidence, isSameEvidence, subnetOf, type Takeover } from "./evidence.ts";
 import { type FaultyNetwork, isCutOff, isInNetwork, type NetworkState } from "./networks.ts";
 import { compareText } from "./order.ts";
-import type { ImpairedNetwork, NodeFacts } from "./types.ts";
+import type { NodeFacts, OverloadedNetwork } from "./types.ts";
 
 export interface RemedyLimits {
   /** The faults that have appeared on `node` after it took addresses over because of the same fault. */
   readonly followed: readonly (Takeover & { readonly node: string })[];
   /** The faults that do not count, because half of the subnet's nodes are excluded already. */
-  readonly beyondHalf: readonly NodeInSubnet[];
+  readonly beyondHalf: readonly (NodeInSubnet | OverloadOfNode)[];
   /** The overloaded nodes that lose all addresses of a subnet except the busy ones. */
-  readonly overloads: readonly NodeInSubnet[];
+  readonly overloads: readonly OverloadOfNode[];
 }
 
-interface NodeInSubnet extends ImpairedNetwork {
+interface NodeInSubnet {
   readonly node: string;
+  readonly subnet: PrefixText;
 }
+
+type OverloadOfNode = NodeInSubnet & OverloadedNetwork;
 
 /** Lists the evidence against a node to which the limits apply. */
 export function evidenceAgainst({
@@ -55,7 +58,7 @@ export function remedyLimitsOf(nodes: readonly NodeFacts[]): RemedyLimits {
     .flatMap((node) =>
       (node.faultyNetworks ?? [])
         .filter((each) => !isCutOff(each))
-        .map(({ subnet }) => ({ node: node.name, subnet, busyAddresses: [] })),
+        .map(({ subnet }) => ({ node: node.name, subnet })),
     )
     .filter(({ node, subnet }) => !followed.some((each) => each.node === node && each.scope === subnet));
   const overloads = areConnectionsKept(live) ? live.flatMap(overloadsOf) : [];
@@ -109,10 +112,10 @@ function isAttached({ facts, faultyNetworks = [] }: NodeFacts, subnet: PrefixTex
 /** Returns the node with the faults that count in an election, which may differ from those that it has. */
 export function withinLimits(node: NodeFacts, { followed, beyondHalf, overloads }: RemedyLimits): NodeFacts {
   const { name } = node;
-  const networksBeyondHalf = beyondHalf.filter((each) => each.node === name);
+  const ownBeyondHalf = beyondHalf.filter((each) => each.node === name);
   const excused: FaultEvidence[] = [
     ...followed.filter((each) => each.node === name),
-    ...networksBeyondHalf.map(({ subnet }) => ({ kind: "network", scope: subnet }) as const),
+    ...ownBeyondHalf.map(({ subnet }) => ({ kind: "network", scope: subnet }) as const),
   ];
   const inherited = followed.filter(({ from }) => from === name);
   const overloadedNetworks = overloads.filter((each) => each.node === name);
@@ -136,7 +139,7 @@ export function withinLimits(node: NodeFacts, { followed, beyondHalf, overloads 
     ),
     faultMovedTo: inherited[0]?.node,
     overloadedNetworks,
-    networksBeyondHalf,
+    overloadsBeyondHalf: ownBeyondHalf.filter((each) => "busyAddresses" in each),
   };
 }
 
@@ -145,14 +148,14 @@ export function overloadedSubnetOf(node: NodeFacts, addresses: readonly string[]
   return subnetOfQuiet(addresses, node.overloadedNetworks);
 }
 
-/** Like {@link overloadedSubnetOf}, but a fault beyond the limit of half of the nodes counts too. */
-export function impairedSubnetOf(node: NodeFacts, addresses: readonly string[]): PrefixText | undefined {
-  return overloadedSubnetOf(node, addresses) ?? subnetOfQuiet(addresses, node.networksBeyondHalf);
+/** Like {@link overloadedSubnetOf}, but an overload beyond the limit of half of the nodes counts too. */
+export function fullSubnetOf(node: NodeFacts, addresses: readonly string[]): PrefixText | undefined {
+  return overloadedSubnetOf(node, addresses) ?? subnetOfQuiet(addresses, node.overloadsBeyondHalf);
 }
 
 function subnetOfQuiet(
   addresses: readonly string[],
-  networks: readonly ImpairedNetwork[] | undefined,
+  networks: readonly OverloadedNetwork[] | undefined,
 ): PrefixText | undefined {
   return networks?.find(
     (network) =>

@@ -123,13 +123,14 @@ describe("the share of excluded nodes", () => {
     expect(announcing([lossy, lossy, lossy, healthy])).toEqual(["node3", "node4"]);
   });
 
-  test("leaves a further faulty node its own addresses, and gives it no others", () => {
+  test("leaves a further node with a full link its own addresses, and gives it no others", () => {
     const full = speaker({ loadFault: "packet-loss" }, { busyAddresses: [] });
-    for (const second of [lossy, full])
-      expect(winners([lossy, second, healthy])).toEqual(
-        home.map((node) => (node === "node1" ? "node3" : node)),
-      );
+    expect(winners([lossy, full, healthy])).toEqual(home.map((node) => (node === "node1" ? "node3" : node)));
     expect(winners([lossy, full])).toEqual(winners([healthy, healthy]));
+  });
+
+  test("does not move an address again when its new node loses packets too", () => {
+    expect(winners([lossy, lossy, healthy])).toEqual(winners([lossy, healthy, healthy]));
   });
 
   test("leaves a full link the busy address that it has taken over", () => {

@@ -61,17 +61,17 @@ export interface NodeFacts {
   /** The networks in which the node does not work, if all speakers support that. The list is never empty. */
   readonly faultyNetworks?: readonly FaultyNetwork[];
   /** The networks in which the node's quiet addresses leave it. Only `withinLimits` sets this field and the next two. */
-  readonly overloadedNetworks?: readonly ImpairedNetwork[];
-  /** The networks in which the node keeps its addresses despite a fault, because half of the nodes are excluded already. */
-  readonly networksBeyondHalf?: readonly ImpairedNetwork[];
+  readonly overloadedNetworks?: readonly OverloadedNetwork[];
+  /** The networks in which the node keeps its quiet addresses despite a full link, because half of the nodes are excluded already. */
+  readonly overloadsBeyondHalf?: readonly OverloadedNetwork[];
   /** The node to which a fault of this one has followed its addresses. */
   readonly faultMovedTo?: string;
   /** The node that answers on behalf of this one while its speaker restarts. This node then counts as having a speaker. */
   readonly standIn?: string;
 }
 
-/** A subnet in which a node loses packets, with the addresses whose traffic causes that. */
-export interface ImpairedNetwork {
+/** A subnet in which a node's link is full, with the addresses that fill it. */
+export interface OverloadedNetwork {
   readonly subnet: PrefixText;
   readonly busyAddresses: readonly string[];
 }

@@ -112,7 +112,7 @@ async function playOnSlowLinks(
   const violations = loadRules.loadMovesOnce(load, placements);
   if (
     entriesFor(shape, "layer2").length > 1 &&
-    !status.problems.some(({ code }) => code === "election.fault-followed")
+    !status.problems.some(({ code }) => code === "election.fault-followed" || code === "election.beyond-half")
   )
     violations.push(`rule 2: status does not say why the addresses stay (${rules.codesOf(status)})`);
   return { violations, losses: lossesSince(startedAt, await client.lost()) };

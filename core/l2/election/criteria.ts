@@ -1,8 +1,8 @@
 import {
   failsFor,
   faultyNetworkOf,
+  fullSubnetOf,
   hasInterface,
-  impairedSubnetOf,
   isCutOff,
   type NodeFacts,
   overloadedSubnetOf,
@@ -64,15 +64,15 @@ const isDamped: Criterion = {
     reason("announce.damped", { node: name, flaps: facts?.flaps ?? 0, until: isoSeconds(dampedUntilMs) }),
 };
 
-/** An address must not leave a node that works in part for one whose link is full, or whose fault is beyond the limit of half. */
+/** An address must not leave a node that works in part for one whose link is full. */
 const getsNoFurtherAddress: Criterion = {
   isLastResort: true,
   isBehind: ({ node }, election) =>
-    impairedSubnetOf(node, election.group.addresses) !== undefined && election.usualWinner !== node.name,
+    fullSubnetOf(node, election.group.addresses) !== undefined && election.usualWinner !== node.name,
   whyLost: ({ node }, { group }) =>
     reason("announce.no-further-address", {
       node: node.name,
-      subnet: impairedSubnetOf(node, group.addresses) ?? "",
+      subnet: fullSubnetOf(node, group.addresses) ?? "",
     }),
 };
 

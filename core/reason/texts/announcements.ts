@@ -87,7 +87,7 @@ export const announcementsTexts = {
   "announce.overloaded":
     "the link of node {node} to {subnet} is full, and this address has little traffic; other nodes come first",
   "announce.no-further-address":
-    "node {node} has a fault or a full link in {subnet}, so it gets no addresses from other nodes",
+    "the link of node {node} to {subnet} is full, so that node gets no addresses from other nodes",
   "announce.fault-followed":
     "addresses left node {node} because of a fault, which then appeared on node {other}; they do not move again while it lasts",
   "announce.draining": "node {node} is drained; other nodes come first (metallb.io/drain, or a cordon)",

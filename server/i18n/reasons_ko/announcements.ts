@@ -90,7 +90,7 @@ export const announcementsKo = {
   "announce.overloaded":
     "{node} 노드의 {subnet} 서브넷 링크가 포화 상태이고 이 주소의 트래픽은 적습니다. 다른 노드가 우선합니다",
   "announce.no-further-address":
-    "{node} 노드는 {subnet} 서브넷에 장애가 있거나 링크가 포화 상태이므로 다른 노드의 주소를 넘겨받지 않습니다",
+    "{node} 노드는 {subnet} 서브넷 링크가 포화 상태이므로 다른 노드의 주소를 넘겨받지 않습니다",
   "announce.fault-followed":
     "장애 때문에 주소가 {node} 노드를 떠났지만 같은 장애가 {other} 노드에 나타났습니다. 장애가 계속되는 동안 주소는 다시 이동하지 않습니다",
   "announce.draining": "{node} 노드는 드레인 중입니다. 다른 노드가 우선합니다(metallb.io/drain 또는 cordon)",
