@@ -49,6 +49,17 @@ export function evidenceAgainst({
   ];
 }
 
+/**
+ * Whether a node that has taken addresses over shows the fault that made them move. Lost requests are enough, because a verdict
+ * needs a node that does better, and there may be none until the old node has recovered and would get the addresses back.
+ */
+export function showsFault(node: NodeFacts, evidence: FaultEvidence): boolean {
+  const isLossy = node.facts?.networks?.some(
+    ({ subnet, link, loadFault }) => subnet === subnetOf(evidence) && link === "lossy" && !loadFault,
+  );
+  return isLossy || evidenceAgainst(node).some((each) => isSameEvidence(each, evidence));
+}
+
 /** Finds the limits that apply now. There are none beside a speaker of an older release, because it would elect another node. */
 export function remedyLimitsOf(nodes: readonly NodeFacts[]): RemedyLimits {
   const live = nodes.filter(({ hasSpeaker }) => hasSpeaker).sort((a, b) => compareText(a.name, b.name));
@@ -74,7 +85,7 @@ export function remedyLimitsOf(nodes: readonly NodeFacts[]): RemedyLimits {
 function followedFaultsOf(node: NodeFacts): RemedyLimits["followed"] {
   const takeovers = node.isDraining ? [] : (node.facts?.takeovers ?? []);
   return takeovers
-    .filter((takeover) => evidenceAgainst(node).some((each) => isSameEvidence(each, takeover)))
+    .filter((takeover) => showsFault(node, takeover))
     .map((takeover) => ({ ...takeover, node: node.name }));
 }
 

@@ -106,6 +106,12 @@ describe("a fault that follows its addresses", () => {
     expect(winners(speakers, next)[addresses.indexOf(address)]).toBe("node1");
   });
 
+  test("keeps them on a node that loses requests, before its verdict", () => {
+    const takeovers = [{ from: "node1", kind: "network", scope: subnet }];
+    expect(winners([healthy, speaker({ link: "lossy" }, { takeovers })])).not.toContain("node1");
+    expect(winners([healthy, speaker({ link: "works" }, { takeovers })])).toContain("node1");
+  });
+
   test("does not excuse a node without a carrier", () => {
     const takeovers = [{ from: "node1", kind: "network", scope: subnet }];
     expect(winners([healthy, speaker({ fault: "no-carrier" }, { takeovers }), healthy])).not.toContain(

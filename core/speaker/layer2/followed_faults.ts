@@ -14,6 +14,7 @@ import {
   isSameEvidence,
   movesAddress,
   type NodeFacts,
+  showsFault,
   type Takeover,
 } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
@@ -90,9 +91,9 @@ class FollowedFaults {
   }
 
   /** Updates what has happened since a takeover. Returns false when the takeover no longer matters. */
-  #follow(known: KnownTakeover, { settings, now }: FollowedView): boolean {
+  #follow(known: KnownTakeover, { nodeFacts, settings, now }: FollowedView): boolean {
     const { takeover, at } = known;
-    const isHere = this.#has(settings.nodeName, takeover);
+    const isHere = nodeFacts.some((node) => node.name === settings.nodeName && showsFault(node, takeover));
     known.hasAppeared ||= isHere;
     known.hasRecovered ||= !this.#has(takeover.from, takeover);
     if (!known.hasRecovered) return now.steadyMs < at + recoveryMs;
