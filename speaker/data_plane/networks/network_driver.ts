@@ -16,11 +16,13 @@ import { SubnetCheck } from "./subnet_check.ts";
  */
 const doubtEveryMs = 250;
 /**
- * The time between two requests on a quiet card that loses only some of them. The cause may be a device that limits the rate of ARP or
+ * The time between two requests once a quiet card has been found to lose packets. The cause may be a device that limits the rate of ARP or
  * NDP. At the higher rate, the check would keep that limit exceeded, and the node's answers to clients would be dropped too.
  * At this rate, the check still sees a recovery within the 40 s for which packet loss counts anyway.
  */
 const lossyEveryMs = 400;
+/** For the same reason, a quiet card in doubt waits this long after an answer. A longer time would find a loss of 30% too late. */
+const answeredEveryMs = 300;
 /** How often the default gateways are read. They are also read as soon as one falls silent, because it may have been replaced. */
 const routesEveryMs = 60_000;
 /** How often the cards' counters are read. That takes longer with many interfaces, and matters only after a loss. */
@@ -104,7 +106,8 @@ export class NetworkDriver implements WorkerFeature {
     const isIpv6 = ({ plan }: SubnetCheck): boolean => plan.subnet.includes(":");
     const inDoubt = this.#checks.filter((each) => !each.isSteady && isIpv6(each) === isIpv6(check));
     const { link, isUnderLoad } = check.result;
-    const leastMs = (link === "lossy" || check.wasAnswered) && !isUnderLoad ? lossyEveryMs : 0;
+    const quietMs = link === "lossy" ? lossyEveryMs : check.wasAnswered ? answeredEveryMs : 0;
+    const leastMs = isUnderLoad ? 0 : quietMs;
     check.dueAt =
       now + (check.isSteady ? check.plan.everyMs : Math.max(leastMs, doubtEveryMs * inDoubt.length));
     if (check.result.gateway === "silent" && before.gateway === "answers") this.#routesDueAt = now;
