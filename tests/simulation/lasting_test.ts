@@ -60,6 +60,9 @@ if (isAll)
     test("a flooded node stays in the ring after memberlist has lost it", () =>
       expectPassed("--shape flat two-nodes --load load --seed 6"));
 
+    test("a flooded node that stops receiving does not take the load back", () =>
+      expectPassed("--shape two-racks hypervisor --load --seed 12"));
+
     test("a fault in a subnet without a gateway is found before the old node gets the load back", () =>
       expectPassed("--shape edge-nodes --load --seed 44"));
 

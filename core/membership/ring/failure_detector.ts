@@ -381,7 +381,16 @@ export class FailureDetector {
   }
 
   #isOwnLinkConfirmed(member: Member, now: SteadyMs): boolean {
-    return member.isGoneForMemberlist || this.gateway.confirms(now);
+    return (member.isGoneForMemberlist && !this.#wasFlooded()) || this.gateway.confirms(now);
+  }
+
+  /**
+   * Whether most datagrams of several members were lost before they fell silent. The loss was then on this node's own link, so
+   * memberlist's report shows only that this node receives nothing now. It would otherwise take the load back from the next node.
+   */
+  #wasFlooded(): boolean {
+    const lossy = this.#monitored.filter(({ loss }) => loss.delayMs > 0);
+    return lossy.length > 1 && lossy.length * 2 > this.#monitored.length;
   }
 
   #clear(member: Member): void {

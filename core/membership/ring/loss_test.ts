@@ -49,3 +49,16 @@ test("a node says that it receives little only until it receives nothing", () =>
   const said = own.sent("beat", "node2").map(({ receivesLittle }) => receivesLittle);
   expect([said[0], said.at(-1)]).toEqual([true, undefined]);
 });
+
+test.each([
+  ["silent", 0],
+  ["confirms", 2],
+])("a flooded node that then hears nobody believes only its gateway: %s", (answer, deaths) => {
+  const own = TestRing.among(3);
+  own.gateway = answer;
+  for (const sequence of [100, 110, 120])
+    for (const node of ["node2", "node3"]) own.beat(node, {}, { sequence });
+  own.do(own.ring.setGone(["node2", "node3"], own.now));
+  own.run(30_000, []);
+  expect(own.changes()).toHaveLength(deaths);
+});
