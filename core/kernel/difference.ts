@@ -10,6 +10,7 @@ import { sha256 } from "#core/bytes/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
+import { elementsOf } from "./shards.ts";
 import {
   isAbsent,
   type KernelRoute,
@@ -98,7 +99,10 @@ function tableSteps(found: NftTable, wanted: NftTable, listedAt?: SteadyMs): Tab
   // No packet is in a table that does not exist, so one step will do.
   if (isAbsent(found) || found.isUnusable) {
     const content = additions(wanted.sets, wanted.chains);
-    return [[...(found.isUnusable ? removal : []), { do: "add-table" }, ...content]];
+    return [
+      [...(found.isUnusable ? removal : []), { do: "add-table" }, ...content],
+      shardChanges(noTable, wanted),
+    ];
   }
   const fresh = without(wanted.chains, found.chains);
   // Packets enter a chain with a hook at once.
@@ -106,7 +110,9 @@ function tableSteps(found: NftTable, wanted: NftTable, listedAt?: SteadyMs): Tab
   const changes = [
     ...[...wanted.chains].flatMap(([name, chain]) => chainChanges(name, found.chains.get(name), chain)),
     ...additions(new Map(), hooked),
-    ...[...wanted.sets].flatMap(([name, set]) => setChanges(name, found.sets.get(name), set, listedAt)),
+    ...[...wanted.sets].flatMap(([name, set]) =>
+      set.shards ? [] : setChanges(name, found.sets.get(name), set, listedAt),
+    ),
   ];
   const oldChains = [...without(found.chains, wanted.chains)];
   const deletions: TableChange[] = [
@@ -114,7 +120,15 @@ function tableSteps(found: NftTable, wanted: NftTable, listedAt?: SteadyMs): Tab
     ...[...without(found.sets, wanted.sets)].map(([name, set]) => ({ do: "delete-set" as const, name, set })),
     ...oldChains.map(([name, chain]) => ({ do: "delete-chain" as const, name, chain })),
   ];
-  return [additions(without(wanted.sets, found.sets), without(fresh, hooked)), changes, deletions];
+  const added = additions(without(wanted.sets, found.sets), without(fresh, hooked));
+  return [added, changes, shardChanges(found, wanted), deletions];
+}
+
+/** These changes are a transaction of their own, so that `nft` never has to load them. */
+function shardChanges(found: NftTable, wanted: NftTable): TableChange[] {
+  return [...wanted.sets].flatMap(([name, set]) =>
+    set.shards ? setChanges(name, found.sets.get(name) ?? { ...set, shards: [] }, set) : [],
+  );
 }
 
 /** Rules and elements may name any of the sets and chains. */
@@ -148,8 +162,11 @@ function setChanges(
   set: NftSet,
   listedAt?: SteadyMs,
 ): TableChange[] {
-  const [had, has] = [found?.elements, set.elements];
-  if (!found || !has || had === has || (has.size === 0 && had?.size === 0)) return [];
+  if (!found || found === set) return [];
+  const [had, has] = [elementsOf(found, set), elementsOf(set, found)];
+  if (!has || had === has || (has.size === 0 && had?.size === 0)) return [];
+  // A listing leaves out the elements that packets add.
+  if (!had && listedAt !== undefined) return [];
   const lacking = (these: typeof has, others: typeof had): [string, NftElement][] => {
     const all: [string, NftElement][] = [];
     these.forEach((element, key) => {

@@ -7,9 +7,10 @@
  * ```
  */
 export { difference, ruleMark, type Transaction } from "./difference.ts";
-export { type BinaryElement, type ElementChange, elementChanges } from "./elements.ts";
+export * from "./elements.ts";
 export { type FlowSelection, lacksSource } from "./flows.ts";
 export * from "./lease.ts";
 export * from "./parse.ts";
 export * from "./render.ts";
+export * from "./shards.ts";
 export * from "./state.ts";

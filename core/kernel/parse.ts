@@ -10,7 +10,7 @@ import {
   prefixToRange,
 } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { protocolNumbers } from "./elements.ts";
+import { protocolNames } from "./elements.ts";
 import {
   type ForeignRoute,
   type KernelRoute,
@@ -59,10 +59,6 @@ type Listed =
   | { prefix: { addr: string; len: number } }
   | { jump?: { target: string }; goto?: { target: string } };
 type ListedKey = Listed | { elem: { val: Listed; expires?: number; counter?: NftElement["counter"] } };
-
-const protocolNames = Object.fromEntries(
-  Object.entries(protocolNumbers).map(([name, number]) => [number, name]),
-);
 
 /** Takes the output of `nft --json --numeric-protocol list table`. */
 export function parseTable(text: string, now: SteadyMs): NftTable {

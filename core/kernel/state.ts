@@ -31,6 +31,8 @@ export interface NftSet {
    * are unknown.
    */
   readonly elements?: ReadonlyMap<string, NftElement>;
+  /** A desired set that can be large has its elements here instead (shards.ts). They change in a transaction of their own. */
+  readonly shards?: readonly ReadonlyMap<string, NftElement>[];
 }
 
 export interface NftElement {

@@ -6,6 +6,7 @@ import { networkInterfaces } from "node:os";
 import type { Clock } from "#clock/mod.ts";
 import { assert } from "#core/bytes/mod.ts";
 import {
+  decodeElement,
   elementChanges,
   type Flow,
   type FlowSelection,
@@ -94,16 +95,24 @@ export class LinuxKernel {
       "nftables",
       this.guard((bytes) => this.#tablesChanged(bytes)),
     );
-    // `nft` needs 150 MiB to list a set that packets have filled. It skips the sets that a dry run flushes.
-    const skipped = this.#socket("reading")
-      .setsWithTimeout(table)
-      .map(({ kind, name }) => `flush ${kind} ${table} ${name}; `);
+    // `nft` needs 150 MiB to list a set that packets have filled, or another large one. It skips the sets that a dry run flushes.
+    const unlisted = this.#socket("reading")
+      .sets(table)
+      .filter(({ hasTimeout, types }) => hasTimeout || types);
+    const skipped = unlisted.map(({ kind, name }) => `flush ${kind} ${table} ${name}; `);
     const script = `${skipped.join("")}list table ${table}`;
     const text = await run(["nft", "--check", "--json", "--numeric-protocol", script]).catch((error) =>
       `${error}`.includes("No such file") ? undefined : Promise.reject(error),
     );
     const found = text === undefined ? noTable : this.measure(() => parseTable(text, this.clock.steady()));
-    return { ...found, sets: new Map(found.sets.entries().filter(([name]) => name !== listedSet)) };
+    const sets = new Map(found.sets.entries().filter(([name]) => name !== listedSet));
+    for (const { name, types } of unlisted) {
+      const set = sets.get(name);
+      if (!set || !types) continue;
+      const elements = this.#socket("reading").elements(table, name);
+      sets.set(name, { ...set, elements: new Map(elements.map((each) => decodeElement(types, each))) });
+    }
+    return { ...found, sets };
   }
 
   /** Reads only the table's sets that have counters, whose keys are addresses or packet marks. No program is started. */

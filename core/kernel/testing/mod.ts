@@ -44,6 +44,16 @@ export class TablesModel {
     return isAlive(element, now) ? element : undefined;
   }
 
+  /** Does what a rule does to a set that packets fill, in each table that has the set. Without a time, the element is deleted. */
+  updateByPacket(name: string, key: string, untilMs: SteadyMs | undefined): void {
+    for (const [tableName, table] of this.#tables) {
+      const set = table.sets.get(name);
+      if (!set) continue;
+      const elements = new Map(set.elements).set(key, { untilMs: untilMs ?? -Infinity });
+      this.#tables.set(tableName, { ...table, sets: new Map(table.sets).set(name, { ...set, elements }) });
+    }
+  }
+
   rulesOf(name: TableName, chain: string): readonly string[] {
     return this.#tables.get(name)?.chains.get(chain)?.rules ?? [];
   }
@@ -64,7 +74,8 @@ function changed(table: Draft, change: TableChange, now: SteadyMs): Draft {
   const { sets, chains } = table;
   const { name } = change;
   const [set, chain] = [sets.get(name), chains.get(name)];
-  if (change.do === "add-set") sets.set(name, set ?? { ...change.set, elements: new Map() });
+  if (change.do === "add-set")
+    sets.set(name, set ?? { ...change.set, elements: new Map(), shards: undefined });
   else if (change.do === "add-chain") chains.set(name, chain ?? { hook: change.chain.hook, rules: [] });
   else if (change.do === "set-rules" && chain) chains.set(name, { ...chain, rules: change.chain.rules });
   else if (change.do === "delete-chain" && chain) chains.delete(name);
