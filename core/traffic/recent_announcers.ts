@@ -30,6 +30,9 @@ export interface EarlierAnnouncer {
 export class RecentAnnouncers {
   readonly #current = new Map<string, string>();
   readonly #earlier = new Map<string, readonly EarlierAnnouncer[]>();
+  /** Each node that may be an earlier announcer, and a time before which none of its entries ends. */
+  readonly #firstEnds = new Map<string, SteadyMs>();
+  #changed = new Set<string>();
 
   /** `node` is the local node, and `keptMs` is how long a node stays in the list after a move. */
   constructor(
@@ -44,6 +47,13 @@ export class RecentAnnouncers {
   /** Returns the addresses that have an earlier announcer. */
   moved(): Iterable<string> {
     return this.#earlier.keys();
+  }
+
+  /** Returns the addresses whose list has changed since the last call. */
+  takeChanged(): ReadonlySet<string> {
+    const changed = this.#changed;
+    this.#changed = new Set();
+    return changed;
   }
 
   /** Records that the node announces the address from now on. */
@@ -61,18 +71,24 @@ export class RecentAnnouncers {
     assert(new Set(nodes).size === nodes.length, "each node is in the list once, so a packet cannot loop");
     if (earlier.length > 0) this.#earlier.set(address, earlier);
     else this.#earlier.delete(address);
+    this.#changed.add(address);
+    this.#noteEnds(earlier);
   }
 
-  /** Drops the earlier announcers whose time is over, and those that are gone. */
+  /** Drops the earlier announcers whose time is over, and those that are gone. It reads the lists only if there is such a node. */
   prune(nowMs: SteadyMs, isGone: (node: string) => boolean): void {
-    const isKept = ({ node, untilMs }: EarlierAnnouncer): boolean => untilMs > nowMs && !isGone(node);
+    const gone = new Set(this.#firstEnds.keys().filter(isGone));
+    if (gone.size === 0 && this.#firstEnds.values().every((untilMs) => untilMs > nowMs)) return;
+    const isKept = ({ node, untilMs }: EarlierAnnouncer): boolean => untilMs > nowMs && !gone.has(node);
+    this.#firstEnds.clear();
     for (const [address, earlier] of this.#earlier)
-      if (!earlier.every(isKept)) this.setEarlier(address, earlier.filter(isKept));
+      if (earlier.every(isKept)) this.#noteEnds(earlier);
+      else this.setEarlier(address, earlier.filter(isKept));
   }
 
   forget(address: string): void {
     this.#current.delete(address);
-    this.#earlier.delete(address);
+    this.setEarlier(address, []);
   }
 
   /** Returns the local node's entry, if it is an earlier announcer of the address. */
@@ -95,5 +111,10 @@ export class RecentAnnouncers {
     if (this.#current.get(address) === this.node) return earlier;
     const at = earlier.findIndex(({ node }) => node === this.node);
     return at < 0 ? [] : earlier.slice(at + 1);
+  }
+
+  #noteEnds(earlier: readonly EarlierAnnouncer[]): void {
+    for (const { node, untilMs } of earlier)
+      this.#firstEnds.set(node, Math.min(untilMs, this.#firstEnds.get(node) ?? Infinity));
   }
 }

@@ -80,8 +80,8 @@ const priorities = { prerouting: -120, ping: -105, forward: 10, postrouting: 120
 
 /** The chains are cached, because the kernel driver skips the comparison of a chain that is the same object. */
 const chainsByFamily = new Map<Family, Record<string, NftChain>>();
-/** The sets of open ports are cached for the same reason, so that a failover does no work for each port. */
-const openSets = { ipv4: new WeakMap<object, NftSet>(), ipv6: new WeakMap<object, NftSet>() };
+/** The sets of addresses and of open ports are cached for the same reason, so that a move does no work for each of them. */
+const cachedSets = { ipv4: new WeakMap<object, NftSet>(), ipv6: new WeakMap<object, NftSet>() };
 
 export function trafficTables(rules: TrafficRules, answersPing: boolean): KernelState {
   return familyTables("metallb", (family) => trafficTable(family, rules, answersPing));
@@ -90,7 +90,9 @@ export function trafficTables(rules: TrafficRules, answersPing: boolean): Kernel
 function trafficTable(family: Family, rules: TrafficRules, answersPing: boolean): NftTable {
   const { type } = nftSyntax[family];
   const ours = (all: readonly string[]): string[] => all.filter((each) => familyOf(each) === family);
-  const addresses = nftSet(`type ${type};`, ours(rules.counted));
+  const cached = (declaration: string, all: readonly string[]): NftSet =>
+    cachedSets[family].getOrInsertComputed(all, () => nftSet(declaration, ours(all)));
+  const addresses = cached(`type ${type};`, rules.counted);
   if (!addresses.elements?.size) return noTable;
   const counters = { ...addresses, declaration: `type ${type}; counter;` };
   const moved = rules.moved.filter(({ address }) => addresses.elements?.has(address));
@@ -109,9 +111,7 @@ function trafficTable(family: Family, rules: TrafficRules, answersPing: boolean)
     opened: counters,
     passed: counters,
     addresses,
-    open: openSets[family].getOrInsertComputed(rules.open, () =>
-      nftSet(`type ${type} . inet_proto . inet_service;`, ours(rules.open)),
-    ),
+    open: cached(`type ${type} . inet_proto . inet_service;`, rules.open),
     all_open: nftSet(`type ${type};`, ours(rules.allOpen ?? [])),
     // A node stays in the list of announcers for longer than the nodes that announced before it.
     passing: timed(type, ({ receivesUntilMs, forwardTo }) => ({

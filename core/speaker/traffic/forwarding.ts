@@ -81,6 +81,8 @@ class Forwarding {
   /** The addresses that all nodes serve by hash buckets. They need no list of announcers. */
   #bucketAddresses: ReadonlySet<string> = new Set();
   readonly #openPorts = new OpenPorts();
+  /** The rule of each address that has moved, and the next hops that it may need. */
+  readonly #moves = new Map<string, { rule: AddressRule | undefined; gateways: readonly string[] }>();
   #rules = noRules;
   readonly #rulesetNumbers = new WeakMap<KernelState, number>();
   #rulesetCount = 0;
@@ -130,9 +132,11 @@ class Forwarding {
     if (this.#found) this.kernelReads = ["links"];
     this.startDelayMs = this.#found ? undefined : rulesLimitMs;
     this.#bucketAddresses = view.bucketAddresses;
-    if (view.takeChanged("nodeFacts")) this.#nodes = new Map(view.nodeFacts.map((node) => [node.name, node]));
+    const areNodesNew = view.takeChanged("nodeFacts", "paths", "deadNodes", "bucketAddresses", "phase");
+    if (areNodesNew) this.#nodes = new Map(view.nodeFacts.map((node) => [node.name, node]));
     if (view.phase === "checking") return;
 
+    const changedServices = view.decision === this.#decision ? [] : [...view.decision.services];
     let isCountedChanged = false;
     for (const change of this.#layer2Changes(view)) {
       const { address, after } = change;
@@ -144,8 +148,11 @@ class Forwarding {
     for (const rule of this.#found ?? []) this.#continue(rule, view);
     this.#found &&= [];
     this.#prune(view);
-    this.usedGateways = new Set(this.#gatewaysOfMoves(view));
-    this.#update(isCountedChanged ? [...this.#counted] : this.#rules.counted, view);
+    const affected = areNodesNew
+      ? this.#announcers.moved()
+      : changedServices.flatMap((service) => view.announcements.addressesOf(service));
+    const moved = this.#updateMoves(new Set([...this.#announcers.takeChanged(), ...affected]), view);
+    this.#update(isCountedChanged ? [...this.#counted] : this.#rules.counted, moved, view);
     yield* this.#release(view);
     const [first] = this.#delayed.values();
     this.#decideAt = Math.min(
@@ -265,10 +272,26 @@ class Forwarding {
     this.#stopped = stopped;
   }
 
-  #update(counted: readonly string[], view: ForwardingView): void {
+  /** Works out the rules of these addresses again, and returns all rules. The list stays the same object unless one has changed. */
+  #updateMoves(addresses: Iterable<string>, view: ForwardingView): readonly AddressRule[] {
+    let isChanged = !this.usedGateways;
+    for (const address of addresses) {
+      const [rule, gateways] = [this.#ruleOf(address, view), this.#gatewaysOf(address, view)];
+      const move = rule || gateways.length > 0 ? { rule, gateways } : undefined;
+      if (isEqual(move, this.#moves.get(address))) continue;
+      isChanged = true;
+      if (move) this.#moves.set(address, move);
+      else this.#moves.delete(address);
+    }
+    if (!isChanged) return this.#rules.moved;
+    const moves = [...this.#moves.values()];
+    this.usedGateways = new Set(moves.flatMap(({ gateways }) => gateways));
+    const rules = moves.flatMap(({ rule }) => rule ?? []);
+    return isEqual(rules, this.#rules.moved) ? this.#rules.moved : rules;
+  }
+
+  #update(counted: readonly string[], moved: readonly AddressRule[], view: ForwardingView): void {
     const { open, allOpen } = this.#openPorts.update(view);
-    const rules = [...this.#announcers.moved()].flatMap((address) => this.#ruleOf(address, view) ?? []);
-    const moved = isEqual(rules, this.#rules.moved) ? this.#rules.moved : rules;
     const isSame =
       moved === this.#rules.moved && counted === this.#rules.counted && open === this.#rules.open;
     if (this.kernel && isSame) return;
@@ -286,13 +309,11 @@ class Forwarding {
     this.#rulesetNumbers.set(this.kernel, ++this.#rulesetCount);
   }
 
-  *#gatewaysOfMoves(view: ForwardingView): Generator<string> {
+  #gatewaysOf(address: string, view: ForwardingView): string[] {
     const announcers = this.#announcers;
-    for (const address of announcers.moved()) {
-      const nodes = announcers.before(address).map(({ node }) => node);
-      if (announcers.own(address)) nodes.push(announcers.current(address) ?? "");
-      yield* nodes.flatMap((node) => view.paths.possibleGateway(node, address) ?? []);
-    }
+    const nodes = announcers.before(address).map(({ node }) => node);
+    if (announcers.own(address)) nodes.push(announcers.current(address) ?? "");
+    return nodes.flatMap((node) => view.paths.possibleGateway(node, address) ?? []);
   }
 
   #ruleOf(address: string, view: ForwardingView): AddressRule | undefined {

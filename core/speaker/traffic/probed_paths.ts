@@ -16,6 +16,9 @@ export interface KnownPaths {
   readonly trusted: ReadonlySet<string>;
 }
 
+/** A snapshot can last for months, in which addresses come and go. */
+const cachedLinksMax = 32_768;
+
 /** A snapshot of the paths over which this node can forward packets to other nodes, according to its path probes. */
 export class ProbedPaths {
   static readonly none = new ProbedPaths({
@@ -27,27 +30,26 @@ export class ProbedPaths {
     trusted: new Set(),
   });
 
+  /** Finding a path parses many addresses, and a failover asks for each Service. All addresses of a link share the answer. */
+  readonly #links = new Map<string, string>();
+  readonly #gateways = new Map<string, { possible: string | undefined; working: string | undefined }>();
+
   constructor(private readonly known: KnownPaths) {}
 
   /** Returns the next hop to a node for packets to that address, if the path's probes return. */
   gatewayTo(node: string, address: string): string | undefined {
-    const { own, nodes, results, trusted } = this.known;
-    const to = nodes.get(node);
-    const gateway = to && own && gatewayTo(to, own, address);
-    if (!gateway || !returnsProbes(to)) return gateway;
-    return (results.get(gateway) ?? trusted.has(node)) ? gateway : undefined;
+    return this.#gatewaysTo(node, address).working;
   }
 
   /** Returns the next hop to a node, whether or not the path's probes return. */
   possibleGateway(node: string, address: string): string | undefined {
-    const { own, nodes } = this.known;
-    const to = nodes.get(node);
-    return to && own && pathTo(to, own, address)?.gateway;
+    return this.#gatewaysTo(node, address).possible;
   }
 
   /** Returns a key that is equal for addresses on the same link, which have the same paths. */
   linkOf(address: string): string {
-    return linkOf(this.known.subnets, address);
+    if (this.#links.size >= cachedLinksMax) this.#links.clear();
+    return this.#links.getOrInsertComputed(address, () => linkOf(this.known.subnets, address));
   }
 
   /** An address of each link that has Services, with the node's subnet that holds it. Smaller subnets come first. */
@@ -58,5 +60,16 @@ export class ProbedPaths {
       return { address, subnet: subnets.find((subnet) => parsed && prefixContains(subnet, parsed)) };
     });
     return links.sort((a, b) => (b.subnet?.length ?? 0) - (a.subnet?.length ?? 0));
+  }
+
+  #gatewaysTo(node: string, address: string): { possible: string | undefined; working: string | undefined } {
+    return this.#gateways.getOrInsertComputed(`${node} ${this.linkOf(address)}`, () => {
+      const { own, nodes, results, trusted } = this.known;
+      const to = nodes.get(node);
+      if (!to || !own) return { possible: undefined, working: undefined };
+      const gateway = gatewayTo(to, own, address);
+      const isWorking = gateway && (!returnsProbes(to) || (results.get(gateway) ?? trusted.has(node)));
+      return { possible: pathTo(to, own, address)?.gateway, working: isWorking ? gateway : undefined };
+    });
   }
 }
