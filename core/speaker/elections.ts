@@ -12,10 +12,10 @@ import type { SkippedServices } from "./skipped_services.ts";
 import type { ProvidedValues } from "./values.ts";
 
 /**
- * After a decision, changes of Services wait 1 ms for every 40 Services, because the data plane compares its whole list
- * of addresses each time.
+ * After a decision, changes of Services wait 1 ms for every 4 Services. The data plane compares its whole list of addresses each
+ * time, and after a node's death, Kubernetes changes the endpoints of 20 Services each second.
  */
-const servicesPerPauseMs = 40;
+const servicesPerPauseMs = 4;
 const pauseMaxMs = 250;
 
 const inputs = {
