@@ -55,6 +55,7 @@ const handlers: {
   "ask-in-advance": toDataPlane,
   "end-stand-in": toDataPlane,
   "check-networks": toDataPlane,
+  "avoid-node": toDataPlane,
   "hold-resets": toDataPlane,
   "release-resets": toDataPlane,
   "set-facts": toDataPlane,

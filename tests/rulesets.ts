@@ -2,7 +2,7 @@
 import { noRouting } from "#core/kernel/mod.ts";
 import { formatAddress, parseAddress, parsePrefix, prefixToRange } from "#core/net/mod.ts";
 import { bucketTable, bucketTables } from "#core/traffic/bucket_rules.ts";
-import { deadPodTables } from "#core/traffic/dead_pod_rules.ts";
+import { DeadPodTables } from "#core/traffic/dead_pod_tables.ts";
 import { egressTables } from "#core/traffic/egress_rules.ts";
 import { pathProbeTables } from "#core/traffic/path_probe.ts";
 import { resetTables } from "#core/traffic/reset_rules.ts";
@@ -28,6 +28,17 @@ function pathOf(family: string) {
   };
 }
 
+/** The tables for one address, with a Service for each group of ports. */
+export function deadPodTables(address: string, groups: object[], mayReset = true) {
+  const services = groups.map(({ isSticky, sources, ...group }) => {
+    const ports = group.ports.map((port) => ({ protocol: group.protocol, port }));
+    return { ports, isSticky, sources, groups: [group] };
+  });
+  const tables = new DeadPodTables();
+  tables.update(new Map([[address, services]]));
+  return tables.state(mayReset);
+}
+
 export function rulesetsOf(family: string) {
   const ip = (text: string) => inFamily(family, text);
   const address = ip("192.0.2.1");
@@ -49,40 +60,22 @@ export function rulesetsOf(family: string) {
     learnsUdpUntilMs: 10_000,
   };
   const path = pathOf(family);
-  const pods = [ip("10.244.1.5"), ip("10.244.2.5")];
-  const manyPorts = Array.from({ length: 11 }, (_, at) => 5_000 + at);
-  const steered = {
-    address,
-    protocol: "tcp",
-    ports: [80],
-    living: [{ pods, targetPorts: [8080] }],
-    dead: [ip("10.244.3.5")],
-    isSticky: false,
+  const pods = [1, 2, 3].map((at) => ({ address: ip(`10.244.${at}.5`), node: `node${at}` }));
+  const web = { protocol: "tcp", ports: [80, 443], targetPorts: [8080, 8443], pods, dead: [pods[2].address] };
+  const dns = {
+    protocol: "udp",
+    ports: [53],
+    targetPorts: [53],
+    pods: [pods[0], { ...pods[1], targetPorts: [5353] }],
+    dead: [],
+    isSticky: true,
+    sources: [prefixToRange(parsePrefix(ip("198.51.100.0/24")))],
   };
 
   return {
     counters: trafficTables({ counted: [address], open: [`${address} . tcp . 80`], moved: [moved] }, true),
     buckets: bucketTables({ node: "node1", ports: [port] }),
-    dead_pods: deadPodTables([
-      steered,
-      {
-        ...steered,
-        ports: [443],
-        isSticky: true,
-        sources: [{ first: parseAddress(ip("198.51.100.0")), last: parseAddress(ip("198.51.100.255")) }],
-      },
-      ...["tcp", "udp"].map((protocol) => ({
-        ...steered,
-        protocol,
-        ports: manyPorts,
-        living: [
-          { pods, targetPorts: manyPorts },
-          { pods: [ip("10.244.2.6")], targetPorts: manyPorts.map((port) => port + 1_000) },
-        ],
-        isSticky: protocol === "udp",
-        sources: [prefixToRange(parsePrefix(ip("198.51.100.0/24")))],
-      })),
-    ]),
+    dead_pods: deadPodTables(address, [web, dns]),
     egress: egressTables({
       sources: [
         {

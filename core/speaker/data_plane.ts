@@ -132,6 +132,8 @@ export type DataPlaneAction =
   | { do: "ask-in-advance"; standIn: StandInRequest | undefined }
   | { do: "end-stand-in" }
   | { do: "check-networks"; plans: readonly NetworkPlan[] }
+  /** Adds a node to the nftables set of dead nodes, renews it there, or removes it. */
+  | { do: "avoid-node"; node: string; isAvoided: boolean }
   /** Begins or renews the worker's hold on TCP resets. */
   | { do: "hold-resets" }
   /** Ends that hold, if the worker has seen no more than this number of changes. It answers with "reset-hold". */

@@ -193,7 +193,7 @@ function outcomeOf(node: Node1) {
 describe("an optional part that throws", () => {
   test("begins with a speaker that uses every feature", () => {
     expect(outcomeOf(new Node1())).toMatchObject({
-      inKernel: ["path-probes", "serve-from", "delayed-resets", "forwarding", "egress"],
+      inKernel: ["path-probes", "dead-pods", "serve-from", "delayed-resets", "forwarding", "egress"],
       counted: addresses,
       passesOn: true,
       takeover: { delayMs: 0 },
@@ -232,7 +232,7 @@ describe("an optional part that throws", () => {
   test("egress or serve-from: the takeover stays fast, and the other rules stay", () => {
     const node = new Node1().fail("egress").fail("serve-from");
     expect(node.facts).toMatchObject({ passesOn: true, keepsConnections: true });
-    expect(node.inKernel).toEqual(["path-probes", "delayed-resets", "forwarding"]);
+    expect(node.inKernel).toEqual(["path-probes", "dead-pods", "delayed-resets", "forwarding"]);
   });
 
   test.each(["return-paths", "accepted-routes"])("%s: its kernel state stays", (part) => {

@@ -37,7 +37,7 @@ import type { ValueName } from "./values.ts";
 
 /**
  * The parts decide in this order, so a part comes after those whose values it needs. The kernel gets their desired states in the
- * same order, so the rules that a failover waits for come first. Users see the name of an optional part when it has stopped.
+ * same order, so the rules that protect open connections come first. Users see the name of an optional part when it has stopped.
  */
 export const parts = {
   "cluster-objects": clusterObjectsPart,

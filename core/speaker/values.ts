@@ -89,8 +89,10 @@ export interface ProvidedValues {
   readonly deadNodes: ReadonlySet<string>;
   /** False while a speaker that has just started is still asking the nodes. */
   readonly areDeadNodesKnown: boolean;
-  /** The Pods of dead nodes that kube-proxy may still choose, including those that Kubernetes has just removed. */
-  readonly deadPods: readonly { readonly service: string; readonly slice: ReadyPods }[];
+  /** The nodes that new connections avoid: the dead ones, and those that have not answered since the ring lost their speaker. */
+  readonly avoidedNodes: ReadonlySet<string>;
+  /** The Pods of those nodes that Kubernetes has just removed from the endpoints, and that kube-proxy may still choose. */
+  readonly removedPods: readonly { readonly service: string; readonly slice: ReadyPods }[];
   /** Why the kernel refuses the rules that avoid those Pods. */
   readonly deadPodsError: string | undefined;
   /** Whether the hold-down is over. That is the time after a membership change in which speakers do not yet act on it. */

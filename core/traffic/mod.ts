@@ -24,7 +24,8 @@ export {
 export { bucketOwners, shareOf } from "./buckets.ts";
 export { type Clients, clientsOf, type FoundLinks, withClients } from "./clients.ts";
 export { whyCordonKeepsAddresses, whyCordonKeepsRoutes } from "./cordon.ts";
-export { deadPodTables, type SteeredPorts, selfTestPorts } from "./dead_pod_rules.ts";
+export { anyNode, deadNodeSignals, deadNodeTimeoutMs, nodeNumber } from "./dead_node_set.ts";
+export { DeadPodTables, type SteeredPod, type SteeredPorts, type SteeredService } from "./dead_pod_tables.ts";
 export { sourceAddresses, whyNoEgress } from "./egress.ts";
 export { type EgressRules, egressTables, type ReplyRule, type SourceRule } from "./egress_rules.ts";
 export { familyOf, searchNodesMax } from "./forwarding.ts";

@@ -6,11 +6,13 @@ import { numbers, path, rulesets } from "#tests/rulesets.ts";
 import { returnRules } from "./return_rules.ts";
 
 test.each(Object.entries(rulesets))("the ruleset %s is as in its file", async (name, wanted) => {
-  const { table, changes } = difference({}, withLease(wanted, 80_000)).find((each) => "table" in each);
+  const steps = difference({}, withLease(wanted, 80_000)).filter((each) => "table" in each);
+  const [{ table }] = steps;
+  const changes = steps.flatMap((step) => (step.table === table ? step.changes : []));
   const text = nftScript(table, changes, 0).replace(/ comment ".*"/g, "");
   const file = Bun.file(`${import.meta.dir}/rulesets/${name}.nft`);
   // Four buckets of each map are enough to read.
-  const shown = text.replace(/((?:\d+ : [\d.]+, ){4}).* }/g, "$1… }");
+  const shown = text.replace(/((?:\d+ : [\w.:]+, ){4}).* }/g, "$1… }");
   if (process.env.UPDATE) await file.write(shown);
   expect(shown).toBe(await file.text());
 });

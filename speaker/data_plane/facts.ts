@@ -62,6 +62,10 @@ export class Facts {
     this.set({ stableSince: this.#stableSince(now) }, now.steadyMs);
   }
 
+  get isSafeMode(): boolean {
+    return this.#isSafeMode;
+  }
+
   setSafeMode(isOn: boolean, now: SteadyMs): void {
     this.#isSafeMode = isOn;
     this.set({}, now);

@@ -12,6 +12,7 @@ import type { SteadyMs } from "#core/time/mod.ts";
 import { resetSignals } from "#core/traffic/mod.ts";
 import { neighbourMacs, signalToRules } from "#io/mod.ts";
 import type { BfdSessions } from "./bfd/sessions.ts";
+import { DeadNodeSignals } from "./dead_node_signals.ts";
 import { DeliveryDriver } from "./delivery/delivery_driver.ts";
 import { StandInDriver } from "./delivery/stand_in_driver.ts";
 import { TestAnswers } from "./delivery/test_answers.ts";
@@ -46,6 +47,7 @@ export interface CommandedFeatures {
   readonly delivery: Supervised<DeliveryDriver>;
   readonly standIns: Supervised<StandInDriver>;
   readonly networks: Supervised<NetworkDriver>;
+  readonly deadNodes: Supervised<DeadNodeSignals>;
   readonly resetHold: Supervised<ResetHold>;
 }
 
@@ -55,9 +57,10 @@ export function addOptionalFeatures(features: WorkerFeatures, essentials: Essent
   const standIns = features.add(standingIn(essentials, () => delivery));
   const delivery = features.add(deliveryCheck(essentials));
   const networks = features.add(networkCheck(essentials));
+  const deadNodes = features.add(deadNodeSignals(essentials));
   const resetHold = features.add(holdDown(essentials));
   features.add(garbageCollection(essentials));
-  return { delivery, standIns, networks, resetHold };
+  return { delivery, standIns, networks, deadNodes, resetHold };
 }
 
 /** While the self-check is stopped, nothing could end a fault that it has reported. The node therefore counts as answering. */
@@ -163,6 +166,23 @@ function standingIn(
 /** The main thread's part of the same name stops with this feature, withdraws its verdicts, and later sends its plans again. */
 function networkCheck({ problems, report }: Essentials): WorkerFeatureDefinition<NetworkDriver> {
   return { name: "network-check", create: ({ essential }) => new NetworkDriver(problems, essential(report)) };
+}
+
+/** The main thread's part of the same name stops with this feature. The nodes that are left in the kernel's set time out. */
+function deadNodeSignals({ options, facts, problems }: Essentials): WorkerFeatureDefinition<DeadNodeSignals> {
+  return {
+    name: "dead-pods",
+    create: () =>
+      new DeadNodeSignals({
+        signal: (priority, now) =>
+          problems.attempt(
+            now,
+            () => signalToRules(priority),
+            "Cannot tell the nftables rules of a dead node",
+          ),
+        isOn: () => options.hasNetAdmin === true && !facts.isSafeMode,
+      }),
+  };
 }
 
 /** The main thread's part of the same name stops with this feature. A hold that is left in the kernel times out. */

@@ -97,7 +97,7 @@ const ending = new Ending(
 );
 /** This is set from the command to stop until the goodbye, while the speaker searches for a stand-in. */
 let leaving: { graceMs: number } | undefined;
-const { delivery, standIns, networks, resetHold } = addOptionalFeatures(features, {
+const { delivery, standIns, networks, deadNodes, resetHold } = addOptionalFeatures(features, {
   ...{ options, clock, ring, layer2, bfd, facts, problems },
   report,
   socketsChanged: watch,
@@ -140,6 +140,7 @@ const handlers: {
   "ask-in-advance": ({ standIn }, now) => standIns.call((driver) => driver.askInAdvance(standIn, now)),
   "end-stand-in": (_, now) => standIns.call((driver) => driver.end(now)),
   "check-networks": ({ plans }) => networks.call((driver) => driver.setPlans(plans)),
+  "avoid-node": ({ node, isAvoided }, now) => deadNodes.call((signals) => signals.set(node, isAvoided, now)),
   "hold-resets": (_, now) => resetHold.call((hold) => hold.renew(now)),
   "release-resets": ({ changes }, now) => resetHold.call((hold) => hold.release(changes, now)),
   "set-facts": (command, now) => facts.set(command.facts, now),

@@ -1,8 +1,9 @@
 /*
  * Runs the jobs that read and change the kernel, in the order of their urgency.
  *
- * One queue would make a failover wait for a large table, or for an `nft` that hangs. Running all jobs at once would divide
- * the little CPU time of a full node among them. So a job waits only for more urgent jobs, and only for a limited time.
+ * One queue would make a handover wait for a large table, or for an `nft` that hangs. Running all jobs at once would divide the little
+ * CPU time of a full node among them, and each `nft` needs its own memory. So a job waits only for more urgent jobs, and only for a
+ * limited time.
  */
 import { type Clock, Deadline, escalateRejection } from "#clock/mod.ts";
 import type { KernelArea } from "#core/speaker/mod.ts";

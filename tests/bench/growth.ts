@@ -81,8 +81,8 @@ async function measure(size: Size, program: string): Promise<number[]> {
     const rest = await cpuMsAfter(() => {});
     const change = await cpuMsAfter(() => installation.put(changedObjects(size)));
     const failover = await cpuMsAfter(() => lan.cut("node3"));
-    // This fails unless the speaker has noticed the death, and the kernel has accepted its rules.
-    await must(lan.command("node1", "nft", "list set ip metallb_dead_pods steered"));
+    const deadPods = await must(lan.command("node1", "nft", "list set ip metallb_dead_pods dead_pods"));
+    if (!deadPods.includes("elements")) throw new Error("the speaker lists no dead Pod");
     await loadFlows();
     await Bun.sleep(restMs);
     const metadata = { name: "node1", annotations: { "metallb.io/drain": "true" } };

@@ -83,6 +83,8 @@ const untilAnyRoute = () =>
     (await Promise.all(routed.map(nextHopsFor))).every(({ length }) => length > 0),
   );
 const tablesOf = (node: NodeName) => cluster.exec(node, "nft", "list", "tables");
+const listsDeadPods = async (node: NodeName) =>
+  (await cluster.exec(node, "nft", "list set ip metallb_dead_pods dead_pods")).includes("elements");
 const untilNoTable = (name: string) =>
   until(
     `no node has a table ${name}`,
@@ -235,7 +237,10 @@ for (const proxyMode of modesOfRun.toReversed())
         if (api === "without") await cluster.restartProxies();
         if (back === "a new node") await cluster.kubectl("delete", "node", "node1");
         expectNoCut(back, await holding(kept, connections, () => cluster.startAll().then(untilHealthy)));
-        await untilNoTable("dead_pods");
+        await until(
+          "no node lists a dead Pod",
+          async () => !(await Promise.all(nodes.map(listsDeadPods))).includes(true),
+        );
       },
     );
   });
@@ -279,7 +284,7 @@ onCluster("speakers with NET_ADMIN", { ...setup, proxyMode: "iptables" }, () => 
       ]) {
         await signal(node, name);
         for (let look = 0; look < 10; look++)
-          expect(await Bun.sleep(200).then(() => tablesOf("node1"))).not.toContain("dead_pods");
+          expect(await Bun.sleep(200).then(() => listsDeadPods("node1"))).toBe(false);
         if (name === "-STOP") await signal(node, "-CONT");
         await until(
           "the speaker is back",

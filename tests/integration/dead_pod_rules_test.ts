@@ -1,7 +1,7 @@
 /** The rules for a dead node's Pods in the kernel. The node's proxy always chooses the Pod that the test names. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "bun:test";
 import { mergeRanges, parsePrefix, prefixToRange } from "#core/net/mod.ts";
-import { deadPodTables } from "#core/traffic/mod.ts";
+import { deadPodTables } from "../rulesets.ts";
 import { eventually } from "../support/eventually.ts";
 import { LineProcess } from "../support/line_process.ts";
 import { must } from "../support/run.ts";
@@ -58,174 +58,225 @@ describe.skipIf(lacking !== undefined)(
         elsewhere: "2001:db8::/32",
       },
     ];
-    // A Service with many ports has other rules than a small one.
-    const cases = families.flatMap((family) => [1, 40].map((portCount) => ({ ...family, portCount })));
     let round = 0;
 
-    describe.each(cases)(
-      "$ip, $portCount ports",
-      ({ ip, address, clusterIp, lanPrefix, elsewhere, portCount }) => {
-        const numbers = Array.from({ length: portCount }, (_, at) => 7 + at);
-        const backends = (...names) => ({ pods: names.map(addressOf), targetPorts: numbers });
-        const addressOf = (name) => (ip === "ip" ? lan.address(name) : lan.address6(name));
-        const send = (what, flow, to = address) =>
-          children.get("client").ask({ do: what, flow: `${ip} ${round} ${flow}`, address: to });
-        const servers = async (what, to = address) => {
-          const found = new Set();
-          for (let flow = 0; flow < 30; flow++) found.add(await send(what, `${to} ${flow}`, to));
-          return [...found].sort().join("");
-        };
-        /** It masquerades only what it has chosen itself, and by a mark of its own. `isStrict`: as iptables with the policy DROP. */
-        const proxyChooses = (pod: string, isStrict = false) =>
-          must(lan.command("node", "nft", "-f", "-"), {
-            input: `add table ${ip} proxy; delete table ${ip} proxy; table ${ip} proxy {
+    describe.each(families)("$ip", ({ ip, address, clusterIp, lanPrefix, elsewhere }) => {
+      /** The client uses port 7, and the group is named after port 5. */
+      const numbers = [5, 7];
+      const podsOn = (...names) => names.map((node) => ({ address: addressOf(node), node }));
+      const addressOf = (name) => (ip === "ip" ? lan.address(name) : lan.address6(name));
+      const send = (what, flow, to = address) =>
+        children.get("client").ask({ do: what, flow: `${ip} ${round} ${flow}`, address: to });
+      const servers = async (what, to = address) => {
+        const found = new Set();
+        for (let flow = 0; flow < 30; flow++) found.add(await send(what, `${to} ${flow}`, to));
+        return [...found].sort().join("");
+      };
+      /** It masquerades only what it has chosen itself, and by a mark of its own. `isStrict`: as iptables with the policy DROP. */
+      const proxyChooses = (pod: string, isStrict = false) =>
+        must(lan.command("node", "nft", "-f", "-"), {
+          input: `add table ${ip} proxy; delete table ${ip} proxy; table ${ip} proxy {
           chain prerouting { type nat hook prerouting priority dstnat; ${ip} daddr { ${address}, ${clusterIp} } meta l4proto { tcp, udp } meta mark set 1 dnat to ${addressOf(pod)}; }
           chain forward { type filter hook forward priority 0; policy ${isStrict ? "drop" : "accept"}; meta mark & 1 == 1 accept; ct state established accept; }
           chain postrouting { type nat hook postrouting priority srcnat; meta mark 1 masquerade; }
         }`,
-          });
-        /** C is on the dead node. It still answers, so the client sees where a packet went. */
-        async function avoid(more = {}, leaseEndsAt?: number) {
-          const ports = ["tcp", "udp"].map((protocol) => ({
-            address,
-            protocol,
-            ports: numbers,
-            living: [backends("A", "B")],
-            dead: [addressOf("C")],
-            isSticky: false,
-            ...more,
-          }));
-          expect((await driver.want({ pods: deadPodTables(ports) }, [], leaseEndsAt)).parts).toEqual({
-            pods: "done",
-          });
+        });
+      /** Each Pod is on a node of the same name. */
+      async function install(more = {}, { leaseEndsAt, mayReset } = {}) {
+        const group = { ports: numbers, targetPorts: numbers, pods: podsOn(...pods), dead: [], ...more };
+        const groups = ["tcp", "udp"].map((protocol) => ({ ...group, protocol }));
+        const { parts } = await driver.want(
+          { pods: deadPodTables(address, groups, mayReset) },
+          [],
+          leaseEndsAt,
+        );
+        expect(parts).toEqual({ pods: "done" });
+      }
+      /** C is dead by both verdicts. It still answers, so the client sees where a packet went. */
+      async function avoid(more = {}, options = {}) {
+        await install({ dead: [addressOf("C")], ...more }, options);
+        await driver.avoid("C");
+      }
+      const ranges = (...texts) => mergeRanges(texts.map((text) => prefixToRange(parsePrefix(text))));
+
+      beforeAll(() => {
+        for (const each of [address, clusterIp])
+          lan.ip("client", "neighbour", "replace", each, "lladdr", lan.mac("node"), "dev", "eth0");
+      });
+      beforeEach(async () => {
+        round++;
+        await driver.want({ pods: deadPodTables(address, []) });
+        await proxyChooses("C");
+      });
+
+      test("one datagram turns the rules on and off, and leaves open connections alone", async () => {
+        await install();
+        const { calls } = await driver.state();
+        expect([await send("tcp", "open"), await servers("tcp")]).toEqual(["C", "C"]);
+        for (const [node, verb, expected] of [
+          ["a node without Pods", "add", "C"],
+          ["C", "add", "AB"],
+          ["B", "add", "A"],
+          ["A", "add", "C"],
+          ["B", "delete", "B"],
+        ]) {
+          round++;
+          await driver.avoid(node, verb);
+          expect(await servers("tcp"), `${verb} ${node}`).toBe(expected);
         }
-        const ranges = (...texts) => mergeRanges(texts.map((text) => prefixToRange(parsePrefix(text))));
+        round -= 5;
+        expect([await send("tcp", "open"), (await driver.state()).calls]).toEqual(["C", calls]);
+        round += 5;
+      }, 30_000);
 
-        beforeAll(() => {
-          for (const each of [address, clusterIp])
-            lan.ip("client", "neighbour", "replace", each, "lladdr", lan.mac("node"), "dev", "eth0");
+      test("among many Pods, the few working ones are found, and a removed one is never chosen", async () => {
+        const unreachable = Array.from({ length: 18 }, (_, at) => ({
+          address: ip === "ip" ? `192.0.2.${at}` : `2001:db8::${at + 1}`,
+          node: at < 16 ? "C" : "A",
+          isRemoved: at >= 16,
+        }));
+        await avoid({ pods: [...podsOn("A"), ...unreachable, ...podsOn("B")], dead: [] });
+        expect(await servers("tcp")).toBe("AB");
+      }, 30_000);
+
+      test("new connections and flows go to the other Pods, and those to a cluster IP do not", async () => {
+        await avoid();
+        expect([await servers("tcp"), await servers("udp"), await servers("tcp", clusterIp)]).toEqual([
+          "AB",
+          "AB",
+          "C",
+        ]);
+      }, 30_000);
+
+      test("each Pod gets its connections on its own target port", async () => {
+        const [a, b, c] = podsOn(...pods);
+        await avoid({ pods: [a, { ...b, targetPorts: [9, 7] }, c] });
+        expect(await servers("tcp")).toBe("AB");
+        round++;
+        await avoid({ pods: [a, { ...b, targetPorts: [5, 9] }, c] });
+        expect(await servers("tcp")).toBe("Acut");
+      }, 30_000);
+
+      test("only the connections to that Pod through our address are reset", async () => {
+        await send("tcp", "dead");
+        await send("tcp", "inside", clusterIp);
+        await proxyChooses("A");
+        await send("tcp", "living");
+        await avoid({}, { mayReset: false });
+        expect(await send("tcp", "dead")).toBe("C");
+        await avoid();
+        expect([
+          await send("tcp", "dead"),
+          await send("tcp", "inside", clusterIp),
+          await send("tcp", "living"),
+        ]).toEqual(["cut", "C", "A"]);
+      }, 30_000);
+
+      test("a UDP flow chooses again", async () => {
+        expect([await send("udp", "old"), await send("udp", "inside", clusterIp)]).toEqual(["C", "C"]);
+        await proxyChooses("A");
+        await avoid();
+        await driver.state({
+          forget: ["client", "C"].map((name) => ({
+            protocol: "udp",
+            destination: address,
+            replySource: addressOf(name),
+          })),
         });
-        beforeEach(async () => {
-          round++;
-          await driver.want({ pods: deadPodTables([]) });
-          await proxyChooses("C");
-        });
+        expect([await send("udp", "old"), await send("udp", "inside", clusterIp)]).toEqual([
+          expect.stringMatching(/A|B/),
+          "C",
+        ]);
+      }, 30_000);
 
-        test("new connections and flows go to the other Pods, and those to a cluster IP do not", async () => {
-          await avoid();
-          expect([await servers("tcp"), await servers("udp"), await servers("tcp", clusterIp)]).toEqual([
-            "AB",
-            "AB",
-            "C",
-          ]);
-        }, 30_000);
+      test("a sticky client keeps its living Pod, and gets one other if its Pod is dead", async () => {
+        await avoid({ isSticky: true });
+        for (const pod of ["A", "B"]) {
+          await proxyChooses(pod);
+          expect(await send("tcp", pod)).toBe(pod);
+        }
+        await proxyChooses("C");
+        expect(await servers("tcp")).toMatch(/^[AB]$/);
+      }, 30_000);
 
-        test("each Pod gets its connections on its own target port", async () => {
-          await avoid({ living: [backends("A"), backends("B")] });
-          expect(await servers("tcp")).toBe("AB");
-          round++;
-          await avoid({ living: [backends("A"), { ...backends("B"), targetPorts: numbers.map(() => 9) }] });
-          expect(await servers("tcp")).toBe("Acut");
-        }, 30_000);
+      test("a sticky client is left to the proxy before the second verdict, and again in the next fault", async () => {
+        await install({ isSticky: true });
+        await driver.avoid("C");
+        expect(await send("tcp", "early")).toBe("C");
+        await avoid({ isSticky: true, pods: podsOn("A", "C") });
+        expect(await send("tcp", "first fault")).toBe("A");
+        await install({ isSticky: true, pods: podsOn("A", "C") });
+        await proxyChooses("B");
+        await avoid({ isSticky: true, pods: podsOn("A", "C") });
+        expect(await send("tcp", "next fault")).toBe("B");
+      }, 30_000);
 
-        test("only the connections to that Pod through our address are reset", async () => {
-          await send("tcp", "dead");
-          await send("tcp", "inside", clusterIp);
-          await proxyChooses("A");
-          await send("tcp", "living");
-          await avoid();
-          expect([
-            await send("tcp", "dead"),
-            await send("tcp", "inside", clusterIp),
-            await send("tcp", "living"),
-          ]).toEqual(["cut", "C", "A"]);
-        }, 30_000);
+      test("a client outside the source ranges is left to the proxy", async () => {
+        await proxyChooses("B");
+        const onlyA = podsOn("A", "C");
+        for (const [sources, pod] of [
+          [ranges(elsewhere), "B"],
+          [[], "B"],
+          [ranges(elsewhere, lanPrefix, lanPrefix), "A"],
+        ]) {
+          await avoid({ pods: onlyA, sources });
+          expect(await send("tcp", `${sources.length}`)).toBe(pod);
+        }
+      }, 30_000);
 
-        test("a UDP flow chooses again", async () => {
-          expect([await send("udp", "old"), await send("udp", "inside", clusterIp)]).toEqual(["C", "C"]);
-          await proxyChooses("A");
-          await avoid();
-          await driver.state({
-            forget: ["client", "C"].map((name) => ({
-              protocol: "udp",
-              destination: address,
-              replySource: addressOf(name),
-            })),
-          });
-          expect([await send("udp", "old"), await send("udp", "inside", clusterIp)]).toEqual([
-            expect.stringMatching(/A|B/),
-            "C",
-          ]);
-        }, 30_000);
+      test("behind a firewall that admits only the proxy's own mark, the other Pods answer", async () => {
+        await proxyChooses("A", true);
+        await avoid();
+        expect(await send("tcp", "first")).toBe("A");
+        await proxyChooses("C", true);
+        expect([await servers("tcp"), await servers("udp")]).toEqual(["AB", "AB"]);
+      }, 30_000);
 
-        test("a sticky client keeps its living Pod, and gets one other if its Pod is dead", async () => {
-          await avoid({ isSticky: true });
-          for (const pod of ["A", "B"]) {
-            await proxyChooses(pod);
-            expect(await send("tcp", pod)).toBe(pod);
-          }
-          await proxyChooses("C");
-          expect(await servers("tcp")).toMatch(/^[AB]$/);
-        }, 30_000);
+      test("the proxy chooses for a Pod, until it has chosen a dead one", async () => {
+        const { facts } = driver;
+        // Nothing shows that clients come in by this interface.
+        driver.facts = { ...facts, internalIPs: [] };
+        await avoid().finally(() => (driver.facts = facts));
+        await proxyChooses("A");
+        expect(await servers("tcp")).toBe("A");
+        round++;
+        await proxyChooses("C");
+        expect(await send("tcp", "first")).toMatch(/^[AB]$/);
+        expect(await servers("tcp")).toBe("AB");
+      }, 30_000);
 
-        test("a client outside the source ranges is left to the proxy", async () => {
-          await proxyChooses("B");
-          const onlyA = [backends("A")];
-          for (const [sources, pod] of [
-            [ranges(elsewhere), "B"],
-            [[], "B"],
-            [ranges(elsewhere, lanPrefix, lanPrefix), "A"],
-          ]) {
-            await avoid({ living: onlyA, sources });
-            expect(await send("tcp", `${sources.length}`)).toBe(pod);
-          }
-        }, 30_000);
+      test("after the lease the proxy decides alone", async () => {
+        await send("tcp", "old");
+        await avoid({}, { leaseEndsAt: driver.startedAt - 60_000 });
+        expect([await send("tcp", "old"), await servers("tcp")]).toEqual(["C", "C"]);
+      }, 30_000);
 
-        test("behind a firewall that admits only the proxy's own mark, the other Pods answer", async () => {
-          await proxyChooses("A", true);
-          await avoid();
-          expect(await send("tcp", "first")).toBe("A");
-          await proxyChooses("C", true);
-          expect([await servers("tcp"), await servers("udp")]).toEqual(["AB", "AB"]);
-        }, 30_000);
+      test("a Pod that another program has changed in the maps is repaired", async () => {
+        await avoid({ pods: podsOn("A", "C") });
+        const { repairs } = await driver.state();
+        await must(lan.command("node", "nft", `flush map ${ip} metallb_dead_pods pods`));
+        await eventually(
+          "it is repaired",
+          async () => (await driver.state()).repairs.length > repairs.length,
+        );
+        await avoid({ pods: podsOn("A", "C") });
+        expect(await servers("tcp")).toBe("A");
+      }, 30_000);
 
-        test("the proxy chooses for a Pod, until it has chosen a dead one", async () => {
-          const { facts } = driver;
-          // Nothing shows that clients come in by this interface.
-          driver.facts = { ...facts, internalIPs: [] };
-          await avoid().finally(() => (driver.facts = facts));
-          await proxyChooses("A");
-          expect(await servers("tcp")).toBe("A");
-          round++;
-          await proxyChooses("C");
-          expect(await send("tcp", "first")).toMatch(/^[AB]$/);
-          expect(await servers("tcp")).toBe("AB");
-        }, 30_000);
-
-        test("after the lease the proxy decides alone", async () => {
-          await send("tcp", "old");
-          await avoid({}, Date.now() - 60_000);
-          expect([await send("tcp", "old"), await servers("tcp")]).toEqual(["C", "C"]);
-        }, 30_000);
-
-        test("a listing of the table shows no difference", async () => {
-          await avoid({ isSticky: true, sources: ranges(lanPrefix) });
-          const { calls, repairs } = await driver.state();
-          await must(
-            lan.command(
-              "node",
-              "nft",
-              `add set ${ip} metallb_dead_pods passing { type mark; }; delete set ${ip} metallb_dead_pods passing`,
-            ),
-          );
-          await eventually(
-            "it has been read",
-            async () => (await driver.state()).calls.length > calls.length,
-          );
-          await avoid({ isSticky: true, sources: ranges(lanPrefix) });
-          expect((await driver.state()).repairs).toEqual(repairs);
-        }, 30_000);
-      },
-    );
+      test("a listing of the table shows no difference", async () => {
+        await avoid({ isSticky: true, sources: ranges(lanPrefix) });
+        const { calls, repairs } = await driver.state();
+        await must(
+          lan.command(
+            "node",
+            "nft",
+            `add set ${ip} metallb_dead_pods passing { type mark; }; delete set ${ip} metallb_dead_pods passing`,
+          ),
+        );
+        await eventually("it has been read", async () => (await driver.state()).calls.length > calls.length);
+        await avoid({ isSticky: true, sources: ranges(lanPrefix) });
+        expect((await driver.state()).repairs).toEqual(repairs);
+      }, 30_000);
+    });
   },
 );

@@ -6,12 +6,15 @@
  * connections to its node: to memberlist's port, to the kubelet and to a Pod. A refused connection is an answer too. The
  * node is dead only if nothing answers.
  *
+ * New connections avoid the node before that, because the worker thread acts on the ring's verdict alone
+ * (speaker/data_plane/dead_node_signals.ts). This part confirms that, or ends it if the node answers.
+ *
  * This is one speaker's view. core/cluster/node_verdicts.ts explains all the steps by which the cluster decides that a node
  * is dead.
  */
 
 import type { SteadyMs } from "#core/time/mod.ts";
-import { log, type SpeakerAction, type TcpTarget } from "../events.ts";
+import { type EventOf, log, type TcpTarget } from "../events.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
 import { firstPodOn } from "./pods.ts";
@@ -41,48 +44,45 @@ interface ProbedNode {
 
 const inputs = {
   needs: ["members", "suspects", "isRingReady"],
-  consults: ["readyPods", "deadPods", "announcements"],
+  consults: ["readyPods", "removedPods", "announcements"],
 } as const satisfies Inputs;
 type DeadNodesView = ViewOf<typeof inputs>;
 
 /** Declares the speaker's feature "dead-nodes". core/speaker/part.ts explains parts and their inputs. */
 export const deadNodesPart = optionalPart({
   inputs,
-  provides: { deadNodes: new Set(), areDeadNodesKnown: true },
+  provides: { deadNodes: new Set(), avoidedNodes: new Set(), areDeadNodesKnown: true },
   from: "joining",
   create: () => new DeadNodes(),
 });
 
 class DeadNodes {
   readonly #asked = new Map<string, ProbedNode>();
+  readonly #avoided = new Set<string>();
+  /** The worker has added a node to the avoided ones since the last decision. */
+  #hasNewVerdict = false;
   #isStarted = false;
 
   readonly handles: Handlers<DeadNodesView> = {
-    "node-answered": ({ node, target }, view) => {
-      const asked = this.#asked.get(node);
-      if (!asked) return;
-      Object.assign(asked, {
-        hasAnswered: true,
-        probes: 0,
-        probeAt: view.now.steadyMs + probeEveryMs.answering,
-      });
-      // A booting node answers before its kubelet has reported that the old Pods are gone, so it stays dead until then.
-      if (!asked.isDead || (!target.isPod && podOn(node, view))) return;
-      asked.isDead = false;
-      return [log("info", "node answers again", { member: node })];
+    member: ({ node, state, isAnswering }) => {
+      if (state !== "dead" || isAnswering) return;
+      this.#avoided.add(node);
+      this.#hasNewVerdict = true;
     },
+    "node-answered": (event, view) => this.#answered(event, view),
   };
 
-  results(): Pick<ProvidedValues, "deadNodes" | "areDeadNodesKnown"> {
+  results(): Pick<ProvidedValues, "deadNodes" | "avoidedNodes" | "areDeadNodesKnown"> {
     const isKnown = ({ absence, hasAnswered, isDead }: ProbedNode) => !absence || isDead || hasAnswered;
     return {
       deadNodes: new Set(this.#asked.keys().filter((node) => this.#asked.get(node)?.isDead)),
+      avoidedNodes: new Set(this.#avoided),
       areDeadNodesKnown: this.#isStarted && this.#asked.values().every(isKnown),
     };
   }
 
   nextDeadline(): SteadyMs {
-    return Math.min(...this.#asked.values().map(({ probeAt }) => probeAt));
+    return this.#hasNewVerdict ? -Infinity : Math.min(...this.#asked.values().map(({ probeAt }) => probeAt));
   }
 
   *decide(view: DeadNodesView): Yields {
@@ -90,8 +90,29 @@ class DeadNodes {
     if (this.#isStarted && view.takeChanged("members", "suspects")) this.#follow(view);
     for (const [node, asked] of this.#asked) {
       yield* this.#judge(node, asked, view.now.steadyMs);
-      if (asked.probeAt <= view.now.steadyMs) yield this.#ask(node, asked, view);
+      if (asked.probeAt <= view.now.steadyMs) yield* this.#ask(node, asked, view);
     }
+    this.#hasNewVerdict = false;
+    for (const node of this.#avoided) if (!this.#asked.get(node)?.absence) yield* this.#stopAvoiding(node);
+  }
+
+  *#answered({ node, target }: EventOf<"node-answered">, view: DeadNodesView): Yields {
+    const asked = this.#asked.get(node);
+    if (!asked) return;
+    Object.assign(asked, {
+      hasAnswered: true,
+      probes: 0,
+      probeAt: view.now.steadyMs + probeEveryMs.answering,
+    });
+    // A booting node answers before its kubelet has reported that the old Pods are gone, so it stays dead until then.
+    if (asked.isDead && !target.isPod && podOn(node, view)) return;
+    if (asked.isDead) yield log("info", "node answers again", { member: node });
+    asked.isDead = false;
+    yield* this.#stopAvoiding(node);
+  }
+
+  *#stopAvoiding(node: string): Yields {
+    if (this.#avoided.delete(node)) yield { do: "avoid-node", node, isAvoided: false };
   }
 
   /** Updates the list of nodes to probe. Probing suspects before the ring declares them dead keeps a failover short. */
@@ -110,29 +131,37 @@ class DeadNodes {
   *#judge(node: string, asked: ProbedNode, now: SteadyMs): Yields {
     const { absence, probes, silentSince, hasAnswered, isDead } = asked;
     const neededMs = absence === "failed" && !hasAnswered ? silenceMs.afterHeartbeats : silenceMs.alone;
-    if (!absence || probes < probesMin || now < silentSince + neededMs) return;
-    if (!isDead) yield log("warn", "node answers nothing", { member: node });
+    if (isDead || !absence || probes < probesMin || now < silentSince + neededMs) return;
     asked.isDead = true;
+    this.#avoided.add(node);
+    yield { do: "avoid-node", node, isAvoided: true };
+    yield log("warn", "node answers nothing", { member: node });
   }
 
   /** A kubelet logs each such connection, and a Pod may too, so they are probed only if memberlist's port does not answer. */
-  #ask(node: string, asked: ProbedNode, view: DeadNodesView): SpeakerAction {
+  *#ask(node: string, asked: ProbedNode, view: DeadNodesView): Yields {
     const { address, probes, isDead } = asked;
-    const others =
-      probes > 0 || isDead ? [{ address, port: kubeletPort }, podOn(node, view) ?? []].flat() : [];
+    const asksAll = probes > 0 || isDead;
+    const pod = asksAll ? podOn(node, view) : undefined;
+    const others = asksAll ? [{ address, port: kubeletPort }, pod ?? []].flat() : [];
+    // Once no Service has a Pod on the node, the kernel's element times out, and the rules are at rest again.
+    if (isDead && pod) yield { do: "avoid-node", node, isAvoided: true };
     if (asked.probes++ === 0) asked.silentSince = view.now.steadyMs;
     // An isolated speaker suspects all others for as long as the fault lasts, and never gets a verdict from the ring.
     const staysSilent =
       isDead || (probes >= probesMin && view.now.steadyMs >= asked.silentSince + silenceMs.alone);
     asked.probeAt = view.now.steadyMs + (staysSilent ? probeEveryMs.staysSilent : probeEveryMs.silent);
-    return { do: "ask-node", node, targets: [{ address, port: view.settings.memberlistPort }, ...others] };
+    yield { do: "ask-node", node, targets: [{ address, port: view.settings.memberlistPort }, ...others] };
   }
 }
 
 /** Returns a port of a Pod on that node, behind one of our addresses. A Pod without TCP answers by refusing the connection. */
-function podOn(node: string, { readyPods, deadPods, announcements }: DeadNodesView): TcpTarget | undefined {
-  const former = deadPods.map(({ service, slice }) => [service, [slice]] as const);
-  for (const [service, slices] of [...readyPods, ...former])
+function podOn(
+  node: string,
+  { readyPods, removedPods, announcements }: DeadNodesView,
+): TcpTarget | undefined {
+  const removed = removedPods.map(({ service, slice }) => [service, [slice]] as const);
+  for (const [service, slices] of [...removed, ...readyPods])
     for (const slice of announcements.addressesOf(service).length > 0 ? slices : []) {
       const address = firstPodOn(node, slice);
       if (!address) continue;

@@ -1,218 +1,215 @@
 /*
- * The part "dead-pods" of the speaker. While a node is dead and Kubernetes still lists its Pods as ready, this part
- * requests nftables rules that send the requests for our addresses to the other Pods.
+ * The part "dead-pods" of the speaker. It keeps each Service's Pods and their nodes in nftables, so that new connections avoid a
+ * node's Pods as soon as the node is in the set of dead nodes (core/traffic/dead_node_set.ts). That takes no work of this part.
  *
- * Large Services must not delay the rules of the others. The first transaction after a death therefore has a limited
- * size, which the namespaces share, and the remaining Services follow when the kernel has applied it.
+ * What cannot be undone waits for this part, and so for the TCP probes of the part "dead-nodes": giving a client with session
+ * affinity another Pod, resetting connections, and ending UDP flows.
  */
 import { isEqual } from "#core/equal/mod.ts";
 import type { ReadyPods } from "#core/ipam/mod.ts";
 import type { FlowSelection, KernelState } from "#core/kernel/mod.ts";
-import type { Family } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { deadPodTables, type SteeredPorts, selfTestPorts } from "#core/traffic/mod.ts";
-import { podCount, podsOn } from "../members/pods.ts";
-import { hasNetAdmin, type Inputs, kernelStatus, optionalPart, type ViewOf, type Yields } from "../part.ts";
+import { DeadPodTables, familyOf, type SteeredService } from "#core/traffic/mod.ts";
+import { podsOn } from "../members/pods.ts";
+import {
+  changedServices,
+  type Handlers,
+  hasNetAdmin,
+  type Inputs,
+  kernelStatus,
+  optionalPart,
+  type ViewOf,
+  type Yields,
+} from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
-import { beyondFairShare } from "./fair_share.ts";
-import { canBeSteered, type ServiceWithPods, steeredPorts } from "./steered_ports.ts";
+import { RemovedPods } from "./removed_pods.ts";
+import { canBeSteered, type ServiceWithPods, steeredService } from "./steered_ports.ts";
 
 /**
- * kube-proxy may still choose a Pod for this long after Kubernetes has stopped listing it as ready. It usually needs a second, but
- * it often has no CPU request, so it is the first to starve on a busy node.
+ * The pause between two updates of the tables. Each transaction makes another program's `nft` read the ruleset again if it is just
+ * doing so, and that takes longer with more Services. While a node is avoided, the tables are in use, and follow as
+ * closely as kube-proxy does.
  */
-const proxyLagMs = 15_000;
-/**
- * How long the rules outlast the hold-down. A Pod that the controller sets NotReady leaves the endpoints before its
- * connections are reset, and TCP retransmits after 6 and 13 s.
- */
-const resetsMs = 10_000;
-/** The pause before rules that the kernel has refused are tested again. */
-const retestPauseMs = 60_000;
-/** The most ports, Pods and source ranges that the first transaction after a death adds. */
-const firstStepSize = 500;
+const pauseMs = { atLeast: 1_000, perService: 0.5 } as const;
 
 const inputs = {
   needs: [
     "deadNodes",
+    "avoidedNodes",
     "areDeadNodesKnown",
     "netAdmin",
     "isHoldDownOver",
-    "holdDownUntilMs",
     "applied",
     "config",
-    "phase",
-    "readyPods",
     "beyondEndpointLimit",
-    "services",
     "decision",
   ],
-  consults: ["announcements"],
+  consults: ["announcements", "services", "readyPods", "holdDownUntilMs"],
 } as const satisfies Inputs;
 type DeadPodsView = ViewOf<typeof inputs>;
+
+/** A Service as the tables have it. */
+interface Listed extends ServiceWithPods {
+  readonly isSteered: boolean;
+  /** The dead nodes on which it has Pods. */
+  readonly deadNodes: ReadonlySet<string>;
+}
 
 /** Declares the speaker's feature "dead-pods". core/speaker/part.ts explains parts and their inputs. */
 export const deadPodsPart = optionalPart({
   inputs,
-  provides: { deadPods: [], deadPodsError: undefined },
+  provides: { removedPods: [], deadPodsError: undefined },
   requests: ["kernel"],
   from: "joining",
-  pauseMs: 100,
   isEnabled: hasNetAdmin,
   requires: ["kernel"],
-  whenStopped: { kernel: deadPodTables([]) },
+  whenStopped: { kernel: new DeadPodTables().state(false) },
   create: () => new DeadPods(),
 });
 
 class DeadPods {
   kernel: KernelState | undefined;
-  /** Whether the part is turned off, or no node is dead. */
-  isIdle = true;
-  /** The Pods on dead nodes. `untilMs` is Infinity while Kubernetes lists them as ready. */
-  #dead: { service: string; slice: ReadyPods; untilMs: SteadyMs }[] = [];
-  /** The ports of each Service with dead Pods, and what they were computed from. */
-  #steered = new Map<string, { from: unknown; ports: readonly SteeredPorts[] }>();
-  /** The Services that wait for the first transaction, and when they go on if no transaction is under way. */
-  #deferred: ReadonlySet<string> = new Set();
-  #continueAt: SteadyMs = Infinity;
-  #rules: Parameters<typeof deadPodTables> | undefined;
-  /** The UDP flows whose conntrack entries were deleted, as `address pod`. */
-  #forgotten = new Set<string>();
-  /** The IP families whose rules the kernel has accepted, and those that are being tested now. */
-  #tested = new Set<Family>();
-  #testing = new Set<Family>();
-  #failure: { error: string; retryAt: SteadyMs } | undefined;
+  readonly #tables = new DeadPodTables();
+  readonly #listed = new Map<string, Listed>();
+  readonly #removed = new RemovedPods();
+  /** The Services that may have changed since the last update. */
+  readonly #changed = new Set<string>();
+  #updatedAt: SteadyMs = -Infinity;
+  #updateAt: SteadyMs = Infinity;
+  #isOn = false;
+  #beyondLimit: ReadonlySet<string> = new Set();
+  #error: string | undefined;
+  /** The UDP flows to dead Pods by the Service's address, and those among them whose conntrack entries are yet to be deleted. */
+  readonly #udpFlows = new Map<string, readonly FlowSelection[]>();
+  readonly #undeleted = new Set<FlowSelection>();
 
-  results(): Pick<ProvidedValues, "deadPods" | "deadPodsError"> {
-    return { deadPods: this.#dead, deadPodsError: this.#failure?.error };
+  readonly handles: Handlers<DeadPodsView> = {
+    // The elections do not notice a Pod's new address or port.
+    endpoints: ({ service }, view) => {
+      this.#changed.add(service);
+      if (this.kernel) this.#updateAt = this.#updatedAt + pauseAfterUpdate(view);
+    },
+  };
+
+  results(): Pick<ProvidedValues, "removedPods" | "deadPodsError"> {
+    return { removedPods: this.#removed.all, deadPodsError: this.#error };
   }
 
   nextDeadline(): SteadyMs {
-    const first = Math.min(this.#continueAt, this.#failure?.retryAt ?? Infinity);
-    return this.#dead.reduce((at, { untilMs }) => Math.min(at, untilMs), first);
+    return Math.min(this.#updateAt, this.#removed.nextDeadline());
   }
 
   *decide(view: DeadPodsView): Yields {
-    const { netAdmin, deadNodes, isHoldDownOver } = view;
+    const now = view.now.steadyMs;
+    const hasVerdict = view.takeChanged("deadNodes", "avoidedNodes");
+    this.#collectChanges(view, hasVerdict);
     // The previous speaker's rules stay until this one knows which nodes are dead.
     if (!this.kernel && !view.areDeadNodesKnown) return;
+    const dueAt = hasVerdict ? now : this.#updatedAt + pauseAfterUpdate(view);
+    if (this.#changed.size > 0 && now >= dueAt) this.#update(view);
+    this.#updateAt = this.#changed.size > 0 ? dueAt : Infinity;
+    this.kernel = this.#tables.state(view.isHoldDownOver);
     const { isPending, error } = kernelStatus(view, this.kernel);
-    const isOn = view.settings.netAdmin?.avoidsDeadNodes && !netAdmin?.ebpfProxy;
-    if (!isPending && this.#rules?.[0].length) {
-      this.#failure = error === undefined ? undefined : { error, retryAt: view.now.steadyMs + retestPauseMs };
-      this.#tested = this.#failure ? new Set() : this.#tested.union(this.#testing);
-    }
-    const untested = this.#untested(view);
-    this.isIdle = !isOn || deadNodes.size === 0;
-    this.#dead = this.isIdle ? [] : this.#findDead(view);
-    const ports = this.#steer(view, isPending);
-    const mayReturn = ports.length > 0 && !isHoldDownOver;
-    this.#testing = isOn && deadNodes.size === 0 ? untested : new Set();
-    ports.push(...[...this.#testing].flatMap(selfTestPorts));
-    if (!isEqual([ports, mayReturn], this.#rules)) {
-      this.#rules = [ports, mayReturn];
-      this.kernel = deadPodTables(ports, mayReturn);
-    } else if (!mayReturn && !isPending && error === undefined) yield* this.#deleteConntrackEntries(ports);
-    const canContinue = this.#deferred.size > 0 && !kernelStatus(view, this.kernel).isPending;
-    this.#continueAt = canContinue ? view.now.steadyMs : Infinity;
+    this.#error = error;
+    if (this.#undeleted.size === 0 || !view.isHoldDownOver || isPending || error !== undefined) return;
+    // UDP has no reset, so a flow would stay with its dead Pod for as long as it sends.
+    yield { do: "delete-flows", flows: [...this.#undeleted] };
+    this.#undeleted.clear();
   }
 
-  /** Returns the ports that need rules now. A Service that has rules is never deferred, because outdated ones do harm. */
-  #steer(view: DeadPodsView, isPending: boolean): SteeredPorts[] {
-    const services = new Map(this.#servicesWithDeadPods(view));
-    const before = this.#steered;
-    if (view.takeChanged("deadNodes")) {
-      const added = services.entries().filter(([key]) => !before.has(key));
-      const sizes = new Map(added.map(([key, service]) => [key, roughSize(service)]));
-      this.#deferred = beyondFairShare(sizes, firstStepSize);
-    } else if (!isPending) this.#deferred = new Set();
-    this.#steered = new Map();
-    for (const [key, service] of services) {
-      if (this.#deferred.has(key)) continue;
-      const known = before.get(key);
-      const from = [service, view.deadNodes];
-      const ports = isEqual(from, known?.from)
-        ? known?.ports
-        : view.skipped.attempt([key], () => steeredPorts(service, view.deadNodes));
-      if (ports) this.#steered.set(key, { from, ports });
-    }
-    return [...this.#steered.values()].flatMap(({ ports }) => ports);
+  #collectChanges(view: DeadPodsView, hasVerdict: boolean): void {
+    const { settings, netAdmin, beyondEndpointLimit, now } = view;
+    const isOn = settings.netAdmin?.avoidsDeadNodes === true && !netAdmin?.ebpfProxy;
+    const changes = [
+      changedServices(view, this.#listed.keys()),
+      hasVerdict || isOn !== this.#isOn ? this.#listed.keys() : [],
+      beyondEndpointLimit === this.#beyondLimit
+        ? []
+        : beyondEndpointLimit.symmetricDifference(this.#beyondLimit),
+      this.#removed.expire(now.steadyMs),
+    ];
+    for (const services of changes) for (const service of services) this.#changed.add(service);
+    this.#isOn = isOn;
+    this.#beyondLimit = beyondEndpointLimit;
   }
 
-  *#servicesWithDeadPods({
-    services,
-    readyPods,
-    announcements,
-    beyondEndpointLimit,
-  }: DeadPodsView): Generator<[string, ServiceWithPods]> {
-    for (const [key, dead] of Map.groupBy(this.#dead, ({ service }) => service)) {
-      const view = services.get(key)?.view;
-      if (!view || !canBeSteered(view) || beyondEndpointLimit.has(key)) continue;
-      const unlisted = dead.filter(({ untilMs }) => untilMs < Infinity).map(({ slice }) => slice);
-      const slices = [...(readyPods.get(key) ?? []), ...unlisted];
-      yield [key, { view, addresses: announcements.addressesOf(key), slices }];
+  #update(view: DeadPodsView): void {
+    const addresses = new Set<string>();
+    for (const key of this.#changed) {
+      const before = this.#listed.get(key);
+      const after = view.skipped.attempt([key], () => this.#list(key, before, view));
+      if (isSameService(before, after)) continue;
+      if (after) this.#listed.set(key, after);
+      else this.#listed.delete(key);
+      for (const each of [before, after]) for (const address of each?.addresses ?? []) addresses.add(address);
     }
-  }
-
-  /**
-   * Returns the IP families whose rules have yet to be tested. These rules are needed only in a fault, so they are
-   * installed once at the start, to reveal a missing kernel module early.
-   */
-  #untested({ config, phase, now }: DeadPodsView): Set<Family> {
-    if (this.#failure && now.steadyMs >= this.#failure.retryAt) this.#failure.retryAt = Infinity;
-    if (phase !== "running" || Number.isFinite(this.#failure?.retryAt)) return new Set();
-    return new Set(config.pools.flatMap(({ ranges }) => ranges.map(({ first }) => first.family))).difference(
-      this.#tested,
+    this.#changed.clear();
+    if (addresses.size === 0) return;
+    const byAddress = new Map(
+      addresses.values().map((address) => [address, this.#servicesOn(address, view)]),
     );
+    this.#tables.update(byAddress);
+    for (const [address, services] of byAddress) this.#noteUdpFlows(address, services);
+    this.#updatedAt = view.now.steadyMs;
   }
 
-  #findDead({
-    beyondEndpointLimit,
-    readyPods,
-    deadNodes,
-    announcements,
-    holdDownUntilMs,
-    isHoldDownOver,
-    now,
-  }: DeadPodsView) {
-    const keptUntilMs = Math.max(now.steadyMs + proxyLagMs, isHoldDownOver ? 0 : holdDownUntilMs + resetsMs);
-    const services = [...announcements.services()].filter((service) => !beyondEndpointLimit.has(service));
-    const listed = services.flatMap((service) =>
-      (readyPods.get(service) ?? [])
-        .flatMap((slice) => podsOn(deadNodes, slice))
-        .map((slice) => ({ service, slice, untilMs: Infinity })),
-    );
-    const byPods = Map.groupBy(listed, ({ service, slice }) => `${service} ${slice.pods}`);
-    const isListed = (service: string, slice: ReadyPods) =>
-      byPods.get(`${service} ${slice.pods}`)?.some((each) => isEqual(each.slice, slice));
-    const former = this.#dead
-      .filter(({ service, slice, untilMs }) => untilMs > now.steadyMs && !isListed(service, slice))
-      .flatMap(({ service, slice: before, untilMs }) =>
-        podsOn(deadNodes, before)
-          .filter((slice) => !isListed(service, slice))
-          .map((slice) => ({ service, slice, untilMs: untilMs < Infinity ? untilMs : keptUntilMs })),
-      );
-    return [...former, ...listed];
+  #list(key: string, before: Listed | undefined, view: DeadPodsView): Listed | undefined {
+    const service = view.services.get(key)?.view;
+    const addresses = view.announcements.addressesOf(key);
+    if (!service || addresses.length === 0) return undefined;
+    const isListed = this.#isOn && !view.beyondEndpointLimit.has(key);
+    const slices = (isListed && view.readyPods.get(key)) || noSlices;
+    const removed = this.#removed.update(key, before?.slices ?? noSlices, slices, view);
+    const hasPodOn = (node: string): boolean =>
+      [...slices, ...removed].some((slice) => podsOn(new Set([node]), slice).length > 0);
+    const deadNodes = new Set(view.deadNodes.values().filter(hasPodOn));
+    return {
+      view: service,
+      addresses,
+      slices,
+      removed,
+      deadNodes,
+      isSteered: isListed && canBeSteered(service),
+    };
   }
 
-  /**
-   * Deletes the conntrack entries of UDP flows to dead Pods. UDP has no reset, so a flow would stay there as long as it
-   * sends.
-   */
-  *#deleteConntrackEntries(ports: readonly SteeredPorts[]): Yields {
-    const all = new Map<string, FlowSelection>();
-    for (const { protocol, address: destination, dead } of ports) {
-      if (protocol !== "udp") continue;
-      for (const replySource of dead)
-        all.set(`${destination} ${replySource}`, { protocol, destination, replySource });
+  /** If two Services claim the same port, nothing shows which of them kube-proxy serves. The address is then left to it. */
+  #servicesOn(address: string, { announcements, skipped }: DeadPodsView): SteeredService[] {
+    const services = [...announcements.holdersOf(address)].sort().flatMap((key) => {
+      const listed = this.#listed.get(key);
+      if (!listed?.isSteered) return [];
+      return skipped.attempt([key], () => steeredService(listed, familyOf(address), listed.deadNodes)) ?? [];
+    });
+    const ports = services.flatMap(({ ports }) => ports.map(({ protocol, port }) => `${protocol} ${port}`));
+    return new Set(ports).size === ports.length ? services : [];
+  }
+
+  #noteUdpFlows(destination: string, services: readonly SteeredService[]): void {
+    const before = this.#udpFlows.get(destination) ?? [];
+    const groups = services.flatMap(({ groups }) => groups).filter(({ protocol }) => protocol === "udp");
+    const deadPods = new Set(groups.flatMap(({ dead }) => dead));
+    const flows = before.filter(({ replySource = "" }) => deadPods.delete(replySource));
+    for (const flow of before) if (!flows.includes(flow)) this.#undeleted.delete(flow);
+    for (const replySource of deadPods) {
+      const flow: FlowSelection = { protocol: "udp", destination, replySource };
+      flows.push(flow);
+      this.#undeleted.add(flow);
     }
-    const flows = [...all].flatMap(([key, flow]) => (this.#forgotten.has(key) ? [] : flow));
-    this.#forgotten = new Set(all.keys());
-    if (flows.length > 0) yield { do: "delete-flows", flows };
+    if (flows.length > 0) this.#udpFlows.set(destination, flows);
+    else this.#udpFlows.delete(destination);
   }
 }
 
-/** The size is estimated, because counting it exactly would itself delay the first transaction. */
-function roughSize({ view, addresses, slices }: ServiceWithPods): number {
-  return addresses.length * (view.ports.length + (view.sourceRanges?.length ?? 0)) + podCount(slices);
+const noSlices: readonly ReadyPods[] = [];
+
+function pauseAfterUpdate({ avoidedNodes, announcements }: DeadPodsView): number {
+  if (avoidedNodes.size > 0) return pauseMs.atLeast;
+  return Math.max(pauseMs.atLeast, pauseMs.perService * announcements.serviceCount);
+}
+
+/** The view and the slices are compared by identity, because they can be large. */
+function isSameService(a: Listed | undefined, b: Listed | undefined): boolean {
+  const smallFields = (listed: Listed | undefined): unknown =>
+    listed && [listed.addresses, listed.removed, listed.deadNodes, listed.isSteered];
+  return a?.view === b?.view && a?.slices === b?.slices && isEqual(smallFields(a), smallFields(b));
 }

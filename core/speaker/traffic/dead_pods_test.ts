@@ -4,7 +4,15 @@ import { encodeSpeakerFacts } from "#core/cluster/mod.ts";
 import { parseConfig } from "#core/config/mod.ts";
 import { annotated, none, pools } from "#core/config/testing/mod.ts";
 import { view } from "#core/ipam/testing/mod.ts";
-import { difference, nftScript, noTable } from "#core/kernel/mod.ts";
+import {
+  difference,
+  elementChanges,
+  elementsOf,
+  nftScript,
+  noTable,
+  parseClassId,
+} from "#core/kernel/mod.ts";
+import { deadNodeTimeoutMs, nodeNumber } from "#core/traffic/mod.ts";
 import { netAdmin, testSpeaker } from "../testing/mod.ts";
 import { bypassedAfterMs } from "./bypass.ts";
 
@@ -38,13 +46,18 @@ class Node1 {
   probes = 0;
   forgotten = [];
   wanted;
-  /** The number of steered ports in each ruleset that the kernel got. */
-  steps = [];
-  /** A word of the rules that its kernel refuses. */
-  lacks;
+  /** The transactions that the kernel got for these tables. */
+  transactions = [];
+  /** When the kernel's set of dead nodes loses each node. */
+  avoidedUntil = new Map<string, number>();
   readonly speaker;
 
-  constructor(first = [], settings = {}) {
+  /** `lacks` is a word of the rules that its kernel refuses. */
+  constructor(
+    first = [],
+    settings = {},
+    public lacks = undefined,
+  ) {
     this.speaker = testSpeaker({ netAdmin, hasDataPlane: true, ...settings });
     const facts = encodeSpeakerFacts({ interfaces: [], stableSince: 1, flaps: 0, isAnswering: true });
     this.play(
@@ -61,8 +74,11 @@ class Node1 {
   }
 
   play(...events): this {
-    for (const event of events)
+    for (const event of events) {
+      // The worker thread acts on the ring's verdict before it reports it.
+      if (event.type === "member" && event.state !== "left") this.#avoid(event.node, event.state === "dead");
       for (const action of this.speaker.apply(event, this.now)) {
+        if (action.do === "avoid-node") this.#avoid(action.node, action.isAvoided);
         if (action.do === "delete-flows") this.forgotten.push(...action.flows);
         if (action.do === "ask-node") this.probes++;
         for (const target of action.do === "ask-node" ? action.targets : []) {
@@ -71,8 +87,8 @@ class Node1 {
             events.push({ type: "node-answered", node: action.node, target });
         }
         if (action.do !== "set-kernel") continue;
+        this.transactions.push(...difference(this.wanted ?? {}, action.wanted["dead-pods"] ?? {}));
         this.wanted = action.wanted["dead-pods"];
-        this.steps.push(this.table?.sets.get("steered")?.elements.size ?? 0);
         const found = Object.fromEntries(
           action.reads.filter((area) => area.startsWith("ip")).map((area) => [area, noTable]),
         );
@@ -81,7 +97,12 @@ class Node1 {
         events.push({ type: "kernel", revision: action.revision, parts, lacking: [] });
         if (Object.keys(found).length > 0) events.push({ type: "kernel-found", found });
       }
+    }
     return this;
+  }
+
+  #avoid(node: string, isAvoided: boolean): void {
+    this.avoidedUntil.set(node, isAvoided ? this.nowMs + deadNodeTimeoutMs : 0);
   }
 
   /** Ticks only when the speaker asks for it. */
@@ -112,9 +133,40 @@ class Node1 {
     return this.wanted?.tables.get("ip metallb_dead_pods");
   }
 
+  elements(set: string) {
+    return elementsOf(this.table?.sets.get(set) ?? {}) ?? new Map();
+  }
+
+  get avoided(): string[] {
+    return [...this.avoidedUntil].flatMap(([node, untilMs]) => (untilMs > this.nowMs ? node : []));
+  }
+
+  /** The Pods to which the rules send the requests for the Service `web`. There are none if kube-proxy chooses. */
   get living(): string[] {
-    const maps = [...this.table.sets].filter(([name]) => name.startsWith("living_"));
-    return maps.flatMap(([, { elements }]) => Array.from(elements.values(), ({ value }) => value));
+    const slots = [...this.elements("slots")].filter(([key]) => key.startsWith("10.0.0.1 . tcp"));
+    const avoided = this.avoided.map(nodeNumber);
+    const working = slots.filter(([, { value }]) => !avoided.includes(parseClassId(value) % 2 ** 20));
+    const pods = working.flatMap(([, { value }]) => {
+      const pod = this.elements("pods").get(`10.0.0.1 . ${value}`);
+      const port =
+        this.elements("other_ports").get(`10.0.0.1 . tcp . 80 . ${value}`) ??
+        this.elements("target_ports").get("10.0.0.1 . tcp . 80");
+      return pod ? `${pod.value} . ${port.value}` : [];
+    });
+    return working.length < slots.length ? pods.sort() : [];
+  }
+
+  /** The Pods whose connections are dropped or reset. */
+  get dead(): string[] {
+    return [...this.elements("dead_pods").keys()];
+  }
+
+  /** Returns how many elements the kernel was given since the last call, and fails if that needed a run of `nft`. */
+  takeElementCount(): number {
+    const changes = this.transactions.splice(0).flatMap((each) => elementChanges(each, this.nowMs));
+    expect(changes).not.toContain(undefined);
+    return changes.filter(({ set }) => !["lease", "stuck"].includes(set)).flatMap(({ elements }) => elements)
+      .length;
   }
 
   get isNodeDead() {
@@ -124,31 +176,53 @@ class Node1 {
 
 const others = ["10.244.1.5 . 8080", "10.244.2.5 . 8080"];
 
+const deadPod = ["10.0.0.1 . 10.244.3.5"];
+
 test("with the ring's verdict, requests go to the other Pods, until the speaker is back", () => {
   const node = new Node1().wait(500);
-  expect([node.table, node.asked.size]).toEqual([noTable, 0]);
-  expect([node.lose().living, node.isNodeDead]).toEqual([others, true]);
-  expect([...node.table.sets.get("dead_pods").elements.keys()]).toEqual(["10.0.0.1 . 10.244.3.5"]);
-  expect([node.play(member("node3", "alive")).wait(0).table, node.isNodeDead]).toEqual([noTable, undefined]);
+  expect([node.living, node.dead, node.asked.size]).toEqual([[], [], 0]);
+  expect([node.lose().living, node.dead, node.isNodeDead]).toEqual([others, deadPod, true]);
+  node.play(member("node3", "alive")).wait(0);
+  expect([node.living, node.dead, node.isNodeDead]).toEqual([[], [], undefined]);
+});
+
+test("a node's death, the removal of its Pod and its return never start nft", () => {
+  const node = new Node1().wait(500);
+  node.transactions = [];
+  expect(node.lose().wait(1_000).takeElementCount()).toBe(1);
+  node.play(endpoints(slice(["node1", "node2"]))).wait(60_000);
+  node.play(member("node3", "alive"), endpoints(slice(names))).wait(5_000);
+  expect(node.takeElementCount()).toBeWithin(1, 20);
 });
 
 test("a suspect without a verdict is probed once a second, and is dead as soon as the verdict comes", () => {
   const node = new Node1().wait(500).play({ type: "suspects", nodes: ["node3"] });
   expect(node.wait(60_000).probes).toBeWithin(60, 75);
-  expect(node.play(member("node3", "dead")).wait(0).living).toEqual(others);
+  expect(node.play(member("node3", "dead")).wait(0).dead).toEqual(deadPod);
 });
 
-test("a speaker that does not watch the node needs 150 ms more", () => {
+test("a speaker that does not watch the node avoids it at once, and needs 150 ms to call it dead", () => {
   const node = new Node1().wait(500).play(member("node3", "dead"));
-  expect([node.wait(149).living, node.wait(1).living]).toEqual([[], others]);
+  expect([node.living, node.wait(149).dead, node.wait(1).dead]).toEqual([others, [], deadPod]);
 });
 
-test.each([7946, 10_250, 8080])("a node is not dead while port %d answers", (port) => {
-  const node = new Node1();
-  node.open = [port];
-  for (node.lose(); node.nowMs < 20_000; node.wait(50))
-    expect([node.table, node.isNodeDead]).toEqual([noTable, undefined]);
-  expect(node.asked.size).toBe(port === 7946 ? 1 : 3);
+test.each([7946, 10_250, 8080])(
+  "a node is not dead while port %d answers, and is avoided only until then",
+  (port) => {
+    const node = new Node1();
+    node.open = [port];
+    expect(node.lose().wait(300).avoided).toEqual([]);
+    for (; node.nowMs < 20_000; node.wait(50))
+      expect([node.living, node.dead, node.isNodeDead]).toEqual([[], [], undefined]);
+    expect(node.asked.size).toBe(port === 7946 ? 1 : 3);
+  },
+);
+
+test("a node that stays dead is avoided while it has Pods, and the rules are at rest afterwards", () => {
+  const node = new Node1().lose();
+  expect(node.wait(600_000).living).toEqual(others);
+  node.play(endpoints(slice(["node1", "node2"])));
+  expect([node.wait(50_000).avoided, node.isNodeDead]).toEqual([[], true]);
 });
 
 test("a node that loses power after its speaker's goodbye is dead within a second", () => {
@@ -161,7 +235,7 @@ test("a node that loses power after its speaker's goodbye is dead within a secon
 test("a pause of this speaker is no evidence", () => {
   const node = new Node1().wait(500).play(member("node3", "dead")).wait(0);
   node.nowMs += 5_000;
-  expect(node.wait(0).living).toEqual([]);
+  expect(node.wait(0).dead).toEqual([]);
 });
 
 test("a node that boots counts as dead until a Pod answers", () => {
@@ -176,7 +250,7 @@ test("a node that boots counts as dead until the proxy has forgotten its old Pod
   const node = new Node1().lose();
   node.open = [7946];
   node.wait(20_000).play(endpoints(slice(["node1", "node2"])));
-  expect([node.wait(14_900).living, node.wait(1_200).isNodeDead]).toEqual([others, undefined]);
+  expect([node.wait(14_900).living, node.wait(2_200).isNodeDead]).toEqual([others, undefined]);
 });
 
 test("a speaker that starts leaves its predecessor's rules until it knows as much", () => {
@@ -189,13 +263,25 @@ test("the rules outlast Kubernetes' own verdict by the proxy's lag, and follow t
     .lose()
     .wait(50_000)
     .play(endpoints(slice(["node1"])));
-  expect([node.wait(14_900).living, node.wait(200).table]).toEqual([[others[0]], noTable]);
+  expect([node.wait(14_900).living, node.wait(1_100).living]).toEqual([[others[0]], []]);
 });
 
 test("the rules of a Pod that is marked at once stay until its connections are reset", () => {
   const node = new Node1([], { netAdmin: { ...netAdmin, resetDelayMs: 20_000 } });
   node.lose().play(endpoints(slice(["node1"])));
-  expect([node.wait(29_000).living, node.wait(2_000).table]).toEqual([[others[0]], noTable]);
+  expect([node.wait(29_000).living, node.wait(2_000).living]).toEqual([[others[0]], []]);
+});
+
+test("a Pod that is set NotReady before this speaker's own verdict is remembered too", () => {
+  const node = new Node1().wait(500).play(member("node3", "dead"), endpoints(slice(["node1"])));
+  expect([node.wait(5_000).living, node.dead]).toEqual([[others[0]], deadPod]);
+});
+
+test("an address on which two Services claim the same port is left to kube-proxy", () => {
+  const twin = [service({ name: "twin" }), endpoints(slice(names))];
+  const node = new Node1(twin.map((event) => ({ ...event, service: "default/twin" }))).lose();
+  expect(node.living).toEqual([]);
+  expect(node.play({ type: "service", service: "default/twin" }).wait(1_000).living).toEqual(others);
 });
 
 test("a named port has the number of each slice", () => {
@@ -219,8 +305,7 @@ test("UDP flows choose again, once, when the node has not returned in time", () 
 });
 
 describe("open connections to the dead node's Pods", () => {
-  const areKept = ({ table }) =>
-    table.chains.get("to_dead_pod").rules.includes("ct status seen-reply accept");
+  const areKept = (node) => node.elements("resetting").size === 0;
 
   test("are kept for the time of --reset-delay", () => {
     const node = new Node1().lose();
@@ -236,7 +321,7 @@ describe("open connections to the dead node's Pods", () => {
   });
 });
 
-describe("there is no rule", () => {
+describe("kube-proxy keeps choosing", () => {
   test.each([
     ["if no other Pod is ready", [endpoints(slice(["node3"]))]],
     ["if the node has no Pod", [endpoints(slice(["node1", "node2"]))]],
@@ -248,7 +333,8 @@ describe("there is no rule", () => {
     ],
     ["for an address that is none", [endpoints({ ...slice(names), pods: "10.244.3.5 node3,};flush node1" })]],
   ])("%s", (_, events) => {
-    expect(new Node1(events).lose().table).toBe(noTable);
+    const { living, dead } = new Node1(events).lose();
+    expect([living, dead]).toEqual([[], []]);
   });
 
   test("with a proxy that bypasses nftables", () => {
@@ -301,13 +387,16 @@ describe("a large Service", () => {
     return events.map((event) => ({ ...event, service: "default/media" }));
   }
 
-  /** Counts how often a death makes the speaker read a port or an EndpointSlice, and how long its script for `nft` is. */
+  /** Counts how often the speaker reads a port or an EndpointSlice of a new Service, and how long its rules are. */
   function workFor(size) {
-    const node = new Node1(media(size)).wait(500);
     reads.count = 0;
-    const [{ table, changes }] = difference({}, node.lose().wait(10_000).wanted);
-    expect(node.table.sets.get("choices").elements.size).toBe(1 + size.ports);
-    return { reads: reads.count, bytes: nftScript(table, changes, 0).length };
+    const node = new Node1(media(size)).wait(2_000);
+    const steps = difference({}, node.wanted);
+    expect(node.elements("groups").size).toBe(1 + size.ports);
+    return {
+      reads: reads.count,
+      bytes: steps.map(({ table, changes }) => nftScript(table, changes, 0)).join().length,
+    };
   }
 
   test("costs at most ten times as much with ten times the ports, Pods and source ranges together", () => {
@@ -317,10 +406,14 @@ describe("a large Service", () => {
     expect(large.bytes).toBeLessThan(10 * usual.bytes);
   });
 
-  test("gets its rules after those of a small Service are in the kernel", () => {
-    const node = new Node1(media({ ports: 1_000 })).wait(500);
-    node.steps = [];
-    expect([...new Set(node.lose().steps.filter(Boolean))]).toEqual([1, 1_001]);
+  test("gives the kernel a few elements when a Pod comes or goes, and at most once a second", () => {
+    const [view, pods] = media({ pods: 3_000 });
+    const node = new Node1([view, pods]).wait(5_000);
+    node.transactions = [];
+    const last = pods.pods.at(-1);
+    for (const gone of [0, 1, 2, 3, 4]) node.play({ ...pods, pods: pods.pods.with(gone, last) }).wait(100);
+    expect([node.transactions.length, node.wait(1_000).transactions.length]).toEqual([1, 2]);
+    expect(node.takeElementCount()).toBeWithin(1, 50);
   });
 
   test.each([
@@ -335,15 +428,11 @@ describe("a large Service", () => {
       undefined,
     ]);
     reads.count = 0;
-    expect([node.lose().steps.at(-1), node.living]).toEqual([1, others]);
+    expect([node.lose().elements("groups").size, node.living]).toEqual([1, others]);
     // The search for a TCP port to probe reads each port once.
     expect(reads.count).toBeLessThanOrEqual(large.ports ?? 100);
-    expect(
-      node
-        .play(...media({}))
-        .wait(500)
-        .steps.at(-1),
-    ).toBe(101);
+    node.play(...media({})).wait(1_000);
+    expect(node.elements("groups").size).toBe(101);
   });
 
   test("keeps its rules beside a namespace whose Services exceed the total", () => {
@@ -361,23 +450,13 @@ describe("a large Service", () => {
     });
     const node = new Node1([...crowd.flat(), ...media({ ports: 1_000 })]).lose();
     const skipped = node.speaker.state().oversizedServices.map(({ service }) => service);
-    expect([skipped, node.steps.at(-1)]).toEqual([range(10, (at) => `crowd/s${20 + at}`), 5_001]);
-  });
-
-  test("gets its rules at once if no other Service needs any", () => {
-    const node = new Node1([endpoints(slice(["node1"])), ...media({ ports: 1_000 })]);
-    expect(node.lose().steps.at(-1)).toBe(1_000);
+    expect([skipped, node.elements("groups").size]).toEqual([range(10, (at) => `crowd/s${20 + at}`), 5_001]);
   });
 });
 
-test.each(["numgen", "jhash", "masquerade"])(
-  "a kernel without %s is found at the start, and so is its repair",
-  (lacks) => {
-    const node = Object.assign(new Node1(), { lacks }).wait(10_000);
-    expect(node.speaker.state().netAdmin).toMatchObject({ deadPodsError: "no module", problem: undefined });
-    expect(node.table).toBe(noTable);
-    node.lacks = undefined;
-    expect(node.wait(60_000).speaker.state().netAdmin.deadPodsError).toBeUndefined();
-    expect(node.table).toBe(noTable);
-  },
-);
+test("a kernel that refuses the rules is reported before any node dies, and so is its repair", () => {
+  const node = new Node1([], {}, "numgen").wait(10_000);
+  expect(node.speaker.state().netAdmin).toMatchObject({ deadPodsError: "no module", problem: undefined });
+  node.lacks = undefined;
+  expect(node.wait(30_000).speaker.state().netAdmin.deadPodsError).toBeUndefined();
+});

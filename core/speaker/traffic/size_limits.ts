@@ -1,6 +1,6 @@
 /*
  * The part "size-limits" of the speaker. Some features list each port, Pod or source range of a Service in nftables. That
- * takes CPU time, and `nft` needs memory for each element. This part names the Services that those features must skip.
+ * takes CPU time, and memory for each element. This part names the Services that those features must skip.
  *
  * The result depends only on the cluster's objects. All speakers therefore skip the same Services, and users learn of it
  * before a node fails. docs/limits.md states the sizes.

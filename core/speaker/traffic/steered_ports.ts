@@ -4,7 +4,7 @@
  */
 import type { ReadyPods, ServiceView } from "#core/ipam/mod.ts";
 import { type Family, mergeRanges, parsePrefix, prefixToRange } from "#core/net/mod.ts";
-import { familyOf, type SteeredPorts } from "#core/traffic/mod.ts";
+import { familyOf, type SteeredPod, type SteeredPorts, type SteeredService } from "#core/traffic/mod.ts";
 import { podCount, podsIn } from "../members/pods.ts";
 
 /** kubernetes.io "Well-Known Labels": kube-proxy leaves such a Service alone. */
@@ -20,12 +20,15 @@ export interface ServiceWithPods {
   readonly view: ServiceView;
   readonly addresses: readonly string[];
   readonly slices: readonly ReadyPods[];
+  /** The Pods that are no longer ready, but that kube-proxy may still choose. */
+  readonly removed?: readonly ReadyPods[];
 }
 
 /** The ports of one protocol that the same EndpointSlices serve. Most Services have one group for each protocol. */
 interface PortGroup {
   readonly protocol: SteeredPorts["protocol"];
   readonly ports: number[];
+  /** A named target port may have another number in some Pods. The backends with the most Pods come first. */
   readonly backends: { readonly slices: readonly ReadyPods[]; readonly targetPorts: number[] }[];
 }
 
@@ -34,33 +37,44 @@ export function canBeSteered({ externalTrafficPolicy, labels }: ServiceView): bo
   return externalTrafficPolicy !== "Local" && !(otherProxyLabel in labels);
 }
 
-/** Returns the ports with both living and dead Pods. */
-export function steeredPorts(
-  { view, addresses, slices }: ServiceWithPods,
+/** Returns what the rules need to know of the Service on an address of that family. */
+export function steeredService(
+  { view, slices, removed = [] }: ServiceWithPods,
+  family: Family,
   deadNodes: ReadonlySet<string>,
-): SteeredPorts[] {
+): SteeredService {
   const ranges = view.sourceRanges?.flatMap((text) => parsePrefix(text.trim()) ?? []).map(prefixToRange);
-  const isSticky = view.hasSessionAffinity === true;
-  return addresses.flatMap((address) => {
-    const family = familyOf(address);
-    const sources = ranges && mergeRanges(ranges.filter(({ first }) => first.family === family));
-    return portGroups(view, slices, family).flatMap(({ protocol, ports, backends }) => {
-      const { living, dead } = splitPods(backends, family, deadNodes);
-      if (living.length === 0 || dead.length === 0) return [];
-      return { address, protocol, ports, living, dead, isSticky, sources };
-    });
-  });
+  return {
+    ports: view.ports.flatMap(({ protocol: written, port }) => {
+      const protocol = protocols[written];
+      return protocol ? { protocol, port } : [];
+    }),
+    isSticky: view.hasSessionAffinity === true,
+    sources: ranges && mergeRanges(ranges.filter(({ first }) => first.family === family)),
+    groups: portGroups(view, [...slices, ...removed], family).flatMap(({ protocol, ports, backends }) => {
+      const pods = podsOf(backends, family, new Set(removed));
+      // With all Pods on one node, there is never another one to choose.
+      if (pods.every(({ node }) => node === pods[0]?.node)) return [];
+      const hasLivingPod = pods.some(({ node, isRemoved }) => !isRemoved && !deadNodes.has(node));
+      const dead = pods
+        .filter(({ node }) => hasLivingPod && deadNodes.has(node))
+        .map(({ address }) => address);
+      return { protocol, ports, targetPorts: backends[0]?.targetPorts ?? [], pods, dead };
+    }),
+  };
 }
 
-/** Counts the ports, Pods and source ranges that the Service's rules would list after a node's death. */
+/** Counts the ports, Pods and source ranges that the Service's rules list. */
 export function steeredSize({ view, addresses, slices }: ServiceWithPods): number {
   const podCounts = new Map<readonly ReadyPods[], number>();
   let size = 0;
   for (const [family, { length: addressCount }] of Map.groupBy(addresses, familyOf))
     for (const { ports, backends } of portGroups(view, slices, family)) {
-      size += addressCount * (view.sourceRanges?.length ?? 0);
-      for (const each of backends)
-        size += addressCount * (ports.length + podCounts.getOrInsertComputed(each.slices, podCount));
+      size += addressCount * (ports.length + (view.sourceRanges?.length ?? 0));
+      for (const { slices, targetPorts } of backends) {
+        const otherPorts = targetPorts.filter((port, at) => port !== backends[0]?.targetPorts[at]);
+        size += addressCount * (1 + otherPorts.length) * podCounts.getOrInsertComputed(slices, podCount);
+      }
     }
   return size;
 }
@@ -71,7 +85,7 @@ function portGroups(view: ServiceView, slices: readonly ReadyPods[], family: Fam
   const texts = new Map<ReadyPods["ports"], string>();
   const textOf = ({ ports }: ReadyPods): string =>
     texts.getOrInsertComputed(ports, () => JSON.stringify(ports));
-  const withSamePorts = [...Map.groupBy(ofFamily, textOf).values()];
+  const withSamePorts = [...Map.groupBy(ofFamily, textOf).values()].sort((a, b) => podCount(b) - podCount(a));
   const targetsByPort = new Map<string, { index: number; slices: ReadyPods[]; port: number }[]>();
   for (const [index, same] of withSamePorts.entries())
     for (const { name, protocol, port } of same[0]?.ports ?? [])
@@ -94,24 +108,19 @@ function portGroups(view: ServiceView, slices: readonly ReadyPods[], family: Fam
 }
 
 /** A Pod counts once, although it is in two EndpointSlices while it moves between them. */
-function splitPods(
+function podsOf(
   backends: PortGroup["backends"],
   family: Family,
-  deadNodes: ReadonlySet<string>,
-): Pick<SteeredPorts, "living" | "dead"> {
-  const dead = new Set<string>();
-  const seen = new Set<string>();
-  const living = backends.flatMap(({ slices, targetPorts }) => {
-    const pods: string[] = [];
-    for (const { address, node } of slices.flatMap(podsIn)) {
-      if (familyOf(address) !== family) continue;
-      if (deadNodes.has(node)) dead.add(address);
-      else if (!seen.has(address)) {
-        seen.add(address);
-        pods.push(address);
-      }
+  removed: ReadonlySet<ReadyPods>,
+): SteeredPod[] {
+  const pods = new Map<string, SteeredPod>();
+  for (const [at, { slices, targetPorts }] of backends.entries())
+    for (const slice of slices) {
+      const isRemoved = removed.has(slice);
+      const ownPorts = at > 0 && !isRemoved ? targetPorts : undefined;
+      for (const { address, node } of podsIn(slice))
+        if (familyOf(address) === family && (pods.get(address)?.isRemoved ?? true))
+          pods.set(address, { address, node, targetPorts: ownPorts, isRemoved });
     }
-    return pods.length > 0 ? { pods, targetPorts } : [];
-  });
-  return { living, dead: [...dead] };
+  return [...pods.values()];
 }

@@ -1,6 +1,6 @@
 import { deserialize, serialize } from "node:v8";
 import { type KernelState, withLease } from "#core/kernel/mod.ts";
-import { clientsOf, withClients } from "#core/traffic/mod.ts";
+import { clientsOf, deadNodeSignals, nodeNumber, withClients } from "#core/traffic/mod.ts";
 import { LineProcess } from "../../support/line_process.ts";
 
 /** The speaker's own driver, in a process in that namespace. */
@@ -40,6 +40,11 @@ export class KernelDriver {
     for (const [part, state] of Object.entries(parts))
       this.wanted[part] = withLease(withClients(state, clients), leaseEndsAt);
     return this.state({ order: serialize({ wanted: this.wanted, reads }).toString("base64") });
+  }
+
+  /** Adds a node to the set of dead nodes, or removes it, as the speaker's worker thread does. */
+  async avoid(node: string, verb: "add" | "delete" = "add"): Promise<void> {
+    await this.state({ signal: deadNodeSignals[verb] + nodeNumber(node) });
   }
 
   /** The last result, what was found, the repairs, and the calls of `nft` and `ip`. */

@@ -228,11 +228,11 @@ export const withoutFailover: readonly Edit[] = [
   { file: "speaker/data_plane/worker.ts", find: "layer2.lost(", replace: "void (" },
 ];
 
-/** The rules that should avoid a dead node's Pods avoid all others instead. Safe mode has no such rules. */
+/** The rules that should avoid a dead node's Pods avoid those of another node instead. Safe mode has no such rules. */
 export const harmfulRemedy: readonly Edit[] = [
   {
-    file: "core/speaker/traffic/dead_pods.ts",
-    find: "steeredPorts(service, view.deadNodes)",
-    replace: "steeredPorts(service, { has: (node) => !view.deadNodes.has(node) })",
+    file: "core/traffic/dead_pod_tables.ts",
+    find: "const node = nodeNumber(name);",
+    replace: "const node = nodeNumber(name.replace(/\\d+$/, (number) => (number % 3) + 1));",
   },
 ];

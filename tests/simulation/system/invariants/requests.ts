@@ -1,3 +1,6 @@
+import { formatClassId, parseClassId } from "#core/kernel/mod.ts";
+import { nodeNumber } from "#core/traffic/mod.ts";
+import { isAvoided } from "../os/kernel.ts";
 import type { Host } from "../os/lan.ts";
 import type { Client } from "../world/client.ts";
 import type { World } from "../world/world.ts";
@@ -8,25 +11,32 @@ const everyMs = 50;
 const answeredAfterMs = 1_000 + 310;
 /** A node that boots counts as dead until its speaker is back. */
 const rulesEndMs = 5_000;
+/** The rules avoid a node whose speaker alone is gone until the node has answered a TCP probe. */
+const unconfirmedMs = 500;
+const table = "metallb_dead_pods";
 
 /**
  * docs/dead_nodes.md: a second after a node has lost power, every request reaches a Pod that runs, although the
- * EndpointSlices never change. While no node is missing, no node has a rule for that. Returns the function that ends the watch.
+ * EndpointSlices never change. While no node is missing, no node avoids another for long. Returns the function that ends the watch.
  */
 export function watchRequests(world: World, addresses: Addresses, client: Client): () => void {
   const { scheduler, nodes, operator, lan, routers } = world;
   let poweredAtMs = scheduler.nowMs;
   let missedAtMs = -Infinity;
+  const avoidedNobodyAtMs = new Map<Host, number>();
 
   const timer = setInterval(() => {
     const dead = nodes.filter(({ hasPower }) => !hasPower).map(({ name }) => name);
     const { nowMs } = scheduler;
     if (dead.length === 0) poweredAtMs = nowMs;
     if (!nodes.every((node) => lan.reaches(routers[0].host, node))) missedAtMs = nowMs;
-    if (!world.disturbances.isCalm(["rules"])) return;
-    for (const { name, tables } of nowMs > missedAtMs + rulesEndMs ? nodes : [])
-      if (avoidsPods(tables.list("ip metallb_dead_pods", performance.now())))
-        scheduler.fail("requests-answered", `${name} avoids Pods, although no node is dead`);
+    const isCalm = world.disturbances.isCalm(["rules"]);
+    for (const node of nodes)
+      if (!isCalm || nowMs <= missedAtMs + rulesEndMs || !avoidsAny(node, nodes))
+        avoidedNobodyAtMs.set(node, nowMs);
+      else if (nowMs > avoidedNobodyAtMs.get(node) + unconfirmedMs)
+        scheduler.fail("requests-answered", `${node.name} avoids Pods, although no node is dead`);
+    if (!isCalm) return;
     for (const [service, [address]] of nowMs > poweredAtMs + answeredAfterMs ? addresses.held : []) {
       const { isLocal, pool } = operator.wanted.service.get(service);
       if (isLocal || operator.wanted.endpoints.get(service).nodes.every((node) => dead.includes(node)))
@@ -45,11 +55,8 @@ export function watchRequests(world: World, addresses: Addresses, client: Client
   return () => clearInterval(timer);
 }
 
-/** A speaker that starts tries these rules once, with an address that no host has. */
-function avoidsPods({ chains, sets }): boolean {
-  const steered = [...(sets.get("steered")?.elements?.keys() ?? [])];
-  const isTrial = steered.length > 0 && steered.every((key) => key.startsWith("192.0.0.8 "));
-  return chains.size > 0 && !isTrial;
+function avoidsAny(host: Host, nodes: readonly Host[]): boolean {
+  return nodes.some(({ name }) => isAvoided(host, "0.0.0.0", table, formatClassId(nodeNumber(name))));
 }
 
 /** The nodes of the Pods that a request may get at that node. */
@@ -60,14 +67,19 @@ export function podChoices({ operator }: World, host: Host, service: string, add
 
 /** The listed Pods to which the speaker's rules send requests. The result is undefined if the rules leave the choice to kube-proxy. */
 export function livingPods<Pod>(
-  { tables, tableTime }: Host,
+  host: Host,
   address: string,
   port: number,
   listed: readonly Pod[],
 ): Pod[] | undefined {
-  const front = `${address} . tcp . ${port}`;
-  const lookUp = (set: string, key: string) => tables.lookUp("ip metallb_dead_pods", set, key, tableTime);
-  if (!lookUp("lease", "0") || !lookUp("choices", front)) return undefined;
-  const pods = listed.flatMap((_, at) => lookUp(`living_${at}`, front)?.value ?? []);
-  return pods.map((pod) => listed[Number(/(\d+) \./.exec(pod)[1]) - 1]);
+  const lookUp = (set: string, key: string) =>
+    host.tables.lookUp(`ip ${table}`, set, `${address} . ${key}`, host.tableTime)?.value;
+  const group = parseClassId(lookUp("groups", `tcp . ${port}`) ?? "0:0");
+  const slots = Array.from({ length: (group & 0xffff) + 1 }, (_, at) =>
+    lookUp("slots", `tcp . ${formatClassId(group - at)}`),
+  ).reverse();
+  const working = slots.filter((pod) => !isAvoided(host, address, table, pod));
+  const pods = working.flatMap((pod) => (pod && lookUp("pods", pod)) ?? []);
+  if (working.length === slots.length || pods.length === 0) return undefined;
+  return pods.map((pod) => listed[Number(/\d+$/.exec(pod)[0]) - 1]);
 }

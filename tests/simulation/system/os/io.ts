@@ -3,7 +3,13 @@ import { constants } from "node:os";
 import { decodeTunnelled } from "#core/delivery/mod.ts";
 import type { LinkEvent } from "#core/l2/mod.ts";
 import { formatAddress, macToBytes } from "#core/net/mod.ts";
-import { resetHoldMaxMs, resetSignals } from "#core/traffic/mod.ts";
+import {
+  anyNode,
+  deadNodeSignals,
+  deadNodeTimeoutMs,
+  resetHoldMaxMs,
+  resetSignals,
+} from "#core/traffic/mod.ts";
 import * as real from "#io/mod.ts";
 import { isOnlyOfSimulatedBugs } from "../bugs/injector.ts";
 import type { Card } from "./card.ts";
@@ -24,8 +30,15 @@ export const hasIndex: typeof real.hasIndex = (name, index) => cardNamed(name)?.
 export const muteSocket: typeof real.muteSocket = () => {};
 export const allowSharedPort: typeof real.allowSharedPort = () => {};
 export const signalToRules: typeof real.signalToRules = (priority) => {
-  const isHold = priority === resetSignals.hold;
-  currentProcess().host.holdsResetsUntilMs = isHold ? performance.now() + resetHoldMaxMs : 0;
+  const { host } = currentProcess();
+  const number = priority % 2 ** 20;
+  if (priority === resetSignals.hold) host.holdsResetsUntilMs = performance.now() + resetHoldMaxMs;
+  else if (priority === resetSignals.release) host.holdsResetsUntilMs = 0;
+  else if (priority - number === deadNodeSignals.delete)
+    host.tables.updateByPacket("dead_nodes", `${number}`);
+  else
+    for (const key of [number, anyNode])
+      host.tables.updateByPacket("dead_nodes", `${key}`, host.tableTime + deadNodeTimeoutMs);
 };
 export const lowerOtherThreads = (): void => {};
 export const preferShortSlices = (): void => {};

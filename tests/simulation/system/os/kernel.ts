@@ -1,6 +1,7 @@
 import type { RoutingChange } from "#core/kernel/difference.ts";
-import { elementChanges, noRouting } from "#core/kernel/mod.ts";
+import { elementChanges, noRouting, parseClassId } from "#core/kernel/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
+import { anyNode } from "#core/traffic/mod.ts";
 import type { Kernel } from "../../../../speaker/kernel/mod.ts";
 import type { Host } from "./lan.ts";
 import { currentProcess } from "./process.ts";
@@ -114,6 +115,12 @@ function leased(host: Host, address: string) {
   };
 }
 
+/** Whether the table's set of dead nodes has the node whose number is in the low bits of that packet priority. */
+export function isAvoided(host: Host, address: string, table: string, priority: string | undefined): boolean {
+  const has = (number: number) => leased(host, address)(table, "dead_nodes", `${number}`) !== undefined;
+  return priority !== undefined && has(anyNode) && has(parseClassId(priority) % 2 ** 20);
+}
+
 /** Whether the node drops a reset that it first had to send at that time. */
 export function delaysReset(host: Host, address: string, firstAtMs: number): boolean {
   const set = performance.now() < Math.max(firstAtMs + 1_000, host.holdsResetsUntilMs) ? "lease" : "settling";
@@ -147,6 +154,8 @@ function byBucketOrMove(host: Host, { address, port, bucket, isSyn, ttl }: Segme
         (map) => lookUp("metallb_buckets", `${chain}_${map}`, `${bucket}`)?.value,
       )
     : ["announcers", "announcers", "gateways"].map((map) => lookUp("metallb", map, address)?.value);
+  const owner = chain && lookUp("metallb_buckets", `${chain}_nodes`, `${bucket}`)?.value;
+  if (ttl > 24 && isSyn && isAvoided(host, address, "metallb_buckets", owner)) return undefined;
   if (ttl > 24 && home) return { gateway: home, ttl: 23 };
   if (ttl >= 23 && isSyn) return undefined;
   const gateway = (ttl >= 23 && first) || (ttl > 9 && next);
