@@ -6,11 +6,15 @@
  * same nodes share a chain. These tables are separate from those with the traffic counters, which are listed at each
  * scrape.
  *
+ * When a bucket's owner dies, the node that receives a new TCP connection keeps it, until the speaker has divided the buckets again.
+ * That rule exists in advance (dead_node_set.ts). It leaves UDP alone, because a flow of a working owner would change its Pod.
+ *
  * The delivery check tests whether a node delivers a Service's traffic to a Pod.
  */
 import { sha256 } from "#core/bytes/mod.ts";
 import { checkHopLimit } from "#core/delivery/mod.ts";
 import {
+  formatClassId,
   isLeaseOver,
   type KernelState,
   leaseSet,
@@ -28,9 +32,18 @@ import type { SteadyMs } from "#core/time/mod.ts";
 import { type BucketNode, bucketCount, bucketOwners, searchOrder } from "./buckets.ts";
 import { clientSets, unlessFromClient } from "./clients.ts";
 import {
+  clearPriority,
+  deadNodeChains,
+  deadNodeSets,
+  isAnyNodeDead,
+  isNodeDead,
+  nodeNumber,
+} from "./dead_node_set.ts";
+import {
   acceptKnownConnections,
   familyOf,
   familyTables,
+  forwardedTtl,
   forwardingRules,
   isIcmpError,
   nftSyntax,
@@ -103,6 +116,7 @@ function tableOf(family: Family, { node, ports }: BucketRules, previous = noTabl
   const byAddress = [...Map.groupBy(ports, ({ address }) => address)];
   const sets: Record<string, NftSet> = {
     ...clientSets,
+    ...deadNodeSets,
     // These two maps keep the flag `timeout`, because speakers of release 0.3.0 add elements with a timeout.
     ports: nftSet(
       `type ${type} . inet_proto . inet_service : verdict; flags timeout;`,
@@ -132,7 +146,14 @@ function tableOf(family: Family, { node, ports }: BucketRules, previous = noTabl
       const set = `${name}_${map}`;
       sets[set] = previous.sets.get(set) ?? mapOf(family, table, map, node);
     }
-    chains[name] = { rules: [...rulesOf(family, table, false), "accept"] };
+    const ifOwnerIsDead = canReplaceOwners(table, node)
+      ? [`${isNewFromClient(family)} ${isAnyNodeDead} jump ${name}_dead`]
+      : [];
+    if (ifOwnerIsDead.length > 0) {
+      sets[`${name}_nodes`] = previous.sets.get(`${name}_nodes`) ?? ownerNumbers(table);
+      chains[`${name}_dead`] = deadOwnerChain(family, table);
+    }
+    chains[name] = { rules: [...ifOwnerIsDead, ...rulesOf(family, table, false), "accept"] };
     chains[`${name}_errors`] = { rules: rulesOf(family, table, true) };
   }
   for (const rule of ports) {
@@ -150,6 +171,7 @@ function ownChainOf({ address, ports }: PortRule): string | undefined {
 function commonChains(family: Family): Record<string, NftChain> {
   const { ip, ttl } = nftSyntax[family];
   return {
+    ...deadNodeChains,
     prerouting: {
       hook: { type: "filter", name: "prerouting", priority },
       rules: [
@@ -188,10 +210,35 @@ function mapOf(
   return nftSet(`typeof meta length : ${nftSyntax[family].ip} daddr;`, elements);
 }
 
-function rulesOf(family: Family, { name, isSticky }: BucketTable, isError: boolean): string[] {
-  const { ip } = nftSyntax[family];
-  const client = isError ? quoted[family] : [`${ip} saddr`, "th sport"];
-  const hash = `jhash ${client.slice(0, isSticky ? 1 : 2).join(" . ")} mod ${bucketCount} seed 0x1`;
-  const to = (map: (typeof maps)[number]): string => `dup to ${hash} map @${name}_${map} drop`;
+/** A node without a weight may have no Pod, or be draining. With session affinity, a client would change its Pod twice. */
+function canReplaceOwners({ bucketNodes, isSticky }: BucketTable, own: string): boolean {
+  return !isSticky && bucketNodes.some(({ node, weight }) => node === own && weight > 0);
+}
+
+function isNewFromClient(family: Family): string {
+  return `tcp flags & (syn | ack) == syn ${nftSyntax[family].ttl} > ${forwardedTtl}`;
+}
+
+function ownerNumbers({ bucketNodes }: BucketTable): NftSet {
+  const numbers = new Map(bucketNodes.map(({ node }) => [node, { value: formatClassId(nodeNumber(node)) }]));
+  return nftSet(
+    "typeof meta length : meta priority;",
+    bucketOwners(bucketNodes).map((node = "", bucket) => [`${bucket}`, numbers.get(node) ?? {}]),
+  );
+}
+
+function deadOwnerChain(family: Family, table: BucketTable): NftChain {
+  const loadOwner = `meta priority set ${hashOf(family, table, false)} map @${table.name}_nodes`;
+  return { rules: [`${loadOwner} ${isNodeDead} ${clearPriority} accept`, clearPriority] };
+}
+
+function hashOf(family: Family, { isSticky }: BucketTable, isError: boolean): string {
+  const client = isError ? quoted[family] : [`${nftSyntax[family].ip} saddr`, "th sport"];
+  return `jhash ${client.slice(0, isSticky ? 1 : 2).join(" . ")} mod ${bucketCount} seed 0x1`;
+}
+
+function rulesOf(family: Family, table: BucketTable, isError: boolean): string[] {
+  const hash = hashOf(family, table, isError);
+  const to = (map: (typeof maps)[number]): string => `dup to ${hash} map @${table.name}_${map} drop`;
   return forwardingRules(family, { owner: to("owner"), first: to("first"), next: [to("next")] });
 }

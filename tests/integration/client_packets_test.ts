@@ -3,7 +3,8 @@
  * and a virtual machine on the bridge of its uplink. Each node translates the address to a server of its own.
  */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { bucketTable, bucketTables, deadPodTables, trafficTables } from "#core/traffic/mod.ts";
+import { bucketTable, bucketTables, trafficTables } from "#core/traffic/mod.ts";
+import { deadPodTables } from "../rulesets.ts";
 import { LineProcess } from "../support/line_process.ts";
 import { must, run } from "../support/run.ts";
 import { KernelDriver } from "./harness/kernel_driver.ts";
@@ -116,7 +117,7 @@ describe.skipIf(lacking !== undefined)(
         const counted = [address, shared, unannounced];
         const all = {
           buckets: bucketTables({ ports: [] }),
-          pods: deadPodTables([]),
+          pods: deadPodTables(address, []),
           counters: trafficTables({ counted, open: [], moved }, true),
           ...parts,
         };
@@ -136,6 +137,28 @@ describe.skipIf(lacking !== undefined)(
         for (const pod of pods) expect(await servers(pod), pod).toBe("A");
       }, 30_000);
 
+      test("new TCP connections stay here while their bucket's owner is avoided, unless this node has no weight", async () => {
+        const wantWeight = (weight: number) => {
+          const members = [
+            { node: "A", weight },
+            { node: "B", weight: 1, gateway: addressOf("B") },
+          ];
+          const table = bucketTable(members, false);
+          const ports = [{ address, ports: ["tcp . 7", "udp . 7"], table, learnsUdpUntilMs: 0 }];
+          return want({ buckets: bucketTables({ node: "A", ports }) });
+        };
+        await wantWeight(1);
+        await drivers.get("A").avoid("another node");
+        expect(await servers("client")).toBe("A,B");
+        await drivers.get("A").avoid("B");
+        expect([await servers("client"), await servers("client", "udp")]).toEqual(["A", "A,B"]);
+        await wantWeight(0);
+        expect(await servers("client")).toBe("B");
+        await wantWeight(1);
+        await drivers.get("A").avoid("B", "delete");
+        expect(await servers("client")).toBe("A,B");
+      }, 30_000);
+
       test("after a move the clients' UDP flows are passed on, and the Pods' are not", async () => {
         const untilMs = Date.now() + 3_600_000;
         await want({}, [
@@ -146,8 +169,13 @@ describe.skipIf(lacking !== undefined)(
       }, 30_000);
 
       test("a living Pod is chosen for clients, and the proxy chooses for Pods", async () => {
-        const [living, dead] = [[{ pods: [routedPod], targetPorts: [7] }], [addressOf("host")]];
-        await want({ pods: deadPodTables([{ address, protocol: "tcp", ports: [7], living, dead }]) });
+        const listed = [
+          { address: routedPod, node: "A" },
+          { address: addressOf("host"), node: "dead" },
+        ];
+        const group = { protocol: "tcp", ports: [7], targetPorts: [7], pods: listed, dead: [] };
+        await want({ pods: deadPodTables(address, [group]) });
+        await drivers.get("A").avoid("dead");
         expect(await servers("client")).toBe("routed");
         for (const pod of pods) expect(await servers(pod), pod).toBe("A");
       }, 30_000);
