@@ -3,7 +3,7 @@
  * and sends a tick when the core's next deadline passes.
  */
 import { type Clock, Deadline, momentOf } from "#clock/mod.ts";
-import { PostponedReports, type Speaker, type SpeakerAction, type SpeakerEvent } from "#core/speaker/mod.ts";
+import type { Speaker, SpeakerAction, SpeakerEvent } from "#core/speaker/mod.ts";
 
 /** The events that wait for the speaker's loop, in the order in which they happened. */
 export class Inbox {
@@ -40,19 +40,12 @@ export async function runLoop(
 ): Promise<void> {
   const closed = new AbortController();
   const deadline = new Deadline(clock, closed.signal, () => inbox.send({ type: "tick" }));
-  const reports = new PostponedReports();
   for (let events = await inbox.receive(); events.length > 0; events = await inbox.receive()) {
-    for (const event of events) {
-      const time = momentOf(clock);
-      reports.observe(event, time.steadyMs);
-      for (const action of speaker.apply(event, time)) if (!reports.postpone(action)) carryOut(action);
-    }
+    for (const event of events) for (const action of speaker.apply(event, momentOf(clock))) carryOut(action);
     const time = momentOf(clock);
-    const decideAt = speaker.nextDeadline(time);
-    for (const action of reports.takeDue(speaker.view, decideAt, time.steadyMs)) carryOut(action);
-    const change = reports.untilMs === undefined && speaker.takeStateChange();
+    const tickAt = speaker.nextDeadline(time);
+    const change = speaker.takeStateChange();
     if (change) onStateChange?.(change === "urgent");
-    const tickAt = Math.min(decideAt, reports.untilMs ?? Infinity);
     // A timer that is due stays, so that a stream of events cannot put the tick off.
     if (tickAt <= time.steadyMs) deadline.within(0);
     else deadline.set(tickAt);

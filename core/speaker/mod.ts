@@ -26,7 +26,6 @@ export type { GossipMember, Members, SpeakerPod } from "./members/members.ts";
 export type { PartDefinition } from "./part.ts";
 export { hasNetAdmin } from "./part.ts";
 export { feedbackLoops, parts } from "./parts.ts";
-export { PostponedReports } from "./postponed_reports.ts";
 export type { KernelTables, SpeakerSettings } from "./settings.ts";
 export { waitingDelayMs } from "./settings.ts";
 export { Speaker } from "./speaker.ts";
