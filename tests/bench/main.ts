@@ -56,6 +56,12 @@ const benches: readonly Bench[] = [
     lacks: () => Cluster.missing(),
   },
   {
+    name: "many_services",
+    description: "on real Kubernetes: a failover among 500 Services, also on full nodes; --beside MANIFEST",
+    limitSeconds: 1_800,
+    lacks: () => Cluster.missing(),
+  },
+  {
     name: "marks",
     description: "on real Kubernetes: a power cut behind Traefik, with --mark-dead-pods",
     limitSeconds: 1_800,
@@ -133,7 +139,7 @@ const benches: readonly Bench[] = [
   },
   {
     name: "dead_pods",
-    description: "from a node's death to the rules that avoid its Pods, beside nft alone",
+    description: "what the rules for a dead node's Pods cost at each size, beside nft alone",
     limitSeconds: 60,
     lacks: () => cannotRun("nft"),
   },

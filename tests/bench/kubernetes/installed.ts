@@ -130,7 +130,7 @@ export class Installed {
     const path = "/apis/metallb.io/v1beta1/namespaces/metallb-system/servicel2statuses?limit=1";
     const areWritten = async (): Promise<boolean> => {
       const { items, metadata } = JSON.parse(await this.cluster.kubectl("get", "--raw", path));
-      return items.length + (metadata.remainingItemCount ?? 0) === count + firstAddresses.length;
+      return items.length + (metadata.remainingItemCount ?? 0) === count + this.addresses.length;
     };
     await eventually(`${count} Services are announced`, areWritten, 600_000, 1_000);
   }

@@ -44,7 +44,7 @@ const emptyReport = { services: { reachable: 0 }, problems: [] };
  * Returns the CPU request of each node's workload. A full node divides its CPU time by the requests of its Pods, and all nodes share
  * this machine. A speaker therefore gets about its own request only if the workloads together request most of the machine, and no more.
  */
-function workloadMillicores(nodeCount: number): number {
+export function workloadMillicores(nodeCount: number): number {
   return Math.floor((750 * availableParallelism()) / nodeCount);
 }
 
