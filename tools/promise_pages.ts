@@ -66,7 +66,13 @@ export function withPromises(page: string, language: Language): string {
   const own = words[language];
   const faults = Object.values(faultPromises).map((promise) => faultRow(promise, language));
   const extra = (work: keyof typeof fullNodeSeconds): string => `+ ${fullNodeSeconds[work]}${own.seconds}`;
-  faults.push([own.fullNodes, extra("announcement"), extra("announcement"), extra("rules"), ""]);
+  faults.push([
+    own.fullNodes,
+    `${extra("failover")} (${extra("handover")})`,
+    extra("failover"),
+    extra("failover"),
+    "",
+  ]);
   const steps = Object.values(stepPromises).map(({ step, breaks }) => [step[language], own[breaks]]);
   const load = overloadPromises.map(({ what, promise }) => [what[language], promise[language]]);
   const costs = Object.values(trades).map(({ when, cost }) => [when[language], cost[language]]);

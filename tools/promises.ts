@@ -101,9 +101,9 @@ export type FaultName = keyof typeof faultPromises;
 
 /**
  * An outage lasts up to this many seconds longer if the Pods use all the CPU time, so that a speaker gets only about its request of
- * 50m. Announcing an address or a route takes less CPU time than changing the nftables rules, which avoid a node's Pods.
+ * 50m. A `failover` needs only the worker thread and rules that exist in advance. In a `handover`, the main thread changes rules first.
  */
-export const fullNodeSeconds = { announcement: 4, rules: 12 } as const;
+export const fullNodeSeconds = { failover: 1, handover: 4 } as const;
 
 /**
  * While a link is full, its quiet addresses `leave` it within this many seconds, and they `return` within this many after the load.
@@ -217,7 +217,7 @@ export const trades = {
 } as const satisfies Record<string, Trade>;
 
 /** Planned work fails no request if an evicted Pod keeps serving for this many seconds. */
-export const servingSeconds = { idle: 5, full: 25 } as const;
+export const servingSeconds = { idle: 5, full: 10 } as const;
 
 /** `metallb status` names a faulty node within this time. The node may have run the controller, or the only one. */
 export const reportedSeconds = 75;

@@ -18,15 +18,16 @@ const { beside, services } = new Command("bun run bench many_services")
   .parse()
   .opts();
 
-const seconds = { settle: 45, rest: 30, beforeFault: 2, fault: 20, afterFault: 2, drain: 15 };
+const seconds = { settle: 45, rest: 30, beforeFault: 2, fault: 20, afterFault: 4, drain: 15 };
 const [local, servedFromAll] = ["192.168.1.240", "192.168.1.241"];
 const addresses = [local, servedFromAll];
 const rowNames = [
   "CPU of an idle speaker, millicores",
   "CPU time of a surviving speaker around the fault, s",
-  ...["idle", "full"].flatMap((load) =>
-    ["Cluster", "Local", "serve-from"].map((kind) => `requests fail on ${load} nodes, ${kind}, s`),
-  ),
+  ...["idle", "full"].flatMap((load) => [
+    ...["Cluster", "Local", "serve-from"].map((kind) => `requests fail on ${load} nodes, ${kind}, s`),
+    `requests that fail when the ${load} node returns`,
+  ]),
   ...["Local", "serve-from"].map((kind) => `a cordoned full node gets requests, ${kind}, s`),
 ];
 
@@ -104,14 +105,18 @@ async function chooseVictim({ cluster }: Installed): Promise<{ victim: NodeName;
   return { victim, watched: [address, local, servedFromAll] };
 }
 
-/** Returns, for each address, the time from its first failed request to its last. */
+/** Returns, for each address, the time from its first failed request to its last in the fault, and then the count of all later ones. */
 async function outageSeconds({ cluster }: Installed, victim: NodeName, watched: string[]): Promise<number[]> {
   const callers = await callersOf(cluster, [{ addresses: watched, hasFreshPorts: true }]);
   await callers.begin();
   await Bun.sleep(seconds.beforeFault * 1e3);
   await dropFrames(cluster, victim, seconds.fault);
+  const returnedAt = Date.now();
   await Bun.sleep(seconds.afterFault * 1e3);
-  return (await callers.end()).map((times) => (times.length > 0 ? (times.at(-1) - times[0]) / 1e3 : 0));
+  const lost = await callers.end();
+  const inFault = lost.map((times) => times.filter((at) => at < returnedAt));
+  const outages = inFault.map((times) => (times.length > 0 ? (times.at(-1) - times[0]) / 1e3 : 0));
+  return [...outages, lost.flat().length - inFault.flat().length];
 }
 
 /** Returns, for each of the two Services, for how long after a cordon the node's Pod still answers. */

@@ -36,13 +36,12 @@ export function promisedSeconds(
   const hitsPods = hitsFirstCard && (fault.name !== "no-gateway" || racksOf(shape).length > 1);
   const until = (work: keyof typeof fullNodeSeconds, seconds: number): number =>
     fault.hasFullNodes && seconds > 0 ? seconds + fullNodeSeconds[work] : seconds;
-  const untilPodsAvoided = service.policy === "Cluster" && hitsPods ? until("rules", pods) : 0;
-  const waitsForRules = service.isServedFromAll || handsOver;
+  const untilPodsAvoided = service.policy === "Cluster" && hitsPods ? until("failover", pods) : 0;
   if (service.protocol === "layer2")
-    return Math.max(until(waitsForRules ? "rules" : "announcement", layer2), untilPodsAvoided);
+    return Math.max(until(handsOver ? "handover" : "failover", layer2), untilPodsAvoided);
   if (!hitsFirstCard) return 0;
   const detection = router.hasBfd ? 1 : router.holdSeconds;
-  return Math.max(until("announcement", bgp * detection), untilPodsAvoided);
+  return Math.max(until("failover", bgp * detection), untilPodsAvoided);
 }
 
 /** Rule 1: while a fault lasts, a Service that a healthy node could serve answers within the promised time. */
