@@ -31,8 +31,16 @@ type PodSpec = v.InferOutput<typeof podSpecSchema>;
 type Node = v.InferOutput<typeof nodeSchema>;
 type Requirement = v.InferOutput<typeof requirements>[number];
 
-/** The prefix of the taints for a cordon and for node conditions, which the Pods of a DaemonSet tolerate without saying so. */
-const conditionTaintPrefix = "node.kubernetes.io/";
+/**
+ * The tolerations that the DaemonSet controller adds to a Pod on the host network. They let a running Pod stay on a node that is not
+ * ready, but no new Pod is created there, because that node also has a taint with the effect NoSchedule.
+ */
+const addedTolerations: PodSpec["tolerations"] = Object.entries({
+  NoExecute: ["not-ready", "unreachable"],
+  NoSchedule: ["disk-pressure", "memory-pressure", "pid-pressure", "unschedulable", "network-unavailable"],
+}).flatMap(([effect, names]) =>
+  names.map((name) => ({ key: `node.kubernetes.io/${name}`, operator: "Exists", effect })),
+);
 
 /** Whether the DaemonSet runs speakers, ours or MetalLB's, and wants one on this Node. */
 export function placesSpeakerOn(daemonSet: KubeObject, nodeObject: KubeObject): boolean {
@@ -65,8 +73,8 @@ function isMet({ key, operator, values }: Requirement, labels: Readonly<Record<s
 }
 
 function tolerates({ tolerations }: PodSpec, taint: Node["spec"]["taints"][number]): boolean {
-  if (taint.effect === "PreferNoSchedule" || taint.key.startsWith(conditionTaintPrefix)) return true;
-  return tolerations.some(
+  if (taint.effect === "PreferNoSchedule") return true;
+  return [...tolerations, ...addedTolerations].some(
     ({ key, operator, value, effect }) =>
       (!key || key === taint.key) &&
       (!effect || effect === taint.effect) &&
