@@ -49,8 +49,13 @@ export const defaultGratuitousTiming: GratuitousTiming = {
  */
 const repeatsAtOnce = 16;
 const repeatPauseMs = 1;
-/** A refresh takes along those that are due within this share of the interval, which saves a wake-up for each. */
-const refreshEarlyShare = 1 / 12;
+/**
+ * Refreshes are not urgent, and a switch with ARP inspection shuts a port down at 15 frames a second. They are therefore sent at
+ * multiples of this time, for one address each, or for as few as it takes to refresh all within the interval.
+ */
+const refreshStepMs = 500;
+/** A shorter interval than the default has shorter steps, so that it is kept as exactly. */
+const refreshStepsMin = 120;
 /**
  * Every host on the network receives each frame, and switches drop ARP above a rate. So while more addresses than this are
  * in their burst, those that had no announcer before repeat one frame at a time.
@@ -77,8 +82,8 @@ export class GratuitousSchedule<Address> {
   /** Cached, because it is read after each answered frame. */
   #nextDeadline: SteadyMs = Infinity;
   #pausedUntil: SteadyMs = -Infinity;
-  /** The last round of refreshes: when it began, and the latest due time that it covers. */
-  #round = { at: -Infinity, until: -Infinity };
+  /** The time of the latest refresh in the queue, before it was rounded to a step. */
+  #lastRefreshAt: SteadyMs = -Infinity;
 
   constructor(private readonly timing: GratuitousTiming = defaultGratuitousTiming) {}
 
@@ -125,19 +130,17 @@ export class GratuitousSchedule<Address> {
   /** Takes at most `max` due addresses, takeovers first, and schedules the next frames of each. */
   takeDue(now: SteadyMs, max: number): Address[] {
     const due: Address[] = [];
-    const take = (queue: Queue<Entry<Address>>, upTo: number, dueBy = now) => {
-      for (let entry = queue.first; entry && entry.dueAt <= dueBy && due.length < upTo; entry = queue.first) {
+    const take = (queue: Queue<Entry<Address>>, upTo: number) => {
+      for (let entry = queue.first; entry && entry.dueAt <= now && due.length < upTo; entry = queue.first) {
         due.push(entry.address);
         this.#again(entry, now);
       }
     };
     take(this.#fresh, max);
     const pauseAt = due.length + repeatsAtOnce;
-    if (firstDue(this.#refresh) <= now)
-      this.#round = { at: now, until: now + this.timing.refreshIntervalMs * refreshEarlyShare };
     if (now >= this.#pausedUntil) {
       take(this.#burst, Math.min(max, pauseAt));
-      take(this.#refresh, Math.min(max, pauseAt), this.#round.until);
+      take(this.#refresh, Math.min(max, pauseAt));
     }
     if (due.length === pauseAt) this.#pausedUntil = now + repeatPauseMs;
     this.#nextDeadline = this.#earliest();
@@ -145,7 +148,7 @@ export class GratuitousSchedule<Address> {
   }
 
   #again(entry: Entry<Address>, now: SteadyMs): void {
-    const { burstIntervalMs, refreshIntervalMs } = this.timing;
+    const { burstIntervalMs } = this.timing;
     const isCrowded = entry.isUnused && entry.queue === this.#burst && this.#burst.size > fullBurstsMax;
     const isRefresh = entry.queue === this.#refresh;
     if (isRefresh && this.timing.refreshesBothFrames) entry.singleFrames = 0;
@@ -153,8 +156,19 @@ export class GratuitousSchedule<Address> {
     // Time that it waited for other addresses does not shorten its burst.
     if (entry.dueAt < this.#pausedUntil) entry.burstEndsAt += this.#pausedUntil - entry.dueAt;
     const isInBurst = now + burstIntervalMs <= entry.burstEndsAt;
-    entry.dueAt = now + (isInBurst ? burstIntervalMs : refreshIntervalMs);
+    entry.dueAt = isInBurst ? now + burstIntervalMs : this.#nextRefreshAt(now);
     (isInBurst ? this.#burst : this.#refresh).push(entry);
+  }
+
+  /** An address that ends its burst together with others may wait up to two intervals for its first refresh. */
+  #nextRefreshAt(now: SteadyMs): SteadyMs {
+    const { refreshIntervalMs: intervalMs } = this.timing;
+    if (intervalMs === Infinity) return Infinity;
+    const stepMs = Math.min(refreshStepMs, intervalMs / refreshStepsMin);
+    const gapMs = Math.min(refreshStepMs, intervalMs / this.#entries.size);
+    const afterOthers = Math.min(this.#lastRefreshAt + gapMs, now + 2 * intervalMs);
+    this.#lastRefreshAt = Math.max(now + intervalMs, afterOthers);
+    return stepMs * Math.floor(this.#lastRefreshAt / stepMs);
   }
 
   #remove(address: Address): void {
@@ -164,11 +178,7 @@ export class GratuitousSchedule<Address> {
   }
 
   #earliest(): number {
-    const refreshAt = firstDue(this.#refresh);
-    const repeatAt = Math.min(
-      firstDue(this.#burst),
-      refreshAt <= this.#round.until ? this.#round.at : refreshAt,
-    );
+    const repeatAt = Math.min(firstDue(this.#burst), firstDue(this.#refresh));
     return Math.min(firstDue(this.#fresh), Math.max(repeatAt, this.#pausedUntil));
   }
 }

@@ -50,7 +50,7 @@ describe("GratuitousSchedule", () => {
   test("announces at once, every 1.1 s for 5 s, and every 60 s from then on", () => {
     const schedule = new GratuitousSchedule<number>();
     schedule.start(1, 1_000);
-    expect(run(schedule, 130_000).get(1)).toEqual([1_000, 2_100, 3_200, 4_300, 5_400, 65_400, 125_400]);
+    expect(run(schedule, 130_000).get(1)).toEqual([1_000, 2_100, 3_200, 4_300, 5_400, 65_000, 125_000]);
   });
 
   test.each([
@@ -61,22 +61,34 @@ describe("GratuitousSchedule", () => {
     const schedule = new GratuitousSchedule<number>();
     for (let address = 0; address < count; address++) schedule.start(address, 0, isUnused);
     const turns = new Map<number, number[]>();
-    for (let now = 0; now < 70_000; now = Math.max(now, schedule.nextDeadline()))
+    for (let now = 0; now < 130_000; now = Math.max(now, schedule.nextDeadline()))
       for (const address of schedule.takeDue(now, 1_000))
         turns.set(address, [...(turns.get(address) ?? []), schedule.singleFramesOf(address)]);
-    expect([...turns.values()]).toEqual(Array(count).fill(expected));
+    expect([...turns.values()].map((all) => all.slice(0, expected.length))).toEqual(
+      Array(count).fill(expected),
+    );
   });
 
-  test("addresses that came one by one are refreshed together", () => {
-    const schedule = new GratuitousSchedule<number>();
-    for (let address = 0; address < 100; address++) {
-      schedule.start(address, address * 500);
-      run(schedule, address * 500 + 499);
-    }
-    run(schedule, 60_000);
-    const refreshes = [...run(schedule, 120_000).values()].flat();
-    expect([refreshes.length, new Set(refreshes).size]).toEqual([100, 10]);
-  });
+  test.each([
+    [14, 1],
+    [120, 1],
+    [1_200, 10],
+  ])(
+    "%d addresses that began together are refreshed once a minute, %d at a time, twice a second",
+    (count, atOnce) => {
+      const schedule = new GratuitousSchedule<number>();
+      for (let address = 0; address < count; address++) schedule.start(address, 0);
+      run(schedule, 6_000);
+      const first = [...run(schedule, 130_000).values()].flat();
+      const later = [...run(schedule, 730_000).values()];
+      const steps = Map.groupBy([...first, ...later.flat()], (at) => Math.floor(at / 500));
+      expect(Math.max(...steps.values().map(({ length }) => length))).toBeWithin(
+        atOnce,
+        Math.ceil(1.1 * atOnce) + 1,
+      );
+      expect(new Set(later.map(({ length }) => length))).toEqual(new Set([10]));
+    },
+  );
 
   test("sends nothing after the burst without a refresh interval", () => {
     const schedule = new GratuitousSchedule<number>({
@@ -121,7 +133,7 @@ describe("GratuitousSchedule", () => {
     }
   });
 
-  test("however bursts start and stop, an owned address is announced at least once per refresh interval", () => {
+  test("however bursts start and stop, an owned address is announced once per refresh interval, or a step later for each other address", () => {
     const step = fc.record({
       wait: fc.integer({ min: 0, max: 20_000 }),
       address: fc.integer({ min: 1, max: 5 }),
@@ -138,7 +150,7 @@ describe("GratuitousSchedule", () => {
             for (const address of schedule.takeDue(now, 2)) lastSent.set(address, now);
           }
           now = until;
-          for (const sentAt of lastSent.values()) expect(now - sentAt).toBeLessThanOrEqual(60_000);
+          for (const sentAt of lastSent.values()) expect(now - sentAt).toBeLessThanOrEqual(60_000 + 30 * 500);
         };
         for (const { wait, address, stop } of steps) {
           advance(now + wait);
