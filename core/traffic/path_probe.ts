@@ -118,11 +118,15 @@ function tableOf(family: Family): NftTable {
           `${ttl} < ${returningTtl} ${toItsDestination}`,
           `${ip} saddr != ${dummyAddresses[family]} drop`,
           `${ttl} != ${forwardedTtl - 1} drop`,
+          "jump from_neighbour",
           // The payload records the destination for the sender to check. The probe is then addressed to this node
           // itself.
           `${noteDestination} ${ip} daddr set ${gateway} tcp dport set ${pathProbePort}`,
         ],
       },
+      // A node without a default route has only clients to which it has a route, and a reverse path filter would drop the dummy
+      // address. The probe then goes on as a packet from the sending node.
+      from_neighbour: { feature: "fib", rules: [`fib saddr oif missing ${ip} saddr set ${sender}`] },
       ...ipvsBypassChains(family),
       input: {
         feature: "passing",

@@ -70,6 +70,11 @@ describe.skipIf(lacking !== undefined)(`the probe of a path${lacking ? ` (${lack
       expect(await returning("B")).toEqual(["B"]);
     });
 
+    test("returns past firewalld's reverse path filter on a node without a default route", async () => {
+      await fault("B", "prerouting priority 10", "meta l4proto tcp fib saddr . mark . iif oif missing drop");
+      expect(await returning("B")).toEqual(["B"]);
+    });
+
     test("returns after a proxy has taken one while the table was missing", async () => {
       const proxy = `type nat hook prerouting priority dstnat; tcp dport 80 dnat ${ip} to ${of("C")}`;
       await on("B", "nft", `table inet fault { chain proxy { ${proxy}; }; }`);
@@ -110,7 +115,11 @@ describe.skipIf(lacking !== undefined)(`the probe of a path${lacking ? ` (${lack
     onTestFinished(() => {
       lan.sysctl("B", "net.ipv4.conf.all.rp_filter=0");
       lan.ip("B", "route", "flush", "exact", "0.0.0.0/0");
+      lan.ip("B", "link", "del", "uplink");
     });
+    lan.ip("B", "link", "add", "uplink", "up", "type", "veth", "peer", "uplink-port");
+    lan.ip("B", "link", "set", "uplink-port", "up");
+    lan.ip("B", "route", "add", "default", "dev", "uplink");
     lan.sysctl("B", "net.ipv4.conf.all.rp_filter=1");
     expect((await drivers.A.state({ probes })).returned).toEqual([]);
 
@@ -126,7 +135,7 @@ describe.skipIf(lacking !== undefined)(`the probe of a path${lacking ? ` (${lack
     await returnVia();
     await eventually("it is dropped again", async () => !(await returns()));
 
-    await on("B", "ip", "route", "add", "default", "via", lan.address("C"));
+    await on("B", "ip", "route", "replace", "default", "via", lan.address("C"));
     await eventually("it returns with a route", returns);
   });
 });

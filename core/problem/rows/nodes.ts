@@ -297,8 +297,8 @@ export const nodeRows = {
       ko: "{from} 노드와 {to} 노드가 서로 패킷을 포워딩하지 않습니다(이런 노드 쌍: {count}개). {from} 노드가 {gateway} 주소로 보낸 경로 프로브가 돌아오지 않습니다. 두 노드 사이에서는 serve-from이 적용되지 않고, 주소가 이동하면 연결이 끊깁니다",
     },
     remedy: {
-      en: "A forwarded packet keeps the client's source address. Check port security and source guard on the switch, rp_filter on {to}, and the firewall's output rules on {from}",
-      ko: "포워딩하는 패킷의 출발지는 클라이언트 주소입니다. 스위치의 포트 보안이나 소스 가드, {to} 노드의 rp_filter, {from} 노드 방화벽의 output 규칙을 확인하세요",
+      en: "A forwarded packet keeps the client's source address. Check port security and source guard on the switch, the reverse path filter on {to} (the sysctl rp_filter for IPv4, and firewalld's IPv6_rpfilter for IPv6), and the firewall's output rules on {from}",
+      ko: "포워딩하는 패킷의 출발지는 클라이언트 주소입니다. 스위치의 포트 보안이나 소스 가드, {to} 노드의 역경로 필터(IPv4는 sysctl rp_filter, IPv6는 firewalld의 IPv6_rpfilter), {from} 노드 방화벽의 output 규칙을 확인하세요",
     },
   },
   "connections.no-dup": {
