@@ -21,7 +21,7 @@ import {
   Probing,
   type Rival,
 } from "#core/l2/mod.ts";
-import { type Mac, macFromBytes } from "#core/net/mod.ts";
+import { addressInField, type IpAddress, isLinkLocalPrefix, type Mac, macFromBytes } from "#core/net/mod.ts";
 import type { BackupAddress, DataPlaneEvent, OwnedAddress } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { Frames } from "./frames.ts";
@@ -233,9 +233,18 @@ export class Layer2 implements Timed {
     this.handover.leave(now);
   }
 
-  /** Follows the interfaces. On a new one, or one with a new MAC, all its addresses are announced. */
+  /**
+   * Follows the interfaces. On a new one, or one with a new MAC, all its addresses are announced. Those of a card that is lost are
+   * announced on the others, because they may be in the same LAN, where clients have cached the lost card's MAC.
+   */
   setLinks(usable: readonly UsableLink[], all: readonly Link[], now: SteadyMs): void {
+    const lost = this.ports.all.filter(
+      (port) => isCard(port) && !usable.some(({ index }) => index === port.index),
+    );
+    const stranded = lost.flatMap((port) => [...this.owned.values()].filter((entry) => port.carries(entry)));
     for (const entry of this.ports.setLinks(usable, all, now)) this.#move(entry, now);
+    for (const entry of stranded)
+      if (this.#isDisputed(entry) && !this.#probing.has(entry)) this.#announce(entry, now);
     this.ports.listen(now);
   }
 
@@ -479,4 +488,9 @@ export class Layer2 implements Timed {
 /** Returns true if this node is a stand-in for another, and the frame comes from that node's old or new speaker. */
 function isAbsentNode({ entry, mac }: Rival, port: Port): boolean {
   return entry.macs !== undefined && mac === macFromBytes(announcedMac(entry, port));
+}
+
+/** The interfaces of Pods come and go, and have no subnet. */
+function isCard({ connected }: Port): boolean {
+  return connected.some((prefix) => !isLinkLocalPrefix(prefix));
 }

@@ -167,6 +167,21 @@ describe.skipIf(skipReason !== undefined)(`ARP on real frames${skipReason ? `: $
     await node.until("announced", () => true, { after });
   });
 
+  test("the addresses of a card that loses its carrier are announced again on the other card", async () => {
+    const peer = ["peer", "name", "radio", "netns", lan.namespace("lan")];
+    lan.ip("node1", "link", "add", "wlan0", "up", "type", "veth", ...peer);
+    onTestFinished(() => void lan.ip("node1", "link", "del", "wlan0"));
+    lan.ip("node1", "address", "add", "10.77.0.21/24", "dev", "wlan0", "metric", "600");
+    lan.ip("lan", "link", "set", "radio", "master", "br0", "up");
+    const node = await start("node1");
+    node.own(vip);
+    await untilQuiet(node, vip);
+    const seen = await capture();
+    lan.ip("lan", "link", "set", "radio", "down");
+    await eventually("the client hears of the other card", () => seen.gratuitous(vip).length > 0, limitMs);
+    expect(seen.gratuitous(vip)[0].source).toBe(lan.mac("node1"));
+  });
+
   test("it answers on an interface that was deleted and created again under its name", async () => {
     const node = await start("node1");
     node.own(vip);
