@@ -38,7 +38,7 @@ export { NftablesSocket } from "./nftables.ts";
 export { everyEtherType, loopbackIndex, PacketSocket, sendFrame, waitingFrames } from "./packet_socket.ts";
 export { PollSet } from "./poll.ts";
 export { outputOf } from "./programs.ts";
-export { listRoutes, listRules, routeTo } from "./route_lookup.ts";
+export { isLocalAddress, listRoutes, listRules, routeTo } from "./route_lookup.ts";
 export {
   type DefaultRoute,
   defaultGateways,

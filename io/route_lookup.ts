@@ -13,6 +13,7 @@ const RTM_GETRULE = 34;
 /** A lookup returns the whole route, and not only the next hop that a hash has chosen. */
 const RTM_F_FIB_MATCH = 0x2000;
 const RTN_UNICAST = 1;
+const RTN_LOCAL = 2;
 /** RTA_* of linux/rtnetlink.h. A rule's FRA_SRC and FRA_TABLE have the same numbers. */
 const types = {
   destination: 1,
@@ -47,13 +48,12 @@ export interface ListedRule {
 
 /** The route that the kernel chooses for a packet to the address, or undefined if it would drop that packet. */
 export function routeTo(address: IpAddress): ListedRoute | undefined {
-  const bytes = addressToBytes(address);
-  const body = [...requestBody(address.family), ...attribute(types.destination, [...bytes])];
-  body[1] = 8 * bytes.length;
-  body[9] = RTM_F_FIB_MATCH >> 8;
-  return ask(RTM_GETROUTE, NLM_F_REQUEST, body)?.flatMap(
-    (each) => decodeRoute(each, address.family) ?? [],
-  )[0];
+  return lookUp(address).flatMap((each) => decodeRoute(each, address.family) ?? [])[0];
+}
+
+/** Whether an interface of this node has the address. That includes one that is down, such as `kube-ipvs0`. */
+export function isLocalAddress(address: IpAddress): boolean {
+  return lookUp(address).some((body) => body[7] === RTN_LOCAL);
 }
 
 /** The unicast routes of all tables. The result is undefined if there are too many. */
@@ -69,6 +69,14 @@ export function listRules(family: Family): ListedRule[] | undefined {
     const table = numberIn(attributes.get(types.table)) ?? body.readUInt8(4);
     return { table, source: address && { address, length: body.readUInt8(2) } };
   });
+}
+
+function lookUp(address: IpAddress): Buffer[] {
+  const bytes = addressToBytes(address);
+  const body = [...requestBody(address.family), ...attribute(types.destination, [...bytes])];
+  body[1] = 8 * bytes.length;
+  body[9] = RTM_F_FIB_MATCH >> 8;
+  return ask(RTM_GETROUTE, NLM_F_REQUEST, body) ?? [];
 }
 
 /** A kernel that lacks the family lists the objects of all others. */

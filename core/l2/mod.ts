@@ -11,6 +11,7 @@
  * ```
  */
 export { arpFrameBytes, arpOffsets, arpOperation, decodeArp, encodeArp } from "./arp.ts";
+export { CachedAnswers } from "./cached_answers.ts";
 export {
   conflictIntervalMs,
   defendIntervalMs,

@@ -9,6 +9,7 @@
 import type { TimeSource } from "#clock/mod.ts";
 import {
   announcedMac,
+  CachedAnswers,
   Disputes,
   GivingWay,
   type GratuitousTiming,
@@ -60,6 +61,10 @@ export interface Layer2Options {
    * because each frame would take the clients away from a working node, which defends an address only every ten seconds.
    */
   hearsNothing(): boolean;
+  /** Returns the node whose speaker has reported this MAC. */
+  nodeWith(mac: Mac): string | undefined;
+  /** Returns whether an interface of this node has the address. */
+  isLocal(address: IpAddress): boolean;
   /** Called when the set of sockets has changed. */
   portsChanged: () => void;
   /** Returns a number in [0, 1). */
@@ -77,6 +82,7 @@ export class Layer2 implements Timed {
   readonly #probing = new Probing<Owned>();
   readonly #disputes = new Disputes<Port>();
   readonly handover: Handover;
+  readonly #cachedAnswers: CachedAnswers;
   readonly ports: Ports;
   readonly #gateways: Gateways;
   /** Gives addresses up to a rival while this node is isolated. Such an address is held in {@link #probing}. */
@@ -107,6 +113,13 @@ export class Layer2 implements Timed {
       isHeld: (entry) => entry.isAnswered && this.#reports.isAnnounced(entry),
       offered: (entry, from, now) => this.#offered(entry, from, now),
       release: (entry, to, why) => this.#release(entry, to, why),
+    });
+    this.#cachedAnswers = new CachedAnswers(messenger, this.owned, {
+      nodeWith: options.nodeWith,
+      isLocal: (address) => options.isLocal(addressInField(address)),
+      denied: (entry, now) => {
+        if (this.#probing.has(entry) && !this.#probing.isHeld(entry)) this.#probing.start(entry, now);
+      },
     });
     this.ports = new Ports(this.owned, problems, timing, {
       serve: (port, now) => this.#serve(port, turnBudget, now),
@@ -218,10 +231,11 @@ export class Layer2 implements Timed {
     for (const entry of claimed) this.#probing.start(entry, now);
   }
 
-  /** Handles a handover message. Requests that arrived before it are answered first. */
+  /** Handles a message from another speaker. Requests that arrived before it are answered first. */
   receive(from: string, kind: number, payload: Uint8Array, now: SteadyMs): void {
     for (const port of this.ports.all) port.serve(now);
     this.handover.receive(from, kind, payload, now);
+    this.#cachedAnswers.receive(from, kind, payload, now);
   }
 
   /** Keeps answering until other nodes do, and takes over nothing. */
@@ -450,6 +464,7 @@ export class Layer2 implements Timed {
     const { entry, mac } = rival;
     if (isAbsentNode(rival, port) || this.#givesWay(rival, port, now)) return;
     if (this.#probing.has(entry)) {
+      if (!rival.isProbe && this.#cachedAnswers.isFromCache(entry, mac, now)) return;
       if (entry.isAnswered) this.#probeAgain(entry, now);
       const conflicts = this.#probing.conflict(entry, now, this.options.random());
       // The host may be another speaker whose MACs are not known yet.

@@ -18,6 +18,8 @@ function worker({ isPresumedDead = false } = {}) {
     messenger: { send: () => {} },
     mayCountAsFailed: () => isPresumedDead,
     hearsNothing: () => false,
+    nodeWith: () => undefined,
+    isLocal: () => false,
     portsChanged: () => {},
     random: () => 0,
   });

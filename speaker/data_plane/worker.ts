@@ -13,7 +13,7 @@ import { decodeDelivery, deliveryTopic } from "#core/delivery/mod.ts";
 import { defaultGratuitousTiming } from "#core/l2/mod.ts";
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
 import { type SteadyMs, WallOffset } from "#core/time/mod.ts";
-import { EventFd, lowerOtherThreads, preferShortSlices } from "#io/mod.ts";
+import { EventFd, isLocalAddress, lowerOtherThreads, preferShortSlices } from "#io/mod.ts";
 import { BgpKeepalives } from "../keepalives/mod.ts";
 import { BfdSessions } from "./bfd/sessions.ts";
 import { Ending } from "./ending.ts";
@@ -52,6 +52,9 @@ const layer2 = new Layer2({
   messenger: ring,
   mayCountAsFailed: (now) => ring.core.mayCountAsFailed(now),
   hearsNothing: () => ring.hearsNothing,
+  nodeWith: (mac) => ring.nodeWith(mac),
+  // If the kernel cannot be asked, the other speaker must not conclude that the address is free.
+  isLocal: (address) => problems.attempt(clock.steady(), () => isLocalAddress(address)) ?? true,
   portsChanged: watch,
   random: Math.random,
 });

@@ -1,5 +1,14 @@
 // @lane quiet
-import { afterAll, afterEach, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
+import {
+  afterAll,
+  afterEach,
+  beforeAll,
+  describe,
+  expect,
+  onTestFinished,
+  setDefaultTimeout,
+  test,
+} from "bun:test";
 import { decodeSpeakerFacts } from "#core/cluster/mod.ts";
 import { eventually } from "../support/eventually.ts";
 import { L2Lan } from "./harness/l2_lan.ts";
@@ -103,6 +112,29 @@ describe.skipIf(skipReason !== undefined)(`Hand-over${skipReason ? `: ${skipReas
     own(node1, []);
     await Bun.sleep(300);
     expect(owner()).toEqual([macOf(node2)]);
+  });
+
+  test("a cache's answer with the other node's MAC stops no announcement, but that node's own answer does", async () => {
+    const [node1, node2] = await pair();
+    const [cached, used] = ["10.77.0.241", "10.77.0.242"];
+    // An access point answers from its neighbour table for the stations on such ports.
+    const setProxy = (state: string) =>
+      lan.ip("lan", "link", "set", "node1", "type", "bridge_slave", "proxy_arp_wifi", state);
+    setProxy("on");
+    lan.ip("lan", "neighbour", "replace", cached, "lladdr", macOf(node1), "dev", "br0");
+    lan.ip("node1", "address", "add", `${used}/32`, "dev", "eth0");
+    onTestFinished(() => {
+      setProxy("off");
+      lan.ip("node1", "address", "del", `${used}/32`, "dev", "eth0");
+    });
+    expect(lan.answerers(cached)).toEqual([macOf(node1)]);
+    node2.command({
+      do: "answer",
+      addresses: [used, cached].map((address) => ({ address, interfaces: [], needsProbe: true })),
+    });
+    await node2.until("announced", ({ address }) => address === cached, { timeoutMs: limitMs });
+    await Bun.sleep(1_500);
+    expect(lan.answerers(used)).toEqual([macOf(node1)]);
   });
 
   test("an address that is yielded and taken back is kept, and announced again", async () => {

@@ -1,4 +1,5 @@
 import { type TimeSource, wallTimeOf } from "#clock/mod.ts";
+import { decodeSpeakerFacts } from "#core/cluster/mod.ts";
 import {
   type Boot,
   type Datagram,
@@ -11,6 +12,7 @@ import {
   type RingAction,
   receiverBootWordAt,
 } from "#core/membership/ring/mod.ts";
+import type { Mac } from "#core/net/mod.ts";
 import type { DataPlaneEvent, HeartbeatPeer, InterfaceState } from "#core/speaker/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
@@ -64,6 +66,7 @@ export class RingDriver implements Source, Timed {
   /** One byte more than allowed, so that a longer datagram fails its check instead of being cut. */
   readonly #received = this.#block.carve(datagramBytesMax + 1);
   #facts: Uint8Array | undefined;
+  readonly #nodesByMac = new Map<Mac, string>();
   #suspects = "";
   #isIsolated = false;
   #isClosed = false;
@@ -130,6 +133,11 @@ export class RingDriver implements Source, Timed {
     return this.#peers.get(node)?.peer.address;
   }
 
+  /** Returns the node whose speaker has last reported this MAC. */
+  nodeWith(mac: Mac): string | undefined {
+    return this.#nodesByMac.get(mac);
+  }
+
   /** Sets all other speakers. If the address of one changes, its state is dropped and it must prove itself again. */
   setPeers(peers: readonly HeartbeatPeer[], now: SteadyMs): void {
     const earlier = this.#peers;
@@ -145,6 +153,7 @@ export class RingDriver implements Source, Timed {
       if (destination) this.#peers.set(node, { peer, destination });
       else this.problems.report(`Cannot send heartbeats to ${node}: "${address}" is not an IP address`, now);
     }
+    for (const [mac, node] of this.#nodesByMac) if (!this.#peers.has(node)) this.#nodesByMac.delete(mac);
     const known = peers.filter(({ node }) => this.#peers.has(node));
     const unmoved = known.filter(({ node }) => !moved.has(node));
     if (moved.size > 0) this.#carryOut(this.#ring.setPeers(unmoved, now), now);
@@ -263,6 +272,11 @@ export class RingDriver implements Source, Timed {
     this.#second?.close();
   }
 
+  #noteMacs(node: string, bytes: Uint8Array): void {
+    const facts = decodeSpeakerFacts(bytes);
+    for (const mac of (typeof facts === "object" && facts.macs) || []) this.#nodesByMac.set(mac, node);
+  }
+
   #reportFacts(node: string, facts: Uint8Array, since: SteadyMs | undefined): void {
     const stableAt = since === undefined ? undefined : wallTimeOf(this.clock, since);
     this.report({ type: "facts", node, facts, stableAt });
@@ -299,8 +313,10 @@ export class RingDriver implements Source, Timed {
     } else if (action.type === "data") this.onMessage?.(action.node, action.topic, action.payload, now);
     else if (action.type === "flaps") this.onFlaps?.(action.count, now);
     else if (action.type === "ask-gateway") this.#gateway.ask(now);
-    else if (action.type === "facts") this.#reportFacts(action.node, action.facts, action.stableAt);
-    else this.report({ type: "ring-ready", at: this.clock.now() });
+    else if (action.type === "facts") {
+      this.#noteMacs(action.node, action.facts);
+      this.#reportFacts(action.node, action.facts, action.stableAt);
+    } else this.report({ type: "ring-ready", at: this.clock.now() });
   }
 
   #send(to: string, datagram: Datagram, now: SteadyMs): void {

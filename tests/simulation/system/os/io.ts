@@ -40,6 +40,8 @@ export const signalToRules: typeof real.signalToRules = (priority) => {
     for (const key of [number, anyNode])
       host.tables.updateByPacket("dead_nodes", `${key}`, host.tableTime + deadNodeTimeoutMs);
 };
+export const isLocalAddress: typeof real.isLocalAddress = (address) =>
+  currentProcess().host.cards.some(({ plug }) => plug[address.family] === formatAddress(address));
 export const lowerOtherThreads = (): void => {};
 export const preferShortSlices = (): void => {};
 /** Simulated code takes no time. */
