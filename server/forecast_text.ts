@@ -125,6 +125,7 @@ const exclusionRemedies = {
   "announce.address-of-node": "node-address",
   "announce.no-matching-interface": "interfaces",
   "announce.no-usable-interface": "no-interface",
+  "announce.no-link-local": "no-interface",
   "announce.no-connected-route": "subnet",
   "announce.not-connected": "subnet",
   "announce.not-delivering": "delivery",

@@ -25,6 +25,7 @@ export {
   hasInterface,
   isDeliveryKnown,
   isDraining,
+  lacksNdp,
   NodeAddresses,
   nodeChange,
   nodeFacts,
@@ -35,9 +36,10 @@ export {
   whyNodeIsExcluded,
 } from "./nodes.ts";
 export { compareNames, compareText } from "./order.ts";
-export type { OwnContainer, OwnPod, PodRefusal } from "./own_pods.ts";
+export type { LoggedFault, OwnContainer, OwnPod, PodRefusal } from "./own_pods.ts";
 export { phaseOf, type ServicePhase, servicePhases } from "./phases.ts";
 export { anyPort, portKey } from "./ports.ts";
+export { allSpeakersReach, ownProtocolLevel } from "./protocol_level.ts";
 export { activeNodes, countsTowardSafetyLimit, isMajority, pastQuorum } from "./quorum.ts";
 export * from "./remedy_limits.ts";
 export {

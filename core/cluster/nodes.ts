@@ -11,6 +11,7 @@ import type { NodeView } from "#core/ipam/mod.ts";
 import { type IpAddress, matchesInterface, prefixContains } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { faultyNetworksOf } from "./networks.ts";
+import { allSpeakersReach, ownProtocolLevel } from "./protocol_level.ts";
 import type { NodeFacts, NodeOwnAddress, SpeakerFacts } from "./types.ts";
 
 const excludeLabel = "node.kubernetes.io/exclude-from-external-load-balancers";
@@ -26,10 +27,13 @@ export function nodeFacts(
   // node.
   const isCordonDrain =
     live.every(({ facts }) => facts?.drainsOnCordon) && live.some(({ facts }) => facts?.keepsConnections);
+  // The kubelet stops the users' Pods before the speaker, so the traffic must leave when the shutdown is announced.
+  const isShutdownCordon = allSpeakersReach(live, "ndpAndShutdown");
   const areNetworksKnown = live.every(({ facts }) => facts?.networks);
   const nodes = all.map(({ node, ...speaker }): NodeFacts => {
     const { name, labels, networkUnavailable, isShuttingDown, internalIPs: addresses } = node;
     const faultyNetworks = areNetworksKnown ? faultyNetworksOf(speaker.facts?.networks) : [];
+    const isCordoned = node.isCordoned === true || (isShutdownCordon && isShuttingDown === true);
     return {
       name,
       labels,
@@ -37,8 +41,7 @@ export function nodeFacts(
       isShuttingDown,
       addresses,
       isDraining:
-        isDraining(node) ||
-        (isCordonDrain && node.isCordoned === true && nodeAnnotations.drain.text(node) === undefined),
+        isDraining(node) || (isCordonDrain && isCordoned && nodeAnnotations.drain.text(node) === undefined),
       ...(faultyNetworks.length > 0 && { faultyNetworks }),
       ...speaker,
     };
@@ -93,6 +96,7 @@ export function failureChange(before: readonly NodeFacts[], after: readonly Node
 export function assumedFacts(stableSince: number): SpeakerFacts {
   return {
     interfaces: [],
+    level: ownProtocolLevel,
     isTruncated: true,
     stableSince,
     flaps: 0,
@@ -203,6 +207,19 @@ export function hasInterface(facts: SpeakerFacts, named: readonly string[]): boo
   return facts.isTruncated || usableInterfaces(facts, named).length > 0;
 }
 
+/**
+ * Whether the speaker has usable interfaces, but cannot answer NDP on those where the clients of an IPv6 address would ask: those in
+ * the address's subnet, or all if none is.
+ */
+export function lacksNdp(facts: SpeakerFacts, named: readonly string[], address: IpAddress): boolean {
+  if (address.family !== "ipv6" || facts.isTruncated) return false;
+  const usable = usableInterfaces(facts, named);
+  const inSubnet = usable.filter(({ connected }) =>
+    connected.some((prefix) => prefixContains(prefix, address)),
+  );
+  return usable.length > 0 && (inSubnet.length > 0 ? inSubnet : usable).every((each) => each.lacksNdp);
+}
+
 /** The first address to which no usable interface has a connected route. */
 export function unroutedAddress(
   facts: SpeakerFacts,
@@ -248,6 +265,7 @@ function sameFacts(a: SpeakerFacts | undefined, b: SpeakerFacts | undefined): bo
   return (
     a !== undefined &&
     b !== undefined &&
+    a.level === b.level &&
     a.isTruncated === b.isTruncated &&
     a.stableSince === b.stableSince &&
     a.flaps === b.flaps &&

@@ -97,6 +97,7 @@ describe("ReportedFacts", () => {
       knowsEgress: true,
       drainsOnCordon: true,
       interfaces: [],
+      level: 1,
       isTruncated: true,
       ranksReadiness: true,
       alignsDelays: true,

@@ -21,7 +21,7 @@ import {
   sessionList,
   takeoverList,
 } from "./fact_lists.ts";
-import type { SpeakerFacts } from "./types.ts";
+import type { SpeakerFacts, UsableInterface } from "./types.ts";
 
 /**
  * {@link SpeakerFacts} as bytes, for the ring's messages. Version 1, big-endian:
@@ -39,7 +39,8 @@ import type { SpeakerFacts } from "./types.ts";
  * - `failingAddresses` is a count and that many prefixes of full length. It is present only if its flag is set.
  *
  * After the last flags, `linkAddresses` and `blockedPaths` follow as a count and prefixes, then one more byte of flags, and then
- * `sessions`, `networks`, `busyAddresses` and `takeovers`. The message may end where the rest is empty. Older releases end it earlier,
+ * `sessions`, `networks`, `busyAddresses` and `takeovers`. Last come a byte with the `level`, and one bit for each interface that
+ * lacks NDP, from the lowest bit of each byte. The message may end where the rest is empty. Older releases end it earlier,
  * and ignore what later ones add.
  */
 const version = 1;
@@ -74,8 +75,8 @@ export const speakerFactsBytesMax = 1_000;
 const nameBytesMax = 15;
 const headBytes = 9;
 const macBytes = 6;
-/** The last lists leave room for the fixed fields, and for the longest name of a node in `standsInFor`. */
-const lastListsBytesMax = 725;
+/** The last lists leave room for the fixed fields, for the bits of 255 interfaces, and for the longest name of a node in `standsInFor`. */
+const lastListsBytesMax = 692;
 
 /**
  * Why decoding failed. "version" is an unknown format, "short" a message that ends too early, and "name" and "prefix" an invalid
@@ -91,7 +92,8 @@ export type SpeakerFactsFault = "version" | "too-long" | "short" | "name" | "pre
 export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
   const standsInForBytes = new TextEncoder().encode(facts.standsInFor);
   const lastFlags = bitsOf(lastFlagBits, facts);
-  const tail = tailBytes(facts);
+  // Interfaces that are left out can only shorten the tail.
+  let tail = tailBytes(facts, facts.interfaces.slice(0, 255));
   const hasLastFlags = lastFlags + tail.length > 0;
   // Each byte of flags has two counts before it.
   const lastBytes = (hasLastFlags ? 3 : 0) + (tail.length > 0 ? 2 + tail.length : 0);
@@ -121,6 +123,10 @@ export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
     for (const bytes of fitting) interfaces.bytes(bytes);
     listed.push(index);
   }
+  tail = tailBytes(
+    facts,
+    listed.flatMap((index) => facts.interfaces[index] ?? []),
+  );
   const free = interfaces.free - 1;
   // The MAC of an omitted interface is omitted too, so that the other MACs still match their interfaces by position.
   const all = (facts.macs ?? []).filter(
@@ -157,8 +163,8 @@ export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
 }
 
 /** Encodes the last byte of flags and what follows it. The result is empty if no such fact is set. */
-function tailBytes(facts: SpeakerFacts): number[] {
-  const { sessions, networks, busyAddresses, takeovers } = facts;
+function tailBytes(facts: SpeakerFacts, listed: readonly UsableInterface[]): number[] {
+  const { sessions, networks, busyAddresses, takeovers, level } = facts;
   let flags = bitsOf(tailFlagBits, facts);
   const lists: number[] = [];
   const add = (name: keyof typeof listFlag, list: readonly number[] | undefined): void => {
@@ -170,7 +176,14 @@ function tailBytes(facts: SpeakerFacts): number[] {
   add("networks", networks && networkList(networks));
   add("busyAddresses", busyAddresses && busyAddressList(busyAddresses));
   add("takeovers", takeovers && takeoverList(takeovers, lastListsBytesMax - lists.length));
-  return flags === 0 ? [] : [flags, ...lists];
+  if (level !== undefined) lists.push(level, ...bitmapOf(listed.map(({ lacksNdp }) => lacksNdp)));
+  return flags === 0 && lists.length === 0 ? [] : [flags, ...lists];
+}
+
+function bitmapOf(bits: readonly (true | undefined)[]): number[] {
+  const bytes = new Array<number>(Math.ceil(bits.length / 8)).fill(0);
+  for (const [at, bit] of bits.entries()) if (bit) bytes[at >> 3] = (bytes[at >> 3] ?? 0) | (1 << (at & 7));
+  return bytes;
 }
 
 type FlagBits = readonly (readonly [keyof SpeakerFacts, number])[];
@@ -228,12 +241,16 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
   if (tailFlags & listFlag.busyAddresses && !busy) return "prefix";
   const takeovers = tailFlags & listFlag.takeovers ? readTakeovers(reader) : undefined;
   if (tailFlags & listFlag.takeovers && !takeovers) return "prefix";
+  const level = reader.remaining > 0 ? reader.u8() : undefined;
+  const bitmap = level === undefined ? [] : reader.bytes(Math.ceil(interfaces.length / 8));
+  const lacksNdp = (at: number): boolean => ((bitmap[at >> 3] ?? 0) & (1 << (at & 7))) !== 0;
   const last = flagsIn(lastFlagBits, lastFlags);
   // A speaker without NET_ADMIN sends empty lists only to reach the byte after them.
-  const hasPaths = hasLists && (tailFlags === 0 || last.hasNetAdmin);
+  const hasPaths = hasLists && ((tailFlags === 0 && level === undefined) || last.hasNetAdmin);
   const addressOf = ({ address }: Prefix): string => formatAddress(address);
   return {
-    interfaces,
+    interfaces: interfaces.map((each, at) => (lacksNdp(at) ? { ...each, lacksNdp: true } : each)),
+    ...(level !== undefined && { level }),
     isTruncated: (flags & flag.isTruncated) !== 0,
     stableSince,
     flaps,

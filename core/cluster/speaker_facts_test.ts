@@ -126,9 +126,23 @@ describe("SpeakerFacts as bytes", () => {
     expect(decodeSpeakerFacts(new Uint8Array(Buffer.from(hex, "hex")))).toBe(fault as never);
   });
 
-  test("of a later speaker may go on after the flags of stopped features", () => {
+  test("carry the level, and which interfaces lack NDP, also in a full message", () => {
+    for (const count of [1, 8, 9, 255]) {
+      const interfaces = Array.from({ length: count }, (_, at) => ({
+        name: `eth${at}`,
+        connected: [],
+        ...(at % 3 === 0 && { lacksNdp: true }),
+      }));
+      const read = decodeSpeakerFacts(encodeSpeakerFacts({ ...facts, interfaces, level: 1 }));
+      expect(read).toMatchObject({ level: 1, isTruncated: count === 255 });
+      expect(read.interfaces).toEqual(interfaces.slice(0, read.interfaces.length));
+    }
+  });
+
+  test("of a later speaker may go on after the known fields", () => {
     const known = {
       ...facts,
+      level: 2,
       macs: ["02:00:00:00:00:01"],
       failingAddresses: [],
       hasNetAdmin: true,

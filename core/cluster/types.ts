@@ -70,6 +70,14 @@ export interface NodeFacts {
   readonly standIn?: string;
 }
 
+/** An interface on which a speaker can announce addresses. */
+export interface UsableInterface {
+  readonly name: string;
+  readonly connected: readonly Prefix[];
+  /** The interface has no IPv6 link-local address that has passed duplicate address detection, so the speaker cannot answer NDP there. */
+  readonly lacksNdp?: true;
+}
+
 /** A subnet in which a node's link is full, with the addresses that fill it. */
 export interface OverloadedNetwork {
   readonly subnet: PrefixText;
@@ -82,7 +90,9 @@ export interface OverloadedNetwork {
  */
 export interface SpeakerFacts {
   /** The usable interfaces, which are up, have a carrier and are not excluded, with their connected subnets. */
-  readonly interfaces: readonly { readonly name: string; readonly connected: readonly Prefix[] }[];
+  readonly interfaces: readonly UsableInterface[];
+  /** Which rules of the election the speaker knows (protocol_level.ts). */
+  readonly level?: number;
   /** Whether the message was too short for all interfaces. The node may then have any interface and any route. */
   readonly isTruncated: boolean;
   /** Since when the speaker has run without a failure, in seconds since 1970. A reader converts it to its own clock. */

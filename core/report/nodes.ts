@@ -75,9 +75,9 @@ export const subnetsOf: OfState<{ prefix: string; nodes: string[]; pools: string
 export function parseFacts({ interfaces, networks, stableSince, ...rest }: SpeakerFactsState): SpeakerFacts {
   return {
     ...rest,
-    interfaces: interfaces.map(({ name, connected }) => ({
-      name,
-      connected: connected.flatMap((text) => parsePrefix(text) ?? []),
+    interfaces: interfaces.map((each) => ({
+      ...each,
+      connected: each.connected.flatMap((text) => parsePrefix(text) ?? []),
     })),
     networks: networks?.flatMap((network) => {
       const subnet = parsePrefix(network.subnet);

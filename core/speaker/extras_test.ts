@@ -365,3 +365,31 @@ describe("nodeChange()", () => {
     }
   });
 });
+
+describe("a node that cannot answer NDP", () => {
+  const eth0 = { name: "eth0", connected: [prefix("192.168.1.0/24"), prefix("fd00:1::/64")] };
+  const ipv6 = Array.from({ length: 12 }, (_, at) => `fd00:1::f${at}`);
+  const winners = (addresses: string[], ofFirst: Partial<SpeakerFacts>, ofOthers: Partial<SpeakerFacts>) => {
+    const members = nodes({ facts: facts(ofFirst) }, { facts: facts(ofOthers) });
+    const cluster = { nodes: members, ignoreExcludeLabel: false };
+    return addresses.map((each) => electOne([service()], each, [ad()], cluster).winner);
+  };
+  const able = { level: 1, interfaces: [eth0] };
+  const unable = { level: 1, interfaces: [{ ...eth0, lacksNdp: true }] };
+
+  test("gets no IPv6 address, and keeps its IPv4 addresses", () => {
+    expect(winners(ipv6, able, able)).toContain(first);
+    expect(winners(ipv6, unable, able)).not.toContain(first);
+    expect(winners([address], unable, able)).toEqual([first]);
+  });
+
+  test("does not count a card in another subnet", () => {
+    const interfaces = [...unable.interfaces, { name: "eth1", connected: [] }];
+    expect(winners(ipv6, { ...unable, interfaces }, able)).not.toContain(first);
+  });
+
+  test("keeps its place if no node can answer, or if a speaker does not know the rule", () => {
+    expect(winners(ipv6, unable, unable)).toEqual(winners(ipv6, able, able));
+    expect(winners(ipv6, unable, { interfaces: [eth0] })).toEqual(winners(ipv6, able, able));
+  });
+});

@@ -1,4 +1,9 @@
-import { encodeSpeakerFacts, factsInSafeMode, type SpeakerFacts } from "#core/cluster/mod.ts";
+import {
+  encodeSpeakerFacts,
+  factsInSafeMode,
+  ownProtocolLevel,
+  type SpeakerFacts,
+} from "#core/cluster/mod.ts";
 import type { Link } from "#core/l2/mod.ts";
 import { isLinkLocalPrefix, type Prefix, parseAddress, prefixContains } from "#core/net/mod.ts";
 import type { Moment, SteadyMs } from "#core/time/mod.ts";
@@ -23,6 +28,7 @@ export class Facts {
     const stableSince = this.#stableSince(started);
     this.#facts = {
       ...{ interfaces: [], isTruncated: false, stableSince, flaps: 0, isAnswering: true },
+      level: ownProtocolLevel,
       ranksReadiness: true,
       alignsDelays: true,
       knowsDelivery: true,
@@ -34,8 +40,9 @@ export class Facts {
 
   /** A bond in mode balance-alb or balance-tlb also sends with the MACs of its members, which are among `all`. */
   setInterfaces(interfaces: readonly UsableLink[], all: readonly Link[], now: SteadyMs): void {
-    const useful = interfaces.map(({ name, connected }) => ({
+    const useful = interfaces.map(({ name, connected, linkLocal }) => ({
       name,
+      ...(linkLocal === undefined && { lacksNdp: true as const }),
       connected: connected.filter((prefix) => !isLinkLocalPrefix(prefix)),
     }));
     const linkAddresses = useful.flatMap(({ connected }, at) =>

@@ -11,8 +11,11 @@ test("Facts sends all facts after each change, without link-local networks", () 
   const connected = ["192.0.2.0/24", "fe80::/64", "2001:db8::/64"].map(prefix);
   const macs = ["02:00:00:00:00:01"];
   facts.setInterfaces([{ name: "eth0", mac: "02:00:00:00:00:01", connected, addresses: [] }], [], 1);
-  const interfaces = [{ name: "eth0", connected: ["192.0.2.0/24", "2001:db8::/64"].map(prefix) }];
+  const interfaces = [
+    { name: "eth0", connected: ["192.0.2.0/24", "2001:db8::/64"].map(prefix), lacksNdp: true },
+  ];
   const alone = {
+    level: 1,
     ranksReadiness: true,
     alignsDelays: true,
     networks: [],

@@ -148,7 +148,14 @@ const takeoversSchema = about(
 export const speakerFactsSchema = about(
   "What the speaker tells the others about itself",
   v.object({
-    interfaces: list(v.object({ name: text, connected: list(text) })),
+    interfaces: list(
+      v.object({
+        name: text,
+        connected: list(text),
+        lacksNdp: v.optional(about("The interface has no usable IPv6 link-local address", v.literal(true))),
+      }),
+    ),
+    level: v.optional(about("The protocol level, which says which rules of the election it knows", count)),
     isTruncated: flag,
     stableSince: about("Since when the others have received its heartbeats without a break", instant),
     flaps: about("How often it failed within the damping window", count),

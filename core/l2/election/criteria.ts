@@ -98,6 +98,12 @@ const criteria: readonly Criterion[] = [
     isBehind: ({ node }) => node.failsCheck === true,
     whyLost: ({ node }) => whyFaultFollowed(node) ?? reason("announce.not-delivering", { node: node.name }),
   },
+  // A node without NDP still serves the IPv4 address of a dual-stack Service, so a node that delivers nothing comes after it.
+  {
+    isLastResort: true,
+    isBehind: ({ node }, { group, electorate }) => electorate.isNdpRanked && group.lacksNdpOn(node),
+    whyLost: ({ node }) => reason("announce.no-link-local", { node: node.name }),
+  },
   getsNoFurtherAddress,
   hasFaultyNetwork,
   {

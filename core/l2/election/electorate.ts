@@ -2,6 +2,7 @@ import type { Cluster, NodeFacts, RemedyLimits } from "#core/cluster/mod.ts";
 import {
   alignedEnds,
   allSpeakersHave,
+  allSpeakersReach,
   areElectionExtensionsInForce,
   dampingEnds,
   hasInterface,
@@ -48,6 +49,7 @@ export class Electorate {
   /** Every speaker passes the ports of a shared address to the nodes with their Pods. */
   readonly isForwardingKnown: boolean;
   readonly isEgressKnown: boolean;
+  readonly isNdpRanked: boolean;
   readonly limits: RemedyLimits;
   /** When flap damping ends, for each live node that has it. */
   readonly dampingEnds: ReadonlyMap<string, WallMs>;
@@ -65,6 +67,7 @@ export class Electorate {
     this.isReadinessRanked = allSpeakersHave(nodes, "ranksReadiness");
     this.isForwardingKnown = allSpeakersHave(nodes, "hasNetAdmin");
     this.isEgressKnown = allSpeakersHave(nodes, "knowsEgress");
+    this.isNdpRanked = allSpeakersReach(nodes, "ndpAndShutdown");
     this.limits = remedyLimitsOf(nodes);
     this.dampingEnds = dampingEnds(nodes);
     this.#ignoreExcludeLabel = ignoreExcludeLabel;

@@ -3,6 +3,7 @@ import {
   hasEgressPods,
   hasEndpoint,
   isServedFromAll,
+  lacksNdp,
   matchingAdvertisements,
   onlyEgressNode,
   readyNodes,
@@ -16,7 +17,7 @@ import {
   matchesAnySelector,
   serviceAnnotations,
 } from "#core/config/mod.ts";
-import { addressOfText, exactInterface, type IpAddress } from "#core/net/mod.ts";
+import { addressOfText, exactInterface, type IpAddress, parseAddresses } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 
@@ -55,6 +56,7 @@ export class ElectionGroup {
   readonly #isPassedOn: boolean;
   readonly #ownAddresses: NodeOwnAddress[] = [];
   readonly #routed: readonly IpAddress[];
+  readonly #ipv6: readonly IpAddress[];
 
   constructor(
     { addresses, firstAddress, services, incumbent, isForwardingKnown }: GroupInput,
@@ -69,6 +71,7 @@ export class ElectionGroup {
     const only = selected.length === 1 ? selected[0] : undefined;
     const count = only && addressCount(only.service.view.annotations);
     this.addresses = addresses;
+    this.#ipv6 = parseAddresses(addresses.filter((address) => address.includes(":")));
     this.firstAddress = firstAddress;
     this.selected = selected;
     this.addressCount = typeof count === "number" ? count : 1;
@@ -124,6 +127,13 @@ export class ElectionGroup {
   unroutedOn(node: NodeFacts): IpAddress | undefined {
     if (!this.policy.requiresConnectedRoute || !node.facts) return undefined;
     return unroutedAddress(node.facts, interfacesOn(node, this.ads), this.#routed);
+  }
+
+  /** Whether the group has an IPv6 address for which the node cannot answer NDP. */
+  lacksNdpOn(node: NodeFacts): boolean {
+    const { facts } = node;
+    if (this.#ipv6.length === 0 || !facts?.interfaces.some((each) => each.lacksNdp)) return false;
+    return this.#ipv6.some((address) => lacksNdp(facts, interfacesOn(node, this.ads), address));
   }
 
   isIncumbent(node: string): boolean {

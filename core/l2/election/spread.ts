@@ -59,10 +59,14 @@ function match(
   const faulty = electorate.nodes
     .map((node) => withinLimits(node, electorate.limits))
     .filter(({ faultyNetworks }) => faultyNetworks);
+  const lackingNdp = electorate.nodes.filter(({ facts }) =>
+    facts?.interfaces.some(({ lacksNdp }) => lacksNdp),
+  );
   const seekers = domain.map((group): Seeker => {
     const faults = faulty.map((node) => faultyNetworkOf(node, group.addresses)?.fault);
+    const withoutNdp = lackingNdp.map((node) => group.lacksNdpOn(node));
     const among = shared.getOrInsertComputed(
-      group.placementKey ? `${group.placementKey} ${faults}` : group,
+      group.placementKey ? `${group.placementKey} ${faults} ${withoutNdp}` : group,
       () => bestCandidates(group, electorate, nowMs),
     );
     const [only] = among;

@@ -30,6 +30,8 @@ export const announcementsTexts = {
   "announce.not-answering": "the speaker on node {node} fails its self-check; other nodes come first",
   "announce.no-usable-interface":
     "node {node} has no interface that is up with carrier; other nodes come first",
+  "announce.no-link-local":
+    "node {node} has no IPv6 link-local address, so it cannot answer NDP; other nodes come first",
   "announce.no-matching-interface":
     "none of the advertised interfaces ({interfaces}) is up with carrier on node {node}; other nodes come first",
   "announce.no-connected-route":

@@ -46,6 +46,7 @@ export function whyNoLayer2Backup(
     const named = interfacesOn(node, group.ads);
     if (node.facts && !hasInterface(node.facts, named))
       return named.length > 0 ? "announce.no-matching-interface" : "announce.no-usable-interface";
+    if (address.includes(":") && group.lacksNdpOn(node)) return "announce.no-link-local";
     if (needsLink && !isOnLink(node)) return "announce.no-connected-route";
     return node.failsCheck || failsFor(node, [address]) ? "announce.not-delivering" : undefined;
   };

@@ -90,6 +90,7 @@ export class Layer2Ranks {
     const isSameOrder =
       electorate.areElectionExtensionsInForce === this.#electorate.areElectionExtensionsInForce &&
       electorate.isReadinessRanked === this.#electorate.isReadinessRanked &&
+      electorate.isNdpRanked === this.#electorate.isNdpRanked &&
       electorate.isEgressKnown === this.#electorate.isEgressKnown &&
       electorate.isForwardingKnown === this.#electorate.isForwardingKnown;
     // A change of one node can move the end of another node's flap damping.

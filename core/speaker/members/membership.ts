@@ -228,7 +228,7 @@ function factsView({
       })),
     linkAddresses: linkAddresses && [...linkAddresses],
     blockedPaths: blockedPaths && [...blockedPaths],
-    interfaces: interfaces.map(({ name, connected }) => ({ name, connected: connected.map(formatPrefix) })),
+    interfaces: interfaces.map((each) => ({ ...each, connected: each.connected.map(formatPrefix) })),
     stableSince: stableSince * 1000,
   };
 }

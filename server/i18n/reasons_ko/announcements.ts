@@ -31,6 +31,8 @@ export const announcementsKo = {
   "announce.not-answering": "{node} 노드의 스피커가 자체 점검에 실패했습니다. 다른 노드가 우선합니다",
   "announce.no-usable-interface":
     "{node} 노드에 링크가 연결되어 동작 중인 인터페이스가 없습니다. 다른 노드가 우선합니다",
+  "announce.no-link-local":
+    "{node} 노드에 IPv6 링크 로컬 주소가 없어 NDP에 응답할 수 없습니다. 다른 노드가 우선합니다",
   "announce.no-matching-interface":
     "{node} 노드에서 광고 설정이 지정한 인터페이스({interfaces}) 중 동작 중인 것이 없습니다. 다른 노드가 우선합니다",
   "announce.no-connected-route":
