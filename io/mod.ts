@@ -53,7 +53,13 @@ export { allowSharedPort } from "./shared_port.ts";
 export type { Endpoint } from "./sockaddr.ts";
 export { hasIndex, interfaceIndex, isReadable, muteSocket, tcpEnds, tcpUnacknowledged } from "./socket.ts";
 export { callAsync, type FeatureScope, TaskSupervisor } from "./supervised_tasks.ts";
-export { filteringInterfacesBesides, ipv4Setting, isForwarding, strictInterfaces } from "./sysctl.ts";
+export {
+  filteringInterfacesBesides,
+  filtersBridgedFrames,
+  ipv4Setting,
+  isForwarding,
+  strictInterfaces,
+} from "./sysctl.ts";
 export { type DialOptions, dialTcp, listenTcp, mayAnswerTcp, requireTtl, setTcpMd5 } from "./tcp.ts";
 export { LocalTcpReplies, sourcePortFilter, TcpProbePorts, tcpReplyFilter } from "./tcp_probe.ts";
 export {

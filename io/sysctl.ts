@@ -25,3 +25,12 @@ export function filteringInterfacesBesides(names: ReadonlySet<string>): string[]
 export function isForwarding(family: Family, interfaceName: string): boolean {
   return Number(readKernelFile(`/proc/sys/net/${family}/conf/${interfaceName}/forwarding`)) !== 0;
 }
+
+/** Whether br_netfilter passes the frames of every Linux bridge through the IP family's netfilter hooks. */
+export function filtersBridgedFrames(family: Family): boolean {
+  return (
+    Number(
+      readKernelFile(`/proc/sys/net/bridge/bridge-nf-call-${family === "ipv4" ? "ip" : "ip6"}tables`),
+    ) === 1
+  );
+}

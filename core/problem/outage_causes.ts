@@ -50,6 +50,15 @@ export const outageCauses: Readonly<Partial<Record<ProblemCode, OutageCause>>> =
   "pod.architecture": speakerDidNotRun,
   "pod.cpu-type": speakerDidNotRun,
   "pod.failing": speakerDidNotRun,
+  "pod.unschedulable": noController,
+  "pod.no-api-server": noController,
+  "pod.forbidden": noController,
+  "pod.not-ready": noController,
+  "right.missing-minor": speakerDidNotRun,
+  "network.filtering-bridge": {
+    en: "a Linux bridge dropped the requests",
+    ko: "리눅스 브리지가 요청을 버렸기 때문입니다",
+  },
   "pod.out-of-memory": {
     en: "a speaker was killed for lack of memory",
     ko: "메모리가 부족해 스피커가 종료되었기 때문입니다",

@@ -60,6 +60,8 @@ export interface InterfaceState {
   isUsable: boolean;
   /** Why the interface is not usable. */
   unusable?: UnusableReason;
+  /** The interface is a Linux bridge with at least one port. */
+  isBridge?: true;
   addresses: string[];
   /** The IPv6 /64s that are neither deprecated nor stale, the newest first; absent if there are none. */
   prefixes?: string[];

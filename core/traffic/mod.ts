@@ -28,6 +28,7 @@ export { anyNode, deadNodeSignals, deadNodeTimeoutMs, nodeNumber } from "./dead_
 export { DeadPodTables, type SteeredPod, type SteeredPorts, type SteeredService } from "./dead_pod_tables.ts";
 export { sourceAddresses, whyNoEgress } from "./egress.ts";
 export { type EgressRules, egressTables, type ReplyRule, type SourceRule } from "./egress_rules.ts";
+export { filteringBridges } from "./filtering_bridges.ts";
 export { familyOf, searchNodesMax } from "./forwarding.ts";
 export { encodePathProbe, isReturned, type PathProbe, pathProbePort, pathProbeTables } from "./path_probe.ts";
 export { gatewayTo, isBlocked, linkOf, pathTo, returnsProbes, subnetsIn } from "./paths.ts";

@@ -47,6 +47,8 @@ export interface FoundRouting {
     readonly isOwn: boolean;
   }[];
   readonly rules: readonly { readonly table: number; readonly source: Prefix | undefined }[];
+  /** br_netfilter is on for all Linux bridges. */
+  readonly filtersBridgedFrames?: boolean;
 }
 
 /** The input of {@link strayReplies}. */

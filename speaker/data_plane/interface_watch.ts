@@ -141,7 +141,10 @@ export class InterfaceWatch implements Source, Timed {
       // If two interfaces share a subnet, other nodes send to the first.
       .sort((a, b) => Number(a.masterKind === "vrf") - Number(b.masterKind === "vrf"))
       .map((link) => this.#serving(link));
-    const interfaces = all.flatMap((link) => this.#state(link) ?? []);
+    const bridges = new Set(
+      all.flatMap(({ masterKind, masterIndex }) => (masterKind === "bridge" ? masterIndex : [])),
+    );
+    const interfaces = all.flatMap((link) => this.#state(link, bridges) ?? []);
     const text = JSON.stringify(interfaces);
     if (text !== this.#reported) this.report({ type: "interfaces", interfaces });
     this.#reported = text;
@@ -156,7 +159,7 @@ export class InterfaceWatch implements Source, Timed {
   }
 
   /** Returns undefined for excluded interfaces, because those of Pods come and go all the time. */
-  #state(link: Link): InterfaceState | undefined {
+  #state(link: Link, bridges: ReadonlySet<number | undefined>): InterfaceState | undefined {
     const unusable = unusableReason(link, this.#excluded);
     if (unusable === "excluded") return undefined;
     const { name, index, mac, isUp, hasCarrier } = link;
@@ -170,6 +173,7 @@ export class InterfaceWatch implements Source, Timed {
       hasCarrier,
       isUsable: unusable === undefined,
       unusable,
+      ...(bridges.has(index) && { isBridge: true }),
       addresses,
       ...(prefixes.length > 0 && { prefixes }),
     };

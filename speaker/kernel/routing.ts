@@ -1,6 +1,6 @@
 import type { IpAddress } from "#core/net/mod.ts";
 import { type FoundRouting, remoteAddresses } from "#core/traffic/mod.ts";
-import { listRoutes, listRules, routeTo, SystemError } from "#io/mod.ts";
+import { filtersBridgedFrames, listRoutes, listRules, routeTo, SystemError } from "#io/mod.ts";
 
 /** Reads how the node routes packets to other networks. A family is left out if the kernel's answer is incomplete. */
 export function readRouting(ownProtocol: number): FoundRouting[] {
@@ -24,5 +24,6 @@ function routingOf(remote: IpAddress, ownProtocol: number): FoundRouting | undef
       gateway ? { destination, table, index, gateway, isOwn: protocol === ownProtocol } : [],
     ),
   );
-  return { family, exits: chosen?.nextHops.map(({ index }) => index) ?? [], routes, rules };
+  const exits = chosen?.nextHops.map(({ index }) => index) ?? [];
+  return { family, exits, routes, rules, filtersBridgedFrames: filtersBridgedFrames(family) };
 }

@@ -34,6 +34,12 @@ export const returnPathSchema = about(
         list(text, 4_096),
       ),
     ),
+    filteringBridges: v.optional(
+      about(
+        "Linux bridges on which br_netfilter drops the requests for other nodes' Pods",
+        list(text, 4_096),
+      ),
+    ),
     strayReplies: v.optional(
       about("Interfaces that replies to other networks do not leave by", list(strayRepliesSchema, 4_096)),
     ),

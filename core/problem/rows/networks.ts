@@ -1,5 +1,5 @@
 import type { ProblemRow } from "../row.ts";
-import { reportedFault } from "./common.ts";
+import { reportedFault, reportedFinding } from "./common.ts";
 
 const networkFault = {
   ...reportedFault,
@@ -28,6 +28,32 @@ export const networkRows = {
     remedy: {
       en: "Check the cable, the network card and the switch port",
       ko: "케이블, 네트워크 카드, 스위치 포트를 확인하세요",
+    },
+  },
+  "network.no-link-local": {
+    ...reportedFinding,
+    kind: "network-fault",
+    effect: "none",
+    text: {
+      en: "node {node} has no working IPv6 link-local address, so it cannot answer NDP for pool {pool}. Other nodes announce the IPv6 addresses if they can",
+      ko: "{node} 노드에 동작하는 IPv6 링크 로컬 주소가 없어 {pool} 풀의 NDP에 응답할 수 없습니다. 가능하면 다른 노드가 IPv6 주소를 광고합니다",
+    },
+    remedy: {
+      en: "Run ip -6 address on the node. If it shows dadfailed, another host has the same link-local address, as a cloned machine does. If it shows no address, check the sysctls disable_ipv6 and addr_gen_mode",
+      ko: "노드에서 ip -6 address를 실행하세요. dadfailed가 보이면 복제한 머신처럼 다른 호스트에 같은 링크 로컬 주소가 있습니다. 주소가 없으면 sysctl disable_ipv6와 addr_gen_mode를 확인하세요",
+    },
+  },
+  "network.filtering-bridge": {
+    ...reportedFinding,
+    kind: "network-fault",
+    effect: "some-requests",
+    text: {
+      en: "the Linux bridge {interface} of node {node} probably drops the requests for Pods on other nodes. br_netfilter is on, and the routes to those Pods use the same bridge",
+      ko: "{node} 노드의 리눅스 브리지({interface})가 다른 노드의 파드로 가는 요청을 버리는 것으로 보입니다. br_netfilter가 켜져 있고, 그 파드로 가는 경로가 같은 브리지를 사용합니다",
+    },
+    remedy: {
+      en: "Set externalTrafficPolicy: Local on the Services, or turn br_netfilter off for this bridge (docs/troubleshooting.md#a-node-has-its-address-on-a-linux-bridge)",
+      ko: "서비스에 externalTrafficPolicy: Local을 지정하거나 이 브리지에서 br_netfilter를 끄세요(docs/ko/troubleshooting.md#노드의-주소가-리눅스-브리지에-있는-경우)",
     },
   },
   "network.unreachable": {

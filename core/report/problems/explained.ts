@@ -10,6 +10,7 @@ import { grouped, inOrder, problemKey } from "./detected.ts";
 import { bugProblems } from "./of_bugs.ts";
 import { configurationDetectors } from "./of_configuration.ts";
 import { egressProblems } from "./of_egress.ts";
+import { filteringBridges, missingLinkLocal } from "./of_interfaces.ts";
 import { networkProblems } from "./of_networks.ts";
 import { nodeDetectors } from "./of_nodes.ts";
 import { overloadProblems } from "./of_overloads.ts";
@@ -27,6 +28,8 @@ const detectors: readonly Detector[] = [
   ownPodProblems,
   overloadProblems,
   networkProblems,
+  filteringBridges,
+  missingLinkLocal,
   followedFaults,
   faultsBeyondHalf,
   ...nodeDetectors,

@@ -8,7 +8,13 @@ import { peersOfPool } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { isEmpty, type Routing } from "#core/kernel/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
-import { type ReturnRules, returnPaths, returnRules, strayReplies } from "#core/traffic/mod.ts";
+import {
+  filteringBridges,
+  type ReturnRules,
+  returnPaths,
+  returnRules,
+  strayReplies,
+} from "#core/traffic/mod.ts";
 import type { KernelArea } from "../events.ts";
 import { type Handlers, type Inputs, kernelStatus, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
@@ -84,7 +90,13 @@ class ReturnPaths {
     this.#decideAt = Infinity;
     const nodes = [...view.nodes.values()];
     const stray = found.links ? strayReplies({ links: found.links, interfaces, nodes }) : [];
+    const bridges = filteringBridges(
+      found.links?.routing ?? [],
+      interfaces,
+      nodes.flatMap(({ internalIPs }) => internalIPs),
+    );
     const all = {
+      filteringBridges: bridges.length > 0 ? bridges : undefined,
       strayReplies: stray.length > 0 ? stray : undefined,
       strictInterfaces: withoutDefaultRoute(view, found.links?.strict),
       filteringWithoutAddress: withoutDefaultRoute(view, found.links?.filteringWithoutAddress),
