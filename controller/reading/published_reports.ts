@@ -74,7 +74,14 @@ const publishedSchema = v.object({
   starting: v.optional(v.array(v.tuple([v.string(), v.number()]))),
   livingNodes: v.optional(v.array(v.string())),
   staleRoutes: v.optional(
-    v.array(v.object({ node: v.string(), peers: v.array(v.string()), until: v.number() })),
+    v.array(
+      v.object({
+        node: v.string(),
+        peers: v.array(v.string()),
+        until: v.number(),
+        isAbandoned: v.optional(v.literal(true)),
+      }),
+    ),
   ),
   fullController: v.optional(v.string()),
   isMarking: v.optional(v.boolean()),

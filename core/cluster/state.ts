@@ -495,7 +495,8 @@ export class ClusterState {
     if (event.type === "speakerPod") this.#tickAfterKill(event.view);
     if (!known) this.#tickAfter(graceMs.firstReport);
     if (!known?.silent && speakers.get(event.pod)?.silent)
-      for (const delayMs of [graceMs.staleReadiness, graceMs.staleRoutes]) this.#tickAfter(delayMs);
+      for (const delayMs of [graceMs.speakerStart, graceMs.staleReadiness, graceMs.staleRoutes])
+        this.#tickAfter(delayMs);
     for (const since of speakers.get(event.pod)?.egressFaults?.values() ?? none)
       if (since === now.wallMs) this.#tickAfter(graceMs.egress);
     for (const address of addresses) {

@@ -194,4 +194,6 @@ export interface StaleRoutes {
   readonly node: string;
   readonly peers: string[];
   readonly until: WallMs;
+  /** The speaker was killed together with its kubelet, so no successor starts. */
+  readonly isAbandoned?: true;
 }

@@ -2,12 +2,16 @@
  * Finds the routes that routers keep for a speaker that restarts (RFC 4724). They are harmless while the node runs. If it loses
  * power before the next speaker has its sessions, neither the hold timer nor BFD tells the router, which goes on sending to the
  * node until the restart time ends. No speaker can report that, so the evidence comes from the speaker's Pod.
+ *
+ * `k3s-killall.sh` has the same effect. It stops the kubelet, kills the speaker, and deletes kube-proxy's rules. The kernel closes
+ * the sessions before BFD times out, so the router expects a restart. The Pod's status then shows nothing.
  */
 import { announceBgp, goesTo } from "#core/bgp/routes/mod.ts";
 import {
   type ClusterState,
   compareNames,
   computed,
+  graceMs,
   type OfState,
   peersOf,
   type ReportingSpeaker,
@@ -44,12 +48,11 @@ export function hasStaleRoute(state: ClusterState, { node: name, peers }: StaleR
   return routes.some((route) => peers.some((peer) => goesTo(route, peer)));
 }
 
-function keptFor(
-  state: ClusterState,
-  { node, pod, silent, state: last, lastSeen = 0 }: ReportingSpeaker,
-): StaleRoutes | undefined {
+function keptFor(state: ClusterState, speaker: ReportingSpeaker): StaleRoutes | undefined {
+  const { node, pod, silent, state: last, lastSeen = 0 } = speaker;
   const view = state.nodes.get(node);
-  const stoppedAt = restartOf(pod);
+  const isAbandoned = wasKilledUnnoticed(state, speaker);
+  const stoppedAt = isAbandoned ? silent?.at : restartOf(pod);
   if (!silent || !view || view.isShuttingDown || stoppedAt === undefined) return undefined;
   // A speaker whose sessions came up after the restart has replaced the stale routes.
   const isSuccessor = pod.endsAt === undefined && last !== undefined && lastSeen > stoppedAt + podTimeStepMs;
@@ -60,7 +63,19 @@ function keptFor(
     ({ name, enableGracefulRestart }) => enableGracefulRestart && (!isSuccessor || isAwaited(name)),
   );
   if (peers.length === 0) return undefined;
-  return { node, peers: peers.map(({ name }) => name), until: stoppedAt + restartTimeSeconds * 1_000 };
+  const until = stoppedAt + restartTimeSeconds * 1_000;
+  return { node, peers: peers.map(({ name }) => name), until, ...(isAbandoned && { isAbandoned }) };
+}
+
+/** The node refuses connections to the speaker's port, the speaker did not leave in order, and the kubelet still lists it as running. */
+function wasKilledUnnoticed(state: ClusterState, { node, pod, silent, lastSeen }: ReportingSpeaker): boolean {
+  if (!silent?.problem.startsWith("connection refused") || lastSeen === undefined) return false;
+  if (state.nodeVerdicts.get(node)?.state !== "speaker-lost") return false;
+  const { container } = pod;
+  if (!container?.isRunning || (container.lastEnd?.at ?? 0) >= lastSeen - podTimeStepMs) return false;
+  const members = state.speakers.announcers.states().flatMap((each) => each.members);
+  const hasLeft = members.some((member) => member.node === node && member.state === "left");
+  return !hasLeft && state.isPast(silent.at + graceMs.speakerStart);
 }
 
 /** Kubernetes stores the times of a Pod in whole seconds. */

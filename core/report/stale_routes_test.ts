@@ -20,7 +20,7 @@ const container = (createdAt, exitCode) => ({
 });
 
 /** The speaker of node c stops answering, and its Pod is as given. */
-function afterStop({ pod, enableGracefulRestart = true, node = {}, isDead = true }) {
+function afterStop({ pod, enableGracefulRestart = true, node = {}, isDead = true, state = "left", problem }) {
   const cluster = new TestCluster().pass(now);
   cluster.configure(
     configOf("IPAddressPool", "public", { addresses: ["192.0.2.1/32"] }),
@@ -29,8 +29,8 @@ function afterStop({ pod, enableGracefulRestart = true, node = {}, isDead = true
   );
   cluster.lead().service("web", {}, ["a", "b"]).node("c", node).speaker("c", report);
   const view = { name: "speaker-c", nodeName: "c", podIP: "c", ready: true, ...pod };
-  cluster.send({ type: "speakerPod", pod: view.name, view }).silence("c");
-  const members = [{ node: "c", state: "left", isNodeDead: isDead || undefined }];
+  cluster.send({ type: "speakerPod", pod: view.name, view }).silence("c", problem);
+  const members = [{ node: "c", state, isNodeDead: isDead || undefined }];
   for (const name of "ab") cluster.speaker(name, { ...report, members });
   return cluster;
 }
@@ -56,6 +56,24 @@ test.each([
   ["the new speaker had its session", { pod: container(now - 20_000) }],
 ])("no stale routes are reported if %s", (_, given) => {
   expect(affected(afterStop(given))).toBeUndefined();
+});
+
+const killed = { pod: container(0), isDead: false, state: "dead" };
+
+test("the routes of a speaker that was killed with its kubelet are reported after 10 s, until 120 s", () => {
+  const cluster = afterStop(killed);
+  expect(affected(cluster.pass(9_000))).toBeUndefined();
+  expect(affected(cluster.pass(2_000))).toEqual(["default/web"]);
+  expect(affected(cluster.pass(110_000))).toBeUndefined();
+});
+
+test.each([
+  ["the speaker has left in order", { state: "left" }],
+  ["the node does not answer at all", { problem: "no answer within 10 s" }],
+  ["only a firewall refuses the controller", { state: "alive" }],
+  ["the kubelet has noticed", { pod: container(0, 137) }],
+])("a silent speaker does not count as killed with its kubelet if %s", (_, given) => {
+  expect(affected(afterStop({ ...killed, ...given }).pass(20_000))).toBeUndefined();
 });
 
 test("the forecast has the restart time for a node whose speaker restarts", () => {

@@ -126,6 +126,20 @@ describe.skipIf(reason !== undefined)(group, () => {
     expect(frrNeighbor().bgpState).not.toBe("Established");
   });
 
+  test("FRR keeps the routes of a killed speaker although BFD goes down, as the manual says", async () => {
+    start(true, " bgp graceful-restart\n");
+    await bothUp({ enableGracefulRestart: true });
+    await speaker.send({ do: "churn", peer: "tor", changes: 1, busyMs: 0 });
+    await eventually("FRR has the route", () => frrRoutes().length === 1);
+    await speaker.end();
+    await eventually(
+      "FRR's BFD is down",
+      () => JSON.parse(frr.ask("show bfd peers json"))[0].status === "down",
+    );
+    await Bun.sleep(1_000);
+    expect(frrRoutes()).toEqual(["172.20.0.0/32"]);
+  });
+
   test.each([
     ["external", {}, true],
     ["internal", { myASN: 65_003 }, false],

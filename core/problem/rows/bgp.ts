@@ -70,8 +70,8 @@ export const bgpRows = {
     severity: "critical",
     effect: "some-requests",
     text: {
-      en: "routers may still send requests to {node}, which is down. It failed while its speaker restarted, so the routers of {peers} may keep its routes until {until} (graceful restart)",
-      ko: "중단된 {node} 노드로 라우터가 요청을 계속 보낼 수 있습니다. 스피커가 재시작하는 동안 노드에 장애가 생겨, {peers} 피어의 라우터가 {until}까지 경로를 유지할 수 있습니다(그레이스풀 리스타트)",
+      en: "routers may still send requests to {node}, which is down. Its speaker stopped without withdrawing the routes, so the routers of {peers} may keep them until {until} (graceful restart)",
+      ko: "중단된 {node} 노드로 라우터가 요청을 계속 보낼 수 있습니다. 스피커가 경로를 철회하지 않고 중지되어, {peers} 피어의 라우터가 {until}까지 경로를 유지할 수 있습니다(그레이스풀 리스타트)",
     },
     remedy: {
       en: "To remove the routes sooner, reset the node's BGP session on the router",

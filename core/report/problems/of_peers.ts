@@ -79,8 +79,8 @@ function awaitedSessions(state: ClusterState): Detected[] {
 
 function routesToDeadNodes(state: ClusterState): Detected[] {
   return staleRoutes(state).flatMap((stale) => {
-    const { node, peers, until } = stale;
-    if (!deadNodes(state).has(node) && !state.nodes.get(node)?.isUnreachable) return [];
+    const { node, peers, until, isAbandoned } = stale;
+    if (!isAbandoned && !deadNodes(state).has(node) && !state.nodes.get(node)?.isUnreachable) return [];
     const services = [...state.groups.services()].filter((service) => hasStaleRoute(state, stale, service));
     if (services.length === 0) return [];
     const params = { node, peers: peers.join(", "), until: isoSeconds(until) };
