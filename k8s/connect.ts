@@ -44,11 +44,14 @@ export interface Connection {
   podLog(
     namespace: string,
     name: string,
-    options: { tailLines: number; previous: boolean; token?: string },
+    options: { tailLines: number; previous: boolean; token?: string; timeoutMs?: number },
   ): Promise<string>;
+  /** The configuration that a node's kubelet runs with. This needs the permission to get `nodes/proxy`. */
+  kubeletConfig(node: string): Promise<unknown>;
 }
 
 const logLimitMs = 30_000;
+const kubeletLimitMs = 3_000;
 const versionRequest = { verb: "GET", resource: "version", path: "/version", timeoutMs: 5_000 };
 
 /** Reads the credentials but sends no request, so that startup does not wait for an API server that is away. */
@@ -92,14 +95,21 @@ export async function connectKubernetes(options: ConnectOptions): Promise<Connec
       await answer?.body?.cancel();
       return Math.abs(aheadMs) > 1_000 ? { ...clock, now: () => clock.now() + aheadMs } : clock;
     },
-    podLog(namespace, name, { tailLines, previous, token }) {
+    podLog(namespace, name, { tailLines, previous, token, timeoutMs = logLimitMs }) {
       return new Transport(token === undefined ? transport : asHolder(token)).text({
         verb: "GET",
         resource: "pods/log",
         path: `${resourcePath(resources.pods, namespace, name)}/log?tailLines=${tailLines}&previous=${previous}`,
-        timeoutMs: logLimitMs,
+        timeoutMs,
       });
     },
+    kubeletConfig: (node) =>
+      new Transport(transport).json({
+        verb: "GET",
+        resource: "nodes/proxy",
+        path: `${resourcePath(resources.nodes, undefined, node)}/proxy/configz`,
+        timeoutMs: kubeletLimitMs,
+      }),
     async bearerToken() {
       const { Authorization: header = "" } = (await credentials.access()).headers;
       return header.startsWith("Bearer ") ? header.slice("Bearer ".length) : undefined;

@@ -21,12 +21,18 @@ export function checkClusterCommand(version: string): Command {
       const { clusterText, isReady } = await import("./cluster/report.ts");
       const { readClusterFacts } = await import("./upgrade/facts.ts");
       const { reportJson } = await import("./upgrade/report.ts");
-      const client = await connect(kubeconfig, "metallb-check-cluster");
-      const facts = await readClusterFacts(client, namespace);
-      const check = checkCluster(facts, await tryPodSecurity(client, facts), version);
-      const { findings, steps } = check;
+      const { checkGracefulShutdown } = await import("./cluster/graceful_shutdown.ts");
+      const { connectKubernetes } = await import("#k8s/mod.ts");
+      const connection = await connectKubernetes({ kubeconfig, userAgent: "metallb-check-cluster" });
+      const facts = await readClusterFacts(connection.client, namespace);
+      const check = checkCluster(facts, await tryPodSecurity(connection.client, facts), version);
+      const nodes = facts.nodes?.map(({ name }) => name) ?? [];
+      const findings = [...check.findings, ...(await checkGracefulShutdown(connection, nodes))];
+      const { steps } = check;
       console.log(
-        json ? reportJson(findings, namespace, { steps }) : clusterText(check, process.env, verbose),
+        json
+          ? reportJson(findings, namespace, { steps })
+          : clusterText({ findings, steps }, process.env, verbose),
       );
       process.exitCode = isReady(check) ? 0 : 1;
     });

@@ -166,6 +166,17 @@ export const findingTexts = {
       "위 명령이 speaker.ignoreExcludeLB=true를 지정합니다",
     ],
   },
+  "nodes.abrupt-shutdown": {
+    severity: "note",
+    en: [
+      "the kubelet on {nodes} has no shutdownGracePeriod, so a reboot without a drain can be like a power cut",
+      "set shutdownGracePeriod: 30s and shutdownGracePeriodCriticalPods: 10s in the kubelet's configuration (docs/maintenance.md#reboot-without-a-drain)",
+    ],
+    ko: [
+      "{nodes} 노드의 kubelet에 shutdownGracePeriod가 없어, 드레인하지 않은 재부팅이 정전과 같을 수 있습니다",
+      "kubelet 설정에 shutdownGracePeriod: 30s와 shutdownGracePeriodCriticalPods: 10s를 지정하세요(docs/ko/maintenance.md#드레인-없는-재부팅)",
+    ],
+  },
   "crd.ok": {
     severity: "ok",
     en: ["{count} CRDs of metallb.io: ours have all their fields"],
