@@ -1,7 +1,9 @@
 /** Lasting faults and planned work on real Kubernetes. tests/lasting has the rounds and the rules. */
 import { Option } from "commander";
+import { firewalls } from "../cluster/harness/hosts.ts";
+import { playFirewallReload } from "../cluster/lasting/firewall_reload.ts";
 import { ClusterSite } from "../cluster/lasting/site.ts";
-import { describeRound, drawRound, drawRouter, type Round, roundNames } from "../lasting/draw.ts";
+import { describeRound, diceFor, drawRound, drawRouter, roundNames } from "../lasting/draw.ts";
 import { describeLoadRound, drawLoadRound, type LoadRound, loadRoundNames } from "../lasting/load.ts";
 import { playLoadRound } from "../lasting/load_round.ts";
 import { playRound, type Result } from "../lasting/round.ts";
@@ -10,11 +12,19 @@ import { cleanUpOnSignal } from "./ending.ts";
 import { ownPrograms } from "./kubernetes/programs.ts";
 import { inTurns, Series, type SeriesOptions, seriesCommand } from "./kubernetes/series.ts";
 
+const podNetworks = ["routed", "vxlan"];
 const command = seriesCommand("lasting")
   .description("Lasting faults and planned work on real Kubernetes. A round takes about three minutes.")
   .addOption(new Option("--shape <name>", "the network").choices(Object.keys(shapes)).default("flat"))
   .addOption(new Option("--only <names...>", "draws only these kinds of rounds").choices(roundNames))
   .option("--full-nodes", "lets the Pods use all the CPU time in every round, and not only in a quarter")
+  .addOption(
+    new Option("--firewall <name>", "the nodes' firewall; the seed draws none or an installed one").choices([
+      "none",
+      ...firewalls,
+    ]),
+  )
+  .addOption(new Option("--pod-network <name>", "the seed draws one").choices(podNetworks))
   .option("--safe-mode", "plays the rounds in safe mode, and only counts the failed requests")
   .addOption(
     new Option("--load [names...]", "draws rounds with load instead, or only these")
@@ -28,6 +38,8 @@ const options = command.opts<
     only?: string[];
     fullNodes?: true;
     safeMode?: true;
+    firewall?: string;
+    podNetwork?: string;
     load?: true | LoadRound["name"][];
   }
 >();
@@ -45,8 +57,19 @@ const router = {
   ...(beside.length > 0 && { hasBfd: false, hasGracefulRestart: false }),
 };
 const network = { shape, router };
+const installedFirewalls = firewalls.filter((name) => Bun.which(name));
+const {
+  firewall = diceFor(seed, "firewall").pick(["none", ...installedFirewalls]),
+  podNetwork = diceFor(seed, "pods").pick(podNetworks),
+} = options;
+if (firewall !== "none" && !installedFirewalls.includes(firewall))
+  command.error(
+    `${firewall} is not installed. Install the Debian package of that name, or pass --firewall none.`,
+  );
+const hosts = { firewall: firewall === "none" ? undefined : firewall, hasOverlay: podNetwork === "vxlan" };
 const flags = [
   `--shape ${options.shape}`,
+  `--firewall ${firewall} --pod-network ${podNetwork}`,
   ...(only ? ["--only", ...only] : []),
   ...(options.fullNodes ? ["--full-nodes"] : []),
   ...(options.safeMode ? ["--safe-mode"] : []),
@@ -54,7 +77,7 @@ const flags = [
   ...beside.map(({ manifest }) => `--beside ${manifest}`),
 ];
 const series = new Series("lasting", hasLoad ? `${options.shape}-load` : options.shape, flags, options);
-console.log(`Router: ${JSON.stringify(router)}`);
+console.log(`Router: ${JSON.stringify(router)}\nFirewall: ${firewall}\nPod network: ${podNetwork}`);
 
 // The clusters end with this process, and an orderly exit also removes the images.
 cleanUpOnSignal(() => {});
@@ -62,26 +85,42 @@ const { recommended } = await ownPrograms();
 const ours = options.safeMode ? { ...recommended, name: "safe mode", isSafeMode: true } : recommended;
 const programs = [ours, ...beside];
 const sites = await Promise.all(
-  programs.map((program) => ClusterSite.start(program, network, programs.length, hasLoad)),
+  programs.map((program) => ClusterSite.start(program, network, programs.length, hasLoad, hosts)),
 );
 let failedRounds = 0;
 const failedRequests = new Map<string, number>();
+if (firewall === "firewalld") {
+  console.log("\nRound 0: firewall-cmd --reload");
+  const [ownViolations] = await inTurns(sites, (site) =>
+    play(site, 0, "firewall-cmd --reload", () => playFirewallReload(site)),
+  );
+  if (ownViolations.length > 0) failedRounds++;
+}
 for (const number of series.rounds) {
   const round = hasLoad
     ? drawLoadRound(shape, seed, number, loadNames)
     : drawRound(shape, seed, number, only);
   round.hasFullNodes ||= options.fullNodes;
   console.log(`\nRound ${number}: ${describe(round)}`);
-  const [ownViolations] = await inTurns(sites, (site) => play(site, number, round));
+  const [ownViolations] = await inTurns(sites, (site) =>
+    play(site, number, describe(round), () => playDrawn(site, network, round)),
+  );
   if (ownViolations.length > 0) failedRounds++;
 }
-console.log(`\n${failedRounds} of ${series.rounds.length} rounds broke a rule.`);
+console.log(
+  `\n${failedRounds} of ${series.rounds.length + Number(firewall === "firewalld")} rounds broke a rule.`,
+);
 for (const [name, count] of failedRequests) console.log(`${name}: ${count} failed requests in total`);
 for (const { installed } of sites) await installed.cluster.remove();
 process.exit(failedRounds > 0 ? 1 : 0);
 
 /** Returns the violations. */
-async function play(site: ClusterSite, number: number, round: Round | LoadRound): Promise<string[]> {
+async function play(
+  site: ClusterSite,
+  number: number,
+  what: string,
+  round: () => Promise<Result>,
+): Promise<string[]> {
   const { installed } = site;
   const startedAt = Date.now();
   const { losses, violations: all } = await tryRound(site, round);
@@ -92,15 +131,15 @@ async function play(site: ClusterSite, number: number, round: Round | LoadRound)
     console.log(`  ${installed.name}: ${requests} failed requests to ${service}${last}`);
   }
   const statuses = site.statuses.filter(({ at }) => at >= startedAt);
-  series.record(installed, number, { what: describe(round), startedAt, losses, violations }, statuses);
+  series.record(installed, number, { what, startedAt, losses, violations }, statuses);
   return violations;
 }
 
-async function tryRound(site: ClusterSite, round: Round | LoadRound): Promise<Result> {
+async function tryRound(site: ClusterSite, round: () => Promise<Result>): Promise<Result> {
   try {
     // The workload's Pod may still be starting on a node that the last round has switched off.
     await site.installed.recover();
-    return await playDrawn(site, network, round);
+    return await round();
   } catch (error) {
     return { losses: {}, violations: [`the round ended early: ${error}`] };
   }

@@ -18,6 +18,7 @@ import {
   usualRouter,
 } from "./configuration.ts";
 import { type ControlPlaneLayout, commandOf, missingPrograms, writeFiles } from "./control_plane.ts";
+import type { Hosts } from "./hosts.ts";
 import { writeBaseImages } from "./images.ts";
 import { addressesOf, dualStack, type Families, isNode, type Machine, type NodeName } from "./plan.ts";
 import { addBridges, plugIn, removeCards } from "./wiring.ts";
@@ -41,6 +42,7 @@ interface Network {
 
 export interface ClusterOptions extends Partial<Network> {
   readonly proxyMode?: ProxyMode;
+  readonly hosts?: Hosts;
 }
 
 const usualNetwork: Network = { shape: shapes.flat, router: usualRouter, families: dualStack };
@@ -109,6 +111,7 @@ export class Cluster {
   static async create({
     keep,
     proxyMode = usualMode,
+    hosts,
     ...options
   }: ClusterOptions & { keep: boolean }): Promise<Cluster> {
     // The docs' commands build the image on the client, which cannot download anything.
@@ -120,7 +123,7 @@ export class Cluster {
       Cluster.#withSite(state, "cluster", keep, network),
       writeBaseImages(join(state, "images")),
     ]);
-    for (const node of cluster.nodes) configureNode(state, node, network.families, network.shape);
+    for (const node of cluster.nodes) configureNode(state, node, network.families, network.shape, hosts);
     configureProxy(state, proxyMode, network.families);
     await cluster.startAll();
     return cluster;

@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import { labelsOf } from "../../lasting/workload.ts";
 import { type RouterTraits, type Shape, shapes } from "../../network/shapes.ts";
 import { inTurn } from "../../run_all/runs.ts";
+import { bootScript, type Hosts, overlayMtu } from "./hosts.ts";
 import { pauseImage } from "./images.ts";
 import {
   addressesOf,
@@ -33,9 +34,11 @@ export function configureNode(
   node: NodeName,
   families: Families = dualStack,
   shape: Shape = shapes.flat,
+  hosts: Hosts = {},
 ): void {
   const own = (...path: string[]): string => join(state, node, ...path);
   write(own("addresses"), inFamilies(addressesOf(node, shape), families).join());
+  write(own("boot.sh"), bootScript(hosts, shape, node, families));
   const labels = Object.entries(labelsOf(shape, node)).map(([name, value]) => `${name}=${value}`);
   write(own("labels"), labels.join());
   write(
@@ -60,7 +63,12 @@ registry = { config_path = "${own("registries")}" }
     cniVersion: "1.0.0",
     name: "pods",
     plugins: [
-      { type: "bridge", isDefaultGateway: true, ipam: { type: "host-local", dataDir: "/run/ipam", ranges } },
+      {
+        type: "bridge",
+        isDefaultGateway: true,
+        ...(hosts.hasOverlay && { mtu: overlayMtu }),
+        ipam: { type: "host-local", dataDir: "/run/ipam", ranges },
+      },
     ],
   });
   write(own("kubelet.json"), {

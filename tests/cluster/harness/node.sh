@@ -100,6 +100,7 @@ mount -t overlay -o "lowerdir=/etc,upperdir=$own/etc,workdir=$own/etc.work" etc 
 mount --make-rshared /
 echo "$pid" >"$state/$name.pid"
 
+bash -e "$own/boot.sh"
 service containerd containerd --config "$own/containerd.toml"
 until [ -S /run/containerd/containerd.sock ]; do sleep 0.1; done
 for image in "$state"/images/*.tar; do ctr -n k8s.io images import "$image"; done

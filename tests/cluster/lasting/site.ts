@@ -20,6 +20,7 @@ import { cardsIn, nodesOf } from "../../network/shapes.ts";
 import { AuditLog } from "../harness/audit.ts";
 import type { Cluster } from "../harness/cluster.ts";
 import { asns } from "../harness/configuration.ts";
+import type { Hosts } from "../harness/hosts.ts";
 import { fillNode } from "../harness/injections.ts";
 import { drainable } from "../harness/objects.ts";
 import { Terminal } from "../harness/terminal.ts";
@@ -76,6 +77,7 @@ export class ClusterSite implements Site {
     { shape, router }: Network,
     clusterCount: number,
     hasLoad: boolean,
+    hosts: Hosts,
   ): Promise<ClusterSite> {
     const resources = { requests: { cpu: `${workloadMillicores(clusterCount * nodesOf(shape).length)}m` } };
     const container = { resources, lifecycle, ...(hasLoad && loadContainer) };
@@ -89,6 +91,7 @@ export class ClusterSite implements Site {
     const installed = await Installed.start(program, objects, addresses, {
       shape,
       router,
+      hosts,
       spreadsControllers: true,
     });
     const site = new ClusterSite(installed, !program.isSafeMode && (await installed.isOurs()));
