@@ -24,6 +24,7 @@ import { EventLoop } from "../event_loop.ts";
 import { leaseName } from "../leader/leadership.ts";
 import { watchOwnPods } from "../own_pods.ts";
 import { watchObjects } from "../watch_objects.ts";
+import { readLoggedFaults } from "./controller_logs.ts";
 import { leaderFindings } from "./leader_findings.ts";
 import {
   type PublishedReports,
@@ -96,6 +97,7 @@ export async function readCluster(options: ReadingOptions): Promise<ClusterReadi
   const { state } = context.loop;
   try {
     const speakers = await within(limitMs, load(context, limitMs), refused);
+    context.loop.send({ type: "loggedFaults", byPod: await readLoggedFaults(connection, state) });
     const reports = state.speakers.announcers.states();
     const classes = new Set(reports.flatMap(({ flags }) => flags?.loadBalancerClass ?? []));
     return {

@@ -5,7 +5,7 @@ import type { Reason } from "#core/reason/mod.ts";
 import type { StoppedFeature } from "#core/supervisor/mod.ts";
 import type { ValidatedConfiguration } from "./configuration.ts";
 import type { EndpointAge } from "./endpoint_history.ts";
-import type { OwnPod, PodRefusal } from "./own_pods.ts";
+import type { LoggedFault, OwnPod, PodRefusal } from "./own_pods.ts";
 import type { Instant, MissingRight, SkippedService } from "./shapes/mod.ts";
 import type { ReportEvent } from "./speaker_reports.ts";
 import type { StaleRoutes } from "./types.ts";
@@ -65,6 +65,8 @@ export type LatestEvent =
       readonly controllers: readonly OwnPod[];
       readonly refusals: readonly PodRefusal[];
     }
+  /** A command has read the logs of the controllers that are not ready. */
+  | { readonly type: "loggedFaults"; readonly byPod: Readonly<Record<string, LoggedFault>> }
   /** The name of the controller's Pod while it is close to its memory limit. */
   | { readonly type: "fullController"; readonly name: string | undefined }
   /**

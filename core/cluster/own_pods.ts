@@ -10,6 +10,10 @@ export interface OwnContainer {
   readonly image: string;
   readonly memoryLimit?: string;
   readonly isRunning: boolean;
+  /** It runs, and its kubelet reports that it is not ready. The Pods of a node that is down do not have this. */
+  readonly failsReadiness?: true;
+  /** The scheduler's message, while no node fits the Pod. */
+  readonly unschedulable?: string;
   readonly restarts: number;
   readonly waiting?: { readonly reason: string; readonly message: string };
   /** How the container last terminated. */
@@ -38,4 +42,10 @@ export interface PodRefusal {
   readonly workload: string;
   readonly message: string;
   readonly at: WallMs;
+}
+
+/** What the log of a controller that does not become ready says about the cause. */
+export interface LoggedFault {
+  readonly cause: "no-api-server" | "forbidden" | "unknown";
+  readonly text: string;
 }

@@ -13,6 +13,7 @@ const speakerDidNotRun = {
   en: "a speaker's Pod did not run",
   ko: "스피커 파드가 실행되지 않았기 때문입니다",
 };
+const noController = { en: "no controller was ready", ko: "준비된 컨트롤러가 없었기 때문입니다" };
 const otherHost = {
   en: "another host used the address",
   ko: "다른 호스트가 같은 주소를 사용했기 때문입니다",

@@ -27,6 +27,7 @@ const containerSchema = v.object({
 });
 const statusSchema = v.object({
   name: words,
+  ready: v.nullish(v.boolean(), true),
   restartCount: v.nullish(v.number(), 0),
   state: stateSchema,
   lastState: stateSchema,
@@ -34,7 +35,14 @@ const statusSchema = v.object({
 const podSchema = v.object({
   metadata: v.object({ creationTimestamp: words, deletionTimestamp: text }),
   spec: v.nullish(v.object({ containers: v.nullish(v.array(containerSchema), []) }), {}),
-  status: v.nullish(v.object({ phase: text, containerStatuses: v.nullish(v.array(statusSchema), []) }), {}),
+  status: v.nullish(
+    v.object({
+      phase: text,
+      conditions: listOf({ reason: words, message: words }),
+      containerStatuses: v.nullish(v.array(statusSchema), []),
+    }),
+    {},
+  ),
 });
 
 export function ownPodView(object: KubeObject): PodView & OwnPod {
@@ -52,15 +60,19 @@ function containerOf(object: KubeObject): OwnContainer | undefined {
   const {
     state,
     lastState,
+    ready,
     restartCount = 0,
   } = status.containerStatuses.find(({ name }) => name === own.name) ?? {};
   const end = state?.terminated ?? lastState?.terminated ?? undefined;
+  const unscheduled = status.conditions.find(({ reason }) => reason === "Unschedulable");
   return {
     part: own.name,
     createdAt: Date.parse(metadata.creationTimestamp) || 0,
     image: own.image,
     memoryLimit: own.resources?.limits?.memory ?? undefined,
     isRunning: Boolean(state?.running),
+    ...(state?.running && !ready && { failsReadiness: true }),
+    ...(unscheduled && { unschedulable: unscheduled.message }),
     restarts: restartCount,
     waiting: state?.waiting ?? undefined,
     lastEnd: end && {

@@ -45,6 +45,8 @@ export const clusterRows = {
   "right.missing-minor": {
     ...forbidden,
     severity: "warning",
+    // New speakers wait for their Secret.
+    explains: ["speaker.silent"],
     text: {
       en: "the controller or a speaker lacks a permission, so one feature does not work",
       ko: "컨트롤러나 스피커에 권한이 없어 일부 기능이 동작하지 않습니다",

@@ -1,5 +1,5 @@
 import type { ProblemRow } from "../row.ts";
-import { fault } from "./common.ts";
+import { applyRoles, fault } from "./common.ts";
 import { nodeRows } from "./nodes.ts";
 
 const notRunning = {
@@ -13,6 +13,10 @@ const refused = {
   ...notRunning,
   explains: ["speaker.silent", "announce.no-candidate", "announce.speaker-absent"],
 } as const;
+const withoutController = {
+  en: "Without a controller, no Service gets an address, and in a new installation the speakers wait for the Secret that it creates",
+  ko: "컨트롤러가 없으면 서비스가 주소를 받지 못하고, 새로 설치한 경우에는 스피커가 컨트롤러가 만드는 시크릿을 기다립니다",
+};
 const shortOfMemory = {
   ...fault,
   kind: "own-memory",
@@ -90,6 +94,47 @@ export const ownPodRows = {
     remedy: {
       en: "Read the Pod's events with kubectl describe pod, and its log with kubectl logs --previous",
       ko: "kubectl describe pod로 이벤트를, kubectl logs --previous로 로그를 확인하세요",
+    },
+  },
+  "pod.unschedulable": {
+    ...notRunning,
+    text: {
+      en: `no node can run the controller's Pod {pod}. ${withoutController.en}`,
+      ko: `컨트롤러 파드({pod})를 실행할 수 있는 노드가 없습니다. ${withoutController.ko}`,
+    },
+    remedy: {
+      en: "Make room on a node, or allow the nodes with the Helm values controller.tolerations and controller.nodeSelector",
+      ko: "노드에 여유 자원을 확보하거나, Helm 값 controller.tolerations와 controller.nodeSelector로 노드를 허용하세요",
+    },
+  },
+  "pod.no-api-server": {
+    ...notRunning,
+    text: {
+      en: `the controller's Pod {pod} on node {node} cannot reach the API server. ${withoutController.en}`,
+      ko: `{node} 노드의 컨트롤러 파드({pod})가 API 서버에 연결하지 못합니다. ${withoutController.ko}`,
+    },
+    remedy: {
+      en: "Let the node's firewall forward the Pods' traffic (docs/firewalls.md). Also check kube-proxy, the Pod network and the NetworkPolicies of the namespace",
+      ko: "노드의 방화벽이 파드의 트래픽을 포워딩하게 하세요(docs/ko/firewalls.md). kube-proxy, 파드 네트워크, 네임스페이스의 NetworkPolicy도 확인하세요",
+    },
+  },
+  "pod.forbidden": {
+    ...notRunning,
+    text: {
+      en: `the controller's Pod {pod} does not become ready, because it lacks a permission. ${withoutController.en}`,
+      ko: `권한이 없어 컨트롤러 파드({pod})가 준비 상태가 되지 않습니다. ${withoutController.ko}`,
+    },
+    remedy: applyRoles,
+  },
+  "pod.not-ready": {
+    ...notRunning,
+    text: {
+      en: `the controller's Pod {pod} on node {node} runs, but is not ready. ${withoutController.en}`,
+      ko: `{node} 노드의 컨트롤러 파드({pod})가 실행 중이지만 준비 상태가 아닙니다. ${withoutController.ko}`,
+    },
+    remedy: {
+      en: "If this lasts for more than a minute, read the Pod's log with kubectl logs. Most often, a firewall on the node keeps Pods from the API server (docs/firewalls.md)",
+      ko: "1분 넘게 계속되면 kubectl logs로 파드의 로그를 확인하세요. 대개는 노드의 방화벽이 파드의 API 서버 접근을 막고 있습니다(docs/ko/firewalls.md)",
     },
   },
   "pod.out-of-memory": {

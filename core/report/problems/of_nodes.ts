@@ -101,10 +101,11 @@ function ofSpeakers(state: ClusterState): Detected[] {
     state.speakers.announcers.states().flatMap(({ overloadedNodes = [] }) => overloadedNodes),
   );
   // At the first start, all speakers wait for the controller to create their Secret.
-  const mayWait =
-    !state.speakers.all().some(({ pod }) => pod.ready) &&
-    !(state.latest("ownPods")?.controllers ?? []).some((pod) => pod.ready);
-  const awaited: Subject[] = mayWait ? [{ kind: "Cluster", name: "controller" }] : [];
+  const mayWait = !state.speakers.all().some(({ pod }) => pod.ready);
+  const hasController = state.latest("ownPods")?.controllers.some((pod) => pod.ready);
+  const awaited: Subject[] = mayWait
+    ? [{ kind: "Cluster", name: hasController ? "create secrets" : "controller" }]
+    : [];
   const keys = otherKeys(state);
   const withKeyFault = new Set(keys.flatMap(({ node, others }) => [node, ...others]));
   const silent = silentSpeakers(state).filter((speaker) => !offNodes(state).has(speaker.node));

@@ -35,7 +35,34 @@ export function ownPodProblems(state: ClusterState): Detected[] {
   const limits = grouped(low, ({ why }) => why?.params.part).flatMap(([first]) =>
     named.has(first.why?.params.part) ? [] : first,
   );
-  return [...refusals(state), ...others, ...limits];
+  return [...refusals(state), ...others, ...unreadyController(state), ...limits];
+}
+
+const codeOfLogged = {
+  "no-api-server": "pod.no-api-server",
+  forbidden: "pod.forbidden",
+  unknown: "pod.not-ready",
+} as const;
+
+/** Says once why no controller is ready, if a Pod waits for a node, or runs without becoming ready. */
+function unreadyController(state: ClusterState): Detected[] {
+  const controllers = state.latest("ownPods")?.controllers ?? [];
+  if (controllers.some(({ ready }) => ready)) return [];
+  const subject: Subject = { kind: "Cluster", name: "controller" };
+  const running = controllers.find(({ container }) => container?.failsReadiness);
+  if (running) {
+    const { cause = "unknown", text } = state.latest("loggedFaults")?.byPod[running.name] ?? {};
+    const params = { pod: running.name, node: running.nodeName ?? "" };
+    return [{ ...problemOf(codeOfLogged[cause], subject, params), text }];
+  }
+  const pending = controllers.find(({ container }) => container?.unschedulable !== undefined);
+  if (!pending) return [];
+  return [
+    {
+      ...problemOf("pod.unschedulable", subject, { pod: pending.name }),
+      text: pending.container?.unschedulable,
+    },
+  ];
 }
 
 function refusals(state: ClusterState): Detected[] {

@@ -109,3 +109,47 @@ test("a controller that does not start explains silent speakers only if none is 
   expect(codes(cluster)).toEqual(["pod.image"]);
   expect(codes(cluster.speaker("node2"))).toEqual(["pod.image", "speaker.silent"]);
 });
+
+const unready = { isRunning: true, failsReadiness: true };
+test.each([
+  ["pod.no-api-server", unready, { cause: "no-api-server", text: "Cannot reach the API server" }],
+  ["pod.forbidden", unready, { cause: "forbidden", text: "services is forbidden" }],
+  ["pod.not-ready", unready, undefined],
+  ["pod.unschedulable", { isRunning: false, unschedulable: "0/3 nodes are available" }, undefined],
+])("%s is the one problem of a new installation whose controllers are not ready", (code, more, logged) => {
+  const cluster = new TestCluster();
+  for (const node of ["node1", "node2"])
+    withPod(cluster.speaker(node).silence(node), { isRunning: false }, node);
+  const container = { ...healthy, part: "controller", ...more };
+  const controllers = ["a", "b"].map((name) => ({
+    name,
+    nodeName: more.isRunning ? "node1" : undefined,
+    ready: false,
+    container,
+  }));
+  cluster.send({ type: "ownPods", controllers, refusals: [] });
+  cluster.send({ type: "loggedFaults", byPod: { a: logged } });
+  expect(problems(cluster.state).map(({ code, text }) => [code, text])).toEqual([
+    [code, logged?.text ?? more.unschedulable],
+  ]);
+
+  cluster.send({
+    type: "ownPods",
+    controllers: [controllers[0], { ...controllers[1], ready: true }],
+    refusals: [],
+  });
+  expect(codes(cluster)).not.toContain(code);
+});
+
+test("a controller that may not create the Secret explains the speakers that wait for it", () => {
+  const cluster = withPod(new TestCluster().speaker("node1").silence("node1"), { isRunning: false });
+  const container = { ...healthy, part: "controller" };
+  cluster.send({
+    type: "ownPods",
+    controllers: [{ name: "c", nodeName: "node1", ready: true, container }],
+    refusals: [],
+  });
+  const denials = [{ verb: "create", resource: "secrets", since: 0, message: "" }];
+  cluster.send({ type: "contact", contact: { ...cluster.state.contact, denials } });
+  expect(codes(cluster)).toEqual(["right.missing-minor"]);
+});
