@@ -116,6 +116,8 @@ prometheus:
     bgpSessionDown:
       enabled: true
       labels: { severity: critical }
+    # New: the URL of your copy of the folder docs, or of docs/ko. The runbook_url of each alert begins with it.
+    manualUrl: ""
     # New: additional alerts that MetalLB's chart does not have (see docs/monitoring.md).
     moreAlerts:
       enabled: true

@@ -1,8 +1,9 @@
 // @lane quiet
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { eventually } from "../support/eventually.ts";
 import { must } from "../support/run.ts";
+import { birdc, birdFile, enableBfd } from "./support/bird.ts";
 import { missing, TestCluster } from "./support/cluster.ts";
 import { bgp } from "./support/manifests.ts";
 
@@ -27,12 +28,7 @@ describe.skipIf(lacking !== undefined)(`BFD to a real router${lacking ? ` (needs
     cluster = await TestCluster.start();
     await cluster.apply(bgp);
     await everywhere("BGP is up", async (node) => (await gauge(node, "metallb_bgp_session_up")) === 1);
-    const file = await birdFile("bird.conf");
-    const config = readFileSync(file, "utf8");
-    const bfd =
-      'protocol bfd { interface "*" { interval 100 ms; multiplier 5; }; }\nprotocol bgp speakers {\n  bfd on;';
-    writeFileSync(file, config.replace("protocol bgp speakers {", bfd));
-    await birdc("configure");
+    await enableBfd(cluster);
     await everywhere(
       "BGP is up with BFD",
       async (node) => (await gauge(node, "metallb_bgp_session_up")) === 1,
@@ -45,7 +41,7 @@ describe.skipIf(lacking !== undefined)(`BFD to a real router${lacking ? ` (needs
     await cluster.apply(profile);
     await patchPeer({ bfdProfile: "fast" });
     await everywhere("BFD is up", async (node) => (await gauge(node, "metallb_bfd_session_up")) === 1);
-    expect((await birdc("show", "bfd", "sessions")).match(/ Up /g)).toHaveLength(nodes.length);
+    expect((await birdc(cluster, "show", "bfd", "sessions")).match(/ Up /g)).toHaveLength(nodes.length);
     for (const node of nodes)
       expect(await gauge(node, "metallb_bfd_session_up_events")).toBeGreaterThanOrEqual(1);
     for (const packets of ["control_packet_input", "control_packet_output"])
@@ -59,7 +55,7 @@ describe.skipIf(lacking !== undefined)(`BFD to a real router${lacking ? ` (needs
 
   /** A frozen router is detected long before the hold time, and returns when it runs again. */
   async function freezeRouter(): Promise<void> {
-    const pid = Number(readFileSync(await birdFile("bird.pid"), "utf8"));
+    const pid = Number(readFileSync(birdFile(cluster, "bird.pid"), "utf8"));
     process.kill(pid, "SIGSTOP");
     try {
       await everywhere("BGP is down", async (node) => (await gauge(node, "metallb_bgp_session_up")) === 0);
@@ -83,7 +79,7 @@ describe.skipIf(lacking !== undefined)(`BFD to a real router${lacking ? ` (needs
     await everywhere("no BFD", async (node) => (await gauge(node, "metallb_bfd_session_up")) === undefined);
     await eventually(
       "BIRD received it",
-      async () => !(await birdc("show", "bfd", "sessions")).includes(" Up "),
+      async () => !(await birdc(cluster, "show", "bfd", "sessions")).includes(" Up "),
     );
     await everywhere("BGP is up", async (node) => (await gauge(node, "metallb_bgp_session_up")) === 1);
   }
@@ -109,16 +105,5 @@ describe.skipIf(lacking !== undefined)(`BFD to a real router${lacking ? ` (needs
   async function patchPeer(spec: object): Promise<void> {
     const patch = JSON.stringify({ spec });
     await cluster.kubectl("patch", "bgppeer", "router", "-n", "metallb-system", "--type=merge", "-p", patch);
-  }
-
-  async function birdFile(name: string): Promise<string> {
-    const [found] = [...new Bun.Glob(`**/${name}`).scanSync(cluster.stateDirectory)];
-    if (!found) throw new Error(`The sandbox has no ${name}`);
-    return `${cluster.stateDirectory}/${found}`;
-  }
-
-  async function birdc(...command: string[]): Promise<string> {
-    const socket = `${cluster.stateDirectory}/sockets/bird.sock`;
-    return (await cluster.exec("router", ["birdc", "-s", socket, ...command])).stdout;
   }
 });

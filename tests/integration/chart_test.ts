@@ -636,6 +636,24 @@ describe.skipIf(needs !== "")(`the chart and the API${needs}`, () => {
     }
   });
 
+  test("the alerts link to the user's copy of the manual, and their commands have the release's namespace", async () => {
+    const prometheusRule = { enabled: true, manualUrl: "https://wiki.example.com/lb/" };
+    const { objects } = await renderChart({
+      chart,
+      release: "metallb",
+      namespace: "lb",
+      values: { prometheus: { prometheusRule } },
+    });
+    const rules = objects
+      .find(({ kind }) => kind === "PrometheusRule")
+      .spec.groups.flatMap((group) => group.rules);
+    expect(rules.length).toBeGreaterThan(30);
+    for (const { annotations } of rules) {
+      expect(annotations.runbook_url).toMatch(/^https:\/\/wiki\.example\.com\/lb\/\w+\.md/);
+      expect(annotations.description).not.toContain("metallb-system");
+    }
+  });
+
   test("the network policies are those of the manifests", async () => {
     const text = await cluster.run(`kustomize ${join(k8s, "manifests", "networkpolicies")}`);
     const { objects } = await render({

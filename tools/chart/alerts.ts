@@ -1,4 +1,4 @@
-import { type Alert, alertGroups } from "../monitoring/mod.ts";
+import { type Alert, alertGroups, annotationsOf, usualNamespace } from "../monitoring/mod.ts";
 import { madeFrom } from "./template.ts";
 
 /** MetalLB's alerts by their keys in prometheus.prometheusRule; the others share one switch. */
@@ -30,6 +30,7 @@ export function alertTemplate(): string {
 
 const head = `{{- with .Values.prometheus.prometheusRule }}
 {{- if .enabled }}
+{{- $manual := .manualUrl | default "docs" | trimSuffix "/" }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -91,14 +92,10 @@ function usageText(alert: Alert, percent: string): string {
   ].join("\n");
 }
 
-function rule({
-  name,
-  expr,
-  for: duration,
-  labels,
-  summary,
-  description,
-}: Omit<Alert, "severity"> & { labels: string }) {
+function rule(alert: Omit<Alert, "severity"> & { labels: string }) {
+  const { name, expr, for: duration, labels, page } = alert;
+  const { summary, description } = annotationsOf(alert);
+  const inRelease = verbatim(description).replaceAll(usualNamespace, "` }}{{ $.Release.Namespace }}{{ `");
   return [
     `        - alert: ${name}`,
     // A query may contain characters that are special in YAML.
@@ -109,7 +106,8 @@ function rule({
     `            ${labels}`,
     "          annotations:",
     `            summary: ${verbatim(summary)}`,
-    `            description: ${verbatim(description)}`,
+    `            description: ${inRelease}`,
+    `            runbook_url: {{ printf "%s/${page}" $manual | quote }}`,
   ].join("\n");
 }
 

@@ -7,8 +7,41 @@ export interface Alert {
   readonly for?: string;
   /** One line; may use Prometheus' templates. */
   readonly summary: string;
-  /** The meaning, and where to look. */
+  /** What it means, and what the command shows. */
   readonly description: string;
+  /** The first command to run. tests/e2e/alerts_test.ts runs it in the alert's situation. */
+  readonly command: string;
+  /** The page of the manual that says what to do. An anchor must be the same in both languages. */
+  readonly page: string;
+}
+
+/** The chart puts the namespace of its release in the place of this one. */
+export const usualNamespace = "metallb-system";
+const ownPods = `-n ${usualNamespace} -l app=metallb`;
+const commands = {
+  status: `metallb status --namespace ${usualNamespace}`,
+  explain: `metallb explain --namespace ${usualNamespace} {{ $labels.service }}`,
+  probe: `metallb explain --namespace ${usualNamespace} --probe {{ $labels.service }}`,
+  logs: `kubectl logs ${ownPods} --prefix --tail=100`,
+  pods: `kubectl get pods ${ownPods} -o wide`,
+  images: `kubectl get pods ${ownPods} -o 'custom-columns=POD:.metadata.name,IMAGE:.spec.containers[*].image'`,
+  allocationEvents: "kubectl get events -A --field-selector reason=AllocationFailed",
+  moveEvents: "kubectl get events -A --field-selector reason=nodeAssigned",
+  routes:
+    "kubectl get servicebgpstatuses -A -o custom-columns=NODE:.status.node,SERVICE:.status.serviceName,PEERS:.status.peers",
+  arp: "tcpdump -n -c 20 -i any arp host {{ $labels.ip }}",
+};
+
+/** The annotations of an alert's rule. Most notifications show only the summary and the description, so the command is in the latter. */
+export function annotationsOf(
+  { summary, description, command, page }: Omit<Alert, "severity">,
+  language: "en" | "ko" = "en",
+): Record<"summary" | "description" | "runbook_url", string> {
+  return {
+    summary,
+    description: `${description} ${language === "ko" ? "먼저 실행할 명령" : "Run this first"}: ${command}`,
+    runbook_url: `docs/${language === "ko" ? "ko/" : ""}${page}`,
+  };
 }
 
 const inUse = "max by (pool) (metallb_allocator_addresses_in_use_total)";
@@ -19,6 +52,8 @@ const usage = (percent: number): Alert => ({
   expr: `${inUse} / ${usable} * 100 > ${percent}`,
   summary: `Pool {{ $labels.pool }} is more than ${percent} % full`,
   description: `{{ printf "%.0f" $value }} % of its addresses are in use. Add a range or another pool.`,
+  command: commands.status,
+  page: "problems.md#pool.nearly-full",
 });
 
 const where = "{{ $labels.instance }}";
@@ -33,8 +68,9 @@ const metallbs: readonly Alert[] = [
     expr: "metallb_k8s_client_config_stale_bool == 1",
     for: "1m",
     summary: `${where} rejects an object of the configuration`,
-    description:
-      "All other objects are in effect. kubectl get configurationstates -A and the console show which one and why.",
+    description: "All other objects are in effect. The command names the object and the reason.",
+    command: commands.status,
+    page: "problems.md#config.rejected",
   },
   {
     name: "MetalLBConfigNotLoaded",
@@ -42,7 +78,9 @@ const metallbs: readonly Alert[] = [
     expr: "metallb_k8s_client_config_loaded_bool == 0",
     for: "1m",
     summary: `${where} has not loaded the configuration`,
-    description: "The API server does not answer or denies access. See the Pod's log.",
+    description: "The API server does not answer or denies access. The Pod's log has the error.",
+    command: commands.logs,
+    page: "problems.md#api.away",
   },
   {
     name: "MetalLBAddressPoolExhausted",
@@ -52,6 +90,8 @@ const metallbs: readonly Alert[] = [
     summary: "Pool {{ $labels.pool }} has no free address",
     description:
       "The next Service that requests an address from it stays pending. Add a range or another pool.",
+    command: commands.status,
+    page: "problems.md#pool.full",
   },
   usage(75),
   usage(85),
@@ -62,7 +102,9 @@ const metallbs: readonly Alert[] = [
     expr: `metallb_bgp_session_up == 0 ${unlessStandby}`,
     for: "1m",
     summary: `The BGP session of ${where} with {{ $labels.peer }} is down`,
-    description: "The console's BGP page and kubectl get bgpsessionstates -A show its last error.",
+    description: "The command shows the session's last error.",
+    command: commands.status,
+    page: "problems.md#bgp.session-down",
   },
 ];
 
@@ -73,14 +115,19 @@ const allocation: readonly Alert[] = [
     expr: "max(metallb_controller_service_pending_oldest_seconds) > 300",
     for: "1m",
     summary: "A Service has been waiting for an address for more than five minutes",
-    description: "kubectl describe service, metallb explain and the console show why.",
+    description: "The command names the Service and the reason.",
+    command: commands.status,
+    page: "problems.md#service.pending",
   },
   {
     name: "MetalLBIPAllocationFailure",
     severity: "warning",
     expr: "sum by (pool, reason) (increase(metallb_allocator_addresses_errors_total[5m])) > 0",
     summary: "No address could be allocated: {{ $labels.reason }}",
-    description: "Pool: {{ $labels.pool }} (empty if several are affected). See the Service's events.",
+    description:
+      "The pool is {{ $labels.pool }}, which is empty if several pools are affected. The events name the Services.",
+    command: commands.allocationEvents,
+    page: "problems.md#service.pending",
   },
   {
     name: "MetalLBPoolsVanished",
@@ -90,6 +137,8 @@ const allocation: readonly Alert[] = [
     summary: "All address pools are gone; Services keep their addresses",
     description:
       "No new addresses are allocated. Apply the IPAddressPools again: nothing changes for existing Services.",
+    command: commands.status,
+    page: "problems.md#pool.all-vanished",
   },
 ];
 
@@ -101,7 +150,9 @@ const announcement: readonly Alert[] = [
     for: "5m",
     summary: "No node announces the address of {{ $labels.service }}",
     description:
-      "It has no ready endpoint, no advertisement or no eligible node: metallb explain shows which.",
+      "The Service has no ready endpoint, no advertisement or no eligible node. The command shows which.",
+    command: commands.explain,
+    page: "troubleshooting.md",
   },
   {
     name: "MetalLBServiceDown",
@@ -109,7 +160,9 @@ const announcement: readonly Alert[] = [
     expr: 'max by (service) (metallb_controller_service_health{health="down"}) and on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase',
     for: "5m",
     summary: "{{ $labels.service }} is announced, but clients do not reach it",
-    description: "metallb explain --probe checks it step by step, and names the cause.",
+    description: "The command checks the Service step by step, and names the cause.",
+    command: commands.probe,
+    page: "troubleshooting.md",
   },
   {
     name: "MetalLBLinkFull",
@@ -120,7 +173,9 @@ const announcement: readonly Alert[] = [
     summary:
       "The link of {{ $labels.node }} on {{ $labels.interface }} is full: {{ if $labels.ip }}{{ $labels.ip }} ({{ $labels.service }}){{ else }}the card{{ end }} carries {{ humanize $value }}bit/s",
     description:
-      "Services on this link lose requests. Limit the traffic, spread it over several nodes, or use a faster link. metallb status has the details.",
+      "Services on this link lose requests. Limit the traffic, spread it over several nodes, or use a faster link.",
+    command: commands.status,
+    page: "overload.md",
   },
   {
     name: "MetalLBTwoAnnouncers",
@@ -129,6 +184,8 @@ const announcement: readonly Alert[] = [
     for: "1m",
     summary: "{{ $value }} nodes announce {{ $labels.ip }} in layer 2",
     description: "Their speakers do not see each other. Check the network between these nodes.",
+    command: commands.status,
+    page: "problems.md#conflict.two-nodes",
   },
   {
     name: "MetalLBAddressConflict",
@@ -136,7 +193,9 @@ const announcement: readonly Alert[] = [
     expr: "max by (ip, node) (metallb_speaker_address_conflicts) > 0",
     summary: "Another host uses {{ $labels.ip }}",
     description:
-      "Detected by {{ $labels.node }}. The console and the Service's events show the host's MAC address.",
+      "The speaker on {{ $labels.node }} has detected that host. The command shows the host's MAC address.",
+    command: commands.status,
+    page: "problems.md#conflict.owned",
   },
   {
     name: "MetalLBNodeNotDelivering",
@@ -145,6 +204,8 @@ const announcement: readonly Alert[] = [
     summary: "Node {{ $labels.node }} does not deliver traffic",
     description:
       "SYNs to {{ $labels.ip }}, port {{ $labels.port }} (Service {{ $labels.service }}), get no answer through it, but do through another node. Check its forwarding, firewall, routes to Pods and kube-proxy.",
+    command: commands.status,
+    page: "problems.md#delivery.failed",
   },
   {
     name: "MetalLBAnnouncersUnsteady",
@@ -152,7 +213,9 @@ const announcement: readonly Alert[] = [
     expr: 'sum(increase(metallb_speaker_announcer_changes_total[30m])) > 6 * count(count by (ip) (metallb_speaker_announced{protocol="layer2"}))',
     summary: "Addresses moved between nodes more than three times in half an hour",
     description:
-      "Nodes fail repeatedly, or the network drops packets between speakers. See the metric's label cause.",
+      "Nodes fail repeatedly, or the network drops packets between speakers. The events show which addresses have moved to which nodes.",
+    command: commands.moveEvents,
+    page: "membership.md",
   },
   {
     name: "MetalLBHighARPTraffic",
@@ -160,7 +223,10 @@ const announcement: readonly Alert[] = [
     expr: "sum by (ip, node) (rate(metallb_layer2_requests_received_total[1m])) > 100",
     for: "3m",
     summary: "{{ $labels.node }} gets more than 100 ARP requests a second for {{ $labels.ip }}",
-    description: "Possible causes: a scan, a loop in the network, or a host that does not get the answers.",
+    description:
+      "The cause can be a scan, a loop in the network, or a host that does not get the answers. On that node, the command shows the senders.",
+    command: commands.arp,
+    page: "layer2.md",
   },
   {
     name: "MetalLBARPResponseFailure",
@@ -168,7 +234,10 @@ const announcement: readonly Alert[] = [
     expr: "sum by (ip, node) (rate(metallb_layer2_responses_sent_total[1m])) < 0.5 * sum by (ip, node) (rate(metallb_layer2_requests_received_total[1m]))",
     for: "2m",
     summary: "{{ $labels.node }} answers less than half of the ARP requests for {{ $labels.ip }}",
-    description: "The interface may be down, or sending fails. See the speaker's log.",
+    description:
+      "The interface may be down, or sending fails. On that node, the command shows the requests and the answers.",
+    command: commands.arp,
+    page: "layer2.md",
   },
 ];
 
@@ -178,7 +247,10 @@ const sessions: readonly Alert[] = [
     severity: "warning",
     expr: "changes(metallb_bgp_session_up[15m]) > 4",
     summary: `The BGP session of ${where} with {{ $labels.peer }} is flapping`,
-    description: "{{ $value }} changes in 15 minutes. The console's BGP page shows its last error.",
+    description:
+      "The session has changed {{ $value }} times in 15 minutes. The speaker's log says why it ended each time.",
+    command: commands.logs,
+    page: "problems.md#bgp.session-lost",
   },
   {
     name: "MetalLBBGPNothingAnnounced",
@@ -187,7 +259,9 @@ const sessions: readonly Alert[] = [
     for: "15m",
     summary: `${where} announces no prefix to {{ $labels.peer }}`,
     description:
-      "Other peers receive routes. This is intended if advertisements select peers or all local endpoints are on other nodes.",
+      "Other peers receive routes, as the command shows. This is intended if advertisements select peers, or if all local endpoints are on other nodes.",
+    command: commands.routes,
+    page: "bgp.md",
   },
   {
     name: "MetalLBBFDSessionDown",
@@ -195,14 +269,20 @@ const sessions: readonly Alert[] = [
     expr: `metallb_bfd_session_up == 0 ${unlessStandby}`,
     for: "1m",
     summary: `The BFD session of ${where} with {{ $labels.peer }} is down`,
-    description: "The BGP session stays down until BFD is up again.",
+    description:
+      "The BGP session can be up without BFD, but the router then notices a failure of this node only after the hold time. The command shows both states.",
+    command: commands.status,
+    page: "bfd.md",
   },
   {
     name: "MetalLBBFDFlapping",
     severity: "warning",
     expr: "increase(metallb_bfd_session_down_events[15m]) > 3",
     summary: `The BFD session of ${where} with {{ $labels.peer }} is flapping`,
-    description: "Its intervals may be too short for the network or for the router's CPU.",
+    description:
+      "The intervals may be too short for the network or for the router's CPU. The speaker's log has each change.",
+    command: commands.logs,
+    page: "bfd.md",
   },
 ];
 
@@ -213,7 +293,10 @@ const health: readonly Alert[] = [
     expr: "absent(metallb_controller_services_pending)",
     for: "5m",
     summary: "Prometheus finds no controller",
-    description: "If none runs, new Services get no address. Alerts about pools cannot fire.",
+    description:
+      "If no controller runs, new Services get no address. If one runs, check how Prometheus finds it. Alerts about pools cannot fire.",
+    command: commands.pods,
+    page: "troubleshooting.md",
   },
   {
     name: "MetalLBSpeakerMissing",
@@ -222,7 +305,9 @@ const health: readonly Alert[] = [
     expr: 'max(metallb_controller_speakers{answers="false"}) - (max(metallb_controller_speakers_switched_off) or vector(0)) > 0',
     for: "5m",
     summary: "The controller cannot reach {{ $value }} speakers",
-    description: "The console's speakers page lists them.",
+    description: "The command names their nodes.",
+    command: commands.status,
+    page: "problems.md#speaker.silent",
   },
   {
     name: "MetalLBMembersDisagree",
@@ -231,6 +316,8 @@ const health: readonly Alert[] = [
     for: "5m",
     summary: "Speakers disagree about which of them are alive",
     description: "Port 7946 (TCP and UDP) or 7947 (UDP) may be blocked between some nodes.",
+    command: commands.status,
+    page: "problems.md#ring.cut-off",
   },
   {
     name: "MetalLBCachedState",
@@ -238,7 +325,10 @@ const health: readonly Alert[] = [
     expr: "metallb_k8s_client_cached_state_bool == 1",
     for: "5m",
     summary: `${where} has had no connection to the API server for five minutes`,
-    description: "Announcements continue, but changes of Services and endpoints are not applied.",
+    description:
+      "Announcements continue, but changes of Services and endpoints are not applied. The Pod's log has the error.",
+    command: commands.logs,
+    page: "problems.md#api.away",
   },
   {
     name: "MetalLBForbidden",
@@ -246,7 +336,9 @@ const health: readonly Alert[] = [
     expr: "metallb_k8s_client_forbidden == 1",
     for: "5m",
     summary: `${where} may not {{ $labels.verb }} {{ $labels.resource }}`,
-    description: "Apply the ClusterRoles and Roles of this version.",
+    description: "Apply the ClusterRoles and Roles of this version. The Pod's log says what does not work.",
+    command: commands.logs,
+    page: "problems.md#right.missing",
   },
   {
     name: "MetalLBCertificateEnds",
@@ -255,7 +347,9 @@ const health: readonly Alert[] = [
     for: "1h",
     summary: `The {{ $labels.use }} certificate of ${where} expires in {{ $value | humanizeDuration }}`,
     description:
-      "Renew the certificate in the folder of the flag --*-cert-dir; those that MetalLB creates renew themselves.",
+      "Renew the certificate in the folder of the flag --*-cert-dir. Those that MetalLB creates renew themselves. The command shows which Pod has this address.",
+    command: commands.pods,
+    page: "installation.md",
   },
   {
     name: "MetalLBSafeMode",
@@ -265,6 +359,8 @@ const health: readonly Alert[] = [
     summary: "Safe mode is on",
     description:
       "The checks and automatic actions are off, and a failover takes about 5 seconds. To leave safe mode, delete the ConfigMap metallb-safe-mode.",
+    command: commands.status,
+    page: "safe_mode.md",
   },
   {
     name: "MetalLBFeatureStopped",
@@ -274,7 +370,9 @@ const health: readonly Alert[] = [
     for: "1m",
     summary: `A bug has stopped the optional feature {{ $labels.feature }} in {{ or $labels.pod $labels.instance }}`,
     description:
-      "Addresses are still allocated and announced, and the feature starts again after a pause. metallb status names the node. Please report the bug with the stack trace from the Pod's log.",
+      "Addresses are still allocated and announced, and the feature starts again after a pause. Please report the bug with the stack trace from the Pod's log. The command names the node.",
+    command: commands.status,
+    page: "problems.md#feature.stopped-in-speaker",
   },
   {
     name: "MetalLBVersionSkew",
@@ -282,7 +380,9 @@ const health: readonly Alert[] = [
     expr: "count(count by (version) (metallb_build_info)) > 1",
     for: "30m",
     summary: "{{ $value }} versions are running",
-    description: "This is normal during an upgrade. kubectl rollout status shows whether it is stuck.",
+    description: "This is normal during an upgrade. The command shows which Pods still run the old image.",
+    command: commands.images,
+    page: "upgrading.md",
   },
   {
     name: "MetalLBEventLoopLag",
@@ -291,7 +391,9 @@ const health: readonly Alert[] = [
     for: "5m",
     summary: `The main thread of ${where} is delayed`,
     description:
-      "By {{ $value | humanizeDuration }}. The node may be short of CPU; otherwise please report it as a bug.",
+      "The delay is {{ $value | humanizeDuration }}. The node may be short of CPU time. Otherwise, please report a bug. The command shows the node of the Pod that has this address.",
+    command: commands.pods,
+    page: "promises.md",
   },
 ];
 

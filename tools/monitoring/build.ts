@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { type Alert, alertGroups } from "./alerts.ts";
+import { type Alert, alertGroups, annotationsOf } from "./alerts.ts";
 import { dashboard } from "./dashboard.ts";
 import { koreanAlerts, koreanDashboard } from "./korean.ts";
 
@@ -14,31 +14,30 @@ const json = (value: object) => `${JSON.stringify(value, undefined, 2)}\n`;
 export function monitoringFiles(): Record<string, string> {
   return {
     "alerts.yaml": yaml(ruleFile()),
-    "alerts.ko.yaml": yaml(ruleFile(koreanAlerts)),
+    "alerts.ko.yaml": yaml(ruleFile("ko")),
     "prometheus-rule.yaml": yaml(prometheusRule()),
     "dashboard.json": json(dashboard()),
     "dashboard.ko.json": json(dashboard(koreanDashboard)),
   };
 }
 
-type Words = Pick<Alert, "summary" | "description">;
-
-function rule({ name, severity, expr, for: duration, summary, description }: Alert) {
+function rule(alert: Alert, language: "en" | "ko") {
+  const { name, severity, expr, for: duration } = alert;
   return {
     alert: name,
     expr,
     ...(duration && { for: duration }),
     labels: { severity },
-    annotations: { summary, description },
+    annotations: annotationsOf({ ...alert, ...(language === "ko" && koreanAlerts[name]) }, language),
   };
 }
 
-/** A rule file for Prometheus; alerts without a translation stay English. */
-function ruleFile(words: Readonly<Record<string, Words>> = {}) {
+/** A rule file for Prometheus. */
+function ruleFile(language: "en" | "ko" = "en") {
   return {
     groups: Object.entries(alertGroups).map(([name, alerts]) => ({
       name,
-      rules: alerts.map((alert) => rule({ ...alert, ...words[alert.name] })),
+      rules: alerts.map((alert) => rule(alert, language)),
     })),
   };
 }

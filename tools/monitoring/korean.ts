@@ -10,12 +10,11 @@ const usage = (percent: number) => ({
 export const koreanAlerts: Readonly<Record<string, { summary: string; description: string }>> = {
   MetalLBStaleConfig: {
     summary: `${where}: 설정 오브젝트가 거부되었습니다`,
-    description:
-      "나머지 오브젝트는 적용되어 있습니다. 어떤 오브젝트가 왜 거부되었는지는 kubectl get configurationstates -A와 콘솔에 나옵니다.",
+    description: "나머지 오브젝트는 적용되어 있습니다. 명령이 거부된 오브젝트와 이유를 보여 줍니다.",
   },
   MetalLBConfigNotLoaded: {
     summary: `${where}: 설정을 읽지 못했습니다`,
-    description: "API 서버가 응답하지 않거나 접근을 거부합니다. 파드 로그를 확인하세요.",
+    description: "API 서버가 응답하지 않거나 접근을 거부합니다. 오류는 파드 로그에 있습니다.",
   },
   MetalLBAddressPoolExhausted: {
     summary: "풀 {{ $labels.pool }}: 남은 주소가 없습니다",
@@ -26,15 +25,15 @@ export const koreanAlerts: Readonly<Record<string, { summary: string; descriptio
   MetalLBAddressPoolUsage95Percent: usage(95),
   MetalLBBGPSessionDown: {
     summary: `${peer} BGP 세션이 끊겼습니다`,
-    description: "마지막 오류는 콘솔의 BGP 페이지와 kubectl get bgpsessionstates -A에 나옵니다.",
+    description: "명령이 세션의 마지막 오류를 보여 줍니다.",
   },
   MetalLBServicePending: {
     summary: "5분 넘게 주소를 기다리는 서비스가 있습니다",
-    description: "이유는 kubectl describe service, metallb explain, 콘솔에서 볼 수 있습니다.",
+    description: "명령이 해당 서비스와 이유를 보여 줍니다.",
   },
   MetalLBIPAllocationFailure: {
     summary: "주소를 할당하지 못했습니다: {{ $labels.reason }}",
-    description: "풀: {{ $labels.pool }} (여러 풀이면 비어 있음). 서비스의 이벤트를 확인하세요.",
+    description: "풀: {{ $labels.pool }}(여러 풀이면 비어 있음). 해당 서비스는 이벤트에 나옵니다.",
   },
   MetalLBPoolsVanished: {
     summary: "주소 풀이 모두 없어졌습니다. 서비스의 주소는 유지됩니다",
@@ -44,17 +43,17 @@ export const koreanAlerts: Readonly<Record<string, { summary: string; descriptio
   MetalLBServiceNotAnnounced: {
     summary: "{{ $labels.service }}: 주소를 광고하는 노드가 없습니다",
     description:
-      "준비된 엔드포인트, 광고 설정, 광고할 수 있는 노드 중 하나가 없습니다. metallb explain으로 확인하세요.",
+      "준비된 엔드포인트, 광고 설정, 광고할 수 있는 노드 중 하나가 없습니다. 명령이 어느 것인지 보여 줍니다.",
   },
   MetalLBServiceDown: {
     summary: "{{ $labels.service }}: 광고 중이지만 클라이언트가 접근할 수 없습니다",
-    description: "metallb explain --probe가 단계별로 점검하고 원인을 알려 줍니다.",
+    description: "명령이 서비스를 단계별로 점검하고 원인을 알려 줍니다.",
   },
   MetalLBLinkFull: {
     summary:
       "{{ $labels.node }} 노드의 {{ $labels.interface }} 링크가 포화 상태입니다. {{ if $labels.ip }}{{ $labels.ip }}({{ $labels.service }}) 주소{{ else }}카드{{ end }}의 전송률은 {{ humanize $value }}bit/s입니다",
     description:
-      "이 링크를 쓰는 서비스의 요청 일부가 실패합니다. 트래픽을 제한하거나 여러 노드로 분산하거나 더 빠른 링크를 사용하세요. 자세한 내용은 metallb status에 나옵니다.",
+      "이 링크를 쓰는 서비스의 요청 일부가 실패합니다. 트래픽을 제한하거나 여러 노드로 분산하거나 더 빠른 링크를 사용하세요.",
   },
   MetalLBTwoAnnouncers: {
     summary: "{{ $labels.ip }}: 노드 {{ $value }}개가 레이어 2로 광고합니다",
@@ -62,7 +61,7 @@ export const koreanAlerts: Readonly<Record<string, { summary: string; descriptio
   },
   MetalLBAddressConflict: {
     summary: "{{ $labels.ip }}: 다른 호스트가 이 주소를 쓰고 있습니다",
-    description: "감지한 노드: {{ $labels.node }}. 상대의 MAC 주소는 콘솔과 서비스의 이벤트에 나옵니다.",
+    description: "감지한 노드: {{ $labels.node }}. 명령이 상대의 MAC 주소를 보여 줍니다.",
   },
   MetalLBNodeNotDelivering: {
     summary: "노드 {{ $labels.node }}: 트래픽을 전달하지 못합니다",
@@ -72,41 +71,45 @@ export const koreanAlerts: Readonly<Record<string, { summary: string; descriptio
   MetalLBAnnouncersUnsteady: {
     summary: "30분 동안 주소가 세 번 넘게 노드를 옮겼습니다",
     description:
-      "노드 장애가 반복되거나 스피커 사이의 패킷이 유실되고 있습니다. 메트릭의 cause 레이블을 확인하세요.",
+      "노드 장애가 반복되거나 스피커 사이의 패킷이 유실되고 있습니다. 어느 주소가 어느 노드로 이동했는지는 이벤트에 나옵니다.",
   },
   MetalLBHighARPTraffic: {
     summary: "노드 {{ $labels.node }}: {{ $labels.ip }}에 대한 ARP 요청이 초당 100건을 넘습니다",
-    description: "스캔, 네트워크 루프, 응답을 받지 못하는 호스트 등이 원인일 수 있습니다.",
+    description:
+      "스캔, 네트워크 루프, 응답을 받지 못하는 호스트 등이 원인일 수 있습니다. 그 노드에서 명령을 실행하면 송신자가 보입니다.",
   },
   MetalLBARPResponseFailure: {
     summary: "노드 {{ $labels.node }}: {{ $labels.ip }}에 대한 ARP 요청의 절반도 응답하지 못합니다",
-    description: "인터페이스가 내려갔거나 전송이 실패하고 있을 수 있습니다. 스피커 로그를 확인하세요.",
+    description:
+      "인터페이스가 내려갔거나 전송이 실패하고 있을 수 있습니다. 그 노드에서 명령을 실행하면 요청과 응답이 보입니다.",
   },
   MetalLBBGPFlapping: {
     summary: `${peer} BGP 세션이 끊겼다 연결되기를 반복합니다`,
-    description: "15분 동안 {{ $value }}번 바뀌었습니다. 마지막 오류는 콘솔의 BGP 페이지에 나옵니다.",
+    description: "15분 동안 {{ $value }}번 바뀌었습니다. 세션이 끊긴 이유는 스피커 로그에 매번 기록됩니다.",
   },
   MetalLBBGPNothingAnnounced: {
     summary: `${where} → {{ $labels.peer }}: 광고하는 프리픽스가 없습니다`,
     description:
-      "다른 피어에는 광고하고 있습니다. 광고 설정에 피어가 지정되어 있거나 엔드포인트가 다른 노드에만 있다면 정상입니다.",
+      "명령에 나오듯이 다른 피어에는 광고하고 있습니다. 광고 설정에 피어가 지정되어 있거나 엔드포인트가 다른 노드에만 있다면 정상입니다.",
   },
   MetalLBBFDSessionDown: {
     summary: `${peer} BFD 세션이 끊겼습니다`,
-    description: "BFD가 복구될 때까지 BGP 세션도 연결되지 않습니다.",
+    description:
+      "BFD 없이도 BGP 세션은 연결될 수 있지만, 그러면 라우터는 홀드 타임이 지나야 이 노드의 장애를 알아차립니다. 명령이 두 세션의 상태를 보여 줍니다.",
   },
   MetalLBBFDFlapping: {
     summary: `${peer} BFD 세션이 끊겼다 연결되기를 반복합니다`,
-    description: "네트워크나 라우터 CPU에 비해 간격이 너무 짧을 수 있습니다.",
+    description:
+      "네트워크나 라우터 CPU에 비해 간격이 너무 짧을 수 있습니다. 상태 변화는 스피커 로그에 매번 기록됩니다.",
   },
   MetalLBControllerAbsent: {
     summary: "Prometheus가 컨트롤러를 찾지 못합니다",
     description:
-      "컨트롤러가 실행 중이 아니면 새 서비스가 주소를 받지 못합니다. 풀에 관한 알림도 울리지 않습니다.",
+      "컨트롤러가 실행 중이 아니면 새 서비스가 주소를 받지 못합니다. 실행 중이라면 Prometheus의 대상 설정을 확인하세요. 풀에 관한 알림도 울리지 않습니다.",
   },
   MetalLBSpeakerMissing: {
     summary: "스피커 {{ $value }}개가 컨트롤러에 응답하지 않습니다",
-    description: "콘솔의 스피커 페이지에서 확인하세요.",
+    description: "명령이 해당 노드를 보여 줍니다.",
   },
   MetalLBMembersDisagree: {
     summary: "스피커마다 정상이라고 보는 멤버가 다릅니다",
@@ -114,15 +117,18 @@ export const koreanAlerts: Readonly<Record<string, { summary: string; descriptio
   },
   MetalLBCachedState: {
     summary: `${where}: 5분 동안 API 서버에 연결하지 못했습니다`,
-    description: "광고는 계속되지만 서비스와 엔드포인트의 변경이 반영되지 않습니다.",
+    description:
+      "광고는 계속되지만 서비스와 엔드포인트의 변경이 반영되지 않습니다. 오류는 파드 로그에 있습니다.",
   },
   MetalLBForbidden: {
     summary: `${where}: {{ $labels.verb }} {{ $labels.resource }} 권한이 없습니다`,
-    description: "이 버전의 ClusterRole과 Role을 적용하세요.",
+    description:
+      "이 버전의 ClusterRole과 Role을 적용하세요. 어떤 기능이 동작하지 않는지는 파드 로그에 있습니다.",
   },
   MetalLBCertificateEnds: {
     summary: `${where}: {{ $labels.use }} 인증서가 {{ $value | humanizeDuration }} 뒤에 만료됩니다`,
-    description: "--*-cert-dir 폴더의 인증서를 갱신하세요. MetalLB가 만든 인증서는 자동으로 갱신됩니다.",
+    description:
+      "--*-cert-dir 폴더의 인증서를 갱신하세요. MetalLB가 만든 인증서는 자동으로 갱신됩니다. 명령이 이 주소를 쓰는 파드를 보여 줍니다.",
   },
   MetalLBSafeMode: {
     summary: "안전 모드가 켜져 있습니다",
@@ -132,16 +138,16 @@ export const koreanAlerts: Readonly<Record<string, { summary: string; descriptio
   MetalLBFeatureStopped: {
     summary: "{{ or $labels.pod $labels.instance }}: {{ $labels.feature }} 부가 기능이 버그로 중지되었습니다",
     description:
-      "주소 할당과 광고는 계속되며 기능은 잠시 뒤 다시 시작됩니다. 노드는 metallb status에 나옵니다. 파드 로그의 스택 트레이스와 함께 버그를 제보해 주세요.",
+      "주소 할당과 광고는 계속되며 기능은 잠시 뒤 다시 시작됩니다. 파드 로그의 스택 트레이스와 함께 버그를 제보해 주세요. 명령이 해당 노드를 보여 줍니다.",
   },
   MetalLBVersionSkew: {
     summary: "버전 {{ $value }}개가 실행 중입니다",
-    description: "업그레이드 중에는 정상입니다. 멈췄는지는 kubectl rollout status로 확인하세요.",
+    description: "업그레이드 중에는 정상입니다. 명령이 아직 이전 이미지로 실행 중인 파드를 보여 줍니다.",
   },
   MetalLBEventLoopLag: {
     summary: `${where}: 메인 스레드가 지연되고 있습니다`,
     description:
-      "지연 시간: {{ $value | humanizeDuration }}. 노드의 CPU가 부족할 수 있습니다. 그렇지 않다면 버그로 신고해 주세요.",
+      "지연 시간: {{ $value | humanizeDuration }}. 노드의 CPU가 부족할 수 있습니다. 그렇지 않다면 버그로 신고해 주세요. 명령이 이 주소를 쓰는 파드의 노드를 보여 줍니다.",
   },
 };
 

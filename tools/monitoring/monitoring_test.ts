@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { alertCases } from "./alert_cases.ts";
 import { koreanAlerts, koreanDashboard } from "./korean.ts";
-import { alertGroups, dashboard, monitoringFiles, panelRows } from "./mod.ts";
+import { alertGroups, annotationsOf, dashboard, monitoringFiles, panelRows } from "./mod.ts";
 
 const alerts = Object.values(alertGroups).flat();
 const rendered = join(import.meta.dir, "../../k8s/monitoring/rendered");
@@ -113,8 +113,8 @@ describe.skipIf(promtool === null)(`alerts${promtool ? "" : " (needs promtool)"}
     const alert = {
       exp_labels: { ...labels, severity: "warning" },
       exp_annotations: {
+        ...annotationsOf(alerts.find(({ name }) => name === "MetalLBLinkFull")),
         summary: "The link of n1 on eth0 is full: 192.0.2.9 (shop/web) carries 94Mbit/s",
-        description: alerts.find(({ name }) => name === "MetalLBLinkFull").description,
       },
     };
     const wrong = await runPromtool("full_link.json", [
@@ -146,7 +146,9 @@ describe.skipIf(promtool === null)(`alerts${promtool ? "" : " (needs promtool)"}
                 exp_labels: { pool: "a", severity: "warning" },
                 exp_annotations: {
                   summary: "Pool a is more than 75 % full",
-                  description: "80 % of its addresses are in use. Add a range or another pool.",
+                  description:
+                    "80 % of its addresses are in use. Add a range or another pool. Run this first: metallb status --namespace metallb-system",
+                  runbook_url: "docs/problems.md#pool.nearly-full",
                 },
               },
             ],

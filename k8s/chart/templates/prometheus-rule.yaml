@@ -1,6 +1,7 @@
 {{- /* Generated from tools/monitoring/alerts.ts by tools/chart/build.ts: change that file and run "bun run rendered". */ -}}
 {{- with .Values.prometheus.prometheusRule }}
 {{- if .enabled }}
+{{- $manual := .manualUrl | default "docs" | trimSuffix "/" }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -28,7 +29,8 @@ spec:
             {{- toYaml .staleConfig.labels | nindent 12 }}
           annotations:
             summary: {{ `"{{ $labels.instance }} rejects an object of the configuration"` }}
-            description: {{ `"All other objects are in effect. kubectl get configurationstates -A and the console show which one and why."` }}
+            description: {{ `"All other objects are in effect. The command names the object and the reason. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
+            runbook_url: {{ printf "%s/problems.md#config.rejected" $manual | quote }}
         {{- end }}
         {{- if .configNotLoaded.enabled }}
         - alert: MetalLBConfigNotLoaded
@@ -39,7 +41,8 @@ spec:
             {{- toYaml .configNotLoaded.labels | nindent 12 }}
           annotations:
             summary: {{ `"{{ $labels.instance }} has not loaded the configuration"` }}
-            description: {{ `"The API server does not answer or denies access. See the Pod's log."` }}
+            description: {{ `"The API server does not answer or denies access. The Pod's log has the error. Run this first: kubectl logs -n ` }}{{ $.Release.Namespace }}{{ ` -l app=metallb --prefix --tail=100"` }}
+            runbook_url: {{ printf "%s/problems.md#api.away" $manual | quote }}
         {{- end }}
         {{- if .addressPoolExhausted.enabled }}
         - alert: MetalLBAddressPoolExhausted
@@ -50,7 +53,8 @@ spec:
             {{- toYaml .addressPoolExhausted.labels | nindent 12 }}
           annotations:
             summary: {{ `"Pool {{ $labels.pool }} has no free address"` }}
-            description: {{ `"The next Service that requests an address from it stays pending. Add a range or another pool."` }}
+            description: {{ `"The next Service that requests an address from it stays pending. Add a range or another pool. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
+            runbook_url: {{ printf "%s/problems.md#pool.full" $manual | quote }}
         {{- end }}
         {{- if .addressPoolUsage.enabled }}
         {{- $usage := .addressPoolUsage }}
@@ -62,7 +66,8 @@ spec:
             {{- toYaml .labels | nindent 12 }}
           annotations:
             summary: {{ `"Pool {{ $labels.pool }} is more than ` }}{{ .percent | int }}{{ ` % full"` }}
-            description: {{ `"{{ printf \"%.0f\" $value }} % of its addresses are in use. Add a range or another pool."` }}
+            description: {{ `"{{ printf \"%.0f\" $value }} % of its addresses are in use. Add a range or another pool. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
+            runbook_url: {{ printf "%s/problems.md#pool.nearly-full" $manual | quote }}
         {{- end }}
         {{- end }}
         {{- if .bgpSessionDown.enabled }}
@@ -74,7 +79,8 @@ spec:
             {{- toYaml .bgpSessionDown.labels | nindent 12 }}
           annotations:
             summary: {{ `"The BGP session of {{ $labels.instance }} with {{ $labels.peer }} is down"` }}
-            description: {{ `"The console's BGP page and kubectl get bgpsessionstates -A show its last error."` }}
+            description: {{ `"The command shows the session's last error. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
+            runbook_url: {{ printf "%s/problems.md#bgp.session-down" $manual | quote }}
         {{- end }}
         {{- with .extraAlerts }}
         {{- toYaml . | nindent 8 }}
@@ -90,7 +96,8 @@ spec:
             severity: warning
           annotations:
             summary: {{ `"A Service has been waiting for an address for more than five minutes"` }}
-            description: {{ `"kubectl describe service, metallb explain and the console show why."` }}
+            description: {{ `"The command names the Service and the reason. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
+            runbook_url: {{ printf "%s/problems.md#service.pending" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBIPAllocationFailure" .moreAlerts.except)) }}
         - alert: MetalLBIPAllocationFailure
@@ -100,7 +107,8 @@ spec:
             severity: warning
           annotations:
             summary: {{ `"No address could be allocated: {{ $labels.reason }}"` }}
-            description: {{ `"Pool: {{ $labels.pool }} (empty if several are affected). See the Service's events."` }}
+            description: {{ `"The pool is {{ $labels.pool }}, which is empty if several pools are affected. The events name the Services. Run this first: kubectl get events -A --field-selector reason=AllocationFailed"` }}
+            runbook_url: {{ printf "%s/problems.md#service.pending" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBPoolsVanished" .moreAlerts.except)) }}
         - alert: MetalLBPoolsVanished
@@ -111,7 +119,8 @@ spec:
             severity: critical
           annotations:
             summary: {{ `"All address pools are gone; Services keep their addresses"` }}
-            description: {{ `"No new addresses are allocated. Apply the IPAddressPools again: nothing changes for existing Services."` }}
+            description: {{ `"No new addresses are allocated. Apply the IPAddressPools again: nothing changes for existing Services. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
+            runbook_url: {{ printf "%s/problems.md#pool.all-vanished" $manual | quote }}
         {{- end }}
     - name: metallb.announcement
       rules:
@@ -124,7 +133,8 @@ spec:
             severity: warning
           annotations:
             summary: {{ `"No node announces the address of {{ $labels.service }}"` }}
-            description: {{ `"It has no ready endpoint, no advertisement or no eligible node: metallb explain shows which."` }}
+            description: {{ `"The Service has no ready endpoint, no advertisement or no eligible node. The command shows which. Run this first: metallb explain --namespace ` }}{{ $.Release.Namespace }}{{ ` {{ $labels.service }}"` }}
+            runbook_url: {{ printf "%s/troubleshooting.md" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBServiceDown" .moreAlerts.except)) }}
         - alert: MetalLBServiceDown
@@ -135,7 +145,8 @@ spec:
             severity: warning
           annotations:
             summary: {{ `"{{ $labels.service }} is announced, but clients do not reach it"` }}
-            description: {{ `"metallb explain --probe checks it step by step, and names the cause."` }}
+            description: {{ `"The command checks the Service step by step, and names the cause. Run this first: metallb explain --namespace ` }}{{ $.Release.Namespace }}{{ ` --probe {{ $labels.service }}"` }}
+            runbook_url: {{ printf "%s/troubleshooting.md" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBLinkFull" .moreAlerts.except)) }}
         - alert: MetalLBLinkFull
@@ -146,7 +157,8 @@ spec:
             severity: warning
           annotations:
             summary: {{ `"The link of {{ $labels.node }} on {{ $labels.interface }} is full: {{ if $labels.ip }}{{ $labels.ip }} ({{ $labels.service }}){{ else }}the card{{ end }} carries {{ humanize $value }}bit/s"` }}
-            description: {{ `"Services on this link lose requests. Limit the traffic, spread it over several nodes, or use a faster link. metallb status has the details."` }}
+            description: {{ `"Services on this link lose requests. Limit the traffic, spread it over several nodes, or use a faster link. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
+            runbook_url: {{ printf "%s/overload.md" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBTwoAnnouncers" .moreAlerts.except)) }}
         - alert: MetalLBTwoAnnouncers
@@ -157,7 +169,8 @@ spec:
             severity: critical
           annotations:
             summary: {{ `"{{ $value }} nodes announce {{ $labels.ip }} in layer 2"` }}
-            description: {{ `"Their speakers do not see each other. Check the network between these nodes."` }}
+            description: {{ `"Their speakers do not see each other. Check the network between these nodes. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
+            runbook_url: {{ printf "%s/problems.md#conflict.two-nodes" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBAddressConflict" .moreAlerts.except)) }}
         - alert: MetalLBAddressConflict
@@ -167,7 +180,8 @@ spec:
             severity: critical
           annotations:
             summary: {{ `"Another host uses {{ $labels.ip }}"` }}
-            description: {{ `"Detected by {{ $labels.node }}. The console and the Service's events show the host's MAC address."` }}
+            description: {{ `"The speaker on {{ $labels.node }} has detected that host. The command shows the host's MAC address. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
+            runbook_url: {{ printf "%s/problems.md#conflict.owned" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBNodeNotDelivering" .moreAlerts.except)) }}
         - alert: MetalLBNodeNotDelivering
@@ -177,7 +191,8 @@ spec:
             severity: critical
           annotations:
             summary: {{ `"Node {{ $labels.node }} does not deliver traffic"` }}
-            description: {{ `"SYNs to {{ $labels.ip }}, port {{ $labels.port }} (Service {{ $labels.service }}), get no answer through it, but do through another node. Check its forwarding, firewall, routes to Pods and kube-proxy."` }}
+            description: {{ `"SYNs to {{ $labels.ip }}, port {{ $labels.port }} (Service {{ $labels.service }}), get no answer through it, but do through another node. Check its forwarding, firewall, routes to Pods and kube-proxy. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
+            runbook_url: {{ printf "%s/problems.md#delivery.failed" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBAnnouncersUnsteady" .moreAlerts.except)) }}
         - alert: MetalLBAnnouncersUnsteady
@@ -187,7 +202,8 @@ spec:
             severity: warning
           annotations:
             summary: {{ `"Addresses moved between nodes more than three times in half an hour"` }}
-            description: {{ `"Nodes fail repeatedly, or the network drops packets between speakers. See the metric's label cause."` }}
+            description: {{ `"Nodes fail repeatedly, or the network drops packets between speakers. The events show which addresses have moved to which nodes. Run this first: kubectl get events -A --field-selector reason=nodeAssigned"` }}
+            runbook_url: {{ printf "%s/membership.md" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBHighARPTraffic" .moreAlerts.except)) }}
         - alert: MetalLBHighARPTraffic
@@ -198,7 +214,8 @@ spec:
             severity: warning
           annotations:
             summary: {{ `"{{ $labels.node }} gets more than 100 ARP requests a second for {{ $labels.ip }}"` }}
-            description: {{ `"Possible causes: a scan, a loop in the network, or a host that does not get the answers."` }}
+            description: {{ `"The cause can be a scan, a loop in the network, or a host that does not get the answers. On that node, the command shows the senders. Run this first: tcpdump -n -c 20 -i any arp host {{ $labels.ip }}"` }}
+            runbook_url: {{ printf "%s/layer2.md" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBARPResponseFailure" .moreAlerts.except)) }}
         - alert: MetalLBARPResponseFailure
@@ -209,7 +226,8 @@ spec:
             severity: critical
           annotations:
             summary: {{ `"{{ $labels.node }} answers less than half of the ARP requests for {{ $labels.ip }}"` }}
-            description: {{ `"The interface may be down, or sending fails. See the speaker's log."` }}
+            description: {{ `"The interface may be down, or sending fails. On that node, the command shows the requests and the answers. Run this first: tcpdump -n -c 20 -i any arp host {{ $labels.ip }}"` }}
+            runbook_url: {{ printf "%s/layer2.md" $manual | quote }}
         {{- end }}
     - name: metallb.sessions
       rules:
@@ -221,7 +239,8 @@ spec:
             severity: warning
           annotations:
             summary: {{ `"The BGP session of {{ $labels.instance }} with {{ $labels.peer }} is flapping"` }}
-            description: {{ `"{{ $value }} changes in 15 minutes. The console's BGP page shows its last error."` }}
+            description: {{ `"The session has changed {{ $value }} times in 15 minutes. The speaker's log says why it ended each time. Run this first: kubectl logs -n ` }}{{ $.Release.Namespace }}{{ ` -l app=metallb --prefix --tail=100"` }}
+            runbook_url: {{ printf "%s/problems.md#bgp.session-lost" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBBGPNothingAnnounced" .moreAlerts.except)) }}
         - alert: MetalLBBGPNothingAnnounced
@@ -232,7 +251,8 @@ spec:
             severity: info
           annotations:
             summary: {{ `"{{ $labels.instance }} announces no prefix to {{ $labels.peer }}"` }}
-            description: {{ `"Other peers receive routes. This is intended if advertisements select peers or all local endpoints are on other nodes."` }}
+            description: {{ `"Other peers receive routes, as the command shows. This is intended if advertisements select peers, or if all local endpoints are on other nodes. Run this first: kubectl get servicebgpstatuses -A -o custom-columns=NODE:.status.node,SERVICE:.status.serviceName,PEERS:.status.peers"` }}
+            runbook_url: {{ printf "%s/bgp.md" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBBFDSessionDown" .moreAlerts.except)) }}
         - alert: MetalLBBFDSessionDown
@@ -243,7 +263,8 @@ spec:
             severity: critical
           annotations:
             summary: {{ `"The BFD session of {{ $labels.instance }} with {{ $labels.peer }} is down"` }}
-            description: {{ `"The BGP session stays down until BFD is up again."` }}
+            description: {{ `"The BGP session can be up without BFD, but the router then notices a failure of this node only after the hold time. The command shows both states. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
+            runbook_url: {{ printf "%s/bfd.md" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBBFDFlapping" .moreAlerts.except)) }}
         - alert: MetalLBBFDFlapping
@@ -253,7 +274,8 @@ spec:
             severity: warning
           annotations:
             summary: {{ `"The BFD session of {{ $labels.instance }} with {{ $labels.peer }} is flapping"` }}
-            description: {{ `"Its intervals may be too short for the network or for the router's CPU."` }}
+            description: {{ `"The intervals may be too short for the network or for the router's CPU. The speaker's log has each change. Run this first: kubectl logs -n ` }}{{ $.Release.Namespace }}{{ ` -l app=metallb --prefix --tail=100"` }}
+            runbook_url: {{ printf "%s/bfd.md" $manual | quote }}
         {{- end }}
     - name: metallb.health
       rules:
@@ -266,7 +288,8 @@ spec:
             severity: critical
           annotations:
             summary: {{ `"Prometheus finds no controller"` }}
-            description: {{ `"If none runs, new Services get no address. Alerts about pools cannot fire."` }}
+            description: {{ `"If no controller runs, new Services get no address. If one runs, check how Prometheus finds it. Alerts about pools cannot fire. Run this first: kubectl get pods -n ` }}{{ $.Release.Namespace }}{{ ` -l app=metallb -o wide"` }}
+            runbook_url: {{ printf "%s/troubleshooting.md" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBSpeakerMissing" .moreAlerts.except)) }}
         - alert: MetalLBSpeakerMissing
@@ -277,7 +300,8 @@ spec:
             severity: warning
           annotations:
             summary: {{ `"The controller cannot reach {{ $value }} speakers"` }}
-            description: {{ `"The console's speakers page lists them."` }}
+            description: {{ `"The command names their nodes. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
+            runbook_url: {{ printf "%s/problems.md#speaker.silent" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBMembersDisagree" .moreAlerts.except)) }}
         - alert: MetalLBMembersDisagree
@@ -288,7 +312,8 @@ spec:
             severity: warning
           annotations:
             summary: {{ `"Speakers disagree about which of them are alive"` }}
-            description: {{ `"Port 7946 (TCP and UDP) or 7947 (UDP) may be blocked between some nodes."` }}
+            description: {{ `"Port 7946 (TCP and UDP) or 7947 (UDP) may be blocked between some nodes. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
+            runbook_url: {{ printf "%s/problems.md#ring.cut-off" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBCachedState" .moreAlerts.except)) }}
         - alert: MetalLBCachedState
@@ -299,7 +324,8 @@ spec:
             severity: warning
           annotations:
             summary: {{ `"{{ $labels.instance }} has had no connection to the API server for five minutes"` }}
-            description: {{ `"Announcements continue, but changes of Services and endpoints are not applied."` }}
+            description: {{ `"Announcements continue, but changes of Services and endpoints are not applied. The Pod's log has the error. Run this first: kubectl logs -n ` }}{{ $.Release.Namespace }}{{ ` -l app=metallb --prefix --tail=100"` }}
+            runbook_url: {{ printf "%s/problems.md#api.away" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBForbidden" .moreAlerts.except)) }}
         - alert: MetalLBForbidden
@@ -310,7 +336,8 @@ spec:
             severity: warning
           annotations:
             summary: {{ `"{{ $labels.instance }} may not {{ $labels.verb }} {{ $labels.resource }}"` }}
-            description: {{ `"Apply the ClusterRoles and Roles of this version."` }}
+            description: {{ `"Apply the ClusterRoles and Roles of this version. The Pod's log says what does not work. Run this first: kubectl logs -n ` }}{{ $.Release.Namespace }}{{ ` -l app=metallb --prefix --tail=100"` }}
+            runbook_url: {{ printf "%s/problems.md#right.missing" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBCertificateEnds" .moreAlerts.except)) }}
         - alert: MetalLBCertificateEnds
@@ -321,7 +348,8 @@ spec:
             severity: warning
           annotations:
             summary: {{ `"The {{ $labels.use }} certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"` }}
-            description: {{ `"Renew the certificate in the folder of the flag --*-cert-dir; those that MetalLB creates renew themselves."` }}
+            description: {{ `"Renew the certificate in the folder of the flag --*-cert-dir. Those that MetalLB creates renew themselves. The command shows which Pod has this address. Run this first: kubectl get pods -n ` }}{{ $.Release.Namespace }}{{ ` -l app=metallb -o wide"` }}
+            runbook_url: {{ printf "%s/installation.md" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBSafeMode" .moreAlerts.except)) }}
         - alert: MetalLBSafeMode
@@ -332,7 +360,8 @@ spec:
             severity: warning
           annotations:
             summary: {{ `"Safe mode is on"` }}
-            description: {{ `"The checks and automatic actions are off, and a failover takes about 5 seconds. To leave safe mode, delete the ConfigMap metallb-safe-mode."` }}
+            description: {{ `"The checks and automatic actions are off, and a failover takes about 5 seconds. To leave safe mode, delete the ConfigMap metallb-safe-mode. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
+            runbook_url: {{ printf "%s/safe_mode.md" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBFeatureStopped" .moreAlerts.except)) }}
         - alert: MetalLBFeatureStopped
@@ -343,7 +372,8 @@ spec:
             severity: warning
           annotations:
             summary: {{ `"A bug has stopped the optional feature {{ $labels.feature }} in {{ or $labels.pod $labels.instance }}"` }}
-            description: {{ `"Addresses are still allocated and announced, and the feature starts again after a pause. metallb status names the node. Please report the bug with the stack trace from the Pod's log."` }}
+            description: {{ `"Addresses are still allocated and announced, and the feature starts again after a pause. Please report the bug with the stack trace from the Pod's log. The command names the node. Run this first: metallb status --namespace ` }}{{ $.Release.Namespace }}{{ `"` }}
+            runbook_url: {{ printf "%s/problems.md#feature.stopped-in-speaker" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBVersionSkew" .moreAlerts.except)) }}
         - alert: MetalLBVersionSkew
@@ -354,7 +384,8 @@ spec:
             severity: info
           annotations:
             summary: {{ `"{{ $value }} versions are running"` }}
-            description: {{ `"This is normal during an upgrade. kubectl rollout status shows whether it is stuck."` }}
+            description: {{ `"This is normal during an upgrade. The command shows which Pods still run the old image. Run this first: kubectl get pods -n ` }}{{ $.Release.Namespace }}{{ ` -l app=metallb -o 'custom-columns=POD:.metadata.name,IMAGE:.spec.containers[*].image'"` }}
+            runbook_url: {{ printf "%s/upgrading.md" $manual | quote }}
         {{- end }}
         {{- if and .moreAlerts.enabled (not (has "MetalLBEventLoopLag" .moreAlerts.except)) }}
         - alert: MetalLBEventLoopLag
@@ -365,7 +396,8 @@ spec:
             severity: warning
           annotations:
             summary: {{ `"The main thread of {{ $labels.instance }} is delayed"` }}
-            description: {{ `"By {{ $value | humanizeDuration }}. The node may be short of CPU; otherwise please report it as a bug."` }}
+            description: {{ `"The delay is {{ $value | humanizeDuration }}. The node may be short of CPU time. Otherwise, please report a bug. The command shows the node of the Pod that has this address. Run this first: kubectl get pods -n ` }}{{ $.Release.Namespace }}{{ ` -l app=metallb -o wide"` }}
+            runbook_url: {{ printf "%s/promises.md" $manual | quote }}
         {{- end }}
 {{- end }}
 {{- end }}

@@ -3030,8 +3030,9 @@ spec:
     rules:
     - alert: MetalLBStaleConfig
       annotations:
-        description: All other objects are in effect. kubectl get configurationstates
-          -A and the console show which one and why.
+        description: 'All other objects are in effect. The command names the object
+          and the reason. Run this first: metallb status --namespace metallb-system'
+        runbook_url: docs/problems.md#config.rejected
         summary: '{{ $labels.instance }} rejects an object of the configuration'
       expr: metallb_k8s_client_config_stale_bool == 1
       for: 1m
@@ -3039,8 +3040,10 @@ spec:
         severity: warning
     - alert: MetalLBConfigNotLoaded
       annotations:
-        description: The API server does not answer or denies access. See the Pod's
-          log.
+        description: 'The API server does not answer or denies access. The Pod''s
+          log has the error. Run this first: kubectl logs -n metallb-system -l app=metallb
+          --prefix --tail=100'
+        runbook_url: docs/problems.md#api.away
         summary: '{{ $labels.instance }} has not loaded the configuration'
       expr: metallb_k8s_client_config_loaded_bool == 0
       for: 1m
@@ -3048,8 +3051,10 @@ spec:
         severity: warning
     - alert: MetalLBAddressPoolExhausted
       annotations:
-        description: The next Service that requests an address from it stays pending.
-          Add a range or another pool.
+        description: 'The next Service that requests an address from it stays pending.
+          Add a range or another pool. Run this first: metallb status --namespace
+          metallb-system'
+        runbook_url: docs/problems.md#pool.full
         summary: Pool {{ $labels.pool }} has no free address
       expr: max by (pool) (metallb_allocator_addresses_in_use_total) >= max by (pool)
         (metallb_allocator_addresses_total)
@@ -3059,7 +3064,8 @@ spec:
     - alert: MetalLBAddressPoolUsage75Percent
       annotations:
         description: '{{ printf "%.0f" $value }} % of its addresses are in use. Add
-          a range or another pool.'
+          a range or another pool. Run this first: metallb status --namespace metallb-system'
+        runbook_url: docs/problems.md#pool.nearly-full
         summary: Pool {{ $labels.pool }} is more than 75 % full
       expr: max by (pool) (metallb_allocator_addresses_in_use_total) / max by (pool)
         (metallb_allocator_addresses_total) * 100 > 75
@@ -3068,7 +3074,8 @@ spec:
     - alert: MetalLBAddressPoolUsage85Percent
       annotations:
         description: '{{ printf "%.0f" $value }} % of its addresses are in use. Add
-          a range or another pool.'
+          a range or another pool. Run this first: metallb status --namespace metallb-system'
+        runbook_url: docs/problems.md#pool.nearly-full
         summary: Pool {{ $labels.pool }} is more than 85 % full
       expr: max by (pool) (metallb_allocator_addresses_in_use_total) / max by (pool)
         (metallb_allocator_addresses_total) * 100 > 85
@@ -3077,7 +3084,8 @@ spec:
     - alert: MetalLBAddressPoolUsage95Percent
       annotations:
         description: '{{ printf "%.0f" $value }} % of its addresses are in use. Add
-          a range or another pool.'
+          a range or another pool. Run this first: metallb status --namespace metallb-system'
+        runbook_url: docs/problems.md#pool.nearly-full
         summary: Pool {{ $labels.pool }} is more than 95 % full
       expr: max by (pool) (metallb_allocator_addresses_in_use_total) / max by (pool)
         (metallb_allocator_addresses_total) * 100 > 95
@@ -3085,8 +3093,9 @@ spec:
         severity: critical
     - alert: MetalLBBGPSessionDown
       annotations:
-        description: The console's BGP page and kubectl get bgpsessionstates -A show
-          its last error.
+        description: 'The command shows the session''s last error. Run this first:
+          metallb status --namespace metallb-system'
+        runbook_url: docs/problems.md#bgp.session-down
         summary: The BGP session of {{ $labels.instance }} with {{ $labels.peer }}
           is down
       expr: metallb_bgp_session_up == 0 unless on (peer, vrf) metallb_controller_standby_router
@@ -3097,8 +3106,9 @@ spec:
     rules:
     - alert: MetalLBServicePending
       annotations:
-        description: kubectl describe service, metallb explain and the console show
-          why.
+        description: 'The command names the Service and the reason. Run this first:
+          metallb status --namespace metallb-system'
+        runbook_url: docs/problems.md#service.pending
         summary: A Service has been waiting for an address for more than five minutes
       expr: max(metallb_controller_service_pending_oldest_seconds) > 300
       for: 1m
@@ -3106,8 +3116,10 @@ spec:
         severity: warning
     - alert: MetalLBIPAllocationFailure
       annotations:
-        description: 'Pool: {{ $labels.pool }} (empty if several are affected). See
-          the Service''s events.'
+        description: 'The pool is {{ $labels.pool }}, which is empty if several pools
+          are affected. The events name the Services. Run this first: kubectl get
+          events -A --field-selector reason=AllocationFailed'
+        runbook_url: docs/problems.md#service.pending
         summary: 'No address could be allocated: {{ $labels.reason }}'
       expr: sum by (pool, reason) (increase(metallb_allocator_addresses_errors_total[5m]))
         > 0
@@ -3116,7 +3128,9 @@ spec:
     - alert: MetalLBPoolsVanished
       annotations:
         description: 'No new addresses are allocated. Apply the IPAddressPools again:
-          nothing changes for existing Services.'
+          nothing changes for existing Services. Run this first: metallb status --namespace
+          metallb-system'
+        runbook_url: docs/problems.md#pool.all-vanished
         summary: All address pools are gone; Services keep their addresses
       expr: max(metallb_allocator_holding_bool) == 1
       for: 1m
@@ -3126,8 +3140,10 @@ spec:
     rules:
     - alert: MetalLBServiceNotAnnounced
       annotations:
-        description: 'It has no ready endpoint, no advertisement or no eligible node:
-          metallb explain shows which.'
+        description: 'The Service has no ready endpoint, no advertisement or no eligible
+          node. The command shows which. Run this first: metallb explain --namespace
+          metallb-system {{ $labels.service }}'
+        runbook_url: docs/troubleshooting.md
         summary: No node announces the address of {{ $labels.service }}
       expr: label_join(max by (namespace, service) (metallb_allocator_ip_addresses_in_use_total)
         > 0, "service", "/", "namespace", "service") unless on (service) metallb_speaker_announced
@@ -3137,8 +3153,10 @@ spec:
         severity: warning
     - alert: MetalLBServiceDown
       annotations:
-        description: metallb explain --probe checks it step by step, and names the
-          cause.
+        description: 'The command checks the Service step by step, and names the cause.
+          Run this first: metallb explain --namespace metallb-system --probe {{ $labels.service
+          }}'
+        runbook_url: docs/troubleshooting.md
         summary: '{{ $labels.service }} is announced, but clients do not reach it'
       expr: max by (service) (metallb_controller_service_health{health="down"}) and
         on (service) metallb_speaker_announced unless on (service) metallb_controller_service_phase
@@ -3147,8 +3165,10 @@ spec:
         severity: warning
     - alert: MetalLBLinkFull
       annotations:
-        description: Services on this link lose requests. Limit the traffic, spread
-          it over several nodes, or use a faster link. metallb status has the details.
+        description: 'Services on this link lose requests. Limit the traffic, spread
+          it over several nodes, or use a faster link. Run this first: metallb status
+          --namespace metallb-system'
+        runbook_url: docs/overload.md
         summary: 'The link of {{ $labels.node }} on {{ $labels.interface }} is full:
           {{ if $labels.ip }}{{ $labels.ip }} ({{ $labels.service }}){{ else }}the
           card{{ end }} carries {{ humanize $value }}bit/s'
@@ -3159,8 +3179,9 @@ spec:
         severity: warning
     - alert: MetalLBTwoAnnouncers
       annotations:
-        description: Their speakers do not see each other. Check the network between
-          these nodes.
+        description: 'Their speakers do not see each other. Check the network between
+          these nodes. Run this first: metallb status --namespace metallb-system'
+        runbook_url: docs/problems.md#conflict.two-nodes
         summary: '{{ $value }} nodes announce {{ $labels.ip }} in layer 2'
       expr: count by (ip) (max by (ip, node) (metallb_speaker_announced{protocol="layer2"}))
         > 1
@@ -3169,17 +3190,21 @@ spec:
         severity: critical
     - alert: MetalLBAddressConflict
       annotations:
-        description: Detected by {{ $labels.node }}. The console and the Service's
-          events show the host's MAC address.
+        description: 'The speaker on {{ $labels.node }} has detected that host. The
+          command shows the host''s MAC address. Run this first: metallb status --namespace
+          metallb-system'
+        runbook_url: docs/problems.md#conflict.owned
         summary: Another host uses {{ $labels.ip }}
       expr: max by (ip, node) (metallb_speaker_address_conflicts) > 0
       labels:
         severity: critical
     - alert: MetalLBNodeNotDelivering
       annotations:
-        description: SYNs to {{ $labels.ip }}, port {{ $labels.port }} (Service {{
+        description: 'SYNs to {{ $labels.ip }}, port {{ $labels.port }} (Service {{
           $labels.service }}), get no answer through it, but do through another node.
-          Check its forwarding, firewall, routes to Pods and kube-proxy.
+          Check its forwarding, firewall, routes to Pods and kube-proxy. Run this
+          first: metallb status --namespace metallb-system'
+        runbook_url: docs/problems.md#delivery.failed
         summary: Node {{ $labels.node }} does not deliver traffic
       expr: max by (node, service, ip, port) (metallb_speaker_delivery_failing) >
         0
@@ -3187,8 +3212,10 @@ spec:
         severity: critical
     - alert: MetalLBAnnouncersUnsteady
       annotations:
-        description: Nodes fail repeatedly, or the network drops packets between speakers.
-          See the metric's label cause.
+        description: 'Nodes fail repeatedly, or the network drops packets between
+          speakers. The events show which addresses have moved to which nodes. Run
+          this first: kubectl get events -A --field-selector reason=nodeAssigned'
+        runbook_url: docs/membership.md
         summary: Addresses moved between nodes more than three times in half an hour
       expr: sum(increase(metallb_speaker_announcer_changes_total[30m])) > 6 * count(count
         by (ip) (metallb_speaker_announced{protocol="layer2"}))
@@ -3196,8 +3223,10 @@ spec:
         severity: warning
     - alert: MetalLBHighARPTraffic
       annotations:
-        description: 'Possible causes: a scan, a loop in the network, or a host that
-          does not get the answers.'
+        description: 'The cause can be a scan, a loop in the network, or a host that
+          does not get the answers. On that node, the command shows the senders. Run
+          this first: tcpdump -n -c 20 -i any arp host {{ $labels.ip }}'
+        runbook_url: docs/layer2.md
         summary: '{{ $labels.node }} gets more than 100 ARP requests a second for
           {{ $labels.ip }}'
       expr: sum by (ip, node) (rate(metallb_layer2_requests_received_total[1m])) >
@@ -3207,8 +3236,10 @@ spec:
         severity: warning
     - alert: MetalLBARPResponseFailure
       annotations:
-        description: The interface may be down, or sending fails. See the speaker's
-          log.
+        description: 'The interface may be down, or sending fails. On that node, the
+          command shows the requests and the answers. Run this first: tcpdump -n -c
+          20 -i any arp host {{ $labels.ip }}'
+        runbook_url: docs/layer2.md
         summary: '{{ $labels.node }} answers less than half of the ARP requests for
           {{ $labels.ip }}'
       expr: sum by (ip, node) (rate(metallb_layer2_responses_sent_total[1m])) < 0.5
@@ -3220,8 +3251,10 @@ spec:
     rules:
     - alert: MetalLBBGPFlapping
       annotations:
-        description: '{{ $value }} changes in 15 minutes. The console''s BGP page
-          shows its last error.'
+        description: 'The session has changed {{ $value }} times in 15 minutes. The
+          speaker''s log says why it ended each time. Run this first: kubectl logs
+          -n metallb-system -l app=metallb --prefix --tail=100'
+        runbook_url: docs/problems.md#bgp.session-lost
         summary: The BGP session of {{ $labels.instance }} with {{ $labels.peer }}
           is flapping
       expr: changes(metallb_bgp_session_up[15m]) > 4
@@ -3229,8 +3262,10 @@ spec:
         severity: warning
     - alert: MetalLBBGPNothingAnnounced
       annotations:
-        description: Other peers receive routes. This is intended if advertisements
-          select peers or all local endpoints are on other nodes.
+        description: 'Other peers receive routes, as the command shows. This is intended
+          if advertisements select peers, or if all local endpoints are on other nodes.
+          Run this first: kubectl get servicebgpstatuses -A -o custom-columns=NODE:.status.node,SERVICE:.status.serviceName,PEERS:.status.peers'
+        runbook_url: docs/bgp.md
         summary: '{{ $labels.instance }} announces no prefix to {{ $labels.peer }}'
       expr: metallb_bgp_announced_prefixes_total == 0 and metallb_bgp_session_up ==
         1 and on () count(metallb_speaker_announced{protocol="bgp"}) > 0
@@ -3239,7 +3274,10 @@ spec:
         severity: info
     - alert: MetalLBBFDSessionDown
       annotations:
-        description: The BGP session stays down until BFD is up again.
+        description: 'The BGP session can be up without BFD, but the router then notices
+          a failure of this node only after the hold time. The command shows both
+          states. Run this first: metallb status --namespace metallb-system'
+        runbook_url: docs/bfd.md
         summary: The BFD session of {{ $labels.instance }} with {{ $labels.peer }}
           is down
       expr: metallb_bfd_session_up == 0 unless on (peer, vrf) metallb_controller_standby_router
@@ -3248,8 +3286,10 @@ spec:
         severity: critical
     - alert: MetalLBBFDFlapping
       annotations:
-        description: Its intervals may be too short for the network or for the router's
-          CPU.
+        description: 'The intervals may be too short for the network or for the router''s
+          CPU. The speaker''s log has each change. Run this first: kubectl logs -n
+          metallb-system -l app=metallb --prefix --tail=100'
+        runbook_url: docs/bfd.md
         summary: The BFD session of {{ $labels.instance }} with {{ $labels.peer }}
           is flapping
       expr: increase(metallb_bfd_session_down_events[15m]) > 3
@@ -3259,8 +3299,10 @@ spec:
     rules:
     - alert: MetalLBControllerAbsent
       annotations:
-        description: If none runs, new Services get no address. Alerts about pools
-          cannot fire.
+        description: 'If no controller runs, new Services get no address. If one runs,
+          check how Prometheus finds it. Alerts about pools cannot fire. Run this
+          first: kubectl get pods -n metallb-system -l app=metallb -o wide'
+        runbook_url: docs/troubleshooting.md
         summary: Prometheus finds no controller
       expr: absent(metallb_controller_services_pending)
       for: 5m
@@ -3268,7 +3310,9 @@ spec:
         severity: critical
     - alert: MetalLBSpeakerMissing
       annotations:
-        description: The console's speakers page lists them.
+        description: 'The command names their nodes. Run this first: metallb status
+          --namespace metallb-system'
+        runbook_url: docs/problems.md#speaker.silent
         summary: The controller cannot reach {{ $value }} speakers
       expr: max(metallb_controller_speakers{answers="false"}) - (max(metallb_controller_speakers_switched_off)
         or vector(0)) > 0
@@ -3277,8 +3321,9 @@ spec:
         severity: warning
     - alert: MetalLBMembersDisagree
       annotations:
-        description: Port 7946 (TCP and UDP) or 7947 (UDP) may be blocked between
-          some nodes.
+        description: 'Port 7946 (TCP and UDP) or 7947 (UDP) may be blocked between
+          some nodes. Run this first: metallb status --namespace metallb-system'
+        runbook_url: docs/problems.md#ring.cut-off
         summary: Speakers disagree about which of them are alive
       expr: max(metallb_speaker_members{state="alive"}) - min(metallb_speaker_members{state="alive"})
         > 0
@@ -3287,8 +3332,10 @@ spec:
         severity: warning
     - alert: MetalLBCachedState
       annotations:
-        description: Announcements continue, but changes of Services and endpoints
-          are not applied.
+        description: 'Announcements continue, but changes of Services and endpoints
+          are not applied. The Pod''s log has the error. Run this first: kubectl logs
+          -n metallb-system -l app=metallb --prefix --tail=100'
+        runbook_url: docs/problems.md#api.away
         summary: '{{ $labels.instance }} has had no connection to the API server for
           five minutes'
       expr: metallb_k8s_client_cached_state_bool == 1
@@ -3297,7 +3344,10 @@ spec:
         severity: warning
     - alert: MetalLBForbidden
       annotations:
-        description: Apply the ClusterRoles and Roles of this version.
+        description: 'Apply the ClusterRoles and Roles of this version. The Pod''s
+          log says what does not work. Run this first: kubectl logs -n metallb-system
+          -l app=metallb --prefix --tail=100'
+        runbook_url: docs/problems.md#right.missing
         summary: '{{ $labels.instance }} may not {{ $labels.verb }} {{ $labels.resource
           }}'
       expr: metallb_k8s_client_forbidden == 1
@@ -3306,8 +3356,11 @@ spec:
         severity: warning
     - alert: MetalLBCertificateEnds
       annotations:
-        description: Renew the certificate in the folder of the flag --*-cert-dir;
-          those that MetalLB creates renew themselves.
+        description: 'Renew the certificate in the folder of the flag --*-cert-dir.
+          Those that MetalLB creates renew themselves. The command shows which Pod
+          has this address. Run this first: kubectl get pods -n metallb-system -l
+          app=metallb -o wide'
+        runbook_url: docs/installation.md
         summary: The {{ $labels.use }} certificate of {{ $labels.instance }} expires
           in {{ $value | humanizeDuration }}
       expr: min by (instance, use) (metallb_tls_certificate_not_after_seconds) - time()
@@ -3317,8 +3370,10 @@ spec:
         severity: warning
     - alert: MetalLBSafeMode
       annotations:
-        description: The checks and automatic actions are off, and a failover takes
+        description: 'The checks and automatic actions are off, and a failover takes
           about 5 seconds. To leave safe mode, delete the ConfigMap metallb-safe-mode.
+          Run this first: metallb status --namespace metallb-system'
+        runbook_url: docs/safe_mode.md
         summary: Safe mode is on
       expr: max(metallb_controller_safe_mode) == 1
       for: 1m
@@ -3326,9 +3381,11 @@ spec:
         severity: warning
     - alert: MetalLBFeatureStopped
       annotations:
-        description: Addresses are still allocated and announced, and the feature
-          starts again after a pause. metallb status names the node. Please report
-          the bug with the stack trace from the Pod's log.
+        description: 'Addresses are still allocated and announced, and the feature
+          starts again after a pause. Please report the bug with the stack trace from
+          the Pod''s log. The command names the node. Run this first: metallb status
+          --namespace metallb-system'
+        runbook_url: docs/problems.md#feature.stopped-in-speaker
         summary: A bug has stopped the optional feature {{ $labels.feature }} in {{
           or $labels.pod $labels.instance }}
       expr: metallb_feature_stopped == 1 or increase(metallb_feature_failures_total[30m])
@@ -3338,8 +3395,10 @@ spec:
         severity: warning
     - alert: MetalLBVersionSkew
       annotations:
-        description: This is normal during an upgrade. kubectl rollout status shows
-          whether it is stuck.
+        description: 'This is normal during an upgrade. The command shows which Pods
+          still run the old image. Run this first: kubectl get pods -n metallb-system
+          -l app=metallb -o ''custom-columns=POD:.metadata.name,IMAGE:.spec.containers[*].image'''
+        runbook_url: docs/upgrading.md
         summary: '{{ $value }} versions are running'
       expr: count(count by (version) (metallb_build_info)) > 1
       for: 30m
@@ -3347,8 +3406,11 @@ spec:
         severity: info
     - alert: MetalLBEventLoopLag
       annotations:
-        description: By {{ $value | humanizeDuration }}. The node may be short of
-          CPU; otherwise please report it as a bug.
+        description: 'The delay is {{ $value | humanizeDuration }}. The node may be
+          short of CPU time. Otherwise, please report a bug. The command shows the
+          node of the Pod that has this address. Run this first: kubectl get pods
+          -n metallb-system -l app=metallb -o wide'
+        runbook_url: docs/promises.md
         summary: The main thread of {{ $labels.instance }} is delayed
       expr: metallb_event_loop_lag_seconds > 1
       for: 5m
