@@ -69,7 +69,7 @@ export class Series {
     if (result.violations.length === 0) return;
     for (const violation of result.violations)
       console.log(`  ✗ ${name}: ${violation.replaceAll("\n", "\n      ")}`);
-    console.log(`    Repeat it with: ${this.#command} --from ${round} --rounds 1`);
+    console.log(`    Repeat it with: ${this.#command} --from ${Math.max(1, round)} --rounds 1`);
     const path = join(this.#artifacts, `${name}, round ${round}`);
     writeFileSync(`${path}.log`, installed.logsSince(result.startedAt));
     if (evidence) writeFileSync(`${path}.json`, JSON.stringify(evidence, undefined, 2));
