@@ -1,6 +1,7 @@
 import { momentOf } from "#clock/mod.ts";
 import type { SpeakerState } from "#core/cluster/mod.ts";
 import { Speaker } from "#core/speaker/mod.ts";
+import { handoverGraceMs } from "#core/time/mod.ts";
 import { callAsync, createLogger } from "#io/mod.ts";
 import {
   ApiContact,
@@ -27,8 +28,6 @@ import { Version } from "./status.ts";
 import type { Drivers } from "./supervised_drivers.ts";
 import type { Counters } from "./traffic/mod.ts";
 
-/** The time for other nodes to take this node's addresses at shutdown. They need only a fraction of it. */
-const handoverGraceMs = 1_500;
 /** Time for BGP to end its sessions while BFD still runs. */
 const bfdGraceMs = 2_000;
 

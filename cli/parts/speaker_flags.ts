@@ -1,6 +1,8 @@
 /** The flags that only the speaker has. The name of each row is the setting that gets the flag's value. */
+
 import { InvalidArgumentError } from "commander";
 import { parseDuration } from "#core/duration/mod.ts";
+import { defaultResetDelayMs, ringIntervalsMs } from "#core/time/mod.ts";
 import type { SpeakerOptions } from "#speaker/mod.ts";
 import { type FlagTable, trueOrFalse } from "./flag_table.ts";
 import { wholeNumber } from "./flags.ts";
@@ -89,8 +91,7 @@ export const speakerFlags = {
     variable: "METALLB_RING_INTERVAL",
     parse: (text) => Number.parseInt(text, 10),
     default: "150ms",
-    // With these intervals, all speakers know of a crash after 0.2, 0.4, 0.6 or 1.1 s.
-    choices: ["50ms", "100ms", "150ms", "300ms"],
+    choices: ringIntervalsMs.map((ms) => `${ms}ms`),
   },
   takeoverDelayMs: {
     flag: "--takeover-delay <duration>",
@@ -158,7 +159,7 @@ export const netAdminFlags = {
     help: "How long TCP resets are held back, so that connections survive if an unreachable node returns. 0 resets them immediately. Requires --net-admin",
     variable: "METALLB_RESET_DELAY",
     parse: durationUpTo("1m", "5s"),
-    default: "5s",
+    default: `${defaultResetDelayMs / 1_000}s`,
   },
   avoidsDeadNodes: {
     flag: "--avoid-dead-nodes",

@@ -9,15 +9,10 @@
  * Delays count from `stableSince`, which reported_facts.ts and report_times.ts convert to the reader's own wall clock.
  */
 import type { L2Advertisement } from "#core/config/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
+import { dampedFromFlaps, dampingFirstMs, dampingMaxMs, type WallMs } from "#core/time/mod.ts";
 import { allSpeakersHave } from "./nodes.ts";
 import type { NodeFacts, SpeakerFacts } from "./types.ts";
 
-/** Flap damping starts with this many failures within ten minutes. */
-const dampedFromFlaps = 3;
-const dampingFirstMs = 60_000;
-/** The heartbeat ring must keep a damped node's count of failures for twice this time (core/membership/ring). */
-const dampingMaxMs = 600_000;
 /** This limit applies only while a speaker without `alignsDelays` runs. */
 const unalignedDampingMaxMs = 3_600_000;
 

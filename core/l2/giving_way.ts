@@ -8,7 +8,7 @@
  * Afterwards the node asks each rival for one address at a time. If the rival falls silent, it probes for all of them.
  */
 import type { Mac } from "#core/net/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { contestAfterMs, type SteadyMs } from "#core/time/mod.ts";
 
 export interface Isolation {
   /** The MACs of the speakers that this node cannot reach. */
@@ -26,8 +26,6 @@ export interface GivingWayUser<Address> {
 /** The other node may need memberlist's verdicts before it knows that it is alone. */
 const patienceMs = { reachesGateway: 10_000, higherMac: 500 } as const;
 const answerWithinMs = 1_000;
-/** A node that is back is in the ring before this, and gets its addresses by a handover. */
-const contestAfterMs = 5_000;
 const turnMs = 50;
 const requestsPerTurn = 64;
 const watchEveryMs = 250;

@@ -1,4 +1,4 @@
-import type { SteadyMs } from "#core/time/mod.ts";
+import { handoverLimitMs, type SteadyMs } from "#core/time/mod.ts";
 import { decodeHandover, encodeHandover, handoverKind } from "./handover_messages.ts";
 import type { Owned, OwnedTable } from "./owned.ts";
 import { Yielding } from "./yielding.ts";
@@ -8,8 +8,6 @@ export interface Messenger {
   send(node: string, kind: number, payload: Uint8Array, now: SteadyMs): void;
 }
 
-/** A handover ends after this, confirmed or not. */
-export const handoverLimitMs = 10_000;
 const timing = { offerIntervalMs: 100, offersMax: 2_048, limitMs: handoverLimitMs };
 /** A node that left answers no longer than this, so its addresses are claimed from it until then. */
 const leftMs = handoverLimitMs;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "bun:test";
-import { handoverLimitMs } from "./handover.ts";
+import { handoverLimitMs } from "#core/time/mod.ts";
 import { Handover, type Owned, OwnedTable } from "./mod.ts";
 
 const address = "192.168.1.240";

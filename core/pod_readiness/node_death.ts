@@ -3,18 +3,13 @@
  * to be alive, and when it restores the Pods' readiness because the node is back or safe mode is on.
  */
 import { type ClusterState, isSafeMode } from "#core/cluster/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { readinessRestoredWithinMs, type SteadyMs } from "#core/time/mod.ts";
 import type { ChosenPod, NodePod } from "./pod_selection.ts";
 
 /** How often the controller reads the Pods and the node Lease of a dead node. */
 export const checkEveryMs = 2_000;
 /** After this time, Kubernetes has set the Pods NotReady by itself. */
 const watchedMs = 60_000;
-/**
- * Readiness is restored only within this time. Kubernetes may declare a node unreachable 30 s after its death, and leaves no
- * trace of that on a Pod that is already NotReady. The speakers may have needed some of those 30 s to detect the death.
- */
-const undoWithinMs = 20_000;
 
 /** A write by which this controller has set a Pod NotReady. */
 export interface NotReadyWrite<Pod> {
@@ -43,7 +38,7 @@ export class NodeDeath<Pod extends NodePod> {
     readonly terms: { startsAt: SteadyMs; resetDelayMs: number; maySetNotReady: boolean },
   ) {
     this.watchedUntil = terms.startsAt + watchedMs;
-    this.#undoUntil = foundAt + undoWithinMs;
+    this.#undoUntil = foundAt + readinessRestoredWithinMs;
     this.#resetDelayEndsAt = foundAt + terms.resetDelayMs;
   }
 

@@ -1,5 +1,5 @@
 import type { ClusterState } from "#core/cluster/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { defaultResetDelayMs, type SteadyMs } from "#core/time/mod.ts";
 import { NodeDeath } from "./node_death.ts";
 import type { NodePod } from "./pod_selection.ts";
 import { deadNodesWithinLimit } from "./safety_limit.ts";
@@ -10,8 +10,6 @@ const networkPauseMs = 5_000;
 const yieldMs = 1_000;
 /** A node whose kubelet was alive while the speakers found it dead is left to Kubernetes for this long. */
 const distrustMs = 600_000;
-/** The default of `--reset-delay`, for speakers that report none. */
-const usualResetDelayMs = 5_000;
 
 /**
  * Tracks the dead nodes whose Pods the controller sets NotReady, and creates a {@link NodeDeath} for each new one. It also keeps
@@ -50,5 +48,5 @@ export class NodeDeaths<Pod extends NodePod> {
 
 function resetDelayOf({ speakers }: ClusterState): number {
   const reports = speakers.announcers.states();
-  return Math.max(...reports.map(({ netAdmin }) => netAdmin?.resetDelayMs ?? usualResetDelayMs));
+  return Math.max(...reports.map(({ netAdmin }) => netAdmin?.resetDelayMs ?? defaultResetDelayMs));
 }

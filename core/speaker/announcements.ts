@@ -36,13 +36,8 @@ import { Electorate, type Layer2Change, type Layer2Entry } from "#core/l2/electi
 import type { AddressText } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { neverSame, type Rows, Table } from "#core/table/mod.ts";
-import { type Moment, momentAt, type SteadyMs, type WallMs } from "#core/time/mod.ts";
-import {
-  type ProxyCheck,
-  type ProxyCheckResult,
-  ProxyWaits,
-  proxyWaitMaxMs,
-} from "./delivery/proxy_waits.ts";
+import { type Moment, momentAt, proxyWaitMaxMs, type SteadyMs, type WallMs } from "#core/time/mod.ts";
+import { type ProxyCheck, type ProxyCheckResult, ProxyWaits } from "./delivery/proxy_waits.ts";
 import { type KnownService, unknownService } from "./known_service.ts";
 import { KnownAddresses } from "./layer2/addresses.ts";
 import { Layer2Ranks } from "./layer2/ranks.ts";

@@ -16,15 +16,12 @@ import {
   noRouting,
   withLease,
 } from "#core/kernel/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { restartLimitMs, rulesRenewedEveryMs, type SteadyMs } from "#core/time/mod.ts";
 import { type Clients, clientsOf, withClients } from "#core/traffic/mod.ts";
 import { type EventOf, type FoundAreas, type KernelArea, log } from "./events.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "./part.ts";
 import type { SpeakerSettings } from "./settings.ts";
-import { restartLimitMs } from "./traffic/times.ts";
 import type { AppliedState, KernelRequest, ProvidedValues } from "./values.ts";
-
-const renewEveryMs = 20_000;
 
 /** The desired kernel state of each part, by the part's name. */
 type DesiredStates = ReadonlyMap<string, KernelState | undefined>;
@@ -116,7 +113,7 @@ class WantedKernel {
       clients = clientsOf({ links: found.links, interfaces, config, internalIPs });
     }
     const areas = [...new Set([...kernelReads.values()].flat())];
-    const renewAt = now.steadyMs >= this.#renewAt ? now.steadyMs + renewEveryMs : this.#renewAt;
+    const renewAt = now.steadyMs >= this.#renewAt ? now.steadyMs + rulesRenewedEveryMs : this.#renewAt;
     const states = desiredStatesOf(view, ({ state }) => state);
     return this.#want(view, states, areas, renewAt, clients);
   }

@@ -27,5 +27,4 @@ export type { PartDefinition } from "./part.ts";
 export { hasNetAdmin } from "./part.ts";
 export { feedbackLoops, parts } from "./parts.ts";
 export type { KernelTables, SpeakerSettings } from "./settings.ts";
-export { waitingDelayMs } from "./settings.ts";
 export { Speaker } from "./speaker.ts";

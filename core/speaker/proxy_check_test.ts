@@ -7,8 +7,8 @@ import type { Config } from "#core/config/mod.ts";
 import type { EndpointView, ServiceView } from "#core/ipam/mod.ts";
 import { electOne } from "#core/l2/election/testing/mod.ts";
 import { formatPrefix, parseAddress } from "#core/net/mod.ts";
+import { proxyWaitMaxMs } from "#core/time/mod.ts";
 import { momentOf } from "#core/time/testing/mod.ts";
-import { proxyWaitMaxMs } from "./delivery/proxy_waits.ts";
 import { LoneAnnouncements } from "./testing/mod.ts";
 
 const address = (text: string) => parseAddress(text) ?? { family: "ipv4" as const, value: 0n };

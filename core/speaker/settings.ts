@@ -2,12 +2,6 @@ import type { IpAddress } from "#core/net/mod.ts";
 import type { ReturnNumbers } from "#core/traffic/mod.ts";
 import type { RingSettings } from "./members/ring_peers.ts";
 
-/**
- * The failover delay with which `--takeover-delay=auto` begins. With the 0.6 s that failure detection takes, it is
- * about the time that MetalLB needs.
- */
-export const waitingDelayMs = 5_000;
-
 /** The flags of the speaker that its core reads. */
 export interface SpeakerSettings extends RingSettings {
   /** The namespace in which metallb-ts runs. */

@@ -7,6 +7,8 @@
  * ```
  */
 
+export * from "./failover.ts";
+
 /** Epoch ms, for times that people and other nodes read. The clock can be set, and goes on while the machine sleeps. */
 export type WallMs = number & { readonly clock?: "wall" };
 

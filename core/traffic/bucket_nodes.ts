@@ -21,13 +21,10 @@ import {
   withinLimits,
 } from "#core/cluster/mod.ts";
 import { type Config, matchesAnySelector } from "#core/config/mod.ts";
-import type { WallMs } from "#core/time/mod.ts";
+import { proxyDelayMs, type WallMs } from "#core/time/mod.ts";
 import type { BucketNode } from "./buckets.ts";
 
 export type Advertisements = Pick<Config, "l2Advertisements" | "bgpAdvertisements">;
-
-/** The time that a node's service proxy may need to install the rules for the node's first Pod of a Service. */
-export const proxyDelayMs = 2_000;
 
 /** All Services on a link have the same list of nodes, so its limits are found only once. */
 const limitsByGroup = new WeakMap<readonly NodeFacts[], RemedyLimits>();

@@ -9,11 +9,11 @@
  * The ring knows only that a speaker is gone, and its node may still work. A rule that depends on this set must therefore affect
  * only new connections, and must do no lasting harm if the node works.
  */
+
 import { sha256 } from "#core/bytes/mod.ts";
 import { formatClassId, type NftChain, nftSet } from "#core/kernel/mod.ts";
+import { deadNodeTimeoutMs } from "#core/time/mod.ts";
 
-/** A node stays in the set for this long after the last signal, which is enough for a speaker's restart. */
-export const deadNodeTimeoutMs = 30_000;
 /** A node's number is in the low bits of a packet priority. */
 export const nodeNumberCount = 2 ** 20;
 /** The set has this element while it has any node, so that a healthy cluster needs only one lookup. */

@@ -11,7 +11,7 @@
  * ```
  */
 
-export { bucketNodesOf, nodesWithConnections, proxyDelayMs } from "./bucket_nodes.ts";
+export { bucketNodesOf, nodesWithConnections } from "./bucket_nodes.ts";
 export {
   type BucketRules,
   type BucketTable,
@@ -24,7 +24,7 @@ export {
 export { bucketOwners, shareOf } from "./buckets.ts";
 export { type Clients, clientsOf, type FoundLinks, withClients } from "./clients.ts";
 export { whyCordonKeepsAddresses, whyCordonKeepsRoutes } from "./cordon.ts";
-export { anyNode, deadNodeSignals, deadNodeTimeoutMs, nodeNumber } from "./dead_node_set.ts";
+export { anyNode, deadNodeSignals, nodeNumber } from "./dead_node_set.ts";
 export { DeadPodTables, type SteeredPod, type SteeredPorts, type SteeredService } from "./dead_pod_tables.ts";
 export { sourceAddresses, whyNoEgress } from "./egress.ts";
 export { type EgressRules, egressTables, type ReplyRule, type SourceRule } from "./egress_rules.ts";
@@ -34,13 +34,7 @@ export { encodePathProbe, isReturned, type PathProbe, pathProbePort, pathProbeTa
 export { gatewayTo, isBlocked, linkOf, pathTo, returnsProbes, subnetsIn } from "./paths.ts";
 export { assignSlices, type PortRange, portsOfSlices, withoutPorts } from "./port_slices.ts";
 export { RecentAnnouncers } from "./recent_announcers.ts";
-export {
-  type ClusterSearch,
-  type ResetRules,
-  resetHoldMaxMs,
-  resetSignals,
-  resetTables,
-} from "./reset_rules.ts";
+export { type ClusterSearch, type ResetRules, resetSignals, resetTables } from "./reset_rules.ts";
 export { type ReturnFacts, returnPaths } from "./return_paths.ts";
 export { packetMarkStatementFor, type ReturnNumbers, type ReturnRules, returnRules } from "./return_rules.ts";
 export { type FoundRouting, remoteAddresses, strayReplies } from "./stray_replies.ts";

@@ -48,7 +48,7 @@ import {
   noTable,
 } from "#core/kernel/mod.ts";
 import { type AddressRange, type Family, formatPrefix, type Prefix } from "#core/net/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { resetHoldMaxMs, type SteadyMs } from "#core/time/mod.ts";
 import { clientSets, unlessFromClient } from "./clients.ts";
 import {
   acceptKnownConnections,
@@ -93,8 +93,6 @@ export interface ClusterSearch {
 
 /** The packet priorities by which the worker thread fills and empties the set `held`. */
 export const resetSignals = { hold: 0x6d6c_0001, release: 0x6d6c_0002 } as const;
-/** The set `held` empties itself this long after the last signal. */
-export const resetHoldMaxMs = 30_000;
 
 /** The priorities are explained in docs/internals/kernel.md. */
 const priorities = { prerouting: -119, postrouting: 119 } as const;

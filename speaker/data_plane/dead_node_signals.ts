@@ -6,8 +6,8 @@
  * renewed while it does not. If the main thread says nothing, the kernel removes the node after a while.
  */
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
-import { anyNode, deadNodeSignals, deadNodeTimeoutMs, nodeNumber } from "#core/traffic/mod.ts";
+import { deadNodeTimeoutMs, type SteadyMs } from "#core/time/mod.ts";
+import { anyNode, deadNodeSignals, nodeNumber } from "#core/traffic/mod.ts";
 import type { WorkerFeature } from "./features.ts";
 
 interface Dependencies {

@@ -1,5 +1,5 @@
-import type { SteadyMs } from "#core/time/mod.ts";
-import { checkSlackMs, type Timed } from "./loop.ts";
+import { checkSlackMs, type SteadyMs } from "#core/time/mod.ts";
+import type { Timed } from "./loop.ts";
 
 const intervalMs = 20_000;
 /** A full collection is due when the heap has grown by this much since the last one. */

@@ -7,9 +7,9 @@ import {
   unusableReason,
 } from "#core/l2/mod.ts";
 import type { DataPlaneEvent, InterfaceState } from "#core/speaker/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { checkSlackMs, type SteadyMs } from "#core/time/mod.ts";
 import { ipv4Setting, LinkMonitor, linkRoutes, monotonicMs } from "#io/mod.ts";
-import { checkSlackMs, type Source, type Timed } from "./loop.ts";
+import type { Source, Timed } from "./loop.ts";
 import type { UsableLink } from "./port_protocol.ts";
 
 /** Netlink events report every change. The periodic rescan repairs the effects of a lost event. */

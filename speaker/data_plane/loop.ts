@@ -9,9 +9,6 @@ export interface Source {
   serve(now: SteadyMs): void;
 }
 
-/** How long a periodic check may wait for a turn that happens anyway. It is the longest interval of the heartbeats. */
-export const checkSlackMs = 300;
-
 /** A component with deadlines. The loop calls `tick` when the next one is reached. */
 export interface Timed {
   /** Returns Infinity if there is none. */

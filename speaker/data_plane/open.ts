@@ -1,5 +1,5 @@
 import { parseDuration } from "#core/duration/mod.ts";
-import { waitingDelayMs } from "#core/speaker/mod.ts";
+import { waitingDelayMs } from "#core/time/mod.ts";
 import type { Logger } from "#io/mod.ts";
 import type { SpeakerOptions } from "../options.ts";
 import { DataPlane } from "./data_plane.ts";

@@ -13,12 +13,8 @@
  *     10.0 s  The main thread wakes, and asks for the release after one change. This thread has counted two, and refuses.
  */
 import type { DataPlaneEvent } from "#core/speaker/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
-import { resetHoldMaxMs } from "#core/traffic/mod.ts";
+import { mainThreadLateAfterMs, resetHoldMaxMs, type SteadyMs } from "#core/time/mod.ts";
 import type { WorkerFeature } from "./features.ts";
-
-/** The main thread renews the hold each second while it keeps up. Without a renewal for this long, it is late. */
-const lateAfterMs = 2_500;
 
 interface Dependencies {
   /** Tells the nftables rules to hold or to release the resets. */
@@ -41,7 +37,7 @@ export class ResetHold implements WorkerFeature {
   observe({ type }: DataPlaneEvent, now: SteadyMs): void {
     if (!this.#isUsed || (type !== "member" && type !== "isolated")) return;
     this.#changes++;
-    if (!this.#isHeld) this.#lateAt = now + lateAfterMs;
+    if (!this.#isHeld) this.#lateAt = now + mainThreadLateAfterMs;
     this.#hold(now);
     this.#report();
   }
@@ -49,7 +45,7 @@ export class ResetHold implements WorkerFeature {
   /** Begins or renews the hold for the main thread, which thereby shows that it keeps up. */
   renew(now: SteadyMs): void {
     this.#isUsed = true;
-    this.#lateAt = now + lateAfterMs;
+    this.#lateAt = now + mainThreadLateAfterMs;
     this.#setLate(false, now);
     this.#hold(now);
     this.#report();

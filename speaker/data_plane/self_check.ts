@@ -1,8 +1,8 @@
 import { type Owned, type OwnedTable, sameMacBytes } from "#core/l2/mod.ts";
 import type { SelfCheckFault } from "#core/speaker/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { checkSlackMs, type SteadyMs } from "#core/time/mod.ts";
 import { bpfInstructionBytes, groupsOf, runBpf, SystemError } from "#io/mod.ts";
-import { checkSlackMs, type Timed } from "./loop.ts";
+import type { Timed } from "./loop.ts";
 import type { Port } from "./port.ts";
 import type { Ports } from "./ports.ts";
 

@@ -10,7 +10,7 @@ import { isEqual } from "#core/equal/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 import { matchesInterface } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import { type Moment, momentAt, type SteadyMs, type WallMs } from "#core/time/mod.ts";
+import { type Moment, momentAt, replacedWithinMs, type SteadyMs, type WallMs } from "#core/time/mod.ts";
 import type { StandingIn } from "../election/types.ts";
 import { addConflict, afterRequest, conflictsOverAt, type OpenConflict, openConflicts } from "./conflicts.ts";
 
@@ -34,8 +34,6 @@ import { addConflict, afterRequest, conflictsOverAt, type OpenConflict, openConf
  * Reports of the data plane can be late, so every event can arrive in every phase. One without a row changes nothing.
  */
 
-/** If a node cannot announce and no other replaces it within this time, the address counts as lost. */
-export const replacedWithinMs = 2_000;
 /** Longer than speakers need to agree on an announcer after a cold start. */
 const nodeAnswersMs = 5_000;
 

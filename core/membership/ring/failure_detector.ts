@@ -30,7 +30,7 @@
  * core/cluster/node_verdicts.ts explains how the cluster decides that a node is dead.
  */
 import { assert } from "#core/bytes/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { reconnectMs, type SteadyMs } from "#core/time/mod.ts";
 import type { Probes } from "./heartbeat.ts";
 import type { Member, Roster, Self } from "./members.ts";
 import { monitorsPerNode, type Timing } from "./timing.ts";
@@ -178,12 +178,6 @@ export class GatewayStatus {
 /** How often a node asks its gateway while its isolation lasts. */
 const isolatedAskEveryMs = 2_000;
 
-/**
- * After this node was cut off, it suspects nobody for this long. The gateway answers at once, because it is asked by a packet
- * socket. But the kernel has lost the members' MAC addresses, and repeats its ARP or NDP requests only once a second. Without the
- * pause, the returning node would declare the others dead, and take their addresses.
- */
-const reconnectMs = 2_000;
 /** A shorter isolation may be a lost answer of the gateway, and must not delay a failover. */
 const longIsolationMs = 2_000;
 

@@ -9,10 +9,8 @@
  * gaps of 9. A single outage is one long gap, which must not delay the next failover, so each gap counts as at most 8.
  * A lone datagram between two long gaps is no single outage, so the member gets the extra time in the second gap already.
  */
-import type { SteadyMs } from "#core/time/mod.ts";
+import { heavyLossDelayMs, type SteadyMs } from "#core/time/mod.ts";
 
-/** The extra time before a member is suspected while most of its datagrams are lost. */
-const heavyLossDelayMs = 5_000;
 /** After this time without any datagram, the loss is no longer heavy, but complete. */
 const completeAfterMs = 2 * heavyLossDelayMs;
 

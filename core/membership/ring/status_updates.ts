@@ -4,19 +4,13 @@
  * its incarnation number.
  */
 import { assert } from "#core/bytes/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { dampedCountKeptMs, dampedFromFlaps, flapWindowMs, type SteadyMs } from "#core/time/mod.ts";
 import type { Dissemination } from "./dissemination.ts";
 import { type DetectedFailure, monitoringNodesOf } from "./failure_detector.ts";
 import { factsMessage, type Member, type Roster, type Self, supersedes } from "./members.ts";
 import type { Verdict } from "./state.ts";
-import { dampedFromFlaps, flapWindowMs, type Timing } from "./timing.ts";
+import type { Timing } from "./timing.ts";
 import type { MemberStatus, Outbox, StatusReport } from "./wire.ts";
-
-/**
- * A count that causes flap damping is kept for this long after the last failure. That covers this node's longest damping and
- * an overlapping one of another node, which must end together.
- */
-const dampedCountKeptMs = 2 * flapWindowMs;
 
 /** How often others have declared this node dead within {@link flapWindowMs}, as its monitoring nodes report it. */
 export class FlapCount {

@@ -42,8 +42,3 @@ export function timingOf(intervalMs: number, takeoverDelayMs = 0) {
     answerValidMs: silenceMs,
   };
 }
-
-/** A member's failures are counted over this time. */
-export const flapWindowMs = 10 * 60_000;
-/** Flap damping starts with this many failures within {@link flapWindowMs}. */
-export const dampedFromFlaps = 3;

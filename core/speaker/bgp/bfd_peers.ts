@@ -3,16 +3,16 @@
  * BGP. The worker thread runs the sessions. BGP does not wait for them to come up, but goes down with them (RFC 5882
  * §3.2, §4.2).
  */
+
 import type { BfdSessionRow, SpeakerState } from "#core/cluster/mod.ts";
 import type { BfdProfile, BgpPeer, Config } from "#core/config/mod.ts";
 import { formatAddress, type IpAddress, parseAddress } from "#core/net/mod.ts";
+import { overloadedBfdDetectionMs } from "#core/time/mod.ts";
 import type { BfdSessionSettings, BfdSessionStatus } from "../data_plane.ts";
 import { bfdPeerText } from "../data_plane.ts";
 import { type BfdState, log, type SpeakerAction } from "../events.ts";
 import { essentialPart, type Handlers, type Inputs, type ViewOf, type Yields } from "../part.ts";
 
-/** While a full link loses what this node sends, the router is asked to wait this long for a packet, as the other speakers do. */
-const overloadedDetectionMs = 6_000;
 const detectMultiplierMax = 255;
 
 const inputs = { needs: ["peers", "config", "bgp", "isSendingOverloaded"] } as const satisfies Inputs;
@@ -99,7 +99,10 @@ class BfdPeers {
 
 /** RFC 5880 §6.8.12 allows a new multiplier at any time. */
 function withLongDetection(profile: BfdProfile): BfdProfile {
-  const needed = Math.min(detectMultiplierMax, Math.ceil(overloadedDetectionMs / profile.transmitIntervalMs));
+  const needed = Math.min(
+    detectMultiplierMax,
+    Math.ceil(overloadedBfdDetectionMs / profile.transmitIntervalMs),
+  );
   return { ...profile, detectMultiplier: Math.max(profile.detectMultiplier, needed) };
 }
 

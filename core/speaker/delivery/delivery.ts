@@ -28,7 +28,7 @@ import { isEqual } from "#core/equal/mod.ts";
 import { parseAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { Cell, RowReader, Table } from "#core/table/mod.ts";
-import type { SteadyMs, WallMs } from "#core/time/mod.ts";
+import { firstCheckMaxMs, type SteadyMs, type WallMs } from "#core/time/mod.ts";
 import { log } from "../events.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
@@ -46,8 +46,6 @@ import { planOf, type TargetSources, wantedTargets } from "./wanted_targets.ts";
 const update = { gapMs: 250, servicesMax: 1_000 };
 /** When the sample is chosen again in a cluster with more Services than it holds: after a change, and without one. */
 const sampleGapMs = { changed: 5_000, atRest: 60_000 };
-/** The first check delays the start by at most this long, because a Service with many closed ports takes long to check. */
-const firstCheckMaxMs = 2_500;
 /** The value of `metallb.io/probe` is cut to this length, because a user chooses it and the speaker reports it. */
 const requestLengthMax = 40;
 

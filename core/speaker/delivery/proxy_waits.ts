@@ -1,4 +1,4 @@
-import type { SteadyMs } from "#core/time/mod.ts";
+import { proxyWaitMaxMs, type SteadyMs } from "#core/time/mod.ts";
 
 /**
  * A check of whether kube-proxy on this node serves a Service. It uses the health check port, or a connection to the
@@ -26,9 +26,6 @@ export type ProxyCheckResult =
   | "not-yet"
   /** Nothing answers the check, because the cluster uses another proxy that has no health check ports. */
   | "unknown";
-
-/** A node announces a new endpoint after this time, even if its kube-proxy does not serve the endpoint yet. */
-export const proxyWaitMaxMs = 8_000;
 
 /**
  * How long a Service waits at most with each result. All are below the 10 s for which the old announcing node keeps

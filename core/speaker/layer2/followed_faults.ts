@@ -18,11 +18,9 @@ import {
   type Takeover,
 } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { oldNodeRecoveryMs, type SteadyMs } from "#core/time/mod.ts";
 import { type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 
-/** The old node must recover within this time. A verdict of packet loss lasts for at least 40 s. */
-const recoveryMs = 60_000;
 /** How long it is remembered that a fault has come and gone with the addresses. */
 const rememberedMs = 600_000;
 
@@ -55,7 +53,7 @@ class FollowedFaults {
 
   nextDeadline(): SteadyMs {
     return Math.min(
-      ...this.#known.map(({ at, hasRecovered }) => (hasRecovered ? Infinity : at + recoveryMs)),
+      ...this.#known.map(({ at, hasRecovered }) => (hasRecovered ? Infinity : at + oldNodeRecoveryMs)),
     );
   }
 
@@ -96,7 +94,7 @@ class FollowedFaults {
     const isHere = nodeFacts.some((node) => node.name === settings.nodeName && showsFault(node, takeover));
     known.hasAppeared ||= isHere;
     known.hasRecovered ||= !this.#has(takeover.from, takeover);
-    if (!known.hasRecovered) return now.steadyMs < at + recoveryMs;
+    if (!known.hasRecovered) return now.steadyMs < at + oldNodeRecoveryMs;
     if (isHere) return true;
     if (known.hasAppeared) this.#proven.push({ evidence: takeover, untilMs: now.steadyMs + rememberedMs });
     return false;

@@ -28,13 +28,11 @@ import type {
 import { ElectionGroup, Electorate, elect, planSpread } from "#core/l2/election/mod.ts";
 import { exactInterface, matchesInterface } from "#core/net/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import { type Moment, momentAt, type SteadyMs, type WallMs } from "#core/time/mod.ts";
+import { type Moment, momentAt, type SteadyMs, type WallMs, winnerTrackedMs } from "#core/time/mod.ts";
 import type { SkippedServices } from "../skipped_services.ts";
 import type { KnownAddress, KnownAddresses } from "./addresses.ts";
 
 const backupsMax = 32;
-/** How long the winner of a lost election is tracked. A handover takes 10 s at most, and starts again with a new winner. */
-const trackedMs = 30_000;
 /** If the wall clock and the steady clock diverge by more than this between two decisions, the wall clock was set. */
 const clockStepMs = 500;
 /** Most entries have no interfaces, and share this list. */
@@ -162,7 +160,7 @@ export class Layer2Ranks {
       else for (const service of this.#touchedBy(name)) touched.add(service);
     }
     for (const known of this.#givenUp) {
-      if (steadyMs - (known.givenUpAtMs as SteadyMs) > trackedMs) this.#setGivenUp(known, undefined);
+      if (steadyMs - (known.givenUpAtMs as SteadyMs) > winnerTrackedMs) this.#setGivenUp(known, undefined);
       else if (this.#changed.size === 0) break;
       else for (const service of this.#services.groups.holdersOf(known.address)) touched.add(service);
     }

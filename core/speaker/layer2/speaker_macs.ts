@@ -1,8 +1,5 @@
 import { isEqual } from "#core/equal/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
-
-/** How long a failed speaker may keep answering. A node needs less to stop answering, or to rejoin the heartbeat ring. */
-const toleratedMs = 20_000;
+import { failedSpeakerAnswersMs, type SteadyMs } from "#core/time/mod.ts";
 
 /**
  * Tracks the MAC addresses of the other speakers. Their ARP and NDP frames are not reported as address conflicts,
@@ -32,7 +29,8 @@ export class SpeakerMacs {
   claimed(mac: string, address: string, isAlive: (node: string) => boolean, now: SteadyMs): boolean {
     const [node] = this.#macs.entries().find(([, macs]) => macs.includes(mac)) ?? [];
     if (node === undefined || isAlive(node) || this.#rivals.has(node)) return false;
-    if (now < this.#claims.getOrInsert(node, new Map()).getOrInsert(address, now) + toleratedMs) return false;
+    if (now < this.#claims.getOrInsert(node, new Map()).getOrInsert(address, now) + failedSpeakerAnswersMs)
+      return false;
     this.#rivals.add(node);
     return true;
   }

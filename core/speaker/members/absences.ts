@@ -3,9 +3,8 @@
  * builds its incidents from them, even for a time in which it was down itself.
  */
 import type { Absence, SpeakerState } from "#core/cluster/mod.ts";
-import { type Moment, momentAt } from "#core/time/mod.ts";
+import { type Moment, momentAt, waitingDelayMs } from "#core/time/mod.ts";
 import { type Inputs, optionalPart, type ViewOf } from "../part.ts";
-import { waitingDelayMs } from "../settings.ts";
 
 const absencesMax = 64;
 /**

@@ -12,8 +12,7 @@
  */
 
 import { isEqual } from "#core/equal/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
-import { resetHoldMaxMs } from "#core/traffic/mod.ts";
+import { holdRenewedEveryMs, resetHoldMaxMs, type SteadyMs } from "#core/time/mod.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
 
@@ -25,8 +24,6 @@ import type { ProvidedValues } from "../values.ts";
  * Changes of nodes have no such limit. Otherwise every short outage of a flapping node would break its connections.
  */
 const pathDelaysMax = 3;
-/** How often the worker's hold is renewed. The kernel counts as behind when a desired state has waited for as long. */
-const renewEveryMs = 1_000;
 
 const inputs = {
   needs: ["nodeFacts", "blockedPaths", "deadNodes", "isIsolated", "members", "lateSpeakers"],
@@ -96,8 +93,8 @@ class HoldDown {
     const { changes, isLate } = this.#worker;
     const afterLateness = Math.min(this.#lateAt + this.delayMs, this.#untilMs + resetHoldMaxMs);
     const endsAt = Math.max(this.#untilMs, afterLateness);
-    this.#renewAt = Math.min(now + renewEveryMs, now < endsAt ? endsAt : Infinity);
-    if (now >= kernelAwaitedSince + renewEveryMs) return;
+    this.#renewAt = Math.min(now + holdRenewedEveryMs, now < endsAt ? endsAt : Infinity);
+    if (now >= kernelAwaitedSince + holdRenewedEveryMs) return;
     yield now < endsAt || isLate ? { do: "hold-resets" } : { do: "release-resets", changes };
   }
 

@@ -4,7 +4,7 @@
  */
 import type { NodeState } from "#core/membership/memberlist/mod.ts";
 import { Cell, ComputedTable, Table } from "#core/table/mod.ts";
-import { type Moment, momentAt, type SteadyMs, type WallMs } from "#core/time/mod.ts";
+import { type Moment, momentAt, ringGraceMs, type SteadyMs, type WallMs } from "#core/time/mod.ts";
 
 /** What is needed of a speaker's Pod. */
 export interface SpeakerPod {
@@ -61,11 +61,6 @@ interface RingVerdict {
   readonly lastHeardAt: WallMs;
 }
 
-/**
- * How long the ring has to receive heartbeats from one of our speakers that memberlist reports alive. A starting speaker
- * joins both at once, and the ring trusts it after 1.8 s at the longest interval.
- */
-export const ringGraceMs = 3_000;
 /** If this thread wakes later than this, the ring's report may still be unread, and gets this much time. */
 const lateMs = 500;
 

@@ -1,7 +1,8 @@
 import { describe, expect, test } from "bun:test";
+import { ringGraceMs } from "#core/time/mod.ts";
 import { momentOf, testEpochMs } from "#core/time/testing/mod.ts";
 import type { PodView } from "#k8s/mod.ts";
-import { type GossipMember, Members, ringGraceMs } from "./members.ts";
+import { type GossipMember, Members } from "./members.ts";
 
 const gossip = (
   node: string,

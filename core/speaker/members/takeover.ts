@@ -17,17 +17,13 @@
 import type { SpeakerState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { evidenceLastsMs, type SteadyMs, waitingDelayMs } from "#core/time/mod.ts";
 import { whyCordonKeepsAddresses } from "#core/traffic/mod.ts";
 import { log, type SpeakerAction } from "../events.ts";
 import { type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
-import { type SpeakerSettings, waitingDelayMs } from "../settings.ts";
+import type { SpeakerSettings } from "../settings.ts";
 import type { ProvidedValues } from "../values.ts";
 
-/**
- * How long contrary evidence must last to change a verdict. It is longer than a delayed failover, and than a retry of `nft`.
- */
-export const evidenceLastsMs = 10_000;
 /** How long an absent node's verdict is remembered. It is longer than a reboot. */
 export const rememberedMs = 600_000;
 

@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
+import { evidenceLastsMs } from "#core/time/mod.ts";
 import { LonePart, netAdmin } from "../testing/mod.ts";
-import { evidenceLastsMs, rememberedMs, takeoverOf } from "./takeover.ts";
+import { rememberedMs, takeoverOf } from "./takeover.ts";
 
 const keeps = { hasNetAdmin: true, keepsConnections: true };
 const cuts = { hasNetAdmin: true, cutsConnections: true };

@@ -7,7 +7,7 @@ import { isInNetwork, type NetworkState, type NodeFacts, peersOf } from "#core/c
 import { isEqual } from "#core/equal/mod.ts";
 import type { LinkResult } from "#core/l2/mod.ts";
 import { type PrefixText, parseAddress } from "#core/net/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { factsSpreadMs, firstVerdictLimitMs, type SteadyMs } from "#core/time/mod.ts";
 import type { NetworkPlan } from "../data_plane.ts";
 import { log } from "../events.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
@@ -22,10 +22,6 @@ const restEveryMs = { usual: 1_000, notConnected: 10_000 };
 const gatewayEveryMs = { shortest: 2_500, perNode: 100 };
 /** All nodes notice a common failure within this many requests at rest. */
 const noticedAfterRequests = 5;
-/** The other nodes' facts arrive within this time, as when a switch takes the carrier from all of them. */
-const factsMs = 300;
-/** How long a new speaker waits for its first verdicts. The nodes that hand addresses over to it wait for 10 s. */
-const startLimitMs = 6_000;
 const untested: LinkResult = { link: "untested", gateway: "untested" };
 
 /** Another node with an address in a subnet. */
@@ -119,7 +115,7 @@ class NetworkCheck {
     // The first election must already know of a fault, and the facts come back from the data plane only a moment later.
     const isEchoed = ({ subnet, fault }: NetworkState): boolean =>
       own?.facts?.networks?.find((each) => each.subnet === subnet)?.fault === fault;
-    if (!states.every(isEchoed)) this.startDelayMs = startLimitMs;
+    if (!states.every(isEchoed)) this.startDelayMs = firstVerdictLimitMs;
   }
 
   #judge(
@@ -140,9 +136,9 @@ class NetworkCheck {
       restEveryMs.usual,
     );
     const noticeMs = noticedAfterRequests * slowestMs;
-    const lastingMs = isUnplugged ? factsMs : noticeMs;
+    const lastingMs = isUnplugged ? factsSpreadMs : noticeMs;
     // A node that has never worked in the subnet has no connections to lose.
-    const confirmMs = verdict.hasWorked ? Math.max(lastingMs, view.takeoverDelayMs) : factsMs;
+    const confirmMs = verdict.hasWorked ? Math.max(lastingMs, view.takeoverDelayMs) : factsSpreadMs;
     const heartbeatCard = view.interfaces?.find(({ addresses }) =>
       addresses.includes(view.settings.memberlistAddress),
     );
@@ -173,7 +169,7 @@ class NetworkCheck {
       other.link === "works" &&
       (own.link === "untested" || (own.gateway === "untested" && other.gateway === "answers"));
     if (!verdict.finding.fault && (verdict.changesAt < Infinity || others.some(isAwaited)))
-      this.startDelayMs = startLimitMs;
+      this.startDelayMs = firstVerdictLimitMs;
     // A card may be removed while it has a fault.
     if (!hasAddress) return { subnet, ...result, fault: verdict.finding.fault && "not-connected" };
     return { subnet, interface: card, address, ...result, ...verdict.finding };

@@ -11,13 +11,11 @@
 import type { NetworkFault, NetworkResult, NetworkState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { LinkResult } from "#core/l2/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { lossLastsMs, type SteadyMs } from "#core/time/mod.ts";
 
 /** A fault that returns within this time doubles the time for which the node must work before it gets its addresses back. */
 const relapseWithinMs = 600_000;
 const holdMs = { second: 5_000, longest: 320_000 };
-/** The next node finds loss within this time. If the addresses came back sooner, nobody would learn that the loss follows them. */
-const lossLastsMs = 40_000;
 /** A card that is still busy must work for this long before its quiet addresses return, because TCP's losses come and go. */
 const busyHoldMs = 60_000;
 

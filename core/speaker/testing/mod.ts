@@ -5,7 +5,7 @@ import type { NodeFacts } from "#core/cluster/mod.ts";
 import type { Config } from "#core/config/mod.ts";
 import { type FeatureChange, noMeter, Supervisor } from "#core/supervisor/mod.ts";
 import { neverSame, Table } from "#core/table/mod.ts";
-import type { Moment } from "#core/time/mod.ts";
+import { defaultResetDelayMs, type Moment } from "#core/time/mod.ts";
 import { Announcements } from "../announcements.ts";
 import type { SpeakerAction, SpeakerEvent } from "../events.ts";
 import { type KnownService, updateService } from "../known_service.ts";
@@ -20,7 +20,7 @@ import type { ValueName, Values } from "../values.ts";
 /** The defaults of the flags. */
 export const netAdmin: NetAdminSettings = {
   keepConnectionsMs: 3_600_000,
-  resetDelayMs: 5_000,
+  resetDelayMs: defaultResetDelayMs,
   answersPing: true,
   avoidsDeadNodes: true,
   routeProtocol: 109,

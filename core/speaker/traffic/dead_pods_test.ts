@@ -1,4 +1,5 @@
 /** docs/dead_nodes.md, from the ring's news to the wanted tables. */
+
 import { describe, expect, test } from "bun:test";
 import { encodeSpeakerFacts } from "#core/cluster/mod.ts";
 import { parseConfig } from "#core/config/mod.ts";
@@ -12,7 +13,8 @@ import {
   noTable,
   parseClassId,
 } from "#core/kernel/mod.ts";
-import { deadNodeTimeoutMs, nodeNumber } from "#core/traffic/mod.ts";
+import { deadNodeTimeoutMs } from "#core/time/mod.ts";
+import { nodeNumber } from "#core/traffic/mod.ts";
 import { netAdmin, testSpeaker } from "../testing/mod.ts";
 import { bypassedAfterMs } from "./bypass.ts";
 

@@ -3,16 +3,15 @@
  * without a conntrack entry on this node, and that search the other nodes for those connections. It decides how long
  * resets are held back, and which node is next in the search. core/traffic/reset_rules.ts explains the method.
  */
+
 import { isEqual } from "#core/equal/mod.ts";
 import type { KernelState } from "#core/kernel/mod.ts";
 import { mergeRanges } from "#core/net/mod.ts";
+import { rulesLimitMs, throttledLateMs } from "#core/time/mod.ts";
 import { type ClusterSearch, type ResetRules, resetTables, searchNodesMax } from "#core/traffic/mod.ts";
 import { isThrottled } from "../cpu_limit.ts";
 import { hasNetAdmin, type Inputs, optionalPart, type ViewOf } from "../part.ts";
-import { rulesLimitMs } from "./times.ts";
 
-/** How late a speaker with a CPU limit may be. With 100m and 200 addresses, its rules came up to 14 s late. */
-const throttledLateMs = 15_000;
 const backoffMaxMs = 30_000;
 
 const inputs = {

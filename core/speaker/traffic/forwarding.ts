@@ -10,7 +10,7 @@ import type { NodeFacts } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { emptied, isAbsent, type KernelState } from "#core/kernel/mod.ts";
 import type { Layer2Change } from "#core/l2/election/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { restartLimitMs, rulesLimitMs, type SteadyMs, udpLearningMs } from "#core/time/mod.ts";
 import {
   type AddressRule,
   movesIn,
@@ -24,7 +24,6 @@ import { type Handlers, hasNetAdmin, type Inputs, optionalPart, type ViewOf, typ
 import type { SpeakerSettings } from "../settings.ts";
 import type { ProvidedValues } from "../values.ts";
 import { OpenPorts } from "./open_ports.ts";
-import { restartLimitMs, rulesLimitMs, udpLearningMs } from "./times.ts";
 
 /** An address whose announcement waits for a path probe and for its rules. */
 interface DelayedAddress {

@@ -2,16 +2,9 @@
  * The part "forwarding-nodes" of the speaker. It keeps the list of nodes that accept forwarded packets. Those are the
  * nodes that report working rules (the fact `passesOn`), including nodes whose speaker is restarting.
  */
-import type { SteadyMs } from "#core/time/mod.ts";
+import { joinDelayMs, restartLimitMs, rulesLimitMs, type SteadyMs } from "#core/time/mod.ts";
 import { forwardsOnRequest, hasNetAdmin, type Inputs, optionalPart, type ViewOf } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
-import { restartLimitMs, rulesLimitMs } from "./times.ts";
-
-/**
- * A node that joins gets new connections only after this time, when every other node has learnt to search for them
- * there.
- */
-export const joinDelayMs = 2_000;
 
 const inputs = { needs: ["nodeFacts", "deadNodes", "probing", "phase"] } as const satisfies Inputs;
 type NodesView = ViewOf<typeof inputs>;

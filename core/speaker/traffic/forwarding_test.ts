@@ -5,11 +5,11 @@ import { annotated, none, pools } from "#core/config/testing/mod.ts";
 import { view } from "#core/ipam/testing/mod.ts";
 import { noTable } from "#core/kernel/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
+import { restartLimitMs, rulesLimitMs, udpLearningMs } from "#core/time/mod.ts";
 import { type AddressRule, trafficTables } from "#core/traffic/mod.ts";
 import type { SpeakerAction, SpeakerEvent } from "../events.ts";
 import { netAdmin, testSpeaker } from "../testing/mod.ts";
 import { bypassedAfterMs } from "./bypass.ts";
-import { restartLimitMs, rulesLimitMs, udpLearningMs } from "./times.ts";
 
 const address = "10.0.0.1";
 const service = "default/web";

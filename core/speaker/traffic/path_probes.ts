@@ -47,7 +47,7 @@ export const batchEveryMs = 1_000;
  */
 export const idleBatchEveryMs = 10_000;
 /** An eBPF proxy lets the probes for the first Service through until it has learnt of that Service. */
-const proxyLagMs = 1_500;
+const ebpfProxyLearnsMs = 1_500;
 /** This many consecutive results change whether a path counts as working. A probe counts as lost after 250 ms. */
 export const resultsToChange = 8;
 /** After this many consecutive unexpected results, the other paths are probed too. */
@@ -163,7 +163,7 @@ class PathProbes {
     for (const service of isAnew ? view.announcements.services() : changed)
       this.#considerTarget(service, view);
     if (this.#probesAll && view.phase === "running" && targets.length === 0 && this.#targets.size > 0)
-      this.#reprobeAt = view.now.steadyMs + proxyLagMs;
+      this.#reprobeAt = view.now.steadyMs + ebpfProxyLearnsMs;
     if (areNodesNew || !isEqual(targets, [...this.#targets.values()])) yield* this.#findPaths();
     const used = new Set(view.usedGateways.values().flatMap((gateways) => gateways.values()));
     this.#makeDue(used.difference(this.#used));

@@ -4,16 +4,11 @@
  */
 import { isEqual } from "#core/equal/mod.ts";
 import type { ReadyPods } from "#core/ipam/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { type SteadyMs, starvedProxyDelayMs } from "#core/time/mod.ts";
 import { podsOn } from "../members/pods.ts";
 import type { View } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
 
-/**
- * kube-proxy may still choose a Pod for this long after Kubernetes has stopped listing it as ready. It usually needs a second, but
- * it often has no CPU request, so it is the first to starve on a busy node.
- */
-const proxyLagMs = 15_000;
 /**
  * How long a Pod is remembered after the hold-down. A Pod that the controller sets NotReady leaves the endpoints before its
  * connections are reset, and TCP retransmits after 6 and 13 s.
@@ -53,7 +48,10 @@ export class RemovedPods {
     const { avoidedNodes, isHoldDownOver, holdDownUntilMs, now } = view;
     const known = this.#byService.get(service) ?? [];
     if (known.length === 0 && (avoidedNodes.size === 0 || before === after)) return [];
-    const untilMs = Math.max(now.steadyMs + proxyLagMs, isHoldDownOver ? 0 : holdDownUntilMs + resetsMs);
+    const untilMs = Math.max(
+      now.steadyMs + starvedProxyDelayMs,
+      isHoldDownOver ? 0 : holdDownUntilMs + resetsMs,
+    );
     const listed = after.flatMap((slice) => podsOn(avoidedNodes, slice));
     const removals = [...known, ...before.map((slice) => ({ service, slice, untilMs }))]
       .flatMap((removal) => podsOn(avoidedNodes, removal.slice).map((slice) => ({ ...removal, slice })))

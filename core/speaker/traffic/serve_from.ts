@@ -11,7 +11,7 @@ import {
 } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { KernelState } from "#core/kernel/mod.ts";
-import type { SteadyMs } from "#core/time/mod.ts";
+import { proxyDelayMs, rulesLimitMs, type SteadyMs, udpLearningMs } from "#core/time/mod.ts";
 import {
   type BucketRules,
   type BucketTable,
@@ -22,7 +22,6 @@ import {
   nodesWithConnections,
   type PortRule,
   portKey,
-  proxyDelayMs,
   shareOf,
 } from "#core/traffic/mod.ts";
 import {
@@ -36,7 +35,6 @@ import {
 import type { SpeakerSettings } from "../settings.ts";
 import type { ProvidedValues } from "../values.ts";
 import { beyondBucketLimit } from "./bucket_limit.ts";
-import { rulesLimitMs, udpLearningMs } from "./times.ts";
 
 /** This node, and the nodes on one link to which it can forward packets. */
 interface Group {

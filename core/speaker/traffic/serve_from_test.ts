@@ -5,10 +5,8 @@ import { annotated, none, pools } from "#core/config/testing/mod.ts";
 import { view } from "#core/ipam/testing/mod.ts";
 import { difference, nftScript, noTable } from "#core/kernel/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
-import { proxyDelayMs } from "#core/traffic/mod.ts";
+import { joinDelayMs, proxyDelayMs, restartLimitMs } from "#core/time/mod.ts";
 import { netAdmin, testSpeaker } from "../testing/mod.ts";
-import { joinDelayMs } from "./forwarding_nodes.ts";
-import { restartLimitMs } from "./times.ts";
 
 const names = ["node1", "node2", "node3"];
 const allNodes = { "metallb.io/serve-from": "all-nodes" };

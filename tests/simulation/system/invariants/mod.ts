@@ -1,4 +1,5 @@
 import type { SpeakerState } from "#core/cluster/mod.ts";
+import { dampedFromFlaps } from "#core/time/mod.ts";
 import type { Fail } from "../os/scheduler.ts";
 import { adminToken } from "../world/api.ts";
 import type { World } from "../world/world.ts";
@@ -22,8 +23,6 @@ const proofsMs = 23_000;
 const contestedMs = 60_000;
 /** The data plane passes its counters on twice a second. */
 const countersMs = 600;
-/** A node is damped from its third failure on (docs/layer2.md). */
-const dampedFromFlaps = 3;
 
 /** All invariants. Those that must always hold watch the world from the start; {@link rest} checks the others. */
 export class Invariants {

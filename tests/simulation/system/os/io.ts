@@ -1,15 +1,11 @@
 /** What the product gets in place of `#io/mod.ts`: the same, except for what calls the kernel. */
+
 import { constants } from "node:os";
 import { decodeTunnelled } from "#core/delivery/mod.ts";
 import type { LinkEvent } from "#core/l2/mod.ts";
 import { formatAddress, macToBytes } from "#core/net/mod.ts";
-import {
-  anyNode,
-  deadNodeSignals,
-  deadNodeTimeoutMs,
-  resetHoldMaxMs,
-  resetSignals,
-} from "#core/traffic/mod.ts";
+import { deadNodeTimeoutMs, resetHoldMaxMs } from "#core/time/mod.ts";
+import { anyNode, deadNodeSignals, resetSignals } from "#core/traffic/mod.ts";
 import * as real from "#io/mod.ts";
 import { isOnlyOfSimulatedBugs } from "../bugs/injector.ts";
 import type { Card } from "./card.ts";
