@@ -92,5 +92,4 @@ export {
   type StaleRoutes,
   withdrawnMs,
 } from "./types.ts";
-export { seenByRouter } from "./working_sessions.ts";
 export type { Workload, WorkloadDeployment } from "./workload.ts";

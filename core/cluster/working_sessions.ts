@@ -3,8 +3,7 @@
  * present settings needs another remedy than one that never worked. A speaker knows that only until it restarts, and routers
  * often refuse a node for a while exactly then, so the controller keeps this history too.
  */
-import type { BgpPeer } from "#core/config/mod.ts";
-import { isEqual } from "#core/equal/mod.ts";
+import { type BgpPeer, looksSameToRouter } from "#core/config/mod.ts";
 import { Table } from "#core/table/mod.ts";
 import type { BgpSessionRow, Instant } from "./shapes/mod.ts";
 
@@ -39,20 +38,9 @@ export class WorkingSessions {
   /** Whether the session was last established with these settings. The result is undefined if it was never seen established. */
   hasWorked(node: string, settings: BgpPeer): boolean | undefined {
     const last = this.#byNode.get(node)?.find((each) => each.settings.name === settings.name);
-    return last && isEqual(seenByRouter(last.settings), seenByRouter(settings));
+    return last && looksSameToRouter(last.settings, settings);
   }
 }
 
 /** A speaker of an older release reports a slightly different start of a session each time. */
 const clockJitterMs = 100;
-
-/** The settings of a BGPPeer that can decide whether the router accepts the session. */
-export function seenByRouter({
-  nodeSelectors: _,
-  connectTimeMs: __,
-  gracefulShutdownMs: ___,
-  routeImport: ____,
-  ...settings
-}: BgpPeer): object {
-  return settings;
-}

@@ -51,6 +51,7 @@ export { overridePeers } from "./node_overrides.ts";
 export type { L2Policy } from "./parse_advertisement.ts";
 export { parseConfig } from "./parse_config.ts";
 export { selectsNode } from "./parse_selector.ts";
+export { keepsSession, looksSameToRouter } from "./peer_edits.ts";
 export {
   type DhcpLease,
   type DhcpRecord,

@@ -1,12 +1,5 @@
-import {
-  type ClusterState,
-  computed,
-  type OfState,
-  peersOf,
-  seenByRouter,
-  whyDown,
-} from "#core/cluster/mod.ts";
-import type { BgpPeer } from "#core/config/mod.ts";
+import { type ClusterState, computed, type OfState, peersOf, whyDown } from "#core/cluster/mod.ts";
+import { type BgpPeer, keepsSession, looksSameToRouter } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { Family } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
@@ -53,7 +46,10 @@ function expectedSession(
   const session = state.speakers.announcers.stateOf(node)?.sessions.find((one) => one.peer === peer);
   const isUp = session?.state === "Established";
   if (!current) return { peer, families, state: "unknown", why: reason("predict.new-session", { peer }) };
-  if (isEqual(seenByRouter(wanted), seenByRouter(current))) {
+  const staysUp = isUp && keepsSession(current, wanted);
+  if (staysUp && wanted.password !== current.password)
+    return { peer, families, state: "unknown", why: reason("predict.changed-password", { peer }) };
+  if (staysUp || looksSameToRouter(current, wanted)) {
     if (!session)
       return { peer, families, state: "unknown", why: reason("predict.unreported-session", { peer }) };
     if (!isUp) return { peer, families, state: "down", why: whyDown(session) };

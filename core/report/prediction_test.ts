@@ -117,7 +117,21 @@ describe("the effects of", () => {
     expect([routes[0].after, unknown]).toEqual([0, []]);
   });
 
-  test.each([{ myASN: 64999 }, { peerAddress: "198.51.100.2", peerASN: 1 }, { password: "new" }])(
+  test.each([{ bfdProfile: "fast" }, { ebgpMultiHop: true }, { connectTime: "5s" }])(
+    "the sessions stay up with %j",
+    (spec) => {
+      const common = [bgp(), configOf("BFDProfile", "fast", {})];
+      const { sessions, unknown } = effectsOf([...common, peer()], [...common, peer(spec)]);
+      expect([sessions, unknown]).toEqual([[], []]);
+    },
+  );
+
+  test("a new password keeps the sessions if the router gets it too", () => {
+    const { unknown } = effectsOf([bgp(), peer()], [bgp(), peer({ password: "new" })]);
+    expect(codes(unknown)).toEqual(["predict.changed-password"]);
+  });
+
+  test.each([{ myASN: 64999 }, { peerAddress: "198.51.100.2", peerASN: 1 }])(
     "settings that only the router can accept are unknown: %j",
     (spec) => {
       const { sessions, unknown } = effectsOf([bgp(), peer()], [bgp(), peer(spec)]);

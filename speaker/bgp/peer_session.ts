@@ -129,7 +129,7 @@ export class PeerSession implements PairPeer {
     return this.#fsm.end(cease, text, isRestart);
   }
 
-  /** Applies settings that do not need a new session (see `sameSession`). */
+  /** Applies settings that do not need a new session (see `keepsSession`). */
   adapt(settings: PeerSettings): void {
     const before = this.#settings;
     this.#settings = settings;

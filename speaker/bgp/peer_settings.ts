@@ -1,10 +1,9 @@
 /*
- * Turns a BGPPeer into the parameters of its BGP session, and decides which changes need a new session.
+ * Turns a BGPPeer into the parameters of its BGP session.
  */
 import { ipv4Unicast, ipv6Unicast, type SessionParameters, unicastOf } from "#core/bgp/mod.ts";
 import { restartTimeSeconds } from "#core/cluster/mod.ts";
 import type { BgpPeer } from "#core/config/mod.ts";
-import { isEqual } from "#core/equal/mod.ts";
 import { formatAddress, type IpAddress } from "#core/net/mod.ts";
 
 /** One BGP peer of this node. A change affects only that session. */
@@ -27,7 +26,6 @@ export type PeerTarget = PeerSettings & { readonly address: IpAddress };
 /** Settings for a node's BGPPeers. A peer with only an interface (unnumbered) has no address: the BGP speaker finds it. */
 export function peerSettings(peers: readonly BgpPeer[]): PeerSettings[] {
   return peers.flatMap(({ peerAddress: address, peerPort: port, localASN, dynamicASN, ...rest }) => {
-    // These do not concern the session, so a change of them must not restart it.
     const { nodeSelectors: _selectors, passwordSecret: _secret, ebgpMultiHop: _multiHop, ...peer } = rest;
     const peerASN = peer.peerASN ?? dynamicASN;
     return peerASN === undefined ? [] : { ...peer, address, port, myASN: localASN ?? peer.myASN, peerASN };
@@ -79,16 +77,6 @@ export function liveParameters(
     idleHoldTimeMaxMs: connectTimeMs,
     isPassive: peer.connection === "passive",
   };
-}
-
-/** Whether the session can stay up when the settings change from `a` to `b`. */
-export function sameSession(a: PeerSettings, b: PeerSettings): boolean {
-  // Neither the OPEN nor the connection depends on these.
-  const { bfdProfile, password, connectTimeMs, connection, gracefulShutdownMs, routeImport } = b;
-  return isEqual(
-    { ...a, bfdProfile, password, connectTimeMs, connection, gracefulShutdownMs, routeImport },
-    b,
-  );
 }
 
 /** Whether it is the same router in the same role, so that it may keep our routes during a new session (RFC 4724). */

@@ -3,6 +3,7 @@ import type { PeerImport } from "#core/bgp/accepted/mod.ts";
 import type { Route } from "#core/bgp/mod.ts";
 import type { PeerProgress } from "#core/bgp/routes/mod.ts";
 import { type BgpSessionRow, restartTimeSeconds } from "#core/cluster/mod.ts";
+import { keepsSession } from "#core/config/mod.ts";
 import { formatAddress, type Prefix } from "#core/net/mod.ts";
 import { RateLimit } from "#core/rate/mod.ts";
 import type { BfdState } from "#core/speaker/mod.ts";
@@ -12,7 +13,7 @@ import { acceptsPassword, dialPeer } from "./dial.ts";
 import { Listeners, listenForPeers } from "./listeners.ts";
 import { interfaceAddresses } from "./next_hops.ts";
 import { PeerSession, type SessionDependencies } from "./peer_session.ts";
-import { keepsRoutes, type PeerSettings, peerLabel, sameSession } from "./peer_settings.ts";
+import { keepsRoutes, type PeerSettings, peerLabel } from "./peer_settings.ts";
 import { openRouterLink, UnnumberedLink } from "./unnumbered.ts";
 import { type PeerMetrics, peerMetrics, routeGroups, routeProgress, sessionRow } from "./views.ts";
 
@@ -242,7 +243,7 @@ export class BgpSpeaker {
   }
 
   #adapt(session: PeerSession, peer: PeerSettings): PeerSession {
-    if (sameSession(session.settings, peer)) {
+    if (keepsSession(session.settings, peer)) {
       session.adapt(peer);
       return session;
     }

@@ -2,6 +2,8 @@
 export const predictionsTexts = {
   "predict.new-session":
     "the session with {peer} is new, and comes up only if the router is configured for it",
+  "predict.changed-password":
+    "the session with {peer} continues only if the router gets the same password within the hold time",
   "predict.changed-session":
     "the session with {peer} gets other settings, and stays up only if the router accepts them",
   "predict.unreported-session": "the speaker does not report its session with {peer}",

@@ -2,6 +2,8 @@ import type { ReasonCode } from "#core/reason/mod.ts";
 
 export const predictionsKo = {
   "predict.new-session": "{peer} 세션은 새로 만들어지며, 라우터에 설정되어 있어야 연결됩니다",
+  "predict.changed-password":
+    "{peer} 피어의 세션은 홀드 타임 안에 라우터에도 같은 비밀번호를 설정해야 유지됩니다",
   "predict.changed-session": "{peer} 세션의 설정이 바뀌며, 라우터가 받아들여야 연결이 유지됩니다",
   "predict.unreported-session": "스피커가 {peer} 세션의 상태를 보고하지 않습니다",
   "predict.other-as":
