@@ -1,10 +1,5 @@
-import type { SteadyMs } from "#core/time/mod.ts";
+import { checkDampingMs, dampingAfterRelapse, relapseWithinMs, type SteadyMs } from "#core/time/mod.ts";
 import type { DeliveryFailure } from "./types.ts";
-
-/** How long the check must pass before addresses return. The time doubles with each relapse. */
-const dampingMs = { first: 5_000, max: 320_000 };
-/** A failure counts as a relapse if it comes within this time after the last one. */
-const relapseMs = 600_000;
 
 /**
  * Flap damping for the delivery check: keeps the failure of a node or of one Service in effect for a while after it has
@@ -17,12 +12,12 @@ export class FailureDamping {
   failure: DeliveryFailure | undefined;
   /** When the last failure began. */
   since: SteadyMs = -Infinity;
-  #dampingMs = dampingMs.first;
+  #dampingMs: number = checkDampingMs.least;
   #failingAt: SteadyMs = -Infinity;
 
   /** Returns whether another failure would count as a relapse. */
   isRecent(now: SteadyMs): boolean {
-    return now - this.#failingAt < relapseMs;
+    return now - this.#failingAt < relapseWithinMs;
   }
 
   /** Takes the latest check result: a failure, or undefined if the check passes. */
@@ -33,7 +28,7 @@ export class FailureDamping {
     }
     if (!this.failure) {
       this.since = now;
-      this.#dampingMs = this.isRecent(now) ? Math.min(2 * this.#dampingMs, dampingMs.max) : dampingMs.first;
+      this.#dampingMs = this.isRecent(now) ? dampingAfterRelapse(this.#dampingMs) : checkDampingMs.least;
       this.failure = current;
     }
     this.#failingAt = now;

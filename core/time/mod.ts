@@ -7,6 +7,7 @@
  * ```
  */
 
+export { checkDampingMs, dampingAfterRelapse, relapseWithinMs } from "./damping.ts";
 export * from "./failover.ts";
 
 /** Epoch ms, for times that people and other nodes read. The clock can be set, and goes on while the machine sleeps. */

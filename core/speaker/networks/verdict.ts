@@ -11,11 +11,8 @@
 import type { NetworkFault, NetworkResult, NetworkState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { LinkResult } from "#core/l2/mod.ts";
-import { lossLastsMs, type SteadyMs } from "#core/time/mod.ts";
+import { dampingAfterRelapse, lossLastsMs, relapseWithinMs, type SteadyMs } from "#core/time/mod.ts";
 
-/** A fault that returns within this time doubles the time for which the node must work before it gets its addresses back. */
-const relapseWithinMs = 600_000;
-const holdMs = { second: 5_000, longest: 320_000 };
 /** A card that is still busy must work for this long before its quiet addresses return, because TCP's losses come and go. */
 const busyHoldMs = 60_000;
 
@@ -111,10 +108,8 @@ export class NetworkVerdict {
 
   #adopt(next: Finding, now: SteadyMs): void {
     if (movesAddresses(this.finding) && !movesAddresses(next)) this.#recoveredAt = now;
-    if (movesAddresses(next) && !movesAddresses(this.finding)) {
-      const doubledMs = Math.min(holdMs.longest, Math.max(holdMs.second, 2 * this.#holdMs));
-      this.#holdMs = now < this.#recoveredAt + relapseWithinMs ? doubledMs : 0;
-    }
+    if (movesAddresses(next) && !movesAddresses(this.finding))
+      this.#holdMs = now < this.#recoveredAt + relapseWithinMs ? dampingAfterRelapse(this.#holdMs) : 0;
     this.#lastsUntil = next.fault === "packet-loss" ? now + lossLastsMs : -Infinity;
     this.finding = next;
     this.#pending = undefined;
