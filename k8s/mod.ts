@@ -40,6 +40,7 @@ export { createInformer, type Informer } from "./informer.ts";
 export { isDefined } from "./is_defined.ts";
 export * from "./lease/mod.ts";
 export type { Logger } from "./logger.ts";
+export { isFields, type JsonValue, mergePatch, patched } from "./merge_patch.ts";
 export { labelValue } from "./names.ts";
 export {
   ObjectReconciler,

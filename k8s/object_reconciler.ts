@@ -1,11 +1,11 @@
 import type { V1Condition } from "@kubernetes/client-node";
 import { backoffMs, type Clock, escalateRejection, sleep, systemClock } from "#clock/mod.ts";
-import { isRecord } from "#core/schema/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import { isoSeconds } from "#core/time/mod.ts";
 import { createInformer, type Informer } from "./informer.ts";
 import { KeyedQueue } from "./keyed_queue.ts";
 import type { Logger } from "./logger.ts";
+import { type JsonValue, mergePatch } from "./merge_patch.ts";
 import { labelValue, objectName } from "./names.ts";
 import type { PodReference } from "./own_pod.ts";
 import {
@@ -517,7 +517,7 @@ export class ObjectReconciler {
       const isApplied = patchType === "apply";
       const body = isApplied
         ? { apiVersion: apiVersionOf(resource), kind: resource.kind, metadata: { name, namespace }, status }
-        : { status: mergePatch(object.status, status) };
+        : { status: mergePatch(object.status as JsonValue, status as JsonValue, true) };
       const target = { name, namespace, subresource: "status" } as const;
       const stored = await client.patch(resource, target, patchType, body, {
         fieldManager,
@@ -613,18 +613,6 @@ function hasAnnotations({ metadata }: StoredObject, { annotations = {} }: Wanted
   for (const name in annotations)
     if ((metadata.annotations?.[name] ?? null) !== annotations[name]) return false;
   return true;
-}
-
-/** RFC 7396: stored fields that are not wanted must be set to null. */
-function mergePatch(stored: unknown, wanted: object): object {
-  if (!isRecord(stored)) return wanted;
-  const present = Object.entries(wanted).filter(([, value]) => value !== undefined);
-  const gone = Object.keys(stored).filter((name) => !present.some(([wantedName]) => wantedName === name));
-  const merged = present.map(([name, value]) => [
-    name,
-    isRecord(value) ? mergePatch(stored[name], value) : value,
-  ]);
-  return Object.fromEntries([...gone.map((name) => [name, null]), ...merged]);
 }
 
 function isOlder({ metadata: a }: StoredObject, { metadata: b }: StoredObject): boolean {

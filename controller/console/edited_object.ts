@@ -3,17 +3,16 @@ import * as v from "valibot";
 import { annotationsOfKind } from "#core/config/mod.ts";
 import { parseJson } from "#core/input/mod.ts";
 import { reason } from "#core/reason/mod.ts";
-import type { KubeObject, ResourceType } from "#k8s/mod.ts";
+import { type JsonValue, type KubeObject, patched, type ResourceType } from "#k8s/mod.ts";
 import { type Change, type Conflict, pathOf } from "#server/ports.ts";
 import { ownerOfFields } from "../history/field_manager.ts";
 import { changedSince, digests, type Merged, mergeChanges } from "./merge_changes.ts";
-import { type Json, patched } from "./merge_patch.ts";
 import { faulty, invalid, Refused, readObject } from "./read_object.ts";
 import { isSecretField, notShown, withSecrets, writtenPart } from "./shown_object.ts";
 
 /** A digest of the object's fields. A form sends it back to say which version the user has opened. */
 export function versionOf(object: KubeObject): string {
-  return JSON.stringify(digests(writtenPart(object) as Json, object.metadata.uid ?? ""));
+  return JSON.stringify(digests(writtenPart(object) as JsonValue, object.metadata.uid ?? ""));
 }
 
 /** Returns the user-written part of the object after the change, or undefined after a deletion. Throws if there is a conflict. */
@@ -23,7 +22,7 @@ export function editedObject(
   resource: ResourceType,
 ): KubeObject | undefined {
   const { uid = "", name, namespace } = stored.metadata;
-  const current = writtenPart(stored) as Json;
+  const current = writtenPart(stored) as JsonValue;
   const opened = parseVersion(change.opened ?? versionOf(stored));
   if (change.what === "delete") {
     const state = annotationsOfKind.get(resource.kind)?.filter(({ isState }) => isState) ?? [];
@@ -33,20 +32,21 @@ export function editedObject(
     if (changed.length > 0) throw conflict(stored, changed, versionOf(stored));
     return undefined;
   }
-  const text = change.what === "patch" ? JSON.stringify(patched(current, change.patch as Json)) : change.text;
+  const text =
+    change.what === "patch" ? JSON.stringify(patched(current, change.patch as JsonValue)) : change.text;
   const edited = withSecrets(readObject(text, resource), stored);
   if (edited.metadata.name !== name) {
     throw faulty("metadata.name", reason("metadata.name-changed", { found: edited.metadata.name, name }));
   }
   const own = writtenPart({ ...edited, metadata: { ...edited.metadata, ...(namespace && { namespace }) } });
-  const merged = mergeChanges(opened, own as Json, current, uid);
+  const merged = mergeChanges(opened, own as JsonValue, current, uid);
   if (merged.conflicts.length > 0) throw conflict(stored, merged.conflicts, JSON.stringify(merged.opened));
   return merged.value as KubeObject;
 }
 
-function parseVersion(text: string): Json {
+function parseVersion(text: string): JsonValue {
   try {
-    return v.parse(v.record(v.string(), v.unknown()), parseJson(text)) as Json;
+    return v.parse(v.record(v.string(), v.unknown()), parseJson(text)) as JsonValue;
   } catch {
     throw invalid("the form's version of the object cannot be read; open the form again");
   }

@@ -3,9 +3,9 @@
  * in a merge patch. The version that was opened travels with the form as a digest of each field: it is small, and has
  * no password.
  */
-import { isFields, type Json } from "./merge_patch.ts";
+import { isFields, type JsonValue } from "#k8s/mod.ts";
 
-type Value = Json | undefined;
+type Value = JsonValue | undefined;
 
 export interface Merged {
   /** The merged value. A field with a conflict has the user's value. */
@@ -70,11 +70,11 @@ export function changedSince(
   );
 }
 
-function fieldsOf(entries: [string, Value][]): Record<string, Json> {
-  return Object.fromEntries(entries.filter((entry): entry is [string, Json] => entry[1] !== undefined));
+function fieldsOf(entries: [string, Value][]): Record<string, JsonValue> {
+  return Object.fromEntries(entries.filter((entry): entry is [string, JsonValue] => entry[1] !== undefined));
 }
 
-function inOrder(_key: string, value: Json): Json {
+function inOrder(_key: string, value: JsonValue): JsonValue {
   return isFields(value)
     ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
     : value;

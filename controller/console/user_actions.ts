@@ -10,12 +10,14 @@ import {
   Prediction,
   safeModeOutcome,
 } from "#core/report/mod.ts";
-import type { Clock } from "#k8s/mod.ts";
 import {
+  type Clock,
   type Connection,
   configObject,
+  type JsonValue,
   KubeError,
   type KubeObject,
+  mergePatch,
   nodeView,
   type ResourceType,
   resources,
@@ -36,7 +38,6 @@ import type {
 } from "#server/ports.ts";
 import type { DeadPodReadiness } from "../dead_pod_readiness.ts";
 import { editedObject, versionOf } from "./edited_object.ts";
-import { type Json, mergePatch } from "./merge_patch.ts";
 import { faultsOf, secretFaults, warningsOf } from "./object_faults.ts";
 import { faulty, Refused, readObject } from "./read_object.ts";
 import { lineDiff, shownPart, shownText, writtenPart } from "./shown_object.ts";
@@ -266,7 +267,9 @@ export class UserActions implements ActionPort {
         await client.remove(resource, place.name, place.namespace, ofThisVersion);
         return undefined;
       }
-      const patch = (mergePatch(writtenPart(before) as Json, after as Json) ?? {}) as { metadata?: object };
+      const patch = (mergePatch(writtenPart(before) as JsonValue, after as JsonValue) ?? {}) as {
+        metadata?: object;
+      };
       const body = { ...patch, metadata: { ...patch.metadata, resourceVersion } };
       return await client.patch(resource, place, "merge", body, { ...options, fieldManager });
     };

@@ -1,6 +1,5 @@
 /** Writes objects to a simulated cluster with three real speakers and a real controller, beside two healthy Services. */
-import { mergePatch } from "#controller/console/merge_patch.ts";
-import { type KubeClient, type KubeObject, resources } from "#k8s/mod.ts";
+import { type KubeClient, type KubeObject, mergePatch, resources } from "#k8s/mod.ts";
 import { ownNamespace, resourceOf } from "../../simulation/objects.ts";
 import { checkProblems } from "../../simulation/system/invariants/problems.ts";
 import { Lan } from "../../simulation/system/os/lan.ts";

@@ -1,5 +1,4 @@
-import { type Json, mergePatch } from "#controller/console/merge_patch.ts";
-import type { KubeClient } from "#k8s/mod.ts";
+import { type JsonValue, type KubeClient, mergePatch } from "#k8s/mod.ts";
 import type { Change as ConsoleChange } from "#server/ports.ts";
 import { resourceOf } from "../../objects.ts";
 import type { Annotating } from "./annotations.ts";
@@ -45,7 +44,7 @@ export class Operator {
           resource,
           object.metadata,
           "merge",
-          mergePatch(before as Json, after as Json) ?? {},
+          mergePatch(before as JsonValue, after as JsonValue) ?? {},
         );
     } catch (error) {
       if (before && (error as { code?: number }).code === 422) return false;
@@ -59,7 +58,7 @@ export class Operator {
   /** The stored object as it would be after the change, without writing it. */
   edited<K extends Kind>({ set, name, to }: Change<K>): Promise<KubeObject> {
     const [before, after] = [this.wanted[set].get(name), to].map((settings) => objectOf[set](name, settings));
-    const patch = mergePatch(before as Json, after as Json) ?? {};
+    const patch = mergePatch(before as JsonValue, after as JsonValue) ?? {};
     return this.client.patch(resourceOf(after), after.metadata, "merge", patch, { dryRun: true });
   }
 

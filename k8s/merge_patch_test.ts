@@ -1,12 +1,12 @@
 import { expect, test } from "bun:test";
 import fc from "fast-check";
-import { type Json, mergePatch } from "./merge_patch.ts";
+import { type JsonValue, mergePatch } from "./merge_patch.ts";
 
 /** RFC 7386 §2. */
-function apply(target: Json, patch: Json): Json {
+function apply(target: JsonValue, patch: JsonValue): JsonValue {
   if (typeof patch !== "object" || patch === null || Array.isArray(patch)) return patch;
   const isObject = typeof target === "object" && target !== null && !Array.isArray(target);
-  const result: { [name: string]: Json } = isObject ? { ...target } : {};
+  const result: { [name: string]: JsonValue } = isObject ? { ...target } : {};
   for (const [name, value] of Object.entries(patch)) {
     if (value === null) delete result[name];
     else result[name] = apply(result[name] ?? null, value);
@@ -21,7 +21,7 @@ const stored = fc
     values: [fc.boolean(), fc.integer(), fc.string()],
     maxDepth: 3,
   })
-  .map((value) => value as Json);
+  .map((value) => value as JsonValue);
 
 test("the patch between two objects turns the first into the second", () => {
   fc.assert(

@@ -1,30 +1,32 @@
 /** Creates and applies JSON merge patches (RFC 7386). */
-export type Json = null | boolean | number | string | Json[] | { [name: string]: Json };
-type Fields = { [name: string]: Json };
+export type JsonValue = null | boolean | number | string | JsonValue[] | { [name: string]: JsonValue };
+type Fields = { [name: string]: JsonValue };
 
 /**
  * The JSON merge patch (RFC 7386) that turns `from` into `to`; undefined if they are equal. A patch cannot set a null
  * inside `to`: it removes the field, which means the same to Kubernetes.
+ *
+ * With `repeatsAll`, the patch also has the fields that are unchanged, so that it is right even if `from` is out of date.
  */
-export function mergePatch(from: Json, to: Json): Json | undefined {
-  if (Bun.deepEquals(from, to)) return undefined;
+export function mergePatch(from: JsonValue, to: JsonValue, repeatsAll = false): JsonValue | undefined {
+  if (!repeatsAll && Bun.deepEquals(from, to)) return undefined;
   if (!isFields(from) || !isFields(to)) return to;
   const patch: Fields = {};
   for (const [name, value] of Object.entries(from)) {
-    if (name in to) continue;
+    if (to[name] !== undefined) continue;
     // Labels and annotations are removed one by one, because others may have added entries that the user has not seen.
     const isShared = (name === "annotations" || name === "labels") && isFields(value);
     patch[name] = isShared ? (mergePatch(value, {}) ?? {}) : null;
   }
   for (const [name, value] of Object.entries(to)) {
-    const change = name in from ? mergePatch(from[name] ?? null, value) : value;
+    const change = name in from ? mergePatch(from[name] ?? null, value, repeatsAll) : value;
     if (change !== undefined) patch[name] = change;
   }
   return patch;
 }
 
 /** Applies a JSON merge patch to a value. */
-export function patched(value: Json, patch: Json): Json {
+export function patched(value: JsonValue, patch: JsonValue): JsonValue {
   if (!isFields(patch)) return patch;
   const fields = new Map(isFields(value) ? Object.entries(value) : []);
   for (const [name, change] of Object.entries(patch)) {
@@ -35,6 +37,6 @@ export function patched(value: Json, patch: Json): Json {
 }
 
 /** Whether the value is a JSON object. */
-export function isFields(value: Json): value is Fields {
+export function isFields(value: JsonValue): value is Fields {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
