@@ -1,4 +1,5 @@
 import { Command, InvalidArgumentError, Option } from "commander";
+import { isDnsLabel } from "#core/schema/mod.ts";
 import { connect } from "../connect.ts";
 
 interface Flags {
@@ -39,7 +40,7 @@ export function checkClusterCommand(version: string): Command {
 }
 
 function namespaceName(text: string): string {
-  if (/^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/.test(text)) return text;
+  if (isDnsLabel(text)) return text;
   throw new InvalidArgumentError('Use up to 63 lower-case letters and digits, with "-" between them.');
 }
 

@@ -1,5 +1,5 @@
-/** A name that MetalLB's converter keeps. */
-const valid = /^[a-z][-a-z0-9]{0,61}[a-z0-9]$|^[a-z]$/;
+import { isDns1035Label } from "#core/schema/mod.ts";
+
 const lengthMax = 63;
 
 /**
@@ -8,10 +8,10 @@ const lengthMax = 63;
  * trimmed. If nothing is left, the kind and the position make the name. No two get the same name.
  */
 export function renamed(old: readonly string[], kind: string): Map<string, string> {
-  const taken = new Set(old.filter((name) => valid.test(name)));
+  const taken = new Set(old.filter((name) => isDns1035Label(name)));
   const names = new Map<string, string>();
   old.forEach((name, index) => {
-    if (valid.test(name)) names.set(name, name);
+    if (isDns1035Label(name)) names.set(name, name);
     else if (!names.has(name)) names.set(name, free(shaped(name) || `${kind}${index + 1}`, taken));
   });
   return names;

@@ -1,6 +1,5 @@
-import { isEqual } from "#core/equal/mod.ts";
+import { compareText, isEqual } from "#core/equal/mod.ts";
 import { Index, Table } from "#core/table/mod.ts";
-import { compareText } from "./order.ts";
 import { addChangedKeys, type Missing, type ReportedChanges, ReportedRows } from "./reported_rows.ts";
 import type { AddressConflict, SpeakerState } from "./shapes/mod.ts";
 import { significantFields } from "./significant_fields.ts";

@@ -35,7 +35,7 @@ export {
   whyAddressIsForeign,
   whyNodeIsExcluded,
 } from "./nodes.ts";
-export { compareNames, compareText } from "./order.ts";
+export { compareNames } from "./order.ts";
 export type { LoggedFault, OwnContainer, OwnPod, PodRefusal } from "./own_pods.ts";
 export { phaseOf, type ServicePhase, servicePhases } from "./phases.ts";
 export { anyPort, portKey } from "./ports.ts";

@@ -1,7 +1,4 @@
-/** Compares two strings by UTF-16 code units, so that the order is the same in every locale. */
-export function compareText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
-}
+import { compareText } from "#core/equal/mod.ts";
 
 /** Compares like {@link compareText}, but a number within a name counts by its value: `edge-2` comes before `edge-10`. */
 export function compareNames(a: string, b: string): number {

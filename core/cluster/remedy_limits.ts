@@ -12,10 +12,10 @@
  *
  * No limit applies to a node that is dead, has no carrier or reaches no neighbour.
  */
+import { compareText } from "#core/equal/mod.ts";
 import { type PrefixText, parseAddress, prefixOfText } from "#core/net/mod.ts";
 import { type FaultEvidence, isSameEvidence, subnetOf, type Takeover } from "./evidence.ts";
 import { type FaultyNetwork, isCutOff, isInNetwork, type NetworkState } from "./networks.ts";
-import { compareText } from "./order.ts";
 import type { NodeFacts, OverloadedNetwork } from "./types.ts";
 
 export interface RemedyLimits {

@@ -9,6 +9,7 @@
  * annotates each object whose change it has rejected (rejected_mark.ts). Once these marks are written, the objects without
  * one do not conflict, and their order no longer matters.
  */
+import { compareText } from "#core/equal/mod.ts";
 import { type Reason, reasonText } from "#core/reason/mod.ts";
 import { isContentAnnotation } from "./annotations/issues.ts";
 import { FieldReader, type Report, reject } from "./field_reader.ts";
@@ -200,8 +201,4 @@ function compareAge(a: Resource, b: Resource): number {
 /** Returns the time of creation as sortable text. An object without one sorts after every real timestamp. */
 function ageOf({ metadata }: Resource): string {
   return metadata.creationTimestamp ?? "~";
-}
-
-function compareText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -1,5 +1,6 @@
 import { formatAddress, type Mac, parseAddress, parseMac } from "#core/net/mod.ts";
 import { type Reason, type ReasonCode, reason } from "#core/reason/mod.ts";
+import { isDnsLabel } from "#core/schema/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { limits } from "./limits.ts";
 import { fieldsOf, readStored, textsOf } from "./stored_json.ts";
@@ -96,7 +97,7 @@ function readProblem(value: unknown): Reason | undefined {
 
 /** One label (RFC 1123 §2.1). */
 export function isHostName(text: string | undefined): text is string {
-  return /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(text ?? "");
+  return isDnsLabel(text ?? "");
 }
 
 function isIpv4(text: unknown): text is string {

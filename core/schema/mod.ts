@@ -12,6 +12,8 @@ export { isInIntegerFormat, matchesFormat } from "./formats.ts";
 export { isRecord, isTextMap, valueText } from "./json_value.ts";
 export {
   annotationsBytesMax,
+  dnsLabelPattern,
+  isDns1035Label,
   isDnsLabel,
   isDnsSubdomain,
   isLabelValue,

@@ -1,6 +1,6 @@
 /** Rules for metadata of every object (apimachinery pkg/util/validation). */
-const label = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
-const subdomain = new RegExp(`^${label}(\\.${label})*$`);
+export const dnsLabelPattern = "[a-z0-9](?:[-a-z0-9]*[a-z0-9])?";
+const subdomain = new RegExp(`^${dnsLabelPattern}(\\.${dnsLabelPattern})*$`);
 const qualified = /^([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]$/;
 const partLengthMax = 63;
 export const nameLengthMax = 253;
@@ -15,6 +15,11 @@ export function isDnsSubdomain(name: string): boolean {
 /** RFC 1123 label: the names of namespaces. */
 export function isDnsLabel(name: string): boolean {
   return name.length <= partLengthMax && !name.includes(".") && subdomain.test(name);
+}
+
+/** RFC 1035 label, which begins with a letter: the names of Services. */
+export function isDns1035Label(name: string): boolean {
+  return isDnsLabel(name) && !/^\d/.test(name);
 }
 
 /** `name` or `example.com/name`: the keys of labels and annotations. */

@@ -1,4 +1,5 @@
-import { type ClusterState, compareText } from "#core/cluster/mod.ts";
+import type { ClusterState } from "#core/cluster/mod.ts";
+import { compareText } from "#core/equal/mod.ts";
 import {
   addressOfText,
   familyBits,

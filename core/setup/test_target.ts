@@ -1,5 +1,6 @@
-import { type BgpSessionRow, type ClusterState, compareText } from "#core/cluster/mod.ts";
+import type { BgpSessionRow, ClusterState } from "#core/cluster/mod.ts";
 import { peersOfPool } from "#core/config/mod.ts";
+import { compareText } from "#core/equal/mod.ts";
 import type { Reason } from "#core/reason/mod.ts";
 import { serviceRow, sessionRows } from "#core/report/mod.ts";
 

@@ -1,27 +1,33 @@
-import { annotationsBytesMax, isQualifiedName } from "#core/schema/mod.ts";
+import {
+  annotationsBytesMax,
+  isDns1035Label,
+  isDnsLabel,
+  isDnsSubdomain,
+  isLabelValue,
+  isQualifiedName,
+} from "#core/schema/mod.ts";
 import { type FieldError, invalid, required, tooLong } from "./field_error.ts";
 
 /** The error in a name of the kind; undefined for a valid one. */
 export type NameRule = (name: string) => string | undefined;
 
-const label = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
 const qualified = "([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]";
 
 export const dnsSubdomain: NameRule = rule(
-  `${label}(\\.${label})*`,
+  isDnsSubdomain,
   253,
   "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character (e.g. 'example.com', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')",
 );
 
 export const dnsLabel: NameRule = rule(
-  label,
+  isDnsLabel,
   63,
   "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character (e.g. 'my-name',  or '123-abc', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?')",
 );
 
 /** Service names are RFC 1035 labels and start with a letter. */
 export const dns1035Label: NameRule = rule(
-  "[a-z]([-a-z0-9]*[a-z0-9])?",
+  isDns1035Label,
   63,
   "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character (e.g. 'my-name',  or 'abc-123', regex used for validation is '[a-z]([-a-z0-9]*[a-z0-9])?')",
 );
@@ -33,11 +39,10 @@ export const pathSegment: NameRule = (name) => {
   return found && `may not contain '${found}'`;
 };
 
-function rule(pattern: string, charactersMax: number, otherwise: string): NameRule {
-  const expression = new RegExp(`^${pattern}$`);
+function rule(isValid: (name: string) => boolean, charactersMax: number, otherwise: string): NameRule {
   return (name) => {
     if (name.length > charactersMax) return `must be no more than ${charactersMax} characters`;
-    return expression.test(name) ? undefined : otherwise;
+    return isValid(name) ? undefined : otherwise;
   };
 }
 
@@ -94,7 +99,7 @@ export function qualifiedNameProblem(key: string): string | undefined {
 }
 
 const labelValueProblem: NameRule = rule(
-  `(${qualified})?`,
+  isLabelValue,
   63,
   `a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex used for validation is '(${qualified})?')`,
 );

@@ -1,4 +1,5 @@
 /** Values with several entries. Only their form is checked here; whether they fit the object is its parser's business. */
+
 import {
   type AddressRange,
   familyNames,
@@ -8,6 +9,7 @@ import {
   parseAddress,
 } from "#core/net/mod.ts";
 import { type Reason, type ReasonCode, reason } from "#core/reason/mod.ts";
+import { dnsLabelPattern } from "#core/schema/mod.ts";
 import { quote } from "../field_reader.ts";
 import { parseRange, whyNoAddress } from "../range_text.ts";
 import type { Translated, ValueType } from "./annotation.ts";
@@ -28,8 +30,6 @@ export interface NamespaceQuota {
   /** The quota of every other namespace. Undefined means no limit. */
   readonly others?: number;
 }
-
-const label = "[a-z0-9](?:[-a-z0-9]*[a-z0-9])?";
 
 function split(text: string, separator: RegExp): string[] {
   return text
@@ -95,7 +95,7 @@ export const destinations = rangeList(
   "annotation.egress-to",
 );
 
-const reservationForm = new RegExp(`^(${label}/${label})=(.+)$`);
+const reservationForm = new RegExp(`^(${dnsLabelPattern}/${dnsLabelPattern})=(.+)$`);
 
 export function reservations({ perFamilyMax }: { perFamilyMax: number }): ValueType<Written<Reservation>[]> {
   return {
@@ -135,7 +135,7 @@ export function formatReservations(all: Iterable<Reservation>): string {
     .join("\n");
 }
 
-const quotaForm = new RegExp(`^(?:(\\*|${label})\\s*=\\s*)?(\\d{1,9})$`);
+const quotaForm = new RegExp(`^(?:(\\*|${dnsLabelPattern})\\s*=\\s*)?(\\d{1,9})$`);
 
 export const quota: ValueType<NamespaceQuota> = {
   allowed: {

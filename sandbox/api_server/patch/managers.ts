@@ -1,4 +1,4 @@
-import { isEqual } from "#core/equal/mod.ts";
+import { compareText, isEqual } from "#core/equal/mod.ts";
 import { isRecord, type KubeObject } from "../object.ts";
 import type { Schema } from "../schema/mod.ts";
 import { compare, difference, type FieldSet, fieldSet, leaf, union } from "./field_set.ts";
@@ -164,10 +164,6 @@ function compareEntries(a: ManagedFields, b: ManagedFields): number {
     compareText(a.apiVersion, b.apiVersion) ||
     compareText(a.subresource ?? "", b.subresource ?? "")
   );
-}
-
-function compareText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }
 
 /** Whether two lists differ only in their times. */
