@@ -12,7 +12,6 @@
  * rules to the admission of one object.
  */
 
-export { isSameContent } from "./accept.ts";
 export type { Annotated, Annotation, Translated } from "./annotations/annotation.ts";
 export {
   asksForEgress,
@@ -63,6 +62,7 @@ export type { PoolPolicy } from "./pool_policy.ts";
 export { inPrefix, isHostPart, type PrefixState, prefixOf, rangeInPrefix } from "./pool_prefix.ts";
 export { type PortSlice, sliceCounts } from "./pool_slices.ts";
 export { isUnresolved, leaseReservations, poolAround, usableRanges } from "./pool_source.ts";
+export { isSameContent } from "./precedence.ts";
 export { commonRange, firstIndex } from "./range_claims.ts";
 export { parseRange } from "./range_text.ts";
 export { formatMark, rejectedAnnotation, withMark } from "./rejected_mark.ts";

@@ -1,9 +1,9 @@
 import { reason } from "#core/reason/mod.ts";
-import { issuesOf } from "./accept.ts";
 import type { Annotated, Annotation } from "./annotations/annotation.ts";
 import type { PeerOverride } from "./annotations/lists.ts";
 import { nodeAnnotations } from "./annotations/table.ts";
 import { quote } from "./field_reader.ts";
+import { issuesOf } from "./object_issues.ts";
 import type { BgpPeer, ConfigIssue } from "./types.ts";
 
 /**

@@ -1,12 +1,14 @@
-import { comparePrecedence, issuesOf, keyOf, type Parse, type ParsedObject, readEach } from "./accept.ts";
+import { type Parse, type ParsedObject, readEach } from "./accept.ts";
 import { type Alias, parseAliases } from "./community.ts";
 import { ObjectsInForce } from "./conflicts.ts";
 import type { Report } from "./field_reader.ts";
 import { reject } from "./field_reader.ts";
+import { issuesOf, keyOf } from "./object_issues.ts";
 import { parseBgpAdvertisement, parseL2Advertisement, withPools } from "./parse_advertisement.ts";
 import { parseBfdProfile } from "./parse_bfd_profile.ts";
 import { parsePeer } from "./parse_peer.ts";
 import { parsePool } from "./parse_pool.ts";
+import { comparePrecedence } from "./precedence.ts";
 import type { BgpPeer, CommunityText, Config, ConfigIssue, ConfigResources } from "./types.ts";
 
 export interface ParsedConfig {
@@ -16,7 +18,7 @@ export interface ParsedConfig {
 
 /**
  * Parses all objects of the API group to one {@link Config} and the rejected ones. Objects are accepted one after the
- * other, as if each had just been written, starting with the one that was in force longest (see `accept.ts`). An object
+ * other, as if each had just been written, starting with the one that was in force longest (see `precedence.ts`). An object
  * that conflicts with earlier ones is rejected, and its last accepted version stays in effect. The order of the lists
  * does not matter. `previous` is the configuration in force until now.
  */

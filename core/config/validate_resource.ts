@@ -1,7 +1,8 @@
 import { reason } from "#core/reason/mod.ts";
-import { issueOf, keyOf, youngest } from "./accept.ts";
 import { listOfKind } from "./kinds.ts";
+import { issueOf, keyOf } from "./object_issues.ts";
 import { parseConfig } from "./parse_config.ts";
+import { youngest } from "./precedence.ts";
 import type { Config, ConfigIssue, ConfigResources, Resource } from "./types.ts";
 
 /** Missing objects may be applied a moment later, because `kubectl apply` of a file follows no order. */
