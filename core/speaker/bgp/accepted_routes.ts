@@ -2,19 +2,18 @@
  * The part "accepted-routes" of the speaker. It installs in the kernel the routes that BGP peers send to this node, as
  * far as `metallb.io/accept-routes` allows them, and reports which routes were installed or refused.
  */
+
 import { type ClusterNetworks, type PeerImport, planRoutes, type RoutePlan } from "#core/bgp/accepted/mod.ts";
 import type { AcceptedState, SpeakerState } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { type FoundRoutes, isEmpty, type KernelRoute, type KernelState } from "#core/kernel/mod.ts";
-import { formatAddress, formatPrefix, parseAddresses, parsePrefix } from "#core/net/mod.ts";
-import { type Reason, reason, reasonText } from "#core/reason/mod.ts";
+import { parseAddresses, parsePrefix } from "#core/net/mod.ts";
+import { reasonText } from "#core/reason/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import type { KernelArea } from "../events.ts";
 import { clusterIpBlocksOf } from "../known_service.ts";
 import { type Inputs, kernelStatus, optionalPart, type ViewOf, type Yields } from "../part.ts";
-
-/** The report lists at most this many installed routes for each peer, and as many refused ones. */
-const listedMax = 50;
+import { acceptedStateOf, type Outcome } from "./accepted_report.ts";
 
 const inputs = {
   needs: ["bgp", "found", "applied", "nodes", "services", "otherBlocks"],
@@ -33,16 +32,33 @@ export const acceptedRoutesPart = optionalPart({
   create: () => new AcceptedRoutes(),
 });
 
+/** The routes of the previous speaker. They stay until the routers have sent theirs, or the restart time ends (RFC 4724 §4.1). */
+class InheritedRoutes {
+  routes: readonly KernelRoute[] = [];
+  /** When the routes end if a router stays silent. */
+  endAt: SteadyMs = Infinity;
+  #startedAt: SteadyMs | undefined;
+
+  update(peers: readonly PeerImport[], inKernel: readonly KernelRoute[], now: SteadyMs): void {
+    if (this.#startedAt === undefined) this.routes = inKernel;
+    this.#startedAt ??= now;
+    const awaitedMs = peers.map(({ isComplete, restartMs = 0 }) => (isComplete ? 0 : restartMs));
+    const endAt = this.#startedAt + Math.max(0, ...awaitedMs);
+    if (now >= endAt) this.routes = [];
+    this.endAt = this.routes.length > 0 ? endAt : Infinity;
+  }
+}
+
 class AcceptedRoutes {
   kernelReads: readonly KernelArea[] = [];
+  kernel: KernelState | undefined;
   #decideAt: SteadyMs = Infinity;
   #states: readonly AcceptedState[] = [];
-  kernel: KernelState | undefined;
-  #startedAt: SteadyMs | undefined;
-  /** The routes of the previous speaker, while the routers have yet to send theirs. */
-  #inherited: readonly KernelRoute[] | undefined;
-  #planWith: ((peers: readonly PeerImport[]) => RoutePlan) | undefined;
-  #peers: readonly PeerImport[] = [];
+  readonly #inherited = new InheritedRoutes();
+  /** The input of the last plan. */
+  #planned:
+    | { peers: readonly PeerImport[]; foreign: FoundRoutes["foreign"]; networks: ClusterNetworks }
+    | undefined;
 
   get isIdle(): boolean {
     return this.kernelReads.length === 0;
@@ -58,60 +74,44 @@ class AcceptedRoutes {
 
   /** Returns the routes that stay after shutdown. Those of peers without graceful restart end with their sessions. */
   leftBehind(): KernelState | undefined {
-    return this.#planWith && this.#stateOf(this.#planWith(this.#peers.filter(({ restartMs }) => restartMs)));
+    if (!this.#planned) return undefined;
+    const { peers, foreign, networks } = this.#planned;
+    const restarting = peers.filter(({ restartMs }) => restartMs);
+    return this.#kernelStateOf(planRoutes(restarting, foreign, networks));
   }
 
   *decide(view: AcceptedView): Yields {
     if (!view.bgp) return;
     const peers = view.bgp.imports ?? [];
-    const isInUse = view.settings.netAdmin && (peers.length > 0 || !this.kernel || !isEmpty(this.kernel));
-    this.kernelReads = isInUse ? ["routes"] : [];
+    const hasNetAdmin = view.settings.netAdmin !== undefined;
+    // A new speaker looks for routes that its predecessor has left, even if no peer wants any.
+    const mayHaveRoutes = peers.length > 0 || !this.kernel || !isEmpty(this.kernel);
+    this.kernelReads = hasNetAdmin && mayHaveRoutes ? ["routes"] : [];
     this.#decideAt = Infinity;
-    const routes = isInUse ? view.found.routes : undefined;
-    const plan =
-      routes && !("error" in routes) ? this.#plan(peers, routes, view, view.now.steadyMs) : undefined;
+    const outcome = this.isIdle ? {} : this.#install(peers, view);
     const { isPending, error } = kernelStatus(view, this.kernel);
     // Only what the kernel has been given is reported.
-    if (isPending || (isInUse && !routes)) return;
-    const problem = routes && "error" in routes ? routes.error : error;
-    yield* this.#report(peers.map((peer) => stateOf(peer, plan, this.#whyNot(peer, problem, view))));
+    if (outcome && !isPending)
+      yield* this.#report(peers.map((peer) => acceptedStateOf(peer, { hasNetAdmin, error, ...outcome })));
   }
 
-  #plan(
-    peers: readonly PeerImport[],
-    { main, foreign }: FoundRoutes,
-    view: AcceptedView,
-    now: SteadyMs,
-  ): RoutePlan {
-    // RFC 4724 §4.1: after our own restart the old routes stay until the routers have sent theirs.
-    this.#startedAt ??= now;
-    const awaitedMs = Math.max(
-      0,
-      ...peers.map(({ isComplete, restartMs = 0 }) => (isComplete ? 0 : restartMs)),
-    );
-    this.#inherited = now < this.#startedAt + awaitedMs ? (this.#inherited ?? main.routes) : [];
-    if (this.#inherited.length > 0) this.#decideAt = this.#startedAt + awaitedMs;
-    const networks = clusterNetworks(view);
-    this.#peers = peers;
-    this.#planWith = (some) => planRoutes(some, foreign, networks);
-    const plan = this.#planWith(peers);
-    if (!isEqual(this.#stateOf(plan), this.kernel)) this.kernel = this.#stateOf(plan);
-    return plan;
+  /** Requests the peers' routes from the kernel. Returns undefined until the kernel's present routes have been read. */
+  #install(peers: readonly PeerImport[], view: AcceptedView): Partial<Outcome> | undefined {
+    const found = view.found.routes;
+    if (!found) return undefined;
+    if ("error" in found) return { error: found.error };
+    this.#inherited.update(peers, found.main.routes, view.now.steadyMs);
+    this.#decideAt = this.#inherited.endAt;
+    this.#planned = { peers, foreign: found.foreign, networks: clusterNetworks(view) };
+    const plan = planRoutes(peers, found.foreign, this.#planned.networks);
+    const wanted = this.#kernelStateOf(plan);
+    if (!isEqual(wanted, this.kernel)) this.kernel = wanted;
+    return { plan };
   }
 
-  #stateOf({ routes }: RoutePlan): KernelState {
-    const byPrefix = new Map([...(this.#inherited ?? []), ...routes].map((route) => [route.prefix, route]));
+  #kernelStateOf({ routes }: RoutePlan): KernelState {
+    const byPrefix = new Map([...this.#inherited.routes, ...routes].map((route) => [route.prefix, route]));
     return { main: { routes: [...byPrefix.values()], rules: [] } };
-  }
-
-  #whyNot(
-    { peer, isOverLimit, limit }: PeerImport,
-    problem: string | undefined,
-    view: AcceptedView,
-  ): Reason | undefined {
-    if (!view.settings.netAdmin) return reason("accept.no-right", { peer });
-    if (problem !== undefined) return reason("accept.failed", { peer, problem });
-    return isOverLimit ? reason("accept.limit", { peer, limit }) : undefined;
   }
 
   *#report(states: AcceptedState[]): Yields {
@@ -132,27 +132,5 @@ function clusterNetworks(view: AcceptedView): ClusterNetworks {
       podCIDRs.flatMap((text) => parsePrefix(text) ?? []),
     ),
     clusterIps: parseAddresses(clusterIpBlocksOf(view)),
-  };
-}
-
-function stateOf(peer: PeerImport, plan: RoutePlan | undefined, problem: Reason | undefined): AcceptedState {
-  const results = plan?.results.get(peer.peer) ?? [];
-  const installed = problem?.code === "accept.failed" ? [] : results.filter(({ why }) => !why);
-  const refused = [
-    ...results.flatMap(({ route: { prefix }, why }) => (why ? { prefix, why } : [])),
-    ...peer.refused,
-  ];
-  return {
-    peer: peer.peer,
-    installed: installed.length,
-    problem,
-    routes: [
-      ...refused.slice(0, listedMax).map(({ prefix, why }) => ({ prefix: formatPrefix(prefix), why })),
-      ...installed.slice(0, listedMax).map(({ route: { prefix, path, isStale } }) => ({
-        prefix: formatPrefix(prefix),
-        nextHop: path.nextHops.map(formatAddress)[0],
-        isStale: isStale || undefined,
-      })),
-    ],
   };
 }
