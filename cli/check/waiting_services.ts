@@ -1,21 +1,13 @@
 /** The Services that would get no address, or no egress. The controller's own code decides, for a cluster that has only these files. */
+
 import { takeover } from "#controller/mod.ts";
-import { asksForEgress, type Config, serviceAnnotations } from "#core/config/mod.ts";
+import { asksForEgress, type Pool, serviceAnnotations } from "#core/config/mod.ts";
 import { type Decision, type ServiceView, serviceKey } from "#core/ipam/mod.ts";
 import type { Family } from "#core/net/mod.ts";
-import type { Reason, ReasonCode } from "#core/reason/mod.ts";
+import type { Reason } from "#core/reason/mod.ts";
 import { whyNoEgress } from "#core/traffic/mod.ts";
-import { dnsSubdomain } from "#k8s/built_in/mod.ts";
 import { type KubeObject, namespaceView, writtenServiceView } from "#k8s/mod.ts";
-
-export interface Files {
-  readonly config: Config;
-  /** Names of the IPAddressPools, also of rejected ones. */
-  readonly pools: readonly string[];
-  /** The valid Services of type LoadBalancer. The first counts as the oldest. */
-  readonly services: readonly KubeObject[];
-  readonly namespaces: readonly KubeObject[];
-}
+import { type Files, isCertainlyPending } from "./certain_faults.ts";
 
 export interface WaitingService {
   readonly manifest: KubeObject;
@@ -25,38 +17,30 @@ export interface WaitingService {
 
 const { addressPool, loadBalancerIps } = serviceAnnotations;
 
+/** Files do not say which IP families the cluster has, so each of these is tried. */
 const clusters: readonly (readonly Family[])[] = [["ipv4"], ["ipv6"], ["ipv4", "ipv6"], ["ipv6", "ipv4"]];
 
-/** No pool can help. */
-const wrongRequests: ReadonlySet<string> = new Set<ReasonCode>([
-  "address.malformed",
-  "address.invisible-character",
-  "address.look-alike",
-  "address.family",
-  "address.same-family",
-  "address.too-many",
-  "address.two-requests",
-]);
-const byNamespace: ReadonlySet<string> = new Set<ReasonCode>([
-  "pool.namespace-not-allowed",
-  "pool.quota",
-  "address.reserved",
-]);
-
-/** Files do not say which IP families the cluster has, so it is taken to be the one that serves the most Services. */
-export function waitingServices(files: Files): WaitingService[] {
-  let fewest: Outcome | undefined;
-  for (const families of clusters) {
-    if (fewest?.waiting.length === 0) break;
-    const outcome = outcomeIn(families, files);
-    if (!fewest || outcome.waiting.length < fewest.waiting.length) fewest = outcome;
-  }
-  return fewest ? [...fewest.waiting, ...fewest.withoutEgress] : [];
+/** A Service, with the controller's decision about it. */
+interface Decided {
+  readonly manifest: KubeObject;
+  readonly view: ServiceView;
+  readonly decision: Decision | undefined;
+  readonly pool: Pool | undefined;
 }
 
-type Outcome = Record<"waiting" | "withoutEgress", WaitingService[]>;
+/** Assumes the kind of cluster that serves the most Services. */
+export function waitingServices(files: Files): WaitingService[] {
+  let best: { decided: Decided[]; waiting: WaitingService[] } | undefined;
+  for (const families of clusters) {
+    const decided = allocate(files, families);
+    const waiting = decided.flatMap((service) => withoutAddress(service, files) ?? []);
+    if (!best || waiting.length < best.waiting.length) best = { decided, waiting };
+    if (waiting.length === 0) break;
+  }
+  return best ? [...best.waiting, ...best.decided.flatMap((service) => withoutEgress(service) ?? [])] : [];
+}
 
-function outcomeIn(families: readonly Family[], files: Files): Outcome {
+function allocate(files: Files, families: readonly Family[]): Decided[] {
   const { config, pools } = files;
   // If a Service has two manifests, the cluster keeps the last.
   const services = new Map(
@@ -74,46 +58,25 @@ function outcomeIn(families: readonly Family[], files: Files): Outcome {
     // Without any pool the controller would not read the requests.
     heldPools: new Set(pools.length > 0 ? rejected : ["-"]),
   });
-  const waiting: WaitingService[] = [];
-  const withoutEgress: WaitingService[] = [];
-  for (const [key, { manifest, view }] of services) {
+  return Array.from(services, ([key, service]) => {
     const decision = allocations.decision(key);
-    if (decision?.pending && isCertain(decision, decision.pending, manifest, files))
-      waiting.push({ manifest, why: decision.pending, path: pathOf(view, decision.pending) });
-    const pool = allocations.allocator.pool(decision?.pool);
-    if (!pool || !asksForEgress(view)) continue;
-    const why = whyNoEgress(
-      {
-        view,
-        pool: pool.name,
-        endpoints: [],
-        endpointsSince: undefined,
-        ownAddresses: undefined,
-        egressNodes: pool.policy?.egressSlices && [],
-      },
-      [],
-    );
-    if (why) withoutEgress.push({ manifest, why, path: "metadata.annotations" });
-  }
-  return { waiting, withoutEgress };
+    return { ...service, decision, pool: allocations.allocator.pool(decision?.pool) };
+  });
 }
 
-/** Whether the files show it: the cluster may have pools, leases, prefixes and namespaces that they lack. */
-function isCertain({ trace }: Decision, why: Reason, { metadata }: KubeObject, files: Files): boolean {
-  const { config, pools, namespaces } = files;
-  if (wrongRequests.has(why.code)) return true;
-  if (why.code === "pool.unknown") return pools.length > 0 || Boolean(dnsSubdomain(String(why.params.pool)));
-  const areAddressesKnown =
-    pools.length > 0 &&
-    pools.length === config.pools.length &&
-    config.pools.every(({ dhcp, prefix }) => !dhcp && !prefix);
-  // Kustomize and Helm add the namespace later.
-  const isNamespaceKnown =
-    Boolean(metadata.namespace) &&
-    (namespaces.some((each) => each.metadata?.name === metadata.namespace) ||
-      config.pools.every(({ serviceAllocation }) => !serviceAllocation?.namespaceSelectors.length));
-  const reasons = [why, ...trace.map((step) => step.why)];
-  return areAddressesKnown && (isNamespaceKnown || !reasons.some(({ code }) => byNamespace.has(code)));
+function withoutAddress({ manifest, view, decision }: Decided, files: Files): WaitingService | undefined {
+  if (!decision?.pending || !isCertainlyPending(decision, manifest, files)) return undefined;
+  return { manifest, why: decision.pending, path: pathOf(view, decision.pending) };
+}
+
+function withoutEgress({ manifest, view, pool }: Decided): WaitingService | undefined {
+  if (!pool || !asksForEgress(view)) return undefined;
+  const withoutPods = { endpoints: [], endpointsSince: undefined, ownAddresses: undefined };
+  const why = whyNoEgress(
+    { view, pool: pool.name, egressNodes: pool.policy?.egressSlices && [], ...withoutPods },
+    [],
+  );
+  return why && { manifest, why, path: "metadata.annotations" };
 }
 
 /** A class may be another load balancer's, or that of `--lb-class`. */
