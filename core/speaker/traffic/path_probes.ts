@@ -3,19 +3,18 @@
  * firewall may drop as spoofed. A path is probed when it appears, when it comes into use, and regularly while it is in
  * use. An unused path that works is not probed again, unless `--takeover-delay=auto` depends on it.
  *
- * The regular probes are sent in batches of a fixed size, so the cluster's cost grows only linearly with the number of
- * nodes. Most faults concern a single node, and are still found in seconds: a node that loses probes tests all its
+ * probe_targets.ts chooses the address of the probes, and probe_schedule.ts their time. This file keeps the state of each path.
+ * Most faults concern a single node, and are found in seconds however large the cluster is: a node that loses probes tests all its
  * paths in use, and all nodes test a gateway that one of them reports as blocked.
  */
 
-import { isOverloaded, isServedFromAll, losesPacketsIn, type NodeFacts } from "#core/cluster/mod.ts";
+import { isOverloaded, losesPacketsIn, type NodeFacts } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import { emptied, type KernelState } from "#core/kernel/mod.ts";
 import { type Family, formatPrefix, hostPrefix, type Prefix, parseAddress } from "#core/net/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
 import {
   familyOf,
-  linkOf,
   type PathProbe,
   pathProbeTables,
   pathTo,
@@ -24,7 +23,6 @@ import {
 } from "#core/traffic/mod.ts";
 import { log } from "../events.ts";
 import {
-  changedServices,
   forwardsOnRequest,
   type Handlers,
   hasNetAdmin,
@@ -35,25 +33,16 @@ import {
 } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
 import type { ProvidedValues } from "../values.ts";
+import { ProbeSchedule } from "./probe_schedule.ts";
+import { ProbeTargets } from "./probe_targets.ts";
 import { ProbedPaths } from "./probed_paths.ts";
 
-/** The number of paths in each regular batch of probes. */
-export const probesPerBatch = 16;
-/** The interval between batches while some path is in use. */
-export const batchEveryMs = 1_000;
-/**
- * The interval between batches while no path is in use. They test only blocked paths, or all with
- * `--takeover-delay=auto`.
- */
-export const idleBatchEveryMs = 10_000;
 /** An eBPF proxy lets the probes for the first Service through until it has learnt of that Service. */
 const ebpfProxyLearnsMs = 1_500;
 /** This many consecutive results change whether a path counts as working. A probe counts as lost after 250 ms. */
 export const resultsToChange = 8;
 /** After this many consecutive unexpected results, the other paths are probed too. */
 const resultsToTryAll = 3;
-/** The socket's buffer holds this many probes. */
-const probesAtOnceMax = 256;
 /** A speaker's facts can list this many blocked gateways. With more, it reports their whole subnets as blocked. */
 const blockedMax = 16;
 
@@ -75,7 +64,7 @@ const inputs = {
   needs: ["nodeFacts", "decision", "config", "usedGateways"],
   consults: ["announcements", "phase", "isIsolated"],
 } as const satisfies Inputs;
-type ProbesView = ViewOf<typeof inputs>;
+export type ProbesView = ViewOf<typeof inputs>;
 
 /** Declares the speaker's feature "path-probes". core/speaker/part.ts explains parts and their inputs. */
 export const pathProbesPart = optionalPart({
@@ -108,8 +97,8 @@ class PathProbes {
    */
   #trusted: ReadonlySet<string> = new Set();
   #subnets: readonly Prefix[] = [];
-  /** For each link, the Service to which its probes are addressed. */
-  readonly #targets = new Map<string, { service: string; address: string; port: number; isTcp: boolean }>();
+  readonly #targets = new ProbeTargets();
+  readonly #schedule = new ProbeSchedule();
   #used: ReadonlySet<string> = new Set();
   #blocked: readonly string[] = [];
   #blockedForOthers: ReadonlySet<string> = new Set();
@@ -117,13 +106,8 @@ class PathProbes {
   readonly #families = new Set<Family>();
   kernel: KernelState | undefined;
   #rules: "awaited" | "done" | "failed" = "awaited";
-  /** The gateways whose state is in doubt. They are probed without a pause. */
-  readonly #due = new Set<string>();
+  /** The paths whose results are awaited. */
   #sent: readonly PathState[] = [];
-  #batchAt: SteadyMs = -Infinity;
-  #nextInBatch = 0;
-  /** The paths must be probed again at this time. It is cleared when the results of such a batch have arrived. */
-  #reprobeAt: SteadyMs | undefined;
 
   constructor(private readonly settings: SpeakerSettings) {}
 
@@ -139,7 +123,7 @@ class PathProbes {
       paths: this.#snapshot,
       blockedPaths: this.#blocked,
       pathProbeResult: this.#overallResult(),
-      probing: { used: this.#used, awaited: new Set(this.#rules === "failed" ? [] : this.#due) },
+      probing: { used: this.#used, awaited: new Set(this.#rules === "failed" ? [] : this.#schedule.inDoubt) },
     };
   }
 
@@ -152,33 +136,23 @@ class PathProbes {
   }
 
   *decide(view: ProbesView): Yields {
-    const subnets = this.#subnets;
     const areNodesNew = view.takeChanged("nodeFacts");
     if (areNodesNew) this.#setNodes(view.nodeFacts.map((node) => this.#withLastLinks(node)));
-    const targets = [...this.#targets.values()];
-    const targeted = targets.map(({ service }) => service);
-    const changed = changedServices(view, targeted);
-    const isAnew = !isEqual(subnets, this.#subnets) || targeted.some((service) => changed.has(service));
-    if (isAnew) this.#targets.clear();
-    for (const service of isAnew ? view.announcements.services() : changed)
-      this.#considerTarget(service, view);
-    if (this.#probesAll && view.phase === "running" && targets.length === 0 && this.#targets.size > 0)
-      this.#reprobeAt = view.now.steadyMs + ebpfProxyLearnsMs;
-    if (areNodesNew || !isEqual(targets, [...this.#targets.values()])) yield* this.#findPaths();
+    const hadTargets = this.#targets.all.length > 0;
+    const areTargetsNew = this.#targets.update(view, this.#subnets);
+    if (this.#probesAll && view.phase === "running" && !hadTargets && areTargetsNew)
+      this.#schedule.repeatAt = view.now.steadyMs + ebpfProxyLearnsMs;
+    if (areNodesNew || areTargetsNew) yield* this.#findPaths();
     const used = new Set(view.usedGateways.values().flatMap((gateways) => gateways.values()));
-    this.#makeDue(used.difference(this.#used));
+    this.#doubt(used.difference(this.#used));
     this.#used = used;
     if (this.nextDeadline() <= view.now.steadyMs) yield* this.#probe(view.now.steadyMs);
   }
 
   nextDeadline(): SteadyMs {
     if (this.#rules !== "done" || this.#sent.length > 0) return Infinity;
-    if (this.#due.size > 0) return -Infinity;
-    if (this.#used.size > 0) return this.#batchAt + batchEveryMs;
-    if (this.#reprobeAt !== undefined && this.#batchAt < this.#reprobeAt)
-      return Math.max(this.#reprobeAt, this.#batchAt + batchEveryMs);
-    const hasBatches = this.#blocked.length > 0 || (this.#probesAll && this.#paths.size > 0);
-    return hasBatches ? this.#batchAt + idleBatchEveryMs : Infinity;
+    const hasIdleBatches = this.#blocked.length > 0 || (this.#probesAll && this.#paths.size > 0);
+    return this.#schedule.nextDeadline(this.#used.size > 0, hasIdleBatches);
   }
 
   get #probesAll(): boolean {
@@ -188,22 +162,24 @@ class PathProbes {
   #overallResult(): ProvidedValues["pathProbeResult"] {
     if (this.#paths.size === 0) {
       const returning = [...this.#nodes.values()].filter(returnsProbes);
-      return this.#targets.size > 0 && returning.length > 1 ? "no-path" : undefined;
+      return this.#targets.all.length > 0 && returning.length > 1 ? "no-path" : undefined;
     }
     const results = [...this.#paths.values()]
       .filter(({ isProbed }) => isProbed)
       .map(({ isWorking }) => isWorking);
     if (results.includes(false)) return "blocked";
-    return results.length > 0 && this.#due.size === 0 && this.#reprobeAt === undefined
+    return results.length > 0 && this.#schedule.inDoubt.size === 0 && this.#schedule.repeatAt === undefined
       ? "working"
       : undefined;
   }
 
   *#probe(now: SteadyMs): Yields {
     const probed = [...this.#paths.values()].filter(({ isProbed }) => isProbed);
-    const batch = now >= this.#batchAt + batchEveryMs ? this.#nextBatch(probed, now) : [];
-    const due = probed.filter(({ probe }) => this.#due.has(probe.gateway));
-    this.#sent = [...new Set([...batch, ...due])].slice(0, probesAtOnceMax);
+    const regular = probed.filter(
+      ({ probe, isWorking }) => !isWorking || this.#probesAll || this.#used.has(probe.gateway),
+    );
+    const gateways = this.#schedule.take(probed.map(gatewayOf), regular.map(gatewayOf), now);
+    this.#sent = gateways.flatMap((gateway) => this.#paths.get(gateway) ?? []);
     if (this.#sent.length > 0) yield { do: "probe-paths", probes: this.#sent.map(({ probe }) => probe) };
   }
 
@@ -213,7 +189,7 @@ class PathProbes {
     this.#sent = [];
     // A firewall may have removed this node's own rules.
     if (this.#rules !== "done" || (isIsolated && returned.length === 0)) return;
-    if (this.#batchAt >= (this.#reprobeAt ?? Infinity)) this.#reprobeAt = undefined;
+    this.#schedule.resultsArrived();
     const before = sent.map(({ isWorking }) => isWorking);
     for (const path of sent)
       if (path.isProbed) yield* this.#count(path, returned.includes(path.probe.gateway));
@@ -224,12 +200,13 @@ class PathProbes {
     path.contradictions = isBack === path.isWorking ? 0 : path.contradictions + 1;
     // A link that has failed completely looks lossy at first. Its lost probes count as soon as that has become clear.
     if (path.isLossy && !isBack) {
-      if (path.isWorking && path.contradictions >= resultsToChange) this.#due.delete(path.probe.gateway);
-      else this.#due.add(path.probe.gateway);
+      if (path.isWorking && path.contradictions >= resultsToChange)
+        this.#schedule.inDoubt.delete(path.probe.gateway);
+      else this.#schedule.inDoubt.add(path.probe.gateway);
       return;
     }
     path.hasWorked ||= isBack;
-    if (path.contradictions === resultsToTryAll) this.#makeDue(isBack ? this.#paths.keys() : this.#used);
+    if (path.contradictions === resultsToTryAll) this.#doubt(isBack ? this.#paths.keys() : this.#used);
     if (
       path.contradictions >= resultsToChange ||
       (isBack && (path.isWorking === undefined || path.isLossy))
@@ -240,22 +217,13 @@ class PathProbes {
       path.isWorking = isBack;
       path.contradictions = 0;
     }
-    if (path.contradictions > 0) this.#makeDue([path.probe.gateway]);
-    else this.#due.delete(path.probe.gateway);
+    if (path.contradictions > 0) this.#doubt([path.probe.gateway]);
+    else this.#schedule.inDoubt.delete(path.probe.gateway);
   }
 
-  #nextBatch(probed: readonly PathState[], now: SteadyMs): PathState[] {
-    const all = probed.filter(
-      ({ probe, isWorking }) => !isWorking || this.#probesAll || this.#used.has(probe.gateway),
-    );
-    const first = this.#nextInBatch % Math.max(1, all.length);
-    this.#nextInBatch = first + probesPerBatch;
-    this.#batchAt = now;
-    return [...all.slice(first), ...all.slice(0, first)].slice(0, probesPerBatch);
-  }
-
-  #makeDue(gateways: Iterable<string>): void {
-    for (const gateway of gateways) if (this.#paths.get(gateway)?.isProbed) this.#due.add(gateway);
+  #doubt(gateways: Iterable<string>): void {
+    for (const gateway of gateways)
+      if (this.#paths.get(gateway)?.isProbed) this.#schedule.inDoubt.add(gateway);
   }
 
   /**
@@ -290,59 +258,46 @@ class PathProbes {
           : (facts?.blockedPaths ?? []).map((text) => text.replace(/\/.*/, "")),
       ),
     );
-    this.#makeDue(blocked.symmetricDifference(this.#blockedForOthers));
+    this.#doubt(blocked.symmetricDifference(this.#blockedForOthers));
     this.#blockedForOthers = blocked;
     for (const address of facts?.linkAddresses ?? []) this.#families.add(familyOf(address));
     const wanted = facts?.linkAddresses && pathProbeTables([...this.#families]);
     if (wanted && !isEqual(wanted, this.kernel)) this.kernel = wanted;
   }
 
-  /**
-   * Makes the Service the target of the probes on its link, if a better one is not known. Only a Service whose packets
-   * may be forwarded qualifies, and without a target no probe is sent.
-   */
-  #considerTarget(service: string, { announcements, settings, config }: ProbesView): void {
-    if (settings.netAdmin?.keepConnectionsMs === 0) {
-      const found = announcements.announced(service);
-      if (
-        !found ||
-        !(found.egressNodes || isServedFromAll(found, config.l2Advertisements, config.bgpAdvertisements))
-      )
-        return;
-    }
-    const { ports = [] } = announcements.known(service).view ?? {};
-    const { port, protocol } = ports.find((each) => each.protocol === "TCP") ?? ports[0] ?? {};
-    const isTcp = protocol === "TCP";
-    for (const address of announcements.addressesOf(service)) {
-      const known = this.#targets.get(linkOf(this.#subnets, address));
-      if (port && (!known || (isTcp && !known.isTcp)))
-        this.#targets.set(linkOf(this.#subnets, address), { service, address, port, isTcp });
-    }
-  }
-
   *#findPaths(): Yields {
     const before = this.#paths;
     const own = this.#nodes.get(this.settings.nodeName);
     this.#paths = new Map();
+    const targets = this.#targets.all;
     for (const to of this.#nodes.values())
-      for (const { address, port } of own && to !== own && returnsProbes(to) ? this.#targets.values() : []) {
-        const { gateway, sender, subnet } = (own && pathTo(to, own, address)) ?? {};
-        if (gateway === undefined || sender === undefined || this.#paths.has(gateway)) continue;
-        // A node with a `standIn` has no running speaker. Another speaker answers for it during a restart.
-        const isProbed = to.hasSpeaker && to.standIn === undefined && to.facts?.passesOn === true;
-        const isLossy = [own, to].some((each) => losesPacketsIn(each, parseAddress(gateway)));
-        const found = { probe: { gateway, sender, address, port }, subnet, isProbed, isLossy };
-        const known = before.get(gateway);
-        if (known?.isProbed !== isProbed) this.#due.add(gateway);
-        // A flood loses the probes for some seconds before its node reports it.
-        if (known?.hasWorked && [own, to].some((each) => each && isOverloaded(each))) known.isWorking = true;
-        this.#paths.set(
-          gateway,
-          Object.assign(known ?? { contradictions: 0 }, found, !isProbed && { contradictions: 0 }),
-        );
-      }
-    for (const gateway of this.#due) if (!this.#paths.get(gateway)?.isProbed) this.#due.delete(gateway);
+      if (own && to !== own && returnsProbes(to))
+        for (const { address, port } of targets) this.#addPath(own, to, { address, port }, before);
+    for (const gateway of this.#schedule.inDoubt)
+      if (!this.#paths.get(gateway)?.isProbed) this.#schedule.inDoubt.delete(gateway);
     yield* this.#publish();
+  }
+
+  /** Adds the path on which packets for the target reach a node. A path that was known keeps its state. */
+  #addPath(
+    own: NodeFacts,
+    to: NodeFacts,
+    target: Pick<PathProbe, "address" | "port">,
+    before: ReadonlyMap<string, PathState>,
+  ): void {
+    const { gateway, sender, subnet } = pathTo(to, own, target.address) ?? {};
+    if (gateway === undefined || sender === undefined || this.#paths.has(gateway)) return;
+    // A node with a `standIn` has no running speaker. Another speaker answers for it during a restart.
+    const isProbed = to.hasSpeaker && to.standIn === undefined && to.facts?.passesOn === true;
+    const isLossy = [own, to].some((each) => losesPacketsIn(each, parseAddress(gateway)));
+    const known = before.get(gateway);
+    if (known?.isProbed !== isProbed) this.#schedule.inDoubt.add(gateway);
+    const found = { probe: { gateway, sender, ...target }, subnet, isProbed, isLossy };
+    const path: PathState = Object.assign(known ?? { contradictions: 0 }, found);
+    if (!isProbed) path.contradictions = 0;
+    // A flood loses the probes for some seconds before its node reports it.
+    if (path.hasWorked && [own, to].some((each) => isOverloaded(each))) path.isWorking = true;
+    this.#paths.set(gateway, path);
   }
 
   *#publish(): Yields {
@@ -359,9 +314,13 @@ class PathProbes {
       own: own?.facts && { ...own, facts: { ...own.facts, blockedPaths } },
       nodes: this.#nodes,
       subnets: this.#subnets,
-      addresses: Array.from(this.#targets.values(), ({ address }) => address),
+      addresses: this.#targets.all.map(({ address }) => address),
       results: new Map(this.#paths.entries().map(([gateway, { isWorking }]) => [gateway, isWorking])),
       trusted: this.#trusted,
     });
   }
+}
+
+function gatewayOf({ probe }: PathState): string {
+  return probe.gateway;
 }

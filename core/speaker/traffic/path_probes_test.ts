@@ -2,7 +2,8 @@ import { expect, test } from "bun:test";
 import { view } from "#core/ipam/testing/mod.ts";
 import { parsePrefix } from "#core/net/mod.ts";
 import { LonePart, netAdmin } from "../testing/mod.ts";
-import { batchEveryMs, idleBatchEveryMs, probesPerBatch, resultsToChange } from "./path_probes.ts";
+import { resultsToChange } from "./path_probes.ts";
+import { batchEveryMs, idleBatchEveryMs, probesPerBatch } from "./probe_schedule.ts";
 
 const address = "10.0.200.1";
 const ipOf = (at: number) => `10.0.0.${at}`;
