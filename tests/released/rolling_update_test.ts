@@ -21,87 +21,96 @@ let mixed: MixedCluster;
 /** By Service, as first assigned. */
 const addresses = new Map<string, string>();
 
-describe.skipIf(lacking !== undefined)(`two versions${lacking ? ` (needs ${lacking})` : ""}`, () => {
-  beforeAll(async () => {
-    tree = await checkOutRelease(releases[0]);
-    mixed = await MixedCluster.start(tree, ["--controllers", "2", "--data", join(tree, "data.db")]);
-    await mixed.cluster.apply(`${firstPool}---${l2Advertisement}`);
-    for (let index = 0; index < 7; index++) await addService(`first-${index}`);
-  });
+const otherReleases = [
+  ["the previous release", releases.at(-1)],
+  ["the first release, as when releases are skipped", releases[0]],
+];
 
-  afterAll(async () => {
-    await mixed?.cluster.stop();
-    if (tree) rmSync(tree, { recursive: true });
-  });
-
-  /** Speakers stay one ring, elect the same nodes and answer every ARP request. */
-  async function replaceSpeakers(version: Version): Promise<void> {
-    const before = await untilSettled();
-    expect(new Set(before.values())).toEqual(new Set(nodes));
-    await using prober = proberIn(mixed.cluster);
-    const { sent, lost } = await prober.during([...addresses.values()], async () => {
-      for (const node of nodes) {
-        await mixed.replaceSpeaker(node, version);
-        await untilSettled(before);
-      }
+describe.skipIf(lacking !== undefined).each(otherReleases)(
+  `beside %s${lacking ? ` (needs ${lacking})` : ""}`,
+  (_, release) => {
+    beforeAll(async () => {
+      addresses.clear();
+      tree = await checkOutRelease(release);
+      mixed = await MixedCluster.start(tree, ["--controllers", "2", "--data", join(tree, "data.db")]);
+      await mixed.cluster.apply(`${firstPool}---${l2Advertisement}`);
+      for (let index = 0; index < 7; index++) await addService(`first-${index}`);
     });
-    expect(sent).toBeGreaterThan(0);
-    expect(lost, lost[0] && mixed.logAround(lost[0].atMs)).toEqual([]);
-  }
 
-  /** Controllers pass the Lease on, change no address and give none twice. */
-  async function replaceControllers(version: Version): Promise<void> {
-    await mixed.replace("controller", (await controllerPods()).standby, version);
-    await addService(`${version}-standby`);
-    const { leader } = await controllerPods();
-    await Promise.all([mixed.replace("controller", leader, version), addService(`${version}-leader`)]);
-    await controllerPods();
-    expect((await mixed.running("controller")).map((one) => one.version)).toEqual([version, version]);
-    await untilSettled();
-    for (const [name, address] of addresses) expect(await addressOf(mixed.client, name)).toBe(address);
-    expect(new Set(addresses.values()).size).toBe(addresses.size);
-  }
+    afterAll(async () => {
+      await mixed?.cluster.stop();
+      if (tree) rmSync(tree, { recursive: true });
+    });
 
-  /** Speakers of both versions find a crash by the ring, and take over. */
-  async function crashSpeaker(): Promise<void> {
-    await mixed.replaceSpeaker("node1", "today");
-    await untilSettled();
-    await mixed.cluster.control({ verb: "kill", part: "speaker", node: "node3" });
-    for (const node of ["node1", "node2"]) {
-      const hasVerdict = async (): Promise<boolean> =>
-        (await stateOf(node)).members.some(
-          (one) => one.node === "node3" && one.state === "dead" && one.by === "ring",
-        );
-      await eventually(`${node} knows of the crash`, hasVerdict, waitMs);
+    /** Speakers stay one ring, elect the same nodes and answer every ARP request. */
+    async function replaceSpeakers(version: Version): Promise<void> {
+      const before = await untilSettled();
+      expect(new Set(before.values())).toEqual(new Set(nodes));
+      await using prober = proberIn(mixed.cluster);
+      const { sent, lost } = await prober.during([...addresses.values()], async () => {
+        for (const node of nodes) {
+          await mixed.replaceSpeaker(node, version);
+          await untilSettled(before);
+        }
+      });
+      expect(sent).toBeGreaterThan(0);
+      expect(lost, lost[0] && mixed.logAround(lost[0].atMs)).toEqual([]);
     }
-    await using prober = proberIn(mixed.cluster);
-    await prober.untilAnswered([...addresses.values()]);
-  }
 
-  /** Today's sandbox continues with the data file of the release's sandbox. */
-  async function replaceSandbox(): Promise<void> {
-    const before = await usersObjects(mixed.cluster);
-    expect(before.length).toBeGreaterThan(addresses.size);
-    await mixed.cluster.stop();
-    const cluster = await TestCluster.start({ flags: ["--data", join(tree, "data.db")] });
-    try {
-      await using prober = proberIn(cluster);
+    /** Controllers pass the Lease on, change no address and give none twice. */
+    async function replaceControllers(version: Version): Promise<void> {
+      await mixed.replace("controller", (await controllerPods()).standby, version);
+      await addService(`${version}-standby`);
+      const { leader } = await controllerPods();
+      await Promise.all([mixed.replace("controller", leader, version), addService(`${version}-leader`)]);
+      await controllerPods();
+      expect((await mixed.running("controller")).map((one) => one.version)).toEqual([version, version]);
+      await untilSettled();
+      for (const [name, address] of addresses) expect(await addressOf(mixed.client, name)).toBe(address);
+      expect(new Set(addresses.values()).size).toBe(addresses.size);
+    }
+
+    /** Speakers of both versions find a crash by the ring, and take over. */
+    async function crashSpeaker(): Promise<void> {
+      await mixed.replaceSpeaker("node1", "today");
+      await untilSettled();
+      await mixed.cluster.control({ verb: "kill", part: "speaker", node: "node3" });
+      for (const node of ["node1", "node2"]) {
+        const hasVerdict = async (): Promise<boolean> =>
+          (await stateOf(node)).members.some(
+            (one) => one.node === "node3" && one.state === "dead" && one.by === "ring",
+          );
+        await eventually(`${node} knows of the crash`, hasVerdict, waitMs);
+      }
+      await using prober = proberIn(mixed.cluster);
       await prober.untilAnswered([...addresses.values()]);
-      expect(await usersObjects(cluster)).toMatchObject(before);
-    } finally {
-      await cluster.stop();
     }
-  }
 
-  test("a cluster keeps its addresses through an update, a rollback, a crash and a new sandbox", async () => {
-    for (const version of ["today", "released"] as const) {
-      await replaceSpeakers(version);
-      await replaceControllers(version);
+    /** Today's sandbox continues with the data file of the release's sandbox. */
+    async function replaceSandbox(): Promise<void> {
+      const before = await usersObjects(mixed.cluster);
+      expect(before.length).toBeGreaterThan(addresses.size);
+      await mixed.cluster.stop();
+      const cluster = await TestCluster.start({ flags: ["--data", join(tree, "data.db")] });
+      try {
+        await using prober = proberIn(cluster);
+        await prober.untilAnswered([...addresses.values()]);
+        expect(await usersObjects(cluster)).toMatchObject(before);
+      } finally {
+        await cluster.stop();
+      }
     }
-    await crashSpeaker();
-    await replaceSandbox();
-  }, 600_000);
-});
+
+    test("a cluster keeps its addresses through an update, a rollback, a crash and a new sandbox", async () => {
+      for (const version of ["today", "released"] as const) {
+        await replaceSpeakers(version);
+        await replaceControllers(version);
+      }
+      await crashSpeaker();
+      await replaceSandbox();
+    }, 600_000);
+  },
+);
 
 async function addService(name: string): Promise<void> {
   await createService(mixed.client, name, nodes);
