@@ -18,24 +18,27 @@ import { temporaryDirectory } from "./support/temporary.ts";
 interface Flags {
   repeat: number;
   shard?: Shard;
+  rest?: boolean;
   list?: boolean;
   shuffle?: boolean;
   saveTimes?: boolean;
 }
 
 const program = new Command("./run test")
-  .usage("[quick|all] [text...] [options]")
+  .usage("[ci|all] [text...] [options]")
   .description(
-    `quick   for each commit, without root: lint, types, unit tests, simulator, released facts
-(none)  for each change: also every feature once with its real programs
-all     for a release: every test in every combination`,
+    `(none)  lint, types, unit tests, the simulator, released facts, and the main job with real programs
+ci      also every feature once with its real programs
+all     for a release: every test in every combination
+quick   only those tests of the default run that need no root`,
   )
   .argument(
     "[words...]",
-    "Optionally quick or all, followed by filters. Only stages whose path contains a filter are run",
+    "Optionally the name of a run, followed by filters. Only stages whose path contains a filter are run",
   )
   .option("--repeat <count>", "Run every stage this many times", parseCount, 1)
   .option("--shard <n/total>", "Run only this share of the stages, for parallel jobs", parseShard)
+  .option("--rest", "Leave out the stages of the default run")
   .option("--list", "List the stages with their usual durations, without running them")
   .option("--shuffle", "Run the tests of each stage in a random order")
   .option("--save-times", "Save the durations of this run as the usual durations")
@@ -43,11 +46,11 @@ all     for a release: every test in every combination`,
 await program.parseAsync();
 
 async function main(words: string[], flags: Flags): Promise<void> {
-  const { repeat, shard, list, shuffle } = flags;
+  const { repeat, shard, rest, list, shuffle } = flags;
   const [first = ""] = words;
-  const run: Run = isRun(first) ? first : "change";
+  const run: Run = isRun(first) ? first : "main";
   const texts = isRun(first) ? words.slice(1) : words;
-  const once = stagesOf(run, texts, shard);
+  const once = stagesOf(run, texts, shard, rest);
   if (once.length === 0) program.error(`No stage of this run has "${texts.join('" or "')}" in its path.`);
   if (list) return console.log(stageList(once));
 

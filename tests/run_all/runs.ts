@@ -1,5 +1,5 @@
-/** The three runs of `./run test`. Each has the tests of the one before it. */
-export const runs = ["quick", "change", "all"] as const;
+/** The runs of `./run test`. Each has the tests of the one before it. "main" is the default, and "quick" its part that needs no root. */
+export const runs = ["quick", "main", "ci", "all"] as const;
 export type Run = (typeof runs)[number];
 
 export function isRun(word: string): word is Run {
@@ -7,13 +7,13 @@ export function isRun(word: string): word is Run {
 }
 
 /** The run that this test process is part of. */
-export const currentRun: Run = runs.find((run) => run === process.env.MLBT_RUN) ?? "change";
+export const currentRun: Run = runs.find((run) => run === process.env.MLBT_RUN) ?? "main";
 
 /** For the tests of a file that only `./run test all` has. */
 export const isAll: boolean = currentRun === "all";
 
 /** Multiplies each limit against a hang. In `all`, a file plays every combination, and shares the cores with slower stages. */
-export const limitFactors: Record<Run, number> = { quick: 1, change: 1, all: 3 };
+export const limitFactors: Record<Run, number> = { quick: 1, main: 1, ci: 1, all: 3 };
 
 /** Every choice in `./run test all`. The shorter runs take one, and the next one for the next `turn`. */
 export function inTurn<Choice>(choices: readonly Choice[], turn: number, run: Run = currentRun): Choice[] {
@@ -22,6 +22,11 @@ export function inTurn<Choice>(choices: readonly Choice[], turn: number, run: Ru
 
 /** The shortest run that has a file, by the first pattern that matches its path. */
 export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
+  // The main job, once with real programs: Kubernetes with a failover, BIRD, and the console in a browser.
+  ["tests/cluster/{first_address,traffic}_test.ts", "main"],
+  ["tests/integration/bgp_bird_test.ts", "main"],
+  ["tests/console/console_test.ts", "main"],
+
   // The tools of other tests, which would show a fault in them.
   ["sandbox/api_server/**", "all"],
   ["tests/integration/{sandbox_api,agent,lab}_*", "all"],
@@ -30,13 +35,13 @@ export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
   ["tests/console/timeout_test.ts", "all"],
   ["tests/{mutation,cluster/harness}/*", "all"],
 
-  // The default run has only a few sandbox tests, for features that the real cluster's tests do not cover.
-  ["tests/e2e/{readme,routing,small_sites,prometheus,monitoring_docs}_test.ts", "change"],
-  ["tests/e2e/failover/marks_test.ts", "change"],
+  // CI has only a few sandbox tests, for features that the real cluster's tests do not cover.
+  ["tests/e2e/{readme,routing,small_sites,prometheus,monitoring_docs}_test.ts", "ci"],
+  ["tests/e2e/failover/marks_test.ts", "ci"],
   ["tests/e2e/**", "all"],
 
   // Each starts an API server of its own, for more cases of what the real cluster or the unit tests show.
-  ["tests/cluster/api/{console_writes,credentials}_test.ts", "change"],
+  ["tests/cluster/api/{console_writes,credentials}_test.ts", "ci"],
   ["tests/cluster/api/*", "all"],
 
   // Other ways to build, install and update, and faults with another installation.
@@ -64,7 +69,7 @@ export const firstRuns: readonly (readonly [pattern: string, run: Run])[] = [
   ["tests/{run_all,cluster/chaos}/*", "quick"],
   ["tests/released/facts_test.ts", "quick"],
   ["tests/simulation/system_test.ts", "quick"],
-  ["tests/**", "change"],
+  ["tests/**", "ci"],
   ["**", "quick"],
 ];
 

@@ -12,7 +12,7 @@ export interface Shard {
 
 const root = join(import.meta.dir, "../..");
 
-/** Far more than any stage of the default run needs, also on a busy machine. */
+/** Far more than any stage of CI needs, also on a busy machine. */
 const limitsMs: Record<Lane, number> = {
   cluster: 60 * 60_000,
   quiet: 10 * 60_000,
@@ -51,16 +51,18 @@ export function laneOf(source: string): Lane {
  * Lint, types, the unit tests of each room, and each file of `tests`. Texts choose among all files, unless the run
  * is `quick`.
  */
-export function stagesOf(run: Run, texts: readonly string[] = [], shard?: Shard): Stage[] {
+export function stagesOf(run: Run, texts: readonly string[] = [], shard?: Shard, skipsMain = false): Stage[] {
   const isWanted = (name: string): boolean => texts.length === 0 || texts.some((text) => name.includes(text));
   const scope = texts.length > 0 && run !== "quick" ? "all" : run;
-  const files = testFiles().filter((file) => isWanted(file) && isInRun(file, scope));
+  const files = testFiles().filter(
+    (file) => isWanted(file) && isInRun(file, scope) && !(skipsMain && isInRun(file, "main")),
+  );
   const groups = Map.groupBy(files, (file) =>
     file.startsWith("tests/") ? file : `${file.split("/")[0]} (unit tests)`,
   );
   const stages = [
-    ...[check("format and lint", "biome", "check", "."), check("types", "tsc")].filter(({ name }) =>
-      isWanted(name),
+    ...[check("format and lint", "biome", "check", "."), check("types", "tsc")].filter(
+      ({ name }) => isWanted(name) && !skipsMain,
     ),
     ...[...groups].map(([name, paths]) => tests(name, paths)),
   ].map((stage) => ({

@@ -7,15 +7,22 @@ const filesOf = (stages) => stages.flatMap(({ argv }) => argv.filter((word) => w
 const namesOf = (stages) => stages.map(({ name }) => name);
 
 test("all has every test file once, and each run has the shorter one", () => {
-  const [quick, change, all] = ["quick", "change", "all"].map((run) => filesOf(stagesOf(run)));
+  const [quick, main, ci, all] = ["quick", "main", "ci", "all"].map((run) => filesOf(stagesOf(run)));
   expect(all).toEqual(
     testFiles()
       .map((file) => `./${file}`)
       .sort(),
   );
-  expect(change).toEqual(expect.arrayContaining(quick));
-  expect(quick.length).toBeLessThan(change.length);
-  expect(change.length).toBeLessThan(all.length);
+  expect(main).toEqual(expect.arrayContaining(quick));
+  expect(ci).toEqual(expect.arrayContaining(main));
+  expect(quick.length).toBeLessThan(main.length);
+  expect(main.length).toBeLessThan(ci.length);
+  expect(ci.length).toBeLessThan(all.length);
+});
+
+test("the default run and the rest of CI together have each stage of CI once", () => {
+  const both = [...stagesOf("main"), ...stagesOf("ci", [], undefined, true)];
+  expect(namesOf(both).sort()).toEqual(namesOf(stagesOf("ci")).sort());
 });
 
 test.each(firstRuns)("each alternative of %s matches a file", (pattern) => {
@@ -28,12 +35,12 @@ test.each(firstRuns)("each alternative of %s matches a file", (pattern) => {
 });
 
 test("the shards together have every stage once", () => {
-  const shards = [1, 2, 3].flatMap((number) => stagesOf("change", [], { number, total: 3 }));
-  expect(namesOf(shards).sort()).toEqual(namesOf(stagesOf("change")).sort());
+  const shards = [1, 2, 3].flatMap((number) => stagesOf("ci", [], { number, total: 3 }));
+  expect(namesOf(shards).sort()).toEqual(namesOf(stagesOf("ci")).sort());
 });
 
 test("a text also finds files that only the longest run has", () => {
-  expect(namesOf(stagesOf("change", ["sandbox_api_watch"]))).toEqual([
+  expect(namesOf(stagesOf("ci", ["sandbox_api_watch"]))).toEqual([
     "tests/integration/sandbox_api_watch_test.ts",
   ]);
   expect(stagesOf("quick", ["sandbox_api_watch"])).toEqual([]);
@@ -53,6 +60,6 @@ test("a file is in the common lane unless it names another", () => {
 });
 
 test("inTurn() alternates, and gives every choice in the longest run", () => {
-  expect([0, 1, 2].map((turn) => inTurn(["a", "b"], turn, "change"))).toEqual([["a"], ["b"], ["a"]]);
+  expect([0, 1, 2].map((turn) => inTurn(["a", "b"], turn, "ci"))).toEqual([["a"], ["b"], ["a"]]);
   expect(inTurn(["a", "b"], 1, "all")).toEqual(["a", "b"]);
 });

@@ -14,7 +14,7 @@ export function isMeasured(name: string): boolean {
 
 export function usualMsOf(name: string, run: Run): number {
   const own = seconds[name] ?? {};
-  return 1_000 * (own[run] ?? own.change ?? own.all ?? newStageSeconds);
+  return 1_000 * (own[run] ?? own.ci ?? own.all ?? newStageSeconds);
 }
 
 /** Takes the times of the stages that passed whole, and drops the stages that are not among `names`. */

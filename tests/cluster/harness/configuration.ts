@@ -19,9 +19,9 @@ import {
 
 export const proxyModes = ["iptables", "nftables"] as const;
 export type ProxyMode = (typeof proxyModes)[number];
-/** Most clusters have iptables mode, so the default run has it. */
+/** Most clusters have iptables mode, so CI has it. */
 export const modesOfRun: ProxyMode[] = inTurn(proxyModes, 0);
-/** For a test that names none. So the default run and `all` together play it in both. */
+/** For a test that names none. So CI and `all` together play it in both. */
 export const usualMode: ProxyMode = modesOfRun.at(-1);
 
 function write(path: string, content: string | object): void {
