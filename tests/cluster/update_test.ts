@@ -68,7 +68,7 @@ async function changeVersion(script: string, version: string): Promise<void> {
   }
 }
 
-/** The last file of the default run, and its only one in this mode. */
+/** The last file of CI, and its only one in this mode. */
 const setup = { proxyMode: "nftables", lacking: missingHistory() } as const;
 
 onCluster(`an update from ${previous.slice(0, 8)}`, setup, () => {
