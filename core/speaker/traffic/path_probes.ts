@@ -64,7 +64,7 @@ const inputs = {
   needs: ["nodeFacts", "decision", "config", "usedGateways"],
   consults: ["announcements", "phase", "isIsolated"],
 } as const satisfies Inputs;
-export type ProbesView = ViewOf<typeof inputs>;
+type ProbesView = ViewOf<typeof inputs>;
 
 /** Declares the speaker's feature "path-probes". core/speaker/part.ts explains parts and their inputs. */
 export const pathProbesPart = optionalPart({

@@ -3,8 +3,9 @@ import { isServedFromAll } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { Prefix } from "#core/net/mod.ts";
 import { linkOf } from "#core/traffic/mod.ts";
-import { changedServices } from "../part.ts";
-import type { ProbesView } from "./path_probes.ts";
+import { changedServices, type ViewOf } from "../part.ts";
+
+type TargetsView = ViewOf<{ needs: ["decision", "config"]; consults: ["announcements"] }>;
 
 interface Target {
   readonly service: string;
@@ -22,7 +23,7 @@ export class ProbeTargets {
   }
 
   /** Follows the Services and the node's subnets, and returns whether a target has changed. */
-  update(view: ProbesView, subnets: readonly Prefix[]): boolean {
+  update(view: TargetsView, subnets: readonly Prefix[]): boolean {
     const before = this.all;
     const targeted = before.map(({ service }) => service);
     const changed = changedServices(view, targeted);
@@ -35,7 +36,7 @@ export class ProbeTargets {
   }
 
   /** The first Service of a link stays its target, unless a later one is the first with a TCP port. */
-  #consider(service: string, { announcements }: ProbesView): void {
+  #consider(service: string, { announcements }: TargetsView): void {
     const { ports = [] } = announcements.known(service).view ?? {};
     const { port, protocol } = ports.find((each) => each.protocol === "TCP") ?? ports[0] ?? {};
     const isTcp = protocol === "TCP";
@@ -48,7 +49,7 @@ export class ProbeTargets {
   }
 }
 
-function mayBeForwarded(service: string, { announcements, settings, config }: ProbesView): boolean {
+function mayBeForwarded(service: string, { announcements, settings, config }: TargetsView): boolean {
   if (settings.netAdmin?.keepConnectionsMs !== 0) return true;
   const found = announcements.announced(service);
   if (!found) return false;
