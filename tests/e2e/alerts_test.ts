@@ -145,7 +145,7 @@ describe.skipIf(lacking !== undefined)(
         "add table ip cut; add chain ip cut in { type filter hook input priority 0; }; add rule ip cut in udp dport 3784 drop",
       );
       await shows("BFDFlapping", /BFD session.*"node1".*"Down".*Detection Time Expired/);
-      await shows("BGPFlapping", /Cease, BFD Down.*"node1"/);
+      await shows("BGPFlapping", /NOTIFICATION \w+: Cease.*"node1"/);
       await shows("BFDSessionDown", /node1 +router +\S+ +Established +down/);
       await lan.run("node1", "nft", "delete table ip cut");
       await setProfile(null);
