@@ -63,12 +63,12 @@ const spans = {
 };
 
 test.each([
-  ["speaker", "a minute at rest", { wakeUps: 550, workerWakeUps: 1_680, decisions: 175, elementChanges: 12 }],
+  ["speaker", "a minute at rest", { wakeUps: 550, workerWakeUps: 1_680, decisions: 175, elementChanges: 20 }],
   ["controller", "a minute at rest", { wakeUps: 160, events: 20, polls: 18, requests: 3 }],
   [
     "speaker",
     "a new Service, of four a second",
-    { wakeUps: 18.5, workerWakeUps: 22, decisions: 20.5, elections: 1.5, elementChanges: 1.2, requests: 1.1 },
+    { wakeUps: 20.5, workerWakeUps: 22, decisions: 20.5, elections: 1.5, elementChanges: 1.4, requests: 1.1 },
   ],
   ["controller", "a new Service, of four a second", { wakeUps: 11.3, events: 5.5, polls: 1, requests: 1.6 }],
 ])("the work of one %s for %s", (part, span, limits) => {

@@ -176,7 +176,7 @@ export const plantedFaults: Readonly<Record<string, PlantedFault>> = {
   },
   /** A node is dead as soon as its speaker is gone. */
   "speaker-taken-for-node": {
-    breaks: "requests-answered",
+    breaks: "flows-kept",
     seed: 3,
     hasFlows: true,
     file: "core/speaker/members/dead_nodes.ts",
