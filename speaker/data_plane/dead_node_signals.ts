@@ -37,10 +37,4 @@ export class DeadNodeSignals implements WorkerFeature {
     else if (this.#expiresAt.delete(node) && this.#expiresAt.values().every((at) => at <= now))
       signal(deadNodeSignals.delete + anyNode, now);
   }
-
-  nextDeadline(): SteadyMs {
-    return Infinity;
-  }
-
-  tick(): void {}
 }

@@ -14,7 +14,7 @@ import type { UsableLink } from "./port_protocol.ts";
 import type { WorkerReport } from "./protocol.ts";
 
 /** The entry points of an optional feature of the worker. */
-export interface WorkerFeature extends Timed {
+export interface WorkerFeature extends Partial<Timed> {
   sources?(): readonly Source[];
   /** A feature that starts again gets the current links at once. */
   setLinks?(usable: readonly UsableLink[], all: readonly Link[]): void;
@@ -187,11 +187,11 @@ export class WorkerFeatures {
 
 /** The loop reads the deadline and the slack in every turn, so neither allocates anything. */
 function timedOf(supervised: Supervised<WorkerFeature>): Timed {
-  const deadlineOf = (feature: WorkerFeature): SteadyMs => feature.nextDeadline();
+  const deadlineOf = (feature: WorkerFeature): SteadyMs => feature.nextDeadline?.() ?? Infinity;
   const slackOf = (feature: WorkerFeature): number | undefined => feature.slackMs;
   return {
     nextDeadline: () => supervised.call(deadlineOf) ?? Infinity,
-    tick: (now) => supervised.call((feature) => feature.tick(now)),
+    tick: (now) => supervised.call((feature) => feature.tick?.(now)),
     get slackMs() {
       return supervised.call(slackOf);
     },
