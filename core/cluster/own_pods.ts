@@ -10,7 +10,7 @@ export interface OwnContainer {
   readonly image: string;
   readonly memoryLimit?: string;
   readonly isRunning: boolean;
-  /** It runs, and its kubelet reports that it is not ready. The Pods of a node that is down do not have this. */
+  /** The container runs, and its kubelet reports that it is not ready. The kubelet of a node that is down reports nothing. */
   readonly failsReadiness?: true;
   /** The scheduler's message, while no node fits the Pod. */
   readonly unschedulable?: string;
