@@ -72,7 +72,7 @@ describe.skipIf(lacking !== undefined)(
         for (let flow = 0; flow < 30; flow++) found.add(await send(what, `${to} ${flow}`, to));
         return [...found].sort().join("");
       };
-      /** It masquerades only what it has chosen itself, and by a mark of its own. `isStrict`: as iptables with the policy DROP. */
+      /** Installs rules like those of kube-proxy, which masquerade only what they have marked. With `isStrict`, other new connections are not forwarded. */
       const proxyChooses = (pod: string, isStrict = false) =>
         must(lan.command("node", "nft", "-f", "-"), {
           input: `add table ${ip} proxy; delete table ${ip} proxy; table ${ip} proxy {
