@@ -41,6 +41,12 @@ export function prefixContains(prefix: Prefix, address: IpAddress): boolean {
   return address.value >> hostBits === prefix.address.value >> hostBits;
 }
 
+/** Whether one of the prefixes contains the address. None contains a text that is not an address. */
+export function isInPrefixes(text: string, prefixes: readonly Prefix[]): boolean {
+  const address = parseAddress(text);
+  return address !== undefined && prefixes.some((prefix) => prefixContains(prefix, address));
+}
+
 /** fe80::/10 (RFC 4291 §2.4) is on every interface, so it does not show which networks are connected. */
 export function isLinkLocalPrefix({ address }: Prefix): boolean {
   return isLinkLocal(address);

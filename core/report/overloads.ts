@@ -8,7 +8,7 @@ import {
   type Overload,
   overloadedSubnetOf,
 } from "#core/cluster/mod.ts";
-import { parseAddress, prefixContains } from "#core/net/mod.ts";
+import { isInPrefixes } from "#core/net/mod.ts";
 import { formatRate, type Reason, reason, withCause } from "#core/reason/mod.ts";
 import { answeringFor, routingNodes } from "./announcements.ts";
 import { clusterOf } from "./nodes.ts";
@@ -88,9 +88,8 @@ function answeredOn(state: ClusterState, service: string, card: Card): string[] 
 
 /** Whether the address's traffic may use this card. It does not if the address is only in the subnet of another card. */
 function mayUse(state: ClusterState, card: Card, text: string): boolean {
-  const address = parseAddress(text);
   const attached = (clusterOf(state).electorate.node(card.node)?.facts?.interfaces ?? []).filter(
-    ({ connected }) => address && connected.some((subnet) => prefixContains(subnet, address)),
+    ({ connected }) => isInPrefixes(text, connected),
   );
   return attached.length === 0 || attached.some(({ name }) => name === card.interface);
 }

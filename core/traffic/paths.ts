@@ -7,6 +7,7 @@ import {
   formatAddress,
   formatPrefix,
   type IpAddress,
+  isInPrefixes,
   type Prefix,
   parseAddress,
   parsePrefix,
@@ -69,10 +70,8 @@ export function gatewayTo(to: NodeFacts, from: NodeFacts, address: string): stri
 
 /** Whether a node reports that its path probes to `gateway`, an address of another node, are lost. */
 export function isBlocked(facts: SpeakerFacts | undefined, gateway = ""): boolean {
-  return (facts?.blockedPaths ?? []).some((text) => {
-    const [prefix, address] = [parsePrefix(text), parseAddress(gateway)];
-    return prefix && address && prefixContains(prefix, address);
-  });
+  const blocked = (facts?.blockedPaths ?? []).flatMap((text) => parsePrefix(text) ?? []);
+  return isInPrefixes(gateway, blocked);
 }
 
 /**

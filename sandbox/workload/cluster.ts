@@ -2,8 +2,8 @@ import {
   type Clock,
   createInformer,
   EventRecorder,
+  hasCode,
   type KubeClient,
-  KubeError,
   type KubeObject,
   type Logger,
   type ResourceType,
@@ -97,7 +97,7 @@ export class Cluster {
     try {
       await this.client.remove(resource, object.name, object.namespace || undefined);
     } catch (error) {
-      if (!isNotFound(error)) throw error;
+      if (!hasCode(error, 404)) throw error;
       mirror.lost(object);
     }
   }
@@ -118,7 +118,7 @@ export class Cluster {
     try {
       mirror.written(await this.client.patch(resource, target, type, body));
     } catch (error) {
-      if (!isNotFound(error)) throw error;
+      if (!hasCode(error, 404)) throw error;
       mirror.lost(object);
     }
   }
@@ -149,8 +149,4 @@ export class Cluster {
       project,
     );
   }
-}
-
-export function isNotFound(error: unknown): boolean {
-  return error instanceof KubeError && error.code === 404;
 }

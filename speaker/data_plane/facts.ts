@@ -5,7 +5,7 @@ import {
   type SpeakerFacts,
 } from "#core/cluster/mod.ts";
 import type { Link } from "#core/l2/mod.ts";
-import { isLinkLocalPrefix, type Prefix, parseAddress, prefixContains } from "#core/net/mod.ts";
+import { isInPrefixes, isLinkLocalPrefix } from "#core/net/mod.ts";
 import type { Moment, SteadyMs } from "#core/time/mod.ts";
 import type { UsableLink } from "./port_protocol.ts";
 
@@ -46,7 +46,9 @@ export class Facts {
       connected: connected.filter((prefix) => !isLinkLocalPrefix(prefix)),
     }));
     const linkAddresses = useful.flatMap(({ connected }, at) =>
-      connected.flatMap((subnet) => interfaces[at]?.addresses.find((text) => isIn(subnet, text)) ?? []),
+      connected.flatMap(
+        (subnet) => interfaces[at]?.addresses.find((text) => isInPrefixes(text, [subnet])) ?? [],
+      ),
     );
     const macs = interfaces.map(({ mac }) => mac);
     for (const { mac, masterKind } of all)
@@ -87,9 +89,4 @@ export class Facts {
   #stableSince({ wallMs, steadyMs }: Moment): number {
     return Math.round((wallMs - (steadyMs - this.#stableAt)) / 1_000);
   }
-}
-
-function isIn(subnet: Prefix, text: string): boolean {
-  const address = parseAddress(text);
-  return address !== undefined && prefixContains(subnet, address);
 }

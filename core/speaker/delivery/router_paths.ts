@@ -5,7 +5,7 @@
  */
 import { sharedLinks } from "#core/cluster/mod.ts";
 import type { Destination } from "#core/delivery/mod.ts";
-import { type Mac, parseAddress, prefixContains } from "#core/net/mod.ts";
+import { isInPrefixes, type Mac } from "#core/net/mod.ts";
 import type { View } from "../part.ts";
 import type { CheckingNodes } from "./check_paths.ts";
 
@@ -43,10 +43,8 @@ export function destinationThroughRouter(
   const isIpv6 = like.includes(":");
   for (const other of others) {
     const links = sharedLinks(own.facts, other.facts);
-    const linkOf = (text: string): string | undefined => {
-      const address = parseAddress(text);
-      return address && links.find(({ prefix }) => prefixContains(prefix, address))?.from;
-    };
+    const linkOf = (text: string): string | undefined =>
+      links.find(({ prefix }) => isInPrefixes(text, [prefix]))?.from;
     const from = linkOf(router);
     const address = other.addresses?.find((text) => text.includes(":") === isIpv6 && linkOf(text) === from);
     if (from && address && mac) return { address, from, port, macs: [mac], isRouter: true };

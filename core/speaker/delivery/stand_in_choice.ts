@@ -11,7 +11,7 @@ import {
   testAnswersMax,
 } from "#core/delivery/mod.ts";
 import type { Layer2Address } from "#core/l2/announcement/mod.ts";
-import { type Prefix, parseAddress, prefixContains } from "#core/net/mod.ts";
+import { isInPrefixes } from "#core/net/mod.ts";
 
 const destinationsMax = 3;
 
@@ -76,12 +76,12 @@ function examplesOf(
 ): Example[] | undefined {
   // Other subnets than the node's may only look the same on both nodes, as those of a local bridge do.
   const rank = ({ prefix }: SharedLink): number =>
-    own.addresses?.some((each) => isIn([prefix], each)) ? 0 : 1;
+    own.addresses?.some((each) => isInPrefixes(each, [prefix])) ? 0 : 1;
   const shared = sharedLinks(other.facts, own.facts).sort((a, b) => rank(a) - rank(b));
   const examples = new Map<string, Example>();
   for (const { address, family, sentOn } of announced) {
     const used = own.facts?.interfaces.filter(({ name }) => sentOn.some((on) => on.name === name)) ?? [];
-    const home = used.length > 1 ? used.filter(({ connected }) => isIn(connected, address)) : [];
+    const home = used.length > 1 ? used.filter(({ connected }) => isInPrefixes(address, connected)) : [];
     const link = shared.find(({ to }) => (home.length > 0 ? home : used).some(({ name }) => name === to));
     if (!link) return undefined;
     const key = `${family} ${link.from}`;
@@ -105,9 +105,4 @@ function testOf(
     if (answers.length === examples.length) return { observer: name, answers };
   }
   return undefined;
-}
-
-function isIn(prefixes: readonly Prefix[], text: string): boolean {
-  const address = parseAddress(text);
-  return address !== undefined && prefixes.some((prefix) => prefixContains(prefix, address));
 }

@@ -14,10 +14,9 @@ import type { FlowSelection, KernelState } from "#core/kernel/mod.ts";
 import {
   type AddressRange,
   hostPrefix,
+  isInPrefixes,
   mergeRanges,
-  parseAddress,
   parsePrefix,
-  prefixContains,
   prefixToRange,
 } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
@@ -370,10 +369,11 @@ function insideOf(view: EgressView, pods: readonly string[]): AddressRange[] {
  * LAN.
  */
 function podRangesOf({ nodes, settings }: EgressView, pods: readonly string[]): string[] {
-  const isIn = (ranges: readonly string[], text: string): boolean => {
-    const address = parseAddress(text);
-    return ranges.map(parsePrefix).some((prefix) => prefix && address && prefixContains(prefix, address));
-  };
+  const isIn = (ranges: readonly string[], text: string): boolean =>
+    isInPrefixes(
+      text,
+      ranges.flatMap((range) => parsePrefix(range) ?? []),
+    );
   const all = [...nodes.values()].flatMap(({ podCIDRs = [] }) => podCIDRs);
   const { podCIDRs: own = [], internalIPs = [] } = nodes.get(settings.nodeName) ?? {};
   return pods.some((pod) => isIn(own, pod)) && !internalIPs.some((address) => isIn(all, address)) ? all : [];

@@ -1,5 +1,5 @@
 import type { NodeFacts } from "#core/cluster/mod.ts";
-import { type Prefix, parseAddress, prefixContains } from "#core/net/mod.ts";
+import { isInPrefixes, type Prefix } from "#core/net/mod.ts";
 import { gatewayTo, linkOf, pathTo, returnsProbes } from "#core/traffic/mod.ts";
 
 /** The input of {@link ProbedPaths}. A gateway is the address of another node, used as the next hop. */
@@ -55,10 +55,10 @@ export class ProbedPaths {
   /** An address of each link that has Services, with the node's subnet that holds it. Smaller subnets come first. */
   links(): { address: string; subnet: Prefix | undefined }[] {
     const subnets = this.known.subnets.toSorted((a, b) => b.length - a.length);
-    const links = this.known.addresses.map((address) => {
-      const parsed = parseAddress(address);
-      return { address, subnet: subnets.find((subnet) => parsed && prefixContains(subnet, parsed)) };
-    });
+    const links = this.known.addresses.map((address) => ({
+      address,
+      subnet: subnets.find((subnet) => isInPrefixes(address, [subnet])),
+    }));
     return links.sort((a, b) => (b.subnet?.length ?? 0) - (a.subnet?.length ?? 0));
   }
 

@@ -1,8 +1,8 @@
 import type { WallMs } from "#core/time/mod.ts";
 import {
   type Clock,
+  hasCode,
   type KubeClient,
-  KubeError,
   type KubeObject,
   type Logger,
   resources,
@@ -46,12 +46,12 @@ async function renewLease(client: KubeClient, node: string, nowMs: WallMs): Prom
   try {
     await client.patch(leases, target, "merge", { spec: { renewTime } });
   } catch (error) {
-    if (!isNotFound(error)) throw error;
+    if (!hasCode(error, 404)) throw error;
     try {
       await client.create(leases, leaseOf(node, renewTime));
     } catch (error) {
       // The namespace does not exist: this cluster keeps no node Leases.
-      if (!isNotFound(error)) throw error;
+      if (!hasCode(error, 404)) throw error;
     }
   }
 }
@@ -82,8 +82,4 @@ async function becomeReady(client: KubeClient, node: string, nowMs: WallMs): Pro
   };
   const target = { name: node, subresource: "status" } as const;
   await client.patch(resources.nodes, target, "strategic", { status: { conditions: [condition] } });
-}
-
-function isNotFound(error: unknown): boolean {
-  return error instanceof KubeError && error.code === 404;
 }
