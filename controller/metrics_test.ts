@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, test } from "bun:test";
 import { announcement, configOf, session, TestCluster } from "#core/cluster/testing/mod.ts";
+import { reason } from "#core/reason/mod.ts";
 import { ManualClock } from "#k8s/testing/mod.ts";
 import { EventLoop } from "./event_loop.ts";
 import { isFailure } from "./leader/allocation_events.ts";
@@ -189,7 +190,11 @@ describe("the metric of standby routers", () => {
   const otherAs = {
     ...down,
     peerASN: 64513,
-    lastError: { at: 0, text: "the peer says it is AS 7; expected 64513" },
+    lastError: {
+      at: 0,
+      text: "",
+      why: reason("bgp.other-as", { address: "192.0.2.2", actual: 7, peer: "b", asked: 64513 }),
+    },
   };
   const peers = ["a", "b"].map((name, index) => ({
     ...configOf("BGPPeer", name, { myASN: 64512, peerASN: 64513, peerAddress: `192.0.2.${index + 1}` }),

@@ -27,7 +27,7 @@ import { mayCreatePools, SpeakerProbes } from "./speaker_probes.ts";
 
 /** The network is scanned at most once in this time, however often the page is opened. */
 const scanKeptMs = 10_000;
-/** If a speaker is busy or of an older release, the next one is asked. */
+/** If a speaker is busy, the next one is asked. */
 const scannersMax = 3;
 
 type Scan = { used: string[]; checkedBy?: string };

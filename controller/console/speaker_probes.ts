@@ -50,7 +50,7 @@ export class SpeakerProbes {
     return { ok: true, result: { kind: "connection", isOpen, ...rest } };
   }
 
-  /** The addresses for which a host answers. The result is undefined if the speaker could not check, as in an older release. */
+  /** The addresses for which a host answers. The result is undefined if the speaker could not check. */
   async scan(node: string, addresses: readonly string[]): Promise<string[] | undefined> {
     const answer = await this.#ask(node, { kind: "scan", addresses });
     return answer.ok && v.is(scanned, answer.body) ? answer.body.used : undefined;

@@ -256,9 +256,7 @@ export class HistoryRecorder {
         const name = `${node}/${peer}`;
         const isUp = state === "Established";
         const previous = before?.get(name);
-        // Older speakers do not report since when a session is down.
-        const { downSince = previous && !previous.isUp ? previous.since : at } = session;
-        now.set(name, { isUp, since: isUp ? session.since : downSince });
+        now.set(name, { isUp, since: session.downSince ?? session.since });
         // A session that was never up is not an outage.
         if (!before || (previous?.isUp ?? false) === isUp) continue;
         const kind = isUp ? "session-up" : "session-down";

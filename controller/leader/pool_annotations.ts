@@ -89,7 +89,6 @@ export class PoolAnnotations {
     const states = speakers.announcers.states();
     const records = dhcpRecordsOf(pool, allocations, {
       seed,
-      hasOlderSpeakers: states.some(({ readsDhcpIdentity }) => !readsDhcpIdentity),
       reports: states.flatMap(({ dhcp = [] }) => dhcp),
       strangerAt: (address) => probed.find((conflict) => conflict.address === address)?.mac,
       nowMs: this.context.clock.now(),

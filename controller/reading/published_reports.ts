@@ -258,6 +258,7 @@ function summaryOf(
     changedFiles: report.changedFiles,
     secretFault: report.secretFault,
     safeMode: report.safeMode,
+    olderSpeakers: report.olderSpeakers,
     stoppedFeatures: report.stoppedFeatures,
     slowFeatures: report.slowFeatures,
     skippedServices: report.skippedServices?.slice(0, recordsMax),
@@ -288,10 +289,8 @@ function summaryOf(
   const down = report.sessions
     .filter((session) => session.state !== "Established" || session.lacksGracefulRestart)
     .map((session) => {
-      const { peer, lastError, lacksGracefulRestart } = session;
+      const { peer, downSince, lastError, lacksGracefulRestart } = session;
       if (lacksGracefulRestart) return [peer, { lacksGracefulRestart }];
-      // With a speaker of an older release, the milliseconds differ from one report to the next.
-      const downSince = session.downSince && Math.floor(session.downSince / 1_000) * 1_000;
       const fields = {
         downSince,
         lastError: lastError && { ...lastError, at: downSince ?? 0 },

@@ -106,7 +106,7 @@ describe("AnnouncerIndex", () => {
     expect(index.missingOf(service)).toEqual([]);
   });
 
-  test("a route of an older speaker counts only if one of its sessions is established", () => {
+  test("a route that lists all its peers counts only if one of its sessions is established", () => {
     const index = new AnnouncerIndex();
     const routes = [{ prefix: "192.0.2.1/32", services: [service], peers: ["tor", "spine"], since: 1 }];
     const sessions = [session({ state: "Active" }), session({ state: "Idle", peer: "spine" })];

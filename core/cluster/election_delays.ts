@@ -10,22 +10,17 @@
  */
 import type { L2Advertisement } from "#core/config/mod.ts";
 import { dampedFromFlaps, dampingFirstMs, dampingMaxMs, type WallMs } from "#core/time/mod.ts";
-import { allSpeakersHave } from "./nodes.ts";
 import type { NodeFacts, SpeakerFacts } from "./types.ts";
-
-/** This limit applies only while a speaker without `alignsDelays` runs. */
-const unalignedDampingMaxMs = 3_600_000;
 
 /**
  * When the node's own flap damping ends, or undefined if it has none. The node must be stable for a minute after its third
  * failure, and twice as long after each further one.
  */
-export function dampedUntilMs(
-  { flaps, stableSince }: SpeakerFacts,
-  maxMs: number = unalignedDampingMaxMs,
-): WallMs | undefined {
+export function dampedUntilMs({ flaps, stableSince }: SpeakerFacts): WallMs | undefined {
   if (flaps < dampedFromFlaps) return undefined;
-  return stableSince * 1000 + Math.min(maxMs, dampingFirstMs * 2 ** Math.min(flaps - dampedFromFlaps, 32));
+  return (
+    stableSince * 1000 + Math.min(dampingMaxMs, dampingFirstMs * 2 ** Math.min(flaps - dampedFromFlaps, 32))
+  );
 }
 
 /** When a node has been stable for as long as a failback policy requires. */
@@ -35,16 +30,14 @@ export function stableAtMs({ stableSince }: SpeakerFacts, failbackAfterMs: numbe
 
 /** When flap damping ends in elections, for each live node that has it. */
 export function dampingEnds(nodes: readonly NodeFacts[]): Map<string, WallMs> {
-  const maxMs = allSpeakersHave(nodes, "alignsDelays") ? dampingMaxMs : unalignedDampingMaxMs;
-  return alignedEnds(nodes, (facts) => dampedUntilMs(facts, maxMs));
+  return alignedEnds(nodes, dampedUntilMs);
 }
 
-/** When the delay of each live node ends. Speakers of older releases do not align delays, and all must elect the same node. */
+/** When the delay of each live node ends. */
 export function alignedEnds(
   nodes: readonly NodeFacts[],
   ownEndOf: (facts: SpeakerFacts) => WallMs | undefined,
 ): Map<string, WallMs> {
-  const isAligned = allSpeakersHave(nodes, "alignsDelays");
   const delays = nodes.flatMap(({ name, hasSpeaker, facts }) => {
     if (!hasSpeaker || !facts) return [];
     const endsAt = ownEndOf(facts);
@@ -53,7 +46,7 @@ export function alignedEnds(
   const periods: { names: string[]; endsAt: WallMs }[] = [];
   for (const { name, startsAt, endsAt } of delays.sort((a, b) => a.startsAt - b.startsAt)) {
     const last = periods.at(-1);
-    if (isAligned && last && startsAt < last.endsAt) {
+    if (last && startsAt < last.endsAt) {
       last.names.push(name);
       last.endsAt = Math.max(last.endsAt, endsAt);
     } else periods.push({ names: [name], endsAt });

@@ -4,10 +4,9 @@ import { dampingEnds } from "./election_delays.ts";
 const node = (name: string, flaps: number, stableSince: number) => ({
   name,
   hasSpeaker: true,
-  facts: { flaps, stableSince, alignsDelays: true },
+  facts: { flaps, stableSince },
 });
 const first = node("a", 3, 0);
-const older = { name: "older", hasSpeaker: true, facts: { flaps: 0, stableSince: 0 } };
 
 test.each([
   ["ends together where it overlaps", [node("b", 3, 20), first], { a: 80, b: 80 }],
@@ -16,7 +15,6 @@ test.each([
   ["is not extended by a node that goes on failing", [first, node("b", 5, 60)], { a: 60, b: 300 }],
   ["is not extended by a dead node", [first, { ...node("b", 3, 20), hasSpeaker: false }], { a: 60 }],
   ["does not spread to a node with fewer failures", [first, node("b", 2, 20)], { a: 60 }],
-  ["ends as in older releases while one of them runs", [first, node("b", 9, 20), older], { a: 60, b: 3_620 }],
 ])("flap damping %s", (_, nodes, expected) => {
   const seconds = Array.from(dampingEnds(nodes), ([name, endsAt]) => [name, endsAt / 1_000]);
   expect(Object.fromEntries(seconds)).toEqual(expected);

@@ -31,7 +31,7 @@ const roomFor = { sessions: 200, networks: 350, busyAddresses: 160, takeovers: 2
 const firstLoadFault = 64;
 
 /** `room` includes the count. */
-function listOf(items: readonly (readonly number[] | Uint8Array)[], room: number): number[] {
+export function listOf(items: readonly (readonly number[] | Uint8Array)[], room: number): number[] {
   const bytes: number[] = [];
   let count = 0;
   for (const item of items.slice(0, 255)) {

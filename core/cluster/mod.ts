@@ -23,7 +23,6 @@ export {
   failsFor,
   failureChange,
   hasInterface,
-  isDeliveryKnown,
   isDraining,
   lacksNdp,
   NodeAddresses,
@@ -39,7 +38,12 @@ export { compareNames } from "./order.ts";
 export type { LoggedFault, OwnContainer, OwnPod, PodRefusal } from "./own_pods.ts";
 export { phaseOf, type ServicePhase, servicePhases } from "./phases.ts";
 export { anyPort, portKey } from "./ports.ts";
-export { allSpeakersReach, ownProtocolLevel } from "./protocol_level.ts";
+export {
+  allSpeakersReach,
+  capabilityFlags,
+  nodesWithOlderSpeakers,
+  ownProtocolLevel,
+} from "./protocol_level.ts";
 export { activeNodes, countsTowardSafetyLimit, isMajority, pastQuorum } from "./quorum.ts";
 export * from "./remedy_limits.ts";
 export {

@@ -19,7 +19,7 @@ function faultOf(address: string[], otherNetworks: object[] | undefined) {
   const lists = { node1: networks, node2: otherNetworks };
   const [node1] = nodeFacts(
     Object.keys(lists).map((name) => ({ name, labels: {}, annotations: {}, internalIPs: [] })),
-    (name) => ({ hasSpeaker: true, facts: { ...assumedFacts(0), networks: lists[name] } }),
+    (name) => ({ hasSpeaker: true, facts: lists[name] && { ...assumedFacts(0), networks: lists[name] } }),
   );
   return faultyNetworkOf(node1, address)?.fault;
 }
@@ -34,7 +34,7 @@ test("a fault applies to the addresses of its subnet, and the worst one to a dua
   expect(faultOf(["10.0.1.80", "fd00:1::80"], [])).toBe("not-connected");
 });
 
-test("no fault counts while an older speaker runs, because that speaker would elect another node", () => {
+test("no fault counts while a speaker of MetalLB runs, because that speaker would elect another node", () => {
   expect(faultOf(["10.0.1.80"], undefined)).toBeUndefined();
 });
 

@@ -29,10 +29,10 @@ export function nodeFacts(
     live.every(({ facts }) => facts?.drainsOnCordon) && live.some(({ facts }) => facts?.keepsConnections);
   // The kubelet stops the users' Pods before the speaker, so the traffic must leave when the shutdown is announced.
   const isShutdownCordon = allSpeakersReach(live, "ndpAndShutdown");
-  const areNetworksKnown = live.every(({ facts }) => facts?.networks);
+  const areChecksUsed = areElectionExtensionsInForce(live);
   const nodes = all.map(({ node, ...speaker }): NodeFacts => {
     const { name, labels, networkUnavailable, isShuttingDown, internalIPs: addresses } = node;
-    const faultyNetworks = areNetworksKnown ? faultyNetworksOf(speaker.facts?.networks) : [];
+    const faultyNetworks = areChecksUsed ? faultyNetworksOf(speaker.facts?.networks) : [];
     const isCordoned = node.isCordoned === true || (isShutdownCordon && isShuttingDown === true);
     return {
       name,
@@ -46,12 +46,7 @@ export function nodeFacts(
       ...speaker,
     };
   });
-  return isDeliveryKnown(nodes) ? withDelivery(nodes) : nodes;
-}
-
-/** Whether every live speaker supports the delivery check and stand-ins. A speaker without them would elect another node. */
-export function isDeliveryKnown(nodes: readonly NodeFacts[]): boolean {
-  return allSpeakersHave(nodes, "knowsDelivery");
+  return areChecksUsed ? withDelivery(nodes) : nodes;
 }
 
 function withDelivery(nodes: readonly NodeFacts[]): NodeFacts[] {
@@ -61,12 +56,10 @@ function withDelivery(nodes: readonly NodeFacts[]): NodeFacts[] {
     .filter(({ facts }) => facts?.standsInFor)
     .sort((a, b) => (a.name < b.name ? 1 : -1));
   const standIns = new Map(standingIn.map(({ name, facts }) => [facts?.standsInFor, name]));
-  const areAddressesKnown = live.every(({ facts }) => facts?.failingAddresses);
   return nodes.map((node) => {
     const { name, hasSpeaker, facts } = node;
     const standIn = hasSpeaker ? undefined : standIns.get(name);
-    const isAnyFailing = areAddressesKnown && facts?.failingAddresses?.length;
-    const failingAddresses = isAnyFailing ? new Set(facts.failingAddresses) : undefined;
+    const failingAddresses = facts?.failingAddresses?.length ? new Set(facts.failingAddresses) : undefined;
     if (standIn !== undefined)
       return { ...node, hasSpeaker: true, standIn, facts: facts ?? assumedFacts(0), failingAddresses };
     const failsCheck = facts?.failsCheck;
@@ -102,13 +95,7 @@ export function assumedFacts(stableSince: number): SpeakerFacts {
     flaps: 0,
     isAnswering: true,
     ranksReadiness: true,
-    alignsDelays: true,
-    knowsDelivery: true,
-    failingAddresses: [],
-    networks: [],
-    takeovers: [],
     hasNetAdmin: true,
-    knowsEgress: true,
     drainsOnCordon: true,
   };
 }
@@ -186,7 +173,9 @@ export function parseDrain(
  * Whether elections use more than MetalLB's criteria: only while every live speaker sends its {@link SpeakerFacts}.
  * MetalLB's speakers do not, and would elect another node.
  */
-export function areElectionExtensionsInForce(nodes: readonly NodeFacts[]): boolean {
+export function areElectionExtensionsInForce(
+  nodes: readonly Pick<NodeFacts, "hasSpeaker" | "facts">[],
+): boolean {
   return nodes.every((node) => !node.hasSpeaker || node.facts !== undefined);
 }
 
@@ -271,9 +260,7 @@ function sameFacts(a: SpeakerFacts | undefined, b: SpeakerFacts | undefined): bo
     a.flaps === b.flaps &&
     a.isAnswering === b.isAnswering &&
     a.ranksReadiness === b.ranksReadiness &&
-    a.alignsDelays === b.alignsDelays &&
     a.hasNetAdmin === b.hasNetAdmin &&
-    a.knowsEgress === b.knowsEgress &&
     isEqual(a.interfaces, b.interfaces)
   );
 }

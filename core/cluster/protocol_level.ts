@@ -1,20 +1,44 @@
 /*
  * The protocol level of a speaker. All speakers must elect the same node, so a new rule of the election applies only while every
- * live speaker knows it. A speaker publishes one number for that, and this table says what each level added.
+ * live speaker knows it. A speaker publishes one number for that.
+ *
+ * The table begins with the previous release. Beside an older speaker, the others enter safe mode, in which they publish no result
+ * of a check. That speaker then meets no rule that it does not know, so no code needs to know what its release lacks.
  */
-import type { NodeFacts } from "./types.ts";
+import type { NodeFacts, SpeakerFacts } from "./types.ts";
 
+/** The level that added each rule. */
 export const protocolLevels = {
-  /** A node that cannot answer NDP comes last for IPv6 addresses, and a node that shuts down counts as cordoned. */
+  /** Release 0.8.0: a node that does not work in a network comes last for that network's addresses. */
+  networks: 0,
+  /** Release 0.9.0: remedy_limits.ts limits the moves that checks can cause. */
+  remedyLimits: 1,
+  /** Release 0.9.0: a node that cannot answer NDP comes last for IPv6 addresses, and a node that shuts down counts as cordoned. */
   ndpAndShutdown: 1,
 } as const;
 
 export const ownProtocolLevel: number = Math.max(...Object.values(protocolLevels));
 
-/** Whether every live speaker has reached that level. Speakers of releases before the first level publish none. */
+/** Whether every live speaker has reached that level. */
 export function allSpeakersReach(
   nodes: readonly Pick<NodeFacts, "hasSpeaker" | "facts">[],
   level: keyof typeof protocolLevels,
 ): boolean {
   return nodes.every(({ hasSpeaker, facts }) => !hasSpeaker || (facts?.level ?? 0) >= protocolLevels[level]);
+}
+
+/** The nodes whose live speaker is older than the first level of the table. */
+export function nodesWithOlderSpeakers(nodes: readonly NodeFacts[]): string[] {
+  const isOlder = ({ hasSpeaker, facts }: NodeFacts): boolean =>
+    hasSpeaker && (facts?.level ?? 0) < protocolLevels.networks;
+  return nodes.filter(isOlder).map(({ name }) => name);
+}
+
+export type CapabilityFlags = {
+  readonly [Name in "alignsDelays" | "knowsDelivery" | "knowsEgress" | "knowsRounds"]?: true;
+};
+
+/** Releases up to 0.8.0 read one flag for each capability instead of a level, and `/api/v1` has promised these fields. */
+export function capabilityFlags({ hasNetAdmin }: SpeakerFacts): CapabilityFlags {
+  return { alignsDelays: true, knowsDelivery: true, knowsEgress: hasNetAdmin, knowsRounds: hasNetAdmin };
 }

@@ -16,6 +16,7 @@ import { compareText } from "#core/equal/mod.ts";
 import { type PrefixText, parseAddress, prefixOfText } from "#core/net/mod.ts";
 import { type FaultEvidence, isSameEvidence, subnetOf, type Takeover } from "./evidence.ts";
 import { type FaultyNetwork, isCutOff, isInNetwork, type NetworkState } from "./networks.ts";
+import { allSpeakersReach } from "./protocol_level.ts";
 import type { NodeFacts, OverloadedNetwork } from "./types.ts";
 
 export interface RemedyLimits {
@@ -60,10 +61,10 @@ export function showsFault(node: NodeFacts, evidence: FaultEvidence): boolean {
   return isLossy || evidenceAgainst(node).some((each) => isSameEvidence(each, evidence));
 }
 
-/** Finds the limits that apply now. There are none beside a speaker of an older release, because it would elect another node. */
+/** Finds the limits that apply now. There are none beside a speaker that does not know them, because it would elect another node. */
 export function remedyLimitsOf(nodes: readonly NodeFacts[]): RemedyLimits {
   const live = nodes.filter(({ hasSpeaker }) => hasSpeaker).sort((a, b) => compareText(a.name, b.name));
-  if (!live.every(({ facts }) => facts?.takeovers)) return { followed: [], beyondHalf: [], overloads: [] };
+  if (!allSpeakersReach(live, "remedyLimits")) return { followed: [], beyondHalf: [], overloads: [] };
   const followed = live.flatMap(followedFaultsOf);
   const faults = live
     .flatMap((node) =>

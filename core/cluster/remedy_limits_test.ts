@@ -18,8 +18,8 @@ const advertisement = {
 function speaker(network = {}, facts = {}) {
   return {
     interfaces: [{ name: "eth0", connected: [] }],
-    ...{ stableSince: 0, flaps: 0, isAnswering: true, knowsDelivery: true, keepsConnections: true },
-    ...{ failingAddresses: [], takeovers: [] },
+    ...{ stableSince: 0, flaps: 0, isAnswering: true, keepsConnections: true },
+    ...{ failingAddresses: [], level: 1 },
     networks: [{ subnet, interface: "eth0", ...network }],
     ...facts,
   };
@@ -70,7 +70,7 @@ describe("a full link", () => {
   test.each([
     ["the busy addresses are unknown", [speaker({ loadFault: "packet-loss" }), healthy, healthy]],
     ["a move would break connections", [full, healthy, speaker({}, { cutsConnections: true })]],
-    ["an older speaker runs", [full, healthy, speaker({}, { takeovers: undefined })]],
+    ["a speaker of 0.8.0 runs", [full, healthy, speaker({}, { level: 0 })]],
   ])("loses no address if %s", (_, speakers) => {
     expect(winners(speakers)).toEqual(home);
   });

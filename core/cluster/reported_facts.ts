@@ -65,7 +65,7 @@ export class ReportedFacts {
     return this.#received.put(node, facts) || awaitedSince !== undefined;
   }
 
-  /** Stores the time that follows from the age that came with the facts. Older releases send none. */
+  /** Stores the time that follows from the age that came with the facts. */
   setStableAt(node: string, stableAt: SteadyMs | undefined): void {
     this.#stableAt.put(node, stableAt);
   }

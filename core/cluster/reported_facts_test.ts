@@ -94,17 +94,11 @@ describe("ReportedFacts", () => {
     const reported = ring();
     expect(reported.of("node2", alive, momentOf(5_000))).toEqual({
       hasNetAdmin: true,
-      knowsEgress: true,
       drainsOnCordon: true,
       interfaces: [],
       level: 1,
       isTruncated: true,
       ranksReadiness: true,
-      alignsDelays: true,
-      knowsDelivery: true,
-      failingAddresses: [],
-      networks: [],
-      takeovers: [],
       stableSince: epoch + 5,
       flaps: 0,
       isAnswering: true,

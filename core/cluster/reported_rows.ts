@@ -90,7 +90,7 @@ export class ReportedRows {
     return Array.isArray(found) ? found : [found];
   }
 
-  /** In older speakers' reports, and in those built from status objects, a route also lists the peers whose session is down. */
+  /** In a report that is built from status objects, a route also lists the peers whose session is down. */
   #setRoutes(
     before: SpeakerState | undefined,
     after: SpeakerState | undefined,

@@ -31,8 +31,6 @@ interface SessionHistory {
    * ready, because it may be waiting for them.
    */
   readonly unreachable: readonly string[];
-  /** The speaker is of a release whose controller did not write `status.establishedOn`. */
-  readonly isOfOlderRelease: boolean;
 }
 
 /** The history of each speaker that answers, by node. */
@@ -52,7 +50,6 @@ export const sessionHistories: OfState<ReadonlyMap<string, SessionHistory>> = co
     histories.set(speaker.node, {
       established: established.map(({ peer }) => peer),
       unreachable: isReady ? unreachable.map(({ peer }) => peer) : [],
-      isOfOlderRelease: report.rollout === undefined,
     });
   }
   return histories;
@@ -65,13 +62,8 @@ export function nextEstablishedOn(
   stored: readonly string[] | undefined,
 ): string[] | undefined {
   const histories = sessionHistories(state);
-  const withSessions = [...histories.values()].filter(({ established }) => established.length > 0);
-  if (!stored && withSessions.length === 0) return undefined;
-  // In an update from an older release, the first speaker is replaced before anybody has recorded its sessions.
-  const assumed = withSessions.some(({ isOfOlderRelease }) => isOfOlderRelease)
-    ? state.speakers.all().map(({ node }) => node)
-    : [];
-  const before = new Set(stored ?? assumed);
+  if (!stored && histories.values().every(({ established }) => established.length === 0)) return undefined;
+  const before = new Set(stored);
   const hasHadSession = (node: string): boolean => {
     const history = histories.get(node);
     if (history?.established.includes(peer.metadata.name)) return true;

@@ -40,13 +40,11 @@ describe("the nodes that have had a session", () => {
     expect(nextEstablishedOn(withNode1().state, selective, ["node1"])).toEqual([]);
   });
 
-  test("include a starting speaker in an update from an older release, but not in a first installation", () => {
+  test("do not include a starting speaker in a first installation", () => {
     const cluster = new TestCluster().speaker("node2", report("Active", false));
     expect(nextEstablishedOn(cluster.state, peer, undefined)).toBeUndefined();
     cluster.speaker("node1", up);
     expect(nextEstablishedOn(cluster.state, peer, undefined)).toEqual(["node1"]);
-    cluster.speaker("node1", { sessions: up.sessions });
-    expect(nextEstablishedOn(cluster.state, peer, undefined)).toEqual(["node1", "node2"]);
   });
 });
 

@@ -22,8 +22,8 @@ export function isSafeMode(state: ClusterState): boolean {
 }
 
 /**
- * Returns the facts that a speaker publishes in safe mode. They contain no result of a check, so all speakers, including those of
- * older releases, elect as MetalLB does. What the user has configured still counts, such as the interfaces of an advertisement.
+ * Returns the facts that a speaker publishes in safe mode. They contain no result of a check, so the speakers of all releases
+ * elect as MetalLB does. What the user has configured still counts, such as the interfaces of an advertisement.
  */
 export function factsInSafeMode(facts: SpeakerFacts): SpeakerFacts {
   return {

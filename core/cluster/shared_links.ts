@@ -14,11 +14,11 @@ export interface SharedLink {
 }
 
 /**
- * The links on which one node can send Ethernet frames directly to another. The list is empty if the receiving node's release
- * does not report a MAC for each interface. A network from which one of the nodes is cut off is left out.
+ * The links on which one node can send Ethernet frames directly to another. A network from which one of the nodes is cut off is
+ * left out.
  */
 export function sharedLinks(from: SpeakerFacts | undefined, to: SpeakerFacts | undefined): SharedLink[] {
-  if (!from || !to?.knowsDelivery) return [];
+  if (!from || !to) return [];
   const cut = [from, to].flatMap(({ networks }) => faultyNetworksOf(networks)).filter(isCutOff);
   const isCut = ({ address }: Prefix): boolean => cut.some((network) => isInNetwork(network, address));
   const links: SharedLink[] = [];

@@ -10,6 +10,7 @@ import {
 } from "#core/net/mod.ts";
 import {
   busyAddressList,
+  listOf,
   networkList,
   prefixBytes,
   prefixList,
@@ -21,6 +22,7 @@ import {
   sessionList,
   takeoverList,
 } from "./fact_lists.ts";
+import { capabilityFlags, ownProtocolLevel, protocolLevels } from "./protocol_level.ts";
 import type { SpeakerFacts, UsableInterface } from "./types.ts";
 
 /**
@@ -36,30 +38,32 @@ import type { SpeakerFacts, UsableInterface } from "./types.ts";
  * - A MAC has 6 bytes.
  * - `standsInFor` names the node for which this speaker answers ARP and NDP while that node's speaker restarts. It is a length
  *   and UTF-8, and is present only if its flag is set.
- * - `failingAddresses` is a count and that many prefixes of full length. It is present only if its flag is set.
+ * - `failingAddresses` is a count and that many prefixes of full length.
  *
  * After the last flags, `linkAddresses` and `blockedPaths` follow as a count and prefixes, then one more byte of flags, and then
  * `sessions`, `networks`, `busyAddresses` and `takeovers`. Last come a byte with the `level`, and one bit for each interface that
- * lacks NDP, from the lowest bit of each byte. The message may end where the rest is empty. Older releases end it earlier,
- * and ignore what later ones add.
+ * lacks NDP, from the lowest bit of each byte. Each release ignores what later ones append.
  */
 const version = 1;
 const flag = { isTruncated: 1, isAnswering: 2, standsInFor: 64, failingAddresses: 128 } as const;
 /** The bits of the fields that are either true or absent, in each of the three bytes of flags. */
 const firstFlagBits = [
   ["ranksReadiness", 4],
-  ["knowsDelivery", 8],
   ["failsCheck", 16],
   ["isRouting", 32],
 ] as const;
 const lastFlagBits = [
   ["hasNetAdmin", 1],
   ["passesOn", 2],
-  ["knowsEgress", 4],
-  ["knowsRounds", 8],
   ["keepsConnections", 16],
   ["cutsConnections", 32],
   ["drainsOnCordon", 64],
+] as const;
+/** Only other releases read these bits of the first two bytes of flags. */
+const firstCapabilityBits = [["knowsDelivery", 8]] as const;
+const lastCapabilityBits = [
+  ["knowsEgress", 4],
+  ["knowsRounds", 8],
   ["alignsDelays", 128],
 ] as const;
 const tailFlagBits = [
@@ -73,7 +77,8 @@ const listFlag = { sessions: 8, networks: 16, busyAddresses: 64, takeovers: 128 
 export const speakerFactsBytesMax = 1_000;
 /** Linux: IFNAMSIZ, 16 with the closing zero. */
 const nameBytesMax = 15;
-const headBytes = 9;
+/** The head, the second byte of flags, and the counts of the four lists that get the room that is left. */
+const fixedBytes = 14;
 const macBytes = 6;
 /** The last lists leave room for the fixed fields, for the bits of 255 interfaces, and for the longest name of a node in `standsInFor`. */
 const lastListsBytesMax = 692;
@@ -90,81 +95,68 @@ export type SpeakerFactsFault = "version" | "too-long" | "short" | "name" | "pre
  * tenants can cause them.
  */
 export function encodeSpeakerFacts(facts: SpeakerFacts): Uint8Array {
-  const standsInForBytes = new TextEncoder().encode(facts.standsInFor);
-  const lastFlags = bitsOf(lastFlagBits, facts);
+  const name = new TextEncoder().encode(facts.standsInFor);
+  const standsInFor = name.length > 0 ? [name.length, ...name] : [];
+  const room = speakerFactsBytesMax - fixedBytes - standsInFor.length;
   // Interfaces that are left out can only shorten the tail.
-  let tail = tailBytes(facts, facts.interfaces.slice(0, 255));
-  const hasLastFlags = lastFlags + tail.length > 0;
-  // Each byte of flags has two counts before it.
-  const lastBytes = (hasLastFlags ? 3 : 0) + (tail.length > 0 ? 2 + tail.length : 0);
-  const interfaces = new Writer(
-    speakerFactsBytesMax -
-      headBytes -
-      lastBytes -
-      (standsInForBytes.length > 0 ? standsInForBytes.length + 2 : 0),
-  );
-  const listed: number[] = [];
+  const interfaces = fitInterfaces(facts, room - tailBytes(facts, facts.interfaces.slice(0, 255)).length);
+  const tail = tailBytes(facts, interfaces.listed);
+  let free = room - interfaces.bytes.length - tail.length;
+  // The MAC of an omitted interface is omitted too, so that the other MACs still match their interfaces by position.
+  const isOmitted = (each?: UsableInterface): boolean =>
+    each !== undefined && !interfaces.listed.includes(each);
+  const allMacs = (facts.macs ?? []).filter((_, index) => !isOmitted(facts.interfaces[index]));
+  const macs = allMacs.slice(0, Math.min(255, Math.floor(free / macBytes)));
+  free -= macs.length * macBytes;
+  const fit = (texts: readonly string[] = []): number[] => {
+    const list = prefixList(texts, 1 + free);
+    free -= list.length - 1;
+    return list;
+  };
+  const paths = [...fit(facts.linkAddresses), ...fit(facts.blockedPaths)];
+  const failing = fit(facts.failingAddresses);
+  const capabilities = capabilityFlags(facts);
+  const firstFlags =
+    bitsOf(firstFlagBits, facts) |
+    bitsOf(firstCapabilityBits, capabilities) |
+    flag.failingAddresses |
+    (standsInFor.length > 0 ? flag.standsInFor : 0) |
+    (interfaces.isTruncated ? flag.isTruncated : 0) |
+    (facts.isAnswering ? flag.isAnswering : 0);
+  const lastFlags = bitsOf(lastFlagBits, facts) | bitsOf(lastCapabilityBits, capabilities);
+  const writer = new Writer(speakerFactsBytesMax).u8(version).u8(firstFlags);
+  writer.u32(clamped(facts.stableSince, 0xffff_ffff)).u16(clamped(facts.flaps, 0xffff));
+  writer.u8(interfaces.listed.length).bytes(interfaces.bytes).u8(macs.length);
+  for (const mac of macs) writer.bytes(macToBytes(mac));
+  return writer.bytes(Uint8Array.from([...standsInFor, ...failing, lastFlags, ...paths, ...tail])).finish();
+}
+
+/** Encodes as many interfaces and prefixes as fit into the room. */
+function fitInterfaces(
+  facts: SpeakerFacts,
+  room: number,
+): { listed: UsableInterface[]; bytes: Uint8Array; isTruncated: boolean } {
+  const writer = new Writer(room);
+  const listed: UsableInterface[] = [];
   let { isTruncated } = facts;
-  for (const [index, { name, connected }] of facts.interfaces.entries()) {
-    const nameBytes = new TextEncoder().encode(name);
-    const prefixes = connected.slice(0, 255).map(prefixBytes);
-    const head = 1 + nameBytes.length + 1;
-    if (listed.length === 255 || nameBytes.length > nameBytesMax || interfaces.free < head) {
+  for (const each of facts.interfaces) {
+    const name = new TextEncoder().encode(each.name);
+    if (listed.length === 255 || name.length > nameBytesMax || writer.free < name.length + 2) {
       isTruncated = true;
       continue;
     }
-    let left = interfaces.free - head;
-    const fitting = prefixes.filter(({ length }) => {
-      left -= length;
-      return left >= 0;
-    });
-    if (fitting.length < connected.length) isTruncated = true;
-    interfaces.u8(nameBytes.length).bytes(nameBytes).u8(fitting.length);
-    for (const bytes of fitting) interfaces.bytes(bytes);
-    listed.push(index);
+    writer.u8(name.length).bytes(name);
+    const prefixes = listOf(each.connected.map(prefixBytes), writer.free);
+    if (prefixes[0] !== each.connected.length) isTruncated = true;
+    writer.bytes(Uint8Array.from(prefixes));
+    listed.push(each);
   }
-  tail = tailBytes(
-    facts,
-    listed.flatMap((index) => facts.interfaces[index] ?? []),
-  );
-  const free = interfaces.free - 1;
-  // The MAC of an omitted interface is omitted too, so that the other MACs still match their interfaces by position.
-  const all = (facts.macs ?? []).filter(
-    (_, index) => !facts.knowsDelivery || index >= facts.interfaces.length || listed.includes(index),
-  );
-  const macs = all.slice(0, Math.min(255, Math.max(0, Math.floor(free / macBytes))));
-  const writer = new Writer(speakerFactsBytesMax)
-    .u8(version)
-    .u8(
-      bitsOf(firstFlagBits, facts) |
-        (standsInForBytes.length > 0 ? flag.standsInFor : 0) |
-        (facts.failingAddresses ? flag.failingAddresses : 0) |
-        (isTruncated ? flag.isTruncated : 0) |
-        (facts.isAnswering ? flag.isAnswering : 0),
-    )
-    .u32(clamped(facts.stableSince, 0xffff_ffff))
-    .u16(clamped(facts.flaps, 0xffff))
-    .u8(listed.length)
-    .bytes(interfaces.finish());
-  const failing = facts.failingAddresses ?? [];
-  const hasMore = macs.length + standsInForBytes.length + failing.length > 0 || hasLastFlags;
-  if (hasMore && writer.free > 0) writer.u8(macs.length);
-  for (const mac of macs) writer.bytes(macToBytes(mac));
-  if (standsInForBytes.length > 0) writer.u8(standsInForBytes.length).bytes(standsInForBytes);
-  const room = writer.free - tail.length;
-  const hasPaths = tail.length > 0 || (lastFlags > 0 && facts.linkAddresses && room >= 4);
-  const links = hasPaths ? prefixList(facts.linkAddresses ?? [], room - 3) : [];
-  const paths = hasPaths ? [...links, ...prefixList(facts.blockedPaths ?? [], room - 2 - links.length)] : [];
-  const last = hasLastFlags ? [lastFlags, ...paths, ...tail] : [];
-  const fitting = prefixList(failing, writer.free - last.length);
-  if (facts.failingAddresses && (fitting.length > 1 || hasLastFlags)) writer.bytes(Uint8Array.from(fitting));
-  writer.bytes(Uint8Array.from(last));
-  return writer.finish();
+  return { listed, bytes: writer.finish(), isTruncated };
 }
 
-/** Encodes the last byte of flags and what follows it. The result is empty if no such fact is set. */
+/** Encodes the last byte of flags and what follows it. */
 function tailBytes(facts: SpeakerFacts, listed: readonly UsableInterface[]): number[] {
-  const { sessions, networks, busyAddresses, takeovers, level } = facts;
+  const { sessions, networks = [], busyAddresses, takeovers = [], level = ownProtocolLevel } = facts;
   let flags = bitsOf(tailFlagBits, facts);
   const lists: number[] = [];
   const add = (name: keyof typeof listFlag, list: readonly number[] | undefined): void => {
@@ -173,11 +165,10 @@ function tailBytes(facts: SpeakerFacts, listed: readonly UsableInterface[]): num
     lists.push(...list);
   };
   add("sessions", sessions && sessionList(sessions));
-  add("networks", networks && networkList(networks));
+  add("networks", networkList(networks));
   add("busyAddresses", busyAddresses && busyAddressList(busyAddresses));
-  add("takeovers", takeovers && takeoverList(takeovers, lastListsBytesMax - lists.length));
-  if (level !== undefined) lists.push(level, ...bitmapOf(listed.map(({ lacksNdp }) => lacksNdp)));
-  return flags === 0 && lists.length === 0 ? [] : [flags, ...lists];
+  add("takeovers", takeoverList(takeovers, lastListsBytesMax - lists.length));
+  return [flags, ...lists, level, ...bitmapOf(listed.map(({ lacksNdp }) => lacksNdp))];
 }
 
 function bitmapOf(bits: readonly (true | undefined)[]): number[] {
@@ -186,13 +177,13 @@ function bitmapOf(bits: readonly (true | undefined)[]): number[] {
   return bytes;
 }
 
-type FlagBits = readonly (readonly [keyof SpeakerFacts, number])[];
+type FlagBits<Fields> = readonly (readonly [keyof Fields, number])[];
 
-function bitsOf(all: FlagBits, facts: SpeakerFacts): number {
-  return all.reduce((bits, [name, bit]) => bits | (facts[name] ? bit : 0), 0);
+function bitsOf<Fields>(all: FlagBits<Fields>, fields: Fields): number {
+  return all.reduce((bits, [name, bit]) => bits | (fields[name] ? bit : 0), 0);
 }
 
-function flagsIn(all: FlagBits, bits: number): Partial<SpeakerFacts> {
+function flagsIn(all: FlagBits<SpeakerFacts>, bits: number): Partial<SpeakerFacts> {
   return Object.fromEntries(all.filter(([, bit]) => bits & bit).map(([name]) => [name, true]));
 }
 
@@ -230,7 +221,6 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
     flags & flag.standsInFor ? new TextDecoder().decode(reader.bytes(reader.u8())) : undefined;
   const failing = flags & flag.failingAddresses ? readPrefixes(reader) : [];
   const lastFlags = reader.remaining > 0 ? reader.u8() : 0;
-  const hasLists = reader.remaining > 0;
   const [links, blocked] = [readPrefixes(reader), readPrefixes(reader)];
   if (!failing || !links || !blocked) return "prefix";
   const tailFlags = reader.remaining > 0 ? reader.u8() : 0;
@@ -241,16 +231,16 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
   if (tailFlags & listFlag.busyAddresses && !busy) return "prefix";
   const takeovers = tailFlags & listFlag.takeovers ? readTakeovers(reader) : undefined;
   if (tailFlags & listFlag.takeovers && !takeovers) return "prefix";
-  const level = reader.remaining > 0 ? reader.u8() : undefined;
-  const bitmap = level === undefined ? [] : reader.bytes(Math.ceil(interfaces.length / 8));
+  const hasLevel = reader.remaining > 0;
+  // Release 0.8.0 ends the message before the level, and earlier releases also lack the networks.
+  const level = hasLevel ? reader.u8() : protocolLevels.networks - (networks ? 0 : 1);
+  const bitmap = hasLevel ? reader.bytes(Math.ceil(interfaces.length / 8)) : [];
   const lacksNdp = (at: number): boolean => ((bitmap[at >> 3] ?? 0) & (1 << (at & 7))) !== 0;
   const last = flagsIn(lastFlagBits, lastFlags);
-  // A speaker without NET_ADMIN sends empty lists only to reach the byte after them.
-  const hasPaths = hasLists && ((tailFlags === 0 && level === undefined) || last.hasNetAdmin);
   const addressOf = ({ address }: Prefix): string => formatAddress(address);
   return {
     interfaces: interfaces.map((each, at) => (lacksNdp(at) ? { ...each, lacksNdp: true } : each)),
-    ...(level !== undefined && { level }),
+    level,
     isTruncated: (flags & flag.isTruncated) !== 0,
     stableSince,
     flaps,
@@ -262,10 +252,10 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
     ...(networks && { networks }),
     ...(busy && { busyAddresses: busy.map(addressOf) }),
     ...(takeovers && { takeovers }),
-    ...(hasPaths && { linkAddresses: links.map(addressOf) }),
+    ...(last.hasNetAdmin && { linkAddresses: links.map(addressOf) }),
     ...(blocked.length > 0 && { blockedPaths: blocked.map(formatPrefix) }),
-    ...(standsInFor !== undefined && { standsInFor }),
-    ...((flags & flag.failingAddresses) !== 0 && { failingAddresses: failing.map(addressOf) }),
+    ...(standsInFor && { standsInFor }),
+    failingAddresses: failing.map(addressOf),
     ...(macs.length > 0 && { macs }),
   };
 }

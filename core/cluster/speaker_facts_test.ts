@@ -16,15 +16,20 @@ const facts: SpeakerFacts = {
   flaps: 2,
   isAnswering: true,
   ranksReadiness: true,
+  level: 1,
+  failingAddresses: [],
+  networks: [],
+  takeovers: [],
 };
 
 describe("SpeakerFacts as bytes", () => {
   test("are encoded as the format describes", () => {
     const bytes = encodeSpeakerFacts(facts);
-    const head = "01066553f100000202";
+    const head = "018e6553f100000202";
     const eth0 = "0465746830020418c0a801" + "0640fd00000100000000";
     const eth1 = "046574683100";
-    expect(Buffer.from(bytes).toString("hex")).toBe(head + eth0 + eth1);
+    const emptyLists = "0000800000900000";
+    expect(Buffer.from(bytes).toString("hex")).toBe(`${head}${eth0}${eth1}${emptyLists}0100`);
   });
 
   test("come back as they went", () => {
@@ -74,11 +79,13 @@ describe("SpeakerFacts as bytes", () => {
     ).toBeGreaterThan(70);
   });
 
-  test("of a speaker before MACs and the ranking of ready endpoints are read without them", () => {
-    const { ranksReadiness: _, ...older } = facts;
-    const bytes = encodeSpeakerFacts(facts);
-    bytes[1] = 2;
-    expect(decodeSpeakerFacts(bytes)).toEqual(older);
+  test.each([
+    ["0.1.0", "", -1],
+    ["0.7.0", "0000800000", -1],
+    ["0.8.0", "00008000001000", 0],
+  ])("of release %s have no byte for the level, which follows from what they have", (_, rest, level) => {
+    const bytes = Buffer.from(`01${rest ? "8e" : "02"}6553f100000200${rest}`, "hex");
+    expect(decodeSpeakerFacts(bytes)).toMatchObject({ flaps: 2, isAnswering: true, level });
   });
 
   test("never exceed a thousand bytes, and mark omissions", () => {
@@ -107,7 +114,12 @@ describe("SpeakerFacts as bytes", () => {
       fc.property(fc.oneof(anything, nearly), (bytes) => {
         const decoded = decodeSpeakerFacts(bytes);
         if (typeof decoded === "string") expect(faults).toContain(decoded);
-        else expect(decodeSpeakerFacts(encodeSpeakerFacts(decoded))).toEqual(decoded);
+        else if (decoded.level >= 0)
+          expect(decodeSpeakerFacts(encodeSpeakerFacts(decoded))).toEqual({
+            networks: [],
+            takeovers: [],
+            ...decoded,
+          });
       }),
       { numRuns: 1_000 },
     );
@@ -176,7 +188,11 @@ describe("SpeakerFacts as bytes", () => {
     const many = (last) => Array.from({ length: 60 }, (_, at) => `fd00::${last}${(at + 16).toString(16)}`);
     const paths = { hasNetAdmin: true, failingAddresses: many(1), linkAddresses: ["fd00::11"] };
     const few = decodeSpeakerFacts(encodeSpeakerFacts({ ...facts, ...paths, blockedPaths: ["fd00::/64"] }));
-    expect(few).toMatchObject({ ...facts, linkAddresses: ["fd00::11"], blockedPaths: ["fd00::/64"] });
+    expect(few).toMatchObject({
+      interfaces: facts.interfaces,
+      linkAddresses: ["fd00::11"],
+      blockedPaths: ["fd00::/64"],
+    });
     expect(few.failingAddresses.length).toBeWithin(40, 60);
     const full = decodeSpeakerFacts(encodeSpeakerFacts({ ...facts, ...paths, linkAddresses: many(2) }));
     expect(full).toMatchObject({ ...facts, hasNetAdmin: true, failingAddresses: [] });
@@ -184,10 +200,10 @@ describe("SpeakerFacts as bytes", () => {
 });
 
 test.each([
-  // 9 bytes of head, 6 for eth0, and 5 for each prefix.
-  [195, { isTruncated: false, macs: ["02:00:00:00:00:01"] }],
-  [197, { isTruncated: false }],
-  [198, { isTruncated: true }],
+  // 19 bytes of fixed fields and empty lists, 6 for eth0, and 5 for each prefix.
+  [193, { isTruncated: false, macs: ["02:00:00:00:00:01"] }],
+  [195, { isTruncated: false }],
+  [196, { isTruncated: true }],
 ])("of 1,000 bytes, %d prefixes leave %j", (count, expected) => {
   const eth0 = (length: number) => [
     { name: "eth0", connected: Array<Prefix>(length).fill(prefix("10.0.0.0/24")) },
@@ -199,7 +215,7 @@ test.each([
   });
   expect(decodeSpeakerFacts(bytes)).toEqual({
     ...facts,
-    interfaces: eth0(Math.min(count, 197)),
+    interfaces: eth0(Math.min(count, 195)),
     ...expected,
   } as SpeakerFacts);
 });

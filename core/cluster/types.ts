@@ -58,7 +58,7 @@ export interface NodeFacts {
   readonly failsCheck?: boolean;
   /** The addresses for which the node fails the delivery check, if all speakers support that. The set is never empty. */
   readonly failingAddresses?: ReadonlySet<string>;
-  /** The networks in which the node does not work, if all speakers support that. The list is never empty. */
+  /** The networks in which the node does not work. The list is never empty. */
   readonly faultyNetworks?: readonly FaultyNetwork[];
   /** The networks in which the node's quiet addresses leave it. Only `withinLimits` sets this field and the next two. */
   readonly overloadedNetworks?: readonly OverloadedNetwork[];
@@ -86,7 +86,7 @@ export interface OverloadedNetwork {
 
 /**
  * The facts that a speaker reports about itself to all others, over the heartbeat ring. Elections use them only while every live
- * speaker reports its own. Older releases lack the optional fields that they do not support.
+ * speaker reports its own.
  */
 export interface SpeakerFacts {
   /** The usable interfaces, which are up, have a carrier and are not excluded, with their connected subnets. */
@@ -104,27 +104,17 @@ export interface SpeakerFacts {
   readonly flaps: number;
   /** This field is false while the speaker's self-check fails. */
   readonly isAnswering: boolean;
-  /** The speaker's elections rank ready endpoints before terminating ones. */
+  /** The speaker's elections rank ready endpoints before terminating ones. In safe mode they do not, as in MetalLB. */
   readonly ranksReadiness?: true;
-  /** In the speaker's elections, overlapping delays of several nodes end together. */
-  readonly alignsDelays?: true;
-  /**
-   * The MACs of the interfaces on which the speaker may announce, followed by those of bonds' members. With `knowsDelivery`, each
-   * interface has one, in the same order.
-   */
+  /** The MAC of each of the `interfaces`, in the same order, followed by those of bonds' members. */
   readonly macs?: readonly Mac[];
-  /** The speaker supports the delivery check and stand-ins. */
-  readonly knowsDelivery?: true;
   /** The whole node fails the delivery check, or did a short while ago. */
   readonly failsCheck?: true;
-  /**
-   * The addresses for which the node fails the delivery check. In releases without this field, any failure is one of the whole
-   * node.
-   */
+  /** The addresses for which the node fails the delivery check. */
   readonly failingAddresses?: readonly string[];
-  /** How the node works in the subnets of the layer 2 pools. Releases without this field do not consider that in elections. */
+  /** How the node works in the subnets of the layer 2 pools. */
   readonly networks?: readonly NetworkState[];
-  /** The moves to this node that may yet turn out not to help. Releases without this field put no limits on remedies. */
+  /** The moves to this node that may yet turn out not to help. */
   readonly takeovers?: readonly Takeover[];
   /** The addresses that carry the load of a network with a `loadFault`. While this field is absent, no address leaves. */
   readonly busyAddresses?: readonly string[];
@@ -134,15 +124,7 @@ export interface SpeakerFacts {
   readonly sessions?: readonly RoutingSession[];
   /** The node is drained over BGP, so no other node may rely on its routes. */
   readonly withdrawsRoutes?: true;
-  /** The speaker has NET_ADMIN, and supports `metallb.io/serve-from`. */
   readonly hasNetAdmin?: true;
-  /** The speaker has NET_ADMIN, and supports `metallb.io/egress`. */
-  readonly knowsEgress?: true;
-  /**
-   * The speaker has NET_ADMIN, and understands the TTLs with which a TCP segment without a conntrack entry is forwarded from node
-   * to node.
-   */
-  readonly knowsRounds?: true;
   /** The speaker's nftables rules are in place, so other nodes may forward packets to it. */
   readonly passesOn?: true;
   /**

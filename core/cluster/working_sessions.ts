@@ -25,7 +25,7 @@ export class WorkingSessions {
       const before = known.find((each) => each.settings.name === settings.name);
       const session = sessions.find(({ peer, state }) => peer === settings.name && state === "Established");
       // A session that is older than the last edit of its BGPPeer says nothing about the new settings.
-      const isNew = session !== undefined && session.since > (before?.since ?? -Infinity) + clockJitterMs;
+      const isNew = session !== undefined && session.since > (before?.since ?? -Infinity);
       return isNew ? { since: session.since, settings } : (before ?? []);
     });
     this.#byNode.put(node, working.length > 0 ? working : undefined);
@@ -41,6 +41,3 @@ export class WorkingSessions {
     return last && looksSameToRouter(last.settings, settings);
   }
 }
-
-/** A speaker of an older release reports a slightly different start of a session each time. */
-const clockJitterMs = 100;

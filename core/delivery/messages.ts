@@ -11,14 +11,11 @@ import type { OtherHosts } from "./other_hosts.ts";
 import type { AnswerTest } from "./stand_in.ts";
 import type { CheckPackets, Destination, ReplyCounts } from "./types.ts";
 
-/** The topic of these messages among the ring's data messages. Handovers use 1 and 2. Older speakers ignore this topic. */
+/** The topic of these messages among the ring's data messages. Handovers use 1 and 2. */
 export const deliveryTopic = 3;
 /** The limit of destinations in one message. With it, the longest message fits into the 1,000 bytes that the ring carries. */
 export const destinationsMax = 5;
-/**
- * This value in place of a TCP port means an ARP or NDP request. An older speaker sends nothing for it, because no SYNs are
- * requested.
- */
+/** This value in place of a TCP port means an ARP or NDP request. */
 export const neighbourPort = 0;
 export const macsMax = 12;
 /** The limit of test answers in a request for a stand-in. This many fit beside the request's three destinations. */
@@ -29,8 +26,8 @@ export const testAnswersMax = 4;
  *
  *     message  kind u8 | number u32 | count u8 | items | test
  *     packets  syns u8 | acks u8 | port u16 | address text | from text | count u8 | MACs; in a check, after the last item,
- *              hasConflict u8 for each, which older releases lack
- *     replies  sent u8 | answered u8 | refused u8 | elsewhere u8; after the last item, flags u8 for each, which older releases lack
+ *              hasConflict u8 for each, if any has it
+ *     replies  sent u8 | answered u8 | refused u8 | elsewhere u8; after the last item, flags u8 for each
  *     frame    an item is one byte
  *     hosts    an item is a MAC; after the last item, address text
  *     test     observer text | count u8 | for each answer: address text | from text | MAC | observer's MAC

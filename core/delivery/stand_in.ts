@@ -45,7 +45,7 @@ export interface StandInRequest {
   readonly destinations: readonly Destination[];
   /** How long the stand-in answers at most. */
   readonly limitMs: number;
-  /** Absent while some speaker runs a release that has no such test. */
+  /** Without a test, the stand-in is accepted as soon as the absent speaker's node has replied. */
   readonly test?: AnswerTest;
   /** The speakers have a small CPU limit, so each message may take some hundred milliseconds. This field is not sent. */
   readonly isThrottled?: boolean;

@@ -2,7 +2,6 @@ import { isDraining } from "#core/cluster/mod.ts";
 import { type Annotated, annotationsOfKind, serviceAnnotations } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { HistoryKind, HistoryRow } from "#core/report/mod.ts";
-import { isRecord } from "#core/schema/mod.ts";
 
 export type Edit = NonNullable<HistoryRow["edit"]>;
 export type EditedField = Edit["fields"][number];
@@ -65,10 +64,14 @@ function isConfiguration(kind: string, name: string): boolean {
 /** As in a merge patch, a list is one value. */
 function differences(path: string[], before: unknown, after: unknown): EditedField[] {
   if (isEqual(before, after)) return [];
-  if (!isRecord(before) || !isRecord(after)) return [{ path, before, after }];
+  if (!isFields(before) || !isFields(after)) return [{ path, before, after }];
   const [from, to] = [new Map(Object.entries(before)), new Map(Object.entries(after))];
   const names = [...new Set([...from.keys(), ...to.keys()])];
   return names.flatMap((name) => differences([...path, name], from.get(name), to.get(name)));
+}
+
+function isFields(value: unknown): value is object {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** Drain, pin and move have kinds of their own. */

@@ -33,8 +33,8 @@ interface OfService {
 }
 
 /**
- * Services that do not answer through a node that announces them. Speakers of older releases also list others: one of those
- * does not outweigh a proof, and says nothing if its node fails as a whole.
+ * Services that do not answer through a node that announces them. A report may still list one that has just left its node. Such
+ * an entry does not outweigh a proof, and says nothing if its node fails as a whole.
  */
 export function unansweredServices(state: ClusterState): OfService[] {
   const { announcers } = state.speakers;

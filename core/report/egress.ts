@@ -52,7 +52,7 @@ function rowOf(state: ClusterState, node: string, reported: EgressState): Egress
 function isUnable(state: ClusterState, node: string): boolean {
   const { speakers } = state;
   const facts = speakers.announcers.stateOf(node)?.facts;
-  if (facts) return !facts.knowsEgress;
+  if (facts) return !facts.hasNetAdmin;
   const all = speakers.all();
   const hasSpeaker = clusterOf(state).living.has(node) || all.some((each) => each.node === node);
   return !hasSpeaker && all.length > 0 && state.hasLasted(speakers.deletedAt, graceMs.speakerStart);

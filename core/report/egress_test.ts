@@ -17,7 +17,7 @@ const announcements = [
 
 function report(cluster: TestCluster, node: string, entry?: object, more: object = {}): TestCluster {
   return cluster.speaker(node, {
-    facts: { ...facts("eth0"), isTruncated: true, hasNetAdmin: true, knowsEgress: true },
+    facts: { ...facts("eth0"), isTruncated: true, hasNetAdmin: true },
     announcements: node === "node1" ? announcements : [],
     egress: entry && [{ service, address, pods: 1, ...entry }],
     ...more,
@@ -100,9 +100,9 @@ test("several flows without any reply are a problem until one is answered", () =
   expect(codes(report(cluster, "node2", { ports, flows: 4, answered: 1 }))).toEqual([]);
 });
 
-test("a node needs a speaker that knows egress, but may be without one while it is replaced", () => {
-  const older = { facts: { ...facts("eth0"), isTruncated: true, hasNetAdmin: true } };
-  expect(codes(report(running(), "node2", undefined, older))).toEqual(["egress.no-right"]);
+test("a node needs a speaker with NET_ADMIN, but may be without one while it is replaced", () => {
+  const unable = { facts: { ...facts("eth0"), isTruncated: true } };
+  expect(codes(report(running(), "node2", undefined, unable))).toEqual(["egress.no-right"]);
   const cluster = running().send({ type: "speakerPod", pod: "speaker-node2" });
   expect(codes(cluster)).toEqual([]);
   expect(codes(cluster.pass(10_000))).toEqual(["egress.no-right"]);

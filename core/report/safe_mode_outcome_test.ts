@@ -9,7 +9,7 @@ const keepConnectionsMs = 3_600_000;
 const healthy = {
   facts: {
     ...facts("eth0"),
-    ...{ knowsDelivery: true, failingAddresses: [], hasNetAdmin: true },
+    ...{ failingAddresses: [], hasNetAdmin: true },
     ...{ keepsConnections: true, drainsOnCordon: true },
   },
   netAdmin: { keepConnectionsMs },

@@ -11,7 +11,7 @@ import {
   type SpeakerState,
 } from "#core/cluster/mod.ts";
 import { formatAddress } from "#core/net/mod.ts";
-import { type Reason, reason } from "#core/reason/mod.ts";
+import type { Reason } from "#core/reason/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import { nodesApart, whyCordonKeepsTraffic } from "./cordons.ts";
 import { deadNodes } from "./dead_pods.ts";
@@ -160,13 +160,8 @@ export function hasWorked(state: ClusterState, node: string, session: Omit<BgpSe
 }
 
 /** The reason if the session is down because the router has another AS number. */
-export function whyOtherAs({ lastError, address, peer, peerASN: asked }: BgpSessionRow): Reason | undefined {
-  if (lastError?.why) return lastError.why.code === "bgp.other-as" ? lastError.why : undefined;
-  // Speakers before 0.3.0 send only the text.
-  const [, actual] = /the peer says it is AS (\d+);/.exec(lastError?.text ?? "") ?? [];
-  return actual && asked
-    ? reason("bgp.other-as", { address, actual: Number(actual), peer, asked })
-    : undefined;
+export function whyOtherAs({ lastError }: BgpSessionRow): Reason | undefined {
+  return lastError?.why?.code === "bgp.other-as" ? lastError.why : undefined;
 }
 
 function lostSessions(state: ClusterState, { node, silent, state: last }: ReportingSpeaker): BgpSessionRow[] {

@@ -21,7 +21,6 @@ export const clusterObjectsPart = essentialPart({
     "readyPods",
     "localPods",
     "isSynced",
-    "isSafeMode",
   ],
   create: () => new ClusterObjects(),
 });
@@ -37,21 +36,12 @@ class ClusterObjects {
     readyPods: new Table<readonly ReadyPods[]>(),
     localPods: new Table<readonly LocalPod[]>(),
     isSynced: false,
-    isSafeMode: false,
   };
 
   readonly handles: Handlers<ObjectsView> = {
     config: ({ config }) => {
       this.#objects.config = config;
       this.#objects.isConfigured = true;
-    },
-    "safe-mode": ({ isOn }) => {
-      if (isOn === this.#objects.isSafeMode) return;
-      this.#objects.isSafeMode = isOn;
-      return [
-        isOn ? log("warn", "safe mode is on") : log("info", "safe mode is off"),
-        { do: "set-safe-mode", isOn },
-      ];
     },
     node: ({ name, view }) => {
       this.#objects.nodes.put(name, view);

@@ -206,7 +206,7 @@ export type DataPlaneEvent =
       type: "facts";
       node: string;
       facts: Uint8Array;
-      /** The facts' `stableSince` by this node's clock. It is unknown for older releases. */
+      /** The facts' `stableSince` by this node's clock. */
       stableAt?: WallMs;
     }
   /**

@@ -56,7 +56,7 @@ export type SpeakerEvent =
   | { type: "pods"; pods: readonly SpeakerPod[] }
   /** The node that announced the Service last, according to its ServiceL2Status objects. */
   | { type: "incumbent"; service: string; node: string | undefined }
-  /** A ServiceL2Status says that these addresses were announced. MetalLB's and those of older releases name none. */
+  /** A ServiceL2Status says that these addresses were announced. MetalLB's objects name none. */
   | { type: "l2-status"; service: string; addresses: readonly string[] | undefined }
   /** The product is being uninstalled, so no speaker will follow. This event comes after "stop". */
   | { type: "uninstalled" }

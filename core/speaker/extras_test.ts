@@ -258,9 +258,9 @@ describe("dampedUntilMs()", () => {
     [3, 60],
     [4, 120],
     [5, 240],
-    [8, 1_920],
-    [9, 3_600],
-    [65_535, 3_600],
+    [6, 480],
+    [7, 600],
+    [65_535, 600],
   ])("after %p losses a node waits for %p s of stability", (flaps, wait) => {
     const until = dampedUntilMs(facts({ flaps, stableSince: 1_000 }));
     expect(until).toBe(wait === undefined ? undefined : (1_000 + wait) * 1_000);

@@ -34,9 +34,6 @@ const { config } = parseConfig({
   bgpAdvertisements: [annotated("BGPAdvertisement", {}, {})],
 });
 const healthyFacts = {
-  knowsEgress: true,
-  knowsRounds: true,
-  knowsDelivery: true,
   failingAddresses: [],
   hasNetAdmin: true,
 };

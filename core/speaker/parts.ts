@@ -22,6 +22,7 @@ import { takeoverDelayPart } from "./members/takeover.ts";
 import { networkCheckPart } from "./networks/network_check.ts";
 import { overloadPart } from "./networks/overload.ts";
 import { nodeReportPart } from "./node_report.ts";
+import { safeModePart } from "./safe_mode.ts";
 import { startupPart } from "./startup.ts";
 import { deadPodsPart } from "./traffic/dead_pods.ts";
 import { delayedResetsPart } from "./traffic/delayed_resets.ts";
@@ -43,6 +44,7 @@ export const parts = {
   "cluster-objects": clusterObjectsPart,
   "local-node": localNodePart,
   membership: membershipPart,
+  "safe-mode": safeModePart,
   "dead-nodes": deadNodesPart,
   absences: absencesPart,
   "net-admin": netAdminPart,

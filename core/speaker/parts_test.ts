@@ -22,6 +22,7 @@ test("only membership, the elections, layer 2, BGP, BFD and what they start from
     "cluster-objects",
     "local-node",
     "membership",
+    "safe-mode",
     "bgp-drain",
     "elections",
     "layer2",

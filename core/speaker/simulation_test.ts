@@ -59,7 +59,7 @@ const nodeOf = (name: string, areCapable: fc.Arbitrary<boolean>) =>
       is
         ? factsOf.map(({ ranksReadiness, ...facts }) => ({
             ...facts,
-            ...(ranksReadiness && { ranksReadiness, alignsDelays: true }),
+            ...(ranksReadiness && { ranksReadiness }),
           }))
         : fc.constant(undefined),
     ),

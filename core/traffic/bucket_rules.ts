@@ -117,7 +117,7 @@ function tableOf(family: Family, { node, ports }: BucketRules, previous = noTabl
   const sets: Record<string, NftSet> = {
     ...clientSets,
     ...deadNodeSets,
-    // These two maps keep the flag `timeout`, because speakers of release 0.3.0 add elements with a timeout.
+    // These two maps keep the flag `timeout`, because the kernel cannot change the flags of a map that the previous speaker has left.
     ports: nftSet(
       `type ${type} . inet_proto . inet_service : verdict; flags timeout;`,
       ports.flatMap((rule) => {

@@ -74,10 +74,7 @@ export function isBlocked(facts: SpeakerFacts | undefined, gateway = ""): boolea
   return isInPrefixes(gateway, blocked);
 }
 
-/**
- * Whether the node sends path probes back. Older speakers and those without NET_ADMIN do not, so their paths are not
- * tested.
- */
+/** Whether the node sends path probes back. Speakers without NET_ADMIN do not, so their paths are not tested. */
 export function returnsProbes({ facts }: NodeFacts): boolean {
   return facts?.linkAddresses !== undefined;
 }

@@ -19,7 +19,7 @@ export const announcedAddressesAnnotation = "metallb.io/announced-addresses";
 /** On the object of a stand-in: the node that still gets the traffic. */
 export const standsInForAnnotation = "metallb.io/stands-in-for";
 
-/** Undefined for objects of MetalLB and of older releases, which stand for all addresses of the Service. */
+/** Undefined for objects of MetalLB, which stand for all addresses of the Service. */
 export function announcedAddresses({ metadata }: StoredObject): AddressText[] | undefined {
   return metadata.annotations?.[announcedAddressesAnnotation]
     ?.split(",")

@@ -30,11 +30,6 @@ export class Facts {
       ...{ interfaces: [], isTruncated: false, stableSince, flaps: 0, isAnswering: true },
       level: ownProtocolLevel,
       ranksReadiness: true,
-      alignsDelays: true,
-      knowsDelivery: true,
-      failingAddresses: [],
-      networks: [],
-      takeovers: [],
     };
   }
 
@@ -66,7 +61,7 @@ export class Facts {
     this.set({ flaps, ...(hasFailed && { stableSince: this.#stableSince(now) }) }, now.steadyMs);
   }
 
-  /** The controller and the speakers of older releases read `stableSince` as a time of the wall clock. */
+  /** The controller reads `stableSince` as a time of the wall clock. */
   clockWasSet(now: Moment): void {
     this.set({ stableSince: this.#stableSince(now) }, now.steadyMs);
   }

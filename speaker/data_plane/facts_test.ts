@@ -17,10 +17,8 @@ test("Facts sends all facts after each change, without link-local networks", () 
   const alone = {
     level: 1,
     ranksReadiness: true,
-    alignsDelays: true,
     networks: [],
     takeovers: [],
-    knowsDelivery: true,
     failingAddresses: [],
     isTruncated: false,
     stableSince: 1_000,

@@ -70,7 +70,7 @@ const wallOffset = new WallOffset();
 wallOffset.follow(momentOf(clock));
 const facts = new Facts(momentOf(clock), (bytes, now, stableAt) => ring.setFacts(bytes, now, stableAt));
 const { hasNetAdmin, drainsOnCordon } = options;
-facts.set({ hasNetAdmin, knowsEgress: hasNetAdmin, knowsRounds: hasNetAdmin, drainsOnCordon }, 0);
+facts.set({ hasNetAdmin, drainsOnCordon }, 0);
 ring.onFlaps = (count, now) => facts.setFlaps(count, { wallMs: clock.now(), steadyMs: now });
 const bfd = new BfdSessions(clock, report, problems, watch);
 const bgpKeepalives = new BgpKeepalives();

@@ -2,7 +2,9 @@
  * Clusters of any size behind a real controller's console. The speakers' reports are made up, but follow the controller's
  * own elections, so faults can be played and mended.
  */
+
 import { facts, session, TestCluster } from "#core/cluster/testing/mod.ts";
+import { reason } from "#core/reason/mod.ts";
 import { announcedService, electionOf, isAdvertised } from "#core/report/mod.ts";
 import { resources } from "#k8s/mod.ts";
 import { serve } from "#server/mod.ts";
@@ -137,7 +139,13 @@ export async function openScene({ nodes: nodeCount = 3, services = 6, tenant = "
     const common = { node, address: "10.20.0.1", peerASN, since: startedAt };
     if (peerASN === routerAs) return session({ ...common, prefixesSent });
     const text = `NOTIFICATION sent: OPEN Message Error, Bad Peer AS: the peer says it is AS ${routerAs}; ${peerASN} is expected`;
-    return session({ ...common, state: "Idle", since: Date.now(), lastError: { at: Date.now(), text } });
+    const why = reason("bgp.other-as", {
+      address: common.address,
+      actual: routerAs,
+      peer: session(common).peer,
+      asked: peerASN,
+    });
+    return session({ ...common, state: "Idle", since: Date.now(), lastError: { at: Date.now(), text, why } });
   }
 
   report();

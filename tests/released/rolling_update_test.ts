@@ -51,10 +51,23 @@ describe.skipIf(lacking !== undefined).each(otherReleases)(
         for (const node of nodes) {
           await mixed.replaceSpeaker(node, version);
           await untilSettled(before);
+          await untilSafeModeFits(node, version);
         }
       });
       expect(sent).toBeGreaterThan(0);
       expect(lost, lost[0] && mixed.logAround(lost[0].atMs)).toEqual([]);
+    }
+
+    /** Today's speakers are in safe mode only while a speaker is older than the previous release. */
+    async function untilSafeModeFits(replaced: string, version: Version): Promise<void> {
+      const count = nodes.indexOf(replaced) + 1;
+      const [done, waiting] = [nodes.slice(0, count), nodes.slice(count)];
+      const [todays, others] = version === "today" ? [done, waiting] : [waiting, done];
+      const isExpected = others.length > 0 && release !== releases.at(-1);
+      for (const node of todays) {
+        const fits = async (): Promise<boolean> => "safeMode" in (await stateOf(node)) === isExpected;
+        await eventually(`safe mode on ${node} is ${isExpected}`, fits, waitMs);
+      }
     }
 
     /** Controllers pass the Lease on, change no address and give none twice. */

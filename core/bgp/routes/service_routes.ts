@@ -90,7 +90,7 @@ export function announceBgp(
     return none(reason("announce.endpoint-terminating", { node: node.name }));
   const caller = onlyEgressNode([service]);
   const isCaller = ({ name, facts, isDraining }: NodeFacts): boolean =>
-    name === caller && !isDraining && facts?.isRouting === true && facts.knowsEgress === true;
+    name === caller && !isDraining && facts?.isRouting === true && facts.hasNetAdmin === true;
   if (caller && caller !== node.name && isReplacedBy((other) => isCaller(other) && faultOf(other) <= fault))
     return none(reason("announce.egress-elsewhere", { node: node.name, winner: caller }));
   return { routes: here.flatMap((ad) => routesOf(service, ad, node.name)) };

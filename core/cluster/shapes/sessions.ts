@@ -125,7 +125,6 @@ export const sessionSchema = v.object({
     v.picklist(["Idle", "Connect", "Active", "OpenSent", "OpenConfirm", "Established"]),
   ),
   since: about("Start of the present state", instant),
-  /** Older speakers do not report this field. */
   downSince: v.optional(about("Since when there is no session, regardless of later attempts", instant)),
   uptimeMs: v.optional(about("Of the last established session", durationMs)),
   holdTimeMs: v.optional(durationMs),

@@ -361,7 +361,7 @@ export const speakerStateSchema = v.object({
     addressesMax,
   ),
   sessions: list(v.omit(sessionSchema, ["node"])),
-  /** The wait of a new speaker for its predecessor's BGP sessions. Older speakers do not wait. */
+  /** The wait of a new speaker for its predecessor's BGP sessions. */
   rollout: v.optional(v.object({ isDone: flag, awaitedPeers: list(text) })),
   /** The BFD sessions, unless the speaker has no BFD. A change of their counters alone does not end a long poll. */
   bfd: v.optional(list(bfdSessionSchema)),
@@ -404,6 +404,8 @@ export const speakerStateSchema = v.object({
   secretFault: v.optional(secretFaultSchema),
   /** This is present while the speaker is in safe mode. It lists what each feature still has in the kernel. */
   safeMode: v.optional(list(keptInKernelSchema)),
+  /** The nodes whose speakers are older than the previous release, and so keep this one in safe mode. */
+  olderSpeakers: v.optional(list(text, nodesMax)),
   stoppedFeatures: v.optional(list(stoppedFeatureSchema)),
   slowFeatures: v.optional(list(slowFeatureSchema)),
   skippedServices: v.optional(list(skippedServiceSchema)),

@@ -16,10 +16,7 @@ function pool(stored: Record<string, string> = {}): Pool {
 const lease = (host: number) => ({ address: `10.0.9.${host}`, server: "10.0.9.1", expiresAt: 9_000 });
 
 /** Two rounds of the controller, between which every client without a lease gets one. */
-function store(
-  allocations: ServiceAllocations,
-  { uid = "uid", cluster = "cluster", hasOlderSpeakers = false } = {},
-) {
+function store(allocations: ServiceAllocations, { uid = "uid", cluster = "cluster" } = {}) {
   let records: DhcpRecords = {};
   const warnings: string[] = [];
   for (let round = 0; round < 2; round++) {
@@ -31,7 +28,6 @@ function store(
     }));
     records = dhcpRecordsOf(before, allocations, {
       seed,
-      hasOlderSpeakers,
       reports,
       strangerAt: () => undefined,
       nowMs: 0,
@@ -139,12 +135,6 @@ test("in a pool of an early 0.1.0 a new client gets the MAC that it would have g
   apply(allocations, view("web"));
   const client = { mac: macOf("uid", "default/web"), clientId: "mac", hostName: "web-default" };
   expect(store(allocations).clients).toEqual({ ...earlierClients, "default/web": client });
-});
-
-test("while an older speaker runs, a new client is one that it can take over", () => {
-  const allocations = started(view("web"));
-  store(allocations, { hasOlderSpeakers: true });
-  expect(store(allocations).clients["default/web"].clientId).toBeUndefined();
 });
 
 test("a copy of a Service does not get the client of the original", () => {

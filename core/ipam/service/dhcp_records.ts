@@ -12,8 +12,6 @@ export type DhcpReport = Pick<DhcpRecord, "mac" | "lease" | "problem">;
 export interface DhcpFacts {
   /** See {@link dhcpSeedOf}. */
   readonly seed: string;
-  /** Older speakers send a DUID whatever the record says. A server would then take the next speaker for another client. */
-  readonly hasOlderSpeakers?: boolean;
   readonly reports: readonly DhcpReport[];
   /** The MAC of a host that answered when the address was probed before its first use. */
   strangerAt(address: string): Mac | undefined;
@@ -99,8 +97,8 @@ function neededRecords(
   return records;
 }
 
-function newIdentity(service: string, { seed, hasOlderSpeakers }: DhcpFacts): DhcpIdentity {
-  return { mac: macOf(seed, service), seed, ...(!hasOlderSpeakers && { clientId: "mac" }) };
+function newIdentity(service: string, { seed }: DhcpFacts): DhcpIdentity {
+  return { mac: macOf(seed, service), seed, clientId: "mac" };
 }
 
 /** The record without the state of its lease. */

@@ -121,7 +121,7 @@ const criteria: readonly Criterion[] = [
   leavesFullLink,
   {
     isBehind: ({ node }, { group: { caller }, electorate }) =>
-      caller !== undefined && electorate.isEgressKnown && node.name !== caller,
+      caller !== undefined && electorate.isForwardingKnown && node.name !== caller,
     whyLost: ({ node }, _, winner) => reason("announce.egress-elsewhere", { node: node.name, winner }),
     whyWon: (node) => reason("announce.won-egress", { node }),
   },

@@ -46,9 +46,8 @@ export class Electorate {
   readonly nodes: readonly NodeFacts[];
   readonly areElectionExtensionsInForce: boolean;
   readonly isReadinessRanked: boolean;
-  /** Every speaker passes the ports of a shared address to the nodes with their Pods. */
+  /** Every speaker has NET_ADMIN, so it forwards the ports of a shared address and the replies to egress connections. */
   readonly isForwardingKnown: boolean;
-  readonly isEgressKnown: boolean;
   readonly isNdpRanked: boolean;
   readonly limits: RemedyLimits;
   /** When flap damping ends, for each live node that has it. */
@@ -66,7 +65,6 @@ export class Electorate {
     this.areElectionExtensionsInForce = areElectionExtensionsInForce(nodes);
     this.isReadinessRanked = allSpeakersHave(nodes, "ranksReadiness");
     this.isForwardingKnown = allSpeakersHave(nodes, "hasNetAdmin");
-    this.isEgressKnown = allSpeakersHave(nodes, "knowsEgress");
     this.isNdpRanked = allSpeakersReach(nodes, "ndpAndShutdown");
     this.limits = remedyLimitsOf(nodes);
     this.dampingEnds = dampingEnds(nodes);

@@ -150,7 +150,7 @@ export class StatusUpdates {
     // A new run is trusted because of its heartbeats, or because members that received those report it; never because
     // of its own report.
     if (member === from && boot !== member.status?.boot) return false;
-    // The reporting member may run release 0.3.0, which lacks this flag, or may have missed the answer.
+    // The reporting member may have missed the answer.
     const isAnswering = state === "dead" && (report.isAnswering || member.isAnswering(now));
     const status: MemberStatus = { boot, incarnation, state, ...(isAnswering && { isAnswering }) };
     const isDeathOfLiving = state === "dead" && member.isAlive && member.status?.boot === boot;

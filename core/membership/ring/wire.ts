@@ -96,7 +96,7 @@ const ms: Format<number> = {
 };
 const clamp = (timeMs: number): number => Math.min(Math.max(Math.round(timeMs), 0), 0xffff);
 
-/** An age in ms at the end of a message. Older releases neither send nor relay it. */
+/** An optional age in ms at the end of a message. */
 const age: Format<number | undefined> = {
   write(writer, ageMs) {
     if (ageMs !== undefined) writer.u48(Math.max(0, Math.round(ageMs)));
@@ -166,10 +166,7 @@ const reports = listOf(
   struct({ id: u48, boot: u48, incarnation: u48, factsVersion: u48, state, silentMs: ms }),
 );
 
-/**
- * If any member has `isAnswering`, 6 bytes follow the list, with a bit for each entry, lowest first. Release 0.3.0 ignores
- * them.
- */
+/** If any member has `isAnswering`, 6 bytes follow the list, with a bit for each entry, lowest first. */
 const statuses: Format<readonly StatusReport[]> = {
   write(writer, all) {
     reports.write(writer, all);

@@ -16,7 +16,7 @@ const healthy = {
     { name: "eth1", connected: ["198.51.100.0/24"] },
   ],
   networks: [card],
-  takeovers: [],
+  level: 1,
   keepsConnections: true,
 };
 const loaded = { ...healthy, networks: [{ ...card, loadFault: "packet-loss" }], busyAddresses: [busy] };

@@ -12,7 +12,7 @@ const healthy = {
   ...facts(),
   interfaces: [{ name: "eth0", connected: [subnet] }],
   networks: [card],
-  takeovers: [],
+  level: 1,
   keepsConnections: true,
 };
 const lossy = { ...healthy, networks: [{ ...card, fault: "packet-loss" }] };

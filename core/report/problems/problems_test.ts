@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { announcement, configOf, facts, session, TestCluster } from "#core/cluster/testing/mod.ts";
-import { reasonText } from "#core/reason/mod.ts";
+import { reason, reasonText } from "#core/reason/mod.ts";
 import { overview } from "../overview.ts";
 import { poolDetail } from "../pools.ts";
 
@@ -35,7 +35,11 @@ const refused = (node, more = {}) => {
     address: "10.0.0.1",
     peerASN: 64777,
     state: "Idle",
-    lastError: { at: 0, text },
+    lastError: {
+      at: 0,
+      text,
+      why: reason("bgp.other-as", { address: "10.0.0.1", actual: 64501, peer: "tor", asked: 64777 }),
+    },
     ...more,
   });
 };

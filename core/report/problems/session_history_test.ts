@@ -35,7 +35,7 @@ test("a session from before an edit says nothing about the new settings", () => 
   const cluster = started()
     .speaker("node1", up())
     .configure(peer({ password: "new" }));
-  cluster.speaker("node1", up(1));
+  cluster.speaker("node1", up());
   expect(problemOf(cluster.speaker("node1", down({ flaps: 1 }))).why).toBeUndefined();
   cluster.speaker("node1", up(60_000));
   expect(problemOf(cluster.speaker("node1", down())).why.code).toBe("bgp.session-lost");

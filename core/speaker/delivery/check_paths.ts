@@ -63,7 +63,7 @@ export function checkingNodes({
   const turn = ({ name, failsCheck }: NodeFacts): string =>
     `${failsCheck ? 1 : 0}${name > own.name ? 0 : 1}${name}`;
   const all = nodeFacts
-    .filter((node) => node !== own && node.hasSpeaker && !node.standIn && node.facts?.knowsDelivery)
+    .filter((node) => node !== own && node.hasSpeaker && !node.standIn && node.facts)
     .filter(({ facts }) => !facts?.isCheckStopped)
     .sort((a, b) => (turn(a) < turn(b) ? -1 : 1));
   return {

@@ -13,6 +13,9 @@ const names = ["node1", "node2", "node3"];
 const macOf = (node: string) => `02:00:00:00:00:0${node.at(-1)}`;
 const ports = [{ name: "", protocol: "TCP", port: 80, nodePort: 30_080 }];
 
+/** The facts of a speaker of 0.1.0. */
+const olderSpeaker = { type: "facts", node: "node3", facts: Buffer.from("010200000001000000", "hex") };
+
 /** node1 among three nodes. The preferred one wins at layer 2, before node1. */
 function cluster({
   preferred = "node1",
@@ -60,7 +63,7 @@ function cluster({
     facts: encodeSpeakerFacts({
       interfaces: [{ name: `eth${name.at(-1)}`, connected: [parsePrefix(`${subnetOf(name)}.0/24`)] }],
       ...{ macs: [macOf(name)], isTruncated: false, stableSince: 1, flaps: 0, isAnswering: true },
-      ...{ ranksReadiness: true, knowsDelivery: true, failingAddresses: [], ...more },
+      ...{ ranksReadiness: true, failingAddresses: [], ...more },
     }),
   });
   const member = (name: string, state: "alive" | "left"): SpeakerEvent => ({
@@ -318,13 +321,11 @@ describe("a Service that fails alone", () => {
       .last("answer")
       .addresses.flatMap(({ address, yieldingTo }) => (yieldingTo ? `${address} to ${yieldingTo}` : []));
 
-  test("moves alone, once all speakers know such failures", () => {
+  test("moves alone", () => {
     const given = cluster();
     const { start, play, facts, service } = given;
     start(...service(1), ...service(2));
-    play(facts("node3", { failingAddresses: undefined }), facts("node1", failing));
-    expect(leaving(given)).toEqual([]);
-    play(facts("node3", failing));
+    play(facts("node1", failing), facts("node3", failing));
     expect(leaving(given)).toEqual(["10.0.0.1 to node2"]);
   });
 
@@ -368,13 +369,11 @@ describe("a Service that fails alone", () => {
 describe("a node that fails the check", () => {
   const failing = { failsCheck: true } as const;
 
-  test("hands its addresses over, unless all fail or a speaker is of an older release", () => {
+  test("hands its addresses over, unless all fail", () => {
     const { start, play, last, facts, service } = cluster();
     const isYielding = () => last("answer").addresses[0].yieldingTo !== undefined;
     start(...service(1));
-    play(facts("node3", { knowsDelivery: undefined }), facts("node1", failing));
-    expect(isYielding()).toBe(false);
-    play(facts("node3"));
+    play(facts("node1", failing));
     expect(isYielding()).toBe(true);
     play(facts("node2", failing), facts("node3", failing));
     expect(isYielding()).toBe(false);
@@ -436,17 +435,9 @@ describe("a stand-in", () => {
     });
   });
 
-  test("is asked without a test of its answers while a speaker is of the previous release", () => {
-    const { speaker, start, play, service, announce, facts } = cluster();
-    start(...service(1));
-    play(facts("node3", { failingAddresses: undefined }));
-    announce();
-    expect(standInOf(speaker)).toMatchObject({ node: "node2", test: undefined });
-  });
-
   test.each<[string, (given: ReturnType<typeof cluster>) => SpeakerEvent[]]>([
     ["the node shuts down", ({ node }) => [node("node1", { isShuttingDown: true })]],
-    ["a speaker is of an older release", ({ facts }) => [facts("node3", { knowsDelivery: undefined })]],
+    ["a speaker is of an older release", () => [olderSpeaker]],
     ["no Service can be checked", ({ service }) => service(1, { sourceRanges: ["192.0.2.0/24"] })],
     [
       "no other node is on the link",
@@ -489,7 +480,7 @@ describe("a stand-in", () => {
   test.each<[string, (given: ReturnType<typeof cluster>) => SpeakerEvent]>([
     ["the node shuts down", ({ node }) => node("node1", { isShuttingDown: true })],
     ["no third speaker is left", ({ member }) => member("node3", "left")],
-    ["a speaker is of the previous release", ({ facts }) => facts("node3", { failingAddresses: undefined })],
+    ["a speaker is of an older release", () => olderSpeaker],
   ])("that was asked in advance is released if %s", (_, event) => {
     const given = watchedBy("node2", "node3");
     expect(given.last("ask-in-advance").standIn.node).toBe("node2");
@@ -525,13 +516,6 @@ describe("a stand-in", () => {
       [],
       undefined,
     ]);
-  });
-
-  test("goes on answering while a speaker of 0.1.0 starts, whose facts have no MAC addresses", () => {
-    const { play, last, facts } = standingIn();
-    const missing = { knowsDelivery: undefined, macs: undefined, failingAddresses: undefined };
-    play(facts("node2", { ...missing, stableSince: 2 }));
-    expect(last("answer").addresses).toMatchObject([{ macs: { eth1: macOf("node2") } }]);
   });
 
   test("that is over takes the address with its own MAC, which is a move", () => {

@@ -20,10 +20,8 @@ export interface StandInChoice {
   readonly own: NodeFacts;
   /** The possible stand-ins, in the order of preference. */
   readonly candidates: readonly NodeFacts[];
-  /**
-   * The nodes that could confirm that a stand-in's test answers pass the switch, in the same order. Undefined means no test.
-   */
-  readonly observers: readonly NodeFacts[] | undefined;
+  /** The nodes that could confirm that a stand-in's test answers pass the switch, in the same order. */
+  readonly observers: readonly NodeFacts[];
   /** Returns the destinations by which the other node could check that this node still delivers traffic. */
   destinationsFrom(other: NodeFacts): IteratorObject<Destination>;
 }
@@ -52,12 +50,12 @@ export function chooseStandIn(
     )
       continue;
     const examples = examplesOf(other, own, announced);
-    const test = examples && observers && testOf(other, examples.slice(0, testAnswersMax), observers);
-    if (!examples || (observers && !test)) continue;
+    const test = examples && testOf(other, examples.slice(0, testAnswersMax), observers);
+    if (!test) continue;
     const destinations = [...destinationsFrom(other).take(destinationsMax)];
     if (destinations.length === 0) continue;
     assert(
-      other.name !== own.name && other.name !== test?.observer,
+      other.name !== own.name && other.name !== test.observer,
       "a stand-in is another node, and not its own observer",
     );
     return { node: other.name, destinations, test };

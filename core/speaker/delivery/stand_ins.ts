@@ -2,7 +2,7 @@
  * The speaker's part that arranges a stand-in: another speaker that answers ARP and NDP on behalf of this node while this
  * speaker restarts, so that no address moves (core/delivery/stand_in.ts).
  */
-import { isDeliveryKnown, type NodeFacts } from "#core/cluster/mod.ts";
+import { areElectionExtensionsInForce, type NodeFacts } from "#core/cluster/mod.ts";
 import { type Destination, roundRobin, type StandInRequest } from "#core/delivery/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
@@ -87,9 +87,7 @@ class StandIns {
     const { nodeFacts, standInChecks, announcements, layer2, settings } = speaker;
     const { standInMs: limitMs, hasDataPlane } = settings;
     const nodes = checkingNodes(speaker);
-    const areAllNew = nodeFacts.every(({ hasSpeaker, facts }) => !hasSpeaker || facts?.failingAddresses);
-    if (!nodes || !limitMs || !hasDataPlane || !isDeliveryKnown(nodeFacts) || (monitoringNodes && !areAllNew))
-      return undefined;
+    if (!nodes || !limitMs || !hasDataPlane || !areElectionExtensionsInForce(nodeFacts)) return undefined;
     // Both kinds are mixed, because cluster IPs may never answer, and a tenant may delete its Services.
     const mixed = roundRobin(standInChecks, ({ isClusterIp }) => String(isClusterIp));
     const destinationsFrom = (other: NodeFacts): IteratorObject<Destination> =>
@@ -104,7 +102,7 @@ class StandIns {
       ? nodes.all.filter((node) => monitoringNodes.includes(node.name) && runsStandIns(node))
       : others;
     // A speaker that was killed cannot say whether the test answers arrive.
-    const observers = areAllNew ? (monitoringNodes ? others : [own]) : undefined;
+    const observers = monitoringNodes ? others : [own];
     const chosen = chooseStandIn({ own, candidates, observers, destinationsFrom }, layer2.values());
     return chosen && { ...chosen, limitMs, isThrottled: isThrottled(speaker) || undefined };
   }

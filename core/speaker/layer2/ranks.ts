@@ -89,7 +89,6 @@ export class Layer2Ranks {
       electorate.areElectionExtensionsInForce === this.#electorate.areElectionExtensionsInForce &&
       electorate.isReadinessRanked === this.#electorate.isReadinessRanked &&
       electorate.isNdpRanked === this.#electorate.isNdpRanked &&
-      electorate.isEgressKnown === this.#electorate.isEgressKnown &&
       electorate.isForwardingKnown === this.#electorate.isForwardingKnown;
     // A change of one node can move the end of another node's flap damping.
     for (const [name, endsAt] of electorate.dampingEnds)
@@ -98,13 +97,10 @@ export class Layer2Ranks {
     this.#isRefreshed = true;
     const wasStandingIn = this.#absent !== undefined;
     const absent = electorate.nodes.find(({ standIn }) => standIn === this.#node);
-    // After a rollback to 0.1.0, the starting speaker reports no MAC addresses, so the earlier links stay in use.
-    const keepsLinks = absent?.name === this.#absent?.node && !absent?.facts?.knowsDelivery;
-    if (!keepsLinks)
-      this.#absent = absent && {
-        node: absent.name,
-        links: sharedLinks(electorate.node(this.#node)?.facts, absent.facts),
-      };
+    this.#absent = absent && {
+      node: absent.name,
+      links: sharedLinks(electorate.node(this.#node)?.facts, absent.facts),
+    };
     const { beyondHalf, overloads } = electorate.limits;
     const dependsOnAll =
       wasStandingIn || absent || [...beyondHalf, ...overloads].some((each) => "busyAddresses" in each);

@@ -4,6 +4,7 @@
  * found.
  */
 import {
+  capabilityFlags,
   decodeSpeakerFacts,
   type NodeFacts,
   nodeFacts,
@@ -127,7 +128,7 @@ class Membership {
     const members = this.#members.list();
     const facts = this.#reported.last(settings.nodeName);
     return {
-      facts: facts && factsView(facts),
+      facts: facts && { ...factsView(facts), ...capabilityFlags(facts) },
       members: membersView(members, this.ring).map((each) =>
         deadNodes.has(each.node) ? { ...each, isNodeDead: true } : each,
       ),

@@ -102,9 +102,7 @@ class DelayedResets {
     paths,
     settings: { nodeName: node },
   }: ResetsView): ClusterSearch[] {
-    const others = nodeFacts
-      .flatMap(({ name, facts }) => (facts?.knowsRounds && forwardingNodes?.has(name) ? name : []))
-      .sort();
+    const others = nodeFacts.flatMap(({ name }) => (forwardingNodes?.has(name) ? name : [])).sort();
     const inOrder = [...others.filter((name) => name > node), ...others.filter((name) => name < node)];
     return paths.links().flatMap(({ subnet, address }) => {
       const gateways = inOrder.flatMap((name) => paths.gatewayTo(name, address) ?? []);

@@ -10,7 +10,7 @@ function onRound(...steps) {
   const part = new LonePart("delayed-resets", {
     settings: { nodeName: "node1", netAdmin },
     config: { pools: [{ ranges: [prefixToRange(parsePrefix("10.0.1.0/24"))] }] },
-    nodeFacts: [{ name: "node2", facts: { knowsRounds: true } }],
+    nodeFacts: [{ name: "node2", facts: {} }],
     paths: { links: () => [{ address: "10.0.1.1" }], gatewayTo: () => "10.0.0.2" },
   });
   return steps.map((changes) => {

@@ -280,14 +280,12 @@ class Egress {
     address: string,
     receiverCount: number,
     others: readonly string[],
-    { netAdmin, forwardingNodes, paths, nodeFacts }: EgressView,
+    { netAdmin, forwardingNodes, paths }: EgressView,
   ): Reason | undefined {
     if (netAdmin?.ebpfProxy) return reason("egress.bypassed", params);
     if (receiverCount === 0) return reason("egress.unannounced", params);
     const isAble = (name: string): boolean =>
-      forwardingNodes?.has(name) === true &&
-      paths.gatewayTo(name, address) !== undefined &&
-      nodeFacts.find((each) => each.name === name)?.facts?.knowsEgress === true;
+      forwardingNodes?.has(name) === true && paths.gatewayTo(name, address) !== undefined;
     const announcer = others.find((name) => !isAble(name));
     return announcer === undefined ? undefined : reason("egress.no-path", { ...params, announcer });
   }

@@ -36,7 +36,6 @@ const facts = (node: string, more = {}) => ({
     isAnswering: true,
     isRouting: true,
     hasNetAdmin: true,
-    knowsEgress: true,
     passesOn: true,
     ...more,
   }),
@@ -197,8 +196,6 @@ describe("a Pod's rule", () => {
     expect([own.play().source, own.why]).toEqual([undefined, "egress.no-path"]);
     own.isGuarded = false;
     expect([own.play().source, own.renewed]).toEqual([inSlice, ["came", "paused", "came"]]);
-    own.play(...names.slice(1).map((name) => facts(name, { knowsEgress: undefined })));
-    expect(own.why).toBe("egress.no-path");
   });
 
   test("stays through a move of the address, and a restart of the announcer's speaker", () => {

@@ -239,7 +239,7 @@ class Forwarding {
   /** Continues the forwarding for a move that happened before this speaker started. */
   #continue({ address, receivesUntilMs, forwardTo }: AddressRule, { nodeFacts }: ForwardingView): void {
     if (!this.#counted.has(address)) return;
-    // An earlier release may have chosen another link.
+    // The previous speaker may have chosen another link.
     const next = nodeFacts.find(({ addresses = [], facts }) =>
       [...addresses, ...(facts?.linkAddresses ?? [])].includes(forwardTo?.gateway ?? ""),
     )?.name;

@@ -23,7 +23,7 @@ const facts = (node: string, more: Partial<SpeakerFacts> = {}): SpeakerEvent => 
   facts: encodeSpeakerFacts({
     interfaces: [{ name: "eth0", connected: [parsePrefix("192.168.1.0/24"), parsePrefix("10.0.0.0/8")] }],
     macs: [`02:00:00:00:00:0${node.slice(4)}`],
-    ...{ isTruncated: false, stableSince: 1, flaps: 0, isAnswering: true, knowsDelivery: true, ...more },
+    ...{ isTruncated: false, stableSince: 1, flaps: 0, isAnswering: true, ...more },
   }),
 });
 const member = (node: string, state: "alive" | "dead" | "left"): SpeakerEvent => ({
@@ -141,7 +141,7 @@ describe("a planned move", () => {
     const annotations = { "metallb.io/serve-from": "all-nodes" };
     const node = new Node("node1", [
       { type: "service", service, view: view("web", { ingress: [address], annotations }) },
-      ...names.map((name) => facts(name, { hasNetAdmin: true, passesOn: true, failingAddresses: [] })),
+      ...names.map((name) => facts(name, { passesOn: true, failingAddresses: [] })),
       ...only("node2"),
       status("node2"),
     ]);

@@ -92,8 +92,8 @@ class PathProbes {
   #paths = new Map<string, PathState>();
   #nodes: ReadonlyMap<string, NodeFacts> = new Map();
   /**
-   * The nodes whose speaker was too old to return probes. They have connections when it is upgraded, so their paths
-   * count as working until the probes have a result.
+   * The nodes whose speaker has lacked NET_ADMIN, and so returned no probes. They have connections when it gets that capability, so
+   * their paths count as working until the probes have a result.
    */
   #trusted: ReadonlySet<string> = new Set();
   #subnets: readonly Prefix[] = [];

@@ -147,7 +147,7 @@ test("a blocked path that is not in use is tried now and then", () => {
   expect([own.open, own.blocked]).toEqual([1, []]);
 });
 
-test("a verdict lasts while the other speaker restarts, and an older speaker needs none", () => {
+test("a verdict lasts while the other speaker restarts, and a speaker without NET_ADMIN needs none", () => {
   const own = new Node1(3).useAll();
   own.drops = () => true;
   own.tick({
@@ -156,7 +156,7 @@ test("a verdict lasts while the other speaker restarts, and an older speaker nee
   expect([own.wait(20_000), own.open]).toEqual([[], 2]);
 });
 
-test("a node whose older speaker is updated stays open until its probes fail", () => {
+test("a node whose speaker gets NET_ADMIN stays open until its probes fail", () => {
   const own = new Node1(1);
   own.drops = () => true;
   for (const facts of [{ linkAddresses: undefined }, { passesOn: undefined }, {}]) {

@@ -18,8 +18,8 @@ const configWith = (annotations: object) => ({
 });
 const facts = (node: string, more = {}) => {
   const interfaces = [{ name: "eth0", connected: [parsePrefix("192.168.1.0/24")] }];
-  const usual = { stableSince: 1, flaps: 0, isAnswering: true, knowsDelivery: true, failingAddresses: [] };
-  const encoded = encodeSpeakerFacts({ interfaces, ...usual, hasNetAdmin: true, passesOn: true, ...more });
+  const usual = { stableSince: 1, flaps: 0, isAnswering: true, failingAddresses: [] };
+  const encoded = encodeSpeakerFacts({ interfaces, ...usual, passesOn: true, ...more });
   return { type: "facts", node, facts: encoded };
 };
 const member = (node: string, state: string) => ({ type: "member", node, state, lastHeardAt: 0, at: 0 });
@@ -214,9 +214,12 @@ test("a speaker that starts announces only when its table is in place", () => {
 test("Local Services with different Pods share an address, if every speaker can pass on", () => {
   const mail = service("mail", { ports: [{ protocol: "TCP", port: 25 }] });
   const drained = node("node2", { annotations: { "metallb.io/drain": "true" } });
-  const own = new Node1([mail, drained, pods("web", { node1: {} }), pods("mail", { node2: {} })]);
-  expect([own.weights, own.answers]).toEqual([["10-", "01-"], 1]);
-  expect(own.play(facts("node3", { hasNetAdmin: undefined })).answers).toBe(0);
+  const able = names.map((name) => facts(name, { hasNetAdmin: true, linkAddresses: [ipOf(name)] }));
+  const own = new Node1([...able, mail, drained, pods("web", { node1: {} }), pods("mail", { node2: {} })]);
+  own.play({ type: "kernel", revision: 0, parts: { "path-probes": "done" }, lacking: [] });
+  own.play({ type: "paths-probed", returned: names.map(ipOf) });
+  expect([own.wait(5_000).weights, own.answers]).toEqual([["10-", "01-"], 1]);
+  expect(own.play(facts("node3")).answers).toBe(0);
 });
 
 test("a Service beyond the total of ports has no buckets and no closed ports, until another one makes room", () => {

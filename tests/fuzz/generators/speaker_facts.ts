@@ -28,6 +28,10 @@ export const factsOf = (interfaces: { minLength?: number; maxLength: number }): 
     flaps: fc.nat(0xffff),
     isAnswering: fc.boolean(),
     ranksReadiness: fc.constant<true>(true),
+    level: fc.nat(255),
+    failingAddresses: fc.constant([]),
+    networks: fc.constant([]),
+    takeovers: fc.constant([]),
   });
 export const macsOf = fc.array(
   fc.uint8Array({ minLength: 6, maxLength: 6 }).map((bytes) => macFromBytes(bytes)),

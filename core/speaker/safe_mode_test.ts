@@ -1,0 +1,36 @@
+import { expect, test } from "bun:test";
+import { LonePart } from "./testing/mod.ts";
+
+const node = (level: number | undefined, hasSpeaker = true) => ({
+  name: "node2",
+  hasSpeaker,
+  facts: level === undefined ? undefined : { level },
+});
+const ordersOf = (part: LonePart) =>
+  part.actions.flatMap((action) => (action.do === "set-safe-mode" ? action.isOn : []));
+
+test.each([
+  ["this release", node(1), []],
+  ["the previous release", node(0), []],
+  ["MetalLB", node(undefined), []],
+  ["an older release that has stopped", node(-1, false), []],
+  ["an older release", node(-1), [true, false]],
+])("safe mode beside a speaker of %s, which is then updated", (_, other, orders) => {
+  const part = new LonePart("safe-mode", {});
+  part.tick({ nodeFacts: [other] });
+  part.tick({ nodeFacts: [node(1)] });
+  expect(ordersOf(part)).toEqual(orders);
+});
+
+test("safe mode lasts until both its ConfigMap and the older speakers are gone", () => {
+  const part = new LonePart("safe-mode", {});
+  part.tick({ nodeFacts: [node(-1)] });
+  part.play({ type: "safe-mode", isOn: true });
+  part.play({ type: "safe-mode", isOn: false });
+  expect(part.instance.report()).toEqual({ olderSpeakers: ["node2"] });
+  part.play({ type: "safe-mode", isOn: true });
+  part.tick({ nodeFacts: [node(1)] });
+  expect(ordersOf(part)).toEqual([true]);
+  part.play({ type: "safe-mode", isOn: false });
+  expect(ordersOf(part)).toEqual([true, false]);
+});
