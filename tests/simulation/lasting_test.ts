@@ -63,6 +63,9 @@ if (isAll)
     test("a flooded node that stops receiving does not take the load back", () =>
       expectPassed("--shape two-racks hypervisor --load --seed 12"));
 
+    test("a flood that its node reports only after a path is blocked resets no connection", () =>
+      expectPassed("--shape two-racks --load --seed 1005"));
+
     test("a fault in a subnet without a gateway is found before the old node gets the load back", () =>
       expectPassed("--shape edge-nodes --load --seed 44"));
 

@@ -58,6 +58,8 @@ interface PathState {
   hasWorked?: boolean;
   /** The number of consecutive results that contradict `isWorking`. */
   contradictions: number;
+  /** The number of consecutive probes that were lost. */
+  losses: number;
 }
 
 const inputs = {
@@ -197,6 +199,7 @@ class PathProbes {
   }
 
   *#count(path: PathState, isBack: boolean): Yields {
+    path.losses = isBack ? 0 : path.losses + 1;
     path.contradictions = isBack === path.isWorking ? 0 : path.contradictions + 1;
     // A link that has failed completely looks lossy at first. Its lost probes count as soon as that has become clear.
     if (path.isLossy && !isBack) {
@@ -293,10 +296,14 @@ class PathProbes {
     const known = before.get(gateway);
     if (known?.isProbed !== isProbed) this.#schedule.inDoubt.add(gateway);
     const found = { probe: { gateway, sender, ...target }, subnet, isProbed, isLossy };
-    const path: PathState = Object.assign(known ?? { contradictions: 0 }, found);
+    const path: PathState = Object.assign(known ?? { contradictions: 0, losses: 0 }, found);
     if (!isProbed) path.contradictions = 0;
     // A flood loses the probes for some seconds before its node reports it.
-    if (path.hasWorked && [own, to].some((each) => isOverloaded(each))) path.isWorking = true;
+    const isJustBlocked = path.isWorking === false && path.losses < 2 * resultsToChange;
+    if (path.hasWorked && ((isLossy && isJustBlocked) || [own, to].some((each) => isOverloaded(each)))) {
+      if (!path.isWorking) path.contradictions = path.losses;
+      path.isWorking = true;
+    }
     this.#paths.set(gateway, path);
   }
 

@@ -247,3 +247,20 @@ test("a path that a flood has blocked opens when its node reports the overload",
   own.tick({ nodeFacts: [node(1), node(2, { networks })] });
   expect(own.open).toBe(1);
 });
+
+test.each([
+  ["a moment ago opens", 4_000, 1],
+  ["long ago stays blocked", 60_000, 0],
+])("when a node begins to report loss, a path that was blocked %s", (_, blockedMs, open) => {
+  const own = new Node1(2).useAll();
+  const report = (link) =>
+    own.tick({ nodeFacts: [node(1), node(2, { networks: [{ subnet: "10.0.0.0/16", link }] })] });
+  own.drops = () => true;
+  own.wait(blockedMs);
+  report("doubtful");
+  own.wait(4_000);
+  expect(own.open).toBe(open);
+  report("unreachable");
+  own.wait(1_300);
+  expect(own.open).toBe(0);
+});
