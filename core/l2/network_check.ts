@@ -27,6 +27,8 @@ const gapsOfLoss = { quiet: { each: 2, average: 3 }, busy: { each: 1, average: 2
 export interface LinkResult extends NetworkResult {
   /** Whether the card is busy, or was when it lost most of the requests. */
   readonly isUnderLoad?: true;
+  /** Whether a quiet, lossy link has lost none of the recent requests. It may only have a lucky streak. */
+  readonly hasStoppedLosing?: true;
   /** The card's traffic, if it is busy. It follows only large changes. */
   readonly load?: CardLoad;
 }
@@ -100,7 +102,19 @@ export function judgeLink(neighbours: readonly Neighbour[], before: LinkResult, 
       ? before.isUnderLoad
       : 2 * losses.filter(Boolean).length > losses.length;
   const isUnderLoad = isBusy || wasUnderLoad;
-  return { link, gateway, ...(isUnderLoad && { isUnderLoad }) };
+  const hasStoppedLosing =
+    link === "lossy" && !isUnderLoad && !isLosing(neighbours.filter(({ hasAnswered }) => hasAnswered));
+  return {
+    link,
+    gateway,
+    ...(isUnderLoad && { isUnderLoad }),
+    ...(hasStoppedLosing && { hasStoppedLosing }),
+  };
+}
+
+/** Whether one of the link's recent requests was lost. The neighbours are asked in turn. */
+function isLosing(neighbours: readonly Neighbour[]): boolean {
+  return neighbours.some((each) => each.hasLost(Math.ceil(recent / neighbours.length)));
 }
 
 function linkResult(

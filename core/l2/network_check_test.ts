@@ -82,3 +82,11 @@ test("the losses of a load do not become a fault when other neighbours are asked
   expect(judgeLink([underLoad("", "++++")], before)).toMatchObject(before);
   expect(judgeLink([underLoad("", "++++")], { link: "lossy" }).isUnderLoad).toBeUndefined();
 });
+
+test.each([
+  [["++++++", "++++++"], true],
+  [["++++++", "+++++"], undefined],
+])("a lossy link whose neighbours have then answered %j has stopped losing: %p", (streaks, expected) => {
+  const neighbours = streaks.map((streak) => neighbour(lossy + streak));
+  expect(judgeLink(neighbours, { link: "lossy", gateway: "none" }).hasStoppedLosing).toBe(expected);
+});

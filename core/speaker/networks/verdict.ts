@@ -73,6 +73,8 @@ export class NetworkVerdict {
     const { fault, loadFault } = this.finding;
     if (own.link === "untested" && loadFault && own.load) return { loadFault };
     if (own.link === "untested") return fault && (others.length > 0 || !hasAddress) ? { fault } : {};
+    // This finding moves no address, so it need not outlast every lucky streak.
+    if (this.finding.sharedFault === "packet-loss" && own.hasStoppedLosing) return {};
     const found = faultIn(own, hasAddress);
     // Without a gateway, the neighbours may be the ones that lose packets. A bad cable would lose them in the other subnet too.
     const mayBeOverloaded = own.isUnderLoad && isOutdone(own, others);
@@ -97,6 +99,9 @@ export class NetworkVerdict {
   }
 
   #waitFor(next: Finding, { own, cardFaults, confirmMs, noticeMs }: Evidence): number {
+    // After a loss on all nodes has ended, the results of some nodes show it for longer than those of others.
+    if (own.hasStoppedLosing && !movesAddresses(this.finding))
+      return next.fault || next.sharedFault ? Infinity : 2 * noticeMs;
     // The other subnet's verdict has waited already.
     if (next.fault && own.gateway === "none" && cardFaults.includes(next.fault)) return 0;
     if (next.fault) return this.finding.fault ? noticeMs : confirmMs;

@@ -149,3 +149,21 @@ test("loss in a subnet without a gateway is no fault while the same card works w
   };
   expect([findingOf(true), findingOf(false)]).toEqual([{}, { fault: "packet-loss" }]);
 });
+
+test("a loss that has ended is no fault, although the other node's result recovers first", () => {
+  const pass = node();
+  expect(pass(3, lossy, lossy)).toEqual({});
+  expect(pass(30, { ...lossy, hasStoppedLosing: true }, works)).toEqual({});
+  // A lucky streak has not restarted the wait.
+  expect(pass(0, lossy, works)).toEqual({ fault: "packet-loss" });
+});
+
+test("a loss on all nodes is no longer reported ten seconds after it has ended", () => {
+  const pass = node();
+  const ended = { ...lossy, hasStoppedLosing: true };
+  pass(1, works, works);
+  expect(pass(10, lossy, lossy)).toEqual({ sharedFault: "packet-loss" });
+  expect(pass(9, ended, lossy)).toEqual({ sharedFault: "packet-loss" });
+  expect(pass(1, ended, lossy)).toEqual({});
+  expect(pass(30, ended, lossy)).toEqual({});
+});
