@@ -4,7 +4,8 @@ import { describe, expect, test } from "bun:test";
 import { join } from "node:path";
 import { memoryRecommendedMi } from "#core/cluster/mod.ts";
 import { checkManifests } from "../../cli/check/check_manifests.ts";
-import { documents, hasHelm, needsHelm, renderChart, runHelm } from "../helm/mod.ts";
+import { netAdminFlags, speakerFlags } from "../../cli/parts/speaker_flags.ts";
+import { documents, hasHelm, helms, needsHelm, renderChart, runHelm } from "../helm/mod.ts";
 
 const chart = join(import.meta.dir, "..", "..", "k8s", "chart");
 const render = (values) => renderChart({ chart, release: "metallb", namespace: "metallb-system", values });
@@ -95,6 +96,37 @@ describe.skipIf(!hasHelm)(`the chart's values${needsHelm}`, () => {
     });
     expect(workloads(objects).map(({ spec }) => spec.revisionHistoryLimit)).toEqual([number, number]);
     expect(JSON.stringify(objects)).toContain(`"--gratuitous-arp-interval=${number}"`);
+  });
+
+  describe.each([
+    ["takeoverDelay", speakerFlags.takeoverDelayMs],
+    ["standInTime", speakerFlags.standInMs],
+    ["gratuitousRefresh", speakerFlags.gratuitousRefresh],
+    ["keepConnections", netAdminFlags.keepConnectionsMs],
+    ["resetDelay", netAdminFlags.resetDelayMs],
+  ])("the duration speaker.%s", (key, { flag, parse }) => {
+    const [name] = flag.split(" ");
+    const passed = (text: string): string[] =>
+      documents(text)
+        .find(({ kind }) => kind === "DaemonSet")
+        .spec.template.spec.containers[0].args.filter((each: string) => each.startsWith(`${name}=`));
+
+    test.each([...helms])(
+      "passes the number 0 to the speaker, from a file and from --set of %s",
+      async (helm) => {
+        const args = ["template", "metallb", chart];
+        const fromFile = await runHelm(helm, [...args, "-f", "-"], `speaker: { ${key}: 0 }`);
+        const fromSet = await runHelm(helm, [...args, "--set", `speaker.${key}=0`]);
+        expect([fromFile, fromSet].map(passed)).toEqual([[`${name}=0`], [`${name}=0`]]);
+        expect(Number(parse("0"))).toBe(0);
+      },
+    );
+
+    test("passes no flag without a value, and refuses another number because it has no unit", async () => {
+      for (const value of ["", null])
+        expect(passed(await template({ speaker: { [key]: value } }))).toEqual([]);
+      await expect(template({ speaker: { [key]: 30 } })).rejects.toThrow(key);
+    });
   });
 
   test("the images in a copy of MetalLB's values.yaml mean our default, but a mirror of them is refused", async () => {

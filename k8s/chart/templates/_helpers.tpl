@@ -66,6 +66,11 @@ app.kubernetes.io/name={{ include "metallb.name" . }},app.kubernetes.io/instance
 {{- if not (kindIs "invalid" .) -}}{{ int64 . }}{{- end -}}
 {{- end -}}
 
+{{- /* A duration as text. YAML reads 0 as a number, which would count as empty. */ -}}
+{{- define "metallb.duration" -}}
+{{- if not (kindIs "invalid" .) -}}{{ . }}{{- end -}}
+{{- end -}}
+
 {{- /* True if the profile's second controller needs its own Deployment: only one Pod can mount the history's volume. */ -}}
 {{- define "metallb.hasStandby" -}}
 {{- $controller := .Values.controller -}}

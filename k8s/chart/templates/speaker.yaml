@@ -77,7 +77,7 @@ spec:
             {{- if .Values.speaker.wanConfig }}
             - --ml-wan-config
             {{- end }}
-            {{- with .Values.speaker.takeoverDelay }}
+            {{- with include "metallb.duration" .Values.speaker.takeoverDelay }}
             - --takeover-delay={{ . }}
             {{- end }}
             {{- with .Values.speaker.ringInterval }}
@@ -86,13 +86,13 @@ spec:
             {{- if eq (toString .Values.speaker.deliveryCheck) "false" }}
             - --delivery-check=false
             {{- end }}
-            {{- with .Values.speaker.standInTime }}
+            {{- with include "metallb.duration" .Values.speaker.standInTime }}
             - --stand-in-time={{ . }}
             {{- end }}
             {{- with include "metallb.integer" .Values.speaker.gratuitousARPInterval }}
             - --gratuitous-arp-interval={{ . }}
             {{- end }}
-            {{- with .Values.speaker.gratuitousRefresh }}
+            {{- with include "metallb.duration" .Values.speaker.gratuitousRefresh }}
             - --gratuitous-refresh={{ . }}
             {{- end }}
             {{- if (include "metallb.isOn" (list $ .Values.speaker.netAdmin)) }}
@@ -101,10 +101,10 @@ spec:
             - --drain-on-cordon
             {{- end }}
             {{- end }}
-            {{- with .Values.speaker.resetDelay }}
+            {{- with include "metallb.duration" .Values.speaker.resetDelay }}
             - --reset-delay={{ . }}
             {{- end }}
-            {{- with .Values.speaker.keepConnections }}
+            {{- with include "metallb.duration" .Values.speaker.keepConnections }}
             - --keep-connections={{ . }}
             {{- end }}
             {{- if eq (toString .Values.speaker.avoidDeadNodes) "false" }}
