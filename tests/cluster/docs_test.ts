@@ -6,14 +6,21 @@ import { shellBlocks } from "./harness/docs.ts";
 const commandsOf = (page: string) =>
   shellBlocks(page).map(({ script }) => script.replaceAll(/ +# .*|<[^<\n]+>/g, ""));
 
-test.each(["README", "docs/start", "docs/installation", "docs/upgrading", "docs/migration", "docs/k3s"])(
-  "%s has the same commands in Korean",
-  (page) => {
-    expect(commandsOf(`${page}.md`).length).toBeGreaterThan(0);
-    const korean = page === "README" ? "README.ko" : page.replace("docs/", "docs/ko/");
-    expect(commandsOf(`${korean}.md`)).toEqual(commandsOf(`${page}.md`));
-  },
-);
+test.each([
+  "README",
+  "docs/start",
+  "docs/installation",
+  "docs/install_options",
+  "docs/topologies",
+  "docs/firewalls",
+  "docs/upgrading",
+  "docs/migration",
+  "docs/k3s",
+])("%s has the same commands in Korean", (page) => {
+  expect(commandsOf(`${page}.md`).length).toBeGreaterThan(0);
+  const korean = page === "README" ? "README.ko" : page.replace("docs/", "docs/ko/");
+  expect(commandsOf(`${korean}.md`)).toEqual(commandsOf(`${page}.md`));
+});
 
 test.each(["installation.md", "ko/installation.md"])(
   "%s gives the recommended memory limits",

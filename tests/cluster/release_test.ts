@@ -88,7 +88,7 @@ onCluster("a release", { lacking }, () => {
     await expectExamplesAnswer();
     expect(await images()).toEqual([releasedImage()]);
 
-    await admin.run(step("kustomize", "my-metallb"));
+    await admin.run(step("3. Pull from the registry", "my-metallb"));
     await expectExamplesAnswer();
     expect(await images()).toEqual([await admin.run('printf %s "$REGISTRY/metallb-ts:$VERSION"')]);
   });

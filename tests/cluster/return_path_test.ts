@@ -1,5 +1,5 @@
 // @lane cluster
-/** docs/several_networks.md: replies find their way back to a client behind a second network. */
+/** docs/topologies.md#a-second-card: replies find their way back to a client behind a second network. */
 import { beforeEach, expect, test } from "bun:test";
 import { existsSync } from "node:fs";
 import { whileHolding } from "../e2e/support/held_connections.ts";

@@ -35,7 +35,7 @@ const ways = [
     "Helm and kubectl",
     helmInstall + consoleAccount,
     "helm uninstall",
-    step("Uninstall", "kubectl patch crd"),
+    documented("docs/install_options.md", "Clean up with kubectl"),
   ],
 ];
 
