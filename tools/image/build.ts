@@ -110,6 +110,9 @@ async function buildImage(
   console.log(`${file}: ${reference} for ${names}, ${(bytes / 1e6).toFixed(1)} MB, ${digest}`);
   console.log(`${sbomFile}: SBOM (CycloneDX)`);
   console.log(`Load it on each node: ctr -n k8s.io images import ${file}, or podman load -i ${file}`);
+  console.log(
+    `Or push it to a registry: skopeo copy --all oci-archive:${file} docker://HOST/PATH/${reference}`,
+  );
 }
 
 async function main(work: string): Promise<void> {
