@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { memoryRecommendedMi } from "#core/cluster/mod.ts";
 import { projectRoot } from "./harness/cluster.ts";
-import { shellBlocks } from "./harness/docs.ts";
+import { documented, shellBlocks } from "./harness/docs.ts";
 
 const commandsOf = (page: string) =>
   shellBlocks(page).map(({ script }) => script.replaceAll(/ +# .*|<[^<\n]+>/g, ""));
@@ -30,6 +30,32 @@ test.each(["installation.md", "ko/installation.md"])(
     expect(row.match(/\d+(?=Mi)/g).map(Number)).toEqual(Object.values(memoryRecommendedMi));
   },
 );
+
+test("the kernel modules to load are those of the statements in the speaker's rulesets", async () => {
+  const folder = `${projectRoot}/core/traffic/rulesets`;
+  const files = [...new Bun.Glob("*.nft").scanSync({ cwd: folder, absolute: true })];
+  const rules = (await Promise.all(files.map((file) => Bun.file(file).text()))).join("");
+  const modules: [statement: RegExp, names: string][] = [
+    [/ ct /, "nft_ct"],
+    [/ limit rate /, "nft_limit"],
+    [/ (j|sym)hash /, "nft_hash"],
+    [/ numgen /, "nft_numgen"],
+    [/ type nat /, "nft_chain_nat"],
+    [/ [sd]nat (ip6? )?to /, "nft_nat"],
+    [/ masquerade/, "nft_masq"],
+    [/ redirect/, "nft_redir"],
+    [/ log\b/, "nft_log"],
+    [/ quota /, "nft_quota"],
+    [/ ct count /, "nft_connlimit"],
+    [/ counter name /, "nft_objref"],
+    [/ dup to /, "nft_dup_ipv4 nft_dup_ipv6"],
+    [/ fib /, "nft_fib_ipv4 nft_fib_ipv6"],
+    [/ reject\b/, "nft_reject_ipv4 nft_reject_ipv6"],
+  ];
+  const needed = modules.flatMap(([statement, names]) => (statement.test(rules) ? names.split(" ") : []));
+  const listed = documented("docs/installation.md", "Load kernel modules").match(/nft_\w+/g);
+  expect(listed.toSorted()).toEqual(needed.toSorted());
+});
 
 // The default of Helm and Flux is five minutes, in which only about 27 speakers are replaced.
 test("every example that waits for an update gives a timeout", async () => {

@@ -1,18 +1,49 @@
 /** The Helm values in the manual render, and do what the manual says. */
-import { describe, expect, test } from "bun:test";
+import { describe, expect, onTestFinished, test } from "bun:test";
+import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
+import manifest from "../../package.json" with { type: "json" };
+import { documented } from "../cluster/harness/docs.ts";
 import { settings, valuesBlocks, valuesFiles } from "../helm/documented.ts";
-import { hasHelm, needsHelm, renderChart, runHelm } from "../helm/mod.ts";
+import { documents, hasHelm, needsHelm, renderChart, runHelm } from "../helm/mod.ts";
 
 const root = join(import.meta.dir, "..", "..");
 const chart = join(root, "k8s", "chart");
 const pages = ["README.md", "README.ko.md", ...new Bun.Glob("docs/**/*.md").scanSync(root)];
 const variables = { ADDRESSES: "192.0.2.0/28", ROUTER: "192.0.2.254", CONSOLE_HOST: "console.test" };
+const registry = "registry.example.com/team";
 
 const render = (values) => renderChart({ chart, release: "metallb", namespace: "lb", values });
 const distinct = (values: unknown[]): string[] =>
   [...new Set(values.map((each) => JSON.stringify(each)))].sort();
 const podOf = (objects, workload: string) => objects.find(({ kind }) => kind === workload).spec.template.spec;
+
+function expectPrivateImage(objects, workloads: string[]): void {
+  const withPods = objects.filter(({ spec }) => spec?.template);
+  expect(withPods.map(({ kind }) => kind).sort()).toEqual(workloads);
+  for (const workload of workloads) {
+    const { containers, initContainers = [], imagePullSecrets } = podOf(objects, workload);
+    expect(imagePullSecrets).toEqual([{ name: "registry" }]);
+    for (const { image } of [...containers, ...initContainers])
+      expect(image).toBe(`${registry}/metallb-ts:${manifest.version}`);
+  }
+}
+
+test.skipIf(!Bun.which("kubectl")).each(["native", "recommended"])(
+  "the manual's overlay on %s pulls the private registry's image with the pull secret (needs kubectl)",
+  async (base) => {
+    const directory = mkdtempSync(join(tmpdir(), "metallb-overlay-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    symlinkSync(join(root, "k8s"), join(directory, "k8s"));
+    const script = documented("docs/installation.md", "3. Pull from the registry", "my-metallb")
+      .replace("manifests/native", `manifests/${base}`)
+      .replace("kubectl apply -k", "kubectl kustomize");
+    const env = { ...process.env, REGISTRY: registry, VERSION: manifest.version };
+    const output = await Bun.$`bash -ec ${script}`.cwd(directory).env(env).text();
+    expectPrivateImage(documents(output), ["DaemonSet", "Deployment"]);
+  },
+);
 
 describe.skipIf(!hasHelm)(`the manual's Helm values${needsHelm}`, () => {
   const complete = distinct(
@@ -56,6 +87,14 @@ describe.skipIf(!hasHelm)(`the manual's Helm values${needsHelm}`, () => {
     const { objects } = await render(valuesBlocks("docs/monitoring.md")[0]);
     const selected = objects.filter(({ metadata }) => metadata.labels?.release === "kube-prometheus-stack");
     expect(selected.map(({ kind }) => kind).sort()).toEqual(["PodMonitor", "PodMonitor", "PrometheusRule"]);
+  });
+
+  test("every Pod, including the Job's, pulls the private registry's image with the pull secret", async () => {
+    const values = valuesBlocks("docs/installation.md").find(({ imagePullSecrets }) => imagePullSecrets);
+    const configuration = { layer2Addresses: variables.ADDRESSES };
+    const input = JSON.stringify({ ...values, profile: "recommended", configuration });
+    const objects = documents(await runHelm("helm4", ["template", "metallb", chart, "-f", "-"], input));
+    expectPrivateImage(objects, ["DaemonSet", "Deployment", "Job"]);
   });
 
   test("each component gets its own extra flags", async () => {
