@@ -1,5 +1,5 @@
 // @lane quiet
-/** The README's first commands, on a sandbox that runs from the source as a newcomer's does. */
+/** The first commands of the README and of docs/start.md, on a sandbox that runs from the source as a newcomer's does. */
 import { expect, onTestFinished, test } from "bun:test";
 import { rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -24,7 +24,7 @@ test.skipIf(lacking !== undefined)(
     });
     onTestFinished(() => cluster.stop().then(() => rmSync(directory, { recursive: true })));
 
-    const [variables, apply, get, curl, status, cut] = documented("README.md", "Try it", "kubectl").split(
+    const [variables, apply, get, curl, status, cut] = documented("docs/start.md", "1. Try it").split(
       "\n",
     );
     const type = (line: string) => must(["env", "-C", directory, "bash", "-ec", `${variables}\n${line}`]);
