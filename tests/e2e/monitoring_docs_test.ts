@@ -1,4 +1,4 @@
-/** The tables of docs/monitoring.md name the metrics and events that exist. */
+/** The tables of docs/metrics.md name the metrics and events that exist. */
 import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -25,8 +25,8 @@ test.skipIf(lacks !== undefined)(
       const scrape = async (part: string) => (await cluster.get(part, "/metrics")).text();
       const text = (await scrape("controller")) + (await scrape("speaker-node1"));
       const served = sorted(Array.from(text.matchAll(/^# TYPE (\w+)/gm), ([, name = ""]) => name));
-      expect(documented("docs/monitoring.md", "Metrics")).toEqual(served);
-      expect(documented("docs/ko/monitoring.md", "메트릭")).toEqual(served);
+      expect(documented("docs/metrics.md", "Metrics")).toEqual(served);
+      expect(documented("docs/ko/metrics.md", "메트릭")).toEqual(served);
     } finally {
       await cluster.stop();
     }
@@ -44,9 +44,9 @@ test("the table of events", () => {
     .map(read)
     .join("\n");
   const reasons = sorted(Array.from(source.matchAll(reasonPattern), ([, reason = ""]) => reason));
-  const table = documented("docs/monitoring.md", "Events");
+  const table = documented("docs/metrics.md", "Events");
   expect(reasons.length).toBeGreaterThan(15);
   expect(reasons.filter((reason) => !table.includes(reason))).toEqual([]);
   expect(table.filter((reason) => !source.includes(`"${reason}"`))).toEqual([]);
-  expect(documented("docs/ko/monitoring.md", "이벤트")).toEqual(table);
+  expect(documented("docs/ko/metrics.md", "이벤트")).toEqual(table);
 });
