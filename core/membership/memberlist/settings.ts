@@ -1,4 +1,4 @@
-/** memberlist's settings as MetalLB uses them; docs/membership.md explains each with its formula. */
+/** memberlist's settings as MetalLB uses them; docs/membership.md lists them. */
 export type MemberlistSettings = typeof lanSettings;
 
 /** The names, in this order, also give the keys of MetalLB's file. */
