@@ -19,10 +19,22 @@ const promptRetries = 7;
 const conflictsMax = 10;
 /** RFC 5227's RATE_LIMIT_INTERVAL. */
 const retryMaxMs = 60_000;
+/**
+ * An admin who moves an address here from another cluster releases it soon, and clients then wait for the next probe. So for this
+ * long after the first conflict, an address may probe before `retryMaxMs` is over. An older conflict is probably a mistake, and
+ * frequent probes would take the address from its owner at every short restart.
+ */
+const watchedForMs = 30 * 60_000;
+/**
+ * Time between two such early probes of all addresses together, randomly shortened by up to a half. That is still longer than
+ * `probesContested` probes take, so their frames do not add up at a switch that limits ARP.
+ */
+const turnMs = 3_000;
 
 interface Entry {
   sent: number;
   conflicts: number;
+  firstConflictAt?: SteadyMs;
   dueAt: SteadyMs;
 }
 
@@ -46,6 +58,8 @@ export class Probing<Address> {
   readonly #conflicted = new Map<Address, Entry>();
   readonly #held = new Set<Address>();
   #nextDeadline: SteadyMs = Infinity;
+  /** The latest early probe that has been scheduled. */
+  #lastTurnAt: SteadyMs = -Infinity;
 
   get size(): number {
     return this.#fresh.size + this.#waiting.size + this.#conflicted.size + this.#held.size;
@@ -89,8 +103,15 @@ export class Probing<Address> {
     if (!entry) return this.#conflicted.get(address)?.conflicts ?? 0;
     this.#remove(address);
     const conflicts = entry.conflicts + 1;
-    const dueAt = now + this.#waitMs(conflicts) * (1 - random / 2);
-    this.#conflicted.set(address, { sent: 0, conflicts, dueAt });
+    const { firstConflictAt = now } = entry;
+    const jitter = 1 - random / 2;
+    let dueAt = now + this.#waitMs(conflicts) * jitter;
+    const turnAt = Math.max(now, this.#lastTurnAt) + turnMs * jitter;
+    if (conflicts > conflictsMax && now < firstConflictAt + watchedForMs && turnAt < dueAt) {
+      dueAt = turnAt;
+      this.#lastTurnAt = turnAt;
+    }
+    this.#conflicted.set(address, { sent: 0, conflicts, firstConflictAt, dueAt });
     this.#nextDeadline = this.#earliest();
     return conflicts;
   }
@@ -106,6 +127,7 @@ export class Probing<Address> {
    */
   retry(now: SteadyMs): void {
     for (const entry of this.#conflicted.values()) entry.dueAt = Math.min(entry.dueAt, now + retryMinMs);
+    this.#lastTurnAt = now;
     this.#nextDeadline = this.#earliest();
   }
 

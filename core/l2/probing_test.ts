@@ -15,6 +15,71 @@ function walk(probing: Probing<string>, fromMs: number, untilMs: number): [numbe
   return seen;
 }
 
+/**
+ * Probes for addresses that another host answers for while `isUsed`. Returns the time of each probe, and of each address that passed.
+ */
+function contest(
+  addresses: number,
+  untilMs: number,
+  isUsed: (now: number) => boolean = () => true,
+  random = 0,
+): { probes: { address: number; at: number }[]; passedAt: number[] } {
+  const probing = new Probing<number>();
+  for (let address = 0; address < addresses; address++) probing.start(address, 0);
+  const seen: ReturnType<typeof contest> = { probes: [], passedAt: [] };
+  for (let at = 0; at <= untilMs; at = Math.max(at, probing.nextDeadline())) {
+    const { probe, passed } = probing.takeDue(at, 64);
+    for (const address of probe) {
+      seen.probes.push({ address, at });
+      if (isUsed(at)) probing.conflict(address, at, random);
+    }
+    seen.passedAt.push(...passed.map(() => at));
+  }
+  return seen;
+}
+
+const gapsOf = (probes: readonly { at: number }[]): number[] =>
+  probes.slice(1).map(({ at }, index) => at - (probes[index]?.at ?? 0));
+const minuteMs = 60_000;
+
+describe("a conflict that lasts", () => {
+  test("ends within four seconds of the address's release, at any time in the first half hour", () => {
+    const releases = fc.integer({ min: 13_000, max: 30 * minuteMs });
+    fc.assert(
+      fc.property(releases, fc.double({ min: 0, max: 0.999, noNaN: true }), (releasedAt, random) => {
+        const [passedAt = Infinity] = contest(1, 31 * minuteMs, (now) => now < releasedAt, random).passedAt;
+        expect(passedAt - releasedAt).toBeWithin(999, 4_001);
+      }),
+    );
+  });
+
+  test("does not end if the other host is silent for less than the ten probes", () => {
+    for (let from = minuteMs; from < minuteMs + 3_000; from += 50)
+      expect(contest(1, 2 * minuteMs, (now) => now < from || now >= from + 900).passedAt).toEqual([]);
+  });
+
+  test("is probed once a minute after half an hour (RFC 5227 §2.1.1), so a short restart seldom costs the other host its address", () => {
+    const late = contest(1, 120 * minuteMs).probes.filter(({ at }) => at > 30 * minuteMs);
+    expect(new Set(gapsOf(late))).toEqual(new Set([minuteMs]));
+    const restartAt = (late[5]?.at ?? 0) + 1_000;
+    const isUsed = (now: number): boolean => now < restartAt || now > restartAt + 50_000;
+    expect(contest(1, 120 * minuteMs, isUsed).passedAt).toEqual([]);
+  });
+
+  test.each([2, 10, 500])("of %d addresses adds one probe in three seconds, and delays none", (addresses) => {
+    const probes = contest(addresses, 11 * minuteMs).probes.filter(({ at }) => at > minuteMs);
+    expect(probes.length).toBeLessThanOrEqual(10 * (addresses + 20));
+    for (const ofOne of Map.groupBy(probes, ({ address }) => address).values())
+      expect(Math.max(...gapsOf(ofOne))).toBeLessThanOrEqual(Math.min(addresses * 3_000, minuteMs));
+  });
+
+  test("of several addresses that are released together sends at most ten probes a second", () => {
+    const { probes, passedAt } = contest(8, 2 * minuteMs, (now) => now < minuteMs, 0.999);
+    expect(passedAt).toHaveLength(8);
+    expect(Math.min(...gapsOf(probes.filter(({ at }) => at >= minuteMs)))).toBeGreaterThan(99);
+  });
+});
+
 describe("Probing", () => {
   test("sends three probes 100 ms apart and passes 100 ms after the last", () => {
     const probing = new Probing<string>();
@@ -38,7 +103,7 @@ describe("Probing", () => {
     expect(probing.takeDue(30, 64)).toEqual({ probe: ["b"], passed: [] });
   });
 
-  test("a conflict delays it: 0.6 seconds, doubled from the eighth on, a minute after ten, and then it passes", () => {
+  test("a conflict delays it: 0.6 seconds, doubled from the eighth on, three seconds after ten, and then it passes", () => {
     const probing = new Probing<string>();
     probing.start("a", 0);
     const waits: number[] = [];
@@ -51,8 +116,7 @@ describe("Probing", () => {
     }
     expect(waits.slice(0, 7)).toEqual([600, 600, 600, 600, 600, 600, 600]);
     expect(waits.slice(7, 10)).toEqual([1_200, 2_400, 4_800]);
-    // RFC 5227 §2.1.1: after ten conflicts, at most one attempt a minute.
-    expect(waits.slice(10)).toEqual([60_000, 60_000]);
+    expect(waits.slice(10)).toEqual([3_000, 3_000]);
     expect(walk(probing, now, now + 1_000).map(([at, what]) => [at - now, what])).toEqual([
       ...Array.from({ length: 10 }, (_, index) => [100 * index, "probe"]),
       [1_000, "passed"],
