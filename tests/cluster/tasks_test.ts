@@ -1,11 +1,7 @@
 // @lane cluster
 /** The commands of the manual's task pages, judged by what a client gets. */
 import { expect, test } from "bun:test";
-import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseAllDocuments } from "yaml";
-import { configOf, TestCluster } from "#core/cluster/testing/mod.ts";
-import { routerSide } from "#core/setup/mod.ts";
 import {
   addressesOfService,
   ask,
@@ -17,7 +13,6 @@ import {
   untilRoutedTo,
   untilSaid,
 } from "./harness/client.ts";
-import { projectRoot } from "./harness/cluster.ts";
 import { documented, shellBlocks } from "./harness/docs.ts";
 import { webImage, writeImages } from "./harness/images.ts";
 import { apply, dualStackService, metallb, routerPeers, web } from "./harness/objects.ts";
@@ -45,7 +40,7 @@ function pod(namespace: string, name: string, nodeName: NodeName, image = webIma
   return { apiVersion: "v1", kind: "Pod", metadata: { namespace, name, labels: { app: name } }, spec };
 }
 
-test.each(["backup", "shared_address", "routers", "move_address", "troubleshooting", "membership"])(
+test.each(["addresses", "backup", "services", "move_address", "troubleshooting", "membership"])(
   "%s has the same commands in Korean",
   (page) => {
     const commandsOf = (file: string) =>
@@ -82,8 +77,8 @@ onCluster("docs/troubleshooting.md", setup, () => {
   });
 });
 
-onCluster("docs/shared_address.md", { ...setup, lacking: missing("dig", "dnsmasq") }, () => {
-  const block = blocksOf("shared_address");
+onCluster("docs/services.md", { ...setup, lacking: missing("dig", "dnsmasq") }, () => {
+  const block = blocksOf("services");
 
   test("DNS answers over TCP and UDP, with one Service and with two", async () => {
     const [image, archive] = ["localhost/dnsmasq:2", join(cluster.state, "dnsmasq.tar")];
@@ -95,12 +90,13 @@ onCluster("docs/shared_address.md", { ...setup, lacking: missing("dig", "dnsmasq
     await cluster.kubectl("wait", "--for=condition=Ready", "pod/pihole");
 
     using admin = terminal({ variables: { RES_OPTIONS: "timeout:1" } });
-    const follow = (heading: string) => admin.run(block("Before you begin") + block(heading));
+    const follow = (heading: string, text?: string) =>
+      admin.run(block("Use one address for TCP and UDP") + block(heading, text));
     for (const heading of ["One Service with both protocols", "Two Services that share an address"]) {
       await follow(heading);
-      const output = await until("both queries are answered", () => follow("Verify"));
+      const output = await until("both queries are answered", () => follow("Verify both protocols", "dig"));
       expect(output.match(/^192\.0\.2\.53$/gm)).toHaveLength(2);
-      await follow("Undo");
+      await follow("Verify both protocols", "delete");
       await until("the address is withdrawn", async () => (await system("get", "servicel2statuses")) === "");
     }
   });
@@ -182,7 +178,7 @@ onCluster("docs/move_address.md", setup, () => {
   const untilServedBy = (name: string, at: string) =>
     until(`${name} answers at ${at}`, async () => (await ask(at, 5)).every(({ pod }) => pod === name));
 
-  /** Prints the figures of "What clients lose". */
+  /** Prints what clients lose. */
   async function measure(what: string, move: () => Promise<unknown>, server: string): Promise<void> {
     const work = () => move().then(() => untilServedBy(server, address));
     const held = await holding([address], 10, async () => {
@@ -220,75 +216,26 @@ onCluster("docs/move_address.md", setup, () => {
       ]);
 
       using admin = terminal();
-      const names = block("Before you begin", "OLD_NAMESPACE=");
-      const noted = await admin.run(names + block("Before you begin", "echo"));
-      const follow = (heading: string) => admin.run(names + noted + block(heading));
-      expect(await follow("1. Test the new ingress controller")).toStartWith("traefik ");
-      await follow("2. Request the address for the new Service");
+      const names = block("Move an address to another Service", "OLD_NAMESPACE=");
+      const noted = await admin.run(names + block("Move an address to another Service", "echo"));
+      const follow = (heading: string, text?: string) => admin.run(names + noted + block(heading, text));
+      expect(await follow("1. Test the new Service")).toStartWith("traefik ");
+      await follow("2. Swap the addresses", "$NEW_SERVICE");
       expect((await ask(address))[0].pod).toBe("ingress-nginx-controller");
       await measure(
         `${externalTrafficPolicy}, move`,
-        () => follow("3. Give the old Service the spare address"),
+        () => follow("2. Swap the addresses", "$OLD_SERVICE"),
         "traefik",
       );
-      expect(await follow("4. Verify")).toContain(address);
+      expect(await follow("3. Verify the swap")).toContain(address);
       await untilServedBy("ingress-nginx-controller", spare);
-      await measure(`${externalTrafficPolicy}, back`, () => follow("Go back"), "ingress-nginx-controller");
+      await measure(
+        `${externalTrafficPolicy}, back`,
+        () => follow("Undo the swap"),
+        "ingress-nginx-controller",
+      );
     },
   );
-});
-
-const frrTextOf = (page: string): string =>
-  /```text\n(.*?)```/s.exec(readFileSync(join(projectRoot, page), "utf8"))[1];
-
-test.each(["docs/routers.md", "docs/ko/routers.md"])(
-  "%s has the console's FRR configuration, with the route maps last",
-  (page) => {
-    const [, manifests] = blocksOf("routers")("1. Configure the cluster").split("EOF");
-    const { metadata, spec } = parseAllDocuments(manifests)
-      .map((each) => each.toJS())
-      .find(({ kind }) => kind === "BGPPeer");
-    const model = new TestCluster();
-    for (const node of nodes) model.node(node, { internalIPs: [addressesOf(node).ipv4] });
-    const { state } = model.configure(configOf("BGPPeer", metadata.name, spec));
-    const [routeMaps, sessions] = routerSide(state, metadata.name).frr.split(/^(?=router bgp)/m);
-    expect(frrTextOf(page)).toBe(sessions + routeMaps);
-  },
-);
-
-onCluster("docs/routers.md", { ...setup, lacking: missing("vtysh") }, () => {
-  const block = blocksOf("routers");
-  const onRouter = (script: string) =>
-    cluster.exec("router", "env", `--chdir=${cluster.state}`, "bash", "-ec", script);
-
-  async function replaceBirdWithFrr(): Promise<void> {
-    await cluster.stop("router");
-    afterTest(() => cluster.start("router"));
-    // FRR's routes go with their nexthop objects.
-    afterTest(() => onRouter("ip nexthop flush"));
-    // This /run is the cluster's own.
-    await onRouter("rm -rf /run/frr; install -d -o frr -g frr /run/frr");
-    for (const daemon of ["zebra", "bgpd"]) {
-      await runDuringTest(daemon, "router", [`/usr/lib/frr/${daemon}`, "-P", "0", "-f", "/dev/null"]);
-      await until(`${daemon} listens`, () => onRouter(`ls /run/frr/${daemon}.vty`));
-    }
-  }
-
-  test("FRR routes the Service to every node, until the objects are deleted", async () => {
-    using admin = terminal();
-    await replaceBirdWithFrr();
-    await admin.run(block("1. Configure the cluster"));
-    writeFileSync(join(cluster.state, "metallb.conf"), frrTextOf("docs/routers.md"));
-    await onRouter(block("FRR on Linux"));
-    await admin.run(block("3. Verify", "expose"));
-    await untilRoutedTo(nodes.length, ["10.45.0.10"]);
-    await until("all sessions are shown, and the Pod answers", async () =>
-      /(Established.*){3}bgp-test-/s.test(await admin.run(block("3. Verify", "curl"))),
-    );
-    expect(await onRouter(block("3. Verify", "vtysh"))).toContain("10.45.0.10/32");
-    await admin.run(block("3. Verify", "delete") + block("Undo"));
-    await untilRoutedTo(0, ["10.45.0.10"]);
-  });
 });
 
 const overBothProtocols = [

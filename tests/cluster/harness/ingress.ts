@@ -9,7 +9,7 @@ import { writeImages } from "./images.ts";
 import { nodes } from "./plan.ts";
 
 const image = "localhost/traefik:3";
-const page = readFileSync(join(projectRoot, "docs/gateways.md"), "utf8");
+const page = readFileSync(join(projectRoot, "docs/services.md"), "utf8");
 /** The values that the page gives Traefik's chart, which copies them to its Service. */
 const { annotations } = parse(/^service:[^`]*/m.exec(page)[0]).service;
 export const ingressAddress: string = annotations["metallb.io/loadBalancerIPs"];
