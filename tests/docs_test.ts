@@ -1,4 +1,4 @@
-/** Every link of the docs leads somewhere, and the index leads to every page. */
+/** Every link of the docs leads somewhere, and the indexes lead to every page. */
 import { describe, expect, test } from "bun:test";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -108,23 +108,32 @@ test("every page that code, chart or manifests name exists, with its anchor", ()
 test("every page that a message of a released version names still exists, with its anchor", () => {
   const released = [
     "access.md",
+    "bfd.md",
     "bgp.md",
     "configuration.md",
     "connections.md",
     "dead_nodes.md",
     "egress.md",
     "egress.ko.md",
+    "firewalls.md",
     "forecast.md#add-a-second-pod",
     "forecast.ko.md#두-번째-파드-추가",
     "installation.md#console",
+    "layer2.md",
+    "maintenance.md#reboot-without-a-drain",
     "membership.md#change-the-key",
     "membership.ko.md#키-변경",
     "migration.md#from-other-load-balancers",
     "migration.ko.md#다른-로드-밸런서에서",
-    "monitoring.md",
+    "migration.md#from-frr-k8s-with-bfd",
+    "monitoring.md#alerts-for-frr-k8s",
+    "overload.md",
     "problems.md#pool.full",
     "problems.ko.md#pool.full",
+    "promises.md",
+    "safe_mode.md",
     "start.md",
+    "troubleshooting.md#a-node-has-its-address-on-a-linux-bridge",
     "upgrading.md",
   ];
   expect(released.filter((target) => !exists(`docs/${target}`))).toEqual([]);
@@ -141,13 +150,24 @@ describe("the manual", () => {
     expect(twins.filter((page) => !pages.has(page))).toEqual([]);
   });
 
-  test.each([
-    ["docs/README.md", inEnglish],
-    ["docs/ko/README.md", inKorean],
-  ])("%s links to every page", (index, inLanguage) => {
-    const linked = pages.get(index)?.targets.map((target) => resolve(index, target).split("#")[0]) ?? [];
-    const wanted = manual.filter((page) => page !== index && page === inLanguage(page));
-    expect(wanted).not.toBeEmpty();
-    expect(wanted.filter((page) => !linked.includes(page))).toEqual([]);
+  describe.each([
+    ["English", inEnglish],
+    ["Korean", inKorean],
+  ])("in %s", (_, inLanguage) => {
+    const indexes = ["docs/README.md", "docs/reference.md", "docs/internals/README.md"].map(inLanguage);
+    const wanted = manual.filter((page) => page === inLanguage(page) && !indexes.includes(page));
+    const listedIn = (index: string): string[] => {
+      const linked = pages.get(index)?.targets.map((target) => resolve(index, target).split("#")[0]) ?? [];
+      return wanted.filter((page) => linked.includes(page));
+    };
+
+    test("lists every page in exactly one of its three indexes", () => {
+      expect(wanted).not.toBeEmpty();
+      expect(indexes.flatMap(listedIn).sort()).toEqual(wanted.toSorted());
+    });
+
+    test("leads admins to at most 25 pages", () => {
+      expect(listedIn(indexes[0]).length).toBeLessThanOrEqual(25);
+    });
   });
 });
