@@ -1,4 +1,4 @@
-/** By which gateways replies leave (docs/several_networks.md). */
+/** By which gateways replies leave (docs/topologies.md). */
 
 import { type ClusterState, compareNames } from "#core/cluster/mod.ts";
 import { type Config, formatGateway, type Pool, peersOfPool } from "#core/config/mod.ts";

@@ -1,4 +1,4 @@
-/** Which nodes serve a Service with `metallb.io/serve-from: all-nodes` (docs/all_nodes.md), as the speakers decide it. */
+/** Which nodes serve a Service with `metallb.io/serve-from: all-nodes` (docs/services.md), as the speakers decide it. */
 import {
   type AnnouncedService,
   type ClusterState,

@@ -1,5 +1,5 @@
 // @lane cluster
-/** docs/all_nodes.md: every node serves. faults_test.ts has drains, restarts and power cuts. */
+/** docs/services.md: every node serves. faults_test.ts has drains, restarts and power cuts. */
 import { beforeEach, expect, test } from "bun:test";
 import { isAll } from "../run_all/runs.ts";
 import {

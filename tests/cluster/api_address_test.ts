@@ -1,5 +1,5 @@
 // @lane cluster
-/** docs/api_server.md with two real API servers, and docs/migration.md for Services of other load balancers. */
+/** docs/services.md with two real API servers, and docs/migration.md for Services of other load balancers. */
 import { expect, test } from "bun:test";
 import { isAll } from "../run_all/runs.ts";
 import { addressesOfService, neighbourFor, until, untilAnswered, untilSaid } from "./harness/client.ts";

@@ -44,7 +44,7 @@ export const packages: readonly Package[] = [
   { name: "python3-scapy", program: "scapy3", use: "tests that send malformed frames" },
   { name: "ndisc6", program: "ndisc6", use: "NDP tests" },
   { name: "dnsmasq-base", program: "dnsmasq", use: "DHCP tests" },
-  { name: "bind9-dnsutils", program: "dig", use: "the commands of docs/shared_address.md" },
+  { name: "bind9-dnsutils", program: "dig", use: "the commands of docs/services.md" },
   { name: "jq", program: "jq", use: "the commands of docs/backup.md" },
   { name: "kea-dhcp4-server", program: "kea-dhcp4", use: "DHCP tests" },
   { name: "keepalived", program: "keepalived", use: "the failover benchmark, to be compared with" },

@@ -43,8 +43,8 @@ const serveFrom = annotation("serve-from", {
   example: "all-nodes",
   label: { en: "Serve from", ko: "처리 노드" },
   help: {
-    en: "With `all-nodes`, [every node handles](all_nodes.md) a share of the connections. A value on the Service overrides the value on its advertisements. Requires NET_ADMIN",
-    ko: "`all-nodes`이면 [모든 노드가 연결을 나누어 처리](all_nodes.md)합니다. 서비스의 값이 광고 설정의 값보다 우선합니다. NET_ADMIN이 필요합니다",
+    en: "With `all-nodes`, [every node handles](services.md#serve-an-address-from-all-nodes) a share of the connections. A value on the Service overrides the value on its advertisements. Requires NET_ADMIN",
+    ko: "`all-nodes`이면 [모든 노드가 연결을 나누어 처리](services.md#모든-노드에서-트래픽-처리하기)합니다. 서비스의 값이 광고 설정의 값보다 우선합니다. NET_ADMIN이 필요합니다",
   },
 });
 
@@ -174,8 +174,8 @@ export const serviceAnnotations = {
   endpointsFrom: annotation("endpoints-from", {
     value: oneOf(["default/kubernetes"], "annotation.endpoints-from"),
     help: {
-      en: "The Service gets [the API servers](api_server.md) as endpoints. The Service must be in MetalLB's namespace and have no selector",
-      ko: "[API 서버](api_server.md)를 서비스의 엔드포인트로 사용합니다. MetalLB의 네임스페이스에 있고 셀렉터가 없는 서비스만 가능합니다",
+      en: "The Service gets [the API servers](services.md#give-the-api-servers-one-address) as endpoints. The Service must be in MetalLB's namespace and have no selector",
+      ko: "[API 서버](services.md#api-서버에-주소-하나-지정하기)를 서비스의 엔드포인트로 사용합니다. MetalLB의 네임스페이스에 있고 셀렉터가 없는 서비스만 가능합니다",
     },
   }),
   allocatedFromPool: state(
@@ -275,8 +275,8 @@ export const poolAnnotations = {
     default: "ignore",
     label: { en: "External IPs of Services", ko: "서비스의 외부 IP" },
     help: {
-      en: "With `announce`, speakers also announce addresses of this pool that a Service lists in [`spec.externalIPs`](gateways.md#gateways-and-externalips), if the Service may use the pool",
-      ko: "`announce`로 설정하면 이 풀을 쓸 수 있는 서비스의 [`spec.externalIPs`](gateways.md#게이트웨이와-externalips)에 있는 풀의 주소를 광고합니다",
+      en: "With `announce`, speakers also announce addresses of this pool that a Service lists in [`spec.externalIPs`](services.md#announce-external-ips), if the Service may use the pool",
+      ko: "`announce`로 설정하면 이 풀을 쓸 수 있는 서비스의 [`spec.externalIPs`](services.md#외부-ip-광고하기)에 있는 풀의 주소를 광고합니다",
     },
   }),
   ignoreLoadBalancerIp: annotation("ignore-load-balancer-ip", {
@@ -293,8 +293,8 @@ export const poolAnnotations = {
     example: "10.20.0.1",
     label: { en: "Gateway for replies", ko: "응답 게이트웨이" },
     help: {
-      en: "[Replies from the pool's addresses](several_networks.md) leave through this gateway, or through the BGP peers, instead of the default route. Requires NET_ADMIN",
-      ko: "[풀의 주소에서 나가는 응답](several_networks.md)을 기본 경로 대신 이 게이트웨이나 BGP 피어로 보냅니다. NET_ADMIN이 필요합니다",
+      en: "[Replies from the pool's addresses](topologies.md#a-second-card) leave through this gateway, or through the BGP peers, instead of the default route. Requires NET_ADMIN",
+      ko: "[풀의 주소에서 나가는 응답](topologies.md#두-번째-네트워크-카드)을 기본 경로 대신 이 게이트웨이나 BGP 피어로 보냅니다. NET_ADMIN이 필요합니다",
     },
   }),
   allowEgress: annotation("allow-egress", {

@@ -1,4 +1,4 @@
-/** Findings about the way back from a pool's addresses (docs/several_networks.md). */
+/** Findings about the way back from a pool's addresses (docs/topologies.md). */
 import {
   type Family,
   familyNames,

@@ -261,7 +261,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: {{ $labels.use }} 인증서가 {{ $value | humanizeDuration }} 뒤에 만료됩니다"
           description: "--*-cert-dir 폴더의 인증서를 갱신하세요. MetalLB가 만든 인증서는 자동으로 갱신됩니다. 명령이 이 주소를 쓰는 파드를 보여 줍니다. 먼저 실행할 명령: kubectl get pods -n metallb-system -l app=metallb -o wide"
-          runbook_url: docs/ko/installation.md
+          runbook_url: docs/ko/install_options.md#webhooks
       - alert: MetalLBSafeMode
         expr: max(metallb_controller_safe_mode) == 1
         for: 1m

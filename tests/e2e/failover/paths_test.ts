@@ -1,5 +1,5 @@
 // @lane quiet
-/** docs/all_nodes.md: nodes pass packets only along paths that a probe has proved. A client's requests are the judge. */
+/** docs/services.md: nodes pass packets only along paths that a probe has proved. A client's requests are the judge. */
 
 import {
   afterAll,

@@ -6,7 +6,7 @@ import type { Addresses } from "./addresses.ts";
 
 const everyMs = 25;
 const flowsMax = 300;
-/** docs/all_nodes.md: so long after a link has begun to drop passed packets, none takes it. */
+/** docs/services.md: so long after a link has begun to drop passed packets, none takes it. */
 const avoidedAfterMs = 5_000;
 /** docs/connections.md: no flow is cut if its node is back within this time. */
 const shortFaultMs = 4_000;
@@ -26,7 +26,7 @@ interface Flow {
 }
 
 /**
- * docs/all_nodes.md and docs/connections.md: a flow whose node and Pod live is not cut. Flows begin all the time, and their packets enter at any
+ * docs/services.md and docs/connections.md: a flow whose node and Pod live is not cut. Flows begin all the time, and their packets enter at any
  * node that announces the address. Returns the function that ends the watch.
  */
 export function watchFlows(world: World, addresses: Addresses, client: Client): () => void {
