@@ -27,10 +27,13 @@ export function allSpeakersReach(
   return nodes.every(({ hasSpeaker, facts }) => !hasSpeaker || (facts?.level ?? 0) >= protocolLevels[level]);
 }
 
-/** The nodes whose live speaker is older than the first level of the table. */
+/**
+ * The nodes whose live speaker is older than the first level of the table. A node with a stand-in does not count. Safe mode ends
+ * each stand-in, so that node would turn safe mode on and off without end.
+ */
 export function nodesWithOlderSpeakers(nodes: readonly NodeFacts[]): string[] {
-  const isOlder = ({ hasSpeaker, facts }: NodeFacts): boolean =>
-    hasSpeaker && (facts?.level ?? 0) < protocolLevels.networks;
+  const isOlder = ({ hasSpeaker, standIn, facts }: NodeFacts): boolean =>
+    hasSpeaker && standIn === undefined && (facts?.level ?? 0) < protocolLevels.networks;
   return nodes.filter(isOlder).map(({ name }) => name);
 }
 

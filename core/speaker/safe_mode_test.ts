@@ -14,6 +14,7 @@ test.each([
   ["the previous release", node(0), []],
   ["MetalLB", node(undefined), []],
   ["an older release that has stopped", node(-1, false), []],
+  ["an older release for which another speaker stands in", { ...node(-1), standIn: "node3" }, []],
   ["an older release", node(-1), [true, false]],
 ])("safe mode beside a speaker of %s, which is then updated", (_, other, orders) => {
   const part = new LonePart("safe-mode", {});
