@@ -14,6 +14,7 @@ import { checkOutRelease, missingHistory, releases } from "./release.ts";
 
 const lacking = missing() ?? missingHistory();
 const nodes = ["node1", "node2", "node3"];
+const probeEveryMs = 20;
 setDefaultTimeout(150_000);
 
 let tree: string;
@@ -29,6 +30,8 @@ const otherReleases = [
 describe.skipIf(lacking !== undefined).each(otherReleases)(
   `beside %s${lacking ? ` (needs ${lacking})` : ""}`,
   (_, release) => {
+    const isSkipping = release !== releases.at(-1);
+
     beforeAll(async () => {
       addresses.clear();
       tree = await checkOutRelease(release);
@@ -55,7 +58,10 @@ describe.skipIf(lacking !== undefined).each(otherReleases)(
         }
       });
       expect(sent).toBeGreaterThan(0);
-      expect(lost, lost[0] && mixed.logAround(lost[0].atMs)).toEqual([]);
+      // No speaker stands in for a release older than the previous one, so ARP may pause while such a speaker starts.
+      const pauseMs = version === "released" && isSkipping ? 1_000 : 0;
+      const unexpected = lost.filter(({ inARow }) => inARow * probeEveryMs > pauseMs);
+      expect(unexpected, lost[0] && mixed.logAround(lost[0].atMs)).toEqual([]);
     }
 
     /** Today's speakers are in safe mode only while a speaker is older than the previous release. */
@@ -63,7 +69,7 @@ describe.skipIf(lacking !== undefined).each(otherReleases)(
       const count = nodes.indexOf(replaced) + 1;
       const [done, waiting] = [nodes.slice(0, count), nodes.slice(count)];
       const [todays, others] = version === "today" ? [done, waiting] : [waiting, done];
-      const isExpected = others.length > 0 && release !== releases.at(-1);
+      const isExpected = others.length > 0 && isSkipping;
       for (const node of todays) {
         const fits = async (): Promise<boolean> => "safeMode" in (await stateOf(node)) === isExpected;
         await eventually(`safe mode on ${node} is ${isExpected}`, fits, waitMs);
@@ -131,7 +137,7 @@ async function addService(name: string): Promise<void> {
 }
 
 function proberIn(cluster: TestCluster): ArpProber {
-  return new ArpProber(new ClusterLan(cluster).station("client").namespace, 20);
+  return new ArpProber(new ClusterLan(cluster).station("client").namespace, probeEveryMs);
 }
 
 interface SpeakerState {
