@@ -131,6 +131,24 @@ onCluster("docs/bgp.md", { rights: "default", lacking: Bun.which("vtysh") ? unde
     await untilRoutedTo(0, [address]);
   });
 
+  test("the IPv4 sessions also carry the route of an IPv6 address", async () => {
+    using admin = terminal();
+    await connectRouter(admin);
+    await admin.run(block("Announce IPv6 routes", "kubectl"));
+    await onRouter(block("Announce IPv6 routes", "vtysh"));
+
+    const ipv6 = "fd00:45::10";
+    const pool = JSON.stringify({ spec: { addresses: ["10.45.0.10-10.45.0.50", `${ipv6}/124`] } });
+    await system("patch", "ipaddresspool", "routed", "--type=merge", "-p", pool);
+    const policy = JSON.stringify({ spec: { ipFamilyPolicy: "PreferDualStack" } });
+    await cluster.kubectl("patch", "service", "bgp-test", "-p", policy);
+    await untilRoutedTo(nodes.length, [address, ipv6]);
+    expect(await onRouter("vtysh -c 'show ipv6 route bgp'")).toContain(`${ipv6}/128`);
+    await untilAnswered(address);
+    await untilAnswered(ipv6);
+    await admin.run(block("3. Verify", "delete") + block("Undo"));
+  });
+
   test("a new password in the BGPPeer or in a Secret costs a few seconds, and only when the router changes", async () => {
     using admin = terminal();
     afterTest(() => system("delete", "--ignore-not-found", "bgppeer/frr-router", "secret/frr-router"));

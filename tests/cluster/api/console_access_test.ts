@@ -107,6 +107,6 @@ describe.skipIf(lacking !== undefined)(`a read-only console${lacking ? ` (needs 
   test("kubectl confirms that the team may list Services, and may not change them", async () => {
     await shell(block("For a group", "shop-team"));
     const { stdout } = await run(["bash", "-c", block("Verify")], { env: plane.env });
-    expect(stdout).toBe("yes\nno\n");
+    expect(stdout).toBe("yes\nno\nno\n");
   });
 });
