@@ -103,9 +103,11 @@ describe.skipIf(missing !== undefined)(`the condition Ready${missing ? `: needs 
     await plane?.[Symbol.asyncDispose]();
   });
 
-  /** With the definitions and rights of an earlier release the controller works and warns of nothing. */
+  /** With the definitions and rights of an earlier release the controller works, and warns only that it cannot see safe mode. */
   async function startOnEarlierRelease(): Promise<void> {
-    await plane.audit.intend(/^controller (patch .*|get configmaps\/metallb-incidents): 403 /);
+    await plane.audit.intend(
+      /^controller (patch .*|get configmaps\/metallb-incidents|list configmaps\/metallb-safe-mode): 403 /,
+    );
     await install(
       await must(["git", "-c", `safe.directory=${root}`, "-C", root, "show", `${releases[1]}:${manifest}`]),
     );
@@ -131,7 +133,9 @@ describe.skipIf(missing !== undefined)(`the condition Ready${missing ? `: needs 
       60_000,
     );
     await serve("second");
-    expect(log.mock.calls.join()).toBe("");
+    const warnings = log.mock.calls.map(String);
+    expect(warnings.filter((line) => !line.includes("metallb-safe-mode"))).toEqual([]);
+    expect(warnings.join()).toContain("right.safe-mode");
   }
 
   /** With today's rights and the old definitions, which drop the condition, it is written once. */
