@@ -65,7 +65,7 @@ describe.skipIf(lacking !== undefined)(`paths between nodes${lacking ? ` (needs 
   beforeEach(() => untilServedBy(address, nodes));
   afterEach(async () => {
     await env.lan.nft("flush ruleset");
-    await env.lan.run(first, "ip", "route", "delete", "blackhole", "192.0.0.0/24");
+    await env.lan.run(first, "ip", "route", "delete", "192.0.0.0/24");
   });
   afterAll(() => env?.stop());
 
@@ -99,11 +99,12 @@ describe.skipIf(lacking !== undefined)(`paths between nodes${lacking ? ` (needs 
 
   test("a node whose rp_filter drops what is passed to it is left out, and only that node", async () => {
     await on(first, "sysctl", "net.ipv4.conf.eth0.rp_filter=1");
-    await on(first, "ip", "route", "add", "blackhole", "192.0.0.0/24");
+    // The way back to the probes' source now leads through another interface.
+    await on(first, "ip", "route", "add", "192.0.0.0/24", "dev", "lo");
     await untilServedBy(address, [announcer, second]);
     await untilStatusHas(`(affected pairs: 2)`);
-    await untilStatusHas(`rp_filter on ${first}`);
-    await on(first, "ip", "route", "delete", "blackhole", "192.0.0.0/24");
+    await untilStatusHas(`reverse path filter on ${first}`);
+    await on(first, "ip", "route", "delete", "192.0.0.0/24");
     await untilServedBy(address, nodes);
   });
 
