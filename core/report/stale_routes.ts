@@ -56,11 +56,11 @@ function keptFor(state: ClusterState, speaker: ReportingSpeaker): StaleRoutes | 
   if (!silent || !view || view.isShuttingDown || stoppedAt === undefined) return undefined;
   // A speaker whose sessions came up after the restart has replaced the stale routes.
   const isSuccessor = pod.endsAt === undefined && last !== undefined && lastSeen > stoppedAt + podTimeStepMs;
-  const isAwaited = (peer: string): boolean =>
-    last?.sessions.some((each) => each.peer === peer && each.state !== "Established" && each.flaps === 0) ??
+  const cameUp = (peer: string): boolean =>
+    last?.sessions.some((each) => each.peer === peer && (each.state === "Established" || each.flaps > 0)) ??
     false;
   const peers = peersOf(view, state.config.peers).filter(
-    ({ name, enableGracefulRestart }) => enableGracefulRestart && (!isSuccessor || isAwaited(name)),
+    ({ name, enableGracefulRestart }) => enableGracefulRestart && !(isSuccessor && cameUp(name)),
   );
   if (peers.length === 0) return undefined;
   const until = stoppedAt + restartTimeSeconds * 1_000;

@@ -20,14 +20,26 @@ const container = (createdAt, exitCode) => ({
 });
 
 /** The speaker of node c stops answering, and its Pod is as given. */
-function afterStop({ pod, enableGracefulRestart = true, node = {}, isDead = true, state = "left", problem }) {
+function afterStop({
+  pod,
+  enableGracefulRestart = true,
+  node = {},
+  isDead = true,
+  state = "left",
+  problem,
+  sessions = report.sessions,
+}) {
   const cluster = new TestCluster().pass(now);
   cluster.configure(
     configOf("IPAddressPool", "public", { addresses: ["192.0.2.1/32"] }),
     configOf("BGPPeer", "tor", { myASN: 1, peerASN: 2, peerAddress: "10.0.0.1", enableGracefulRestart }),
     configOf("BGPAdvertisement", "all", {}),
   );
-  cluster.lead().service("web", {}, ["a", "b"]).node("c", node).speaker("c", report);
+  cluster
+    .lead()
+    .service("web", {}, ["a", "b"])
+    .node("c", node)
+    .speaker("c", { ...report, sessions });
   const view = { name: "speaker-c", nodeName: "c", podIP: "c", ready: true, ...pod };
   cluster.send({ type: "speakerPod", pod: view.name, view }).silence("c", problem);
   const members = [{ node: "c", state, isNodeDead: isDead || undefined }];
@@ -56,6 +68,13 @@ test.each([
   ["the new speaker had its session", { pod: container(now - 20_000) }],
 ])("no stale routes are reported if %s", (_, given) => {
   expect(affected(afterStop(given))).toBeUndefined();
+});
+
+test.each([
+  ["has not read its configuration yet", []],
+  ["still waits for its session", [session({ state: "Connect" })]],
+])("the routes to a node that dies are reported if its new speaker %s", (_, sessions) => {
+  expect(affected(afterStop({ pod: container(now - 20_000), sessions }))).toEqual(["default/web"]);
 });
 
 const killed = { pod: container(0), isDead: false, state: "dead" };
