@@ -91,7 +91,8 @@ export function nodeFaults(
       const observers = reports.flatMap((each) =>
         each.absences && each.startedAt < endedAt ? each.node : [],
       );
-      return pastQuorum(node, { reportersOf, observers }, { isOngoing: endedAt === Infinity }).length > 0;
+      const isOngoing = endedAt === Infinity || reports.some((each) => wasMadeBefore(each, endedAt));
+      return pastQuorum(node, { reportersOf, observers }, { isOngoing }).length > 0;
     }),
   );
   // A bystander is a speaker that neither reported a node nor was reported, so it still reached both sides of a split.
@@ -128,6 +129,11 @@ export function nodeFaults(
       });
   }
   return found;
+}
+
+/** After an isolation, the controller hears its own node's speaker first. The others' reports may still be older than the fault's end. */
+function wasMadeBefore({ reportedAt = Infinity, clockOffsetMs = 0 }: SpeakerState, at: WallMs): boolean {
+  return reportedAt + clockOffsetMs < at - spreadMs;
 }
 
 function beganWithin(fault: Span, reportedAt: WallMs): boolean {

@@ -63,6 +63,13 @@ test("one speaker alone cannot blame a node whose report the controller still ho
   expect(brief(recordOf([own, speakerState({ node: "b", absences: [] })]))).toEqual([]);
 });
 
+test("a controller that was cut off waits for new reports before it believes its own node's speaker", () => {
+  const [own, ...others] = reportsOf({ a: "bc", b: "", c: "" });
+  const early = recordOf([own, ...others.map((each) => ({ ...each, reportedAt: 99_000 }))]);
+  expect(brief(early)).toEqual([]);
+  expect(brief(recordOf(reportsOf({ a: "bc", b: "a", c: "a" }), early.faults))).toEqual(["cut-off a"]);
+});
+
 test("a report that arrives late turns a split into the fault of one node", () => {
   const early = recordOf(reportsOf({ a: "bc", b: "a", c: "" }));
   expect(brief(early)).toEqual(["split abc"]);
