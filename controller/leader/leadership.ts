@@ -56,7 +56,7 @@ export class Leadership {
   #begin: (term: AbortSignal, since: SteadyMs) => void = () => {};
   #term: AbortSignal | undefined;
   #since: SteadyMs = 0;
-  /** Whether the Deployment has one replica; read when this one starts to wait. */
+  /** Whether the Deployment has one replica; read when this one starts to wait or to lead. */
   #isOnly = false;
   #isWaiting = false;
 
@@ -205,7 +205,8 @@ export class Leadership {
       this.#begin(term, this.#since);
     }
     const isWaiting = this.#elector?.role === "standby";
-    if (isWaiting && !this.#isWaiting) void this.#checkReplicaCount();
+    // No other request reads the Deployment later, so a refusal during the installation would be reported forever.
+    if (isNew || (isWaiting && !this.#isWaiting)) void this.#checkReplicaCount();
     this.#isWaiting = isWaiting;
     for (const listener of this.#changes) listener();
   }
