@@ -58,6 +58,8 @@ function overlayScript(shape: Shape, node: NodeName, families: Families): string
       `bridge fdb add ${macOf(other)} dev flannel.1 dst ${addressesOf(other, shape).ipv4}`,
       ...cidrsOf(other).flatMap((cidr) => [
         `ip neighbour add ${endOf(cidr)} lladdr ${macOf(other)} dev flannel.1`,
+        // Some kernels refuse an IPv6 gateway with `onlink` while its route leads through another interface.
+        `ip route replace ${cidr} dev flannel.1`,
         `ip route replace ${cidr} via ${endOf(cidr)} dev flannel.1 onlink`,
       ]),
     ]);
