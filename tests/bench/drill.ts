@@ -141,6 +141,9 @@ async function connectClients(installed: Installed): Promise<(fault: Fault) => P
   const { cluster } = installed;
   // After a fault, the client may still use a node that no longer announces, and would not notice the next one.
   await cluster.exec("client", "ip", "neighbour", "flush", "all");
+  // Conntrack keeps a lost SYN's Pod for two minutes, so a new connection with the same source port would go to a Pod that is gone.
+  for (const node of cluster.nodes)
+    await cluster.exec(node, "sh", "-c", "conntrack --delete -p tcp --state SYN_SENT || true");
   const callers = await callersOf(cluster, [{ addresses }, ...more]);
   const holding = options.ingress ? [...addresses, ingress] : addresses;
   const held = await holdConnections(cluster, holding, connections, stallLimitMs, pauseMs);
