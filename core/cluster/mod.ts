@@ -8,7 +8,7 @@ export { egressFault, egressFaultKey, unansweredFlowsMin } from "./egress_faults
 export { alignedEnds, dampedUntilMs, dampingEnds, electionMoments, stableAtMs } from "./election_delays.ts";
 export { EndpointHistory, endpointDelays } from "./endpoint_history.ts";
 export type { ApiStatus, ClusterEvent, ControllerFailures, StateChanges } from "./events.ts";
-export { type FaultEvidence, isSameEvidence, movesAddress, type Takeover } from "./evidence.ts";
+export { type FaultEvidence, isSameEvidence, movesAddress, subnetOf, type Takeover } from "./evidence.ts";
 export { allowedExternalIps, withExternalIps } from "./external_ips.ts";
 export { type AddressGroup, AddressGroups } from "./groups.ts";
 export { packedEntry, RecentHistory } from "./history_entries.ts";

@@ -15,6 +15,7 @@ import {
   movesAddress,
   type NodeFacts,
   showsFault,
+  subnetOf,
   type Takeover,
 } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
@@ -30,6 +31,8 @@ interface KnownTakeover {
   /** Whether the same evidence has appeared on this node since, and whether the old node has recovered. */
   hasAppeared: boolean;
   hasRecovered: boolean;
+  /** Whether the time for the old node's recovery has passed. */
+  isOverdue: boolean;
   readonly isPublished: boolean;
 }
 
@@ -53,7 +56,7 @@ class FollowedFaults {
 
   nextDeadline(): SteadyMs {
     return Math.min(
-      ...this.#known.map(({ at, hasRecovered }) => (hasRecovered ? Infinity : at + oldNodeRecoveryMs)),
+      ...this.#known.map(({ at, isOverdue }) => (isOverdue ? Infinity : at + oldNodeRecoveryMs)),
     );
   }
 
@@ -80,6 +83,7 @@ class FollowedFaults {
           at: now.steadyMs,
           hasAppeared: false,
           hasRecovered: false,
+          isOverdue: false,
           isPublished:
             evidence.kind === "network" ||
             this.#proven.some((each) => isSameEvidence(each.evidence, evidence)),
@@ -94,7 +98,8 @@ class FollowedFaults {
     const isHere = nodeFacts.some((node) => node.name === settings.nodeName && showsFault(node, takeover));
     known.hasAppeared ||= isHere;
     known.hasRecovered ||= !this.#has(takeover.from, takeover);
-    if (!known.hasRecovered) return now.steadyMs < at + oldNodeRecoveryMs;
+    known.isOverdue = now.steadyMs >= at + oldNodeRecoveryMs;
+    if (!known.hasRecovered) return !known.isOverdue || oldLinkWorks(takeover, nodeFacts);
     if (isHere) return true;
     if (known.hasAppeared) this.#proven.push({ evidence: takeover, untilMs: now.steadyMs + rememberedMs });
     return false;
@@ -103,6 +108,13 @@ class FollowedFaults {
   #has(node: string, evidence: FaultEvidence): boolean {
     return this.#evidence.get(node)?.some((each) => isSameEvidence(each, evidence)) ?? false;
   }
+}
+
+/** After a relapse, damping keeps the old node's fault for minutes although its link works again. */
+function oldLinkWorks(takeover: Takeover, nodes: readonly NodeFacts[]): boolean {
+  const networks = nodes.find(({ name }) => name === takeover.from)?.facts?.networks;
+  const network = networks?.find(({ subnet }) => subnet === subnetOf(takeover));
+  return network?.link === "works" && network.gateway !== "silent";
 }
 
 function evidenceByNode(nodes: readonly NodeFacts[]): Map<string, FaultEvidence[]> {

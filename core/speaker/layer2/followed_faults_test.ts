@@ -42,6 +42,23 @@ test("a takeover is withdrawn if the old node does not recover", () => {
   expect(pass(1, lossy, lossy)).toEqual([]);
 });
 
+test("a takeover lasts while only damping keeps the old node's fault", () => {
+  const pass = node1();
+  const damped = (link: string, gateway = "answers") => ({
+    ...lossy,
+    facts: { networks: [{ subnet, link, gateway }] },
+  });
+  pass(50, {}, damped("lossy"), address);
+  expect(pass(300, lossy, damped("works"))).toHaveLength(1);
+  expect(pass(86_400, lossy, {})).toHaveLength(1);
+
+  for (const old of [damped("lossy"), damped("works", "silent")]) {
+    const pass = node1();
+    pass(100, {}, damped("works"), address);
+    expect(pass(0, lossy, old)).toEqual([]);
+  }
+});
+
 test("a later fault of this node is its own", () => {
   const pass = node1();
   pass(10, {}, lossy, address);
