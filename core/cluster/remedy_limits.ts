@@ -14,7 +14,7 @@
  */
 import { compareText } from "#core/equal/mod.ts";
 import { type PrefixText, parseAddress, prefixOfText } from "#core/net/mod.ts";
-import { type FaultEvidence, isSameEvidence, subnetOf, type Takeover } from "./evidence.ts";
+import { type FaultEvidence, isSameEvidence, movesAddress, subnetOf, type Takeover } from "./evidence.ts";
 import { type FaultyNetwork, isCutOff, isInNetwork, type NetworkState } from "./networks.ts";
 import { allSpeakersReach } from "./protocol_level.ts";
 import type { NodeFacts, OverloadedNetwork } from "./types.ts";
@@ -133,8 +133,7 @@ export function withinLimits(node: NodeFacts, { followed, beyondHalf, overloads 
   const overloadedNetworks = overloads.filter((each) => each.node === name);
   if (excused.length + inherited.length + overloadedNetworks.length === 0) return node;
 
-  const counts = (evidence: FaultEvidence): boolean =>
-    !excused.some((each) => isSameEvidence(each, evidence));
+  const counts = (evidence: FaultEvidence): boolean => !excused.some((each) => explains(each, evidence));
   const counted = [...evidenceAgainst(node).filter(counts), ...inherited];
   const own = node.faultyNetworks ?? [];
   const networkOf = (subnet: PrefixText): FaultyNetwork =>
@@ -153,6 +152,13 @@ export function withinLimits(node: NodeFacts, { followed, beyondHalf, overloads 
     overloadedNetworks,
     overloadsBeyondHalf: ownBeyondHalf.filter((each) => "busyAddresses" in each),
   };
+}
+
+/** A node that loses packets in a subnet also fails the delivery check of an address there now and then. */
+function explains(fault: FaultEvidence, evidence: FaultEvidence): boolean {
+  if (fault.kind === "network" && evidence.kind === "address-check")
+    return movesAddress(fault, evidence.scope ?? "");
+  return isSameEvidence(fault, evidence);
 }
 
 /** Returns the subnet of these addresses in which the node is overloaded, unless they carry the load. */

@@ -112,6 +112,13 @@ describe("a fault that follows its addresses", () => {
     expect(winners([healthy, speaker({ link: "works" }, { takeovers })])).toContain("node1");
   });
 
+  test("keeps them if the loss also fails the delivery check of an address", () => {
+    const takeovers = [{ from: "node1", kind: "network", scope: subnet }];
+    const failing = (link: string) => speaker({ link }, { takeovers, failingAddresses: addresses });
+    expect(winners([healthy, failing("lossy"), healthy])).toEqual(winners([lossy, healthy, healthy]));
+    expect(winners([healthy, failing("works"), healthy])).not.toContain("node2");
+  });
+
   test("does not excuse a node without a carrier", () => {
     const takeovers = [{ from: "node1", kind: "network", scope: subnet }];
     expect(winners([healthy, speaker({ fault: "no-carrier" }, { takeovers }), healthy])).not.toContain(
@@ -136,7 +143,9 @@ describe("the share of excluded nodes", () => {
   });
 
   test("does not move an address again when its new node loses packets too", () => {
-    expect(winners([lossy, lossy, healthy])).toEqual(winners([lossy, healthy, healthy]));
+    const failing = speaker({ fault: "packet-loss" }, { failingAddresses: addresses });
+    for (const next of [lossy, failing])
+      expect(winners([lossy, next, healthy])).toEqual(winners([lossy, healthy, healthy]));
   });
 
   test("leaves a full link the busy address that it has taken over", () => {
