@@ -3,7 +3,8 @@
  * evidence. If the same evidence then appears here, the election lets the addresses stay (core/cluster/remedy_limits.ts).
  *
  * A takeover is published before the fault appears, because the addresses would otherwise leave in the moment between the two
- * messages. It is withdrawn if the old node does not recover, which shows that the fault was that node's own.
+ * messages. It is withdrawn if the old node does not recover, which shows that the fault was that node's own. It does not show that if
+ * this node forwards the old connections, because their traffic then fills both links.
  *
  * The delivery check must move an address from node to node within seconds, to find the one through which it answers. Its takeovers
  * are therefore published only after the fault has come and gone with the addresses once.
@@ -33,6 +34,8 @@ interface KnownTakeover {
   hasRecovered: boolean;
   /** Whether the time for the old node's recovery has passed. */
   isOverdue: boolean;
+  /** Whether this node's link worked at the takeover, and the node forwards the old connections. */
+  readonly mayForwardLoad: boolean;
   readonly isPublished: boolean;
 }
 
@@ -71,7 +74,8 @@ class FollowedFaults {
     this.#published = takeovers;
   }
 
-  #noteMoves({ decision, settings, now }: FollowedView): void {
+  #noteMoves({ decision, nodeFacts, settings, now }: FollowedView): void {
+    const own = nodeFacts.find(({ name }) => name === settings.nodeName);
     for (const { address, before, after } of decision.layer2) {
       const from = after?.rank === "first" && before?.rank !== "first" ? before?.winner : undefined;
       if (from === undefined) continue;
@@ -84,6 +88,7 @@ class FollowedFaults {
           hasAppeared: false,
           hasRecovered: false,
           isOverdue: false,
+          mayForwardLoad: own?.facts?.keepsConnections === true && linkWorks(own, evidence),
           isPublished:
             evidence.kind === "network" ||
             this.#proven.some((each) => isSameEvidence(each.evidence, evidence)),
@@ -95,11 +100,15 @@ class FollowedFaults {
   /** Updates what has happened since a takeover. Returns false when the takeover no longer matters. */
   #follow(known: KnownTakeover, { nodeFacts, settings, now }: FollowedView): boolean {
     const { takeover, at } = known;
-    const isHere = nodeFacts.some((node) => node.name === settings.nodeName && showsFault(node, takeover));
+    const own = nodeFacts.find(({ name }) => name === settings.nodeName);
+    const old = nodeFacts.find(({ name }) => name === takeover.from);
+    const isHere = own !== undefined && showsFault(own, takeover);
     known.hasAppeared ||= isHere;
     known.hasRecovered ||= !this.#has(takeover.from, takeover);
     known.isOverdue = now.steadyMs >= at + oldNodeRecoveryMs;
-    if (!known.hasRecovered) return !known.isOverdue || oldLinkWorks(takeover, nodeFacts);
+    const mayFillBothLinks = known.mayForwardLoad && (isHere || !linkWorks(own, takeover));
+    // After a relapse, damping keeps the old node's fault for minutes although its link works again.
+    if (!known.hasRecovered) return !known.isOverdue || mayFillBothLinks || linkWorks(old, takeover);
     if (isHere) return true;
     if (known.hasAppeared) this.#proven.push({ evidence: takeover, untilMs: now.steadyMs + rememberedMs });
     return false;
@@ -110,10 +119,8 @@ class FollowedFaults {
   }
 }
 
-/** After a relapse, damping keeps the old node's fault for minutes although its link works again. */
-function oldLinkWorks(takeover: Takeover, nodes: readonly NodeFacts[]): boolean {
-  const networks = nodes.find(({ name }) => name === takeover.from)?.facts?.networks;
-  const network = networks?.find(({ subnet }) => subnet === subnetOf(takeover));
+function linkWorks(node: NodeFacts | undefined, evidence: FaultEvidence): boolean {
+  const network = node?.facts?.networks?.find(({ subnet }) => subnet === subnetOf(evidence));
   return network?.link === "works" && network.gateway !== "silent";
 }
 

@@ -59,6 +59,27 @@ test("a takeover lasts while only damping keeps the old node's fault", () => {
   }
 });
 
+const forwarding = (link: string, keepsConnections = true) => ({
+  facts: { keepsConnections, networks: [{ subnet, link, gateway: "answers" }] },
+});
+
+test("a takeover lasts while forwarded connections may fill both links", () => {
+  const pass = node1();
+  pass(10, forwarding("works"), lossy, address);
+  for (const own of [forwarding("lossy"), forwarding("unreachable"), { ...lossy, ...forwarding("works") }])
+    expect(pass(300, own, lossy)).toHaveLength(1);
+  expect(pass(0, forwarding("works"), lossy)).toEqual([]);
+});
+
+test.each([
+  ["this node had begun to lose packets before", "doubtful", true],
+  ["this node forwards no connections", "works", false],
+])("two lossy links are two faults if %s", (_, link, keepsConnections) => {
+  const pass = node1();
+  expect(pass(10, forwarding(link, keepsConnections), lossy, address)).toHaveLength(1);
+  expect(pass(50, forwarding("lossy", keepsConnections), lossy)).toEqual([]);
+});
+
 test("a later fault of this node is its own", () => {
   const pass = node1();
   pass(10, {}, lossy, address);
