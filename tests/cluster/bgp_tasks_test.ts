@@ -6,15 +6,27 @@ import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
 import { configOf, TestCluster } from "#core/cluster/testing/mod.ts";
 import { routerSide } from "#core/setup/mod.ts";
-import { during, expectNoCut, holding, until, untilAnswered, untilRoutedTo } from "./harness/client.ts";
+import { eventually } from "../support/eventually.ts";
+import {
+  during,
+  expectNoCut,
+  holding,
+  nextHopsFor,
+  until,
+  untilAnswered,
+  untilRoutedTo,
+} from "./harness/client.ts";
 import { projectRoot } from "./harness/cluster.ts";
 import { documented, shellBlocks } from "./harness/docs.ts";
 import { addressesOf, nodes } from "./harness/plan.ts";
 import { onCluster } from "./harness/setup.ts";
 import { afterTest, cluster, runDuringTest, system, terminal } from "./harness/shared.ts";
 import type { Terminal } from "./harness/terminal.ts";
+import { hashFields } from "./harness/wiring.ts";
 
 const address = "10.45.0.10";
+const ipv6 = "fd00:45::10";
+const lacking = Bun.which("vtysh") ? undefined : "vtysh";
 const block = (heading: string, text?: string): string => documented("docs/bgp.md", heading, text);
 const bfdBlock = (heading: string, text?: string): string => documented("docs/bfd.md", heading, text);
 
@@ -67,6 +79,18 @@ async function connectRouter(admin: Terminal): Promise<void> {
   await untilRoutedTo(nodes.length, [address]);
 }
 
+/** Resolves when the router has both routes through every node, and both addresses answer. */
+async function makeServiceDualStack(): Promise<void> {
+  const pool = JSON.stringify({ spec: { addresses: ["10.45.0.10-10.45.0.50", `${ipv6}/124`] } });
+  await system("patch", "ipaddresspool", "routed", "--type=merge", "-p", pool);
+  const policy = JSON.stringify({ spec: { ipFamilyPolicy: "PreferDualStack" } });
+  await cluster.kubectl("patch", "service", "bgp-test", "-p", policy);
+  await untilRoutedTo(nodes.length, [address, ipv6]);
+  expect(await onRouter("vtysh -c 'show ipv6 route bgp'")).toContain(`${ipv6}/128`);
+  await untilAnswered(address);
+  await untilAnswered(ipv6);
+}
+
 /** How often FRR has established the session with each node. */
 async function sessionCounts(): Promise<number[]> {
   const neighbors = JSON.parse(await onRouter("vtysh -c 'show bgp neighbors json'"));
@@ -108,7 +132,7 @@ async function changePassword(admin: Terminal, place: "bgppeer" | "secret"): Pro
   return variables;
 }
 
-onCluster("docs/bgp.md", { rights: "default", lacking: Bun.which("vtysh") ? undefined : "vtysh" }, () => {
+onCluster("docs/bgp.md", { rights: "default", lacking }, () => {
   test("FRR routes the Service to every node, with BFD too, until the objects are deleted", async () => {
     using admin = terminal();
     await connectRouter(admin);
@@ -134,18 +158,26 @@ onCluster("docs/bgp.md", { rights: "default", lacking: Bun.which("vtysh") ? unde
   test("the IPv4 sessions also carry the route of an IPv6 address", async () => {
     using admin = terminal();
     await connectRouter(admin);
-    await admin.run(block("Announce IPv6 routes", "kubectl"));
-    await onRouter(block("Announce IPv6 routes", "vtysh"));
+    await admin.run(block("Use the IPv4 sessions", "kubectl"));
+    await onRouter(block("Use the IPv4 sessions", "vtysh"));
+    await makeServiceDualStack();
+    await admin.run(block("3. Verify", "delete") + block("Undo"));
+  });
 
-    const ipv6 = "fd00:45::10";
-    const pool = JSON.stringify({ spec: { addresses: ["10.45.0.10-10.45.0.50", `${ipv6}/124`] } });
-    await system("patch", "ipaddresspool", "routed", "--type=merge", "-p", pool);
-    const policy = JSON.stringify({ spec: { ipFamilyPolicy: "PreferDualStack" } });
-    await cluster.kubectl("patch", "service", "bgp-test", "-p", policy);
-    await untilRoutedTo(nodes.length, [address, ipv6]);
-    expect(await onRouter("vtysh -c 'show ipv6 route bgp'")).toContain(`${ipv6}/128`);
+  test("IPv6 sessions come and go without a restart of the IPv4 sessions", async () => {
+    using admin = terminal();
+    afterTest(() => system("delete", "--ignore-not-found", "bgppeer/frr-router-ipv6"));
+    await connectRouter(admin);
+    const before = await sessionCounts();
+    await admin.run(block("Add IPv6 sessions", "kubectl"));
+    await onRouter(block("Add IPv6 sessions", "vtysh"));
+    await makeServiceDualStack();
+
+    // The last step of "Replace a router": graceful restart would keep the route for two minutes.
+    await system("delete", "bgppeer/frr-router-ipv6");
+    await eventually("the route is gone", async () => (await nextHopsFor(ipv6)).length === 0, 30_000);
     await untilAnswered(address);
-    await untilAnswered(ipv6);
+    expect(await sessionCounts()).toEqual(before);
     await admin.run(block("3. Verify", "delete") + block("Undo"));
   });
 
@@ -157,10 +189,27 @@ onCluster("docs/bgp.md", { rights: "default", lacking: Bun.which("vtysh") ? unde
     const variables = await changePassword(admin, "bgppeer");
 
     const before = await sessionCounts();
-    await admin.run(variables + block("Move the password into a Secret"));
+    await admin.run(`${variables}CURRENT_PASSWORD=$PASSWORD\n${block("Move the password into a Secret")}`);
     await system("wait", "--for=condition=Ready", "bgppeer/frr-router");
     await changePassword(admin, "secret");
     // The move into the Secret has not cost a session.
     expect(await sessionCounts()).toEqual(before.map((count) => count + 1));
+  });
+});
+
+onCluster("docs/bgp.md, with the recommended settings", { rights: "profile", lacking }, () => {
+  test("open connections survive when the router chooses other nodes for them, as a new router would", async () => {
+    using admin = terminal();
+    await connectRouter(admin);
+    await untilAnswered(address);
+    const hashBy = (fields: number) => onRouter(`sysctl net.ipv4.fib_multipath_hash_fields=${fields}`);
+    afterTest(() => hashBy(hashFields.fiveTuple));
+    // Without the ports in the hash, all connections arrive at one node. Two thirds of them have begun on another.
+    const held = await holding([address], 30, async () => {
+      await hashBy(hashFields.addresses);
+      await Bun.sleep(3_000);
+    });
+    expectNoCut("another hash", held);
+    await admin.run(block("3. Verify", "delete") + block("Undo"));
   });
 });
