@@ -141,12 +141,14 @@ onCluster("docs/bgp.md", { rights: "default", lacking }, () => {
     );
     expect(await onRouter(block("3. Verify", "vtysh"))).toContain(`${address}/32`);
 
+    const before = await sessionCounts();
     await admin.run(bfdBlock("Turn BFD on", "kubectl"));
     await onRouter(bfdBlock("Turn BFD on", "vtysh"));
     await until("BFD is up on every node", async () =>
       /(Established +Up.*){3}/s.test(await admin.run(bfdBlock("Verify"))),
     );
     await untilAnswered(address);
+    expect(await sessionCounts()).toEqual(before);
     await admin.run(bfdBlock("Turn BFD off"));
     await onRouter("vtysh -c configure -c 'router bgp 64501' -c 'no neighbor metallb bfd'");
     await untilRoutedTo(nodes.length, [address]);
