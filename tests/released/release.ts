@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { must } from "../support/run.ts";
 import { temporaryDirectory } from "../support/temporary.ts";
 
-/** The commits of the earlier releases, oldest first. The first two call themselves 0.1.0, the others 0.2.0 to 0.8.0. */
+/** The commits of the earlier releases, oldest first. The first two call themselves 0.1.0, the others 0.2.0 to 0.9.0. */
 export const releases = [
   "9927fa4b2c7da8b16ba7e711bb3692098489aa49",
   "104f22a43809724c392b1df44b1a9988e80a5742",
@@ -13,6 +13,7 @@ export const releases = [
   "450185519d1edba391986fce772eebe5df272f05",
   "17a0313ac5b0f011e995584874442224d3ad505e",
   "4b0dde1a6f30857b5efb3171f2e825deafa2edc2",
+  "beda2d0a4dddac5d7bf3f11a2a28350b3aad565c",
 ] as const;
 export type Release = (typeof releases)[number];
 

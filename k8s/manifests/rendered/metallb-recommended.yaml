@@ -2729,7 +2729,7 @@ spec:
           value: app=metallb,component=speaker
         - name: METALLB_CONSOLE_PORT
           value: "7480"
-        image: localhost/metallb-ts:0.9.0
+        image: localhost/metallb-ts:0.10.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
@@ -2944,7 +2944,7 @@ spec:
           value: "true"
         - name: METALLB_DRAIN_ON_CORDON
           value: "true"
-        image: localhost/metallb-ts:0.9.0
+        image: localhost/metallb-ts:0.10.0
         imagePullPolicy: IfNotPresent
         livenessProbe:
           failureThreshold: 3
