@@ -1,4 +1,5 @@
 import { Command } from "commander";
+import { shell } from "#core/shell/mod.ts";
 import type { KubeClient } from "#k8s/mod.ts";
 import { connect } from "./connect.ts";
 import { commandName } from "./translate.ts";
@@ -56,7 +57,7 @@ async function enable(client: KubeClient, isRestarted: boolean): Promise<void> {
   const owner = ownerOf(found);
   if (owner) console.log(translate("managed", { ...owner }));
   console.log(translate("enabled"));
-  if (!isRestarted) return console.log(`  kubectl -n ${kubeSystem} rollout restart daemonset ${name}`);
+  if (!isRestarted) return console.log(shell`  kubectl -n ${kubeSystem} rollout restart daemonset ${name}`);
   const annotations = { "kubectl.kubernetes.io/restartedAt": new Date().toISOString() };
   const body = { spec: { template: { metadata: { annotations } } } };
   await client.patch(resources.daemonSets, { name, namespace: kubeSystem }, "strategic", body);

@@ -1,3 +1,4 @@
+import { shell } from "#core/shell/mod.ts";
 import { printable } from "./layout.ts";
 
 /** Returns a text of a catalogue in the user's language; `{name}` is a placeholder, `{name file|files}` a count. */
@@ -30,5 +31,7 @@ export function translator<Key extends string>(
 
 /** How the user calls the program: `./run`, `kubectl metallb` or `metallb`. */
 export function commandName(environment: Environment = process.env): string {
-  return environment.METALLB_COMMAND ?? "metallb";
+  const name = environment.METALLB_COMMAND ?? "metallb";
+  // A path is one word, even if it has spaces.
+  return shell`${name.includes("/") ? name : name.split(" ")}`;
 }

@@ -18,7 +18,7 @@ const arrows: Readonly<Record<string, readonly string[]>> = {
   core: [],
 };
 
-/** Inside core: bytes and net at the bottom, then protocols without configuration, decisions on top. All may use time, equal and table. */
+/** Inside core: bytes and net at the bottom, then protocols without configuration, decisions on top. All may use time, equal, table and shell. */
 const coreArrows: Readonly<Record<string, readonly string[]>> = {
   bytes: [],
   duration: [],
@@ -183,7 +183,7 @@ describe("architecture", () => {
           .filter(
             ({ target, to }) =>
               target.startsWith("core/") &&
-              ![from, "time", "equal", "table", ...(coreArrows[from] ?? [])].includes(to),
+              ![from, "time", "equal", "table", "shell", ...(coreArrows[from] ?? [])].includes(to),
           )
           .map(({ target }) => `${source.path} imports ${target}`);
       });
@@ -265,6 +265,18 @@ describe("architecture", () => {
       return reached.has(path);
     };
     expect([...importsOf.keys()].filter(isInCircle)).toEqual([]);
+  });
+
+  test("every suggested command gets its values through core/shell", () => {
+    expect(unquotedCommands("`kubectl get service $" + "{name}`")).toHaveLength(1);
+    expect(unquotedCommands('"Run: helm upgrade {release}"')).toHaveLength(1);
+    expect(unquotedCommands('"kubectl uncordon " + node')).toHaveLength(1);
+    expect(unquotedCommands("shell`kubectl patch -p '$" + "{patch}'`")).toHaveLength(1);
+    const suggesting = sources.filter(({ path }) => /^(cli|controller|core|k8s|server|speaker)\//.test(path));
+    const found = suggesting.flatMap(({ path, code }) =>
+      unquotedCommands(code).map((text) => `${path}: ${text}`),
+    );
+    expect(found).toEqual([]);
   });
 
   test("a speaker loads no module that it never uses", () => {
@@ -403,6 +415,23 @@ interface Source {
   packages: string[];
   /** Both list what is loaded with the file: neither types nor later `import()` calls. */
   loads: string[];
+}
+
+/** The commands in a file that have a value which `shell` does not quote, or which stands between quotes of their own. */
+function unquotedCommands(code: string): string[] {
+  const program = /kubectl|helm|curl|nc|ssh|sysctl|ethtool|tcpdump|arping|printf|export(?= [A-Z]+=)|\.\/run/;
+  const ownCommand =
+    /metallb(?: [a-z]+)+(?= -)|metallb explain(?= \$?\{)|ip(?= (?:-\w|link|route|address|neigh) )/;
+  const upToValue = /(?: [\w./=:'"%|&-]*)+(?:\$?\{|" \+)/;
+  const command = new RegExp(
+    `(?<![\\w./-])(?:${program.source}|${ownCommand.source})${upToValue.source}`,
+    "g",
+  );
+  const tagged = /\bshell`[^`]*`/g;
+  // In a text for users, fillTemplate passes the values between backticks to `shell`.
+  const inText = /`[^`$"\n]*`/g;
+  const requoted = (code.match(tagged) ?? []).filter((text) => /['"]\$\{/.test(text));
+  return [...requoted, ...(code.replace(tagged, "").replace(inText, "").match(command) ?? [])];
 }
 
 function filesOfRooms(pattern: string): string[] {

@@ -20,6 +20,7 @@ import {
   speakerRows,
 } from "#core/report/mod.ts";
 import { downCount } from "#core/report/shapes/mod.ts";
+import { shell } from "#core/shell/mod.ts";
 import { effectTexts, problemDetails, problemTitle, type Words } from "#server/mod.ts";
 import { printable, table } from "../layout.ts";
 import { commandName } from "../translate.ts";
@@ -179,12 +180,11 @@ function commandOf(
   const { kind, name, namespace = ownNamespace } = target;
   if (owner)
     return translate("changeAtSource", { ...owner, target: `${kind} ${name}`, patch: JSON.stringify(patch) });
-  const kubectl = kind === "Node" ? "kubectl" : `kubectl -n ${namespace}`;
-  const quoted = (value: object): string => `'${JSON.stringify(value).replaceAll("'", "'\\''")}'`;
+  const kubectl = kind === "Node" ? "kubectl" : shell`kubectl -n ${namespace}`;
   // Other products have a kind BGPPeer too.
   const resource = kind.toLowerCase() + (kind === "Service" || kind === "Node" ? "" : ".metallb.io");
-  if (patch) return `${kubectl} patch ${resource} ${name} --type merge -p ${quoted(patch)}`;
-  return object && `printf %s ${quoted(object)} | ${kubectl} create -f -`;
+  if (patch) return kubectl + shell` patch ${resource} ${name} --type merge -p ${JSON.stringify(patch)}`;
+  return object && [shell`printf %s ${JSON.stringify(object)} |`, kubectl, "create -f -"].join(" ");
 }
 
 /** What this reading cannot know. */

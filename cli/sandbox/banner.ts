@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
+import { shell } from "#core/shell/mod.ts";
 import { defaultOptions, examplesDirectory, nodesOf, type Sandbox } from "#sandbox/mod.ts";
 import { listing } from "../layout.ts";
 import { commandName } from "../translate.ts";
@@ -33,7 +34,7 @@ export function banner(sandbox: Sandbox, version: string): string {
     "",
     ...(why ? [translate("recordOnly", { why }), ""] : []),
     translate("environment"),
-    `  export KUBECONFIG=${quoted(addresses.kubeconfig)}`,
+    shell`  export KUBECONFIG=${addresses.kubeconfig}`,
     ...kubectlLines(),
     "",
     translate("try"),
@@ -45,9 +46,9 @@ export function banner(sandbox: Sandbox, version: string): string {
 
 function suggestions(sandbox: Sandbox): string[] {
   const { support, plan, router, stateDirectory } = sandbox;
-  const example = (name: string) => `kubectl apply -f ${quoted(shown(`${examplesDirectory}/${name}`))}`;
+  const example = (name: string) => shell`kubectl apply -f ${shown(join(examplesDirectory, name))}`;
   const isDefault = stateDirectory === `${process.cwd()}/${defaultOptions.stateDirectory}`;
-  const where = isDefault ? "" : ` --state-dir ${quoted(shown(stateDirectory))}`;
+  const where = isDefault ? "" : shell` --state-dir ${shown(stateDirectory)}`;
   const verb = (words: string) => {
     const [name = "", ...rest] = words.split(" ");
     return `${commandName()} sandbox ${name}${where} ${rest.join(" ")}`.trimEnd();
@@ -55,8 +56,12 @@ function suggestions(sandbox: Sandbox): string[] {
   const [first] = nodesOf(plan);
   const lines = [example("layer2.yaml"), "kubectl get service metallb-demo"];
   if (support.ok) lines.push(verb("exec client -- curl -s http://192.168.1.240/"));
-  if (router) lines.push(`${example("bgp.yaml")}`, verb("exec router -- ip route"));
-  return [...lines, verb(`${support.ok ? "cut" : "kill speaker"} ${first?.name}`), verb("status")];
+  if (router) lines.push(example("bgp.yaml"), verb("exec router -- ip route"));
+  return [
+    ...lines,
+    verb(shell`${support.ok ? "cut" : ["kill", "speaker"]} ${first?.name ?? ""}`),
+    verb("status"),
+  ];
 }
 
 /** `./run packages` may have put kubectl into the checkout, outside the shell's PATH. */
@@ -64,7 +69,7 @@ function kubectlLines(): string[] {
   if (Bun.which("kubectl") !== null) return [];
   const own = join(import.meta.dir, "../../.tools/kubectl/usr/bin");
   return existsSync(join(own, "kubectl"))
-    ? [`  export PATH=$PATH:${quoted(own)}`]
+    ? [shell`  export PATH=$PATH:${own}`]
     : [`  # ${translate("noKubectl")}`];
 }
 
@@ -72,9 +77,4 @@ function kubectlLines(): string[] {
 function shown(path: string): string {
   const short = relative(process.cwd(), path);
   return short !== "" && !short.startsWith("..") ? short : path;
-}
-
-/** Quoted for a POSIX shell. */
-function quoted(text: string): string {
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -1,3 +1,7 @@
+import { shell } from "#core/shell/mod.ts";
+
+type Values = Readonly<Record<string, string | number>>;
+
 /** A placeholder, with the noun that introduces it, as in `node {node}`. */
 const placeholder = /(?:(\bnode|\brouter|라우터) )?\{(\w+)\}/gi;
 const isoTime = /^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.\d+)?Z$/;
@@ -9,9 +13,22 @@ const timeParameters: ReadonlySet<string> = new Set(["until"]);
  *
  * A name often says what it names. The noun before such a value is left out: `node {node}` becomes "node3" for the node
  * node3, and "node alpha" for the node alpha.
+ *
+ * A command with placeholders stands between backticks. Its values are quoted for a shell, and the backticks are left out.
  */
-export function fillTemplate(template: string, values: Readonly<Record<string, string | number>>): string {
-  return template.replace(placeholder, (whole, noun: string | undefined, name: string) => {
+export function fillTemplate(template: string, values: Values): string {
+  const parts = template.split("`");
+  return parts.map((part, index) => (index % 2 === 0 ? fillProse : fillCommand)(part, values)).join("");
+}
+
+function fillCommand(command: string, values: Values): string {
+  return command.replace(/\{(\w+)\}/g, (whole, name: string) =>
+    values[name] === undefined ? whole : shell`${values[name]}`,
+  );
+}
+
+function fillProse(prose: string, values: Values): string {
+  return prose.replace(placeholder, (whole, noun: string | undefined, name: string) => {
     if (values[name] === undefined) return whole;
     const value = readable(name, String(values[name]));
     return noun === undefined || repeats(value, noun) ? value : `${noun} ${value}`;

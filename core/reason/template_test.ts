@@ -19,3 +19,10 @@ test("a time of ours is written for people, and a user's value is quoted unchang
   expect(fillTemplate("until {until}", { until: time })).toBe("until 2026-03-01 10:15:30 UTC");
   expect(fillTemplate('"{value}" is not allowed', { value: time })).toBe(`"${time}" is not allowed`);
 });
+
+test("a value is quoted for a shell in a command, and only there", () => {
+  const template = "Pod {pod} waits. Run: `kubectl delete pod {pod} -n {namespace}`";
+  expect(fillTemplate(template, { pod: "a; b" })).toBe(
+    "Pod a; b waits. Run: kubectl delete pod 'a; b' -n {namespace}",
+  );
+});

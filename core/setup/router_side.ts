@@ -8,6 +8,7 @@ import {
   parsePrefix,
   prefixContains,
 } from "#core/net/mod.ts";
+import { shell } from "#core/shell/mod.ts";
 
 /** The configuration in each router's syntax. The texts for RouterOS and VyOS follow the manuals, and were never run. */
 type RouterTexts = Readonly<Record<"frr" | "bird" | "routeros" | "vyos", string>>;
@@ -254,7 +255,7 @@ function vyosText(neighbors: readonly Neighbor[], { routerAsn, families, peer }:
       `${group} address-family ${family}-unicast route-map export METALLB-OUT`,
     ]),
     neighbors.flatMap(({ address, asn, node }) =>
-      [`remote-as ${asn}`, "peer-group metallb", `description ${node}`].map(
+      [`remote-as ${asn}`, "peer-group metallb", shell`description ${node}`].map(
         (setting) => `set protocols bgp neighbor ${address} ${setting}`,
       ),
     ),

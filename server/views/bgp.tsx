@@ -2,6 +2,7 @@
 
 import type { BgpSessionRow } from "#core/cluster/mod.ts";
 import type { Page } from "#core/report/mod.ts";
+import { shell } from "#core/shell/mod.ts";
 import { region } from "./hx.ts";
 import { Empty } from "./parts/blocks.tsx";
 import { Age, Mark } from "./parts/inline.tsx";
@@ -89,14 +90,14 @@ function MatrixCell({ session }: { session: BgpSessionRow | undefined }) {
 }
 
 /** `kubectl apply` would overwrite existing objects that have these common names. */
-const peerCommand = (): string => `kubectl create --save-config -f - <<'EOF'
+const peerCommand = (): string => shell`kubectl -n ${ownNamespace()} create --save-config -f - <<'EOF'
 apiVersion: metallb.io/v1beta2
 kind: BGPPeer
-metadata: { name: router, namespace: ${ownNamespace()} }
+metadata: { name: router }
 spec: { myASN: 64512, peerASN: 64513, peerAddress: 192.168.1.1 }
 ---
 apiVersion: metallb.io/v1beta1
 kind: BGPAdvertisement
-metadata: { name: example, namespace: ${ownNamespace()} }
+metadata: { name: example }
 spec: { peers: [router] }
 EOF`;

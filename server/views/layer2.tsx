@@ -2,6 +2,7 @@
 
 import type { Child } from "hono/jsx";
 import type { HistoryRow, Layer2Leader, Layer2Row, Page, Problem } from "#core/report/mod.ts";
+import { shell } from "#core/shell/mod.ts";
 import { nobodyMark } from "../service_state.ts";
 import { MovesTimeline } from "./chart/moves_timeline.tsx";
 import { region } from "./hx.ts";
@@ -41,7 +42,7 @@ export function Layer2Region(props: Layer2Props) {
       {rows.total === 0 ? (
         <Empty
           title={t("layer2.none")}
-          command={`kubectl -n ${ownNamespace()} get l2advertisements,ipaddresspools`}
+          command={shell`kubectl -n ${ownNamespace()} get l2advertisements,ipaddresspools`}
           hint={t("layer2.noneHint")}
           search={query.search}
         />

@@ -1,5 +1,6 @@
 /** @jsxImportSource hono/jsx */
 
+import { shell } from "#core/shell/mod.ts";
 import { Code, Heading } from "./parts/blocks.tsx";
 import { plainLink } from "./parts/inline.tsx";
 import { t } from "./reader.ts";
@@ -21,7 +22,7 @@ export interface Installation {
 
 /** An account that already exists may be meant to have fewer rights, so only a new one gets the binding. */
 function commands({ namespace, name }: Installation): string {
-  return `kubectl -n ${namespace} create sa ${name}-console &&
+  return shell`kubectl -n ${namespace} create sa ${name}-console &&
 kubectl create clusterrolebinding ${name}-console \\
   --clusterrole=${name}-console-admin \\
   --serviceaccount=${namespace}:${name}-console

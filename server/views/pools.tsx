@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import type { PoolAllocation, PoolSummary } from "#core/report/mod.ts";
+import { shell } from "#core/shell/mod.ts";
 import { region } from "./hx.ts";
 import { Code, Lines } from "./parts/blocks.tsx";
 import { Mark } from "./parts/inline.tsx";
@@ -142,14 +143,14 @@ export function NoPools() {
 }
 
 /** `kubectl apply` would overwrite existing objects that have these common names. */
-const command = (): string => `kubectl create --save-config -f - <<'EOF'
+const command = (): string => shell`kubectl -n ${ownNamespace()} create --save-config -f - <<'EOF'
 apiVersion: metallb.io/v1beta1
 kind: IPAddressPool
-metadata: { name: first-pool, namespace: ${ownNamespace()} }
+metadata: { name: first-pool }
 spec: { addresses: [192.168.1.240-192.168.1.250] }
 ---
 apiVersion: metallb.io/v1beta1
 kind: L2Advertisement
-metadata: { name: example, namespace: ${ownNamespace()} }
+metadata: { name: example }
 spec: { ipAddressPools: [first-pool] }
 EOF`;

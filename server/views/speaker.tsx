@@ -2,6 +2,7 @@
 
 import { nodeAnnotations } from "#core/config/mod.ts";
 import type { Forecast, HistoryRow, SpeakerDetail } from "#core/report/mod.ts";
+import { shell } from "#core/shell/mod.ts";
 import { annotate } from "../ports.ts";
 import { ChangeButton } from "./actions/change_button.tsx";
 import { TrafficCharts } from "./chart/traffic_chart.tsx";
@@ -105,9 +106,6 @@ function Maintenance(props: SpeakerProps) {
     { kind: "Node", name: node },
     nodeAnnotations.drain.patch(isDraining ? null : "true"),
   );
-  const command = isDrainedByCordon
-    ? `kubectl uncordon ${node}`
-    : `kubectl annotate node ${node} metallb.io/drain${isDraining ? "-" : "=true --overwrite"}`;
   return (
     <Section name="drain" title={t("speaker.drain")}>
       <p class="lead">{t(isDraining ? "speaker.undrainHint" : "speaker.drainHint")}</p>
@@ -122,11 +120,17 @@ function Maintenance(props: SpeakerProps) {
           {t("nav.diagnostics")}
         </a>
       </div>
-      <pre>{command}</pre>
+      <pre>{drainCommand(props.speaker)}</pre>
       <DrainedConnections speaker={props.speaker} />
       {cordonLimit && !isDraining && !stillReceives ? (
         <p class="muted">{words.reason(cordonLimit)}.</p>
       ) : null}
     </Section>
   );
+}
+
+function drainCommand({ node, isDraining, isDrainedByCordon }: SpeakerProps["speaker"]): string {
+  if (isDrainedByCordon) return shell`kubectl uncordon ${node}`;
+  if (isDraining) return shell`kubectl annotate node ${node} metallb.io/drain-`;
+  return shell`kubectl annotate node ${node} metallb.io/drain=true --overwrite`;
 }

@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import type { MembershipSummary, Page, SpeakerRow } from "#core/report/mod.ts";
+import { shell } from "#core/shell/mod.ts";
 import { region } from "./hx.ts";
 import { Empty, MarkLine, Section } from "./parts/blocks.tsx";
 import { Age, Mark, QuotedLine, SpeakerLink } from "./parts/inline.tsx";
@@ -27,7 +28,7 @@ export function SpeakersRegion({ speakers, membership, query }: SpeakersProps) {
       {speakers.total === 0 ? (
         <Empty
           title={t("speakers.none")}
-          command={`kubectl -n ${ownNamespace()} get pods -l component=speaker -o wide`}
+          command={shell`kubectl -n ${ownNamespace()} get pods -l component=speaker -o wide`}
           hint={t("speakers.noneHint")}
           search={query.search}
         />

@@ -1,3 +1,4 @@
+import { shell } from "#core/shell/mod.ts";
 import type { ClusterFacts } from "../upgrade/facts.ts";
 import type { Finding } from "../upgrade/finding.ts";
 import { type CheckedNode, type Distribution, distributionOf } from "../upgrade/nodes.ts";
@@ -26,28 +27,35 @@ const valuesFile = "metallb-values.yaml";
 /** Brings the image to the nodes. A migration and an upgrade need these steps too. */
 export function imageSteps(nodes: readonly CheckedNode[], version: string): Step[] {
   const used = architectures.filter((each) => nodes.some(({ info }) => info?.architecture === each));
-  const platform = `--platform ${(used.length > 0 ? used : architectures).map((each) => `linux/${each}`).join()}`;
+  const platforms = (used.length > 0 ? used : architectures).map((each) => `linux/${each}`).join();
   const loaders = [...new Set(nodes.map(loaderOf))];
   const loader = loaders.length === 1 ? loaders[0] : undefined;
-  if (!loader) return [{ name: "push", commands: [`./run release --registry "$REGISTRY" ${platform}`] }];
+  if (!loader)
+    return [
+      { name: "push", commands: [shell`./run release --registry "$REGISTRY" --platform ${platforms}`] },
+    ];
   return [
-    { name: "build", commands: [`./run image --complete ${platform}`] },
-    { name: "load", commands: [`${loader} metallb-ts-${version}.oci.tar`] },
+    { name: "build", commands: [shell`./run image --complete --platform ${platforms}`] },
+    { name: "load", commands: [loader + shell` metallb-ts-${version}.oci.tar`] },
   ];
 }
 
-/** People paste these commands into a shell, so they contain no text from the cluster. */
 export function stepsFor(facts: ClusterFacts, findings: readonly Finding[], version: string): Step[] {
   const { namespace, nodes = [] } = facts;
   const image = imageSteps(nodes, version);
   const isPushed = image.some(({ name }) => name === "push");
-  const chart = isPushed ? `"oci://$REGISTRY/charts/metallb" --version ${version}` : "k8s/chart";
+  const chart = isPushed ? shell`"oci://$REGISTRY/charts/metallb" --version ${version}` : "k8s/chart";
   const isAdmitted = findings.some(({ code }) => code === "psa.admits");
-  const install = `helm install metallb ${chart} -n ${namespace}${isAdmitted ? " --create-namespace" : ""} --wait`;
+  const install = [
+    "helm install metallb",
+    chart,
+    isAdmitted ? shell`-n ${namespace} --create-namespace` : shell`-n ${namespace}`,
+    shell`--wait -f ${valuesFile}`,
+  ];
   return [
     ...image,
     ...(isAdmitted ? [] : [labelStep(facts)]),
-    { name: "install", commands: [writeValuesCommand(findings), `${install} -f ${valuesFile}`] },
+    { name: "install", commands: [writeValuesCommand(findings), install.join(" ")] },
   ];
 }
 
@@ -73,6 +81,9 @@ function loaderOf(node: CheckedNode): string | undefined {
 
 function labelStep({ namespace, namespaces }: ClusterFacts): Step {
   const exists = namespaces?.some(({ metadata }) => metadata.name === namespace);
-  const label = `kubectl label namespace ${namespace} ${enforceLabel}=privileged --overwrite`;
-  return { name: "namespace", commands: exists ? [label] : [`kubectl create namespace ${namespace}`, label] };
+  const label = shell`kubectl label namespace ${namespace} ${enforceLabel}=privileged --overwrite`;
+  return {
+    name: "namespace",
+    commands: exists ? [label] : [shell`kubectl create namespace ${namespace}`, label],
+  };
 }

@@ -523,7 +523,7 @@ test("toReceive of frr-k8s becomes the annotation of the BGPPeer with that route
     ],
   }).filter(({ code }) => code.startsWith("frr.to-receive"));
   expect(findings.map(({ values }) => values.command ?? values.annotation)).toEqual([
-    `kubectl -n ${namespace} annotate bgppeer.metallb.io tor metallb.io/accept-routes="10.0.0.0/8 ge 16 le 24, ::/0"`,
+    `kubectl -n ${namespace} annotate bgppeer.metallb.io tor metallb.io/accept-routes='10.0.0.0/8 ge 16 le 24, ::/0'`,
     'metallb.io/accept-routes="0.0.0.0/0 le 32, ::/0 le 128"',
   ]);
 });

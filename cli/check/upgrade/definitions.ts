@@ -1,6 +1,7 @@
 import type { V1CustomResourceDefinition } from "@kubernetes/client-node";
 import type { Schema } from "#core/schema/mod.ts";
 import { isRecord } from "#core/schema/mod.ts";
+import { shell } from "#core/shell/mod.ts";
 import { installedDefinitions } from "#k8s/installation/mod.ts";
 import { configKinds, configResources, type ObjectOf } from "#k8s/mod.ts";
 import type { UpgradeFacts } from "./facts.ts";
@@ -115,6 +116,7 @@ function ownedByHelm(definitions: readonly Definition[]): Finding[] {
   );
   return [...byRelease].map(([release, owned]) => {
     const names = owned.map(({ metadata }) => metadata.name);
-    return finding("crd.helm", { release, names: named(names), list: names.join(" ") });
+    const command = shell`kubectl annotate crd ${names} helm.sh/resource-policy=keep`;
+    return finding("crd.helm", { release, names: named(names), list: names.join(" "), command });
   });
 }

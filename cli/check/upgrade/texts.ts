@@ -34,22 +34,22 @@ export const findingTexts = {
     severity: "act",
     en: [
       "MetalLB is installed in namespace {namespace}",
-      "do not install beside it; run metallb check upgrade --namespace {namespace}",
+      "do not install beside it; run `metallb check upgrade --namespace {namespace}`",
     ],
     ko: [
       "{namespace} 네임스페이스에 MetalLB가 설치되어 있습니다",
-      "나란히 설치하지 말고 metallb check upgrade --namespace {namespace} 명령을 실행하세요",
+      "나란히 설치하지 말고 `metallb check upgrade --namespace {namespace}` 명령을 실행하세요",
     ],
   },
   "metallb.installed": {
     severity: "note",
     en: [
       "metallb-ts is already installed in namespace {namespace}",
-      "metallb status --namespace {namespace} says whether it works; for a new version, see docs/upgrading.md",
+      "`metallb status --namespace {namespace}` says whether it works; for a new version, see docs/upgrading.md",
     ],
     ko: [
       "{namespace} 네임스페이스에 metallb-ts가 이미 설치되어 있습니다",
-      "상태는 metallb status --namespace {namespace} 명령으로 확인하세요. 새 버전으로 바꾸려면 docs/ko/upgrading.md를 보세요",
+      "상태는 `metallb status --namespace {namespace}` 명령으로 확인하세요. 새 버전으로 바꾸려면 docs/ko/upgrading.md를 보세요",
     ],
   },
   "metallb.version": {
@@ -97,22 +97,22 @@ export const findingTexts = {
     severity: "act",
     en: [
       "the ConfigMap config holds the configuration of MetalLB before 0.13, and there are no custom resources",
-      "kubectl -n {namespace} get configmap config -o yaml | metallb convert - | kubectl apply -f -",
+      "`kubectl -n {namespace} get configmap config -o yaml | metallb convert - | kubectl apply -f -`",
     ],
     ko: [
       "ConfigMap config에 MetalLB 0.13 이전 설정이 있고 커스텀 리소스는 없습니다",
-      "kubectl -n {namespace} get configmap config -o yaml | metallb convert - | kubectl apply -f -",
+      "`kubectl -n {namespace} get configmap config -o yaml | metallb convert - | kubectl apply -f -`",
     ],
   },
   "metallb.helm": {
     severity: "note",
     en: [
       "installed by Helm, release {release}",
-      "run helm upgrade {release} with our chart; never helm uninstall, which deletes the CRDs and all pools",
+      "run `helm upgrade {release}` with our chart; never helm uninstall, which deletes the CRDs and all pools",
     ],
     ko: [
       "Helm 릴리스 {release} 이름으로 설치되어 있습니다",
-      "새 차트로 helm upgrade {release} 명령을 실행하세요. helm uninstall은 CRD와 모든 풀을 지우므로 쓰지 마세요",
+      "새 차트로 `helm upgrade {release}` 명령을 실행하세요. helm uninstall은 CRD와 모든 풀을 지우므로 쓰지 마세요",
     ],
   },
   "metallb.sidecars": {
@@ -256,11 +256,11 @@ export const findingTexts = {
     severity: "act",
     en: [
       "Helm release {release} owns {names} without the annotation keep: an upgrade to a chart without CRDs deletes them and all pools",
-      "kubectl annotate crd {list} helm.sh/resource-policy=keep",
+      "{command}",
     ],
     ko: [
       "Helm 릴리스 {release} 소유인 {names}에 keep 애너테이션이 없습니다. CRD가 없는 차트로 업그레이드하면 CRD와 모든 풀이 지워집니다",
-      "kubectl annotate crd {list} helm.sh/resource-policy=keep",
+      "{command}",
     ],
   },
   "rights.ok": {
@@ -986,11 +986,11 @@ export const findingTexts = {
     severity: "act",
     en: [
       "namespace {namespace} enforces pod-security {level}: the speaker's Pods would be refused",
-      "kubectl label namespace {namespace} pod-security.kubernetes.io/enforce=privileged --overwrite",
+      "`kubectl label namespace {namespace} pod-security.kubernetes.io/enforce=privileged --overwrite`",
     ],
     ko: [
       "{namespace} 네임스페이스가 pod-security {level} 수준을 강제하므로 스피커 파드가 거부됩니다",
-      "kubectl label namespace {namespace} pod-security.kubernetes.io/enforce=privileged --overwrite",
+      "`kubectl label namespace {namespace} pod-security.kubernetes.io/enforce=privileged --overwrite`",
     ],
   },
   "psa.admits": {

@@ -1,7 +1,9 @@
 /** Translates `toReceive` of frr-k8s to the annotation `metallb.io/accept-routes`. */
+
 import * as v from "valibot";
 import { peerAnnotations, textsOf } from "#core/config/mod.ts";
 import { formatAddress, parseAddress } from "#core/net/mod.ts";
+import { shell } from "#core/shell/mod.ts";
 import type { UpgradeFacts } from "./facts.ts";
 import { type Finding, finding } from "./finding.ts";
 
@@ -42,7 +44,7 @@ export function checkToReceive({
     const names = peers
       .filter(({ metadata }) => !peerAnnotations.acceptRoutes.text(metadata))
       .map(({ metadata }) => metadata.name);
-    const command = `kubectl -n ${namespace} annotate bgppeer.metallb.io ${names.join(" ")} ${annotation}`;
+    const command = shell`kubectl -n ${namespace} annotate bgppeer.metallb.io ${names} ${peerAnnotations.acceptRoutes.name}=${filter}`;
     return names.length === 0 ? [] : finding("frr.to-receive", { neighbour, command });
   });
 }

@@ -1,3 +1,4 @@
+import { shell } from "#core/shell/mod.ts";
 import type { ServiceView } from "./types.ts";
 
 /** Cloud controllers set it, such as K3s' ServiceLB and kube-vip's. It stays when they are turned off. */
@@ -9,5 +10,5 @@ export function finalizerRemoval(
   finalizer: string,
 ): string {
   const patch = JSON.stringify({ metadata: { "$deleteFromPrimitiveList/finalizers": [finalizer] } });
-  return `kubectl -n ${namespace} patch service ${name} -p '${patch}'`;
+  return shell`kubectl -n ${namespace} patch service ${name} -p ${patch}`;
 }

@@ -37,8 +37,8 @@ export const ownPodRows = {
     },
     // Kubernetes waits up to a quarter of an hour before it tries again.
     remedy: {
-      en: "Run: kubectl label --overwrite namespace {namespace} pod-security.kubernetes.io/enforce=privileged && kubectl -n {namespace} rollout restart {workload}",
-      ko: "다음을 실행하세요: kubectl label --overwrite namespace {namespace} pod-security.kubernetes.io/enforce=privileged && kubectl -n {namespace} rollout restart {workload}",
+      en: "Run: `kubectl label --overwrite namespace {namespace} pod-security.kubernetes.io/enforce=privileged && kubectl -n {namespace} rollout restart {workload}`",
+      ko: "다음을 실행하세요: `kubectl label --overwrite namespace {namespace} pod-security.kubernetes.io/enforce=privileged && kubectl -n {namespace} rollout restart {workload}`",
     },
   },
   "pod.refused": {
@@ -48,8 +48,8 @@ export const ownPodRows = {
       ko: "API 서버가 {workload} 파드를 거부합니다",
     },
     remedy: {
-      en: "Correct the quota, policy or service account that the API server's error names. Then run: kubectl -n {namespace} rollout restart {workload}",
-      ko: "메시지에 나온 쿼터, 정책, 계정을 고친 뒤 다음을 실행하세요: kubectl -n {namespace} rollout restart {workload}",
+      en: "Correct the quota, policy or service account that the API server's error names. Then run: `kubectl -n {namespace} rollout restart {workload}`",
+      ko: "메시지에 나온 쿼터, 정책, 계정을 고친 뒤 다음을 실행하세요: `kubectl -n {namespace} rollout restart {workload}`",
     },
   },
   "pod.image": {

@@ -24,8 +24,8 @@ export const safeModeRows = {
       ko: "MetalLB에 없는 점검과 자동 조치가 꺼져 있습니다. 장애 조치에 약 5초가 걸리며 연결이 끊길 수 있습니다",
     },
     remedy: {
-      en: "To leave safe mode, run: kubectl delete configmap metallb-safe-mode -n {namespace}",
-      ko: "안전 모드를 끝내려면 다음을 실행하세요: kubectl delete configmap metallb-safe-mode -n {namespace}",
+      en: "To leave safe mode, run: `kubectl delete configmap metallb-safe-mode -n {namespace}`",
+      ko: "안전 모드를 끝내려면 다음을 실행하세요: `kubectl delete configmap metallb-safe-mode -n {namespace}`",
     },
   },
   "safe-mode.older-speaker": {

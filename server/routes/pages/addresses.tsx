@@ -1,7 +1,9 @@
 /** @jsxImportSource hono/jsx */
+
 import { Hono } from "hono";
 import { compareNames } from "#core/cluster/mod.ts";
 import { pageOf } from "#core/report/mod.ts";
+import { shell } from "#core/shell/mod.ts";
 import { NewObject } from "../../views/actions/object_list.tsx";
 import { pageSizeDefault, poolPath, poolsPath, servicePath, servicesPath } from "../../views/paths.ts";
 import { PoolButtons, PoolRegion } from "../../views/pool.tsx";
@@ -33,7 +35,7 @@ addressPages.get("/pools/:name", (c) => {
   if (!pool)
     return showGone(c, view, "pool", ["pools", "configuration"], {
       title: t("message.noPool", { name }),
-      command: `kubectl -n ${c.var.features.installation.namespace} get ipaddresspools`,
+      command: shell`kubectl -n ${c.var.features.installation.namespace} get ipaddresspools`,
       hint: view.crumbs,
     });
   const requested = parseQuery(listSchema, c.req.query()).page;
@@ -71,7 +73,7 @@ addressPages.get("/services/:namespace/:name", async (c) => {
   if (!service)
     return showGone(c, view, "service", ["services"], {
       title: t("message.noService", { name: view.title }),
-      command: `kubectl -n ${namespace} get service ${name}`,
+      command: shell`kubectl -n ${namespace} get service ${name}`,
       hint: <a href="/services">{t("services.showAll")}</a>,
     });
   const subject = { is: "service", name: `${namespace}/${name}` } as const;

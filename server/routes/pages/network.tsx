@@ -1,7 +1,9 @@
 /** @jsxImportSource hono/jsx */
+
 import { Hono } from "hono";
 import { type BgpSessionRow, compareNames } from "#core/cluster/mod.ts";
 import { pageOf } from "#core/report/mod.ts";
+import { shell } from "#core/shell/mod.ts";
 import { NewObject } from "../../views/actions/object_list.tsx";
 import { type BgpProps, BgpRegion } from "../../views/bgp.tsx";
 import { Layer2Region } from "../../views/layer2.tsx";
@@ -68,7 +70,7 @@ networkPages.get("/bgp/:peer", (c) => {
   if (sessions.length === 0)
     return showGone(c, view, "peer", ["bgp"], {
       title: t("peer.gone", { name: peer }),
-      command: `kubectl -n ${c.var.features.installation.namespace} get bgppeers.metallb.io`,
+      command: shell`kubectl -n ${c.var.features.installation.namespace} get bgppeers.metallb.io`,
     });
   const requested = parseQuery(routeSchema, c.req.query());
   const routes = findRoutes(port, { ...requested, peer });
@@ -126,7 +128,7 @@ networkPages.get("/speakers/:node", (c) => {
   if (!speaker)
     return showGone(c, view, "speaker", ["speakers"], {
       title: t("message.noSpeaker", { name: node }),
-      command: `kubectl -n ${c.var.features.installation.namespace} get pods -l component=speaker -o wide`,
+      command: shell`kubectl -n ${c.var.features.installation.namespace} get pods -l component=speaker -o wide`,
     });
   const history = latest(port, { subject: { is: "node", name: node } });
   const props = { speaker, history, forecast: port.forecast() };

@@ -3,13 +3,16 @@
 
 import type { JSX } from "hono/jsx/jsx-runtime";
 import { safeModeName } from "#core/cluster/mod.ts";
+import { shell } from "#core/shell/mod.ts";
 import { Code, Section } from "../parts/blocks.tsx";
 import { ownNamespace, t } from "../reader.ts";
 
 /** The command that has the same effect as the console's button. */
 export function SafeModeCommand({ isOn }: { isOn: boolean }): JSX.Element {
   return (
-    <Code text={`kubectl ${isOn ? "create" : "delete"} configmap ${safeModeName} -n ${ownNamespace()}`} />
+    <Code
+      text={shell`kubectl ${isOn ? "create" : "delete"} configmap ${safeModeName} -n ${ownNamespace()}`}
+    />
   );
 }
 

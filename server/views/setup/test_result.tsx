@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import type { RouterSide, TestStep } from "#core/setup/mod.ts";
+import { shell } from "#core/shell/mod.ts";
 import type { AddressTest } from "../../ports.ts";
 import type { Finding } from "../diagnostics.tsx";
 import { Code } from "../parts/blocks.tsx";
@@ -84,7 +85,7 @@ function Result({ pool, test }: { pool: string; test: AddressTest }) {
       {verdict === "fails" ? null : (
         <div>
           <p class="lead">{isOpen ? t("setup.outside", { port: String(port) }) : t("setup.next")}</p>
-          <Code text={isOpen ? `nc -vz ${address} ${port}` : exposeCommand} />
+          <Code text={isOpen ? shell`nc -vz ${address} ${port}` : exposeCommand} />
         </div>
       )}
     </>
