@@ -15,6 +15,7 @@ export type BpfStep =
   /** Compares the accumulator with a constant or with X; without a label, the next step follows. */
   | { ifEqual: number | "x"; matched?: string; otherwise?: string }
   | { ifAtLeast: number; matched?: string; otherwise?: string }
+  | { ifAbove: number; matched?: string; otherwise?: string }
   | { goto: string }
   /** Ends: how many bytes of the packet to keep, 0 to drop it. */
   | { keep: number }
@@ -37,6 +38,7 @@ const loadCodes = { 1: 0x30, 2: 0x28, 4: 0x20 } as const;
 const codes = {
   ifEqual: 0x15,
   ifAtLeast: 0x35,
+  ifAbove: 0x25,
   goto: 0x05,
   keep: 0x06,
   value: 0x00,
@@ -75,6 +77,7 @@ export function assemble(steps: readonly BpfStep[]): Uint8Array {
     if ("load" in step) emit(loadCodes[step.load], step.at);
     else if ("ifEqual" in step) emit(codes.ifEqual, step.ifEqual, step);
     else if ("ifAtLeast" in step) emit(codes.ifAtLeast, step.ifAtLeast, step);
+    else if ("ifAbove" in step) emit(codes.ifAbove, step.ifAbove, step);
     else if ("value" in step) emit(codes.value, step.value);
     else if ("and" in step) emit(codes.and, step.and);
     else if ("copyToX" in step) emit(codes.copyToX, 0);
@@ -123,6 +126,7 @@ export function runBpf(program: Uint8Array, packet: Uint8Array, ancillary: BpfAn
     else if (opcode === 0x15) at += jump(accumulator === k);
     else if (opcode === 0x1d) at += jump(accumulator === x);
     else if (opcode === 0x35) at += jump(accumulator >= k);
+    else if (opcode === 0x25) at += jump(accumulator > k);
     else if (opcode === 0x00) accumulator = k;
     else if (opcode === 0x54) accumulator = (accumulator & k) >>> 0;
     else if (opcode === 0x74) accumulator = k > 31 ? 0 : accumulator >>> k;

@@ -10,6 +10,7 @@
 export { closeDuplicate, duplicateSocket, monotonicMs, sendWithoutWaiting } from "./between_threads.ts";
 export { bpfInstructionBytes, runBpf } from "./bpf.ts";
 export { cardBytes } from "./card_bytes.ts";
+export { clientFilter } from "./client_filter.ts";
 export { deleteFlows } from "./conntrack.ts";
 export { watchCpuLimit } from "./cpu_limit.ts";
 export type { Datagram } from "./datagram_message.ts";

@@ -32,13 +32,20 @@ const looked = { address: block.carve(32), length: block.carve(4) };
 export class PacketSocket extends Socket {
   /**
    * The order matters: with protocol 0 nothing is received, so the filter is set before the first frame arrives, and no
-   * frame from before the bind is in the queue.
+   * frame from before the bind is in the queue. With `seesSent`, a socket of every EtherType also gets the frames that this host sends.
    */
-  constructor(interfaceName: string, interfaceIndex: number, etherType: number, filter: Uint8Array) {
+  constructor(
+    interfaceName: string,
+    interfaceIndex: number,
+    etherType: number,
+    filter: Uint8Array,
+    { seesSent = false } = {},
+  ) {
     const what = `open a packet socket on ${interfaceName}`;
     const fd = openSocket(AF_PACKET, SOCK_RAW, 0, what, (fd) => {
       setIntOption(fd, SOL_SOCKET, SO_RCVBUF, receiveBufferBytes, what);
-      if (etherType === everyEtherType) setIntOption(fd, SOL_PACKET, PACKET_IGNORE_OUTGOING, 1, what);
+      if (etherType === everyEtherType && !seesSent)
+        setIntOption(fd, SOL_PACKET, PACKET_IGNORE_OUTGOING, 1, what);
       attachFilter(fd, filter);
       const address = new MemoryBlock(0).carve(20);
       const length = writeLinkSockaddr(address.bytes, interfaceIndex, etherType);

@@ -13,7 +13,7 @@ import { listenTcp, requireTtl } from "./tcp.ts";
 const IPPROTO_RAW = 255;
 const tcp = 6;
 /** Ethernet, IPv6 and TCP without options. */
-const headersBytes = 74;
+export const headersBytes = 74;
 
 /**
  * The ports of one family that probes are sent from, and a socket for the probes that are routed.

@@ -52,6 +52,7 @@ const handlers: {
   "set-safe-mode": toDataPlane,
   "set-bfd-sessions": toDataPlane,
   "send-checks": toDataPlane,
+  "watch-clients": toDataPlane,
   "ask-in-advance": toDataPlane,
   "end-stand-in": toDataPlane,
   "check-networks": toDataPlane,

@@ -38,10 +38,13 @@ function chaos(setup: string): (seed: number) => string[] {
   return (seed) => [`bun run bench chaos --setup ${setup} --seed ${seed} --rounds 40`];
 }
 
-/** The parts of all shapes together play 1,000 pairs. */
+/** The parts of all shapes together play 1,000 pairs with each of the two settings. */
 function compare(shape: string): (seed: number) => string[] {
   const count = Math.ceil(1_000 / Object.keys(shapes).length);
-  return (seed) => [`bun run lasting --compare --shape ${shape} --seed ${seed} --seeds ${count}`];
+  return (seed) =>
+    ["recommended", "default"].map(
+      (settings) => `bun run lasting --compare ${settings} --shape ${shape} --seed ${seed} --seeds ${count}`,
+    );
 }
 
 function lasting(seed: number): string[] {

@@ -28,7 +28,7 @@ const textWithout = (unreported) => forecastLines(forecast, { unreported }, word
 test("with the reports of all speakers, the forecast recommends the settings that are missing", () => {
   const text = textWithout([]);
   expect(text).toContain("profile=recommended");
-  expect(text).toContain("--takeover-delay=0s");
+  expect(text).toContain("The wait keeps connections through a short fault");
   expect(text).not.toContain("not known");
 });
 

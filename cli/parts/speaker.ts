@@ -36,7 +36,6 @@ export function speakerStart(
   const { hasNetAdmin, gratuitousArpSeconds, ...settings } = settingsOf(speakerFlags, flags);
   const netAdmin = { ...settingsOf(netAdminFlags, flags), returnNumbers: settingsOf(returnPathFlags, flags) };
   const host = flags.host ?? everyAddress();
-  const keepsConnections = hasNetAdmin && netAdmin.keepConnectionsMs > 0 && netAdmin.resetDelayMs > 0;
   const options: SpeakerOptions = {
     ...shared(flags, version),
     ...secure,
@@ -45,7 +44,6 @@ export function speakerStart(
     memberlistAddress: settings.memberlistAddress || host,
     isMemberlistDisabled: settings.memberlistAddress === "" || settings.memberlistLabels === "",
     netAdmin: hasNetAdmin && !settings.recordOnly ? netAdmin : undefined,
-    takeoverDelayMs: settings.takeoverDelayMs ?? (keepsConnections ? "auto" : undefined),
     gratuitousRefresh:
       gratuitousArpSeconds === undefined ? settings.gratuitousRefresh : `${gratuitousArpSeconds}s`,
     refreshesBothFrames: gratuitousArpSeconds !== undefined,

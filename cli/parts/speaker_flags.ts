@@ -95,9 +95,10 @@ export const speakerFlags = {
   },
   takeoverDelayMs: {
     flag: "--takeover-delay <duration>",
-    help: "Extra time to wait before the addresses of an unreachable node fail over. With auto, the delay is 0s if connection forwarding works, and 5s otherwise. Use the same value on all nodes (default: auto with --net-admin, otherwise 0s)",
+    help: "Extra time to wait before the addresses of an unreachable node fail over. With auto, the delay is 0s if connection forwarding works, and 5s otherwise. Use the same value on all nodes",
     variable: "METALLB_TAKEOVER_DELAY",
     parse: (text) => (text === "auto" ? text : durationUpTo("1m", "5s, or auto")(text)),
+    default: "auto",
   },
   gratuitousRefresh: {
     flag: "--gratuitous-refresh <duration>",

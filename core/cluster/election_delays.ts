@@ -10,6 +10,7 @@
  */
 import type { L2Advertisement } from "#core/config/mod.ts";
 import { dampedFromFlaps, dampingFirstMs, dampingMaxMs, type WallMs } from "#core/time/mod.ts";
+import { allSpeakersReach } from "./protocol_level.ts";
 import type { NodeFacts, SpeakerFacts } from "./types.ts";
 
 /**
@@ -28,9 +29,15 @@ export function stableAtMs({ stableSince }: SpeakerFacts, failbackAfterMs: numbe
   return stableSince * 1000 + failbackAfterMs;
 }
 
-/** When flap damping ends in elections, for each live node that has it. */
+/**
+ * When flap damping ends in elections, for each live node that has it. Damping moves addresses whose clients are served: when it
+ * ends, and when a better node returns. A node that spares connections therefore has none.
+ */
 export function dampingEnds(nodes: readonly NodeFacts[]): Map<string, WallMs> {
-  return alignedEnds(nodes, dampedUntilMs);
+  const isSparingKnown = allSpeakersReach(nodes, "sparedConnections");
+  return alignedEnds(nodes, (facts) =>
+    isSparingKnown && facts.sparesConnections ? undefined : dampedUntilMs(facts),
+  );
 }
 
 /** When the delay of each live node ends. */

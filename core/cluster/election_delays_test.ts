@@ -19,3 +19,15 @@ test.each([
   const seconds = Array.from(dampingEnds(nodes), ([name, endsAt]) => [name, endsAt / 1_000]);
   expect(Object.fromEntries(seconds)).toEqual(expected);
 });
+
+test.each([
+  [2, []],
+  [1, ["a"]],
+])(
+  "a node that spares connections has no flap damping, unless a speaker has a level below 2: %d",
+  (level, damped) => {
+    const sparing = { ...first, facts: { ...first.facts, level: 2, sparesConnections: true } };
+    const other = { ...node("b", 0, 0), facts: { flaps: 0, level } };
+    expect([...dampingEnds([sparing, other]).keys()]).toEqual(damped);
+  },
+);

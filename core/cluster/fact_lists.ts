@@ -4,8 +4,8 @@
  * - A prefix is the number 4 or 6, its length in bits, and as many bytes of the address as these bits need.
  * - A session is its peer's name, 4 bytes for the router, and a byte with a bit for each family.
  * - A network is a list with its subnet and the node's address, the card's name, and a byte each for the two results and the two
- *   faults. Such a byte is the value's position in its list, counted from 1, or 0 for none. A `loadFault` takes the place of
- *   `fault`, with a number that older releases read as no fault.
+ *   faults. Such a byte is the value's position in its list, counted from 1, or 0 for none. A `loadFault` or a `sparedFault` takes
+ *   the place of `fault`, with a number that older releases read as no fault.
  * - A takeover is the other node's name, a byte for the kind of evidence, and a list with the subnet or the address, if it has one.
  * - A name is its length and its UTF-8.
  */
@@ -29,6 +29,7 @@ const familyFlags = { ipv4: 1, ipv6: 2 } as const;
 /** Each room is enough for about a dozen items. */
 const roomFor = { sessions: 200, networks: 350, busyAddresses: 160, takeovers: 200 };
 const firstLoadFault = 64;
+const firstSparedFault = 96;
 
 /** `room` includes the count. */
 export function listOf(items: readonly (readonly number[] | Uint8Array)[], room: number): number[] {
@@ -70,17 +71,17 @@ export function readSessions(reader: Reader): RoutingSession[] {
 }
 
 export function networkList(networks: readonly NetworkState[]): number[] {
-  const numberOf = (values: readonly string[], value = ""): number => values.indexOf(value) + 1;
-  const items = networks.map(
-    ({ subnet, address, interface: card, link, gateway, fault, sharedFault, loadFault }) => [
+  const items = networks.map((network) => {
+    const { subnet, address, interface: card, link, gateway, sharedFault } = network;
+    return [
       ...prefixList(address === undefined ? [subnet] : [subnet, address], Infinity),
       ...nameBytes(card),
       numberOf(linkResults, link),
       numberOf(gatewayResults, gateway),
-      loadFault ? firstLoadFault + loadFaults.indexOf(loadFault) : numberOf(networkFaults, fault),
+      numberOfFault(network),
       numberOf(networkFaults, sharedFault),
-    ],
-  );
+    ];
+  });
   return listOf(items, roomFor.networks);
 }
 
@@ -103,8 +104,21 @@ export function readNetworks(reader: Reader): NetworkState[] | undefined {
   return networks;
 }
 
-function faultNumbered(number: number): Pick<NetworkState, "fault" | "loadFault"> {
-  return { fault: networkFaults[number - 1], loadFault: loadFaults[number - firstLoadFault] };
+function numberOf(values: readonly string[], value = ""): number {
+  return values.indexOf(value) + 1;
+}
+
+function numberOfFault({ fault, loadFault, sparedFault }: NetworkState): number {
+  if (loadFault) return firstLoadFault + loadFaults.indexOf(loadFault);
+  return sparedFault ? firstSparedFault + loadFaults.indexOf(sparedFault) : numberOf(networkFaults, fault);
+}
+
+function faultNumbered(number: number): Pick<NetworkState, "fault" | "loadFault" | "sparedFault"> {
+  return {
+    fault: networkFaults[number - 1],
+    loadFault: loadFaults[number - firstLoadFault],
+    sparedFault: loadFaults[number - firstSparedFault],
+  };
 }
 
 /** The result is undefined unless all addresses fit, because an address that is left out would count as quiet. */

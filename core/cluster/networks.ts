@@ -22,7 +22,7 @@ export const networkFaults = [
 ] as const;
 export type NetworkFault = (typeof networkFaults)[number];
 
-/** The faults that a full link can cause. */
+/** The faults with which a node still serves some clients. A full link can cause them. */
 export const loadFaults = ["packet-loss", "no-gateway"] as const;
 export type LoadFault = (typeof loadFaults)[number];
 
@@ -43,6 +43,8 @@ export interface NetworkState extends Partial<NetworkResult> {
   readonly sharedFault?: NetworkFault;
   /** A lasting fault of a busy card, which its traffic may cause. Only quiet addresses leave this node (remedy_limits.ts). */
   readonly loadFault?: LoadFault;
+  /** A `fault` that is only reported, because a move would break connections that still work. */
+  readonly sparedFault?: LoadFault;
 }
 
 export type FaultyNetwork = NetworkState & { readonly fault: NetworkFault };

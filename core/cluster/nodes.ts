@@ -260,6 +260,7 @@ function sameFacts(a: SpeakerFacts | undefined, b: SpeakerFacts | undefined): bo
     a.flaps === b.flaps &&
     a.isAnswering === b.isAnswering &&
     a.ranksReadiness === b.ranksReadiness &&
+    a.sparesConnections === b.sparesConnections &&
     a.hasNetAdmin === b.hasNetAdmin &&
     isEqual(a.interfaces, b.interfaces)
   );

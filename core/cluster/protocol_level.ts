@@ -15,6 +15,8 @@ export const protocolLevels = {
   remedyLimits: 1,
   /** Release 0.9.0: a node that cannot answer NDP comes last for IPv6 addresses, and a node that shuts down counts as cordoned. */
   ndpAndShutdown: 1,
+  /** Release 0.10.0: a node that spares connections has no flap damping. */
+  sparedConnections: 2,
 } as const;
 
 export const ownProtocolLevel: number = Math.max(...Object.values(protocolLevels));

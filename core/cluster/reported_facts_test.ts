@@ -96,7 +96,7 @@ describe("ReportedFacts", () => {
       hasNetAdmin: true,
       drainsOnCordon: true,
       interfaces: [],
-      level: 1,
+      level: 2,
       isTruncated: true,
       ranksReadiness: true,
       stableSince: epoch + 5,

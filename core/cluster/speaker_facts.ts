@@ -41,12 +41,12 @@ import type { SpeakerFacts, UsableInterface } from "./types.ts";
  * - `failingAddresses` is a count and that many prefixes of full length.
  *
  * After the last flags, `linkAddresses` and `blockedPaths` follow as a count and prefixes, then one more byte of flags, and then
- * `sessions`, `networks`, `busyAddresses` and `takeovers`. Last come a byte with the `level`, and one bit for each interface that
- * lacks NDP, from the lowest bit of each byte. Each release ignores what later ones append.
+ * `sessions`, `networks`, `busyAddresses` and `takeovers`. Last come a byte with the `level`, one bit for each interface that
+ * lacks NDP, from the lowest bit of each byte, and a closing byte of flags. Each release ignores what later ones append.
  */
 const version = 1;
 const flag = { isTruncated: 1, isAnswering: 2, standsInFor: 64, failingAddresses: 128 } as const;
-/** The bits of the fields that are either true or absent, in each of the three bytes of flags. */
+/** The bits of the fields that are either true or absent, in each of the four bytes of flags. */
 const firstFlagBits = [
   ["ranksReadiness", 4],
   ["failsCheck", 16],
@@ -72,7 +72,8 @@ const tailFlagBits = [
   ["withdrawsRoutes", 4],
   ["isLate", 32],
 ] as const;
-/** These bits of the last byte of flags say which lists follow. */
+const closingFlagBits = [["sparesConnections", 1]] as const;
+/** These bits of the third byte of flags say which lists follow. */
 const listFlag = { sessions: 8, networks: 16, busyAddresses: 64, takeovers: 128 } as const;
 export const speakerFactsBytesMax = 1_000;
 /** Linux: IFNAMSIZ, 16 with the closing zero. */
@@ -81,7 +82,7 @@ const nameBytesMax = 15;
 const fixedBytes = 14;
 const macBytes = 6;
 /** The last lists leave room for the fixed fields, for the bits of 255 interfaces, and for the longest name of a node in `standsInFor`. */
-const lastListsBytesMax = 692;
+const lastListsBytesMax = 691;
 
 /**
  * Why decoding failed. "version" is an unknown format, "short" a message that ends too early, and "name" and "prefix" an invalid
@@ -154,7 +155,7 @@ function fitInterfaces(
   return { listed, bytes: writer.finish(), isTruncated };
 }
 
-/** Encodes the last byte of flags and what follows it. */
+/** Encodes the third byte of flags and what follows it. */
 function tailBytes(facts: SpeakerFacts, listed: readonly UsableInterface[]): number[] {
   const { sessions, networks = [], busyAddresses, takeovers = [], level = ownProtocolLevel } = facts;
   let flags = bitsOf(tailFlagBits, facts);
@@ -168,7 +169,13 @@ function tailBytes(facts: SpeakerFacts, listed: readonly UsableInterface[]): num
   add("networks", networkList(networks));
   add("busyAddresses", busyAddresses && busyAddressList(busyAddresses));
   add("takeovers", takeoverList(takeovers, lastListsBytesMax - lists.length));
-  return [flags, ...lists, level, ...bitmapOf(listed.map(({ lacksNdp }) => lacksNdp))];
+  return [
+    flags,
+    ...lists,
+    level,
+    ...bitmapOf(listed.map(({ lacksNdp }) => lacksNdp)),
+    bitsOf(closingFlagBits, facts),
+  ];
 }
 
 function bitmapOf(bits: readonly (true | undefined)[]): number[] {
@@ -236,6 +243,7 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
   const level = hasLevel ? reader.u8() : protocolLevels.networks - (networks ? 0 : 1);
   const bitmap = hasLevel ? reader.bytes(Math.ceil(interfaces.length / 8)) : [];
   const lacksNdp = (at: number): boolean => ((bitmap[at >> 3] ?? 0) & (1 << (at & 7))) !== 0;
+  const closingFlags = reader.remaining > 0 ? reader.u8() : 0;
   const last = flagsIn(lastFlagBits, lastFlags);
   const addressOf = ({ address }: Prefix): string => formatAddress(address);
   return {
@@ -248,6 +256,7 @@ function read(reader: Reader): SpeakerFacts | SpeakerFactsFault {
     ...flagsIn(firstFlagBits, flags),
     ...last,
     ...flagsIn(tailFlagBits, tailFlags),
+    ...flagsIn(closingFlagBits, closingFlags),
     ...(sessions && { sessions }),
     ...(networks && { networks }),
     ...(busy && { busyAddresses: busy.map(addressOf) }),

@@ -29,7 +29,7 @@ describe("SpeakerFacts as bytes", () => {
     const eth0 = "0465746830020418c0a801" + "0640fd00000100000000";
     const eth1 = "046574683100";
     const emptyLists = "0000800000900000";
-    expect(Buffer.from(bytes).toString("hex")).toBe(`${head}${eth0}${eth1}${emptyLists}0100`);
+    expect(Buffer.from(bytes).toString("hex")).toBe(`${head}${eth0}${eth1}${emptyLists}010000`);
   });
 
   test("come back as they went", () => {
@@ -200,10 +200,10 @@ describe("SpeakerFacts as bytes", () => {
 });
 
 test.each([
-  // 19 bytes of fixed fields and empty lists, 6 for eth0, and 5 for each prefix.
+  // 20 bytes of fixed fields and empty lists, 6 for eth0, and 5 for each prefix.
   [193, { isTruncated: false, macs: ["02:00:00:00:00:01"] }],
-  [195, { isTruncated: false }],
-  [196, { isTruncated: true }],
+  [194, { isTruncated: false }],
+  [195, { isTruncated: true }],
 ])("of 1,000 bytes, %d prefixes leave %j", (count, expected) => {
   const eth0 = (length: number) => [
     { name: "eth0", connected: Array<Prefix>(length).fill(prefix("10.0.0.0/24")) },
@@ -215,7 +215,7 @@ test.each([
   });
   expect(decodeSpeakerFacts(bytes)).toEqual({
     ...facts,
-    interfaces: eth0(Math.min(count, 195)),
+    interfaces: eth0(Math.min(count, 194)),
     ...expected,
   } as SpeakerFacts);
 });

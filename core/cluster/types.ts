@@ -104,7 +104,7 @@ export interface SpeakerFacts {
   readonly flaps: number;
   /** This field is false while the speaker's self-check fails. */
   readonly isAnswering: boolean;
-  /** The speaker's elections rank ready endpoints before terminating ones. In safe mode they do not, as in MetalLB. */
+  /** The speaker's elections rank ready endpoints before terminating ones. They do not in safe mode, or while it spares connections. */
   readonly ranksReadiness?: true;
   /** The MAC of each of the `interfaces`, in the same order, followed by those of bonds' members. */
   readonly macs?: readonly Mac[];
@@ -133,6 +133,8 @@ export interface SpeakerFacts {
    */
   readonly keepsConnections?: true;
   readonly cutsConnections?: true;
+  /** A move would break connections, so no address may leave the node, or stay away from it, while the node serves clients. */
+  readonly sparesConnections?: true;
   /** The speaker has `--drain-on-cordon`, and knows of no node on which connections would break. */
   readonly drainsOnCordon?: true;
   /** One address of the node in each of its subnets, at which it returns path probes. Only a speaker with NET_ADMIN has them. */

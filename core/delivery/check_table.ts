@@ -172,6 +172,13 @@ export class CheckTable {
     }
   }
 
+  /** Notes that clients get through although the check does not. The next attempt ends the target's fault. */
+  overrule(target: CheckTarget, now: SteadyMs): void {
+    target.servesClients = true;
+    target.askedAt = now;
+    this.#bringForward(target, now);
+  }
+
   /** Takes the reply counts for the request with this `id`. */
   result(id: number, replies: readonly ReplyCounts[], now: SteadyMs): void {
     if (this.batch.result(id, replies)) this.#batchEndsAt = now;

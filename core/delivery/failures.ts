@@ -5,6 +5,7 @@
  * The delivery check tests whether a node delivers a Service's traffic to a Pod.
  */
 import type { SteadyMs } from "#core/time/mod.ts";
+import { getsClients } from "./client_evidence.ts";
 import { FailureDamping } from "./damping.ts";
 import { neighbourPort } from "./messages.ts";
 import { namespaceOf, roundRobin } from "./round_robin.ts";
@@ -30,12 +31,23 @@ export class Failures {
   /** The addresses that should move to another node. */
   addresses: readonly string[] = [];
 
-  /** `sharersOf` returns all Services that must have the same announcing node as the given one. */
-  update(all: Iterable<CheckTarget>, sharersOf: (service: string) => readonly string[], now: SteadyMs): void {
+  /**
+   * `sharersOf` returns all Services that must have the same announcing node as the given one. `mayMove` says whether a target's
+   * new failure may take the address away from the clients that use this node.
+   */
+  update(
+    all: Iterable<CheckTarget>,
+    sharersOf: (service: string) => readonly string[],
+    now: SteadyMs,
+    mayMove: (target: CheckTarget) => boolean = () => true,
+  ): void {
     const targets: CheckTarget[] = [];
     for (const target of all) {
-      if (isFailing(target)) target.damping ??= new FailureDamping();
-      target.damping?.update(failureOf(target), now);
+      const isNew = isFailing(target) && !target.damping?.failure;
+      target.isSpared = isNew && getsClients(target) && !mayMove(target);
+      const failure = target.isSpared ? undefined : failureOf(target);
+      if (failure) target.damping ??= new FailureDamping();
+      target.damping?.update(failure, now);
       if (target.damping || target.voter) targets.push(target);
     }
     // A target that can no longer be checked is no evidence, whatever it has shown before.

@@ -14,6 +14,14 @@
 export { AdvanceRequests, advanceRepeatMs } from "./advance_requests.ts";
 export type { CheckRequest } from "./batch.ts";
 export { CheckTable, isAsked, leadingMax } from "./check_table.ts";
+export { ClientEvidence } from "./client_evidence.ts";
+export {
+  type ClientSegment,
+  type ClientWatch,
+  type ClientWatches,
+  clientSegments,
+  endsWatch,
+} from "./client_watch.ts";
 export { Failures } from "./failures.ts";
 export {
   type DeliveryMessage,

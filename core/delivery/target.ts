@@ -137,6 +137,10 @@ export interface CheckTarget extends WantedTarget {
   pods: ServiceCheck["pods"] | undefined;
   /** Set once the target has failed on this node. It keeps the failure in effect for a while. */
   damping: FailureDamping | undefined;
+  /** The target fails, but moves no address, because that would break connections, and no client is known to fail. */
+  isSpared: boolean;
+  /** Clients get through although the check does not (client_evidence.ts). This holds until the target answers again. */
+  servesClients: boolean;
 }
 
 export function newTarget(
@@ -163,6 +167,8 @@ export function newTarget(
     lostPercent: undefined,
     pods: undefined,
     damping: undefined,
+    isSpared: false,
+    servesClients: false,
   };
 }
 
@@ -190,6 +196,7 @@ export function advance(target: CheckTarget, found: CheckResult, now: SteadyMs):
   target.last = found;
   if (found.why && found.why !== "no-sender") target.damping = undefined;
   if (isPassing(target)) target.passedAt = now;
+  if (isPassing(target)) target.servesClients = false;
   const percent = found.loss ? 5 * Math.round((20 * found.loss.lost) / found.loss.sent) : 0;
   const isSimilarLoss = target.lostPercent !== undefined && Math.abs(percent - target.lostPercent) <= 10;
   if (target.state !== "partly" && target.state !== "recovering") target.lostPercent = undefined;
@@ -198,7 +205,7 @@ export function advance(target: CheckTarget, found: CheckResult, now: SteadyMs):
 }
 
 function resultOf(
-  { path, state, pods, passedAt, changedAt, since }: CheckTarget,
+  { path, state, pods, passedAt, changedAt, since, servesClients }: CheckTarget,
   found: CheckResult,
   now: SteadyMs,
 ): CheckResult["result"] {
@@ -207,6 +214,8 @@ function resultOf(
     isFailing({ state }) || ((state === "stopping" || state === "down") && now - since >= confirmMs);
   if (path === "link" && found.result === "fails" && !hasLasted) return "silent";
   if (path !== "node") return found.result;
+  const isDropped = found.result === "fails" || (found.result === "silent" && found.refusal !== "closed");
+  if (servesClients && isDropped) return "unconfirmed";
   if (found.result === "silent")
     return passedAt > -Infinity || found.nodePort || found.refusal === "closed" ? "silent" : "unconfirmed";
   const isDoubtful = (pods === "all-here" || pods === "all-on-checker") && passedAt <= changedAt;

@@ -19,7 +19,9 @@ const networks = computed((state) =>
   clusterOf(state)
     .nodes.toSorted((a, b) => compareNames(a.name, b.name))
     .flatMap(({ name: node, facts }) => (facts?.networks ?? []).map((network) => ({ ...network, node })))
-    .filter(({ fault, sharedFault, loadFault }) => fault || sharedFault || loadFault),
+    .filter(
+      ({ fault, sharedFault, loadFault, sparedFault }) => fault || sharedFault || loadFault || sparedFault,
+    ),
 );
 
 type CardFault = OnNode<FaultyNetwork> & { readonly fault: Exclude<FaultyNetwork["fault"], "not-connected"> };
@@ -36,7 +38,7 @@ function ownFaultOf(state: ClusterState, network: OnNode<NetworkState>): Network
   // A missing carrier needs no comparison with other nodes.
   if (network.sharedFault === "no-carrier") return network.sharedFault;
   // The packet loss of a busy card is reported as a full link, which also explains a silent gateway.
-  if (network.loadFault !== "no-gateway") return network.fault;
+  if (network.loadFault !== "no-gateway") return network.fault ?? network.sparedFault;
   return fullLinks(state).some((link) => cardKey(link) === cardKey(network)) ? undefined : network.loadFault;
 }
 

@@ -9,7 +9,13 @@
 
 import type { DiscardReason, SessionState } from "#core/bfd/mod.ts";
 import type { SpeakerFacts } from "#core/cluster/mod.ts";
-import type { CheckRequest, ReplyCounts, StandInRequest } from "#core/delivery/mod.ts";
+import type {
+  CheckRequest,
+  ClientSegment,
+  ClientWatches,
+  ReplyCounts,
+  StandInRequest,
+} from "#core/delivery/mod.ts";
 import type { Isolation, LinkResult, UnusableReason } from "#core/l2/mod.ts";
 import type { RingState } from "#core/membership/ring/mod.ts";
 import type { Family, Mac, PrefixText } from "#core/net/mod.ts";
@@ -130,6 +136,8 @@ export type DataPlaneAction =
   | { do: "set-bfd-sessions"; sessions: BfdSessionSettings[] }
   /** Sends one batch of requests of the delivery check. Each request gets one result event, unless a message is lost. */
   | { do: "send-checks"; requests: readonly CheckRequest[] }
+  /** Each watch ends with at most one event "client-seen". */
+  | ({ do: "watch-clients" } & ClientWatches)
   /** Asks another speaker in advance to answer for this node in case this speaker is killed. */
   | { do: "ask-in-advance"; standIn: StandInRequest | undefined }
   | { do: "end-stand-in" }
@@ -157,6 +165,7 @@ export type DataPlaneAction =
         | "failingAddresses"
         | "keepsConnections"
         | "cutsConnections"
+        | "sparesConnections"
         | "drainsOnCordon"
       >;
     };
@@ -233,6 +242,7 @@ export type DataPlaneEvent =
   /** Faults that persist, reported after a change; an empty list means that there are none. */
   | { type: "self-check"; faults: SelfCheckFault[]; at: WallMs }
   | { type: "check-results"; id: number; replies: readonly ReplyCounts[] }
+  | { type: "client-seen"; subject: string; segment: ClientSegment }
   /** The hosts that have answered besides this node when the node `by` asked for an address. The list may be empty. */
   | { type: "other-hosts"; by: string; address: string; macs: readonly Mac[] }
   /** Counters that changed, each at most twice a second. Those of gratuitous frames may wait up to 10 s. */

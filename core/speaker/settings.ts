@@ -23,7 +23,7 @@ export interface SpeakerSettings extends RingSettings {
    * The failover delay: how much later an unreachable speaker counts as failed. It must be the same on all nodes. The
    * part "takeover-delay" has the rule for "auto".
    */
-  readonly takeoverDelayMs?: number | "auto";
+  readonly takeoverDelayMs: number | "auto";
   /** The settings of `--net-admin`, or undefined without that flag. */
   readonly netAdmin?: NetAdminSettings;
 }

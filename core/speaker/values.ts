@@ -82,6 +82,8 @@ export interface ProvidedValues {
   readonly isIsolated: boolean;
   /** The failover delay: for how long a fault must last before addresses move. */
   readonly takeoverDelayMs: number;
+  /** A move would break connections, so an address must stay on this node while its clients are served. */
+  readonly sparesConnections: boolean;
   /** Whether every live speaker has had time to send a heartbeat since this speaker started. */
   readonly isRingReady: boolean;
   /** How often a speaker that had counted as dead has come back. */

@@ -220,7 +220,7 @@ speaker:
   # New: time between the heartbeats by which speakers detect failed nodes. One of 50ms, 100ms, 150ms (the default) or 300ms.
   ringInterval: ""
   # New: extra time to wait before the addresses of an unreachable node fail over. With "auto", the delay is 0s if connection
-  # forwarding works, and otherwise 5s, as in MetalLB. Defaults to "auto" with netAdmin, and to 0s without it.
+  # forwarding works, and otherwise 5s, as in MetalLB. Forwarding needs netAdmin. Defaults to "auto".
   takeoverDelay: ""
   # New: speakers check that each node delivers traffic to Pods, and move addresses away from a node that fails the check.
   deliveryCheck: true

@@ -29,7 +29,6 @@ export class Facts {
     this.#facts = {
       ...{ interfaces: [], isTruncated: false, stableSince, flaps: 0, isAnswering: true },
       level: ownProtocolLevel,
-      ranksReadiness: true,
     };
   }
 
@@ -76,7 +75,9 @@ export class Facts {
   }
 
   set(changes: Partial<SpeakerFacts>, now: SteadyMs): void {
-    this.#facts = { ...this.#facts, ...changes };
+    const facts = { ...this.#facts, ...changes };
+    // An address that leaves its terminating Pods early breaks the connections that they are still serving.
+    this.#facts = { ...facts, ranksReadiness: facts.sparesConnections ? undefined : true };
     const published = this.#isSafeMode ? factsInSafeMode(this.#facts) : this.#facts;
     if (published.macs) this.send(encodeSpeakerFacts(published), now, this.#stableAt);
   }

@@ -15,7 +15,7 @@ test("Facts sends all facts after each change, without link-local networks", () 
     { name: "eth0", connected: ["192.0.2.0/24", "2001:db8::/64"].map(prefix), lacksNdp: true },
   ];
   const alone = {
-    level: 1,
+    level: 2,
     ranksReadiness: true,
     networks: [],
     takeovers: [],

@@ -140,6 +140,7 @@ const handlers: {
   "set-bfd-sessions": ({ sessions }, now) => bfd.set(sessions, now),
   "keep-bgp-alive": ({ order }, now) => bgpKeepalives.add(order, now),
   "send-checks": ({ requests }, now) => delivery.call((driver) => driver.send(requests, now)),
+  "watch-clients": (watches) => delivery.call((driver) => driver.watchClients(watches)),
   "ask-in-advance": ({ standIn }, now) => standIns.call((driver) => driver.askInAdvance(standIn, now)),
   "end-stand-in": (_, now) => standIns.call((driver) => driver.end(now)),
   "check-networks": ({ plans }) => networks.call((driver) => driver.setPlans(plans)),

@@ -69,7 +69,7 @@ interface Result {
   readonly flows: Flows[];
 }
 
-const variants = ["recommended", "net-admin", "default", "takeover-delay"];
+const variants = ["recommended", "net-admin", "default", "no-takeover-delay"];
 const options = new Command("bun run bench drill")
   .description(
     "Faults of node1 on real Kubernetes: cut connections and lost requests. A run takes a quarter of an hour.",

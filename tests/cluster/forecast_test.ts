@@ -165,13 +165,8 @@ describe.skipIf(lacking !== undefined)(
       await powerCut(installed, "node1", { front: "failover", dns: "failover" }, 20);
     });
 
-    test("with the default rights and a takeover delay", async () => {
-      await powerCut(
-        await install("takeover-delay"),
-        "node1",
-        { spread: "dead-pods", local: "takeover-waits" },
-        75,
-      );
+    test("with the default settings", async () => {
+      await powerCut(await install("default"), "node1", { spread: "dead-pods", local: "takeover-waits" }, 75);
     });
 
     test.each([

@@ -3,12 +3,12 @@ import { safeModeTolerance, secondFaultSeconds, type trades } from "#tools/promi
 import type { Shape } from "../network/shapes.ts";
 import { type ComparedRound, hasRandomLoss } from "./compared_draw.ts";
 import type { Harm } from "./compared_round.ts";
-import { requestEveryMs } from "./site.ts";
+import { requestEveryMs, type Settings } from "./site.ts";
 import { entriesFor, servicesOf, type WatchedService } from "./workload.ts";
 
 type Counts = Readonly<Record<"requests" | "connections", number>>;
 
-/** A trade that concerns one Service. `visited` are the nodes that have had its address with the recommended settings. */
+/** A trade that concerns one Service. `visited` are the nodes that have had its address outside safe mode. */
 interface ServiceTrade {
   readonly allows: Counts;
   applies(shape: Shape, round: ComparedRound, service: WatchedService, visited: readonly string[]): boolean;
@@ -50,9 +50,15 @@ const serviceTrades: Partial<Record<keyof typeof trades, ServiceTrade>> = {
 };
 
 /** Returns the violations. */
-export function isNoWorse(shape: Shape, round: ComparedRound, recommended: Harm, safe: Harm): string[] {
+export function isNoWorse(
+  shape: Shape,
+  round: ComparedRound,
+  settings: Settings,
+  usual: Harm,
+  safe: Harm,
+): string[] {
   const compare = (who: string, what: keyof Counts, names: readonly string[], traded = 0): string[] => {
-    const [count, safeCount] = [recommended, safe].map((harm) =>
+    const [count, safeCount] = [usual, safe].map((harm) =>
       names.reduce((sum, name) => sum + harm[name][what], 0),
     );
     // The variance of a count of independent losses is at most that count, and the variances of the two halves add up.
@@ -61,23 +67,28 @@ export function isNoWorse(shape: Shape, round: ComparedRound, recommended: Harm,
     return [`rule 6: ${who} lost ${count} ${what}, and ${safeCount} in safe mode`];
   };
 
-  // The trade "load-follows-failover" concerns all Services.
-  const movesLoad = (harm: Harm): boolean =>
-    hasLeftFaultyNode(round, harm[round.load?.service?.name]?.nodes ?? []);
-  if (movesLoad(recommended)) {
-    const isComparable = movesLoad(safe) && !round.faults.some(({ flapping }) => flapping);
-    return isComparable ? compare("all Services", "requests", Object.keys(safe)) : [];
-  }
+  const compareServices = (what: keyof Counts): string[] => {
+    // With the default settings, no trade excuses a broken connection.
+    if (settings === "default" && what === "connections")
+      return servicesOf(shape).flatMap(({ name }) => compare(name, what, [name]));
 
-  return servicesOf(shape).flatMap((service) => {
-    const { name } = service;
-    const applying = Object.values(serviceTrades).filter(({ applies }) =>
-      applies(shape, round, service, recommended[name].nodes),
-    );
-    return (["requests", "connections"] as const).flatMap((what) =>
-      compare(name, what, [name], Math.max(0, ...applying.map(({ allows }) => allows[what]))),
-    );
-  });
+    // The trade "load-follows-failover" concerns all Services.
+    const movesLoad = (harm: Harm): boolean =>
+      hasLeftFaultyNode(round, harm[round.load?.service?.name]?.nodes ?? []);
+    if (movesLoad(usual)) {
+      const isComparable = movesLoad(safe) && !round.faults.some(({ flapping }) => flapping);
+      return isComparable && what === "requests" ? compare("all Services", what, Object.keys(safe)) : [];
+    }
+
+    return servicesOf(shape).flatMap((service) => {
+      const { name } = service;
+      const allowances = Object.values(serviceTrades)
+        .filter(({ applies }) => applies(shape, round, service, usual[name].nodes))
+        .map(({ allows }) => allows[what]);
+      return compare(name, what, [name], Math.max(0, ...allowances));
+    });
+  };
+  return [...compareServices("requests"), ...compareServices("connections")];
 }
 
 function hasLeftFaultyNode({ faults }: ComparedRound, [first, second]: readonly string[]): boolean {

@@ -76,6 +76,9 @@ export interface Status {
   readonly problems: readonly { readonly code: string; readonly severity: string }[];
 }
 
+/** With the default settings, the speakers lack NET_ADMIN, so each move of an address breaks its connections. */
+export type Settings = "default" | "recommended";
+
 export interface Site {
   readonly admin: Admin;
   /** For how long a round watches that a lasting fault is quiet. */

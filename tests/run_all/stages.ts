@@ -24,7 +24,7 @@ const limitsMs: Record<Lane, number> = {
 const firstFiles = [
   // The nodes must pull the release, so they must not have its layers from another test.
   "release",
-  ...["first_address", "traffic", "delivery", "api_address", "tasks"],
+  ...["first_address", "traffic", "delivery", "defaults", "api_address", "tasks"],
   ...["address_tasks", "bgp_tasks", "leaving", "incidents"],
   // With the recommended profile.
   ...["counters", "egress", "return_path", "all_nodes", "service_spec"],

@@ -28,7 +28,14 @@ const options = new Command("bun run lasting")
   .addOption(
     new Option("--load [names...]", "draw rounds with load instead, or only these").choices(loadRoundNames),
   )
-  .option("--compare", "draw wider rounds instead, and compare each with the same round in safe mode")
+  .addOption(
+    new Option(
+      "--compare [settings]",
+      "draw wider rounds instead, and compare each with the same round in safe mode",
+    )
+      .choices(["recommended", "default"])
+      .preset("recommended"),
+  )
   .option("--healthy <minutes>", "instead of a round, watch a healthy cluster for this long", wholeNumber)
   .addOption(
     new Option(
@@ -110,7 +117,7 @@ async function playPair(name: ShapeName, seed: number): Promise<Verdict> {
   const network = { shape: shapes[name], router: drawRouter(seed, round.load !== undefined) };
   const harms: Harm[] = [];
   for (const isSafeMode of [false, true]) {
-    const mode = isSafeMode ? "in safe mode" : "with the recommended settings";
+    const mode = isSafeMode ? "in safe mode" : `with the ${options.compare} settings`;
     if (options.trace) console.log(`The round ${mode}:`);
     const [failure] = await onNewSite(network, seed, async (site) => {
       await site.install(round.device);
@@ -118,11 +125,11 @@ async function playPair(name: ShapeName, seed: number): Promise<Verdict> {
     });
     if (failure) return { description, losses: [], violations: [`${mode}, ${failure}`] };
   }
-  const [recommended, safe] = harms;
+  const [usual, safe] = harms;
   const losses = Object.keys(safe).map(
-    (service) => `${service} ${recommended[service].requests}:${safe[service].requests}`,
+    (service) => `${service} ${usual[service].requests}:${safe[service].requests}`,
   );
-  return { description, losses, violations: isNoWorse(network.shape, round, recommended, safe) };
+  return { description, losses, violations: isNoWorse(network.shape, round, options.compare, usual, safe) };
 }
 
 /** Returns the simulator's own failure, such as a crash, if there is one. */
@@ -133,7 +140,7 @@ async function onNewSite(
 ): Promise<string[]> {
   const controlPlane = plugsOf(network.shape, "control");
   const { failure } = await simulate({ seed, trace: options.trace && console.log, controlPlane }, (lan) =>
-    work(new SimulatedSite(lan, network)),
+    work(new SimulatedSite(lan, network, options.compare ?? "recommended")),
   );
   return failure ? [`${failure.invariant}: ${failure.message}`] : [];
 }

@@ -21,6 +21,9 @@ test("a stream that fills a link moves only the quiet addresses", () =>
 test("a node without power does no more harm than in safe mode", () =>
   expectPassed("--compare --shape two-nodes --seed 11"));
 
+test("with the default settings, a lost gateway resets no connection of a client in the subnet", () =>
+  expectPassed("--compare default --shape flat --seed 17"));
+
 test("a harmful remedy breaks rule 6", async () => {
   const { output } = await sim(..."--compare --shape two-nodes --seed 11 --harmful-remedy".split(" "));
   expect(output).toContain("✗ rule 6: cluster");
@@ -89,6 +92,14 @@ if (isAll)
       ["a flooded node trusts a speaker that restarts", "edge-nodes --seed 48"],
       ["a full link gets no address from a lossy node", "second-card --seed 211"],
     ])("%s", (_, round) => expectPassed(`--compare --shape ${round}`));
+
+    test.each([
+      ["packet loss", "flat --seed 5"],
+      ["a fault of 8 s", "second-card --seed 23"],
+      ["a port that limits ARP", "flat --seed 4"],
+    ])("with the default settings, %s resets no more connections than in safe mode", (_, round) =>
+      expectPassed(`--compare default --shape ${round}`),
+    );
 
     test("a reboot fails no request in any shape", () => expectPassed("--only reboot"));
 

@@ -58,14 +58,6 @@ describe("an installation by MetalLB's manifests", () => {
     });
   });
 
-  test("is told how to keep connections through a short silence", () => {
-    const { toDo } = wordsOf(
-      found().find(({ code }) => code === "ring.takeover"),
-      "en",
-    );
-    expect(toDo).toMatch(/profile=recommended.*speaker.takeoverDelay=5s/);
-  });
-
   test("by Helm is found by the chart's labels, with its release", () => {
     const helm = (object: KubeObject, component: string): KubeObject => {
       const labels = { "app.kubernetes.io/name": "metallb", "app.kubernetes.io/component": component };

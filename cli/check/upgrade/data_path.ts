@@ -46,11 +46,6 @@ export function checkProfile(facts: ClusterFacts): Finding[] {
   });
 }
 
-/** Whether the profile can keep connections here when an address moves. */
-export function keepsConnections(facts: ClusterFacts): boolean {
-  return !checkProfile(facts).some(({ code }) => code === "profile.no-proxy" || code === "profile.talos");
-}
-
 function hasKernelBefore({ info }: CheckedNode, version: string): boolean {
   const [own] = info?.kernelVersion?.match(/^\d+\.\d+/) ?? [];
   return own !== undefined && Bun.semver.order(`${own}.0`, version) < 0;

@@ -1,6 +1,5 @@
 import { controllerCommand } from "../../parts/controller.ts";
 import { speakerCommand } from "../../parts/speaker.ts";
-import { keepsConnections } from "./data_path.ts";
 import type { UpgradeFacts } from "./facts.ts";
 import { type Finding, finding } from "./finding.ts";
 import { type Installed, partsToReplace, setting, titleOf, type Workload } from "./workload.ts";
@@ -182,7 +181,6 @@ export function* checkRing(facts: UpgradeFacts, installed: Installed): Generator
   const missing = missingKey(facts, installed);
   if (checkTested(installed).length === 0)
     yield finding(missing ? "ring.mixed-plain" : "ring.mixed", { port });
-  if (keepsConnections(facts)) yield finding("ring.takeover");
   if (missing) yield finding("ring.plain", { missing });
   if (port !== standardPort) yield finding("flag.carry", { part: "speaker", given: `--ml-bindport=${port}` });
   if (!knownLabels.test(labels)) yield finding("ring.labels", { labels });

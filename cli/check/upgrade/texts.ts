@@ -423,17 +423,6 @@ export const findingTexts = {
       "노드 사이에서 여세요. 막혀 있으면 memberlist만 장애를 찾으며 6~14초가 걸립니다",
     ],
   },
-  "ring.takeover": {
-    severity: "note",
-    en: [
-      "metallb-ts moves an unreachable node's layer 2 addresses after 0.6 s. With the default settings, that breaks connections which would survive a short network fault with MetalLB",
-      "set profile=recommended to keep them and still fail over fast, or speaker.takeoverDelay=5s to wait as MetalLB does",
-    ],
-    ko: [
-      "새 스피커는 응답 없는 노드의 레이어 2 주소를 0.6초 뒤에 옮깁니다. MetalLB에서는 몇 초의 무응답을 견디던 연결이 이때 끊깁니다",
-      "연결을 유지하면서 빠르게 장애 조치하려면 profile=recommended를, MetalLB처럼 기다리려면 speaker.takeoverDelay=5s를 지정하세요",
-    ],
-  },
   "profile.no-proxy": {
     severity: "note",
     en: [

@@ -56,3 +56,17 @@ test.each([
 ])("the routes that a drained node keeps if the other node %s", (_, given, peers) => {
   expect(keptAt(given)).toBe(peers);
 });
+
+test.each([
+  [undefined, 0],
+  [true, 1],
+])(
+  "a node with a terminating Pod keeps its usual route only if it spares connections: %p",
+  (sparesConnections, count) => {
+    const view = { ingress: ["203.0.113.1"], labels: {}, externalTrafficPolicy: "Local" };
+    const service = { view, pool: "pool", endpoints: [podOn("node1", true), podOn("node2")] };
+    const nodes = [nodeOf("node1", both, { facts: { sparesConnections } }), nodeOf("node2", both)];
+    const { routes } = announceBgp(service, [advertisement()], nodes[0], false, nodes);
+    expect(routes.filter(({ steering }) => !steering?.isFallback)).toHaveLength(count);
+  },
+);

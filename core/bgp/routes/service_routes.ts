@@ -86,14 +86,14 @@ export function announceBgp(
     return none(reason(code, { node: node.name }));
   }
   const isSuccessor = (other: NodeFacts): boolean => successors.has(other.name) && faultOf(other) <= fault;
-  if (isTerminatingOn(service, node.name) && isReplacedBy(isSuccessor))
+  if (isFallbackOn(service, node) && isReplacedBy(isSuccessor))
     return none(reason("announce.endpoint-terminating", { node: node.name }));
   const caller = onlyEgressNode([service]);
   const isCaller = ({ name, facts, isDraining }: NodeFacts): boolean =>
     name === caller && !isDraining && facts?.isRouting === true && facts.hasNetAdmin === true;
   if (caller && caller !== node.name && isReplacedBy((other) => isCaller(other) && faultOf(other) <= fault))
     return none(reason("announce.egress-elsewhere", { node: node.name, winner: caller }));
-  return { routes: here.flatMap((ad) => routesOf(service, ad, node.name)) };
+  return { routes: here.flatMap((ad) => routesOf(service, ad, node)) };
 }
 
 /** Whether the route is sent to this BGPPeer. */
@@ -143,7 +143,7 @@ function whyNoEndpoint(service: AnnouncedService, node: NodeFacts): Reason | und
   return undefined;
 }
 
-function routesOf(service: AnnouncedService, ad: BgpAdvertisement, node: string): BgpRoute[] {
+function routesOf(service: AnnouncedService, ad: BgpAdvertisement, node: NodeFacts): BgpRoute[] {
   const routes: BgpRoute[] = [];
   for (const text of service.view.ingress) {
     const address = addressOfText(text);
@@ -162,13 +162,18 @@ function routesOf(service: AnnouncedService, ad: BgpAdvertisement, node: string)
 function steeringOf(
   service: AnnouncedService,
   { asPathPrepend, med, isWeighted }: BgpAdvertisement,
-  node: string,
+  node: NodeFacts,
 ): Steering | undefined {
   const isByPods = isWeighted && service.view.externalTrafficPolicy === "Local";
-  const weight = isByPods ? weightOf(service, node) : undefined;
-  const isFallback = isTerminatingOn(service, node) || undefined;
+  const weight = isByPods ? weightOf(service, node.name) : undefined;
+  const isFallback = isFallbackOn(service, node) || undefined;
   const steering = { asPathPrepend, med, weight, isFallback };
   return Object.values(steering).some((value) => value !== undefined) ? steering : undefined;
+}
+
+/** A node that spares connections keeps its usual route for as long as its terminating Pods serve them. */
+function isFallbackOn(service: AnnouncedService, { name, facts }: NodeFacts): boolean {
+  return !facts?.sparesConnections && isTerminatingOn(service, name);
 }
 
 function weightOf({ endpoints }: AnnouncedService, node: string): number {

@@ -138,6 +138,12 @@ const networkStateSchema = v.object({
       v.picklist(loadFaults),
     ),
   ),
+  sparedFault: v.optional(
+    about(
+      "A fault that moves nothing, because a move would break connections that work",
+      v.picklist(loadFaults),
+    ),
+  ),
 });
 
 const takeoversSchema = about(
@@ -201,6 +207,9 @@ export const speakerFactsSchema = about(
       about("It is known to keep the connections of an address that it takes over", v.literal(true)),
     ),
     cutsConnections: v.optional(about("It is known to cut them", v.literal(true))),
+    sparesConnections: v.optional(
+      about("A move would break connections, so the node has no flap damping", v.literal(true)),
+    ),
     drainsOnCordon: v.optional(
       about("It has `--drain-on-cordon`, and knows of no node that cuts connections", v.literal(true)),
     ),

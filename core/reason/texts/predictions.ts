@@ -50,12 +50,14 @@ export const predictionsTexts = {
   "takeover.kept": "the nodes forward packets to each other, so connections survive a short fault",
   "takeover.kept-in-subnet":
     "the nodes forward packets only within a subnet, so a connection breaks if it moves between subnets, as from {node} to {other}",
-  "takeover.default": "a short fault breaks connections. --takeover-delay=auto keeps them",
+  "takeover.default": "a short fault breaks connections until all speakers have been upgraded",
+  "takeover.no-net-admin":
+    "the wait keeps connections through a short fault. The recommended settings keep them too, and fail over within a second",
   "takeover.set": "--takeover-delay is set",
   "takeover.untried":
     "no path probe has shown yet that a faster failover keeps connections. The probes need a Service, and two nodes in one subnet",
   "takeover.off":
-    "a faster failover would break connections, because --net-admin, --keep-connections or --reset-delay is off",
+    "a faster failover would break connections, because --keep-connections or --reset-delay is off",
   "takeover.no-module":
     "a faster failover would break connections, because the kernel of {node} lacks NFT_DUP_IPV4 or another module that forwards packets",
   "takeover.bypassed":

@@ -121,7 +121,9 @@ export function problemListsOf(
     (target) => `${target.peer} ${poolOf(target.service)} ${isIpv6(target)}`,
   );
   return {
-    unanswered: listed(({ state }) => state === "down" || state === "stuck").map((target) => ({
+    unanswered: listed(
+      (target) => target.state === "down" || (target.state === "stuck" && !mayServeClients(target)),
+    ).map((target) => ({
       ...named(target),
       nodePort: target.last?.nodePort,
       cause: causeOf(target),
@@ -132,12 +134,20 @@ export function problemListsOf(
       apart: target.last?.loss?.apart[0],
     })),
     unchecked: listed(
-      ({ state, last }) => state === "unconfirmed" && last?.port !== undefined && !last.isOwn,
+      (target) =>
+        (target.state === "unconfirmed" || mayServeClients(target)) &&
+        target.last?.port !== undefined &&
+        !target.last.isOwn,
     ).map(named),
     notForwarded: [...pools.values()]
       .flatMap((same) => (same.some(isPassing) ? [] : same.slice(0, 1)))
       .map(({ peer = "", service, address }) => ({ peer, service, address })),
   };
+}
+
+/** The SYNs of other nodes have been lost for a while, but no client is known to fail. */
+function mayServeClients({ state, path, isSpared }: CheckTarget): boolean {
+  return state === "stuck" && path === "node" && isSpared;
 }
 
 function causeOf({ path, state, last }: CheckTarget): ProblemLists["unanswered"][number]["cause"] {

@@ -16,6 +16,8 @@ import {
 import { serviceAnnotations } from "#core/config/mod.ts";
 import {
   CheckTable,
+  type CheckTarget,
+  ClientEvidence,
   checkIntervalMs,
   clusterIpServices,
   type DeliveryFailure,
@@ -29,6 +31,7 @@ import { parseAddress } from "#core/net/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { Cell, RowReader, Table } from "#core/table/mod.ts";
 import { firstCheckMaxMs, type SteadyMs, type WallMs } from "#core/time/mod.ts";
+import { watchClients } from "../client_watches.ts";
 import { log } from "../events.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import type { SpeakerSettings } from "../settings.ts";
@@ -62,7 +65,7 @@ const inputs = {
     "cpuLimitMillicores",
     "phase",
   ],
-  consults: ["announcements", "loadedNetworks"],
+  consults: ["announcements", "loadedNetworks", "sparesConnections"],
 } as const satisfies Inputs;
 type DeliveryView = ViewOf<typeof inputs>;
 
@@ -73,7 +76,10 @@ export const deliveryCheckPart = optionalPart({
   requests: ["startDelayMs"],
   // A failure that nobody checks again would keep addresses away from this node forever.
   whenStopped: {
-    actions: () => [{ do: "set-facts", facts: { failsCheck: undefined, failingAddresses: [] } }],
+    actions: () => [
+      { do: "set-facts", facts: { failsCheck: undefined, failingAddresses: [] } },
+      watchClients("delivery-check", [], []),
+    ],
   },
   create: ({ settings }) => new Delivery(settings),
 });
@@ -104,6 +110,8 @@ class Delivery {
     nodes: undefined,
     checks: new WeakMap(),
   };
+  readonly #clients = new ClientEvidence();
+  #isWatching = false;
   #lists = problemListsOf([], () => undefined);
   #nodeFacts: readonly NodeFacts[] = [];
   #standInChecks: ProvidedValues["standInChecks"] = [];
@@ -123,6 +131,10 @@ class Delivery {
 
   readonly handles: Handlers<DeliveryView> = {
     "check-results": ({ id, replies }, { now }) => this.table.result(id, replies, now.steadyMs),
+    "client-seen": ({ subject, segment }, { now }) => {
+      const target = this.#clients.seen(subject, segment, now.steadyMs);
+      if (target) this.table.overrule(target, now.steadyMs);
+    },
   };
 
   results(): Pick<ProvidedValues, "standInChecks" | "answeredChecks"> {
@@ -332,11 +344,16 @@ class Delivery {
     const known = new Set(failures.services.map(({ service }) => service));
     // A full link loses the SYNs too. A failure would move the load to the next node, so the failures stay as they are.
     const isFull = view.loadedNetworks.some(({ load, isLosing }) => load && isLosing);
-    if (!isFull) failures.update(table.notable, sharersOf, now.steadyMs);
+    const mayMove = (target: CheckTarget): boolean =>
+      !view.sparesConnections || this.#clients.areClientsFailing(target, now.steadyMs);
+    if (!isFull) failures.update(table.notable, sharersOf, now.steadyMs, mayMove);
+    yield* this.#watchClients(view);
     const { failure } = failures.node;
     this.#publishedRevision = table.revision;
     this.#publishAt =
-      isFull || failure || failures.services.length > 0 ? now.steadyMs + checkIntervalMs : Infinity;
+      isFull || failure || failures.services.length > 0 || this.#isWatching
+        ? now.steadyMs + checkIntervalMs
+        : Infinity;
     this.#standInChecks = failure ? [] : this.#answeringSample(view);
     if (!isEqual(factsOf(), before)) yield { do: "set-facts", facts: factsOf() };
     for (const each of failure ? [] : failures.services) {
@@ -357,6 +374,15 @@ class Delivery {
     this.#failingSince = now.wallMs;
     if (failure) yield* reportOf("this node fails the delivery check", failure, this.#why(failure));
     else yield log("info", "this node passes the delivery check again");
+  }
+
+  /** A watch ends with the first segment that it sees, so all watches begin again each time. */
+  *#watchClients({ announcements, nodeFacts, now }: DeliveryView): Yields {
+    const portsOf = (service: string): number[] =>
+      announcements.known(service).view?.ports.map(({ port }) => port) ?? [];
+    const watches = this.#clients.watch(this.table.notable, portsOf, now.steadyMs);
+    if (this.#isWatching || watches.length > 0) yield watchClients("delivery-check", watches, nodeFacts);
+    this.#isWatching = watches.length > 0;
   }
 
   /**

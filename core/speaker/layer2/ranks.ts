@@ -91,8 +91,9 @@ export class Layer2Ranks {
       electorate.isNdpRanked === this.#electorate.isNdpRanked &&
       electorate.isForwardingKnown === this.#electorate.isForwardingKnown;
     // A change of one node can move the end of another node's flap damping.
-    for (const [name, endsAt] of electorate.dampingEnds)
-      if (endsAt !== this.#electorate.dampingEnds.get(name)) this.#changed.add(name);
+    const [ends, earlierEnds] = [electorate.dampingEnds, this.#electorate.dampingEnds];
+    for (const name of [...ends.keys(), ...earlierEnds.keys()])
+      if (ends.get(name) !== earlierEnds.get(name)) this.#changed.add(name);
     this.#electorate = electorate;
     this.#isRefreshed = true;
     const wasStandingIn = this.#absent !== undefined;

@@ -55,7 +55,7 @@ class Absences {
   }
 
   decide({ members, reported, deadNodes, isIsolated, settings, now }: AbsencesView): void {
-    const delayMs = settings.takeoverDelayMs === "auto" ? waitingDelayMs : (settings.takeoverDelayMs ?? 0);
+    const delayMs = settings.takeoverDelayMs === "auto" ? waitingDelayMs : settings.takeoverDelayMs;
     for (const node of this.#open.keys()) if (!members.get(node)) this.#end(node, now);
     for (const node of this.#booting)
       if (!members.get(node) && !reported.last(node)) this.#booting.delete(node);

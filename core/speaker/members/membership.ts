@@ -220,12 +220,13 @@ function factsView({
     // The results of the last requests change too often for a report. A node without an address is listed once it has a verdict.
     networks: networks
       ?.filter(({ interface: card, link, fault }) => card || fault || link === "works" || link === "doubtful")
-      .map(({ subnet, interface: card, fault, sharedFault, loadFault }) => ({
+      .map(({ subnet, interface: card, fault, sharedFault, loadFault, sparedFault }) => ({
         subnet,
         interface: card,
         fault,
         sharedFault,
         loadFault,
+        sparedFault,
       })),
     linkAddresses: linkAddresses && [...linkAddresses],
     blockedPaths: blockedPaths && [...blockedPaths],

@@ -11,6 +11,9 @@
  * nftables. All speakers fail over without delay if some node keeps connections and none breaks them. Only then does a
  * cordon count as a drain too, and only if no layer 2 address could move to another subnet.
  *
+ * Where a move breaks connections and the speakers wait, they also *spare* connections in every other way: no feature moves an
+ * address whose clients are served. An admin who sets the delay to 0s has chosen speed instead.
+ *
  * A fault must not change the delay. A verdict therefore stands while there is no evidence, contrary evidence has to last,
  * and the speakers remember the verdict of a node that is dead or whose speaker restarts.
  */
@@ -30,7 +33,11 @@ export const rememberedMs = 600_000;
 /** A node keeps connections, or a reason says why it would break them. */
 type Verdict = "keeps" | Reason;
 
-const certainReasons = new Set<Reason["code"]>(["takeover.no-module", "takeover.feature-stopped"]);
+const certainReasons = new Set<Reason["code"]>([
+  "takeover.off",
+  "takeover.no-module",
+  "takeover.feature-stopped",
+]);
 /** A takeover resets connections unless all of these optional features run. */
 const connectionKeepingFeatures = new Set([
   "kernel",
@@ -61,7 +68,7 @@ type TakeoverView = ViewOf<typeof inputs>;
 /** Declares the speaker's feature "takeover-delay". core/speaker/part.ts explains parts and their inputs. */
 export const takeoverDelayPart = optionalPart({
   inputs,
-  provides: { takeoverDelayMs: waitingDelayMs },
+  provides: { takeoverDelayMs: waitingDelayMs, sparesConnections: true },
   whenStopped: {
     actions: withdrawal,
     report: (settings) => ({ takeover: takeoverOf(settings, whileStopped(settings)) }),
@@ -78,16 +85,18 @@ class Takeover {
   readonly #others = new Map<string, { keeps: boolean; untilMs: SteadyMs }>();
   #state: NonNullable<SpeakerState["takeover"]>;
   #drainsOnCordon: boolean;
+  #sparesConnections: boolean;
 
   /** After a restart of this part, the node's facts say that it resets connections, until other evidence has lasted. */
   constructor(settings: SpeakerSettings, isRestart: boolean) {
     this.#own = isRestart ? whileStopped(settings) : undefined;
     this.#drainsOnCordon = this.#own === undefined;
+    this.#sparesConnections = isRestart && sparesConnections(settings, this.#own);
     this.#state = takeoverOf(settings, this.#own);
   }
 
-  results(): Pick<ProvidedValues, "takeoverDelayMs"> {
-    return { takeoverDelayMs: this.#state.delayMs };
+  results(): Pick<ProvidedValues, "takeoverDelayMs" | "sparesConnections"> {
+    return { takeoverDelayMs: this.#state.delayMs, sparesConnections: this.#sparesConnections };
   }
 
   report(): Partial<SpeakerState> {
@@ -110,6 +119,10 @@ class Takeover {
         yield { do: "set-facts", facts: { drainsOnCordon: drainsOnCordon || undefined } };
       this.#drainsOnCordon = drainsOnCordon;
     }
+    const spares = sparesConnections(view.settings, verdict);
+    if (spares !== this.#sparesConnections)
+      yield { do: "set-facts", facts: { sparesConnections: spares || undefined } };
+    this.#sparesConnections = spares;
     const state = view.isSafeMode ? takeoverInSafeMode(view.settings) : takeoverOf(view.settings, verdict);
     if (isEqual(state, this.#state)) return;
     this.#state = state;
@@ -128,7 +141,7 @@ class Takeover {
       this.#changesAt = Infinity;
       return;
     }
-    // A speaker that starts during a fault has no earlier verdict to keep. A missing kernel module or a stopped feature is no such fault.
+    // A speaker that starts during a fault has no earlier verdict to keep. A setting, a missing kernel module or a stopped feature is no such fault.
     const isCertain = keeps ? !this.#own : certainReasons.has(evidence.code);
     this.#changesAt = Math.min(this.#changesAt, isCertain ? now : now + evidenceLastsMs);
     if (now < this.#changesAt) return;
@@ -167,14 +180,25 @@ function wouldLeaveSubnet({ nodeFacts: nodes, config, settings }: TakeoverView):
   return own !== undefined && whyCordonKeepsAddresses(own, cluster, config) !== undefined;
 }
 
+/** A speaker with NET_ADMIN that has no verdict yet expects to keep connections, or a restart would end its flap damping for a moment. */
+function sparesConnections(
+  { takeoverDelayMs, netAdmin }: SpeakerSettings,
+  verdict: Verdict | undefined,
+): boolean {
+  return takeoverDelayMs !== 0 && (!netAdmin || typeof verdict === "object");
+}
+
 function whileStopped({ netAdmin, nodeName: node }: SpeakerSettings): Reason | undefined {
   return netAdmin && reason("takeover.feature-stopped", { node, feature: "takeover-delay" });
 }
 
 /** A node that cannot judge itself counts as one that resets connections, so that all nodes still use the same delay. */
 function withdrawal(settings: SpeakerSettings): SpeakerAction[] {
-  if (!settings.netAdmin) return [];
+  const spares = sparesConnections(settings, whileStopped(settings));
+  const sparing: SpeakerAction = { do: "set-facts", facts: { sparesConnections: spares || undefined } };
+  if (!settings.netAdmin) return [sparing];
   return [
+    sparing,
     {
       do: "set-facts",
       facts: { keepsConnections: undefined, cutsConnections: true, drainsOnCordon: undefined },
@@ -188,14 +212,16 @@ export function takeoverOf(
   { takeoverDelayMs: delayMs, netAdmin }: Pick<SpeakerSettings, "takeoverDelayMs" | "netAdmin">,
   verdict: Verdict | undefined,
 ): NonNullable<SpeakerState["takeover"]> {
-  if (delayMs === undefined) return { delayMs: 0, why: reason("takeover.default") };
   if (delayMs !== "auto") return { delayMs, why: reason("takeover.set") };
   if (verdict === "keeps") return { delayMs: 0, why: reason("takeover.kept") };
-  return { delayMs: waitingDelayMs, why: verdict ?? reason(netAdmin ? "takeover.untried" : "takeover.off") };
+  return {
+    delayMs: waitingDelayMs,
+    why: verdict ?? reason(netAdmin ? "takeover.untried" : "takeover.no-net-admin"),
+  };
 }
 
 /** A longer delay that the user has set stays. */
-function takeoverInSafeMode({ takeoverDelayMs = 0 }: SpeakerSettings): NonNullable<SpeakerState["takeover"]> {
+function takeoverInSafeMode({ takeoverDelayMs }: SpeakerSettings): NonNullable<SpeakerState["takeover"]> {
   const delayMs = Math.max(waitingDelayMs, takeoverDelayMs === "auto" ? 0 : takeoverDelayMs);
   return { delayMs, why: reason("takeover.safe-mode") };
 }

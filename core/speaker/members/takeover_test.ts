@@ -64,7 +64,7 @@ test.each(faults)("%s: it waits while that lasts, but not for short faults", (wh
     node.after(healthy, 100);
   }
   expect(node.after(fault, evidenceLastsMs)).toBe(`5000 ${why}`);
-  expect(node.facts()).toEqual({ cutsConnections: true });
+  expect(node.facts()).toEqual({ cutsConnections: true, sparesConnections: true });
   expect(node.after(healthy, evidenceLastsMs - 1)).toBe(`5000 ${why}`);
   expect(node.after({}, 1)).toBe("0 kept");
 });
@@ -96,11 +96,21 @@ test("nodes without a common subnet wait only if there are addresses at layer 2"
   expect(speaker({ pathProbeResult: "no-path", config: { l2Advertisements: [] } }).after()).toBe("0 kept");
 });
 
-test("a value that is set wins, and without NET_ADMIN only auto waits", () => {
+test("a value that is set wins, and without NET_ADMIN the speakers wait", () => {
   expect(speaker(nodes(cuts, cuts), { takeoverDelayMs: 0 }).after()).toBe("0 set");
   expect(speaker(healthy, { takeoverDelayMs: 2_000 }).after()).toBe("2000 set");
-  expect(speaker({}, { netAdmin: undefined, takeoverDelayMs: undefined }).after()).toBe("0 default");
-  expect(speaker({}, { netAdmin: undefined }).after()).toBe("5000 off");
+  expect(speaker({}, { netAdmin: undefined }).after()).toBe("5000 no-net-admin");
+  expect(speaker({}, { netAdmin: { ...netAdmin, resetDelayMs: 0 } }).after()).toBe("5000 off");
+});
+
+test.each([
+  ["the default settings", {}, { netAdmin: undefined }, true],
+  ["NET_ADMIN beside a node that cuts connections", nodes(keeps, cuts), {}, true],
+  ["a delay of 0s, which asks for speed", {}, { netAdmin: undefined, takeoverDelayMs: 0 }, undefined],
+  ["NET_ADMIN that keeps connections, and a delay", healthy, { takeoverDelayMs: 5_000 }, undefined],
+  ["NET_ADMIN before the first probe", {}, {}, undefined],
+])("whether a node spares connections with %s", (_, given, flags, spares) => {
+  expect(speaker(given, flags).facts().sparesConnections).toBe(spares);
 });
 
 test("a cordon is no drain while the speaker of a node that cuts connections restarts", () => {

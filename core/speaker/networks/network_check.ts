@@ -4,16 +4,19 @@
  * and publishes results and verdicts among this node's facts.
  */
 import { isInNetwork, type NetworkState, type NodeFacts, peersOf } from "#core/cluster/mod.ts";
+import type { ClientWatch } from "#core/delivery/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { LinkResult } from "#core/l2/mod.ts";
 import { type PrefixText, parseAddress } from "#core/net/mod.ts";
 import { factsSpreadMs, firstVerdictLimitMs, type SteadyMs } from "#core/time/mod.ts";
+import { watchClients } from "../client_watches.ts";
 import type { NetworkPlan } from "../data_plane.ts";
 import { log } from "../events.ts";
 import { type Handlers, type Inputs, optionalPart, type ViewOf, type Yields } from "../part.ts";
 import type { LoadedNetwork, ProvidedValues } from "../values.ts";
 import { type Attachment, attachmentsOf } from "./attachments.ts";
-import { isOutdone, NetworkVerdict } from "./verdict.ts";
+import { LanClients } from "./lan_clients.ts";
+import { hasOwnFault, isOutdone, NetworkVerdict } from "./verdict.ts";
 
 const askedNodesMax = 2;
 /** The time between two requests at rest. A node in another rack asks seldom, because its requests are broadcasts. */
@@ -32,7 +35,7 @@ interface OtherNode extends NetworkState {
 
 const inputs = {
   needs: ["nodeFacts", "config", "interfaces", "isIsolated"],
-  consults: ["takeoverDelayMs", "nodes"],
+  consults: ["takeoverDelayMs", "sparesConnections", "nodes", "announcements"],
 } as const satisfies Inputs;
 type NetworksView = ViewOf<typeof inputs>;
 
@@ -46,6 +49,7 @@ export const networkCheckPart = optionalPart({
   whenStopped: {
     actions: () => [
       { do: "check-networks", plans: [] },
+      watchClients("network-check", [], []),
       { do: "set-facts", facts: { networks: [] } },
     ],
   },
@@ -57,6 +61,8 @@ class NetworkCheck {
   #attachments: readonly Attachment[] = [];
   readonly #results = new Map<PrefixText, LinkResult>();
   readonly #verdicts = new Map<PrefixText, NetworkVerdict>();
+  readonly #lanClients = new LanClients();
+  #watches: readonly ClientWatch[] = [];
   #plans: readonly NetworkPlan[] = [];
   #states: readonly NetworkState[] = [];
   #loaded: readonly LoadedNetwork[] = [];
@@ -66,6 +72,9 @@ class NetworkCheck {
     "network-checked": ({ subnet, result }) => {
       this.#results.set(subnet, result);
       this.#decideAt = -Infinity;
+    },
+    "client-seen": ({ subject }) => {
+      if (this.#watches.some((watch) => watch.subject === subject)) this.#lanClients.seen(subject);
     },
   };
 
@@ -95,7 +104,7 @@ class NetworkCheck {
     const loaded: LoadedNetwork[] = [];
     for (const attachment of this.#attachments) {
       const others = otherNodesIn(attachment, view);
-      const state = this.#judge(attachment, others, view);
+      const state = this.#spared(this.#judge(attachment, others, view), view);
       states.push(state);
       loaded.push(...loadedNetworkOf(state, this.#results.get(state.subnet) ?? untested, others));
       plans.push(
@@ -112,6 +121,7 @@ class NetworkCheck {
     if (!isEqual(plans, this.#plans)) yield { do: "check-networks", plans };
     this.#plans = plans;
     yield* this.#publish(states);
+    yield* this.#watchClients(view);
     // The first election must already know of a fault, and the facts come back from the data plane only a moment later.
     const isEchoed = ({ subnet, fault }: NetworkState): boolean =>
       own?.facts?.networks?.find((each) => each.subnet === subnet)?.fault === fault;
@@ -138,7 +148,7 @@ class NetworkCheck {
     const noticeMs = noticedAfterRequests * slowestMs;
     const lastingMs = isUnplugged ? factsSpreadMs : noticeMs;
     // A node that has never worked in the subnet has no connections to lose.
-    const confirmMs = verdict.hasWorked ? Math.max(lastingMs, view.takeoverDelayMs) : factsSpreadMs;
+    const confirmMs = verdict.hasWorked ? lastingMs + view.takeoverDelayMs : factsSpreadMs;
     const heartbeatCard = view.interfaces?.find(({ addresses }) =>
       addresses.includes(view.settings.memberlistAddress),
     );
@@ -146,7 +156,7 @@ class NetworkCheck {
     const isAlone = view.isIsolated || (isUnplugged && card === heartbeatCard?.name);
     const onCard = this.#states.filter((each) => hasAddress && each.interface === card);
     const withGateway = onCard.filter(({ gateway }) => gateway !== "none");
-    const cardFaults = withGateway.flatMap(({ fault }) => fault ?? []);
+    const cardFaults = withGateway.flatMap(({ fault, sparedFault }) => fault ?? sparedFault ?? []);
     const isCardWorking = withGateway.some(({ link }) => link === "works");
     const evidence = {
       own: isAlone ? { ...untested, load: own.load } : own,
@@ -175,10 +185,37 @@ class NetworkCheck {
     return { subnet, interface: card, address, ...result, ...verdict.finding };
   }
 
+  /**
+   * TCP connections survive packet loss, and those within the subnet need no gateway. Addresses that have left do not return before
+   * the node works again, because that would break their new connections.
+   */
+  #spared(state: NetworkState, { sparesConnections }: NetworksView): NetworkState {
+    const { subnet, interface: card, fault } = state;
+    const hasLeft = this.#states.some((each) => each.subnet === subnet && each.fault);
+    const hasWorkingClients =
+      fault === "packet-loss" || (fault === "no-gateway" && this.#lanClients.isServing(card));
+    return sparesConnections && hasWorkingClients && !hasLeft
+      ? { ...state, fault: undefined, sparedFault: fault }
+      : state;
+  }
+
+  *#watchClients({ sparesConnections, announcements, nodeFacts }: NetworksView): Yields {
+    const announced = (): string[] =>
+      [...announcements.addresses.values()].flatMap(({ address, entry }) =>
+        entry?.rank === "first" ? address : [],
+      );
+    const watches = this.#lanClients.watch(sparesConnections ? this.#states : [], announced);
+    if (!isEqual(watches, this.#watches)) yield watchClients("network-check", watches, nodeFacts);
+    this.#watches = watches;
+  }
+
   *#publish(states: readonly NetworkState[]): Yields {
     if (isEqual(states, this.#states)) return;
-    for (const { subnet, interface: card, fault } of states) {
-      if (fault === this.#states.find((each) => each.subnet === subnet)?.fault) continue;
+    for (const state of states) {
+      const { subnet, interface: card } = state;
+      const before = this.#states.find((each) => each.subnet === subnet);
+      const fault = state.fault ?? state.sparedFault;
+      if (fault === (before?.fault ?? before?.sparedFault)) continue;
       const message = fault ? "the node does not work in a network" : "the node works in a network again";
       yield log(fault && card ? "warn" : "info", message, { subnet, interface: card, fault });
     }
@@ -229,15 +266,16 @@ function planFor(
   others: readonly OtherNode[],
   everyMs: number,
 ): NetworkPlan {
-  const isBroken = (other: OtherNode): number =>
-    Number(other.fault !== undefined || other.loadFault !== undefined || other.link === "unreachable");
+  const isBroken = (other: OtherNode): number => Number(hasOwnFault(other) || other.link === "unreachable");
   const asked = others.toSorted((a, b) => isBroken(a) - isBroken(b)).slice(0, askedNodesMax);
   // Linux answers ARP for its addresses on all its cards, so a node that searches for the subnet must know which card has answered.
   const macOf = ({ node: { facts }, interface: card }: OtherNode) =>
     address === undefined
       ? facts?.macs?.[facts.interfaces.findIndex(({ name }) => name === card)]
       : undefined;
-  const isGatewayInDoubt = others.some((other) => other.gateway === "silent" && !other.fault);
+  const isGatewayInDoubt = others.some(
+    (other) => other.gateway === "silent" && !other.fault && !other.sparedFault,
+  );
   return {
     subnet,
     cards,

@@ -92,7 +92,7 @@ export class NetworkVerdict {
     if (own.gateway === "none") {
       if (cardFaults.includes(found)) return { fault: found };
       // The only neighbours have faults of their own, which explain this result.
-      if (others.length > 0 && others.every(movesAddresses) && found !== "no-carrier") return {};
+      if (others.length > 0 && others.every(hasOwnFault) && found !== "no-carrier") return {};
     }
     const isNew = found === "no-gateway" ? this.#hadGateway : this.hasWorked || found === "no-carrier";
     return isNew && hasAddress ? { sharedFault: found } : {};
@@ -100,7 +100,7 @@ export class NetworkVerdict {
 
   #waitFor(next: Finding, { own, cardFaults, confirmMs, noticeMs }: Evidence): number {
     // After a loss on all nodes has ended, the results of some nodes show it for longer than those of others.
-    if (own.hasStoppedLosing && !movesAddresses(this.finding))
+    if (own.hasStoppedLosing && !hasOwnFault(this.finding))
       return next.fault || next.sharedFault ? Infinity : 2 * noticeMs;
     // The other subnet's verdict has waited already.
     if (next.fault && own.gateway === "none" && cardFaults.includes(next.fault)) return 0;
@@ -112,8 +112,8 @@ export class NetworkVerdict {
   }
 
   #adopt(next: Finding, now: SteadyMs): void {
-    if (movesAddresses(this.finding) && !movesAddresses(next)) this.#recoveredAt = now;
-    if (movesAddresses(next) && !movesAddresses(this.finding))
+    if (hasOwnFault(this.finding) && !hasOwnFault(next)) this.#recoveredAt = now;
+    if (hasOwnFault(next) && !hasOwnFault(this.finding))
       this.#holdMs = now < this.#recoveredAt + relapseWithinMs ? dampingAfterRelapse(this.#holdMs) : 0;
     this.#lastsUntil = next.fault === "packet-loss" ? now + lossLastsMs : -Infinity;
     this.finding = next;
@@ -121,8 +121,13 @@ export class NetworkVerdict {
   }
 }
 
-function movesAddresses({ fault, loadFault }: Finding): boolean {
-  return fault !== undefined || loadFault !== undefined;
+/** Whether the node has a fault that is known to be its own. */
+export function hasOwnFault({
+  fault,
+  loadFault,
+  sparedFault,
+}: Finding & Pick<NetworkState, "sparedFault">): boolean {
+  return (fault ?? loadFault ?? sparedFault) !== undefined;
 }
 
 function faultIn({ link, gateway }: NetworkResult, hasAddress: boolean): NetworkFault | undefined {

@@ -37,6 +37,7 @@ const defaultSettings: SpeakerSettings = {
   ignoreExcludeLabel: false,
   recordOnly: false,
   hasDataPlane: false,
+  takeoverDelayMs: 0,
 };
 const defaultTables: KernelTables = { neighbourMacs: () => new Map(), isConnected: () => true };
 const startOfTime: Moment = { wallMs: 0, steadyMs: 0 };

@@ -1,5 +1,5 @@
-# kubectl apply -k k8s/manifests/with-takeover-delay. Without NET_ADMIN: a silent node keeps its addresses for 5 s, as in MetalLB,
-# so that a short fault cuts no connection (docs/connections.md).
+# kubectl apply -k k8s/manifests/with-takeover-delay. The default settings with a fixed failover delay. To choose another delay,
+# copy this overlay and change the value (docs/connections.md).
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -38,7 +38,7 @@ export const en = {
   "forecast.cause.only-api-server":
     "it has the only API server: calls inside the cluster partly fail {length}",
   "forecast.remedy.takeover-waits":
-    "The wait keeps connections through a short fault. --takeover-delay=0s ends it, if UDP 7947 is open between the nodes.",
+    "The wait keeps connections through a short fault. With the recommended settings (profile=recommended), the speakers skip it wherever they can keep connections without it. That needs UDP 7947 between the nodes.",
   "forecast.remedy.no-bfd": "Give the BGPPeer a bfdProfile, and turn BFD on at the router.",
   "forecast.remedy.stale-routes": "Do not switch the node off until its speaker is ready again.",
   "forecast.remedy.dead-pods":
@@ -121,7 +121,7 @@ export const ko: Record<keyof typeof en, string> = {
   "forecast.cause.only-api-server":
     "유일한 API 서버가 있는 노드입니다. {length} 클러스터 내부 호출이 일부 실패합니다",
   "forecast.remedy.takeover-waits":
-    "이 지연은 짧은 장애에서 연결을 지켜 줍니다. 노드 사이에 UDP 7947이 열려 있으면 --takeover-delay=0s로 없앨 수 있습니다.",
+    "이 지연은 짧은 장애에서 연결을 지켜 줍니다. 권장 설정(profile=recommended)에서는 지연 없이도 연결을 유지할 수 있으면 스피커가 기다리지 않습니다. 노드 사이에 UDP 7947이 열려 있어야 합니다.",
   "forecast.remedy.no-bfd": "BGPPeer에 bfdProfile을 지정하고 라우터에서 BFD를 켜세요.",
   "forecast.remedy.stale-routes": "스피커가 다시 준비될 때까지 노드를 끄지 마세요.",
   "forecast.remedy.dead-pods":

@@ -47,12 +47,13 @@ export const predictionsKo = {
   "takeover.kept": "노드끼리 패킷을 포워딩하므로 짧은 장애에도 연결이 유지됩니다",
   "takeover.kept-in-subnet":
     "노드는 같은 서브넷 안에서만 패킷을 포워딩하므로, {node} 노드에서 {other} 노드로 갈 때처럼 서브넷을 넘어 이동하는 연결은 끊깁니다",
-  "takeover.default": "짧은 장애에도 연결이 끊깁니다. --takeover-delay=auto를 쓰면 유지됩니다",
+  "takeover.default": "모든 스피커를 업그레이드할 때까지는 짧은 장애에도 연결이 끊깁니다",
+  "takeover.no-net-admin":
+    "이 지연은 짧은 장애에서 연결을 지켜 줍니다. 권장 설정을 쓰면 연결을 유지하면서 1초 안에 장애 조치합니다",
   "takeover.set": "--takeover-delay가 지정되어 있습니다",
   "takeover.untried":
     "더 빨라도 연결이 유지되는지 아직 확인하지 못했습니다. 확인하려면 서비스 하나와 같은 서브넷의 노드 두 개가 필요합니다",
-  "takeover.off":
-    "--net-admin, --keep-connections, --reset-delay 중 하나가 꺼져 있어 더 빠르면 연결이 끊깁니다",
+  "takeover.off": "--keep-connections 또는 --reset-delay가 꺼져 있어 더 빠르면 연결이 끊깁니다",
   "takeover.no-module":
     "{node} 노드의 커널에 NFT_DUP_IPV4 등 패킷을 포워딩하는 모듈이 없어 더 빠르면 연결이 끊깁니다",
   "takeover.bypassed": "{node} 노드의 프록시가 Cilium처럼 nftables를 우회하므로 더 빠르면 연결이 끊깁니다",

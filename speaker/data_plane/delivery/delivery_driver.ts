@@ -1,5 +1,6 @@
 import {
   type CheckRequest,
+  type ClientWatches,
   type DeliveryMessage,
   deliveryTopic,
   encodeDelivery,
@@ -16,6 +17,7 @@ import type { WorkerFeature } from "../features.ts";
 import type { Source } from "../loop.ts";
 import type { UsableLink } from "../port_protocol.ts";
 import type { Problems } from "../problems.ts";
+import { ClientWatcher } from "./client_watcher.ts";
 import { NeighbourRequests, type TellOtherHosts } from "./neighbour_requests.ts";
 import { DeliverySockets } from "./sockets.ts";
 
@@ -41,6 +43,7 @@ export class DeliveryDriver implements WorkerFeature {
   private readonly sockets: DeliverySockets;
   readonly sender: Sender;
   private readonly neighbourRequests: NeighbourRequests;
+  private readonly clientWatcher: ClientWatcher;
   /**
    * The queued requests. One begins in each turn of the loop, because all at once would delay heartbeats, BFD and ARP on a
    * busy node.
@@ -55,21 +58,28 @@ export class DeliveryDriver implements WorkerFeature {
       now,
     );
     this.neighbourRequests = new NeighbourRequests(problems, changed);
+    this.clientWatcher = new ClientWatcher(dependencies);
     this.sender = new Sender(this.sockets, Math.random);
   }
 
   sources(): Source[] {
-    return [...this.sockets.sources(), ...this.neighbourRequests.listeners];
+    return [...this.sockets.sources(), ...this.neighbourRequests.listeners, ...this.clientWatcher.sources()];
   }
 
   setLinks(usable: readonly UsableLink[], all: readonly Link[]): void {
     this.sockets.setLinks(usable, all);
     this.neighbourRequests.setLinks(usable);
+    this.clientWatcher.setLinks(usable);
   }
 
   close(): void {
     this.sockets.close();
     this.neighbourRequests.setLinks([]);
+    this.clientWatcher.setLinks([]);
+  }
+
+  watchClients(watches: ClientWatches): void {
+    this.clientWatcher.watch(watches);
   }
 
   /** Handles another speaker's request for packets, or its result for one of ours. */

@@ -53,11 +53,11 @@ export async function ownPrograms(): Promise<Record<string, Program>> {
       manifest: join(projectRoot, "k8s/manifests/with-net-admin"),
       images,
     },
-    "takeover-delay": {
-      name: "--takeover-delay=5s",
+    "no-takeover-delay": {
+      name: "--takeover-delay=0s",
       manifest,
       images,
-      variables: ["METALLB_TAKEOVER_DELAY=5s"],
+      variables: ["METALLB_TAKEOVER_DELAY=0s"],
     },
     "no-delivery-check": {
       name: "without the delivery check",

@@ -28,6 +28,7 @@ export const factsOf = (interfaces: { minLength?: number; maxLength: number }): 
     flaps: fc.nat(0xffff),
     isAnswering: fc.boolean(),
     ranksReadiness: fc.constant<true>(true),
+    sparesConnections: fc.constant<true>(true),
     level: fc.nat(255),
     failingAddresses: fc.constant([]),
     networks: fc.constant([]),

@@ -101,7 +101,8 @@ function start(lan: Lan, scenario: Scenario, direct: Director): Promise<void> {
 async function startCluster(world: World, scenario: Scenario): Promise<Invariants> {
   const { lan } = world;
   for (const node of world.nodes) node.hasNetAdmin = scenario.hasNetAdmin ?? scenario.hasFlows === true;
-  for (const node of world.nodes) node.takeoverDelayMs = scenario.takeoverDelayMs;
+  for (const node of world.nodes)
+    node.takeoverDelayMs = scenario.takeoverDelayMs ?? (node.hasNetAdmin ? "auto" : 0);
   // Without them, no node can try an address outside the LAN's subnet.
   const needsAddresses =
     scenario.isPreviewed ||

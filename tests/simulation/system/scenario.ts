@@ -26,6 +26,7 @@ export interface Scenario {
    * previews, and with the faults that only such a check finds.
    */
   readonly hasNodeAddresses?: boolean;
+  /** By default, speakers without NET_ADMIN fail over at once, as with `--takeover-delay=0s`. */
   readonly takeoverDelayMs?: number;
   /** The controllers mark the Pods of the Service `web`. */
   readonly marksPods?: boolean;

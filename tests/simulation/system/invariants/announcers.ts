@@ -99,7 +99,8 @@ export class Announcers {
   #judge(address: string, history: History): void {
     const { scheduler, disturbances } = this.world;
     const { nowMs } = scheduler;
-    const delayMs = this.world.nodes[0].takeoverDelayMs ?? 0;
+    const { takeoverDelayMs } = this.world.nodes[0];
+    const delayMs = takeoverDelayMs === "auto" ? 0 : takeoverDelayMs;
     const answered = this.client.answered(address);
     const [first] = answered;
     if (first && answered.length === 1 && first !== history.announcers.at(-1)) history.announcers.push(first);

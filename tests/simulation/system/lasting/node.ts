@@ -1,4 +1,5 @@
 import { resources } from "#k8s/mod.ts";
+import type { Settings } from "../../../lasting/site.ts";
 import type { Host } from "../os/lan.ts";
 import { Process } from "../os/process.ts";
 import { listen } from "../os/tcp.ts";
@@ -12,7 +13,7 @@ const terminationMs = 5_000;
 /** A new speaker passes its readiness probe after about this time. */
 const speakerReadyMs = 15_000;
 
-/** A node with the recommended settings, with what its kubelet and the node controller do. It has one Pod of the workload. */
+/** A node, with what its kubelet and the node controller do. It has one Pod of the workload. */
 export class Node {
   readonly pods: Pod[];
   workload: "ready" | "terminating" | "gone" = "ready";
@@ -25,12 +26,13 @@ export class Node {
     readonly host: Host,
     private readonly api: Api,
     private readonly options: {
+      readonly settings: Settings;
       readonly labels: Record<string, string>;
       readonly components: readonly Pod["component"][];
       endpointsChanged(): Promise<void>;
     },
   ) {
-    host.hasNetAdmin = true;
+    host.hasNetAdmin = options.settings === "recommended";
     this.pods = options.components.map((component) => new Pod(component, host, api));
     for (const pod of this.pods) pod.drainsOnCordon = true;
     setInterval(() => this.#followKubelet(), 1_000);

@@ -9,6 +9,7 @@ import {
   type Damage,
   type Load,
   requestEveryMs,
+  type Settings,
   type Site,
   type Status,
 } from "../../../lasting/site.ts";
@@ -65,6 +66,7 @@ export class SimulatedSite implements Site {
   constructor(
     private readonly lan: Lan,
     private readonly network: Network,
+    settings: Settings,
   ) {
     const { shape } = network;
     const hostOf = (machine: string): Host => new Host(lan, machine, plugsOf(shape, machine));
@@ -84,6 +86,7 @@ export class SimulatedSite implements Site {
       ].filter(Boolean);
       const endpointsChanged = () => this.#writeEndpoints();
       return new Node(hostOf(name), this.#api, {
+        settings,
         labels: labelsOf(shape, name),
         components,
         endpointsChanged,

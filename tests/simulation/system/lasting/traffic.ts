@@ -1,7 +1,8 @@
-/** Follows a client's packets through the switches, the router and the nodes' rules. No real packet is sent, except for ARP and NDP. */
+/** Follows a client's packets through the switches, the router and the nodes' rules. Only ARP and NDP are really sent. */
+import { encodeSegment, tcpFlag } from "#core/delivery/mod.ts";
 import { decodeArp, decodeNdp, ndpType, neighbourRequest } from "#core/l2/mod.ts";
 import { ipv4Text } from "#core/l2/testing/mod.ts";
-import { addressOfText, formatAddress } from "#core/net/mod.ts";
+import { addressOfText, addressToBytes, formatAddress } from "#core/net/mod.ts";
 import { bucketCount } from "#core/traffic/buckets.ts";
 import type { WatchedService } from "../../../lasting/workload.ts";
 import { livingPods } from "../invariants/requests.ts";
@@ -69,6 +70,8 @@ export class Traffic {
     const { lan } = this.client;
     const isAnswered =
       pod && pod.workload !== "gone" && lan.transitMs(owner, pod.host) && lan.transitMs(pod.host, owner);
+    if (entry) this.#showToWatchers(service, sourcePort, tcpFlag.syn);
+    if (isAnswered) this.#showToWatchers(service, sourcePort, tcpFlag.syn | tcpFlag.ack);
     return isAnswered ? { service, sourcePort, owner, pod } : undefined;
   }
 
@@ -87,6 +90,7 @@ export class Traffic {
     for (let hops = 0; at?.hasPower && hops < hopsMax; hops++) {
       if (at === owner) {
         connection.unknownSinceMs &&= performance.now();
+        this.#showToWatchers(service, sourcePort, tcpFlag.ack);
         return "answered";
       }
       const hop = passedOn(at, segment);
@@ -121,6 +125,22 @@ export class Traffic {
     if (isKept) return known;
     const hop = passedOn(entry, { ...segment, isSyn: true });
     return hop ? entry.lan.cardWith(hop.gateway).host : entry;
+  }
+
+  /** Passes a client's SYN, or else a reply, to the speaker's sockets that watch the clients. */
+  #showToWatchers(service: WatchedService, clientPort: number, flags: number): void {
+    const card = this.entryCardOf(service, clientPort);
+    if (!card?.clientWatchers.size) return;
+    const clientAddress = service.address.includes(":") ? this.client.ipv6 : this.client.address;
+    const client = { mac: this.lastHopTo(card).mac, address: clientAddress, port: clientPort };
+    const server = { mac: card.mac, address: service.address, port: 80 };
+    const [from, to] = flags === tcpFlag.syn ? [client, server] : [server, client];
+    const [source, destination] = [from, to].map(({ address }) => addressToBytes(addressOfText(address)));
+    const frame = encodeSegment({
+      ...{ sourceMac: from.mac, destinationMac: to.mac, source, destination },
+      ...{ sourcePort: from.port, destinationPort: to.port, sequence: 0, acknowledgment: 0, flags, hops: 64 },
+    });
+    for (const receive of card.clientWatchers) receive(frame);
   }
 
   /** The node that gets a packet, if its reply also finds the way back. */

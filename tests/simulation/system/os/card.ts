@@ -28,6 +28,8 @@ export class Card {
   passing = { received: 1, sent: 1 };
   readonly bytes = { received: 0, sent: 0 };
   readonly packetSockets = new Set<(frame: Uint8Array) => void>();
+  /** The sockets that get the segments of clients. Those are built only while there is such a socket. */
+  readonly clientWatchers = new Set<(frame: Uint8Array) => void>();
   /** IPv6 multicast groups as hexadecimal text, with the number of their users. */
   readonly groups = new Map<string, number>();
   /** The addresses for which the kernel answers ARP and NDP. */

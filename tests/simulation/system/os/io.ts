@@ -74,10 +74,11 @@ export class PacketSocket extends Readable<Uint8Array> implements Like<real.Pack
     _index: number,
     private readonly etherType: number,
     private filter: Uint8Array,
+    { seesSent = false } = {},
   ) {
     super();
     this.#card = cardNamed(name);
-    this.#card.packetSockets.add(this.#arrive);
+    this.#card[seesSent ? "clientWatchers" : "packetSockets"].add(this.#arrive);
   }
 
   readonly #arrive = (frame: Uint8Array): void => {
@@ -108,6 +109,7 @@ export class PacketSocket extends Readable<Uint8Array> implements Like<real.Pack
 
   override close(): void {
     this.#card.packetSockets.delete(this.#arrive);
+    this.#card.clientWatchers.delete(this.#arrive);
     super.close();
   }
 }

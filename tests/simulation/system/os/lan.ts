@@ -47,7 +47,7 @@ export class Host {
   readonly gateway: string;
   hasPower = true;
   hasNetAdmin = false;
-  takeoverDelayMs: number | undefined;
+  takeoverDelayMs: number | "auto" = "auto";
   readonly tables = new TablesModel();
   /** The speaker's routing rules, and its routes outside the main table. */
   policy = noRouting;

@@ -117,7 +117,7 @@ export class Pod {
         ...{ ...common, nodeName, host: address, ignoreExcludeLabel: false, recordOnly: false },
         ...{ memberlistAddress: address, memberlistPort: 7946, secretKeyPath },
         ...{ checksDelivery: true, standInMs: 60_000 },
-        takeoverDelayMs: this.host.takeoverDelayMs ?? (this.host.hasNetAdmin ? "auto" : undefined),
+        takeoverDelayMs: this.host.takeoverDelayMs,
         netAdmin: this.host.hasNetAdmin ? { ...netAdmin, drainsOnCordon: this.drainsOnCordon } : undefined,
       },
       { openKernel: () => kernelOf(this.host) },
