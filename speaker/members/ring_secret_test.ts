@@ -1,5 +1,5 @@
 import { afterAll, afterEach, describe, expect, test } from "bun:test";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KubeError, resources } from "#k8s/mod.ts";
@@ -10,7 +10,8 @@ import { ringSecret } from "./ring_secret.ts";
 const folder = mkdtempSync(join(tmpdir(), "mlbt-secret-"));
 const namespace = "metallb-system";
 const at = { secretKeyPath: folder };
-afterEach(() => rmSync(join(folder, "secretkey"), { force: true }));
+const file = join(folder, "secretkey");
+afterEach(() => rmSync(file, { force: true, recursive: true }));
 afterAll(() => rmSync(folder, { recursive: true }));
 const text = (bytes: Uint8Array | undefined) => bytes && new TextDecoder().decode(bytes);
 
@@ -39,25 +40,53 @@ describe("ringSecret()", () => {
     expect(log.lines[0]).toContain("waiting for the speakers' secret");
     const data = { secretkey: btoa("s3cret") };
     api.put(resources.secrets, { metadata: { name: "blue-memberlist", namespace }, data });
-    await clock.advance(2_000);
-    await settle();
+    // Each attempt reads the real file system, which the manual clock does not wait for.
+    while (found === "nothing yet") await clock.advance(1_000);
     expect(found).toBe("s3cret");
   });
 
-  test("continues without a secret if Secrets may not be read, or if none is configured", async () => {
-    const { connection } = open();
-    const client = {
-      list: async () => {
-        throw new KubeError(403, "Forbidden", 'User "speaker" cannot list resource "secrets"');
-      },
-    };
-    expect(await ringSecret(at, { ...connection, client })).toBeUndefined();
-    expect(await ringSecret({}, connection)).toBeUndefined();
+  test("has no secret only if no folder is configured", async () => {
+    expect(await ringSecret({}, open().connection)).toBeUndefined();
+  });
+
+  test.each([
+    ["missing", () => {}],
+    ["empty", () => writeFileSync(file, "")],
+    ["unreadable", () => mkdirSync(file)],
+  ])(
+    "waits while Secrets may not be read and the file is %s, and then takes the file",
+    async (_, prepare) => {
+      const { connection, clock, log } = open();
+      let attempts = 0;
+      const client = {
+        list: async () => {
+          attempts++;
+          throw new KubeError(403, "Forbidden", 'User "speaker" cannot list resource "secrets"');
+        },
+      };
+      prepare();
+      let found: string | undefined = "nothing yet";
+      void ringSecret(at, { ...connection, client }).then((secret) => {
+        found = text(secret);
+      });
+      while (attempts < 5 && found === "nothing yet") await clock.advance(1_000);
+      expect(found).toBe("nothing yet");
+      expect(log.lines.filter((line) => line.includes("cannot list resource"))).toHaveLength(1);
+      rmSync(file, { force: true, recursive: true });
+      writeFileSync(file, "s3cret");
+      while (found === "nothing yet") await clock.advance(1_000);
+      expect(found).toBe("s3cret");
+    },
+  );
+
+  test("fails, and does not go on without a key, if the speaker ends while it waits", async () => {
+    const waiting = ringSecret(at, { ...open().connection, signal: AbortSignal.abort() });
+    await expect(waiting).rejects.toThrow();
   });
 
   test("takes the mounted file, of which a line end at the end is no part of the heartbeats' key", async () => {
     const { connection } = open();
-    writeFileSync(join(folder, "secretkey"), "s3cret\n");
+    writeFileSync(file, "s3cret\n");
     const secret = await ringSecret(at, connection);
     expect(text(secret)).toBe("s3cret\n");
     expect(heartbeatKey(secret)).toEqual(heartbeatKey(new TextEncoder().encode("s3cret")));
