@@ -14,6 +14,7 @@ import {
   fullLinks,
   isAnnouncedElsewhere,
   issuesOf,
+  presumedServices,
   safeModeSummary,
   serviceVerdicts,
   speakerRows,
@@ -71,7 +72,7 @@ export class ControllerMetrics extends ComponentMetrics {
       ["answers"],
       (gauge) => {
         const speakers = speakerRows(state);
-        const answering = speakers.filter((speaker) => speaker.answers).length;
+        const answering = speakers.filter((speaker) => speaker.answers || speaker.isUnread).length;
         gauge.set({ answers: "true" }, answering);
         gauge.set({ answers: "false" }, speakers.length - answering);
       },
@@ -213,13 +214,17 @@ export class ControllerMetrics extends ComponentMetrics {
     const { pending } = state.byStatus;
     this.#collected(
       "metallb_controller_services",
-      "Services by state: announced, partial (some nodes or peers are missing), unannounced, pending, elsewhere (not announced on purpose)",
+      "Services by state: announced, partial (some nodes or peers are missing), unannounced, pending, elsewhere (not announced on purpose), unknown (its speaker cannot be read)",
       ["state"],
       (gauge) => {
         const { unannounced } = state.byStatus;
         const elsewhere = [...unannounced].filter(({ key }) => isAnnouncedElsewhere(state, key)).length;
+        const unknown = [...presumedServices(state).keys()].filter(
+          (key) => !isAnnouncedElsewhere(state, key),
+        ).length;
         for (const [status, { size }] of Object.entries(state.byStatus)) gauge.set({ state: status }, size);
-        gauge.set({ state: "unannounced" }, unannounced.size - elsewhere);
+        gauge.set({ state: "unannounced" }, unannounced.size - elsewhere - unknown);
+        if (unknown > 0) gauge.set({ state: "unknown" }, unknown);
         if (elsewhere > 0) gauge.set({ state: "elsewhere" }, elsewhere);
       },
     );

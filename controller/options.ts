@@ -31,6 +31,8 @@ export interface ControllerOptions {
   deployment?: string;
   /** Selects the speakers' Pods. Default: the labels of the manifests. */
   speakerLabels?: string;
+  /** The file with the token that the controller shows to the speakers. The default is {@link defaultSpeakerTokenFile}. */
+  speakerTokenFile?: string;
   /** Only Services of this class are served (`--lb-class`). An empty string selects the Services without a class. */
   loadBalancerClass: string;
   /** A port with only /livez and /readyz. The value 0 opens none. */
@@ -59,6 +61,9 @@ export interface ControllerOptions {
   logLevel: LogLevel;
   version: string;
 }
+
+/** Where the manifests and the chart mount the controller's token for the speakers. */
+export const defaultSpeakerTokenFile = "/var/run/secrets/metallb/speakers/token";
 
 /** The port where a speaker serves its state, on its Pod's address. */
 export const speakerPort = 7472;

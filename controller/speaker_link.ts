@@ -3,7 +3,7 @@
  * open until its state changes, and then sends only what has changed.
  */
 import { connect } from "node:net";
-import type { SpeakerState } from "#core/cluster/mod.ts";
+import type { SpeakerRefusal, SpeakerState } from "#core/cluster/mod.ts";
 import { packedEntry, RecentHistory, ReportTimes } from "#core/cluster/mod.ts";
 import { hostPort } from "#core/net/mod.ts";
 import {
@@ -18,6 +18,7 @@ import {
 import { parseSpeakerState } from "#server/controller/mod.ts";
 import { baseHeader, idleWaitSeconds, type ReceivedState, receiveState } from "#server/speaker/mod.ts";
 import { speakerPort } from "./options.ts";
+import type { SpeakerToken } from "./speaker_token.ts";
 
 /** Sends a GET request to a speaker. Tests and the simulator replace it. */
 export type SpeakerFetch = (
@@ -52,7 +53,7 @@ export interface LinkOptions {
   podIP: string;
   fetch: SpeakerFetch;
   clock: Clock;
-  token(): Promise<string | undefined>;
+  token: SpeakerToken;
   /** How many seconds the speaker may hold a request open. The time grows with the number of speakers. */
   waitSeconds(): number;
   /**
@@ -61,6 +62,8 @@ export interface LinkOptions {
    */
   doubt(): AbortSignal;
   answered(state: SpeakerState): void;
+  /** Called when the speaker answers, but does not let the controller read its state. */
+  refused(why: SpeakerRefusal): void;
   /** Called when a poll fails. `problem` is a sentence for users. */
   silent(problem: string): void;
   signal: AbortSignal;
@@ -85,6 +88,16 @@ const pausePerMemberMs = 10;
 const busyRowsMin = 100;
 const busyPauseMs = 2_000;
 const retryMaxMs = 2_000;
+/** A speaker limits each client address to one invalid token every 6 s, and the controllers of a node may share an address. */
+const refusedRetryMs = 15_000;
+/** With these, a speaker refuses the token, its holder, or a client that has sent too many invalid tokens. */
+const refusingStatuses: ReadonlySet<number> = new Set([401, 403, 429]);
+
+class RefusedError extends Error {
+  constructor(readonly why: SpeakerRefusal) {
+    super(why);
+  }
+}
 
 /** Reads one speaker's state by long polling, until the signal aborts. */
 export async function pollSpeaker(options: LinkOptions): Promise<void> {
@@ -113,6 +126,12 @@ export async function pollSpeaker(options: LinkOptions): Promise<void> {
     } catch (error) {
       if (until.some(({ aborted }) => aborted)) continue;
       received = undefined;
+      if (error instanceof RefusedError) {
+        failures = 0;
+        options.refused(error.why);
+        await sleep(clock, refusedRetryMs, AbortSignal.any([signal, doubt]));
+        continue;
+      }
       failures++;
       silent(describeFailure(error, options.podIP));
       await sleep(clock, Math.min(backoffMs(failures, clock.random()), retryMaxMs), signal);
@@ -171,7 +190,11 @@ async function poll(
       signal: AbortSignal.any([...until, limit.signal]),
     });
     if (response.status === 304 && before) return before;
-    if (!response.ok) throw new Error(await refusal(response, Boolean(bearer)));
+    if (refusingStatuses.has(response.status)) {
+      await response.text();
+      throw new RefusedError(bearer ? "token-refused" : "token-missing");
+    }
+    if (!response.ok) throw new Error(await describeAnswer(response));
     const json: unknown = JSON.parse(await response.text());
     return receiveState(json, compact(parseSpeakerState(json)), before);
   } catch (error) {
@@ -202,11 +225,7 @@ function compact(state: SpeakerState): SpeakerState {
   return state;
 }
 
-async function refusal(response: Response, hadToken: boolean): Promise<string> {
-  if (response.status === 401 && !hadToken) {
-    return "it asks for a bearer token, and the controller's credentials hold none";
-  }
-  if (response.status === 401) return "it refused the controller's bearer token";
+async function describeAnswer(response: Response): Promise<string> {
   const body = await response
     .text()
     .then<{ error?: unknown }>(JSON.parse)

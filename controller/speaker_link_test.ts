@@ -13,6 +13,7 @@ function follow(answers: Answer[], token: string | undefined = "t0ken") {
   const asked: { url: string; authorization: string | undefined; at: number }[] = [];
   const states: SpeakerState[] = [];
   const problems: string[] = [];
+  const refusals: string[] = [];
   const done = pollSpeaker({
     podIP: "192.0.2.11",
     clock,
@@ -20,6 +21,7 @@ function follow(answers: Answer[], token: string | undefined = "t0ken") {
     waitSeconds: () => 10,
     doubt: () => new AbortController().signal,
     answered: (state) => states.push(state),
+    refused: (why) => refusals.push(why),
     silent: (problem) => problems.push(problem),
     signal: abort.signal,
     fetch: (url, { headers, signal }) => {
@@ -30,7 +32,7 @@ function follow(answers: Answer[], token: string | undefined = "t0ken") {
       return new Promise((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
     },
   });
-  return { clock, abort, asked, states, problems, done };
+  return { clock, abort, asked, states, problems, refusals, done };
 }
 
 const state = (version: number) => Response.json(speakerState({ version }));
@@ -98,7 +100,6 @@ describe("pollSpeaker()", () => {
   });
 
   test.each([
-    [() => Response.json({ error: "no" }, { status: 401 }), "it refused the controller's bearer token"],
     [() => Response.json({ error: "API away" }, { status: 503 }), "it answered HTTP 503: API away"],
     [() => Response.json({ version: "new" }), "cannot read the speaker's state"],
   ])("an unusable answer is reported as a sentence", async (answer, words) => {
@@ -107,10 +108,21 @@ describe("pollSpeaker()", () => {
     expect(problems[0]).toStartWith(words);
   });
 
-  test("without a token it reports what is missing", async () => {
-    const { problems, asked } = follow([Response.json({}, { status: 401 })], "");
+  test.each([401, 403, 429])(
+    "status %d is a refusal and no silence, and is retried slowly",
+    async (status) => {
+      const { clock, problems, refusals, states } = follow([Response.json({}, { status }), state(4)]);
+      await clock.advance(14_999);
+      expect([refusals, problems, states]).toEqual([["token-refused"], [], []]);
+      await clock.advance(1);
+      expect(states).toHaveLength(1);
+    },
+  );
+
+  test("without a token it sends none, and reports what is missing", async () => {
+    const { refusals, asked } = follow([Response.json({}, { status: 401 })], "");
     await settle();
     expect(asked[0]?.authorization).toBeUndefined();
-    expect(problems).toEqual(["it asks for a bearer token, and the controller's credentials hold none"]);
+    expect(refusals).toEqual(["token-missing"]);
   });
 });

@@ -1,8 +1,9 @@
-import type { SpeakerPodView, SpeakerState } from "#core/cluster/mod.ts";
+import type { SpeakerPodView, SpeakerRefusal, SpeakerState } from "#core/cluster/mod.ts";
 import { silentSpeakers } from "#core/report/mod.ts";
 import { idleWaitSeconds } from "#server/speaker/mod.ts";
 import type { Context, Runtime, Spawning } from "./context.ts";
 import { lostIn, pollSpeaker, type SpeakerFetch } from "./speaker_link.ts";
+import type { SpeakerToken } from "./speaker_token.ts";
 
 const problemsMax = 16;
 
@@ -28,7 +29,7 @@ export class SpeakerPolls {
   constructor(
     private readonly context: Runtime & Spawning & Pick<Context, "loop">,
     private readonly fetch: SpeakerFetch,
-    private readonly token: () => Promise<string | undefined>,
+    private readonly token: SpeakerToken,
     private readonly isUrgent = false,
   ) {
     context.loop.subscribe(
@@ -67,6 +68,7 @@ export class SpeakerPolls {
           : idleWaitSeconds,
       doubt: () => poll.doubt.signal,
       answered: (state) => this.#answered(poll, state),
+      refused: (why) => this.#refused(poll, why),
       silent: (problem) => this.#silent(poll, problem),
     });
     spawn(polling);
@@ -83,6 +85,16 @@ export class SpeakerPolls {
     if (lost.size > 0)
       for (const other of this.#polls.values()) if (lost.has(other.view.nodeName ?? "")) askAtOnce(other);
     loop.send({ type: "speakerState", pod, state });
+  }
+
+  #refused(poll: Poll, why: SpeakerRefusal): void {
+    const { loop, log } = this.context;
+    const { name: pod, nodeName } = poll.view;
+    if (loop.state.speakers.get(pod)?.refusal === why) return;
+    poll.isLoggedSilent = false;
+    poll.problems.clear();
+    log.warn("speaker runs, but the controller may not read its report", { node: nodeName, why });
+    loop.send({ type: "speakerRefused", pod, why });
   }
 
   #silent(poll: Poll, problem: string): void {

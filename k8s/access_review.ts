@@ -1,5 +1,6 @@
-import type { V1SubjectAccessReviewSpec } from "@kubernetes/client-node";
+import type { V1ResourceAttributes, V1SubjectAccessReviewSpec } from "@kubernetes/client-node";
 import * as v from "valibot";
+import { isSpeakerToken, speakerAudience, unverifiedClaims } from "#core/cluster/mod.ts";
 import { setNewest } from "#core/rate/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Logger } from "./logger.ts";
@@ -19,6 +20,7 @@ export type AccessResult =
 const tokenReview = v.object({
   status: v.object({
     authenticated: v.nullish(v.boolean(), false),
+    audiences: v.nullish(v.array(v.string()), []),
     user: v.nullish(
       v.object({
         username: v.nullish(v.string(), ""),
@@ -32,23 +34,53 @@ const tokenReview = v.object({
 
 const accessReview = v.object({ status: v.object({ allowed: v.nullish(v.boolean(), false) }) });
 
+/** The user of a valid token. */
+export interface Caller {
+  readonly username: string;
+  /** Asks the API server whether the user has this permission. */
+  may(attributes: V1ResourceAttributes): Promise<boolean>;
+  /** Asks the API server whether the user may `get` this non-resource path. */
+  mayGet(path: string): Promise<boolean>;
+}
+
 /**
- * Identifies the token's user (TokenReview, authentication.k8s.io/v1) and checks the user's right (SubjectAccessReview,
- * authorization.k8s.io/v1). Rejects if the API server is away or this component may not create reviews.
+ * Identifies the token's user (TokenReview, authentication.k8s.io/v1) and checks the user's rights (SubjectAccessReview,
+ * authorization.k8s.io/v1). Without `audience`, the token must be one for the API server. Rejects if the API server is away or
+ * this component may not create reviews.
  */
 async function reviewAccess(
   client: Pick<KubeClient, "review">,
-  token: string,
-  attributes: Pick<V1SubjectAccessReviewSpec, "nonResourceAttributes" | "resourceAttributes">,
+  { token, audience }: { token: string; audience?: string | undefined },
+  isAllowed: (caller: Caller) => Promise<boolean>,
 ): Promise<AccessResult> {
-  const identified = await client.review(resources.tokenReviews, { spec: { token } });
-  const { authenticated, user } = v.parse(tokenReview, identified).status;
-  if (!authenticated || !user) return { code: "unauthenticated" };
+  const asked = { token, ...(audience && { audiences: [audience] }) };
+  const identified = await client.review(resources.tokenReviews, { spec: asked });
+  const { authenticated, user, audiences } = v.parse(tokenReview, identified).status;
+  // An authenticator that knows no audiences ignores the requested one.
+  if (!authenticated || !user || (audience && !audiences.includes(audience)))
+    return { code: "unauthenticated" };
   const { username, groups, uid, extra } = user;
-  const spec: V1SubjectAccessReviewSpec = { user: username, uid, groups, extra, ...attributes };
-  const reviewed: KubeObject = await client.review(resources.subjectAccessReviews, { spec });
-  const { allowed } = v.parse(accessReview, reviewed).status;
+  const ask = async (attributes: V1SubjectAccessReviewSpec): Promise<boolean> => {
+    const spec: V1SubjectAccessReviewSpec = { user: username, uid, groups, extra, ...attributes };
+    const reviewed: KubeObject = await client.review(resources.subjectAccessReviews, { spec });
+    return v.parse(accessReview, reviewed).status.allowed;
+  };
+  const allowed = await isAllowed({
+    username,
+    may: (resourceAttributes) => ask({ resourceAttributes }),
+    mayGet: (path) => ask({ nonResourceAttributes: { path, verb: "get" } }),
+  });
   return allowed ? { code: "allowed", identity: { username, groups } } : { code: "forbidden", username };
+}
+
+/** Console, API and the speakers' state show Services of all namespaces. */
+export function mayListServices(caller: Caller): Promise<boolean> {
+  return caller.may({ group: "", resource: "services", verb: "list" });
+}
+
+/** Whether the user is a ServiceAccount of that namespace. */
+export function isAccountOf(namespace: string, username: string): boolean {
+  return username.startsWith(`system:serviceaccount:${namespace}:`);
 }
 
 export interface TokenReviewerOptions {
@@ -56,16 +88,18 @@ export interface TokenReviewerOptions {
   rememberMs: number;
   /** Tokens of this namespace's ServiceAccounts, such as the controller's, are cached until they expire, an hour at most. */
   ownNamespace?: string;
+  /** Whether tokens for the speakers are valid too, besides those for the API server. */
+  acceptsSpeakerTokens?: boolean;
+  /** The permissions that the user needs. The default is {@link mayListServices}. */
+  isAllowed?: (caller: Caller) => Promise<boolean>;
   now?: () => WallMs;
 }
 
 const rememberedMax = 1_000;
 /** The kubelet replaces a Pod's token within an hour, although it may be valid for a year. */
 const ownTokenMaxMs = 3_600_000;
-/** Console, API and the speakers' state show Services of all namespaces. */
-const whatIsShown = { resourceAttributes: { group: "", resource: "services", verb: "list" } };
 
-/** Checks bearer tokens, and whether their users may list Services in all namespaces. */
+/** Checks bearer tokens, and the permissions of their users. */
 export class TokenReviewer {
   readonly #now: () => WallMs;
   /** By the token's hash, so that no token is kept. */
@@ -88,7 +122,9 @@ export class TokenReviewer {
     const known = this.#remembered.get(key);
     if (known && this.#now() < known.until) return known.identity;
     this.#remembered.delete(key);
-    const answer = await reviewAccess(this.client, token, whatIsShown);
+    const { acceptsSpeakerTokens, isAllowed = mayListServices } = this.options;
+    const audience = acceptsSpeakerTokens && isSpeakerToken(token) ? speakerAudience : undefined;
+    const answer = await reviewAccess(this.client, { token, audience }, isAllowed);
     if (answer.code === "unauthenticated") return undefined;
     if (answer.code === "forbidden") return { username: answer.username, groups: [], isForbidden: true };
     if (this.options.rememberMs > 0) this.#remember(key, answer.identity, expiryOf(token));
@@ -97,7 +133,7 @@ export class TokenReviewer {
 
   #remember(key: string, identity: ReviewedIdentity, expiresAt: WallMs): void {
     const { ownNamespace } = this.options;
-    const isOwn = ownNamespace && identity.username.startsWith(`system:serviceaccount:${ownNamespace}:`);
+    const isOwn = ownNamespace && isAccountOf(ownNamespace, identity.username);
     const until = Math.min(expiresAt, this.#now() + (isOwn ? ownTokenMaxMs : this.options.rememberMs));
     setNewest(this.#remembered, key, { identity, until }, rememberedMax);
   }
@@ -105,12 +141,8 @@ export class TokenReviewer {
 
 /** The claim `exp` of a JWT (RFC 7519 §4.1.4) in epoch milliseconds; Infinity for other tokens. */
 function expiryOf(token: string): number {
-  try {
-    const { exp } = JSON.parse(Buffer.from(token.split(".")[1] ?? "", "base64url").toString());
-    return typeof exp === "number" ? exp * 1_000 : Infinity;
-  } catch {
-    return Infinity;
-  }
+  const { exp } = unverifiedClaims(token);
+  return typeof exp === "number" ? exp * 1_000 : Infinity;
 }
 
 /** Whether a token's user may `get` a non-resource path. The answer is not cached. */
@@ -123,7 +155,7 @@ export class PathAccess {
   /** Logs the cause and rejects if the API server is away or this component may not create reviews. */
   async review(token: string, path: string): Promise<AccessResult> {
     try {
-      return await reviewAccess(this.client, token, { nonResourceAttributes: { path, verb: "get" } });
+      return await reviewAccess(this.client, { token }, (caller) => caller.mayGet(path));
     } catch (error) {
       this.log.warn("cannot ask the API server who may read", { path, error });
       throw error;

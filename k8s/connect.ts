@@ -24,8 +24,6 @@ export interface Connection {
   namespace: string;
   /** For a request to one API server among several. */
   credentials?: Credentials;
-  /** The current bearer token, if there is one; read again every minute. */
-  bearerToken(): Promise<string | undefined>;
   /**
    * A client with the rights of the token's user, and none of this component's. `warned` gets each warning that the API
    * server adds to an answer.
@@ -110,10 +108,6 @@ export async function connectKubernetes(options: ConnectOptions): Promise<Connec
         path: `${resourcePath(resources.nodes, undefined, node)}/proxy/configz`,
         timeoutMs: kubeletLimitMs,
       }),
-    async bearerToken() {
-      const { Authorization: header = "" } = (await credentials.access()).headers;
-      return header.startsWith("Bearer ") ? header.slice("Bearer ".length) : undefined;
-    },
   };
 }
 

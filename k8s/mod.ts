@@ -12,7 +12,7 @@
  */
 
 export { backoffMs, type Clock, sleep, systemClock } from "#clock/mod.ts";
-export { PathAccess, TokenReviewer } from "./access_review.ts";
+export { type Caller, isAccountOf, mayListServices, PathAccess, TokenReviewer } from "./access_review.ts";
 export {
   byConfigKind,
   type ConfigKind,
@@ -32,6 +32,7 @@ export { ConfigurationStateWriter, safeModeCondition } from "./configuration_sta
 export { type Connection, type ConnectOptions, connectKubernetes } from "./connect.ts";
 export { ApiContact } from "./contact/mod.ts";
 export type { Credentials } from "./credentials.ts";
+export { readText, remembered } from "./credentials.ts";
 export { EndpointIndex } from "./endpoint_index.ts";
 export { EventRecorder, type EventSubject } from "./events.ts";
 export { guardedInformer } from "./guarded_informer.ts";

@@ -1,8 +1,9 @@
 import { selfSignedSource } from "#k8s/certificates/mod.ts";
-import { PathAccess, TokenReviewer } from "#k8s/mod.ts";
+import { PathAccess } from "#k8s/mod.ts";
 import { serveSecureMetrics } from "#server/secure_metrics/mod.ts";
 import type { SpeakerServerOptions } from "#server/speaker/mod.ts";
 import { createSpeakerServer, registryMetrics, serve } from "#server/speaker/mod.ts";
+import { speakerAuth } from "./access.ts";
 import type { Connection } from "./connection.ts";
 
 interface Endpoints extends Omit<SpeakerServerOptions, "version" | "waitForChange" | "auth" | "metrics"> {
@@ -21,7 +22,7 @@ export async function serveSpeaker(
     ...endpoints,
     version: () => version.number,
     waitForChange: (...request) => version.wait(...request),
-    auth: new TokenReviewer(client, { rememberMs: 60_000, ownNamespace: namespace }),
+    auth: speakerAuth(client, namespace),
     metrics: options.isPlainMetricsOff ? undefined : scraped,
   });
   const served = await serve(app, {

@@ -48,6 +48,11 @@ const controllerFlags = (): Option[] => [
     "METALLB_DEPLOYMENT",
   ),
   flag("--ml-labels <selector>", "Label selector of the speaker Pods", "METALLB_ML_LABELS"),
+  flag(
+    "--speaker-token-file <file>",
+    "File with a ServiceAccount token whose only audience is metallb-speakers. By default, the projected token of the Pod is used",
+    "METALLB_SPEAKER_TOKEN_FILE",
+  ),
   new Option(
     "--webhook-mode <mode>",
     "Whether to serve the webhooks. With onlywebhook, the controller only validates objects",
@@ -123,6 +128,7 @@ export function controllerStart(flags: Flags, version: string) {
     podName: flags.podName,
     deployment: flags.deployment,
     speakerLabels: flags.mlLabels || undefined,
+    speakerTokenFile: flags.speakerTokenFile || undefined,
     historyFile: flags.historyFile || undefined,
     ...(flags.markDeadPods && { marksDeadPods: true }),
     isShadow: flags.shadow,

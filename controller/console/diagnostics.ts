@@ -11,6 +11,7 @@ import type {
 } from "#server/ports.ts";
 import { makeBundle, redactHistory } from "../bundle/mod.ts";
 import type { ControllerContext } from "../features/mod.ts";
+import { speakerTokenIn } from "../speaker_token.ts";
 import { mayCreatePools, SpeakerProbes } from "./speaker_probes.ts";
 import { hasRight } from "./user_access.ts";
 
@@ -24,6 +25,7 @@ export function diagnosticsPort(context: ControllerContext, port: ConsolePort): 
   const { connection, loop, options } = context;
   const { as, namespace } = connection;
   const { state } = loop;
+  const probes = new SpeakerProbes(speakerTokenIn(options.speakerTokenFile, context.clock), state);
   return {
     async probe(token: string, { node, address: text, port }: ProbeQuestion): Promise<ProbeOutcome> {
       const address = parseAddress(text);
@@ -33,7 +35,7 @@ export function diagnosticsPort(context: ControllerContext, port: ConsolePort): 
       const proxying = { group: "", resource: "pods", subresource: "proxy", verb: "create", namespace };
       const mayAsk = (await hasRight(as(token), proxying)) || (await mayCreatePools(connection, token));
       if (!mayAsk) return { ok: false, why: "forbidden" };
-      return await new SpeakerProbes(connection, state).probe(node, address, port);
+      return await probes.probe(node, address, port);
     },
 
     async otherComponents(token: string): Promise<OtherComponents> {

@@ -22,6 +22,7 @@ import type {
   Suggestion,
 } from "#server/ports.ts";
 import type { ControllerContext } from "../features/mod.ts";
+import { speakerTokenIn } from "../speaker_token.ts";
 import { AddressTester } from "./address_tester.ts";
 import { mayCreatePools, SpeakerProbes } from "./speaker_probes.ts";
 
@@ -44,7 +45,8 @@ export class Setup implements SetupPort {
     private readonly port: Pick<ConsolePort, "recordWriter">,
     private readonly actions: ActionPort,
   ) {
-    this.#probes = new SpeakerProbes(context.connection, context.loop.state);
+    const token = speakerTokenIn(context.options.speakerTokenFile, context.clock);
+    this.#probes = new SpeakerProbes(token, context.loop.state);
     this.#tester = new AddressTester(context, actions);
   }
 

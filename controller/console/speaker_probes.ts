@@ -5,6 +5,7 @@ import { speakerRows } from "#core/report/mod.ts";
 import type { Connection } from "#k8s/mod.ts";
 import type { ProbeOutcome, ProbeResult } from "#server/ports.ts";
 import { speakerPort } from "../options.ts";
+import type { SpeakerToken } from "../speaker_token.ts";
 import { hasRight } from "./user_access.ts";
 
 /** A speaker answers after 2 s at the latest. */
@@ -32,7 +33,7 @@ export function mayCreatePools(
 /** Has a node's speaker probe the network. The caller must check the user's permission. */
 export class SpeakerProbes {
   constructor(
-    private readonly connection: Pick<Connection, "bearerToken">,
+    private readonly token: SpeakerToken,
     private readonly state: ClusterState,
   ) {}
 
@@ -61,7 +62,8 @@ export class SpeakerProbes {
     question: object,
   ): Promise<{ ok: true; body: unknown } | Extract<ProbeOutcome, { ok: false }>> {
     const speaker = speakerRows(this.state).find((row) => row.node === node);
-    const answer = speaker?.answers && (await this.#post(speaker.address, question).catch(() => undefined));
+    const runs = speaker && (speaker.answers || speaker.isUnread);
+    const answer = runs && (await this.#post(speaker.address, question).catch(() => undefined));
     if (!answer) return { ok: false, why: "silent" };
     const body: unknown = await answer.json().catch(() => undefined);
     if (answer.status === 409) return { ok: false, why: "busy" };
@@ -74,7 +76,7 @@ export class SpeakerProbes {
   }
 
   async #post(podIP: string, question: object): Promise<Response> {
-    const token = await this.connection.bearerToken();
+    const token = await this.token();
     return await fetch(`http://${hostPort(podIP, speakerPort)}/api/v1/probe`, {
       method: "POST",
       headers: { "Content-Type": "application/json", ...(token && { Authorization: `Bearer ${token}` }) },

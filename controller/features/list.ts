@@ -23,6 +23,7 @@ import { followLeaderFindings, leaderFindings } from "../reading/leader_findings
 import { Shadow } from "../shadow/mod.ts";
 import { nodeAnswers, speakerFetch } from "../speaker_link.ts";
 import { forgetReports, SpeakerPolls } from "../speaker_polls.ts";
+import { speakerTokenIn } from "../speaker_token.ts";
 import type { ControllerContext, FeatureList, LeaderContext } from "./feature.ts";
 
 /** The features that run on every replica. */
@@ -31,8 +32,9 @@ export const replicaFeatures: FeatureList<ControllerContext> = {
   "speaker-polls": {
     isEnabled: ({ options }) => !options.isShadow,
     start(context) {
-      const { connection, options, lasting } = context;
-      const polls = new SpeakerPolls(context, speakerFetch(), connection.bearerToken, options.marksDeadPods);
+      const { options, clock, lasting } = context;
+      const token = speakerTokenIn(options.speakerTokenFile, clock);
+      const polls = new SpeakerPolls(context, speakerFetch(), token, options.marksDeadPods);
       polls.watched(lasting.isConsoleOpen);
       return polls;
     },

@@ -22,6 +22,7 @@ import {
   phaseOf,
   type SpeakerMember,
   type SpeakerState,
+  speakerRefusals,
 } from "#core/cluster/mod.ts";
 import { reasonSchema, skippedServiceSchema, stoppedFeatureSchema } from "#core/cluster/shapes/mod.ts";
 import { configurationStateAnnotations, serviceAnnotations } from "#core/config/mod.ts";
@@ -33,6 +34,7 @@ import {
   hasWorked,
   isWaitingInVain,
   proofOfAddress,
+  refusingSpeakers,
   reportedProofs,
   settledEgress,
   sharedMacs,
@@ -83,6 +85,7 @@ const publishedSchema = v.object({
       }),
     ),
   ),
+  refusing: v.optional(v.array(v.object({ node: v.string(), why: v.picklist(speakerRefusals) }))),
   fullController: v.optional(v.string()),
   isMarking: v.optional(v.boolean()),
   /** Dead nodes whose Pods stay ready because of the safety limit. */
@@ -139,6 +142,7 @@ export function publishedReports(state: ClusterState, by: string): string {
     staleRoutes: listed(
       staleRoutes(state).filter(({ node }) => silent.has(node) || isDead(state.nodeVerdicts.get(node))),
     ),
+    refusing: listed(refusingSpeakers(state)),
     fullController: state.latest("fullController")?.name,
     isMarking: state.latest("settingNotReady") && true,
     heldBack: listed(state.latest("settingNotReady")?.heldBack),

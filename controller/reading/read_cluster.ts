@@ -163,6 +163,7 @@ async function loadSpeakers(context: Context): Promise<Loaded> {
   loop.send({ type: "endpointAges", ages: published?.youngEndpoints ?? [] });
   loop.send({ type: "livingKubelets", nodes: published?.livingNodes ?? [] });
   loop.send({ type: "staleRoutes", nodes: published?.staleRoutes ?? [] });
+  loop.send({ type: "refusingSpeakers", speakers: published?.refusing ?? [] });
   loop.send({ type: "fullController", name: published?.fullController });
   if (published?.isMarking) loop.send({ type: "settingNotReady", heldBack: published.heldBack });
   loop.send({ type: "overdue", services: published?.overdue ?? [] });

@@ -92,7 +92,7 @@ export class Shadow {
     this.#comparing.within(0);
   }
 
-  /** MetalLB's speakers serve no state, and on an administrator's machine this process must not send its token to Pods. */
+  /** MetalLB's speakers serve no state, so their status objects take the place of reports. */
   #readSpeakers(): void {
     const { loop } = this.context;
     const written = new WrittenStates(

@@ -7,7 +7,7 @@ import type { ValidatedConfiguration } from "./configuration.ts";
 import type { EndpointAge } from "./endpoint_history.ts";
 import type { LoggedFault, OwnPod, PodRefusal } from "./own_pods.ts";
 import type { Instant, MissingRight, SkippedService } from "./shapes/mod.ts";
-import type { ReportEvent } from "./speaker_reports.ts";
+import type { ReportEvent, SpeakerRefusal } from "./speaker_reports.ts";
 import type { StaleRoutes } from "./types.ts";
 import type { Workload } from "./workload.ts";
 
@@ -58,6 +58,8 @@ export type LatestEvent =
     }
   /** The routes that routers may keep for restarting speakers, as the leader has published them. */
   | { readonly type: "staleRoutes"; readonly nodes: readonly StaleRoutes[] }
+  /** The speakers that refuse the leader's polls, as the leader has published them. */
+  | { readonly type: "refusingSpeakers"; readonly speakers: readonly { node: string; why: SpeakerRefusal }[] }
   /** The nodes that the speakers find dead, although their kubelets still write to the API server. */
   | { readonly type: "livingKubelets"; readonly nodes: readonly string[] }
   | {

@@ -81,7 +81,14 @@ export type * from "./shapes/mod.ts";
 export { type SharedLink, sharedLinks } from "./shared_links.ts";
 export { significantFields, significantFieldsOfCheck } from "./significant_fields.ts";
 export { decodeSpeakerFacts, encodeSpeakerFacts } from "./speaker_facts.ts";
-export { type ReportingSpeaker, reportOf, type SpeakerPodView } from "./speaker_reports.ts";
+export {
+  type ReportingSpeaker,
+  reportOf,
+  type SpeakerPodView,
+  type SpeakerRefusal,
+  speakerRefusals,
+} from "./speaker_reports.ts";
+export { isSpeakerToken, speakerAudience, unverifiedClaims } from "./speaker_token.ts";
 export { ClusterState, graceMs, noConfig, type ServiceRecord, type ServiceStatus } from "./state.ts";
 export { hasStoppedPolling, pollingFeature } from "./stopped_polling.ts";
 export { trafficStepMs } from "./traffic_history.ts";

@@ -102,7 +102,7 @@ export function isDead(verdict: NodeVerdict | undefined): boolean {
 
 /**
  * Computes the next verdict about each node. `withPod` has the nodes with a speaker's Pod, and `activeCount` is the number of them
- * that are not switched off.
+ * that are not switched off. The speakers of the `refusing` nodes send no report, but their answers show that they run.
  */
 export function judgeNodes(
   before: Rows<NodeVerdict>,
@@ -110,8 +110,9 @@ export function judgeNodes(
   withPod: ReadonlySet<string>,
   activeCount: number,
   now: WallMs,
+  refusing: ReadonlySet<string> = new Set(),
 ): Map<string, NodeVerdict> {
-  const index = indexReports(reports, activeCount);
+  const index = indexReports(reports, refusing, activeCount);
   return new Map(
     Array.from(withPod.union(index.deadBy), (node) => {
       const { state: previous = "alive", since = now } = before.get(node) ?? {};
@@ -133,7 +134,7 @@ export function judgeNodes(
 
 interface ReportIndex {
   readonly reports: readonly SpeakerState[];
-  /** The nodes of whose speakers the controller has a current report. */
+  /** The nodes whose speakers answer the controller, with a current report or with a refusal. */
   readonly reporting: Set<string>;
   /** For each node, the speakers that cannot reach its speaker. */
   readonly lostBy: Map<string, string[]>;
@@ -142,10 +143,14 @@ interface ReportIndex {
   readonly activeCount: number;
 }
 
-function indexReports(reports: readonly SpeakerState[], activeCount: number): ReportIndex {
+function indexReports(
+  reports: readonly SpeakerState[],
+  refusing: ReadonlySet<string>,
+  activeCount: number,
+): ReportIndex {
   const index: ReportIndex = {
     reports,
-    reporting: new Set(),
+    reporting: new Set(refusing),
     lostBy: new Map(),
     deadBy: new Map(),
     activeCount,
@@ -166,7 +171,7 @@ function evidenceAbout(
 ): [Evidence, quorum?: string[]] {
   const hasOwnReport = reporting.has(node);
   const mutual = (lostBy.get(node) ?? []).filter((other) => lostBy.get(other)?.includes(node));
-  if (hasOwnReport && isMajority(mutual.length, reports.length - 1)) return ["mutual-loss", mutual];
+  if (mutual.length > 0 && isMajority(mutual.length, reports.length - 1)) return ["mutual-loss", mutual];
   const opinions = reports.flatMap(({ node: by, members }) => {
     const state = by !== node && members.find((each) => each.node === node)?.state;
     return state ? { by, state } : [];

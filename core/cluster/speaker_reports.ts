@@ -1,6 +1,6 @@
 /*
  * The part of the cluster state that holds the speakers' Pods and their latest reports. A speaker is "silent" while it does not
- * answer the controller's polls.
+ * answer the controller's polls. One that refuses them is not silent: it runs, and only its report is unknown.
  */
 import { isEqual } from "#core/equal/mod.ts";
 import { Cell, Index, Table } from "#core/table/mod.ts";
@@ -25,10 +25,15 @@ export interface SpeakerPodView extends OwnPod {
   readonly endsAt?: WallMs;
 }
 
-/** A speaker's Pod has changed, the speaker has sent a report, or a poll has failed. `pod` is the Pod's name. */
+/** Why a speaker refuses the controller's polls: the controller has no token for it, or the speaker does not accept that token. */
+export const speakerRefusals = ["token-missing", "token-refused"] as const;
+export type SpeakerRefusal = (typeof speakerRefusals)[number];
+
+/** A speaker's Pod has changed, the speaker has sent or refused a report, or a poll has failed. `pod` is the Pod's name. */
 export type ReportEvent =
   | { readonly type: "speakerPod"; readonly pod: string; readonly view?: SpeakerPodView }
   | { readonly type: "speakerState"; readonly pod: string; readonly state: SpeakerState }
+  | { readonly type: "speakerRefused"; readonly pod: string; readonly why: SpeakerRefusal }
   | {
       readonly type: "speakerSilent";
       readonly pod: string;
@@ -48,6 +53,8 @@ export interface ReportingSpeaker {
   readonly egressFaults?: ReadonlyMap<string, Instant>;
   /** Since when the speaker has not answered, and the error. */
   readonly silent?: { readonly at: Instant; readonly problem: string };
+  /** Set while the speaker answers, but refuses to report. */
+  readonly refusal?: SpeakerRefusal;
 }
 
 const unchanged: ReportedChanges = { addresses: new Set(), services: new Set() };
@@ -78,6 +85,11 @@ export class SpeakerReports {
 
   get(pod: string): ReportingSpeaker | undefined {
     return this.#speakers.get(pod);
+  }
+
+  /** The nodes whose speakers answer, but refuse to report. */
+  refusingNodes(): Set<string> {
+    return new Set(this.all().flatMap(({ node, refusal }) => (refusal ? node : [])));
   }
 
   /** When the Pod of a speaker that had reported its interfaces was last deleted. */
@@ -131,9 +143,12 @@ function speakerAfter(
     return { node: pod.nodeName ?? pod.name, pod, addedAt: now };
   }
   if (!known) return undefined;
+  if (event.type === "speakerRefused")
+    return { node: known.node, pod: known.pod, addedAt: known.addedAt, refusal: event.why };
   const silent = (problem: string, at = known.silent?.at ?? now): ReportingSpeaker => ({
     ...known,
     silent: { at, problem },
+    refusal: undefined,
   });
   if (event.type === "speakerSilent") return silent(event.problem, event.since);
   const { state } = event;
@@ -142,7 +157,15 @@ function speakerAfter(
     return silent(`the speaker on ${state.node} answers at its address`);
   const isSameRun = known.state?.startedAt === state.startedAt;
   const egressFaults = egressFaultsSince(state, isSameRun ? known.egressFaults : undefined, now);
-  return { ...known, node: state.node, state, lastSeen: now, silent: undefined, egressFaults };
+  return {
+    ...known,
+    node: state.node,
+    state,
+    lastSeen: now,
+    silent: undefined,
+    refusal: undefined,
+    egressFaults,
+  };
 }
 
 /** The speaker's current report. It is undefined while the speaker does not answer, because the last one may no longer be true. */
@@ -165,5 +188,7 @@ function factsOf(speaker: ReportingSpeaker | undefined): unknown {
     !state.netAdmin,
     members,
   ];
-  return speaker && [speaker.pod.ignoresExcludeLabel, speaker.pod.terminationGraceMs, reported];
+  return (
+    speaker && [speaker.pod.ignoresExcludeLabel, speaker.pod.terminationGraceMs, speaker.refusal, reported]
+  );
 }

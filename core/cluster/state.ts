@@ -421,6 +421,7 @@ export class ClusterState {
       }
       case "speakerPod":
       case "speakerState":
+      case "speakerRefused":
       case "speakerSilent":
         return this.#storeReport(event);
       default:
@@ -520,9 +521,8 @@ export class ClusterState {
     const { speakers, nodeVerdicts, options, now } = this;
     const withPod = new Set(speakers.all().map(({ node }) => node));
     const before = options.isSnapshot ? new Table<NodeVerdict>() : nodeVerdicts;
-    nodeVerdicts.replace(
-      judgeNodes(before, speakers.announcers.states(), withPod, activeNodes(this).size, now.wallMs),
-    );
+    const [reports, refusing] = [speakers.announcers.states(), speakers.refusingNodes()];
+    nodeVerdicts.replace(judgeNodes(before, reports, withPod, activeNodes(this).size, now.wallMs, refusing));
   }
 
   /** Brings the Service's record up to date, and adds all Services that this concerns to `changed`. */

@@ -76,3 +76,4 @@ export {
 export { staleRoutes } from "./stale_routes.ts";
 export { standbyRouters } from "./standby_routers.ts";
 export { type Tenant, tenantOf, visibleEffects, visibleTo } from "./tenant.ts";
+export { refusingSpeakers } from "./unread_speakers.ts";

@@ -152,6 +152,7 @@ function boxesByName(column: readonly Filled<Thing>[]): Map<string, MapBox> {
 function nodesOf(state: ClusterState, shown: ClusterState): Thing[] {
   const failing = new Set(failingNodes(state).map(({ node }) => node));
   const silent = new Set(silentSpeakers(state).map(({ node }) => node));
+  const unread = state.speakers.refusingNodes();
   const { living } = clusterOf(state);
   const dead = downNodes(state);
   return Array.from(new Set(state.speakers.all().map(({ node }) => node)).union(living), (name) => {
@@ -163,8 +164,11 @@ function nodesOf(state: ClusterState, shown: ClusterState): Thing[] {
       silent: silent.has(name),
       partial: fault?.isShared,
       drained: clusterOf(shown).electorate.node(name)?.isDraining,
+      unchecked: unread.has(name),
     };
-    const found = (["down", "failing", "silent", "partial", "drained"] as const).find((one) => states[one]);
+    const found = (["down", "failing", "silent", "partial", "drained", "unchecked"] as const).find(
+      (one) => states[one],
+    );
     return { name, group: zoneOf(view) ?? "", state: found ?? "good" };
   });
 }

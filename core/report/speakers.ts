@@ -64,6 +64,7 @@ function speakerRow(state: ClusterState, speaker: ReportingSpeaker): SpeakerRow 
     pod: pod.name,
     address: pod.podIP ?? "",
     answers: current !== undefined,
+    isUnread: speaker.refusal && true,
     isOff: (current === undefined && offNodes(state).has(node)) || undefined,
     lastSeen,
     error: silent?.problem ?? (pod.podIP === undefined ? "its Pod has no address yet" : undefined),
@@ -187,7 +188,10 @@ function lostSessions(state: ClusterState, { node, silent, state: last }: Report
 
 /** How the speakers watch each other, from their own reports. */
 export function membership(state: ClusterState): MembershipSummary {
-  const withoutFacts = clusterOf(state).nodes.filter(({ hasSpeaker, facts }) => hasSpeaker && !facts);
+  const unread = state.speakers.refusingNodes();
+  const withoutFacts = clusterOf(state).nodes.filter(
+    ({ name, hasSpeaker, facts }) => hasSpeaker && !facts && !unread.has(name),
+  );
   const silent = withoutFacts.map(({ name }) => name).sort(compareNames);
   const ringBlocked = state.speakers.announcers
     .states()

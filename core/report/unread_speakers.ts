@@ -1,8 +1,14 @@
 /*
- * A speaker that the controller cannot read may still announce its addresses, as behind a firewall or on a link with a wrong MTU. The
- * lack of its report therefore does not show that no node announces a Service.
+ * A speaker that the controller cannot read may still announce its addresses, as behind a firewall, on a link with a wrong MTU,
+ * or without a token that it accepts. The lack of its report therefore does not show that no node announces a Service.
  */
-import { type ClusterState, computed, matchingAdvertisements, peersOf } from "#core/cluster/mod.ts";
+import {
+  type ClusterState,
+  computed,
+  matchingAdvertisements,
+  peersOf,
+  type SpeakerRefusal,
+} from "#core/cluster/mod.ts";
 import { isSentTo } from "#core/config/mod.ts";
 import { announcedService, electionOf, isAdvertised, offeredRoutes } from "./expected.ts";
 import { clusterOf } from "./nodes.ts";
@@ -22,8 +28,17 @@ const unreadNodes = computed((state) => {
           .filter(
             ({ node, pod }) => pod.ready && pod.endsAt === undefined && !nodes.get(node)?.isUnreachable,
           );
-  return unread.map(({ node }) => node).sort();
+  const refusing = speakers.refusingNodes().difference(state.failedNodes);
+  return [...refusing.union(new Set(unread.map(({ node }) => node)))].sort();
 });
+
+/** The speakers that run, but refuse the controller's polls. */
+export function refusingSpeakers(state: ClusterState): readonly { node: string; why: SpeakerRefusal }[] {
+  return (
+    state.latest("refusingSpeakers")?.speakers ??
+    state.speakers.all().flatMap(({ node, refusal: why }) => (why ? { node, why } : []))
+  );
+}
 
 /** A node that may announce the Service, and whose speaker runs but cannot be read. */
 export function unreadCandidate(state: ClusterState, service: string): string | undefined {

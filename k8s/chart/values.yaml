@@ -2,7 +2,7 @@
 # list any that you have set. A comment that begins with "New" describes a value that MetalLB's chart does not have.
 
 # New: set this to "recommended" for the recommended settings. They enable speaker.netAdmin, speaker.drainOnCordon and
-# controller.markDeadPods, and run two controllers. Values that you set explicitly take precedence.
+# controller.markDeadPods (on Kubernetes 1.30 or later), and run two controllers. Values that you set explicitly take precedence.
 profile: ""
 
 imagePullSecrets: []
@@ -141,7 +141,8 @@ controller:
   replicas:
   # New: set the Pods of a dead node NotReady before Kubernetes does (see docs/dead_nodes.md). This gives the controller
   # permission to list all Pods and to patch their status. Run two replicas, so that one survives the node failure. Defaults to
-  # true with profile=recommended, and to false otherwise.
+  # true with profile=recommended on Kubernetes 1.30 or later, where an admission policy restricts that permission, and to
+  # false otherwise.
   markDeadPods:
   revisionHistoryLimit: 3
   strategy:

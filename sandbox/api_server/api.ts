@@ -22,7 +22,7 @@ import { type ApiContext, timestamp } from "./operations/mod.ts";
 import { reviewKinds } from "./reviews.ts";
 import { type DataFile, Store } from "./store/mod.ts";
 import { type PodRuntime, PodStreams, type Upgrade } from "./streams/mod.ts";
-import { AccountTokens, keptSigningKey } from "./tokens/mod.ts";
+import { AccountTokens, answerTokenRequest, keptSigningKey } from "./tokens/mod.ts";
 import { type User, Users } from "./users.ts";
 import { type Scheduler, systemScheduler, WatchHub } from "./watch/mod.ts";
 
@@ -61,6 +61,8 @@ export interface ApiServer {
     user: { username: string; groups: string[] },
     options?: { oneTime?: boolean },
   ): void;
+  /** Answers a TokenRequest for a ServiceAccount at once, as a kubelet needs it for a projected volume. */
+  accountToken(account: { namespace: string; name: string }, audience: string, seconds: number): string;
   /** Open watches, over HTTP and in the process. */
   readonly openWatches: number;
   /** Ends every watch and answers no further requests. */
@@ -134,6 +136,10 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
       isClosed ? new Response("the sandbox is closed", { status: 503 }) : http.fetch(request, upgrade),
     addToken(token, user, { oneTime = false } = {}) {
       users.add(token, user, oneTime);
+    },
+    accountToken(account, audience, expirationSeconds) {
+      const spec = { audiences: [audience], expirationSeconds };
+      return answerTokenRequest(tokens, store, account, { spec }).status.token;
     },
     get openWatches() {
       return hub.size;

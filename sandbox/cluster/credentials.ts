@@ -1,6 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { speakerAudience } from "#core/cluster/mod.ts";
 import {
   type ApiServer,
   type Certificates,
@@ -34,7 +35,10 @@ export function kubelet(node: string): User {
   return { username: `system:node:${node}`, groups: ["system:nodes", "system:authenticated"] };
 }
 
-/** Issues tokens, in kubeconfig files that only their owner can read. */
+/** No kubelet renews the token, so it lasts for a year. */
+const speakerTokenSeconds = 365 * 24 * 3_600;
+
+/** Issues tokens, in files that only their owner can read. */
 export class Credentials {
   readonly #api: ApiServer;
   readonly #caPem: string;
@@ -66,6 +70,16 @@ export class Credentials {
   kubeconfig(name: string, user: User, server: string): string {
     const file = join(this.#directory, `${name}.kubeconfig`);
     writeFileSync(file, this.kubeconfigText(this.token(user), server), { mode: 0o600 });
+    return file;
+  }
+
+  /** Writes the token that a controller shows to the speakers, and returns its path. */
+  speakerTokenFile(name: string): string {
+    const file = join(this.#directory, `${name}.speaker-token`);
+    const account = { namespace: metallbNamespace, name: "controller" };
+    writeFileSync(file, this.#api.accountToken(account, speakerAudience, speakerTokenSeconds), {
+      mode: 0o600,
+    });
     return file;
   }
 

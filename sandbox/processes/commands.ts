@@ -13,7 +13,12 @@ interface Common {
 }
 
 export function controllerCommand(
-  common: Common & { webhookSocket: string; leaseDuration?: string | undefined; markDeadPods?: boolean },
+  common: Common & {
+    webhookSocket: string;
+    speakerTokenFile: string;
+    leaseDuration?: string | undefined;
+    markDeadPods?: boolean;
+  },
 ): string[] {
   return [
     ...metallbProgram(),
@@ -22,6 +27,7 @@ export function controllerCommand(
     // On the loopback another sandbox may use the port; the API uses the socket.
     ...["--webhook-port", common.place.namespace === undefined ? "0" : String(webhookPort(common.place))],
     ...["--webhook-unix-socket", common.webhookSocket],
+    ...["--speaker-token-file", common.speakerTokenFile],
     // As in the manifests.
     ...["--ml-secret-name", "memberlist", "--deployment", "controller"],
     ...(common.markDeadPods ? ["--mark-dead-pods"] : []),

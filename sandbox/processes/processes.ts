@@ -124,7 +124,11 @@ export class Processes implements Launcher {
       markDeadPods: options.markDeadPods,
     };
     const argv = isController
-      ? controllerCommand({ ...common, ...controller })
+      ? controllerCommand({
+          ...common,
+          ...controller,
+          speakerTokenFile: cluster.credentials.speakerTokenFile(name),
+        })
       : speakerCommand({ ...common, ...speaker, standInTime: options.standInTime });
     const child = this.#start(name, station, argv, output);
     if (isController) this.#slots.started(pod.uid, child);

@@ -2,5 +2,6 @@
 export { type Probes, startWithProbes } from "../health.ts";
 export { registryMetrics } from "../metrics/mod.ts";
 export { type Served, type ServeOptions, serve } from "../serve.ts";
+export type { SpeakerAuth } from "./speaker_access.ts";
 export { createSpeakerServer, type ProbeAnswer, type SpeakerServerOptions } from "./speaker_server.ts";
 export { baseHeader, idleWaitSeconds, type ReceivedState, receiveState } from "./state_changes.ts";

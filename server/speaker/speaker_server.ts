@@ -2,12 +2,11 @@ import { Hono } from "hono";
 import * as v from "valibot";
 import type { ReportTables, SpeakerState } from "#core/cluster/mod.ts";
 import { formatAddress, parseAddress } from "#core/net/mod.ts";
-import { checkBearer, refuseJson } from "../access/bearer_guard.ts";
-import { TokenCheck } from "../access/token_check.ts";
 import { createHealth, type Readiness } from "../health.ts";
-import type { AuthPort, MetricsPort } from "../ports.ts";
+import type { MetricsPort } from "../ports.ts";
 import { serveMetrics } from "../routes/metrics.ts";
 import { keepOpen, remoteAddress } from "../serve.ts";
+import { allowOnly, type SpeakerAuth } from "./speaker_access.ts";
 import { baseHeader, StateSnapshots } from "./state_changes.ts";
 
 export interface SpeakerServerOptions {
@@ -23,7 +22,7 @@ export interface SpeakerServerOptions {
   probe?: ((request: unknown, signal: AbortSignal) => Promise<ProbeAnswer>) | undefined;
   /** The address that a Pod on this node calls out from, once it does. */
   sourceOf?(pod: string): string | undefined;
-  auth: AuthPort;
+  auth: SpeakerAuth;
   /** Undefined: there is no /metrics. */
   metrics: MetricsPort | undefined;
 }
@@ -46,10 +45,9 @@ const query = v.object({
   hold: seconds,
 });
 
-/** `/metrics`, `/egress` and probes for everyone, `/api/v1/state` for holders of a valid token. */
+/** Serves `/metrics`, `/egress` and the health checks to everyone. The paths under `/api/v1` need a token. */
 export function createSpeakerServer(options: SpeakerServerOptions): Hono {
   const app = new Hono();
-  const tokens = new TokenCheck(options.auth);
   const snapshots = options.tables && new StateSnapshots(options.tables);
   app.route("/", createHealth(options.waitingFor ?? (() => [])));
   app.get("/metrics", serveMetrics(options.metrics));
@@ -63,9 +61,7 @@ export function createSpeakerServer(options: SpeakerServerOptions): Hono {
       ? c.text(`${isOwn ? source : "ready"}\n`)
       : c.text("this Pod does not call out from a Service's address yet\n", 503);
   });
-  app.get("/api/v1/state", async (c) => {
-    const result = await checkBearer(c, tokens, Date.now());
-    if (!result?.ok) return refuseJson(c, result);
+  app.get("/api/v1/state", allowOnly("readers", options.auth), async (c) => {
     const parsed = v.safeParse(query, c.req.query());
     if (!parsed.success) {
       return c.json(
@@ -87,9 +83,7 @@ export function createSpeakerServer(options: SpeakerServerOptions): Hono {
   });
   const { probe } = options;
   if (probe) {
-    app.post("/api/v1/probe", async (c) => {
-      const result = await checkBearer(c, tokens, Date.now());
-      if (!result?.ok) return refuseJson(c, result);
+    app.post("/api/v1/probe", allowOnly("probers", options.auth), async (c) => {
       const request: unknown = await c.req.json().catch(() => undefined);
       const { status, body } = await probe(request, c.req.raw.signal);
       return c.json(body, status);

@@ -120,7 +120,8 @@ function Figures({ overview: { services, sessions, speakers } }: { overview: Ove
     );
   const up = sessions.filter((session) => session.state === "Established").length;
   const working = speakers.filter(
-    ({ answers, failsCheck, networkFault }) => answers && !failsCheck && !networkFault,
+    ({ answers, isUnread, failsCheck, networkFault }) =>
+      (answers || isUnread) && !failsCheck && !networkFault,
   ).length;
   const faulty = speakers.filter(({ networkFault }) => networkFault).length;
   const off = speakers.filter(({ isOff }) => isOff).length;

@@ -83,6 +83,7 @@ function Members({ speaker: { members, membersBy } }: { speaker: SpeakerRow }) {
 /** Whether the speaker answers, or since when it does not and why. */
 export function SpeakerState({ speaker }: { speaker: SpeakerRow }) {
   if (speaker.isOff) return <span class="muted">{t("speakers.off")}</span>;
+  if (speaker.isUnread) return <span class="muted">{t("speakers.unread")}</span>;
   if (speaker.answers) {
     return (
       <>

@@ -1,6 +1,7 @@
 // @lane cluster
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { rmSync } from "node:fs";
+import { isSpeakerToken } from "#core/cluster/mod.ts";
 import manifest from "../../package.json" with { type: "json" };
 import { holdConnections } from "../e2e/support/held_connections.ts";
 import { missingHistory, releases, todaysTree } from "../released/release.ts";
@@ -16,12 +17,13 @@ import {
   untilAnswered,
 } from "./harness/client.ts";
 import { documented } from "./harness/docs.ts";
+import { recordTokens, usersOf } from "./harness/lan_tokens.ts";
 import { checkOutLastRelease } from "./harness/last_release.ts";
 import { apply, drain, dualStackService, metallb, web } from "./harness/objects.ts";
 import { nodes } from "./harness/plan.ts";
 import { provideImage, readmeSteps, untilRolledOut } from "./harness/product.ts";
 import { onCluster } from "./harness/setup.ts";
-import { audit, cluster, step, terminal } from "./harness/shared.ts";
+import { audit, cluster, step, system, terminal } from "./harness/shared.ts";
 
 const previous = releases.at(-1) ?? "";
 const addresses = new Map<string, string>();
@@ -68,6 +70,15 @@ async function changeVersion(script: string, version: string): Promise<void> {
   }
 }
 
+/** Waits until `metallb status` names exactly these problems. The Service must never count as down. */
+async function untilProblemsAre(codes: string[]): Promise<void> {
+  await until(`status names [${codes}]`, async () => {
+    const { problems, services } = JSON.parse(await terminal().run("metallb status --json || true"));
+    expect([problems.map(({ code }) => code), services.reachable]).toEqual([codes, 1]);
+    return true;
+  });
+}
+
 /** The last file of CI, and its only one in this mode. */
 const setup = { proxyMode: "nftables", lacking: missingHistory() } as const;
 
@@ -98,6 +109,47 @@ onCluster(`an update from ${previous.slice(0, 8)}`, setup, () => {
 
     await changeVersion(documented("docs/upgrading.md", "Upgrade with kubectl", "rollout undo"), oldVersion);
     await addService("after-rollback");
+  });
+
+  test("once the old controller's Pod is gone, the API server accepts no token that has crossed the LAN", async () => {
+    const recorded = await recordTokens();
+    const install = step("kubectl", "k8s/manifests").trim();
+    await terminal({ tree }).run(documented(`${tree}/docs/installation.md`, "kubectl", "k8s/manifests"));
+    await untilRolledOut();
+    await terminal({ tree }).run("kubectl apply -f docs/examples/layer2.yaml");
+    await untilProblemsAre([]);
+    // 0.9.0 sends its token for the API server, which shows that this test can find one.
+    const exposed = recorded();
+    expect(await usersOf(exposed)).toEqual(["system:serviceaccount:metallb-system:controller"]);
+
+    // The new image runs with the old manifest, which has no token for the speakers.
+    await system(
+      "set",
+      "image",
+      "deployment/controller",
+      `controller=localhost/metallb-ts:${manifest.version}`,
+    );
+    await untilProblemsAre(["speaker.token-missing"]);
+    await until("the token has ended with its Pod", async () => (await usersOf(exposed)).length === 0);
+    expect(recorded()).toEqual(exposed);
+
+    // The new controller meets the old speakers.
+    await cluster.kubectl(
+      "apply",
+      "-f",
+      `${todaysTree}/k8s/manifests/rendered/metallb-native.yaml`,
+      "-l",
+      "component=controller",
+    );
+    await untilProblemsAre(["speaker.token-refused"]);
+    expect(await usersOf(recorded())).toEqual([]);
+
+    await terminal().run(install);
+    await untilRolledOut();
+    await untilProblemsAre([]);
+    expect(recorded().slice(exposed.length).map(isSpeakerToken)).toEqual([true]);
+    expect(await usersOf(recorded())).toEqual([]);
+    expect(JSON.parse(await terminal().run("metallb incidents --json --since 1h")).incidents).toEqual([]);
   });
 
   if (isAll)

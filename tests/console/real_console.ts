@@ -141,7 +141,6 @@ export async function openRealConsole(
     ...{ client: api.client, namespace: ownNamespace },
     as: () => api.client,
     ask: async () => {},
-    bearerToken: async () => undefined,
     podLog: async () => "",
   };
   const options = {

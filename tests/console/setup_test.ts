@@ -135,7 +135,7 @@ describe("speakers of an older release, which refuse a scan", () => {
     const context = {
       loop: cluster.configure(),
       clock: systemClock,
-      connection: { bearerToken: async () => undefined },
+      options: {},
     };
     try {
       return await new Setup(context, {}, {}).suggest({ mayAsk: true });

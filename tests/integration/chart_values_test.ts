@@ -44,6 +44,21 @@ describe.skipIf(!hasHelm)(`the chart's values${needsHelm}`, () => {
   });
 
   test.each([
+    ["1.30.0", null, [true, true, true]],
+    ["1.30.0", false, [false, false, false]],
+    ["1.29.9", null, [false, false, false]],
+    ["1.29.9", true, [true, true, false]],
+  ])(
+    "on Kubernetes %s, the recommended settings with markDeadPods %j give pods/status, the flag and the policy: %j",
+    async (version, markDeadPods, expected) => {
+      const values = { profile: "recommended", controller: { markDeadPods } };
+      const text = await template(values, "--kube-version", version);
+      const parts = ["pods/status", "METALLB_MARK_DEAD_PODS", "kind: ValidatingAdmissionPolicy"];
+      expect(parts.map((part) => text.includes(part))).toEqual(expected);
+    },
+  );
+
+  test.each([
     ["podMonitor", "PodMonitor/metallb-controller"],
     ["serviceMonitor", "Service/metallb-controller-monitor-service"],
   ])(

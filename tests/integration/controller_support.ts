@@ -69,6 +69,11 @@ export class TestCluster {
     return join(this.directory, "kubeconfig");
   }
 
+  /** The file exists only if a test writes it. */
+  get speakerTokenFile(): string {
+    return join(this.directory, "speaker-token");
+  }
+
   async startController(loadBalancerClass = ""): Promise<RunningController> {
     this.controller = await runController({
       kubeconfig: this.kubeconfig,
@@ -76,6 +81,7 @@ export class TestCluster {
       hostname: "127.0.0.1",
       port: 0,
       podName: "controller-test",
+      speakerTokenFile: this.speakerTokenFile,
       loadBalancerClass,
       logLevel: (process.env.MLBT_LOG as "debug" | undefined) ?? "none",
       version: "test",

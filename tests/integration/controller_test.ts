@@ -1,7 +1,9 @@
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "bun:test";
 import type { SpeakerState } from "#core/cluster/mod.ts";
+import { speakerAudience } from "#core/cluster/mod.ts";
 import { type KubeObject, resources } from "#k8s/mod.ts";
 import { createSpeakerServer, serve } from "#server/speaker/mod.ts";
+import { resourceOf } from "../simulation/objects.ts";
 import { eventually } from "../support/eventually.ts";
 import { ownNamespace, recordVersions, TestCluster } from "./controller_support.ts";
 
@@ -264,13 +266,18 @@ describe("controller on a sandbox API", () => {
     const [address] = await cluster.addressesOf("metallb-demo");
     let state = speakerState(address ?? "");
     let wake = Promise.withResolvers<void>();
+    const account = { name: "controller", namespace: ownNamespace };
+    const object = { apiVersion: "v1", kind: "ServiceAccount", metadata: account };
+    await cluster.client.create(resourceOf(object), object);
+    await Bun.write(cluster.speakerTokenFile, cluster.api.accountToken(account, speakerAudience, 600));
+    const everybody = { authenticate: async () => ({ username: "controller", groups: [] }) };
     const app = createSpeakerServer({
       version: () => state.version,
       state: () => state,
       waitForChange: async (_after, timeoutMs) => {
         await Promise.race([wake.promise, Bun.sleep(timeoutMs)]);
       },
-      auth: { authenticate: async () => ({ username: "controller", groups: [] }) },
+      auth: { readers: everybody, probers: everybody, controller: everybody },
       metrics: { contentType: () => "text/plain", render: async () => "" },
     });
     const speaker = await serve(app, { hostname: "127.0.7.1", port: 7472 });

@@ -57,12 +57,13 @@ describe.skipIf(lacking !== undefined)(`an IPv6 cluster${lacking ? ` (${lacking}
       JSON.stringify(held),
     ]);
     const { value } = await api.stdout.getReader().read();
-    const { url, ca, token: given } = JSON.parse(new TextDecoder().decode(value));
+    const { url, ca, token: given, speakerToken } = JSON.parse(new TextDecoder().decode(value));
     token = given;
     const kubeconfig = join(directory, "kubeconfig");
     await Bun.write(kubeconfig, writeKubeconfig({ server: url, caPem: ca, token }));
+    await Bun.write(join(directory, "speaker-token"), speakerToken);
     const own: Record<Part, string[]> = {
-      controller: [],
+      controller: ["--speaker-token-file", join(directory, "speaker-token")],
       speaker: ["--node-name", "node1", "--ml-bindaddr", addresses.speaker],
     };
     for (const part of ["controller", "speaker"] as const) {

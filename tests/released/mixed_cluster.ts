@@ -1,5 +1,6 @@
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { speakerAudience } from "#core/cluster/mod.ts";
 import { connectKubernetes, type KubeClient, resources } from "#k8s/mod.ts";
 import { metallbNamespace, type SandboxStatus } from "#sandbox/mod.ts";
 import { TestCluster } from "../e2e/support/cluster.ts";
@@ -10,6 +11,7 @@ import { todaysTree } from "./release.ts";
 export type Version = "released" | "today";
 type Running = SandboxStatus["stations"][number]["processes"][number] & { station: string; version: string };
 
+const speakerTokenFile = "speaker-token";
 export const waitMs = 45_000;
 
 /**
@@ -29,6 +31,9 @@ export class MixedCluster {
     writeMain(tree, "released");
     const cluster = await TestCluster.start({ main, flags });
     const { client } = await connectKubernetes({ kubeconfig: cluster.kubeconfig, userAgent: "test" });
+    // A manifest of today would mount this token.
+    const account = ["controller", "-n", metallbNamespace, `--audience=${speakerAudience}`];
+    writeFileSync(join(tree, speakerTokenFile), await cluster.kubectl("create", "token", ...account));
     return new MixedCluster(cluster, client, tree);
   }
 
@@ -97,6 +102,7 @@ function writeMain(tree: string, version: Version): void {
   const program = version === "today" ? join(todaysTree, "main.ts") : join(tree, "released_main.ts");
   const lines = [
     `if (process.argv[2] === "speaker") await import(${JSON.stringify(join(import.meta.dir, "raise_priority.ts"))});`,
+    `process.env.METALLB_SPEAKER_TOKEN_FILE = import.meta.dir + "/${speakerTokenFile}";`,
     `await Bun.write(import.meta.dir + "/" + process.pid + ".version", "${version}");`,
     `await import(${JSON.stringify(program)});`,
   ];

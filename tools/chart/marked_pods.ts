@@ -6,10 +6,10 @@ const account = '{{ include "metallb.controller.serviceAccountName" . }}';
 /** The right to mark Pods, and the policy that narrows it, with the names of the release. */
 export function markedPodsTemplate(rights: string, policy: string): string {
   refuseTemplates(rights + policy, path);
-  const text = `{{- if and .Values.controller.enabled (include "metallb.isOn" (list $ .Values.controller.markDeadPods)) }}
+  const text = `{{- if and .Values.controller.enabled (include "metallb.marksDeadPods" .) }}
 {{- if .Values.rbac.create }}
 ${rights}{{- end }}
-{{- if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy" | or (semverCompare ">=1.30-0" .Capabilities.KubeVersion.Version) }}
+{{- if include "metallb.hasAdmissionPolicies" . }}
 ---
 ${policy}{{- end }}
 {{- end }}

@@ -20,6 +20,8 @@ const secretFault = {
   effect: "none",
 } as const;
 
+const unread = { ...reportedFault, kind: "speaker-unread", effect: "none" } as const;
+
 export const nodeRows = {
   "speaker.silent": {
     ...reportedFault,
@@ -40,6 +42,31 @@ export const nodeRows = {
     remedy: {
       en: "Check the speaker's Pod and its node. By default speakers need TCP 7472, TCP and UDP 7946, and UDP 7947. If the node is off on purpose, annotate it with metallb.io/ignore-findings=speaker.silent",
       ko: "노드와 파드를 확인하세요. 기본 설정에서 스피커는 TCP 7472, TCP와 UDP 7946, UDP 7947 포트가 필요합니다. 일부러 끈 노드라면 노드에 metallb.io/ignore-findings=speaker.silent 애너테이션을 붙이세요",
+    },
+  },
+  "speaker.token-missing": {
+    ...unread,
+    severity: "warning",
+    text: {
+      en: "the controller has no token for the speakers, so it cannot read the speaker on {nodes}. Announcements and failover still work. The controller sets no Pod NotReady, and stores no new DHCP lease or IPv6 prefix",
+      ko: "컨트롤러에 스피커용 토큰이 없어 {nodes} 노드의 스피커 상태를 읽지 못합니다. 광고와 장애 조치는 계속 동작합니다. 컨트롤러는 파드를 NotReady로 설정하지 않고, 새 DHCP 임대나 IPv6 프리픽스도 저장하지 않습니다",
+    },
+    remedy: {
+      en: "Apply the manifests or the chart of this release, which mount a token with the audience metallb-speakers in the controller's Pod",
+      ko: "이 릴리스의 매니페스트나 차트를 적용하세요. 대상(audience)이 metallb-speakers인 토큰이 컨트롤러 파드에 마운트됩니다",
+    },
+  },
+  "speaker.token-refused": {
+    ...unread,
+    severity: "info",
+    isNotice: true,
+    text: {
+      en: "the speaker on {nodes} runs, but does not accept the controller's token. The controller therefore cannot read its report. Speakers before 0.10.0 do not know this kind of token",
+      ko: "{nodes} 노드의 스피커는 실행 중이지만 컨트롤러의 토큰을 받아들이지 않아 컨트롤러가 그 상태를 읽지 못합니다. 0.10.0 이전의 스피커는 이 종류의 토큰을 알지 못합니다",
+    },
+    remedy: {
+      en: "Wait until all speakers are updated. If they are, check that the controller may list Services in all namespaces",
+      ko: "모든 스피커가 업데이트될 때까지 기다리세요. 이미 업데이트되었다면 컨트롤러에 모든 네임스페이스의 서비스를 list할 권한이 있는지 확인하세요",
     },
   },
   "node.not-off": {

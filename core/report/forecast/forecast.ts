@@ -1,4 +1,5 @@
 /** What each node's death would cost (docs/forecast.md). It is no problem, because one Pod is often intended. */
+
 import { byService, type ClusterState, computed, dnsServices, isSafeMode } from "#core/cluster/mod.ts";
 import { serviceAnnotations } from "#core/config/mod.ts";
 import { namespaceOf } from "#core/delivery/mod.ts";
@@ -13,6 +14,7 @@ import {
   forecastLengths,
   type NodeForecast,
 } from "../shapes/forecast.ts";
+import { refusingSpeakers } from "../unread_speakers.ts";
 import { clusterRisks, hostsOf, podRisks, type Risk, serviceRisks } from "./risks.ts";
 import { secondPodCommand } from "./second_pod.ts";
 
@@ -98,6 +100,8 @@ function ofSome(state: ClusterState, all: Exposures): Forecast {
 }
 
 function rowsOf(state: ClusterState, all: Exposures, ofCluster: readonly Risk[]): NodeForecast[] {
+  // A node whose speaker cannot be read would seem unable to take over.
+  if (refusingSpeakers(state).length > 0) return [];
   const byNode = new Map(hostsOf(state).nodes.map((node) => [node, new Map<string, FailureCost>()]));
   const add = ({ risks, ...marks }: Exposure, names: string[]): void => {
     const first = names.sort().slice(0, namedMax);

@@ -16,6 +16,7 @@ import { nodeDetectors } from "./of_nodes.ts";
 import { overloadProblems } from "./of_overloads.ts";
 import { ownPodProblems } from "./of_own_pods.ts";
 import { peerDetectors } from "./of_peers.ts";
+import { refusalProblems } from "./of_refusals.ts";
 import { faultsBeyondHalf, followedFaults } from "./of_remedy_limits.ts";
 import { safeModeProblems } from "./of_safe_mode.ts";
 import { serviceProblems, stuckDeletions } from "./of_services.ts";
@@ -33,6 +34,7 @@ const detectors: readonly Detector[] = [
   followedFaults,
   faultsBeyondHalf,
   ...nodeDetectors,
+  refusalProblems,
   ...peerDetectors,
   unreachableProblems,
   ...configurationDetectors,

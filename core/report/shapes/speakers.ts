@@ -28,6 +28,7 @@ export const speakerSchema = v.object({
   isOff: v.optional(
     about("Its node is switched off, and its `metallb.io/ignore-findings` accepts that", flag),
   ),
+  isUnread: v.optional(about("It runs, but does not let the controller read its report", flag)),
   lastSeen: v.optional(instant),
   error: v.optional(text),
   version: v.optional(text),

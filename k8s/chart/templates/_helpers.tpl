@@ -61,6 +61,17 @@ app.kubernetes.io/name={{ include "metallb.name" . }},app.kubernetes.io/instance
 {{- if kindIs "bool" (last .) | ternary (last .) (eq ((first .).Values.profile | default "") "recommended") -}}true{{- end -}}
 {{- end -}}
 
+{{- define "metallb.hasAdmissionPolicies" -}}
+{{- if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy" | or (semverCompare ">=1.30-0" .Capabilities.KubeVersion.Version) -}}true{{- end -}}
+{{- end -}}
+
+{{- /* Without the admission policy, the right to patch pods/status is unrestricted, so only the value itself may ask for it. */ -}}
+{{- define "metallb.marksDeadPods" -}}
+{{- if or .Values.controller.markDeadPods (include "metallb.hasAdmissionPolicies" .) -}}
+{{- include "metallb.isOn" (list . .Values.controller.markDeadPods) -}}
+{{- end -}}
+{{- end -}}
+
 {{- /* A whole number as text, so that 0 does not count as empty. */ -}}
 {{- define "metallb.integer" -}}
 {{- if not (kindIs "invalid" .) -}}{{ int64 . }}{{- end -}}

@@ -65,7 +65,7 @@ spec:
       affinity:
         {{- toYaml . | nindent 8 }}
       {{- else }}
-      {{- if or $isPair $hasStandby (include "metallb.isOn" (list $ .Values.controller.markDeadPods)) }}
+      {{- if or $isPair $hasStandby (include "metallb.marksDeadPods" .) }}
       affinity:
         {{- if eq $workload "standby" }}
         # Waits until the other controller has a node. Placed first, this Pod could take the only node that has the volume.
@@ -121,7 +121,7 @@ spec:
             {{- end }}
             {{- include "metallb.metricsArgs" (dict "root" . "component" "controller") | nindent 12 }}
           env:
-            {{- if (include "metallb.isOn" (list $ .Values.controller.markDeadPods)) }}
+            {{- if include "metallb.marksDeadPods" . }}
             - { name: METALLB_MARK_DEAD_PODS, value: "true" }
             {{- end }}
             - name: METALLB_POD_NAME
@@ -171,7 +171,6 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
-          {{- if or (include "metallb.hasWebhooks" .) $metricsSecret .Values.tls.consoleTLSSecret $hasVolume }}
           volumeMounts:
             {{- if $hasVolume }}
             - { name: history, mountPath: /var/lib/metallb }
@@ -186,11 +185,10 @@ spec:
             {{- if .Values.tls.consoleTLSSecret }}
             - { name: console-certs, mountPath: /etc/console, readOnly: true }
             {{- end }}
-          {{- end }}
+            - { name: speaker-token, mountPath: /var/run/secrets/metallb/speakers, readOnly: true }
         {{- with .Values.controller.extraContainers }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
-      {{- if or (include "metallb.hasWebhooks" .) $metricsSecret .Values.tls.consoleTLSSecret $hasVolume }}
       volumes:
         {{- if $hasVolume }}
         - name: history
@@ -213,7 +211,12 @@ spec:
         - name: console-certs
           secret: { secretName: {{ . }}, defaultMode: 420 }
         {{- end }}
-      {{- end }}
+        # The controller shows this token to the speakers. The API server does not accept its audience.
+        - name: speaker-token
+          projected:
+            defaultMode: 420
+            sources:
+              - serviceAccountToken: { audience: metallb-speakers, expirationSeconds: 3600, path: token }
 {{- end }}
 {{- end }}
 {{- with $history }}

@@ -1,5 +1,5 @@
 {{- /* Generated from k8s/manifests/marked-pods by tools/chart/build.ts: change that file and run "bun run rendered". */ -}}
-{{- if and .Values.controller.enabled (include "metallb.isOn" (list $ .Values.controller.markDeadPods)) }}
+{{- if and .Values.controller.enabled (include "metallb.marksDeadPods" .) }}
 {{- if .Values.rbac.create }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -38,7 +38,7 @@ subjects:
     name: {{ include "metallb.controller.serviceAccountName" . }}
     namespace: {{ .Release.Namespace | quote }}
 {{- end }}
-{{- if .Capabilities.APIVersions.Has "admissionregistration.k8s.io/v1/ValidatingAdmissionPolicy" | or (semverCompare ">=1.30-0" .Capabilities.KubeVersion.Version) }}
+{{- if include "metallb.hasAdmissionPolicies" . }}
 ---
 # The right to patch pods/status could also change a Pod's labels and addresses.
 apiVersion: admissionregistration.k8s.io/v1

@@ -73,10 +73,17 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
-          # Used with --disable-cert-rotation only.
           volumeMounts:
+            # Used with --disable-cert-rotation only.
             - { name: cert, mountPath: /tmp/k8s-webhook-server/serving-certs, readOnly: true }
+            - { name: speaker-token, mountPath: /var/run/secrets/metallb/speakers, readOnly: true }
       volumes:
         # The Secret is optional, because the controller must start before it can replace a deleted one.
         - name: cert
           secret: { secretName: metallb-webhook-cert, defaultMode: 420, optional: true }
+        # The controller shows this token to the speakers. The API server does not accept its audience.
+        - name: speaker-token
+          projected:
+            defaultMode: 420
+            sources:
+              - serviceAccountToken: { audience: metallb-speakers, expirationSeconds: 3600, path: token }

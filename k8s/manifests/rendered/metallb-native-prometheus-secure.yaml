@@ -2830,6 +2830,9 @@ spec:
         - mountPath: /tmp/k8s-webhook-server/serving-certs
           name: cert
           readOnly: true
+        - mountPath: /var/run/secrets/metallb/speakers
+          name: speaker-token
+          readOnly: true
       nodeSelector:
         kubernetes.io/os: linux
       priorityClassName: system-cluster-critical
@@ -2848,6 +2851,14 @@ spec:
           defaultMode: 420
           optional: true
           secretName: metallb-webhook-cert
+      - name: speaker-token
+        projected:
+          defaultMode: 420
+          sources:
+          - serviceAccountToken:
+              audience: metallb-speakers
+              expirationSeconds: 3600
+              path: token
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -5,6 +5,7 @@ export const en = {
 
   "attention.more": "and {count} more",
   "attention.speaker-silent": "Speaker does not answer",
+  "attention.speaker-unread": "Speaker cannot be read",
   "attention.address-conflict": "Address conflict",
   "attention.no-announcer": "No node announces the address",
   "attention.session-down": "BGP session is down",
@@ -121,6 +122,7 @@ export const en = {
   "network.serves": "serves {percent}%",
   "network.node.down": "down",
   "network.node.silent": "speaker does not answer",
+  "network.node.unread": "speaker cannot be read",
   "network.node.failing": "does not deliver",
   "network.node.networkFault": "network fault",
   "network.node.drained": "drained",
@@ -190,6 +192,7 @@ export const ko: Record<keyof typeof en, string> = {
 
   "attention.more": "외 {count}건",
   "attention.speaker-silent": "스피커가 응답하지 않습니다",
+  "attention.speaker-unread": "스피커 상태를 읽을 수 없습니다",
   "attention.address-conflict": "주소 충돌",
   "attention.no-announcer": "이 주소를 광고하는 노드가 없습니다",
   "attention.session-down": "BGP 세션이 끊겼습니다",
@@ -306,6 +309,7 @@ export const ko: Record<keyof typeof en, string> = {
   "network.serves": "{percent}% 처리",
   "network.node.down": "장애",
   "network.node.silent": "스피커 응답 없음",
+  "network.node.unread": "스피커 상태를 읽을 수 없음",
   "network.node.failing": "트래픽 전달 실패",
   "network.node.networkFault": "네트워크 장애",
   "network.node.drained": "드레인됨",

@@ -92,6 +92,7 @@ const texts: Record<MapBox["kind"], Texts> = {
 
 function nodeTrouble({ state, hasNetworkFault }: MapBox): string | false {
   if (hasNetworkFault && state !== "down") return t("network.node.networkFault");
+  if (state === "unchecked") return t("network.node.unread");
   const isTroubled = state === "down" || state === "silent" || state === "failing" || state === "drained";
   return isTroubled && t(`network.node.${state}`);
 }

@@ -1,5 +1,6 @@
 /** The sandbox's API as a station of the LAN. Counts its requests, and answers each {@link ApiQuestion} with a JSON line. */
 
+import { speakerAudience } from "#core/cluster/mod.ts";
 import { type KubeObject, resources } from "#k8s/mod.ts";
 import { createApiServer, createCertificates, serveApiServer } from "#sandbox/api_server/mod.ts";
 import { applyBase, baseObjects } from "#sandbox/cluster/mod.ts";
@@ -37,7 +38,11 @@ for await (const line of console) {
 }
 process.exit(0);
 
-async function begin({ listen, nodes, secretKey }: Begin): Promise<{ url: string; ca: string }> {
+async function begin({
+  listen,
+  nodes,
+  secretKey,
+}: Begin): Promise<{ url: string; ca: string; speakerToken: string }> {
   nodeNames = nodes.map(({ name }) => name);
   await applyBase(client, baseObjects(nodes, secretKey, Date.now(), "10.244.0.0/16"));
   for (const object of readManifest("manifests/marked-pods/rights.yaml"))
@@ -57,7 +62,12 @@ async function begin({ listen, nodes, secretKey }: Begin): Promise<{ url: string
     return api.fetch(request);
   };
   const { url } = serveApiServer({ ...api, fetch }, { hostname: listen, port: 6443, certificate });
-  return { url, ca: certificate.caPem };
+  const speakerToken = api.accountToken(
+    { namespace: ownNamespace, name: "controller" },
+    speakerAudience,
+    86_400,
+  );
+  return { url, ca: certificate.caPem, speakerToken };
 }
 
 function kindOf({ method, url }: Request): string {

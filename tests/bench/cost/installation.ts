@@ -203,12 +203,17 @@ export class Installation {
   async #startApi(): Promise<Api> {
     const secretKey = crypto.getRandomValues(new Uint8Array(16)).toBase64();
     writeFileSync(this.#file("secretkey"), secretKey);
-    const { url: server, ca: caPem } = await this.#ask<{ url: string; ca: string }>({
+    const {
+      url: server,
+      ca: caPem,
+      speakerToken,
+    } = await this.#ask<{ url: string; ca: string; speakerToken: string }>({
       do: "begin",
       listen: this.#lan.reached("api"),
       nodes: this.#nodes.map((name) => ({ name, address: this.#lan.reached(name) })),
       secretKey,
     });
+    writeFileSync(this.#file("speaker-token"), speakerToken);
     for (const token of ["controller", "speaker"])
       writeFileSync(this.#file(`${token}.kubeconfig`), writeKubeconfig({ server, caPem, token }));
     return { server, ca: caPem };
@@ -225,7 +230,13 @@ export class Installation {
     const inNamespace = this.#lan.command(station, ...command);
     const child = Bun.spawn(this.#containers.get(station)?.command(...inNamespace) ?? inNamespace, {
       stdio: ["ignore", openSync(this.#file(`${station}.log`), "a"), "inherit"],
-      env: { ...runtimeEnvironment, ...this.options.environment, ...process.env },
+      // An older build ignores a variable that it does not know, but not a flag.
+      env: {
+        METALLB_SPEAKER_TOKEN_FILE: this.#file("speaker-token"),
+        ...runtimeEnvironment,
+        ...this.options.environment,
+        ...process.env,
+      },
     });
     this.#children.set(station, child);
   }

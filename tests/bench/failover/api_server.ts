@@ -1,8 +1,9 @@
 /**
  * The sandbox's Kubernetes API as a station of the LAN. Its argument is its initial content, {@link Held}; it
- * prints `{url, ca, token}`, then reads one JSON command per line on stdin and answers each with a line.
+ * prints `{url, ca, token, speakerToken}`, then reads one JSON command per line on stdin and answers each with a line.
  */
 
+import { speakerAudience } from "#core/cluster/mod.ts";
 import { type KubeObject, resources } from "#k8s/mod.ts";
 import { createApiServer, createCertificates, serveApiServer } from "#sandbox/api_server/mod.ts";
 import { applyBase, baseObjects } from "#sandbox/cluster/mod.ts";
@@ -49,7 +50,12 @@ async function main(held: Held): Promise<void> {
 
   const certificate = await createCertificates({ names: [], addresses: [held.listen], now: new Date() });
   const { url } = serveApiServer(api, { hostname: held.listen, port: 6443, certificate });
-  print({ url, ca: certificate.caPem, token });
+  const speakerToken = api.accountToken(
+    { namespace: ownNamespace, name: "controller" },
+    speakerAudience,
+    86_400,
+  );
+  print({ url, ca: certificate.caPem, token, speakerToken });
   for await (const line of console) {
     const { node: name, key, value } = JSON.parse(line) as Annotate;
     await client.patch(resources.nodes, { name }, "merge", { metadata: { annotations: { [key]: value } } });

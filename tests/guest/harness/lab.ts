@@ -80,6 +80,8 @@ export class Lab {
       "controller",
       "--ml-secret-name",
       "memberlist",
+      "--speaker-token-file",
+      this.#file("speaker-token"),
     ];
     await cluster.startDaemon("controller", "control", [
       ...[this.#file("metallb"), "controller", "--kubeconfig", this.#file("controller.kubeconfig")],
@@ -358,6 +360,11 @@ export class Lab {
       ).trim();
       writeFileSync(this.#file(`${account}.kubeconfig`), JSON.stringify(kubeconfig));
     }
+    const forSpeakers = ["controller", "--audience=metallb-speakers", "--duration=24h"];
+    writeFileSync(
+      this.#file("speaker-token"),
+      await cluster.kubectl("create", "token", "-n", namespace, ...forSpeakers),
+    );
     const excluded = ["configmap", "metallb-excludel2", "-o=jsonpath={.data.excludel2\\.yaml}"];
     writeFileSync(this.#file("excludel2.yaml"), await cluster.kubectl("get", "-n", namespace, ...excluded));
   }

@@ -190,7 +190,9 @@ async function readReports(world: World): Promise<void> {
     ...speakers.flatMap(({ url }) => [`${url}/metrics`, `${url}/api/v1/state`]),
   ];
   for (const url of urls) {
-    const response = await fetch(url, { headers });
+    const response = await fetch(url, {
+      headers: url.startsWith(controller.url) ? headers : world.api.headersFor("speaker"),
+    });
     await response.text();
     const isAbsentService = response.status === 404 && url.includes("/services/");
     if (!response.ok && !isAbsentService)

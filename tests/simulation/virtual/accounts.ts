@@ -102,7 +102,6 @@ export class Accounts {
     return {
       client,
       namespace: "metallb-system",
-      bearerToken: async () => `token-of-${part}`,
       as: () => client,
       ask: async () => undefined,
       podLog: async () => "",

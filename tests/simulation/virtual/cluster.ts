@@ -215,7 +215,6 @@ export class VirtualCluster {
         (what, name) => this.refuse(by, what, name),
       ),
       namespace: ownNamespace,
-      bearerToken: async () => undefined,
       as: () => this.client,
       ask: async () => undefined,
       podLog: async () => "",

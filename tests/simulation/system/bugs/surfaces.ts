@@ -1,7 +1,5 @@
-import { adminToken } from "../world/api.ts";
 import type { World } from "../world/world.ts";
 
-const headers = { Authorization: `Bearer ${adminToken}` };
 const paths = {
   speaker: ["/metrics", "/readyz", "/api/v1/state", "/egress/10.244.1.1"],
   controller: [
@@ -15,8 +13,9 @@ const paths = {
 };
 
 /** Asks every process what Prometheus, the kubelet and an admin would. A bug in an optional feature must fail no such request. */
-export async function useEverySurface({ pods, scheduler }: World): Promise<void> {
+export async function useEverySurface({ api, pods, scheduler }: World): Promise<void> {
   for (const { component, url, name } of pods) {
+    const headers = api.headersFor(component);
     const requests = paths[component].map((path) => [path, { headers }]);
     if (component === "speaker") requests.push(["/api/v1/probe", { headers, method: "POST", body: "{}" }]);
     for (const [path, init] of requests) {

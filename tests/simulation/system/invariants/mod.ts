@@ -1,7 +1,6 @@
 import type { SpeakerState } from "#core/cluster/mod.ts";
 import { dampedFromFlaps } from "#core/time/mod.ts";
 import type { Fail } from "../os/scheduler.ts";
-import { adminToken } from "../world/api.ts";
 import type { World } from "../world/world.ts";
 import { Addresses } from "./addresses.ts";
 import { Announcers } from "./announcers.ts";
@@ -152,7 +151,7 @@ export class Invariants {
   }
 
   async #isAnyNodeDamped(): Promise<boolean> {
-    const headers = { Authorization: `Bearer ${adminToken}` };
+    const headers = this.world.api.headersFor("speaker");
     for (const { component, url } of this.world.pods) {
       if (component !== "speaker") continue;
       const { facts } = (await (await fetch(`${url}/api/v1/state`, { headers })).json()) as SpeakerState;

@@ -1,6 +1,5 @@
 import type { ConfigIssue } from "#core/config/mod.ts";
 import type { Fail } from "../os/scheduler.ts";
-import { adminToken } from "../world/api.ts";
 import type { Pod } from "../world/pod.ts";
 import type { World } from "../world/world.ts";
 
@@ -23,8 +22,8 @@ export async function checkVerdict({ pods, operator }: World, fail: Fail): Promi
     );
 }
 
-async function issuesOf({ component, url }: Pod): Promise<ConfigIssue[]> {
-  const headers = { Authorization: `Bearer ${adminToken}` };
+async function issuesOf({ component, url, api }: Pod): Promise<ConfigIssue[]> {
+  const headers = api.headersFor(component);
   const get = async <T>(path: string) => (await (await fetch(`${url}${path}`, { headers })).json()) as T;
   if (component === "controller") return get("/api/v1/configuration");
   return (await get<{ issues: ConfigIssue[] }>("/api/v1/state")).issues;

@@ -1,4 +1,6 @@
+import { speakerAudience } from "#core/cluster/mod.ts";
 import { type ApiServer, createApiServer } from "#sandbox/api_server/mod.ts";
+import { ownNamespace } from "../../objects.ts";
 import { type HttpRequest, type HttpSocket, listenHttp, respond } from "../os/http.ts";
 import type { Scheduler } from "../os/scheduler.ts";
 
@@ -46,11 +48,24 @@ export class Api {
   /** The Pod of each open watch. */
   readonly #watches = new Map<HttpSocket, string>();
   readonly #random: () => number;
+  #speakerToken: string | undefined;
 
   constructor(private readonly scheduler: Scheduler) {
     this.#random = scheduler.randomFor("api");
     this.server.addToken(adminToken, { username: "admin", groups: ["system:masters"] });
     listenHttp(apiPort, (request, socket) => this.#handle(request, socket));
+  }
+
+  /** The token that the controllers show to the speakers. No kubelet renews it, so it lasts for a year. */
+  get speakerToken(): string {
+    const account = { namespace: ownNamespace, name: "controller" };
+    this.#speakerToken ??= this.server.accountToken(account, speakerAudience, 365 * 24 * 3_600);
+    return this.#speakerToken;
+  }
+
+  /** The headers of a request to a controller's console or to a speaker. */
+  headersFor(component: "controller" | "speaker"): { Authorization: string } {
+    return { Authorization: `Bearer ${component === "speaker" ? this.speakerToken : adminToken}` };
   }
 
   /** Returns the function that ends the fault. */

@@ -1,4 +1,5 @@
 import { runController } from "#controller/mod.ts";
+import { defaultSpeakerTokenFile } from "#controller/options.ts";
 import { netAdmin } from "#core/speaker/testing/mod.ts";
 import { serviceAccountDirectory } from "#k8s/credentials.ts";
 import { defaultLeaseMs } from "#k8s/lease/mod.ts";
@@ -24,6 +25,8 @@ export class Pod {
   process: Process | undefined;
   marksDeadPods: boolean | undefined;
   drainsOnCordon: true | undefined;
+  /** This is false for a controller whose manifest lacks the projected token. */
+  hasSpeakerToken = true;
   #running: Promise<{ stop(): Promise<void> }> | undefined;
   #generation = 0;
   #exists = false;
@@ -31,7 +34,7 @@ export class Pod {
   constructor(
     readonly component: "controller" | "speaker",
     readonly host: Host,
-    private readonly api: Api,
+    readonly api: Api,
   ) {}
 
   get url(): string {
@@ -43,6 +46,8 @@ export class Pod {
     if (!this.#exists) await this.#create();
     const process = processWithToken(this.name, this.host, this.name);
     process.files.set(`${secretKeyPath}/secretkey`, "the simulator's secret");
+    if (this.component === "controller" && this.hasSpeakerToken)
+      process.files.set(defaultSpeakerTokenFile, this.api.speakerToken);
     process.main.after(0, () => {
       this.#running = this.#run();
     });
