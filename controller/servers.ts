@@ -4,7 +4,7 @@ import { PathAccess } from "#k8s/mod.ts";
 import { createControllerServer, registryMetrics, serveConsole } from "#server/controller/mod.ts";
 import type { AdmissionPort } from "#server/ports.ts";
 import { serveSecureMetrics } from "#server/secure_metrics/mod.ts";
-import { sharedSessionKey } from "./console/session_key.ts";
+import { sharedLogins } from "./console/shared_logins.ts";
 import type { Context } from "./context.ts";
 import type { ControllerContext } from "./features/mod.ts";
 import { Admission } from "./webhooks/admission.ts";
@@ -28,7 +28,8 @@ export async function openServers(context: ControllerContext): Promise<Servers> 
     ...(webhooks?.isSettled === false ? ["the webhooks are not served yet"] : []),
   ];
   const secretName = options.webhooks?.secretName || secretNameDefault;
-  const sessionKey = sharedSessionKey(context, { secretName, isReadOnly: options.isShadow === true });
+  // With `--shadow`, the controller may not read Secrets and writes nothing.
+  const logins = options.isShadow ? {} : sharedLogins(context, secretName);
   const apps = createControllerServer({
     waitingFor,
     metrics: options.isPlainMetricsOff ? undefined : registryMetrics(metrics.registry),
@@ -38,7 +39,7 @@ export async function openServers(context: ControllerContext): Promise<Servers> 
         import("#server/mod.ts"),
         import("./console/mod.ts"),
       ]);
-      return createConsole({ ...consoleOptions(context), sessionKey });
+      return createConsole({ ...consoleOptions(context), ...logins });
     },
   });
   const place = { hostname: options.hostname, port: options.port, unixSocket: options.unixSocket };

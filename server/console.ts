@@ -12,7 +12,15 @@ import { serveAsset } from "./assets.ts";
 import type { Fault } from "./fault.ts";
 import { words } from "./i18n/mod.ts";
 import { Hub } from "./live/hub.ts";
-import type { ActionPort, AuthPort, ConsolePort, DiagnosticsPort, Identity, SetupPort } from "./ports.ts";
+import type {
+  ActionPort,
+  AuthPort,
+  ConsolePort,
+  DiagnosticsPort,
+  Identity,
+  LogoutPort,
+  SetupPort,
+} from "./ports.ts";
 import { apiRoutes } from "./routes/api.ts";
 import type { ConsoleEnv, PageContext } from "./routes/context.ts";
 import { diagnosticsRoutes } from "./routes/diagnostics.tsx";
@@ -44,7 +52,9 @@ export interface ConsoleOptions {
   /** What a user of these namespaces may see. */
   tenantOf: (namespaces: readonly string[]) => Tenant;
   /** 32 bytes, shared by all replicas and runs, so that logins survive a restart and a change of the leader. */
-  sessionKey?: Promise<Uint8Array>;
+  sessionKey?: Promise<Uint8Array | undefined>;
+  /** Needed wherever the key is shared. */
+  logouts?: LogoutPort;
   /** Shown in the footer. */
   version: string;
   /** Logs our own errors. */
@@ -76,6 +86,7 @@ export function createConsole(options: ConsoleOptions): Hono {
     auth,
     tokens,
     sessionKey,
+    logouts: options.logouts,
     now: () => port.now(),
     isBehindTls: baseUrl?.protocol === "https:",
   });

@@ -29,6 +29,7 @@ const coreArrows: Readonly<Record<string, readonly string[]>> = {
   problem: [],
   reason: ["problem"],
   input: ["reason"],
+  logouts: ["input"],
   schema: ["net", "bytes"],
   config: ["problem", "input", "schema", "net", "bytes", "reason", "duration"],
   ipam: ["config", "net", "bytes", "reason"],

@@ -2,13 +2,6 @@ import { backoffMs, hasCode, sleep } from "#k8s/mod.ts";
 import type { ApiContext } from "../context.ts";
 import { readSecret, writeSecret } from "../webhooks/secret.ts";
 
-interface Options {
-  /** The Secret of the webhooks' certificate, because the controller's Role allows only that one. */
-  readonly secretName: string;
-  /** With `--shadow`, the controller may not read Secrets and writes nothing, so its logins end when it stops. */
-  readonly isReadOnly: boolean;
-}
-
 const dataKey = "console.key";
 const keyBytes = 32;
 
@@ -16,13 +9,9 @@ const keyBytes = 32;
  * The key that encrypts the console's logins. All replicas share it, and it survives restarts. It is created if
  * missing; without the right to do that, a temporary key is used.
  */
-export async function sharedSessionKey(
-  context: ApiContext,
-  { secretName, isReadOnly }: Options,
-): Promise<Uint8Array> {
+export async function sharedSessionKey(context: ApiContext, secretName: string): Promise<Uint8Array> {
   const { log, clock, signal } = context;
   const own = crypto.getRandomValues(new Uint8Array(keyBytes));
-  if (isReadOnly) return own;
   for (let failures = 0; !signal.aborted; ) {
     try {
       return await keptKey(own, context, secretName);

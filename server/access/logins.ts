@@ -1,7 +1,7 @@
 import type { Context } from "hono";
 import { deleteCookie, getCookie, setCookie } from "hono/cookie";
 import type { WallMs } from "#core/time/mod.ts";
-import type { AuthPort, Identity } from "../ports.ts";
+import type { AuthPort, Identity, LogoutPort } from "../ports.ts";
 import { clientOf } from "./client.ts";
 import { type Session, Sessions, tokenPartsMax } from "./sessions.ts";
 import { bearerToken, type TokenCheck, type TokenResult, tokenDigest } from "./token_check.ts";
@@ -18,7 +18,8 @@ export interface LoginOptions {
   auth: AuthPort;
   tokens: TokenCheck;
   now(): WallMs;
-  sessionKey?: Promise<Uint8Array>;
+  sessionKey?: Promise<Uint8Array | undefined>;
+  logouts?: LogoutPort;
   /** The console's configured address has TLS. */
   isBehindTls: boolean;
 }
@@ -28,7 +29,7 @@ export class Logins {
   readonly #sessions: Sessions;
 
   constructor(private readonly options: LoginOptions) {
-    this.#sessions = new Sessions(options.sessionKey);
+    this.#sessions = new Sessions(options.sessionKey, options.logouts?.known);
   }
 
   /** Undefined if the browser has no session, or its token is no longer good. */
@@ -82,8 +83,15 @@ export class Logins {
     forgetSession(c, 1 + this.#sessions.sealToken(token).length);
   }
 
-  end(session: Session | undefined): void {
-    if (session) this.#sessions.end(session.id, this.options.now());
+  /** Ends the session here at once. Resolves with false if the other controllers cannot be told in time. */
+  async end(session: Session | undefined): Promise<boolean> {
+    if (session) this.#sessions.end(session, this.options.now());
+    // Until the key is known, the request may have had a cookie that could not be opened.
+    const stored = session && !session.isProxied ? this.options.logouts?.store() : this.#sessions.ready;
+    return await withTimeout(Promise.resolve(stored)).then(
+      () => true,
+      () => false,
+    );
   }
 
   /**
@@ -113,7 +121,7 @@ export class Logins {
       session.identity = identity;
       return true;
     }
-    this.end(session);
+    void this.end(session);
     return false;
   }
 

@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import * as v from "valibot";
+import { type Logout, Logouts, loginLifetimeMs } from "#core/logouts/mod.ts";
 import type { WallMs } from "#core/time/mod.ts";
 import type { Identity } from "../ports.ts";
 import { seal, sealingKeyBytes, unseal } from "./sealed.ts";
@@ -28,7 +29,7 @@ const defaultLimits = {
   /** A session that is unused for this long ends. */
   idleMs: 8 * 3_600_000,
   /** Every session ends after this long. */
-  lifetimeMs: 24 * 3_600_000,
+  lifetimeMs: loginLifetimeMs,
   /** Sessions in memory; beyond this the least recently used one is removed, and restored from its cookie. */
   sessionsMax: 1_000,
 };
@@ -52,6 +53,10 @@ function partsOf(token: string): string[] {
   );
 }
 
+function logoutOf({ id, identity, createdAt }: Session): Logout {
+  return { user: tokenDigest(identity.username).slice(0, 12), id, createdAt };
+}
+
 const carried = v.object({
   id: v.string(),
   createdAt: v.number(),
@@ -69,7 +74,7 @@ const carried = v.object({
 
 /**
  * Sessions travel in the cookie, sealed with a key that all replicas of the controller share, so they survive a restart
- * and a change of the leader. Memory adds what a cookie cannot hold: later uses and logouts.
+ * and a change of the leader. Memory adds the later uses, and the record of logouts says which cookies are no longer good.
  */
 export class Sessions {
   /** The first key seals. A random key of this process is used until the shared one is known. */
@@ -77,13 +82,17 @@ export class Sessions {
   readonly #limits: typeof defaultLimits;
   /** Least recently used first. */
   readonly #byId = new Map<string, Session>();
-  /** Sessions that ended early, each with the time after which its cookie is expired anyway. */
-  readonly #ended = new Map<string, WallMs>();
+  readonly #logouts: Logouts;
 
   /** Settles when the shared key is known. */
   readonly ready: Promise<void>;
 
-  constructor(key: Promise<Uint8Array> | undefined, limits = defaultLimits) {
+  constructor(
+    key: Promise<Uint8Array | undefined> | undefined,
+    logouts = new Logouts(),
+    limits = defaultLimits,
+  ) {
+    this.#logouts = logouts;
     this.#limits = limits;
     this.ready = Promise.resolve(key).then(
       (shared) => {
@@ -124,7 +133,6 @@ export class Sessions {
     const read = v.safeParse(carried, this.#unseal(sealed));
     if (!read.success) return undefined;
     const { id, digest, isOneTime = false, username = "", namespaces, checkedAt = 0, ...rest } = read.output;
-    if (this.#ended.has(id)) return undefined;
     const known = this.#byId.get(id);
     if (known) {
       // Another replica may have used it meanwhile.
@@ -135,7 +143,7 @@ export class Sessions {
     if (rest.token === undefined && tokenDigest(token) !== digest) return undefined;
     const identity = { username, groups: [], namespaces };
     const session = { ...rest, id, identity, token, isOneTime, checkedAt, sealedAt: rest.usedAt };
-    if (this.#isExpired(session, now)) return undefined;
+    if (this.#hasEnded(session, now)) return undefined;
     session.usedAt = now;
     this.#remember(session, now);
     return session;
@@ -146,7 +154,7 @@ export class Sessions {
     const session = this.#byId.get(id);
     if (!session) return undefined;
     this.#byId.delete(id);
-    if (this.#isExpired(session, now)) return undefined;
+    if (this.#hasEnded(session, now)) return undefined;
     session.usedAt = now;
     this.#byId.set(id, session);
     return session;
@@ -157,10 +165,10 @@ export class Sessions {
     return now - session.sealedAt > resealMs;
   }
 
-  end(id: string, now: WallMs): void {
-    this.#byId.delete(id);
-    for (const [ended, until] of this.#ended) if (until < now) this.#ended.delete(ended);
-    this.#ended.set(id, now + this.#limits.lifetimeMs);
+  end(session: Session, now: WallMs): void {
+    this.#byId.delete(session.id);
+    // A proxied session has no cookie, and its token is checked again with the next request.
+    if (!session.isProxied) this.#logouts.add([logoutOf(session)], now);
   }
 
   #seal(value: unknown): string {
@@ -178,6 +186,10 @@ export class Sessions {
       if (this.#byId.size <= this.#limits.sessionsMax && !this.#isExpired(oldest, now)) break;
       this.#byId.delete(id);
     }
+  }
+
+  #hasEnded(session: Session, now: WallMs): boolean {
+    return this.#isExpired(session, now) || this.#logouts.covers(logoutOf(session));
   }
 
   #isExpired(session: Session, now: WallMs): boolean {

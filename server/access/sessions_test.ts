@@ -8,7 +8,7 @@ const key = randomBytes(32);
 
 /** A replica that has read the shared key. */
 async function replica(shared: Uint8Array = key): Promise<Sessions> {
-  const sessions = new Sessions(Promise.resolve(shared), limits);
+  const sessions = new Sessions(Promise.resolve(shared), undefined, limits);
   await sessions.ready;
   return sessions;
 }
@@ -22,7 +22,7 @@ function logIn(sessions: Sessions, token = "token"): { id: string; cookie: strin
 describe("Sessions", () => {
   test("a login before the shared key is known stays valid", async () => {
     const { promise, resolve } = Promise.withResolvers<Uint8Array>();
-    const sessions = new Sessions(promise, limits);
+    const sessions = new Sessions(promise, undefined, limits);
     const { cookie } = logIn(sessions);
     resolve(key);
     await sessions.ready;
@@ -84,7 +84,7 @@ describe("Sessions", () => {
   test("after a logout the cookie is invalid", async () => {
     const sessions = await replica();
     const { id, cookie } = logIn(sessions);
-    sessions.end(id, 1);
+    sessions.end(sessions.use(id, 1), 1);
     expect(sessions.open(cookie, 1)).toBeUndefined();
     expect(sessions.use(id, 1)).toBeUndefined();
   });

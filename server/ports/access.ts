@@ -1,3 +1,5 @@
+import type { Logouts } from "#core/logouts/mod.ts";
+
 export interface Identity {
   username: string;
   groups: string[];
@@ -13,6 +15,13 @@ export interface Identity {
  */
 export interface AuthPort {
   authenticate(token: string): Promise<Identity | undefined>;
+}
+
+/** The logouts of all controllers. */
+export interface LogoutPort {
+  readonly known: Logouts;
+  /** Resolves when the API server has what {@link known} has now. It keeps trying, and never rejects. */
+  store(): Promise<void>;
 }
 
 /** The API server's answer about a token and a path. */

@@ -47,7 +47,7 @@ export function serveEvents(hub: Hub, isStillAllowed: (c: Context) => boolean) {
         }
         const [name, id] = next;
         waiting.delete(name);
-        if (name === "tick" && !isStillAllowed(c)) break;
+        if (!isStillAllowed(c)) break;
         await stream.writeSSE({ event: name, data: "", id });
       }
       stop();

@@ -24,6 +24,8 @@ export function loginRoutes(
     if (token !== undefined) return await logIn(c, token, next, "link");
     if (c.var.session) return c.redirect(next, 303);
     nameBrowser(c);
+    if (c.req.query("logout") === "pending")
+      return await showLogin(c, next, { status: 200, error: t("logout.pending") });
     const proxied = await logins.checkProxied(c);
     if (proxied?.ok !== false) return await showLogin(c, next);
     const failed = failure(c, proxied);
@@ -44,9 +46,9 @@ export function loginRoutes(
       if (logoutUrl !== undefined) c.header("Refresh", `0; url=${logoutUrl}`);
       return await show(c, <ProxyLogoutPage logoutUrl={logoutUrl} />, { title: t("logout") });
     }
-    logins.end(c.var.session);
+    const isStored = await logins.end(c.var.session);
     forgetSession(c);
-    return c.redirect("/login", 303);
+    return c.redirect(isStored ? "/login" : "/login?logout=pending", 303);
   });
   app.get("/logout", (c) => c.redirect("/", 303));
 
@@ -64,7 +66,7 @@ export function loginRoutes(
     if (by === "form" && (await logins.sendTokenPart(c, token, part))) {
       return c.redirect(`/login?part=${part + 1}`, 307);
     }
-    logins.end(c.var.session);
+    void logins.end(c.var.session);
     await logins.start(c, token, result.identity);
     return c.redirect(next, 303);
   }
@@ -80,7 +82,7 @@ export function loginRoutes(
 }
 
 interface Failure {
-  status: 401 | 403 | 422 | 429 | 503;
+  status: 200 | 401 | 403 | 422 | 429 | 503;
   error: string;
 }
 

@@ -3,7 +3,7 @@
 import { ApiWatch } from "#controller/api_watch.ts";
 import { Configuration } from "#controller/configuration.ts";
 import { consoleOptions } from "#controller/console/mod.ts";
-import { sharedSessionKey } from "#controller/console/session_key.ts";
+import { sharedLogins } from "#controller/console/shared_logins.ts";
 import { EventLoop } from "#controller/event_loop.ts";
 import { Features, LastingData, replicaFeatures } from "#controller/features/mod.ts";
 import { Leadership } from "#controller/leader/leadership.ts";
@@ -170,7 +170,7 @@ export async function openRealConsole(
   while (loop.state.speakers.announcers.states().length < nodes) await Bun.sleep(20);
   const app = createConsole({
     ...consoleOptions(controller),
-    sessionKey: sharedSessionKey(context, { secretName: "metallb-webhook-cert", isReadOnly: false }),
+    ...sharedLogins(context, "metallb-webhook-cert"),
     version: "0.1.0",
   });
   return { app, loop, features, stop: () => ended.abort() };

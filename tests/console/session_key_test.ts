@@ -15,7 +15,7 @@ describe("sharedSessionKey()", () => {
   });
   afterEach(() => api.close());
 
-  const key = (client: Pick<KubeClient, "get" | "create" | "patch"> = api.client, isReadOnly = false) =>
+  const key = (client: Pick<KubeClient, "get" | "create" | "patch"> = api.client) =>
     sharedSessionKey(
       {
         ...{ client, namespace },
@@ -23,7 +23,7 @@ describe("sharedSessionKey()", () => {
         clock: fastClock(100),
         signal: new AbortController().signal,
       },
-      { secretName, isReadOnly },
+      secretName,
     );
 
   test("replicas that start together share one key, and so does the next run", async () => {
@@ -39,14 +39,6 @@ describe("sharedSessionKey()", () => {
     await key();
     const stored = await api.client.get(resources.secrets, secretName, namespace);
     expect(stored.data).toEqual({ ...data, "console.key": expect.any(String) });
-  });
-
-  test("with --shadow the Secret is neither read nor written", async () => {
-    expect(await key(api.client, true)).toHaveLength(32);
-    const stored = await api.client
-      .get(resources.secrets, secretName, namespace)
-      .catch((error) => error.code);
-    expect(stored).toBe(404);
   });
 
   test("an account that may not read the Secret gets its own key", async () => {

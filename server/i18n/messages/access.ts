@@ -15,6 +15,8 @@ export const en = {
   "login.forbidden": "The token is valid, but {username} may not list Services.",
   "login.limited": "Too many failed attempts. The next one is possible in {seconds} s.",
   "login.away": "The API server does not answer, so the token cannot be checked. Try again in a moment.",
+  "logout.pending":
+    "This browser is logged out, but the API server has not stored the logout. Until it has, a copy of the session cookie may still work.",
   "login.proxyRefused":
     "The API server does not accept the token that the proxy sent. It may have expired, or the cluster does not trust its issuer.",
 
@@ -40,6 +42,8 @@ export const ko: Record<keyof typeof en, string> = {
   "login.forbidden": "유효한 토큰이지만 {username} 계정에는 서비스를 조회할 권한(list services)이 없습니다.",
   "login.limited": "로그인 실패가 너무 많습니다. {seconds}초 뒤에 다시 시도할 수 있습니다.",
   "login.away": "API 서버가 응답하지 않아 토큰을 확인할 수 없습니다. 잠시 뒤 다시 시도하세요.",
+  "logout.pending":
+    "이 브라우저에서는 로그아웃했지만 API 서버에 로그아웃이 저장되지 않았습니다. 저장될 때까지는 세션 쿠키의 사본이 유효할 수 있습니다.",
   "login.proxyRefused":
     "프록시가 보낸 토큰을 API 서버가 받아들이지 않습니다. 만료되었거나 클러스터가 발급자를 신뢰하지 않을 수 있습니다.",
 
