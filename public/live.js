@@ -59,12 +59,12 @@ function refreshed() {
   showLive();
 }
 
-/** A notice about a click that failed; the next page removes it. */
-function notice(key) {
+/** A notice about a click that failed; the next page removes it. Without `text` it has the page's own text for the key. */
+function notice(key, text) {
   const place = document.getElementById("notice");
   if (!place) return;
   place.hidden = key === undefined;
-  setText(place, key === undefined ? "" : place.dataset[key]);
+  setText(place, key === undefined ? "" : (text ?? place.dataset[key]));
 }
 
 const slow = new WeakMap();
@@ -81,6 +81,12 @@ document.addEventListener("htmx:after:request", (event) => {
   if (ctx.response.status === 403 && isRegion(ctx.sourceElement)) {
     event.preventDefault();
     return location.reload();
+  }
+  // The server has refused a form without reading it, so only this page has the input.
+  const refusal = ctx.response.headers.get("X-Notice");
+  if (refusal !== null && !isRegion(ctx.sourceElement)) {
+    event.preventDefault();
+    return notice("refused", decodeURIComponent(refusal));
   }
   const isGood = ctx.response.status < 500;
   if (!isRegion(ctx.sourceElement)) notice(undefined);

@@ -3,6 +3,8 @@ import { compress } from "hono/compress";
 import { contextStorage, getContext } from "hono/context-storage";
 import { csrf } from "hono/csrf";
 import { HTTPException } from "hono/http-exception";
+import { LimitError } from "#core/input/mod.ts";
+import { withCause } from "#core/reason/mod.ts";
 import type { ShadowReport, Tenant } from "#core/report/mod.ts";
 import { isOwnOrigin } from "./access/client.ts";
 import { Logins } from "./access/logins.ts";
@@ -12,6 +14,7 @@ import { serveAsset } from "./assets.ts";
 import type { Fault } from "./fault.ts";
 import { words } from "./i18n/mod.ts";
 import { Hub } from "./live/hub.ts";
+import { ConsoleLoad } from "./load/console_load.ts";
 import type {
   ActionPort,
   AuthPort,
@@ -25,14 +28,10 @@ import { apiRoutes } from "./routes/api.ts";
 import type { ConsoleEnv, PageContext } from "./routes/context.ts";
 import { diagnosticsRoutes } from "./routes/diagnostics.tsx";
 import { serveEvents } from "./routes/events.ts";
-import {
-  identifyRequest,
-  requireClusterWide,
-  requireReadableForm,
-  requireSession,
-  savePreferences,
-} from "./routes/guard.ts";
+import { readForms } from "./routes/forms.ts";
+import { identifyRequest, requireClusterWide, requireSession, savePreferences } from "./routes/guard.ts";
 import { loginRoutes } from "./routes/login.tsx";
+import { refuseAsTooLarge, takeTurns } from "./routes/overload.ts";
 import { addressPages } from "./routes/pages/addresses.tsx";
 import { networkPages } from "./routes/pages/network.tsx";
 import { overviewPages } from "./routes/pages/overview.tsx";
@@ -55,6 +54,8 @@ export interface ConsoleOptions {
   sessionKey?: Promise<Uint8Array | undefined>;
   /** Needed wherever the key is shared. */
   logouts?: LogoutPort;
+  /** The CPU time that this thread has used, by which the console limits its share. */
+  cpuMs?: () => number;
   /** Shown in the footer. */
   version: string;
   /** Logs our own errors. */
@@ -91,6 +92,7 @@ export function createConsole(options: ConsoleOptions): Hono {
     isBehindTls: baseUrl?.protocol === "https:",
   });
   const hub = new Hub(port, Date.now, options.fault);
+  const load = new ConsoleLoad(options.cpuMs ?? (() => 0));
   const app = new Hono<ConsoleEnv>();
   app.use(strictHeaders);
   app.use(compress());
@@ -98,8 +100,9 @@ export function createConsole(options: ConsoleOptions): Hono {
   app.get("/assets/:name", serveAsset);
   app.use(contextStorage());
   app.use(identifyRequest(portOf, logins, features));
+  app.use(takeTurns(load));
   app.use(csrf({ origin: (origin, c) => isOwnOrigin(origin, c, baseUrl) }));
-  app.post("*", requireReadableForm);
+  app.post("*", readForms());
   app.post("/preferences", savePreferences);
   app.route("/", loginRoutes(logins, tokens, options));
   app.route("/api/v1", apiRoutes(portOf, tokens, subPath));
@@ -107,7 +110,7 @@ export function createConsole(options: ConsoleOptions): Hono {
   app.use(requireClusterWide);
   app.get(
     "/events",
-    serveEvents(hub, (c) => logins.isActive(c.var.session)),
+    serveEvents(hub, load, (c) => logins.isActive(c.var.session)),
   );
   app.route("/", writeRoutes(port, features.actions));
   app.route("/", diagnosticsRoutes(port, diagnostics));
@@ -126,6 +129,9 @@ function showError(c: PageContext, error: Error, fault: Fault): Response | Promi
   if (error instanceof InvalidQuery) {
     const { parameter: name, value, allowed } = error;
     return showMessage(c, 422, t("message.invalidTitle"), t("message.invalid", { name, value, allowed }));
+  }
+  if (error instanceof LimitError) {
+    return refuseAsTooLarge(c, c.var.words.reason(withCause("text.too-large", {}, error.why)));
   }
   if (error instanceof HTTPException && error.status === 403) {
     return showMessage(c, 403, t("message.forbiddenTitle"), t("message.forbidden"));

@@ -75,3 +75,10 @@ test("a repeated key is an error at its place, but a repeated merge is none", ()
   const [{ errors }] = parseYaml("a: 1\nb: {a: 1}\n'a': 2\n<<: {}\n<<: {}", { merge: true });
   expect(errors.map(({ code, pos }) => [code, pos[0]])).toEqual([["DUPLICATE_KEY", 15]]);
 });
+
+test.each([`a: "${"\\q".repeat(1_000)}"`, "]".repeat(1_000)])(
+  "one object has at most 100 errors (%#)",
+  (text) => {
+    expect(parseYaml(text, { isOneObject: true })[0].errors).toHaveLength(100);
+  },
+);

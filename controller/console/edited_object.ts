@@ -1,13 +1,13 @@
 /** Applies a console user's change to the stored object, and detects conflicts with what others have changed in the meantime. */
 import * as v from "valibot";
 import { annotationsOfKind } from "#core/config/mod.ts";
-import { parseJson } from "#core/input/mod.ts";
+import { formLimits, parseJson } from "#core/input/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { type JsonValue, type KubeObject, patched, type ResourceType } from "#k8s/mod.ts";
 import { type Change, type Conflict, pathOf } from "#server/ports.ts";
 import { ownerOfFields } from "../history/field_manager.ts";
 import { changedSince, digests, type Merged, mergeChanges } from "./merge_changes.ts";
-import { faulty, invalid, Refused, readObject } from "./read_object.ts";
+import { asObject, faulty, invalid, Refused, readObject } from "./read_object.ts";
 import { isSecretField, notShown, withSecrets, writtenPart } from "./shown_object.ts";
 
 /** A digest of the object's fields. A form sends it back to say which version the user has opened. */
@@ -32,9 +32,11 @@ export function editedObject(
     if (changed.length > 0) throw conflict(stored, changed, versionOf(stored));
     return undefined;
   }
-  const text =
-    change.what === "patch" ? JSON.stringify(patched(current, change.patch as JsonValue)) : change.text;
-  const edited = withSecrets(readObject(text, resource), stored);
+  const written =
+    change.what === "patch"
+      ? asObject(patched(current, change.patch as JsonValue), resource)
+      : readObject(change, resource);
+  const edited = withSecrets(written, stored);
   if (edited.metadata.name !== name) {
     throw faulty("metadata.name", reason("metadata.name-changed", { found: edited.metadata.name, name }));
   }
@@ -46,7 +48,7 @@ export function editedObject(
 
 function parseVersion(text: string): JsonValue {
   try {
-    return v.parse(v.record(v.string(), v.unknown()), parseJson(text)) as JsonValue;
+    return v.parse(v.record(v.string(), v.unknown()), parseJson(text, formLimits)) as JsonValue;
   } catch {
     throw invalid("the form's version of the object cannot be read; open the form again");
   }

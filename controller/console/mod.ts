@@ -34,5 +34,9 @@ export function consoleOptions(context: ControllerContext): ConsoleOptions {
     logoutUrl: options.consoleLogoutUrl,
     version: options.version,
     fault: log.error,
+    cpuMs() {
+      const { user, system } = process.threadCpuUsage();
+      return (user + system) / 1_000;
+    },
   };
 }

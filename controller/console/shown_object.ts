@@ -1,9 +1,9 @@
 /** Prepares a Kubernetes object for the console's editor and its diff. */
-import { diffLines } from "diff";
+
 import { stringify } from "yaml";
 import { isContentAnnotation, isHarmlessAnnotation } from "#core/config/mod.ts";
+import { checkJson, formLimits } from "#core/input/mod.ts";
 import type { KubeObject } from "#k8s/mod.ts";
-import type { Preview } from "#server/ports.ts";
 
 /** Shown instead of a secret value. If the user leaves it as it is, the value is kept. */
 export const notShown = "(not shown)";
@@ -18,6 +18,11 @@ const serverFields = [
 ] as const;
 /** kubectl's copy of the whole applied object. */
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
+
+/** Throws a `LimitError` for an object that was stored by other means, and is too large to be shown or compared. */
+export function checkSize({ metadata: { labels, annotations }, spec }: KubeObject): void {
+  checkJson(JSON.stringify({ labels, annotations, spec }), formLimits);
+}
 
 /** The part of an object that users write: without status and without the fields that the API server adds. */
 export function writtenPart(object: KubeObject): KubeObject {
@@ -70,15 +75,4 @@ function restoreFields(edited: unknown, stored: unknown): void {
     if (Object.hasOwn(from, name)) to[name] = from[name];
     else delete to[name];
   }
-}
-
-/** The differences between two texts, line by line. */
-export function lineDiff(before: string, after: string): Preview["lines"] {
-  return diffLines(before, after).flatMap(({ value, added, removed }) => {
-    const is = added ? "added" : removed ? "removed" : "same";
-    return value
-      .replace(/\n$/, "")
-      .split("\n")
-      .map((text) => ({ text, is }) as const);
-  });
 }

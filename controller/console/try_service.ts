@@ -29,7 +29,7 @@ export function tryWrittenService(
 }
 
 function writtenService(state: ClusterState, text: string, now: WallMs): VersionedService {
-  const manifest = readObject(text, resources.services);
+  const manifest = readObject({ text }, resources.services);
   try {
     return writtenServiceView(manifest, familiesOfCluster(state), now);
   } catch (error) {

@@ -1,6 +1,7 @@
 import { type ClusterEvent, type ClusterState, configurationAfter, safeModeName } from "#core/cluster/mod.ts";
 import { listOfKind } from "#core/config/mod.ts";
-import { reason, reasonText } from "#core/reason/mod.ts";
+import { LimitError } from "#core/input/mod.ts";
+import { reason, reasonText, withCause } from "#core/reason/mod.ts";
 import type { TriedService } from "#core/report/mod.ts";
 import {
   eventOfNode,
@@ -23,6 +24,7 @@ import {
   resources,
   serviceView,
 } from "#k8s/mod.ts";
+import { InTurn } from "#server/mod.ts";
 import type {
   ActionPort,
   Change,
@@ -38,9 +40,10 @@ import type {
 } from "#server/ports.ts";
 import type { DeadPodReadiness } from "../dead_pod_readiness.ts";
 import { editedObject, versionOf } from "./edited_object.ts";
+import { lineDiff } from "./line_diff.ts";
 import { faultsOf, secretFaults, warningsOf } from "./object_faults.ts";
 import { faulty, Refused, readObject } from "./read_object.ts";
-import { lineDiff, shownPart, shownText, writtenPart } from "./shown_object.ts";
+import { checkSize, shownPart, shownText, writtenPart } from "./shown_object.ts";
 import { tryWrittenService } from "./try_service.ts";
 import { grantsOf } from "./user_access.ts";
 import { type UserClient, userClient } from "./user_client.ts";
@@ -66,6 +69,8 @@ const attemptsMax = 5;
 const sliceMs = 20;
 /** After this time in total a prediction stops, and its result says that it is incomplete. */
 const budgetMs = 3_000;
+/** An object can have a fault in each of 10,000 lines. The next ones are shown when these are corrected. */
+const notesMax = 100;
 
 /** A change that is ready to be sent to the API server. */
 interface Prepared {
@@ -85,6 +90,9 @@ interface Prepared {
  * effects of that event. {@link ActionPort} describes each public method.
  */
 export class UserActions implements ActionPort {
+  /** Each prediction has a copy of a part of the state. */
+  readonly #predictions = new InTurn();
+
   constructor(
     private readonly connection: Pick<Connection, "as" | "namespace">,
     private readonly state: ClusterState,
@@ -156,7 +164,7 @@ export class UserActions implements ActionPort {
         target,
         text,
         lines: lineDiff(before ? shownText(before) : "", text),
-        warnings: [...rejected, ...warningsOf(prediction, target, warnings)],
+        warnings: [...rejected, ...warningsOf(prediction, target, warnings)].slice(0, notesMax),
         effects: prediction.effects(),
         outcome: prediction.outcome(),
         owner: before && ownerOf(before),
@@ -168,7 +176,7 @@ export class UserActions implements ActionPort {
     });
   }
 
-  apply(token: string, change: Change, sending?: () => void): Promise<Outcome<ObjectName>> {
+  apply(token: string, change: Change, sending?: (target: ObjectName) => void): Promise<Outcome<ObjectName>> {
     return attempt(
       async () => (await this.#write(this.#clientOf(token), change, { dryRun: false, sending })).target,
     );
@@ -211,13 +219,13 @@ export class UserActions implements ActionPort {
   async #write(
     client: UserClient,
     change: Change,
-    { dryRun, sending }: { dryRun: boolean; sending?: () => void },
+    { dryRun, sending }: { dryRun: boolean; sending?: (target: ObjectName) => void },
   ): Promise<Omit<Prepared, "send">> {
     for (let attempts = 1; ; attempts++) {
       const prepared = await this.#prepare(client, change);
       const { target, before, send } = prepared;
       try {
-        sending?.();
+        sending?.(target);
         const after = await send(dryRun);
         // A preview validates the object here too, because the webhook may not be installed.
         if (dryRun) this.#refuseFaults(prepared);
@@ -237,13 +245,15 @@ export class UserActions implements ActionPort {
 
   /** Validates the changed object by our own rules, and throws a refusal that names each invalid field. */
   #refuseFaults(prepared: Prepared): void {
-    const faults = faultsOf(prepared.target.kind, prepared, this.state.configuration);
+    const faults = faultsOf(prepared.target.kind, prepared, this.state.configuration).slice(0, notesMax);
     const message = faults.map(({ path, why }) => `${path}: ${reasonText(why)}`).join("; ");
     if (faults.length > 0) throw new Refused({ code: "invalid", message, faults });
   }
 
-  #get(client: UserClient, target: ObjectName): Promise<KubeObject> {
-    return client.get(kinds[target.kind], target.name, this.#namespaceOf(target));
+  async #get(client: UserClient, target: ObjectName): Promise<KubeObject> {
+    const object = await client.get(kinds[target.kind], target.name, this.#namespaceOf(target));
+    checkSize(object);
+    return object;
   }
 
   #namespaceOf({ kind, namespace }: ObjectName): string | undefined {
@@ -276,8 +286,9 @@ export class UserActions implements ActionPort {
     return { target, before, after, send };
   }
 
-  #creation(client: UserClient, { kind, text }: Extract<Change, { what: "create" }>): Prepared {
-    const object = readObject(text, kinds[kind]);
+  #creation(client: UserClient, change: Extract<Change, { what: "create" }>): Prepared {
+    const { kind } = change;
+    const object = readObject(change, kinds[kind]);
     const { name } = object.metadata;
     const { namespace = "default" } = kind === "Service" ? object.metadata : this.connection;
     const target = { kind, name, ...(kind === "Service" && { namespace }) };
@@ -306,7 +317,11 @@ export class UserActions implements ActionPort {
   }
 
   /** Predicts the effects of an event. It pauses regularly, so that a large cluster does not block the controller's other work. */
-  async #predict(event: ClusterEvent): Promise<Prediction> {
+  #predict(event: ClusterEvent): Promise<Prediction> {
+    return this.#predictions.run(() => this.#predictInSlices(event));
+  }
+
+  async #predictInSlices(event: ClusterEvent): Promise<Prediction> {
     const { state, clock } = this;
     const endsAt = clock.steady() + budgetMs;
     const prediction = new Prediction(state, state.after(event));
@@ -330,6 +345,8 @@ async function attempt<T>(work: () => Promise<T>): Promise<Outcome<T>> {
     return { ok: true, value: await work() };
   } catch (error) {
     if (error instanceof Refused) return { ok: false, refusal: error.refusal };
+    if (error instanceof LimitError)
+      return { ok: false, refusal: faulty("", withCause("text.too-large", {}, error.why)).refusal };
     if (error instanceof KubeError) return { ok: false, refusal: refusalOf(error) };
     // A bug of ours must reach the log with its stack.
     throw error;

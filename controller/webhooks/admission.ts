@@ -9,6 +9,7 @@ import {
   validateRemoval,
   validateResource,
 } from "#core/config/mod.ts";
+import { checkJson, inputLimits, LimitError } from "#core/input/mod.ts";
 import { rowOf } from "#core/problem/mod.ts";
 import { reasonText } from "#core/reason/mod.ts";
 import { lintFindings, Prediction } from "#core/report/mod.ts";
@@ -47,6 +48,8 @@ export class Admission implements AdmissionPort {
     const { configuration } = this.state;
     if (!configuration) return undefined;
     const written = operation === "DELETE" ? undefined : object;
+    const tooLarge = written && sizeIssue(written);
+    if (tooLarge) return { issues: [tooLarge], warnings: [] };
     const issues = written
       ? validateResource(withSchemaIssues(written), configuration.resources, configuration.config)
       : validateRemoval(oldObject ?? { kind, metadata: { name: request.name } }, configuration.resources);
@@ -93,6 +96,17 @@ export class Admission implements AdmissionPort {
       ...newlyRejected(before.issues, configuration.issues),
       ...findings.map((finding) => wordsOf(finding, kind, name)),
     ].slice(0, warningsMax);
+  }
+}
+
+/** Validation takes memory for each value, and more for each fault. */
+function sizeIssue({ kind, metadata: { name }, spec = {} }: Resource): ConfigIssue | undefined {
+  try {
+    checkJson(JSON.stringify(spec), { ...inputLimits, textEntries: inputLimits.objectEntries });
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof LimitError)) throw error;
+    return { kind, name, path: "spec", code: error.why.code, message: `spec: ${error.message}` };
   }
 }
 

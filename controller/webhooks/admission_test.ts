@@ -422,3 +422,11 @@ describe("admission warnings", () => {
     ]);
   });
 });
+
+test("a spec with too many values is refused before it is validated", () => {
+  const object = configOf("IPAddressPool", "large", { addresses: new Array(100_001).fill(1) });
+  const { state } = new TestCluster().configure(...stored.pools);
+  const request = { operation: "CREATE", kind: "IPAddressPool", namespace, name: "large", object };
+  const { issues } = new Admission(state, namespace, { steady: () => 0 }).review(request);
+  expect(issues.map(({ message }) => message)).toEqual([expect.stringContaining("more than 100000 lines")]);
+});

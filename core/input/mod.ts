@@ -18,7 +18,20 @@ export const inputLimits = {
   textEntries: 2_000_000,
   documents: 100_000,
   aliases: 10_000,
-} as const;
+};
+
+export type InputLimits = Readonly<typeof inputLimits>;
+
+/** The console parses on the controller's thread and in its memory. A pool with the most ranges and reservations fits. */
+export const formLimits: InputLimits = {
+  depth: 32,
+  /** etcd's default limit for an object. */
+  objectBytes: 1.5 * 2 ** 20,
+  objectEntries: 15_000,
+  textEntries: 15_000,
+  documents: 100,
+  aliases: 100,
+};
 
 export class LimitError extends Error {
   constructor(
@@ -30,17 +43,30 @@ export class LimitError extends Error {
   }
 }
 
-/** `JSON.parse`, which itself takes any depth; the code that walks the result does not. */
-export function parseJson(text: string): unknown {
+/** `JSON.parse`, which itself takes any depth and any number of values; the code that walks the result does not. */
+export function parseJson(
+  text: string,
+  limits: Pick<InputLimits, "depth" | "textEntries"> = inputLimits,
+): unknown {
+  checkJson(text, limits);
+  return JSON.parse(text);
+}
+
+/** Throws a {@link LimitError}. An entry is a list, a mapping, or an item after a comma. */
+export function checkJson(text: string, limits: Pick<InputLimits, "depth" | "textEntries">): void {
   let depth = 0;
+  let entries = 0;
   let isInString = false;
   for (let at = 0; at < text.length; at++) {
     const character = text[at];
     if (character === '"') isInString = !isInString;
     else if (isInString) at += Number(character === "\\");
     else if (character === "]" || character === "}") depth--;
-    else if ((character === "[" || character === "{") && ++depth > inputLimits.depth)
-      throw new LimitError(reason("input.depth", { limit: inputLimits.depth }));
+    else if (character === "[" || character === "{" || character === ",") {
+      if (character !== "," && ++depth > limits.depth)
+        throw new LimitError(reason("input.depth", { limit: limits.depth }));
+      if (++entries > limits.textEntries)
+        throw new LimitError(reason("input.object-entries", { limit: limits.textEntries }));
+    }
   }
-  return JSON.parse(text);
 }

@@ -1,6 +1,6 @@
 import { type Document, isNode, LineCounter, visit, type YAMLError } from "yaml";
-import { inputLimits, LimitError } from "#core/input/mod.ts";
-import type { Reason } from "#core/reason/mod.ts";
+import { type InputLimits, inputLimits, LimitError } from "#core/input/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
 import { checkSizes, parseYaml } from "#yaml/mod.ts";
 import { withPlainLines } from "./decode_text.ts";
 import { binaryTag, kubernetesTags } from "./scalars.ts";
@@ -34,6 +34,7 @@ export interface ReadOptions {
   readonly asWritten?: boolean;
   /** The whole text has the limits of one object. */
   readonly isOneObject?: boolean;
+  readonly limits?: InputLimits;
 }
 
 /**
@@ -42,10 +43,13 @@ export interface ReadOptions {
  */
 export function readDocuments(source: string, options: ReadOptions = {}): YamlDocument[] {
   const text = withPlainLines(source);
+  const { limits = inputLimits } = options;
   let firstLine = 1;
   try {
-    const parts = partsOf(text);
-    if (parts.length > 1) checkSizes(parts.map((part) => part.trimStart()).join("\n"), options.isOneObject);
+    const parts = partsOf(text, limits);
+    if (options.isOneObject && parts.length > limits.documents)
+      throw new LimitError(reason("input.documents", { limit: limits.documents }));
+    if (parts.length > 1) checkSizes(parts.map((part) => part.trimStart()).join("\n"), options);
     return parts.flatMap((part) => {
       const documents = readPart(part, firstLine, options);
       if (parts.length > 1) firstLine += part.split("\n").length - 1;
@@ -73,6 +77,7 @@ function readPart(text: string, firstLine: number, options: ReadOptions): YamlDo
     resolveKnownTags: false,
     merge: true,
     isOneObject: options.isOneObject,
+    limits: options.limits,
     logLevel: "error",
     lineCounter: lines,
   });
@@ -159,13 +164,13 @@ function explained(fault: YamlFault, textOf: (line: number) => string): YamlFaul
 }
 
 /** Splits JSON objects in a row, as `jq` and `cat *.json` write them; any other text is one part. */
-function partsOf(text: string): string[] {
+function partsOf(text: string, limits: InputLimits): string[] {
   if (!/^\s*\{/.test(text)) return [text];
   const parts: string[] = [];
   let depth = 0;
   let start = 0;
   let isInString = false;
-  for (let at = 0; at < text.length && parts.length <= inputLimits.documents; at++) {
+  for (let at = 0; at < text.length && parts.length <= limits.documents; at++) {
     const character = text.charAt(at);
     if (isInString && character === "\\") at++;
     else if (depth === 0 && character !== "{" && character.trim() !== "") return [text];

@@ -1,10 +1,9 @@
 import { type Document, isMap, visit } from "yaml";
 import { poolAnnotations } from "#core/config/mod.ts";
-import { LimitError } from "#core/input/mod.ts";
-import type { Reason } from "#core/reason/mod.ts";
+import { formLimits, LimitError } from "#core/input/mod.ts";
+import { type Reason, reason } from "#core/reason/mod.ts";
 import { valueText } from "#core/schema/mod.ts";
 import { parseYaml } from "#yaml/mod.ts";
-import type { Change, ObjectName } from "../ports.ts";
 import { type EditorKind, type Field, fields } from "./fields.ts";
 
 /** Form values by field path, as texts from the browser. */
@@ -24,7 +23,7 @@ export type Parsed =
 
 export function parseText(text: string): Parsed {
   try {
-    const [document, second] = parseYaml(text, { isOneObject: true });
+    const [document, second] = parseYaml(text, { isOneObject: true, limits: formLimits });
     const [error] = document.errors;
     if (error) return { fault: error.message };
     if (second || !isMap(document.contents)) return { fault: "apiVersion, kind, metadata, spec" };
@@ -35,14 +34,12 @@ export function parseText(text: string): Parsed {
   }
 }
 
-/** The object that a change writes. */
-export function targetOf(change: Change): ObjectName {
-  if (change.what !== "create") return change.target;
-  const parsed = parseText(change.text);
-  const metadata = child("value" in parsed ? parsed.value : undefined, "metadata");
-  const { kind } = change;
-  const namespace = kind === "Service" ? valueText(child(metadata, "namespace") ?? "default") : undefined;
-  return { kind, namespace, name: valueText(child(metadata, "name") ?? "") };
+/** What the editor's fields show for a text, or why they cannot show it. */
+export type TextFields = { readonly values: FormValues } | { readonly fault: Reason | string };
+
+export function fieldsOfText(text: string, kind: EditorKind): TextFields {
+  const parsed = parseText(text);
+  return "fault" in parsed ? parsed : { values: readFields(parsed.value, kind) };
 }
 
 /** An object's value for each field of the kind, as the form shows it. */
@@ -70,6 +67,7 @@ function child(value: unknown, name: string): unknown {
 
 /** The text with the form's values. Comments, everything without a field, and a text with a fault stay as they are. */
 export function writeFields(text: string, kind: EditorKind, values: FormValues): string {
+  checkLineCount(values);
   const parsed = parseText(text);
   if ("fault" in parsed) return text;
   const { document } = parsed;
@@ -101,6 +99,18 @@ export function writeFields(text: string, kind: EditorKind, values: FormValues):
     document.setIn(["spec", "addresses"], document.createNode([]));
   }
   return document.toString({ lineWidth: 0 });
+}
+
+/** Each line of a field becomes a node of the document. */
+function checkLineCount(values: FormValues): void {
+  const limit = formLimits.objectEntries;
+  if (
+    Object.values(values)
+      .flat()
+      .join("\n")
+      .split("\n", limit + 1).length > limit
+  )
+    throw new LimitError(reason("input.object-entries", { limit }));
 }
 
 function linesOf(values: readonly string[] = []): string[] {

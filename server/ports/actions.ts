@@ -147,7 +147,7 @@ export interface ActionPort {
   /** Returns the diff, the warnings and the predicted effects of a change. It sends a dry run, which stores nothing. */
   preview(token: string, change: Change): Promise<Outcome<Preview>>;
   /** Stores a change. `sending` is called right before each write, so it is not called if a conflict is found before that. */
-  apply(token: string, change: Change, sending?: () => void): Promise<Outcome<ObjectName>>;
+  apply(token: string, change: Change, sending?: (target: ObjectName) => void): Promise<Outcome<ObjectName>>;
   /** Returns the predicted effects of entering or leaving safe mode. It sends a dry run, which stores nothing. */
   previewSafeMode(token: string, isOn: boolean): Promise<Outcome<SafeModePreview>>;
   /** Creates or deletes the ConfigMap that turns on safe mode. */

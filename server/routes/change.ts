@@ -1,7 +1,9 @@
 /** Parses the changes that forms submit. */
+
 import * as v from "valibot";
-import { parseJson } from "#core/input/mod.ts";
+import { formLimits, LimitError, parseJson } from "#core/input/mod.ts";
 import { objectKinds } from "#core/problem/mod.ts";
+import { reason } from "#core/reason/mod.ts";
 import { type FormValues, writeFields } from "../editor/edit_text.ts";
 import { type EditorKind, type FormKind, formKinds, isFormKind } from "../editor/fields.ts";
 import type { Change } from "../ports.ts";
@@ -21,9 +23,11 @@ const change = v.variant("what", [
 /** Reads a change from one field of the form, as the preview and all buttons send it; undefined if it is invalid. */
 export function parseChange(json: unknown): Change | undefined {
   if (typeof json !== "string") return undefined;
+  checkRepeatable(json);
   try {
-    return v.parse(change, parseJson(json));
-  } catch {
+    return v.parse(change, parseJson(json, formLimits));
+  } catch (error) {
+    if (error instanceof LimitError) throw error;
     return undefined;
   }
 }
@@ -43,6 +47,7 @@ const draft = v.object({ kind: v.picklist(formKinds), name: ifText, opened: ifTe
 export function parseDraft(form: Record<string, unknown>): Draft | undefined {
   const read = v.safeParse(draft, form);
   if (!read.success) return undefined;
+  checkRepeatable(`${read.output.name}${read.output.opened}`);
   const text = editedText(form, read.output.kind);
   return text === undefined ? undefined : { ...read.output, text };
 }
@@ -53,7 +58,18 @@ function editedText(
 ): string | undefined {
   if (typeof text !== "string") return undefined;
   const written = text.replaceAll("\r\n", "\n");
-  return source === "fields" ? writeFields(written, kind, formValues(fields)) : written;
+  const edited = source === "fields" ? writeFields(written, kind, formValues(fields)) : written;
+  checkRepeatable(edited);
+  return edited;
+}
+
+/** Leaves room for the escapes in an object of the largest size. */
+const repeatedLengthMax = 2 * 2 ** 20;
+
+/** The answer repeats the input, and in HTML a character can become six. */
+function checkRepeatable(input: string): void {
+  if (input.length > repeatedLengthMax || Bun.escapeHTML(input).length > repeatedLengthMax)
+    throw new LimitError(reason("input.object-size", { limit: formLimits.objectBytes / 2 ** 20 }));
 }
 
 export interface PlaygroundRequest {
@@ -62,10 +78,14 @@ export interface PlaygroundRequest {
   nodes: string;
 }
 
+/** Enough for the names of 1,000 nodes. */
+const nodesLengthMax = 64 * 1024;
+
 /** Reads the playground's form: a Service, and the nodes of its Pods. */
 export function parsePlayground(form: Record<string, unknown>): PlaygroundRequest | undefined {
   const text = editedText(form, "Service");
-  return text === undefined ? undefined : { text, nodes: typeof form.nodes === "string" ? form.nodes : "" };
+  const nodes = typeof form.nodes === "string" ? form.nodes : "";
+  return text === undefined || nodes.length > nodesLengthMax ? undefined : { text, nodes };
 }
 
 export function changeOf({ kind, name, text, opened }: Draft): Change {

@@ -1,6 +1,7 @@
 import type { Context } from "hono";
 import { streamSSE } from "hono/streaming";
 import type { Hub, PokeName } from "../live/hub.ts";
+import type { ConsoleLoad } from "../load/console_load.ts";
 import { keepOpen } from "../serve.ts";
 
 /** The browser reconnects after 25 s of silence (public/stream.js). */
@@ -10,7 +11,7 @@ const beatMs = 10_000;
  * `GET /events` sends named pokes and no data. Each names a changed topic; regions that show it refresh through the
  * normal routes, so a lost poke does no harm and every user keeps their own filters.
  */
-export function serveEvents(hub: Hub, isStillAllowed: (c: Context) => boolean) {
+export function serveEvents(hub: Hub, load: ConsoleLoad, isStillAllowed: (c: Context) => boolean) {
   return (c: Context): Response => {
     if (hub.isFull) return c.text("too many open streams", 503, { "Retry-After": "30" });
     keepOpen(c);
@@ -32,25 +33,20 @@ export function serveEvents(hub: Hub, isStillAllowed: (c: Context) => boolean) {
       });
       // The comment makes proxies and the browser pass on the response headers at once.
       await stream.write(": open\n\n");
-      while (!stream.aborted) {
-        const [next] = waiting;
-        if (next === undefined) {
-          const isQuiet = await new Promise<boolean>((resolve) => {
-            const beat = setTimeout(() => resolve(true), beatMs);
-            wake = () => {
-              clearTimeout(beat);
-              resolve(false);
-            };
-          });
-          if (isQuiet) await stream.write(": beat\n\n");
-          continue;
+      const beat = setInterval(() => void stream.write(": beat\n\n"), beatMs);
+      try {
+        while (!stream.aborted) {
+          if (waiting.size === 0) await new Promise<void>((resolve) => (wake = resolve));
+          await load.refreshTurn(() => stream.aborted);
+          if (stream.aborted || !isStillAllowed(c)) break;
+          const pokes = [...waiting];
+          waiting.clear();
+          for (const [event, id] of pokes) await stream.writeSSE({ event, data: "", id });
         }
-        const [name, id] = next;
-        waiting.delete(name);
-        if (!isStillAllowed(c)) break;
-        await stream.writeSSE({ event: name, data: "", id });
+      } finally {
+        clearInterval(beat);
+        stop();
       }
-      stop();
     });
   };
 }

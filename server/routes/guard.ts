@@ -1,14 +1,12 @@
 import type { Context, MiddlewareHandler } from "hono";
-import { bodyLimit } from "hono/body-limit";
 import { getCookie, setCookie } from "hono/cookie";
 import type { Logins } from "../access/logins.ts";
 import { isTenantPath } from "../access/tenant_paths.ts";
 import { chooseLanguage, isLanguage, words } from "../i18n/mod.ts";
 import type { ConsolePort, Identity } from "../ports.ts";
-import { requestBytesMax } from "../serve.ts";
 import { isTheme } from "../views/header.tsx";
 import { innerPath } from "../views/paths.ts";
-import type { ConsoleEnv, Features, PageContext } from "./context.ts";
+import type { ConsoleEnv, Features } from "./context.ts";
 import { isFragment, showMessage } from "./show.tsx";
 
 export const cookies = { language: "metallb_language", theme: "metallb_theme" };
@@ -73,31 +71,4 @@ export async function savePreferences(c: Context): Promise<Response> {
 function previousPage(c: Context): string {
   const referer = URL.parse(c.req.header("Referer") ?? "");
   return referer ? innerPath(referer.pathname + referer.search) : "/";
-}
-
-/** The editor sends a pool twice, as text and as fields: 10,000 IPv6 ranges are 2.3 MiB when they are encoded. */
-const formBytesMax = 4 * 2 ** 20;
-
-/**
- * A body that is too large, or does not fit its Content-Type, is the client's error. Only a user who is logged in may
- * send a large one. Hono keeps the parsed form for the route.
- */
-export const requireReadableForm: MiddlewareHandler<ConsoleEnv> = async (c, next) => {
-  const { t } = c.var.words;
-  const maxSize = c.var.session ? formBytesMax : requestBytesMax;
-  const tooLarge = t(c.var.session ? "refused.size" : "refused.sizeWithoutLogin", {
-    limit: maxSize / 1024,
-  });
-  return await bodyLimit({ maxSize, onError: () => refuse(c, 413, tooLarge) })(c, async () => {
-    if (await c.req.parseBody().catch(() => undefined)) await next();
-    else c.res = await notUnderstood(c);
-  });
-};
-
-export function notUnderstood(c: PageContext): Promise<Response> {
-  return refuse(c, 422, c.var.words.t("refused.form"));
-}
-
-async function refuse(c: PageContext, status: 413 | 422, sentence: string): Promise<Response> {
-  return await showMessage(c, status, c.var.words.t("refused.title"), sentence);
 }

@@ -9,7 +9,7 @@ import { t } from "../views/reader.ts";
 import { SafeModeRegion } from "../views/safe_mode/page.tsx";
 import { SafeModePreviewPage, SafeModeRefusal } from "../views/safe_mode/preview.tsx";
 import { type ConsoleEnv, type PageContext, tokenOf } from "./context.ts";
-import { notUnderstood } from "./guard.ts";
+import { notUnderstood } from "./forms.ts";
 import { refusalStatuses, show, showRegion } from "./show.tsx";
 
 const request = v.object({

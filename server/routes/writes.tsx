@@ -4,7 +4,7 @@ import { Hono } from "hono";
 import { compareNames } from "#core/cluster/mod.ts";
 import { reason } from "#core/reason/mod.ts";
 import { isSameOutcome, type Owner } from "#core/report/mod.ts";
-import { targetOf } from "../editor/edit_text.ts";
+import { fieldsOfText } from "../editor/edit_text.ts";
 import { emptyText, exampleService, isFormKind } from "../editor/fields.ts";
 import type { ActionPort, Change, ConsolePort, ObjectName, Outcome, Refusal } from "../ports.ts";
 import { AddressFormPage } from "../views/actions/address_form.tsx";
@@ -32,7 +32,7 @@ import {
   parsePlayground,
 } from "./change.ts";
 import { type ConsoleEnv, type PageContext, tokenOf, userOf } from "./context.ts";
-import { notUnderstood } from "./guard.ts";
+import { notUnderstood } from "./forms.ts";
 import { type ShownRefusal, withWriters } from "./other_writers.ts";
 import { RightsCache } from "./rights.ts";
 import { refusalStatuses, render, show, showRegion } from "./show.tsx";
@@ -78,8 +78,9 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
     const form = await c.req.parseBody({ all: true });
     const draft = parseDraft(form);
     if (!draft) return await notUnderstood(c);
+    const parsed = fieldsOfText(draft.text, draft.kind);
     const Half = form.source === "fields" ? EditorText : EditorFields;
-    return c.html(render(c, <Half {...draft} objects={actions.objects()} />));
+    return c.html(render(c, <Half {...draft} parsed={parsed} objects={actions.objects()} />));
   });
 
   app.on("POST", ["/preview", "/reserve"], async (c) => {
@@ -103,9 +104,9 @@ export function writeRoutes(port: ConsolePort, actions: ActionPort): Hono<Consol
       if (again.ok && !isSameOutcome(form.outcome, again.value.outcome))
         return await showPreview(c, { preview: again.value, input: inputOf(form), isOutdated: true });
     }
-    const { kind, namespace, name } = targetOf(change);
-    const key = kind === "Service" ? `${namespace}/${name}` : name;
-    const done = await actions.apply(tokenOf(c), change, () => port.recordWriter?.(kind, key, userOf(c)));
+    const done = await actions.apply(tokenOf(c), change, ({ kind, namespace, name }) =>
+      port.recordWriter?.(kind, kind === "Service" ? `${namespace}/${name}` : name, userOf(c)),
+    );
     if (!done.ok) return await showAgain(c, form, change, done.refusal);
     if (form.done === "probe") return c.redirect(`${objectPath(done.value)}?done=probe`, 303);
     return c.redirect(pathAfterWrite(done.value, change.what), 303);
@@ -151,7 +152,8 @@ async function showAgain(
   change: Change | undefined,
   why: Refusal | undefined,
 ): Promise<Response> {
-  const refusal = why && change ? withWriters(why, targetOf(change), c.var.port) : why;
+  const refusal =
+    why && change && change.what !== "create" ? withWriters(why, change.target, c.var.port) : why;
   const request = parseAddressRequest(form);
   if (request) return await showAddressForm(c, request, refusal);
   if (change?.what === "create" && typeof form.nodes === "string") {
@@ -174,7 +176,12 @@ async function showEditor(
     c.header("HX-Replace-Url", name === undefined ? `/configuration/new/${kind}` : editPath({ kind, name }));
   return await show(
     c,
-    <EditorPage {...draft} refusal={refusal} objects={c.var.features.actions.objects()} />,
+    <EditorPage
+      {...draft}
+      parsed={fieldsOfText(draft.text, kind)}
+      refusal={refusal}
+      objects={c.var.features.actions.objects()}
+    />,
     {
       title: name ?? kind,
       section: "configuration",
@@ -237,7 +244,7 @@ async function showPlayground(
   const tried = outcome.ok && !isForeign ? outcome.value : undefined;
   const refusal = isForeign ? foreign(namespaces) : outcome.ok ? refused : outcome.refusal;
   const objects = (tried?.pools ?? []).map((name) => ({ kind: "IPAddressPool", name }) as const);
-  const props = { text, podNodes, tried, objects, refusal };
+  const props = { text, parsed: fieldsOfText(text, "Service"), podNodes, tried, objects, refusal };
   return await show(c, <PlaygroundPage {...props} />, {
     title: t("playground.title"),
     section: "services",

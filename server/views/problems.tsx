@@ -100,7 +100,14 @@ function RemedyButton({ remedy, about }: { remedy: Remedy; about: string }) {
   if (patch) return <ChangeButton change={{ what: "patch", target, patch }} label={label} about={about} />;
   if (object) {
     const text = JSON.stringify(object);
-    return <ChangeButton change={{ what: "create", kind: target.kind, text }} label={label} about={about} />;
+    return (
+      <ChangeButton
+        change={{ what: "create", kind: target.kind, text }}
+        target={target}
+        label={label}
+        about={about}
+      />
+    );
   }
   if (!may("patch", target)) return null;
   return (

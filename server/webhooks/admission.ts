@@ -39,6 +39,9 @@ const schema = v.object({
   }),
 });
 
+/** An object can have a fault in each of 10,000 lines. The next ones are named when these are corrected. */
+const notesMax = 100;
+
 type ReviewedObject = v.InferOutput<typeof object>;
 
 /** The answer to one AdmissionReview; undefined until the port has read the configuration. */
@@ -69,9 +72,10 @@ export function answerAdmission(kind: string, body: string, port: AdmissionPort)
   if (!result) return undefined;
   // A dry run checks one object at a time (kubectl diff, Argo CD): another file of the same change may resolve a
   // conflict.
-  const passing = request.dryRun ? result.issues.filter(isConflict) : [];
-  const issues = result.issues.filter((issue) => !passing.includes(issue));
-  const warnings = [...passing.map(({ message }) => message), ...result.warnings];
+  const isPassing = (issue: ConfigIssue): boolean => Boolean(request.dryRun) && isConflict(issue);
+  const passing = result.issues.filter(isPassing);
+  const issues = result.issues.filter((issue) => !isPassing(issue)).slice(0, notesMax);
+  const warnings = [...passing.map(({ message }) => message), ...result.warnings].slice(0, notesMax);
   return answer({
     allowed: issues.length === 0,
     ...(issues.length > 0 && { status: denial(kind, reviewed.name, issues) }),

@@ -1,5 +1,6 @@
 import * as v from "valibot";
 import { convertObject } from "#core/config/conversion/mod.ts";
+import { inputLimits } from "#core/input/mod.ts";
 import { readReview } from "./review.ts";
 
 /** The fields of a ConversionReview (apiextensions.k8s.io/v1) that are used. */
@@ -9,7 +10,7 @@ const schema = v.object({
   request: v.object({
     uid: v.pipe(v.string(), v.nonEmpty()),
     desiredAPIVersion: v.string(),
-    objects: v.array(v.unknown()),
+    objects: v.pipe(v.array(v.unknown()), v.maxLength(inputLimits.documents)),
   }),
 });
 
@@ -20,7 +21,12 @@ export function answerConversion(body: string): object {
   const answers = objects.map((object) => convertObject(object, desiredAPIVersion));
   const failed = answers.flatMap((answer) => ("failed" in answer ? [answer.failed] : []));
   if (failed.length > 0) {
-    const result = { status: "Failure", reason: "BadRequest", code: 400, message: failed.join("; ") };
+    const result = {
+      status: "Failure",
+      reason: "BadRequest",
+      code: 400,
+      message: failed.slice(0, 5).join("; "),
+    };
     return { apiVersion, kind, response: { uid, result, convertedObjects: [] } };
   }
   const convertedObjects = answers.flatMap((answer) => ("converted" in answer ? [answer.converted] : []));

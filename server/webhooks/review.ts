@@ -1,5 +1,8 @@
 import * as v from "valibot";
-import { parseJson } from "#core/input/mod.ts";
+import { inputLimits, LimitError, parseJson } from "#core/input/mod.ts";
+
+/** A conversion of 10,000 BGPPeers has about half as many values. */
+const limits = { ...inputLimits, textEntries: 1_000_000 };
 
 /** An invalid review, answered with HTTP 400 and the reason. */
 export class MalformedReview extends Error {
@@ -14,8 +17,9 @@ export function readReview<Schema extends v.GenericSchema>(
 ): v.InferOutput<Schema> {
   let json: unknown;
   try {
-    json = parseJson(body);
+    json = parseJson(body, limits);
   } catch (error) {
+    if (error instanceof LimitError) throw new MalformedReview(`the body is too large: ${error.message}`);
     throw new MalformedReview(`the body is not JSON: ${error instanceof Error ? error.message : error}`);
   }
   const result = v.safeParse(schema, json);

@@ -1,6 +1,7 @@
 import { Hono } from "hono";
 import { bodyLimit } from "hono/body-limit";
 import type { Fault } from "../fault.ts";
+import { largeBodiesInTurn } from "../load/large_bodies.ts";
 import type { AdmissionPort } from "../ports.ts";
 import { answerAdmission } from "./admission.ts";
 import { answerConversion } from "./conversion.ts";
@@ -18,6 +19,11 @@ const bodyBytesMax = 16 * 1024 * 1024;
 /** Answers AdmissionReviews at MetalLB's paths and ConversionReviews at /convert. The caller adds TLS. */
 export function createWebhooks({ admission, fault = console.error }: WebhookOptions): Hono {
   const app = new Hono();
+  app.use(
+    largeBodiesInTurn((c) =>
+      c.text("too many large reviews wait for an answer", 503, { "Retry-After": "1" }),
+    ),
+  );
   app.use(
     bodyLimit({
       maxSize: bodyBytesMax,

@@ -27,6 +27,7 @@ describe("createWebhooks()", () => {
 
   test.each<[string, unknown, string]>([
     ["no JSON", "{", "the body is not JSON: "],
+    ["too many values", `[${"[],".repeat(600_000)}1]`, "the body is too large: "],
     ["an older version", { ...envelope, apiVersion: "admission.k8s.io/v1beta1", request }, "apiVersion: "],
     ["no request", envelope, "request: "],
     ["no uid", { ...envelope, request: { ...request, uid: "" } }, "request.uid: "],

@@ -187,6 +187,10 @@ export class ControllerProcess {
     throw new Error(`the controller is not ready after ${timeoutMs} ms`);
   }
 
+  fetch(path: string, init: RequestInit): Promise<Response> {
+    return fetch(`http://controller${path}`, { ...init, unix: this.#socket });
+  }
+
   /** Its calls of the API so far, as it counts them: `LIST services` and how often. */
   async calls(): Promise<Map<string, number>> {
     const response = await fetch("http://controller/metrics", { unix: this.#socket });

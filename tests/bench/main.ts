@@ -104,6 +104,7 @@ const benches: readonly Bench[] = [
     lacks: () => cannotRun("nft"),
   },
   { name: "console", description: "what each page costs with 10,000 Services", limitSeconds: 200 },
+  { name: "open_pages", description: "an allocation beside 50 open pages of the console", limitSeconds: 400 },
   { name: "burst", description: "10,000 Services that wait are given their addresses", limitSeconds: 150 },
   {
     name: "ring",

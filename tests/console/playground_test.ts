@@ -48,7 +48,7 @@ describe("predictions in the console", () => {
 
   test("a text that is nested too deep is refused with the limit", async () => {
     expect(await attempt({ text: service("deep", `  a: ${"[".repeat(3_000)}`) })).toContain(
-      "more than 200 deep",
+      "more than 32 deep",
     );
   });
 

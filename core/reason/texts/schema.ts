@@ -31,6 +31,7 @@ export const schemaTexts = {
   "text.no-object": "the text is no object: apiVersion, kind, metadata and spec are wanted",
   "text.several-objects": "the text holds several objects; write one at a time",
   "text.syntax": "line {line}: {details}",
+  "text.too-large": "the object is too large for the console, so use kubectl: {details}",
   "text.other-kind": '{field} is {found}; here it is "{wanted}"',
   "text.address": '"{text}" is no IP address; write one such as 192.168.1.241',
   "text.service": '"{text}" names no Service; write namespace/name, such as shop/web',

@@ -115,6 +115,8 @@ export const en = {
   "preview.diff": "Change",
   "preview.added": "added:",
   "preview.removed": "removed:",
+  "preview.moreLines":
+    "The rest is not shown. Lines that it adds: {added}. Lines that it removes: {removed}.",
   "preview.same": "Nothing would change.",
   "preview.changed":
     "Nothing was applied: the cluster has changed, and the effects are now other than those that were shown.",
@@ -168,6 +170,7 @@ export const en = {
   "refused.size": "The form is larger than {limit} KiB. Save the text as a file, and use kubectl apply.",
   "refused.sizeWithoutLogin":
     "Without a login a form may have {limit} KiB. Log in, go back, and send it again.",
+  "refused.busy": "The controller has too many requests of the console to answer. Try again in a moment.",
   "refused.form": "The form cannot be read. Go back and try again.",
 
   "playground.title": "Try a Service",
@@ -306,6 +309,8 @@ export const ko: Record<keyof typeof en, string> = {
   "preview.diff": "변경 내용",
   "preview.added": "추가:",
   "preview.removed": "삭제:",
+  "preview.moreLines":
+    "나머지는 표시하지 않습니다. 나머지에서 {added}줄을 추가하고 {removed}줄을 삭제합니다.",
   "preview.same": "변경되는 내용이 없습니다.",
   "preview.changed": "적용하지 않았습니다. 클러스터가 바뀌어 변경의 영향이 미리 보기와 달라졌습니다.",
   "preview.copy": "복사할 YAML",
@@ -359,6 +364,7 @@ export const ko: Record<keyof typeof en, string> = {
   "refused.size": "양식이 {limit} KiB보다 큽니다. 텍스트를 파일로 저장하고 kubectl apply를 쓰세요.",
   "refused.sizeWithoutLogin":
     "로그인하지 않으면 양식은 {limit} KiB까지입니다. 로그인한 뒤 이전 화면에서 다시 보내세요.",
+  "refused.busy": "컨트롤러가 처리할 콘솔 요청이 너무 많습니다. 잠시 뒤 다시 시도하세요.",
   "refused.form": "양식을 읽을 수 없습니다. 이전 화면에서 다시 시도하세요.",
 
   "playground.title": "서비스 시험",

@@ -34,6 +34,7 @@ export const schemaKo = {
   "text.no-object": "오브젝트가 아닙니다. apiVersion, kind, metadata, spec이 필요합니다",
   "text.several-objects": "오브젝트가 여러 개입니다. 한 번에 하나씩 쓰세요",
   "text.syntax": "{line}번째 줄의 YAML을 읽을 수 없습니다: {details}",
+  "text.too-large": "콘솔에서 다루기에는 오브젝트가 너무 크므로 kubectl을 쓰세요: {details}",
   "text.other-kind": '{field} 값이 {found}입니다. 여기에는 "{wanted}" 값이 필요합니다',
   "text.address": '"{text}" 값은 IP 주소가 아닙니다. 192.168.1.241처럼 쓰세요',
   "text.service": '"{text}" 값은 서비스 이름이 아닙니다. shop/web처럼 네임스페이스/이름으로 쓰세요',

@@ -1,10 +1,11 @@
 /** @jsxImportSource hono/jsx */
-import { targetOf } from "../../editor/edit_text.ts";
-import type { Change } from "../../ports.ts";
+import type { Change, ObjectName } from "../../ports.ts";
 import { may } from "../reader.ts";
 
 interface ChangeButtonProps {
   change: Change;
+  /** The object that the text of a creation describes. */
+  target?: ObjectName;
   label: string;
   /** Distinguishes buttons with the same label for screen readers. */
   about?: string;
@@ -14,13 +15,14 @@ interface ChangeButtonProps {
 }
 
 /** Whether the user may make the change. Only a component can ask. */
-export function mayChange(change: Change): boolean {
-  return may(change.what === "replace" ? "patch" : change.what, targetOf(change));
+export function mayChange(change: Change, created?: ObjectName): boolean {
+  if (change.what === "create") return may("create", created ?? { kind: change.kind });
+  return may(change.what === "replace" ? "patch" : change.what, change.target);
 }
 
 /** Leads to the preview of one change. Users who may not make it see nothing. */
-export function ChangeButton({ change, label, about, isDangerous, input }: ChangeButtonProps) {
-  if (!mayChange(change)) return null;
+export function ChangeButton({ change, target, label, about, isDangerous, input }: ChangeButtonProps) {
+  if (!mayChange(change, target)) return null;
   return (
     <form class="inline" method="post" action="/preview">
       <HiddenFields fields={{ change: JSON.stringify(change), ...input }} />

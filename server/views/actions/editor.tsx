@@ -2,7 +2,7 @@
 
 import type { Child } from "hono/jsx";
 import type { Owner } from "#core/report/mod.ts";
-import { fieldName, parseText, readFields } from "../../editor/edit_text.ts";
+import { fieldName, type TextFields } from "../../editor/edit_text.ts";
 import { type EditorKind, type Field, fieldAt, fields, nameField } from "../../editor/fields.ts";
 import type { ObjectName } from "../../ports.ts";
 import type { ShownRefusal } from "../../routes/other_writers.ts";
@@ -19,6 +19,7 @@ export interface EditorProps {
   /** Name of the edited object; absent for a new one. */
   name?: string;
   text: string;
+  parsed: TextFields;
   /** The version of the object that the text is based on. */
   opened?: string;
   owner?: Owner;
@@ -60,7 +61,7 @@ export function EditorPage(props: EditorProps) {
 export function Editor(props: EditorProps) {
   const { kind, name, opened, refusal } = props;
   // A text that cannot be read has no fields.
-  const all = refusal && "value" in parseText(props.text) ? fieldsOf(props) : [];
+  const all = refusal && "values" in props.parsed ? fieldsOf(props) : [];
   const shownAt: FieldAt = (path) => {
     const field = fieldAt(all, path);
     return field && { id: fieldId(field), label: fieldLabel(field), place: all.indexOf(field) };
@@ -96,9 +97,8 @@ function syncOf(kind: EditorKind, source: "fields" | "text"): Record<string, str
 }
 
 export function EditorFields(props: EditorProps) {
-  const { kind, name, text, objects, refusal, children } = props;
-  const parsed = parseText(text);
-  const values = "value" in parsed ? readFields(parsed.value, kind) : {};
+  const { kind, name, parsed, objects, refusal, children } = props;
+  const values = "values" in parsed ? parsed.values : {};
   const all = fieldsOf(props);
   const errorsOf = (field: Field): string[] => [
     ...(refusal?.faults ?? [])
@@ -152,7 +152,7 @@ export function EditorFields(props: EditorProps) {
   );
 }
 
-export function EditorText({ kind, text }: EditorProps) {
+export function EditorText({ kind, text, parsed }: EditorProps) {
   return (
     <section aria-labelledby="text-title" {...syncOf(kind, "text")}>
       <h2 id="text-title">
@@ -161,9 +161,9 @@ export function EditorText({ kind, text }: EditorProps) {
       <textarea
         id="object-text"
         name="text"
-        rows={Math.min(40, Math.max(16, text.split("\n").length + 2))}
+        rows={Math.min(40, Math.max(16, text.split("\n", 40).length + 2))}
         spellcheck={false}
-        aria-invalid={"fault" in parseText(text) ? "true" : undefined}
+        aria-invalid={"fault" in parsed ? "true" : undefined}
       >
         {text}
       </textarea>

@@ -34,6 +34,7 @@ export function FieldRow({ field, values, objects, errors }: FieldProps) {
   const { path, type, unset } = field;
   const [id, name, label] = [fieldId(field), fieldName(path), fieldLabel(field)];
   const given = values[name] ?? [];
+  const chosen = new Set(given);
   const named = objects
     .filter(({ kind }) => kind === field.of)
     .map((one) => one.name)
@@ -58,7 +59,7 @@ export function FieldRow({ field, values, objects, errors }: FieldProps) {
         <legend>{label}</legend>
         {options.map((option) => (
           <label class="check">
-            <input type="checkbox" name={name} value={option} checked={given.includes(option)} />
+            <input type="checkbox" name={name} value={option} checked={chosen.has(option)} />
             <bdi>{option}</bdi>
           </label>
         ))}
@@ -73,14 +74,14 @@ export function FieldRow({ field, values, objects, errors }: FieldProps) {
     <div id={`${id}-row`} class="field">
       <label for={id}>{label}</label>
       {type === "lines" || type === "pairs" || type === "block" ? (
-        <textarea {...typed} rows={Math.min(12, text.split("\n").length + 1)}>
+        <textarea {...typed} rows={Math.min(12, text.split("\n", 12).length + 1)}>
           {text}
         </textarea>
       ) : type === "flag" || type === "choice" ? (
         <select {...control}>
           <option value="">{unset === undefined ? "–" : t("field.default", { value: shown(unset) })}</option>
           {options.map((option) => (
-            <option value={option} selected={given.includes(option)}>
+            <option value={option} selected={chosen.has(option)}>
               {shown(option)}
             </option>
           ))}

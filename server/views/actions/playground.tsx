@@ -1,6 +1,7 @@
 /** @jsxImportSource hono/jsx */
 
 import type { TriedRoute, TriedService } from "#core/report/mod.ts";
+import type { TextFields } from "../../editor/edit_text.ts";
 import type { ObjectName, Refusal } from "../../ports.ts";
 import { serviceMark } from "../../service_state.ts";
 import { AnnouncerList } from "../parts/announcers.tsx";
@@ -16,6 +17,7 @@ import { Editor } from "./editor.tsx";
 
 export interface PlaygroundProps {
   text: string;
+  parsed: TextFields;
   /** Names of nodes as typed. */
   podNodes: readonly string[];
   /** Undefined: the text is invalid, and `refusal` has the reason. */
@@ -36,11 +38,11 @@ export function PlaygroundPage(props: PlaygroundProps) {
 }
 
 /** A Service that is not created, and beside it the result it would have, updated with each edit. */
-export function Playground({ text, podNodes, tried, refusal, objects }: PlaygroundProps) {
+export function Playground({ text, parsed, podNodes, tried, refusal, objects }: PlaygroundProps) {
   return (
     <div id="playground" class="stack">
       <Outcome tried={tried} text={text} podNodes={podNodes} />
-      <Editor kind="Service" text={text} objects={objects} refusal={refusal}>
+      <Editor kind="Service" text={text} parsed={parsed} objects={objects} refusal={refusal}>
         <div class="field">
           <label for="pod-nodes">{t("playground.podNodes")}</label>
           <input
@@ -60,7 +62,7 @@ export function Playground({ text, podNodes, tried, refusal, objects }: Playgrou
   );
 }
 
-function Outcome({ tried, text, podNodes }: Omit<PlaygroundProps, "objects">) {
+function Outcome({ tried, text, podNodes }: Pick<PlaygroundProps, "tried" | "text" | "podNodes">) {
   if (!tried) return null;
   const { service, exists, backups, routes, sharedWith, warnings } = tried;
   const { namespace, name, addresses, pool, announcers, pending, refusals } = service;
@@ -73,6 +75,7 @@ function Outcome({ tried, text, podNodes }: Omit<PlaygroundProps, "objects">) {
         ) : (
           <ChangeButton
             change={{ what: "create", kind: "Service", text }}
+            target={{ kind: "Service", namespace, name }}
             input={{ nodes: podNodes.join(", ") }}
             label={t("playground.create")}
           />
