@@ -49,7 +49,7 @@ describe("checkProxy()", () => {
   });
 
   test("waits for a kube-proxy that is too busy to answer, even if the Service's address answers", async () => {
-    const letTimePass = () => void jest.runAllTimers();
+    const letTimePass = () => void jest.runOnlyPendingTimers();
     const silent = Bun.listen({ hostname: "127.0.0.1", port: 0, socket: { data: letTimePass } });
     servers.push(silent);
     const busy = { ...check, healthCheckNodePort: silent.port, port: serve(() => 200) };
