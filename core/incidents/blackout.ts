@@ -36,6 +36,8 @@ export class BlackoutWatch {
     if (now - endedAt > togetherMs || this.#kind === "all-off") return undefined;
     const reports = state.speakers.announcers.states();
     this.#firstStart = Math.min(this.#firstStart, ...reports.map(({ startedAt }) => startedAt));
+    // A speaker that refuses to report may have run all the time. That still holds after an update has replaced it.
+    if (state.speakers.refusingNodes().size > 0) this.#firstStart = -Infinity;
     const startedAt = Math.max(...observed.flatMap((span) => (span.startedAt < endedAt ? span.endedAt : [])));
     if (
       startedAt === -Infinity ||

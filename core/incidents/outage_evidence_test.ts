@@ -25,3 +25,13 @@ test("an outage of all running speakers is recorded although most nodes are swit
   const found = new BlackoutWatch(100_000).detect(stateOf("ab", "cde"), record, 101_000);
   expect(found?.faults).toMatchObject([{ blackout: "all-speakers" }]);
 });
+
+test("an update of speakers whose reports could not be read is no outage of all speakers", () => {
+  const record = { ...emptyRecord, observed: [{ startedAt: 0, endedAt: 10_000 }] };
+  const watch = new BlackoutWatch(50_000);
+  const cluster = new TestCluster().configure().lead();
+  for (const node of "ab")
+    cluster.speaker(node).send({ type: "speakerRefused", pod: `speaker-${node}`, why: "token-refused" });
+  expect(watch.detect(cluster.state, record, 51_000)).toBeUndefined();
+  expect(watch.detect(stateOf("ab", ""), record, 101_000)).toBeUndefined();
+});
