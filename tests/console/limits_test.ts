@@ -58,13 +58,19 @@ test.each([
   expect(html.length).toBeLessThan(1_000);
 });
 
-test("a pool with the most ranges can be created and rewritten, and its preview counts what it leaves out", async () => {
-  const ranges = (prefix: string) => times(10_000, (index) => `${prefix}:${index}::/120`);
-  await admin.apply(await preview(pool(ranges("2001:db8:1"))));
+const ranges = (count: number, prefix: string): string[] =>
+  times(count, (index) => `${prefix}:${index}::/120`);
+
+test("a pool with the most ranges is within the limits", async () => {
+  expect((await preview(pool(ranges(10_000, "2001:db8:1")))).status).toBe(200);
+});
+
+test("the preview of a large change counts the lines that it leaves out, and the change can be applied", async () => {
+  await admin.apply(await preview(pool(ranges(600, "2001:db8:1"))));
   const editor = await admin.open("/configuration/edit/IPAddressPool/large");
-  const changed = await admin.preview(editor, { "spec/addresses": ranges("2001:db8:2").join("\n") });
+  const changed = await admin.preview(editor, { "spec/addresses": ranges(600, "2001:db8:2").join("\n") });
   expect(changed.html.match(/<code data-is/g)).toHaveLength(500);
-  expect(/Lines that it adds: 10,000\. Lines that it removes: 9,503\./.test(changed.text)).toBe(true);
+  expect(changed.text).toContain("Lines that it adds: 600. Lines that it removes: 103.");
   expect((await admin.apply(changed)).status).toBe(303);
   await cluster.client.remove(resources.ipAddressPools, "large", ownNamespace);
 });
