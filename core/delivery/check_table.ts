@@ -324,6 +324,7 @@ export class CheckTable {
       depth,
       last: target.last,
       turn: lastChecker < 0 || depth === "burst" ? target.misses : lastChecker,
+      misses: target.misses,
       suspect: () => {
         this.#isAlarmed ||= !wanted && isPassing(target);
       },

@@ -51,8 +51,10 @@ export interface AttemptStart {
   readonly depth: Depth;
   /** The previous result. The attempt begins with the same port, and with the node port if that was needed. */
   readonly last: CheckResult | undefined;
-  /** Selects the first checking node and the first comparison node. */
+  /** Selects the first checking node. */
   readonly turn: number;
+  /** Selects the first comparison node. It changes with each attempt that misses, because that node may have the same fault. */
+  readonly misses: number;
   /** Called when the Service has answered through a comparison node, and not yet through this node. */
   suspect(): void;
 }
@@ -159,7 +161,7 @@ function* checkPort(
     const checker = checkers[(start.turn + step) % checkers.length] as Path;
     const isCompared = step > 0 || depth.isCompared;
     const comparison = isCompared
-      ? (kept ?? comparisons[(start.turn + step) % comparisons.length])
+      ? (kept ?? comparisons[(start.misses + step) % comparisons.length])
       : undefined;
     const retrySize = passes > 0 ? sourcePortCount : fewSyns;
     const size = step === 0 ? depth.syns : retrySize;

@@ -114,6 +114,24 @@ describe("Speaker", () => {
     ]);
   });
 
+  test("announces again when it learns that the others had declared it dead", () => {
+    const { play } = announcing();
+    const stableSince = (seconds) => ({
+      ...{ type: "facts", node: "node1" },
+      facts: encodeSpeakerFacts({
+        interfaces: [],
+        isTruncated: true,
+        stableSince: seconds,
+        flaps: 0,
+        isAnswering: true,
+      }),
+    });
+    expect(only("announce-again", play(stableSince(1), stableSince(1), { type: "tick" }))).toEqual([]);
+    expect(only("announce-again", play(stableSince(2), { type: "tick" }))).toMatchObject([
+      { addresses: [address] },
+    ]);
+  });
+
   test("tells memberlist what the ring knows", () => {
     const { play } = announcing();
     expect(only("confirm-alive", play(ring("alive"), gossip("suspect")))).toMatchObject([{ node: "node2" }]);

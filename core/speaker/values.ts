@@ -86,7 +86,7 @@ export interface ProvidedValues {
   readonly sparesConnections: boolean;
   /** Whether every live speaker has had time to send a heartbeat since this speaker started. */
   readonly isRingReady: boolean;
-  /** How often a speaker that had counted as dead has come back. */
+  /** How often a speaker that had counted as dead has come back. This speaker counts too. */
   readonly speakerReturns: number;
   /** The nodes that reply to no TCP connection attempt. */
   readonly deadNodes: ReadonlySet<string>;

@@ -1,6 +1,7 @@
 // @lane cluster
 /** docs/automatic_actions.md: without any Helm value, no address moves while its clients are served. */
 import { beforeEach, expect, test } from "bun:test";
+import { checkIntervalMs, confirmMs } from "#core/delivery/target.ts";
 import { ask, during, expectNoCut, holding, neighbourFor, until, untilSaid } from "./harness/client.ts";
 import { onLan, untilPodsAnswer } from "./harness/every_feature.ts";
 import { dropFrames } from "./harness/injections.ts";
@@ -44,7 +45,11 @@ onCluster("the default settings", { rights: "default", objects, proxyMode: "ipta
   test("a network policy that admits only clients moves nothing, and the Service is not down", async () => {
     const results = await holding(addresses, 20, async () => {
       await dropSyns(`ether saddr != ${macOf("client")}`);
-      await during(addresses, () => untilSaid("status", "not checked: 1"));
+      await during(addresses, async () => {
+        await untilSaid("status", "not checked: 1");
+        // A failure would have moved the addresses, and would be reported, by then.
+        await Bun.sleep(confirmMs + checkIntervalMs);
+      });
     });
     expectNoCut("a new policy", results);
     expect(await announcers()).toEqual(["node1", "node1"]);

@@ -129,7 +129,7 @@ const faults: Fault[] = [
 const [forwarding, , firewall] = faults;
 
 /** One request to each address, all at once. */
-function isServed(wanted: readonly string[]): Promise<boolean> {
+function isServed(wanted: readonly string[], from = "client"): Promise<boolean> {
   const urls = wanted.map((address) => `http://${address.includes(":") ? `[${address}]` : address}/`);
   const flags = [
     "--silent",
@@ -142,7 +142,7 @@ function isServed(wanted: readonly string[]): Promise<boolean> {
     "*",
     "--globoff",
   ];
-  return cluster.exec("client", "curl", ...flags, ...urls).then(
+  return cluster.exec(from, "curl", ...flags, ...urls).then(
     () => true,
     () => false,
   );
@@ -246,8 +246,9 @@ for (const mode of modesOfRun)
         const injectedAt = performance.now();
         await eventually(
           "other nodes serve",
+          // The requests come first, because a single Service moves only when its clients fail.
           async () =>
-            (await isAvoided(moving("bgp"))) && (await isServed(all())) && hasLeft(moving("layer2")),
+            (await isServed(all())) && (await isAvoided(moving("bgp"))) && hasLeft(moving("layer2")),
           30_000,
           20,
         );
@@ -437,12 +438,15 @@ if (isAll)
           );
           await untilOn(at.db1, (node) => node === "node1");
           await untilOn(at.db2, (node) => node === "node2");
-          await until("only one node routes it", async () => (await nextHopsFor(at.db1)).join() === "node1");
+          // A node withdraws its route when a client that the router sends there fails.
+          await until("only one node routes it", async () => {
+            await isServed([at.db1], "router");
+            return (await nextHopsFor(at.db1)).join() === "node1";
+          });
           await untilOn(at.shop, (node) => node === victim);
-          // As a policy that admits the world, but not the nodes, does with Cilium.
-          const fromNodes = `ip saddr { ${podNodes.map((node) => addressesOf(node).ipv4)} } ip daddr { ${at.shop}, ${at.gateway} } drop`;
+          const blocked = `ip daddr { ${at.shop}, ${at.gateway} } drop`;
           await onVictim(
-            `nft 'table ip world { chain packets { type filter hook prerouting priority -150; ${fromNodes}; }; }'`,
+            `nft 'table ip world { chain packets { type filter hook prerouting priority -150; ${blocked}; }; }'`,
           );
           for (const address of [at.shop, at.gateway]) await untilOn(address, (node) => node !== victim);
           await tenant("delete", "pods", "--all", "--wait=false");

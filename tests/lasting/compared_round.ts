@@ -8,6 +8,11 @@ import type { Site } from "./site.ts";
  */
 const phaseMs = { start: 10_000, switch: 10_000, calm: 2_000, faults: 70_000, recovery: 20_000 };
 const placementEveryMs = 250;
+/**
+ * Real machines never finish booting in the same millisecond. If they did in only one half, its router would skip one rehashing of
+ * the connections, and chance would decide the comparison.
+ */
+const bootsApartMs = 2_000;
 
 /** What has happened to each Service, by its name. */
 export type Harm = Readonly<Record<string, ServiceHarm>>;
@@ -54,9 +59,13 @@ async function inflict(site: Site, { damage, afterMs, flapping }: TimedFault, en
   const { brokenMs, workingMs } = flapping ?? { brokenMs: Infinity, workingMs: 0 };
   for (let at = Date.now() + afterMs; at < endsAt; at += brokenMs + workingMs) {
     await sleepUntil(at);
-    const repair = await site.damage(damage);
+    const parts = damage.off?.map((node) => ({ off: [node] })) ?? [damage];
+    const repairs = await Promise.all(parts.map((part) => site.damage(part)));
     await sleepUntil(Math.min(at + brokenMs, endsAt));
-    await repair();
+    for (const [index, repair] of repairs.entries()) {
+      if (index > 0) await Bun.sleep(bootsApartMs);
+      await repair();
+    }
   }
 }
 

@@ -97,7 +97,9 @@ if (isAll)
       ["packet loss", "flat --seed 5"],
       ["a fault of 8 s", "second-card --seed 23"],
       ["a port that limits ARP", "flat --seed 4"],
-    ])("with the default settings, %s resets no more connections than in safe mode", (_, round) =>
+      ["a lost gateway beside a flooded node", "two-nodes --seed 2013"],
+      ["a node that cannot send again and again", "two-racks --seed 6"],
+    ])("with the default settings, %s does no more harm than in safe mode", (_, round) =>
       expectPassed(`--compare default --shape ${round}`),
     );
 

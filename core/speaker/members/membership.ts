@@ -93,13 +93,16 @@ class Membership {
       this.#isIsolated = isIsolated;
     },
     "other-key": ({ address }) => void this.#members.noteOtherKey(address),
-    facts: ({ node, facts: bytes, stableAt }, { now }) => {
+    facts: ({ node, facts: bytes, stableAt }, { now, settings }) => {
       const facts = decodeSpeakerFacts(bytes);
       if (typeof facts === "string")
         return [log("warn", "cannot read the facts of a speaker", { member: node, fault: facts })];
       // Most parts decide again when a node's facts change. Doing that for each lateness would make more speakers late.
       const { isLate, ...lasting } = facts;
       this.#lateSpeakers = [...this.#lateSpeakers.filter((each) => each !== node), ...(isLate ? [node] : [])];
+      // A node that could receive but not send has seen nobody fail. It learns here that the others have taken its addresses.
+      const hasFailed = lasting.stableSince > (this.#reported.last(node)?.stableSince ?? Infinity);
+      if (node === settings.nodeName && hasFailed) this.#speakerReturns++;
       this.#reported.receive(node, lasting);
       this.#reported.setStableAt(node, stableAt === undefined ? undefined : momentAt(stableAt, now).steadyMs);
     },

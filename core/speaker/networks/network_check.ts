@@ -3,7 +3,13 @@
  * (core/cluster/networks.ts). It tells the data plane which neighbours to ask, compares the results with those of the other nodes,
  * and publishes results and verdicts among this node's facts.
  */
-import { isInNetwork, type NetworkState, type NodeFacts, peersOf } from "#core/cluster/mod.ts";
+import {
+  isInNetwork,
+  type LoadFault,
+  type NetworkState,
+  type NodeFacts,
+  peersOf,
+} from "#core/cluster/mod.ts";
 import type { ClientWatch } from "#core/delivery/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { LinkResult } from "#core/l2/mod.ts";
@@ -104,7 +110,7 @@ class NetworkCheck {
     const loaded: LoadedNetwork[] = [];
     for (const attachment of this.#attachments) {
       const others = otherNodesIn(attachment, view);
-      const state = this.#spared(this.#judge(attachment, others, view), view);
+      const state = this.#spared(this.#judge(attachment, others, view), others, view);
       states.push(state);
       loaded.push(...loadedNetworkOf(state, this.#results.get(state.subnet) ?? untested, others));
       plans.push(
@@ -185,18 +191,23 @@ class NetworkCheck {
     return { subnet, interface: card, address, ...result, ...verdict.finding };
   }
 
-  /**
-   * TCP connections survive packet loss, and those within the subnet need no gateway. Addresses that have left do not return before
-   * the node works again, because that would break their new connections.
-   */
-  #spared(state: NetworkState, { sparesConnections }: NetworksView): NetworkState {
+  /** Addresses that have left do not return before the node works again, because that would break their new connections. */
+  #spared(
+    state: NetworkState,
+    others: readonly OtherNode[],
+    { sparesConnections }: NetworksView,
+  ): NetworkState {
     const { subnet, interface: card, fault } = state;
     const hasLeft = this.#states.some((each) => each.subnet === subnet && each.fault);
-    const hasWorkingClients =
-      fault === "packet-loss" || (fault === "no-gateway" && this.#lanClients.isServing(card));
-    return sparesConnections && hasWorkingClients && !hasLeft
-      ? { ...state, fault: undefined, sparedFault: fault }
-      : state;
+    if (!sparesConnections || hasLeft) return state;
+    const spared = (sparedFault: LoadFault): NetworkState => ({ ...state, fault: undefined, sparedFault });
+    // TCP connections survive packet loss, and those within the subnet need no gateway.
+    if (fault === "packet-loss" || (fault === "no-gateway" && this.#lanClients.isServing(card)))
+      return spared(fault);
+    // If all other nodes lose packets themselves, their silence shows only that the gateway is silent too.
+    if (fault === "unreachable" && state.gateway === "silent" && !others.some(({ link }) => link === "works"))
+      return spared("no-gateway");
+    return state;
   }
 
   *#watchClients({ sparesConnections, announcements, nodeFacts }: NetworksView): Yields {

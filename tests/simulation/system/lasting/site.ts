@@ -70,6 +70,7 @@ export class SimulatedSite implements Site {
   ) {
     const { shape } = network;
     const hostOf = (machine: string): Host => new Host(lan, machine, plugsOf(shape, machine));
+    lan.hasLocalNodePorts = true;
     this.#api = new Api(lan.scheduler);
     this.#api.writeListeners.push(({ pod, method, path }) => {
       if (!path.includes("/leases"))

@@ -128,7 +128,6 @@ export class TcpProbePorts implements Like<real.TcpProbePorts> {
     this.ports = Array.from({ length: count }, (_, index) => first + index);
   }
 
-  /** Only the node ports in another subnet are simulated, and not those of the node's own. */
   send({ bytes }: real.Region, length: number): number {
     const { host } = currentProcess();
     return host.lan.routeSegment(host, decodeTunnelled(bytes.slice(0, length)))

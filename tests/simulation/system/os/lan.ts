@@ -129,6 +129,8 @@ export class Lan {
   readonly filters = new Set<Filter>();
   /** Above 0: the switch drops ARP and NDP that give an address another MAC than the port's. */
   inspections = 0;
+  /** Whether node ports answer within a subnet too. They know nothing of the faults that keep a node from delivering. */
+  hasLocalNodePorts = false;
   /** Sees every ARP and NDP frame that a host sends. */
   readonly taps: ((from: Host, frame: Uint8Array) => void)[] = [];
   onSend: FrameHook = (_, frame) => frame;
@@ -261,12 +263,13 @@ export class Lan {
     return this.filters.values().find(({ isAbout }) => isAbout(address, port))?.refused ?? 0;
   }
 
-  /** Sends a segment through the router to a node port. Returns false unless its destination is a node in another subnet. */
+  /** Sends a segment to a node port. Returns false if that node port is not simulated. */
   routeSegment(from: Host, sent: Segment): boolean {
     const to = this.cardWith(formatAddress(addressFromBytes(sent.destination)));
-    if (!to || from.cardIn(to.plug.subnet)) return false;
+    const isLocal = to && from.cardIn(to.plug.subnet);
+    if (!to || (isLocal && !this.hasLocalNodePorts)) return false;
     if (sent.flags === tcpFlag.reset) return true;
-    const reply = replyTo(sent, this.cards.get(from.gateway), from.eth0, tcpFlag.syn);
+    const reply = replyTo(sent, isLocal ? to : this.cards.get(from.gateway), from.eth0, tcpFlag.syn);
     this.#deliver(this.transitMs(from, to.host), () =>
       this.#deliver(this.transitMs(to.host, from), () => from.eth0.receiveFrame(reply)),
     );
