@@ -76,7 +76,10 @@ export function backoffMs(failures: number, random: number): number {
 /** The longest delay of setTimeout. For a later deadline the callback comes early, and has to set it again. */
 const delayMaxMs = 2 ** 31 - 1;
 
-/** One timer that can be moved. It ends with the signal; without one, its owner cancels it. */
+/**
+ * One timer that can be moved. It cannot be armed twice, so use it for every retry that several events may start. It ends with the
+ * signal; without one, its owner cancels it.
+ */
 export class Deadline {
   #timer: { at: SteadyMs; cancel(): void } | undefined;
 

@@ -1,6 +1,7 @@
 /*
  * Accepts the BGP connections that routers open to this node, and hands each one to the session of its peer.
  */
+import { type Clock, Deadline } from "#clock/mod.ts";
 import { ceaseNotification, encodeMessage } from "#core/bgp/mod.ts";
 import { type Family, formatAddress, hostPort, type IpAddress, sameAddress } from "#core/net/mod.ts";
 import { hasIndex, listenTcp, requireTtl, setTcpMd5, tcpEnds } from "#io/mod.ts";
@@ -77,9 +78,15 @@ interface Open {
 export class Listeners {
   readonly #open = new Map<string, Open>();
   #wanted = new Map<string, Wanted>();
-  #retry: Timer | undefined;
+  /** One retry serves all sockets that have failed. */
+  readonly #retry: Deadline;
 
-  constructor(private readonly listen: Listen) {}
+  constructor(
+    private readonly listen: Listen,
+    clock: Clock,
+  ) {
+    this.#retry = new Deadline(clock, undefined, () => this.#openWanted());
+  }
 
   /** Call it when a peer changes, and when the router of an unnumbered peer is found. */
   setSessions(sessions: readonly PeerSession[]): void {
@@ -97,7 +104,7 @@ export class Listeners {
   }
 
   #openWanted(): void {
-    clearTimeout(this.#retry);
+    this.#retry.set(undefined);
     for (const [key, wanted] of this.#wanted) {
       try {
         const open = this.#open.getOrInsertComputed(key, () => ({
@@ -107,7 +114,7 @@ export class Listeners {
         setKeys(open, wanted.sessions);
       } catch (error) {
         for (const session of wanted.sessions) session.reportProblem(failureText(error, wanted.at));
-        this.#retry = setTimeout(() => this.#openWanted(), retryMs);
+        this.#retry.within(retryMs);
       }
     }
   }

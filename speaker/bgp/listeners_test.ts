@@ -147,6 +147,21 @@ describe("listening", () => {
     expect(keys()).toEqual([["10.99.0.3", undefined]]);
   });
 
+  test("is tried every 3 s on each of several failing sockets, until their peers are deleted", async () => {
+    const router = new FakeRouter(64513);
+    router.portIsTaken = new SystemError("bind", "bind", 99);
+    const { speaker } = speakerFor(router);
+    const passive = (host: number) =>
+      peer(`tor${host}`, { connection: "passive", sourceAddress: address(`10.99.0.${host}`) });
+    speaker.setPeers([7, 8, 9].map(passive));
+    router.listenAttempts = 0;
+    await pass(16_000);
+    expect(router.listenAttempts).toBe(3 * 5);
+    speaker.setPeers([]);
+    await settle();
+    expect(jest.getTimerCount()).toBe(0);
+  });
+
   test("a port in use is reported and tried again", async () => {
     const router = new FakeRouter(64513);
     router.portIsTaken = new SystemError("bind 0.0.0.0:179", "bind", 98);

@@ -1,3 +1,4 @@
+import { Deadline, systemClock } from "#clock/mod.ts";
 import { restBytesMax, SharedSocket, type SocketHandle } from "../keepalives/mod.ts";
 
 /** The worker holds the lock of a shared socket for one system call. */
@@ -16,6 +17,7 @@ export interface Sink {
 export class SendQueue {
   #writes: Uint8Array[] = [];
   #shared: SharedSocket | undefined;
+  readonly #retry = new Deadline(systemClock, undefined, () => this.flush());
 
   constructor(private readonly sink: Sink) {}
 
@@ -45,6 +47,7 @@ export class SendQueue {
   /** Drops what waits, because the connection is gone. */
   close(): void {
     this.#writes = [];
+    this.#retry.set(undefined);
     if (!this.#shared) return;
     if (this.#shared.tryLock()) this.#endSharing();
     else setTimeout(() => this.close(), lockRetryMs).unref();
@@ -53,7 +56,7 @@ export class SendQueue {
   #send(): void {
     const rest = this.#shared ? this.#shared.tryLock() : noBytes;
     if (!rest) {
-      setTimeout(() => this.flush(), lockRetryMs);
+      this.#retry.within(lockRetryMs);
       return;
     }
     if (rest.length > 0) this.#writes.unshift(rest);

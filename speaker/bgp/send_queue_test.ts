@@ -5,6 +5,7 @@ import { parseAddress } from "#core/net/mod.ts";
 import { isReadable } from "#io/mod.ts";
 import { BgpKeepalives, restBytesMax, SharedSocket } from "../keepalives/mod.ts";
 import { dialPeer } from "./dial.ts";
+import { SendQueue } from "./send_queue.ts";
 
 const bytesOf = (text: string) => new TextEncoder().encode(text);
 const update = `<${"u".repeat(20_001)}>`;
@@ -115,6 +116,24 @@ test("the worker's descriptor outlives a lost connection until the worker unlock
   expect(existsSync(path) && readlinkSync(path)).not.toBe(inode);
   worker.tick(0);
   expect(worker.nextDeadline()).toBe(Infinity);
+});
+
+test("one timer waits for the worker's lock, however often the queue is flushed", async () => {
+  const { handle, closeAndRead } = await sharedConnection();
+  const written: Uint8Array[] = [];
+  const queue = new SendQueue({ write: (bytes) => written.push(bytes) && bytes.length, drained() {} });
+  const socket = new SharedSocket(queue.share(handle.fd));
+  socket.tryLock();
+  jest.useFakeTimers();
+  queue.write(bytesOf("update"));
+  for (let count = 0; count < 5; count++) queue.flush();
+  expect(jest.getTimerCount()).toBe(1);
+  socket.unlock(bytesOf(""));
+  jest.runAllTimers();
+  expect(written).toEqual([bytesOf("update")]);
+  jest.useRealTimers();
+  queue.close();
+  await closeAndRead();
 });
 
 test("a connection knows of data that the event loop has not read yet", async () => {

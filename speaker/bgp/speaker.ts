@@ -68,7 +68,7 @@ export class BgpSpeaker {
   constructor(options: BgpSpeakerOptions, dependencies: BgpDependencies = {}) {
     this.#options = options;
     this.#dependencies = { ...system, ...dependencies };
-    this.#listeners = new Listeners(this.#dependencies.listen);
+    this.#listeners = new Listeners(this.#dependencies.listen, this.#dependencies.clock);
     this.#startedAt = this.#dependencies.clock.steady();
   }
 

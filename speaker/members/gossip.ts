@@ -60,7 +60,7 @@ export class Gossip {
   #onChange: ((change: { member: GossipMember }) => void) | undefined;
   readonly #left = Promise.withResolvers<void>();
   #datagrams: Datagrams | undefined;
-  #rebind: Timer | undefined;
+  readonly #rebind = new Deadline(systemClock, undefined, () => void this.#bind());
   #phase: "new" | "binding" | "listening" | "closed" = "new";
   #listening: ((fd: number, port: number) => void) | undefined;
   #otherKey: ((address: string) => void) | undefined;
@@ -202,7 +202,7 @@ export class Gossip {
   /** Closes everything without a goodbye. */
   stop(): void {
     this.#phase = "closed";
-    clearTimeout(this.#rebind);
+    this.#rebind.set(undefined);
     this.#wake.set(undefined);
     this.#datagrams?.close();
     this.#streams.close();
@@ -219,7 +219,7 @@ export class Gossip {
       this.#datagrams = undefined;
       const text = `cannot listen on port ${port}, UDP and TCP; trying again every 5 s: ${errorMessage(error)}`;
       this.#complaints.add(address, "cannot-listen", text, momentOf(systemClock));
-      if (this.#phase === "binding") this.#rebind = setTimeout(() => void this.#bind(), rebindAfterMs);
+      if (this.#phase === "binding") this.#rebind.within(rebindAfterMs);
       return;
     }
     if (this.#phase !== "binding") {

@@ -53,8 +53,10 @@ export class FakeRouter {
   }[] = [];
   /** The error for every attempt to listen, such as EADDRINUSE. */
   portIsTaken: Error | undefined;
+  listenAttempts = 0;
 
   readonly listen: Listen = (at, accepted) => {
+    this.listenAttempts++;
     if (this.portIsTaken) throw this.portIsTaken;
     const keys = new Map<string, string | undefined>();
     const entry = { at, keys, accepted };
