@@ -30,9 +30,9 @@ function pathOf(family: string) {
 
 /** The tables for one address, with a Service for each group of ports. */
 export function deadPodTables(address: string, groups: object[], mayReset = true) {
-  const services = groups.map(({ isSticky, sources, ...group }) => {
+  const services = groups.map(({ sources, ...group }) => {
     const ports = group.ports.map((port) => ({ protocol: group.protocol, port }));
-    return { ports, isSticky, sources, groups: [group] };
+    return { ports, sources, groups: [group] };
   });
   const tables = new DeadPodTables();
   tables.update(new Map([[address, services]]));
@@ -68,7 +68,6 @@ export function rulesetsOf(family: string) {
     targetPorts: [53],
     pods: [pods[0], { ...pods[1], targetPorts: [5353] }],
     dead: [],
-    isSticky: true,
     sources: [prefixToRange(parsePrefix(ip("198.51.100.0/24")))],
   };
 

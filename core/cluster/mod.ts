@@ -104,3 +104,4 @@ export {
   withdrawnMs,
 } from "./types.ts";
 export type { Workload, WorkloadDeployment } from "./workload.ts";
+export { canBeSteered } from "./steered_services.ts";

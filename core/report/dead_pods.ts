@@ -2,7 +2,7 @@
  * Kubernetes lists a dead node's Pods as ready until it gives the node up. Under externalTrafficPolicy Cluster, kube-proxy
  * on every other node goes on choosing them, unless that node's speaker avoids them.
  */
-import { type ClusterState, computed, isDead, type OfState, type SpeakerState } from "#core/cluster/mod.ts";
+import { type ClusterState, canBeSteered, computed, isDead, type OfState, type SpeakerState } from "#core/cluster/mod.ts";
 import type { EndpointView } from "#core/ipam/mod.ts";
 import { type Reason, reason } from "#core/reason/mod.ts";
 import { answeringNodes, routingNodes } from "./announcements.ts";
@@ -18,11 +18,18 @@ export function avoidsDeadNodes({ netAdmin, safeMode }: SpeakerState): boolean {
   return isOn && !safeMode && (problem ?? ebpfProxy ?? deadPodsError) === undefined;
 }
 
+/** Whether speakers that avoid dead nodes do so for this Service. They leave some Services to kube-proxy. */
+export function isSteered({ allocations }: ClusterState, service: string): boolean {
+  const view = allocations.view(service);
+  return view !== undefined && canBeSteered(view);
+}
+
 /** The ready Pods of a Service, some of which are on dead nodes. */
 interface Pods {
   readonly all: readonly EndpointView[];
   readonly deadNodes: readonly string[];
   readonly areAllDead: boolean;
+  readonly canBeAvoided: boolean;
 }
 
 /** After a predicted failure the Pods are those of the real state: Kubernetes has not removed them yet. */
@@ -37,7 +44,12 @@ function podsOf(state: ClusterState, service: string): Pods | undefined {
     known.has(nodeName) || failedNodes.has(nodeName) ? nodeName : [],
   );
   if (dead.length === 0) return undefined;
-  return { all, deadNodes: [...new Set(dead)], areAllDead: dead.length === all.length };
+  return {
+    all,
+    deadNodes: [...new Set(dead)],
+    areAllDead: dead.length === all.length,
+    canBeAvoided: isSteered(state, service),
+  };
 }
 
 /** The dead nodes, if they have all ready Pods of the Service. */
@@ -92,9 +104,14 @@ function pathsOf(state: ClusterState, service: string): { node: string; weight: 
 }
 
 /** The part of the requests at that node that goes to dead Pods. Each speaker acts on its own evidence. */
-function lostAt({ speakers, failedNodes }: ClusterState, node: string, { all, deadNodes }: Pods): number {
+function lostAt(
+  { speakers, failedNodes }: ClusterState,
+  node: string,
+  { all, deadNodes, canBeAvoided }: Pods,
+): number {
   const report = speakers.announcers.stateOf(node);
   const isAvoided = (dead: string): boolean =>
+    canBeAvoided &&
     report !== undefined &&
     avoidsDeadNodes(report) &&
     (failedNodes.has(dead) || report.members.some((member) => member.node === dead && member.isNodeDead));

@@ -54,6 +54,19 @@ test.each([
   expect(ofPods(cluster)).toHaveLength(code === "pods.avoided" ? 0 : 1);
 });
 
+test("a Service with session affinity loses requests although the speakers avoid the node", () => {
+  const cluster = afterDeath(
+    [
+      ["web", nodes],
+      ["sticky", nodes, { hasSessionAffinity: true }],
+    ],
+    { netAdmin: avoiding },
+  );
+  expect(stepsOf(cluster, "web")).toMatchObject([{ code: "pods.avoided" }]);
+  expect(stepsOf(cluster, "sticky")).toMatchObject([{ code: "pods.on-dead-node", params: { percent: 33 } }]);
+  expect(ofPods(cluster)).toMatchObject([{ effect: { losing: 1 } }]);
+});
+
 test("a node is not dead if only its speaker is gone, or if its speaker answers the controller", () => {
   const services = [
     ["web", nodes],

@@ -35,8 +35,6 @@ export const slotBits = 13;
 export const orderedSlots = 16;
 /** More than half of the slots are filled, so with half of the Pods dead, all these draws fail for 1 of 10,000 connections. */
 const randomDraws = 32;
-/** The draws for session affinity are numbered in the three bits above those of the slot. */
-const hashedDraws = 2 ** (16 - slotBits);
 /** The priorities are explained in docs/internals/kernel.md. */
 const priorities = { prerouting: -104, forward: -1, forwarded: 99, postrouting: 101 } as const;
 /**
@@ -53,23 +51,12 @@ export function commonChains(family: Family): Record<string, NftChain> {
 }
 
 /**
- * Returns the chain for the ports of a Service with session affinity or source ranges. The rule checks the ranges itself, because
- * kube-proxy in iptables mode would check them too late.
- *
- * With session affinity, only kube-proxy knows a client's Pod. It therefore keeps choosing for such a client until it has chosen a
- * dead Pod.
+ * Returns the chain for the ports of a Service with source ranges. The rule checks the ranges itself, because kube-proxy in iptables
+ * mode would check them too late.
  */
-export function choiceRule(
-  family: Family,
-  isSticky: boolean,
-  sources: readonly AddressRange[] | undefined,
-): string {
-  const { ip } = nftSyntax[family];
-  if (sources?.length === 0) return "return";
-  const isAdmitted = sources ? `${ip} saddr { ${sources.map(interval).join(", ")} } ` : "";
-  return isSticky
-    ? `${isAdmitted}${frontOf(family)} . ${ip} saddr @stuck goto by_hash`
-    : `${isAdmitted}goto at_random`;
+export function choiceRule(family: Family, sources: readonly AddressRange[]): string {
+  if (sources.length === 0) return "return";
+  return `${nftSyntax[family].ip} saddr { ${sources.map(interval).join(", ")} } goto at_random`;
 }
 
 /** These chains decide whether the rules choose the Pod of a new connection. */
@@ -107,27 +94,12 @@ function entryChains(family: Family): Record<string, NftChain> {
 function drawChains(family: Family): Record<string, NftChain> {
   const { ip } = nftSyntax[family];
   const front = frontOf(family);
-  const clearBits = (toss: (bit: number) => string): string[] =>
-    times(slotBits, (bit) => `${toss(bit)} == 0 ${keepBits(~(1 << bit))}`);
+  const clearBits = times(slotBits, (bit) => `numgen random mod 2 == 0 ${keepBits(~(1 << bit))}`);
   const translate = (port: string): string =>
     `${hasPorts} dnat to ${ip} daddr . meta priority map @pods : ${port}`;
-  const numberDraw = (draw: number): string =>
-    `meta priority set meta priority | ${formatClassId(draw << slotBits)}`;
   return {
     at_random: { rules: [...times(randomDraws, () => "jump random_slot"), "goto in_order"] },
-    random_slot: { rules: [loadGroup(family), ...clearBits(() => "numgen random mod 2"), "goto try_slot"] },
-    by_hash: {
-      rules: [
-        ...times(hashedDraws, (draw) => `${loadGroup(family)} ${numberDraw(draw)} jump hashed_slot`),
-        "goto in_order",
-      ],
-    },
-    hashed_slot: {
-      rules: [
-        ...clearBits((bit) => `jhash ${ip} saddr . meta priority mod 2 seed ${bit + 1}`),
-        `${keepBits(~((hashedDraws - 1) << slotBits))} goto try_slot`,
-      ],
-    },
+    random_slot: { rules: [loadGroup(family), ...clearBits, "goto try_slot"] },
     in_order: { rules: times(orderedSlots, (slot) => `${selectSlot(family, slot)} jump try_slot`) },
     try_slot: { rules: [`${loadPod(family)} ${isNodeAlive} goto to_pod`] },
     to_pod: {

@@ -31,8 +31,6 @@ import { families, familyOf, familyTables, nftSyntax } from "./forwarding.ts";
 export interface SteeredService {
   /** All of the Service's ports, also those without Pods. */
   readonly ports: readonly { readonly protocol: Protocol; readonly port: number }[];
-  /** The Service has `sessionAffinity: ClientIP`. */
-  readonly isSticky: boolean;
   /** The Service's `loadBalancerSourceRanges` of the address's family, without overlaps. Undefined admits every client. */
   readonly sources: readonly AddressRange[] | undefined;
   readonly groups: readonly SteeredPorts[];
@@ -165,10 +163,10 @@ class AddressBuilder {
     private readonly before: KnownAddress | undefined,
   ) {}
 
-  add({ ports, isSticky, sources, groups }: SteeredService): void {
+  add({ ports, sources, groups }: SteeredService): void {
     for (const group of groups) this.#addGroup(group);
-    if (!isSticky && !sources) return;
-    const rule = choiceRule(familyOf(this.address), isSticky, sources);
+    if (!sources) return;
+    const rule = choiceRule(familyOf(this.address), sources);
     const name = `choose_${ruleMark(rule)}`;
     this.known.chains[name] = { rules: [rule] };
     for (const { protocol, port } of ports)
@@ -239,8 +237,8 @@ function smallSets(family: Family, hasDeadPods: boolean, isResetting: boolean): 
   return {
     ...deadNodeSets,
     resetting: nftSet("type mark;", isResetting ? ["0"] : []),
-    // The clients for which kube-proxy has chosen a dead Pod. The timeout is Kubernetes' default for session affinity. The set is
-    // emptied after a fault, because kube-proxy will have given these clients a working Pod before the next one.
+    // The clients for which kube-proxy has chosen a dead Pod. The set is emptied after a fault, so that kube-proxy chooses for them
+    // again in the next one.
     stuck: nftSet(
       `type ${client}; flags dynamic, timeout; timeout 3h; size 65535;`,
       hasDeadPods ? undefined : [],

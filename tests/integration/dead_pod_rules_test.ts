@@ -189,28 +189,6 @@ describe.skipIf(lacking !== undefined)(
         ]);
       }, 30_000);
 
-      test("a sticky client keeps its living Pod, and gets one other if its Pod is dead", async () => {
-        await avoid({ isSticky: true });
-        for (const pod of ["A", "B"]) {
-          await proxyChooses(pod);
-          expect(await send("tcp", pod)).toBe(pod);
-        }
-        await proxyChooses("C");
-        expect(await servers("tcp")).toMatch(/^[AB]$/);
-      }, 30_000);
-
-      test("a sticky client is left to the proxy before the second verdict, and again in the next fault", async () => {
-        await install({ isSticky: true });
-        await driver.avoid("C");
-        expect(await send("tcp", "early")).toBe("C");
-        await avoid({ isSticky: true, pods: podsOn("A", "C") });
-        expect(await send("tcp", "first fault")).toBe("A");
-        await install({ isSticky: true, pods: podsOn("A", "C") });
-        await proxyChooses("B");
-        await avoid({ isSticky: true, pods: podsOn("A", "C") });
-        expect(await send("tcp", "next fault")).toBe("B");
-      }, 30_000);
-
       test("a client outside the source ranges is left to the proxy", async () => {
         await proxyChooses("B");
         const onlyA = podsOn("A", "C");
@@ -264,7 +242,7 @@ describe.skipIf(lacking !== undefined)(
       }, 30_000);
 
       test("a listing of the table shows no difference", async () => {
-        await avoid({ isSticky: true, sources: ranges(lanPrefix) });
+        await avoid({ sources: ranges(lanPrefix) });
         const { calls, repairs } = await driver.state();
         await must(
           lan.command(
@@ -274,7 +252,7 @@ describe.skipIf(lacking !== undefined)(
           ),
         );
         await eventually("it has been read", async () => (await driver.state()).calls.length > calls.length);
-        await avoid({ isSticky: true, sources: ranges(lanPrefix) });
+        await avoid({ sources: ranges(lanPrefix) });
         expect((await driver.state()).repairs).toEqual(repairs);
       }, 30_000);
     });

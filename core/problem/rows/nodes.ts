@@ -222,8 +222,8 @@ export const nodeRows = {
       ko: "새 연결의 최대 {percent}%가 실패합니다. {nodes} 노드가 전혀 응답하지 않는데 그 파드는 아직 Ready 상태로 남아 있고, {by} 노드가 그 파드로 요청을 보냅니다",
     },
     remedy: {
-      en: `${outOfService.en}. Speakers with NET_ADMIN and --avoid-dead-nodes avoid such Pods, but not with an eBPF proxy. Services with externalTrafficPolicy: Local always avoid them`,
-      ko: `${outOfService.ko}. NET_ADMIN과 --avoid-dead-nodes를 쓰는 스피커는 이런 파드를 피하지만 eBPF 프록시에서는 피하지 못합니다. externalTrafficPolicy: Local은 항상 피합니다`,
+      en: `${outOfService.en}. Speakers with NET_ADMIN and --avoid-dead-nodes avoid such Pods, but not with an eBPF proxy or with sessionAffinity: ClientIP. Services with externalTrafficPolicy: Local always avoid them`,
+      ko: `${outOfService.ko}. NET_ADMIN과 --avoid-dead-nodes를 쓰는 스피커는 이런 파드를 피하지만 eBPF 프록시나 sessionAffinity: ClientIP에서는 피하지 못합니다. externalTrafficPolicy: Local은 항상 피합니다`,
     },
   },
   "pods.all-on-dead-node": {

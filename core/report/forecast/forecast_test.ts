@@ -77,6 +77,8 @@ test.each([
   ["no Pod and no address", { pods: "ac" }, "failover 1", ""],
   ["the default rights", { report: {} }, "failover 1", "dead-pods 55"],
   ["the same with Local", { report: {}, pods: "ab", service: local }, "failover 1", ""],
+  ["session affinity", { service: { hasSessionAffinity: true } }, "failover 1", "dead-pods 55"],
+  ["session affinity and marks", { service: { hasSessionAffinity: true }, events: marks }, "failover 1", "failover 3"],
   ["marks", { report: {}, events: marks }, "failover 1", "failover 3"],
   ["safe mode", { report: { ...profile, safeMode: [] }, events: marks }, "failover 1", "dead-pods 55"],
   ["marks by one controller", { report: {}, events: [marks[0], { type: "controllers", nodes: ["b"] }] }, "failover 1", "only-controller 355, dead-pods 55"],

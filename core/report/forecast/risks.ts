@@ -15,7 +15,7 @@ import {
 import { isSentTo } from "#core/config/mod.ts";
 import { wouldExceedSafetyLimit } from "#core/pod_readiness/mod.ts";
 import { answeringFor, routingNodes } from "../announcements.ts";
-import { avoidsDeadNodes, deadNodes } from "../dead_pods.ts";
+import { avoidsDeadNodes, deadNodes, isSteered } from "../dead_pods.ts";
 import { announcedService } from "../expected.ts";
 import { clusterOf } from "../nodes.ts";
 import { offNodes } from "../off_nodes.ts";
@@ -147,12 +147,12 @@ export function podRisks(state: ClusterState, record: ServiceRecord, receivers?:
   const ready = record.endpoints.filter(({ canServe, isTerminating }) => canServe && !isTerminating);
   const places = [...new Set(ready.map(({ nodeName = "" }) => nodeName)).difference(absentNodes(state))];
   const isLocal = receivers && state.allocations.view(record.key)?.externalTrafficPolicy === "Local";
+  const isAvoided = receivers && isSteered(state, record.key) && areDeadPodsAvoided(state);
   return places.filter(Boolean).flatMap((node): Risk | [] => {
     if (places.length === 1) return onlyPodsRisk(state, record, node);
     if (isLocal)
       return receivers.includes(node) || !sharedService(state, record.key) ? [] : failover(state, node, true);
-    if (receivers && areDeadPodsAvoided(state) && clusterOf(state).living.has(node))
-      return failover(state, node, true);
+    if (isAvoided && clusterOf(state).living.has(node)) return failover(state, node, true);
     const seconds = unreadySeconds(state, node, record.pods);
     return {
       nodes: [node],

@@ -2,9 +2,10 @@
  * The part "dead-pods" of the speaker. It keeps each Service's Pods and their nodes in nftables, so that new connections avoid a
  * node's Pods as soon as the node is in the set of dead nodes (core/traffic/dead_node_set.ts). That takes no work of this part.
  *
- * What cannot be undone waits for this part, and so for the TCP probes of the part "dead-nodes": giving a client with session
- * affinity another Pod, resetting connections, and ending UDP flows.
+ * What cannot be undone waits for this part, and so for the TCP probes of the part "dead-nodes": resetting connections, and
+ * ending UDP flows.
  */
+import { canBeSteered } from "#core/cluster/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { ReadyPods } from "#core/ipam/mod.ts";
 import type { FlowSelection, KernelState } from "#core/kernel/mod.ts";
@@ -23,7 +24,7 @@ import {
 } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
 import { RemovedPods } from "./removed_pods.ts";
-import { canBeSteered, type ServiceWithPods, steeredService } from "./steered_ports.ts";
+import { type ServiceWithPods, steeredService } from "./steered_ports.ts";
 
 /**
  * The pause between two updates of the tables. Each transaction makes another program's `nft` read the ruleset again if it is just

@@ -328,6 +328,7 @@ describe("kube-proxy keeps choosing", () => {
     ["if no other Pod is ready", [endpoints(slice(["node3"]))]],
     ["if the node has no Pod", [endpoints(slice(["node1", "node2"]))]],
     ["under the policy Local", [service({ externalTrafficPolicy: "Local" })]],
+    ["with session affinity, whose record only it has", [service({ hasSessionAffinity: true })]],
     ["for another load balancer's Service", [service({ loadBalancerClass: "other" })]],
     [
       "for another proxy's Service",

@@ -5,7 +5,7 @@
  * The result depends only on the cluster's objects. All speakers therefore skip the same Services, and users learn of it
  * before a node fails. docs/limits.md states the sizes.
  */
-import { compareNames, type OversizedService, type SpeakerState } from "#core/cluster/mod.ts";
+import { canBeSteered, compareNames, type OversizedService, type SpeakerState } from "#core/cluster/mod.ts";
 import { asksForEgress, egressDestinations } from "#core/config/mod.ts";
 import { isEqual } from "#core/equal/mod.ts";
 import type { SteadyMs } from "#core/time/mod.ts";
@@ -13,7 +13,7 @@ import { podCount } from "../members/pods.ts";
 import { type Handlers, hasNetAdmin, type Inputs, optionalPart, type ViewOf } from "../part.ts";
 import type { ProvidedValues } from "../values.ts";
 import { beyondFairShare } from "./fair_share.ts";
-import { canBeSteered, type ServiceWithPods, steeredSize } from "./steered_ports.ts";
+import { type ServiceWithPods, steeredSize } from "./steered_ports.ts";
 
 type Measure = OversizedService["measure"];
 

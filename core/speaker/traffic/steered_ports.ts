@@ -7,8 +7,6 @@ import { type Family, mergeRanges, parsePrefix, prefixToRange } from "#core/net/
 import { familyOf, type SteeredPod, type SteeredPorts, type SteeredService } from "#core/traffic/mod.ts";
 import { podCount, podsIn } from "../members/pods.ts";
 
-/** kubernetes.io "Well-Known Labels": kube-proxy leaves such a Service alone. */
-const otherProxyLabel = "service.kubernetes.io/service-proxy-name";
 const protocols: Readonly<Record<string, SteeredPorts["protocol"]>> = {
   TCP: "tcp",
   UDP: "udp",
@@ -32,11 +30,6 @@ interface PortGroup {
   readonly backends: { readonly slices: readonly ReadyPods[]; readonly targetPorts: number[] }[];
 }
 
-/** Whether the rules may choose the Service's Pods. With the traffic policy Local, no request goes to another node's Pods. */
-export function canBeSteered({ externalTrafficPolicy, labels }: ServiceView): boolean {
-  return externalTrafficPolicy !== "Local" && !(otherProxyLabel in labels);
-}
-
 /** Returns what the rules need to know of the Service on an address of that family. */
 export function steeredService(
   { view, slices, removed = [] }: ServiceWithPods,
@@ -49,7 +42,6 @@ export function steeredService(
       const protocol = protocols[written];
       return protocol ? { protocol, port } : [];
     }),
-    isSticky: view.hasSessionAffinity === true,
     sources: ranges && mergeRanges(ranges.filter(({ first }) => first.family === family)),
     groups: portGroups(view, [...slices, ...removed], family).flatMap(({ protocol, ports, backends }) => {
       const pods = podsOf(backends, family, new Set(removed));

@@ -42,7 +42,7 @@ export const en = {
   "forecast.remedy.no-bfd": "Give the BGPPeer a bfdProfile, and turn BFD on at the router.",
   "forecast.remedy.stale-routes": "Do not switch the node off until its speaker is ready again.",
   "forecast.remedy.dead-pods":
-    "Requests avoid a dead node's Pods with profile=recommended, if that node runs a speaker. Calls inside the cluster also need a control plane that outlives the node.",
+    "Requests avoid a dead node's Pods with profile=recommended, if that node runs a speaker. Calls inside the cluster and Services with session affinity also need Pods that may be set NotReady, and a control plane that outlives the node.",
   "forecast.remedy.only-pods":
     "If the application is stateless, run two Pods on different nodes (docs/forecast.md#add-a-second-pod). Otherwise annotate the Service with metallb.io/accept-outage=true.",
   "forecast.remedy.storage":
@@ -125,7 +125,7 @@ export const ko: Record<keyof typeof en, string> = {
   "forecast.remedy.no-bfd": "BGPPeer에 bfdProfile을 지정하고 라우터에서 BFD를 켜세요.",
   "forecast.remedy.stale-routes": "스피커가 다시 준비될 때까지 노드를 끄지 마세요.",
   "forecast.remedy.dead-pods":
-    "profile=recommended를 쓰고 그 노드에 스피커가 있으면 요청이 다운된 노드의 파드를 피합니다. 클러스터 내부 호출에는 그 노드 없이도 동작하는 컨트롤 플레인이 필요합니다.",
+    "profile=recommended를 쓰고 그 노드에 스피커가 있으면 요청이 다운된 노드의 파드를 피합니다. 클러스터 내부 호출과 세션 어피니티를 쓰는 서비스에는 NotReady로 설정할 수 있는 파드와, 그 노드 없이도 동작하는 컨트롤 플레인이 필요합니다.",
   "forecast.remedy.only-pods":
     "상태가 없는 애플리케이션이면 파드 둘을 서로 다른 노드에서 실행하세요(docs/ko/forecast.md#두-번째-파드-추가). 그렇지 않으면 서비스에 metallb.io/accept-outage=true 애너테이션을 붙이세요.",
   "forecast.remedy.storage":
